@@ -7,6 +7,7 @@ import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
 import { checkCatalogue, MUTANTS } from "./mutants/catalogue";
 import { mutate } from "./mutants/edit";
+import { readKillers, writeKillers } from "./mutants/killers";
 import { type Mutant, MutantDrift } from "./mutants/mutant";
 import { printTable, type Row, summary } from "./mutants/report";
 import { Results, STAGES, type Stage } from "./mutants/results";
@@ -22,6 +23,7 @@ interface Options {
 	readonly jobs: number;
 	readonly json: boolean;
 	readonly list: boolean;
+	readonly record: boolean;
 }
 
 function number(text: string): number {
@@ -48,6 +50,7 @@ function parse(): Options {
 		.option("--simulator-alone", "the same as --stages simulator", false)
 		.option("--jobs <count>", "number of mutants at the same time", number, availableParallelism())
 		.option("--json", "print the table as JSON", false)
+		.option("--record", "note the test that catches each mutant, so that it runs first from now on", false)
 		.option("--list", "only print the catalogue", false)
 		.parse()
 		.opts<Options>();
@@ -72,7 +75,8 @@ async function main(): Promise<number> {
 	}
 	const stages = options.simulatorAlone ? (["simulator"] as const) : options.stages;
 	const deadlineMs = Date.now() + options.budget * 60_000;
-	const judge = new Judge({ stages, seeds: options.seeds, deadlineMs }, new Results());
+	const killers = readKillers();
+	const judge = new Judge({ stages, seeds: options.seeds, deadlineMs }, new Results(), killers);
 	const rows: Row[] = [];
 	const queue = [...mutants];
 	const work = async () => {
@@ -90,6 +94,11 @@ async function main(): Promise<number> {
 		// After an error, only the mutants under way end.
 		queue.length = 0;
 	}
+	if (options.record)
+		writeKillers(
+			killers,
+			MUTANTS.map(({ id }) => id),
+		);
 	rows.sort((a, b) => mutants.indexOf(a.mutant) - mutants.indexOf(b.mutant));
 	const sum = summary(rows);
 	if (options.json) console.log(JSON.stringify({ rows, ...sum }, null, "\t"));

@@ -62,10 +62,11 @@ export async function bundle(
 	});
 	if (mutant !== undefined && used.size === 0) return undefined;
 	const [{ text }] = result.outputFiles;
-	const path = join(ROOT, "build/mutants", `${mutant?.id ?? "none"}-${name}.mjs`);
+	const fingerprint = createHash("sha256").update(text).update(extra).digest("hex").slice(0, 16);
+	// Several tests of one program may run on the unchanged source at the same time.
+	const path = join(ROOT, "build/mutants", `${mutant?.id ?? fingerprint}-${name}.mjs`);
 	mkdirSync(dirname(path), { recursive: true });
 	writeFileSync(path, text);
-	const fingerprint = createHash("sha256").update(text).update(extra).digest("hex").slice(0, 16);
 	return { path, fingerprint };
 }
 

@@ -1,19 +1,25 @@
 /** Stores each stage's verdict on each mutant in a file, so that the next run continues where the last one ended. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { Killer } from "./killers";
 import { ROOT } from "./mutant";
 
 /** The stages that may notice a mutant, the fastest first. */
 export const STAGES = ["scenarios", "tests", "exploration", "simulator"] as const;
 export type Stage = (typeof STAGES)[number];
 
-export interface Verdict {
-	/** Fingerprint of the program that ran; for another program the verdict is void. */
-	readonly fingerprint: string;
+export interface Found {
 	/** A description of what noticed the mutant; null if nothing did. */
 	readonly caught: string | null;
 	/** Simulator: number of seeds, including the one that caught the mutant. Exploration: number of states. */
 	readonly count: number;
+	/** The test that failed, if one did. */
+	readonly killer?: Killer;
+}
+
+export interface Verdict extends Found {
+	/** Fingerprint of the program that ran; for another program the verdict is void. */
+	readonly fingerprint: string;
 	readonly seconds: number;
 }
 

@@ -1,9 +1,11 @@
 /** Runs the stages for a mutant until one of them notices it. */
+import { rmSync } from "node:fs";
 import type { Bundle } from "./bundle";
+import type { Killer } from "./killers";
 import type { Mutant } from "./mutant";
-import type { Results, Stage, Verdict } from "./results";
-import { bundleTests, runTests, scenarios, unitTests } from "./tests";
-import { bundleExploration, bundleSimulator, type Found, look } from "./worlds";
+import type { Found, Results, Stage, Verdict } from "./results";
+import { bundleTests, runTests, scenarios, type TestProgram, unitTests } from "./tests";
+import { bundleExploration, bundleSimulator, look } from "./worlds";
 
 /** Number of seeds after which the simulator's verdict is saved, so that an interrupted run continues from there. */
 const SEEDS_A_STEP = 200;
@@ -33,37 +35,55 @@ export class SourceFails extends Error {}
 export class Judge {
 	private readonly plan: Plan;
 	private readonly results: Results;
+	private readonly killers: Map<string, Killer>;
 	/** By the name of a program: its verdict on the source without any mutant. */
 	private readonly clean = new Map<string, Promise<Verdict>>();
 
-	constructor(plan: Plan, results: Results) {
+	/** @param killers by the id of their mutant; the judge adds those that it finds */
+	constructor(plan: Plan, results: Results, killers: Map<string, Killer>) {
 		this.plan = plan;
 		this.results = results;
+		this.killers = killers;
 	}
 
 	/** @throws SourceFails if what notices the mutant also fails without it */
 	async judge(mutant: Mutant): Promise<Outcome> {
 		const { deadlineMs, seeds: seedsMax, stages } = this.plan;
+		const programs = [
+			...stages.flatMap((stage) => this.lastKiller(stage, mutant)),
+			...stages.flatMap((stage) => this.programs(stage, mutant)),
+		];
 		let seeds = 0;
-		for (const stage of stages) {
-			for (const [name, ask] of this.programs(stage, mutant)) {
-				if (Date.now() > deadlineMs) return { stage: undefined, by: "", seeds, isWhole: false };
-				const { caught, count } = await ask(mutant);
-				if (stage === "simulator") seeds = count;
-				if (caught === null) continue;
-				await this.checkClean(name, ask);
-				return { stage, by: caught, seeds, isWhole: true };
-			}
+		for (const { stage, name, ask } of programs) {
+			if (Date.now() > deadlineMs) return { stage: undefined, by: "", seeds, isWhole: false };
+			const { caught, count, killer } = await ask(mutant);
+			if (stage === "simulator") seeds = count;
+			if (caught === null) continue;
+			await this.checkClean(name, ask);
+			if (killer !== undefined) this.killers.set(mutant.id, killer);
+			return { stage, by: caught, seeds, isWhole: true };
 		}
 		return { stage: undefined, by: "", seeds, isWhole: !stages.includes("simulator") || seeds >= seedsMax };
 	}
 
-	private programs(stage: Stage, mutant: Mutant): (readonly [name: string, ask: Asking])[] {
+	/** @returns a program with only the test that caught the mutant last time, if that is of this stage */
+	private lastKiller(stage: Stage, mutant: Mutant): Program[] {
+		const killer = this.killers.get(mutant.id);
+		const tests = testsOf(stage, mutant).find(({ name }) => name === killer?.program);
+		if (killer === undefined || tests === undefined) return [];
+		return [this.testing(stage, { ...tests, only: killer.title })];
+	}
+
+	private programs(stage: Stage, mutant: Mutant): Program[] {
 		const { plan, results } = this;
-		if (stage === "simulator") return [[stage, (asked) => askSimulator(asked, plan, results)]];
-		if (stage === "exploration") return [[stage, (asked) => askExploration(asked, results)]];
-		const tests = stage === "scenarios" ? [scenarios()] : unitTests(mutant);
-		return tests.map((program) => [program.name, (asked) => askTests(asked, program, results)]);
+		if (stage === "simulator") return [{ stage, name: stage, ask: (asked) => askSimulator(asked, plan, results) }];
+		if (stage === "exploration") return [{ stage, name: stage, ask: (asked) => askExploration(asked, results) }];
+		return testsOf(stage, mutant).map((tests) => this.testing(stage, tests));
+	}
+
+	private testing(stage: Stage, tests: TestProgram): Program {
+		const name = tests.only ?? tests.name;
+		return { stage, name, ask: (asked) => askTests(asked, name, tests, this.results) };
 	}
 
 	/** Runs a program without a mutant, once. Programs that notice no mutant need no such run. */
@@ -78,6 +98,17 @@ export class Judge {
 /** @param mutant undefined for the unchanged source */
 type Asking = (mutant: Mutant | undefined) => Promise<Verdict>;
 
+interface Program {
+	readonly stage: Stage;
+	readonly name: string;
+	readonly ask: Asking;
+}
+
+function testsOf(stage: Stage, mutant: Mutant): TestProgram[] {
+	if (stage === "scenarios") return [scenarios()];
+	return stage === "tests" ? unitTests(mutant) : [];
+}
+
 const UNSEEN: Verdict = { fingerprint: "", caught: null, count: 0, seconds: 0 };
 
 async function askExploration(mutant: Mutant | undefined, results: Results): Promise<Verdict> {
@@ -87,14 +118,13 @@ async function askExploration(mutant: Mutant | undefined, results: Results): Pro
 
 async function askTests(
 	mutant: Mutant | undefined,
-	program: Parameters<typeof bundleTests>[1],
+	name: string,
+	program: TestProgram,
 	results: Results,
 ): Promise<Verdict> {
 	const built = await bundleTests(mutant, program);
 	if (built === undefined) return UNSEEN;
-	return ask(mutant, program.name, built, results, async () => {
-		return { caught: await runTests(mutant, program, built), count: 0 };
-	});
+	return ask(mutant, name, built, results, () => runTests(mutant, program, built));
 }
 
 /** Runs the program, unless its verdict is already known. */
@@ -107,12 +137,14 @@ async function ask(
 ): Promise<Verdict> {
 	const id = mutant?.id ?? "none";
 	const known = results.get(id, part, built.fingerprint);
-	if (known !== undefined) return known;
 	const started = Date.now();
-	const { caught, count } = await question();
-	const verdict = { fingerprint: built.fingerprint, caught, count, seconds: (Date.now() - started) / 1000 };
+	const found = known ?? (await question());
+	// The bundles of all mutants would take a gigabyte.
+	rmSync(built.path);
+	if (known !== undefined) return known;
+	const verdict = { fingerprint: built.fingerprint, ...found, seconds: (Date.now() - started) / 1000 };
 	// A failure of the unchanged source may be an accident of the machine, so the program runs again.
-	if (mutant !== undefined || caught === null) results.set(id, part, verdict);
+	if (mutant !== undefined || found.caught === null) results.set(id, part, verdict);
 	return verdict;
 }
 

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { type Bundle, bundle, runBundle } from "./bundle";
 import { mutate } from "./edit";
 import { type Mutant, ROOT, rowOf } from "./mutant";
+import type { Found } from "./results";
 
 /** Folders of `test/core`, in the order in which they run; the folder of the mutant's file comes first. */
 const FOLDERS = ["raft", "journal", "store", "secure", "replica", "client", "client/recipes"] as const;
@@ -18,6 +19,8 @@ export interface TestProgram {
 	readonly files: readonly string[];
 	/** Data that the tests read in addition to their modules, for the fingerprint. */
 	readonly extra: string;
+	/** If it is given, only tests with this title run. */
+	readonly only?: string;
 }
 
 function filesIn(folder: string): string[] {
@@ -52,7 +55,7 @@ export function bundleTests(mutant: Mutant | undefined, program: TestProgram): P
 	// A failed property test is enough, so fast-check does not look for the smallest case.
 	const shrinkless = 'import fc from "fast-check";\nfc.configureGlobal({ endOnFailure: true });\n';
 	const text = shrinkless + program.files.map((file) => `import "./${file}";`).join("\n");
-	return bundle(mutant, program.name, text, program.extra);
+	return bundle(mutant, program.name, text, program.extra + (program.only ?? ""));
 }
 
 interface Failure {
@@ -60,35 +63,35 @@ interface Failure {
 	readonly err: { readonly message?: string };
 }
 
-/** @returns a description of what noticed the mutant; null if all tests passed */
-export async function runTests(
-	mutant: Mutant | undefined,
-	program: TestProgram,
-	built: Bundle,
-): Promise<string | null> {
+/** Runs the tests of a program up to the first one that fails. */
+export async function runTests(mutant: Mutant | undefined, program: TestProgram, built: Bundle): Promise<Found> {
 	const report = built.path.replace(/\.mjs$/, ".json");
 	rmSync(report, { force: true });
 	const mocha = join(ROOT, "node_modules/mocha/bin/mocha.js");
 	const ended = await runBundle(
 		[
 			...[mocha, "--no-config", "--exit", "--bail", "--timeout=0"],
+			...(program.only === undefined ? [] : [`--fgrep=${program.only}`]),
 			...["--reporter=json", "--reporter-option", `output=${report}`, built.path],
 		],
 		SILENCE_SECONDS,
 		mutant === undefined ? {} : { BALSA_FIRST_SCENARIOS: `p${String(rowOf(mutant)).padStart(2, "0")}-` },
 	);
-	if (ended.code === 0) return null;
-	if (ended.isTimedOut) return `${program.name}: no end within ${SILENCE_SECONDS} seconds`;
+	if (ended.code === 0) return { caught: null, count: 0 };
+	if (ended.isTimedOut) return { caught: `${program.name}: no end within ${SILENCE_SECONDS} seconds`, count: 0 };
 	let failures: Failure[] = [];
 	try {
 		failures = JSON.parse(readFileSync(report, "utf8")).failures;
 	} catch {
 		// There is no report: the program died before its end.
 	}
-	if (failures.length === 0) return `${program.name}: ${lastLine(ended.output)}`;
+	if (failures.length === 0) return { caught: `${program.name}: ${lastLine(ended.output)}`, count: 0 };
 	const [{ err, fullTitle }] = failures;
-	if (program.name === "scenarios") return fullTitle.replace("scenarios ", "scenario ");
-	return `${fullTitle}: ${(err.message ?? "").split("\n")[0]}`;
+	const caught =
+		program.name === "scenarios"
+			? fullTitle.replace("scenarios ", "scenario ")
+			: `${fullTitle}: ${(err.message ?? "").split("\n")[0]}`;
+	return { caught, count: 0, killer: { program: program.name, title: fullTitle } };
 }
 
 function lastLine(output: string): string {

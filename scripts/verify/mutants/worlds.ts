@@ -1,16 +1,10 @@
 /** Runs the exhaustive exploration and the simulator as programs that look for one mutant. */
 import { type Bundle, bundle, runBundle } from "./bundle";
 import type { Mutant } from "./mutant";
+import type { Found } from "./results";
 
 /** Longest silence of a program: a seed takes well below a second, and an exploration reports its progress. */
 const SILENCE_SECONDS = 60;
-
-export interface Found {
-	/** A description of what noticed the mutant; null if nothing did. */
-	readonly caught: string | null;
-	/** Number of seeds or states. */
-	readonly count: number;
-}
 
 /** @returns undefined if the program has none of the mutant's files */
 export function bundleExploration(mutant: Mutant | undefined): Promise<Bundle | undefined> {
