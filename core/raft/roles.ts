@@ -17,7 +17,7 @@ import {
 import { NOT_LEADER } from "../reasons";
 import { FAR_ROUNDS } from "./data/claims";
 import { COUNTER_ELECTIONS, COUNTER_TERMS_LED } from "./data/counters";
-import { INDEX_MAX, TERM_MAX, VOTE_REQUEST } from "./data/messages";
+import { INDEX_MAX, TERM_MAX, TRANSFER_VOTE_REQUEST, VOTE_REQUEST } from "./data/messages";
 import { NO_CALL } from "./data/proposals";
 import { isQuorum } from "./data/quorum";
 import {
@@ -149,7 +149,7 @@ export function startPreVote(node: RaftState): void {
 	node.votes = 1 << node.self;
 	node.trace.event(EVENT_PRE_VOTE, node.term, node.log.lastIndex, node.log.lastTerm);
 	if (isQuorum(node.votes, node.voters)) {
-		startElection(node, VOTE_REQUEST, 0);
+		startElection(node, 0);
 		return;
 	}
 	for (let slot = 0; slot < node.voters.count; slot++) {
@@ -159,19 +159,29 @@ export function startPreVote(node: RaftState): void {
 
 /**
  * Enters the next term as a candidate. The vote requests leave when the node's own vote is durable.
- * @param kind VOTE_REQUEST; or TRANSFER_VOTE_REQUEST, with the sequence of the leader's TimeoutNow
+ * @param sequence of the leader's TimeoutNow; 0 if the node stands by itself
  */
-export function startElection(node: RaftState, kind: number, sequence: number): void {
+export function startElection(node: RaftState, sequence: number): void {
 	enterTerm(node, node.term + 1);
 	node.role = CANDIDATE;
 	node.votedFor = node.self;
 	node.votes = 0;
+	node.transfer.obeyed = sequence;
 	node.counters[COUNTER_ELECTIONS]++;
 	restartElectionTimer(node);
 	node.trace.event(EVENT_CANDIDATE, node.term, node.log.lastIndex, node.log.lastTerm);
-	for (let slot = 0; slot < node.voters.count; slot++) {
-		if (slot !== node.self && node.voter[slot] === 1) requestVote(node, kind, slot, sequence);
-	}
+	for (let slot = 0; slot < node.voters.count; slot++) askForVote(node, slot);
+}
+
+/**
+ * Asks a member for its vote, if this node is a candidate and lacks it. Two nodes vote together only after they have
+ * compared their boots (`mayVoteWith`). So the replica calls this again after each HELLO.
+ */
+export function askForVote(node: RaftState, slot: number): void {
+	if (node.role !== CANDIDATE || slot === node.self || node.voter[slot] !== 1) return;
+	if ((node.votes & (1 << slot)) !== 0) return;
+	const { obeyed } = node.transfer;
+	requestVote(node, obeyed === 0 ? VOTE_REQUEST : TRANSFER_VOTE_REQUEST, slot, obeyed);
 }
 
 /** Gives the node's vote in its term to a candidate, and waits for the outcome as a follower. */

@@ -20,6 +20,7 @@ import { firstDrainOrder } from "../raft/hand-over";
 import { Raft } from "../raft/raft";
 import { receive } from "../raft/receive";
 import { recoverConfiguration, recoverEntries, recoverHardState, recoverSnapshot } from "../raft/recovery";
+import { askForVote } from "../raft/roles";
 import { admitUnknownPeer } from "../raft/rules/peers";
 import { wakeGroup } from "../raft/rules/quiescence";
 import { isReceivingSnapshot } from "../raft/rules/snapshot";
@@ -217,8 +218,12 @@ export class Member implements Driver {
 			return slot;
 		}
 		// The tag of a HELLO proves less than the tags of other messages, so only a HELLO may have it.
-		if (kind === HELLO) this.hello.receive(message, frame.helloPlace);
-		else frame.drop(DROP_KIND);
+		if (kind !== HELLO) {
+			frame.drop(DROP_KIND);
+			return NOBODY;
+		}
+		this.hello.receive(message, frame.helloPlace);
+		if (frame.helloPlace !== NOBODY) askForVote(this.raft, frame.helloPlace);
 		return NOBODY;
 	}
 

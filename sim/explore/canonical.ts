@@ -120,6 +120,7 @@ function orders(raft: Raft, isKnown: boolean): void {
 	unused.askedMs = 0;
 	raft.stepDownReason = 0;
 	if (transfer.deadlineMs !== Infinity) transfer.deadlineMs = configuration.electionMsMax;
+	transfer.obeyed = 0;
 	transfer.retryMs = 0;
 	transfer.lastFailedTarget = 0;
 	transfer.vainSinceMs = 0;

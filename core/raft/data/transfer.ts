@@ -9,6 +9,8 @@ export class Transfer {
 	target = NOBODY;
 	/** Leader: sequence of the TimeoutNow that it sent, or 0. It opens no round until the transfer ends. */
 	sequence = 0;
+	/** Candidate: sequence of the TimeoutNow that it obeys; 0 if it stands by itself. */
+	obeyed = 0;
 	/** Leader: when it aborts the transfer, in milliseconds. */
 	deadlineMs = Infinity;
 	/** Target of the last failed transfer, or NOBODY; and the time before which a draining leader does not try again. */

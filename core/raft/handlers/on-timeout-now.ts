@@ -1,7 +1,7 @@
 /**
  * TimeoutNow (thesis §3.10): the leader asks this node to stand for election at once.
  */
-import { type Message, TERM_MAX, TIMEOUT_NOW_SEQUENCE, TRANSFER_VOTE_REQUEST } from "../data/messages";
+import { type Message, TERM_MAX, TIMEOUT_NOW_SEQUENCE } from "../data/messages";
 import { LEADER } from "../data/role";
 import { startElection } from "../roles";
 import { ignore } from "../rules/credibility";
@@ -34,5 +34,5 @@ export function onTimeoutNow(node: RaftState, message: Message): void {
 		ignore(node, message);
 		return;
 	}
-	startElection(node, TRANSFER_VOTE_REQUEST, sequence);
+	startElection(node, sequence);
 }

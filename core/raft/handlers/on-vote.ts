@@ -13,7 +13,6 @@ import {
 	TERM,
 	VOTE_LAST_INDEX,
 	VOTE_LAST_TERM,
-	VOTE_REQUEST,
 	VOTE_RESPONSE_GRANTED,
 } from "../data/messages";
 import { isQuorum } from "../data/quorum";
@@ -50,7 +49,7 @@ export function onPreVoteResponse(node: RaftState, message: Message): void {
 		return;
 	}
 	node.votes |= 1 << message.sender;
-	if (isQuorum(node.votes, node.voters)) startElection(node, VOTE_REQUEST, 0);
+	if (isQuorum(node.votes, node.voters)) startElection(node, 0);
 }
 
 /**

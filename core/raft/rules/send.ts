@@ -108,7 +108,7 @@ export function respondToPreVote(node: RaftState, candidate: number, round: numb
  */
 export function requestVote(node: RaftState, kind: number, slot: number, sequence: number): void {
 	const { fields } = node.outbox;
-	const row = node.outbox.open(kind, slot, node.term, node.persistence.afterTerm());
+	const row = node.outbox.openLatest(kind, slot, node.term, node.persistence.afterTerm());
 	fields[row + VOTE_LAST_INDEX] = node.log.lastIndex;
 	fields[row + VOTE_LAST_TERM] = node.log.lastTerm;
 	fields[row + TRANSFER_VOTE_SEQUENCE] = sequence;

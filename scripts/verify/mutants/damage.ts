@@ -97,4 +97,11 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		why: "the candidate knows that the node's flash is an old image, and gets its second vote of the term",
 		edits: [{ in: "Claims.hasAnswered", find: "this.bootOf(slot) !== 0 || !this.needsAnswers", replace: "true" }],
 	},
+	{
+		id: "128c",
+		name: "a candidate does not ask again for a vote that waited for a HELLO",
+		oracle: "L",
+		why: "a transfer to a member that has just joined leaves the cluster without a leader for an election timeout",
+		edits: [{ in: "Member.receiveOther", find: "frame.helloPlace !== NOBODY", replace: "false" }],
+	},
 ];

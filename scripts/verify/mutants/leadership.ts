@@ -136,7 +136,7 @@ export const LEADERSHIP_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "onTimeoutNow",
-				find: "startElection(node, TRANSFER_VOTE_REQUEST, sequence)",
+				find: "startElection(node, sequence)",
 				replace: "startPreVote(node)",
 			},
 		],

@@ -6,6 +6,8 @@ import assert from "node:assert/strict";
 import { Command, REGISTER } from "../../../core/command";
 import { Configuration, NOBODY, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration";
 import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../../core/limits";
+import { NO_CALL } from "../../../core/raft/data/proposals";
+import { transferLeadership } from "../../../core/raft/rules/transfer";
 import { CHANGE_UNDER_WAY, CONFLICT, DONE, NOT_CAUGHT_UP, NOT_LEADER } from "../../../core/reasons";
 import type { Replica } from "../../../core/replica/replica";
 import { loadSnapshot } from "../../../core/replica/snapshots";
@@ -153,6 +155,23 @@ function memberRoleOf(node: SimulatedNode): number {
 }
 
 describe("members of whole replicas", () => {
+	for (const isDeaf of [false, true]) {
+		it(`vote for a board that has just joined${isDeaf ? ", and that only the leader has heard so far" : ""}`, () => {
+			const cluster = new Cluster(5);
+			const { world } = cluster;
+			const followers = world.nodes.filter((node) => node !== world.leader());
+			const board = world.join();
+			world.boot(board);
+			if (isDeaf) for (const { address } of followers) world.links.cut(board.address, address);
+			cluster.add(board, null);
+			world.calm();
+			const { raft } = cluster.awaitLeader().member ?? assert.fail();
+			assert.equal(transferLeadership(raft, raft.configuration.slotOf(board.id), NO_CALL), DONE);
+			cluster.pass(2 * raft.configuration.heartbeatMs);
+			assert.equal(world.leader()?.id, board.id);
+		});
+	}
+
 	it("accept a blank board, which gets the whole state from the leader", () => {
 		const cluster = new Cluster(3);
 		cluster.write(20);
