@@ -53,6 +53,12 @@ export const U48_MAX = 0xffffffffffff;
 const INTEGERS: readonly number[] = Object.freeze([0, 3, 3, 3, 4, 3, 4, 3, 3, 4, 4, 4, 2, 3]);
 export const STRINGS: readonly number[] = Object.freeze([0, 0, 2, 1, 2, 0, 2, 2, 1, 0, 0, 0, 0, 0]);
 
+/** @returns true for an operation that may add a value or a lease */
+export function mayAdd(operation: number): boolean {
+	const isPut = operation === PUT || operation === COMPARE_AND_PUT || operation === PUT_LEASED;
+	return isPut || operation === TRANSACTION || operation === GRANT;
+}
+
 /** Columns of a command's row. First the integers, in the order of the command. */
 export const SESSION = 1;
 export const SEQUENCE = 2;

@@ -76,6 +76,13 @@ export function compare(
 export function isFilled(bytes: Uint8Array, offset: number, length: number, value: number): boolean {
 	check(bytes, offset, length);
 	checkByte(value);
-	for (let i = 0; i < length; i++) if (bytes[offset + i] !== value) return false;
+	let i = 0;
+	// A view pays for itself on long ranges.
+	if (length >= 256 && bytes[offset] === value) {
+		const view = new DataView(bytes.buffer, bytes.byteOffset + offset, length);
+		const word = Math.imul(value, 0x01010101);
+		while (i + 8 <= length && view.getInt32(i, true) === word && view.getInt32(i + 4, true) === word) i += 8;
+	}
+	for (; i < length; i++) if (bytes[offset + i] !== value) return false;
 	return true;
 }

@@ -84,6 +84,8 @@ export const LEADER_SILENT = 226;
 export const TOO_LONG_FOR_PATH = 227;
 /** The node has as many watches as it can hold. Another node may have room. */
 export const WATCH_LIMIT = 228;
+/** The flash of the leader is worn out, so it takes no command that adds data. It hands over as soon as it can. */
+export const FLASH_WORN = 229;
 
 /**
  * The node refuses to serve: it has other limits than the other nodes, or was formatted with other members. Any other
@@ -143,6 +145,7 @@ const NAMES: { readonly [reason: number]: string } = Object.freeze({
 	[LEADER_SILENT]: "LEADER_SILENT",
 	[TOO_LONG_FOR_PATH]: "TOO_LONG_FOR_PATH",
 	[WATCH_LIMIT]: "WATCH_LIMIT",
+	[FLASH_WORN]: "FLASH_WORN",
 	[OTHER_LIMITS]: "OTHER_LIMITS",
 	[OTHER_MEMBERS]: "OTHER_MEMBERS",
 	[STATE_DIFFERS]: "STATE_DIFFERS",

@@ -38,6 +38,12 @@ export interface StateMachine {
 	check(bytes: Uint8Array, offset: number, length: number): number;
 
 	/**
+	 * Says whether a command that has passed `check` may add data. A leader whose flash is worn out refuses those. Without
+	 * this method it refuses none.
+	 */
+	adds?(bytes: Uint8Array, offset: number, length: number): boolean;
+
+	/**
 	 * Applies the committed entry `index`, which follows the one applied last.
 	 * @param type ENTRY_COMMAND: `bytes[offset, +length)` is a command that has passed `check` on a leader. Any other type
 	 * only moves `appliedIndex`

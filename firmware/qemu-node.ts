@@ -4,7 +4,7 @@ import { PROFILE_M } from "../core/limits";
 import { Replica } from "../core/replica/replica";
 import type { StateMachine } from "../core/state-machine";
 import { NATIVE_CIPHER } from "../platform/native/cipher";
-import { print } from "../platform/qemu/board";
+import { address, print } from "../platform/qemu/board";
 import { BoardClock } from "../platform/qemu/clock";
 import { BoardEntropy } from "../platform/qemu/entropy";
 import { BoardFlash } from "../platform/qemu/flash";
@@ -26,6 +26,7 @@ export function bootNode(machine: StateMachine | null): Replica {
 		trace,
 		gauges: new BoardGauges(),
 		cipher: NATIVE_CIPHER,
+		id: address() % 0x100,
 	};
 	const replica = new Replica(ports, PROFILE_M, machine);
 	const { journalStatus, member } = replica;

@@ -14,9 +14,10 @@ export function footprint(root: object): number {
 			total += thing.byteLength;
 			continue;
 		}
-		for (const [key, value] of Object.entries(thing)) {
+		for (const key in thing) {
 			// Ports belong to the platform, which here is the simulator.
-			if (key === "ports" || key === "network" || key === "flash" || key === "trace") continue;
+			if (key === "ports" || key === "network" || key === "flash" || key === "chip" || key === "trace") continue;
+			const value = (thing as { readonly [key: string]: unknown })[key];
 			total++;
 			if (typeof value !== "object" || value === null || seen.has(value)) continue;
 			seen.add(value);

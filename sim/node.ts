@@ -129,6 +129,10 @@ export class SimulatedNode {
 	isWiped = false;
 	/** True from the moment at which a fault erased the node's promises until its next incarnation votes. */
 	isForgetful = false;
+	/** True from the moment at which a program may go astray until a boot has judged the flash. */
+	hasStrays = false;
+	/** True if a fault of the flash allows one stop with FLASH_WORN. The next boot must get further. */
+	mayStop = false;
 	/** The incarnation whose promises were erased, or 0. */
 	forgotten = 0;
 	/** True if the node's newest snapshot has rotted, so that it may start from the older one. */

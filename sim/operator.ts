@@ -55,7 +55,7 @@ export class Operator {
 
 	/** Call this with every event of a node. An order to drain may arrive late, but it takes effect only once. */
 	traced(node: SimulatedNode, event: number, isDraining: boolean): void {
-		if (node.drainsByFault) return;
+		if (node.drainsByFault || node.replica?.member?.requests.isWorn) return;
 		const order = node.replica?.member?.raft.drainOrder ?? 0;
 		// If a node followed a late copy of an old order, its latest order would be one that the operator never gave.
 		if (event === EVENT_DRAIN && isDraining && !this.issued.has(node.id * 0x10000 + order))

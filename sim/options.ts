@@ -10,7 +10,7 @@ import { STORAGE_RESERVE_BYTES } from "../core/raft/data/proposals";
 
 import { pairBytes } from "../core/store/capacity";
 import { configurationBytesMax } from "../core/wire/configuration";
-import { FAULTS, type FaultChoice, type FaultName, LATER_FAULTS, SPECIAL_FAULTS } from "./faults/names";
+import { FAULTS, type FaultChoice, type FaultName, FORGETTING_FAULTS, SPECIAL_FAULTS } from "./faults/names";
 import { CALM, type NetworkFaults } from "./links";
 import { Random } from "./random";
 import { drawServices, mayJump, type ServiceOptions } from "./service-options";
@@ -119,8 +119,9 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 		// there boards are wiped as their next incarnation, and with witnesses, because the board may be the only one
 		// that stores committed entries.
 		faults: withWear(seed, forgets ? withForgetting(faults) : faults, overrides).filter((name) => {
+			if (overrides.without?.includes(name)) return false;
 			if (name === "change among the dead") return changesMembers;
-			if (name === "forgotten promises" || name === "restored image") return isSteady;
+			if (FORGETTING_FAULTS.includes(name)) return isSteady;
 			return mayJump(services, overrides, name) && !((changesMembers || witnesses > 0) && name === "wiped flash");
 		}),
 		network,
@@ -139,16 +140,17 @@ function mayForget(seed: number, faults: readonly FaultName[], overrides: Overri
 	return faults.length > 0 && new Random(seed ^ 0x68e31da4).chance(250);
 }
 
-/** Adds a sector that is worn out, in some runs. */
+/** Adds the faults of a flash that is worn out, in some runs. */
 function withWear(seed: number, faults: readonly FaultName[], overrides: Overrides): readonly FaultName[] {
-	if (overrides.only !== undefined || overrides.without?.includes("stuck sector")) return faults;
-	return faults.length > 0 && new Random(seed ^ 0x3c6ef372).chance(250) ? [...faults, "stuck sector"] : faults;
+	if (overrides.only !== undefined || faults.length === 0) return faults;
+	const random = new Random(seed ^ 0x3c6ef372);
+	return [...faults, ...(["stuck sector", "lost write"] as const).filter(() => random.chance(250))];
 }
 
 /** Leaves out the faults that destroy data in another way: together they could destroy every copy of an entry. */
 function withForgetting(faults: readonly FaultName[]): FaultName[] {
 	const destroys: readonly FaultName[] = ["rot", "wiped flash", "other limits", "other members"];
-	return [...faults.filter((name) => !destroys.includes(name)), "forgotten promises", "restored image"];
+	return [...faults.filter((name) => !destroys.includes(name)), ...FORGETTING_FAULTS];
 }
 
 /** Usually the limits are so tight that a run reaches each of them often. */
@@ -199,8 +201,7 @@ function drawFaults(random: Random, overrides: Overrides): FaultName[] {
 	for (const name of FAULTS) if (random.chance(share)) chosen.push(name);
 	const { only, wildClocks, without } = overrides;
 	if (wildClocks && !chosen.includes("clock rate")) chosen.push("clock rate");
-	const named =
-		only === undefined ? chosen : [...FAULTS, ...SPECIAL_FAULTS, ...LATER_FAULTS].filter((name) => only.includes(name));
+	const named = only === undefined ? chosen : [...FAULTS, ...SPECIAL_FAULTS].filter((name) => only.includes(name));
 	return named.filter((name) => !without?.includes(name));
 }
 

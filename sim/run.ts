@@ -25,7 +25,7 @@ import type { SimulatedNode } from "./node";
 import type { Options } from "./options";
 import { Probe } from "./probe";
 import { outcomesOf, type Report } from "./report";
-import { hasReturned, noteReturns } from "./returns";
+import { hasReturned, judgeStrays, noteReturns, restartWithStrays } from "./returns";
 import { awaitRightStates } from "./right-states";
 import { survivors } from "./survivors";
 import { RunTrace } from "./trace";
@@ -213,6 +213,7 @@ class Run implements Watcher {
 	/** Waits until all nodes that have forgotten their promises vote again. */
 	private awaitReturns(): void {
 		const { world } = this;
+		restartWithStrays(world);
 		if (!world.nodes.some((node) => node.isForgetful)) return;
 		world.calm();
 		this.gather();
@@ -300,11 +301,9 @@ class Run implements Watcher {
 
 	private checkEnd(node: SimulatedNode): void {
 		this.count(node);
+		if (node.isWiped) return;
 		const member = node.replica?.member;
-		if (member === null || member === undefined) {
-			if (!node.isWiped) throw new Error(`node ${node.id} does not run: ${node.failure}`);
-			return;
-		}
+		if (!member) throw new Error(`node ${node.id} does not run: ${node.failure}`);
 		this.invariants.checkFootprint(node, member);
 		// A late copy of an answered request opens a new call. If it waits for what never comes, it ends at its time limit.
 		const isFree = () => member.requests.calls.count === 0;
@@ -326,6 +325,7 @@ class Run implements Watcher {
 	// Watcher.
 	booted(node: SimulatedNode): void {
 		if (hasReturned(node)) this.renewed(node);
+		judgeStrays(node);
 		this.say(node, `boots for the ${node.boots}. time`);
 		this.attendance.booted(node);
 		this.invariants.booted(node);

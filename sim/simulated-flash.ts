@@ -36,7 +36,7 @@ export function cutsProgram(fault: string): boolean {
 
 /** True for a power cut in the middle of a flash operation. */
 export function isTear(fault: string): fault is TornFault {
-	return TORN_FAULTS.some((tear) => tear === fault);
+	return (TORN_FAULTS as readonly string[]).includes(fault);
 }
 
 /** Faults of a program that nobody reports. */
@@ -65,8 +65,8 @@ export class SimulatedFlash extends MemoryFlash {
 	onSilentFault: ((fault: SilentFault) => void) | null = null;
 	/** Sectors that ignore programs and erases. */
 	readonly stuck = new Set<number>();
-	/** The next program from this offset on is lost. */
-	private losesFrom = Infinity;
+	/** The next program is lost. */
+	private losesNext = false;
 	/** The next program goes astray between two of these offsets; empty if it does not. */
 	private regions: readonly number[] = [];
 	/** Units with bytes of misdirected programs, by their offsets. */
@@ -99,8 +99,8 @@ export class SimulatedFlash extends MemoryFlash {
 		this.onOperation?.(false, offset);
 		if (this.armed !== "" && !cutsErase(this.armed) && this.skip-- === 0) this.cutAt = this.operations;
 		if (this.isIgnored(offset)) return;
-		if (offset >= this.losesFrom) {
-			this.losesFrom = Infinity;
+		if (this.losesNext) {
+			this.losesNext = false;
 			this.onSilentFault?.("lost write");
 			return;
 		}
@@ -148,9 +148,9 @@ export class SimulatedFlash extends MemoryFlash {
 		return offset;
 	}
 
-	/** The next program reports success and does nothing. @param from it must be at this offset or behind it */
-	loseNext(from = 0): void {
-		this.losesFrom = from;
+	/** The next program reports success and does nothing. */
+	loseNext(): void {
+		this.losesNext = true;
 	}
 
 	/** The next program goes to another blank place of its region. @param regions where each begins, and the end */
@@ -178,7 +178,7 @@ export class SimulatedFlash extends MemoryFlash {
 
 	/** Cancels planned cuts and misdirected programs; stuck sectors stay stuck. */
 	disarm(): void {
-		this.losesFrom = Infinity;
+		this.losesNext = false;
 		this.regions = [];
 		this.cutAt = NEVER;
 		this.armed = "";

@@ -5,18 +5,17 @@
  */
 import { Configuration, DRIFT_PER_MILLE, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../core/configuration";
 import type { Identity } from "../core/journal/identity";
-import type { Limits } from "../core/limits";
-import type { Cipher, Entropy, Gauges, Trace } from "../core/ports";
+import { FLASH_WORN } from "../core/journal/medium";
+import type { Entropy, Gauges, Trace } from "../core/ports";
 import { speaks } from "../core/raft/data/levels";
 import { LEADER } from "../core/raft/data/role";
 import { formatNode, joiningConfiguration } from "../core/replica/format";
 import type { NodePorts } from "../core/replica/node-ports";
 import { Replica } from "../core/replica/replica";
-import type { StateMachine } from "../core/state-machine";
 import { Store } from "../core/store/store";
 import { SECOND_BUILD, SECOND_LEVEL, teachSecondLevel } from "./builds";
 import { EventQueue } from "./events";
-import { Links, type MessageFault, type NetworkFaults } from "./links";
+import { Links, type MessageFault } from "./links";
 import { type Datagram, SimulatedNetwork } from "./network";
 import { SimulatedNode } from "./node";
 import { pathBytesMin, SEAL_BYTES } from "./path-bytes";
@@ -25,6 +24,7 @@ import { Router } from "./router";
 import { SECRET } from "./sealing";
 import { SimulatedFlash } from "./simulated-flash";
 import { writeInPieces } from "./store/pieces";
+import type { WorldOptions } from "./world-options";
 
 export type { SimulatedNode } from "./node";
 
@@ -39,34 +39,6 @@ const RECOVERY_MS_MAX = 100;
 const SECTOR_BYTES = 4096;
 /** Where there are witnesses: of 1000 boards that are formatted to be added, this many are witnesses. */
 const WITNESS_PERMILLE = 400;
-
-export interface WorldOptions {
-	readonly seed: number;
-	readonly nodes: number;
-	/** Number of witnesses, which are the last nodes; default 0. */
-	readonly witnesses?: number;
-	/** Number of further boards, which were formatted to be added. */
-	readonly spares?: number;
-	readonly limits: Limits;
-	readonly flashBytes: number;
-	/** Sector size of the flash, default 4096. */
-	readonly sectorBytes?: number;
-	readonly network: NetworkFaults;
-	/** Settings of the configuration; default off. */
-	readonly leaseMs?: number;
-	readonly driftPerMille?: number;
-	readonly quietAfterMs?: number;
-	/** Clocks do not count pauses; the drivers report them. */
-	readonly uncountedPauses?: boolean;
-	/** Priorities by id - 1; default 0. */
-	readonly priorities?: readonly number[];
-	/** Longest election timeout of the configuration; default the usual one. */
-	readonly electionMsMax?: number | undefined;
-	/** If it is given, the cluster has a key, and this seals its frames. */
-	readonly cipher?: Cipher;
-	/** Makes the state machine of a node at each of its starts; default the key-value store. */
-	readonly machine?: () => StateMachine;
-}
 
 /** Observes the world; it hears of things that have already happened. It may throw an error if they are wrong. */
 export interface Watcher {
@@ -351,8 +323,16 @@ export class World {
 		this.wake(node, Math.max(node.clock.inWorldTime(idleMs), 1));
 	}
 
-	/** True if the node stopped for the one allowed reason: its first-level build met a cluster of the second level. */
+	/**
+	 * True if the node stopped for an allowed reason. Either its flash got a new fault since the last such stop, and it
+	 * restarts as a board does. Or its first-level build met a cluster of the second level.
+	 */
 	private hasStopped(node: SimulatedNode, error: unknown): boolean {
+		if (node.mayStop && error instanceof Error && error.message.endsWith(FLASH_WORN)) {
+			node.mayStop = false;
+			this.after(0, () => node.replica === null && this.boot(node));
+			return true;
+		}
 		const isLevel = error instanceof Error && error.message.endsWith("of a level that this build does not speak");
 		if (!isLevel || this.onLevelStop === null || speaks(node.build, SECOND_LEVEL)) return false;
 		this.onLevelStop(node);

@@ -95,6 +95,8 @@ export class Call {
 	 * the call had no effect.
 	 */
 	reason = UNREACHABLE;
+	/** If the time ran out: why the last attempt failed, although an earlier one may have had an effect. Else DONE. */
+	lastRefusal = DONE;
 	/** Id of the member that answered, 0 if none did. */
 	member = 0;
 	/** Id of the leader that the answering node knows, 0 if it knows none. */
@@ -157,6 +159,7 @@ export class Call {
 		this.index = 0;
 		this.sequence = 0;
 		this.attempts = 0;
+		this.lastRefusal = DONE;
 		this.member = 0;
 		this.leader = 0;
 		this.term = 0;

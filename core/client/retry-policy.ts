@@ -8,6 +8,7 @@ import {
 	BUSY,
 	CHANGE_UNDER_WAY,
 	DONE,
+	FLASH_WORN,
 	isRefusal,
 	LEVEL_NOT_SPOKEN,
 	LOG_FULL,
@@ -99,6 +100,7 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 			attempts.rest(call, place, TRANSFERRING_REST_MS);
 			return;
 		case BUSY:
+		case FLASH_WORN:
 		case LOG_FULL:
 		case NOT_READY:
 			// Mark: a client gets the answer that the leader is busy or its log is full
@@ -163,6 +165,7 @@ export function onDeadline(attempts: Attempts, call: Call): void {
 	const isWrite = operation === OPERATION_WRITE || operation === OPERATION_CHANGE;
 	const isOrder = operation === OPERATION_TRANSFER || operation === OPERATION_DRAIN;
 	const mayHaveHappened = (isWrite || isOrder) && call.attempts > 0;
+	call.lastRefusal = call.reason;
 	if (mayHaveHappened && call.command === CLOSE) attempts.session.gone();
 	attempts.answer(call, mayHaveHappened ? OUTCOME_UNKNOWN : endReason(call));
 }

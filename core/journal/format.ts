@@ -16,8 +16,8 @@ import { READY } from "./status";
 import { RETURNED, Superblock } from "./superblock";
 
 /**
- * Writes the first journal of a node: its first snapshot, then everything else. Each step erases the sectors that it
- * writes to, so it can be repeated from its beginning.
+ * Writes the first journal of a node. Each step erases the sectors that it writes to, so it can be repeated from its
+ * beginning.
  */
 export class Formatter {
 	readonly snapshots: SnapshotSlots;
@@ -42,7 +42,7 @@ export class Formatter {
 	erase(first: number): void {
 		const { flash } = this.medium;
 		for (let place = first * flash.sectorSize; place < flash.size; place += flash.sectorSize)
-			// Each region erases its sectors again before it writes to them, and the log can do without one.
+			// Each region erases its sectors again before it writes to them, and a spare replaces a worn one.
 			if (!this.medium.isBlank(place, flash.sectorSize)) this.medium.tryErase(place, REGION_FORMAT);
 	}
 
@@ -67,17 +67,22 @@ export class Formatter {
 		return this.snapshots.recover(NOT_FOUND, NOT_FOUND) === READY;
 	}
 
+	/** Writes hard state of term 0. It can note a worn sector from then on. Call it before `finish`. */
+	createHardState(): void {
+		const hardState = new HardState(this.medium, this.layout);
+		hardState.create();
+		this.medium.useSpare(hardState);
+	}
+
 	/**
-	 * Writes hard state of term 0, an empty log and, last, the superblocks: from then on the flash belongs to this node.
+	 * Writes an empty log and, last, the superblocks: from then on the flash belongs to this node.
 	 * @param isWitness true for a node that keeps no state
 	 * @param flags of the superblock
 	 * @param secrets the cluster's keys; by default those that the flash has
 	 */
 	finish(isWitness: boolean, flags = 0, secrets: Secrets = readSecrets(this.medium.flash)): void {
 		const { identity, layout, medium } = this;
-		const hardState = new HardState(medium, layout);
-		hardState.create();
-		new Log(medium, layout, this.limits, hardState).create();
+		new Log(medium, layout, this.limits).create();
 		const superblock = new Superblock();
 		superblock.clusterHigh = identity.clusterHigh;
 		superblock.clusterLow = identity.clusterLow;
@@ -115,8 +120,11 @@ export function format(
 	// A sector that reads as blank may be half erased by an earlier format that was cut off. So the steps below erase the
 	// sectors that they write to, and later boots erase the others before they use them.
 	formatter.erase((flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS);
-	formatter.snapshots.begin(0, 0);
-	formatter.writeSnapshot(stream, stream.length);
-	assert(formatter.snapshots.finish(stream.length, hash), "the first snapshot does not read back");
+	formatter.createHardState();
+	// The medium stops the node after a few failures.
+	do {
+		formatter.snapshots.begin(0, 0);
+		formatter.writeSnapshot(stream, stream.length);
+	} while (!formatter.snapshots.finish(stream.length, hash));
 	formatter.finish(isWitness, flags, secrets);
 }

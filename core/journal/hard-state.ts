@@ -19,8 +19,8 @@
  * "Packed sector" is the number of a sector of the log, and "packed end" is the offset at which it ends. It replaces the
  * sectors from that number to "log sector" (packing.ts). Both fields are blank if there is none.
  *
- * "Worn sector" is the place of a sector in the log's region that no longer keeps data. A spare sector is used instead
- * (ring.ts). The field is blank if there is none.
+ * "Worn sector" no longer keeps data, and is counted from the first sector of the log. A spare sector is used instead
+ * (medium.ts). The field is blank if there is none.
  *
  * The sequence number says in which slot a write stands, in both copies. If the power failed during a program, its slot
  * may read as blank now and as something else later. So each boot skips a number, and erases the sectors that it
@@ -79,7 +79,7 @@ export class HardState {
 	/** Sequence number of a packed sector that is not in its place yet, and the offset at which it ends. */
 	packedSector = NOT_FOUND;
 	packedEnd = NOT_FOUND;
-	/** Place in the log's region of a sector that a spare one replaces. */
+	/** The sector that a spare one replaces, counted from the first sector of the log. */
 	wornSector = NOT_FOUND;
 
 	private readonly medium: Medium;
@@ -177,7 +177,7 @@ export class HardState {
 		this.save();
 	}
 
-	/** Writes that a spare sector replaces a sector of the log. @param place in the log's region, in sectors */
+	/** Writes that a spare sector replaces another one. @param place as `wornSector` */
 	noteWorn(place: number): void {
 		this.wornSector = place;
 		if (this.isSettled) this.save();
@@ -262,8 +262,7 @@ export class HardState {
 		}
 		const place = this.placeOf(copy, this.sequence);
 		this.view.setUint32(CRC_AT, this.checksum(this.stage, place), true);
-		medium.program(place, this.stage, 0, SLOT_BYTES);
-		return medium.matches(place, this.stage, 0, SLOT_BYTES);
+		return medium.write(place, this.stage, 0, SLOT_BYTES);
 	}
 
 	/**

@@ -2,8 +2,8 @@
  * The journal of one node on its flash: identity, hard state, log and two snapshots. A call that writes returns when
  * its bytes were read back and are durable: there is no separate "sync".
  *
- * The replica calls `prepare` once a turn, so every other call finds its sectors erased. A failed read-back stops the
- * node by an assertion: the node never repeats a failed write and then acknowledges it (pitfall 66).
+ * The replica calls `prepare` once a turn, so every other call finds its sectors erased. Bytes that do not read back
+ * go elsewhere, or stop the node: it never acknowledges them (pitfall 66).
  */
 import { assert } from "../assert";
 import type { HardState } from "./hard-state";

@@ -23,6 +23,8 @@ export const HARD_STATES = Object.freeze({
 	hardStateA: SUPERBLOCK_SECTORS,
 	hardStateB: SUPERBLOCK_SECTORS + HARD_STATE_SECTORS,
 });
+/** The first sector of the log. Everything before it has two copies. */
+export const LOG_SECTOR = SUPERBLOCK_SECTORS + 2 * HARD_STATE_SECTORS;
 const SPARE_SECTORS = 2;
 /** Two sectors of reserve, two that are erased ahead, and two that hold entries. */
 const LOG_SECTORS_MIN = 6;
@@ -78,7 +80,7 @@ export class Layout {
 	readonly logSectors: number;
 	readonly snapshots: number;
 	readonly snapshotSectors: number;
-	/** The log is packed there (packing.ts). The spare sector behind it takes the place of a worn sector of the log. */
+	/** The log is packed there (packing.ts). The spare sector behind it takes the place of a worn one. */
 	readonly spare: number;
 
 	/** @param snapshotSectors sectors of one slot, from `planLayout` or from the superblock */
@@ -87,20 +89,16 @@ export class Layout {
 		this.sectors = flash.size / flash.sectorSize;
 		this.hardStateA = HARD_STATES.hardStateA;
 		this.hardStateB = HARD_STATES.hardStateB;
-		this.log = this.hardStateB + HARD_STATE_SECTORS;
+		this.log = LOG_SECTOR;
 		this.snapshotSectors = snapshotSectors;
 		this.snapshots = this.sectors - SPARE_SECTORS - 2 * snapshotSectors;
 		this.logSectors = this.snapshots - this.log;
 		this.spare = this.sectors - SPARE_SECTORS;
 	}
 
-	/**
-	 * @param worn place in the log's region of the sector that is worn out; any other number if there is none
-	 * @returns bytes from the start of the flash to the sector of the log with this sequence number
-	 */
-	placeInLog(sequence: number, worn: number): number {
-		const at = sequence % this.logSectors;
-		return (at === worn ? this.spare + 1 : this.log + at) * this.sectorSize;
+	/** @returns bytes from the start of the flash to the sector of the log with this sequence number */
+	placeInLog(sequence: number): number {
+		return (this.log + (sequence % this.logSectors)) * this.sectorSize;
 	}
 
 	/** @returns true when no region is too small */

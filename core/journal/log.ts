@@ -6,9 +6,7 @@ import { assert } from "../assert";
 import { compare, copy, crc32c, fill } from "../bytes";
 import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry";
 import type { Limits } from "../limits";
-import type { Flash } from "../ports";
 import { FaultyEntries } from "./faulty-entries";
-import type { HardState } from "./hard-state";
 import {
 	type Layout,
 	PROGRAM_UNIT,
@@ -60,7 +58,6 @@ export class Log {
 	chain = 0;
 
 	private readonly medium: Medium;
-	private readonly flash: Flash;
 	private readonly sectorSize: number;
 	private headPlace = 0;
 	private headSeed = 0;
@@ -75,10 +72,9 @@ export class Log {
 	private readonly words: Uint32Array;
 	private readonly four = new Uint8Array(4);
 
-	constructor(medium: Medium, layout: Layout, limits: Limits, hardState: HardState) {
+	constructor(medium: Medium, layout: Layout, limits: Limits) {
 		this.medium = medium;
-		this.flash = medium.flash;
-		this.ring = new Ring(medium, layout, hardState);
+		this.ring = new Ring(medium, layout);
 		this.sectorSize = medium.sectorSize;
 		this.sectorRoom = sectorRoomBytes(limits, this.sectorSize);
 		this.stage = new Uint8Array(recordBytesMax(limits, medium.sectorSize));
@@ -182,7 +178,7 @@ export class Log {
 		length: number,
 	): void {
 		if (length > this.room) assert(false, "a record passes the end of its sector");
-		const { flash, medium, stage, words } = this;
+		const { medium, stage, words } = this;
 		const at = this.headOffset;
 		const padded = (length + PROGRAM_UNIT - 1) & -PROGRAM_UNIT;
 		const body = RECORD_HEADER_BYTES + padded;
@@ -214,7 +210,7 @@ export class Log {
 		medium.programs += 2;
 		medium.programmedBytes += total;
 		medium.cached = NO_RECORD;
-		const { scratch } = medium;
+		const { flash, scratch } = medium;
 		flash.program(place, stage, 0, body);
 		flash.read(place, scratch, 0, body);
 		let isWritten = compare(scratch, 0, body, stage, 0, body) === 0;
@@ -253,8 +249,8 @@ export class Log {
 		length: number,
 	): void {
 		const { medium, ring } = this;
-		// A packed copy of a sector has no next one: the boot tries again.
-		if (this.headPlace !== ring.placeOf(ring.headSequence)) medium.failReadBack();
+		// A full log has no next sector, and neither has a packed copy. The next boot packs the log.
+		if (ring.freeSectors === 0 || this.headPlace !== ring.placeOf(ring.headSequence)) medium.failReadBack();
 		medium.countReadBack();
 		this.openSector();
 		this.write(type, count, firstIndex, term, bytes, offset, length);
@@ -301,12 +297,7 @@ export class Log {
 		const next = ring.take();
 		const firstIndex = this.lastIndex + 1;
 		const crc = writeSectorHeader(stage, this.view, medium.seed, next, firstIndex, this.lastTerm, this.chain);
-		for (let tries = 1; ; tries++) {
-			medium.program(ring.placeOf(next), stage, 0, SECTOR_HEADER_BYTES);
-			if (medium.matches(ring.placeOf(next), stage, 0, SECTOR_HEADER_BYTES)) break;
-			medium.countReadBack();
-			ring.renew(next, tries);
-		}
+		medium.beginSector(ring.placeOf(next), stage, SECTOR_HEADER_BYTES);
 		this.leave();
 		this.enter(next, firstIndex, crc);
 	}

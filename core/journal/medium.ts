@@ -1,10 +1,12 @@
 /**
  * The flash, with what every part of the journal needs: a scratch buffer for reads, the seed of all checksums, and
- * counters.
+ * counters. It also replaces a sector that is worn out (decision 29).
  */
 import { assert } from "../assert";
 import { compare, isFilled } from "../bytes";
 import type { Flash } from "../ports";
+import { LOG_SECTOR } from "./layout";
+import { SparedFlash } from "./spared-flash";
 
 /**
  * A byte of erased flash. A sector whose erase was cut off may read as blank now and as something else later. So a
@@ -28,8 +30,19 @@ export const REGION_HARD_STATE = 2;
 export const REGION_FORMAT = 3;
 export const REGIONS = 4;
 
+/** Keeps on flash which sector is worn out: the hard state does. */
+interface WearNotes {
+	/** Counted from the first sector of the log; beyond the flash if none is worn out. */
+	readonly wornSector: number;
+	noteWorn(sector: number): void;
+}
+
 export class Medium {
-	readonly flash: Flash;
+	/** The driver's flash. */
+	readonly chip: Flash;
+	/** The same; or with the spare sector in place of a worn one. */
+	flash: Flash;
+	private notes: WearNotes | null = null;
 	readonly sectorSize: number;
 	/** Has room for the longest record. Code that fills it must set `cached`. */
 	readonly scratch: Uint8Array;
@@ -52,11 +65,34 @@ export class Medium {
 	readBacksFailed = 0;
 
 	constructor(flash: Flash, scratchBytes: number) {
+		this.chip = flash;
 		this.flash = flash;
 		this.sectorSize = flash.sectorSize;
 		this.scratch = new Uint8Array(scratchBytes);
 		this.scratchView = new DataView(this.scratch.buffer);
 		this.scratchWords = new Uint32Array(this.scratch.buffer, 0, scratchBytes >> 2);
+	}
+
+	/** True once the spare sector is in use. Sectors wear alike, so the next one may fail soon, and then the node stops. */
+	get isWorn(): boolean {
+		return this.flash !== this.chip;
+	}
+
+	/** Uses the spare sector as the notes say, and lets it replace a sector from now on. */
+	useSpare(notes: WearNotes): void {
+		this.notes = notes;
+		const worn = (LOG_SECTOR + notes.wornSector) * this.sectorSize;
+		if (worn < this.chip.size) this.flash = new SparedFlash(this.chip, worn);
+	}
+
+	/** Puts the erased spare sector in place of the one at `place`, whose content is lost. Without a spare the node stops. */
+	replace(place: number, region: number): void {
+		const { chip, notes, sectorSize } = this;
+		const sector = Math.floor(place / sectorSize) - LOG_SECTOR;
+		assert(notes !== null && sector >= 0 && !this.isWorn && this.tryErase(chip.size - sectorSize, region), FLASH_WORN);
+		// Mark: a sector is worn out, and the spare one takes its place
+		notes.noteWorn(sector);
+		this.useSpare(notes);
 	}
 
 	/** Reads to the start of the scratch buffer. */
@@ -80,6 +116,36 @@ export class Medium {
 		if (!this.matches(place, source, offset, length)) this.failReadBack();
 	}
 
+	/**
+	 * Programs whole units and reads them back. It repeats a program that had no effect, once.
+	 * @returns false when the flash reads back other bytes
+	 */
+	write(place: number, source: Uint8Array, offset: number, length: number): boolean {
+		this.program(place, source, offset, length);
+		if (this.matches(place, source, offset, length)) return true;
+		if (!this.isBlank(place, length)) return false;
+		this.program(place, source, offset, length);
+		return this.matches(place, source, offset, length);
+	}
+
+	/** Writes the first bytes of an erased sector of the log. If that fails after another erase too, the sector is worn out. */
+	beginSector(place: number, source: Uint8Array, length: number): void {
+		for (let tries = 1; !this.write(place, source, 0, length); tries++) {
+			this.countReadBack();
+			if (tries % 2 === 0) this.replace(place, REGION_LOG);
+			else this.erase(place, REGION_LOG);
+		}
+	}
+
+	/**
+	 * Programs a page of a snapshot, which the caller reads back as a whole. After a failure each page is read back too,
+	 * to find the worn sector. Only files have pages that are longer than the scratch buffer.
+	 */
+	programPage(place: number, source: Uint8Array, offset: number, length: number): void {
+		if (this.readBacksFailed === 0 || length > this.scratch.length) this.program(place, source, offset, length);
+		else if (!this.write(place, source, offset, length)) this.replace(place, REGION_SNAPSHOT);
+	}
+
 	/** @returns true when the flash reads back those bytes */
 	matches(place: number, source: Uint8Array, offset: number, length: number): boolean {
 		this.load(place, length);
@@ -97,12 +163,12 @@ export class Medium {
 		assert(this.readBacksFailed <= READ_BACKS_MAX, FLASH_WORN);
 	}
 
-	/** Erases a sector, and once more if it is not blank then. This boot may program it from now on. */
+	/** Erases a sector, or replaces it if it does not get blank. This boot may program it from now on. */
 	erase(place: number, region: number): void {
-		if (!this.tryErase(place, region)) assert(false, FLASH_WORN);
+		if (!this.tryErase(place, region)) this.replace(place, region);
 	}
 
-	/** As `erase`. @returns false if the sector does not get blank */
+	/** Erases a sector, and once more if it is not blank then. @returns false if it does not get blank */
 	tryErase(place: number, region: number): boolean {
 		this.eraseOnce(place, region);
 		if (this.isBlank(place, this.sectorSize)) return true;

@@ -66,13 +66,14 @@ export function openJournal(
 	if (hardStateStatus !== READY) return hardStateStatus;
 	// A format whose last programs were cut off may look whole. No node has booted from it yet, so nothing is lost.
 	if (!superblock.isSettled && hardState.bootEpoch === 0) return SUPERBLOCK_DAMAGED;
+	medium.useSpare(hardState);
 
 	const snapshots = new SnapshotSlots(medium, layout);
 	const snapshotStatus = snapshots.recover(hardState.snapshotSequence, hardState.nextSnapshot);
 	if (snapshotStatus !== READY) return snapshotStatus;
 
 	const isPacked = finishPacking(medium, layout, hardState);
-	const log = new Log(medium, layout, limits, hardState);
+	const log = new Log(medium, layout, limits);
 	const recovery = new Recovery(medium, log, hardState, [snapshots.indexOf(0), snapshots.indexOf(1)]);
 	const logStatus = recovery.replay();
 	if (logStatus !== READY) return logStatus;

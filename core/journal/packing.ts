@@ -71,7 +71,7 @@ export function beginPacking(journal: Journal, layout: Layout, limits: Limits): 
 	const { hardState, log, medium } = journal;
 	const { ring } = log;
 	const bytes = new Uint8Array(medium.sectorSize);
-	const packed = new Log(medium, layout, limits, hardState);
+	const packed = new Log(medium, layout, limits);
 	let sector = NO_SECTOR;
 	// The oldest sector stays, because the log begins in it, perhaps in the middle.
 	for (let next = ring.headSequence; next > ring.tailSequence; next--) {
@@ -90,8 +90,7 @@ export function beginPacking(journal: Journal, layout: Layout, limits: Limits): 
 	if (!header.read(medium.scratch, medium.scratchView, medium.seed)) return false;
 	const headerBytes = medium.scratch.slice(0, SECTOR_HEADER_BYTES);
 	medium.erase(place, REGION_LOG);
-	medium.program(place, headerBytes, 0, SECTOR_HEADER_BYTES);
-	medium.confirm(place, headerBytes, 0, SECTOR_HEADER_BYTES);
+	medium.beginSector(place, headerBytes, SECTOR_HEADER_BYTES);
 	packed.beginCopy(header, place);
 	const first = ring.lowOf(sector);
 	const length = journal.read(first, bytes, 0, bytes.length);
@@ -110,14 +109,15 @@ export function finishPacking(medium: Medium, layout: Layout, hardState: HardSta
 	if (packedSector === NOT_FOUND) return false;
 	hardState.settle();
 	const size = medium.sectorSize;
-	const placeOf = (sequence: number) => layout.placeInLog(sequence, hardState.wornSector);
-	for (let sequence = logSector; sequence >= packedSector; sequence--) medium.erase(placeOf(sequence), REGION_LOG);
+	const place = layout.placeInLog(packedSector);
+	for (let sequence = logSector; sequence >= packedSector; sequence--)
+		medium.erase(layout.placeInLog(sequence), REGION_LOG);
 	const page = new Uint8Array(PAGE_BYTES);
 	for (let at = 0; at < packedEnd; at += PAGE_BYTES) {
 		const length = Math.min(PAGE_BYTES, packedEnd - at);
 		medium.flash.read(layout.spare * size + at, page, 0, length);
-		medium.program(placeOf(packedSector) + at, page, 0, length);
-		medium.confirm(placeOf(packedSector) + at, page, 0, length);
+		if (at === 0) medium.beginSector(place, page, length);
+		else if (!medium.write(place + at, page, 0, length)) medium.failReadBack();
 	}
 	hardState.setLogEnd(NOT_FOUND, NOT_FOUND, NOT_FOUND);
 	return true;

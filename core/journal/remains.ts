@@ -18,7 +18,7 @@ import { identitySeed } from "./identity";
 import { PROGRAM_UNIT, recordBytesMax } from "./layout";
 import { Medium } from "./medium";
 import { SECRET_PLACE } from "./secret";
-import { isForgetful, SUPERBLOCK_DAMAGED } from "./status";
+import { isForgetful, READY, SUPERBLOCK_DAMAGED } from "./status";
 import { STAYS_DOWN, SUPERBLOCK_END, Superblock } from "./superblock";
 
 /** "BNXT" in ASCII, little-endian: the node asks for its next incarnation. */
@@ -138,6 +138,12 @@ export function findRemains(flash: Flash, limits: Limits, status: number): Remai
 	if (!remains.load()) return null;
 	// The superblocks differ only because the node was formatting itself, if it had asked for that.
 	return status === SUPERBLOCK_DAMAGED && !remains.hasAsked ? null : remains;
+}
+
+/** @returns true if the flash says that it belongs to a member with another id */
+export function isOfAnother(flash: Flash, id: number): boolean {
+	const superblock = new Superblock();
+	return superblock.load(new Medium(flash, SUPERBLOCK_END)) === READY && superblock.id !== id;
 }
 
 /** Completes the format of a node that formatted itself and was cut off at its last step. @returns true if it did so */

@@ -7,15 +7,11 @@
  * Each boot erases the sectors that it opens, because the previous boot may have been cut off while it erased or opened
  * them. It erases ahead of need only when the log grows, so a boot loop that writes nothing erases nothing.
  *
- * If a sector no longer erases or takes programs, a spare one takes its place for good. The hard state says so, because
- * recovery must know it before it reads the log. There is one spare: with a second worn sector the node stops.
- *
  * The ring is also the log's index in RAM: it keeps the lowest log index of each sector.
  */
 import { assert } from "../assert";
-import { type HardState, NOT_FOUND } from "./hard-state";
 import { type Layout, PROGRAM_UNIT } from "./layout";
-import { FLASH_WORN, type Medium, REGION_LOG } from "./medium";
+import { type Medium, REGION_LOG } from "./medium";
 
 /** Sectors that only urgent entries, truncations and restarts may open. */
 const RESERVE_SECTORS = 2;
@@ -46,14 +42,12 @@ export class Ring {
 	private snapshotSequence = 0;
 	private readonly medium: Medium;
 	private readonly layout: Layout;
-	private readonly hardState: HardState;
 	/** Number of free sectors. It is a field, not a getter, because each turn reads it. */
 	freeSectors: number;
 
-	constructor(medium: Medium, layout: Layout, hardState: HardState) {
+	constructor(medium: Medium, layout: Layout) {
 		this.medium = medium;
 		this.layout = layout;
-		this.hardState = hardState;
 		this.sectors = layout.logSectors;
 		this.low = new Float64Array(this.sectors);
 		this.ends = new Uint16Array(this.sectors);
@@ -63,7 +57,7 @@ export class Ring {
 
 	/** @returns bytes from the start of the flash to the sector with this sequence number */
 	placeOf(sequence: number): number {
-		return this.layout.placeInLog(sequence, this.hardState.wornSector);
+		return this.layout.placeInLog(sequence);
 	}
 
 	/** @returns the offset in a sector before the head at which its valid records end */
@@ -192,26 +186,7 @@ export class Ring {
 	}
 
 	private eraseNext(): void {
-		const next = this.headSequence + 1 + this.erased;
-		if (!this.medium.tryErase(this.placeOf(next), REGION_LOG)) this.replace(next);
+		this.medium.erase(this.placeOf(this.headSequence + 1 + this.erased), REGION_LOG);
 		this.erased++;
-	}
-
-	/**
-	 * Erases a sector again whose header did not read back. If that was in vain, the spare sector takes its place, and has
-	 * two tries too.
-	 * @param tries how often its header was written
-	 */
-	renew(sequence: number, tries: number): void {
-		if (tries % 2 === 0 || !this.medium.tryErase(this.placeOf(sequence), REGION_LOG)) this.replace(sequence);
-	}
-
-	/** Takes the spare sector in place of a free one that is worn out, and erases it. */
-	private replace(sequence: number): void {
-		const { hardState, layout, medium } = this;
-		const hasSpare = hardState.wornSector === NOT_FOUND;
-		assert(hasSpare && medium.tryErase((layout.spare + 1) * medium.sectorSize, REGION_LOG), FLASH_WORN);
-		// Mark: a sector of the log is worn out, and a spare one takes its place
-		hardState.noteWorn(sequence % this.sectors);
 	}
 }

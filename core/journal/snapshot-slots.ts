@@ -85,7 +85,7 @@ export class SnapshotSlots {
 		this.sectors = layout.snapshotSectors;
 		this.erased = new Uint8Array(SLOTS * this.sectors);
 		this.capacity = layout.snapshotCapacity();
-		this.page = new Uint8Array(medium.flash.pageBytes ?? PAGE_BYTES);
+		this.page = new Uint8Array(medium.chip.pageBytes ?? PAGE_BYTES);
 		this.pageView = new DataView(this.page.buffer);
 	}
 
@@ -268,7 +268,7 @@ export class SnapshotSlots {
 		const first = this.writing * this.sectors + Math.floor(at / size);
 		const last = this.writing * this.sectors + Math.floor((at + length - 1) / size);
 		fill(this.erased, first, last - first + 1, 0);
-		this.medium.program(this.placeOf(this.writing) + at, this.page, from, length);
+		this.medium.programPage(this.placeOf(this.writing) + at, this.page, from, length);
 	}
 
 	/** As `Journal.finishSnapshot`. */
@@ -388,7 +388,7 @@ export class SnapshotSlots {
 		view.setUint32(CRC_AT, this.checksum(this.page, place), true);
 		this.program(0, 0, HEADER_BYTES);
 		if (!this.medium.matches(place, this.page, 0, HEADER_BYTES)) return false;
-		this.program(HEADER_BYTES, HEADER_BYTES, CONFIRMATION_BYTES);
+		this.medium.program(place + HEADER_BYTES, this.page, HEADER_BYTES, CONFIRMATION_BYTES);
 		slot.settled = true;
 		return true;
 	}

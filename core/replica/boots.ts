@@ -7,16 +7,22 @@
  *                                         ◀─────  HELLO: I know your boot 7
  *     notes on its flash that it is an old image
  *
+ * An image of the node's last boot has no old number. Then the leader may know that the node has acknowledged more
+ * entries than it has.
+ *
  * The same happens if two boards have a copy of the same flash. The node does not vote before a member has answered, so
  * it cannot break a promise that a candidate or voter knows of. A restore that no member can contradict stays unnoticed.
  */
 import { bootName, isOldBoot } from "../raft/data/claims";
+import { HELLO_BOOT, HELLO_KNOWN_BOOT, HELLO_KNOWN_INDEX, TERM } from "../raft/data/messages";
+import { NO_PEER } from "../raft/data/peer-kind";
+import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
 
 export class Boots {
 	/** Name of this boot, for HELLO (core/raft/data/claims.ts). */
 	readonly name: number;
-	/** True if another member knows a later boot of this node. */
+	/** True if another member knows a later boot of this node, or a longer log. */
 	isRestored = false;
 	private readonly raft: Raft;
 
@@ -30,15 +36,25 @@ export class Boots {
 		return slot < 0 ? 0 : this.raft.slots.claims.bootOf(slot);
 	}
 
+	/** @returns the last entry that the member in `slot` has acknowledged, if this node leads; else 0 */
+	acknowledgedBy(slot: number): number {
+		const { raft } = this;
+		return slot >= 0 && raft.role === LEADER && raft.peerKind[slot] !== NO_PEER ? raft.progress.match[slot] : 0;
+	}
+
 	/**
 	 * Compares boots with the member in `slot`, which has answered a new question.
-	 * @param boot that of the member
-	 * @param known the latest boot of this node that the member has heard of
+	 * @param answer the columns of its HELLO
 	 * @returns false if the member or this node runs from an old image
 	 */
-	isLatest(slot: number, boot: number, known: number): boolean {
-		const { claims } = this.raft.slots;
-		if (known !== 0 && isOldBoot(this.name, known)) {
+	isLatest(slot: number, answer: Float64Array): boolean {
+		const { log, slots, term } = this.raft;
+		const { claims } = slots;
+		const boot = answer[HELLO_BOOT];
+		const known = answer[HELLO_KNOWN_BOOT];
+		// Only the leader of a later term can take acknowledged entries from a log.
+		const lacksEntries = answer[TERM] >= term && answer[HELLO_KNOWN_INDEX] > log.lastIndex;
+		if (lacksEntries || (known !== 0 && isOldBoot(this.name, known))) {
 			// The turn ends this node's incarnation soon. Until then it must not vote.
 			this.isRestored = true;
 			claims.forgetBoots();

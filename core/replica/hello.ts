@@ -28,6 +28,7 @@ import {
 	HELLO_COLUMNS,
 	HELLO_FIRST,
 	HELLO_KNOWN_BOOT,
+	HELLO_KNOWN_INDEX,
 	HELLO_LAST_INDEX,
 	HELLO_LIMITS,
 	HELLO_NONCE,
@@ -279,7 +280,7 @@ export class Hello {
 			this.share(fields[HELLO_FIRST]);
 		if (slot === NOBODY) return;
 		// A node that differs has promised nothing, and may be formatted again in the same incarnation.
-		if (difference === 0 && !this.boots.isLatest(slot, fields[HELLO_BOOT], fields[HELLO_KNOWN_BOOT])) {
+		if (difference === 0 && !this.boots.isLatest(slot, fields)) {
 			this.dueMs = raft.nowMs;
 			return;
 		}
@@ -331,6 +332,7 @@ export class Hello {
 		fields[HELLO_PURPOSE] = purpose;
 		fields[HELLO_BOOT] = this.boots.name;
 		fields[HELLO_KNOWN_BOOT] = this.boots.knownOf(slot);
+		fields[HELLO_KNOWN_INDEX] = this.boots.acknowledgedBy(slot);
 		fields[HELLO_LAST_INDEX] = this.raft.persistence.durableIndex;
 		fields[HELLO_LIMITS] = this.limits;
 		fields[HELLO_FIRST] = this.first;

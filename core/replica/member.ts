@@ -16,7 +16,7 @@ import type { Build } from "../raft/data/levels";
 import { FETCH_REQUEST, FETCH_RESPONSE, HELLO, Message } from "../raft/data/messages";
 import { LEADER } from "../raft/data/role";
 import type { Driver } from "../raft/effects";
-import { firstDrainOrder } from "../raft/hand-over";
+import { drain, firstDrainOrder } from "../raft/hand-over";
 import { Raft } from "../raft/raft";
 import { receive } from "../raft/receive";
 import { recoverConfiguration, recoverEntries, recoverHardState, recoverSnapshot } from "../raft/recovery";
@@ -267,6 +267,11 @@ export class Member implements Driver {
 	 */
 	lookAround(isIdle: boolean): void {
 		if (isIdle) this.scrub();
+		if (this.journal.medium.isWorn && !this.requests.isWorn) {
+			// Mark: a node drains because its flash is worn out
+			this.requests.isWorn = true;
+			drain(this.raft, true);
+		}
 		const { hello } = this;
 		const { states } = hello;
 		if (states.isRebuilding) states.judgeRebuilt();

@@ -10,6 +10,8 @@ export interface NodePorts {
 	readonly gauges: Gauges;
 	/** Needed if the flash was formatted with a key. */
 	readonly cipher?: Cipher;
+	/** Id of the member, if the board knows it without its flash. The flash of another member is FOREIGN_IDENTITY then. */
+	readonly id?: number;
 }
 
 /** The application on the same board. It calls the node without the network. */

@@ -124,7 +124,7 @@ export function prepareRecovery(survivor: Survivor, limits: Limits, identity: Id
 	const configuration = aloneAfter(survivor, identity, address, port);
 	configuration.index = index;
 	const { snapshotSectors } = journal.superblock;
-	const formatter = new Formatter(journal.medium.flash, limits, identity, snapshotSectors);
+	const formatter = new Formatter(journal.medium.chip, limits, identity, snapshotSectors);
 	writeFirstState(formatter, machine, limits, configuration, 1 - journal.snapshots.newestSlot);
 	return snapshotSectors;
 }
@@ -185,6 +185,7 @@ export function finishRecovery(flash: Flash, limits: Limits, identity: Identity,
 	const formatter = new Formatter(flash, limits, identity, snapshotSectors);
 	if (formatter.hasLived()) return true;
 	if (!formatter.findSnapshot()) return false;
+	formatter.createHardState();
 	formatter.finish(false);
 	return true;
 }

@@ -10,8 +10,8 @@ import { EVENT_RETURNS } from "../events";
 import type { Identity } from "../journal/identity";
 import type { Journal } from "../journal/journal";
 import { openJournal } from "../journal/open";
-import { completeFormat, noteOldImage } from "../journal/remains";
-import { OLD_IMAGE, READY, SUPERBLOCK_DAMAGED } from "../journal/status";
+import { completeFormat, isOfAnother, noteOldImage } from "../journal/remains";
+import { FOREIGN_IDENTITY, OLD_IMAGE, READY, SUPERBLOCK_DAMAGED } from "../journal/status";
 import { checkLimits, DATAGRAM_BYTES, type Limits } from "../limits";
 import { BUILD, type Build } from "../raft/data/levels";
 import { moveEffects } from "../raft/effects";
@@ -87,6 +87,7 @@ export class Replica {
 	/** Starts the member that the flash holds, or only answers questions about the status. */
 	private start(): void {
 		const { build, drivers: ports, inbox, limits } = this;
+		if (ports.id !== undefined && isOfAnother(ports.flash, ports.id)) return this.wait(FOREIGN_IDENTITY);
 		const judge = (journal: Journal, keepsLog: boolean) => judgeJournal(journal, keepsLog, limits, build);
 		let journal = openJournal(ports.flash, limits, null, judge);
 		if (journal === SUPERBLOCK_DAMAGED && completeFormat(ports.flash, limits))

@@ -12,7 +12,7 @@ import { followDrainOrder } from "../raft/hand-over";
 import type { Raft } from "../raft/raft";
 import { changeConfiguration } from "../raft/rules/change";
 import { transferLeadership } from "../raft/rules/transfer";
-import { BAD_REQUEST, BUSY, DONE, NO_STATE, NOT_A_VOTER, NOT_LEADER } from "../reasons";
+import { BAD_REQUEST, BUSY, DONE, FLASH_WORN, NO_STATE, NOT_A_VOTER, NOT_LEADER } from "../reasons";
 import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
@@ -51,6 +51,8 @@ export class Requests {
 	application: Application | null = null;
 	/** null if the cluster has no key. */
 	keyOrders: KeyOrders | null = null;
+	/** True once the node has begun to drain because its flash is worn out. */
+	isWorn = false;
 	readonly reads: Queries;
 	readonly answers: Answers;
 	private readonly raft: Raft;
@@ -125,12 +127,19 @@ export class Requests {
 	propose(bytes: Uint8Array, offset: number, length: number): number {
 		const checked = this.machine.check(bytes, offset, length);
 		if (checked !== DONE) return -checked;
+		if (this.isWorn && this.sparesFlash(bytes, offset, length)) return -FLASH_WORN;
 		const call = this.calls.openLocal(OPERATION_WRITE);
 		if (call === NO_CALL) return -BUSY;
 		const reason = this.raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
 		if (reason === DONE) return call;
 		this.calls.close(call);
 		return -reason;
+	}
+
+	/** @returns true if a worn node refuses the command. An operator who ends the drain accepts the risk. */
+	private sparesFlash(bytes: Uint8Array, offset: number, length: number): boolean {
+		const { machine, raft } = this;
+		return raft.role === LEADER && raft.isDraining && machine.adds?.(bytes, offset, length) === true;
 	}
 
 	/** As `Replica.read`. */
@@ -154,6 +163,7 @@ export class Requests {
 		if (answers.joins()) return;
 		const checked = this.machine.check(bytes, request.offset, request.length);
 		if (checked !== DONE) return answers.refuse(checked);
+		if (this.isWorn && this.sparesFlash(bytes, request.offset, request.length)) return answers.refuse(FLASH_WORN);
 		const call = answers.open(false);
 		if (call === NO_CALL) {
 			// Mark: there is no room for a write

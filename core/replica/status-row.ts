@@ -42,6 +42,7 @@ import {
 	STATUS_FLASH_ERASES,
 	STATUS_FLASH_PROGRAMMED_BYTES,
 	STATUS_FLASH_PROGRAMS,
+	STATUS_FLASH_WORN,
 	STATUS_FOR_OTHERS,
 	STATUS_HEAP_BYTES,
 	STATUS_HEAP_USED_BYTES,
@@ -167,6 +168,7 @@ export class StatusRow {
 		let erases = 0;
 		for (let region = 0; region < REGIONS; region++) erases += medium.erases[region];
 		fields[STATUS_FLASH_ERASES] = erases;
+		fields[STATUS_FLASH_WORN] = medium.isWorn ? 1 : 0;
 		const { hardState, log, snapshots } = journal;
 		fields[STATUS_FLASH_DAYS] = flashDays(log.ring, snapshots, hardState, fields[STATUS_UPTIME_MS]);
 	}

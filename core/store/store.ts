@@ -22,6 +22,7 @@ import {
 	GRANT,
 	KEY_LENGTH,
 	KEY_OFFSET,
+	mayAdd,
 	NONCE_HIGH,
 	NONCE_LOW,
 	NUMBER,
@@ -118,6 +119,10 @@ export class Store extends Contents implements StateMachine {
 		return STRINGS[operation] === 0 ? DONE : this.checkSizes(operation);
 	}
 
+	adds(bytes: Uint8Array, offset: number, length: number): boolean {
+		return mayAdd(this.reader.read(bytes, offset, length));
+	}
+
 	/** Reads the program of the command in `command`. */
 	private readTransaction(bytes: Uint8Array): number {
 		return this.transaction.read(bytes, this.command[KEY_OFFSET], this.command[KEY_LENGTH]);
@@ -197,10 +202,7 @@ export class Store extends Contents implements StateMachine {
 
 	/** @param end offset after the command, which is also where its pair ends if it has one */
 	private execute(reply: Reply, operation: number, bytes: Uint8Array, end: number): void {
-		if (operation > COMPARE_AND_PUT && operation !== PUT_LEASED) {
-			this.executeOther(reply, operation, bytes);
-			return;
-		}
+		if (operation > COMPARE_AND_PUT && operation !== PUT_LEASED) return this.executeOther(reply, operation, bytes);
 		const keys = this.keys;
 		const row = this.command;
 		const keyOffset = row[KEY_OFFSET];
@@ -230,10 +232,7 @@ export class Store extends Contents implements StateMachine {
 		}
 		let lease = NO_LEASE;
 		if (operation !== PUT) {
-			if (operation === DELETE) {
-				this.remove(reply, isLive ? slot : NONE);
-				return;
-			}
+			if (operation === DELETE) return this.remove(reply, isLive ? slot : NONE);
 			if (operation === PUT_LEASED) {
 				lease = this.leases.find(row[NUMBER]);
 				if (lease === NO_LEASE) {

@@ -61,7 +61,7 @@ export const LAYOUTS: Layouts = Object.freeze({
 	[FETCH_REQUEST]: layout([U8, U32, U48, U32, U16], 0),
 	[FETCH_RESPONSE]: layout([U8, U32, U48, U32], 1),
 	[TRANSFER_VOTE_REQUEST]: layout([U8, U32, U48, U32, U32], 0),
-	[HELLO]: layout([U8, U32, U32, U8, U48, U48, U32, U32, U48, U32, U48], 1),
+	[HELLO]: layout([U8, U32, U32, U8, U48, U48, U32, U32, U48, U32, U48, U48], 1),
 	[READ_INDEX_REQUEST]: layout([U8, U32, U48], 0),
 	[READ_INDEX_RESPONSE]: layout([U8, U32, U48, U48], 0),
 	[QUIET_REQUEST]: layout([U8, U32, U48, U32], 0),

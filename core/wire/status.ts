@@ -101,7 +101,10 @@ export const STATUS_DROPS = 51;
 /** By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. A status must fit a short datagram. */
 export const DROP_COLUMNS: readonly number[] = Object.freeze([0, 0, 0, 0, 1, 2, 3, 3, 4, 0, 0, 0, 5]);
 
-export const STATUS_COLUMNS = 57;
+/** 1 if a sector of the flash is worn out, and the spare one stands for it. */
+export const STATUS_FLASH_WORN = 57;
+
+export const STATUS_COLUMNS = 58;
 
 export const STATUS_AGE_UNKNOWN = 0xffffffffffff;
 
@@ -169,6 +172,7 @@ export const STATUS_NAMES: readonly string[] = Object.freeze([
 	"droppedMisdirected",
 	"droppedTag",
 	"droppedReplay",
+	"flashWorn",
 ]);
 
 const ROLE_NAMES: readonly string[] = Object.freeze(["follower", "pre-candidate", "candidate", "leader"]);

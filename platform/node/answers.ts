@@ -31,6 +31,8 @@ export interface Answer {
 	readonly index: number;
 	/** True when a member answers short datagrams and not this request: see core/client/paths.ts. */
 	readonly isTooLong: boolean;
+	/** If the time ran out: why the last attempt failed, a number of core/reasons.ts. */
+	readonly lastRefusal: number;
 }
 
 /** A key with its value in a range. */
@@ -95,6 +97,7 @@ export function refusal(reason: number): Answer {
 		ageMs: 0,
 		index: 0,
 		isTooLong: false,
+		lastRefusal: DONE,
 	};
 }
 
@@ -114,6 +117,7 @@ export function answerOf(call: Call): Answer {
 		ageMs: call.ageMs,
 		index: call.index,
 		isTooLong: isTooLong(call),
+		lastRefusal: call.lastRefusal,
 		value: call.answer.slice(call.answerOffset, call.answerOffset + call.answerLength),
 	};
 }

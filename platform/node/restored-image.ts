@@ -85,6 +85,7 @@ export function restoredImage(
 	const flash = new ImageFlash(undefined, partitionBytes);
 	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
 	writeFirstState(formatter, store, limits, configuration, 0);
+	formatter.createHardState();
 	formatter.finish(false, 0, secrets);
 	return flash.bytes;
 }

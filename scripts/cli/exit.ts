@@ -91,6 +91,8 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	OTHER_KEY:
 		"the member has another secret key than the cluster, so the others do not hear it; give its flash the present one (`balsa provision`)",
 	WATCH_LIMIT: "the member has as many watches as it can hold; another may have room, and watches that end free it",
+	FLASH_WORN:
+		"the leader's flash is worn out and no other member can lead, so it only reads, deletes and compacts. Make a backup, and replace the board; `balsa drain MEMBER --end` lets it write on",
 	TOO_LONG_FOR_PATH:
 		"a member answers short datagrams but not this request: the path loses what is longer than its MTU (docs/esp32.md)",
 	OUTCOME_UNKNOWN:

@@ -1,5 +1,5 @@
 /** The output of all commands that read and write keys. */
-import { COMPACTED, CONFLICT, DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
+import { COMPACTED, CONFLICT, DONE, FLASH_WORN, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
 import { AGE_UNKNOWN } from "../../core/wire/client-messages";
 import type { Answer, CountAnswer, Pair, RangeAnswer } from "../../platform/node/client";
 import type { Operation, TransactionAnswer } from "../../platform/node/transaction";
@@ -31,6 +31,8 @@ export function check(answer: Answer): void {
 	if (answer.reason === COMPACTED)
 		throw failureOf(COMPACTED, `the oldest revision that the store still has is ${answer.revision}`);
 	if (answer.reason === OUTCOME_UNKNOWN && answer.isTooLong) throw failureOf(answer.reason, TOO_LONG);
+	if (answer.reason === OUTCOME_UNKNOWN && answer.lastRefusal === FLASH_WORN)
+		throw failureOf(answer.reason, `the last attempt met ${failureOf(FLASH_WORN).message}`);
 	if (answer.reason !== DONE) throw failureOf(answer.reason);
 }
 

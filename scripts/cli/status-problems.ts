@@ -105,6 +105,15 @@ function repairs({ id, status }: Heard): Problem {
 	};
 }
 
+function isWorn({ id }: Heard): Problem {
+	return {
+		name: "FLASH_WORN",
+		members: [id],
+		isOfCluster: false,
+		text: `a sector of the flash of member ${id} is worn out, and the spare one stands for it. The member votes but avoids leading, and stops when another sector fails: replace the board (docs/operate.md)`,
+	};
+}
+
 /** The others drop what the member sends, so for them it is silent. */
 function hasOtherKey({ id }: Peer): Problem {
 	return {
@@ -141,6 +150,7 @@ export function problemsOf(asked: readonly Asked[], peers: readonly Peer[] = [])
 	}
 	problems.push(...members.filter(({ status }) => status.refusal > 0).map(standsBack));
 	problems.push(...members.filter(({ status }) => status.faultyIndex > 0).map(repairs));
+	problems.push(...members.filter(({ status }) => status.flashWorn === 1).map(isWorn));
 	problems.push(...peers.filter(({ difference }) => difference === OTHER_KEY).map(hasOtherKey));
 	return [...problems, ...heard.filter(({ status }) => status.journal > READY).map(stopped)];
 }

@@ -8,13 +8,14 @@ import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
 import { npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
+import { type Bundle, bundle } from "./mutants/bundle";
 import { missing, type Range, readVersion, type Version } from "./sim/evidence";
 import { Stopwatch } from "./stopwatch";
 
-/** The tools must not depend on tests when they are installed, so the tests are loaded only here at run time. */
-const TESTS = "../../test/core/journal/cuts";
+// The tools must not depend on tests when they are installed, so the tests are loaded only here. A bundle runs faster.
+const tests = (await bundle(undefined, "power-cuts", 'export * from "./test/core/journal/cuts";')) as Bundle;
 const { CutFailure, CutSums, caseNamed, cutLife, nameOf } = (await import(
-	TESTS
+	tests.path
 )) as typeof import("../../test/core/journal/cuts");
 type Sums = InstanceType<typeof CutSums>;
 type CutCase = NonNullable<ReturnType<typeof caseNamed>>;

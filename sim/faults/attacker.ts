@@ -9,7 +9,8 @@ import type { Cipher } from "../../core/ports";
 import { SEAL_TAG_BYTES } from "../../core/ports";
 import { TO_CLIENT } from "../../core/secure/client-frames";
 import type { Options } from "../options";
-import { PORT, type World, type WorldOptions } from "../world";
+import { PORT, type World } from "../world";
+import type { WorldOptions } from "../world-options";
 
 /** The options of a run, and what seals the frames if the cluster has a key. */
 export type SealedOptions = Options & Pick<WorldOptions, "cipher">;

@@ -1,8 +1,11 @@
 /** Damage to a node's flash from outside, except for power cuts in the middle of an operation. */
 import { planLayout } from "../../core/journal/layout";
 import type { Limits } from "../../core/limits";
+import { drain } from "../../core/raft/hand-over";
 import type { SimulatedNode } from "../node";
 import type { Options } from "../options";
+import { mayForget } from "../returns";
+import type { SilentFault } from "../simulated-flash";
 import type { World } from "../world";
 
 const HARD_STATE_SECTORS = 2;
@@ -57,35 +60,33 @@ export class FlashStrikes {
 		flash.bytes.fill(BLANK, start, start + copies * HARD_STATE_SECTORS * flash.sectorSize);
 	}
 
-	/**
-	 * The next program of the log or a snapshot does nothing. A node stands only a few of these between two starts. If
-	 * the hard state loses a program and then power fails twice, the node may have AMNESIA (seed 779103).
-	 */
-	lose(node: SimulatedNode): void {
+	/** Arms a fault that the flash does not report, if the node and the cluster can bear it. */
+	strikeSilently(node: SimulatedNode, fault: SilentFault): void {
 		const { flash } = node;
-		if (this.endures(node)) flash.loseNext(planLayout(flash, this.limits).log * flash.sectorSize);
+		const { random } = this.world;
+		const { hardStateA, hardStateB, log, sectors, snapshots, spare } = planLayout(flash, this.limits);
+		node.mayStop = true;
+		if (fault === "lost write") return flash.loseNext();
+		// The node has one spare sector, which misdirected bytes may use up too.
+		if (flash.stuck.size > 0) return;
+		if (fault === "stuck sector") {
+			const isSpareFree = node.replica?.member?.journal.medium.isWorn === false && !node.hasStrays;
+			if (isSpareFree) flash.stuck.add(random.between(log, spare));
+		} else if (mayForget(this.world, node)) {
+			node.hasStrays = true;
+			const starts = [0, hardStateA, hardStateB, log, snapshots, sectors];
+			flash.misdirect(
+				random,
+				starts.map((sector) => sector * flash.sectorSize),
+			);
+		}
 	}
 
-	private endures({ replica }: SimulatedNode): boolean {
-		const medium = replica?.member?.journal.medium;
-		return medium !== undefined && medium.readBacksFailed < 4;
-	}
-
-	/** Sends the next program operation to a wrong address in the same region. */
-	misdirect(node: SimulatedNode): void {
-		if (!this.endures(node)) return;
-		const { flash } = node;
-		const { hardStateA, hardStateB, log, snapshots } = planLayout(flash, this.limits);
-		const starts = [0, hardStateA, hardStateB, log, snapshots, flash.size / flash.sectorSize];
-		flash.misdirect(
-			this.world.random,
-			starts.map((sector) => sector * flash.sectorSize),
-		);
-	}
-
-	/** From now on, a sector of the log ignores programs and erases. The node has a spare for one. */
-	stick({ flash }: SimulatedNode): void {
-		const { log, logSectors } = planLayout(flash, this.limits);
-		if (flash.stuck.size === 0) flash.stuck.add(log + this.world.random.below(logSectors));
+	/** Ends the drain of a node whose flash is worn out, as an operator does who has no other board. */
+	acceptWear(node: SimulatedNode): void {
+		const member = node.replica?.member;
+		if (!member?.requests.isWorn || !member.raft.isDraining) return;
+		drain(member.raft, false);
+		this.world.wake(node, 0);
 	}
 }

@@ -1,9 +1,9 @@
 /** Counts each fault by the state of the node that it struck. */
-import { FAULTS, type FaultName, LATER_FAULTS, SPECIAL_FAULTS } from "./names";
+import { FAULTS, type FaultName, SPECIAL_FAULTS } from "./names";
 import { STATES, type StateName } from "./states";
 
 /** All faults, in the order of the rows. */
-export const ROWS: readonly FaultName[] = Object.freeze([...FAULTS, ...SPECIAL_FAULTS, ...LATER_FAULTS]);
+export const ROWS: readonly FaultName[] = Object.freeze([...FAULTS, ...SPECIAL_FAULTS]);
 
 export class Matrix {
 	/** By row * STATES.length + column. */

@@ -65,17 +65,25 @@ export const SPECIAL_FAULTS = Object.freeze([
 	"forgotten promises",
 	// A node's flash has an old image of itself. The node must notice it, and return in the same way.
 	"restored image",
-	// A sector of the log no longer takes programs or erases.
+	// A program goes to another place. The next boot may take its bytes for damage, and then returns in the same way.
+	"misdirected write",
+	// A program has no effect.
+	"lost write",
+	// A sector of the log or of a snapshot no longer takes programs or erases.
 	"stuck sector",
 ] as const);
-
-/** These happen only if the user names them: a node may stop or have AMNESIA because of them, and then the run fails. */
-export const LATER_FAULTS = Object.freeze(["misdirected write", "lost write"] as const);
 
 /** Differences between a board and the others that last until someone formats it again. */
 export type Oddity = "other limits" | "other members";
 
-export type FaultName = (typeof FAULTS)[number] | (typeof SPECIAL_FAULTS)[number] | (typeof LATER_FAULTS)[number];
+export type FaultName = (typeof FAULTS)[number] | (typeof SPECIAL_FAULTS)[number];
+
+/** Faults after which a node may have AMNESIA. */
+export const FORGETTING_FAULTS: readonly FaultName[] = Object.freeze([
+	"forgotten promises",
+	"restored image",
+	"misdirected write",
+]);
 
 /** Faults that keep a node from helping the others for a while. */
 export const IMPAIRING_FAULTS: readonly FaultName[] = Object.freeze([
@@ -95,7 +103,7 @@ export const IMPAIRING_FAULTS: readonly FaultName[] = Object.freeze([
 ]);
 
 export function isFaultName(name: string): name is FaultName {
-	return [...FAULTS, ...SPECIAL_FAULTS, ...LATER_FAULTS].some((known) => known === name);
+	return [...FAULTS, ...SPECIAL_FAULTS].some((known) => known === name);
 }
 
 /** True for a fault that the network causes by itself, with a given probability. */

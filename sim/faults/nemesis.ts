@@ -2,6 +2,7 @@
 import type { MessageFault } from "../links";
 import type { SimulatedNode } from "../node";
 import type { Options } from "../options";
+import { forget, mayForget } from "../returns";
 import { cutsErase, cutsProgram, isTear, TORN_FAULTS, type TornFault } from "../simulated-flash";
 import type { World } from "../world";
 import { AddressStrikes } from "./address-strikes";
@@ -130,6 +131,7 @@ export class Nemesis {
 	turned(node: SimulatedNode): void {
 		this.oddBoards.turned(node);
 		this.supply.turned(node);
+		if (!this.active) this.flashes.acceptWear(node);
 		const fault = this.ambushes.spring(node, (name) => !isTear(name));
 		if (fault === null) return;
 		// The strike must not happen in the middle of the turn that reports the state.
@@ -317,11 +319,9 @@ export class Nemesis {
 			case "rot":
 				return this.rot(node);
 			case "misdirected write":
-				return this.flashes.misdirect(node);
 			case "lost write":
-				return this.flashes.lose(node);
 			case "stuck sector":
-				return this.flashes.stick(node);
+				return this.flashes.strikeSilently(node, fault);
 			case "restored image":
 				if (this.images.keep(node)) this.restart(node);
 				else if (this.images.isReady(node) && this.forget(node, fault)) this.images.restore(node);
@@ -389,12 +389,9 @@ export class Nemesis {
 
 	/** The node loses its promises. A majority must remember them. @returns false if it does not */
 	private forget(node: SimulatedNode, fault: "forgotten promises" | "restored image"): boolean {
-		const { nodes } = this.world;
-		const forgetful = nodes.filter((each) => each.isForgetful).length;
-		if (node.isForgetful || 2 * (forgetful + 1) >= nodes.length) return false;
+		if (!mayForget(this.world, node)) return false;
 		this.crash(node, fault);
-		node.isForgetful = true;
-		node.forgotten = node.incarnation;
+		forget(node);
 		return true;
 	}
 }

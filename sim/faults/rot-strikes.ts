@@ -7,7 +7,7 @@
 import { crc32c } from "../../core/bytes";
 import { identify } from "../../core/journal/identify";
 import type { Journal } from "../../core/journal/journal";
-import { RECORD_HEADER_BYTES, SNAPSHOT_HEADER_BYTES, TRAILER_BYTES } from "../../core/journal/layout";
+import { PROGRAM_UNIT, RECORD_HEADER_BYTES, SNAPSHOT_HEADER_BYTES, TRAILER_BYTES } from "../../core/journal/layout";
 import { Medium } from "../../core/journal/medium";
 import {
 	isTrailer,
@@ -18,6 +18,7 @@ import {
 	RecordHeader,
 	recordBytes,
 } from "../../core/journal/record";
+import { SparedFlash } from "../../core/journal/spared-flash";
 import type { Flash } from "../../core/ports";
 import type { MemoryFlash } from "../memory-flash";
 import type { SimulatedNode } from "../node";
@@ -45,6 +46,11 @@ export interface FlashRecord {
 	readonly isReadable: boolean;
 }
 
+/** @returns the offset at which the chip has a byte of the journal */
+function locate({ medium }: Journal, place: number): number {
+	return medium.flash instanceof SparedFlash ? medium.flash.locate(place) : place;
+}
+
 /** Reads the cells without any effect on the simulated chip. */
 function reader(flash: MemoryFlash): Flash {
 	return {
@@ -64,7 +70,7 @@ export function recordsOf(journal: Journal, flash: MemoryFlash): FlashRecord[] {
 	const header = new RecordHeader();
 	const records: FlashRecord[] = [];
 	for (let sector = log.ring.tailSequence; sector <= log.ring.headSequence; sector++) {
-		const start = log.ring.placeOf(sector);
+		const start = locate(journal, log.ring.placeOf(sector));
 		const seed = log.seedOf(sector);
 		for (let offset = RECORD_HEADER_BYTES; offset < log.endOf(sector); ) {
 			if (!identify(medium, header, start, seed, offset, log.lastIndex)) return records;
@@ -102,9 +108,15 @@ function readableEntries(records: readonly FlashRecord[]): Map<number, number> {
 }
 
 /** @returns true if the snapshot in a slot can be read */
-function isWhole({ flash }: SimulatedNode, { snapshots }: Journal, slot: number): boolean {
+function isWhole({ flash }: SimulatedNode, journal: Journal, slot: number): boolean {
+	const { snapshots } = journal;
 	const { size, streamCrc, whole } = snapshots.slots[slot];
-	return whole && crc32c(0, flash.bytes, snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES, size) === streamCrc;
+	if (!whole) return false;
+	const start = snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES;
+	let crc = 0;
+	for (let at = 0; at < size; at += PROGRAM_UNIT)
+		crc = crc32c(crc, flash.bytes, locate(journal, start + at), Math.min(PROGRAM_UNIT, size - at));
+	return crc === streamCrc;
 }
 
 /** @returns the last entry of the newest snapshot that can be read */
@@ -177,7 +189,7 @@ export class RotStrikes {
 		if (choice.length === 0) return false;
 		const { bytes, place } =
 			choice[choice.length - 1 - random.below(Math.min(choice.length, 1 + random.below(choice.length)))];
-		return this.flip(node, place, bytes);
+		return this.flip(node, place + random.below(bytes));
 	}
 
 	/** One of two snapshots may rot if the node can start from the other one and its log. */
@@ -192,13 +204,15 @@ export class RotStrikes {
 		const { size } = snapshots.slots[slot];
 		// Until the next one, the node may start from its older snapshot.
 		node.lostSnapshot ||= slot === snapshots.newestSlot;
-		return this.flip(node, snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES, size);
+		return this.flip(
+			node,
+			locate(journal, snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES + this.world.random.below(size)),
+		);
 	}
 
 	/** Lets some bits of one byte rot. @returns false if they have their old values again */
-	private flip(node: SimulatedNode, place: number, bytes: number): boolean {
+	private flip(node: SimulatedNode, at: number): boolean {
 		const { random } = this.world;
-		const at = place + random.below(bytes);
 		const before = node.flash.bytes[at];
 		const bits = random.between(1, ROTTEN_BITS_MAX);
 		for (let i = 0; i < bits; i++) node.flash.bytes[at] ^= 1 << random.below(8);

@@ -26,6 +26,7 @@ const ELSEWHERE: { readonly [name: string]: string } = {
 	RECOVERING: "no node answers like this so far: a node that starts does not answer",
 	WATCH_LIMIT: "the client watches at another member, and waits if all are full",
 	OTHER_KEY: "no request ends with it: `balsa status` says it of a member",
+	FLASH_WORN: "a sector of the flash must have failed at each member that can lead",
 	STATE_DIFFERS: "the memory or the flash of a board must have failed",
 };
 

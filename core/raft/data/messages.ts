@@ -142,7 +142,9 @@ export const HELLO_STATE_INDEX = 8;
 export const HELLO_STATE = 9;
 /** The latest boot of the receiver that the sender has heard of; 0 for none. */
 export const HELLO_KNOWN_BOOT = 10;
-export const HELLO_COLUMNS = 11;
+/** The last entry that the receiver has acknowledged to the sender, if that leads; else 0. */
+export const HELLO_KNOWN_INDEX = 11;
+export const HELLO_COLUMNS = 12;
 
 /** The sender identifies itself and asks the receiver to do the same. */
 export const HELLO_ASKS = 0;

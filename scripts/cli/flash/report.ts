@@ -293,6 +293,7 @@ export function reportOf(image: ImageFlash, limits: Limits): FlashReport {
 	medium.seed = identitySeed(superblock);
 	const hardState = new HardState(medium, layout);
 	hardState.recover();
+	medium.useSpare(hardState);
 	const slots = new SnapshotSlots(medium, layout);
 	slots.recover(hardState.snapshotSequence, hardState.nextSnapshot);
 	const content: FlashContent = {
@@ -308,5 +309,8 @@ export function reportOf(image: ImageFlash, limits: Limits): FlashReport {
 		log: logOf(medium, layout, used),
 	};
 	const headers = headerDamage(superblock, content.log, used);
-	return { recovery, damage: [...stops, ...headers, ...damageOf(content)], content };
+	const worn = medium.isWorn
+		? [`sector ${layout.log + hardState.wornSector} is worn out, and the spare one stands for it; replace the board`]
+		: [];
+	return { recovery, damage: [...stops, ...worn, ...headers, ...damageOf(content)], content };
 }

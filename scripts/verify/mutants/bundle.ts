@@ -22,7 +22,9 @@ function sources(mutated: ReadonlyMap<string, string>, used: Set<string>): Plugi
 	return {
 		name: "sources",
 		setup(builder) {
-			builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+			// esbuild reads the other files by itself, which is faster.
+			const filter = new RegExp(["/(test|scripts)/.*\\.ts$", ...mutated.keys()].join("|"));
+			builder.onLoad({ filter }, ({ path }) => {
 				const name = relative(ROOT, path).split(sep).join("/");
 				if (mutated.has(name)) used.add(name);
 				let source = mutated.get(name) ?? readFileSync(path, "utf8");

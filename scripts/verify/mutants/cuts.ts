@@ -22,9 +22,9 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Ring.eraseNext",
-				find: "!this.medium.tryErase(this.placeOf(next), REGION_LOG)",
+				find: "this.medium.erase(this.placeOf(this.headSequence + 1 + this.erased), REGION_LOG);",
 				replace:
-					"!this.medium.isBlank(this.placeOf(next), this.medium.sectorSize) && !this.medium.tryErase(this.placeOf(next), REGION_LOG)",
+					"const place = this.placeOf(this.headSequence + 1 + this.erased); if (!this.medium.isBlank(place, this.medium.sectorSize)) this.medium.erase(place, REGION_LOG);",
 			},
 		],
 	},
@@ -233,7 +233,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 			},
 			{
 				in: "SnapshotSlots.writeHeader",
-				find: "this.program(HEADER_BYTES, HEADER_BYTES, CONFIRMATION_BYTES);",
+				find: "this.medium.program(place + HEADER_BYTES, this.page, HEADER_BYTES, CONFIRMATION_BYTES);",
 				replace: "",
 			},
 		],

@@ -49,14 +49,14 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 	},
 	{
 		id: "129c",
-		name: "the log goes on in a sector that does not erase",
+		name: "the journal goes on in a sector that does not erase",
 		oracle: "L",
 		why: "no program there reads back, and the node stops at each boot",
 		edits: [
 			{
-				in: "Ring.eraseNext",
-				find: "if (!this.medium.tryErase(this.placeOf(next), REGION_LOG)) this.replace(next);",
-				replace: "this.medium.tryErase(this.placeOf(next), REGION_LOG);",
+				in: "Medium.erase",
+				find: "if (!this.tryErase(place, region)) this.replace(place, region);",
+				replace: "this.tryErase(place, region);",
 			},
 		],
 	},
@@ -103,5 +103,33 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		oracle: "L",
 		why: "a transfer to a member that has just joined leaves the cluster without a leader for an election timeout",
 		edits: [{ in: "Member.receiveOther", find: "frame.helloPlace !== NOBODY", replace: "false" }],
+	},
+	{
+		id: "128d",
+		name: "a node goes on although the leader knows of entries that it lacks",
+		oracle: "S3",
+		why: "its flash is a backup of its last boot, and it votes for a candidate without these entries",
+		edits: [{ in: "Boots.isLatest", find: "answer[HELLO_KNOWN_INDEX] > log.lastIndex", replace: "false" }],
+	},
+	{
+		id: "129e",
+		name: "the journal does not look for the worn sector of a snapshot",
+		oracle: "L",
+		why: "no snapshot in that slot reads back, and the node stops",
+		edits: [{ in: "Medium.programPage", find: "this.readBacksFailed === 0", replace: "true" }],
+	},
+	{
+		id: "129f",
+		name: "a node whose flash is worn out goes on leading",
+		oracle: "L",
+		why: "it wears its flash further, and clients wait for an election when it stops",
+		edits: [{ in: "Member.lookAround", find: "drain(this.raft, true);", replace: "" }],
+	},
+	{
+		id: "129g",
+		name: "a leader whose flash is worn out refuses deletes too",
+		oracle: "L",
+		why: "clients cannot give back their locks",
+		edits: [{ in: "mayAdd", find: "operation === GRANT", replace: "true" }],
 	},
 ];

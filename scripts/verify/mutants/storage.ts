@@ -207,7 +207,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 			{
 				in: "Log.write",
 				find: "if (!isWritten) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);",
-				replace: "if (!isWritten) this.flash.program(this.headPlace + this.headOffset, this.stage, 0, length & -16);",
+				replace:
+					"if (!isWritten) this.medium.flash.program(this.headPlace + this.headOffset, this.stage, 0, length & -16);",
 			},
 		],
 	},

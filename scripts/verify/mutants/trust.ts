@@ -142,8 +142,8 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Member.receiveOther",
-				find: "if (kind === HELLO) this.hello.receive(message, frame.helloPlace); else frame.drop(DROP_KIND);",
-				replace: "if (kind === HELLO) this.hello.receive(message, frame.helloPlace); else return frame.helloPlace;",
+				find: "frame.drop(DROP_KIND);",
+				replace: "return frame.helloPlace;",
 			},
 		],
 	},

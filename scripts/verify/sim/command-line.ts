@@ -1,7 +1,7 @@
 /** The options of `npm run sim`, and the command that repeats a run. */
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError } from "commander";
-import { FAULTS, type FaultName, isFaultName, LATER_FAULTS, SPECIAL_FAULTS } from "../../../sim/faults/names";
+import { FAULTS, type FaultName, isFaultName, SPECIAL_FAULTS } from "../../../sim/faults/names";
 import type { Overrides } from "../../../sim/options";
 import { npmCommand } from "../../cli/npm-command";
 import { integer } from "../../cli/parse";
@@ -68,9 +68,7 @@ interface Values {
 
 function fault(text: string, before: FaultName[] = []): FaultName[] {
 	if (isFaultName(text)) return [...before, text];
-	throw new InvalidArgumentError(
-		`\nThere are: ${[...FAULTS, ...SPECIAL_FAULTS].join(", ")}.\nOnly by name, because a node may stop: ${LATER_FAULTS.join(", ")}.`,
-	);
+	throw new InvalidArgumentError(`\nThere are: ${[...FAULTS, ...SPECIAL_FAULTS].join(", ")}.`);
 }
 
 /** "none" means that no fault happens. */

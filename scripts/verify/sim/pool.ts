@@ -37,7 +37,7 @@ class Worker {
 
 	private start(): ChildProcess {
 		const child = fork(this.options.bundle, [], {
-			execArgv: ["--enable-source-maps", `--max-old-space-size=${HEAP_MEGABYTES}`],
+			execArgv: ["--enable-source-maps", "--max-semi-space-size=64", `--max-old-space-size=${HEAP_MEGABYTES}`],
 			serialization: "advanced",
 			stdio: ["ignore", "inherit", "pipe", "ipc"],
 		});

@@ -1,5 +1,4 @@
 /** Prints progress, totals and failures. */
-import { LATER_FAULTS } from "../../../sim/faults/names";
 import { drawOptions, type Overrides } from "../../../sim/options";
 import { commandOf } from "./command-line";
 import type { Failure } from "./messages";
@@ -94,8 +93,6 @@ export function printFailure(failure: Failure, overrides: Overrides): void {
 	);
 	const shown = lines.slice(-LINES_SHOWN);
 	if (shown.length > 0) console.log(`what happened last:\n${shown.map((line) => `  ${line}`).join("\n")}`);
-	const later = faults.filter((name) => LATER_FAULTS.some((each) => each === name));
-	if (later.length > 0) console.log(`a node may stop because of: ${later.join(", ")}`);
 	console.log(`again:   ${commandOf(seed, overrides)}`);
 	if (property !== TIMED_OUT) console.log(`smaller: ${commandOf(seed, overrides)} --shrink`);
 }

@@ -11,9 +11,9 @@
 import assert from "node:assert/strict";
 import { PowerCut } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash, type TornFault } from "../../../sim/simulated-flash";
+import type { SimulatedFlash, TornFault } from "../../../sim/simulated-flash";
 import { type Model, opened, same } from "./model";
-import { goOn, judge, live, type Operation } from "./steps";
+import { goOn, judge, live, type Operation, WatchedFlash } from "./steps";
 
 /** Steps of a life: the ring goes round several times. */
 const STEPS = 80;
@@ -84,12 +84,11 @@ function randomOf({ again = -1, cut, life, operation, then = "nothing" }: CutCas
 
 /** Lets the power fail in the operation that is about to happen. */
 function fail(flash: SimulatedFlash, cut: Cut, isErase: boolean, random: Random): void {
-	if (cut === "nothing") {
-		flash.isOff = true;
-		throw new PowerCut();
-	}
 	const eraseFault = cut === "unstable" ? "unsettled erase" : "torn erase";
 	flash.arm(random, isErase ? eraseFault : PROGRAM_FAULTS[cut], 0);
+	if (cut !== "nothing") return;
+	flash.isOff = true;
+	throw new PowerCut();
 }
 
 /**
@@ -133,7 +132,8 @@ class Cutter {
 	private readonly life: number;
 	private readonly only: CutCase | undefined;
 	/** Used again for each case, because a new one costs more than a boot reads. */
-	private image: SimulatedFlash | undefined;
+	private image: WatchedFlash | undefined;
+	private secondImage: WatchedFlash | undefined;
 
 	constructor(life: number, sums: CutSums, only: CutCase | undefined) {
 		this.life = life;
@@ -150,7 +150,7 @@ class Cutter {
 			if (only !== undefined && only.cut !== cut) continue;
 			const first: CutCase = { life: this.life, operation: operation.number, cut };
 			const found = this.attempt(first, () => this.boot(first, operation));
-			for (let again = 0; this.cutAgain(first, operation, again, found); again++);
+			this.cutBoot(first, operation, found);
 		}
 	}
 
@@ -164,9 +164,9 @@ class Cutter {
 	}
 
 	/** @returns the flash as the first cut has left it, always the same */
-	private crashed(first: CutCase, operation: Operation): SimulatedFlash {
+	private crashed(first: CutCase, operation: Operation): WatchedFlash {
 		const { sectorSize, size } = operation.flash;
-		this.image ??= new SimulatedFlash(size, sectorSize);
+		this.image ??= new WatchedFlash(size, sectorSize);
 		interrupt(this.image, operation, first.cut, randomOf(first));
 		return this.image;
 	}
@@ -195,31 +195,37 @@ class Cutter {
 		return found;
 	}
 
-	/** Cuts an operation of the boot too, in all ways. @returns false if the boot has fewer operations */
-	private cutAgain(first: CutCase, operation: Operation, again: number, found: Model): boolean {
+	/** Cuts each operation of the boot too, in all ways, on a copy of the flash. */
+	private cutBoot(first: CutCase, operation: Operation, found: Model): void {
 		const { only } = this;
-		if (only !== undefined && again > (only.again ?? -1)) return false;
-		for (const then of CUTS) {
-			if (only !== undefined && (again !== only.again || then !== only.then)) continue;
-			const now = { ...first, again, then };
-			if (!this.attempt(now, () => this.bootTwice(now, first, operation, found))) return false;
-			this.sums.cases++;
-			this.sums.again++;
-		}
-		return true;
+		const flash = this.crashed(first, operation);
+		let again = 0;
+		flash.watch = (offset, bytes) => {
+			for (const then of CUTS) {
+				if (only !== undefined && (again !== only.again || then !== only.then)) continue;
+				const now = { ...first, again, then };
+				this.attempt(now, () => this.bootAgain(now, { ...operation, offset, bytes, flash }, found));
+				this.sums.cases++;
+				this.sums.again++;
+			}
+			again++;
+		};
+		opened(flash);
+		flash.watch = () => {};
 	}
 
-	private bootTwice(now: Required<CutCase>, first: CutCase, operation: Operation, found: Model): boolean {
-		const flash = this.crashed(first, operation);
+	/** @param operation of the boot after the first cut */
+	private bootAgain(now: Required<CutCase>, operation: Operation, found: Model): void {
+		this.secondImage ??= new WatchedFlash(operation.flash.size, operation.flash.sectorSize);
+		const flash = this.secondImage;
 		const random = randomOf(now);
-		if (!cutAt(flash, now.again, now.then, random, () => opened(flash))) return false;
+		interrupt(flash, operation, now.then, random);
 		const journal = opened(flash);
 		// Cells that settled give each boot the same content. Other cells may have changed since the first boot.
-		const isSettled = first.cut !== "unstable";
+		const isSettled = now.cut !== "unstable";
 		const model = judge(journal, isSettled ? [found] : operation.outcomes);
 		// To go on costs more than all the rest, so only some of these cases do it.
 		if (random.chance(250)) goOn(flash, journal, model, random, flash.isUnsettled ? 2 : 1);
-		return true;
 	}
 }
 

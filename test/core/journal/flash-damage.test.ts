@@ -1,6 +1,7 @@
 /** Faults of docs/flash-faults.md in which a flash loses or invents content, each with its outcome. */
 import assert from "node:assert/strict";
 import { crc32c } from "../../../core/bytes";
+import { format } from "../../../core/journal/format";
 import type { Journal } from "../../../core/journal/journal";
 import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/layout";
 import { openJournal } from "../../../core/journal/open";
@@ -13,6 +14,7 @@ import { SimulatedFlash } from "../../../sim/simulated-flash";
 import {
 	append,
 	entry,
+	FIRST_STREAM,
 	formatted,
 	IDENTITY,
 	joined,
@@ -20,9 +22,11 @@ import {
 	Model,
 	opened,
 	readLog,
+	readSnapshot,
 	SECTOR,
 	same,
 	stream,
+	trySnapshot,
 	writeSnapshot,
 } from "./model";
 import { statusOn } from "./ready";
@@ -215,6 +219,44 @@ describe("a flash that does not do what it is told", () => {
 		const { log, logSectors } = planLayout(formatted(), LIMITS);
 		for (let stuck = log; stuck < log + logSectors; stuck++)
 			for (const bootEvery of [1, 2, 3, 5, 7]) wearOut(stuck, 1, bootEvery);
+	});
+
+	it("loses nothing if a sector of a snapshot is worn out, blank or not", () => {
+		const { snapshots, spare } = planLayout(formatted(), LIMITS);
+		const bytes = stream(1, 2 * SECTOR + 100);
+		for (let stuck = snapshots; stuck < spare; stuck++) {
+			const [image, journal] = misbehaving((flash) => flash.stuck.add(stuck));
+			for (let index = 1; index <= 4; index++) {
+				while (!trySnapshot(journal, index, 1, bytes));
+				const found = opened(image.copy());
+				assert.equal(found.snapshotIndex, index, `sector ${stuck}`);
+				assert(same(readSnapshot(found), bytes));
+			}
+			assert(opened(image).medium.isWorn);
+		}
+	});
+
+	it("can be formatted although a sector is worn out", () => {
+		const { log, sectors } = planLayout(formatted(), LIMITS);
+		for (let stuck = log; stuck < sectors; stuck++) {
+			const flash = new SimulatedFlash(sectors * SECTOR, SECTOR);
+			flash.stuck.add(stuck);
+			format(flash, LIMITS, IDENTITY, FIRST_STREAM, 0xabcd);
+			assert.equal(new Model().difference(opened(flash)), "", `sector ${stuck}`);
+		}
+	});
+
+	// Seed 779103: the write went on in the next slot, and two power cuts made the gap look like a lost vote.
+	it("gets the hard state again in the same slot if it ignores a program, in either copy", () => {
+		for (const lost of [0, 1]) {
+			let programs = 0;
+			const [image, journal] = misbehaving((flash) => {
+				flash.onOperation = () => programs++ === lost && flash.loseNext();
+			});
+			const { sequence } = journal.hardState;
+			journal.writeHardState(5, 1, 1);
+			assert.deepEqual([journal.hardState.sequence, opened(image).term], [sequence + 1, 5]);
+		}
 	});
 
 	it("stops the node by name if it is worn out (flash fault 33)", () => {

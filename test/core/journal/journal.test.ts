@@ -228,7 +228,7 @@ describe("journal", () => {
 		}
 	});
 
-	it("erases a sector again when it is not blank after an erase, and stops if it never gets blank (flash fault 25)", () => {
+	it("erases a sector again when it is not blank after an erase, and stops if the spare one does not get blank either (flash fault 25)", () => {
 		const flash = formatted();
 		const journal = opened(flash);
 		for (let index = 1; index <= 4; index++) append(journal, index, [entry(1, index, 0, 200)]);
@@ -245,7 +245,7 @@ describe("journal", () => {
 		assert.equal(journal.medium.readBacksFailed, 1);
 		assert(journal.writeSnapshot(stream(4, 10), 0, 10) > 0);
 		assert(journal.finishSnapshot(10, 4));
-		stubborn = 2;
+		stubborn = Infinity;
 		append(journal, 5, [entry(1, 5, 0, 10)]);
 		journal.beginSnapshot(5, 1);
 		assert.throws(() => journal.prepare(), /FLASH_WORN/);

@@ -156,13 +156,18 @@ export function append(journal: Journal, firstIndex: number, entries: readonly U
 }
 
 export function writeSnapshot(journal: Journal, index: number, term: number, bytes: Uint8Array): void {
+	assert(trySnapshot(journal, index, term, bytes));
+}
+
+/** @returns false if the snapshot does not read back */
+export function trySnapshot(journal: Journal, index: number, term: number, bytes: Uint8Array): boolean {
 	journal.beginSnapshot(index, term);
 	let at = 0;
 	while (at < bytes.length) {
 		journal.prepare();
 		at += journal.writeSnapshot(bytes, at, Math.min(150, bytes.length - at));
 	}
-	assert(journal.finishSnapshot(bytes.length, index));
+	return journal.finishSnapshot(bytes.length, index);
 }
 
 /** Room that tests leave in a log that they want to use further: a bit more than two sectors. */

@@ -9,6 +9,7 @@ import { beginPacking } from "../../../core/journal/packing";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
 import { PowerCut } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
+import { SimulatedFlash } from "../../../sim/simulated-flash";
 import { append, entry, formatted, LIMITS, Model, opened, SECTOR } from "./model";
 
 /** Appends an entry, sometimes in place of the last ones, as a new leader does. */
@@ -37,6 +38,24 @@ describe("journal without a free sector", () => {
 		const layout = planLayout(flash, LIMITS);
 		const worn = flash.erases.map((count, sector) => count - before[sector]);
 		assert(worn[layout.spare] <= boots / 3, `the spare sector was erased ${worn[layout.spare]} times`);
+	});
+
+	it("is packed although one of its sectors is worn out (seed 790220)", () => {
+		const full = formatted();
+		const model = new Model();
+		for (let isFull = false; !isFull; ) {
+			const journal = opened(full);
+			write(journal, model, new Random(1), 0);
+			isFull = journal.log.ring.freeSectors === 0;
+		}
+		const { log, sectors } = planLayout(full, LIMITS);
+		for (let stuck = log; stuck < sectors; stuck++) {
+			const flash = new SimulatedFlash(full.size, SECTOR);
+			flash.become(full);
+			flash.stuck.add(stuck);
+			assert(opened(flash).roomBytes > 0, `sector ${stuck}`);
+			assert.equal(model.difference(opened(flash)), "", `sector ${stuck}`);
+		}
 	});
 
 	it("continues in its last sector when the others are full", () => {

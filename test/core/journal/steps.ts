@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { format } from "../../../core/journal/format";
 import type { Journal } from "../../../core/journal/journal";
-import { MemoryFlash } from "../../../sim/memory-flash";
+import type { MemoryFlash } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
+import { SimulatedFlash } from "../../../sim/simulated-flash";
 import { append, entry, FIRST_STREAM, IDENTITY, LIMITS, Model, opened, stream, writeSnapshot } from "./model";
 
 /** The longest entry, with its header. */
@@ -33,8 +34,8 @@ export interface Operation {
 	readonly outcomes: readonly Model[];
 }
 
-/** Flash that tells a life about each program and erase before it happens. */
-class WatchedFlash extends MemoryFlash {
+/** Flash that tells about each program and erase before it happens. */
+export class WatchedFlash extends SimulatedFlash {
 	watch: (offset: number, bytes: Uint8Array | null) => void = () => {};
 
 	override program(offset: number, source: Uint8Array, sourceOffset: number, length: number): void {

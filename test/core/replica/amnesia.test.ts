@@ -15,7 +15,8 @@ import { NODE_CIPHER } from "../../../platform/node/cipher";
 import { CALM } from "../../../sim/links";
 import { Random } from "../../../sim/random";
 import { TORN_FAULTS } from "../../../sim/simulated-flash";
-import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World, type WorldOptions } from "../../../sim/world";
+import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World } from "../../../sim/world";
+import type { WorldOptions } from "../../../sim/world-options";
 
 const WAIT_MS = 60_000;
 

@@ -49,6 +49,19 @@ describe("a cluster", () => {
 		}
 	});
 
+	it("notices an image of a node's last boot by the entries that it lacks", () => {
+		const world = new Compared(3);
+		const node = followerOf(world);
+		const image = node.flash.bytes.slice();
+		world.put("key", "later");
+		world.run(world.nowMs + 100);
+		world.crash(node);
+		node.flash.bytes.set(image);
+		world.boot(node);
+		assert.ok(world.runUntil(() => node.replica?.journalStatus === OLD_IMAGE, world.nowMs + 1000));
+		assert.ok(world.runUntil(() => node.replica?.member?.journal.incarnation === 2, world.nowMs + 60_000));
+	});
+
 	it("does not let a node vote before a member has answered it", () => {
 		const world = new Compared(3);
 		const [leader, node] = [leaderOf(world), followerOf(world)];

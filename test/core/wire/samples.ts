@@ -57,12 +57,12 @@ export const SAMPLES: readonly Sample[] = [
 	},
 	{
 		name: "hello asks",
-		integers: [kinds.HELLO, 8, 0xfeedface, 0, 0x5abcd, 1001, 0x12345678, 0x9abcdef0, 998, 0xdeadbeef, 0],
+		integers: [kinds.HELLO, 8, 0xfeedface, 0, 0x5abcd, 1001, 0x12345678, 0x9abcdef0, 998, 0xdeadbeef, 0, 0],
 		strings: [text("")],
 	},
 	{
 		name: "hello answers",
-		integers: [kinds.HELLO, 8, 0xfeedface, 1, 0x6cafe, 1001, 0x12345678, 0x9abcdef0, 998, 0xdeadbeef, 0x5abcd],
+		integers: [kinds.HELLO, 8, 0xfeedface, 1, 0x6cafe, 1001, 0x12345678, 0x9abcdef0, 998, 0xdeadbeef, 0x5abcd, 1000],
 		strings: [new Uint8Array([2, 0, 1, 10, 77, 0, 2, 0x1b, 0x58])],
 	},
 	{ name: "request status", integers: [REQUEST, ...NONCE, 1, 5, 0, 0], strings: [text(""), text("")] },

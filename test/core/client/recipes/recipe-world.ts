@@ -1,7 +1,8 @@
 /** Programs that use recipes in the simulated world of whole replicas. */
 import assert from "node:assert/strict";
 import { DONE } from "../../../../core/reasons";
-import { World, type WorldOptions } from "../../../../sim/world";
+import { World } from "../../../../sim/world";
+import type { WorldOptions } from "../../../../sim/world-options";
 import { OPTIONS, started } from "../../replica/asked-world";
 import { Program } from "./program";
 

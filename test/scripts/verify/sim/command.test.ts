@@ -135,12 +135,6 @@ describe("npm run sim", () => {
 		assert.match(first.output, /^seed 4: the process that ran it died: with 7/);
 	});
 
-	it("reports a fault that a node need not survive", async () => {
-		const { code, output } = await sim(["--from", "1", "--to", "60", "--only", "crash", "--only", "misdirected write"]);
-		assert.equal(code, 1);
-		assert.match(output, /a node may stop because of: misdirected write/);
-	});
-
 	it("prints the table of faults by states, and fails if a cell is empty", async () => {
 		const { code, output } = await sim(["--seeds", "5", "--coverage"]);
 		assert.equal(code, 1);
