@@ -4,11 +4,11 @@
 import assert from "node:assert/strict";
 import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_M } from "../../../core/limits";
 import {
-	HELLO,
+	HELLO, 
 	HELLO_ADDRESS_BYTES,
 	HELLO_ANSWERS,
 	HELLO_ASKS,
-	HELLO_BOOT,
+	HELLO_BOOT,HELLO_COLUMNS,
 	HELLO_COLUMNS,
 	HELLO_LAST_INDEX,
 	HELLO_NONCE,
@@ -53,7 +53,7 @@ function helloIn(from: number, to: number, bytes: Uint8Array): Sent | undefined 
  * @returns a datagram with one member as sender and another as receiver, sent from an address that belongs to neither
  */
 function datagram(kind: number, from: number, to: number, row: readonly number[], bytes: readonly number[] = []) {
-	const fields = new DataView(new ArrayBuffer(8 * (row.length + 1)));
+	const fields = new DataView(new ArrayBuffer(8 * HELLO_COLUMNS));
 	for (const [column, integer] of [kind, ...row].entries()) fields.setFloat64(8 * column, integer, true);
 	const buffer = new Uint8Array(DATAGRAM_BYTES);
 	const at = codec.encode(buffer, kind, fields, 0, bytes.length);
