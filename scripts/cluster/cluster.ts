@@ -63,6 +63,8 @@ export interface ClusterOptions {
 const BOOT_MS = 60_000;
 /** One more than a cluster of profile M has members, so that any of them can be replaced by another. */
 const BOARDS_MAX = 8;
+/** What a board says when it has begun its next incarnation by itself (core/replica/event-text.ts). */
+const RETURNS = /^returns as \d+\.(\d+)/;
 
 export class Cluster {
 	readonly ethernet: Switch;
@@ -226,10 +228,7 @@ export class Cluster {
 		const member = this.member(id);
 		if (member.state === "host") throw new Refusal("HOST_MEMBER", `member ${id} runs on the host`);
 		await member.switchOff();
-		const before = boardsOf(this.#identity).find((board) => board.id === id);
-		const next: BoardIncarnation = { id, ...before, incarnation: nextIncarnation(this.#identity, id) };
-		this.#identity = writeBoard(this.folder, this.#identity, next);
-		member.record.incarnation = next.incarnation;
+		this.#beginIncarnation(member, nextIncarnation(this.#identity, id));
 		this.#formatToJoin(member);
 		await member.switchOn();
 		return member;
@@ -285,9 +284,24 @@ export class Cluster {
 		const network = this.ethernet.boardPath(id);
 		const machine = join(this.#sockets, `${id}.machine`);
 		const files = { firmware, flash, network, machine };
-		const member = new Member(record, files, bootMs, { changed: () => this.#changed(), say });
+		const member = new Member(record, files, bootMs, {
+			changed: () => this.#changed(),
+			say: (_id, text, isConsole) => {
+				const returns = RETURNS.exec(text);
+				// Otherwise the next renewal would begin the same incarnation again.
+				if (returns !== null) this.#beginIncarnation(member, Number(returns[1]));
+				say(id, text, isConsole);
+			},
+		});
 		this.#members.set(id, member);
 		return member;
+	}
+
+	#beginIncarnation({ record }: Member, incarnation: number): void {
+		const before = boardsOf(this.#identity).find((board) => board.id === record.id);
+		this.#identity = writeBoard(this.folder, this.#identity, { id: record.id, ...before, incarnation });
+		record.incarnation = incarnation;
+		this.#changed();
 	}
 
 	async #boot(): Promise<void> {

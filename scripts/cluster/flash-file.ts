@@ -11,6 +11,7 @@ import { Refusal } from "../../platform/node/refusal";
 export const FLASH_FILE_BYTES = 16 * 1024 * 1024;
 const CONTROL_OFFSET = FLASH_FILE_BYTES - 4096;
 const ERASE_TIME_OFFSET = CONTROL_OFFSET;
+const TORN_BYTE_OFFSET = CONTROL_OFFSET + 12;
 const SEED_OFFSET = CONTROL_OFFSET + 16;
 const SEED_BYTES = 16;
 /** The longest erase that the core's timing allows. */
@@ -66,9 +67,21 @@ export function writeSeed(path: string): void {
  * @param milliseconds 1 to ERASE_MS_MAX, or 0 for the firmware's own time
  */
 export function writeEraseTime(path: string, milliseconds: number): void {
+	writeWord(path, ERASE_TIME_OFFSET, milliseconds);
+}
+
+/**
+ * Lets a running board stop in the middle of a program, and say so on its console.
+ * @param number of the byte that is left half programmed, from 1, among those that the board programs from now on
+ */
+export function writeTornByte(path: string, number: number): void {
+	writeWord(path, TORN_BYTE_OFFSET, number);
+}
+
+function writeWord(path: string, offset: number, value: number): void {
 	const word = Buffer.alloc(4);
-	word.writeUInt32LE(milliseconds);
-	writeAt(path, ERASE_TIME_OFFSET, word);
+	word.writeUInt32LE(value);
+	writeAt(path, offset, word);
 }
 
 function writeAt(path: string, offset: number, bytes: Buffer): void {

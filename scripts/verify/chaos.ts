@@ -1,13 +1,16 @@
 /**
  * `npm run chaos`: cuts the power of leaders and followers at random moments under load, with up to two boards dead at
- * once. Every acknowledged write must be there afterwards, and each write exactly once.
+ * once. Further rounds damage the flash of a dead board. Every acknowledged write must be there afterwards, and each
+ * write exactly once.
  */
 import { Random } from "../../sim/random";
 import { isProgram, npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
-import { pause } from "../cluster/expect";
+import { pause, waitFor } from "../cluster/expect";
+import { writeTornByte } from "../cluster/flash-file";
 import { MEMBERS } from "../cluster/local-cluster";
 import { type Boards, withBoards } from "./boards/boards";
+import { FlashDamage } from "./boards/flash-damage";
 import { runProgram, type Say, seconds } from "./boards/program";
 import { Writers } from "./boards/writers";
 
@@ -18,6 +21,10 @@ interface Options {
 	readonly seed: number;
 	/** Also loses and delays frames between the boards, so that data in flight dies with its sender. */
 	readonly badNetwork?: boolean;
+	/** Each kill comes in the middle of a program of the flash. */
+	readonly torn?: boolean;
+	/** Number of further rounds, in which the flash of a dead board is damaged. */
+	readonly damage?: number;
 }
 
 const WRITERS = 4;
@@ -26,6 +33,8 @@ const IMPATIENT_MS = 1000;
 const DEAD_MAX = 2;
 /** Time from one kill to the next, and from a kill to the restart: some kills hit an election, others normal work. */
 const PAUSE_MS_MAX = 4000;
+/** A torn program comes within so many programmed bytes. The wait for it takes the place of the pauses. */
+const TORN_BYTES_MAX = 4096;
 const LOSS_PERCENT_MAX = 30;
 const JITTER_MS_MAX = 100;
 const HEAL_MS = 30_000;
@@ -37,10 +46,12 @@ export class Chaos {
 	twoDead = 0;
 	readonly #boards: Boards;
 	readonly #random: Random;
+	readonly #tears: boolean;
 	/** The dead boards, the longest dead first. */
 	readonly #dead: number[] = [];
 
-	constructor(boards: Boards, seed: number) {
+	constructor(boards: Boards, seed: number, tears = false) {
+		this.#tears = tears;
 		this.#boards = boards;
 		this.#random = new Random(seed);
 	}
@@ -59,6 +70,7 @@ export class Chaos {
 		const takesLeader = leader !== undefined && this.#random.chance(500);
 		const victim = takesLeader ? leader : victims[this.#random.below(victims.length)];
 		if (takesLeader) this.leaderKills += 1;
+		if (this.#tears) await this.#tear(victim);
 		await boards.cluster.request({ command: "node", action: "kill", id: victim });
 		this.#dead.push(victim);
 		const dead = this.#dead.join(" and ");
@@ -98,19 +110,28 @@ export class Chaos {
 		return `, frames ${percent} % lost and up to ${jitter} ms late`;
 	}
 
+	/** Waits until the board has stopped in the middle of a program. */
+	async #tear(id: number): Promise<void> {
+		const { cluster, consoles } = this.#boards;
+		const before = consoles.tornPrograms;
+		writeTornByte(cluster.member(id).record.flash, this.#random.between(1, TORN_BYTES_MAX));
+		await waitFor(`board ${id} to tear a program`, 4 * HEAL_MS, () => consoles.tornPrograms > before, Boolean);
+	}
+
 	#pause(): Promise<void> {
-		return pause(this.#random.below(PAUSE_MS_MAX));
+		return pause(this.#tears ? 0 : this.#random.below(PAUSE_MS_MAX));
 	}
 }
 
 /** @throws Unmet if an acknowledged write is lost or one was applied twice */
-export async function chaos(boards: Boards, { badNetwork = false, rounds, seed }: Options, say: Say) {
+export async function chaos(boards: Boards, options: Options, say: Say) {
+	const { badNetwork = false, damage = 0, rounds, seed, torn } = options;
 	const startMs = performance.now();
 	await boards.leader(MEMBERS);
 	const patient = await Writers.open(boards, "patient", WRITERS);
 	const writers = patient.with(await Writers.open(boards, "hasty", WRITERS, IMPATIENT_MS));
 	writers.start();
-	const run = new Chaos(boards, seed);
+	const run = new Chaos(boards, seed, torn);
 	for (let round = 1; round <= rounds; round++) {
 		const told = await run.round(badNetwork);
 		writers.check();
@@ -118,13 +139,20 @@ export async function chaos(boards: Boards, { badNetwork = false, rounds, seed }
 		say(`round ${round}: ${told}; ${writers.acknowledged} acknowledged, ${elections} elections`);
 	}
 	await run.end();
+	const flashes = new FlashDamage(boards, patient, new Random(seed));
+	for (let round = 0; round < damage; round++) {
+		say(`damage ${round + 1}: ${await flashes.round(round)}; ${writers.acknowledged} acknowledged`);
+		writers.check();
+	}
 	await writers.progress();
 	await writers.stop();
 	await writers.readBack();
-	const { elections, snapshotsInstalled } = boards.consoles;
+	const { elections, snapshotsInstalled, tornPrograms } = boards.consoles;
 	return {
 		seed,
 		rounds,
+		tornPrograms,
+		damage,
 		leaderKills: run.leaderKills,
 		twoDead: run.twoDead,
 		acknowledged: writers.acknowledged,
@@ -143,7 +171,9 @@ if (isProgram(import.meta.filename)) {
 		"chaos",
 		"Kills boards at random moments under load, restarts them, and checks that no acknowledged write is lost.",
 	)
-		.option("--rounds <n>", "kills", integer(1, 100_000), 50)
+		.option("--rounds <n>", "kills", integer(0, 100_000), 50)
+		.option("--torn", "each kill comes in the middle of a program of the flash")
+		.option("--damage <n>", "further rounds, in which the flash of a dead board is damaged", integer(0, 10_000), 0)
 		.option("--seed <n>", "decides who is killed and when", integer(0, SEED_MAX), Math.floor(Math.random() * SEED_MAX))
 		.option("--bad-network", "lose and delay frames between boards as well");
 	await runProgram<Options>(command, async (options, say) => {
@@ -155,7 +185,7 @@ if (isProgram(import.meta.filename)) {
 			`No write was lost, and none happened twice: ${acknowledged} writes acknowledged, ${unknown} with an unknown outcome, ${refused} refused, ${reads} reads.`,
 		);
 		say(
-			`${rounds} rounds: ${leaderKills} leaders and ${rounds - leaderKills} others killed, two dead at once in ${twoDead}; ${elections} elections, ${snapshotsInstalled} snapshots installed; the slowest write ${seconds(report.slowestWriteMs)}; in all ${seconds(report.milliseconds)}.`,
+			`${rounds} rounds: ${leaderKills} leaders and ${rounds - leaderKills} others killed, two dead at once in ${twoDead}; ${report.tornPrograms} torn programs, ${report.damage} damaged flashes, ${elections} elections, ${snapshotsInstalled} snapshots installed; the slowest write ${seconds(report.slowestWriteMs)}; in all ${seconds(report.milliseconds)}.`,
 		);
 		return report;
 	});

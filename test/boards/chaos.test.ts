@@ -11,4 +11,13 @@ describe("boards", () => {
 		const report = await withBoards("chaos", (boards) => chaos(boards, options, () => {}));
 		assert.ok(report.acknowledged > ROUNDS && report.leaderKills > 0 && report.twoDead > 0, JSON.stringify(report));
 	});
+
+	it("lose nothing when programs are torn, and when a flash rots, is old, foreign, random or cut short", async () => {
+		const options = { rounds: 3, seed: 7, torn: true, damage: 5 };
+		const lines: string[] = [];
+		const report = await withBoards("chaos", (boards) => chaos(boards, options, (line) => lines.push(line)));
+		assert.equal(report.tornPrograms, 3);
+		assert.match(lines.join("\n"), /an older copy, and is back by itself as \d\.[2-9]/);
+		assert.match(lines.join("\n"), /another board, and is back after FOREIGN_IDENTITY/);
+	});
 });

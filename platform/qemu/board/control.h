@@ -14,7 +14,8 @@ typedef struct {
 	volatile uint32_t pageMicroseconds;
 	/* +8: bytes of Balsa's partition, from the start of the file */
 	volatile uint32_t partitionBytes;
-	volatile uint32_t reserved;
+	/* +12: the power fails in the middle of the byte with this number, among those that are programmed from now on */
+	volatile uint32_t tornByte;
 	/* +16: random bytes, see entropy.c */
 	volatile uint32_t seed[4];
 } Control;

@@ -49,6 +49,19 @@ const char* flashRead(double offset, uint8_t* target, uint32_t length)
 	return NULL;
 }
 
+/* Counts down to the torn byte. If this program has it, only some of its bits fall, and the board stands still. */
+static void tear(uint32_t at, const uint8_t* source, uint32_t length)
+{
+	uint32_t number = choose(CONTROL->tornByte, 0);
+	if (number == 0) return;
+	CONTROL->tornByte = number > length ? number - length : 0;
+	if (number > length) return;
+	while (--number) flash[at++] = *source++;
+	flash[at] &= (uint8_t)(*source | boardRandom32());
+	boardPrint("the power fails in the middle of a program\n");
+	for (;;) clockStall(ERASE_MILLISECONDS_MAX * 1000);
+}
+
 const char* flashProgram(double offset, const uint8_t* source, uint32_t length)
 {
 	const char* refusal = check(offset, length);
@@ -56,6 +69,7 @@ const char* flashProgram(double offset, const uint8_t* source, uint32_t length)
 	uint32_t at = (uint32_t)offset, end = at + length;
 	for (uint32_t i = 0; i < length; i++)
 		if (source[i] & ~flash[at + i]) return "flash: a program cannot raise a bit";
+	tear(at, source, length);
 	while (at < end) {
 		uint32_t pageEnd = (at / FLASH_PAGE_BYTES + 1) * FLASH_PAGE_BYTES;
 		for (; at < end && at < pageEnd; at++) flash[at] = *source++;

@@ -4,6 +4,8 @@ import { expect } from "../../cluster/expect";
 // These texts come from core/replica/event-text.ts.
 const LEADS = /^leads term (\d+) /;
 const INSTALLED = /^installed a snapshot /;
+// This one comes from platform/qemu/board/flash.c.
+const TORN = /^the power fails in the middle of a program/;
 
 export class Consoles {
 	/** By member: the last line of its console, or of the launcher about it. */
@@ -11,12 +13,14 @@ export class Consoles {
 	/** Elections that boards have won, and snapshots that they have installed. */
 	elections = 0;
 	snapshotsInstalled = 0;
+	tornPrograms = 0;
 	readonly #leaders = new Map<number, number>();
 	#twoLeaders = "";
 
 	hear(id: number, text: string): void {
 		this.lastWords.set(id, text);
 		if (INSTALLED.test(text)) this.snapshotsInstalled += 1;
+		if (TORN.test(text)) this.tornPrograms += 1;
 		const leads = LEADS.exec(text);
 		if (leads === null) return;
 		this.elections += 1;

@@ -4,11 +4,11 @@
 import assert from "node:assert/strict";
 import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_M } from "../../../core/limits";
 import {
-	HELLO, 
+	HELLO,
 	HELLO_ADDRESS_BYTES,
 	HELLO_ANSWERS,
 	HELLO_ASKS,
-	HELLO_BOOT,HELLO_COLUMNS,
+	HELLO_BOOT,
 	HELLO_COLUMNS,
 	HELLO_LAST_INDEX,
 	HELLO_NONCE,

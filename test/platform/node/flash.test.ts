@@ -36,17 +36,6 @@ describe("flash in a file", () => {
 		flash.close();
 	});
 
-	it("refuses an access outside the partition, and an erase that does not begin at a sector", () => {
-		const flash = new NodeFlash(path, OPTIONS);
-		const bytes = new Uint8Array(2048);
-		assert.throws(() => flash.read(-1, bytes, 0, 1), /outside/);
-		assert.throws(() => flash.read(OPTIONS.size - 1, bytes, 0, 2), /outside/);
-		assert.throws(() => flash.program(OPTIONS.size, bytes, 0, 1), /outside/);
-		assert.throws(() => flash.erase(OPTIONS.size), /outside/);
-		assert.throws(() => flash.erase(16), /start of a sector/);
-		flash.close();
-	});
-
 	it("refuses a missing or short file, and creates none over an existing one", () => {
 		assert.throws(() => new NodeFlash(join(folder, "none"), OPTIONS), /ENOENT/);
 		writeFileSync(join(folder, "short"), "short");

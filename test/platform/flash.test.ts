@@ -1,0 +1,33 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { SparedFlash } from "../../core/journal/spared-flash";
+import { NodeFlash, PARTITION_BYTES } from "../../platform/node/flash";
+import { SimulatedFlash } from "../../sim/simulated-flash";
+import { FLASH_CASES } from "./flash-cases";
+
+const SECTOR_BYTES = 4096;
+
+describe("Flash", () => {
+	for (const [name, run] of Object.entries(FLASH_CASES)) {
+		it(`of the simulator ${name}`, () => run(new SimulatedFlash(PARTITION_BYTES, SECTOR_BYTES)));
+
+		it(`with a spare sector ${name}`, () => {
+			const chip = new SimulatedFlash(PARTITION_BYTES, SECTOR_BYTES);
+			chip.stuck.add(1);
+			run(new SparedFlash(chip, SECTOR_BYTES));
+		});
+
+		it(`in a file ${name}`, () => {
+			const folder = mkdtempSync(join(tmpdir(), "balsa-flash-"));
+			NodeFlash.create(join(folder, "flash"));
+			const flash = new NodeFlash(join(folder, "flash"));
+			try {
+				run(flash);
+			} finally {
+				flash.close();
+				rmSync(folder, { recursive: true });
+			}
+		});
+	}
+});
