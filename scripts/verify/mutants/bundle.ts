@@ -58,6 +58,7 @@ export async function bundle(
 		format: "esm",
 		platform: "node",
 		target: "node20",
+		minifySyntax: true,
 		packages: "external",
 		logLevel: "silent",
 		plugins: [sources(mutant === undefined ? new Map() : mutate(mutant), used)],

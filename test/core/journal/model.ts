@@ -114,7 +114,7 @@ export class Model {
 		if (journal.lastTerm !== this.termAt(this.lastIndex)) return "last term";
 		if (journal.firstIndex > this.snapshotIndex + 1) return "there is a gap between the snapshot and the log";
 		const bytes = readLog(journal, this.snapshotIndex + 1);
-		return same(bytes, joined(this.entries)) ? "" : "entries";
+		return same(bytes, Buffer.concat(this.entries)) ? "" : "entries";
 	}
 }
 

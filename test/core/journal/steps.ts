@@ -14,11 +14,15 @@ const ENTRIES = 6;
 const STEADY_ROOM_BYTES = 1200;
 /** Number of steps after which the node may begin another mode of life. */
 const MODE_STEPS = 25;
-/** Partitions as tiny as a journal can have: the log has 6 or 8 sectors. */
+/**
+ * Partitions as tiny as a journal can have: the log has 6 or 8 sectors. Most lives have small sectors: their ring goes
+ * round more often, and they take a fifth of the time.
+ */
 const PARTITIONS = [
 	{ sectorSize: 1024, sectors: 20 },
 	{ sectorSize: 2048, sectors: 18 },
 	{ sectorSize: 2048, sectors: 20 },
+	...Array.from({ length: 12 }, () => ({ sectorSize: 1024, sectors: 20 })),
 ];
 
 /** A program or an erase that is about to happen. */
