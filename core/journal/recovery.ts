@@ -61,6 +61,8 @@ export class Recovery {
 	readonly outline = new Outline();
 	/** By snapshot slot: the term that the log has at the snapshot's index, or NO_TERM. */
 	readonly terms = [NO_TERM, NO_TERM];
+	/** True if `log` must keep what comes before the first damage behind a snapshot (salvage.ts). */
+	isSalvage = false;
 
 	private readonly medium: Medium;
 	private readonly log: Log;
@@ -144,7 +146,7 @@ export class Recovery {
 			const damaged = this.unreadable === 0 ? this.log.ring.headSequence : this.unreadable;
 			const isCovered = this.terms[0] !== NO_TERM || this.terms[1] !== NO_TERM;
 			if (status === READY) return isCovered ? READY : lost;
-			if (status === UNKNOWN_RECORD || damaged === head) return status;
+			if (status === UNKNOWN_RECORD || damaged === head || (isCovered && this.isSalvage)) return status;
 			// Mark: a sector of the log is damaged, or the oldest one is partly erased
 			// For the oldest sector, `openJournal` finds the gap.
 			if (damaged > first) lost = status;

@@ -13,7 +13,8 @@ import { Formatter } from "../journal/format";
 import type { Identity } from "../journal/identity";
 import type { Journal } from "../journal/journal";
 import { openJournal } from "../journal/open";
-import { RECORD_DAMAGED } from "../journal/status";
+import { salvageJournal } from "../journal/salvage";
+import { READY, RECORD_DAMAGED } from "../journal/status";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
 import type { Flash } from "../ports";
 import { BUILD } from "../raft/data/levels";
@@ -45,6 +46,17 @@ export function readSurvivor(flash: Flash, limits: Limits, machine: StateMachine
 		keepsLog && journal.firstFaulty() !== Infinity ? RECORD_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
 	const journal = openJournal(flash, limits, null, judge);
 	return typeof journal === "number" ? journal : new Survivor(journal, limits, machine ?? new Store(limits));
+}
+
+/**
+ * Reads what is left on a flash that `readSurvivor` refuses with a status that `isForgetful`. Entries that the member
+ * acknowledged may be missing. Parameters and result are those of `readSurvivor`.
+ */
+export function salvageSurvivor(flash: Flash, limits: Limits, machine: StateMachine | null = null): Survivor | number {
+	const journal = salvageJournal(flash, limits);
+	if (typeof journal === "number") return journal;
+	const status = judgeJournal(journal, true, limits, BUILD);
+	return status === READY ? new Survivor(journal, limits, machine ?? new Store(limits)) : status;
 }
 
 /** The content of one flash: journal, state and configuration. */

@@ -9,8 +9,15 @@ import { type Command, Option } from "commander";
 import { assert } from "../../core/assert";
 import { NOBODY, ROLE_NONE } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
-import { statusName } from "../../core/journal/status";
-import { finishRecovery, holdsMore, prepareRecovery, readSurvivor, type Survivor } from "../../core/replica/recover";
+import { isForgetful, statusName } from "../../core/journal/status";
+import {
+	finishRecovery,
+	holdsMore,
+	prepareRecovery,
+	readSurvivor,
+	type Survivor,
+	salvageSurvivor,
+} from "../../core/replica/recover";
 import { unusableAddress } from "../../core/replica/usable";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
 import { writeAll, writeWhole } from "../../platform/node/durable-file";
@@ -46,6 +53,8 @@ interface OpenFile {
 	readonly flash: ImageFlash;
 	/** The content of the flash; or the reason why its journal does not open, a number of core/journal/status.ts. */
 	readonly survivor: Survivor | number;
+	/** Name of the damage, if the survivor is only what is left of its journal. */
+	readonly damage?: string;
 }
 
 function clusterOf({ journal }: Survivor): string {
@@ -72,11 +81,13 @@ function openFile(path: string): OpenFile {
 		);
 	}
 	const flash = new ImageFlash(bytes.subarray(0, partitionBytes), partitionBytes);
-	return { path, file, bytes, profile, flash, survivor: readSurvivor(flash, limits) };
+	const open = { path, file, bytes, profile, flash, survivor: readSurvivor(flash, limits) };
+	if (typeof open.survivor !== "number" || !isForgetful(open.survivor)) return open;
+	return { ...open, survivor: salvageSurvivor(flash, limits), damage: statusName(open.survivor) };
 }
 
 /** The content of a file, for people and for programs. */
-function describe({ path, survivor }: OpenFile): { [name: string]: unknown } {
+function describe({ damage, path, survivor }: OpenFile): { [name: string]: unknown } {
 	if (typeof survivor === "number") return { path, error: statusName(survivor) };
 	const { configuration, journal, store } = survivor;
 	const { ids, incarnations, roles } = configuration;
@@ -95,6 +106,7 @@ function describe({ path, survivor }: OpenFile): { [name: string]: unknown } {
 		keys: store.keys.count,
 		keepsState: survivor.keepsState,
 		members,
+		damage,
 	};
 }
 
@@ -109,6 +121,8 @@ function print(output: Output, open: OpenFile, isMost: boolean): void {
 			`  log to index ${facts["lastIndex"]} of term ${facts["lastTerm"]}, revision ${facts["revision"]}, ${facts["keys"]} keys${isMost ? "  <- the most" : ""}\n` +
 			`  members as it knows them: ${(facts["members"] as string[]).join(" ")}${facts["keepsState"] ? "" : "; it keeps no state, so no cluster can be recovered from it"}\n`,
 	);
+	if (open.damage !== undefined)
+		output.out(`  ${open.damage}: this is what is left of a damaged flash; the member may have acknowledged more\n`);
 }
 
 /** Shows the content of each file, and marks the one that holds the most. */

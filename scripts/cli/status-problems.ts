@@ -55,7 +55,7 @@ function forgetful(id: number, { incarnation, journal, refusal }: Status): Probl
 		name: "AMNESIA",
 		members: [id],
 		isOfCluster: false,
-		text: `member ${id} may have forgotten a vote or an entry (${statusName(journal)}), so it does not vote. While a majority of the others runs, it returns by itself as ${id}.${incarnation + 1}.${refused} If it stays like this: docs/troubleshooting.md`,
+		text: `member ${id} may have forgotten a vote or an entry (${statusName(journal)}), so it does not vote. While a majority of the others runs, it returns by itself as ${id}.${incarnation + 1}.${refused} Without such a majority it waits for \`balsa recover\`. If it stays like this: docs/troubleshooting.md`,
 	};
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openLocked } from "../../../platform/node/locked-file";
 import type { FlashContent, FlashReport } from "../../../scripts/cli/flash/report";
-import { livedFlash } from "./flash-image";
+import { livedFlash, wornFlash } from "./flash-image";
 import { type Outcome, runCommand } from "./in-process";
 
 const SECTOR = 4096;
@@ -67,6 +67,12 @@ describe("balsa flash", () => {
 		assert.equal(next, (recovery.lastIndex ?? 0) + 1);
 		const { out } = await flash("inspect", whole, "--records");
 		assert.match(out, /\n {4}2 in sector 8, from index 1: \d+ records\n {6}at 32: entries 1 of term 3, \d+ bytes\n/);
+	});
+
+	it("reads the spare sector in place of a worn one, and names that", async () => {
+		const { content, damage, recovery } = await contentOf(wornFlash());
+		assert.equal(content.log.flatMap(({ records }) => records).length, recovery.lastIndex);
+		assert.deepEqual(damage, ["sector 9 is worn out, and the spare one stands for it; replace the board"]);
 	});
 
 	it("verifies a whole flash, also after a power cut in the middle of a record", async () => {

@@ -1,4 +1,5 @@
 /** Flash of a follower of profile M, for tests that read images. */
+import { REGION_LOG } from "../../../core/journal/medium";
 import { PROFILE_M } from "../../../core/limits";
 import { PARTITION_BYTES } from "../../../platform/node/flash";
 import { LoneFollower, put, register } from "../../core/replica/lone-follower";
@@ -28,6 +29,16 @@ export function livedFlash(snapshots: number): Uint8Array {
 	for (let more = 0; more < 5; more++) node.put(3, "of term 3");
 	node.boot();
 	for (let more = 0; more < 3; more++) node.put(5, "of term 5");
+	return node.flash.bytes;
+}
+
+/** The spare sector stands for the second sector that the follower opens, and has entries. */
+export function wornFlash(): Uint8Array {
+	const node = new Follower();
+	const { log, medium } = node.member.journal;
+	const worn = log.ring.headSequence + 1;
+	medium.replace(log.ring.placeOf(worn), REGION_LOG);
+	while (log.ring.headSequence <= worn) node.put(3, "x".repeat(200));
 	return node.flash.bytes;
 }
 

@@ -26,6 +26,20 @@ describe("balsa recover: a majority is lost for good", () => {
 		cluster = undefined;
 	});
 
+	it("lets a single member serve again that has lost its hard state", async () => {
+		cluster = await Processes.start(1);
+		assert.equal((await balsa(["put", "colour", "blue", ...cluster.at([1])])).code, 0);
+		await cluster.end(1, "SIGKILL");
+		const path = cluster.flash(1);
+		writeFileSync(path, readFileSync(path).fill(0, 2 * 4096, 6 * 4096));
+		assert.match((await recover(path)).out, /1 keys\n.*\n {2}HARD_STATE_DAMAGED: this is what is left/);
+		const done = await recover(path, "--force", "--cluster-id", cluster.clusterId);
+		assert.equal(done.code, 0, done.error);
+		const [{ damage, keys, member }] = JSON.parse((await recover(path, "--json")).out).files;
+		assert.deepEqual([member, keys, damage], ["1.2", 1, undefined]);
+		assert.equal((await runCommand(["flash", "verify", path])).code, 0);
+	});
+
 	it("continues from the flash of one of three members, accepts writes, and grows again", async () => {
 		cluster = await Processes.start(3);
 		const all = cluster.at([1, 2, 3]);

@@ -20,6 +20,10 @@ describe("F7, F8: the problems of a cluster, found in the statuses of its member
 		assert.deepEqual(names(member(2)), [], "the leader was not asked");
 	});
 
+	it("include a flash that is worn out", () => {
+		assert.deepEqual(names(LED, member(2, { flashWorn: 1 })), ["FLASH_WORN"]);
+	});
+
 	it("include two leaders of one term, but not an old and a new leader", () => {
 		assert.deepEqual(names(LED, member(2, { role: LEADER }), member(3)), ["TWO_LEADERS"]);
 		assert.deepEqual(names(LED, member(2, { role: LEADER, term: 4 })), []);
