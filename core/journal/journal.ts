@@ -6,6 +6,7 @@
  * go elsewhere, or stop the node: it never acknowledges them (pitfall 66).
  */
 import { assert } from "../assert";
+import { crc32c } from "../bytes";
 import type { HardState } from "./hard-state";
 import type { Log } from "./log";
 import { type EntryVisitor, LogReader, ROTTEN } from "./log-reader";
@@ -320,6 +321,22 @@ export class Journal {
 	/** Copies bytes of the snapshot under way from `at` on. @returns how many, at most the length of `target` */
 	readBegunSnapshot(at: number, target: Uint8Array): number {
 		return this.snapshots.readBegun(at, target);
+	}
+
+	/**
+	 * Reads back the snapshot under way, before the caller believes `readBegunSnapshot`. After a failure, the next
+	 * snapshot looks for a worn sector.
+	 * @param crc CRC-32C of the bytes that were written
+	 * @param window any buffer
+	 */
+	verifyBegunSnapshot(crc: number, window: Uint8Array): boolean {
+		let found = 0;
+		for (let at = 0, length = 1; length > 0; at += length) {
+			length = this.snapshots.readBegun(at, window);
+			found = crc32c(found, window, 0, length);
+		}
+		if (found !== crc) this.medium.countReadBack();
+		return found === crc;
 	}
 
 	/** Drops the snapshot under way, if any. */

@@ -318,12 +318,12 @@ export class Snapshots {
 		const { applier, machine, raft, writer } = this.member;
 		const incoming = raft.incoming;
 		this.receivingIndex = NOTHING;
-		if (this.incomingCrc !== incoming.hash) {
+		const window = applier.lend();
+		if (this.incomingCrc !== incoming.hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) {
 			this.journal.abandonSnapshot();
 			return raft.snapshotRefused();
 		}
 		// The bytes are right, but the snapshot may be of a later build. Then the node stops, and keeps the state that it has.
-		const window = applier.lend();
 		const length = this.journal.readBegunSnapshot(0, window);
 		const isNewer = isOfLaterBuild(window, 0, length, this.limits, raft.change.levels.build);
 		assert(!isNewer, "a snapshot is of a level that this build does not speak");

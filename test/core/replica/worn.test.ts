@@ -6,7 +6,7 @@ import { DONE, FLASH_WORN } from "../../../core/reasons";
 import { STATUS_FLASH_WORN } from "../../../core/wire/status";
 import { type SimulatedNode, World } from "../../../sim/world";
 import { SimulatedClient } from "../client/simulated-client";
-import { ask, askNode, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
+import { ask, askNode, followerOf, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
 import { memberOf } from "./compared";
 
 /** Writes until the leader has met a worn sector, and has had time to act. */
@@ -47,5 +47,20 @@ describe("a leader whose flash is worn out", () => {
 		drain(raft, false);
 		world.run(world.nowMs + 3000);
 		assert.equal(ask(world, (answered) => client.put("key", "a", answered)).reason, DONE);
+	});
+});
+
+describe("a follower with a worn sector in a snapshot slot", () => {
+	it("replaces the sector when the leader's snapshot does not read back (seed 800082)", () => {
+		const world = started(new World({ ...OPTIONS, nodes: 3 }));
+		const client = new SimulatedClient(world, 1, 1);
+		const node = followerOf(world);
+		node.flash.stuck.add(memberOf(node).journal.snapshots.placeOf(1) / node.flash.sectorSize);
+		world.crash(node);
+		while (memberOf(leaderOf(world)).journal.firstIndex < 10)
+			ask(world, (answered) => client.put("key", "x".repeat(300), answered));
+		world.boot(node);
+		assert(world.runUntil(() => memberOf(node).snapshots.installed > 0, world.nowMs + 10_000));
+		assert(memberOf(node).journal.medium.isWorn);
 	});
 });
