@@ -26,7 +26,8 @@ const CLUSTER_BYTES = 8;
 const FOR_GROUP = 1;
 const FOR_CLIENTS = 2;
 const FOR_USER = 4;
-const SALT_AT = 2 * KEY_BYTES;
+/** The `info` of a user's key: FOR_USER, the id of the cluster's key, the user in two bytes, and from here on the salt. */
+const SALT_AT = 4;
 const SALT_BYTES = 8;
 
 interface ClusterId {
@@ -93,16 +94,17 @@ export class Keys {
 	readonly clusterLow: number;
 	/** null while no client has rights of its own. */
 	directory: Directory | null = null;
-	/** The last user's key, and then its salt; and whose and of which key of the cluster it is. */
-	private readonly userKey = new Uint8Array(2 * KEY_BYTES + SALT_BYTES);
-	private user = 0;
-	private userKeyId = 0;
+	/** The last user's key, and the `info` from which it was derived. */
+	private readonly userKey = new Uint8Array(2 * KEY_BYTES);
+	private readonly userInfo = new Uint8Array(SALT_AT + SALT_BYTES);
+	private readonly salt: Uint8Array;
 	readonly cipher: Cipher;
 
 	constructor(cipher: Cipher, { clusterHigh, clusterLow }: ClusterId) {
 		this.cipher = cipher;
 		this.clusterHigh = clusterHigh;
 		this.clusterLow = clusterLow;
+		this.salt = clusterSalt(this);
 	}
 
 	/** Sets the live keys. The first one is used for new frames. @param secrets one or two; the caller must not change them */
@@ -110,7 +112,7 @@ export class Keys {
 		const { cipher, clients, group, ids } = this;
 		assert(secrets.length > 0 && secrets.length <= KEYS_MAX, "no key, or too many");
 		for (let index = 0; index < KEYS_MAX; index++) ids[index] = 0;
-		this.user = 0;
+		this.userInfo.fill(0);
 		for (let index = 0; index < secrets.length; index++) {
 			const { bytes, id } = secrets[index];
 			assert(id > 0 && id < 256 && this.find(id) === NO_KEY, "two keys have the same id");
@@ -118,7 +120,7 @@ export class Keys {
 			ids[index] = id;
 			this.secrets[index] = bytes;
 			group[index] = new Uint8Array(HASH_BYTES);
-			cipher.derive(bytes, clusterSalt(this), new Uint8Array([FOR_GROUP, id]), group[index]);
+			cipher.derive(bytes, this.salt, new Uint8Array([FOR_GROUP, id]), group[index]);
 			clients[index] = clientKey(cipher, this, secrets[index]);
 		}
 	}
@@ -147,24 +149,19 @@ export class Keys {
 		return user === 0 ? this.clients[index] : this.ofUser(index, user);
 	}
 
-	/** Derives the key of a user, unless it was the last one too. */
+	/** Derives the key of a user as `keyOfUser` does, unless it was the last one too. Any datagram can ask for that. */
 	private ofUser(index: number, user: number): Uint8Array | null {
-		const { directory, ids, userKey } = this;
+		const { directory, ids, userInfo, userKey } = this;
 		const salt = directory === null ? -1 : directory.find(user);
 		if (directory === null || salt < 0) return null;
-		const isSame = this.user === user && this.userKeyId === ids[index];
-		if (isSame && compare(userKey, SALT_AT, SALT_BYTES, directory.bytes, salt, SALT_BYTES) === 0) return userKey;
-		this.user = user;
-		this.userKeyId = ids[index];
-		const salted = directory.bytes.slice(salt, salt + SALT_BYTES);
-		copy(userKey, SALT_AT, salted, 0, SALT_BYTES);
-		copy(
-			userKey,
-			0,
-			keyOfUser(this.cipher, this, { id: ids[index], bytes: this.secrets[index] }, user, salted),
-			0,
-			SALT_AT,
-		);
+		const isSame = userInfo[1] === ids[index] && userInfo[2] * 256 + userInfo[3] === user;
+		if (isSame && compare(userInfo, SALT_AT, SALT_BYTES, directory.bytes, salt, SALT_BYTES) === 0) return userKey;
+		userInfo[0] = FOR_USER;
+		userInfo[1] = ids[index];
+		userInfo[2] = user >>> 8;
+		userInfo[3] = user;
+		copy(userInfo, SALT_AT, directory.bytes, salt, SALT_BYTES);
+		this.cipher.derive(this.secrets[index], this.salt, userInfo, userKey);
 		return userKey;
 	}
 
