@@ -181,7 +181,11 @@ describe("levels of whole replicas", () => {
 		const board = cluster.node(4);
 		cluster.world.boot(board);
 		const add = (role: number) => cluster.change((next) => next.set(3, 4, 1, role, board.address, PORT, 0));
+		// The board must report its levels before the snapshot stops it, so at first only short datagrams reach it.
+		cluster.world.links.narrowTo(cluster.leader().address, board.address, 100);
 		assert.equal(add(ROLE_LEARNER), DONE);
+		cluster.world.run(cluster.world.nowMs + 1000);
+		cluster.world.links.widen(cluster.leader().address, board.address);
 		assert.throws(
 			() => cluster.world.run(cluster.world.nowMs + 3000),
 			/a snapshot is of a level that this build does not speak/,
