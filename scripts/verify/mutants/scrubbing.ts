@@ -63,9 +63,9 @@ export const SCRUBBING_MUTANTS: readonly Mutant[] = [
 	},
 	{
 		id: "159f",
-		name: "a node with a crowded log does not look whether its snapshots are whole",
+		name: "a node searches a crowded log for rot",
 		oracle: "L",
-		why: "a follower that needs the rotten one never gets it, and the log stays crowded",
+		why: "the repairs take the room that the first entry of a new leader needs",
 		edits: [
 			{
 				in: "Scrubber.step",

@@ -49,6 +49,20 @@ describe("a cluster", () => {
 		}
 	});
 
+	it("notices an image of an earlier boot although it has the whole log: it may lack a vote", () => {
+		const world = new Compared(3);
+		const node = followerOf(world);
+		world.run(world.nowMs + 1000);
+		const image = node.flash.bytes.slice();
+		world.crash(node);
+		world.boot(node);
+		world.run(world.nowMs + 2000);
+		world.crash(node);
+		node.flash.bytes.set(image);
+		world.boot(node);
+		assert.ok(world.runUntil(() => node.replica?.journalStatus === OLD_IMAGE, world.nowMs + 1000));
+	});
+
 	it("notices an image of a node's last boot by the entries that it lacks", () => {
 		const world = new Compared(3);
 		const node = followerOf(world);

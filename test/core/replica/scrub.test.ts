@@ -85,13 +85,15 @@ describe("an idle node", () => {
 	}
 
 	// Seed 781615: a follower needed the snapshot, and without it nothing was committed that would have freed the log.
-	it("finds a rotten snapshot although its log is crowded", () => {
+	it("finds a rotten snapshot although its log is crowded, and leaves the log alone", () => {
 		const { node } = withSnapshots();
 		const { log, scrubber } = memberOf(node).journal;
 		log.ring.isCrowded = true;
+		node.flash.bytes[recordOf(node, log.lastIndex).place + RECORD_HEADER_BYTES] ^= 1;
 		rotSnapshot(node, true);
-		const found = Array.from({ length: 20 }, () => scrubber.step());
+		const found = Array.from({ length: 40 }, () => scrubber.step());
 		assert.ok(found.includes(SNAPSHOT_NEEDED));
+		assert.ok(log.faulty.isEmpty);
 	});
 
 	it("loses nothing when the power fails while it replaces its newest snapshot", () => {
