@@ -42,7 +42,6 @@ import {
 	STATUS_FLASH_ERASES,
 	STATUS_FLASH_PROGRAMMED_BYTES,
 	STATUS_FLASH_PROGRAMS,
-	STATUS_FLASH_WORN,
 	STATUS_FOR_OTHERS,
 	STATUS_HEAP_BYTES,
 	STATUS_HEAP_USED_BYTES,
@@ -72,6 +71,7 @@ import {
 	STATUS_UPTIME_MS,
 	STATUS_WITNESS,
 	UNFORMATTED_ROLE,
+	WORN_OUT,
 } from "../wire/status";
 import type { Addresses } from "./addresses";
 import type { Amnesia } from "./amnesia";
@@ -168,9 +168,10 @@ export class StatusRow {
 		let erases = 0;
 		for (let region = 0; region < REGIONS; region++) erases += medium.erases[region];
 		fields[STATUS_FLASH_ERASES] = erases;
-		fields[STATUS_FLASH_WORN] = medium.isWorn ? 1 : 0;
 		const { hardState, log, snapshots } = journal;
-		fields[STATUS_FLASH_DAYS] = flashDays(log.ring, snapshots, hardState, fields[STATUS_UPTIME_MS]);
+		fields[STATUS_FLASH_DAYS] = medium.isWorn
+			? WORN_OUT
+			: flashDays(log.ring, snapshots, hardState, fields[STATUS_UPTIME_MS]);
 	}
 
 	private fillConsensus(member: StatusSource): void {

@@ -92,6 +92,8 @@ export const STATUS_OTHER_KEY_ID = 49;
 
 /** Days until the flash is worn out if the node writes as much as since its boot; 0 in the first hour. */
 export const STATUS_FLASH_DAYS = 50;
+/** In that column: the spare sector is in use, or the flash has reached its last day. */
+export const WORN_OUT = 1;
 
 /**
  * Dropped datagrams since boot: malformed; with another key; of another cluster; for another node, or of a stranger; with a
@@ -101,10 +103,7 @@ export const STATUS_DROPS = 51;
 /** By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. A status must fit a short datagram. */
 export const DROP_COLUMNS: readonly number[] = Object.freeze([0, 0, 0, 0, 1, 2, 3, 3, 4, 0, 0, 0, 5]);
 
-/** 1 if a sector of the flash is worn out, and the spare one stands for it. */
-export const STATUS_FLASH_WORN = 57;
-
-export const STATUS_COLUMNS = 58;
+export const STATUS_COLUMNS = 57;
 
 export const STATUS_AGE_UNKNOWN = 0xffffffffffff;
 
@@ -172,7 +171,6 @@ export const STATUS_NAMES: readonly string[] = Object.freeze([
 	"droppedMisdirected",
 	"droppedTag",
 	"droppedReplay",
-	"flashWorn",
 ]);
 
 const ROLE_NAMES: readonly string[] = Object.freeze(["follower", "pre-candidate", "candidate", "leader"]);

@@ -3,7 +3,7 @@ import { ROLE_NONE } from "../../core/configuration";
 import { READY, statusName } from "../../core/journal/status";
 import { LEADER } from "../../core/raft/data/role";
 import { OTHER_KEY, reasonName } from "../../core/reasons";
-import { AMNESIA_ROLE, UNFORMATTED_ROLE } from "../../core/wire/status";
+import { AMNESIA_ROLE, UNFORMATTED_ROLE, WORN_OUT } from "../../core/wire/status";
 import type { Peer, Status } from "../../platform/node/client";
 import { hex32 } from "../../platform/node/cluster-id";
 import { adviceOf } from "../../platform/node/status-words";
@@ -110,7 +110,7 @@ function isWorn({ id }: Heard): Problem {
 		name: "FLASH_WORN",
 		members: [id],
 		isOfCluster: false,
-		text: `a sector of the flash of member ${id} is worn out, and the spare one stands for it. The member votes but avoids leading, and stops when another sector fails: replace the board (docs/operate.md)`,
+		text: `the flash of member ${id} is worn out. The member avoids leading once a sector has failed, and stops when a second one fails: replace the board (docs/operate.md)`,
 	};
 }
 
@@ -150,7 +150,7 @@ export function problemsOf(asked: readonly Asked[], peers: readonly Peer[] = [])
 	}
 	problems.push(...members.filter(({ status }) => status.refusal > 0).map(standsBack));
 	problems.push(...members.filter(({ status }) => status.faultyIndex > 0).map(repairs));
-	problems.push(...members.filter(({ status }) => status.flashWorn === 1).map(isWorn));
+	problems.push(...members.filter(({ status }) => status.flashDays === WORN_OUT).map(isWorn));
 	problems.push(...peers.filter(({ difference }) => difference === OTHER_KEY).map(hasOtherKey));
 	return [...problems, ...heard.filter(({ status }) => status.journal > READY).map(stopped)];
 }

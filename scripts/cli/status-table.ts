@@ -42,10 +42,7 @@ export const STATUS_COLUMNS: readonly (readonly [string, (status: Status) => str
 	],
 	["packets", (status) => `${status.datagramsReceived}/${status.datagramsSent}`],
 	["programs", (status) => String(status.flashPrograms)],
-	[
-		"flash lasts",
-		({ flashDays, flashWorn }) => (flashWorn === 1 ? "worn out" : flashDays > 0 ? daysText(flashDays) : "-"),
-	],
+	["flash lasts", ({ flashDays }) => (flashDays > 0 ? daysText(flashDays) : "-")],
 	["hash", ({ stateHash }) => (stateHash === undefined ? "-" : hex32(stateHash))],
 ];
 

@@ -68,7 +68,7 @@ export const NODE_METRICS: readonly NodeMetric[] = [
 	{
 		name: "flash_life_seconds",
 		help: "Time until the flash is worn out, if the node writes as much as since its boot; missing in the first hour.",
-		of: ({ flashDays, flashWorn }) => (flashWorn === 1 ? 0 : flashDays > 0 ? flashDays * 86_400 : undefined),
+		of: ({ flashDays }) => (flashDays > 0 ? flashDays * 86_400 : undefined),
 	},
 	{ name: "uptime_seconds", help: "Time since the node booted.", of: ({ uptimeMs }) => seconds(uptimeMs) },
 	...Object.entries(PLAIN).map(([column, [name, help]]) => ({ name, help, of: (status: Status) => status[column] })),

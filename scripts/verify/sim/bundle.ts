@@ -41,8 +41,6 @@ export async function bundleSimulator(changed: ReadonlyMap<string, string> = new
 		format: "esm",
 		platform: "node",
 		target: "node20",
-		// Constants become literals, which V8 does not make of the variables of a bundle.
-		minifySyntax: true,
 		sourcemap: "inline",
 		logLevel: "silent",
 		plugins: [sources(marks, changed)],

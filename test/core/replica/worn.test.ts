@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { COMPACT } from "../../../core/command";
 import { drain } from "../../../core/raft/hand-over";
 import { DONE, FLASH_WORN } from "../../../core/reasons";
-import { STATUS_FLASH_WORN } from "../../../core/wire/status";
+import { STATUS_FLASH_DAYS, WORN_OUT } from "../../../core/wire/status";
 import { type SimulatedNode, World } from "../../../sim/world";
 import { SimulatedClient } from "../client/simulated-client";
 import { ask, askNode, followerOf, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
@@ -15,11 +15,11 @@ function wornOut(nodes: number): { world: World; client: SimulatedClient; worn: 
 	const client = new SimulatedClient(world, 1, 1);
 	const worn = leaderOf(world);
 	const { log, medium } = memberOf(worn).journal;
-	assert.equal(statusOf(worn)[STATUS_FLASH_WORN], 0);
+	assert.equal(statusOf(worn)[STATUS_FLASH_DAYS], 0);
 	worn.flash.stuck.add(log.ring.placeOf(log.ring.headSequence + 1) / medium.sectorSize);
 	for (let i = 0; i < 20 && !medium.isWorn; i++) ask(world, (answered) => client.put("key", "x".repeat(300), answered));
 	world.run(world.nowMs + 3000);
-	assert.equal(statusOf(worn)[STATUS_FLASH_WORN], 1);
+	assert.equal(statusOf(worn)[STATUS_FLASH_DAYS], WORN_OUT);
 	return { world, client, worn };
 }
 

@@ -183,5 +183,5 @@ export function receiveFrames(frames: number, toNode: boolean, seed = 0): Outcom
 
 /** The digest of the first thousands of frames, on V8 and on XS. */
 export const SHORT_RUN = 3000;
-export const DIGEST_OF_NODE = 0xed8687b8;
+export const DIGEST_OF_NODE = 0x231f89cc;
 export const DIGEST_OF_CLIENT = 0x4f7d0fc5;

@@ -21,7 +21,7 @@ describe("F7, F8: the problems of a cluster, found in the statuses of its member
 	});
 
 	it("include a flash that is worn out", () => {
-		assert.deepEqual(names(LED, member(2, { flashWorn: 1 })), ["FLASH_WORN"]);
+		assert.deepEqual(names(LED, member(2, { flashDays: 1 })), ["FLASH_WORN"]);
 	});
 
 	it("include two leaders of one term, but not an old and a new leader", () => {
