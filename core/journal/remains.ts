@@ -42,7 +42,8 @@ class Notes {
 	/** @param medium with the seed of the node's identity */
 	constructor(medium: Medium) {
 		this.medium = medium;
-		for (; this.place < SECRET_PLACE && !medium.isBlank(this.place, PROGRAM_UNIT); this.place += PROGRAM_UNIT) {
+		// A blank unit is not the end: the flash may have lost a note before the one that counts.
+		for (; !medium.isBlank(this.place, SECRET_PLACE - this.place); this.place += PROGRAM_UNIT) {
 			medium.load(this.place, PROGRAM_UNIT);
 			const view = medium.scratchView;
 			if (view.getUint32(CRC_AT, true) !== crc32c(medium.seed, medium.scratch, 0, CRC_AT)) continue;

@@ -57,6 +57,8 @@ const SEARCH_TIMEOUTS = 2;
 const OVERHEARD_PER_TURN = 4;
 const RUMOURS_PER_TURN = 8;
 const ANSWERS_PER_TURN = 16;
+/** A node stops asking an endpoint back after so many: two nodes whose answers are lost would go on without end. */
+const QUESTIONS_PER_HEARTBEAT = 3;
 const PORTS = 0x10000;
 
 export class Hello {
@@ -140,7 +142,7 @@ export class Hello {
 		const { raft } = this;
 		if (endpoint < PORTS || endpoint % PORTS === 0) return;
 		// Ask an endpoint only once in a turn.
-		if (this.questions.wasAskedSince(endpoint, raft.nowMs)) return;
+		if (this.questions.countSince(endpoint, raft.nowMs) > 0) return;
 		const nonce = this.entropy.random32();
 		this.questions.note(endpoint, nonce, raft.nowMs);
 		const end = this.write(HELLO_ASKS, nonce, slot, 0);
@@ -162,7 +164,7 @@ export class Hello {
 		this.countTurn();
 		if (this.rumours === RUMOURS_PER_TURN) return;
 		this.rumours++;
-		if (this.questions.wasAskedSince(endpoint, raft.nowMs - electionMsMin)) return;
+		if (this.questions.countSince(endpoint, raft.nowMs - electionMsMin) > 0) return;
 		addresses.followedMs[slot] = raft.nowMs;
 		// Mark: a node asks a member that may have another address
 		this.askAt(slot, endpoint);
@@ -239,10 +241,12 @@ export class Hello {
 			this.answer(slot, nonce);
 			if (slot !== NOBODY) this.rumour(slot, endpoint);
 			// A question proves nothing about its sender, so ask back: only an answer counts.
-			const isNewBoot = slot !== NOBODY && message.fields[HELLO_BOOT] !== this.boots.knownOf(slot);
+			const isNewBoot = hasState && message.fields[HELLO_BOOT] !== this.boots.knownOf(slot);
 			const learns = isNewBoot || (this.first === 0 && message.fields[HELLO_FIRST] !== 0);
 			const isNoted = this.raft.slots.refusal.isNoted(this.frame.sender, difference);
-			if ((learns || !isNoted) && this.answers < ANSWERS_PER_TURN) this.askAt(slot, endpoint);
+			if ((!learns && isNoted) || this.answers === ANSWERS_PER_TURN) return;
+			const sinceMs = this.raft.nowMs - this.raft.configuration.heartbeatMs;
+			if (this.questions.countSince(endpoint, sinceMs) < QUESTIONS_PER_HEARTBEAT) this.askAt(slot, endpoint);
 			return;
 		}
 		if (message.fields[HELLO_PURPOSE] !== HELLO_ANSWERS) return;

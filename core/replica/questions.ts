@@ -20,12 +20,13 @@ export class Questions {
 		rows[2 * count + next] = nowMs;
 	}
 
-	/** @returns true if the node has asked at that endpoint since `timeMs` */
-	wasAskedSince(endpoint: number, timeMs: number): boolean {
+	/** @returns how often the node has asked at that endpoint since `timeMs` */
+	countSince(endpoint: number, timeMs: number): number {
 		const { rows } = this;
 		const count = rows.length / 3;
-		for (let i = 0; i < count; i++) if (rows[i] === endpoint && rows[2 * count + i] >= timeMs) return true;
-		return false;
+		let asked = 0;
+		for (let i = 0; i < count; i++) if (rows[i] === endpoint && rows[2 * count + i] >= timeMs) asked++;
+		return asked;
 	}
 
 	/** Takes an answer from an endpoint. @returns false if nobody asked there with that number, or if it was answered */

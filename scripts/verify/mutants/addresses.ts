@@ -108,7 +108,7 @@ export const ADDRESS_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Hello.rumour",
-				find: "if (this.questions.wasAskedSince(endpoint, raft.nowMs - electionMsMin)) return;",
+				find: "if (this.questions.countSince(endpoint, raft.nowMs - electionMsMin) > 0) return;",
 				replace: "",
 			},
 		],

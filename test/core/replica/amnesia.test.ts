@@ -130,6 +130,20 @@ describe("a node that may have forgotten a promise", () => {
 		cluster.await(() => cluster.members() === "1.1 2.3 3.1", "node 2 does not return again");
 	});
 
+	it("finds its note behind one that the flash lost (seed 816001)", () => {
+		const cluster = new Cluster(3);
+		const { world } = cluster;
+		const node = cluster.follower();
+		cluster.forget(node);
+		world.boot(node);
+		node.flash.loseNext();
+		const has = (name: string) => cluster.members().split(" ").includes(name);
+		cluster.await(() => has(`(${node.id}.2)`), "the next incarnation is not added");
+		world.crash(node);
+		world.boot(node);
+		cluster.await(() => has(`${node.id}.2`), "the node does not return");
+	});
+
 	it("returns with the key of its cluster", () => {
 		const cluster = new Cluster(3, 0, PROFILE_S, 128 * 1024, { cipher: NODE_CIPHER });
 		const node = cluster.world.nodes[1];

@@ -79,6 +79,14 @@ describe("what all members must share", () => {
 		assert.deepEqual([refusalOf(one), refusalOf(two), refusalOf(three)], [0, 0, OTHER_LIMITS]);
 	});
 
+	it("nodes that differ do not ask each other back without end (seed 811472)", () => {
+		const world = new World({ ...OPTIONS, nodes: 3 });
+		reformat(world.nodes[2], world.configuration(), OTHER);
+		for (const node of world.nodes) world.boot(node);
+		world.run(10_000);
+		assert.ok(world.messages < 1000, `${world.messages} datagrams`);
+	});
+
 	it("F7: a board whose firmware has other limits does not start on existing flash", () => {
 		const world = new World({ ...OPTIONS, nodes: 1 });
 		const [node] = world.nodes;
