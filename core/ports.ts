@@ -33,7 +33,12 @@ export interface Network {
 	 * @param memberSeed of the tags of all other frames of nodes
 	 */
 	hear?(heads: Uint8Array, seed: number, memberSeed: number): void;
-	/** @returns datagrams that the driver dropped since boot because of `hear`. @param reason of core/wire/drops.ts */
+	/**
+	 * Tells the driver that the last datagram may come from someone without the key: it was forged, or it could be a copy.
+	 * The driver may then throttle its source. platform/node/throttle.ts is the rule for drivers that have it.
+	 */
+	unproven?(): void;
+	/** @returns datagrams that the driver dropped since boot for these two. @param reason of core/wire/drops.ts */
 	refused?(reason: number): number;
 }
 

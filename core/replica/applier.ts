@@ -4,7 +4,6 @@
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../entry";
 import type { Journal } from "../journal/journal";
 import { ROTTEN } from "../journal/log-reader";
-import { DATAGRAM_BYTES } from "../limits";
 import { NO_CALL } from "../raft/data/proposals";
 import type { Raft } from "../raft/raft";
 import type { StateMachine } from "../state-machine";
@@ -34,9 +33,9 @@ export class Applier {
 	protected readonly machine: StateMachine;
 	private readonly requests: Requests;
 	protected readonly snapshots: SnapshotProgress;
-	/** Entries read from flash: `scratchCount` of them from index `scratchFirst` on; the next one stands at `scratchAt`. */
-	protected readonly scratch = new Uint8Array(DATAGRAM_BYTES);
-	private scratchFirst = 0;
+	/** The node's inbox, which is free between datagrams. It takes entries from flash, and snapshots use it too. */
+	readonly scratch: Uint8Array;
+	/** Entries that are left in it, and where the next one stands. */
 	private scratchCount = 0;
 	private scratchAt = 0;
 	/** The entry after which members compare their states (states.ts), 0 for none; and the state's hash then, 0 until it is taken. */
@@ -45,7 +44,15 @@ export class Applier {
 	/** Set before the node starts. */
 	repair!: Repairer;
 
-	constructor(raft: Raft, journal: Journal, machine: StateMachine, requests: Requests, snapshots: SnapshotProgress) {
+	constructor(
+		raft: Raft,
+		journal: Journal,
+		machine: StateMachine,
+		requests: Requests,
+		snapshots: SnapshotProgress,
+		inbox: Uint8Array,
+	) {
+		this.scratch = inbox;
 		this.raft = raft;
 		this.journal = journal;
 		this.machine = machine;
@@ -158,37 +165,27 @@ export class Applier {
 			// Mark: an entry is applied while a snapshot is being written
 			index++;
 		}
-		// `apply` reads them from the first on.
-		this.scratchCount = 0;
 		return index - appliedIndex;
 	}
 
 	/**
-	 * Lends the buffer for entries from flash, which has DATAGRAM_BYTES, and forgets what it holds. The borrower must be done
-	 * with it before the next entry is applied.
+	 * Reads an entry that is no longer in RAM. Ask in order, from the first entry that is not applied: the buffer keeps nothing
+	 * from one such pass to the next.
+	 * @returns its offset in the scratch buffer, or ROTTEN
 	 */
-	lend(): Uint8Array {
-		this.scratchCount = 0;
-		return this.scratch;
-	}
-
-	/** Reads an entry that is no longer in RAM. @returns its offset in the scratch buffer, or ROTTEN */
 	protected locateStored(index: number): number {
-		if (index !== this.scratchFirst || this.scratchCount === 0) {
+		if (index === this.raft.appliedIndex + 1 || this.scratchCount === 0) {
 			// Mark: entries are applied from flash
 			const bytes = this.journal.read(index, this.scratch, 0, this.scratch.length);
 			if (bytes === 0) {
 				this.repair.lost(index);
 				return ROTTEN;
 			}
-			// Keep only entries that may be applied: a leader may still replace later ones on flash.
-			this.scratchCount = Math.min(this.journal.readCount, this.raft.applicableIndex() - index + 1);
-			this.scratchFirst = index;
+			this.scratchCount = this.journal.readCount;
 			this.scratchAt = 0;
 		}
 		const at = this.scratchAt;
 		this.scratchAt = at + ENTRY_HEADER_BYTES + entryLength(this.scratch, at);
-		this.scratchFirst++;
 		this.scratchCount--;
 		return at;
 	}

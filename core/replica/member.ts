@@ -114,7 +114,7 @@ export class Member implements Driver {
 		this.leaseClock = this.requests.reads.leaseClock;
 		this.snapshots = new Snapshots(this, journal, limits, configuration);
 		const kind = journal.isWitness ? WitnessApplier : Applier;
-		this.applier = new kind(this.raft, journal, machine, this.requests, this.snapshots);
+		this.applier = new kind(this.raft, journal, machine, this.requests, this.snapshots, inbox);
 		this.hello.states = new States(this.raft, this.applier, this.snapshots, slots);
 		this.repair = new Repair(this.raft, journal, this.sender, this.snapshots, this.codec, limits, outgoing);
 		this.sender.repair = this.repair;

@@ -10,6 +10,8 @@ export interface NodePorts {
 	readonly gauges: Gauges;
 	/** Needed if the flash was formatted with a key. */
 	readonly cipher?: Cipher;
+	/** True if frames between members are authenticated but not encrypted (core/secure/hmac-seal.ts). All members must agree. */
+	readonly integrityOnly?: boolean;
 	/** Id of the member, if the board knows it without its flash. The flash of another member is FOREIGN_IDENTITY then. */
 	readonly id?: number;
 }

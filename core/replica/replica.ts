@@ -104,7 +104,7 @@ export class Replica {
 		assert(ports.flash.stallMsMax <= configuration.stallMs, "the flash is slower than the configuration says");
 		const slots = slotsFor(limits.members);
 		this.frame = new Frame(journal.clusterHigh, journal.clusterLow, journal.id, journal.incarnation, slots);
-		const sealed = sealedNetwork(ports, journal, limits.members);
+		const sealed = sealedNetwork(ports, journal, limits);
 		this.ports = sealed === null ? ports : { ...ports, network: sealed };
 		this.frame.setShared(sharedFingerprint(limits, state), first);
 		this.status = new StatusRow(this.ports, READY, this.frame);

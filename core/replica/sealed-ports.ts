@@ -3,7 +3,8 @@ import { assert } from "../assert";
 import type { Identity } from "../journal/identity";
 import type { Journal } from "../journal/journal";
 import { readSecrets, settleSecrets } from "../journal/secret";
-import { DATAGRAM_BYTES } from "../limits";
+import { DATAGRAM_BYTES, type Limits } from "../limits";
+import { HmacSeal } from "../secure/hmac-seal";
 import { Keys } from "../secure/keys";
 import { SealedNetwork } from "../secure/network";
 import { WaitingNetwork } from "../secure/waiting-network";
@@ -20,14 +21,16 @@ function keysOf({ cipher, flash }: NodePorts, identity: Identity): Keys | null {
 }
 
 /** @returns the network of a node that hears and sends only sealed frames; null if the flash has no key */
-export function sealedNetwork(ports: NodePorts, journal: Journal, slots: number): SealedNetwork | null {
+export function sealedNetwork(ports: NodePorts, journal: Journal, limits: Limits): SealedNetwork | null {
 	const keys = keysOf(ports, journal);
 	if (keys === null) return null;
 	const { entropy, network } = ports;
 	const { medium } = journal;
 	settleSecrets(medium);
 	const room = medium.scratch.length < DATAGRAM_BYTES ? { scratch: new Uint8Array(DATAGRAM_BYTES), cached: 0 } : medium;
-	return new SealedNetwork(network, entropy, keys, journal, slots, room);
+	const sealed = new SealedNetwork(network, entropy, keys, journal, limits, room);
+	if (ports.integrityOnly) sealed.cipher = new HmacSeal(keys.cipher);
+	return sealed;
 }
 
 /** @returns the ports of a node that may have forgotten a promise, with such a network if the flash has a key */

@@ -39,9 +39,8 @@ export interface Repairer {
 export class Sender {
 	/** Set before the node starts. */
 	repair!: Repairer;
-	/** Messages sent to members since boot, and their UDP payload in bytes. */
+	/** Messages sent to members since boot. */
 	messages = 0;
-	messageBytes = 0;
 	readonly withheld: Withheld;
 	private readonly addresses: Addresses;
 	private readonly raft: Raft;
@@ -101,7 +100,6 @@ export class Sender {
 			const slot = outbox.receiver[ringSlot];
 			const length = this.frame.wrap(buffer, slot, end);
 			this.messages++;
-			this.messageBytes += length;
 			network.send(addresses.addresses[slot], addresses.ports[slot], buffer, length);
 		}
 	}
@@ -111,7 +109,6 @@ export class Sender {
 		const { addresses, buffer, frame, network } = this;
 		const length = frame.wrap(buffer, slot, end);
 		this.messages++;
-		this.messageBytes += length;
 		network.send(addresses.addresses[slot], addresses.ports[slot], buffer, length);
 	}
 

@@ -114,7 +114,7 @@ export class Snapshots {
 			if (!this.opening) return this.open();
 			if (!this.begin()) return;
 		}
-		const slice = this.member.applier.lend();
+		const slice = this.member.applier.scratch;
 		for (let slices = 0; slices < SLICES_PER_TURN && !this.writer.done; slices++) {
 			const length = this.writer.next(slice, 0, slice.length);
 			assert(this.journal.writeSnapshot(slice, 0, length) === length, "a snapshot is longer than its erased sectors");
@@ -204,7 +204,7 @@ export class Snapshots {
 	/** Notes size and hash of what a witness gets of the journal's new snapshot. */
 	nameWithheld(): void {
 		const { applier, raft, sender } = this.member;
-		const bytes = applier.lend();
+		const bytes = applier.scratch;
 		const size = sender.withheld.readSnapshot(bytes, 0);
 		raft.snapshot.withheldSize = size;
 		raft.snapshot.withheldHash = crc32c(0, bytes, 0, size);
@@ -238,7 +238,7 @@ export class Snapshots {
 		}
 		if (!journal.verifySnapshot()) return false;
 		const reader = new SnapshotReader(machine, limits);
-		const window = applier.lend();
+		const window = applier.scratch;
 		if (!readAll(journal, reader, window, false)) return false;
 		const configuration = new Configuration(limits.members);
 		fillState(journal, reader, window, configuration);
@@ -318,7 +318,7 @@ export class Snapshots {
 		const { applier, machine, raft, writer } = this.member;
 		const incoming = raft.incoming;
 		this.receivingIndex = NOTHING;
-		const window = applier.lend();
+		const window = applier.scratch;
 		if (this.incomingCrc !== incoming.hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) {
 			this.journal.abandonSnapshot();
 			return raft.snapshotRefused();

@@ -138,7 +138,7 @@ export class StatusRow {
 			const byDriver = ports.network.refused?.(-reason) ?? 0;
 			drops += frame.drops[reason];
 			refused += byDriver;
-			fields[STATUS_DROPS + DROP_COLUMNS[reason]] += frame.drops[reason] + byDriver;
+			if (reason < DROP_COLUMNS.length) fields[STATUS_DROPS + DROP_COLUMNS[reason]] += frame.drops[reason] + byDriver;
 		}
 		fields[STATUS_DATAGRAMS_RECEIVED] = this.datagramsReceived + refused;
 		fields[STATUS_DATAGRAMS_DROPPED] = drops + refused;

@@ -59,6 +59,14 @@ export function clientKey(cipher: Cipher, cluster: ClusterId, { bytes, id }: Sec
 	return key;
 }
 
+function writeUserInfo(info: Uint8Array, id: number, user: number, salt: Uint8Array, saltOffset: number): void {
+	info[0] = FOR_USER;
+	info[1] = id;
+	info[2] = user >>> 8;
+	info[3] = user;
+	copy(info, SALT_AT, salt, saltOffset, SALT_BYTES);
+}
+
 /**
  * Derives the key of a client that has rights of its own.
  * @param salt SALT_BYTES, which belong to this client alone
@@ -72,7 +80,8 @@ export function keyOfUser(
 	salt: Uint8Array,
 ): Uint8Array {
 	const key = new Uint8Array(2 * KEY_BYTES);
-	const info = new Uint8Array([FOR_USER, id, user >>> 8, user, ...salt]);
+	const info = new Uint8Array(SALT_AT + SALT_BYTES);
+	writeUserInfo(info, id, user, salt, 0);
 	cipher.derive(bytes, clusterSalt(cluster), info, key);
 	return key;
 }
@@ -156,11 +165,7 @@ export class Keys {
 		if (directory === null || salt < 0) return null;
 		const isSame = userInfo[1] === ids[index] && userInfo[2] * 256 + userInfo[3] === user;
 		if (isSame && compare(userInfo, SALT_AT, SALT_BYTES, directory.bytes, salt, SALT_BYTES) === 0) return userKey;
-		userInfo[0] = FOR_USER;
-		userInfo[1] = ids[index];
-		userInfo[2] = user >>> 8;
-		userInfo[3] = user;
-		copy(userInfo, SALT_AT, directory.bytes, salt, SALT_BYTES);
+		writeUserInfo(userInfo, ids[index], user, directory.bytes, salt);
 		this.cipher.derive(this.secrets[index], this.salt, userInfo, userKey);
 		return userKey;
 	}

@@ -13,11 +13,12 @@
  * anything. A frame that fails is counted and never answered.
  */
 import { compare, copy } from "../bytes";
-import { DATAGRAM_BYTES } from "../limits";
-import { type Cipher, type Entropy, type Network, SEAL_TAG_BYTES } from "../ports";
+import { DATAGRAM_BYTES, type Limits } from "../limits";
+import { type Entropy, type Network, SEAL_TAG_BYTES } from "../ports";
 import { DROP_COUNTERS, DROP_KEY, DROP_LONG, DROP_RECEIVER, DROP_REPLAY, DROP_SHORT, DROP_TAG } from "../wire/drops";
 import { BODY_OFFSET, CLIENT_ID, FRAME_BYTES, HELLO_FLAG, RECEIVER_AT, SENDER_AT } from "../wire/frame";
 import { AUTHENTICATED, HANDSHAKE_BYTES, Handshake, PLAIN, PURPOSES, type Self } from "./handshake";
+import type { Seal } from "./hmac-seal";
 import { CURRENT, type Keys, NO_KEY } from "./keys";
 import {
 	HAS_OTHER_KEY,
@@ -40,7 +41,7 @@ import {
 	SESSION_HEAD_BYTES,
 	Sessions,
 } from "./sessions";
-import { CAME_BEFORE, GOT_TICKET, Visitors } from "./visitors";
+import { GOT_TICKET, Visitors } from "./visitors";
 
 /** Returned by `receive` for a datagram that is not for the node. */
 export const NOT_FOR_NODE = -1;
@@ -76,7 +77,8 @@ export class SealedNetwork implements Network {
 	readonly sessions: Sessions;
 	readonly handshake: Handshake;
 	private readonly network: Network;
-	private readonly cipher: Cipher;
+	/** Protects the frames of sessions. */
+	cipher: Seal;
 	readonly keys: Keys;
 	private readonly self: Self;
 	private readonly room: Scratch;
@@ -87,18 +89,25 @@ export class SealedNetwork implements Network {
 	private readonly drops = new Uint32Array(DROP_COUNTERS);
 
 	/**
-	 * @param members the most members; a node that finds no row for another one takes that of a third
+	 * @param limits a node that finds no row for another member takes that of a third
 	 * @param room its buffer has at least DATAGRAM_BYTES
 	 */
-	constructor(network: Network, entropy: Entropy, keys: Keys, self: Self, members: number, room: Scratch) {
+	constructor(
+		network: Network,
+		entropy: Entropy,
+		keys: Keys,
+		self: Self,
+		limits: Pick<Limits, "members" | "sessions">,
+		room: Scratch,
+	) {
 		this.network = network;
 		this.cipher = keys.cipher;
 		this.keys = keys;
 		this.self = self;
 		this.room = room;
-		this.sessions = new Sessions(members);
+		this.sessions = new Sessions(limits.members);
 		this.handshake = new Handshake(this.sessions, keys, entropy, network, self, room.scratch);
-		this.visitors = new Visitors(entropy, keys, self);
+		this.visitors = new Visitors(entropy, keys, self, limits.sessions);
 	}
 
 	/** Changes the live keys. Sessions of a key that is no longer among them end, and the next frames open others. */
@@ -124,6 +133,7 @@ export class SealedNetwork implements Network {
 
 	private drop(reason: number): number {
 		this.drops[-reason]++;
+		this.network.unproven?.();
 		return NOT_FOR_NODE;
 	}
 
@@ -217,7 +227,7 @@ export class SealedNetwork implements Network {
 	 * nodes. So it renews a session that only one of the two has, even if this node has nothing else to say.
 	 */
 	private sendHello(address: number, port: number, buffer: Uint8Array, length: number): void {
-		const { cipher, keys, room, sessions } = this;
+		const { keys, room, sessions } = this;
 		const { scratch } = room;
 		const row = sessions.take(buffer[RECEIVER_AT], buffer[RECEIVER_AT + 1] * 256 + buffer[RECEIVER_AT + 2]);
 		if ((sessions.flags[row] & IS_CONFIRMED) === 0) this.handshake.open(row, address, port);
@@ -225,7 +235,7 @@ export class SealedNetwork implements Network {
 		copy(scratch, 0, buffer, 0, length);
 		scratch[0] = AUTHENTICATED;
 		scratch[1] = keys.ids[CURRENT];
-		cipher.authenticate(keys.group[CURRENT], scratch, 0, length, scratch, length, SEAL_TAG_BYTES);
+		keys.cipher.authenticate(keys.group[CURRENT], scratch, 0, length, scratch, length, SEAL_TAG_BYTES);
 		this.network.send(address, port, scratch, length + SEAL_TAG_BYTES);
 	}
 
@@ -298,13 +308,16 @@ export class SealedNetwork implements Network {
 		const end = keys.check(key, buffer, length, this.room.scratch);
 		if (end === 0) return this.drop(DROP_TAG);
 		if (isHello(buffer)) {
-			// A HELLO. The node looks at those for other receivers too, and even at its own.
+			// The node looks at those for other receivers too, and even at its own. Each may be a copy.
+			this.network.unproven?.();
 			buffer[0] = PLAIN + HELLO_FLAG;
 			buffer[1] = 0;
 			return end;
 		}
 		if (!isForMe || isOwn || length !== HANDSHAKE_BYTES) return this.drop(DROP_RECEIVER);
+		const { made } = this.handshake;
 		this.sendKept(this.handshake.receive(buffer, key));
+		if (this.handshake.made === made) this.network.unproven?.();
 		return NOT_FOR_NODE;
 	}
 
@@ -317,7 +330,8 @@ export class SealedNetwork implements Network {
 			const { user } = this.visitors;
 			return user === 0 || this.judge?.admits(buffer, text, user) ? text : NOT_FOR_NODE;
 		}
-		if (text === GOT_TICKET) return NOT_FOR_NODE;
-		return this.drop(text === CAME_BEFORE ? DROP_REPLAY : DROP_TAG);
+		if (text !== GOT_TICKET) return this.drop(text);
+		network.unproven?.();
+		return NOT_FOR_NODE;
 	}
 }

@@ -1,11 +1,11 @@
 /**
- * The clients that a node has heard last, by ticket (client-frames.ts). Ticket n has row n modulo ROWS. A later ticket takes
+ * The clients that a node has heard last, by ticket (client-frames.ts). Ticket n has row n modulo `rows`. A later ticket takes
  * the row when its first frame has the right tag. From then on the node refuses the earlier ticket and issues another
  * one. So a frame counts once, however late it comes again, and the node needs no memory of all clients.
  */
 import { copy } from "../bytes";
 import type { Entropy, Network } from "../ports";
-import { DROP_KEY, DROP_SHORT, DROP_TAG } from "../wire/drops";
+import { DROP_KEY, DROP_REPLAY, DROP_SHORT, DROP_TAG } from "../wire/drops";
 import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT, writeHeader } from "../wire/frame";
 import {
 	CLIENT_NONCE_BYTES,
@@ -25,7 +25,9 @@ import {
 import { SEALED, type Self } from "./handshake";
 import type { Keys } from "./keys";
 
-const ROWS = 8;
+/** The last byte of a ticket names its row. */
+const ROWS_MIN = 8;
+const ROWS_MAX = 256;
 /** Frames of a client that may overtake each other. */
 const WINDOW = 32;
 /** A ticket: the node's id, its boot, and the ticket's number of 40 bits. The nonce has the incarnation before it. */
@@ -36,9 +38,8 @@ const PORTS = 0x10000;
 /** Numbers between the first tickets of two boots, unless chance puts them closer. Half of all numbers lie behind the last. */
 const TICKETS_OF_A_BOOT = 128;
 
-/** Returned by `receive`, besides the reasons of core/wire/drops.ts: the frame came before, or had no valid ticket. */
-export const CAME_BEFORE = -1000;
-export const GOT_TICKET = -1001;
+/** Returned by `receive`, besides the reasons of core/wire/drops.ts: the frame had no valid ticket. */
+export const GOT_TICKET = -1000;
 
 export class Visitors {
 	/** The client of the last frame; 0 if it has the cluster's key. */
@@ -52,12 +53,20 @@ export class Visitors {
 	 * its boots from 1 again.
 	 */
 	private issued: number;
-	/** By row the ticket's number, and from ROWS on from where its last frame came. On a board, few arrays save memory. */
-	private readonly places = new Float64Array(2 * ROWS);
+	/** By row the ticket's number, and then from where its last frame came. On a board, few arrays save memory. */
+	private readonly places: Float64Array;
 	/** By row the highest number of its frames; then, by bits, which others came; then its user and the key's id. */
-	private readonly frames = new Uint32Array(3 * ROWS);
+	private readonly frames: Uint32Array;
+	/** A power of two. */
+	private readonly rows: number;
 
-	constructor(entropy: Entropy, keys: Keys, self: Self) {
+	/** @param clients how many may speak at the same time; more take turns */
+	constructor(entropy: Entropy, keys: Keys, self: Self, clients = ROWS_MIN) {
+		let rows = ROWS_MIN;
+		while (2 * rows <= Math.min(clients, ROWS_MAX)) rows *= 2;
+		this.rows = rows;
+		this.places = new Float64Array(2 * rows);
+		this.frames = new Uint32Array(3 * rows);
 		this.issued = entropy.random32() * TICKETS_OF_A_BOOT;
 		this.keys = keys;
 		this.self = self;
@@ -69,7 +78,7 @@ export class Visitors {
 		nonce.setUint8(7, entropy.random32());
 		nonce.setUint32(8, entropy.random32() >>> 1);
 		// So that no earlier ticket counts.
-		this.places.fill(this.issued + 1, 0, ROWS);
+		this.places.fill(this.issued + 1, 0, rows);
 	}
 
 	/**
@@ -79,23 +88,23 @@ export class Visitors {
 	 * @returns bytes of the plain frame; or a negative number: why there is none
 	 */
 	receive(buffer: Uint8Array, length: number, network: Network, scratch: Uint8Array): number {
-		const { frames, keys, places, self } = this;
+		const { frames, keys, places, rows, self } = this;
 		if (length < TICKET_FRAME_BYTES) return DROP_SHORT;
 		const user = buffer[SENDER_AT + 1] * 256 + buffer[SENDER_AT + 2];
 		const key = buffer[0] === SEALED ? keys.ofClient(buffer[1], user) : null;
 		if (key === null) return DROP_KEY;
 		const number = buffer[NUMBER_AT] * HIGH + readUint32(buffer, NUMBER_AT + 1);
-		const row = buffer[NUMBER_AT + 4] & (ROWS - 1);
+		const row = buffer[NUMBER_AT + 4] & (rows - 1);
 		const boot = buffer[BODY_OFFSET + 1] * 256 + buffer[BODY_OFFSET + 2];
 		if (buffer[BODY_OFFSET] !== self.id || boot !== (self.bootEpoch & 0xffff))
 			return this.sendTicket(key, user, buffer, network, scratch);
 		if (number < places[row] || number > this.issued || !this.isForIncarnation(buffer))
 			return this.sendTicket(key, user, buffer, network, scratch);
 		const counter = readUint32(buffer, COUNTER_AT);
-		const recent = ROWS + row;
+		const recent = rows + row;
 		const isKnown = number === places[row];
 		const age = isKnown ? frames[row] - counter : -WINDOW;
-		if (age >= WINDOW || (age >= 0 && (frames[recent] & (1 << age)) !== 0)) return CAME_BEFORE;
+		if (age >= WINDOW || (age >= 0 && (frames[recent] & (1 << age)) !== 0)) return DROP_REPLAY;
 		const end = openText(keys.cipher, key, TO_NODE, buffer, length);
 		if (end === 0) return DROP_TAG;
 		if (age >= 0) frames[recent] |= 1 << age;
@@ -118,13 +127,13 @@ export class Visitors {
 
 	/** Notes where answers to a client go, and with which key. */
 	private note(row: number, user: number, keyId: number, endpoint: number): void {
-		const { frames, places } = this;
-		frames[2 * ROWS + row] = user * 256 + keyId;
-		if (places[ROWS + row] === endpoint) return;
+		const { frames, places, rows } = this;
+		frames[2 * rows + row] = user * 256 + keyId;
+		if (places[rows + row] === endpoint) return;
 		// An earlier client may have had the endpoint, and another key.
-		const other = places.indexOf(endpoint, ROWS);
+		const other = places.indexOf(endpoint, rows);
 		if (other >= 0) places[other] = 0;
-		places[ROWS + row] = endpoint;
+		places[rows + row] = endpoint;
 	}
 
 	/** Answers a frame that needs a ticket. The answer is never longer than the frame. */
@@ -150,10 +159,10 @@ export class Visitors {
 	 * @returns its bytes in `target`; 0 if the node no longer knows the client, which then asks again
 	 */
 	seal(target: Uint8Array, address: number, port: number, buffer: Uint8Array, length: number): number {
-		const { frames, keys } = this;
-		const place = this.places.indexOf(address * PORTS + port, ROWS);
+		const { frames, keys, rows } = this;
+		const place = this.places.indexOf(address * PORTS + port, rows);
 		if (place < 0) return 0;
-		const client = frames[ROWS + place];
+		const client = frames[rows + place];
 		const key = keys.ofClient(client & 0xff, client >>> 8);
 		if (key === null) return 0;
 		this.writeHead(target, SEALED, client, client >>> 8);

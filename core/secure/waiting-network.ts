@@ -48,6 +48,8 @@ export class WaitingNetwork implements Network {
 		const { keys, network, scratch } = this;
 		const length = network.receive(buffer);
 		if (length <= 0) return length;
+		// This node needs few datagrams, and has no session to tell a member from a copy.
+		network.unproven?.();
 		this.sourceAddress = network.sourceAddress;
 		this.sourcePort = network.sourcePort;
 		if (length > DATAGRAM_BYTES) return NOT_FOR_NODE;

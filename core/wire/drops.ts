@@ -30,6 +30,8 @@ export const DROP_RANGE = -11;
 
 /** A sealed frame with this number came before, or so late that the node no longer knows. */
 export const DROP_REPLAY = -12;
+/** Its address has sent too many datagrams that proved nothing, so the driver did not pass it on. */
+export const DROP_THROTTLED = -13;
 
 /** Length of an array that counts drops by `-reason`; its element 0 is unused. */
-export const DROP_COUNTERS = 13;
+export const DROP_COUNTERS = 14;

@@ -100,7 +100,10 @@ export const WORN_OUT = 1;
  * wrong tag; and repeated ones.
  */
 export const STATUS_DROPS = 51;
-/** By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. A status must fit a short datagram. */
+/**
+ * By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. A status must fit a short datagram, so
+ * DROP_THROTTLED has none: it is what these columns leave of STATUS_DATAGRAMS_DROPPED.
+ */
 export const DROP_COLUMNS: readonly number[] = Object.freeze([0, 0, 0, 0, 1, 2, 3, 3, 4, 0, 0, 0, 5]);
 
 export const STATUS_COLUMNS = 57;

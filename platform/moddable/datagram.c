@@ -5,7 +5,7 @@
  * Datagrams of unknown peers wait in a ring of their own, behind those of members and clients.
  *
  * Two threads meet here: lwIP's thread calls `received`, and the script's thread calls everything else. They share the
- * rings (ring.h), `wakePending` and the counters. Only lwIP's thread uses the gate, so the script changes it there.
+ * rings (ring.h), the throttle, `wakePending` and the counters. Only lwIP's thread uses the gate, so the script changes it there.
  */
 #include "xsmc.h"
 #include "xsHost.h"
@@ -16,6 +16,7 @@
 #include "lwip/udp.h"
 
 #include "../native/gate.h"
+#include "../native/throttle.h"
 #include "ring.h"
 
 /* 1,500 - 20 (IPv4) - 8 (UDP): the longest frame. */
@@ -23,6 +24,8 @@
 /* Room for eight of the longest datagrams or some 150 heartbeats; and for two or some 35. */
 #define KNOWN_RING_BYTES 16384U
 #define STRANGERS_RING_BYTES 4096U
+/* A client's datagram must leave so much room for those of members. */
+#define MEMBERS_BYTES 4096U
 
 /* There is one socket in a device. It is in C memory, because a preloaded module's variables lie in flash. */
 static struct {
@@ -31,7 +34,8 @@ static struct {
 	xsSlot onReadable;
 	struct Ring known, strangers;
 	struct Gate gate;
-	uint8_t wakePending;
+	struct Throttle throttle;
+	uint32_t wakePending;
 	uint32_t dropped;
 	uint32_t refused[GATE_REASONS];
 	struct RingDatagram last;
@@ -83,13 +87,16 @@ static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet
 {
 	struct RingDatagram datagram;
 	struct Ring *ring;
+	uint32_t reserve;
 	int verdict;
 
 	(void)argument;
 	(void)socket;
 	datagram.length = packet->tot_len;
 	datagram.port = port;
-	verdict = judge(packet);
+	datagram.address = lwip_ntohl(ip_2_ip4(address)->addr);
+	verdict = throttleAdmits(&gUDP.throttle, datagram.address, port, sys_now()) ? judge(packet) : GATE_THROTTLED;
+	reserve = GATE_KNOWN == verdict && 0 == pbuf_get_at(packet, GATE_SENDER_AT) ? MEMBERS_BYTES : 0;
 	ring = GATE_STRANGER == verdict ? &gUDP.strangers : &gUDP.known;
 	if (verdict < 0) {
 		__atomic_add_fetch(&gUDP.refused[-verdict], 1, __ATOMIC_RELAXED);
@@ -97,12 +104,11 @@ static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet
 		return;
 	}
 	if (GATE_CROWD == verdict || 0 == datagram.length || datagram.length > DATAGRAM_BYTES || !IP_IS_V4(address)
-			|| !ringHasRoom(ring, datagram.length)) {
+			|| !ringHasRoom(ring, (uint16_t)(datagram.length + reserve))) {
 		countDrop();
 		pbuf_free(packet);
 		return;
 	}
-	datagram.address = lwip_ntohl(ip_2_ip4(address)->addr);
 	ringPutHeader(ring, &datagram);
 	uint32_t offset = 0;
 	for (struct pbuf *piece = packet; NULL != piece && offset < datagram.length; piece = piece->next) {
@@ -206,11 +212,9 @@ void xs_balsa_datagramRefused(xsMachine *the)
 {
 	xsIntegerValue reason = xsmcToInteger(xsArg(0));
 
-	if (reason < 0)
+	if (reason < 0 || reason >= GATE_REASONS)
 		xsRangeError("no reason of a drop");
-	/* Only the node itself drops datagrams for later reasons. */
-	xsmcSetNumber(xsResult,
-		reason < GATE_REASONS ? (double)__atomic_load_n(&gUDP.refused[reason], __ATOMIC_RELAXED) : 0);
+	xsmcSetNumber(xsResult, (double)__atomic_load_n(&gUDP.refused[reason], __ATOMIC_RELAXED));
 }
 
 /* datagramReceive(buffer): length of the next datagram that fits, 0 for none */
@@ -225,6 +229,7 @@ void xs_balsa_datagramReceive(xsMachine *the)
 		xsmcSetInteger(xsResult, 0);
 		return;
 	}
+	throttleSettle(&gUDP.throttle, sys_now());
 	do {
 		taken = ringTake(&gUDP.known, &gUDP.last, target, size);
 		if (0 == taken)
@@ -232,7 +237,17 @@ void xs_balsa_datagramReceive(xsMachine *the)
 		if (taken < 0)
 			countDrop();
 	} while (taken < 0);
+	if (0 != taken)
+		throttleDeliver(&gUDP.throttle, gUDP.last.address, gUDP.last.port,
+			gUDP.last.length > GATE_SENDER_AT ? ((uint8_t *)target)[GATE_SENDER_AT] : 0);
 	xsmcSetInteger(xsResult, 0 == taken ? 0 : gUDP.last.length);
+}
+
+/* datagramUnproven(): charges the source of the last received datagram */
+void xs_balsa_datagramUnproven(xsMachine *the)
+{
+	(void)the;
+	throttleCharge(&gUDP.throttle, sys_now());
 }
 
 /* datagramAddress(): source address of the last received datagram */

@@ -34,6 +34,8 @@ export function partitionErase(offset: number): void;
 export function datagramOpen(port: number, onReadable: () => void): void;
 /** As `Network.hear` of core/ports.ts. */
 export function datagramHear(heads: Uint8Array, seed: number, memberSeed: number): void;
+/** As `Network.unproven`. */
+export function datagramUnproven(): void;
 /** @returns datagrams refused since boot. @param reason the negative of one of core/wire/drops.ts */
 export function datagramRefused(reason: number): number;
 /** @returns length of the next datagram, 0 for none; a datagram that is longer than `buffer` is dropped */

@@ -9,6 +9,7 @@ import {
 	datagramRefused,
 	datagramSend,
 	datagramsDropped,
+	datagramUnproven,
 } from "./natives";
 
 export class DeviceNetwork implements Network {
@@ -31,6 +32,10 @@ export class DeviceNetwork implements Network {
 
 	hear(heads: Uint8Array, seed: number, memberSeed: number): void {
 		datagramHear(heads, seed, memberSeed);
+	}
+
+	unproven(): void {
+		datagramUnproven();
 	}
 
 	refused(reason: number): number {

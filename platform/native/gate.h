@@ -21,9 +21,12 @@ enum {
 	GATE_KEY = -4,
 	GATE_CLUSTER = -5,
 	GATE_TAG = -8,
+	GATE_THROTTLED = -13,
 };
 enum {
-	GATE_REASONS = 12,
+	GATE_REASONS = 14,
+	/* Offset of the sender's id, which is 0 for a client. */
+	GATE_SENDER_AT = 4,
 	GATE_HEAD_BYTES = 10,
 	GATE_TAG_BYTES = 4,
 	GATE_DATAGRAM_BYTES = 1472,
@@ -68,7 +71,7 @@ static inline int gateHead(const struct Gate *gate, const uint8_t *head, uint32_
 		return GATE_LONG;
 	if (head[0] >> 4 != 1 || (head[0] & 15) > 3)
 		return GATE_VERSION;
-	if (head[4] == 0 && (head[0] & GATE_HELLO) != 0)
+	if (head[GATE_SENDER_AT] == 0 && (head[0] & GATE_HELLO) != 0)
 		return GATE_VERSION;
 	if ((head[0] & ~GATE_HELLO) != gate->head[0] || head[1] != gate->head[1])
 		return GATE_KEY;
@@ -80,7 +83,7 @@ static inline int gateHead(const struct Gate *gate, const uint8_t *head, uint32_
 /* Returns the first value of the CRC register for this datagram, for crcUpdate. */
 static inline uint32_t gateCrc(const struct Gate *gate, const uint8_t *head)
 {
-	return ~(head[4] == 0 || (head[0] & GATE_HELLO) != 0 ? gate->seed : gate->memberSeed);
+	return ~(head[GATE_SENDER_AT] == 0 || (head[0] & GATE_HELLO) != 0 ? gate->seed : gate->memberSeed);
 }
 
 static inline int gateTagIsGood(uint32_t crc)

@@ -38,6 +38,8 @@ export interface MemberOptions {
 	/** What the members replicate, in its state before the first command; by default the key-value store. */
 	readonly machine?: StateMachine;
 	readonly trace?: Trace;
+	/** True if frames between members are authenticated but not encrypted. All members must agree. */
+	readonly integrityOnly?: boolean;
 	/**
 	 * Lets a member that may have forgotten a promise return by itself (decision 26). `open` then waits for the leader, as
 	 * long as this answers true. Without it, `open` refuses such a member by the name of its damage.
@@ -122,6 +124,7 @@ export class BalsaMember {
 					trace: options.trace ?? { event: () => undefined },
 					gauges: new NodeGauges(),
 					cipher: NODE_CIPHER,
+					integrityOnly: options.integrityOnly === true,
 				},
 				limits,
 				options.machine,

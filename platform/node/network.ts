@@ -2,11 +2,15 @@
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { DATAGRAM_BYTES } from "../../core/limits";
 import type { Network } from "../../core/ports";
-import { DROP_COUNTERS } from "../../core/wire/drops";
+import { DROP_COUNTERS, DROP_THROTTLED } from "../../core/wire/drops";
+import { CLIENT_ID, SENDER_AT } from "../../core/wire/frame";
 import { CROWD, Gate, STRANGER } from "./gate";
+import { Throttle } from "./throttle";
 
 /** Most datagrams that wait for the node. More are lost, as on any network. */
-const QUEUE = 256;
+const QUEUE = 288;
+/** Most that wait before a client's datagram is lost. The rest of the queue is kept for members. */
+const CLIENTS_QUEUE = 256;
 /** Most datagrams of unknown peers that wait, behind all others. */
 const STRANGERS_QUEUE = 8;
 /** Most datagrams that the operating system has not taken yet. */
@@ -68,13 +72,13 @@ class Queue {
 	}
 
 	/** @returns false when the queue is full */
-	put(message: Uint8Array, source: RemoteInfo): boolean {
+	put(message: Uint8Array, address: number, port: number): boolean {
 		if (this.count === this.capacity) return false;
 		const slot = (this.first + this.count++) % this.capacity;
 		this.bytes.set(message, slot * DATAGRAM_BYTES);
 		this.lengths[slot] = message.length;
-		this.addresses[slot] = addressNumber(source.address);
-		this.ports[slot] = source.port;
+		this.addresses[slot] = address;
+		this.ports[slot] = port;
 		return true;
 	}
 
@@ -112,6 +116,7 @@ export class NodeNetwork implements Network {
 	private readonly known = new Queue(QUEUE);
 	private readonly strangers = new Queue(STRANGERS_QUEUE);
 	private readonly gate = new Gate();
+	private readonly throttle = new Throttle();
 	private readonly refusals = new Float64Array(DROP_COUNTERS);
 
 	/** Copies of datagrams until they are sent: dgram needs the bytes so long, and the caller reuses its buffer at once. */
@@ -166,10 +171,14 @@ export class NodeNetwork implements Network {
 	}
 
 	receive(buffer: Uint8Array): number {
-		const { known, strangers } = this;
+		const { known, strangers, throttle } = this;
+		throttle.settle(performance.now());
 		while (known.count + strangers.count > 0) {
 			const length = (known.count > 0 ? known : strangers).take(buffer, this);
-			if (length <= buffer.length) return length;
+			if (length <= buffer.length) {
+				throttle.deliver(this.sourceAddress, this.sourcePort, buffer[SENDER_AT]);
+				return length;
+			}
 			this.droppedSize++;
 		}
 		return 0;
@@ -177,6 +186,10 @@ export class NodeNetwork implements Network {
 
 	hear(heads: Uint8Array, seed: number, memberSeed: number): void {
 		this.gate.hear(heads, seed, memberSeed);
+	}
+
+	unproven(): void {
+		this.throttle.charge(performance.now());
 	}
 
 	refused(reason: number): number {
@@ -199,13 +212,19 @@ export class NodeNetwork implements Network {
 			this.droppedSize++;
 			return;
 		}
-		const verdict = this.gate.judge(message, performance.now());
+		const nowMs = performance.now();
+		const address = addressNumber(source.address);
+		const verdict = this.throttle.admits(address, source.port, nowMs)
+			? this.gate.judge(message, nowMs)
+			: DROP_THROTTLED;
 		if (verdict < 0) {
 			this.refusals[-verdict]++;
 			return;
 		}
 		const wasEmpty = this.known.count + this.strangers.count === 0;
-		if (verdict === CROWD || !(verdict === STRANGER ? this.strangers : this.known).put(message, source)) {
+		const queue = verdict === STRANGER ? this.strangers : this.known;
+		const givesWay = message[SENDER_AT] === CLIENT_ID && queue.count >= CLIENTS_QUEUE;
+		if (verdict === CROWD || givesWay || !queue.put(message, address, source.port)) {
 			this.droppedFull++;
 			return;
 		}

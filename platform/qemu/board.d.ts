@@ -66,6 +66,8 @@ export function setTurn(turn: () => number): void;
 export function datagramOpen(port: number): void;
 /** As `Network.hear` of core/ports.ts. */
 export function datagramHear(heads: Uint8Array, seed: number, memberSeed: number): void;
+/** As `Network.unproven`. */
+export function datagramUnproven(): void;
 /** @returns datagrams refused since boot. @param reason the negative of one of core/wire/drops.ts */
 export function datagramRefused(reason: number): number;
 /** Copies the next datagram to the start of `target`. @returns its length, or 0 when there is none */

@@ -8,6 +8,7 @@ import {
 	datagramReceive,
 	datagramRefused,
 	datagramSend,
+	datagramUnproven,
 } from "./board";
 
 export class BoardNetwork implements Network {
@@ -30,6 +31,10 @@ export class BoardNetwork implements Network {
 
 	hear(heads: Uint8Array, seed: number, memberSeed: number): void {
 		datagramHear(heads, seed, memberSeed);
+	}
+
+	unproven(): void {
+		datagramUnproven();
 	}
 
 	refused(reason: number): number {

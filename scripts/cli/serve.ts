@@ -25,6 +25,7 @@ interface ServeOptions {
 	readonly data: string;
 	/** If given, the flash must belong to this cluster. */
 	readonly clusterId?: ClusterId;
+	readonly integrityOnly: boolean;
 }
 
 /** Checks combinations of options. */
@@ -67,6 +68,7 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 			data: options.data,
 			...(options.clusterId === undefined ? {} : { clusterId: options.clusterId }),
 			trace,
+			integrityOnly: options.integrityOnly,
 			waitsToReturn: () => !isAsked,
 			failed: reject,
 		}).then((member) => {
@@ -106,6 +108,7 @@ export function addServeCommand(balsa: Command, output: Output): void {
 		)
 		.requiredOption("--data <dir>", "directory that `balsa format` prepared")
 		.option("--cluster-id <hex>", "refuse to start if the flash belongs to another cluster", existingClusterId)
+		.option("--integrity-only", "with a key: do not encrypt frames between members; give it to all or none", false)
 		.addHelpText(
 			"after",
 			example("serve --id 4 --data /var/lib/balsa --peers 1=10.0.0.1:7070,2=10.0.0.2:7070,4=10.0.0.4:7070"),

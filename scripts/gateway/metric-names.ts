@@ -1,6 +1,6 @@
 /** The numbers of a node's status that Prometheus gets, with their names, units and meanings. */
 import { LEADER } from "../../core/raft/data/role";
-import { STATUS_AGE_UNKNOWN, STATUS_DROPS, STATUS_NAMES } from "../../core/wire/status";
+import { STATUS_AGE_UNKNOWN } from "../../core/wire/status";
 import type { Status } from "../../platform/node/client";
 
 export interface NodeMetric {
@@ -51,11 +51,6 @@ const PLAIN: { readonly [column: string]: readonly [name: string, help: string] 
 	stateHash: ["state_hash", "Checksum of the state. It is the same on all members with the same applied index."],
 	term: ["term", "Term of the node."],
 });
-
-/** By the reason of a dropped datagram: the column of the status that counts it. */
-export const DROPS: readonly (readonly [reason: string, column: string])[] = STATUS_NAMES.slice(STATUS_DROPS).map(
-	(column) => [column.slice("dropped".length).toLowerCase(), column],
-);
 
 export const NODE_METRICS: readonly NodeMetric[] = [
 	{ name: "has_leader", help: "1 if the node knows a leader.", of: ({ leader }) => (leader === 0 ? 0 : 1) },

@@ -2,9 +2,10 @@
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
 import { LEADER } from "../../core/raft/data/role";
 import { DONE } from "../../core/reasons";
+import { dropsOf } from "../cli/drops";
 import { problemsOf } from "../cli/status-problems";
 import type { Backend } from "./backend";
-import { DROPS, NODE_METRICS } from "./metric-names";
+import { NODE_METRICS } from "./metric-names";
 import { whyNotReady } from "./readiness";
 
 type Row = readonly [labels: { readonly [label: string]: string }, value: number | undefined];
@@ -61,7 +62,7 @@ export class Metrics {
 			"datagrams_refused_total",
 			"Datagrams that the node dropped, by the reason (core/wire/drops.ts).",
 			asked.flatMap(({ id, status }) =>
-				DROPS.map(([reason, column]): Row => [{ node: `${id}`, reason }, status?.[column]]),
+				(status ? dropsOf(status) : []).map(([reason, count]): Row => [{ node: `${id}`, reason }, count]),
 			),
 		);
 		tell(

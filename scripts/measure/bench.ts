@@ -134,7 +134,7 @@ if (node || !board) {
 }
 if (board || !node) {
 	if (boot) await onBoard("boot", BOOTS.length + 1);
-	else if (cipher) await onBoard("cipher", CIPHER_LINES + SHAPES.length);
+	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);
 	else if (keys) await onBoard("keys", OPERATIONS.length * SIZES.length);
 	else if (waits) await onBoard("waits", 1);
 	else await onBoard("bench", SHAPES.length + REQUESTS.length);

@@ -34,7 +34,8 @@ export default function main(): void {
 		const perEntry = (ticks: number, entries: number) => ({
 			instructions_per_entry: Math.round((ticks * 1000) / entries),
 		});
-		print(measure(meter, shape, WARM_UP, ENTRIES, perEntry, NATIVE_CIPHER));
+		for (const integrityOnly of [false, true])
+			print(measure(meter, shape, WARM_UP, ENTRIES, perEntry, { cipher: NATIVE_CIPHER, integrityOnly }));
 	}
 	exit(0);
 }

@@ -1,10 +1,18 @@
 /**
  * `npm run attack`: five emulated boards with a key, and an attacker in their network who has none. He hears everything,
  * also what came before a restart, and sends it again, altered, cut or sent back, and what he makes up. The exit code is 0
- * only if no board obeys or restarts, no election begins, and clients are served all the while.
+ * only if no board obeys or restarts, no election begins, he gets no answer but tickets and handshakes, and clients keep their
+ * share of the throughput.
  */
+
+import { DATAGRAM_BYTES } from "../../core/limits";
+import { APPEND_REQUEST, COLUMNS_MAX, SNAPSHOT_REQUEST } from "../../core/raft/data/messages";
+import { TICKET } from "../../core/secure/client-frames";
+import { AUTHENTICATED } from "../../core/secure/handshake";
+import { Codec } from "../../core/wire/codec";
 import { Frame } from "../../core/wire/frame";
 import { Random } from "../../sim/random";
+import { dropsOf } from "../cli/drops";
 import { isProgram, npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
 import { expect, pause } from "../cluster/expect";
@@ -16,22 +24,24 @@ import { runProgram, type Say } from "./boards/program";
 import { Writers } from "./boards/writers";
 
 interface AttackOptions {
-	/** Datagrams of each kind to each board. */
+	/** Datagrams of each kind to each board, in each round. */
 	readonly count: number;
+	readonly rounds: number;
+	/** Percentage of their throughput that clients must keep under each kind. */
+	readonly keep: number;
 	/** Datagrams per second to each board. */
 	readonly rate: number;
 }
 
 const WRITERS = 8;
 const RECORD_MS = 1500;
-const QUIET_MS = 1500;
+const QUIET_MS = 1000;
 /** Different datagrams of a kind for each board. They are sent in random order. */
 const DATAGRAMS = 1000;
 const SENDER = 4;
 const RECEIVER = 7;
 const BODY = 10;
 const SEQUENCE = 12;
-const AUTHENTICATED = 0x13;
 const LAST_TERM = [0x1a, 0xff, 0xff, 0xff, 0xff];
 
 /** What an attacker does with a datagram, and with another one. */
@@ -71,18 +81,34 @@ const KINDS: { readonly [name: string]: Alter } = {
 		}),
 };
 
-/** Messages that did damage to a cluster without a key: the last term, one term more, a silent order. */
-const FORGERIES: { readonly [name: string]: (term: number) => readonly number[] } = {
+/** @returns the body of a message: its columns, of which the missing ones are 0, and the bytes behind them */
+function bodyOf(columns: readonly number[], payload: Uint8Array): number[] {
+	const fields = new Float64Array(COLUMNS_MAX);
+	const bytes = new Uint8Array(DATAGRAM_BYTES);
+	fields.set(columns);
+	const end = new Codec().encode(bytes, columns[0], new DataView(fields.buffer), 0, payload.length);
+	return [...bytes.subarray(BODY, end), ...payload];
+}
+
+/** @returns a no-op of a term below 256 */
+function entryOf(term: number): Uint8Array {
+	return Uint8Array.of(0, 0, 0, 0, term, 0, 0, 0);
+}
+
+/** Messages that did damage to a cluster without a key: docs/security.md lists them. */
+const FORGERIES: { readonly [name: string]: (term: number, last: number) => readonly number[] } = {
 	"a vote in the last term": () => [0x83, 4, ...LAST_TERM, 0],
 	"a vote in the next term": (term) => [0x83, 4, term + 1, 0],
 	"an order to rest": () => [0x83, 0x16, 0, 0],
+	"an entry that commits": (term, last) => bodyOf([APPEND_REQUEST, term, last, term, last + 1, 1], entryOf(term)),
+	"an empty snapshot": (term, last) => bodyOf([SNAPSHOT_REQUEST, term, 1, last + 100, term, 1], new Uint8Array(1)),
 };
 
 /** @returns a datagram as in a cluster without a key, with the right checksum, from one member to another */
 function forged(boards: Boards, from: number, to: number, body: readonly number[]): Uint8Array {
 	const { clusterHigh, clusterLow } = boards.cluster.state();
 	const frame = new Frame(clusterHigh, clusterLow, from, 1, 0);
-	const bytes = new Uint8Array(64);
+	const bytes = new Uint8Array(DATAGRAM_BYTES);
 	frame.beginTo(bytes, to, 1);
 	bytes.set(body, BODY);
 	return bytes.slice(0, frame.seal(bytes, BODY + body.length));
@@ -93,77 +119,126 @@ function* attacks(
 	boards: Boards,
 	recorded: readonly Recorded[],
 	term: number,
+	last: number,
 ): Generator<readonly [string, (id: number) => Uint8Array[]]> {
-	const random = new Random(1);
+	const random = new Random(last);
 	for (const [name, alter] of Object.entries(KINDS))
 		yield [
 			name,
 			(id) => {
 				const own = recorded.filter(({ receiver }) => receiver === id);
 				const any = (all: readonly Recorded[]) => all[random.below(all.length)].bytes;
-				return Array.from({ length: DATAGRAMS }, () => alter(any(own), any(recorded), random).slice(0, 1472));
+				return Array.from({ length: DATAGRAMS }, () => alter(any(own), any(recorded), random).slice(0, DATAGRAM_BYTES));
 			},
 		];
-	for (const [name, bodyOf] of Object.entries(FORGERIES))
-		yield [name, (id) => MEMBERS.filter((from) => from !== id).map((from) => forged(boards, from, id, bodyOf(term)))];
+	for (const [name, forge] of Object.entries(FORGERIES))
+		yield [
+			name,
+			(id) => MEMBERS.filter((from) => from !== id).map((from) => forged(boards, from, id, forge(term, last))),
+		];
 }
 
-/** @throws Unmet if a board obeys, or clients are left too little */
-export async function attack(boards: Boards, { count, rate }: AttackOptions, say: Say) {
+/** Acknowledged writes and the time that they took. */
+class Throughput {
+	#writes = 0;
+	#milliseconds = 0;
+
+	async measure<Result>(writers: Writers, during: () => Promise<Result>): Promise<Result> {
+		const [before, startMs] = [writers.acknowledged, performance.now()];
+		const result = await during();
+		writers.check();
+		this.#writes += writers.acknowledged - before;
+		this.#milliseconds += performance.now() - startMs;
+		return result;
+	}
+
+	get perSecond(): number {
+		return (1000 * this.#writes) / this.#milliseconds;
+	}
+}
+
+/** @returns datagrams that belong to an earlier boot of one board */
+async function recordEarlierBoot(boards: Boards): Promise<Recorded[]> {
+	const recorded = await recordDatagrams(boards, RECORD_MS);
+	const [id] = MEMBERS.slice(-1);
+	await boards.cluster.request({ command: "node", action: "kill", id });
+	await boards.cluster.request({ command: "node", action: "start", id });
+	// With its handshakes.
+	return [...recorded, ...(await recordDatagrams(boards, RECORD_MS))];
+}
+
+/** @returns sums over all boards: what the attacker must not change, and dropped datagrams by reason */
+async function countersOf(boards: Boards) {
+	const statuses = [...(await boards.statuses(MEMBERS)).values()];
+	const sum = (name: string) => statuses.reduce((total, status) => total + status[name], 0);
+	const dropped: Record<string, number> = {};
+	for (const [reason, count] of statuses.flatMap(dropsOf)) dropped[reason] = (dropped[reason] ?? 0) + count;
+	const calm = ["bootEpoch", "electionsBegun", "term", "addressMoves"].map((name) => `${name} ${sum(name)}`).join(", ");
+	return { calm, dropped, term: statuses[0]["term"], last: statuses[0]["lastIndex"] };
+}
+
+/** @returns by kind, the share of their throughput that clients kept */
+async function sendAll(boards: Boards, writers: Writers, flooder: Flooder, options: AttackOptions, say: Say) {
+	const early = await recordEarlierBoot(boards);
+	await boards.leader(MEMBERS);
+	const { calm } = await countersOf(boards);
+	const { members } = boards.cluster.state();
+	const quiet = new Throughput();
+	const attacked = new Map<string, Throughput>();
+	let sent = 0;
+	for (let round = 1; round <= options.rounds; round++) {
+		const recorded = [...early, ...(await recordDatagrams(boards, RECORD_MS))];
+		const { last, term } = await countersOf(boards);
+		for (const [name, datagramsFor] of attacks(boards, recorded, term, last)) {
+			const targets = members.map(({ id, port }) => ({ port, datagrams: datagramsFor(id) }));
+			const flood = { perSecond: options.rate, targets, limit: options.count, isShuffled: true };
+			const throughput = attacked.get(name) ?? new Throughput();
+			attacked.set(name, throughput);
+			await quiet.measure(writers, () => pause(QUIET_MS));
+			sent += await throughput.measure(writers, () => flooder.run(flood));
+			const [without, under] = [quiet, throughput].map(({ perSecond }) => Math.round(perSecond));
+			say(`  round ${round}: ${name.padEnd(24)} ${without} writes a second without, ${under} with`);
+			const now = await countersOf(boards);
+			expect(now.calm === calm, `no restart, election or new address: ${calm}`, now.calm);
+		}
+	}
+	const percentOf = ({ perSecond }: Throughput) => Math.floor((100 * perSecond) / quiet.perSecond);
+	return { sent, kinds: Array.from(attacked, ([name, throughput]) => ({ name, percent: percentOf(throughput) })) };
+}
+
+/** @throws Unmet if a board obeys or answers, or if clients are left too little */
+export async function attack(boards: Boards, options: AttackOptions, say: Say) {
 	await boards.leader(MEMBERS);
 	const writers = await Writers.open(boards, "a", WRITERS);
 	writers.start();
-	const early = await recordDatagrams(boards, RECORD_MS);
-	// What the attacker has heard now belongs to an earlier boot of this board.
-	const [restarted] = MEMBERS.slice(-1);
-	await boards.cluster.request({ command: "node", action: "kill", id: restarted });
-	await boards.cluster.request({ command: "node", action: "start", id: restarted });
-	const { id: leader, term } = await boards.leader(MEMBERS);
-	const recorded = [...early, ...(await recordDatagrams(boards, RECORD_MS))];
 	const flooder = await Flooder.start();
-	const { members } = boards.cluster.state();
-	const perSecond = async (during: () => Promise<unknown>) => {
-		const [before, startMs] = [writers.acknowledged, performance.now()];
-		await during();
-		writers.check();
-		return ((writers.acknowledged - before) / (performance.now() - startMs)) * 1000;
-	};
-	const begun = async () =>
-		[...(await boards.statuses(MEMBERS)).values()].reduce((sum, status) => sum + status["electionsBegun"], 0);
-	const kinds = [];
-	let sent = 0;
-	try {
-		const electionsBegun = await begun();
-		for (const [name, datagramsFor] of attacks(boards, recorded, term)) {
-			const targets = members.map(({ id, port }) => ({ port, datagrams: datagramsFor(id) }));
-			const quiet = await perSecond(() => pause(QUIET_MS));
-			const attacked = await perSecond(async () => {
-				sent += await flooder.run({ perSecond: rate, targets, limit: count, isShuffled: true });
-			});
-			const ratio = Math.round((attacked / quiet) * 1000) / 1000;
-			say(`  ${name.padEnd(24)} ${Math.round(quiet)} writes a second without, ${Math.round(attacked)} with: ${ratio}`);
-			kinds.push({ name, ratio });
-			const now = await boards.leader(MEMBERS);
-			expect(now.id === leader && now.term === term, `member ${leader} to lead term ${term}`, JSON.stringify(now));
-		}
-		expect((await begun()) === electionsBegun, "no election during the attack", `${await begun()} begun`);
-		await writers.stop();
-		await writers.readBack();
-		await boards.settle(MEMBERS);
-	} finally {
-		flooder.close();
-	}
-	const median = kinds.map(({ ratio }) => ratio).sort((one, other) => one - other)[kinds.length >> 1];
-	say(`${sent} datagrams of ${kinds.length} kinds: none was obeyed, and clients kept ${median} of their throughput`);
-	const silent = kinds.filter(({ ratio }) => ratio === 0);
-	expect(silent.length === 0, "clients to be served all the while", silent.map(({ name }) => name).join(", "));
-	return { sent, kinds };
+	const { kinds, sent } = await sendAll(boards, writers, flooder, options, say).finally(() => flooder.close());
+	await writers.stop();
+	await writers.readBack(MEMBERS);
+	const { dropped } = await countersOf(boards);
+	const { answers } = flooder;
+	const percents = kinds.map(({ percent }) => percent);
+	say(`${sent} datagrams of ${kinds.length} kinds: none was obeyed, and ${writers.acknowledged} writes are there`);
+	say(
+		`dropped: ${Object.entries(dropped)
+			.map((entry) => entry.join(" "))
+			.join(", ")}`,
+	);
+	say(`answers: ${answers.get(TICKET) ?? 0} tickets, ${answers.get(AUTHENTICATED) ?? 0} HELLOs and handshakes`);
+	say(`clients kept ${Math.min(...percents)} to ${Math.max(...percents)} % of their throughput`);
+	const others = [...answers].filter(([first]) => first !== TICKET && first !== AUTHENTICATED);
+	expect(others.length === 0, "no other answers", `by first byte: ${JSON.stringify(others)}`);
+	const costly = kinds.filter(({ percent }) => percent < options.keep);
+	expect(costly.length === 0, `clients to keep ${options.keep} %`, JSON.stringify(costly));
+	return { sent, kinds, dropped };
 }
 
 if (isProgram(import.meta.filename)) {
 	const command = npmCommand("attack", "Attacks five emulated boards that have a key, from their own network.")
-		.option("--count <n>", "datagrams of each kind to each board", integer(1, 10_000_000), 5000)
-		.option("--rate <n>", "datagrams per second to each board", integer(1, 100_000), 1000);
+		.option("--count <n>", "datagrams of each kind to each board, in each round", integer(1, 10_000_000), 20_000)
+		.option("--rounds <n>", "how often all kinds are sent; each round records new datagrams", integer(1, 1000), 1)
+		.option("--keep <percent>", "share of their throughput that clients must keep", integer(0, 100), 50)
+		.option("--rate <n>", "datagrams per second to each board", integer(1, 100_000), 2000);
 	await runProgram<AttackOptions>(command, (options, say) =>
 		withBoards("attack", (boards) => attack(boards, options, say), true),
 	);

@@ -9,12 +9,16 @@ import { Command, PUT, REGISTER } from "../../core/command";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { SECRET_BYTES } from "../../core/journal/secret";
 import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
-import type { Cipher, Clock, Entropy, Flash, Gauges, Network, Trace } from "../../core/ports";
+import type { Clock, Entropy, Flash, Gauges, Network, Trace } from "../../core/ports";
 import { LEADER } from "../../core/raft/data/role";
 import { formatNode } from "../../core/replica/format";
+import type { NodePorts } from "../../core/replica/node-ports";
 import { Replica } from "../../core/replica/replica";
 
 const INBOX_DATAGRAMS = 64;
+/** How a cluster with a key seals its frames. */
+export type Sealing = Pick<NodePorts, "cipher" | "integrityOnly">;
+
 const NODES = 5;
 const KEYS = 64;
 
@@ -28,6 +32,7 @@ class Datagram {
 /** An inbox in a ring; addresses are node ids. */
 class BenchNetwork implements Network {
 	count = 0;
+	sentBytes = 0;
 	sourceAddress = 0;
 	sourcePort = 1;
 	private head = 0;
@@ -59,6 +64,7 @@ class BenchNetwork implements Network {
 		datagram.length = length;
 		datagram.source = this.id;
 		peer.count++;
+		this.sentBytes += length;
 	}
 }
 
@@ -105,9 +111,9 @@ export class BenchCluster {
 
 	/**
 	 * @param payloadBytes length of a whole command, session included
-	 * @param cipher if it is given, the cluster has a key and its frames are sealed
+	 * @param sealing if it is given, the cluster has a key and its frames are sealed
 	 */
-	constructor(limits: Limits, flashBytes: number, payloadBytes: number, cipher?: Cipher) {
+	constructor(limits: Limits, flashBytes: number, payloadBytes: number, sealing?: Sealing) {
 		this.payloadBytes = payloadBytes;
 		const configuration = new Configuration(limits.members);
 		configuration.stallMs = 1;
@@ -115,7 +121,7 @@ export class BenchCluster {
 		const clock: Clock = { milliseconds: () => this.nowMs };
 		const trace: Trace = { event: () => undefined };
 		const gauges: Gauges = { gauge: () => 0 };
-		const secrets = cipher === undefined ? [] : [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }];
+		const secrets = sealing === undefined ? [] : [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }];
 		for (let id = 1; id <= NODES; id++) {
 			const flash = new BenchFlash(flashBytes);
 			formatNode(flash, limits, { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 }, configuration, 0, secrets);
@@ -123,7 +129,7 @@ export class BenchCluster {
 			const entropy: Entropy = { random32: () => (id * 2654435761) % 0x100000000 };
 			this.networks.push(network);
 			const ports = { network, flash, clock, entropy, trace, gauges };
-			this.replicas.push(new Replica(cipher === undefined ? ports : { ...ports, cipher }, limits));
+			this.replicas.push(new Replica({ ...ports, ...sealing }, limits));
 		}
 		this.elect();
 		this.replicas[this.leader].application = { answered: () => this.answered++ };
@@ -234,7 +240,7 @@ export class BenchCluster {
 	/** Bytes of UDP payload that all nodes have sent. */
 	messageBytes(): number {
 		let bytes = 0;
-		for (let i = 0; i < NODES; i++) bytes += this.replicas[i].member?.sender.messageBytes ?? 0;
+		for (let i = 0; i < NODES; i++) bytes += this.networks[i].sentBytes;
 		return bytes;
 	}
 

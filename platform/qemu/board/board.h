@@ -38,7 +38,7 @@ const char* flashErase(double offset);
 void flashSetTimes(uint32_t pageMicroseconds, uint32_t eraseMilliseconds);
 
 /* One UDP socket with bounded queues. */
-enum { REFUSAL_REASONS = 12 };
+enum { REFUSAL_REASONS = 14 };
 typedef struct {
 	uint32_t framesReceived;
 	uint32_t framesSent;
@@ -61,6 +61,8 @@ int datagramHear(const uint8_t* heads, uint32_t bytes, uint32_t seed, uint32_t m
 int datagramIsWanted(const uint8_t* frame, uint32_t bytes);
 /* Returns the datagram's length, or 0 if there is none. Empty ones and those longer than `bytes` are dropped. */
 uint32_t datagramReceive(uint8_t* target, uint32_t bytes, uint32_t* address, uint16_t* port);
+/* Charges the source of the last datagram (platform/native/throttle.h). */
+void datagramUnproven(void);
 void datagramSend(uint32_t address, uint16_t port, const uint8_t* source, uint32_t length);
 /* The board's own IPv4 address, most significant byte first. */
 uint32_t networkAddress(void);

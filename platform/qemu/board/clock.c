@@ -13,14 +13,17 @@ void clockInitialize(void)
 	REGISTER(NVIC_ENABLE) = 1u << TIMER0_INTERRUPT;
 }
 
-/* The counter wraps after 71 minutes; the event loop reads it at least once a minute. */
+/* The counter wraps after 71 minutes; the event loop reads it at least once a minute. Interrupts read it too. */
 uint64_t boardMicroseconds(void)
 {
 	static uint32_t wraps, last;
+	uint32_t mask = interruptsMask();
 	uint32_t now = REGISTER(FPGAIO + COUNTER);
 	if (now < last) wraps++;
 	last = now;
-	return (uint64_t)wraps << 32 | now;
+	uint64_t microseconds = (uint64_t)wraps << 32 | now;
+	interruptsRestore(mask);
+	return microseconds;
 }
 
 void clockSleep(uint64_t microseconds)

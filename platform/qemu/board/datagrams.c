@@ -15,8 +15,10 @@
 #include "netif/ethernet.h"
 
 #include "../../native/gate.h"
+#include "../../native/throttle.h"
 
-enum { KNOWN_MAX = 16, STRANGERS_MAX = 4 };
+/* The places beyond CLIENTS_MAX are kept for members. */
+enum { KNOWN_MAX = 20, CLIENTS_MAX = 16, STRANGERS_MAX = 4 };
 
 typedef struct {
 	struct pbuf* buffer;
@@ -35,6 +37,7 @@ static struct udp_pcb* socket;
 static Datagram knownSlots[KNOWN_MAX], strangerSlots[STRANGERS_MAX];
 static Queue known = { knownSlots, KNOWN_MAX, 0, 0 }, strangers = { strangerSlots, STRANGERS_MAX, 0, 0 };
 static struct Gate gate;
+static struct Throttle throttle;
 static uint16_t openPort;
 
 u32_t sys_now(void) { return (u32_t)(boardMicroseconds() / 1000); }
@@ -62,11 +65,14 @@ static uint32_t wordAt(const uint8_t* bytes) { return (uint32_t)bytes[0] << 8 | 
 int datagramIsWanted(const uint8_t* frame, uint32_t bytes)
 {
 	const uint8_t* payload = frame + 42;
-	if (gate.heads == 0 || bytes < 42 + GATE_HEAD_BYTES || wordAt(frame + 12) != 0x0800 || frame[14] != 0x45) return 1;
+	if (bytes < 42 + GATE_HEAD_BYTES || wordAt(frame + 12) != 0x0800 || frame[14] != 0x45) return 1;
 	if (frame[23] != 17 || wordAt(frame + 20) & 0x3fff || wordAt(frame + 36) != openPort) return 1;
 	uint32_t length = wordAt(frame + 38) - 8;
 	if (length > bytes - 42) return 1;
-	int reason = gateHead(&gate, payload, length);
+	uint32_t address = wordAt(frame + 26) << 16 | wordAt(frame + 28);
+	int isAdmitted = throttleAdmits(&throttle, address, (uint16_t)wordAt(frame + 34), sys_now());
+	if (isAdmitted && gate.heads == 0) return 1;
+	int reason = isAdmitted ? gateHead(&gate, payload, length) : GATE_THROTTLED;
 	if (reason == 0 && !gateTagIsGood(crcUpdate(gateCrc(&gate, payload), payload, length))) reason = GATE_TAG;
 	if (reason < 0) countDrop(&networkCounters.refused[-reason]);
 	return reason == 0;
@@ -78,8 +84,9 @@ static void received(void* argument, struct udp_pcb* pcb, struct pbuf* buffer, c
 	(void)pcb;
 	int verdict = judge(buffer);
 	Queue* queue = verdict == GATE_STRANGER ? &strangers : &known;
+	int isFull = queue->count == queue->capacity || (queue->count >= CLIENTS_MAX && pbuf_get_at(buffer, GATE_SENDER_AT) == 0);
 	if (verdict < 0) countDrop(&networkCounters.refused[-verdict]);
-	else if (verdict == GATE_CROWD || queue->count == queue->capacity) countDrop(&networkCounters.droppedReceiving);
+	else if (verdict == GATE_CROWD || isFull) countDrop(&networkCounters.droppedReceiving);
 	else {
 		Datagram* datagram = &queue->slots[(queue->first + queue->count++) % queue->capacity];
 		datagram->buffer = buffer;
@@ -141,6 +148,7 @@ int datagramHear(const uint8_t* heads, uint32_t bytes, uint32_t seed, uint32_t m
 
 uint32_t datagramReceive(uint8_t* target, uint32_t bytes, uint32_t* address, uint16_t* port)
 {
+	throttleSettle(&throttle, sys_now());
 	while (datagramsWait()) {
 		Queue* queue = known.count > 0 ? &known : &strangers;
 		Datagram* datagram = &queue->slots[queue->first];
@@ -154,6 +162,7 @@ uint32_t datagramReceive(uint8_t* target, uint32_t bytes, uint32_t* address, uin
 		queue->first = (queue->first + 1) % queue->capacity;
 		queue->count--;
 		if (fits) {
+			throttleDeliver(&throttle, *address, *port, length > GATE_SENDER_AT ? target[GATE_SENDER_AT] : 0);
 			networkCounters.datagramsReceived++;
 			return length;
 		}
@@ -161,6 +170,8 @@ uint32_t datagramReceive(uint8_t* target, uint32_t bytes, uint32_t* address, uin
 	}
 	return 0;
 }
+
+void datagramUnproven(void) { throttleCharge(&throttle, sys_now()); }
 
 void datagramSend(uint32_t address, uint16_t port, const uint8_t* source, uint32_t length)
 {

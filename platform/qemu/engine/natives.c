@@ -103,10 +103,9 @@ void board_datagramHear(xsMachine* the)
 
 void board_datagramRefused(xsMachine* the)
 {
-	uint32_t reason = numberAt(the, &xsArg(0), 0, UINT8_MAX);
+	uint32_t reason = numberAt(the, &xsArg(0), 0, REFUSAL_REASONS - 1);
 
-	/* Only the node itself drops datagrams for later reasons. */
-	setInteger(the, reason < REFUSAL_REASONS ? networkCounters.refused[reason] : 0);
+	setInteger(the, networkCounters.refused[reason]);
 }
 
 void board_datagramReceive(xsMachine* the)
@@ -115,6 +114,12 @@ void board_datagramReceive(xsMachine* the)
 	xsUnsignedValue size;
 	xsmcGetBufferWritable(xsArg(0), &data, &size);
 	xsmcSetInteger(xsResult, (int32_t)datagramReceive(data, size, &sourceAddress, &sourcePort));
+}
+
+void board_datagramUnproven(xsMachine* the)
+{
+	(void)the;
+	datagramUnproven();
 }
 
 void board_datagramAddress(xsMachine* the) { setInteger(the, sourceAddress); }

@@ -102,6 +102,7 @@ uint32_t datagramReceive(uint8_t* target, uint32_t bytes, uint32_t* address, uin
 	(void)port;
 	return 0;
 }
+void datagramUnproven(void) {}
 void datagramSend(uint32_t address, uint16_t port, const uint8_t* source, uint32_t length)
 {
 	(void)address;

@@ -24,6 +24,15 @@ export function checkSocketPath(path: string): string {
 	return path;
 }
 
+/** Writes the frames of one turn of the event loop together, so that they wake the emulator once. */
+function write(socket: Socket, frame: Buffer): void {
+	if (socket.writableCorked === 0) {
+		socket.cork();
+		setImmediate(() => socket.uncork());
+	}
+	socket.write(withLength(frame));
+}
+
 interface Waiting {
 	readonly frames: Buffer[];
 	bytes: number;
@@ -103,7 +112,7 @@ export class BoardPort {
 			this.#waiting.delete(from);
 			if (queue.frames.length > 0) this.#waiting.set(from, queue);
 			if (this.#socket === undefined) this.dropped += 1;
-			else this.#socket.write(withLength(frame));
+			else write(this.#socket, frame);
 		}
 		this.#timer = undefined;
 		if (this.#waiting.size > 0) this.#timer = setTimeout(() => this.#transmit(), 1);

@@ -21,15 +21,18 @@ export interface Flood {
 }
 
 type Order = { readonly order: "begin"; readonly flood: Flood } | { readonly order: "end" };
-/** Number of datagrams sent to all targets together. */
-type Report = { readonly sent: number };
+/** Datagrams sent to all targets together; and all that have ever come back, by their first byte. */
+type Report = { readonly sent: number; readonly answers: ReadonlyMap<number, number> };
 
 const LOOPBACK = "127.0.0.1";
-const PERIOD_MS = 2;
+/** Datagrams leave in bursts: to wake the switch and an emulator for each one would take the processors that the boards share. */
+const PERIOD_MS = 10;
 /** Datagrams that could not be sent in this time are skipped: a flood does not catch up. */
 const DEBT_MS_MAX = 50;
 
 export class Flooder {
+	/** Numbers of the datagrams that came back until the last flood ended, by their first byte. */
+	answers: Report["answers"] = new Map();
 	readonly #child: ChildProcess;
 
 	private constructor(child: ChildProcess) {
@@ -67,13 +70,15 @@ export class Flooder {
 	}
 
 	async #report(): Promise<number> {
-		const [{ sent }] = (await once(this.#child, "message")) as [Report];
+		const [{ answers, sent }] = (await once(this.#child, "message")) as [Report];
+		this.answers = answers;
 		return sent;
 	}
 }
 
 class Sender {
 	readonly #socket = createSocket("udp4");
+	readonly #answers = new Map<number, number>();
 	#flood: Flood | undefined;
 	#perTarget = 0;
 	#sent = 0;
@@ -82,7 +87,8 @@ class Sender {
 
 	constructor() {
 		this.#socket.on("error", () => {});
-		this.#socket.bind(0, LOOPBACK, () => process.send?.({ sent: 0 } satisfies Report));
+		this.#socket.on("message", ([first]) => this.#answers.set(first, (this.#answers.get(first) ?? 0) + 1));
+		this.#socket.bind(0, LOOPBACK, () => this.#finish());
 		setInterval(() => this.#send(), PERIOD_MS);
 	}
 
@@ -99,7 +105,7 @@ class Sender {
 
 	#finish(): void {
 		this.#flood = undefined;
-		process.send?.({ sent: this.#sent } satisfies Report);
+		process.send?.({ sent: this.#sent, answers: this.#answers } satisfies Report);
 	}
 
 	#send(): void {

@@ -127,12 +127,12 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
 		id: "73d",
 		name: "a replica applies entries read ahead from flash after they were replaced",
 		oracle: "S4",
-		why: "it trusts the buffer beyond the entries that were committed when it was filled",
+		why: "it trusts the buffer from one turn to the next",
 		edits: [
 			{
 				in: "Applier.locateStored",
-				find: "Math.min(this.journal.readCount, this.raft.applicableIndex() - index + 1)",
-				replace: "this.journal.readCount",
+				find: "index === this.raft.appliedIndex + 1 || this.scratchCount === 0",
+				replace: "this.scratchCount === 0",
 			},
 		],
 	},

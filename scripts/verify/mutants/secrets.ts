@@ -281,4 +281,25 @@ export const SECRET_MUTANTS: readonly Mutant[] = [
 			},
 		],
 	},
+	{
+		id: "157h",
+		name: "a frame with integrity only is taken with any tag",
+		oracle: "S4",
+		why: "anyone can forge it",
+		edits: [{ in: "HmacSeal.open", find: "!cipher.equals(bytes, end, room, 0, SEAL_TAG_BYTES)", replace: "false" }],
+	},
+	{
+		id: "157i",
+		name: "a dropped datagram costs its sender nothing",
+		oracle: "B",
+		why: "a flood reaches the node whole",
+		edits: [{ in: "SealedNetwork.drop", find: "this.network.unproven?.();", replace: "" }],
+	},
+	{
+		id: "157j",
+		name: "a copied handshake proves its sender",
+		oracle: "B",
+		why: "he is not throttled then",
+		edits: [{ in: "SealedNetwork.receiveOther", find: "this.handshake.made === made", replace: "false" }],
+	},
 ];

@@ -92,6 +92,13 @@ describe("sealed frames of clients", () => {
 		}
 	});
 
+	it("knows as many clients at once as it has sessions, and charges each for its ticket alone", () => {
+		const node = new End(2);
+		const clients = Array.from({ length: 16 }, (_, at) => new Visitor(100 + at));
+		for (const client of [...clients, ...clients]) client.ask(node, QUESTION);
+		assert.equal(node.driver.charged, clients.length);
+	});
+
 	it("a client that was forgotten gets another ticket", () => {
 		const node = new End(2);
 		const client = new Visitor(50);

@@ -77,6 +77,39 @@ describe("sealed frames between members", () => {
 		assert.equal(hear(65), "", "64 later");
 	});
 
+	it("tells the driver of each datagram that anyone could have sent, and of no other", () => {
+		const [a, b] = [new End(1), new End(2)];
+		const tap: Uint8Array[] = [];
+		a.send(2, "question");
+		a.sayHello(2);
+		exchange(a, b, tap);
+		const copies = tap.filter((bytes) => bytes[7] === 2);
+		// The end of the handshake and the question have proven their sender.
+		assert.equal(b.driver.charged, copies.length - 2);
+		b.driver.charged = 0;
+		for (const bytes of copies) b.hear(1, bytes);
+		assert.equal(b.driver.charged, copies.length);
+	});
+
+	it("with integrity only, a frame is readable, and counts only once and unchanged", () => {
+		const { a, b } = pair({ integrityOnly: true });
+		a.send(2, "the door is open");
+		const [frame] = a.take();
+		assert.ok(Buffer.from(frame).includes("the door is open"));
+		for (let bit = 0; bit < 8 * frame.length; bit++) {
+			const altered = frame.slice();
+			altered[bit >> 3] ^= 1 << (bit & 7);
+			assert.equal(b.hear(1, altered), "", `bit ${bit}`);
+		}
+		assert.deepEqual([b.hear(1, frame), b.hear(1, frame)], ["the door is open", ""]);
+	});
+
+	it("a node that encrypts takes no frame that has integrity only", () => {
+		const [a, b] = [new End(1, { integrityOnly: true }), new End(2)];
+		a.send(2, "question");
+		assert.deepEqual(exchange(a, b), []);
+	});
+
 	it("a forged frame does not move the window", () => {
 		const { a, b } = pair();
 		a.send(2, "genuine");

@@ -1,6 +1,7 @@
 /** Ends of a network in memory that seals frames. A test delivers, keeps, changes or repeats each datagram itself. */
 import assert from "node:assert/strict";
 import type { Network } from "../../../core/ports";
+import { HmacSeal } from "../../../core/secure/hmac-seal";
 import { Keys } from "../../../core/secure/keys";
 import { SealedNetwork } from "../../../core/secure/network";
 import { NODE_CIPHER } from "../../../platform/node/cipher";
@@ -9,12 +10,14 @@ export const CLUSTER_HIGH = 0x01020304;
 export const CLUSTER_LOW = 0x05060708;
 export const SECRET = new Uint8Array(32).fill(9);
 export const KEY_ID = 3;
-const ROWS = 4;
+const LIMITS = { members: 4, sessions: 16 };
 
 /** The driver below a sealed network. */
 class Driver implements Network {
 	sourceAddress = 0;
 	sourcePort = 7;
+	/** Datagrams that the node has called unproven. */
+	charged = 0;
 	readonly sent: { readonly to: number; readonly bytes: Uint8Array }[] = [];
 	private readonly inbox: { readonly from: number; readonly bytes: Uint8Array }[] = [];
 
@@ -30,6 +33,10 @@ class Driver implements Network {
 		return next.bytes.length;
 	}
 
+	unproven(): void {
+		this.charged++;
+	}
+
 	arrive(from: number, bytes: Uint8Array): void {
 		this.inbox.push({ from, bytes });
 	}
@@ -41,6 +48,7 @@ interface EndOptions {
 	readonly clusterHigh?: number;
 	readonly bootEpoch?: number;
 	readonly incarnation?: number;
+	readonly integrityOnly?: boolean;
 }
 
 /** @returns a plain frame with a text and four bytes in the place of its CRC */
@@ -69,7 +77,8 @@ export class End {
 		const entropy = { random32: () => 5 };
 		const self = { id, incarnation, bootEpoch };
 		const room = { scratch: new Uint8Array(1472), cached: 0 };
-		this.network = new SealedNetwork(this.driver, entropy, keys, self, ROWS, room);
+		this.network = new SealedNetwork(this.driver, entropy, keys, self, LIMITS, room);
+		if (options.integrityOnly) this.network.cipher = new HmacSeal(NODE_CIPHER);
 	}
 
 	send(to: number, text: string): void {
@@ -127,9 +136,9 @@ export function exchange(a: End, b: End, tap: Uint8Array[] = []): string[] {
 }
 
 /** @returns two nodes with a session that both have used */
-export function pair(): { readonly a: End; readonly b: End } {
-	const a = new End(1);
-	const b = new End(2);
+export function pair(options: EndOptions = {}): { readonly a: End; readonly b: End } {
+	const a = new End(1, options);
+	const b = new End(2, options);
 	a.send(2, "question");
 	assert.deepEqual(exchange(a, b), ["question"]);
 	b.send(1, "answer");

@@ -1,18 +1,12 @@
 /** The drivers' gate: it lets through what the frame accepts, and C and TypeScript agree on every datagram. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { ACCEPTED, DROP_RECEIVER, DROP_SENDER, DROP_TAG } from "../../../core/wire/drops";
 import { CLIENT_ID, Frame, HELLO_FLAG } from "../../../core/wire/frame";
 import { CROWD, Gate, KNOWN, STRANGER, STRANGER_MS, STRANGERS_BURST } from "../../../platform/node/gate";
 import { Random } from "../../../sim/random";
 import { describeXs } from "../../xs-tools";
+import { cProgram } from "../c-program";
 
-const HERE = fileURLToPath(new URL(".", import.meta.url));
-const NATIVE = fileURLToPath(new URL("../../../platform/native/", import.meta.url));
 const CLUSTER = [0x12345678, 0x9abcdef0] as const;
 const PLACES = 7;
 const OWN = 1;
@@ -102,16 +96,7 @@ describe("the gate of drivers", () => {
 	});
 
 	describeXs("in C", () => {
-		let folder = "";
-		let program = "";
-		before(() => {
-			folder = mkdtempSync(join(tmpdir(), "balsa-gate-"));
-			program = join(folder, "gate");
-			const flags = ["-std=gnu11", "-O1", "-g", "-Wall", "-Wextra", "-Werror", "-fsanitize=address,undefined"];
-			const source = join(HERE, "gate-test.c");
-			execFileSync("gcc", [...flags, "-fno-sanitize-recover=all", "-I", NATIVE, source, "-o", program]);
-		});
-		after(() => rmSync(folder, { recursive: true, force: true }));
+		const run = cProgram(["-Iplatform/native", "test/platform/native/gate-test.c"]);
 
 		it("gives the same verdict on every datagram, at any time", () => {
 			const random = new Random(5);
@@ -127,8 +112,7 @@ describe("the gate of drivers", () => {
 				verdicts.push(gate.judge(bytes, nowMs));
 				lines.push(`${nowMs} ${Buffer.from(bytes).toString("hex")}`);
 			}
-			const output = execFileSync(program, { encoding: "utf8", input: `${lines.join("\n")}\n`, maxBuffer: 1 << 24 });
-			assert.deepEqual(output.trim().split("\n").map(Number), verdicts);
+			assert.deepEqual(run(lines).map(Number), verdicts);
 			assert.ok(verdicts.includes(CROWD) && verdicts.includes(STRANGER) && verdicts.includes(DROP_TAG));
 		});
 	});

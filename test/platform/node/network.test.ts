@@ -59,13 +59,16 @@ describe("network on Node.js", () => {
 		assert.equal(b.receive(new Uint8Array(99)), 0);
 		assert.equal(b.droppedSize, 1);
 		for (let i = 0; i < 300; i++) {
-			a.send(LOCALHOST, b.port, bytes, 4);
+			a.send(LOCALHOST, b.port, bytes, 5);
 			if (i % 50 === 49) await until(() => a.sent + a.unsent === i + 5);
 		}
 		await until(() => b.received + b.droppedFull === 301);
 		assert.equal(b.received, 257);
 		assert.equal(b.droppedFull, 44);
-		for (let i = 0; i < 256; i++) assert.equal(b.receive(bytes), 4);
+		// These named no member as their sender. One that does still finds room.
+		a.send(LOCALHOST, b.port, bytes.fill(1), 5);
+		await until(() => b.received === 258);
+		for (let i = 0; i < 257; i++) assert.equal(b.receive(bytes), 5);
 		assert.equal(b.receive(bytes), 0);
 	});
 

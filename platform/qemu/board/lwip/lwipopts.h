@@ -20,7 +20,9 @@
 #define MEM_ALIGNMENT 4
 #define MEM_SIZE (8 * 1024)
 /* Enough for the frames in the socket's queues, and for some that pass through. */
-#define PBUF_POOL_SIZE 24
+/* The throttle sees only packets without options (datagrams.c). */
+#define IP_OPTIONS_ALLOWED 0
+#define PBUF_POOL_SIZE 28
 #define PBUF_POOL_BUFSIZE 1536
 #define MEMP_NUM_UDP_PCB 1
 /* Datagrams are never fragmented (core/ports.ts). */

@@ -1,0 +1,56 @@
+/**
+ * Integrity without secrecy for frames between members: HMAC-SHA-256, cut to 64 bits (COSE algorithm 4, RFC 9053 §3.1). The
+ * text stays readable. Frames of clients are always encrypted, because they carry new keys.
+ */
+import { copy } from "../bytes";
+import { type Cipher, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
+
+/** What protects the frames of a session. */
+export type Seal = Pick<Cipher, "seal" | "open">;
+
+/** The tag covers all bytes before it, and so the head and the nonce too. */
+export class HmacSeal implements Seal {
+	private readonly cipher: Cipher;
+	/** Takes the key for each call, and in `open` the right tag afterwards. */
+	private readonly room = new Uint8Array(KEY_BYTES);
+
+	constructor(cipher: Cipher) {
+		this.cipher = cipher;
+	}
+
+	seal(
+		key: Uint8Array,
+		keyOffset: number,
+		target: Uint8Array,
+		_headBytes: number,
+		_nonceOffset: number,
+		textOffset: number,
+		source: Uint8Array,
+		sourceOffset: number,
+		length: number,
+	): void {
+		const end = textOffset + length;
+		copy(this.room, 0, key, keyOffset, KEY_BYTES);
+		copy(target, textOffset, source, sourceOffset, length);
+		this.cipher.authenticate(this.room, target, 0, end, target, end, SEAL_TAG_BYTES);
+	}
+
+	open(
+		key: Uint8Array,
+		keyOffset: number,
+		bytes: Uint8Array,
+		_headBytes: number,
+		_nonceOffset: number,
+		textOffset: number,
+		length: number,
+		to: number,
+	): boolean {
+		const { cipher, room } = this;
+		const end = textOffset + length;
+		copy(room, 0, key, keyOffset, KEY_BYTES);
+		cipher.authenticate(room, bytes, 0, end, room, 0, SEAL_TAG_BYTES);
+		if (!cipher.equals(bytes, end, room, 0, SEAL_TAG_BYTES)) return false;
+		copy(bytes, to, bytes, textOffset, length);
+		return true;
+	}
+}

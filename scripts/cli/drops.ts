@@ -1,0 +1,10 @@
+/** The datagrams that a node has dropped, by reason. */
+import { STATUS_DROPS, STATUS_NAMES } from "../../core/wire/status";
+
+/** @returns each reason with its count since boot. A status has no column for the last one (core/wire/status.ts) */
+export function dropsOf(status: Readonly<Record<string, number>>): (readonly [string, number])[] {
+	const counted = STATUS_NAMES.slice(STATUS_DROPS).map(
+		(name) => [name.slice("dropped".length).toLowerCase(), status[name]] as const,
+	);
+	return [...counted, ["throttled", counted.reduce((rest, [, count]) => rest - count, status["datagramsDropped"])]];
+}
