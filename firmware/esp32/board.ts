@@ -5,6 +5,7 @@
 import config from "mc/config";
 import Timer from "timer";
 import type { Identity } from "../../core/journal/identity";
+import type { Secrets } from "../../core/journal/secret";
 import { statusName } from "../../core/journal/status";
 import { PROFILE_M } from "../../core/limits";
 import { fingerprintText, firstFingerprint, formatNode, joiningConfiguration } from "../../core/replica/format";
@@ -27,6 +28,7 @@ import {
 import { DeviceNetwork } from "../../platform/moddable/network";
 import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { Station } from "../../platform/moddable/station";
+import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { ConsoleTrace } from "../events";
 import type { Actions } from "./console";
 import { Console } from "./console";
@@ -45,6 +47,7 @@ import {
 	warningOf,
 } from "./identity";
 import { journalOwner } from "./journal-owner";
+import { keysLine, parseKey, writeKey } from "./key";
 import { LineReader } from "./line";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
@@ -122,6 +125,8 @@ export class Board implements Actions {
 				entropy: new DeviceEntropy(),
 				trace,
 				gauges: new DeviceGauges(),
+				cipher: NATIVE_CIPHER,
+				integrityOnly: config["integrityOnly"] === "1",
 			},
 			PROFILE_M,
 		);
@@ -157,11 +162,12 @@ export class Board implements Actions {
 	/** Applies the build's settings: the network if none is set, the format if the board is new. */
 	private applyFirstBoot(): void {
 		try {
-			const { ssid, password, cluster, members, node } = firstBoot(config);
+			const { ssid, password, cluster, key, members, node } = firstBoot(config);
 			if (ssid !== "" && this.settings.ssid === "") this.settings.setNetwork(ssid, password);
 			if (cluster === "" || members === "") return;
 			if (this.settings.admit(this.journalOf(), this.mac) !== NEW_BOARD) return;
-			this.print(this.format(cluster, node, members));
+			if (cluster === "new") throw new Error("each board would draw another id: give `cluster` 16 hexadecimal digits");
+			this.print(this.format(cluster, node, members, key === "" ? [] : [parseKey(key)]));
 		} catch (error) {
 			this.print(`first boot: ${messageOf(error)}`);
 		}
@@ -172,7 +178,7 @@ export class Board implements Actions {
 		try {
 			const identity = this.journalOf();
 			if (identity === null) return "blank";
-			return `cluster ${formatCluster(identity)} node ${identity.id} incarnation ${identity.incarnation}`;
+			return `cluster ${formatCluster(identity)} node ${identity.id} incarnation ${identity.incarnation}; ${keysLine(this.flash)}`;
 		} catch (error) {
 			return messageOf(error);
 		}
@@ -197,7 +203,7 @@ export class Board implements Actions {
 		this.settings.setNetwork(ssid, password);
 	}
 
-	format(cluster: string, node: string, members: string): string {
+	format(cluster: string, node: string, members: string, secrets: Secrets = []): string {
 		if (this.journalOf() !== null) throw new Error("the journal is not blank");
 		if (this.settings.admit(null, this.mac) !== NEW_BOARD)
 			throw new Error(
@@ -207,11 +213,11 @@ export class Board implements Actions {
 		const own = ownMember(identity);
 		const owner = { ...identity, incarnation: own.incarnation };
 		const configuration = initialConfiguration(identity, PROFILE_M.members);
-		formatNode(this.flash, PROFILE_M, owner, configuration);
+		formatNode(this.flash, PROFILE_M, owner, configuration, 0, secrets);
 		this.settings.setPort(own.port);
 		this.settings.bind(owner, this.mac);
 		const first = `members ${fingerprintText(firstFingerprint(configuration))}, the same on all boards`;
-		return `node ${own.id} of cluster ${formatCluster(identity)}; ${first}; restart to begin${warningOf(configuration)}`;
+		return `node ${own.id} of cluster ${formatCluster(identity)}; ${first}; ${keysLine(this.flash)}; restart to begin${warningOf(configuration)}`;
 	}
 
 	join(cluster: string, node: string, port: string): string {
@@ -224,6 +230,11 @@ export class Board implements Actions {
 		this.settings.setPort(ownPort);
 		this.settings.bind(identity, this.mac);
 		return `node ${identity.id}.${identity.incarnation} waits to be added to cluster ${formatCluster(identity)}; restart to begin`;
+	}
+
+	setKey(key: string): string {
+		writeKey(this.flash, parseKey(key));
+		return `${keysLine(this.flash)}; restart to use it`;
 	}
 
 	bind(node: string): string {

@@ -1,5 +1,5 @@
 /** The commands of a board's serial console. `Actions` does the work on the board. */
-import { words } from "./line";
+import { byteLength, words } from "./line";
 
 /** Each action may throw an Error, and the console shows its message. */
 export interface Actions {
@@ -11,6 +11,8 @@ export interface Actions {
 	/** @param port "" for the default port */
 	join(cluster: string, node: string, port: string): string;
 	bind(node: string): string;
+	/** @param key as in a secret file */
+	setKey(key: string): string;
 	/** @returns lines with the content of this board and advice, for a cluster that has lost its majority */
 	survey(): string[];
 	/** @param cluster id of the old cluster, typed as a confirmation */
@@ -28,10 +30,11 @@ const HELP: readonly string[] = Object.freeze([
 	"    MEMBER   ID[.INCARNATION]=ADDRESS[:PORT][/MAC], every member, this one too",
 	"join CLUSTER NODE [PORT]        makes a blank board a node that `balsa member add` can add",
 	"    NODE     ID, or ID.INCARNATION for a board that was a member before",
+	"key [ID] DIGITS                 the cluster's key, as in its secret file; after format or join",
 	"bind NODE                       binds node NODE to this board; no other board may run it",
 	"recover                         says what to try first when a majority is gone for good",
 	"recover force CLUSTER           the last resort; CLUSTER is the id of the old cluster",
-	"restart                         restarts the board: wifi, format, join and bind take effect",
+	"restart                         restarts the board: wifi, format, join, key and bind take effect",
 ]);
 
 export class Console {
@@ -45,8 +48,8 @@ export class Console {
 	}
 
 	execute(line: string): void {
-		const [command, ...rest] = words(line);
 		try {
+			const [command, ...rest] = words(line);
 			this.run(command, rest);
 		} catch (error) {
 			this.print(`refused: ${error instanceof Error ? error.message : String(error)}`);
@@ -73,6 +76,9 @@ export class Console {
 				if (rest.length < 2 || rest.length > 3) throw new Error("join CLUSTER NODE [PORT]");
 				this.print(this.actions.join(rest[0], rest[1], rest[2] ?? ""));
 				return;
+			case "key":
+				this.print(this.actions.setKey(rest.join(" ")));
+				return;
 			case "bind":
 				if (rest.length !== 1) throw new Error("bind NODE");
 				this.print(this.actions.bind(rest[0]));
@@ -94,11 +100,12 @@ export class Console {
 		else throw new Error("recover [force CLUSTER]");
 	}
 
-	/** Lengths of IEEE 802.11 and WPA2: an SSID has 1 to 32 bytes, a passphrase 8 to 63. */
+	/** Lengths of IEEE 802.11 and WPA2: an SSID has 1 to 32 bytes, a passphrase 8 to 63, a key 64 digits. */
 	private setNetwork(ssid: string, password: string): void {
-		if (ssid.length < 1 || ssid.length > 32) throw new Error("an SSID has 1 to 32 characters");
-		if (password !== "" && (password.length < 8 || password.length > 63))
-			throw new Error("a password has 8 to 63 characters");
+		if (ssid === "" || byteLength(ssid) > 32) throw new Error("an SSID has 1 to 32 bytes");
+		const bytes = byteLength(password);
+		if (bytes > 0 && (bytes < 8 || bytes > 63) && !/^[0-9a-fA-F]{64}$/.test(password))
+			throw new Error("a password has 8 to 63 bytes, or 64 hexadecimal digits");
 		this.actions.setNetwork(ssid, password);
 		this.print("kept; restart to join");
 	}

@@ -9,6 +9,8 @@ export interface FirstBoot {
 	readonly members: string;
 	/** The node's id, or "auto" for the member with the board's MAC. */
 	readonly node: string;
+	/** The cluster's key, as in a secret file. */
+	readonly key: string;
 }
 
 /** A value of the build is not a string. */
@@ -34,5 +36,6 @@ export function firstBoot(config: Readonly<Record<string, unknown>>): FirstBoot 
 		cluster: text(config, "cluster", ""),
 		members: text(config, "members", ""),
 		node: text(config, "node", "auto"),
+		key: text(config, "key", ""),
 	};
 }

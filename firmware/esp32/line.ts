@@ -1,80 +1,117 @@
 /** Turns the bytes of a serial line into lines of text, with echo and backspace for the person at the terminal. */
 
-/** Most characters of a line. A list of 15 members fits. */
-export const LINE_BYTES_MAX = 512;
+/** Most bytes of a line. A list of 15 members with ports and MAC addresses fits. */
+export const LINE_BYTES_MAX = 768;
 
 const BACKSPACE = 8;
+const TAB = 9;
 const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
+const SPACE = 32;
 const DELETE = 127;
 
+/** @returns true for a later byte of a character of UTF-8 */
+function isContinuation(byte: number): boolean {
+	return (byte & 0xc0) === 0x80;
+}
+
+/** @returns true if what follows this beginning of a line is a key or a password */
+function isSecret(text: string): boolean {
+	return /^\s*(key|wifi\s+(".*"|[^\s"]\S*))\s/.test(text);
+}
+
 export class LineReader {
+	/** One character for each byte. */
 	private text = "";
-	private overflowed = false;
+	/** Why the line is refused, or "". The reader never passes on a line with a byte left out. */
+	private problem = "";
 	private lastByte = 0;
 	private readonly onLine: (line: string) => void;
 	private readonly echo: (text: string) => void;
 
+	/** @param onLine takes a line with one character for each byte, as `words` reads it */
 	constructor(onLine: (line: string) => void, echo: (text: string) => void) {
 		this.onLine = onLine;
 		this.echo = echo;
 	}
 
-	/** Takes a byte. A line ends with CR, LF or both. A line that is too long is dropped as a whole. */
+	/** Takes a byte. A line ends with CR, LF or both. */
 	push(byte: number): void {
 		const last = this.lastByte;
 		this.lastByte = byte;
 		if (byte === LINE_FEED && last === CARRIAGE_RETURN) return;
-		if (byte === LINE_FEED || byte === CARRIAGE_RETURN) {
-			this.end();
-			return;
-		}
-		if (byte === BACKSPACE || byte === DELETE) {
-			if (this.text === "") return;
-			this.text = this.text.slice(0, -1);
-			this.echo("\b \b");
-			return;
-		}
-		if (byte < 32 || byte > 126) return;
-		if (this.text.length === LINE_BYTES_MAX) {
-			this.overflowed = true;
-			return;
-		}
+		if (byte === LINE_FEED || byte === CARRIAGE_RETURN) this.end();
+		else if (byte === BACKSPACE || byte === DELETE) this.takeBack();
+		else if (byte < SPACE && byte !== TAB) this.problem = "the line has a cursor or control key; only backspace edits";
+		else if (this.text.length === LINE_BYTES_MAX) this.problem = "the line is too long";
+		else this.add(byte);
+	}
+
+	private add(byte: number): void {
 		const character = String.fromCharCode(byte);
+		// One column for each character, so that backspace takes back the right one.
+		if (!isContinuation(byte)) this.echo(isSecret(this.text) ? "*" : byte > DELETE ? "?" : character);
 		this.text += character;
-		this.echo(character);
+	}
+
+	private takeBack(): void {
+		let end = this.text.length - 1;
+		if (end < 0) return;
+		while (end > 0 && isContinuation(this.text.charCodeAt(end))) end--;
+		this.text = this.text.slice(0, end);
+		this.echo("\b \b");
 	}
 
 	private end(): void {
-		const line = this.text;
-		const overflowed = this.overflowed;
-		this.text = "";
-		this.overflowed = false;
+		const { problem, text } = this;
+		this.text = this.problem = "";
 		this.echo("\r\n");
-		if (overflowed) this.echo("line too long, nothing done\r\n");
-		else if (line.trim() !== "") this.onLine(line);
+		if (problem !== "") this.echo(`refused: ${problem}\r\n`);
+		else if (/[^ \t]/.test(text)) this.onLine(text);
 	}
 }
 
-/** @returns the words of a line; "double quotes" keep spaces together, as in the name of a network */
-export function words(line: string): string[] {
-	const found: string[] = [];
-	let word = "";
-	let inWord = false;
-	let quoted = false;
-	for (const character of line) {
-		if (character === '"') {
-			quoted = !quoted;
-			inWord = true;
-		} else if (!quoted && (character === " " || character === "\t")) {
-			if (inWord) found.push(word);
-			word = "";
-			inWord = false;
-		} else {
-			word += character;
-			inWord = true;
-		}
+/** @returns the text that bytes of UTF-8 stand for */
+function decode(bytes: readonly number[]): string {
+	try {
+		return decodeURIComponent(bytes.map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join(""));
+	} catch {
+		throw new Error("the line is not UTF-8");
 	}
-	if (inWord) found.push(word);
-	return found;
+}
+
+/**
+ * Splits a line into words. "Double quotes" around a word keep its spaces. \" is a quote, \\ a backslash, and \xHH a byte.
+ * @param line one character for each byte of UTF-8
+ * @throws Error if a byte would be lost or guessed
+ */
+export function words(line: string): string[] {
+	const found: number[][] = [];
+	let isBetween = true;
+	let isQuoted = false;
+	for (let at = 0; at < line.length; at++) {
+		const character = line[at];
+		const begins = isBetween;
+		isBetween = !isQuoted && (character === " " || character === "\t");
+		if (isBetween) continue;
+		if (begins) found.push([]);
+		const word = found[found.length - 1];
+		if (character === '"') {
+			const isAtEdge = isQuoted ? " \t".includes(line.charAt(at + 1)) : begins;
+			if (!isAtEdge) throw new Error('write a quote inside a word as \\"');
+			isQuoted = !isQuoted;
+		} else if (character === "\\") {
+			const [escaped] = /^(["\\]|x(?!00)[0-9a-fA-F]{2})/.exec(line.slice(at + 1, at + 4)) ?? [];
+			if (escaped === undefined) throw new Error('a backslash begins \\\\, \\" or \\x01 to \\xff');
+			word.push(escaped.length === 1 ? escaped.charCodeAt(0) : Number.parseInt(escaped.slice(1), 16));
+			at += escaped.length;
+		} else word.push(line.charCodeAt(at));
+	}
+	if (isQuoted) throw new Error("a quote is not closed");
+	return found.map(decode);
+}
+
+/** @returns the bytes of a text in UTF-8 */
+export function byteLength(text: string): number {
+	return encodeURIComponent(text).replace(/%../g, "%").length;
 }

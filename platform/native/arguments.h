@@ -13,12 +13,9 @@
 
 #include "xsmc.h"
 
-#define INTEGER_MAX 9007199254740991.0 /* 2^53 - 1 */
+#include "range.h"
 
-struct Bytes {
-	uint8_t *data;
-	uint32_t size;
-};
+#define INTEGER_MAX 9007199254740991.0 /* 2^53 - 1 */
 
 static inline void takes(xsMachine *the, int count)
 {

@@ -6,20 +6,18 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "mbedtls/ccm.h"
 #include "mbedtls/constant_time.h"
-#include "mbedtls/hkdf.h"
-#include "mbedtls/md.h"
+
+#ifdef ESP_PLATFORM
+	#include "cipher-psa.h"
+#else
+	#include "cipher-mbedtls.h"
+#endif
 
 #include "xsmc.h"
 
 #include "arguments.h"
 
-#define KEY_BYTES 16
-#define KEY_BITS 128
-#define NONCE_BYTES 13
-#define TAG_BYTES 8
-#define HASH_BYTES 32
 #define CONTEXTS 10 /* platform/qemu/mbedtls/memory.c has a block for each */
 
 /* Returns `length` bytes from the offset in argument `place + 1` of the buffer in argument `place`. */
@@ -45,10 +43,10 @@ static void must(xsMachine *the, int error)
 static struct Context {
 	uint32_t key[KEY_BYTES / 4];
 	int isSet;
-	mbedtls_ccm_context ccm;
+	CipherKey ccm;
 } contexts[CONTEXTS];
 
-static mbedtls_ccm_context *contextOf(xsMachine *the, const uint8_t *key)
+static CipherKey *contextOf(xsMachine *the, const uint8_t *key)
 {
 	static unsigned next;
 	struct Context *context;
@@ -60,22 +58,12 @@ static mbedtls_ccm_context *contextOf(xsMachine *the, const uint8_t *key)
 			return &context->ccm;
 	context = contexts + next;
 	next = (next + 1) % CONTEXTS;
-	mbedtls_ccm_free(&context->ccm);
 	context->isSet = 0;
-	must(the, mbedtls_ccm_setkey(&context->ccm, MBEDTLS_CIPHER_ID_AES, key, KEY_BITS));
+	must(the, cipherSetKey(&context->ccm, key));
 	memcpy(context->key, wanted, KEY_BYTES);
 	context->isSet = 1;
 	return &context->ccm;
 }
-
-/* What sealing and opening share: the key, and a datagram with its head, its nonce and the place of its text. */
-struct Frame {
-	const uint8_t *key;
-	uint8_t *bytes;
-	const uint8_t *nonce;
-	uint8_t *text;
-	uint32_t size, headBytes, length;
-};
 
 /* Takes (key, keyOffset, bytes, headBytes, nonceOffset, textOffset). The text's length is in argument `lengthPlace`. */
 static struct Frame frameOf(xsMachine *the, int lengthPlace)
@@ -113,8 +101,7 @@ void xs_crypto_seal(xsMachine *the)
 	takes(the, 9);
 	frame = frameOf(the, 8);
 	source = rangeAt(the, 6, 0, frame.length);
-	must(the, mbedtls_ccm_encrypt_and_tag(contextOf(the, frame.key), frame.length, frame.nonce, NONCE_BYTES, frame.bytes,
-		frame.headBytes, source, frame.text, frame.text + frame.length, TAG_BYTES));
+	must(the, cipherSeal(contextOf(the, frame.key), &frame, source));
 }
 
 void xs_crypto_open(xsMachine *the)
@@ -127,9 +114,8 @@ void xs_crypto_open(xsMachine *the)
 	frame = frameOf(the, 6);
 	to = numberAt(the, 7);
 	check(the, to, frame.length, frame.size);
-	error = mbedtls_ccm_auth_decrypt(contextOf(the, frame.key), frame.length, frame.nonce, NONCE_BYTES, frame.bytes,
-		frame.headBytes, frame.text, frame.text, frame.text + frame.length, TAG_BYTES);
-	if (error == MBEDTLS_ERR_CCM_AUTH_FAILED) {
+	error = cipherOpen(contextOf(the, frame.key), &frame);
+	if (error == CIPHER_WRONG_TAG) {
 		xsmcSetFalse(xsResult);
 		return;
 	}
@@ -152,7 +138,7 @@ void xs_crypto_authenticate(xsMachine *the)
 	if (!(tagBytes >= 0 && tagBytes <= HASH_BYTES))
 		xsRangeError("outside the bytes");
 	tag = rangeAt(the, 4, 1, (uint32_t)tagBytes);
-	must(the, mbedtls_md_hmac(mbedtls_md_info_from_type(MBEDTLS_MD_SHA256), key.data, key.size, text.data, text.size, hash));
+	must(the, cipherHmac(key, text, hash));
 	memcpy(tag, hash, (uint32_t)tagBytes);
 }
 
@@ -165,8 +151,7 @@ void xs_crypto_derive(xsMachine *the)
 	salt = bytesAt(the, 1, 0);
 	info = bytesAt(the, 2, 0);
 	target = bytesAt(the, 3, 1);
-	must(the, mbedtls_hkdf(mbedtls_md_info_from_type(MBEDTLS_MD_SHA256), salt.data, salt.size, secret.data, secret.size,
-		info.data, info.size, target.data, target.size));
+	must(the, cipherDerive(secret, salt, info, target));
 }
 
 void xs_crypto_equals(xsMachine *the)

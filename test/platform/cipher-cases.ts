@@ -6,7 +6,7 @@ import { type Cipher, HASH_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core
 import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "../core/bytes-cases";
 
 /** AES-CCM: the source, key, nonce, associated data, text, and the encrypted text with its tag. */
-const SEALED = [
+export const SEALED = [
 	[
 		"RFC 3610 #1",
 		"c0c1c2c3c4c5c6c7c8c9cacbcccdcecf",
@@ -114,7 +114,7 @@ const SEALED = [
 ] as const;
 
 /** HMAC-SHA-256: the source, key, text, and the first bytes of the result. RFC 4231 #6 has a key longer than a block. */
-const AUTHENTICATED = [
+export const AUTHENTICATED = [
 	[
 		"RFC 4231 #1",
 		"0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b",
@@ -148,7 +148,7 @@ const AUTHENTICATED = [
 ] as const;
 
 /** HKDF-SHA-256: the source, secret, salt, info and result. */
-const DERIVED = [
+export const DERIVED = [
 	[
 		"RFC 5869 #1",
 		"0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b",

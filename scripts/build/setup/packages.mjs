@@ -8,6 +8,7 @@ const PACKAGES = {
 	"libnewlib-arm-none-eabi": () => findsFile("arm-none-eabi-gcc", "nano.specs"),
 	gcc: () => runs("gcc", "-dumpversion"),
 	"libc6-dev": () => findsFile("gcc", "crt1.o"),
+	"libmbedtls-dev": () => findsFile("gcc", "libmbedcrypto.so"),
 	"xz-utils": () => runs("xz", "--version"),
 	openssl: () => runs("openssl", "version"),
 };

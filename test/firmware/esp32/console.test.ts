@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import fc from "fast-check";
 import { type Actions, Console } from "../../../firmware/esp32/console";
 import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/esp32/line";
 
@@ -22,6 +23,10 @@ function terminal() {
 		bind: (node) => {
 			asked.push(["bind", node]);
 			return "bound";
+		},
+		setKey: (key) => {
+			asked.push(["key", key]);
+			return "key 1";
 		},
 		survey: () => ["member 3.1"],
 		recover: (cluster) => {
@@ -64,7 +69,36 @@ describe("the serial console", () => {
 			["wifi", "my barn", "correct horse"],
 			["wifi", "open", ""],
 		]);
-		assert.deepEqual(words(' a  "" b"c d" '), ["a", "", "bc d"]);
+		assert.deepEqual(words(' a  "" "c d" '), ["a", "", "c d"]);
+	});
+
+	it("shows neither a key nor a password", () => {
+		const { type, asked, echo } = terminal();
+		type('key 2 5f3a\nwifi "my barn" secret12\n');
+		assert.deepEqual(asked[0], ["key", "2 5f3a"]);
+		assert.equal(echo(), 'key ******\r\nwifi "my barn" ********\r\n');
+	});
+
+	it("takes UTF-8, escapes, and a key of 64 digits for the network", () => {
+		const { type, asked } = terminal();
+		type(`wifi B\xc3\xb6\x7f\xc3\xa4r\\xc3\\xa4 "a \\"b\\" \\\\c"\nwifi barn ${"a".repeat(64)}\n`);
+		assert.deepEqual(asked, [
+			["wifi", "Bärä", 'a "b" \\c'],
+			["wifi", "barn", "a".repeat(64)],
+		]);
+	});
+
+	it("passes on every byte of a word, or refuses the line", () => {
+		const byte = fc
+			.integer({ min: 0, max: 255 })
+			.filter((code) => !'\b\x7f\r\n\\"'.includes(String.fromCharCode(code)));
+		const keepsOrRefuses = (bytes: number[]) => {
+			const { type, asked, echo, printed } = terminal();
+			type(`bind "${String.fromCharCode(...bytes)}"\n`);
+			if (asked.length > 0) assert.deepEqual([...Buffer.from(asked[0][1])], bytes);
+			else assert.match(echo() + printed.join(), /refused: /);
+		};
+		fc.assert(fc.property(fc.array(byte, { maxLength: 3 }), keepsOrRefuses), { numRuns: 2000 });
 	});
 
 	it("passes on the members of a format unchanged", () => {
@@ -97,7 +131,7 @@ describe("the serial console", () => {
 		const { type, asked, echo } = terminal();
 		type(`bind ${"1".repeat(LINE_BYTES_MAX)}\nbind 2\n`);
 		assert.deepEqual(asked, [["bind", "2"]]);
-		assert.match(echo(), /line too long, nothing done/);
+		assert.match(echo(), /refused: the line is too long/);
 	});
 
 	for (const line of [
@@ -106,6 +140,13 @@ describe("the serial console", () => {
 		"wifi a b c",
 		'wifi ""',
 		"wifi barn short",
+		'wifi barn pass"word1',
+		'wifi barn pass"word"1',
+		'wifi barn "password',
+		"wifi barn pass\\word",
+		"wifi barn password\\x00",
+		"wifi b\xe4rn",
+		`wifi ${"\\xc3\\xa4".repeat(17)}`,
 		"format x 1",
 		"join x",
 		"join x 1 2 3",
@@ -129,7 +170,7 @@ describe("the serial console", () => {
 	it("has every command in its help", () => {
 		const { type, printed } = terminal();
 		type("help\n");
-		for (const command of ["help", "show", "wifi", "format", "join", "bind", "recover", "restart"])
+		for (const command of ["help", "show", "wifi", "format", "join", "key", "bind", "recover", "restart"])
 			assert.ok(
 				printed.some((line) => line.startsWith(command)),
 				command,

@@ -9,6 +9,7 @@ describe("settings of a build for the first boot", () => {
 			cluster: "",
 			members: "",
 			node: "auto",
+			key: "",
 		}));
 	it("are text, as mcconfig passes them", () =>
 		assert.equal(firstBoot({ node: "3", cluster: "00ff00ff12345678" }).node, "3"));

@@ -76,7 +76,7 @@ describe("setup", () => {
 		assert.equal(result.status, 2);
 		assert.equal(
 			result.stderr,
-			"setup: these are missing, and there is no apt-get to install them with (names as in Debian 12): gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev openssl\n",
+			"setup: these are missing, and there is no apt-get to install them with (names as in Debian 12): gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev libmbedtls-dev openssl\n",
 		);
 	});
 

@@ -1,0 +1,39 @@
+/** The cluster's key, as a person gives it to a board: on the console, or in the build. */
+import { crc32c } from "../../core/bytes";
+import { Medium } from "../../core/journal/medium";
+import { changeSecrets, readSecrets, SECRET_BYTES, type Secret } from "../../core/journal/secret";
+import type { Flash } from "../../core/ports";
+import { journalOwner } from "./journal-owner";
+
+/** Room to read a record of keys back. */
+const SCRATCH_BYTES = 128;
+
+/**
+ * @param text as in a secret file: 64 hexadecimal digits, perhaps after the key's id
+ * @throws Error whose message has nothing of the text
+ */
+export function parseKey(text: string): Secret {
+	const [, id = "1", digits] = /^(?:([0-9]{1,3}) )?([0-9a-fA-F]{64})$/.exec(text) ?? [];
+	if (digits === undefined || Number(id) < 1 || Number(id) > 255)
+		throw new Error("a key is the line of a secret file: an id from 1 to 255 or none, and 64 hexadecimal digits");
+	const bytes = new Uint8Array(SECRET_BYTES);
+	for (let at = 0; at < SECRET_BYTES; at++) bytes[at] = Number.parseInt(digits.slice(2 * at, 2 * at + 2), 16);
+	return { id: Number(id), bytes };
+}
+
+/** @returns the key's id, and 16 bits by which a person can tell whether two boards have the same key */
+export function keyName({ bytes, id }: Secret): string {
+	return `key ${id}, check ${(crc32c(0, bytes, 0, SECRET_BYTES) >>> 16).toString(16).padStart(4, "0")}`;
+}
+
+/** @returns one line about the keys on a flash */
+export function keysLine(flash: Flash): string {
+	return readSecrets(flash).map(keyName).join("; ") || "no key: anyone in the network controls the cluster, see `key`";
+}
+
+/** Replaces the keys of a formatted flash. The node uses the new one from its next start on. */
+export function writeKey(flash: Flash, secret: Secret): void {
+	if (journalOwner(flash) === null) throw new Error("the journal is blank: `format` or `join` comes first");
+	if (!changeSecrets(new Medium(flash, SCRATCH_BYTES), [secret]))
+		throw new Error("the flash has no room for another key: replace this member, see docs/members.md");
+}
