@@ -18,6 +18,9 @@
  *   [CHECKPOINT, lease, remaining seconds]
  *
  * `session` is the log index of the session's REGISTER entry (Raft thesis §6.3), and `lease` that of its GRANT.
+ *
+ * Before a command of a session may stand its position in the client's window, as an integer from 1 to 15 in one byte: so
+ * many commands before it may still be open (decision 27).
  */
 import { assert } from "./assert";
 import { writeStringHeader } from "./byte-string";
@@ -45,6 +48,9 @@ export const REVOKE = 11;
 export const EXPIRE = 12;
 /** Notes how long a lease still lives, 0 for its full time, so that the next leader continues from there. By the leader. */
 export const CHECKPOINT = 13;
+
+/** The most commands of a session that are under way at once. */
+export const WINDOW = 16;
 
 export const U32_MAX = 0xffffffff;
 export const U48_MAX = 0xffffffffffff;
@@ -110,9 +116,10 @@ export class CommandReader {
 	 * @returns its operation, or 0 if the bytes are not a command in deterministic CBOR; `row` is then undefined
 	 */
 	read(bytes: Uint8Array, offset: number, length: number): number {
-		const operation = readRecord(bytes, offset, offset + length, this.view, KEY_OFFSET, this.shapes);
-		// No Math.max: this runs for each proposal, and on an interpreter that call costs more than the comparison.
-		if (operation < 0) return 0;
+		const hasPosition = length > 0 && bytes[offset] > 0 && bytes[offset] < WINDOW;
+		const start = hasPosition ? offset + 1 : offset;
+		const operation = readRecord(bytes, start, offset + length, this.view, KEY_OFFSET, this.shapes);
+		if (operation < 0 || (hasPosition && (operation === REGISTER || operation >= EXPIRE))) return 0;
 		return operation;
 	}
 }

@@ -93,7 +93,7 @@ export const PROFILE_S: Limits = Object.freeze({
 export const PROFILE_M: Limits = Object.freeze({
 	members: 7,
 	commandBytes: 1024,
-	logBytes: 8 * 1024,
+	logBytes: 7 * 1024,
 	logEntries: 256,
 	logReserveBytes: 1024,
 	logReserveEntries: 16,

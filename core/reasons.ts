@@ -86,6 +86,8 @@ export const TOO_LONG_FOR_PATH = 227;
 export const WATCH_LIMIT = 228;
 /** The flash of the leader is worn out, so it takes no command that adds data. It hands over as soon as it can. */
 export const FLASH_WORN = 229;
+/** A write came before an earlier one of its window, or no window was free. The client sends it again. */
+export const OUT_OF_ORDER = 230;
 
 /**
  * The node refuses to serve: it has other limits than the other nodes, or was formatted with other members. Any other
@@ -146,6 +148,7 @@ const NAMES: { readonly [reason: number]: string } = Object.freeze({
 	[TOO_LONG_FOR_PATH]: "TOO_LONG_FOR_PATH",
 	[WATCH_LIMIT]: "WATCH_LIMIT",
 	[FLASH_WORN]: "FLASH_WORN",
+	[OUT_OF_ORDER]: "OUT_OF_ORDER",
 	[OTHER_LIMITS]: "OTHER_LIMITS",
 	[OTHER_MEMBERS]: "OTHER_MEMBERS",
 	[STATE_DIFFERS]: "STATE_DIFFERS",

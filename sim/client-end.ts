@@ -1,6 +1,7 @@
 /** The production client at its end of the simulated network: its turns, datagrams, and one answer for each call. */
 import type { Call } from "../core/client/call";
 import { Client } from "../core/client/client";
+import type { ClientLimits } from "../core/client/limits";
 import type { Watch } from "../core/client/watch";
 import { DATAGRAM_BYTES } from "../core/limits";
 import type { Network } from "../core/ports";
@@ -23,6 +24,7 @@ export class ClientEnd {
 	watch: Watch | null = null;
 	onEvents: ((watch: Watch) => void) | null = null;
 	private readonly world: World;
+	private readonly limits: ClientLimits;
 	private readonly onAnswer: (call: Call) => void;
 	private readonly end: SimulatedNetwork;
 	/** The same, with the cluster's key if it has one. */
@@ -37,9 +39,11 @@ export class ClientEnd {
 	/**
 	 * @param number its slot in the network, from 0
 	 * @param onAnswer called for each call that ends
+	 * @param limits those that differ from the usual ones
 	 */
-	constructor(world: World, number: number, onAnswer: (call: Call) => void) {
+	constructor(world: World, number: number, onAnswer: (call: Call) => void, limits: Partial<ClientLimits> = {}) {
 		this.world = world;
+		this.limits = { ...LIMITS, ...limits };
 		this.onAnswer = onAnswer;
 		this.end = world.addStranger(clientAddress(number), PORT, () => this.turn());
 		const entropy = { random32: () => world.random.next() };
@@ -50,7 +54,7 @@ export class ClientEnd {
 
 	private newClient(): Client {
 		const { random } = this.world;
-		const client = new Client(LIMITS, CLUSTER_HIGH, CLUSTER_LOW, random.next(), random.next(), random.next());
+		const client = new Client(this.limits, CLUSTER_HIGH, CLUSTER_LOW, random.next(), random.next(), random.next());
 		this.tellAddresses(client);
 		return client;
 	}

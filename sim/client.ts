@@ -8,6 +8,7 @@ import type { Client } from "../core/client/client";
 import { getFrom, LINEARIZABLE, LOCAL, rangeFrom } from "../core/client/node-calls";
 import { deleteRange, transact } from "../core/client/store-calls";
 import { TransactionBuilder } from "../core/client/transaction-builder";
+import { WINDOW } from "../core/command";
 import { EQUAL, TARGET_MOD_REVISION } from "../core/program";
 import { DONE } from "../core/reasons";
 import { bytesOf, ClientEnd } from "./client-end";
@@ -57,14 +58,16 @@ export class SimulatedClient {
 	private readonly history: History;
 	private readonly end: ClientEnd;
 	private readonly local = new Map<number, { readonly question: NodeQuestion; readonly askedMs: number }>();
+	/** The last writes that were done. */
+	private done: { readonly call: number; readonly revision: number }[] = [];
 	private localCalls = LOCAL_CALLS;
 
-	/** @param number its slot in the network, from 0 */
-	constructor(world: World, history: History, number: number) {
+	/** @param number its slot in the network, from 0 @param window writes that it sends at once */
+	constructor(world: World, history: History, number: number, window = 1) {
 		this.world = world;
 		this.history = history;
 		this.name = number;
-		this.end = new ClientEnd(world, number, (call) => this.answered(call));
+		this.end = new ClientEnd(world, number, (call) => this.answered(call), { window });
 	}
 
 	/** The client restarts and forgets everything: its open calls never get an answer. */
@@ -111,6 +114,13 @@ export class SimulatedClient {
 		);
 	}
 
+	/** The writes of a window are concurrent in the history, but they promise more: the order of their verbs. */
+	private checkOrder({ call, revision }: Call): void {
+		const other = this.done.find((write) => (write.call - call) * (write.revision - revision) < 0);
+		if (other !== undefined) throw new Error(`session order: the writes ${other.call} and ${call} changed places`);
+		this.done = [...this.done.slice(-WINDOW), { call, revision }];
+	}
+
 	private answered(call: Call): void {
 		const local = this.local.get(call.call);
 		if (local !== undefined) {
@@ -118,6 +128,7 @@ export class SimulatedClient {
 			this.onLocalAnswer?.({ ...local, call });
 			return;
 		}
+		if (call.command !== 0 && call.reason === DONE) this.checkOrder(call);
 		this.history.answered(call.call, call, this.world.nowMs);
 		this.onAnswer?.(call.call, call);
 	}

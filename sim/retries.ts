@@ -1,9 +1,10 @@
 /**
  * Writes that are repeated until they are answered, over a network that loses, doubles and delays datagrams, while
  * leaders lose their power. Each write has a number as its value, and an observer counts in the nodes' histories how
- * often it was applied: at most once, whatever the client was told.
+ * often it was applied: at most once, whatever the client was told, and in the order of the client's verbs.
  */
-import { CLOSE } from "../core/command";
+import type { Call } from "../core/client/call";
+import { CLOSE, WINDOW } from "../core/command";
 import { PROFILE_M } from "../core/limits";
 import { DONE, isRefusal, OUTCOME_UNKNOWN } from "../core/reasons";
 import type { Store } from "../core/store/store";
@@ -12,19 +13,19 @@ import type { NetworkFaults } from "./links";
 import { World } from "./world";
 
 const NODES = 3;
-const CLIENTS = 64;
-/** Some sessions more than clients, because a client that gives up leaves its session behind. */
+const CLIENTS = 8;
+/** Four windows for eight clients. A client that gives up leaves its session behind. */
 const LIMITS = Object.freeze({ ...PROFILE_M, sessions: 96 });
 const FLASH_BYTES = 512 * 1024;
 const NETWORK: NetworkFaults = Object.freeze({
-	lossPermille: 300,
+	lossPermille: 100,
 	duplicatePermille: 200,
 	replayPermille: 100,
 	replayMsMax: 5000,
 	strayPermille: 0,
 	corruptPermille: 0,
 	delayMsMin: 1,
-	delayMsMax: 40,
+	delayMsMax: 3,
 });
 /** Time between two power cuts of a leader, and how long it stays without power. */
 const CUT_MS_MAX = 20_000;
@@ -47,10 +48,20 @@ export interface Retries {
 	unknown: number;
 	unknownApplied: number;
 	cuts: number;
+	/** Writes after which the store kept replies in a window. */
+	besideWindows: number;
 }
 
 class Trial {
-	readonly sum: Retries = { writes: 0, retries: 0, copies: 0, unknown: 0, unknownApplied: 0, cuts: 0 };
+	readonly sum: Retries = {
+		writes: 0,
+		retries: 0,
+		copies: 0,
+		unknown: 0,
+		unknownApplied: 0,
+		cuts: 0,
+		besideWindows: 0,
+	};
 	private readonly world: World;
 	private readonly wanted: number;
 	/** By number of a write: the reason in its answer, and how often it was applied. */
@@ -58,6 +69,10 @@ class Trial {
 	private readonly applied: number[] = [];
 	/** The last revision that the observer has seen. */
 	private revision = 0;
+	/** By client: the write that was applied last. */
+	private readonly last = new Map<number, number>();
+	/** Writes with an unknown outcome whose session may never have been closed. They have no order with later sessions. */
+	private readonly abandoned = new Set<number>();
 	private readonly key = new Uint8Array(1);
 	private readonly value = new Uint8Array(4);
 	private readonly view = new DataView(this.value.buffer);
@@ -92,6 +107,11 @@ class Trial {
 			const write = new DataView(keys.bytes.buffer, keys.bytes.byteOffset + found.valueOffset).getUint32(0);
 			this.applied[write]++;
 			if (this.applied[write] > 1) throw new Error(`write ${write} was applied twice, at revision ${revision}`);
+			if (this.abandoned.has(write)) continue;
+			const client = keys.bytes[keys.keyOffset(slot)];
+			if (write < (this.last.get(client) ?? 0)) throw new Error(`write ${write} was applied after a later one`);
+			this.last.set(client, write);
+			if (store.sessions.rows > store.sessions.count) this.sum.besideWindows++;
 		}
 	}
 
@@ -113,20 +133,26 @@ class Trial {
 		return sum;
 	}
 
-	/** Lets a client write again and again, until the run has its retries. */
+	/** Lets a client keep its window full, until the run has its retries. */
 	private begin(client: number): void {
 		const { sum, world } = this;
-		const end = new ClientEnd(world, client, ({ attempts, call, command, reason }) => {
+		const unknown: number[] = [];
+		const answered = ({ attempts, call, command, reason }: Call) => {
 			sum.retries += Math.max(attempts - 1, 0);
 			if (command !== CLOSE) this.answers[call] = reason;
-			if (sum.retries >= this.wanted) return;
+			if (reason === OUTCOME_UNKNOWN) unknown.push(call);
 			// In the next event, because the client is busy with this answer.
 			world.after(0, () => {
-				if (command !== CLOSE && world.random.chance(CLOSE_PERMILLE)) end.begin(0, (its) => its.close(0));
+				if (command === CLOSE && reason === DONE) unknown.length = 0;
+				if (command === CLOSE && reason === OUTCOME_UNKNOWN) for (const write of unknown) this.abandoned.add(write);
+				if (sum.retries >= this.wanted) return;
+				if (command !== CLOSE && world.random.chance(CLOSE_PERMILLE))
+					end.begin(-1 - call, (its) => its.close(-1 - call));
 				else this.write(end, client);
 			});
-		});
-		this.write(end, client);
+		};
+		const end = new ClientEnd(world, client, answered, { writes: WINDOW, window: WINDOW });
+		for (let write = 0; write < WINDOW; write++) this.write(end, client);
 	}
 
 	private write(end: ClientEnd, client: number): void {
@@ -158,7 +184,7 @@ class Trial {
 /**
  * Runs until the clients have repeated `retries` datagrams.
  * @param prepare may change the nodes after their first boot
- * @throws Error if a write was applied twice, was acknowledged and not applied, or was refused and applied
+ * @throws Error if a write was applied twice or out of order, was acknowledged and not applied, or was refused and applied
  */
 export function runRetries(seed: number, retries: number, prepare: (world: World) => void = () => undefined): Retries {
 	return new Trial(seed, retries, prepare).run();

@@ -27,6 +27,8 @@ export interface ServiceOptions {
 	readonly holders: number;
 	/** Clocks err by more than the leases allow for. */
 	readonly wildClocks: boolean;
+	/** Writes that a client sends at once. Each one with an unknown outcome doubles the orders that must be judged. */
+	readonly window: number;
 	/** Clients that watch keys. */
 	readonly watches: number;
 	/** Mean time between two steps of an update to a build of the next level, in milliseconds; 0 for no update. */
@@ -67,7 +69,9 @@ export function drawServices(seed: number, overrides: FaultChoice, spreadPermill
 	const mayHold = !wildClocks && !asksJumps;
 	const storing = new Random(seed ^ 0xbb67ae85);
 	const hasStoring = storing.chance(700);
+	const windowing = new Random(seed ^ 0x9b05688c);
 	return {
+		window: windowing.chance(250) ? windowing.between(2, 4) : 1,
 		watches,
 		updateMs: updating.chance(200) ? updating.between(100, 900) : 0,
 		manyKeysPermille: hasStoring ? storing.between(50, 500) : 0,

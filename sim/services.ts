@@ -18,6 +18,7 @@ export const NO_SERVICES = Object.freeze({
 	transactionsHeld: 0,
 	transactionsNotHeld: 0,
 	rangeDeletions: 0,
+	windowWrites: 0,
 	pastReads: 0,
 	pastReadsCompacted: 0,
 	/** Reads that asked for a revision: the node reached it, or refused because it had not. */

@@ -20,6 +20,8 @@ const UNKNOWN_MAX = 24;
 /** Of 1000 reads at one node, this many are local, and this many want a revision. */
 const LOCAL_PERMILLE = 500;
 const NOT_BEFORE_PERMILLE = 400;
+/** Of 1000 questions of a client with a window, this many follow the last one at once. */
+const BURST_PERMILLE = 500;
 /** If the cluster may quiesce, all clients pause at the end of each such period. */
 const LULL_EVERY_MS = 9000;
 const LULL_AFTER_MS = 5000;
@@ -51,7 +53,7 @@ export class Workload implements Clients {
 		this.names = options.clients;
 		for (let key = 0; key < options.keys; key++) this.revisions.push(0);
 		for (let number = 0; number < options.clients; number++) {
-			const client = new SimulatedClient(world, this.history, number);
+			const client = new SimulatedClient(world, this.history, number, options.window);
 			client.onAnswer = (operation, call) => this.learn(operation, call);
 			client.onLocalAnswer = (answer) => localReads.answered(answer);
 			this.clients.push(client);
@@ -86,7 +88,8 @@ export class Workload implements Clients {
 		const { random } = this.world;
 		const isMuch = this.history.operations.length > MUCH;
 		const thinkMsMax = isMuch ? Math.max(this.options.thinkMsMax, SLOW_MS) : this.options.thinkMsMax;
-		this.world.after(random.between(1, thinkMsMax) + this.lullMs(), () => {
+		const isBurst = this.options.window > 1 && !isMuch && random.chance(BURST_PERMILLE);
+		this.world.after((isBurst ? 0 : random.between(1, thinkMsMax)) + this.lullMs(), () => {
 			if (!this.active) return;
 			const question = this.question();
 			const nodeQuestion = this.nodeQuestion(question);
@@ -193,6 +196,7 @@ export class Workload implements Clients {
 		const asked = this.history.operations[operation];
 		const { key } = asked;
 		this.learnManyKeys(asked, call);
+		if (this.options.window > 1 && call.command !== 0 && call.reason === DONE) this.services.windowWrites++;
 		if (call.reason === OUTCOME_UNKNOWN) this.unknown++;
 		else if (call.revision > this.revision) this.revision = call.revision;
 		const notBefore = this.nodeReads.get(operation);

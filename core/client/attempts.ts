@@ -3,16 +3,19 @@
  * and which member a call asks next.
  */
 import { assert } from "../assert";
-import { CLOSE, REGISTER } from "../command";
+import { CLOSE, REGISTER, WINDOW } from "../command";
 import { BUSY, DONE, UNREACHABLE } from "../reasons";
 import { OPERATION_REGISTER, OPERATION_WRITE } from "../wire/client-messages";
-import { Call, DUE, FREE, QUEUED, RESTING } from "./call";
+import { Call, DUE, FREE, HELD, QUEUED, RESTING } from "./call";
 import type { Endpoints } from "./endpoints";
 import { Leader } from "./leader";
 import type { ClientLimits } from "./limits";
 import { Paths } from "./paths";
 import { Session } from "./session";
 import { Jitter, RETRY_MS_MIN } from "./timing";
+
+/** Writes that go one at a time before a client tries again to get a window. */
+const WRITES_ALONE = 64;
 
 export class Attempts {
 	/**
@@ -28,7 +31,12 @@ export class Attempts {
 	lateAnswers = 0;
 	private readonly members: Endpoints;
 	private readonly writes: number;
-	private order = 0;
+	/** Writes without an answer, the oldest first: those that are under way, and then those that are queued. */
+	private readonly line: Call[];
+	private waiting = 0;
+	/** How many sequence numbers may be under way: at most, and now. Below 1 it counts the writes that must go alone. */
+	private readonly window: number;
+	private width: number;
 	private request = 0;
 
 	/**
@@ -43,6 +51,9 @@ export class Attempts {
 		this.session = new Session(nonceLow);
 		this.writes = limits.writes;
 		for (let i = 0; i < limits.writes + limits.reads; i++) this.calls.push(new Call(limits.requestBytes));
+		this.line = this.calls.slice(0, limits.writes);
+		this.window = this.width = limits.window ?? 1;
+		assert(this.window >= 1 && this.window <= WINDOW, "a window has 1 to 16 writes");
 	}
 
 	/** @returns a free record for a write, or null */
@@ -72,27 +83,70 @@ export class Attempts {
 
 	/** Puts a loaded write at the end of the queue. */
 	queue(call: Call): void {
-		call.order = ++this.order;
+		this.line[this.waiting++] = call;
 		call.phase = QUEUED;
 		call.reason = BUSY;
-		this.beginNextWrite();
+		this.sendWrites();
 	}
 
-	/** Begins the oldest queued write, unless one is under way. */
-	private beginNextWrite(): void {
-		for (let turns = 0; turns < this.writes; turns++) {
-			let oldest: Call | null = null;
-			for (let i = 0; i < this.writes; i++) {
-				const call = this.calls[i];
-				if (call.isUnderWay()) return;
-				if (call.phase === QUEUED && (oldest === null || call.order < oldest.order)) oldest = call;
-			}
-			if (oldest === null) return;
-			this.beginWrite(oldest);
+	/** Takes an answered write out of the line. */
+	private leave(call: Call): void {
+		const { line } = this;
+		this.waiting--;
+		for (let at = line.indexOf(call); at < this.waiting; at++) line[at] = line[at + 1];
+	}
+
+	/** Sends the oldest write, and as many behind it as the window allows. */
+	sendWrites(): void {
+		const { leader, line, session } = this;
+		while (this.waiting > 0 && line[0].phase === QUEUED) {
+			this.beginWrite(line[0]);
+			if (!line[0].isUnderWay()) this.leave(line[0]);
+		}
+		if (this.waiting === 0) return;
+		const oldest = line[0];
+		if (oldest.phase === HELD) this.ask(oldest, leader.first());
+		// A write that was never sent is known to have no effect. So the others wait while the oldest one is in trouble.
+		const getsOn = oldest.phase !== RESTING && oldest.target === leader.place && session.isOpen();
+		if (!getsOn || oldest.command === CLOSE) return;
+		for (let at = 1; at < this.waiting; at++) {
+			const call = line[at];
+			const isNew = call.phase === QUEUED;
+			if ((isNew ? session.sequence + 1 : call.sequence) - oldest.sequence >= this.width) return;
+			if (call.phase === HELD) this.ask(call, oldest.target);
+			if (!isNew) continue;
+			if (call.command === REGISTER || call.command === CLOSE || session.isSpent()) return;
+			this.beginCommand(call, oldest.target);
 		}
 	}
 
-	/** Begins a queued write. It may need a session first, or nothing may have to be sent. */
+	/** @returns how far a write under way is behind the oldest one; 0 for any other call */
+	positionOf(call: Call): number {
+		return call.command === 0 ? 0 : call.sequence - this.line[0].sequence;
+	}
+
+	/** Lets a write wait for the oldest one, which alone looks for the leader. @returns false for any other call */
+	hold(call: Call): boolean {
+		if (this.positionOf(call) === 0) return false;
+		call.phase = HELD;
+		if (this.width > 1) this.width = 1;
+		return true;
+	}
+
+	/** Lets the next writes go alone: each one that the store refuses as OUT_OF_ORDER has taken an entry. */
+	narrow(): void {
+		this.width = 1 - WRITES_ALONE;
+	}
+
+	/** @returns the next call whose datagram must be sent, writes in their order; or null */
+	nextDue(): Call | null {
+		const { calls, line } = this;
+		for (let at = 0; at < this.waiting; at++) if (line[at].phase === DUE) return line[at];
+		for (let at = this.writes; at < calls.length; at++) if (calls[at].phase === DUE) return calls[at];
+		return null;
+	}
+
+	/** Begins the oldest write. It may need a session first, or nothing may have to be sent. */
 	private beginWrite(call: Call): void {
 		const session = this.session;
 		if (session.isSpent()) session.gone();
@@ -146,9 +200,12 @@ export class Attempts {
 		call.phase = RESTING;
 	}
 
-	/** Gives the call its one answer. If it was a write, the next write begins. */
+	/** Gives the call its one answer. If it was a write, the next ones go on. */
 	answer(call: Call, reason: number): void {
 		call.finish(reason);
-		if (call.command !== 0) this.beginNextWrite();
+		if (call.command === 0) return;
+		if (this.width < this.window) this.width++;
+		this.leave(call);
+		this.sendWrites();
 	}
 }

@@ -34,6 +34,8 @@ export const WAITING = 3;
 export const RESTING = 4;
 /** The call has its answer, but the driver has not taken it yet. */
 export const ANSWERED = 5;
+/** The call is a write that was sent and failed for now. It goes again when the writes before it get on. */
+export const HELD = 6;
 
 export class Call {
 	phase = FREE;
@@ -62,8 +64,6 @@ export class Call {
 	atRevision = 0;
 	flags = 0;
 
-	/** Position in the queue of writes: the oldest has the lowest number and goes first. */
-	order = 0;
 	/** Number of the request. All attempts carry the same one, so an answer to any of them counts. */
 	request = 0;
 	/** Sequence number of a write in its session. */
@@ -140,7 +140,7 @@ export class Call {
 
 	/** @returns true while the call waits for the network or the clock, under its request number */
 	isUnderWay(): boolean {
-		return this.phase === DUE || this.phase === WAITING || this.phase === RESTING;
+		return this.phase === DUE || this.phase === WAITING || this.phase === RESTING || this.phase === HELD;
 	}
 
 	/** Prepares the record for a new call and clears the last answer. */

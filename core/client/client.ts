@@ -238,26 +238,24 @@ export class Client {
 	/** @returns true if there is a datagram to send; call again until there is none */
 	nextDatagram(): boolean {
 		const { attempts } = this;
-		for (let i = 0; i < attempts.calls.length; i++) {
-			const call = attempts.calls[i];
-			if (call.phase !== DUE) continue;
-			const receiver = this.members.ids[call.target];
-			this.sendAddress = this.members.addresses[call.target];
-			this.sendPort = this.members.ports[call.target];
-			if (!call.hasAskedStatus && attempts.paths.asksStatus(call)) {
-				call.hasAskedStatus = true;
-				this.datagramLength = this.datagrams.writeStatus(call, receiver);
-				return true;
-			}
-			this.datagramLength = this.datagrams.write(call, attempts.session, receiver, attempts.paths.bytesFor(call));
-			call.hasAskedStatus = false;
-			call.phase = WAITING;
-			if (call.attempts++ === 0) call.sentMs = attempts.nowMs;
-			call.timerMs = attempts.nowMs + attempts.jitter.around(call.retryMs);
-			if (call.operation === OPERATION_WATCH) call.timerMs += call.notBefore;
+		const call = attempts.nextDue();
+		if (call === null) return false;
+		const receiver = this.members.ids[call.target];
+		this.sendAddress = this.members.addresses[call.target];
+		this.sendPort = this.members.ports[call.target];
+		if (!call.hasAskedStatus && attempts.paths.asksStatus(call)) {
+			call.hasAskedStatus = true;
+			this.datagramLength = this.datagrams.writeStatus(call, receiver);
 			return true;
 		}
-		return false;
+		const pageBytes = attempts.paths.bytesFor(call);
+		this.datagramLength = this.datagrams.write(call, attempts.session, attempts.positionOf(call), receiver, pageBytes);
+		call.hasAskedStatus = false;
+		call.phase = WAITING;
+		if (call.attempts++ === 0) call.sentMs = attempts.nowMs;
+		call.timerMs = attempts.nowMs + attempts.jitter.around(call.retryMs);
+		if (call.operation === OPERATION_WATCH) call.timerMs += call.notBefore;
+		return true;
 	}
 
 	/** @returns the next call that has its answer, to be read before the next input; null if there is none */

@@ -54,12 +54,13 @@ export class Datagrams {
 	}
 
 	/**
-	 * Writes the call's datagram. Every attempt has the same bytes, except for the receiver and the limit of a page.
+	 * Writes the call's datagram. Every attempt has the same bytes, except for receiver, position and the limit of a page.
+	 * @param position of a write in the window, else 0
 	 * @param receiver id of the member that is asked, in any incarnation
 	 * @param pageBytes the most bytes of a page in the answer, 0 for no limit
 	 * @returns the length of the datagram in bytes
 	 */
-	write(call: Call, session: Session, receiver: number, pageBytes: number): number {
+	write(call: Call, session: Session, position: number, receiver: number, pageBytes: number): number {
 		this.frame.beginTo(this.datagram, this.isClusterless ? CLIENT_ID : receiver, 0);
 		const request = this.request;
 		request.fields[0] = requestKind(call.operation);
@@ -75,7 +76,7 @@ export class Datagrams {
 		// A command for another state machine than the store is in the call as it is (commands.ts).
 		const isCommand = call.command !== 0;
 		const first = isCommand ? this.commandBytes : call.bytes;
-		const firstLength = isCommand ? this.writeCommand(call, session) : call.firstLength;
+		const firstLength = isCommand ? this.writeCommand(call, session, position) : call.firstLength;
 		const secondLength = isCommand ? 0 : call.secondLength;
 		const end = this.codec.encodeRequest(
 			this.datagram,
@@ -111,7 +112,7 @@ export class Datagrams {
 	}
 
 	/** Writes the command of a write, or the registration that must come first. @returns its length in bytes */
-	private writeCommand(call: Call, session: Session): number {
+	private writeCommand(call: Call, session: Session, position: number): number {
 		const command = this.command;
 		command.operation = call.operation === OPERATION_REGISTER ? REGISTER : call.command;
 		command.nonceHigh = this.nonceHigh;
@@ -123,7 +124,9 @@ export class Datagrams {
 		command.keyLength = call.firstLength;
 		command.valueOffset = call.firstLength;
 		command.valueLength = call.secondLength;
-		const length = command.write(this.commandBytes, 0, this.commandBytes.length, call.bytes, call.bytes);
+		this.commandBytes[0] = position;
+		const start = position === 0 ? 0 : 1;
+		const length = command.write(this.commandBytes, start, this.commandBytes.length, call.bytes, call.bytes);
 		assert(length >= 0, "a command does not fit its buffer");
 		return length;
 	}

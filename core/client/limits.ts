@@ -6,8 +6,10 @@ export const COMMAND_OVERHEAD_BYTES = 48;
 
 export interface ClientLimits {
 	readonly members: number;
-	/** Writes that wait or are under way. Only one is sent at a time: the store applies a session's writes in order. */
+	/** Writes that wait or are under way. The store applies them in the order of their verbs. */
 	readonly writes: number;
+	/** How many of them are sent without waiting for an answer, up to 16; by default 1 (decision 27). */
+	readonly window?: number;
 	/** Reads and statuses under way. */
 	readonly reads: number;
 	/** Bytes of one call's key and value together. */

@@ -17,8 +17,10 @@ import {
 	NOT_CAUGHT_UP,
 	NOT_LEADER,
 	NOT_READY,
+	OUT_OF_ORDER,
 	OUTCOME_UNKNOWN,
 	QUORUM_AT_RISK,
+	SEQUENCE_STALE,
 	SESSION_EXPIRED,
 	TRANSFER_TIMEOUT,
 	TRANSFERRING,
@@ -86,7 +88,13 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 		backOff(attempts, call, place);
 		return;
 	}
+	if (attempts.hold(call)) return;
 	switch (reason) {
+		case OUT_OF_ORDER:
+			// All writes before it have ended, so most likely the store has no window for this session.
+			attempts.narrow();
+			attempts.ask(call, place);
+			return;
 		case NOT_LEADER:
 			onNotLeader(attempts, call, response, place);
 			return;
@@ -140,6 +148,7 @@ function backOff(attempts: Attempts, call: Call, place: number): void {
 
 /** The asked member did not answer this attempt in time: it is down, cut off or slow. */
 export function onSilence(attempts: Attempts, call: Call): void {
+	if (attempts.hold(call)) return;
 	call.retryMs = Math.min(2 * call.retryMs, RETRY_MS_MAX);
 	attempts.paths.silent(call);
 	// The member has had its time to wait. Now it must answer at once.
@@ -184,6 +193,7 @@ function onFinal(attempts: Attempts, call: Call, response: ClientMessage, place:
 		attempts.session.opened(response.fields[RESPONSE_SESSION]);
 		if (call.command !== REGISTER) {
 			attempts.beginCommand(call, place);
+			attempts.sendWrites();
 			return;
 		}
 	}
@@ -195,6 +205,8 @@ function onFinal(attempts: Attempts, call: Call, response: ClientMessage, place:
 /** Ends the session if the answer says so. @returns the reason that the caller gets */
 function outcome(attempts: Attempts, call: Call, reason: number): number {
 	if (call.operation !== OPERATION_WRITE) return reason;
+	// The session has lost its window, and with it this reply.
+	if (reason === SEQUENCE_STALE) return OUTCOME_UNKNOWN;
 	if (reason === SESSION_EXPIRED || (call.command === CLOSE && reason === DONE)) attempts.session.gone();
 	if (reason !== SESSION_EXPIRED) return reason;
 	// The caller wanted the session to end, and an expired session has ended too.

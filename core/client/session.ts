@@ -9,7 +9,7 @@ export class Session {
 	/** Log index of the registration, 0 if there is no session. */
 	id = 0;
 	/** Sequence number of the last write in the open session; 0 before the first. */
-	private sequence = 0;
+	sequence = 0;
 	/**
 	 * Low half of the nonce under which the session is registered. If the answer to a registration is
 	 * lost, the client repeats it with the same nonce and gets the same session. The next session needs another nonce.

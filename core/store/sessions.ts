@@ -20,34 +20,13 @@
 import { assert } from "../assert";
 import { hash } from "../bytes";
 import type { Limits } from "../limits";
-import { Reply } from "../reply";
+import { BAD_REQUEST, SEQUENCE_STALE } from "../reasons";
+import type { Reply } from "../reply";
+import { ESTABLISHED, FREE, ROW_BYTES, readRow, Session, writeRow } from "./session";
+import { Windows } from "./windows";
 
-/** From this sequence number on, a session belongs to a client that keeps working, not to one that writes once. */
-const ESTABLISHED = 2;
-/** The id of a free session. */
-const FREE = -1;
 /** Lines of the cache of sessions. */
 export const LINES = 32;
-
-export class Session {
-	/** Log index of the registration, or FREE. */
-	id = FREE;
-	nonceHigh = 0;
-	nonceLow = 0;
-	/** Number of the last command, 0 before the first. Clients count from 1. */
-	sequence = 0;
-	/** CRC-32C of the last command. The same number with other bytes is a client's mistake. */
-	request = 0;
-	/** Log index of the last entry that used the session. */
-	lastIndex = 0;
-	/** Reply to the last command. */
-	readonly reply = new Reply();
-
-	/** @returns the session's rank for eviction: 0 if it never wrote, 1 if it wrote once, 2 if more often */
-	standing(): number {
-		return Math.min(this.sequence, ESTABLISHED);
-	}
-}
 
 export class Sessions {
 	/** A cache to look at before `find`: a session by its id modulo LINES. The caller must check that the id matches. */
@@ -56,6 +35,7 @@ export class Sessions {
 	count = 0;
 	/** The first `count` sessions are open, in ascending order of their ids. The rest are free. */
 	readonly table: Session[] = [];
+	private readonly windows: Windows;
 	private readonly protection: number;
 	private readonly row = new DataView(new ArrayBuffer(ROW_BYTES));
 	private readonly rowBytes = new Uint8Array(this.row.buffer);
@@ -64,12 +44,12 @@ export class Sessions {
 		assert(limits.sessions >= 1, "no room for a session");
 		for (let at = 0; at < limits.sessions; at++) this.table.push(new Session());
 		for (let line = 0; line < LINES; line++) this.lines.push(this.table[0]);
+		this.windows = new Windows(limits);
 		this.protection = limits.sessionProtection;
 	}
 
 	clear(): void {
-		for (let at = 0; at < this.count; at++) this.table[at].id = FREE;
-		this.count = 0;
+		while (this.count > 0) this.removeAt(this.count - 1);
 	}
 
 	/** @returns the open session with that id, or undefined; the cache then holds it */
@@ -129,6 +109,61 @@ export class Sessions {
 		return session;
 	}
 
+	/**
+	 * Makes room for the reply to a command that has open ones before it.
+	 * @param position of the command in the client's window, from 1 on
+	 * @returns false if the command must not be applied now: the one before it is missing, or no window is free
+	 */
+	advance(session: Session, sequence: number, position: number, index: number): boolean {
+		if (sequence !== session.sequence + 1 || !this.windows.keep(session, session, index)) {
+			// Mark: a command of a window must wait for those before it
+			return false;
+		}
+		session.kept = session.kept < position ? session.kept + 1 : position;
+		return true;
+	}
+
+	/**
+	 * Answers a used sequence number. It gets its reply only if that is still kept, and only for the same request.
+	 * @param refusal takes the reason otherwise
+	 */
+	repeat(session: Session, sequence: number, request: number, refusal: Reply): Reply {
+		if (sequence < session.sequence - session.kept) {
+			// Mark: a command arrives after later ones of its session
+			refusal.reason = SEQUENCE_STALE;
+			return refusal;
+		}
+		// Mark: a repeated command gets the stored answer
+		const then = this.windows.recall(session, session.sequence - sequence);
+		refusal.reason = BAD_REQUEST;
+		return sequence > 0 && request === then.request ? then.reply : refusal;
+	}
+
+	/** Rows of a snapshot: one for each session, and behind it one for each reply that its window keeps. */
+	get rows(): number {
+		let rows = this.count;
+		for (let at = 0; at < this.count; at++) rows += this.table[at].kept;
+		return rows;
+	}
+
+	/** @returns what the row with this number shows, valid until the next call */
+	ofRow(row: number): Session {
+		let at = 0;
+		let age = row;
+		while (age > this.table[at].kept) age -= this.table[at++].kept + 1;
+		return this.windows.recall(this.table[at], age);
+	}
+
+	/** Takes the row of a kept reply of the last session, from a snapshot that was checked. */
+	restoreReply(row: DataView): void {
+		const session = this.table[this.count - 1];
+		const { earlier } = this.windows;
+		earlier.id = session.id;
+		readRow(row, earlier);
+		assert(this.windows.keep(session, earlier, 0), "a snapshot has too many windows");
+		session.kept++;
+	}
+
 	close(session: Session): void {
 		let at = 0;
 		while (this.table[at] !== session) at++;
@@ -160,6 +195,7 @@ export class Sessions {
 		for (let at = place; at < this.count; at++) this.table[at] = this.table[at + 1];
 		this.table[this.count] = gone;
 		gone.id = FREE;
+		gone.kept = 0;
 	}
 
 	/**
@@ -171,45 +207,11 @@ export class Sessions {
 	hash(seed: number): number {
 		let result = seed;
 		for (let at = 0; at < this.count; at++) {
-			writeRow(this.row, this.table[at]);
-			result = hash(result, this.rowBytes, 0, ROW_BYTES);
+			for (let age = 0; age <= this.table[at].kept; age++) {
+				writeRow(this.row, this.windows.recall(this.table[at], age));
+				result = hash(result, this.rowBytes, 0, ROW_BYTES);
+			}
 		}
 		return result;
 	}
-}
-
-/** Integers of a session's row, and its length in bytes as 64-bit floats. */
-export const ROW_INTEGERS = 11;
-const ROW_BYTES = ROW_INTEGERS * 8;
-
-/** Writes a session as the row of integers that a snapshot holds. */
-export function writeRow(row: DataView, session: Session): void {
-	const reply = session.reply;
-	row.setFloat64(0, session.id, true);
-	row.setFloat64(8, session.nonceHigh, true);
-	row.setFloat64(16, session.nonceLow, true);
-	row.setFloat64(24, session.sequence, true);
-	row.setFloat64(32, session.request, true);
-	row.setFloat64(40, session.lastIndex, true);
-	row.setFloat64(48, reply.reason, true);
-	row.setFloat64(56, reply.revision, true);
-	row.setFloat64(64, reply.createRevision, true);
-	row.setFloat64(72, reply.modRevision, true);
-	row.setFloat64(80, reply.version, true);
-}
-
-/** Fills an open session from a row. The session has its id already. */
-export function readRow(row: DataView, session: Session): void {
-	const reply = session.reply;
-	assert(session.id === row.getFloat64(0, true), "a row of another session");
-	session.nonceHigh = row.getFloat64(8, true);
-	session.nonceLow = row.getFloat64(16, true);
-	session.sequence = row.getFloat64(24, true);
-	session.request = row.getFloat64(32, true);
-	session.lastIndex = row.getFloat64(40, true);
-	reply.reason = row.getFloat64(48, true);
-	reply.revision = row.getFloat64(56, true);
-	reply.createRevision = row.getFloat64(64, true);
-	reply.modRevision = row.getFloat64(72, true);
-	reply.version = row.getFloat64(80, true);
 }

@@ -4,9 +4,10 @@ import type { Limits } from "../limits";
 import { pairBytes } from "./capacity";
 import type { Contents } from "./contents";
 import { EVENT_INTEGERS } from "./history";
-import { ROW_INTEGERS, readRow } from "./sessions";
+import { ROW_INTEGERS, readRow } from "./session";
 import { COMPACTED, EVENTS, KEYS, LEASES, REVISION, SESSIONS, storeItemBytes } from "./snapshot";
 import { ITEM_INTEGERS } from "./view";
+import { KEPT_MAX, windowCount } from "./windows";
 
 /** Bits of the integers of a session, a lease and an event. Those of a key are an event's without the first. */
 const SESSION_BITS: readonly number[] = Object.freeze([48, 32, 32, 32, 32, 48, 16, 48, 48, 48, 32]);
@@ -35,6 +36,10 @@ export class StoreReader {
 	/** Totals and last names of the items so far, to check that they fit and ascend. */
 	private used = 0;
 	private historyUsed = 0;
+	private sessions = 0;
+	private windows = 0;
+	private kept = 0;
+	private lastSequence = 0;
 	private lastId = 0;
 	private lastRevision = 0;
 	private lastKeyLength = 0;
@@ -62,6 +67,8 @@ export class StoreReader {
 		this.item = 0;
 		this.used = 0;
 		this.historyUsed = 0;
+		this.sessions = 0;
+		this.windows = 0;
 		this.lastId = 0;
 		this.lastRevision = 0;
 		this.lastKeyLength = 0;
@@ -74,7 +81,7 @@ export class StoreReader {
 		this.items = this.keys + integers[KEYS];
 		this.done = this.items === 0;
 		if (this.revision > index || this.compacted > this.revision) return false;
-		if (integers[SESSIONS] > limits.sessions || integers[LEASES] > limits.leases) return false;
+		if (integers[LEASES] > limits.leases) return false;
 		if (integers[EVENTS] > limits.historyEvents || integers[KEYS] > limits.keys) return false;
 		if (!load) return true;
 		store.history.compacted = this.compacted;
@@ -106,10 +113,24 @@ export class StoreReader {
 		const after = readArray(bytes, at, end, row, 0, ROW_INTEGERS, 0, this.widths, SESSION);
 		if (after < 0) return -1;
 		const [id, lastIndex] = [numbers[0], numbers[5]];
-		if (id <= this.lastId || lastIndex < id || lastIndex > this.index) return -1;
+		const { lastId } = this;
 		this.lastId = this.item + 1 === this.leases ? 0 : id;
+		if (id === lastId && this.item > 0) return this.takeKeptReply() ? after : -1;
+		if (id <= lastId || lastIndex < id || lastIndex > this.index || ++this.sessions > this.limits.sessions) return -1;
+		this.kept = 0;
+		this.lastSequence = numbers[3];
 		if (this.isLoading) readRow(row, this.store.sessions.append(id));
 		return after;
+	}
+
+	/** @returns false if the row cannot be an earlier reply of the last session */
+	private takeKeptReply(): boolean {
+		const { numbers } = this;
+		if (++this.kept === 1) this.windows++;
+		if (this.kept > KEPT_MAX || this.windows > windowCount(this.limits)) return false;
+		if (numbers[3] !== this.lastSequence - this.kept || numbers[1] + numbers[2] + numbers[5] !== 0) return false;
+		if (this.isLoading) this.store.sessions.restoreReply(this.row);
+		return true;
 	}
 
 	private readLease(bytes: Uint8Array, at: number, end: number): number {

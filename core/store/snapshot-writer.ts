@@ -4,7 +4,7 @@ import { copy, writeArray, writeIntegers } from "../bytes";
 import type { Contents } from "./contents";
 import { EVENT_INTEGERS } from "./history";
 import { NONE } from "./keys";
-import { ROW_INTEGERS, writeRow } from "./sessions";
+import { ROW_INTEGERS, writeRow } from "./session";
 import { COMPACTED, EVENTS, KEYS, LEASE_INTEGERS, LEASES, REVISION, SESSIONS } from "./snapshot";
 import { ITEM_INTEGERS } from "./view";
 
@@ -61,7 +61,7 @@ export class StoreWriter {
 	/** @returns an upper bound for the bytes of the present state's items */
 	bytesMax(): number {
 		const { history, keys, leases, sessions } = this.store;
-		const rows = sessions.count * (1 + ROW_INTEGERS) + leases.count * (1 + LEASE_INTEGERS);
+		const rows = sessions.rows * (1 + ROW_INTEGERS) + leases.count * (1 + LEASE_INTEGERS);
 		const items = history.count * (1 + EVENT_INTEGERS) + keys.count * (1 + ITEM_INTEGERS);
 		return (rows + items) * INTEGER_BYTES_MAX + history.used + keys.used;
 	}
@@ -71,7 +71,7 @@ export class StoreWriter {
 		const { history, keys, leases, revision, sessions } = this.store;
 		integers[REVISION] = revision;
 		integers[COMPACTED] = history.compacted;
-		integers[SESSIONS] = sessions.count;
+		integers[SESSIONS] = sessions.rows;
 		integers[LEASES] = leases.count;
 		integers[EVENTS] = history.count;
 		integers[KEYS] = keys.count;
@@ -83,7 +83,7 @@ export class StoreWriter {
 		this.floor = HELD;
 		this.part = SESSIONS;
 		this.item = 0;
-		this.items = sessions.count;
+		this.items = integers[SESSIONS];
 		this.skipEmpty();
 	}
 
@@ -113,8 +113,7 @@ export class StoreWriter {
 	}
 
 	private itemsOf(part: number): number {
-		const { history, leases, sessions } = this.store;
-		if (part === SESSIONS) return sessions.count;
+		const { history, leases } = this.store;
 		if (part === LEASES) return leases.count;
 		// All keys together count as one item.
 		return part === EVENTS ? history.count : 1;
@@ -138,7 +137,7 @@ export class StoreWriter {
 		const { leases, sessions } = this.store;
 		const { row } = this;
 		if (this.part === SESSIONS) {
-			writeRow(row, sessions.table[this.item]);
+			writeRow(row, sessions.ofRow(this.item));
 			return writeArray(target, offset, limit, row, 0, ROW_INTEGERS, 0, 0);
 		}
 		const place = leases.after(this.lease);

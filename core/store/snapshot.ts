@@ -6,6 +6,8 @@
  *   sessions times, in ascending order of id:
  *   [id, nonceHigh, nonceLow, sequence, request, lastIndex,
  *       reason, revision, createRevision, modRevision, version]      (the last reply)
+ *     or, behind its session and with the sequence number one lower each time, a reply that a window keeps:
+ *   [id, 0, 0, sequence, request, 0, reason, revision, createRevision, modRevision, version]
  *   leases times, in ascending order of id:
  *   [id, seconds, remaining]
  *   events times, the oldest first, what a key was before it:
@@ -17,7 +19,7 @@
  */
 import type { Limits } from "../limits";
 import { itemBytesMax } from "./capacity";
-import { ROW_INTEGERS } from "./sessions";
+import { ROW_INTEGERS } from "./session";
 
 /** The store's integers in the head. The last four count the items of each kind, in their order. */
 export const REVISION = 0;

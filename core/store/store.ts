@@ -38,6 +38,7 @@ import {
 	U48_MAX,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
+	WINDOW,
 } from "../command";
 import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../entry";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
@@ -52,7 +53,7 @@ import {
 	LEASE_LIMIT,
 	LEASE_NOT_FOUND,
 	NO_SPACE,
-	SEQUENCE_STALE,
+	OUT_OF_ORDER,
 	SESSION_EXPIRED,
 	SESSION_LIMIT,
 	VALUE_TOO_LARGE,
@@ -64,7 +65,8 @@ import { Growth } from "./growth";
 import { NONE } from "./keys";
 import { NO_LEASE } from "./leases";
 import { everyKey, Range } from "./range";
-import { LINES, type Session } from "./sessions";
+import type { Session } from "./session";
+import { LINES } from "./sessions";
 import { storeItemBytes } from "./snapshot";
 import { StoreReader } from "./snapshot-reader";
 import { StoreWriter } from "./snapshot-writer";
@@ -78,8 +80,7 @@ export class Store extends Contents implements StateMachine {
 	private readonly commandShapes = this.reader.shapes;
 	/** A pair of at most this many bytes has no value that is too large, whatever its key. */
 	private readonly pairBytesSafe: number;
-	private readonly keyBytesMax: number;
-	private readonly valueBytesMax: number;
+	private readonly limits: Limits;
 	readonly transaction: Transaction;
 	private readonly range: Range;
 	private readonly everyKey: Range;
@@ -94,8 +95,7 @@ export class Store extends Contents implements StateMachine {
 		super(limits);
 		assert(storeItemBytes(limits) <= DATAGRAM_BYTES, "a slice of a snapshot does not hold the largest item");
 		this.stateReader = new StoreReader(this, limits);
-		this.keyBytesMax = limits.keyBytes;
-		this.valueBytesMax = limits.valueBytes;
+		this.limits = limits;
 		this.pairBytesSafe = limits.valueBytes + 2;
 		this.range = new Range(this.keys.bytes);
 		this.everyKey = everyKey(this.keys.bytes);
@@ -110,7 +110,12 @@ export class Store extends Contents implements StateMachine {
 	 * applied. A command that does not pass must never be proposed, because applying it stops every node.
 	 */
 	check(bytes: Uint8Array, offset: number, length: number): number {
-		const operation = readRecord(bytes, offset, offset + length, this.commandView, KEY_OFFSET, this.commandShapes);
+		let operation = readRecord(bytes, offset, offset + length, this.commandView, KEY_OFFSET, this.commandShapes);
+		if (operation < 0) {
+			operation = this.reader.read(bytes, offset, length);
+			// Without its position the command may fit, so this attempt must not be refused for good.
+			if (operation > 0 && length > this.limits.commandBytes) return OUT_OF_ORDER;
+		}
 		if (operation <= 0 || operation >= EXPIRE) return BAD_REQUEST;
 		if (operation === TRANSACTION) {
 			const reason = this.readTransaction(bytes);
@@ -144,7 +149,8 @@ export class Store extends Contents implements StateMachine {
 		}
 		const end = offset + length;
 		// The same as `CommandReader.read`, without the cost of its call.
-		const operation = readRecord(bytes, offset, end, this.commandView, KEY_OFFSET, this.commandShapes);
+		const start = bytes[offset] < WINDOW ? offset + 1 : offset;
+		const operation = readRecord(bytes, start, end, this.commandView, KEY_OFFSET, this.commandShapes);
 		if (operation < 0) assert(false, "a committed command is not understood");
 		if (operation === REGISTER) return this.register(index);
 
@@ -160,8 +166,10 @@ export class Store extends Contents implements StateMachine {
 			return this.refuse(operation === CLOSE ? DONE : SESSION_EXPIRED);
 		}
 		const sequence = row[SEQUENCE];
-		const request = crc32c(0, bytes, offset, length);
-		if (sequence <= session.sequence) return this.repeat(session, sequence, request);
+		const request = crc32c(0, bytes, start, end - start);
+		if (sequence <= session.sequence) return this.sessions.repeat(session, sequence, request, this.refuse(DONE));
+		if (start === offset) session.kept = 0;
+		else if (!this.sessions.advance(session, sequence, bytes[offset], index)) return this.refuse(OUT_OF_ORDER);
 		if (operation === CLOSE) {
 			this.sessions.close(session);
 			return this.refuse(DONE);
@@ -188,16 +196,6 @@ export class Store extends Contents implements StateMachine {
 		const reply = this.refuse(DONE);
 		reply.session = session.id;
 		return reply;
-	}
-
-	/** Answers a used sequence number. Only the last one gets its stored reply, and only for the same request. */
-	private repeat(session: Session, sequence: number, request: number): Reply {
-		if (sequence < session.sequence) {
-			// Mark: a command arrives after later ones of its session
-			return this.refuse(SEQUENCE_STALE);
-		}
-		// Mark: a repeated command gets the stored answer
-		return sequence > 0 && request === session.request ? session.reply : this.refuse(BAD_REQUEST);
 	}
 
 	/** @param end offset after the command, which is also where its pair ends if it has one */
@@ -339,8 +337,8 @@ export class Store extends Contents implements StateMachine {
 	private checkSizes(operation: number): number {
 		const keyLength = this.command[KEY_LENGTH];
 		if (keyLength === 0) return BAD_REQUEST;
-		if (keyLength > this.keyBytesMax) return KEY_TOO_LARGE;
-		return operation !== DELETE && this.command[VALUE_LENGTH] > this.valueBytesMax ? VALUE_TOO_LARGE : DONE;
+		if (keyLength > this.limits.keyBytes) return KEY_TOO_LARGE;
+		return operation !== DELETE && this.command[VALUE_LENGTH] > this.limits.valueBytes ? VALUE_TOO_LARGE : DONE;
 	}
 
 	/** Describes a key in `reply`; all 0 if there is no such key. */

@@ -7,6 +7,7 @@ import type { Call } from "../../core/client/call";
 import { Client } from "../../core/client/client";
 import type { ClientLimits } from "../../core/client/limits";
 import type { Watch } from "../../core/client/watch";
+import { WINDOW } from "../../core/command";
 import { DATAGRAM_BYTES } from "../../core/limits";
 import { DONE } from "../../core/reasons";
 import { ClientSeal, WANTS_AGAIN } from "../../core/secure/client-seal";
@@ -31,7 +32,13 @@ export interface ClientOptions extends ClusterId {
 	readonly locate?: (id: number) => Endpoint | undefined;
 }
 
-export const LIMITS: ClientLimits = Object.freeze({ members: 15, writes: 256, reads: 256, requestBytes: 1280 });
+export const LIMITS: ClientLimits = Object.freeze({
+	members: 15,
+	writes: 256,
+	window: WINDOW,
+	reads: 256,
+	requestBytes: 1280,
+});
 /** Timeout of the question for the address of an unknown leader. */
 const MEET_MS = 1000;
 

@@ -38,6 +38,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	CONFLICT: "the key is at another revision; read it again, then compare with that",
 	KEY_NOT_FOUND: "there is no such key; `balsa range` lists those that there are",
 	SESSION_EXPIRED: "the session was closed to make room for others; type the command again, it opens a new session",
+	OUT_OF_ORDER: "the write came before an earlier one of its session, and was not applied; try again",
 	SEQUENCE_STALE: "the session was used by a later command; type the command again, it opens a new session",
 	SESSION_LIMIT: "every session is in use; try again when other clients have closed theirs",
 	REQUEST_TOO_LARGE: "key and value together are longer than a request; use a shorter key or value",

@@ -1,8 +1,8 @@
 /**
- * Clients for writes. A session has one write under way at a time, so callers that write at once share several. Most of
- * the time one is enough.
+ * Clients for writes. A session has a window of 16 writes, so most of the time one is enough for all callers.
  */
 import { status } from "@grpc/grpc-js";
+import { WINDOW } from "../../core/command";
 import { BalsaClient, type ClientOptions } from "../../platform/node/client";
 import { etcdFailure } from "./failure";
 
@@ -32,7 +32,7 @@ export class Writers {
 		this.#cluster = cluster;
 	}
 
-	/** Makes a write with the first client that is free. @param write may make several calls, one after the other */
+	/** Makes a write with the first client that has room. @param write may make several calls, one after the other */
 	async use<Result>(write: (client: BalsaClient) => Promise<Result>): Promise<Result> {
 		if (this.#isClosed) throw etcdFailure(status.UNAVAILABLE, "server stopped");
 		const writer = this.#choose();
@@ -71,7 +71,7 @@ export class Writers {
 
 	#choose(): Writer {
 		const writers = [...this.#writers];
-		const free = writers.find(({ writes }) => writes === 0);
+		const free = writers.find(({ writes }) => writes < WINDOW);
 		if (free !== undefined) return free;
 		if (writers.length < WRITERS_MAX) {
 			const writer = { client: BalsaClient.open(this.#cluster), writes: 0, idle: undefined };

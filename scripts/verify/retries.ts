@@ -24,7 +24,7 @@ const { retries: wanted, seed: first } = npmCommand(
 	.parse()
 	.opts<{ retries: number; seed: number }>();
 
-const sum: Retries = { writes: 0, retries: 0, copies: 0, unknown: 0, unknownApplied: 0, cuts: 0 };
+const sum: Retries = { writes: 0, retries: 0, copies: 0, unknown: 0, unknownApplied: 0, cuts: 0, besideWindows: 0 };
 const watch = new Stopwatch();
 let seed = first;
 try {
@@ -33,7 +33,7 @@ try {
 		for (const name of Object.keys(sum) as (keyof Retries)[]) sum[name] += run[name];
 		if (watch.isDue()) console.log(`  seed ${seed}: ${sum.retries} of ${wanted} retries, 0 writes applied twice`);
 	}
-	console.log(JSON.stringify({ seeds: `${first} to ${seed - 1}`, ...sum, appliedTwice: 0 }));
+	console.log(JSON.stringify({ seeds: `${first} to ${seed - 1}`, ...sum, appliedTwice: 0, outOfOrder: 0 }));
 } catch (error) {
 	console.error(`seed ${seed}: ${error instanceof Error ? error.message : String(error)}`);
 	process.exitCode = 1;

@@ -87,7 +87,7 @@ class BenchClient {
 		const { call, datagrams } = this;
 		call.request++;
 		if (call.operation === OPERATION_WRITE) call.sequence++;
-		const length = datagrams.write(call, this.session, this.cluster.leaderId, 0);
+		const length = datagrams.write(call, this.session, 0, this.cluster.leaderId, 0);
 		copy(this.batch, place * DATAGRAM_BYTES, datagrams.datagram, 0, length);
 		this.lengths[place] = length;
 	}

@@ -17,7 +17,8 @@ const ATTEMPTS = 10;
 /** The errors that no command line provokes, and why. Other tests do (test/core, test/sim). */
 const ELSEWHERE: { readonly [name: string]: string } = {
 	SESSION_EXPIRED: "the client reports OUTCOME_UNKNOWN, because the write may have been applied",
-	SEQUENCE_STALE: "only a client with a mistake uses a sequence number again",
+	SEQUENCE_STALE: "the client reports OUTCOME_UNKNOWN, because the write may have been applied",
+	OUT_OF_ORDER: "the client sends the write again",
 	INDEX_LIMIT: "the log has room for 2^48 entries",
 	LEVEL_LOWERED: "there is only one level so far",
 	LOG_FULL: "a client tries again, and a leader with a majority has room again within milliseconds",

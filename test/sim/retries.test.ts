@@ -24,6 +24,6 @@ describe("writes that clients repeat on a bad network", () => {
 				};
 			}
 		};
-		assert.throws(() => runRetries(1, 2000, forget), /write \d+ was applied twice/);
+		assert.throws(() => runRetries(1, 2000, forget), /write \d+ was applied (twice|after a later one)/);
 	});
 });

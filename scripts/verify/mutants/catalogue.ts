@@ -30,6 +30,7 @@ import { STORAGE_MUTANTS } from "./storage";
 import { TRANSACTION_MUTANTS } from "./transactions";
 import { TRUST_MUTANTS } from "./trust";
 import { WATCH_MUTANTS } from "./watches";
+import { WINDOW_MUTANTS } from "./windows";
 import { WITNESS_MUTANTS } from "./witness";
 
 /** Pitfalls are numbered from 1. */
@@ -61,6 +62,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...HELPER_MUTANTS,
 	...SERVICE_MUTANTS,
 	...SECRET_MUTANTS,
+	...WINDOW_MUTANTS,
 	...TRUST_MUTANTS,
 	...ADDRESS_MUTANTS,
 	...SLICE_MUTANTS,

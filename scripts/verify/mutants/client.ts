@@ -10,7 +10,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Store.apply",
-				find: "if (sequence <= session.sequence) return this.repeat(session, sequence, request);",
+				find: "if (sequence <= session.sequence) return this.sessions.repeat(session, sequence, request, this.refuse(DONE));",
 				replace: "",
 			},
 		],

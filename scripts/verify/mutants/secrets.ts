@@ -282,7 +282,7 @@ export const SECRET_MUTANTS: readonly Mutant[] = [
 		],
 	},
 	{
-		id: "157h",
+		id: "157k",
 		name: "a frame with integrity only is taken with any tag",
 		oracle: "S4",
 		why: "anyone can forge it",

@@ -59,7 +59,7 @@ export function sumLines(sums: Sums): string[] {
 	return [
 		`${count(sums.seeds)} runs of ${(sums.simulatedMs / 3_600_000).toFixed(1)} simulated hours: ${count(sums.events)} events, ${count(sums.messages)} messages`,
 		`${count(sums.terms)} terms with a leader, ${count(sums.committed)} entries committed, ${count(sums.crashes)} crashes, ${count(sums.snapshotsTaken)} snapshots taken and ${count(sums.snapshotsInstalled)} installed`,
-		`operations of clients: ${count(sums.operationsDone)} done, ${count(sums.operationsRefused)} refused, ${count(sums.operationsUnknown)} unknown`,
+		`operations of clients: ${count(sums.operationsDone)} done, ${count(sums.operationsRefused)} refused, ${count(sums.operationsUnknown)} unknown; ${count(sums.windowWrites)} writes of clients with a window`,
 		`transactions: ${count(sums.transactionsHeld)} whose comparison held, ${count(sums.transactionsNotHeld)} not; ranges deleted: ${count(sums.rangeDeletions)}; reads of an earlier revision: ${count(sums.pastReads)} done, ${count(sums.pastReadsCompacted)} compacted`,
 		`reads at any node: ${count(sums.followerReads)} done, ${count(sums.followerReadsRefused)} refused; local: ${count(sums.localReads)} done, ${count(sums.localReadsRefused)} refused, ${count(sums.localReadsBehind)} further behind than they were old; not before a revision: ${count(sums.revisionsReached)} reached, ${count(sums.revisionsNotReached)} not`,
 		`watches: ${count(sums.watchesBegun)} begun, ${count(sums.watchesCompacted)} of them for forgotten revisions; ${count(sums.eventsTold)} events told, ${count(sums.revisionsDivided)} answers within a revision`,
