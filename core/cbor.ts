@@ -24,11 +24,7 @@ export function putHead(target: Uint8Array, offset: number, limit: number, major
 		return offset + 1;
 	}
 	target[offset] = major + (size === 1 ? 24 : size === 2 ? 25 : size === 4 ? 26 : 27);
-	let rest = value;
-	for (let k = size; k > 0; k--) {
-		target[offset + k] = rest % 256;
-		rest = Math.floor(rest / 256);
-	}
+	for (let k = 0; k < size; k++) target[offset + size - k] = (k < 4 ? value : value / 0x100000000) >>> (8 * (k & 3));
 	return offset + 1 + size;
 }
 

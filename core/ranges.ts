@@ -2,6 +2,8 @@
  * Ranges of bytes, for the TypeScript twin in core/bytes.ts.
  */
 
+const LOOP_BYTES_MAX = 64;
+
 export function check(bytes: Uint8Array, offset: number, length: number): void {
 	if (!(offset >= 0 && length >= 0 && offset + length <= bytes.length)) throw new RangeError("outside the bytes");
 }
@@ -20,12 +22,11 @@ export function copy(
 ): void {
 	check(target, targetOffset, length);
 	check(source, sourceOffset, length);
-	// Measured on V8: below about 32 bytes a loop is faster than creating a view.
-	if (length > 32 || target.buffer === source.buffer) {
-		target.set(source.subarray(sourceOffset, sourceOffset + length), targetOffset);
-		return;
-	}
-	for (let i = 0; i < length; i++) target[targetOffset + i] = source[sourceOffset + i];
+	// On V8 a short loop is faster than a new view, or than to ask whether the arrays share a buffer.
+	if (length > LOOP_BYTES_MAX) target.set(source.subarray(sourceOffset, sourceOffset + length), targetOffset);
+	else if (target.byteOffset + targetOffset < source.byteOffset + sourceOffset)
+		for (let i = 0; i < length; i++) target[targetOffset + i] = source[sourceOffset + i];
+	else for (let i = length - 1; i >= 0; i--) target[targetOffset + i] = source[sourceOffset + i];
 }
 
 /**
