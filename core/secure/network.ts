@@ -45,6 +45,11 @@ import { GOT_TICKET, Visitors } from "./visitors";
 
 /** Returned by `receive` for a datagram that is not for the node. */
 export const NOT_FOR_NODE = -1;
+/** What sealing adds to a frame between members, and where the last byte of its sequence number is. */
+const ADDED_BYTES = HEAD_BYTES - BODY_OFFSET + SEAL_TAG_BYTES;
+const LAST_DIGIT = HEAD_BYTES - 1;
+/** The sum of both halves of a window in which each frame has come. */
+const NONE_MISSING = 2 * 0xffffffff;
 /** When the first byte of the sequence number is so high, half of the numbers are used: a new session is due. */
 const RENEW_FROM = 0x80;
 /**
@@ -164,15 +169,17 @@ export class SealedNetwork implements Network {
 				return;
 			}
 		}
-		const sealedBytes = length + HEAD_BYTES - BODY_OFFSET + SEAL_TAG_BYTES;
+		const sealedBytes = length + ADDED_BYTES;
 		if (sealedBytes > DATAGRAM_BYTES) return;
 		const { scratch } = room;
 		const head = row * ROW + OUTGOING;
 		room.cached = FORGOTTEN;
 		// Most often only the last byte of the sequence number changes.
-		let digit = head + HEAD_BYTES - 1;
-		while (++table[digit] === 256) digit--;
-		if (digit < head + HEAD_BYTES - 2 && !this.canGoOn(row, address, port)) return;
+		if (++table[head + LAST_DIGIT] === 256) {
+			let digit = LAST_DIGIT - 1;
+			while (++table[head + digit] === 256) digit--;
+			if (digit < LAST_DIGIT - 1 && !this.canGoOn(row, address, port)) return;
+		}
 		copy(scratch, 0, table, head, HEAD_BYTES);
 		this.cipher.seal(
 			table,
@@ -256,7 +263,7 @@ export class SealedNetwork implements Network {
 		if (length <= FRAME_BYTES + SEAL_TAG_BYTES) return this.drop(DROP_SHORT);
 		this.sourceAddress = network.sourceAddress;
 		this.sourcePort = network.sourcePort;
-		const { earlier, highest, recent, table } = sessions;
+		const { highest, table } = sessions;
 		let row = sessions.hints[buffer[SENDER_AT] & HINT_MASK];
 		if (compare(buffer, 0, SESSION_HEAD_BYTES, table, row * ROW + INCOMING, SESSION_HEAD_BYTES) !== 0) {
 			row = sessions.find(buffer[SENDER_AT], buffer[SENDER_AT + 1] * 256 + buffer[SENDER_AT + 2]);
@@ -272,13 +279,9 @@ export class SealedNetwork implements Network {
 		const key = row * ROW + INCOMING_KEY;
 		if (!cipher.open(table, key, buffer, ASSOCIATED_BYTES, NONCE_AT, HEAD_BYTES, text, BODY_OFFSET))
 			return this.drop(DROP_TAG);
-		if (step === 1) {
-			// As `note`, without the call: on an interpreter it would cost more than its body.
-			highest[row] = sequence;
-			earlier[row] = (earlier[row] << 1) | (recent[row] >>> 31);
-			recent[row] = (recent[row] << 1) | 1;
-			if (sequence === 1) sessions.flags[row] |= IS_CONFIRMED;
-		} else {
+		// Mostly the frame is the next one and none is missing, so the window's bits stay as they are.
+		if (step === 1 && sessions.earlier[row] + sessions.recent[row] === NONE_MISSING) highest[row] = sequence;
+		else {
 			sessions.note(row, sequence);
 			sessions.flags[row] |= IS_CONFIRMED;
 		}

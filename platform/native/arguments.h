@@ -55,7 +55,8 @@ static inline void check(xsMachine *the, double offset, double length, uint32_t 
 }
 
 /* Returns a part of the buffer in argument `place`. The next argument is its offset. `room` more bytes must follow it. */
-static inline struct Bytes partAt(xsMachine *the, int place, int lengthPlace, int writable, uint32_t room)
+static inline __attribute__((always_inline)) struct Bytes partAt(xsMachine *the, int place, int lengthPlace,
+	int writable, uint32_t room)
 {
 	struct Bytes part = bytesAt(the, place, writable);
 	double offset = numberAt(the, place + 1);

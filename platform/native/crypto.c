@@ -21,7 +21,7 @@
 #define CONTEXTS 10 /* platform/qemu/mbedtls/memory.c has a block for each */
 
 /* Returns `length` bytes from the offset in argument `place + 1` of the buffer in argument `place`. */
-static uint8_t *rangeAt(xsMachine *the, int place, int writable, uint32_t length)
+static inline __attribute__((always_inline)) uint8_t *rangeAt(xsMachine *the, int place, int writable, uint32_t length)
 {
 	struct Bytes bytes = bytesAt(the, place, writable);
 	double offset = numberAt(the, place + 1);
@@ -66,7 +66,7 @@ static CipherKey *contextOf(xsMachine *the, const uint8_t *key)
 }
 
 /* Takes (key, keyOffset, bytes, headBytes, nonceOffset, textOffset). The text's length is in argument `lengthPlace`. */
-static struct Frame frameOf(xsMachine *the, int lengthPlace)
+static inline __attribute__((always_inline)) struct Frame frameOf(xsMachine *the, int lengthPlace)
 {
 	struct Frame frame;
 	struct Bytes bytes;

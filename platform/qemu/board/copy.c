@@ -1,8 +1,8 @@
 /*
  * memset, memcpy and memmove by words. Those of the small C library go byte by byte, with some four instructions for
- * each, and the engine clears the locals of every call with memset. An ESP32 has fast versions in its ROM.
+ * each. An ESP32 has fast versions in its ROM.
  */
-#pragma GCC optimize("no-tree-loop-distribute-patterns") /* otherwise the compiler turns a copying loop into a call of these functions */
+#pragma GCC optimize("no-tree-loop-distribute-patterns", "no-ivopts", "no-tree-scev-cprop") /* otherwise the compiler turns a copying loop into a call of these functions */
 
 #include <stddef.h>
 #include <stdint.h>
@@ -34,6 +34,7 @@ static void copyUp(uint8_t* to, const uint8_t* from, size_t count)
 		((Word*)to)[2] = c;
 		((Word*)to)[3] = d;
 	}
+	for (; count >= 4; count -= 4, to += 4, from += 4) *(Word*)to = *(const Word*)from;
 	for (; count > 0; count--) *to++ = *from++;
 }
 

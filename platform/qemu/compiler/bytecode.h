@@ -24,4 +24,10 @@ static inline unsigned instructionBytes(const unsigned char* p)
  */
 unsigned operandsMax(const unsigned char* code, unsigned bytes);
 
+/* Returns where an instruction may branch to, or NULL. */
+const unsigned char* targetOf(const unsigned char* p);
+
+/* Writes superinstructions into linked code (fuse.c). No function above can read it then. Returns 0 without memory. */
+int fuse(unsigned char* code, unsigned bytes);
+
 #endif

@@ -1,6 +1,6 @@
 /*
  * How deep operands pile up on the engine's stack. The interpreter tests the stack's bound at each call, where a function
- * reserves its locals, and at most instructions that push. It does not at the five commonest ones (../engine/pairs.h).
+ * reserves its locals, and at most instructions that push. It does not at the five commonest ones (../engine/fused.h).
  * Instead it keeps as many slots free as those can push between two tests, and this file computes that number.
  *
  * `grown` is an upper bound for the slots that were pushed since the last test. It is followed along every path until it
@@ -71,8 +71,7 @@ static const signed char changes[XS_CODE_COUNT] = {
 	[XS_CODE_UNSIGNED_RIGHT_SHIFT] = -1,
 };
 
-/* Returns where an instruction may branch to, or NULL. */
-static const unsigned char* targetOf(const unsigned char* p)
+const unsigned char* targetOf(const unsigned char* p)
 {
 	const unsigned char* next = p + instructionBytes(p);
 	switch (*p) {

@@ -23,11 +23,11 @@ static inline __attribute__((always_inline)) txByte* elementAt(const txSlot* ins
 	return buffer->value.arrayBuffer.address + view->value.dataView.offset + (index << type->shift);
 }
 
-/* Replaces the slot that holds the array by the element. Returns 0 when the accessor must do it. */
-static txBoolean readElement(txSlot* slot, txIndex index)
+/* Reads an element into `slot`, which may be that of the array. Returns 0 when the accessor must do it. */
+static inline __attribute__((always_inline)) txBoolean readElement(const txSlot* array, txIndex index, txSlot* slot)
 {
 	txID kind;
-	const txByte* bytes = elementAt(slot->value.reference, index, &kind);
+	const txByte* bytes = array->kind == XS_REFERENCE_KIND ? elementAt(array->value.reference, index, &kind) : C_NULL;
 	if (!bytes) return 0;
 	if (kind == mxID(_Float64Array)) {
 		slot->kind = XS_NUMBER_KIND;
@@ -87,7 +87,7 @@ static inline __attribute__((always_inline)) txBoolean isIndex(const txSlot* slo
 #define getElementAt \
 	txIndex elementIndex; \
 	if (mxStack[1].kind == XS_REFERENCE_KIND && isIndex(mxStack, &elementIndex)) { \
-		if (mxRunU1(1) == XS_CODE_GET_PROPERTY_AT && readElement(mxStack + 1, elementIndex)) { \
+		if (mxRunU1(1) == XS_CODE_GET_PROPERTY_AT && readElement(mxStack + 1, elementIndex, mxStack + 1)) { \
 			mxStack++; \
 			mxNextCode(2); \
 			mxBreak; \

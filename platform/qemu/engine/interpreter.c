@@ -11,16 +11,15 @@
  *    (elements.h).
  * 3. It reads the next instruction where that is needed, handles the common case of some instructions first, and has a
  *    constant for the end of the stack. scripts/build/firmware/interpreter.ts makes these edits of the source.
- * 4. It clears the locals of a call without a call of memset.
+ * 4. It executes frequent sequences of instructions at once (fusions.h).
  * 5. It tests the stack's bound at calls and at rarer instructions, not at each push (43,000 less).
  *
  * Moddable's own build of the engine, for an ESP32, has neither these changes nor those of the other files here.
  */
 /* The compiler's guesses about branches and loops are wrong for an interpreter. This saves 22,000 instructions. */
 #pragma GCC optimize("no-reorder-blocks", "no-guess-branch-probability", "no-tree-pre", "no-ivopts")
-#include "elements.h"
+#include "fused.h"
 #include "image.h"
-#include "pairs.h"
 
 /* The other setjmp in that file is in a function without these variables, so it stays as it is. */
 #undef mxTry
@@ -37,14 +36,16 @@ static volatile struct {
 	txS4 offset;
 } kept;
 
-/* Clears slots by halves: mostly there are only a few, and they are aligned. */
+/* Indexes from a Float64Array are doubles, and the library's remainder takes 60 instructions. */
+static inline txNumber remainderOf(txNumber a, txNumber b)
+{
+	if (a > 0 && a <= UINT32_MAX && b >= 1 && b <= UINT32_MAX && (txU4)a == a && (txU4)b == b) return (txU4)a % (txU4)b;
+	return fmod(a, b);
+}
+#undef c_fmod
+#define c_fmod remainderOf
+
 typedef uint64_t __attribute__((may_alias)) HalfSlot;
-#undef c_memset
-#define c_memset(TO, VALUE, BYTES) \
-	({ \
-		HalfSlot* half = (HalfSlot*)(TO); \
-		for (HalfSlot* end = half + (BYTES) / 8; half < end; half += 2) half[0] = half[1] = (VALUE); \
-	})
 
 /* Begins a new slot of the stack in one write: link, name and flags are zero, and with the kind they are half a slot. */
 #if UINTPTR_MAX > 0xffffffffu

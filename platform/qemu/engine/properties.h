@@ -63,13 +63,24 @@ static __attribute__((noinline)) txSlot* setProperty(txMachine* the, txSlot* ins
 #undef mxBehaviorSetProperty
 #define mxBehaviorSetProperty setProperty
 
+/* Returns the property of an object if the table has it and it is no accessor, else NULL. */
+static inline __attribute__((always_inline)) txSlot* foundValue(const txSlot* object, txID id)
+{
+	if (object->kind != XS_REFERENCE_KIND) return C_NULL;
+	const Found row = *foundRow(object->value.reference, id);
+	if (row.key != foundKey(object->value.reference, id)) return C_NULL;
+	return (txU1)row.property->kind == XS_ACCESSOR_KIND ? C_NULL : row.property;
+}
+
+/* Properties of a class in the table are frozen (propertyOfClass). So a property that can be set is the object's own. */
+#define isWritable(PROPERTY) ((PROPERTY) && !((PROPERTY)->flag & (XS_DONT_SET_FLAG | XS_MARK_FLAG)))
+
 /* The interpreter tries these two first. If they do not apply, the engine's own code follows. */
 
 #define getFoundProperty \
-	if (mxStack->kind == XS_REFERENCE_KIND) { \
-		const Found* row = foundRow(mxStack->value.reference, mxRunID(1)); \
-		const txSlot* property = row->property; \
-		if (row->key == foundKey(mxStack->value.reference, mxRunID(1)) && property->kind != XS_ACCESSOR_KIND) { \
+	{ \
+		const txSlot* property = foundValue(mxStack, mxRunU2(1)); \
+		if (property) { \
 			mxStack->kind = property->kind; \
 			mxStack->value = property->value; \
 			mxNextCode(1 + sizeof(txID)); \
@@ -77,13 +88,10 @@ static __attribute__((noinline)) txSlot* setProperty(txMachine* the, txSlot* ins
 		} \
 	}
 
-/* Properties of a class in the table are frozen (propertyOfClass). So a property that can be set is the object's own. */
 #define setFoundProperty \
-	if (mxStack[1].kind == XS_REFERENCE_KIND) { \
-		const Found* row = foundRow(mxStack[1].value.reference, mxRunID(1)); \
-		txSlot* property = row->property; \
-		if (row->key == foundKey(mxStack[1].value.reference, mxRunID(1)) && property->kind != XS_ACCESSOR_KIND && \
-			!(property->flag & (XS_DONT_SET_FLAG | XS_MARK_FLAG))) { \
+	{ \
+		txSlot* property = foundValue(mxStack + 1, mxRunU2(1)); \
+		if (isWritable(property)) { \
 			property->kind = mxStack[1].kind = mxStack->kind; \
 			property->value = mxStack[1].value = mxStack->value; \
 			mxStack++; \

@@ -35,16 +35,3 @@ void cryptoGive(void *block)
 	if (block != NULL)
 		isTaken[(struct Block *)block - blocks] = 0;
 }
-
-/* Erases bytes although nothing reads them any more. Most often they are a few aligned words. */
-void mbedtls_platform_zeroize(void *bytes, size_t length)
-{
-	volatile uint32_t *word = bytes;
-	volatile uint8_t *byte;
-
-	if (((uintptr_t)bytes & 3) == 0)
-		for (; length >= 16; length -= 16, word += 4)
-			word[0] = word[1] = word[2] = word[3] = 0;
-	for (byte = (volatile uint8_t *)word; length > 0; length--)
-		*byte++ = 0;
-}

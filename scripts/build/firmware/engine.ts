@@ -210,7 +210,10 @@ export function bytecodeCompilerObjects(report: Report): Promise<string[]> {
 				BYTECODE_COMPILER_FILES.map((name) => join(XS, "sources", `${name}.c`)),
 				flags,
 			),
-			...ownSources([join(QEMU, "compiler/compiler.c"), join(QEMU, "compiler/operands.c")], flags),
+			...ownSources(
+				["compiler", "fuse", "operands"].map((name) => join(QEMU, "compiler", `${name}.c`)),
+				flags,
+			),
 		],
 	});
 }

@@ -43,10 +43,11 @@ const EDITS: readonly Edit[] = [
 	["mxCase(XS_CODE_SET_PROPERTY)\n", "mxCase(XS_CODE_SET_PROPERTY)\n			setFoundProperty;\n", 1],
 	["mxCase(XS_CODE_AT)\n", "mxCase(XS_CODE_AT)\n			getElementAt;\n", 1],
 	["mxCase(XS_CODE_SET_PROPERTY_AT)\n", "mxCase(XS_CODE_SET_PROPERTY_AT)\n			setElementAt;\n", 1],
-	// Pairs of instructions that often follow each other.
-	["mxCase(XS_CODE_THIS)\n", "mxCase(XS_CODE_THIS)\n			getPropertyOfThis;\n", 1],
+	// Sequences of instructions that are executed at once.
+	["		&&XS_CODE_PROFILE,\n", "		&&XS_CODE_PROFILE,\n		fusedLabels\n", 1],
+	["mxCase(XS_NO_CODE)\n", "fusedCases\n		mxCase(XS_NO_CODE)\n", 1],
+	["c_memset(mxStack, 0, index * sizeof(txSlot));", "clearLocals(index);", 1],
 	["mxCase(XS_CODE_GET_LOCAL_1)\n", "mxCase(XS_CODE_GET_LOCAL_1)\n			getLocal;\n", 1],
-	["mxCase(XS_CODE_ARGUMENT)\n", "mxCase(XS_CODE_ARGUMENT)\n			takeArgument;\n", 1],
 	[
 		"			variable->value = mxStack->value;\n			mxBreak;\n",
 		"			variable->value = mxStack->value;\n			popValue;\n			mxBreak;\n",

@@ -44,7 +44,7 @@ export const SECRET_MUTANTS: readonly Mutant[] = [
 		name: "two frames of a session have the same nonce",
 		oracle: "S5",
 		why: "an attacker who hears both can read and forge (RFC 3610 §5)",
-		edits: [{ in: "SealedNetwork.send", find: "++table[digit] === 256", replace: "table[digit] === 256" }],
+		edits: [{ in: "SealedNetwork.send", find: "++table[head + LAST_DIGIT] === 256", replace: "false" }],
 	},
 	{
 		id: "155e",

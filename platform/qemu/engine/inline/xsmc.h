@@ -38,13 +38,14 @@ static inline xsNumberValue slotToNumber(xsMachine* the, xsSlot* slot)
 #undef xsmcSetInteger
 #define xsmcSetInteger(SLOT, VALUE) ((SLOT).value.integer = (VALUE), (void)((SLOT).kind = XS_INTEGER_KIND))
 
-/* Finds the bytes of a typed array at once. The engine's function does it for other buffers, and refuses the rest. */
+/* Finds the bytes of a Uint8Array or a DataView at once. The engine's function does it for other buffers, and refuses the rest. */
 static inline xsIntegerValue getBuffer(xsMachine* the, xsSlot* slot, void** data, xsUnsignedValue* size,
 	xsBooleanValue writable)
 {
 	const txSlot* array = slot->kind == XS_REFERENCE_KIND ? slot->value.reference->next : C_NULL;
-	if (array && array->kind == XS_TYPED_ARRAY_KIND && array->value.typedArray.dispatch->size == 1) {
-		const txSlot* view = array->next;
+	int isBytes = array && array->kind == XS_TYPED_ARRAY_KIND && array->value.typedArray.dispatch->size == 1;
+	if (isBytes || (array && array->kind == XS_DATA_VIEW_KIND)) {
+		const txSlot* view = isBytes ? array->next : array;
 		const txSlot* buffer = view->next->value.reference->next;
 		if (buffer->value.arrayBuffer.address && !(buffer->flag & XS_DONT_SET_FLAG) &&
 			buffer->next->value.bufferInfo.maxLength < 0) {
