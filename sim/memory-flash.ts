@@ -123,6 +123,13 @@ export class MemoryFlash implements Flash {
 		}
 	}
 
+	/** @returns true if some of the bytes lie in a sector whose erase was cut off: a program there throws */
+	protected isHalfErased(place: number, length: number): boolean {
+		return this.unsettled.some(
+			({ bits, isErase, offset }) => isErase && offset < place + length && place < offset + bits.length,
+		);
+	}
+
 	/** A program settles the cells that it makes 0. Other cells stay unsettled, and may read as blank until then. */
 	private settleProgrammed(offset: number, source: Uint8Array, sourceOffset: number, length: number): void {
 		for (const region of this.unsettled) {

@@ -140,6 +140,7 @@ export class SimulatedFlash extends MemoryFlash {
 		for (let i = 0; i < TRIES_MAX; i++) {
 			const place = regions[above - 1] + random.below(units + 1) * UNIT;
 			if (place === offset || !isFilled(this.bytes, place, length, BLANK)) continue;
+			if (this.isHalfErased(place, length)) continue;
 			this.regions = [];
 			for (let at = place; at < place + length; at += UNIT) this.strays.add(at);
 			this.onSilentFault?.("misdirected write");

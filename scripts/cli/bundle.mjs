@@ -4,7 +4,7 @@
  * libraries takes longer than most commands, too.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -37,19 +37,7 @@ function stampOf(path) {
 
 async function make() {
 	const { build } = await import("esbuild");
-	const beside = {
-		name: "beside",
-		setup(builder) {
-			// A module finds files beside its source, not beside the bundle.
-			builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-				const source = relative(FOLDER, path);
-				const contents = readFileSync(path, "utf8")
-					.replaceAll("import.meta.url", `new URL(${JSON.stringify(source)}, import.meta.url).href`)
-					.replaceAll("import.meta.dirname", `\`\${import.meta.dirname}/${dirname(source)}\``);
-				return { contents, loader: "ts" };
-			});
-		},
-	};
+	const { beside } = await import("../build/beside.mjs");
 	const apart = {
 		name: "apart",
 		setup(builder) {
@@ -69,10 +57,12 @@ async function make() {
 		format: "esm",
 		platform: "node",
 		target: "node20",
+		// Puts the values of constants in their places.
+		minifySyntax: true,
 		// Libraries in CommonJS call require.
 		banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
 		logLevel: "silent",
-		plugins: [apart, beside],
+		plugins: [apart, beside(FOLDER)],
 	});
 	const stamps = Object.fromEntries(Object.keys(metafile.inputs).map((path) => [path, stampOf(path)]));
 	mkdirSync(dirname(BUNDLE), { recursive: true });

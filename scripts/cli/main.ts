@@ -1,6 +1,7 @@
 /** The `balsa` command with all its subcommands and exit codes. */
 import { Command, CommanderError } from "commander";
 import { addBackupCommands } from "./backup-commands";
+import { addBatchCommand } from "./batch-command";
 import { addNetCommands, addNodeCommands } from "./cluster-commands";
 import { addCompletionCommand } from "./completion";
 import { CommandFailure, EXIT_DONE, EXIT_REFUSED, EXIT_USAGE } from "./exit";
@@ -70,6 +71,7 @@ export function program(output: Output, input: Input): Command {
 	addKeyCommands(balsa, output, input);
 	addReadCommands(balsa, output);
 	addTransactionCommands(balsa, output, input);
+	addBatchCommand(balsa, output, input);
 	addLeaseCommands(balsa, output);
 	addWatchCommand(balsa, output);
 	addLockCommands(balsa, output);

@@ -32,11 +32,14 @@ const REASONS: { readonly [reason: number]: string } = Object.freeze({
 });
 
 /** @returns the ids of all members but those in `without`, in ascending order; the client then knows their addresses */
-async function membersOf(client: BalsaClient, { timeout, without = [] }: RotateOptions): Promise<number[]> {
+async function membersOf(client: BalsaClient, options: RotateOptions): Promise<number[]> {
+	const { timeout, without = [] } = options;
+	// The addresses that members use for each other may not work from here.
+	const given = (await targetOf(options)).members.map(({ id }) => id);
 	const { membership, reason } = await client.members(timeout);
 	if (reason !== DONE || membership === undefined) throw failureOf(reason);
 	for (const { address, id, port } of membership.rows)
-		if (address !== 0) client.learn({ id, address: addressName(address), port });
+		if (address !== 0 && !given.includes(id)) client.learn({ id, address: addressName(address), port });
 	return [...new Set(membership.rows.map(({ id }) => id))].filter((id) => !without.includes(id));
 }
 
@@ -75,12 +78,18 @@ async function rotate(client: BalsaClient, path: string, options: RotateOptions,
 
 async function retire(client: BalsaClient, options: RotateOptions, output: Output): Promise<void> {
 	const ids = await membersOf(client, options);
-	const { current, other } = await keysOf(client, ids[0]);
 	const own = (await targetOf(options)).key?.id;
-	if (own !== current) throw usage(`this command needs the new key, with id ${current}: --secret-file`);
-	if (other === 0) return output.out("there is only one key\n");
-	await order(client, ids, KEYS_REMOVE, { id: other, bytes: new Uint8Array(0) });
-	output.out(`key ${other} no longer works\n`);
+	// An earlier command may have reached only some of them.
+	const keys = await Promise.all(ids.map((id) => keysOf(client, id)));
+	const differing = keys.find(({ current }) => current !== own);
+	if (differing !== undefined)
+		throw usage(
+			`a member uses key ${differing.current}: this command needs the new key (--secret-file), after \`rotate\` has ended`,
+		);
+	const old = keys.find(({ other }) => other !== 0)?.other;
+	if (old === undefined) return output.out("there is only one key\n");
+	await order(client, ids, KEYS_REMOVE, { id: old, bytes: new Uint8Array(0) });
+	output.out(`key ${old} no longer works\n`);
 }
 
 function addId(text: string, before: readonly number[] = []): number[] {

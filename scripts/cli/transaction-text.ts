@@ -187,3 +187,20 @@ export function parseTransaction(text: string, isHex: boolean): TransactionText 
 	}
 	return { comparisons, thens: lists[0], elses: lists[1] };
 }
+
+export interface WriteLine {
+	/** From 1 on. */
+	readonly number: number;
+	readonly write: Exclude<Operation, { kind: "get" }>;
+}
+
+/** Reads a put or del from each line that is not empty. @throws CommandFailure that names the wrong line */
+export function parseWrites(text: string, isHex: boolean): WriteLine[] {
+	return text.split(/\r?\n/).flatMap((content, at) => {
+		if (content.trim() === "") return [];
+		const line = new Line(content, at + 1, isHex);
+		const write = operationOf(line);
+		if (write.kind === "get") throw line.wrong("only put and del can stand here");
+		return [{ number: at + 1, write }];
+	});
+}

@@ -16,6 +16,9 @@ import { EmulatedBoard } from "../build/firmware/emulator";
 import { EXTERNAL_MEMORY, WIDE_MEMORY } from "../build/firmware/memory";
 import { npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
+import { startBoards, startProcesses } from "./cluster/balsa-subjects";
+import { compareClusters } from "./cluster/compare";
+import { startEtcd } from "./cluster/etcd-subject";
 
 const ENTRIES = 128_000;
 const WARM_UP = 64_000;
@@ -101,7 +104,7 @@ async function onBoard(name: "bench" | "boot" | "cipher" | "keys" | "waits", exp
 	if (code !== 0 || lines.length !== expected) throw new Error(`the board ended with ${code}:\n${board.output}`);
 }
 
-const { board, boot, cipher, entries, keys, node, waits } = npmCommand(
+const { board, boot, cipher, cluster, entries, keys, members, node, rounds, waits } = npmCommand(
 	"bench",
 	"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
 )
@@ -112,6 +115,9 @@ const { board, boot, cipher, entries, keys, node, waits } = npmCommand(
 		"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",
 	)
 	.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
+	.option("--cluster", "print tables of what a client feels: with five boards, and with processes beside those of etcd")
+	.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
+	.option("--rounds <n>", "with --cluster: seconds for each load, of which the best counts", integer(1, 100), 5)
 	.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
 	.option("--waits", "measure how long commands wait while a full node takes snapshots, with the times of a flash chip")
 	.option("--entries <n>", "number of entries on Node.js", entriesOf, ENTRIES)
@@ -120,20 +126,26 @@ const { board, boot, cipher, entries, keys, node, waits } = npmCommand(
 		board?: boolean;
 		boot?: boolean;
 		cipher?: boolean;
+		cluster?: boolean;
+		members: number;
+		rounds: number;
 		entries: number;
 		keys?: boolean;
 		node?: boolean;
 		waits?: boolean;
 	}>();
+const plan = { rounds, milliseconds: 1000 };
 if (node || !board) {
-	if (boot) bootNode();
+	if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
+	else if (boot) bootNode();
 	else if (cipher) cipherNode();
 	else if (keys) keysNode();
 	else if (waits) console.log(measureWaits("node", () => performance.now() * 1000));
 	else benchNode(entries);
 }
 if (board || !node) {
-	if (boot) await onBoard("boot", BOOTS.length + 1);
+	if (cluster) await compareClusters([startBoards], plan, console.log);
+	else if (boot) await onBoard("boot", BOOTS.length + 1);
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);
 	else if (keys) await onBoard("keys", OPERATIONS.length * SIZES.length);
 	else if (waits) await onBoard("waits", 1);

@@ -52,6 +52,10 @@ const STEPS: readonly Step[] = [
 		title: "a full node of profile M fits the memory of a real board",
 		command: ["node", "--import", "tsx", "scripts/measure/footprint.ts", "--board"],
 	},
+	{
+		title: "and so does one with a key",
+		command: ["node", "--import", "tsx", "scripts/measure/footprint.ts", "--board", "--sealed"],
+	},
 	{ title: "the core's tests inside XS", command: ["node", "--import", "tsx", "scripts/verify/test-xs.ts"] },
 	{
 		title:

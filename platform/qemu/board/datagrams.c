@@ -17,8 +17,8 @@
 #include "../../native/gate.h"
 #include "../../native/throttle.h"
 
-/* The places beyond CLIENTS_MAX are kept for members. */
-enum { KNOWN_MAX = 20, CLIENTS_MAX = 16, STRANGERS_MAX = 4 };
+/* A client's whole window fits beside the answers of members. The places beyond CLIENTS_MAX are kept for members. */
+enum { KNOWN_MAX = 36, CLIENTS_MAX = 32, STRANGERS_MAX = 4 };
 
 typedef struct {
 	struct pbuf* buffer;

@@ -33,7 +33,7 @@ enum {
 enum { MAC_CONTROL = 1, MAC_ADDRESS_HIGH = 2, MAC_ADDRESS_LOW = 3 };
 enum { FRAME_BYTES_MAX = 1518, FRAME_BYTES_MIN = 14, CHECKSUM_BYTES = 4, INTERRUPT_RX_STATUS = 8, TRIES = 100000 };
 /* Frames in memory, and the most that one interrupt takes. The rest wait for the event loop, or a flood would stop it. */
-enum { ARRIVED_MAX = 16, AT_ONCE = 8, ROUNDS = 4 };
+enum { ARRIVED_MAX = 32, AT_ONCE = 8, ROUNDS = 4 };
 
 #define ETHERNET(offset) REGISTER(LAN9118 + (offset))
 

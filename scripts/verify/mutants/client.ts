@@ -23,10 +23,10 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Client.nextDatagram",
-				find: "this.datagramLength = this.datagrams.write(call, attempts.session, receiver, attempts.paths.bytesFor(call));",
+				find: "this.datagramLength = this.datagrams.write(call, attempts.session, attempts.positionOf(call), receiver, pageBytes);",
 				replace: `
 					if (call.operation === OPERATION_WRITE && call.attempts > 0) call.sequence = attempts.session.nextSequence();
-					this.datagramLength = this.datagrams.write(call, attempts.session, receiver, attempts.paths.bytesFor(call));
+					this.datagramLength = this.datagrams.write(call, attempts.session, attempts.positionOf(call), receiver, pageBytes);
 				`,
 			},
 		],

@@ -28,7 +28,11 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "an applied write is refused as another request",
 		edits: [
-			{ in: "Store.apply", find: "crc32c(0, bytes, start, end - start)", replace: "crc32c(0, bytes, offset, length)" },
+			{
+				in: "Store.apply(index, type, bytes, offset, length)",
+				find: "crc32c(0, bytes, start, end - start)",
+				replace: "crc32c(0, bytes, offset, length)",
+			},
 		],
 	},
 	{
@@ -36,7 +40,13 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
 		name: "a session keeps its window when it writes alone",
 		oracle: "S5",
 		why: "its rows then stand for other numbers",
-		edits: [{ in: "Store.apply", find: "session.kept = 0", replace: "session.lastIndex = index" }],
+		edits: [
+			{
+				in: "Store.apply(index, type, bytes, offset, length)",
+				find: "session.kept = 0",
+				replace: "session.lastIndex = index",
+			},
+		],
 	},
 	{
 		id: "161e",

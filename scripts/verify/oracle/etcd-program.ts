@@ -31,14 +31,17 @@ export class EtcdProgram {
 	private readonly child: ChildProcess;
 	private output = "";
 
-	private constructor(program: string, port: number, peerPort: number) {
+	/** @param peerPorts of all members, this one's too */
+	private constructor(program: string, port: number, peerPort: number, peerPorts: readonly number[]) {
 		this.address = `${HOST}:${port}`;
 		this.folder = mkdtempSync(join(tmpdir(), "balsa-oracle-"));
 		const client = `http://${this.address}`;
 		const peer = `http://${HOST}:${peerPort}`;
+		const nameOf = (at: number) => `oracle${at === 0 ? "" : at}`;
+		const cluster = peerPorts.map((other, at) => `${nameOf(at)}=http://${HOST}:${other}`).join();
 		const words = [
 			"--name",
-			"oracle",
+			nameOf(peerPorts.indexOf(peerPort)),
 			"--data-dir",
 			join(this.folder, "data"),
 			"--logger",
@@ -47,7 +50,7 @@ export class EtcdProgram {
 			"error",
 		];
 		words.push("--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer);
-		words.push("--initial-advertise-peer-urls", peer, "--initial-cluster", `oracle=${peer}`);
+		words.push("--initial-advertise-peer-urls", peer, "--initial-cluster", cluster);
 		// The kernel ends it when this process dies.
 		this.child = spawn("setpriv", ["--pdeathsig", "KILL", program, ...words], { stdio: ["ignore", "pipe", "pipe"] });
 		for (const stream of [this.child.stdout, this.child.stderr])
@@ -60,8 +63,13 @@ export class EtcdProgram {
 	}
 
 	static async start(program: string): Promise<EtcdProgram> {
-		const [port, peerPort] = await freePorts(2);
-		return new EtcdProgram(program, port, peerPort);
+		return (await EtcdProgram.startCluster(program, 1))[0];
+	}
+
+	static async startCluster(program: string, count: number): Promise<EtcdProgram[]> {
+		const ports = await freePorts(2 * count);
+		const peerPorts = ports.slice(count);
+		return peerPorts.map((peerPort, at) => new EtcdProgram(program, ports[at], peerPort, peerPorts));
 	}
 
 	/** @returns the last of what it printed, for an error */

@@ -16,7 +16,7 @@ const STEADY_ROOM_BYTES = 1200;
 const MODE_STEPS = 25;
 /**
  * Partitions as tiny as a journal can have: the log has 6 or 8 sectors. Most lives have small sectors: their ring goes
- * round more often, and they take a fifth of the time.
+ * round more often, and they are quicker.
  */
 const PARTITIONS = [
 	{ sectorSize: 1024, sectors: 20 },

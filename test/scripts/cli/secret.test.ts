@@ -101,6 +101,8 @@ describe("a cluster with a key", () => {
 		assert.match((await cluster.balsa("secret", "retire", "--without", "3", ...old)).error, /needs the new key/);
 		isOver = false;
 		const newWriters = load(next);
+		// As a command that was interrupted after the first member.
+		assert.equal((await cluster.balsa("secret", "retire", "--without", "2", "--without", "3", ...next)).code, 0);
 		const retired = await cluster.balsa("secret", "retire", "--without", "3", ...next);
 		assert.equal(retired.out, "key 1 no longer works\n", retired.error);
 		isOver = true;

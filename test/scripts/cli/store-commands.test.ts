@@ -38,6 +38,26 @@ describe("balsa: ranges, revisions, transactions and leases", () => {
 		return [outcome.code, outcome.error];
 	}
 
+	it("batch makes its writes in order, and goes on after a key that is not there", async () => {
+		const puts = Array.from({ length: 50 }, (_, at) => `put key ${at}\n`).join("");
+		const { code, out: printed } = await run(["batch"], `del key\n\n${puts}put other 1\ndel --prefix o\n`);
+		const done = Array.from({ length: 52 }, (_, at) => `${at + 3}\tDONE\t${at + 1}\n`).join("");
+		assert.deepEqual([code, printed], [0, `1\tKEY_NOT_FOUND\n${done}`]);
+		assert.equal(await out("get", "--prefix", ""), "key\t49\n");
+	});
+
+	it("batch sends nothing of a text with a mistake, and tells of each write that it has sent before a failure", async () => {
+		assert.deepEqual(await refusal(["batch"], "put a 1\nget a\n"), [
+			2,
+			"balsa: line 2: only put and del can stand here: get a\n",
+		]);
+		const puts = Array.from({ length: 50 }, (_, at) => `put key${at} 1\n`).join("");
+		const failed = await run(["batch"], `put ${"k".repeat(200)} 1\n${puts}`);
+		assert.equal(failed.code, 1);
+		assert.match(failed.out, /^1\tKEY_TOO_LARGE\n(\d+\tDONE\t\d+\n){15}$/);
+		assert.equal(await out("get", "--prefix", "", "--count-only"), "15\n");
+	});
+
 	it("get reads many keys, their names, or only their number", async () => {
 		for (const key of ["a", "a/1", "a/2", "b"]) await out("put", key, key.toUpperCase());
 		assert.equal(await out("get", "--prefix", "a/"), "a/1\tA/1\na/2\tA/2\n");

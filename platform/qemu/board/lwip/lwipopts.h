@@ -22,7 +22,7 @@
 /* Enough for the frames in the socket's queues, and for some that pass through. */
 /* The throttle sees only packets without options (datagrams.c). */
 #define IP_OPTIONS_ALLOWED 0
-#define PBUF_POOL_SIZE 28
+#define PBUF_POOL_SIZE 44
 #define PBUF_POOL_BUFSIZE 1536
 #define MEMP_NUM_UDP_PCB 1
 /* Datagrams are never fragmented (core/ports.ts). */

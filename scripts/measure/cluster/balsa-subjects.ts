@@ -1,0 +1,92 @@
+/** Balsa for the benchmark: on emulated boards, and as processes on loopback that write synchronously. Neither has a key. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Answer, BalsaClient } from "../../../platform/node/client";
+import { ROOT } from "../../build/firmware/paths";
+import { must } from "../../build/firmware/process";
+import { check } from "../../cli/key-output";
+import { Boards } from "../../verify/boards/boards";
+import { balsa } from "../../verify/boards/command";
+import { freePort } from "../../verify/boards/host-process";
+import type { Caller, Subject } from "./subject";
+
+const COMMAND = join(ROOT, "scripts/cli/balsa.mjs");
+const USE_LEASES = ["member", "set", "--lease", "1000"];
+const CLUSTER = { clusterHigh: 1, clusterLow: 2 };
+const CLUSTER_ID = ["--cluster-id", "0000000100000002"];
+const START_MS = 60_000;
+
+async function done(call: Promise<Answer>): Promise<void> {
+	check(await call);
+}
+
+/** @param kill ends a member without a warning */
+function clientsOf(
+	connect: () => Promise<BalsaClient>,
+	kill: (id: number) => unknown,
+): Pick<Subject, "open" | "killLeader"> {
+	const open = async (): Promise<Caller & { leader: number }> => {
+		const client = await connect();
+		const answer = await client.register(START_MS);
+		check(answer);
+		return {
+			leader: answer.member,
+			// The client repeats a write by itself, and looks for the next leader.
+			put: (key, value) => done(client.put(key, value)),
+			get: (key) => done(client.get(key)),
+			close: () => done(client.closeSession()).finally(() => client.destroy()),
+		};
+	};
+	const killLeader = async () => {
+		const caller = await open();
+		await kill(caller.leader);
+		return caller;
+	};
+	return { open, killLeader };
+}
+
+export async function startBoards(): Promise<Subject> {
+	const boards = await Boards.start("bench");
+	return {
+		name: "5 boards",
+		...clientsOf(
+			() => boards.open(),
+			(id) => boards.cluster.request({ command: "node", action: "kill", id }),
+		),
+		useLeases: async () => void (await balsa(boards, ...USE_LEASES)),
+		stop: () => boards.remove(),
+	};
+}
+
+/** Starts members of profile L. */
+export async function startProcesses(count: number): Promise<Subject> {
+	const folder = mkdtempSync(join(tmpdir(), "balsa-bench-"));
+	const ports = await Promise.all(Array.from({ length: count }, freePort));
+	const members = ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
+	const peers = members.map(({ address, id, port }) => `${id}=${address}:${port}`).join();
+	const wordsOf = (id: number) => ["--id", `${id}`, "--peers", peers, "--data", folder, ...CLUSTER_ID];
+	for (const { id } of members) await must(process.execPath, [COMMAND, "format", "--profile", "L", ...wordsOf(id)]);
+	// The kernel ends them when this process dies.
+	const serve = ["--pdeathsig", "KILL", process.execPath, COMMAND, "serve"];
+	const children = members.map(({ id }) =>
+		spawn("setpriv", [...serve, ...wordsOf(id)], { stdio: ["ignore", "ignore", "inherit"] }),
+	);
+	const ended = Promise.all(children.map((child) => once(child, "exit")));
+	return {
+		name: `${count} of Node.js`,
+		...clientsOf(
+			() => BalsaClient.open({ ...CLUSTER, members }),
+			(id) => children[id - 1].kill("SIGKILL"),
+		),
+		useLeases: async () =>
+			void (await must(process.execPath, [COMMAND, ...USE_LEASES, "--cluster", peers, ...CLUSTER_ID])),
+		stop: async () => {
+			for (const child of children) child.kill("SIGKILL");
+			await ended;
+			rmSync(folder, { recursive: true });
+		},
+	};
+}

@@ -1,0 +1,45 @@
+/** etcd for the benchmark: processes on loopback with its defaults, so with synchronous writes. Clients ask the leader. */
+import { EtcdClient } from "../../verify/oracle/etcd-client";
+import { EtcdProgram, findEtcd } from "../../verify/oracle/etcd-program";
+import type { Caller, Subject } from "./subject";
+
+async function connect({ address }: EtcdProgram): Promise<EtcdClient> {
+	const client = new EtcdClient(address);
+	await client.ready();
+	return client;
+}
+
+async function open(server: EtcdProgram): Promise<Caller> {
+	const client = await connect(server);
+	return {
+		put: (key, value, timeoutMs) =>
+			client.call("KV.Put", { key: Buffer.from(key), value: Buffer.from(value) }, timeoutMs),
+		get: (key) => client.call("KV.Range", { key: Buffer.from(key) }),
+		close: async () => client.close(),
+	};
+}
+
+async function leaderOf(servers: readonly EtcdProgram[]): Promise<EtcdProgram> {
+	for (const server of servers) {
+		const client = await connect(server);
+		const status = client.call<{ header: { member_id: number }; leader: number }>("Maintenance.Status", {});
+		const { header, leader } = await status.finally(() => client.close());
+		if (leader === header.member_id) return server;
+	}
+	throw new Error("etcd has no leader; try again when the machine is less busy");
+}
+
+export async function startEtcd(count: number): Promise<Subject> {
+	const servers = await EtcdProgram.startCluster(findEtcd(), count);
+	return {
+		name: `${count} of etcd`,
+		open: async () => open(await leaderOf(servers)),
+		killLeader: async () => {
+			const leader = await leaderOf(servers);
+			const caller = await open(servers[leader === servers[0] ? 1 : 0]);
+			await leader.end();
+			return caller;
+		},
+		stop: async () => void (await Promise.all(servers.map((server) => server.end()))),
+	};
+}
