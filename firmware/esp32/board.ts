@@ -19,10 +19,12 @@ import {
 	consoleOpen,
 	consoleRead,
 	consoleWrite,
+	freeBytes,
 	heapBytes,
 	heapUsedBytes,
 	macAddress,
 	random32,
+	resetReason,
 	restart,
 } from "../../platform/moddable/natives";
 import { DeviceNetwork } from "../../platform/moddable/network";
@@ -32,6 +34,7 @@ import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { ConsoleTrace } from "../events";
 import type { Actions } from "./console";
 import { Console } from "./console";
+import { CALM_MS, Crashes } from "./crashes";
 import { firstBoot } from "./first-boot";
 import { heardLine } from "./heard";
 import {
@@ -43,6 +46,7 @@ import {
 	ownMember,
 	parseIdentity,
 	parseJoiner,
+	parseMac,
 	parsePort,
 	warningOf,
 } from "./identity";
@@ -52,7 +56,7 @@ import { LineReader } from "./line";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
 
-/** How often the board fetches typed characters. The UART's buffer of 512 bytes fills in 44 ms at the earliest. */
+/** How often the board fetches typed characters. The UART's buffer of 1,024 bytes fills in 89 ms at the earliest. */
 const CONSOLE_MS = 20;
 const CONSOLE_BYTES = 64;
 /** The longest sleep of the replica. One turn a minute costs nothing. */
@@ -69,8 +73,14 @@ function messageOf(error: unknown): string {
 	return error instanceof Error ? error.message : String(error);
 }
 
+function freeLine(): string {
+	return `${freeBytes(0)} bytes (${freeBytes(1)} at least), largest block ${freeBytes(2)}, stack ${freeBytes(3)} at least`;
+}
+
 export class Board implements Actions {
-	private readonly settings = new Settings(new DeviceTextStore());
+	private readonly store = new DeviceTextStore();
+	private readonly settings = new Settings(this.store);
+	private readonly crashes = new Crashes(this.store, resetReason());
 	private readonly typed = new Uint8Array(CONSOLE_BYTES);
 	private readonly mac: string;
 	private readonly hasConsole: boolean;
@@ -82,6 +92,9 @@ export class Board implements Actions {
 	private network: DeviceNetwork | null = null;
 	private node: Replica | null = null;
 	private turnTimer: Timer | null = null;
+	private isAborting = false;
+	/** Lines for which the console had no room. */
+	private linesLost = 0;
 
 	constructor() {
 		const mac = new Uint8Array(6);
@@ -97,12 +110,26 @@ export class Board implements Actions {
 
 	start(): void {
 		(globalThis as Globals).abort = (reason, thrown) => this.onAbort(reason, thrown);
-		this.print(`balsa on ${this.mac}; try help`);
+		this.print(`balsa on ${this.mac}, started by ${this.crashes.reason}; try help`);
 		if (this.hasConsole) Timer.set(() => this.readConsole(), CONSOLE_MS, CONSOLE_MS);
+		const { count, pauseMs } = this.crashes;
+		if (pauseMs > 0) {
+			this.state = `pauses for ${pauseMs / 1000} s after ${count} crashes in a row; \`restart\` tries at once`;
+			this.print(`node ${this.state}`);
+		}
+		Timer.set(() => this.startRadioAndNode(), pauseMs);
+		Timer.set(() => this.crashes.calm(), pauseMs + CALM_MS);
+	}
+
+	private startRadioAndNode(): void {
 		try {
 			this.applyFirstBoot();
+			// Without enough memory ESP-IDF restarts the board and says nothing.
+			this.print(`the radio starts; if the board restarts now, this was too little: ${freeLine()}`);
+			consoleFlush();
 			// Start the radio first: the node needs its IP stack, and the hardware's random bits need its noise.
-			this.station = new Station(this.settings.ssid, this.settings.password);
+			this.station = new Station(this.settings.ssid, this.settings.password, this.settings.fixedAddress);
+			if (!this.station.isAwake) this.print("the radio sleeps between beacons, so datagrams may be late");
 			this.startNode();
 		} catch (error) {
 			// Do not restart: the flash would have the same error again.
@@ -187,20 +214,36 @@ export class Board implements Actions {
 	show(): string[] {
 		const radio = this.station;
 		return [
-			`board      ${this.mac}`,
+			`board      ${this.mac}, started by ${this.crashes.reason}, ${this.crashes.count} crashes in a row before`,
 			`network    ${this.settings.ssid || "none"}, connection ${radio?.connection ?? 0}, address ${radio?.address || "none"}`,
 			`           failed attempts ${radio?.reconnector.failures ?? 0}, losses ${radio?.reconnector.losses ?? 0}`,
 			`port       ${this.settings.port || DEFAULT_PORT}`,
 			`journal    ${this.journalLine()}`,
 			`node       ${this.state}`,
 			`memory     ${heapUsedBytes()} of ${heapBytes()} bytes of XS`,
+			`free       ${freeLine()}`,
 			`heard      ${this.node === null ? "nobody: no node runs" : heardLine(this.node)}`,
-			`datagrams  ${this.network?.dropped() ?? 0} dropped`,
+			`datagrams  ${this.network?.losses() ?? "none"}`,
+			`console    ${this.linesLost} lines lost`,
 		];
 	}
 
 	setNetwork(ssid: string, password: string): void {
 		this.settings.setNetwork(ssid, password);
+	}
+
+	setFixedAddress(text: string): void {
+		this.settings.setFixedAddress(text);
+	}
+
+	/** The bond stays, so a board that was a member returns only in a later incarnation. */
+	wipe(mac: string): string {
+		if (parseMac(mac) !== this.mac) throw new Error(`this board is ${this.mac}`);
+		const { flash } = this;
+		this.node = null;
+		this.state = "stopped: its journal was wiped";
+		for (let place = 0; place < flash.size; place += flash.sectorSize) flash.erase(place);
+		return "the journal is blank; next: `format` or `join`";
 	}
 
 	format(cluster: string, node: string, members: string, secrets: Secrets = []): string {
@@ -278,6 +321,7 @@ export class Board implements Actions {
 	}
 
 	restart(): void {
+		this.crashes.plan();
 		consoleFlush();
 		restart();
 	}
@@ -291,12 +335,15 @@ export class Board implements Actions {
 	}
 
 	private print(line: string): void {
-		if (this.hasConsole) consoleWrite(`${line}\r\n`);
-		else (globalThis as Globals).trace?.(`${line}\n`);
+		if (!this.hasConsole) (globalThis as Globals).trace?.(`${line}\n`);
+		else if (!consoleWrite(`${line}\r\n`)) this.linesLost++;
 	}
 
 	/** Prints why XS stops: an uncaught exception, or no memory left. XS restarts the board when this returns. */
 	private onAbort(reason: string, thrown: unknown): void {
+		// Without memory, the lines below call this again.
+		if (this.isAborting) return;
+		this.isAborting = true;
 		this.print(`stopped: ${reason}`);
 		if (thrown instanceof Error) this.print(thrown.stack ?? thrown.message);
 		consoleFlush();

@@ -1,4 +1,5 @@
 /** The commands of a board's serial console. `Actions` does the work on the board. */
+import { parseAddress } from "./identity";
 import { byteLength, words } from "./line";
 
 /** Each action may throw an Error, and the console shows its message. */
@@ -6,6 +7,10 @@ export interface Actions {
 	/** @returns lines with the board's state */
 	show(): string[];
 	setNetwork(ssid: string, password: string): void;
+	/** @param text as `Settings.fixedAddress` */
+	setFixedAddress(text: string): void;
+	/** @param mac of this board, typed as a confirmation */
+	wipe(mac: string): string;
 	/** @returns a line that says what was done */
 	format(cluster: string, node: string, members: string): string;
 	/** @param port "" for the default port */
@@ -24,6 +29,7 @@ const HELP: readonly string[] = Object.freeze([
 	"help                            this text",
 	"show                            the state of this board",
 	'wifi SSID [PASSWORD]            the network to join; "quotes" around spaces',
+	"ip ADDRESS MASK GATEWAY         a fixed address; `ip dhcp` asks the router again",
 	"format CLUSTER NODE MEMBER...   makes a blank board node NODE of a cluster",
 	"    CLUSTER  16 hexadecimal digits, the same on every board; `new` draws them",
 	"    NODE     its id, 1 to 255, or `auto`: the member with this board's MAC",
@@ -34,7 +40,8 @@ const HELP: readonly string[] = Object.freeze([
 	"bind NODE                       binds node NODE to this board; no other board may run it",
 	"recover                         says what to try first when a majority is gone for good",
 	"recover force CLUSTER           the last resort; CLUSTER is the id of the old cluster",
-	"restart                         restarts the board: wifi, format, join, key and bind take effect",
+	"wipe MAC                        erases journal and key, or the data of another firmware",
+	"restart                         restarts the board: what was set takes effect",
 ]);
 
 export class Console {
@@ -68,6 +75,13 @@ export class Console {
 				if (rest.length < 1 || rest.length > 2) throw new Error("wifi SSID [PASSWORD]");
 				this.setNetwork(rest[0], rest[1] ?? "");
 				return;
+			case "ip":
+				this.setAddress(rest);
+				return;
+			case "wipe":
+				if (rest.length !== 1) throw new Error("wipe MAC, with this board's MAC as `show` prints it");
+				this.print(this.actions.wipe(rest[0]));
+				return;
 			case "format":
 				if (rest.length < 3) throw new Error("format CLUSTER NODE MEMBER...");
 				this.print(this.actions.format(rest[0], rest[1], rest.slice(2).join(" ")));
@@ -98,6 +112,20 @@ export class Console {
 		if (rest.length === 0) for (const line of this.actions.survey()) this.print(line);
 		else if (rest.length === 2 && rest[0] === "force") this.print(this.actions.recover(rest[1]));
 		else throw new Error("recover [force CLUSTER]");
+	}
+
+	private setAddress(rest: string[]): void {
+		const isFixed = rest.join() !== "dhcp";
+		if (isFixed) {
+			if (rest.length !== 3) throw new Error("ip ADDRESS MASK GATEWAY, or ip dhcp");
+			// lwIP would read such a number as octal.
+			if (/\b0[0-9]/.test(rest.join())) throw new Error("write the numbers without leading zeros");
+			const [address, mask, gateway] = rest.map(parseAddress);
+			if (!/^1+0+$/.test(mask.toString(2).padStart(32, "0"))) throw new Error(`not a mask: ${rest[1]}`);
+			if (((address ^ gateway) & mask) !== 0) throw new Error("the gateway is not in the network of the address");
+		}
+		this.actions.setFixedAddress(isFixed ? rest.join(" ") : "");
+		this.print("kept; restart to use it");
 	}
 
 	/** Lengths of IEEE 802.11 and WPA2: an SSID has 1 to 32 bytes, a passphrase 8 to 63, a key 64 digits. */

@@ -10,6 +10,7 @@ export function journalOwner(flash: Flash): Identity | null {
 	const superblock = new Superblock();
 	const status = superblock.load(new Medium(flash, SUPERBLOCK_BYTES));
 	if (status === UNFORMATTED) return null;
-	if (status !== READY) throw new Error(statusName(status));
+	if (status !== READY)
+		throw new Error(`${statusName(status)}; if this board had another firmware, \`wipe\` erases its data`);
 	return superblock;
 }

@@ -13,6 +13,7 @@ export interface TextStore {
 
 const SSID = "ssid";
 const PASSWORD = "password";
+const ADDRESS = "address";
 const PORT = "port";
 const MAC = "mac";
 const IDENTITY = "identity";
@@ -71,6 +72,15 @@ export class Settings {
 	setNetwork(ssid: string, password: string): void {
 		this.store.write(SSID, ssid);
 		this.store.write(PASSWORD, password);
+	}
+
+	/** Address, mask and gateway with spaces between them; "" if the router gives them. */
+	get fixedAddress(): string {
+		return this.store.read(ADDRESS);
+	}
+
+	setFixedAddress(text: string): void {
+		this.store.write(ADDRESS, text);
 	}
 
 	/** UDP port of this node; 0 when none was set. */

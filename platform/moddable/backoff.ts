@@ -8,6 +8,8 @@
 export interface Radio {
 	/** 200 idle, 300 connecting, 400 associated, 500 with an address. */
 	readonly connection: number;
+	/** The station's address as a text; "" or one of IPv6 if it has none of IPv4. */
+	readonly address: string;
 	connect(): void;
 	disconnect(): void;
 }
@@ -45,7 +47,8 @@ export class Reconnector {
 	/** @returns milliseconds after which `step` must be called again at the latest */
 	step(nowMs: number): number {
 		const connection = this.radio.connection;
-		if (connection >= CONNECTED) {
+		// The SDK stays at CONNECTED when the lease of its address ends.
+		if (connection >= CONNECTED && /^[1-9][0-9.]+$/.test(this.radio.address)) {
 			this.state = JOINED;
 			this.failures = 0;
 			return WATCH_MS;

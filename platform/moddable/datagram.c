@@ -17,6 +17,7 @@
 
 #include "../native/gate.h"
 #include "../native/throttle.h"
+#include "gauges.h"
 #include "ring.h"
 
 /* 1,500 - 20 (IPv4) - 8 (UDP): the longest frame. */
@@ -26,6 +27,11 @@
 #define STRANGERS_RING_BYTES 4096U
 /* A client's datagram must leave so much room for those of members. */
 #define MEMBERS_BYTES 4096U
+/* Places of the machine's message queue that stay free for other threads, which may post while this one does. */
+#define MESSAGES_SPARE 3U
+
+/* Why a datagram is lost, as natives.d.ts numbers it. */
+enum { NO_ROOM, WRONG_SIZE, NOT_SENT, CAUSES };
 
 /* There is one socket in a device. It is in C memory, because a preloaded module's variables lie in flash. */
 static struct {
@@ -36,14 +42,14 @@ static struct {
 	struct Gate gate;
 	struct Throttle throttle;
 	uint32_t wakePending;
-	uint32_t dropped;
+	uint32_t dropped[CAUSES];
 	uint32_t refused[GATE_REASONS];
 	struct RingDatagram last;
 } gUDP;
 
-static void countDrop(void)
+static void countDrop(int cause)
 {
-	__atomic_add_fetch(&gUDP.dropped, 1, __ATOMIC_RELAXED);
+	__atomic_add_fetch(&gUDP.dropped[cause], 1, __ATOMIC_RELAXED);
 }
 
 /* Runs on the script's thread. It clears the flag first, so that the next datagram wakes the script again. */
@@ -88,7 +94,7 @@ static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet
 	struct RingDatagram datagram;
 	struct Ring *ring;
 	uint32_t reserve;
-	int verdict;
+	int isOdd, verdict;
 
 	(void)argument;
 	(void)socket;
@@ -103,9 +109,9 @@ static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet
 		pbuf_free(packet);
 		return;
 	}
-	if (GATE_CROWD == verdict || 0 == datagram.length || datagram.length > DATAGRAM_BYTES || !IP_IS_V4(address)
-			|| !ringHasRoom(ring, (uint16_t)(datagram.length + reserve))) {
-		countDrop();
+	isOdd = 0 == datagram.length || datagram.length > DATAGRAM_BYTES || !IP_IS_V4(address);
+	if (isOdd || GATE_CROWD == verdict || !ringHasRoom(ring, (uint16_t)(datagram.length + reserve))) {
+		countDrop(isOdd ? WRONG_SIZE : NO_ROOM);
 		pbuf_free(packet);
 		return;
 	}
@@ -118,6 +124,12 @@ static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet
 	ringPublish(ring, datagram.length);
 	pbuf_free(packet);
 
+	/*
+	 * The SDK waits for room in a full queue, while the script may wait for this thread. Without a message, the next
+	 * datagram or the node's timer brings the turn.
+	 */
+	if (gaugeFreeMessages(gUDP.machine) <= MESSAGES_SPARE)
+		return;
 	if (0 == __atomic_exchange_n(&gUDP.wakePending, 1, __ATOMIC_SEQ_CST)) {
 		if (0 != modMessagePostToMachine(gUDP.machine, NULL, 0, wake, NULL))
 			__atomic_store_n(&gUDP.wakePending, 0, __ATOMIC_SEQ_CST);
@@ -235,7 +247,7 @@ void xs_balsa_datagramReceive(xsMachine *the)
 		if (0 == taken)
 			taken = ringTake(&gUDP.strangers, &gUDP.last, target, size);
 		if (taken < 0)
-			countDrop();
+			countDrop(WRONG_SIZE);
 	} while (taken < 0);
 	if (0 != taken)
 		throttleDeliver(&gUDP.throttle, gUDP.last.address, gUDP.last.port,
@@ -310,11 +322,15 @@ void xs_balsa_datagramSend(xsMachine *the)
 	call.port = (uint16_t)port;
 	call.length = (uint16_t)length;
 	if (NULL == gUDP.socket || 0 == port || ERR_OK != tcpip_api_call(sendOnStack, &call.call))
-		countDrop();
+		countDrop(NOT_SENT);
 }
 
-/* datagramsDropped(): datagrams lost since boot, in either direction, because there was no room, memory or route */
+/* datagramsDropped(cause): datagrams lost since boot */
 void xs_balsa_datagramsDropped(xsMachine *the)
 {
-	xsmcSetNumber(xsResult, (double)__atomic_load_n(&gUDP.dropped, __ATOMIC_RELAXED));
+	xsUnsignedValue cause = xsmcToUnsigned(xsArg(0));
+
+	if (cause >= CAUSES)
+		xsRangeError("no cause of a loss");
+	xsmcSetNumber(xsResult, (double)__atomic_load_n(&gUDP.dropped[cause], __ATOMIC_RELAXED));
 }

@@ -1,12 +1,12 @@
 /*
  * The ESP32's functions besides network and flash: time, random numbers, the factory address, the radio's power mode,
- * the console's UART and a restart.
+ * its health and a restart.
  */
 #include "xsmc.h"
 #include "xsHost.h"
 #include "mc.xs.h"
 
-#include "driver/uart.h"
+#include "esp_heap_caps.h"
 #include "esp_mac.h"
 #include "esp_random.h"
 #include "esp_system.h"
@@ -14,15 +14,20 @@
 #include "esp_wifi.h"
 #include "sdkconfig.h"
 
-/* In a debug build the debugger has the UART. Some chips have their console elsewhere. */
-#if !defined(mxDebug) && defined(CONFIG_ESP_CONSOLE_UART_NUM) && CONFIG_ESP_CONSOLE_UART_NUM >= 0
-	#define CONSOLE_UART ((uart_port_t)CONFIG_ESP_CONSOLE_UART_NUM)
+/* mcconfig takes one folder of settings and says nothing of the others, so look here whether Balsa's have come through. */
+#if !defined(CONFIG_ESP_TASK_WDT_EN) || !defined(CONFIG_ESP_TASK_WDT_PANIC) || CONFIG_ESP_TASK_WDT_TIMEOUT_S < 2
+#error "balsa: this sdkconfig has no task watchdog that restarts the board. `npm run sdkconfig -- TARGET` makes one."
 #endif
-#define CONSOLE_INPUT_BYTES 512
-#define CONSOLE_OUTPUT_BYTES 2048
-
-#ifdef CONSOLE_UART
-static uint8_t gConsoleOpen;
+/* On the first ESP32 the levels go up with the voltage, and on later chips down. */
+#if defined(CONFIG_IDF_TARGET_ESP32)
+#define RESETS_IN_TIME(LEVEL) ((LEVEL) >= 5)
+#elif defined(CONFIG_IDF_TARGET_ESP32S3)
+#define RESETS_IN_TIME(LEVEL) ((LEVEL) <= 4)
+#else
+#define RESETS_IN_TIME(LEVEL) ((LEVEL) <= 5)
+#endif
+#if !defined(CONFIG_ESP_BROWNOUT_DET_LVL) || !RESETS_IN_TIME(CONFIG_ESP_BROWNOUT_DET_LVL)
+#error "balsa: this sdkconfig lets the chip program flash below 2.7 V. `npm run sdkconfig -- TARGET` makes a safe one."
 #endif
 
 /* milliseconds(): time since boot. The 64-bit counter of microseconds is corrected after light sleep and never wraps. */
@@ -56,8 +61,7 @@ void xs_balsa_macAddress(xsMachine *the)
  */
 void xs_balsa_keepRadioAwake(xsMachine *the)
 {
-	if (ESP_OK != esp_wifi_set_ps(WIFI_PS_NONE))
-		xsUnknownError("the radio does not stay awake");
+	xsmcSetBoolean(xsResult, ESP_OK == esp_wifi_set_ps(WIFI_PS_NONE));
 }
 
 void xs_balsa_restart(xsMachine *the)
@@ -66,58 +70,20 @@ void xs_balsa_restart(xsMachine *the)
 	esp_restart();
 }
 
-/* consoleOpen(): true when this build has a console of its own */
-void xs_balsa_consoleOpen(xsMachine *the)
+void xs_balsa_resetReason(xsMachine *the)
 {
-#ifdef CONSOLE_UART
-	if (!gConsoleOpen)
-		gConsoleOpen =
-			ESP_OK == uart_driver_install(CONSOLE_UART, CONSOLE_INPUT_BYTES, CONSOLE_OUTPUT_BYTES, 0, NULL, 0);
-	xsmcSetBoolean(xsResult, gConsoleOpen);
-#else
-	xsmcSetFalse(xsResult);
-#endif
+	xsmcSetNumber(xsResult, (double)esp_reset_reason());
 }
 
-/* consoleRead(target): number of typed bytes that were copied; it does not wait */
-void xs_balsa_consoleRead(xsMachine *the)
+/* freeBytes(which): the chip's own RAM that is free, as natives.d.ts numbers it */
+void xs_balsa_freeBytes(xsMachine *the)
 {
-	void *target = NULL;
-	xsUnsignedValue size = 0;
-	int count = 0;
+	const uint32_t kind = MALLOC_CAP_8BIT | MALLOC_CAP_INTERNAL;
+	const size_t bytes[] = { heap_caps_get_free_size(kind), heap_caps_get_minimum_free_size(kind),
+		heap_caps_get_largest_free_block(kind), uxTaskGetStackHighWaterMark(NULL) };
+	xsUnsignedValue which = xsmcToUnsigned(xsArg(0));
 
-	(void)xsmcGetBufferWritable(xsArg(0), &target, &size);
-#ifdef CONSOLE_UART
-	if (gConsoleOpen)
-		count = uart_read_bytes(CONSOLE_UART, target, (uint32_t)size, 0);
-#endif
-	xsmcSetInteger(xsResult, count < 0 ? 0 : count);
-}
-
-/* consoleWrite(text): writes the whole text, or returns false without room: the node never waits for a terminal */
-void xs_balsa_consoleWrite(xsMachine *the)
-{
-	const char *text = xsmcToString(xsArg(0));
-	size_t length = c_strlen(text);
-
-	xsmcSetFalse(xsResult);
-#ifdef CONSOLE_UART
-	size_t room = 0;
-	if (gConsoleOpen && ESP_OK == uart_get_tx_buffer_free_size(CONSOLE_UART, &room) && room >= length) {
-		(void)uart_write_bytes(CONSOLE_UART, text, length);
-		xsmcSetTrue(xsResult);
-	}
-#else
-	(void)length;
-#endif
-}
-
-/* consoleFlush(): before a restart, waits at most 200 ms until the output has left */
-void xs_balsa_consoleFlush(xsMachine *the)
-{
-	(void)the;
-#ifdef CONSOLE_UART
-	if (gConsoleOpen)
-		(void)uart_wait_tx_done(CONSOLE_UART, pdMS_TO_TICKS(200));
-#endif
+	if (which >= sizeof bytes / sizeof *bytes)
+		xsRangeError("no such measure");
+	xsmcSetNumber(xsResult, (double)bytes[which]);
 }

@@ -1,7 +1,14 @@
-/* How full the memory of XS is. Only the engine's internal header has these counts; nothing else of it is used. */
+/* How full the memory and the message queue of XS are. Only the engine's internal header has these fields. */
 #include "xsAll.h"
 
 #include "mc.xs.h"
+
+#include "gauges.h"
+
+unsigned gaugeFreeMessages(void *machine)
+{
+	return uxQueueSpacesAvailable(((txMachine *)machine)->msgQueue);
+}
 
 void xs_balsa_heapUsedBytes(txMachine *the)
 {

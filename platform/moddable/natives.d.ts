@@ -6,15 +6,19 @@ export function milliseconds(): number;
 export function random32(): number;
 /** Fills 6 bytes with the factory address of the Wi-Fi station. */
 export function macAddress(target: Uint8Array): void;
-/** Turns modem sleep off. Call it when Wi-Fi has started. */
-export function keepRadioAwake(): void;
+/** Turns modem sleep off. Call it when Wi-Fi has started. @returns false if the radio refuses */
+export function keepRadioAwake(): boolean;
 export function restart(): void;
+/** @returns why the chip started: `esp_reset_reason_t` of ESP-IDF */
+export function resetReason(): number;
+/** @param which 0: the heap now; 1: its least since boot; 2: its largest block; 3: the least of the script's stack */
+export function freeBytes(which: number): number;
 
 /** Bytes of slots and chunks of XS: those in use, and the total. */
 export function heapUsedBytes(): number;
 export function heapBytes(): number;
 
-/** @returns false in a debug build, where the UART is the debugger's */
+/** @returns false in a debug build, where the port is the debugger's */
 export function consoleOpen(): boolean;
 /** Copies typed bytes to the start of `target` without waiting. @returns how many */
 export function consoleRead(target: Uint8Array): number;
@@ -43,5 +47,5 @@ export function datagramReceive(buffer: Uint8Array): number;
 export function datagramAddress(): number;
 export function datagramPort(): number;
 export function datagramSend(address: number, port: number, buffer: Uint8Array, length: number): void;
-/** Datagrams lost since boot because there was no room, memory or route. */
-export function datagramsDropped(): number;
+/** Datagrams lost since boot. @param cause 0: no room in a queue; 1: empty or too long; 2: not sent, without memory or route */
+export function datagramsDropped(cause: number): number;

@@ -7,6 +7,8 @@ export function random32() @ "xs_balsa_random32";
 export function macAddress(target) @ "xs_balsa_macAddress";
 export function keepRadioAwake() @ "xs_balsa_keepRadioAwake";
 export function restart() @ "xs_balsa_restart";
+export function resetReason() @ "xs_balsa_resetReason";
+export function freeBytes(which) @ "xs_balsa_freeBytes";
 
 export function heapUsedBytes() @ "xs_balsa_heapUsedBytes";
 export function heapBytes() @ "xs_balsa_heapBytes";
@@ -30,4 +32,4 @@ export function datagramReceive(buffer) @ "xs_balsa_datagramReceive";
 export function datagramAddress() @ "xs_balsa_datagramAddress";
 export function datagramPort() @ "xs_balsa_datagramPort";
 export function datagramSend(address, port, buffer, length) @ "xs_balsa_datagramSend";
-export function datagramsDropped() @ "xs_balsa_datagramsDropped";
+export function datagramsDropped(cause) @ "xs_balsa_datagramsDropped";

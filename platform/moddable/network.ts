@@ -46,8 +46,8 @@ export class DeviceNetwork implements Network {
 		datagramSend(address, port, buffer, length);
 	}
 
-	/** @returns datagrams lost since boot because there was no room, memory or route */
-	dropped(): number {
-		return datagramsDropped();
+	/** @returns how many datagrams were lost since boot, by cause and in words */
+	losses(): string {
+		return `${datagramsDropped(0)} found no room, ${datagramsDropped(1)} had a wrong size, ${datagramsDropped(2)} could not be sent`;
 	}
 }

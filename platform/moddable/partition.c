@@ -7,6 +7,7 @@
 #include "mc.xs.h"
 
 #include "esp_partition.h"
+#include "esp_task_wdt.h"
 
 /* Bytes that are compared at a time. They are on the stack of a task that has 10 KB. */
 #define COMPARE_BYTES 256U
@@ -102,4 +103,6 @@ void xs_balsa_partitionErase(xsMachine *the)
 		xsRangeError("not a sector of the partition");
 	if (ESP_OK != esp_partition_erase_range(gJournal, (uint32_t)offset, gJournal->erase_size))
 		xsUnknownError("the flash cannot be erased");
+	/* To format a used partition takes 11 s and more, in one turn. */
+	(void)esp_task_wdt_reset();
 }

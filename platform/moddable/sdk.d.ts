@@ -7,6 +7,7 @@ declare module "embedded:network/interface/wifi" {
 		constructor(options: { onChanged?: (property: "connection" | "address") => void });
 		connect(options: { SSID: string; password?: string }): void;
 		disconnect(): void;
+		configure(options: { static: { address: string; mask: string; gateway: string } }): void;
 		/** 200 idle, 300 connecting, 400 associated, 500 with an address. */
 		readonly connection: number;
 		readonly address: string | undefined;

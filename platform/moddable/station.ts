@@ -13,6 +13,8 @@ const IDLE_MS = 3_600_000;
 
 export class Station implements Radio {
 	readonly reconnector: Reconnector;
+	/** False if the modem sleeps between beacons, which delays datagrams. */
+	readonly isAwake: boolean;
 	private readonly wifi: WiFi;
 	private readonly ssid: string;
 	private readonly password: string;
@@ -21,14 +23,17 @@ export class Station implements Radio {
 	/**
 	 * Starts the IP stack and the radio, which every other use of the network needs.
 	 * @param ssid name of the network to join, "" for none yet
+	 * @param fixed address, mask and gateway with spaces between them; "" to ask the router
 	 */
-	constructor(ssid: string, password: string) {
+	constructor(ssid: string, password: string, fixed = "") {
 		this.ssid = ssid;
 		this.password = password;
 		this.reconnector = new Reconnector(this);
 		// The SDK calls this in the middle of its own work, so only schedule a step here.
 		this.wifi = new WiFi({ onChanged: () => Timer.schedule(this.timer, 0, 1) });
-		keepRadioAwake();
+		const [address, mask, gateway] = fixed.split(" ");
+		if (fixed !== "") this.wifi.configure({ static: { address, mask, gateway } });
+		this.isAwake = keepRadioAwake();
 		this.timer = Timer.set(() => this.step(), 0, 1);
 	}
 

@@ -1,15 +1,14 @@
 /**
- * `npm run check:moddable`: checks the firmware, and applications that include the library, against a real Moddable SDK, as far as that works without ESP-IDF:
- * manifest, types, bytecode, link. Without $MODDABLE it prints that it skips and ends with 0. Any problem ends it with
- * 1.
- * With `--write-preload` it first updates the lists of preloaded modules in both manifests.
+ * `npm run check:moddable`: checks the firmware, and applications that include the library, against a real Moddable SDK, as
+ * far as that works without ESP-IDF: manifest, settings, types, bytecode, link. It ends with 1 after a problem, and with 3
+ * without an SDK.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { npmCommand } from "../cli/npm-command";
 import { ROOT } from "./firmware/paths";
 import type { Build } from "./moddable/build";
-import { BuildFailed, configure, link } from "./moddable/build";
+import { configure, link, withSdk } from "./moddable/build";
 import {
 	creationOf,
 	findDevice,
@@ -20,6 +19,7 @@ import {
 	ownWarnings,
 } from "./moddable/findings";
 import { writePreload } from "./moddable/preload";
+import { writeSdkconfig } from "./moddable/sdkconfig";
 
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");
@@ -28,13 +28,22 @@ const APPLICATIONS = Object.freeze({
 	"balsa-application": join(ROOT, "examples/moddable/manifest.json"),
 	"balsa-led": join(ROOT, "examples/moddable/led/manifest.json"),
 });
-const TARGETS = ["esp32", "esp32/esp32c6"];
+/** All four chips, with either console, with settings of their own or none, and with PSRAM. */
+const BOARDS = ["esp32c3_cdc", "xiao_esp32c3", "xiao_esp32s3", "esp32c6", "m5stack_core2", "esp32s3", "wrover_kit"];
 
-function checkTarget(target: string, build: Build, problems: string[]): void {
+/** @returns what is wrong with a build's manifest and settings */
+function checkSettings(title: string, build: Build): string[] {
 	const makefile = readFileSync(build.makefile, "utf8");
-	const early = [...findPreloads(makefile), ...findDevice(makefile, readFileSync(build.sdkconfig, "utf8"))];
-	problems.push(...early);
-	if (early.length > 0) return;
+	const problems = [...findPreloads(makefile), ...findDevice(makefile, readFileSync(build.sdkconfig, "utf8"))];
+	console.log(`${title}: ${problems.length === 0 ? "its settings are right" : problems.join("; ")}`);
+	return problems;
+}
+
+/** Compiles and links a build, and prints its sizes. That takes minutes: the SDK starts tsc for each module. */
+function checkLink(target: string, build: Build, problems: string[]): void {
+	const makefile = readFileSync(build.makefile, "utf8");
+	problems.push(...checkSettings(target, build));
+	if (problems.length > 0) return;
 	const output = link(build);
 	const modules = ownModules(makefile);
 	problems.push(...ownWarnings(output));
@@ -53,35 +62,32 @@ function checkTarget(target: string, build: Build, problems: string[]): void {
 	console.log(`${creationOf(makefile)}`);
 }
 
-function main(): number {
-	if (process.argv.includes("--write-preload"))
-		console.log(`the manifests preload ${writePreload(LIBRARY) + writePreload(MANIFEST)} modules`);
+function check(sdk: string, scratch: string, applications: boolean): number {
 	const problems = findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions.csv"), "utf8"), "factory");
 	problems.push(...findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions-ota.csv"), "utf8"), "ota_1"));
-	const sdk = process.env["MODDABLE"];
-	if (sdk === undefined || sdk === "") {
-		for (const problem of problems) console.error(problem);
-		console.log("SKIPPED: no Moddable SDK here ($MODDABLE is not set). Only the partition tables were checked.");
-		return problems.length === 0 ? 0 : 1;
-	}
-	if (!existsSync(join(sdk, "xs/includes/xsmc.h"))) {
-		console.error(`$MODDABLE is ${sdk}, which is not a Moddable SDK`);
-		return 1;
-	}
-	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));
-	try {
-		for (const target of TARGETS) checkTarget(target, configure(sdk, scratch, MANIFEST, "balsa", target), problems);
-		for (const [name, manifest] of Object.entries(APPLICATIONS))
-			checkTarget(`the application ${name}`, configure(sdk, scratch, manifest, name, "esp32"), problems);
-	} catch (error) {
-		if (!(error instanceof BuildFailed)) throw error;
-		problems.push(error.message);
-	} finally {
-		rmSync(scratch, { recursive: true, force: true });
-	}
+	for (const target of BOARDS.map((board) => `esp32/${board}`))
+		problems.push(
+			...checkSettings(
+				target,
+				configure(sdk, scratch, MANIFEST, "balsa", target, writeSdkconfig(sdk, scratch, target)),
+			),
+		);
+	checkLink("esp32", configure(sdk, scratch, MANIFEST, "balsa", "esp32"), problems);
+	for (const [name, manifest] of applications ? Object.entries(APPLICATIONS) : [])
+		checkLink(`the application ${name}`, configure(sdk, scratch, manifest, name, "esp32"), problems);
 	for (const problem of problems) console.error(`\n${problem}`);
 	console.log(problems.length === 0 ? "\nthe firmware links for Moddable" : `\n${problems.length} problems`);
 	return problems.length === 0 ? 0 : 1;
 }
 
-process.exitCode = main();
+const options = npmCommand(
+	"check:moddable",
+	"Checks the firmware with the tools of the Moddable SDK that $MODDABLE names.",
+)
+	.option("--no-applications", "leave out the examples that include the library")
+	.option("--write-preload", "only update the lists of preloaded modules in both manifests")
+	.parse()
+	.opts<{ applications: boolean; writePreload?: boolean }>();
+if (options.writePreload)
+	console.log(`the manifests preload ${writePreload(LIBRARY) + writePreload(MANIFEST)} modules`);
+else process.exitCode = withSdk((sdk, scratch) => check(sdk, scratch, options.applications));

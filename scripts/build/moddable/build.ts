@@ -1,7 +1,7 @@
 /** Runs the SDK's command-line tools: mcconfig, and the part of its makefile that works without ESP-IDF. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { cpus } from "node:os";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpus, tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { ROOT } from "../firmware/paths";
 
@@ -26,6 +26,7 @@ export interface Build {
 
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 const TAIL_LINES = 60;
+const EXIT_NO_SDK = 3;
 
 function run(command: string, options: readonly string[], environment: NodeJS.ProcessEnv, cwd: string): string {
 	const result = spawnSync(command, options, { env: environment, cwd, encoding: "utf8", maxBuffer: OUTPUT_BYTES_MAX });
@@ -63,11 +64,19 @@ function standInForEspIdf(scratch: string, environment: NodeJS.ProcessEnv): stri
 /**
  * Resolves the manifest for a target of the SDK and writes its makefile.
  * @param name the application's name in the manifest
+ * @param sdkconfig folder with settings of ESP-IDF in place of the library's
  */
-export function configure(sdk: string, scratch: string, manifest: string, name: string, target: string): Build {
+export function configure(
+	sdk: string,
+	scratch: string,
+	manifest: string,
+	name: string,
+	target: string,
+	sdkconfig?: string,
+): Build {
 	const compilers = join(ROOT, "node_modules/.bin");
 	const path = [toolsOf(sdk), compilers, process.env["PATH"] ?? ""].join(delimiter);
-	const environment: NodeJS.ProcessEnv = { ...process.env, PATH: path, MODDABLE: sdk };
+	const environment: NodeJS.ProcessEnv = { ...process.env, PATH: path, MODDABLE: sdk, SDKCONFIGPATH: sdkconfig };
 	environment["IDF_PATH"] = standInForEspIdf(scratch, environment);
 	const output = join(scratch, name, target.replaceAll("/", "-"));
 	mkdirSync(output, { recursive: true });
@@ -93,4 +102,26 @@ export function link(build: Build): string {
 	writeFileSync(join(header, "sdkconfig.h"), "");
 	const jobs = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 	return run("make", [jobs, "-f", build.makefile, build.linked], build.environment, join(build.makefile, ".."));
+}
+
+/**
+ * Does some work with the SDK that $MODDABLE names, and with a folder that is removed afterwards.
+ * @returns an exit code: that of `work`, 1 if a tool fails, or 3 without an SDK
+ */
+export function withSdk(work: (sdk: string, scratch: string) => number): number {
+	const sdk = process.env["MODDABLE"] ?? "";
+	if (sdk === "" || !existsSync(join(sdk, "xs/includes/xsmc.h"))) {
+		console.error("NO_SDK: $MODDABLE does not name a Moddable SDK. docs/esp32.md says how to get one.");
+		return EXIT_NO_SDK;
+	}
+	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));
+	try {
+		return work(sdk, scratch);
+	} catch (error) {
+		if (!(error instanceof BuildFailed)) throw error;
+		console.error(error.message);
+		return 1;
+	} finally {
+		rmSync(scratch, { recursive: true, force: true });
+	}
 }

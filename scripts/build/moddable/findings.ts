@@ -67,7 +67,10 @@ export function findDevice(makefile: string, sdkconfig: string): string[] {
 		["CONFIG_ESP_TASK_WDT_EN", "y"],
 		["CONFIG_ESP_TASK_WDT_PANIC", "y"],
 		["CONFIG_ESP_SYSTEM_PANIC_PRINT_REBOOT", "y"],
-		["CONFIG_ESP_CONSOLE_UART_DEFAULT", "y"],
+		[
+			/^USE_USB = [12]$/m.test(makefile) ? "CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG" : "CONFIG_ESP_CONSOLE_UART_DEFAULT",
+			"y",
+		],
 	])
 		if (values.get(name) !== value) problems.push(`${name} is ${values.get(name) ?? "not set"}, not ${value}`);
 	if (!(Number(values.get("CONFIG_ESP_TASK_WDT_TIMEOUT_S")) >= 2))

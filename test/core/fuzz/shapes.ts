@@ -16,6 +16,7 @@ import {
 	U48_MAX,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
+	WINDOW,
 } from "../../../core/command";
 import { Configuration } from "../../../core/configuration";
 import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
@@ -79,6 +80,7 @@ export function configurations(random: Random): Shape {
 export function commands(random: Random): Shape {
 	const reader = new CommandReader();
 	const command = new Command();
+	let position = 0;
 	const good: Uint8Array[] = [];
 	for (let count = 0; count < 60; count++) {
 		command.operation = REGISTER + (count % CLOSE);
@@ -99,6 +101,7 @@ export function commands(random: Random): Shape {
 		good,
 		read: (bytes, offset, length) => {
 			command.operation = reader.read(bytes, offset, length);
+			position = command.operation !== 0 && bytes[offset] < WINDOW ? bytes[offset] : 0;
 			return command.operation !== 0;
 		},
 		writeAgain: (bytes, target) => {
@@ -112,7 +115,8 @@ export function commands(random: Random): Shape {
 			command.keyLength = row[KEY_LENGTH];
 			command.valueOffset = row[VALUE_OFFSET];
 			command.valueLength = row[VALUE_LENGTH];
-			return command.write(target, 0, target.length, bytes, bytes);
+			target[0] = position;
+			return command.write(target, position === 0 ? 0 : 1, target.length, bytes, bytes);
 		},
 	};
 }

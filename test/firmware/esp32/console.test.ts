@@ -28,6 +28,8 @@ function terminal() {
 			asked.push(["key", key]);
 			return "key 1";
 		},
+		setFixedAddress: (text) => asked.push(["ip", text]),
+		wipe: (mac) => `wiped ${asked.push(["wipe", mac])}`,
 		survey: () => ["member 3.1"],
 		recover: (cluster) => {
 			asked.push(["recover", cluster]);
@@ -101,6 +103,15 @@ describe("the serial console", () => {
 		fc.assert(fc.property(fc.array(byte, { maxLength: 3 }), keepsOrRefuses), { numRuns: 2000 });
 	});
 
+	it("passes on a fixed address, and its end", () => {
+		const { type, asked } = terminal();
+		type("ip 192.168.0.20 255.255.255.0 192.168.0.1\nip dhcp\n");
+		assert.deepEqual(asked, [
+			["ip", "192.168.0.20 255.255.255.0 192.168.0.1"],
+			["ip", ""],
+		]);
+	});
+
 	it("passes on the members of a format unchanged", () => {
 		const { type, asked, printed } = terminal();
 		type("format new 1 1=10.0.0.1 2=10.0.0.2\n");
@@ -147,6 +158,11 @@ describe("the serial console", () => {
 		"wifi barn password\\x00",
 		"wifi b\xe4rn",
 		`wifi ${"\\xc3\\xa4".repeat(17)}`,
+		"wipe",
+		"ip 10.0.0.2",
+		"ip 10.0.0.2 10.0.0.1 255.255.255.0",
+		"ip 10.0.0.2 255.255.255.0 10.0.1.1",
+		"ip 10.0.0.012 255.255.255.0 10.0.0.1",
 		"format x 1",
 		"join x",
 		"join x 1 2 3",
@@ -170,7 +186,7 @@ describe("the serial console", () => {
 	it("has every command in its help", () => {
 		const { type, printed } = terminal();
 		type("help\n");
-		for (const command of ["help", "show", "wifi", "format", "join", "key", "bind", "recover", "restart"])
+		for (const command of ["help", "show", "wifi", "format", "join", "ip", "wipe", "key", "bind", "recover", "restart"])
 			assert.ok(
 				printed.some((line) => line.startsWith(command)),
 				command,

@@ -7,6 +7,7 @@ const CONNECTING = 300;
 /** A radio whose access point answers as the test wants. */
 class ScriptedRadio implements Radio {
 	connection = IDLE;
+	address = "192.168.1.11";
 	attempts = 0;
 	refuses = false;
 	connect(): void {
@@ -65,6 +66,18 @@ describe("Wi-Fi that reconnects forever", () => {
 		assert.equal(reconnector.losses, 1);
 		reconnector.step(91_000);
 		assert.equal(radio.attempts, 2);
+	});
+
+	it("joins again when it has lost its address, although the SDK says nothing", () => {
+		for (const address of ["", "0.0.0.0", "fe80::1"]) {
+			const radio = new ScriptedRadio();
+			const reconnector = new Reconnector(radio);
+			radio.connection = CONNECTED;
+			const waitMs = reconnector.step(0);
+			radio.address = address;
+			reconnector.step(waitMs + reconnector.step(waitMs));
+			assert.deepEqual([reconnector.losses, radio.attempts], [1, 1]);
+		}
 	});
 
 	it("counts a refusal by the radio as a failed attempt", () => {

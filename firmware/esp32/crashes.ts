@@ -1,0 +1,70 @@
+/**
+ * Counts crashes across restarts. A fault that comes back at each start would restart a board twenty times a minute: each
+ * boot writes to its flash, the others see a voter come and go, and nobody gets to type on the console.
+ */
+import type { TextStore } from "./settings";
+
+/** After so many crashes in a row, the board waits CALM_MS before it starts radio and node. */
+const CRASHES_MAX = 5;
+/** A node that has run so long has ended the row. */
+export const CALM_MS = 300_000;
+
+const KEY = "crashes";
+/** In place of the count: a person has asked for the next restart. */
+const PLANNED = "planned";
+
+/** By `esp_reset_reason_t` of ESP-IDF. XS restarts by software after an uncaught exception. */
+const RESETS: readonly string[] = Object.freeze([
+	"unknown",
+	"power-on",
+	"reset pin",
+	"software",
+	"panic",
+	"interrupt watchdog",
+	"task watchdog",
+	"watchdog",
+	"deep sleep",
+	"brown-out",
+	"SDIO",
+	"USB",
+	"JTAG",
+	"eFuse",
+	"power glitch",
+	"lock-up",
+]);
+
+export class Crashes {
+	/** Why the board started, in words; and how many crashes in a row came before. */
+	readonly reason: string;
+	readonly count: number;
+	private readonly store: TextStore;
+
+	/** Counts this boot. It writes to the store only around crashes and planned restarts. */
+	constructor(store: TextStore, resetReason: number) {
+		const before = store.read(KEY);
+		this.store = store;
+		this.reason = RESETS[resetReason] ?? RESETS[0];
+		const isCrash = before !== PLANNED && /software|panic|watchdog|lock-up/.test(this.reason);
+		this.count = isCrash ? Number(before) + 1 : 0;
+		this.note(isCrash ? String(this.count) : "");
+	}
+
+	/** Milliseconds for which the board runs only its console. */
+	get pauseMs(): number {
+		return this.count < CRASHES_MAX ? 0 : CALM_MS;
+	}
+
+	/** Call it when the node has run for CALM_MS. */
+	calm(): void {
+		this.note("");
+	}
+
+	/** Call it before a restart that is no crash. */
+	plan(): void {
+		this.note(PLANNED);
+	}
+
+	private note(text: string): void {
+		if (this.store.read(KEY) !== text) this.store.write(KEY, text);
+	}
+}

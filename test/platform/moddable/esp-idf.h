@@ -1,0 +1,64 @@
+/*
+ * What platform/moddable uses of ESP-IDF 6.0 and of the SDK's host, so that its C compiles without them. It stands for each
+ * of their headers (compile.test.ts). XS, lwIP and mbed TLS bring their real headers.
+ */
+#ifndef BALSA_ESP_IDF_H
+#define BALSA_ESP_IDF_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+typedef int esp_err_t;
+enum { ESP_OK, ESP_MAC_WIFI_STA, WIFI_PS_NONE, ESP_PARTITION_TYPE_DATA, ESP_PARTITION_SUBTYPE_ANY };
+#define MALLOC_CAP_8BIT 4u
+#define MALLOC_CAP_INTERNAL 2048u
+#define pdMS_TO_TICKS(MILLISECONDS) ((uint32_t)(MILLISECONDS))
+
+int64_t esp_timer_get_time(void);
+uint32_t esp_random(void);
+esp_err_t esp_read_mac(uint8_t *mac, int type);
+esp_err_t esp_wifi_set_ps(int type);
+void esp_restart(void);
+unsigned esp_reset_reason(void);
+esp_err_t esp_task_wdt_reset(void);
+size_t heap_caps_get_free_size(uint32_t capabilities);
+size_t heap_caps_get_minimum_free_size(uint32_t capabilities);
+size_t heap_caps_get_largest_free_block(uint32_t capabilities);
+unsigned uxTaskGetStackHighWaterMark(void *task);
+unsigned uxQueueSpacesAvailable(void *queue);
+
+typedef struct {
+	uint32_t size, erase_size;
+} esp_partition_t;
+const esp_partition_t *esp_partition_find_first(int type, int subtype, const char *label);
+esp_err_t esp_partition_read(const esp_partition_t *partition, size_t offset, void *target, size_t size);
+esp_err_t esp_partition_write(const esp_partition_t *partition, size_t offset, const void *source, size_t size);
+esp_err_t esp_partition_erase_range(const esp_partition_t *partition, size_t offset, size_t size);
+
+typedef int uart_port_t;
+esp_err_t uart_driver_install(uart_port_t port, int inputBytes, int outputBytes, int events, void *queue, int flags);
+int uart_read_bytes(uart_port_t port, void *target, uint32_t size, uint32_t ticks);
+int uart_write_bytes(uart_port_t port, const void *source, size_t size);
+esp_err_t uart_get_tx_buffer_free_size(uart_port_t port, size_t *size);
+esp_err_t uart_wait_tx_done(uart_port_t port, uint32_t ticks);
+
+typedef struct {
+	uint32_t tx_buffer_size, rx_buffer_size;
+} usb_serial_jtag_driver_config_t;
+esp_err_t usb_serial_jtag_driver_install(usb_serial_jtag_driver_config_t *config);
+int usb_serial_jtag_read_bytes(void *target, uint32_t size, uint32_t ticks);
+int usb_serial_jtag_write_bytes(const void *source, size_t size, uint32_t ticks);
+esp_err_t usb_serial_jtag_wait_tx_done(uint32_t ticks);
+
+int modMessagePostToMachine(void *machine, uint8_t *message, uint16_t length,
+	void (*deliver)(void *machine, void *context, uint8_t *message, uint16_t length), void *context);
+/* Only an ESP32's machine has this field. Any other pointer does as well. */
+#define msgQueue stack
+
+/* Of a later XS than that of the emulated board. */
+#define xsmcToUnsigned(SLOT) fxToUnsigned(the, &(SLOT))
+
+/* What lwIP wants of a port with threads. */
+typedef void *sys_sem_t, *sys_mutex_t, *sys_mbox_t, *sys_thread_t, *sys_prot_t;
+
+#endif
