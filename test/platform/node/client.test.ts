@@ -1,4 +1,5 @@
 import { strict as assert } from "node:assert";
+import { WINDOW } from "../../../core/command";
 import { BUSY, DONE, NOT_LEADER, OUTCOME_UNKNOWN, UNREACHABLE } from "../../../core/reasons";
 import { OPERATION_GET, OPERATION_MEMBERS, OPERATION_RANGE, OPERATION_WRITE } from "../../../core/wire/client-messages";
 import { BalsaClient } from "../../../platform/node/client";
@@ -51,12 +52,13 @@ describe("host client", () => {
 	it("answers waiting calls when it is destroyed, and none afterwards", async () => {
 		assert.equal((await client.register()).reason, DONE);
 		udp.cluster.override = () => SILENT;
-		const calls = [client.put("k", "v"), client.put("k", "w"), client.get("k")];
+		// The last write has no place in the window, so it was never sent.
+		const calls = [...Array.from({ length: WINDOW + 1 }, () => client.put("k", "v")), client.get("k")];
 		client.destroy();
 		const answers = await Promise.all(calls);
 		assert.deepEqual(
 			answers.map((answer) => answer.reason),
-			[OUTCOME_UNKNOWN, BUSY, UNREACHABLE],
+			[...Array(WINDOW).fill(OUTCOME_UNKNOWN), UNREACHABLE, UNREACHABLE],
 		);
 		await assert.rejects(client.get("k"), /closed/);
 		client.destroy();

@@ -65,7 +65,7 @@ describe("network on Node.js", () => {
 		await until(() => b.received + b.droppedFull === 301);
 		assert.equal(b.received, 257);
 		assert.equal(b.droppedFull, 44);
-		// These named no member as their sender. One that does still finds room.
+		// These named no member as their sender. A datagram that does still finds room.
 		a.send(LOCALHOST, b.port, bytes.fill(1), 5);
 		await until(() => b.received === 258);
 		for (let i = 0; i < 257; i++) assert.equal(b.receive(bytes), 5);

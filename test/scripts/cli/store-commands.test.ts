@@ -52,7 +52,7 @@ describe("balsa: ranges, revisions, transactions and leases", () => {
 			"balsa: line 2: only put and del can stand here: get a\n",
 		]);
 		const puts = Array.from({ length: 50 }, (_, at) => `put key${at} 1\n`).join("");
-		const failed = await run(["batch"], `put ${"k".repeat(200)} 1\n${puts}`);
+		const failed = await run(["batch"], `put ${"k".repeat(300)} 1\n${puts}`);
 		assert.equal(failed.code, 1);
 		assert.match(failed.out, /^1\tKEY_TOO_LARGE\n(\d+\tDONE\t\d+\n){15}$/);
 		assert.equal(await out("get", "--prefix", "", "--count-only"), "15\n");
