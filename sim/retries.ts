@@ -71,7 +71,9 @@ class Trial {
 	private revision = 0;
 	/** By client: the write that was applied last. */
 	private readonly last = new Map<number, number>();
-	/** Writes with an unknown outcome whose session may never have been closed. They have no order with later sessions. */
+	/** By write with an unknown outcome: its session. */
+	private readonly sessionOf = new Map<number, number>();
+	/** Sessions whose close has an unknown outcome. Such writes of theirs have no order with later sessions. */
 	private readonly abandoned = new Set<number>();
 	private readonly key = new Uint8Array(1);
 	private readonly value = new Uint8Array(4);
@@ -107,7 +109,7 @@ class Trial {
 			const write = new DataView(keys.bytes.buffer, keys.bytes.byteOffset + found.valueOffset).getUint32(0);
 			this.applied[write]++;
 			if (this.applied[write] > 1) throw new Error(`write ${write} was applied twice, at revision ${revision}`);
-			if (this.abandoned.has(write)) continue;
+			if (this.abandoned.has(this.sessionOf.get(write) ?? 0)) continue;
 			const client = keys.bytes[keys.keyOffset(slot)];
 			if (write < (this.last.get(client) ?? 0)) throw new Error(`write ${write} was applied after a later one`);
 			this.last.set(client, write);
@@ -136,15 +138,13 @@ class Trial {
 	/** Lets a client keep its window full, until the run has its retries. */
 	private begin(client: number): void {
 		const { sum, world } = this;
-		const unknown: number[] = [];
-		const answered = ({ attempts, call, command, reason }: Call) => {
+		const answered = ({ attempts, call, command, reason, session }: Call) => {
 			sum.retries += Math.max(attempts - 1, 0);
 			if (command !== CLOSE) this.answers[call] = reason;
-			if (reason === OUTCOME_UNKNOWN) unknown.push(call);
+			if (reason === OUTCOME_UNKNOWN && command === CLOSE) this.abandoned.add(session);
+			else if (reason === OUTCOME_UNKNOWN) this.sessionOf.set(call, session);
 			// In the next event, because the client is busy with this answer.
 			world.after(0, () => {
-				if (command === CLOSE && reason === DONE) unknown.length = 0;
-				if (command === CLOSE && reason === OUTCOME_UNKNOWN) for (const write of unknown) this.abandoned.add(write);
 				if (sum.retries >= this.wanted) return;
 				if (command !== CLOSE && world.random.chance(CLOSE_PERMILLE))
 					end.begin(-1 - call, (its) => its.close(-1 - call));
