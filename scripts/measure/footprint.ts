@@ -24,6 +24,7 @@ const HEADER_BYTES = 8;
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
 /** Memory that must stay free for temporary data at start-up, when a snapshot is installed, and for console lines. */
 const CHUNK_RESERVE_BYTES = 6 * 1024;
+const RESERVE_SLOTS = 128;
 const BOARD_TIMEOUT_MS = 120_000;
 const COUNTED = ["Uint8Array", "Uint16Array", "Uint32Array", "Int32Array", "Float64Array", "ArrayBuffer"] as const;
 
@@ -91,7 +92,9 @@ async function onBoard(sealed: boolean): Promise<void> {
 			if (lines.length !== (boot === 1 ? 3 : 2)) throw new Error(`the board has no memory left:\n${board.output}`);
 			for (const line of lines) {
 				console.log(line);
-				const { chunkBytes } = JSON.parse(line) as { chunkBytes: number };
+				const { chunkBytes, slots } = JSON.parse(line) as { chunkBytes: number; slots: number };
+				if (memory.slots - slots < RESERVE_SLOTS)
+					throw new Error(`only ${memory.slots - slots} slots are left, and ${RESERVE_SLOTS} must be`);
 				leastLeft = Math.min(leastLeft, memory.chunkBytes - chunkBytes);
 			}
 		}

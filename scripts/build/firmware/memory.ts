@@ -27,8 +27,8 @@ export const POOLS_BYTES_MAX = 157_696;
 
 /** The memory of a board. */
 export const BOARD_MEMORY: EngineMemory = {
-	slots: 3_200,
-	chunkBytes: 98_304,
+	slots: 3_328,
+	chunkBytes: 96_256,
 	stackSlots: 512,
 	names: 64,
 };
@@ -37,10 +37,10 @@ export const BOARD_MEMORY: EngineMemory = {
 export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chunkBytes: 83_968 };
 
 /**
- * The same memory for a node with the cluster's key, which needs more objects. A smaller table of found properties makes
- * room for them.
+ * The same memory for a node with the cluster's key, which needs more of both pools. A smaller table of found properties
+ * makes room for that.
  */
-export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_456, foundRows: 512 };
+export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_456, chunkBytes: 98_304, foundRows: 512 };
 
 /** For tests and benchmarks that run several nodes at once: an emulated board has room for them, an ESP32 does not. */
 export const WIDE_MEMORY: EngineMemory = {
