@@ -34,6 +34,7 @@ function difference(id: number, before: Status, after: Status) {
 		slots: of("slotsAllocated"),
 		chunkBytes: of("chunkBytesAllocated"),
 		collections: of("collections"),
+		heapUsedBytes: after.heapUsedBytes,
 	};
 }
 
@@ -64,6 +65,7 @@ export async function expectNothingAllocated(boards: Boards, entries: number) {
 	const keepAlives = holder.kept - keptBefore;
 	for (const each of watchers) await each.close();
 	await holder.close();
+	await writers.remove();
 	// Each board tells about a sixth of the writes: two of twelve keys.
 	expect(events > entries / 2, `five boards to tell about a sixth of ${entries} writes`, `${events} events`);
 	expect(keepAlives > 0, "leases to be kept alive", "none was");

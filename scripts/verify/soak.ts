@@ -1,7 +1,10 @@
 /**
  * `npm run soak`: five boards serve clients for hours, while boards lose power, the network fails, clocks step and flash
- * is slow. Then every acknowledged write must be there, all states must be equal, and the boards must allocate nothing.
+ * is slow, torn or damaged. Then every acknowledged write must be there, and all states must be equal. The boards must
+ * allocate nothing, as in the first minute.
  */
+import { appendFileSync } from "node:fs";
+import { join } from "node:path";
 import { InvalidArgumentError } from "commander";
 import { PROFILE_M } from "../../core/limits";
 import { Random } from "../../sim/random";
@@ -11,24 +14,30 @@ import { pause } from "../cluster/expect";
 import { MEMBERS } from "../cluster/local-cluster";
 import { expectNothingAllocated } from "../measure/allocation";
 import { type Boards, withBoards } from "./boards/boards";
+import { FlashDamage } from "./boards/flash-damage";
 import { plural, runProgram, type Say, seconds } from "./boards/program";
 import { Watchers } from "./boards/watchers";
 import { Writers } from "./boards/writers";
 import { Chaos } from "./chaos";
+import { readVersion } from "./sim/evidence";
 
 interface Options {
 	readonly hours: number;
 	/** Decides which faults happen, and where; the boards' own timing varies. */
 	readonly seed: number;
+	/** Milliseconds that each writer waits after a write. */
+	readonly pause: number;
+	readonly evidence?: boolean;
 }
 
+const EVIDENCE = join(import.meta.dirname, "../../docs/evidence/soak.jsonl");
 const HOUR_MS = 3_600_000;
 const WRITERS = 4;
 const FAULT_MS_MIN = 1000;
 const FAULT_MS_MAX = 8000;
 const REPORT_EACH_MS = 60_000;
 const SLOW_ERASE_MS = 400;
-/** Entries for which the boards must allocate nothing, after all faults. */
+/** Entries for which the boards must allocate nothing, before and after all faults. */
 const CALM_ENTRIES = 2 * PROFILE_M.snapshotEvery;
 const SEED_MAX = 0xffffffff;
 
@@ -65,21 +74,23 @@ const FAULTS: {
 };
 
 /** Lets faults happen until the time is over. @returns how often each did */
-async function disturb(boards: Boards, endMs: number, seed: number, lookAt: () => void) {
+async function disturb(boards: Boards, writers: Writers, endMs: number, seed: number, lookAt: () => void) {
 	const random = new Random(seed);
 	const chaos = new Chaos(boards, seed);
-	const names = Object.keys(FAULTS);
-	const faults: { [name: string]: number } = { "power cut": 0 };
+	const tearing = new Chaos(boards, seed, true);
+	const flashes = new FlashDamage(boards, writers, random);
+	const names = [...Object.keys(FAULTS), "torn program", "damaged flash"];
+	const faults: { [name: string]: number } = {};
 	const wait = () => pause(random.between(FAULT_MS_MIN, FAULT_MS_MAX));
 	while (performance.now() < endMs) {
-		if (random.chance(500)) {
-			await chaos.round(true);
-			faults["power cut"]++;
-		} else {
+		const name = random.chance(500) ? "power cut" : names[random.below(names.length)];
+		faults[name] = (faults[name] ?? 0) + 1;
+		if (name === "power cut") await chaos.round(true);
+		else {
 			await chaos.end();
-			const name = names[random.below(names.length)];
-			await FAULTS[name](boards, MEMBERS[random.below(MEMBERS.length)], wait);
-			faults[name] = (faults[name] ?? 0) + 1;
+			if (name === "torn program") await tearing.round(false).then(() => tearing.end());
+			else if (name === "damaged flash") await flashes.round(faults[name]);
+			else await FAULTS[name](boards, MEMBERS[random.below(MEMBERS.length)], wait);
 		}
 		lookAt();
 	}
@@ -87,15 +98,20 @@ async function disturb(boards: Boards, endMs: number, seed: number, lookAt: () =
 	return faults;
 }
 
+/** @returns bytes of each board's heap that are in use, garbage included @throws Unmet if a board allocates while it works */
+async function calmHeaps(boards: Boards): Promise<number[]> {
+	return (await expectNothingAllocated(boards, CALM_ENTRIES)).boards.map(({ heapUsedBytes }) => heapUsedBytes);
+}
+
 /** @throws Unmet if a write is lost or was applied twice, states differ, a watch missed an event, or a board allocates */
-export async function soak(boards: Boards, { hours, seed }: Options, say: Say) {
+export async function soak(boards: Boards, { hours, pause: pauseMs, seed }: Options, say: Say) {
 	const startMs = performance.now();
-	await boards.leader(MEMBERS);
+	const firstHeapBytes = await calmHeaps(boards);
 	const writers = await Writers.open(boards, "soak", WRITERS);
 	const watchers = await Promise.all(MEMBERS.map((id) => Watchers.open(boards, id, ["soak0/0"])));
-	writers.start();
+	writers.start(pauseMs);
 	let toldMs = startMs;
-	const faults = await disturb(boards, startMs + hours * HOUR_MS, seed, () => {
+	const faults = await disturb(boards, writers, startMs + hours * HOUR_MS, seed, () => {
 		writers.check();
 		if (performance.now() - toldMs < REPORT_EACH_MS) return;
 		toldMs = performance.now();
@@ -111,9 +127,10 @@ export async function soak(boards: Boards, { hours, seed }: Options, say: Say) {
 	const { acknowledged, slowestMs } = writers;
 	const [unknown, reads] = [writers.sum((writer) => writer.unknown), writers.sum((writer) => writer.reads)];
 	await writers.close();
-	const calm = await expectNothingAllocated(boards, CALM_ENTRIES);
+	const lastHeapBytes = await calmHeaps(boards);
 	return {
 		seed,
+		pauseMs,
 		faults,
 		acknowledged,
 		unknown,
@@ -122,7 +139,8 @@ export async function soak(boards: Boards, { hours, seed }: Options, say: Say) {
 		elections: boards.consoles.elections,
 		snapshotsInstalled: boards.consoles.snapshotsInstalled,
 		slowestWriteMs: slowestMs,
-		calmEntries: calm.entries,
+		firstHeapBytes,
+		lastHeapBytes,
 		milliseconds: Math.round(performance.now() - startMs),
 	};
 }
@@ -133,9 +151,12 @@ if (isProgram(import.meta.filename)) {
 		"Runs five boards for hours under load and faults, and checks that nothing is lost.",
 	)
 		.requiredOption("--hours <h>", "how long, for example 2 or 0.1", hours)
+		.option("--pause <ms>", "how long each of the four writers waits after a write", integer(0, 1000), 0)
+		.option("--evidence", "append the report to docs/evidence/soak.jsonl")
 		.option("--seed <n>", "decides the faults", integer(0, SEED_MAX), Math.floor(Math.random() * SEED_MAX));
 	await runProgram<Options>(command, async (options, say) => {
 		say(`${options.hours} hours, seed ${options.seed}`);
+		const version = options.evidence ? readVersion() : undefined;
 		const report = await withBoards("soak", (boards) => soak(boards, options, say));
 		const faults = Object.entries(report.faults).map(([name, count]) => `${count} × ${name}`);
 		say(
@@ -144,7 +165,11 @@ if (isProgram(import.meta.filename)) {
 		say(
 			`Faults: ${faults.join(", ")}. ${plural(report.elections, "election")}, ${report.snapshotsInstalled} snapshots installed, the slowest write ${seconds(report.slowestWriteMs)}.`,
 		);
-		say(`All states are equal. For ${report.calmEntries} more entries, no board allocated anything.`);
+		say(`All states are equal. For ${CALM_ENTRIES} entries before and after, no board allocated anything.`);
+		say(
+			`Bytes of the heaps, garbage included: ${report.firstHeapBytes.join(" ")} before, ${report.lastHeapBytes.join(" ")} after.`,
+		);
+		if (version !== undefined) appendFileSync(EVIDENCE, `${JSON.stringify({ ...version, ...report })}\n`);
 		return report;
 	});
 }

@@ -52,6 +52,7 @@ export class LeaseHolder {
 		await this.#running;
 		const { leases } = await this.#client.leases();
 		expect(leases.length === this.#leases.length, `${this.#leases.length} leases to live`, `${leases.length}`);
+		for (const lease of this.#leases) await this.#client.revoke(lease);
 		this.#client.destroy();
 	}
 }

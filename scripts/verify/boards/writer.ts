@@ -4,7 +4,7 @@
  */
 import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons";
 import type { Answer, BalsaClient } from "../../../platform/node/client";
-import { expect } from "../../cluster/expect";
+import { expect, pause } from "../../cluster/expect";
 
 /** What a key must hold: its version counts the writes that were applied to it. */
 export interface KeyRecord {
@@ -57,10 +57,13 @@ export class Writer {
 		for (let done = 0; done < count; done++) await this.#putAndRead();
 	}
 
-	/** Writes and reads in this way until `stop`. @throws Unmet */
-	async run(): Promise<void> {
+	/** Writes and reads in this way until `stop`. @param pauseMs after each write @throws Unmet */
+	async run(pauseMs: number): Promise<void> {
 		this.#isStopped = false;
-		while (!this.#isStopped) await this.#putAndRead();
+		while (!this.#isStopped) {
+			await this.#putAndRead();
+			if (pauseMs > 0) await pause(pauseMs);
+		}
 	}
 
 	stop(): void {
@@ -93,6 +96,12 @@ export class Writer {
 	async close(): Promise<void> {
 		this.stop();
 		await this.#client.closeSession();
+	}
+
+	/** Deletes the writer's keys and closes its session. */
+	async remove(): Promise<void> {
+		for (const key of this.#keys) await this.#client.delete(key);
+		await this.close();
 	}
 
 	async #putAndRead(): Promise<void> {

@@ -71,9 +71,11 @@ export class Writers {
 		return performance.now() - startMs;
 	}
 
-	/** Lets all of them write and read until `stop`. */
-	start(): void {
-		this.#running = Promise.all(this.#all.map((writer) => writer.run())).catch((error) => (this.#failure ??= error));
+	/** Lets all of them write and read until `stop`. @param pauseMs of each writer after each write */
+	start(pauseMs = 0): void {
+		this.#running = Promise.all(this.#all.map((writer) => writer.run(pauseMs))).catch(
+			(error) => (this.#failure ??= error),
+		);
 	}
 
 	/** @throws Unmet if a running writer found an error */
@@ -91,6 +93,11 @@ export class Writers {
 	/** Closes their sessions. */
 	async close(): Promise<void> {
 		await Promise.all(this.#all.map((writer) => writer.close()));
+	}
+
+	/** Deletes their keys and closes their sessions. */
+	async remove(): Promise<void> {
+		await Promise.all(this.#all.map((writer) => writer.remove()));
 	}
 
 	/** Waits until each of them has `more` writes acknowledged. @throws Unmet */
