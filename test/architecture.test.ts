@@ -88,7 +88,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"platform/node/": ["core/", "node:"],
 	"platform/qemu/": ["core/"],
 	"platform/moddable/": ["core/", "embedded:", "timer"],
-	"firmware/": ["core/", "platform/", "mc/", "timer"],
+	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],
 	"sim/": ["core/"],
 };
 

@@ -4,11 +4,11 @@
  */
 import config from "mc/config";
 import Timer from "timer";
+import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
 import { statusName } from "../../core/journal/status";
 import { PROFILE_M } from "../../core/limits";
-import { fingerprintText, firstFingerprint, formatNode, joiningConfiguration } from "../../core/replica/format";
 import { Replica } from "../../core/replica/replica";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
@@ -16,13 +16,12 @@ import { DeviceFlash } from "../../platform/moddable/flash";
 import { DeviceGauges } from "../../platform/moddable/gauges";
 import {
 	consoleFlush,
-	consoleOpen,
-	consoleRead,
-	consoleWrite,
 	freeBytes,
 	heapBytes,
 	heapUsedBytes,
 	macAddress,
+	milliseconds,
+	multicastJoin,
 	random32,
 	resetReason,
 	restart,
@@ -33,44 +32,29 @@ import { Station } from "../../platform/moddable/station";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { ConsoleTrace } from "../events";
 import type { Actions } from "./console";
-import { Console } from "./console";
 import { CALM_MS, Crashes } from "./crashes";
+import { Discovery } from "./discovery";
 import { firstBoot } from "./first-boot";
+import { checkNew, formatJoiner, formatMember } from "./format";
 import { heardLine } from "./heard";
-import {
-	DEFAULT_PORT,
-	drawCluster,
-	formatCluster,
-	formatMac,
-	initialConfiguration,
-	ownMember,
-	parseIdentity,
-	parseJoiner,
-	parseMac,
-	parsePort,
-	warningOf,
-} from "./identity";
+import { drawCluster, formatCluster, formatMac, parseMac } from "./identity";
 import { journalOwner } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
-import { LineReader } from "./line";
+import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
+import { Serial } from "./serial";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
+import { sendSyslog } from "./syslog";
+import { messageOf } from "./text";
 
-/** How often the board fetches typed characters. The UART's buffer of 1,024 bytes fills in 89 ms at the earliest. */
-const CONSOLE_MS = 20;
-const CONSOLE_BYTES = 64;
+/** How often the board looks at console, button and mDNS. The UART's buffer of 1,024 bytes fills in 89 ms at the earliest. */
+const STEP_MS = 20;
 /** The longest sleep of the replica. One turn a minute costs nothing. */
 const TURN_MS_MAX = 60_000;
 
 interface Globals {
 	/** XS calls it before it restarts the board, with the reason and the thrown value. */
 	abort?: (reason: string, thrown: unknown) => void;
-	/** The debugger's output, in debug builds. */
-	trace?: (text: string) => void;
-}
-
-function messageOf(error: unknown): string {
-	return error instanceof Error ? error.message : String(error);
 }
 
 function freeLine(): string {
@@ -78,40 +62,51 @@ function freeLine(): string {
 }
 
 export class Board implements Actions {
-	private readonly store = new DeviceTextStore();
-	private readonly settings = new Settings(this.store);
-	private readonly crashes = new Crashes(this.store, resetReason());
-	private readonly typed = new Uint8Array(CONSOLE_BYTES);
-	private readonly mac: string;
-	private readonly hasConsole: boolean;
-	private readonly lines: LineReader;
+	readonly settings: Settings;
+	readonly mac: string;
+	station: Station | null = null;
+	private readonly crashes: Crashes;
+	private readonly serial = new Serial(this);
+	private readonly discovery = new Discovery(this);
+	private panel: Panel | null = null;
+	/** The address that the last step saw. */
+	private lastAddress = "";
 	private openedFlash: DeviceFlash | null = null;
 	/** The node's state, as `show` prints it. */
 	private state = "starting";
-	private station: Station | null = null;
 	private network: DeviceNetwork | null = null;
 	private node: Replica | null = null;
 	private turnTimer: Timer | null = null;
 	private isAborting = false;
-	/** Lines for which the console had no room. */
-	private linesLost = 0;
 
 	constructor() {
 		const mac = new Uint8Array(6);
 		macAddress(mac);
 		this.mac = formatMac(mac);
-		this.hasConsole = consoleOpen();
-		const console = new Console(this, (line) => this.print(line));
-		this.lines = new LineReader(
-			(line) => console.execute(line),
-			(text) => consoleWrite(text),
-		);
+		// Before the store opens, which fails if another firmware has left its own there.
+		(globalThis as Globals).abort = (reason, thrown) => this.onAbort(reason, thrown);
+		const store = new DeviceTextStore();
+		this.settings = new Settings(store);
+		this.crashes = new Crashes(store, resetReason());
+	}
+
+	get address(): string {
+		return this.station?.joinedAddress ?? "";
+	}
+
+	get leader(): number {
+		const raft = this.node?.member?.raft;
+		return raft === undefined || raft.leader === NOBODY ? 0 : raft.slots.ids[raft.leader];
 	}
 
 	start(): void {
-		(globalThis as Globals).abort = (reason, thrown) => this.onAbort(reason, thrown);
 		this.print(`balsa on ${this.mac}, started by ${this.crashes.reason}; try help`);
-		if (this.hasConsole) Timer.set(() => this.readConsole(), CONSOLE_MS, CONSOLE_MS);
+		try {
+			this.panel = new Panel(config);
+		} catch (error) {
+			this.print(`no LED and no button: ${messageOf(error)}`);
+		}
+		Timer.set(() => this.step(), STEP_MS, STEP_MS);
 		const { count, pauseMs } = this.crashes;
 		if (pauseMs > 0) {
 			this.state = `pauses for ${pauseMs / 1000} s after ${count} crashes in a row; \`restart\` tries at once`;
@@ -140,9 +135,9 @@ export class Board implements Actions {
 
 	private startNode(): void {
 		continueRecovery(this.settings, this.flash, PROFILE_M, this.mac);
-		const admission = this.settings.admit(this.journalOf(), this.mac);
+		const admission = this.settings.adoption ?? this.settings.admit(this.journalOf(), this.mac);
 		if (admission !== ADMITTED && admission !== NEW_BOARD) throw new Error(admissionName(admission));
-		this.network = new DeviceNetwork(this.settings.port || DEFAULT_PORT, () => this.turn());
+		this.network = new DeviceNetwork(this.settings.port, () => this.turn());
 		const trace = new ConsoleTrace((line) => this.print(line));
 		this.node = new Replica(
 			{
@@ -176,7 +171,35 @@ export class Board implements Actions {
 		Timer.schedule(this.turnTimer, waitMs, TURN_MS_MAX);
 	}
 
-	private get flash(): DeviceFlash {
+	/** Does all that the board does besides the node's turns. In steady state it allocates nothing. */
+	private step(): void {
+		const nowMs = milliseconds();
+		this.serial.step(nowMs);
+		if (this.panel?.wasHeld(nowMs)) {
+			this.print("the button was held: the board forgets its network, and keeps its journal");
+			this.setNetwork("", "");
+			this.setFixedAddress("");
+			this.restart();
+		}
+		const { address, leader } = this;
+		if (address !== this.lastAddress) this.onAddress(address);
+		const member = this.node?.member ?? null;
+		if (member === null) return this.panel?.show(LIGHT_NO_NODE, nowMs);
+		if (address !== "") this.discovery.step(member, nowMs);
+		if (leader === 0) this.panel?.show(LIGHT_NO_LEADER, nowMs);
+		else this.panel?.show(leader === member.journal.id ? LIGHT_LEADER : LIGHT_FOLLOWER, nowMs);
+	}
+
+	private onAddress(address: string): void {
+		this.lastAddress = address;
+		if (address === "") return this.print("left the network");
+		if (!multicastJoin()) this.print("mDNS does not work: lwIP refuses its socket or its group");
+		this.discovery.isAnnouncing = true;
+		// The syslog server has missed all earlier lines.
+		this.print(`joined the network as ${address}; started by ${this.crashes.reason}; node ${this.state}`);
+	}
+
+	get flash(): DeviceFlash {
 		this.openedFlash ??= new DeviceFlash();
 		return this.openedFlash;
 	}
@@ -217,19 +240,26 @@ export class Board implements Actions {
 			`board      ${this.mac}, started by ${this.crashes.reason}, ${this.crashes.count} crashes in a row before`,
 			`network    ${this.settings.ssid || "none"}, connection ${radio?.connection ?? 0}, address ${radio?.address || "none"}`,
 			`           failed attempts ${radio?.reconnector.failures ?? 0}, losses ${radio?.reconnector.losses ?? 0}`,
-			`port       ${this.settings.port || DEFAULT_PORT}`,
+			`port       ${this.settings.port}`,
 			`journal    ${this.journalLine()}`,
 			`node       ${this.state}`,
 			`memory     ${heapUsedBytes()} of ${heapBytes()} bytes of XS`,
 			`free       ${freeLine()}`,
 			`heard      ${this.node === null ? "nobody: no node runs" : heardLine(this.node)}`,
 			`datagrams  ${this.network?.losses() ?? "none"}`,
-			`console    ${this.linesLost} lines lost`,
+			`console    ${this.serial.linesLost} lines lost`,
+			`syslog     ${this.settings.syslog || "off"}`,
 		];
 	}
 
 	setNetwork(ssid: string, password: string): void {
 		this.settings.setNetwork(ssid, password);
+		this.station?.join(ssid, password);
+	}
+
+	setSyslog(server: string): void {
+		this.settings.setSyslog(server);
+		this.print(`syslog ${server || "off"}`);
 	}
 
 	setFixedAddress(text: string): void {
@@ -243,36 +273,17 @@ export class Board implements Actions {
 		this.node = null;
 		this.state = "stopped: its journal was wiped";
 		for (let place = 0; place < flash.size; place += flash.sectorSize) flash.erase(place);
+		this.settings.abandonAdoption();
 		return "the journal is blank; next: `format` or `join`";
 	}
 
 	format(cluster: string, node: string, members: string, secrets: Secrets = []): string {
-		if (this.journalOf() !== null) throw new Error("the journal is not blank");
-		if (this.settings.admit(null, this.mac) !== NEW_BOARD)
-			throw new Error(
-				"this board was a member and lost its journal, so it needs a new incarnation. Use `join`, see docs/members.md",
-			);
-		const identity = parseIdentity(cluster === "new" ? drawCluster(random32) : cluster, node, members, this.mac);
-		const own = ownMember(identity);
-		const owner = { ...identity, incarnation: own.incarnation };
-		const configuration = initialConfiguration(identity, PROFILE_M.members);
-		formatNode(this.flash, PROFILE_M, owner, configuration, 0, secrets);
-		this.settings.setPort(own.port);
-		this.settings.bind(owner, this.mac);
-		const first = `members ${fingerprintText(firstFingerprint(configuration))}, the same on all boards`;
-		return `node ${own.id} of cluster ${formatCluster(identity)}; ${first}; ${keysLine(this.flash)}; restart to begin${warningOf(configuration)}`;
+		checkNew(this);
+		return formatMember(this, cluster === "new" ? drawCluster(random32) : cluster, node, members, secrets);
 	}
 
 	join(cluster: string, node: string, port: string): string {
-		if (this.journalOf() !== null) throw new Error("the journal is not blank");
-		const identity = parseJoiner(cluster, node);
-		const ownPort = port === "" ? DEFAULT_PORT : parsePort(port);
-		if (this.settings.admit(null, this.mac) !== NEW_BOARD && !this.settings.isLaterIncarnation(identity))
-			throw new Error("this board lost its journal, so it needs a later incarnation: join CLUSTER ID.INCARNATION");
-		formatNode(this.flash, PROFILE_M, identity, joiningConfiguration(identity));
-		this.settings.setPort(ownPort);
-		this.settings.bind(identity, this.mac);
-		return `node ${identity.id}.${identity.incarnation} waits to be added to cluster ${formatCluster(identity)}; restart to begin`;
+		return formatJoiner(this, cluster, node, port);
 	}
 
 	setKey(key: string): string {
@@ -326,17 +337,15 @@ export class Board implements Actions {
 		restart();
 	}
 
-	private readConsole(): void {
-		let count: number;
-		do {
-			count = consoleRead(this.typed);
-			for (let i = 0; i < count; i++) this.lines.push(this.typed[i]);
-		} while (count === CONSOLE_BYTES);
+	restartSoon(): void {
+		Timer.set(() => this.restart(), 0);
 	}
 
+	/** Prints an event, and sends it to the syslog server. Answers of the console do not come here. */
 	private print(line: string): void {
-		if (!this.hasConsole) (globalThis as Globals).trace?.(`${line}\n`);
-		else if (!consoleWrite(`${line}\r\n`)) this.linesLost++;
+		this.serial.print(line);
+		const server = this.lastAddress === "" ? "" : this.settings.syslog;
+		if (server !== "") sendSyslog(server, this.mac, line);
 	}
 
 	/** Prints why XS stops: an uncaught exception, or no memory left. XS restarts the board when this returns. */

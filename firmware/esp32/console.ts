@@ -1,6 +1,8 @@
 /** The commands of a board's serial console. `Actions` does the work on the board. */
-import { parseAddress } from "./identity";
-import { byteLength, words } from "./line";
+import { parseAddress, parseEndpoint } from "./identity";
+import { words } from "./line";
+import { checkNetwork } from "./settings";
+import { messageOf } from "./text";
 
 /** Each action may throw an Error, and the console shows its message. */
 export interface Actions {
@@ -9,6 +11,8 @@ export interface Actions {
 	setNetwork(ssid: string, password: string): void;
 	/** @param text as `Settings.fixedAddress` */
 	setFixedAddress(text: string): void;
+	/** @param server as `Settings.syslog` */
+	setSyslog(server: string): void;
 	/** @param mac of this board, typed as a confirmation */
 	wipe(mac: string): string;
 	/** @returns a line that says what was done */
@@ -30,6 +34,7 @@ const HELP: readonly string[] = Object.freeze([
 	"show                            the state of this board",
 	'wifi SSID [PASSWORD]            the network to join; "quotes" around spaces',
 	"ip ADDRESS MASK GATEWAY         a fixed address; `ip dhcp` asks the router again",
+	"syslog ADDRESS[:PORT]           sends events there too; `syslog off` ends it",
 	"format CLUSTER NODE MEMBER...   makes a blank board node NODE of a cluster",
 	"    CLUSTER  16 hexadecimal digits, the same on every board; `new` draws them",
 	"    NODE     its id, 1 to 255, or `auto`: the member with this board's MAC",
@@ -59,7 +64,7 @@ export class Console {
 			const [command, ...rest] = words(line);
 			this.run(command, rest);
 		} catch (error) {
-			this.print(`refused: ${error instanceof Error ? error.message : String(error)}`);
+			this.print(`refused: ${messageOf(error)}`);
 		}
 	}
 
@@ -73,7 +78,14 @@ export class Console {
 				return;
 			case "wifi":
 				if (rest.length < 1 || rest.length > 2) throw new Error("wifi SSID [PASSWORD]");
-				this.setNetwork(rest[0], rest[1] ?? "");
+				checkNetwork(rest[0], rest[1] ?? "");
+				this.actions.setNetwork(rest[0], rest[1] ?? "");
+				this.print("kept; the board joins it now");
+				return;
+			case "syslog":
+				if (rest.length !== 1) throw new Error("syslog ADDRESS[:PORT], or syslog off");
+				if (rest[0] !== "off") parseEndpoint(rest[0]);
+				this.actions.setSyslog(rest[0] === "off" ? "" : rest[0]);
 				return;
 			case "ip":
 				this.setAddress(rest);
@@ -126,15 +138,5 @@ export class Console {
 		}
 		this.actions.setFixedAddress(isFixed ? rest.join(" ") : "");
 		this.print("kept; restart to use it");
-	}
-
-	/** Lengths of IEEE 802.11 and WPA2: an SSID has 1 to 32 bytes, a passphrase 8 to 63, a key 64 digits. */
-	private setNetwork(ssid: string, password: string): void {
-		if (ssid === "" || byteLength(ssid) > 32) throw new Error("an SSID has 1 to 32 bytes");
-		const bytes = byteLength(password);
-		if (bytes > 0 && (bytes < 8 || bytes > 63) && !/^[0-9a-fA-F]{64}$/.test(password))
-			throw new Error("a password has 8 to 63 bytes, or 64 hexadecimal digits");
-		this.actions.setNetwork(ssid, password);
-		this.print("kept; restart to join");
 	}
 }

@@ -63,18 +63,22 @@ export function formatMac(bytes: Uint8Array): string {
 	return digits;
 }
 
+/** Reads ADDRESS[:PORT]. */
+export function parseEndpoint(text: string, defaultPort = DEFAULT_PORT): { address: number; port: number } {
+	const [address, port, ...rest] = text.split(":");
+	if (rest.length > 0) throw new BadIdentity(`not ADDRESS:PORT: ${text}`);
+	return { address: parseAddress(address), port: port === undefined ? defaultPort : parsePort(port) };
+}
+
 /** Reads ID[.INCARNATION]=ADDRESS[:PORT][/MAC]. */
 function parseMember(text: string): Member {
 	const equals = text.indexOf("=");
 	if (equals < 0) throw new BadIdentity(`not ID=ADDRESS: ${text}`);
 	const place = text.slice(equals + 1);
 	const slash = place.indexOf("/");
-	const [address, port, ...rest] = (slash < 0 ? place : place.slice(0, slash)).split(":");
-	if (rest.length > 0) throw new BadIdentity(`not ADDRESS:PORT: ${text}`);
 	return {
 		...parseIncarnation(text.slice(0, equals)),
-		address: parseAddress(address),
-		port: port === undefined ? DEFAULT_PORT : parsePort(port),
+		...parseEndpoint(slash < 0 ? place : place.slice(0, slash)),
 		mac: slash < 0 ? "" : parseMac(place.slice(slash + 1)),
 	};
 }

@@ -22,7 +22,7 @@ export function parseKey(text: string): Secret {
 }
 
 /** @returns the key's id, and 16 bits by which a person can tell whether two boards have the same key */
-function keyName({ bytes, id }: Secret): string {
+export function keyName({ bytes, id }: Secret): string {
 	return `key ${id}, check ${(crc32c(0, bytes, 0, SECRET_BYTES) >>> 16).toString(16).padStart(4, "0")}`;
 }
 

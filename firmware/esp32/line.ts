@@ -1,4 +1,6 @@
 /** Turns the bytes of a serial line into lines of text, with echo and backspace for the person at the terminal. */
+import { CHECKED } from "./checked-line";
+import { decode } from "./text";
 
 /** Most bytes of a line. A list of 15 members with ports and MAC addresses fits. */
 export const LINE_BYTES_MAX = 768;
@@ -47,10 +49,17 @@ export class LineReader {
 		else this.add(byte);
 	}
 
+	/** Forgets the line so far. */
+	discard(): void {
+		if (this.text !== "") this.echo("\r\n");
+		this.text = this.problem = "";
+	}
+
 	private add(byte: number): void {
 		const character = String.fromCharCode(byte);
-		// One column for each character, so that backspace takes back the right one.
-		if (!isContinuation(byte)) this.echo(isSecret(this.text) ? "*" : byte > DELETE ? "?" : character);
+		// One column for each character, so that backspace takes back the right one. A program needs no echo.
+		if (!isContinuation(byte) && !this.text.startsWith(CHECKED))
+			this.echo(isSecret(this.text) ? "*" : byte > DELETE ? "?" : character);
 		this.text += character;
 	}
 
@@ -71,22 +80,13 @@ export class LineReader {
 	}
 }
 
-/** @returns the text that bytes of UTF-8 stand for */
-function decode(bytes: readonly number[]): string {
-	try {
-		return decodeURIComponent(bytes.map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join(""));
-	} catch {
-		throw new Error("the line is not UTF-8");
-	}
-}
-
 /**
  * Splits a line into words. "Double quotes" around a word keep its spaces. \" is a quote, \\ a backslash, and \xHH a byte.
  * @param line one character for each byte of UTF-8
  * @throws Error if a byte would be lost or guessed
  */
 export function words(line: string): string[] {
-	const found: number[][] = [];
+	const found: string[] = [];
 	let isBetween = true;
 	let isQuoted = false;
 	for (let at = 0; at < line.length; at++) {
@@ -94,8 +94,8 @@ export function words(line: string): string[] {
 		const begins = isBetween;
 		isBetween = !isQuoted && (character === " " || character === "\t");
 		if (isBetween) continue;
-		if (begins) found.push([]);
-		const word = found[found.length - 1];
+		if (begins) found.push("");
+		const last = found.length - 1;
 		if (character === '"') {
 			const isAtEdge = isQuoted ? " \t".includes(line.charAt(at + 1)) : begins;
 			if (!isAtEdge) throw new Error('write a quote inside a word as \\"');
@@ -103,15 +103,10 @@ export function words(line: string): string[] {
 		} else if (character === "\\") {
 			const [escaped] = /^(["\\]|x(?!00)[0-9a-fA-F]{2})/.exec(line.slice(at + 1, at + 4)) ?? [];
 			if (escaped === undefined) throw new Error('a backslash begins \\\\, \\" or \\x01 to \\xff');
-			word.push(escaped.length === 1 ? escaped.charCodeAt(0) : Number.parseInt(escaped.slice(1), 16));
+			found[last] += escaped.length === 1 ? escaped : String.fromCharCode(Number.parseInt(escaped.slice(1), 16));
 			at += escaped.length;
-		} else word.push(line.charCodeAt(at));
+		} else found[last] += character;
 	}
 	if (isQuoted) throw new Error("a quote is not closed");
 	return found.map(decode);
-}
-
-/** @returns the bytes of a text in UTF-8 */
-export function byteLength(text: string): number {
-	return encodeURIComponent(text).replace(/%../g, "%").length;
 }

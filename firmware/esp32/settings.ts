@@ -3,7 +3,8 @@
  * and this board. A copied flash image does not carry the bond with it.
  */
 import type { Identity } from "../../core/journal/identity";
-import { formatCluster, parseJoiner } from "./identity";
+import { DEFAULT_PORT, formatCluster, parseJoiner } from "./identity";
+import { byteLength } from "./text";
 
 /** Stores texts by key. A key without a text gives "". Keys have at most 15 characters (ESP-IDF, NVS). */
 export interface TextStore {
@@ -18,6 +19,8 @@ const PORT = "port";
 const MAC = "mac";
 const IDENTITY = "identity";
 const RECOVERY = "recovery";
+const ADOPTION = "adoption";
+const SYSLOG = "syslog";
 
 // Results of `Settings.admit`: whether this board may run the node in its flash.
 
@@ -33,6 +36,10 @@ export const JOURNAL_LOST = 3;
 export const NOT_BOUND = 4;
 /** The bond names another node than the journal. */
 export const OTHER_IDENTITY = 5;
+/** `balsa adopt` has begun to format this board, and has not finished. */
+export const PREPARING = 6;
+/** `balsa adopt` has formatted this board, but perhaps not the others. */
+export const PREPARED = 7;
 
 const NAMES: readonly string[] = Object.freeze([
 	"ADMITTED",
@@ -41,10 +48,20 @@ const NAMES: readonly string[] = Object.freeze([
 	"JOURNAL_LOST",
 	"NOT_BOUND",
 	"OTHER_IDENTITY",
+	"PREPARING",
+	"PREPARED",
 ]);
 
 export function admissionName(admission: number): string {
 	return NAMES[admission] ?? "UNKNOWN_ADMISSION";
+}
+
+/** @throws Error unless the lengths are those of IEEE 802.11 and WPA2 */
+export function checkNetwork(ssid: string, password: string): void {
+	if (ssid === "" || byteLength(ssid) > 32) throw new Error("an SSID has 1 to 32 bytes");
+	const bytes = byteLength(password);
+	if (bytes > 0 && (bytes < 8 || bytes > 63) && !/^[0-9a-fA-F]{64}$/.test(password))
+		throw new Error("a password has 8 to 63 bytes, or 64 hexadecimal digits");
 }
 
 /** A recovery by force whose first step is done (core/replica/recover.ts). */
@@ -83,14 +100,39 @@ export class Settings {
 		this.store.write(ADDRESS, text);
 	}
 
-	/** UDP port of this node; 0 when none was set. */
+	/** UDP port of this node. */
 	get port(): number {
 		const port = Number(this.store.read(PORT));
-		return Number.isInteger(port) && port >= 1 && port <= 65535 ? port : 0;
+		return Number.isInteger(port) && port >= 1 && port <= 65535 ? port : DEFAULT_PORT;
 	}
 
 	setPort(port: number): void {
 		this.store.write(PORT, String(port));
+	}
+
+	/** ADDRESS[:PORT] of the syslog server, or "". */
+	get syslog(): string {
+		return this.store.read(SYSLOG);
+	}
+
+	setSyslog(server: string): void {
+		this.store.write(SYSLOG, server);
+	}
+
+	/** PREPARING or PREPARED until `balsa adopt` commits (adoption.ts); else null. */
+	get adoption(): number | null {
+		const name = this.store.read(ADOPTION);
+		return name === "" ? null : NAMES.indexOf(name);
+	}
+
+	setAdoption(adoption: number | null): void {
+		this.store.write(ADOPTION, adoption === null ? "" : NAMES[adoption]);
+	}
+
+	/** Removes the bond of a node that never ran. Call it when the journal is blank again. */
+	abandonAdoption(): void {
+		if (this.adoption === null) return;
+		for (const key of [IDENTITY, MAC, ADOPTION]) this.store.write(key, "");
 	}
 
 	/** The recovery that must be finished before a node runs, or null. */
@@ -124,6 +166,8 @@ export class Settings {
 	 * @returns ADMITTED, or the reason why the node must not start
 	 */
 	admit(journal: Identity | null, mac: string): number {
+		const { adoption } = this;
+		if (adoption !== null) return adoption;
 		const bond = this.store.read(IDENTITY);
 		const bound = this.store.read(MAC);
 		if (journal === null) return bond === "" && bound === "" ? NEW_BOARD : JOURNAL_LOST;

@@ -66,6 +66,13 @@ export class Reconnector {
 		return Math.max(1, this.dueMs - nowMs);
 	}
 
+	/** Leaves the network. The pause lets the radio's late events pass before the next attempt. */
+	leave(nowMs: number): void {
+		if (this.radio.connection > IDLE) this.radio.disconnect();
+		this.failures = 0;
+		this.pause(nowMs, 0);
+	}
+
 	private pause(nowMs: number, failures: number): void {
 		this.state = PAUSING;
 		this.dueMs = nowMs + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(failures, 5));

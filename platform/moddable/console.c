@@ -101,6 +101,17 @@ void xs_balsa_consoleWrite(xsMachine *the)
 	xsmcSetBoolean(xsResult, isWritten != 0);
 }
 
+/* consoleWriteBytes(bytes): as consoleWrite, for bytes that are no text */
+void xs_balsa_consoleWriteBytes(xsMachine *the)
+{
+	void *source = NULL;
+	xsUnsignedValue size = 0;
+
+	(void)xsmcGetBufferReadable(xsArg(0), &source, &size);
+	if (gIsOpen)
+		(void)portWrite(source, size);
+}
+
 /* consoleFlush(): before a restart, waits a moment until the output has left */
 void xs_balsa_consoleFlush(xsMachine *the)
 {

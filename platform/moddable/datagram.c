@@ -11,17 +11,11 @@
 #include "xsHost.h"
 #include "mc.xs.h"
 
-#include "lwip/pbuf.h"
-#include "lwip/priv/tcpip_priv.h"
-#include "lwip/udp.h"
-
 #include "../native/gate.h"
 #include "../native/throttle.h"
 #include "gauges.h"
-#include "ring.h"
+#include "udp-socket.h"
 
-/* 1,500 - 20 (IPv4) - 8 (UDP): the longest frame. */
-#define DATAGRAM_BYTES 1472U
 /* Room for eight of the longest datagrams or some 150 heartbeats; and for two or some 35. */
 #define KNOWN_RING_BYTES 16384U
 #define STRANGERS_RING_BYTES 4096U
@@ -91,16 +85,13 @@ static int judge(const struct pbuf *packet)
  */
 static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet, const ip_addr_t *address, u16_t port)
 {
-	struct RingDatagram datagram;
+	struct RingDatagram datagram = socketDescribe(packet, address, port);
 	struct Ring *ring;
 	uint32_t reserve;
 	int isOdd, verdict;
 
 	(void)argument;
 	(void)socket;
-	datagram.length = packet->tot_len;
-	datagram.port = port;
-	datagram.address = lwip_ntohl(ip_2_ip4(address)->addr);
 	verdict = throttleAdmits(&gUDP.throttle, datagram.address, port, sys_now()) ? judge(packet) : GATE_THROTTLED;
 	reserve = GATE_KNOWN == verdict && 0 == pbuf_get_at(packet, GATE_SENDER_AT) ? MEMBERS_BYTES : 0;
 	ring = GATE_STRANGER == verdict ? &gUDP.strangers : &gUDP.known;
@@ -115,13 +106,7 @@ static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet
 		pbuf_free(packet);
 		return;
 	}
-	ringPutHeader(ring, &datagram);
-	uint32_t offset = 0;
-	for (struct pbuf *piece = packet; NULL != piece && offset < datagram.length; piece = piece->next) {
-		ringPutPiece(ring, offset, piece->payload, piece->len);
-		offset += piece->len;
-	}
-	ringPublish(ring, datagram.length);
+	socketQueue(ring, &datagram, packet);
 	pbuf_free(packet);
 
 	/*
@@ -143,19 +128,8 @@ struct OpenCall {
 
 static err_t openOnStack(struct tcpip_api_call_data *data)
 {
-	struct OpenCall *call = (struct OpenCall *)data;
-	struct udp_pcb *socket = udp_new_ip_type(IPADDR_TYPE_V4);
-
-	if (NULL == socket)
-		return ERR_MEM;
-	err_t error = udp_bind(socket, IP4_ADDR_ANY, call->port);
-	if (ERR_OK != error) {
-		udp_remove(socket);
-		return error;
-	}
-	gUDP.socket = socket;
-	udp_recv(socket, received, NULL);
-	return ERR_OK;
+	gUDP.socket = socketOpen(((struct OpenCall *)data)->port, received);
+	return NULL == gUDP.socket ? ERR_USE : ERR_OK;
 }
 
 /* datagramOpen(port, onReadable) */
@@ -274,54 +248,10 @@ void xs_balsa_datagramPort(xsMachine *the)
 	xsmcSetInteger(xsResult, gUDP.last.port);
 }
 
-struct SendCall {
-	struct tcpip_api_call_data call;
-	const void *data;
-	uint32_t address;
-	uint16_t port;
-	uint16_t length;
-};
-
-/* The SDK's udp_sendto_safe writes through a null pointer when the stack is out of memory. */
-static err_t sendOnStack(struct tcpip_api_call_data *data)
-{
-	struct SendCall *call = (struct SendCall *)data;
-	struct pbuf *packet = pbuf_alloc(PBUF_TRANSPORT, call->length, PBUF_RAM);
-	ip_addr_t address;
-
-	if (NULL == packet)
-		return ERR_MEM;
-	ip_addr_set_ip4_u32_val(address, lwip_htonl(call->address));
-	err_t error = pbuf_take(packet, call->data, call->length);
-	if (ERR_OK == error)
-		error = udp_sendto(gUDP.socket, packet, &address, call->port);
-	pbuf_free(packet);
-	return error;
-}
-
-/*
- * datagramSend(address, port, buffer, length). The script's thread waits until lwIP has copied the bytes, so they cannot
- * move meanwhile.
- */
+/* datagramSend(address, port, buffer, length) */
 void xs_balsa_datagramSend(xsMachine *the)
 {
-	struct SendCall call = {0};
-	void *source = NULL;
-	xsUnsignedValue size = 0;
-	uint32_t address = xsmcToUnsigned(xsArg(0));
-	xsIntegerValue port = xsmcToInteger(xsArg(1));
-	xsIntegerValue length = xsmcToInteger(xsArg(3));
-
-	(void)xsmcGetBufferReadable(xsArg(2), &source, &size);
-	if (length < 1 || (uint32_t)length > DATAGRAM_BYTES || (uint32_t)length > size)
-		xsRangeError("outside the bytes");
-	if (port < 1 || port > 65535)
-		xsRangeError("invalid port");
-	call.data = source;
-	call.address = address;
-	call.port = (uint16_t)port;
-	call.length = (uint16_t)length;
-	if (NULL == gUDP.socket || 0 == port || ERR_OK != tcpip_api_call(sendOnStack, &call.call))
+	if (!socketSend(the, gUDP.socket))
 		countDrop(NOT_SENT);
 }
 

@@ -64,6 +64,11 @@ void xs_balsa_keepRadioAwake(xsMachine *the)
 	xsmcSetBoolean(xsResult, ESP_OK == esp_wifi_set_ps(WIFI_PS_NONE));
 }
 
+void xs_balsa_chipName(xsMachine *the)
+{
+	xsmcSetString(xsResult, CONFIG_IDF_TARGET);
+}
+
 void xs_balsa_restart(xsMachine *the)
 {
 	(void)the;

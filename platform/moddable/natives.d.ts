@@ -1,4 +1,4 @@
-/** The natives of an ESP32, in C beside this file. None allocates on the XS heap. */
+/** The natives of an ESP32, in C beside this file. Only those that return a string or a buffer allocate on the XS heap. */
 
 /** @returns milliseconds since boot, light sleep included */
 export function milliseconds(): number;
@@ -8,6 +8,8 @@ export function random32(): number;
 export function macAddress(target: Uint8Array): void;
 /** Turns modem sleep off. Call it when Wi-Fi has started. @returns false if the radio refuses */
 export function keepRadioAwake(): boolean;
+/** @returns the chip as ESP-IDF names it, for example "esp32c3" */
+export function chipName(): string;
 export function restart(): void;
 /** @returns why the chip started: `esp_reset_reason_t` of ESP-IDF */
 export function resetReason(): number;
@@ -24,6 +26,7 @@ export function consoleOpen(): boolean;
 export function consoleRead(target: Uint8Array): number;
 /** @returns false when the output has no room for the whole text; then nothing was written */
 export function consoleWrite(text: string): boolean;
+export function consoleWriteBytes(bytes: Uint8Array): void;
 /** Waits at most 200 ms until the output has left. */
 export function consoleFlush(): void;
 
@@ -34,7 +37,16 @@ export function partitionRead(offset: number, target: Uint8Array, targetOffset: 
 export function partitionProgram(offset: number, source: Uint8Array, sourceOffset: number, length: number): void;
 export function partitionErase(offset: number): void;
 
-/** Opens the device's one socket. `onReadable` is called when datagrams wait, once for all of them. */
+/** Opens the socket of multicast DNS, and joins its group. Call it for each new address. @returns false if lwIP refuses */
+export function multicastJoin(): boolean;
+/** @returns the next datagram that has the word "balsa" and at most 512 bytes; the next two name its source */
+export function multicastReceive(): ArrayBuffer | undefined;
+export function multicastAddress(): number;
+export function multicastPort(): number;
+/** Sends from that socket, to a group or to one machine. Before `multicastJoin`, the datagram is lost. */
+export function multicastSend(address: number, port: number, buffer: Uint8Array, length: number): void;
+
+/** Opens the node's one socket. `onReadable` is called when datagrams wait, once for all of them. */
 export function datagramOpen(port: number, onReadable: () => void): void;
 /** As `Network.hear` of core/ports.ts. */
 export function datagramHear(heads: Uint8Array, seed: number, memberSeed: number): void;

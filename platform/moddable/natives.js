@@ -6,6 +6,7 @@ export function milliseconds() @ "xs_balsa_milliseconds";
 export function random32() @ "xs_balsa_random32";
 export function macAddress(target) @ "xs_balsa_macAddress";
 export function keepRadioAwake() @ "xs_balsa_keepRadioAwake";
+export function chipName() @ "xs_balsa_chipName";
 export function restart() @ "xs_balsa_restart";
 export function resetReason() @ "xs_balsa_resetReason";
 export function freeBytes(which) @ "xs_balsa_freeBytes";
@@ -16,6 +17,7 @@ export function heapBytes() @ "xs_balsa_heapBytes";
 export function consoleOpen() @ "xs_balsa_consoleOpen";
 export function consoleRead(target) @ "xs_balsa_consoleRead";
 export function consoleWrite(text) @ "xs_balsa_consoleWrite";
+export function consoleWriteBytes(bytes) @ "xs_balsa_consoleWriteBytes";
 export function consoleFlush() @ "xs_balsa_consoleFlush";
 
 export function partitionOpen(label) @ "xs_balsa_partitionOpen";
@@ -23,6 +25,12 @@ export function partitionSectorSize() @ "xs_balsa_partitionSectorSize";
 export function partitionRead(offset, target, targetOffset, length) @ "xs_balsa_partitionRead";
 export function partitionProgram(offset, source, sourceOffset, length) @ "xs_balsa_partitionProgram";
 export function partitionErase(offset) @ "xs_balsa_partitionErase";
+
+export function multicastJoin() @ "xs_balsa_multicastJoin";
+export function multicastReceive() @ "xs_balsa_multicastReceive";
+export function multicastAddress() @ "xs_balsa_multicastAddress";
+export function multicastPort() @ "xs_balsa_multicastPort";
+export function multicastSend(address, port, buffer, length) @ "xs_balsa_multicastSend";
 
 export function datagramOpen(port, onReadable) @ "xs_balsa_datagramOpen";
 export function datagramHear(heads, seed, memberSeed) @ "xs_balsa_datagramHear";

@@ -8,16 +8,18 @@ import type { Radio } from "./backoff";
 import { Reconnector } from "./backoff";
 import { keepRadioAwake, milliseconds } from "./natives";
 
-/** Time between steps without a network to join: there is nothing to do until the board restarts with one. */
+/** Time between steps without a network to join: there is nothing to do until `join` names one. */
 const IDLE_MS = 3_600_000;
 
 export class Station implements Radio {
 	readonly reconnector: Reconnector;
 	/** False if the modem sleeps between beacons, which delays datagrams. */
 	readonly isAwake: boolean;
+	/** The IPv4 address in dotted form while the station is joined, else "". Unlike `address`, it allocates nothing. */
+	joinedAddress = "";
 	private readonly wifi: WiFi;
-	private readonly ssid: string;
-	private readonly password: string;
+	private ssid: string;
+	private password: string;
 	private readonly timer: Timer;
 
 	/**
@@ -46,6 +48,20 @@ export class Station implements Radio {
 		return this.wifi.address ?? "";
 	}
 
+	/** Changes to another network, or to none with "". The same one again changes nothing. */
+	join(ssid: string, password: string): void {
+		if (ssid === this.ssid && password === this.password) return;
+		this.ssid = ssid;
+		this.password = password;
+		this.joinedAddress = "";
+		this.reconnector.leave(milliseconds());
+		Timer.schedule(this.timer, 0, 1);
+	}
+
+	hasJoined(ssid: string, password: string): boolean {
+		return this.reconnector.isJoined && ssid === this.ssid && password === this.password;
+	}
+
 	connect(): void {
 		if (this.password === "") this.wifi.connect({ SSID: this.ssid });
 		else this.wifi.connect({ SSID: this.ssid, password: this.password });
@@ -57,6 +73,9 @@ export class Station implements Radio {
 
 	private step(): void {
 		const waitMs = this.ssid === "" ? IDLE_MS : this.reconnector.step(milliseconds());
+		const address = this.reconnector.isJoined ? this.address : "";
+		// The address may have gone since the step looked at it.
+		this.joinedAddress = address.includes(":") ? "" : address;
 		Timer.schedule(this.timer, waitMs, waitMs);
 	}
 }

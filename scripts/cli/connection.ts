@@ -13,9 +13,9 @@ export function addConnectionOptions(command: Command, timeoutMs: number): Comma
 		.addOption(
 			new Option(
 				"--cluster <addresses>",
-				"members as [ID=]HOST:PORT,…; without ids they are numbered 1, 2, 3 … in order",
+				"members as [ID=]HOST:PORT,…; without ids they are numbered 1, 2, 3 … in order. `mdns` looks for ESP32 boards",
 			)
-				.argParser(clusterAddresses)
+				.argParser((text) => (text === "mdns" ? text : clusterAddresses(text)))
 				.env("BALSA_CLUSTER"),
 		)
 		.addOption(

@@ -1,5 +1,6 @@
 /** The `balsa` command with all its subcommands and exit codes. */
 import { Command, CommanderError } from "commander";
+import { addAdoptCommand } from "./adopt-command";
 import { addBackupCommands } from "./backup-commands";
 import { addBatchCommand } from "./batch-command";
 import { addNetCommands, addNodeCommands } from "./cluster-commands";
@@ -81,6 +82,7 @@ export function program(output: Output, input: Input): Command {
 	addMemberCommands(balsa, output);
 	addNodeCommands(balsa, output);
 	addNetCommands(balsa, output);
+	addAdoptCommand(balsa, output);
 	addFormatCommand(balsa, output);
 	addProvisionCommand(balsa, output);
 	addSecretCommands(balsa, output);

@@ -62,7 +62,7 @@ export function localTarget(): Target {
 }
 
 export interface TargetOptions {
-	cluster?: MemberAddress[];
+	cluster?: MemberAddress[] | "mdns";
 	clusterId?: ClusterId;
 	secretFile?: string;
 }
@@ -86,6 +86,10 @@ export async function targetOf(options: TargetOptions): Promise<Target> {
 	if (options.cluster === undefined) {
 		if (options.clusterId !== undefined) throw usage("--cluster-id needs --cluster");
 		return { ...localTarget(), ...keyFrom(options) };
+	}
+	if (options.cluster === "mdns") {
+		const { discover } = await import("./mdns");
+		return { ...keyFrom(options), ...(await discover(options.clusterId)) };
 	}
 	const local = options.clusterId === undefined ? readState() : undefined;
 	if (options.clusterId === undefined && local === undefined)

@@ -29,6 +29,7 @@ function terminal() {
 			return "key 1";
 		},
 		setFixedAddress: (text) => asked.push(["ip", text]),
+		setSyslog: (server) => asked.push(["syslog", server]),
 		wipe: (mac) => `wiped ${asked.push(["wipe", mac])}`,
 		survey: () => ["member 3.1"],
 		recover: (cluster) => {
@@ -186,7 +187,20 @@ describe("the serial console", () => {
 	it("has every command in its help", () => {
 		const { type, printed } = terminal();
 		type("help\n");
-		for (const command of ["help", "show", "wifi", "format", "join", "ip", "wipe", "key", "bind", "recover", "restart"])
+		for (const command of [
+			"help",
+			"show",
+			"wifi",
+			"format",
+			"join",
+			"ip",
+			"syslog",
+			"wipe",
+			"key",
+			"bind",
+			"recover",
+			"restart",
+		])
 			assert.ok(
 				printed.some((line) => line.startsWith(command)),
 				command,

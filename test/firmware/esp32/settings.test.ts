@@ -63,11 +63,11 @@ describe("a board that finds a node on its flash", () => {
 	it("keeps its network and port, and ignores an invalid port", () => {
 		const store = new MemoryStore();
 		const settings = new Settings(store);
-		assert.equal(settings.port, 0);
+		assert.equal(settings.port, 7000);
 		settings.setNetwork("barn", "correct horse");
 		settings.setPort(7003);
 		assert.deepEqual([settings.ssid, settings.password, settings.port], ["barn", "correct horse", 7003]);
 		store.texts.set("port", "99999");
-		assert.equal(settings.port, 0);
+		assert.equal(settings.port, 7000);
 	});
 });

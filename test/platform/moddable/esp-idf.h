@@ -10,6 +10,7 @@
 
 typedef int esp_err_t;
 enum { ESP_OK, ESP_MAC_WIFI_STA, WIFI_PS_NONE, ESP_PARTITION_TYPE_DATA, ESP_PARTITION_SUBTYPE_ANY };
+#define CONFIG_IDF_TARGET "esp32"
 #define MALLOC_CAP_8BIT 4u
 #define MALLOC_CAP_INTERNAL 2048u
 #define pdMS_TO_TICKS(MILLISECONDS) ((uint32_t)(MILLISECONDS))
@@ -58,6 +59,7 @@ int modMessagePostToMachine(void *machine, uint8_t *message, uint16_t length,
 /* Of a later XS than that of the emulated board. */
 #define xsmcToUnsigned(SLOT) fxToUnsigned(the, &(SLOT))
 
+#define LWIP_IGMP 1
 /* What lwIP wants of a port with threads. */
 typedef void *sys_sem_t, *sys_mutex_t, *sys_mbox_t, *sys_thread_t, *sys_prot_t;
 

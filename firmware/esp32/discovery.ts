@@ -1,0 +1,160 @@
+/**
+ * Multicast DNS (RFC 6762, RFC 6763), between the node's turns. Node 2 is the service `2-CLUSTER._balsa._udp.local` on the host
+ * `balsa-MAC.local`. Both names are unique by construction, so the board does not probe for them.
+ *
+ * A node without a leader asks for the others. Anyone can forge a response, so it is only a rumour: the node asks at that
+ * address, and believes the member's own answer (docs/decisions/0015-addresses.md).
+ */
+import { NOBODY } from "../../core/configuration";
+import { endpointOf } from "../../core/replica/addresses";
+import type { Member } from "../../core/replica/member";
+import { multicastAddress, multicastPort, multicastReceive, multicastSend } from "../../platform/moddable/natives";
+import {
+	CLASS_INTERNET,
+	DnsReader,
+	encodeName,
+	HEADER_BYTES,
+	labels,
+	shorts,
+	TYPE_A,
+	TYPE_ANY,
+	TYPE_PTR,
+	TYPE_SRV,
+	TYPE_TXT,
+} from "./dns";
+import { formatCluster, parseAddress } from "./identity";
+import type { Settings } from "./settings";
+import { bytesOf } from "./text";
+
+const SERVICE = "_balsa._udp.local";
+/** 224.0.0.251 */
+const GROUP = 0xe00000fb;
+const PORT = 5353;
+const FLAG_RESPONSE = 0x8000;
+const FLAG_AUTHORITY = 0x0400;
+const CACHE_FLUSH = 0x8000;
+/** How long a record is valid: for a cache (§10), and for a program that asks once (§6.7). */
+const CACHED_SECONDS = 120;
+const ONE_SHOT_SECONDS = 10;
+/** The least time between two multicasts of a record (§6). */
+const ANNOUNCE_MS = 1000;
+/** A node asks when it has had no leader for this time, and then at twice the interval (§5.2), up to a bound. */
+const SEARCH_MS_MIN = 5000;
+const SEARCH_MS_MAX = 60_000;
+/** These two bound what a flood costs: the time between two datagrams that the board reads, and the names in each. */
+const READ_MS = 100;
+const NAMES_MAX = 8;
+
+interface Host {
+	readonly mac: string;
+	readonly address: string;
+	readonly settings: Settings;
+}
+
+function send(address: number, port: number, message: string): void {
+	const bytes = bytesOf(message);
+	multicastSend(address, port, bytes, bytes.length);
+}
+
+function instanceOf(member: Member, id = member.journal.id): string {
+	return `${id}-${formatCluster(member.journal)}.${SERVICE}`;
+}
+
+/** Follows the rumour in a response of another member. */
+function readResponse(reader: DnsReader, records: number, member: Member): void {
+	for (let record = 0; record < Math.min(records, NAMES_MAX); record++) {
+		const name = reader.name();
+		const type = reader.short();
+		// Class and time to live.
+		reader.at += 6;
+		const end = reader.short() + reader.at;
+		const id = Number.parseInt(name, 10);
+		if (type === TYPE_SRV && id > 0 && name === instanceOf(member, id)) {
+			// Priority and weight.
+			reader.at += 4;
+			const port = reader.short();
+			const slot = member.raft.configuration.slotOf(id);
+			if (slot !== NOBODY && port > 0) member.hello.rumour(slot, endpointOf(multicastAddress(), port));
+		}
+		reader.at = end;
+	}
+}
+
+export class Discovery {
+	/** True if the board must multicast its records: it has a new address, or somebody has asked. */
+	isAnnouncing = false;
+	private readonly host: Host;
+	/** The earliest times of the next announcement, read and search. */
+	private announceMs = 0;
+	private readMs = 0;
+	private searchMs = SEARCH_MS_MIN;
+	private searchIntervalMs = SEARCH_MS_MIN;
+
+	constructor(host: Host) {
+		this.host = host;
+	}
+
+	/** Call it while the board has an address. It allocates only if it has something to read or to send. */
+	step(member: Member, nowMs: number): void {
+		const datagram = nowMs >= this.readMs ? multicastReceive() : undefined;
+		if (datagram !== undefined) {
+			this.readMs = nowMs + READ_MS;
+			this.read(new DnsReader(new Uint8Array(datagram)), member);
+		}
+		if (this.isAnnouncing && nowMs >= this.announceMs) {
+			this.isAnnouncing = false;
+			this.announceMs = nowMs + ANNOUNCE_MS;
+			send(GROUP, PORT, this.response(member, 0, ""));
+		}
+		if (member.raft.leader !== NOBODY) this.searchIntervalMs = SEARCH_MS_MIN;
+		else if (nowMs < this.searchMs) return;
+		else {
+			this.searchIntervalMs = Math.min(2 * this.searchIntervalMs, SEARCH_MS_MAX);
+			send(GROUP, PORT, shorts(0, 0, 1, 0, 0, 0) + encodeName(SERVICE) + shorts(TYPE_PTR, CLASS_INTERNET));
+		}
+		this.searchMs = nowMs + this.searchIntervalMs;
+	}
+
+	private get hostName(): string {
+		return `balsa-${this.host.mac}.local`;
+	}
+
+	private read(reader: DnsReader, member: Member): void {
+		const [id, flags, questions, answers] = [reader.short(), reader.short(), reader.short(), reader.short()];
+		reader.at = HEADER_BYTES;
+		if ((flags & FLAG_RESPONSE) !== 0) return readResponse(reader, questions === 0 ? answers : 0, member);
+		for (let question = 0; question < Math.min(questions, NAMES_MAX); question++) {
+			const [name, type] = [reader.name(), reader.short(), reader.short()];
+			if (!reader.isWhole || !this.has(name, type, member)) continue;
+			const port = multicastPort();
+			if (port === PORT) this.isAnnouncing = true;
+			else send(multicastAddress(), port, this.response(member, id, encodeName(name) + shorts(type, CLASS_INTERNET)));
+			return;
+		}
+	}
+
+	private has(name: string, type: number, member: Member): boolean {
+		if (name === SERVICE) return type === TYPE_ANY || type === TYPE_PTR;
+		if (name === this.hostName) return type === TYPE_ANY || type === TYPE_A;
+		return name === instanceOf(member) && (type === TYPE_ANY || type === TYPE_SRV || type === TYPE_TXT);
+	}
+
+	/** @param question that of a program that asks once, which wants it back (§6.7); "" for a multicast */
+	private response(member: Member, id: number, question: string): string {
+		const isCached = question === "";
+		const record = (name: string, type: number, data: string) => {
+			const kind = CLASS_INTERNET | (isCached && type !== TYPE_PTR ? CACHE_FLUSH : 0);
+			return encodeName(name) + shorts(type, kind, 0, isCached ? CACHED_SECONDS : ONE_SHOT_SECONDS, data.length) + data;
+		};
+		const instance = instanceOf(member);
+		const address = parseAddress(this.host.address);
+		return [
+			shorts(id, FLAG_RESPONSE | FLAG_AUTHORITY, isCached ? 0 : 1, 4, 0, 0),
+			question,
+			record(SERVICE, TYPE_PTR, encodeName(instance)),
+			record(instance, TYPE_SRV, shorts(0, 0, this.host.settings.port) + encodeName(this.hostName)),
+			record(instance, TYPE_TXT, labels(["txtvers=1"])),
+			record(this.hostName, TYPE_A, shorts(address >>> 16, address)),
+		].join("");
+	}
+}

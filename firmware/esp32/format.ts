@@ -1,0 +1,71 @@
+/** Gives a board its first journal, and binds the journal to the board. */
+import type { Secrets } from "../../core/journal/secret";
+import { PROFILE_M } from "../../core/limits";
+import type { Flash } from "../../core/ports";
+import { fingerprintText, firstFingerprint, formatNode, joiningConfiguration } from "../../core/replica/format";
+import {
+	DEFAULT_PORT,
+	formatCluster,
+	initialConfiguration,
+	ownMember,
+	parseIdentity,
+	parseJoiner,
+	parsePort,
+	warningOf,
+} from "./identity";
+import { journalOwner } from "./journal-owner";
+import { keysLine } from "./key";
+import { NEW_BOARD, type Settings } from "./settings";
+
+/** The parts of a board that say which node it is. */
+export interface Seat {
+	readonly flash: Flash;
+	readonly settings: Settings;
+	/** Twelve digits. */
+	readonly mac: string;
+}
+
+function checkBlank({ flash, settings }: Seat): void {
+	if (settings.adoption !== null) throw new Error("`balsa adopt` has begun here: run it again, or `wipe` this board");
+	if (journalOwner(flash) !== null) throw new Error("the journal is not blank");
+}
+
+/** @throws Error unless the board is blank and never was a member */
+export function checkNew(seat: Seat): void {
+	checkBlank(seat);
+	if (seat.settings.admit(null, seat.mac) !== NEW_BOARD)
+		throw new Error(
+			"this board was a member and lost its journal, so it needs a new incarnation. Use `join`, see docs/members.md",
+		);
+}
+
+/**
+ * Makes the board a first member, whatever its flash holds. The texts are those of `parseIdentity`.
+ * @returns a line for the console
+ */
+export function formatMember(seat: Seat, cluster: string, node: string, members: string, secrets: Secrets): string {
+	const { flash, mac, settings } = seat;
+	const identity = parseIdentity(cluster, node, members, mac);
+	const own = ownMember(identity);
+	const owner = { ...identity, incarnation: own.incarnation };
+	const configuration = initialConfiguration(identity, PROFILE_M.members);
+	formatNode(flash, PROFILE_M, owner, configuration, 0, secrets);
+	settings.setPort(own.port);
+	settings.bind(owner, mac);
+	const first = `members ${fingerprintText(firstFingerprint(configuration))}, the same on all boards`;
+	return `node ${own.id} of cluster ${formatCluster(identity)}; ${first}; ${keysLine(flash)}; restart to begin${warningOf(configuration)}`;
+}
+
+/** Makes a blank board a node that waits to be added. @returns a line for the console */
+export function formatJoiner(seat: Seat, cluster: string, node: string, port: string): string {
+	const { flash, mac, settings } = seat;
+	checkBlank(seat);
+	const identity = parseJoiner(cluster, node);
+	const ownPort = port === "" ? DEFAULT_PORT : parsePort(port);
+	if (settings.admit(null, mac) !== NEW_BOARD && !settings.isLaterIncarnation(identity))
+		throw new Error("this board lost its journal, so it needs a later incarnation: join CLUSTER ID.INCARNATION");
+	formatNode(flash, PROFILE_M, identity, joiningConfiguration(identity));
+	settings.setPort(ownPort);
+	settings.bind(identity, mac);
+	return `node ${identity.id}.${identity.incarnation} waits to be added to cluster ${formatCluster(identity)}; restart to begin`;
+}

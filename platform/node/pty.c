@@ -1,0 +1,13 @@
+/* For tests: unlocks the pseudo-terminal whose master is file 3, and prints its path. Node.js has no call for that. */
+#define _XOPEN_SOURCE 600
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { MASTER = 3 };
+
+int main(void)
+{
+	const char *path = 0 == grantpt(MASTER) && 0 == unlockpt(MASTER) ? ptsname(MASTER) : NULL;
+
+	return NULL == path || fputs(path, stdout) < 0;
+}

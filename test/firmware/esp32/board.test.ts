@@ -1,0 +1,109 @@
+/** The whole firmware of an ESP32, on simulated chips. */
+import assert from "node:assert/strict";
+import type { Chip } from "../../../scripts/verify/esp32/chip";
+import { Bench, CLUSTER, COMPUTER, KEY } from "./bench";
+
+const LED = 2;
+const BUTTON = 0;
+const PINS = { ledPin: String(LED), buttonPin: String(BUTTON) };
+const TASK_WATCHDOG = 6;
+
+/** @returns how often the LED's pin rises in two seconds, and for how many tenths of them it is high */
+function light({ air }: Bench, chip: Chip): [number, number] {
+	let levels = String(chip.pins[LED]);
+	for (let step = 0; step < 100; step++) {
+		air.advance(20);
+		levels += chip.pins[LED];
+	}
+	return [levels.split("01").length - 1, Math.round(levels.replaceAll("0", "").length / 10)];
+}
+
+describe("the firmware of an ESP32", () => {
+	it("makes a cluster from the lines that a person types", () => {
+		assert.deepEqual(new Bench(3).form().roles().sort(), ["leads", "leads", "this leader"]);
+	});
+
+	it("makes a cluster from the values of its build", () => {
+		const members = "1=192.168.1.11/240ac4000001 2=192.168.1.12/240ac4000002";
+		const bench = new Bench(2, { ssid: "barn", password: "correct horse", cluster: CLUSTER, members, key: KEY });
+		bench.air.advance(10_000);
+		assert.deepEqual(bench.roles().sort(), ["leads", "this leader"]);
+	});
+
+	it("drops no byte of a pasted line, wherever a read of the port ends", () => {
+		const bench = new Bench(1);
+		const [chip] = bench.chips;
+		for (let spaces = 0; spaces < 140; spaces++) {
+			const password = `IIMPROV@%41é${spaces}`;
+			bench.type(chip, Buffer.from(`${" ".repeat(spaces)}wifi barn ${password}`).toString("latin1"), 100);
+			assert.equal(chip.nvs.get("password"), password);
+		}
+	});
+
+	it("formats a flash with the data of another firmware only after `wipe`", () => {
+		const bench = new Bench(1);
+		const [chip] = bench.chips;
+		chip.flash.bytes.fill(0x5a);
+		assert.match(bench.type(chip, "format new 1 1=192.168.1.11"), /refused: SUPERBLOCK_DAMAGED.*`wipe`/);
+		bench.type(chip, `wipe ${chip.mac}`, 15_000);
+		assert.deepEqual(bench.form().roles(), ["this leader"]);
+	});
+
+	it("runs only its console for five minutes after five bites of the watchdog", () => {
+		const bench = new Bench(1).form();
+		const [chip] = bench.chips;
+		for (let crash = 0; crash < 5; crash++) chip.boot(TASK_WATCHDOG);
+		bench.air.advance(290_000);
+		assert.match(bench.type(chip, "show"), /started by task watchdog.*pauses for 300 s after 5 crashes/s);
+		bench.air.advance(20_000);
+		assert.deepEqual(bench.roles(), ["this leader"]);
+	});
+
+	it("shows on its LED whether it is blank, leads, follows or has no quorum", () => {
+		const bench = new Bench(2, PINS);
+		bench.air.advance(100);
+		assert.deepEqual(light(bench, bench.chips[0]), [1, 5]);
+		const leader = bench.form().roles().indexOf("this leader");
+		assert.deepEqual(light(bench, bench.chips[leader]), [0, 10]);
+		assert.deepEqual(light(bench, bench.chips[1 - leader]), [1, 1]);
+		bench.air.isolates = true;
+		bench.air.advance(10_000);
+		for (const chip of bench.chips) assert.deepEqual(light(bench, chip), [8, 5]);
+	});
+
+	it("drives an LED that is active low, and runs without pins if their numbers are wrong", () => {
+		const bench = new Bench(1, { ...PINS, ledActiveLow: "1" }).form();
+		assert.deepEqual(light(bench, bench.chips[0]), [0, 0]);
+		assert.deepEqual(new Bench(1, { ledPin: "D4" }).form().roles(), ["this leader"]);
+	});
+
+	it("forgets its network when the button is held for ten seconds, and keeps its journal", () => {
+		const bench = new Bench(1, PINS).form();
+		const [chip] = bench.chips;
+		const hold = (level: number, milliseconds: number) => {
+			chip.pins[BUTTON] = level;
+			bench.air.advance(milliseconds);
+			return `${chip.nvs.get("ssid")}/${chip.nvs.get("password")}`;
+		};
+		for (const level of [0, 1, 0, 1]) assert.equal(hold(level, 9000), "barn/correct horse");
+		assert.equal(hold(0, 11_000), "/");
+		assert.match(bench.type(chip, "show"), /network {4}none.*key 1.*running: 1\.1, boot 2/s);
+		bench.type(chip, "wifi open");
+		assert.equal(hold(0, 30_000), "open/", "a pin that is low since the start");
+	});
+
+	it("sends events to a syslog server, but nothing of the console", () => {
+		const bench = new Bench(1).form();
+		const [chip] = bench.chips;
+		const logged = (line: string) => {
+			bench.type(chip, line, 5000);
+			const datagrams = bench.heard.splice(0).filter(({ to, toPort }) => to === COMPUTER && toPort === 514);
+			return datagrams.map(({ bytes }) => Buffer.from(bytes)).join("\n");
+		};
+		assert.match(bench.type(chip, "syslog server"), /refused: not an IPv4 address/);
+		assert.equal(logged("syslog 192.168.1.2"), "<133>1 - balsa-240ac4000001 balsa - - - syslog 192.168.1.2");
+		assert.equal(logged(`show\r${KEY}`), "");
+		assert.match(logged("restart"), /joined the network as 192.168.1.11; started by software.*leads term 2/s);
+		assert.equal(logged("syslog off\rrestart"), "");
+	});
+});
