@@ -163,3 +163,38 @@ export const GAUGE_SLOTS_ALLOCATED = 2;
 export const GAUGE_CHUNK_BYTES_ALLOCATED = 3;
 /** Garbage collections since boot. */
 export const GAUGE_COLLECTIONS = 4;
+
+/**
+ * Two slots for firmware images: one runs, and the other receives an update (docs/update.md). The driver keeps all state
+ * of an update. A number of 32 bits names an image. core/replica/firmware-orders.ts decides when each call is allowed.
+ */
+export interface Firmware {
+	/** @param which a FIRMWARE number @returns an unsigned 32-bit number */
+	state(which: number): number;
+	/** Forgets what the other slot has, and expects an image of so many bytes. @returns false if the flash fails */
+	begin(image: number, imageBytes: number): boolean;
+	/** Writes the next bytes of the image. It erases at most one sector. @returns false if the flash fails */
+	append(source: Uint8Array, offset: number, length: number): boolean;
+	/** Checks the received image in flash, and lets the next boot try it once. @returns false if the check fails */
+	install(): boolean;
+	/** Ends the trial: all later boots use the running image. @returns false if the flash fails */
+	confirm(): boolean;
+	/** Restarts the board in a moment, so that a response can still leave. */
+	restart(): void;
+}
+
+/** The image that runs, and its PHASE. */
+export const FIRMWARE_RUNNING = 0;
+export const FIRMWARE_PHASE = 1;
+/** Bytes of the longest image; 0 if the board has no second slot. */
+export const FIRMWARE_SLOT_BYTES = 2;
+/** The image under way, its bytes, and how many are written. All are 0 after a boot, a failure, and `install`. */
+export const FIRMWARE_INCOMING = 3;
+export const FIRMWARE_INCOMING_BYTES = 4;
+export const FIRMWARE_RECEIVED_BYTES = 5;
+export const FIRMWARE_COLUMNS = 6;
+
+export const PHASE_CONFIRMED = 0;
+/** The next boot returns to the old image. The driver restarts the board if the trial lasts a minute. */
+export const PHASE_ON_TRIAL = 1;
+export const PHASE_RESTARTING = 2;

@@ -1,6 +1,8 @@
 /** The firmware of an ESP32. Moddable preloads this module: its top level runs on the build machine. */
+import { limitTrial } from "../platform/native/update";
 import { Board } from "./esp32/board";
 
 export default function main(): void {
+	limitTrial();
 	new Board().start();
 }

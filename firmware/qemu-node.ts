@@ -4,6 +4,7 @@ import { PROFILE_M } from "../core/limits";
 import { Replica } from "../core/replica/replica";
 import type { StateMachine } from "../core/state-machine";
 import { NATIVE_CIPHER } from "../platform/native/cipher";
+import { NATIVE_FIRMWARE } from "../platform/native/firmware";
 import { address, print } from "../platform/qemu/board";
 import { BoardClock } from "../platform/qemu/clock";
 import { BoardEntropy } from "../platform/qemu/entropy";
@@ -26,6 +27,7 @@ export function bootNode(machine: StateMachine | null): Replica {
 		trace,
 		gauges: new BoardGauges(),
 		cipher: NATIVE_CIPHER,
+		firmware: NATIVE_FIRMWARE,
 		id: address() % 0x100,
 	};
 	const replica = new Replica(ports, PROFILE_M, machine);

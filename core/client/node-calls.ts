@@ -12,6 +12,7 @@ import {
 	OPERATION_LOCAL_RANGE,
 	OPERATION_PEERS,
 	OPERATION_TRANSFER,
+	OPERATION_UPDATE,
 } from "../wire/client-messages";
 import type { Client } from "./client";
 import { NO_ENDPOINT } from "./endpoints";
@@ -91,6 +92,20 @@ export function changeKeys(client: Client, call: number, member: number, step: n
 	const place = client.members.placeOf(member);
 	if (place === NO_ENDPOINT) return BAD_REQUEST;
 	return client.read(call, OPERATION_KEYS, place, step, bytes, 0, bytes.length, bytes, 0, 0);
+}
+
+/** Gives the member with that id one step of an update. OPERATION_UPDATE explains the step and both strings. */
+export function update(
+	client: Client,
+	call: number,
+	member: number,
+	step: number,
+	head: Uint8Array,
+	chunk: Uint8Array,
+): number {
+	const place = client.members.placeOf(member);
+	if (place === NO_ENDPOINT) return BAD_REQUEST;
+	return client.read(call, OPERATION_UPDATE, place, step, head, 0, head.length, chunk, 0, chunk.length);
 }
 
 /** Asks the member with that id about its peers. The answer has rows of PEER_COLUMNS (core/wire/status.ts). */

@@ -1,5 +1,5 @@
 /** The ports of one node together. */
-import type { Cipher, Clock, Entropy, Flash, Gauges, Network, Trace } from "../ports";
+import type { Cipher, Clock, Entropy, Firmware, Flash, Gauges, Network, Trace } from "../ports";
 
 export interface NodePorts {
 	readonly network: Network;
@@ -10,6 +10,8 @@ export interface NodePorts {
 	readonly gauges: Gauges;
 	/** Needed if the flash was formatted with a key. */
 	readonly cipher?: Cipher;
+	/** Needed for updates over the air. Only a node with a key uses it. */
+	readonly firmware?: Firmware;
 	/** True if frames between members are authenticated but not encrypted (core/secure/hmac-seal.ts). All members must agree. */
 	readonly integrityOnly?: boolean;
 	/** Id of the member, if the board knows it without its flash. The flash of another member is FOREIGN_IDENTITY then. */

@@ -125,6 +125,7 @@ export class Replica {
 		if (sealed === null) return;
 		this.status.sealed = sealed;
 		this.member.requests.keyOrders = new KeyOrders(journal.medium, sealed);
+		this.member.requests.firmware = ports.firmware ?? null;
 		if (!(state instanceof Store)) return;
 		const guard = new Guard(state, this.member.requests.answers);
 		sealed.keys.directory = guard;

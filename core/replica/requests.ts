@@ -6,6 +6,7 @@
 import { type Configuration, NOBODY } from "../configuration";
 import { ENTRY_COMMAND } from "../entry";
 import type { Limits } from "../limits";
+import type { Firmware } from "../ports";
 import { NO_CALL } from "../raft/data/proposals";
 import { LEADER } from "../raft/data/role";
 import { followDrainOrder } from "../raft/hand-over";
@@ -25,6 +26,7 @@ import {
 	OPERATION_MEMBERS,
 	OPERATION_REGISTER,
 	OPERATION_TRANSFER,
+	OPERATION_UPDATE,
 	OPERATION_WRITE,
 	READ_REQUEST,
 	REQUEST_LIMIT,
@@ -38,6 +40,7 @@ import {
 } from "../wire/client-messages";
 import { Answers } from "./answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER } from "./calls";
+import { answerFirmwareOrder } from "./firmware-orders";
 import type { KeyOrders } from "./key-orders";
 import { Members } from "./members";
 import type { Application, NodePorts } from "./node-ports";
@@ -51,6 +54,8 @@ export class Requests {
 	application: Application | null = null;
 	/** null if the cluster has no key. */
 	keyOrders: KeyOrders | null = null;
+	/** null if the cluster has no key, because anybody could then send firmware; and on a platform without slots. */
+	firmware: Firmware | null = null;
 	/** True once the node has begun to drain because its flash is worn out. */
 	isWorn = false;
 	readonly reads: Queries;
@@ -82,6 +87,7 @@ export class Requests {
 		else if (operation === OPERATION_MEMBERS || operation === OPERATION_CHANGE) this.administer(bytes, operation);
 		else if (operation === OPERATION_TRANSFER) this.transfer();
 		else if (operation === OPERATION_DRAIN) this.drain();
+		else if (operation === OPERATION_UPDATE) answerFirmwareOrder(this.firmware, this.answers, bytes);
 		else this.answers.refuse(operation === OPERATION_KEYS ? this.changeKeys(bytes) : BAD_REQUEST);
 	}
 

@@ -50,6 +50,7 @@ export function isOfOneNode(operation: number): boolean {
 	if (
 		operation === OPERATION_DRAIN ||
 		operation === OPERATION_KEYS ||
+		operation === OPERATION_UPDATE ||
 		operation === OPERATION_WATCH ||
 		isNodeRead(operation)
 	)
@@ -121,6 +122,18 @@ export const OPERATION_KEYS = 23;
 export const KEYS_ADD = 1;
 export const KEYS_USE = 2;
 export const KEYS_REMOVE = 3;
+/**
+ * One step of an update of the node that receives it (core/replica/firmware-orders.ts). The limit is the step. The first
+ * string has two integers: an image, and its length (BEGIN), the offset of the second string in it (WRITE), or 0. The
+ * answer's string has the FIRMWARE numbers of core/ports.ts after the step.
+ */
+export const OPERATION_UPDATE = 26;
+export const UPDATE_LOOK = 0;
+export const UPDATE_BEGIN = 1;
+export const UPDATE_WRITE = 2;
+export const UPDATE_INSTALL = 3;
+export const UPDATE_CONFIRM = 4;
+export const UPDATE_REJECT = 5;
 /**
  * READ_REQUEST, confirmed as a linearizable read and not logged: gives a lease its full time again. The revision is the
  * lease's id. The client counts the time from the moment at which it first sent the request.

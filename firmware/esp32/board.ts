@@ -30,6 +30,7 @@ import { DeviceNetwork } from "../../platform/moddable/network";
 import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { Station } from "../../platform/moddable/station";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
+import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { ConsoleTrace } from "../events";
 import type { Actions } from "./console";
 import { CALM_MS, Crashes } from "./crashes";
@@ -148,6 +149,7 @@ export class Board implements Actions {
 				trace,
 				gauges: new DeviceGauges(),
 				cipher: NATIVE_CIPHER,
+				firmware: NATIVE_FIRMWARE,
 				integrityOnly: config["integrityOnly"] === "1",
 			},
 			PROFILE_M,

@@ -32,6 +32,7 @@ import {
 } from "./answers";
 import { type ClientOptions, Connection, LIMITS } from "./connection";
 import { bytesOf, type Data, NO_END } from "./data";
+import { type FirmwareAnswer, type FirmwareOrder, orderFirmware } from "./firmware";
 import {
 	type KeepAliveAnswer,
 	keepLeaseAlive,
@@ -227,6 +228,11 @@ export class BalsaClient {
 	async changeKeys(member: number, step: number, secret: Secret, timeoutMs?: number): Promise<Answer> {
 		const bytes = step === KEYS_ADD ? Uint8Array.of(secret.id, ...secret.bytes) : Uint8Array.of(secret.id);
 		return this.#connection.call(timeoutMs, (client, call) => changeKeys(client, call, member, step, bytes));
+	}
+
+	/** Gives a member one step of an update of its firmware. `balsa update` takes all steps (docs/update.md). */
+	async update(member: number, order: FirmwareOrder, timeoutMs?: number): Promise<FirmwareAnswer> {
+		return orderFirmware(this.#connection, member, order, timeoutMs);
 	}
 
 	/** Asks the leader for the members. */

@@ -1,17 +1,21 @@
 /** Builds the firmware of the emulated board: `npm run build`. */
 import { relative } from "node:path";
-import { isProgram } from "../cli/npm-command";
+import { isProgram, npmCommand } from "../cli/npm-command";
 import { buildBoard } from "./firmware/build";
-import { KEYED_MEMORY } from "./firmware/memory";
+import { BOARD_MEMORY, KEYED_MEMORY } from "./firmware/memory";
 import { ROOT } from "./firmware/paths";
 
 /**
  * @param hasKey the cluster has a secret key
  * @returns the path of the ELF file, which is built only if something has changed
  */
-export async function buildFirmware(report: (line: string) => void = console.log, hasKey = false): Promise<string> {
-	const kind = hasKey ? { name: "balsa-keyed", memory: KEYED_MEMORY } : { name: "balsa" };
-	const built = await buildBoard({ entry: "firmware/qemu.ts", ...kind, report });
+export async function buildFirmware(
+	report: (line: string) => void = console.log,
+	hasKey = false,
+	name = hasKey ? "balsa-keyed" : "balsa",
+): Promise<string> {
+	const memory = hasKey ? KEYED_MEMORY : BOARD_MEMORY;
+	const built = await buildBoard({ entry: "firmware/qemu.ts", name, memory, report });
 	const { bytecodeBytes, flashBytes, path, preloadBytes, ramBytes } = built;
 	report(
 		`${relative(ROOT, path)}: flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}`,
@@ -26,4 +30,10 @@ export function buildProgress(line: string): void {
 	if (line.startsWith("compiled")) console.error(`firmware: ${line}`);
 }
 
-if (isProgram(import.meta.filename)) await buildFirmware();
+if (isProgram(import.meta.filename)) {
+	const { update } = npmCommand("build", "Builds the firmware of the emulated board.")
+		.option("--update", "build a file for `balsa update`, and leave the one that running boards restart from")
+		.parse()
+		.opts();
+	await (update ? buildFirmware(console.log, true, "update") : buildFirmware());
+}

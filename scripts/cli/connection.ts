@@ -1,6 +1,8 @@
 /** Options of every command that connects to a cluster, and the client that they describe. */
 import { type Command, Option } from "commander";
 import { BalsaClient } from "../../platform/node/client";
+import { addressName } from "../../platform/node/network";
+import { failureOf } from "./exit";
 import { clusterAddresses, clusterId, milliseconds } from "./parse";
 import { type TargetOptions, targetOf } from "./target";
 
@@ -41,4 +43,15 @@ export async function withClient<Result>(
 	} finally {
 		client.destroy();
 	}
+}
+
+/** @returns the ids of all members, in ascending order; the client then knows their addresses @throws CommandFailure */
+export async function meetMembers(client: BalsaClient, options: ConnectionOptions): Promise<number[]> {
+	// The addresses that members use for each other may not work from here.
+	const given = (await targetOf(options)).members.map(({ id }) => id);
+	const { membership, reason } = await client.members(options.timeout);
+	if (membership === undefined) throw failureOf(reason);
+	for (const { address, id, port } of membership.rows)
+		if (address !== 0 && !given.includes(id)) client.learn({ id, address: addressName(address), port });
+	return [...new Set(membership.rows.map(({ id }) => id))];
 }

@@ -24,6 +24,7 @@ import { addSecretCommands } from "./secret-command";
 import { addServeCommand } from "./serve";
 import { addStatusCommand } from "./status-command";
 import { addTransactionCommands } from "./transaction-command";
+import { addUpdateCommand } from "./update-command";
 import { addUserCommands } from "./user-command";
 import { addWatchCommand } from "./watch-command";
 
@@ -87,6 +88,7 @@ export function program(output: Output, input: Input): Command {
 	addProvisionCommand(balsa, output);
 	addSecretCommands(balsa, output);
 	addUserCommands(balsa, output);
+	addUpdateCommand(balsa, output);
 	addServeCommand(balsa, output);
 	addGatewayCommand(balsa, output);
 	addFlashCommands(balsa, output);

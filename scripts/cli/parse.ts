@@ -123,3 +123,8 @@ export function textOf(bytes: Uint8Array): string | undefined {
 		return undefined;
 	}
 }
+
+/** Collects the ids of an option that may be repeated. */
+export function addId(text: string, before: readonly number[] = []): number[] {
+	return [...before, memberId(text)];
+}

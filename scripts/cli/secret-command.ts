@@ -5,13 +5,12 @@ import type { Secret } from "../../core/journal/secret";
 import { CONFLICT, DONE, NO_SPACE } from "../../core/reasons";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";
 import type { BalsaClient } from "../../platform/node/client";
-import { addressName } from "../../platform/node/network";
 import { makeSecretFile, readSecretFile } from "../../platform/node/secret-file";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
+import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "./connection";
 import { failureOf, refused, usage } from "./exit";
 import { example } from "./help";
 import type { Output } from "./output";
-import { memberId } from "./parse";
+import { addId } from "./parse";
 import { targetOf } from "./target";
 
 interface RotateOptions extends ConnectionOptions {
@@ -33,14 +32,7 @@ const REASONS: { readonly [reason: number]: string } = Object.freeze({
 
 /** @returns the ids of all members but those in `without`, in ascending order; the client then knows their addresses */
 async function membersOf(client: BalsaClient, options: RotateOptions): Promise<number[]> {
-	const { timeout, without = [] } = options;
-	// The addresses that members use for each other may not work from here.
-	const given = (await targetOf(options)).members.map(({ id }) => id);
-	const { membership, reason } = await client.members(timeout);
-	if (reason !== DONE || membership === undefined) throw failureOf(reason);
-	for (const { address, id, port } of membership.rows)
-		if (address !== 0 && !given.includes(id)) client.learn({ id, address: addressName(address), port });
-	return [...new Set(membership.rows.map(({ id }) => id))].filter((id) => !without.includes(id));
+	return (await meetMembers(client, options)).filter((id) => !options.without?.includes(id));
 }
 
 /** Gives all members one step, each until it has followed. */
@@ -90,10 +82,6 @@ async function retire(client: BalsaClient, options: RotateOptions, output: Outpu
 	if (old === undefined) return output.out("there is only one key\n");
 	await order(client, ids, KEYS_REMOVE, { id: old, bytes: new Uint8Array(0) });
 	output.out(`key ${old} no longer works\n`);
-}
-
-function addId(text: string, before: readonly number[] = []): number[] {
-	return [...before, memberId(text)];
 }
 
 export function addSecretCommands(balsa: Command, output: Output): void {

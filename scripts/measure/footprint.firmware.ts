@@ -10,6 +10,7 @@ import type { Member } from "../../core/replica/member";
 import { finishRecovery, prepareRecovery, readSurvivor } from "../../core/replica/recover";
 import { Replica } from "../../core/replica/replica";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
+import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { CHUNK_BYTES_USED, counter, exit, print, SLOTS_USED, stopWatchdog } from "../../platform/qemu/board";
 import { BoardFlash } from "../../platform/qemu/flash";
 import { BoardGauges } from "../../platform/qemu/gauges";
@@ -97,6 +98,7 @@ function runNode(flash: Flash): boolean {
 		trace: { event: () => undefined },
 		gauges: new BoardGauges(),
 		cipher: NATIVE_CIPHER,
+		firmware: NATIVE_FIRMWARE,
 	};
 	const replica = new Replica(ports, PROFILE_M);
 	const { member } = replica;

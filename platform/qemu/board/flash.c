@@ -8,6 +8,7 @@
 
 #include "board.h"
 #include "control.h"
+#include "loader.h"
 
 #include <string.h>
 
@@ -65,8 +66,12 @@ static void tear(uint32_t at, const uint8_t* source, uint32_t length)
 const char* flashProgram(double offset, const uint8_t* source, uint32_t length)
 {
 	const char* refusal = check(offset, length);
-	if (refusal) return refusal;
-	uint32_t at = (uint32_t)offset, end = at + length;
+	return refusal ? refusal : chipProgram((uint32_t)offset, source, length);
+}
+
+const char* chipProgram(uint32_t at, const uint8_t* source, uint32_t length)
+{
+	uint32_t end = at + length;
 	for (uint32_t i = 0; i < length; i++)
 		if (source[i] & ~flash[at + i]) return "flash: a program cannot raise a bit";
 	tear(at, source, length);
@@ -84,8 +89,15 @@ const char* flashErase(double offset)
 	if (refusal) return refusal;
 	uint32_t at = (uint32_t)offset;
 	if (at % FLASH_SECTOR_BYTES) return "flash: not the start of a sector";
+	chipErase(at);
+	return NULL;
+}
+
+void chipErase(uint32_t at)
+{
 	for (uint32_t i = 0; i < FLASH_SECTOR_BYTES; i++) flash[at + i] = 0xff;
 	uint32_t milliseconds = choose(CONTROL->eraseMilliseconds, eraseMilliseconds);
 	clockStall((milliseconds < ERASE_MILLISECONDS_MAX ? milliseconds : ERASE_MILLISECONDS_MAX) * 1000);
-	return NULL;
 }
+
+const void* chipAt(uint32_t at) { return (const uint8_t*)flash + at; }

@@ -17,13 +17,17 @@ SECTIONS
 	.rodata : { *(.rodata*) . = ALIGN(8); } > FLASH
 	.ARM.exidx : { *(.ARM.exidx*) } > FLASH
 	dataLoad = LOADADDR(.data);
-	.data : { dataStart = .; *(.data*) . = ALIGN(8); dataEnd = .; } > RAM AT > FLASH
+	.data : { dataStart = .; *(.data*) *(.ramcode) . = ALIGN(8); dataEnd = .; } > RAM AT > FLASH
+	/* A section of its own, because the code must stay the same when the read-only heap is linked in. */
+	.sizes : { preloadBytes = .; LONG(SIZEOF(.preload)) } > FLASH
 	.external (NOLOAD) : { *(.bss.external) } > EXTERNAL
 	.bss (NOLOAD) : { bssStart = .; *(.bss*) *(COMMON) . = ALIGN(8); bssEnd = .; } > RAM
 	.heap (NOLOAD) : { heapStart = .; . = . + 64K; heapEnd = .; } > RAM
 	.stack (NOLOAD) : { . = ALIGN(8); stackBottom = .; . = . + 16K; stackTop = .; } > RAM
 	.preload : { KEEP(*(.preload)) } > PRELOAD
 	ASSERT(LOADADDR(.data) + SIZEOF(.data) < ORIGIN(PRELOAD) - 256K, "no room for the stack that builds the read-only heap")
+	codeStart = ORIGIN(FLASH);
+	codeEnd = ADDR(.sizes) + SIZEOF(.sizes);
 	preloadStart = ORIGIN(PRELOAD);
 	preloadEnd = ORIGIN(PRELOAD) + LENGTH(PRELOAD);
 }

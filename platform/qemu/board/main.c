@@ -1,5 +1,6 @@
 /* The board's main program: it starts the engine from the read-only heap, and then runs turn after turn. */
 #include "board.h"
+#include "loader.h"
 #include "registers.h"
 
 #include "../engine/engine.h"
@@ -46,6 +47,7 @@ int main(void)
 {
 	const void* preload = enginePreloaded(preloadStart);
 	if (!preload && BALSA_PRELOAD_MODULES) buildPreload();
+	loaderBoot();
 	protectCode();
 	networkInitialize();
 	entropyInitialize();
@@ -57,6 +59,7 @@ int main(void)
 	uint64_t deadline = 0;
 	for (;;) {
 		watchdogFeed();
+		if (restartMicroseconds != 0 && boardMicroseconds() >= restartMicroseconds) boardRestart();
 		networkPoll();
 		if (engineHasTurn() && (datagramsWait() || boardMicroseconds() >= deadline)) {
 			uint64_t wait = engineTurn();

@@ -36,6 +36,12 @@ export const NATIVE_MODULES: readonly NativeModule[] = [
 		sources: [join(ROOT, "platform/native/crypto.c")],
 		replaces: [join(ROOT, "platform/native/crypto")],
 	},
+	{
+		name: "update",
+		javascript: join(ROOT, "platform/native/update.js"),
+		sources: [join(ROOT, "platform/native/update.c")],
+		replaces: [join(ROOT, "platform/native/update")],
+	},
 ];
 
 function nativeModules(used: Set<string>): Plugin {

@@ -26,6 +26,8 @@ const BOARD_OWN = [
 	"watchdog",
 	"entropy",
 	"flash",
+	"slots",
+	"loader",
 	"ethernet",
 	"datagrams",
 	"main",

@@ -134,6 +134,8 @@ export class Chip {
 		return {
 			config: this.config,
 			crypto: NODE_CIPHER,
+			// A chip with one application: it has no second slot, and no trial.
+			update: { state: () => 0, limitTrial: () => {} },
 			digital: Digital,
 			"key-value": { open: () => storage },
 			timer: this.timers,

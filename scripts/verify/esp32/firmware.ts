@@ -11,7 +11,7 @@ const [bundle] = buildSync({
 	write: false,
 	format: "cjs",
 	packages: "external",
-	external: ["*/natives", "./crypto"],
+	external: ["*/natives", "./crypto", "*/update"],
 }).outputFiles;
 
 const load = compileFunction(bundle.text, ["module", "require", "globalThis"], { filename: "esp32-firmware.js" });

@@ -29,6 +29,7 @@ import { STATE_MUTANTS } from "./states";
 import { STORAGE_MUTANTS } from "./storage";
 import { TRANSACTION_MUTANTS } from "./transactions";
 import { TRUST_MUTANTS } from "./trust";
+import { UPDATE_MUTANTS } from "./updates";
 import { WATCH_MUTANTS } from "./watches";
 import { WINDOW_MUTANTS } from "./windows";
 import { WITNESS_MUTANTS } from "./witness";
@@ -64,6 +65,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...SECRET_MUTANTS,
 	...WINDOW_MUTANTS,
 	...TRUST_MUTANTS,
+	...UPDATE_MUTANTS,
 	...ADDRESS_MUTANTS,
 	...SLICE_MUTANTS,
 	...STATE_MUTANTS,

@@ -165,6 +165,7 @@ describe("rights of clients", () => {
 		TRANSFER: [[room.allowed(20, none), [ADMINISTRATOR]]],
 		DRAIN: [[room.allowed(21, none), [ADMINISTRATOR]]],
 		KEYS: [[room.allowed(23, none), [ADMINISTRATOR]]],
+		UPDATE: [[room.allowed(26, none), [ADMINISTRATOR]]],
 		WRITE: [],
 		REGISTER: [],
 	};

@@ -11,6 +11,7 @@ import { describeXs } from "../../xs-tools";
 const FOLDERS = ["platform/moddable", "platform/native"].map((folder) => join(ROOT, folder));
 /** The headers for which esp-idf.h stands. */
 const HEADERS = [
+	"app_update/include/esp_ota_ops.h",
 	"arch/cc.h",
 	"arch/sys_arch.h",
 	"lwipopts.h",
@@ -23,7 +24,13 @@ const HEADERS = [
 ];
 const WARNINGS = ["-Wall", "-Wextra", "-Wshadow", "-Wconversion", "-Werror"];
 const WATCHDOG = ["ESP_TASK_WDT_EN", "ESP_TASK_WDT_PANIC", "ESP_TASK_WDT_TIMEOUT_S=10"];
-const ESP32 = [...WATCHDOG, "IDF_TARGET_ESP32", "ESP_BROWNOUT_DET_LVL=7", "ESP_CONSOLE_UART_NUM=0"];
+const ESP32 = [
+	...WATCHDOG,
+	"IDF_TARGET_ESP32",
+	"BOOTLOADER_APP_ROLLBACK_ENABLE",
+	"ESP_BROWNOUT_DET_LVL=7",
+	"ESP_CONSOLE_UART_NUM=0",
+];
 const C3_WITH_USB = [...WATCHDOG, "IDF_TARGET_ESP32C3", "ESP_BROWNOUT_DET_LVL=5", "ESP_CONSOLE_USB_SERIAL_JTAG"];
 
 function filesOf(suffix: string): string[] {

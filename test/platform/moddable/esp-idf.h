@@ -36,6 +36,32 @@ esp_err_t esp_partition_read(const esp_partition_t *partition, size_t offset, vo
 esp_err_t esp_partition_write(const esp_partition_t *partition, size_t offset, const void *source, size_t size);
 esp_err_t esp_partition_erase_range(const esp_partition_t *partition, size_t offset, size_t size);
 
+#define OTA_WITH_SEQUENTIAL_WRITES 0xfffffffe
+typedef uint32_t esp_ota_handle_t;
+typedef enum { ESP_OTA_IMG_PENDING_VERIFY = 1 } esp_ota_img_states_t;
+typedef struct {
+	uint8_t app_elf_sha256[32];
+} esp_app_desc_t;
+const esp_app_desc_t *esp_app_get_description(void);
+const esp_partition_t *esp_ota_get_running_partition(void);
+const esp_partition_t *esp_ota_get_next_update_partition(const esp_partition_t *from);
+esp_err_t esp_ota_get_state_partition(const esp_partition_t *partition, esp_ota_img_states_t *state);
+esp_err_t esp_ota_get_partition_description(const esp_partition_t *partition, esp_app_desc_t *description);
+esp_err_t esp_ota_begin(const esp_partition_t *partition, size_t size, esp_ota_handle_t *update);
+esp_err_t esp_ota_write(esp_ota_handle_t update, const void *source, size_t size);
+esp_err_t esp_ota_end(esp_ota_handle_t update);
+esp_err_t esp_ota_abort(esp_ota_handle_t update);
+esp_err_t esp_ota_set_boot_partition(const esp_partition_t *partition);
+esp_err_t esp_ota_mark_app_valid_cancel_rollback(void);
+
+typedef struct esp_timer *esp_timer_handle_t;
+typedef struct {
+	void (*callback)(void *context);
+} esp_timer_create_args_t;
+esp_err_t esp_timer_create(const esp_timer_create_args_t *arguments, esp_timer_handle_t *timer);
+esp_err_t esp_timer_start_once(esp_timer_handle_t timer, uint64_t microseconds);
+esp_err_t esp_timer_stop(esp_timer_handle_t timer);
+
 typedef int uart_port_t;
 esp_err_t uart_driver_install(uart_port_t port, int inputBytes, int outputBytes, int events, void *queue, int flags);
 int uart_read_bytes(uart_port_t port, void *target, uint32_t size, uint32_t ticks);

@@ -129,7 +129,7 @@ describe("what a build for Moddable must hold", () => {
 		const { include } = JSON.parse(read("manifest.json")) as { include: string[] };
 		assert.ok(include.includes("./manifest-library.json"));
 		const library = read("manifest-library.json");
-		assert.doesNotMatch(library, /"(main|creation|NAME)"|firmware/);
+		assert.doesNotMatch(library, /"(main|creation|NAME)"|firmware\//);
 		// A path that the application sets counts more than the library's.
 		for (const name of ["PARTITIONS_FILE", "SDKCONFIGPATH"]) assert.ok(library.includes(`"${name} ?="`));
 		const application = JSON.parse(read("examples/moddable/manifest.json")) as { include: string[] };
