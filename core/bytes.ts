@@ -131,7 +131,7 @@ export function findEntries(
  */
 export function crc32c(seed: number, bytes: Uint8Array, offset: number, length: number): number {
 	check(bytes, offset, length);
-	return ~crcUpdate(~seed, bytes, offset, length) >>> 0;
+	return ~crcUpdate(~seed, bytes, offset | 0, length | 0) >>> 0;
 }
 
 /**
@@ -150,8 +150,9 @@ export const CRC32C_RESIDUE = 0x48674bc7;
 /** Returned by `readRecord`: the record's kind has no shape. */
 export const UNKNOWN_KIND = -3;
 function checkValues(values: DataView, from: number, count: number): void {
-	if (!(from >= 0 && count >= 0 && from + count <= Math.floor(values.byteLength / 8)))
-		throw new RangeError("outside the values");
+	if (!(from >= 0 && count >= 0)) throw new RangeError("outside the values");
+	// This throws RangeError beyond the view, and V8 does it without the call that `byteLength` needs.
+	if (from + count > 0) values.getUint8(8 * (from + count) - 1);
 }
 
 /**
@@ -304,7 +305,7 @@ export function readRecord(
 	if (count > SHAPE_BYTES - 2 || count > places) throw new RangeError("no array of this shape");
 	checkShape(shapes, shape + 2, count, strings);
 	checkValues(values, places, 2 * strings);
-	const end = getArray(source, offset, limit, values, 0, places, count, strings, shapes, shape + 2);
+	const end = getArray(source, offset | 0, limit | 0, values, 0, places, count, strings, shapes, shape + 2);
 	return end < 0 ? end : end === limit ? kind : NOT_CANONICAL;
 }
 

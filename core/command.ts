@@ -144,7 +144,8 @@ export class Command {
 	/** The second string: the value, or the end of a range. */
 	valueOffset = 0;
 	valueLength = 0;
-	private readonly row = new DataView(new ArrayBuffer(4 * 8));
+	private readonly row = new Float64Array(4);
+	private readonly view = new DataView(this.row.buffer);
 
 	/**
 	 * Writes the command that the fields describe at `offset` of `target`.
@@ -158,12 +159,12 @@ export class Command {
 		const operation = this.operation;
 		assert(operation >= REGISTER && operation <= CHECKPOINT, "an operation that does not exist");
 		const row = this.row;
-		row.setFloat64(0, operation, true);
-		row.setFloat64(8, operation === REGISTER ? this.nonceHigh : this.session, true);
-		row.setFloat64(16, operation === REGISTER ? this.nonceLow : this.sequence, true);
-		row.setFloat64(24, this.number, true);
+		row[0] = operation;
+		row[SESSION] = operation === REGISTER ? this.nonceHigh : this.session;
+		row[SEQUENCE] = operation === REGISTER ? this.nonceLow : this.sequence;
+		row[NUMBER] = this.number;
 		const strings = STRINGS[operation];
-		let at = writeArray(target, offset, limit, row, 0, INTEGERS[operation], strings, this.keyLength);
+		let at = writeArray(target, offset, limit, this.view, 0, INTEGERS[operation], strings, this.keyLength);
 		if (at < 0 || strings === 0) return at;
 		copy(target, at, key, this.keyOffset, this.keyLength);
 		at += this.keyLength;

@@ -61,6 +61,11 @@ export interface Flash {
 	readonly stallMsMax: number;
 	/** Bytes of a large write that are best programmed at once, a multiple of 256, which is also the default. */
 	readonly pageBytes?: number;
+	/**
+	 * Only for a disk: a program within one aligned block of so many bytes happens as a whole or not at all. The journal
+	 * then writes a short record and its trailer at once (decision 35).
+	 */
+	readonly atomicBytes?: number;
 	read(offset: number, target: Uint8Array, targetOffset: number, length: number): void;
 	program(offset: number, source: Uint8Array, sourceOffset: number, length: number): void;
 	/** @param offset of the sector's first byte */

@@ -1,5 +1,6 @@
 /**
- * Ranges of bytes, for the TypeScript twin in core/bytes.ts.
+ * Ranges of bytes, for the TypeScript twin in core/bytes.ts. Offsets often come from a Float64Array: after their check,
+ * `| 0` lets V8 count in integers.
  */
 
 const LOOP_BYTES_MAX = 64;
@@ -12,7 +13,10 @@ function checkByte(value: number): void {
 	if (!(value >= 0 && value <= 255)) throw new RangeError("not a byte");
 }
 
-/** Copies `source[sourceOffset, +length)` to `target[targetOffset, +length)`. The ranges may overlap. */
+/**
+ * Copies `source[sourceOffset, +length)` to `target[targetOffset, +length)`. Ranges of one array may overlap. Ranges of
+ * two views may overlap only if the target's begins first: on V8, asking where a view begins costs more than a short copy.
+ */
 export function copy(
 	target: Uint8Array,
 	targetOffset: number,
@@ -22,11 +26,22 @@ export function copy(
 ): void {
 	check(target, targetOffset, length);
 	check(source, sourceOffset, length);
-	// On V8 a short loop is faster than a new view, or than to ask whether the arrays share a buffer.
-	if (length > LOOP_BYTES_MAX) target.set(source.subarray(sourceOffset, sourceOffset + length), targetOffset);
-	else if (target.byteOffset + targetOffset < source.byteOffset + sourceOffset)
-		for (let i = 0; i < length; i++) target[targetOffset + i] = source[sourceOffset + i];
-	else for (let i = length - 1; i >= 0; i--) target[targetOffset + i] = source[sourceOffset + i];
+	const to = targetOffset | 0;
+	const from = sourceOffset | 0;
+	const count = length | 0;
+	// On V8 a short loop is faster than a new view.
+	if (count > LOOP_BYTES_MAX) target.set(source.subarray(from, from + count), to);
+	else if (target === source && to > from && to < from + count) target.copyWithin(to, from, from + count);
+	else {
+		let i = 0;
+		for (; i + 4 <= count; i += 4) {
+			target[to + i] = source[from + i];
+			target[to + i + 1] = source[from + i + 1];
+			target[to + i + 2] = source[from + i + 2];
+			target[to + i + 3] = source[from + i + 3];
+		}
+		for (; i < count; i++) target[to + i] = source[from + i];
+	}
 }
 
 /**
@@ -51,7 +66,8 @@ export function exchange(
 export function fill(target: Uint8Array, offset: number, length: number, value: number): void {
 	check(target, offset, length);
 	checkByte(value);
-	target.fill(value, offset, offset + length);
+	if (length > LOOP_BYTES_MAX) target.fill(value, offset, offset + length);
+	else for (let i = 0; i < length; i++) target[offset + i] = value;
 }
 
 /** @returns -1, 0 or 1: the order of two byte strings, byte by byte; a prefix comes before the longer string */
@@ -65,9 +81,9 @@ export function compare(
 ): number {
 	check(a, aOffset, aLength);
 	check(b, bOffset, bLength);
-	const length = Math.min(aLength, bLength);
-	for (let i = 0; i < length; i++) {
-		const difference = a[aOffset + i] - b[bOffset + i];
+	const end = (aOffset + Math.min(aLength | 0, bLength | 0)) | 0;
+	for (let i = aOffset | 0, k = bOffset | 0; i < end; i++, k++) {
+		const difference = a[i] - b[k];
 		if (difference !== 0) return difference < 0 ? -1 : 1;
 	}
 	return aLength === bLength ? 0 : aLength < bLength ? -1 : 1;

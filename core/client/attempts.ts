@@ -18,10 +18,9 @@ import { Jitter, RETRY_MS_MIN } from "./timing";
 const WRITES_ALONE = 64;
 
 export class Attempts {
-	/**
-	 * Records of calls. The first `writes` of them are for writes, so that a full queue of writes leaves room for reads.
-	 */
+	/** Records of calls. All from `used` on are free, so a search costs only as much as there are calls under way. */
 	readonly calls: Call[] = [];
+	used = 0;
 	readonly leader: Leader;
 	readonly paths: Paths;
 	readonly session: Session;
@@ -56,25 +55,24 @@ export class Attempts {
 		assert(this.window >= 1 && this.window <= WINDOW, "a window has 1 to 16 writes");
 	}
 
-	/** @returns a free record for a write, or null */
-	freeWrite(): Call | null {
-		return this.free(0, this.writes);
-	}
-
-	/** @returns a free record for a call that is not a write, or null */
-	freeRead(): Call | null {
-		return this.free(this.writes, this.calls.length);
-	}
-
-	/** @returns a free record of `calls[from, to)`, or null */
-	private free(from: number, to: number): Call | null {
-		for (let i = from; i < to; i++) if (this.calls[i].phase === FREE) return this.calls[i];
-		return null;
+	/** @returns a free record, or null. Writes have a limit of their own, so a full queue of them leaves room for reads */
+	free(isWrite: boolean): Call | null {
+		const { calls } = this;
+		while (this.used > 0 && calls[this.used - 1].phase === FREE) this.used--;
+		let left = isWrite ? this.writes : calls.length - this.writes;
+		let place = this.used;
+		for (let i = this.used - 1; i >= 0; i--) {
+			if (calls[i].phase === FREE) place = i;
+			else if ((calls[i].command !== 0) === isWrite) left--;
+		}
+		if (left === 0) return null;
+		if (place === this.used) this.used++;
+		return calls[place];
 	}
 
 	/** @returns the call under way with that request number, or null */
 	underWay(request: number): Call | null {
-		for (let i = 0; i < this.calls.length; i++) {
+		for (let i = 0; i < this.used; i++) {
 			const call = this.calls[i];
 			if (call.request === request && call.isUnderWay()) return call;
 		}
@@ -142,7 +140,7 @@ export class Attempts {
 	nextDue(): Call | null {
 		const { calls, line } = this;
 		for (let at = 0; at < this.waiting; at++) if (line[at].phase === DUE) return line[at];
-		for (let at = this.writes; at < calls.length; at++) if (calls[at].phase === DUE) return calls[at];
+		for (let at = 0; at < this.used; at++) if (calls[at].phase === DUE) return calls[at];
 		return null;
 	}
 

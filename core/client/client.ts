@@ -185,7 +185,7 @@ export class Client {
 		const { attempts } = this;
 		assert(nowMs >= attempts.nowMs, "the clock went back");
 		attempts.nowMs = nowMs;
-		for (let i = 0; i < attempts.calls.length; i++) {
+		for (let i = 0; i < attempts.used; i++) {
 			const call = attempts.calls[i];
 			if (call.phase === FREE || call.phase === ANSWERED) continue;
 			if (nowMs >= call.deadlineMs) onDeadline(attempts, call);
@@ -196,9 +196,9 @@ export class Client {
 
 	/** @returns when `tick` must be called next, in milliseconds; Infinity if no call is under way */
 	nextDeadlineMs(): number {
-		const { calls } = this.attempts;
+		const { calls, used } = this.attempts;
 		let next = Infinity;
-		for (let i = 0; i < calls.length; i++) {
+		for (let i = 0; i < used; i++) {
 			const call = calls[i];
 			if (call.phase === FREE || call.phase === ANSWERED) continue;
 			next = Math.min(next, call.deadlineMs);
@@ -260,8 +260,8 @@ export class Client {
 
 	/** @returns the next call that has its answer, to be read before the next input; null if there is none */
 	nextAnswer(): Call | null {
-		const { calls } = this.attempts;
-		for (let i = 0; i < calls.length; i++) {
+		const { calls, used } = this.attempts;
+		for (let i = 0; i < used; i++) {
 			const call = calls[i];
 			if (call.phase !== ANSWERED) continue;
 			call.phase = FREE;
@@ -286,7 +286,7 @@ export class Client {
 		valueLength: number,
 	): number {
 		if (!(Number.isInteger(number) && number >= 0 && number <= U48_MAX)) return BAD_REQUEST;
-		const record = this.attempts.freeWrite();
+		const record = this.attempts.free(true);
 		if (record === null) return BUSY;
 		if (!record.load(key, keyOffset, keyLength, value, valueOffset, valueLength)) return REQUEST_TOO_LARGE;
 		record.take(call, OPERATION_WRITE, command, this.attempts.nowMs + this.timeoutMs);
@@ -311,7 +311,7 @@ export class Client {
 		revision = 0,
 		flags = 0,
 	): number {
-		const record = this.attempts.freeRead();
+		const record = this.attempts.free(false);
 		if (record === null) return BUSY;
 		if (!record.load(first, firstOffset, firstLength, second, secondOffset, secondLength)) return REQUEST_TOO_LARGE;
 		record.take(call, operation, 0, this.attempts.nowMs + this.timeoutMs);

@@ -59,6 +59,7 @@ export class Log {
 
 	private readonly medium: Medium;
 	private readonly sectorSize: number;
+	private readonly atomicBytes: number;
 	private headPlace = 0;
 	private headSeed = 0;
 	/** Bytes of entries that surely fit an empty sector. */
@@ -76,6 +77,7 @@ export class Log {
 		this.medium = medium;
 		this.ring = new Ring(medium, layout);
 		this.sectorSize = medium.sectorSize;
+		this.atomicBytes = medium.chip.atomicBytes ?? 0;
 		this.sectorRoom = sectorRoomBytes(limits, this.sectorSize);
 		this.stage = new Uint8Array(recordBytesMax(limits, medium.sectorSize));
 		this.view = new DataView(this.stage.buffer);
@@ -162,6 +164,7 @@ export class Log {
 	/**
 	 * Writes a record (see `record.ts` for its layout) at the head, reads it back, then does the same with its trailer. These are two
 	 * programs: the cells of one program may settle in any order, and the trailer must not be there before the record.
+	 * One program is enough where a disk writes both atomically.
 	 *
 	 * This is one long function because every append passes here, and on an interpreter a call costs more than the code
 	 * that it would hold.
@@ -207,15 +210,17 @@ export class Log {
 		words[trailer + 3] = name;
 
 		const place = this.headPlace + at;
-		medium.programs += 2;
+		const { atomicBytes } = this;
+		const first = total <= atomicBytes && (place % atomicBytes) + total <= atomicBytes ? total : body;
+		medium.programs += first === body ? 2 : 1;
 		medium.programmedBytes += total;
 		medium.cached = NO_RECORD;
 		const { flash, scratch } = medium;
-		flash.program(place, stage, 0, body);
-		flash.read(place, scratch, 0, body);
-		let isWritten = compare(scratch, 0, body, stage, 0, body) === 0;
+		flash.program(place, stage, 0, first);
+		flash.read(place, scratch, 0, first);
+		let isWritten = compare(scratch, 0, first, stage, 0, first) === 0;
 		// Behind a record that is not whole, a trailer would look like an acknowledged record that has rotted.
-		if (isWritten) {
+		if (isWritten && first === body) {
 			flash.program(place + body, stage, body, TRAILER_BYTES);
 			flash.read(place + body, scratch, 0, TRAILER_BYTES);
 			isWritten = compare(scratch, 0, TRAILER_BYTES, stage, body, TRAILER_BYTES) === 0;

@@ -1,6 +1,6 @@
 /** A client of core/client with its UDP socket, its timer, and a promise for each call. */
 import { randomBytes } from "node:crypto";
-import { createSocket, type Socket } from "node:dgram";
+import type { Socket } from "node:dgram";
 import { performance } from "node:perf_hooks";
 import { membersOfAny } from "../../core/client/administration";
 import type { Call } from "../../core/client/call";
@@ -12,11 +12,12 @@ import { DATAGRAM_BYTES } from "../../core/limits";
 import { DONE } from "../../core/reasons";
 import { ClientSeal, WANTS_AGAIN } from "../../core/secure/client-seal";
 import { clientKey } from "../../core/secure/keys";
+import { Alarm } from "./alarm";
 import { type Answer, answerOf, membersOf, refusal } from "./answers";
 import { NODE_CIPHER } from "./cipher";
 import type { ClusterId } from "./cluster-id";
 import { NodeEntropy } from "./entropy";
-import { addressName, addressNumber, type Endpoint } from "./network";
+import { addressName, addressNumber, directSocket, type Endpoint } from "./network";
 import type { ClientSecret } from "./secret-file";
 
 export interface ClientOptions extends ClusterId {
@@ -58,7 +59,9 @@ export class Connection {
 	readonly #members: readonly Endpoint[];
 	readonly #waiting = new Map<number, (call: Call) => void>();
 	readonly #defaultTimeoutMs: number;
-	#timer: NodeJS.Timeout | undefined;
+	// Node.js reads its sockets between a timer and an immediate.
+	readonly #alarm = new Alarm(() => setImmediate(() => this.#input(() => {})));
+	readonly #outgoing = new Uint8Array(DATAGRAM_BYTES);
 	#calls = 0;
 	#isOpen = true;
 	readonly #locate: ClientOptions["locate"];
@@ -89,7 +92,7 @@ export class Connection {
 
 	/** @returns a connection with its socket bound; `destroy` frees it */
 	static async open(options: ClientOptions): Promise<Connection> {
-		const socket = createSocket("udp4");
+		const socket = directSocket();
 		await new Promise<void>((resolve, reject) => {
 			socket.once("error", reject);
 			socket.bind(0, () => {
@@ -113,6 +116,7 @@ export class Connection {
 		this.#isOpen = false;
 		this.#client.tick(Number.POSITIVE_INFINITY);
 		this.#drain();
+		this.#alarm.clear();
 		this.#socket.close();
 	}
 
@@ -191,9 +195,9 @@ export class Connection {
 
 	/** Sends a datagram. @param write puts it into its buffer, and returns its length or 0 */
 	#send(write: (target: Uint8Array) => number, address: string, port: number): void {
-		const datagram = new Uint8Array(DATAGRAM_BYTES);
-		const length = write(datagram);
-		if (length > 0) this.#socket.send(datagram.subarray(0, length), port, address, () => {});
+		const length = write(this.#outgoing);
+		// The socket may keep the bytes for a while. A small Buffer comes from a pool.
+		if (length > 0) this.#socket.send(Buffer.from(this.#outgoing.subarray(0, length)), port, address);
 	}
 
 	#drain(): void {
@@ -213,11 +217,7 @@ export class Connection {
 			answered?.(call);
 		}
 		if (client.leader.stranger !== 0 && this.#isOpen) void this.#meet(client.leader.stranger);
-		clearTimeout(this.#timer);
-		const deadlineMs = client.nextDeadlineMs();
-		if (deadlineMs === Number.POSITIVE_INFINITY) return;
-		// Node.js reads its sockets between a timer and an immediate.
-		this.#timer = setTimeout(() => setImmediate(() => this.#input(() => {})), Math.max(0, deadlineMs - now()));
+		if (this.#isOpen) this.#alarm.set(Math.max(0, client.nextDeadlineMs() - now()));
 	}
 
 	/** Finds the address of an unknown leader. Calls under way are sent again anyway, and then reach it. */

@@ -33,6 +33,8 @@ export class NodeFlash implements Flash {
 	readonly stallMsMax = 400;
 	/** Each write waits for the disk. With pages of 256 bytes, a snapshot of profile L would take half a minute. */
 	readonly pageBytes = 64 * 1024;
+	/** The smallest sector that disks have. */
+	readonly atomicBytes = 512;
 
 	programs = 0;
 	programmedBytes = 0;

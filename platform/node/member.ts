@@ -16,6 +16,7 @@ import { LEADER } from "../../core/raft/data/role";
 import type { Member } from "../../core/replica/member";
 import { Replica } from "../../core/replica/replica";
 import type { StateMachine } from "../../core/state-machine";
+import { Alarm } from "./alarm";
 import { NODE_CIPHER } from "./cipher";
 import { NodeClock } from "./clock";
 import { type ClusterId, clusterIdText } from "./cluster-id";
@@ -69,7 +70,7 @@ export class BalsaMember {
 	readonly #network: NodeNetwork;
 	readonly #clock: NodeClock;
 	readonly #failed: (error: unknown) => void;
-	#timer: NodeJS.Timeout | undefined;
+	readonly #alarm = new Alarm(() => this.#schedule());
 	#isScheduled = false;
 	#isOpen = true;
 	readonly #peers: MemberOptions["peers"];
@@ -156,7 +157,7 @@ export class BalsaMember {
 	close(): void {
 		if (!this.#isOpen) return;
 		this.#isOpen = false;
-		clearTimeout(this.#timer);
+		this.#alarm.clear();
 		this.#network.close();
 		this.#flash.close();
 	}
@@ -173,7 +174,6 @@ export class BalsaMember {
 	#schedule(): void {
 		if (this.#isScheduled || !this.#isOpen) return;
 		this.#isScheduled = true;
-		clearTimeout(this.#timer);
 		setImmediate(() => this.#turn());
 	}
 
@@ -191,7 +191,7 @@ export class BalsaMember {
 			return;
 		}
 		if (idleMs === 0) this.#schedule();
-		else this.#timer = setTimeout(() => this.#schedule(), Math.ceil(idleMs));
+		else this.#alarm.set(idleMs);
 	}
 }
 

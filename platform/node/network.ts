@@ -1,5 +1,6 @@
 /** Datagrams on Node.js: a UDP socket with a gate and bounded queues, whose memory is allocated once. */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
+import { copy } from "../../core/bytes";
 import { DATAGRAM_BYTES } from "../../core/limits";
 import type { Network } from "../../core/ports";
 import { DROP_COUNTERS, DROP_THROTTLED } from "../../core/wire/drops";
@@ -53,6 +54,11 @@ export function addressName(address: number): string {
 	return `${address >>> 24}.${(address >>> 16) & 255}.${(address >>> 8) & 255}.${address & 255}`;
 }
 
+/** @returns a UDP socket for dotted addresses. It looks up no name, so it sends at once */
+export function directSocket(): Socket {
+	return createSocket({ type: "udp4", lookup: (name, _options, done) => done(null, name, 4) });
+}
+
 /** A ring of datagrams, first in, first out. */
 class Queue {
 	count = 0;
@@ -89,8 +95,7 @@ class Queue {
 		this.first = (slot + 1) % this.capacity;
 		this.count--;
 		if (length > buffer.length) return length;
-		const start = slot * DATAGRAM_BYTES;
-		for (let i = 0; i < length; i++) buffer[i] = this.bytes[start + i];
+		copy(buffer, 0, this.bytes, slot * DATAGRAM_BYTES, length);
 		network.sourceAddress = this.addresses[slot];
 		network.sourcePort = this.ports[slot];
 		return length;
@@ -148,8 +153,7 @@ export class NodeNetwork implements Network {
 	 */
 	static open(address: string, port: number): Promise<NodeNetwork> {
 		return new Promise((resolve, reject) => {
-			// Addresses are numbers here, so no name is looked up and dgram sends at once.
-			const socket = createSocket({ type: "udp4", lookup: (name, _options, done) => done(null, name, 4) });
+			const socket = directSocket();
 			socket.once("error", reject);
 			socket.bind({ address, port, exclusive: true }, () => {
 				socket.off("error", reject);
@@ -203,7 +207,7 @@ export class NodeNetwork implements Network {
 		}
 		const slot = this.free[--this.freeCount];
 		const datagram = this.outgoing[slot];
-		for (let i = 0; i < length; i++) datagram[i] = buffer[i];
+		copy(datagram, 0, buffer, 0, length);
 		this.socket.send(datagram, 0, length, port, this.nameOf(address), this.whenSent[slot]);
 	}
 

@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { beside } from "./beside.mjs";
+import { FOR_NODE } from "./for-node.mjs";
 
 const FOLDER = join(import.meta.dirname, "../../build/bundles");
 
@@ -18,12 +19,8 @@ const outfile = join(FOLDER, `${process.pid}.mjs`);
 await build({
 	entryPoints,
 	outfile,
-	bundle: true,
+	...FOR_NODE,
 	packages: "external",
-	format: "esm",
-	platform: "node",
-	target: "node20",
-	minifySyntax: true,
 	plugins: [beside(FOLDER)],
 });
 process.on("exit", () => rmSync(outfile));

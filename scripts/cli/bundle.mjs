@@ -31,13 +31,14 @@ function isCurrent() {
 }
 
 function stampOf(path) {
-	const { mtimeMs, size } = statSync(join(ROOT, path));
+	const { mtimeMs, size } = statSync(ROOT + path);
 	return `${mtimeMs} ${size}`;
 }
 
 async function make() {
 	const { build } = await import("esbuild");
 	const { beside } = await import("../build/beside.mjs");
+	const { FOR_NODE } = await import("../build/for-node.mjs");
 	const apart = {
 		name: "apart",
 		setup(builder) {
@@ -51,14 +52,12 @@ async function make() {
 		absWorkingDir: ROOT,
 		outdir: FOLDER,
 		outExtension: { ".js": ".mjs" },
-		bundle: true,
+		...FOR_NODE,
 		write: false,
 		metafile: true,
-		format: "esm",
-		platform: "node",
-		target: "node20",
-		// Puts the values of constants in their places.
-		minifySyntax: true,
+		// Node.js reads the whole file at each start.
+		minifyWhitespace: true,
+		lineLimit: 200,
 		// Libraries in CommonJS call require.
 		banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
 		logLevel: "silent",
