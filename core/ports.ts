@@ -152,6 +152,11 @@ export interface Cipher {
 export interface Trace {
 	/** @param event a number of `core/events.ts`, which gives the meaning of `a`, `b` and `c` */
 	event(event: number, a: number, b: number, c: number): void;
+	/**
+	 * Gives the node zeroed memory for its metrics and its latest events and writes, once. Without it, the node keeps none
+	 * of them. A board gives a SharedArrayBuffer, which XS keeps outside its heap.
+	 */
+	memory?(bytes: number): ArrayBufferLike;
 }
 
 /** Reports the engine's memory, for the status. Counters since boot never fall. */
@@ -168,6 +173,10 @@ export const GAUGE_SLOTS_ALLOCATED = 2;
 export const GAUGE_CHUNK_BYTES_ALLOCATED = 3;
 /** Garbage collections since boot. */
 export const GAUGE_COLLECTIONS = 4;
+/** The fewest free bytes since boot: of the chip's heap on an ESP32, and after a collection on the emulated board. */
+export const GAUGE_HEAP_FREE_MIN = 5;
+/** Why the board started: a number of core/resets.ts. */
+export const GAUGE_RESET_REASON = 6;
 
 /**
  * Two slots for firmware images: one runs, and the other receives an update (docs/update.md). The driver keeps all state

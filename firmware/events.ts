@@ -12,6 +12,10 @@ export class ConsoleTrace implements Trace {
 		this.#print = print;
 	}
 
+	memory(bytes: number): ArrayBufferLike {
+		return new SharedArrayBuffer(bytes);
+	}
+
 	event(event: number, a: number, b: number, c: number): void {
 		this.#print(eventText(event, a, b, c, this.ids));
 	}

@@ -42,7 +42,7 @@ groups:
         annotations: { summary: "Member {{ $labels.node }} restarted {{ $value }} times in an hour." }
       - alert: BalsaFlashWear
         # A board has 256 sectors of flash, and each bears 100,000 erases: 7,000 a day for ten years.
-        expr: increase(balsa_flash_erases_total[1d]) > 7000
+        expr: sum without (region) (increase(balsa_flash_erases_total[1d])) > 7000
         for: 1h
         labels: { severity: warning }
         annotations: { summary: "The flash of member {{ $labels.node }} lasts less than ten years at this rate." }

@@ -209,7 +209,10 @@ export class World {
 
 	private portsOf(node: SimulatedNode): NodePorts {
 		const entropy: Entropy = { random32: () => this.random.next() };
-		const trace: Trace = { event: (event, a, b, c) => this.watcher?.traced(node, event, a, b, c) };
+		const trace: Trace = {
+			event: (event, a, b, c) => this.watcher?.traced(node, event, a, b, c),
+			memory: (bytes) => new ArrayBuffer(bytes),
+		};
 		const gauges: Gauges = { gauge: () => 0 };
 		const ports = { network: node.network, flash: node.flash, clock: node.clock, entropy, trace, gauges };
 		const { cipher } = this.options;

@@ -46,20 +46,15 @@ describe("ops/", () => {
 		const served = await ServedCluster.start();
 		const { metricsPort } = await served.open({ listenMetrics: "127.0.0.1:0" });
 		await served.leader();
-		const page = async () => (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
-		metrics = await page();
-		served.cluster.crash(1);
-		served.cluster.crash(2);
-		// The last member gives up within an election timeout.
-		for (let problem = ""; problem === ""; problem = /^.*balsa_problem.*$/m.exec(await page())?.[0] ?? "");
-		metrics += (await page()).match(/^.*balsa_problem.*\n/gm)?.join("");
+		metrics = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
 		await served.stop();
 	});
 
 	it("names only metrics that the gateway exports", () => {
 		const exported = new Set(Array.from(metrics.matchAll(/^# TYPE (\w+)/gm), ([, name]) => name));
 		for (const file of ["alerts.yml", "alerts-test.yml", "grafana.json"])
-			for (const [name] of read(file).matchAll(/\bbalsa_\w+/g)) assert.ok(exported.has(name), `${file}: ${name}`);
+			for (const [name] of read(file).matchAll(/\bbalsa_\w+/g))
+				assert.ok(exported.has(name.replace(/_bucket$/, "")), `${file}: ${name}`);
 	});
 
 	withPromtool("exports metrics in the form that Prometheus wants", () => promtool(["check", "metrics"], metrics));

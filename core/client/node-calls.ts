@@ -110,8 +110,13 @@ export function update(
 
 /** Asks the member with that id about its peers. The answer has rows of PEER_COLUMNS (core/wire/status.ts). */
 export function peers(client: Client, call: number, member: number): number {
+	return askNode(client, call, member, OPERATION_PEERS, 0);
+}
+
+/** Asks the member with that id about itself. @param operation PEERS, METRICS or RECORDS, which explains the limit */
+export function askNode(client: Client, call: number, member: number, operation: number, limit: number): number {
 	const place = client.members.placeOf(member);
 	if (place === NO_ENDPOINT) return BAD_REQUEST;
 	const nothing = client.datagram;
-	return client.read(call, OPERATION_PEERS, place, 0, nothing, 0, 0, nothing, 0, 0);
+	return client.read(call, operation, place, limit, nothing, 0, 0, nothing, 0, 0);
 }

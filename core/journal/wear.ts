@@ -37,3 +37,8 @@ export function flashDays(
 	const ofSnapshots = daysLeft(nextSequence / 2, (nextSequence - nextSnapshot) / 2, uptimeMs);
 	return Math.max(1, Math.floor(Math.min(ofLog, ofSnapshots, DAYS_MAX)));
 }
+
+/** @returns about how often the most worn sector was erased since the format */
+export function eraseCycles(ring: Ring, snapshots: SnapshotSlots): number {
+	return Math.ceil(Math.max(ring.headSequence / ring.sectors, snapshots.nextSequence / 2));
+}

@@ -95,7 +95,7 @@ export class Applier {
 			if (proposals.count === 0) continue;
 			// As `raft.callAt`, without its call.
 			const call = proposals.take(index);
-			if (call !== NO_CALL) this.requests.answerWrite(call, reply);
+			if (call !== NO_CALL) this.requests.answerWrite(call, reply, index);
 		}
 		if (end < first) return false;
 		this.entriesApplied += end - first + 1;

@@ -6,7 +6,7 @@
 import { assert } from "../assert";
 import { Columns } from "../columns";
 import { NO_CALL } from "../raft/data/proposals";
-import { OPERATION_WATCH } from "../wire/client-messages";
+import { OPERATION_WATCH, requestId } from "../wire/client-messages";
 import { CallStrings } from "./call-strings";
 
 /** The call came from a client, in a datagram. */
@@ -34,8 +34,8 @@ export class Calls {
 	readonly flags: Uint8Array;
 	/** The two byte strings of each read and watch, kept until the node can serve it. */
 	readonly strings: CallStrings;
-	/** By call: a number of its request, FREE when unused. One native search finds a repeated request by it. */
-	private readonly keys: Float64Array;
+	/** By call: the id of its request, FREE when unused. One native search finds a repeated request by it. */
+	readonly keys: Float64Array;
 	/** Free calls: first those for reads, then those for watches, which both keep keys, and then those for writes. */
 	private readonly free: Uint16Array;
 	private readonly reads: number;
@@ -83,7 +83,7 @@ export class Calls {
 
 	/** @returns the call that a repeated datagram belongs to, or NO_CALL */
 	find(nonceHigh: number, nonceLow: number, request: number): number {
-		const key = keyOf(nonceLow, request);
+		const key = requestId(nonceLow, request);
 		let call = this.keys.indexOf(key);
 		while (call > NO_CALL) {
 			if (this.nonceHigh[call] === nonceHigh && this.nonceLow[call] === nonceLow && this.requests[call] === request) {
@@ -135,7 +135,7 @@ export class Calls {
 		this.requests[call] = request;
 		this.addresses[call] = address;
 		this.ports[call] = port;
-		this.keys[call] = keyOf(nonceLow, request);
+		this.keys[call] = requestId(nonceLow, request);
 		return call;
 	}
 
@@ -152,9 +152,4 @@ export class Calls {
 		if (call <= this.reads) this.free[this.freeReads++] = call;
 		else this.free[this.reads + this.freeWatches++] = call;
 	}
-}
-
-/** @returns a number made of 32 bits of the nonce and 21 of the request: exact in a double, and never FREE */
-function keyOf(nonceLow: number, request: number): number {
-	return nonceLow * 0x200000 + (request % 0x1fffff) + 1;
 }

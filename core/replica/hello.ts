@@ -15,6 +15,7 @@
  * of one for another receiver, and the addresses of other members in an answer. A node that hears no leader asks at all
  * addresses that it knows.
  */
+
 import { copy, NO_ROOM } from "../bytes";
 import { NOBODY } from "../configuration";
 import type { Journal } from "../journal/journal";
@@ -25,7 +26,6 @@ import {
 	HELLO_ANSWERS,
 	HELLO_ASKS,
 	HELLO_BOOT,
-	HELLO_COLUMNS,
 	HELLO_FIRST,
 	HELLO_KNOWN_BOOT,
 	HELLO_KNOWN_INDEX,
@@ -44,6 +44,7 @@ import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
 import { noteShared } from "../raft/refusal";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../reasons";
+import type { ClientMessage } from "../wire/client-messages";
 import type { Codec } from "../wire/codec";
 import { CLIENT_ID, type Frame, HELLO_FLAG, RECEIVER_AT, SENDER_AT, TAG_BYTES } from "../wire/frame";
 import { type Addresses, endpointOf } from "./addresses";
@@ -80,18 +81,17 @@ export class Hello {
 	private readonly frame: Frame;
 	private readonly codec: Codec;
 	private readonly buffer: Uint8Array;
-	private readonly fields = new Float64Array(HELLO_COLUMNS);
-	private readonly row = new DataView(this.fields.buffer);
+	private readonly scratch: ClientMessage;
 	private readonly rows: Uint8Array;
 	private readonly rowsView: DataView;
-	private readonly questions: Questions;
+	readonly questions: Questions;
 	/** Time of the turn whose checks are counted below. */
 	private turnMs = -1;
 	private overheard = 0;
 	private rumours = 0;
 	private answers = 0;
 
-	/** @param buffer of DATAGRAM_BYTES, shared with the other senders of the node */
+	/** @param buffer of DATAGRAM_BYTES, shared with the other senders of the node, as is the row of `scratch` */
 	constructor(
 		raft: Raft,
 		addresses: Addresses,
@@ -101,6 +101,7 @@ export class Hello {
 		frame: Frame,
 		codec: Codec,
 		buffer: Uint8Array,
+		scratch: ClientMessage,
 		slots: number,
 	) {
 		this.raft = raft;
@@ -111,6 +112,7 @@ export class Hello {
 		this.frame = frame;
 		this.codec = codec;
 		this.buffer = buffer;
+		this.scratch = scratch;
 		this.boots = new Boots(raft, journal.bootEpoch, entropy.random32());
 		this.rows = new Uint8Array(slots * HELLO_ADDRESS_BYTES);
 		this.rowsView = new DataView(this.rows.buffer);
@@ -329,7 +331,8 @@ export class Hello {
 
 	/** @returns the offset after the body, or NO_ROOM */
 	private write(purpose: number, nonce: number, slot: number, length: number): number {
-		const { buffer, fields, journal } = this;
+		const { buffer, journal } = this;
+		const { fields, row } = this.scratch;
 		fields[KIND] = HELLO;
 		fields[TERM] = journal.term;
 		fields[HELLO_NONCE] = nonce;
@@ -342,7 +345,7 @@ export class Hello {
 		fields[HELLO_FIRST] = this.first;
 		fields[HELLO_STATE_INDEX] = this.states.index;
 		fields[HELLO_STATE] = this.states.hash;
-		const at = this.codec.encode(buffer, HELLO, this.row, 0, length);
+		const at = this.codec.encode(buffer, HELLO, row, 0, length);
 		if (at === NO_ROOM) return NO_ROOM;
 		if (length > 0) copy(buffer, at, this.rows, 0, length);
 		return at + length;

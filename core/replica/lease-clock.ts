@@ -25,6 +25,7 @@
  * The first note comes after half of the time, so a holder that is alive causes none. If there is a note, a keep-alive
  * must first remove it from the log: else the next leader would end the lease too early.
  */
+
 import { assert } from "../assert";
 import { writeArray } from "../bytes";
 import { CHECKPOINT, EXPIRE } from "../command";
@@ -36,6 +37,7 @@ import type { Raft } from "../raft/raft";
 import { BUSY, DONE, LEASE_NOT_FOUND, NOT_LEADER } from "../reasons";
 import { type Leases, NO_LEASE } from "../store/leases";
 import { OPERATION_WRITE } from "../wire/client-messages";
+import { METRIC_LEASES_EXPIRED } from "../wire/records";
 import { type Calls, ORIGIN_LEADER } from "./calls";
 import type { NodePorts } from "./node-ports";
 import type { Responder } from "./responder";
@@ -215,6 +217,7 @@ export class LeaseClock {
 			this.calls.close(call);
 			return reason;
 		}
+		if (operation === EXPIRE) this.responder.recorder?.add(METRIC_LEASES_EXPIRED, 0, 1);
 		this.entryIds[entry] = id;
 		this.calls.limits[call] = entry;
 		return DONE;

@@ -13,7 +13,7 @@ import { ENTRIES_ROTTEN, SNAPSHOT_NEEDED } from "../journal/scrubber";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
 import type { Network } from "../ports";
 import type { Build } from "../raft/data/levels";
-import { FETCH_REQUEST, FETCH_RESPONSE, HELLO, Message } from "../raft/data/messages";
+import { FETCH_REQUEST, FETCH_RESPONSE, HELLO, HELLO_NONCE, Message } from "../raft/data/messages";
 import { LEADER } from "../raft/data/role";
 import type { Driver } from "../raft/effects";
 import { drain, firstDrainOrder } from "../raft/hand-over";
@@ -30,11 +30,13 @@ import { Codec } from "../wire/codec";
 import { ConfigurationCodec } from "../wire/configuration";
 import { DROP_KIND, DROP_SENDER } from "../wire/drops";
 import { type Frame, STRANGER } from "../wire/frame";
+import { METRIC_ROUND_TRIP, METRIC_SNAPSHOT_MOMENT } from "../wire/records";
 import { Addresses, endpointOf } from "./addresses";
 import { Applier } from "./applier";
 import { Hello } from "./hello";
 import type { NodePorts } from "./node-ports";
 import type { Queries } from "./queries";
+import type { Recorder } from "./recorder";
 import { Repair } from "./repair";
 import { Requests } from "./requests";
 import { Responder } from "./responder";
@@ -62,6 +64,7 @@ export class Member implements Driver {
 	readonly snapshots: Snapshots;
 	readonly repair: Repair;
 	readonly journal: Journal;
+	longestTurnMs = 0;
 	private readonly ports: NodePorts;
 	private readonly network: Network;
 	private readonly frame: Frame;
@@ -86,6 +89,7 @@ export class Member implements Driver {
 		first: number,
 		inbox: Uint8Array,
 		build: Build,
+		recorder: Recorder | null,
 	) {
 		const outgoing = new Uint8Array(DATAGRAM_BYTES);
 		this.ports = ports;
@@ -100,15 +104,28 @@ export class Member implements Driver {
 		const encoding = new ConfigurationCodec();
 		this.raft = new Raft(limits, configuration, id, incarnation, seed, encoding, ports.trace, journal.isWitness);
 		this.raft.change.levels.build = build;
+		if (recorder !== null) recorder.ids = this.raft.slots.ids;
 		const slots = slotsFor(limits.members);
 		const { entropy, network, trace } = ports;
 		this.addresses = new Addresses(this.raft, slots, trace);
 		this.sender = new Sender(this.raft, journal, network, frame, this.codec, outgoing, this.addresses);
-		this.hello = new Hello(this.raft, this.addresses, journal, network, entropy, frame, this.codec, outgoing, slots);
+		this.responder = new Responder(ports.network, frame, this.codec, outgoing, recorder);
+		const { addresses, codec, raft, responder } = this;
+		this.hello = new Hello(
+			raft,
+			addresses,
+			journal,
+			network,
+			entropy,
+			frame,
+			codec,
+			outgoing,
+			responder.response,
+			slots,
+		);
 		this.hello.limits = sharedFingerprint(limits, machine);
 		this.hello.first = first;
-		this.writer = new Writer(this.raft, journal);
-		this.responder = new Responder(ports.network, frame, this.codec, outgoing);
+		this.writer = new Writer(this.raft, journal, recorder);
 		this.status = new StatusAnswers(status, this.responder, ports.network);
 		this.requests = new Requests(this.raft, machine, ports, this.responder, limits);
 		this.leaseClock = this.requests.reads.leaseClock;
@@ -222,6 +239,9 @@ export class Member implements Driver {
 			frame.drop(DROP_KIND);
 			return NOBODY;
 		}
+		const roundTripMs = this.raft.nowMs - this.hello.questions.askedMs(message.fields[HELLO_NONCE]);
+		if (roundTripMs >= 0 && frame.helloPlace !== NOBODY)
+			this.responder.recorder?.set(METRIC_ROUND_TRIP, frame.sender, roundTripMs * 1000);
 		this.hello.receive(message, frame.helloPlace);
 		if (frame.helloPlace !== NOBODY) askForVote(this.raft, frame.helloPlace);
 		return NOBODY;
@@ -302,7 +322,10 @@ export class Member implements Driver {
 		const erased = journal.medium.wantsErase && journal.prepare();
 		// Ask again after a snapshot's last step: an older snapshot may still hold a full log, and only another one frees it.
 		const more = snapshots.writing || snapshots.opening || snapshots.isDue();
-		if (more) snapshots.step();
+		if (more) {
+			snapshots.step();
+			this.responder.recorder?.set(METRIC_SNAPSHOT_MOMENT, 0, raft.nowMs * 1000);
+		}
 		raft.storageBytes = journal.log.roomBytes();
 		return more || erased || (raft.appliedIndex < raft.commitIndex && this.applier.isBehind);
 	}

@@ -5,6 +5,7 @@ import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
 import { OTHER_KEY, STATE_DIFFERS } from "../reasons";
 import type { SealedNetwork } from "../secure/network";
+import { ClientMessage } from "../wire/client-messages";
 import {
 	PEER_BYTES,
 	PEER_COLUMNS,
@@ -24,8 +25,14 @@ import {
 
 export class PeerRow {
 	/** The row that `fill` wrote last, in PEER_COLUMNS. */
-	readonly fields = new Float64Array(PEER_COLUMNS);
-	private readonly row = new DataView(this.fields.buffer);
+	readonly fields: Float64Array;
+	private readonly row: DataView;
+
+	/** @param scratch a message whose row this class may overwrite */
+	constructor(scratch = new ClientMessage()) {
+		this.fields = scratch.fields;
+		this.row = scratch.row;
+	}
 
 	/** Describes the member at a slot in `fields`. @returns false if there is none */
 	fill(raft: Raft, slot: number): boolean {

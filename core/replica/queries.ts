@@ -2,6 +2,7 @@
  * Reads by clients. They are the same for every state machine up to the moment at which the state is new enough: then
  * this class passes the question to the state machine, and `Reads` (reads.ts) serves what only the key-value store has.
  */
+
 import type { Limits } from "../limits";
 import { NO_CALL } from "../raft/data/proposals";
 import { LEADER } from "../raft/data/role";
@@ -23,6 +24,7 @@ import {
 	REQUEST_LIMIT,
 	REQUEST_OPERATION,
 } from "../wire/client-messages";
+import { METRIC_READS_FAILED } from "../wire/records";
 import type { Answers } from "./answers";
 import { NodeReads } from "./node-reads";
 import { PAGE_BYTES } from "./responder";
@@ -122,8 +124,10 @@ export class Queries {
 
 	/** Ends a read that consensus has completed: serves it, or sends the reason. */
 	complete(call: number, reason: number): void {
-		if (reason !== DONE) this.answer(call, reason);
-		else if (isNodeRead(this.answers.calls.operations[call])) this.nodeReads.serve(call);
+		if (reason !== DONE) {
+			this.answers.responder.recorder?.add(METRIC_READS_FAILED, reason, 1);
+			this.answer(call, reason);
+		} else if (isNodeRead(this.answers.calls.operations[call])) this.nodeReads.serve(call);
 		else this.serve(call);
 	}
 
@@ -148,6 +152,11 @@ export class Queries {
 
 	/** Notes the end of an entry that the leader itself has proposed. */
 	entryEnded(_call: number): void {}
+
+	/** The oldest revision that can be read; 0 for a state machine without a history. */
+	get compactRevision(): number {
+		return 0;
+	}
 
 	/** Writes what the status says of the state, besides its revision and hash. @param fields columns of core/wire/status.ts */
 	describe(_fields: Float64Array): void {}

@@ -29,6 +29,14 @@ export class Questions {
 		return asked;
 	}
 
+	/** @returns when the node asked the unanswered question with that number; Infinity if there is none */
+	askedMs(nonce: number): number {
+		const { rows } = this;
+		const count = rows.length / 3;
+		for (let i = 0; i < count; i++) if (rows[count + i] === nonce) return rows[2 * count + i];
+		return Infinity;
+	}
+
 	/** Takes an answer from an endpoint. @returns false if nobody asked there with that number, or if it was answered */
 	takeAnswer(endpoint: number, nonce: number): boolean {
 		const { rows } = this;

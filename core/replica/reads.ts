@@ -59,6 +59,10 @@ export class Reads extends Queries {
 		this.leaseReads.entryEnded(call);
 	}
 
+	override get compactRevision(): number {
+		return this.store.history.compacted;
+	}
+
 	override describe(fields: Float64Array): void {
 		const { keys, sessions } = this.store;
 		fields[STATUS_KEYS] = keys.count;

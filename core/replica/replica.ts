@@ -29,6 +29,7 @@ import { Guard } from "./guard";
 import { KeyOrders } from "./key-orders";
 import { Member } from "./member";
 import type { Application, NodePorts } from "./node-ports";
+import { Recorder } from "./recorder";
 import { Responder } from "./responder";
 import { sealedNetwork } from "./sealed-ports";
 import { loadSnapshot } from "./snapshots";
@@ -55,6 +56,7 @@ export class Replica {
 	private readonly drivers: NodePorts;
 	/** The drivers, or with a key the same with a sealed network. */
 	private ports: NodePorts;
+	private readonly recorder: Recorder | null;
 	private readonly limits: Limits;
 	private readonly build: Build;
 	private readonly machine: StateMachine | null;
@@ -76,8 +78,9 @@ export class Replica {
 	 */
 	constructor(ports: NodePorts, limits: Limits, machine: StateMachine | null = null, build: Build = BUILD) {
 		checkLimits(limits);
-		this.drivers = ports;
-		this.ports = ports;
+		this.recorder = Recorder.of(ports.trace, ports.clock, limits);
+		this.drivers = this.recorder === null ? ports : { ...ports, trace: this.recorder };
+		this.ports = this.drivers;
 		this.limits = limits;
 		this.build = build;
 		this.machine = machine;
@@ -119,6 +122,7 @@ export class Replica {
 			first,
 			inbox,
 			build,
+			this.recorder,
 		);
 		this.status.source = this.member;
 		this.member.requests.application = this.ownApplication;
@@ -147,7 +151,13 @@ export class Replica {
 		}
 		this.status = new StatusRow(ports, journalStatus, this.frame);
 		this.status.amnesia = amnesia;
-		this.responder = new Responder(ports.network, this.frame, new Codec(), new Uint8Array(DATAGRAM_BYTES));
+		this.responder = new Responder(
+			ports.network,
+			this.frame,
+			new Codec(),
+			new Uint8Array(DATAGRAM_BYTES),
+			this.recorder,
+		);
 		this.answers = new StatusAnswers(this.status, this.responder, ports.network);
 	}
 
@@ -258,7 +268,13 @@ export class Replica {
 			if (member.hello.boots.isRestored) return this.forget(member.journal);
 			member.lookAround(!hasWorked);
 		}
-		if (hasWorked) this.upkeepDue = member.upkeep();
+		let endMs = startMs;
+		if (hasWorked) {
+			this.upkeepDue = member.upkeep();
+			// Only a turn that may have used the flash has taken noticeable time.
+			endMs = ports.clock.milliseconds();
+			if (endMs - startMs > member.longestTurnMs) member.longestTurnMs = endMs - startMs;
+		}
 		const { nodeReads, watches } = member.requests.reads;
 		const hasReads = nodeReads.count > 0;
 		if (hasReads) nodeReads.check();
@@ -269,8 +285,7 @@ export class Replica {
 		if (leaseClock.dueMs < deadlineMs) deadlineMs = leaseClock.dueMs;
 		if (member.repair.dueMs < deadlineMs) deadlineMs = member.repair.dueMs;
 		if (watches.count > 0) deadlineMs = Math.min(deadlineMs, watches.nextDeadlineMs());
-		// Only a turn that may have used the flash has taken noticeable time.
-		const idleMs = deadlineMs - (hasWorked ? ports.clock.milliseconds() : startMs);
+		const idleMs = deadlineMs - endMs;
 		if (idleMs <= 0) return 0;
 		if (idleMs > IDLE_MS_MAX) return IDLE_MS_MAX;
 		return idleMs;

@@ -38,6 +38,7 @@ import {
 	RESPONSE_VERSION,
 	requestKind,
 } from "../wire/client-messages";
+import { METRIC_PROPOSALS_FAILED } from "../wire/records";
 import { Answers } from "./answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER } from "./calls";
 import { answerFirmwareOrder } from "./firmware-orders";
@@ -165,20 +166,26 @@ export class Requests {
 	private write(bytes: Uint8Array): void {
 		const { answers } = this;
 		const { request } = answers;
-		if (this.raft.role !== LEADER) return answers.refuse(answers.whyNotLeader());
+		if (this.raft.role !== LEADER) return this.refuseWrite(answers.whyNotLeader());
 		if (answers.joins()) return;
 		const checked = this.machine.check(bytes, request.offset, request.length);
-		if (checked !== DONE) return answers.refuse(checked);
-		if (this.isWorn && this.sparesFlash(bytes, request.offset, request.length)) return answers.refuse(FLASH_WORN);
+		if (checked !== DONE) return this.refuseWrite(checked);
+		if (this.isWorn && this.sparesFlash(bytes, request.offset, request.length)) return this.refuseWrite(FLASH_WORN);
 		const call = answers.open(false);
 		if (call === NO_CALL) {
 			// Mark: there is no room for a write
-			return answers.refuse(BUSY);
+			return this.refuseWrite(BUSY);
 		}
+		this.responder.recorder?.arrived(call, this.raft.nowMs);
 		const reason = this.raft.propose(ENTRY_COMMAND, bytes, request.offset, request.length, call);
 		if (reason === DONE) return;
 		this.calls.close(call);
-		answers.refuse(reason);
+		this.refuseWrite(reason);
+	}
+
+	private refuseWrite(reason: number): void {
+		this.responder.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
+		this.answers.refuse(reason);
 	}
 
 	private transfer(): void {
@@ -205,8 +212,10 @@ export class Requests {
 	// Answers.
 
 	/** Answers a write whose entry was applied. */
-	answerWrite(call: number, reply: Reply): void {
+	answerWrite(call: number, reply: Reply, index: number): void {
 		if (this.calls.origins[call] !== ORIGIN_CLIENT) return this.endOwn(call, reply.reason, reply.revision);
+		const modRevision = reply.reason === DONE ? reply.modRevision : 0;
+		this.responder.recorder?.answered(call, index, modRevision, this.calls.keys[call]);
 		const fields = this.responder.response.fields;
 		this.answers.begin(call, reply.reason, reply.revision, RESPONSE);
 		fields[RESPONSE_SESSION] = reply.session;
@@ -233,6 +242,8 @@ export class Requests {
 		if (this.calls.origins[call] !== ORIGIN_CLIENT)
 			return this.endOwn(call, reason, isRead || isChange ? this.machine.revision : 0);
 		if (isRead) return this.reads.complete(call, reason);
+		if (operation === OPERATION_WRITE || operation === OPERATION_REGISTER)
+			responder.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
 		answers.begin(call, reason === NOT_LEADER ? answers.whyNotLeader() : reason, this.machine.revision, RESPONSE);
 		answers.end(
 			call,

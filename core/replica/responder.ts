@@ -1,4 +1,5 @@
 /** The node's end of the client protocol: decodes a request, and encodes and sends a response. */
+
 import { NO_ROOM } from "../bytes";
 import { NOBODY } from "../configuration";
 import { DATAGRAM_BYTES } from "../limits";
@@ -6,6 +7,7 @@ import type { Network } from "../ports";
 import { ClientMessage, NONCE_HIGH, NONCE_LOW, REQUEST_NUMBER } from "../wire/client-messages";
 import type { Codec } from "../wire/codec";
 import type { Frame } from "../wire/frame";
+import type { Recorder } from "./recorder";
 
 /** Most bytes of a response besides its byte string, frame included. */
 const RESPONSE_OVERHEAD_BYTES = 112;
@@ -21,15 +23,19 @@ export class Responder {
 	 * sent before anything else.
 	 */
 	readonly page: Uint8Array;
-	/** Responses sent since boot. */
+	/** Requests received and responses sent since boot. */
+	requests = 0;
 	responses = 0;
+	/** For all parts of the node that serve clients; null if the node keeps no records. */
+	readonly recorder: Recorder | null;
 	private readonly network: Network;
 	private readonly frame: Frame;
 	private readonly codec: Codec;
 	private readonly buffer: Uint8Array;
 
 	/** @param buffer has DATAGRAM_BYTES, and the node's other senders use it too */
-	constructor(network: Network, frame: Frame, codec: Codec, buffer: Uint8Array) {
+	constructor(network: Network, frame: Frame, codec: Codec, buffer: Uint8Array, recorder: Recorder | null) {
+		this.recorder = recorder;
 		this.network = network;
 		this.frame = frame;
 		this.codec = codec;
@@ -45,6 +51,7 @@ export class Responder {
 	receive(bytes: Uint8Array, end: number): boolean {
 		const kind = this.codec.decodeRequest(bytes, end, this.request);
 		if (kind < 0) this.frame.drop(kind);
+		else this.requests++;
 		return kind >= 0;
 	}
 

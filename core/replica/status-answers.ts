@@ -1,17 +1,22 @@
 /**
- * Answers questions about the node itself: its status, and what it knows of its peers. A node that does not run answers
- * only these. They do not wake a quiesced group.
+ * Answers questions about the node itself: its status, its records, and what it knows of its peers. A node that does not
+ * run answers only these. They do not wake a quiesced group.
  */
+
 import { NO_ROOM, writeIntegers } from "../bytes";
 import type { Network } from "../ports";
 import {
-	OPERATION_PEERS,
+	isAboutNode,
+	OPERATION_METRICS,
+	OPERATION_RECORDS,
 	OPERATION_STATUS,
 	REQUEST,
+	REQUEST_LIMIT,
 	REQUEST_OPERATION,
 	STATUS_RESPONSE,
 } from "../wire/client-messages";
 import { PeerRow } from "./peer-row";
+import { writeMetrics, writeRecords } from "./record-pages";
 import { PAGE_BYTES, type Responder } from "./responder";
 import type { StatusRow } from "./status-row";
 
@@ -19,19 +24,21 @@ export class StatusAnswers {
 	private readonly status: StatusRow;
 	private readonly responder: Responder;
 	private readonly network: Network;
-	private readonly peers = new PeerRow();
+	private readonly peers: PeerRow;
 
 	constructor(status: StatusRow, responder: Responder, network: Network) {
 		this.status = status;
 		this.responder = responder;
 		this.network = network;
+		// The request's row is free once the request is echoed.
+		this.peers = new PeerRow(responder.request);
 	}
 
-	/** Answers the decoded request if it asks for a status or for peers. @returns false for any other request */
+	/** Answers the decoded request if it asks about the node. @returns false for any other request */
 	answer(): boolean {
 		const { fields } = this.responder.request;
 		const operation = fields[REQUEST_OPERATION];
-		if (operation !== OPERATION_STATUS && operation !== OPERATION_PEERS) return false;
+		if (!isAboutNode(operation)) return false;
 		if (fields[0] === REQUEST) this.send(operation);
 		return true;
 	}
@@ -45,6 +52,10 @@ export class StatusAnswers {
 		if (operation === OPERATION_STATUS) {
 			status.fill();
 			end = writeIntegers(page, 0, PAGE_BYTES, status.row, 0, status.count);
+		} else if (operation === OPERATION_METRICS) {
+			end = writeMetrics(status, responder);
+		} else if (operation === OPERATION_RECORDS) {
+			end = writeRecords(status, responder, responder.request.fields[REQUEST_LIMIT]);
 		} else if (status.source !== null) {
 			end = peers.write(status.source.raft, status.sealed, page, PAGE_BYTES);
 		}

@@ -96,6 +96,7 @@ export interface StatusSource {
 	readonly requests: Requests;
 	readonly applier: Applier;
 	readonly snapshots: Snapshots;
+	readonly longestTurnMs: number;
 }
 
 export class StatusRow {
@@ -110,7 +111,7 @@ export class StatusRow {
 	amnesia: Amnesia | null = null;
 	/** Datagrams since boot, good ones or not. */
 	datagramsReceived = 0;
-	private readonly ports: NodePorts;
+	readonly ports: NodePorts;
 	private readonly journalStatus: number;
 	private readonly frame: Frame;
 

@@ -15,6 +15,7 @@
  * and the client leaves a node whose answer says that it has heard no leader (`READ_RESPONSE_AGE_MS`). A watch at a
  * follower may wait while all rest. Its next request wakes the cluster, so its age is never above that of two waits.
  */
+
 import { assert } from "../assert";
 import type { Limits } from "../limits";
 import type { Raft } from "../raft/raft";
@@ -23,6 +24,7 @@ import { Changes } from "../store/changes";
 import { Range } from "../store/range";
 import type { Store } from "../store/store";
 import { READ_RESPONSE, READ_RESPONSE_COUNT, RESPONSE_MOD_REVISION, RESPONSE_MORE } from "../wire/client-messages";
+import { METRIC_SLOW_WATCHES } from "../wire/records";
 import type { Answers } from "./answers";
 import { PAGE_BYTES } from "./responder";
 
@@ -111,6 +113,7 @@ export class Watches {
 		const first = calls.revisions[call];
 		if (first <= store.history.compacted) {
 			// Mark: a watch wants a revision that the history has forgotten
+			responder.recorder?.add(METRIC_SLOW_WATCHES, 0, 1);
 			this.refuse(call, COMPACTED, store.history.compacted + 1);
 			return true;
 		}

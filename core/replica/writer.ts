@@ -2,18 +2,23 @@
  * Makes the pending hard state and log of consensus durable. There is one write at a time: first the hard state, then
  * the log (pitfalls 24 to 27).
  */
+
 import { NOBODY } from "../configuration";
 import type { Journal } from "../journal/journal";
 import type { Log } from "../raft/data/log";
 import type { Raft } from "../raft/raft";
+import { RING_WRITES } from "../wire/records";
+import type { Recorder } from "./recorder";
 
 export class Writer {
 	/** Tests set it: while it is true nothing becomes durable, as on slow flash. */
 	isHeld = false;
 	private readonly raft: Raft;
 	private readonly journal: Journal;
+	private readonly recorder: Recorder | null;
 
-	constructor(raft: Raft, journal: Journal) {
+	constructor(raft: Raft, journal: Journal, recorder: Recorder | null) {
+		this.recorder = recorder;
 		this.raft = raft;
 		this.journal = journal;
 	}
@@ -30,6 +35,7 @@ export class Writer {
 			const start = log.starts[first % log.capacity];
 			if (log.starts[last % log.capacity] >= start) this.append(log, first, last, start);
 			else this.appendInTwo(log, first, last, start);
+			this.recorder?.note(RING_WRITES, raft.nowMs * 1000, first, last, write.lastTerm);
 		}
 		raft.persisted(write.sequence, write.lastTerm, last);
 		return true;

@@ -7,7 +7,7 @@
 export const REQUEST = 16;
 /** A node's answer to a REQUEST. */
 export const RESPONSE = 17;
-/** A node's answer to STATUS or PEERS. */
+/** A node's answer to a question about itself. */
 export const STATUS_RESPONSE = 18;
 /** A client's read of the store. */
 export const READ_REQUEST = 19;
@@ -34,6 +34,17 @@ export function isOfLeases(operation: number): boolean {
 	return operation >= OPERATION_KEEP_ALIVE && operation <= OPERATION_LEASES;
 }
 
+/** @returns true for a question about the node itself, which any node answers at any time */
+export function isAboutNode(operation: number): boolean {
+	if (operation === OPERATION_STATUS || operation === OPERATION_PEERS) return true;
+	return operation === OPERATION_METRICS || operation === OPERATION_RECORDS;
+}
+
+/** @returns the id of a request, made of 32 bits of the nonce and 21 of its number: exact in a double, and never 0 */
+export function requestId(nonceLow: number, request: number): number {
+	return nonceLow * 0x200000 + (request % 0x1fffff) + 1;
+}
+
 /** @returns the kind of message that requests an operation */
 export function requestKind(operation: number): number {
 	return isLeaderRead(operation) || isNodeRead(operation) || operation === OPERATION_WATCH ? READ_REQUEST : REQUEST;
@@ -41,7 +52,7 @@ export function requestKind(operation: number): number {
 
 /** @returns the kind of message that answers an operation */
 export function responseKind(operation: number): number {
-	if (operation === OPERATION_STATUS || operation === OPERATION_PEERS) return STATUS_RESPONSE;
+	if (isAboutNode(operation)) return STATUS_RESPONSE;
 	return requestKind(operation) === READ_REQUEST ? READ_RESPONSE : RESPONSE;
 }
 
@@ -114,6 +125,9 @@ export const OPERATION_TRANSFER = 20;
 export const OPERATION_DRAIN = 21;
 /** What a leader knows about its peers (core/wire/status.ts, PEER_COLUMNS). Any node answers at any time. */
 export const OPERATION_PEERS = 22;
+/** The node's status with its metrics, and a page of one of its rings (core/wire/records.ts). */
+export const OPERATION_METRICS = 27;
+export const OPERATION_RECORDS = 28;
 /**
  * Changes the keys of the node that receives it (core/replica/key-orders.ts). The limit is the step. The first string
  * has the key's id, and for KEYS_ADD the key.

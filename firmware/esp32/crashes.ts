@@ -2,6 +2,7 @@
  * Counts crashes across restarts. A fault that comes back at each start would restart a board twenty times a minute: each
  * boot writes to its flash, the others see a voter come and go, and nobody gets to type on the console.
  */
+import { RESETS } from "../../core/resets";
 import type { TextStore } from "./settings";
 
 /** After so many crashes in a row, the board waits CALM_MS before it starts radio and node. */
@@ -12,26 +13,6 @@ export const CALM_MS = 300_000;
 const KEY = "crashes";
 /** In place of the count: a person has asked for the next restart. */
 const PLANNED = "planned";
-
-/** By `esp_reset_reason_t` of ESP-IDF. XS restarts by software after an uncaught exception. */
-const RESETS: readonly string[] = Object.freeze([
-	"unknown",
-	"power-on",
-	"reset pin",
-	"software",
-	"panic",
-	"interrupt watchdog",
-	"task watchdog",
-	"watchdog",
-	"deep sleep",
-	"brown-out",
-	"SDIO",
-	"USB",
-	"JTAG",
-	"eFuse",
-	"power glitch",
-	"lock-up",
-]);
 
 export class Crashes {
 	/** Why the board started, in words; and how many crashes in a row came before. */

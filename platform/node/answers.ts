@@ -1,9 +1,11 @@
 /** The results of the client for Node.js: plain values, copied from records and datagrams that are reused. */
+
 import { readIntegers } from "../../core/bytes";
 import { MembersPage } from "../../core/client/administration";
 import type { Call } from "../../core/client/call";
 import { isTooLong } from "../../core/client/paths";
 import { DONE } from "../../core/reasons";
+import { requestId } from "../../core/wire/client-messages";
 import { PAGE_BROKEN, PAGE_PAIR, PageReader } from "../../core/wire/page";
 import { PEER_NAMES, STATUS_NAMES } from "../../core/wire/status";
 import { MEMBERS_MAX, Membership } from "./membership";
@@ -33,6 +35,8 @@ export interface Answer {
 	readonly isTooLong: boolean;
 	/** If the time ran out: why the last attempt failed, a number of core/reasons.ts. */
 	readonly lastRefusal: number;
+	/** Id of the request, for `balsa trace --id`. */
+	readonly requestId: number;
 }
 
 /** A key with its value in a range. */
@@ -98,11 +102,12 @@ export function refusal(reason: number): Answer {
 		index: 0,
 		isTooLong: false,
 		lastRefusal: DONE,
+		requestId: 0,
 	};
 }
 
-/** Copies a call's answer, because its record and datagram are reused. */
-export function answerOf(call: Call): Answer {
+/** Copies a call's answer, because its record and datagram are reused. @param nonceLow of the client */
+export function answerOf(call: Call, nonceLow: number): Answer {
 	return {
 		reason: call.reason,
 		member: call.member,
@@ -118,6 +123,7 @@ export function answerOf(call: Call): Answer {
 		index: call.index,
 		isTooLong: isTooLong(call),
 		lastRefusal: call.lastRefusal,
+		requestId: requestId(nonceLow, call.request),
 		value: call.answer.slice(call.answerOffset, call.answerOffset + call.answerLength),
 	};
 }
@@ -146,35 +152,36 @@ export function pairsOf(call: Call): Pair[] {
 	return pairs;
 }
 
-/** Reads a status. It ignores numbers that this version does not know. A node of an older version sends fewer. */
-export function statusOf(call: Call): Status {
-	const status: { [name: string]: number } = {};
+/** Reads an answer that is a sequence of integers, as far as it is one. */
+export function integersOf(call: Call): number[] {
+	const integers: number[] = [];
 	const number = new DataView(new ArrayBuffer(8));
 	const end = call.answerOffset + call.answerLength;
-	let at = call.answerOffset;
-	for (let column = 0; column < STATUS_NAMES.length && at < end; column++) {
+	for (let at = call.answerOffset; at >= 0 && at < end; ) {
 		at = readIntegers(call.answer, at, end, number, 0, 1);
-		if (at < 0) break;
-		status[STATUS_NAMES[column]] = number.getFloat64(0, true);
+		if (at >= 0) integers.push(number.getFloat64(0, true));
 	}
-	return status;
+	return integers;
 }
 
-/** Reads the rows about a node's peers. It drops an incomplete row. */
+/** Divides integers into rows. It drops an incomplete row. */
+export function rowsOf(integers: readonly number[], columns: number): number[][] {
+	return Array.from({ length: Math.floor(integers.length / columns) }, (_, row) =>
+		integers.slice(row * columns, (row + 1) * columns),
+	);
+}
+
+/** Names the numbers of a row. It ignores those that this version does not know. A node of an older version sends fewer. */
+export function named(names: readonly string[], row: readonly number[]): { [name: string]: number } {
+	return Object.fromEntries(row.slice(0, names.length).map((number, column) => [names[column], number]));
+}
+
+export function statusOf(call: Call): Status {
+	return named(STATUS_NAMES, integersOf(call));
+}
+
 export function peersOf(call: Call): Peer[] {
-	const number = new DataView(new ArrayBuffer(8));
-	const end = call.answerOffset + call.answerLength;
-	const peers: Peer[] = [];
-	let at = call.answerOffset;
-	while (at >= 0 && at < end) {
-		const peer: { [name: string]: number } = {};
-		for (let column = 0; column < PEER_NAMES.length && at >= 0; column++) {
-			at = readIntegers(call.answer, at, end, number, 0, 1);
-			peer[PEER_NAMES[column]] = number.getFloat64(0, true);
-		}
-		if (at >= 0) peers.push(peer);
-	}
-	return peers;
+	return rowsOf(integersOf(call), PEER_NAMES.length).map((row) => named(PEER_NAMES, row));
 }
 
 /** Reads the members in an answer. @throws Error when they are not encoded as they should be */

@@ -8,6 +8,7 @@
  * Every call resolves, also when it was refused or its outcome is unknown. `reason` is DONE or another number of
  * core/reasons.ts, where `reasonName` gives its name.
  */
+
 import { change, MembersPage, members } from "../../core/client/administration";
 import { propose } from "../../core/client/commands";
 import { changeKeys, drain, getFrom, peers, transfer } from "../../core/client/node-calls";
@@ -45,6 +46,7 @@ import type { Endpoint } from "./network";
 import { attempt, type Task, type TaskAnswer } from "./optimistic";
 import { type RangeOptions, readPage, readRange } from "./range";
 import { RecipeDriver } from "./recipe-driver";
+import { type NodeMetrics, type Ring, type RingPosition, readMetrics, readRing } from "./records";
 import { type Comparison, type Operation, type TransactionAnswer, transact } from "./transaction";
 import { type Revision, type WatchOptions, watchRange } from "./watch";
 
@@ -291,6 +293,21 @@ export class BalsaClient {
 	/** Asks every member that was given to `open` for its status. @returns the answers in that order */
 	async statuses(timeoutMs?: number): Promise<StatusAnswer[]> {
 		return Promise.all(this.#members.map((member) => this.status(member.id, timeoutMs)));
+	}
+
+	/** Asks a member for its status and its metrics, in one datagram. @returns undefined if it does not answer */
+	async metrics(member: number, timeoutMs?: number): Promise<NodeMetrics | undefined> {
+		return readMetrics(this.#connection, member, timeoutMs);
+	}
+
+	/**
+	 * Reads a member's latest events or writes.
+	 * @param ring a RING of core/wire/records.ts
+	 * @param since an earlier result: only later rows are read
+	 * @returns undefined if the member does not answer, or keeps no records
+	 */
+	async records(member: number, ring: number, since?: RingPosition, timeoutMs?: number): Promise<Ring | undefined> {
+		return readRing(this.#connection, member, ring, since, timeoutMs);
 	}
 
 	/** Asks a member what it knows of the others. Only a leader knows their progress. */

@@ -54,6 +54,7 @@ function sealOf(cluster: ClusterId, { bytes, id, user = 0 }: ClientSecret): Clie
 
 export class Connection {
 	readonly #client: Client;
+	readonly #nonceLow: number;
 	readonly #socket: Socket;
 	readonly #seal: ClientSeal | undefined;
 	readonly #members: readonly Endpoint[];
@@ -70,12 +71,13 @@ export class Connection {
 	/** Use `Connection.open`. */
 	private constructor(options: ClientOptions, socket: Socket) {
 		const random = randomBytes(12);
+		this.#nonceLow = random.readUInt32LE(4);
 		this.#client = new Client(
 			LIMITS,
 			options.clusterHigh,
 			options.clusterLow,
 			random.readUInt32LE(0),
-			random.readUInt32LE(4),
+			this.#nonceLow,
 			random.readUInt32LE(8),
 		);
 		this.#members = options.members;
@@ -144,7 +146,7 @@ export class Connection {
 				}
 				this.#waiting.set(number, (call) => {
 					try {
-						resolve({ ...answerOf(call), ...extra(call) });
+						resolve(Object.assign(answerOf(call, this.#nonceLow), extra(call)));
 					} catch (error) {
 						reject(error);
 					}

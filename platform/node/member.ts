@@ -122,7 +122,7 @@ export class BalsaMember {
 					flash,
 					clock,
 					entropy: new NodeEntropy(),
-					trace: options.trace ?? { event: () => undefined },
+					trace: { event: (...numbers) => options.trace?.event(...numbers), memory: (bytes) => new ArrayBuffer(bytes) },
 					gauges: new NodeGauges(),
 					cipher: NODE_CIPHER,
 					integrityOnly: options.integrityOnly === true,

@@ -31,6 +31,9 @@ export const DATAGRAMS_SENT: number;
 export const DATAGRAMS_DROPPED_RECEIVING: number;
 /** Datagrams lost because the transmitter had no room, or because there was no route. */
 export const DATAGRAMS_DROPPED_SENDING: number;
+/** As the gauges of core/ports.ts. */
+export const HEAP_FREE_MIN: number;
+export const RESET_REASON: number;
 
 /** @returns the counter since boot */
 export function counter(which: number): number;

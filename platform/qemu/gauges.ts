@@ -3,7 +3,9 @@ import {
 	GAUGE_CHUNK_BYTES_ALLOCATED,
 	GAUGE_COLLECTIONS,
 	GAUGE_HEAP_BYTES,
+	GAUGE_HEAP_FREE_MIN,
 	GAUGE_HEAP_USED_BYTES,
+	GAUGE_RESET_REASON,
 	GAUGE_SLOTS_ALLOCATED,
 	type Gauges,
 } from "../../core/ports";
@@ -13,6 +15,8 @@ import {
 	CHUNK_BYTES_USED,
 	COLLECTIONS,
 	counter,
+	HEAP_FREE_MIN,
+	RESET_REASON,
 	SLOTS_ALLOCATED,
 	SLOTS_CAPACITY,
 	SLOTS_USED,
@@ -34,6 +38,10 @@ export class BoardGauges implements Gauges {
 				return counter(CHUNK_BYTES_ALLOCATED);
 			case GAUGE_COLLECTIONS:
 				return counter(COLLECTIONS);
+			case GAUGE_HEAP_FREE_MIN:
+				return counter(HEAP_FREE_MIN);
+			case GAUGE_RESET_REASON:
+				return counter(RESET_REASON);
 			default:
 				return 0;
 		}

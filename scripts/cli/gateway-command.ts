@@ -11,6 +11,7 @@ interface GatewayCommandOptions extends ConnectionOptions {
 	listen: string;
 	listenMetrics: string;
 	advertiseClientUrls?: string;
+	otlpEndpoint?: string;
 	certFile?: string;
 	keyFile?: string;
 	trustedCaFile?: string;
@@ -28,6 +29,12 @@ function listenAddress(text: string): string {
 	return text;
 }
 
+function webAddress(text: string): string {
+	if (!/^https?:/.test(text) || !URL.canParse(text))
+		throw new InvalidArgumentError("It must be like http://127.0.0.1:4318.");
+	return text;
+}
+
 /** @returns the files for TLS, or nothing without them */
 function tlsOf({ certFile, keyFile, trustedCaFile }: GatewayCommandOptions): Pick<GatewayOptions, "tls"> {
 	if (certFile !== undefined && keyFile !== undefined)
@@ -41,7 +48,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 	const asked = new Promise<void>((resolve) => {
 		for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve());
 	});
-	const { advertiseClientUrls, listen, listenMetrics } = options;
+	const { advertiseClientUrls, listen, listenMetrics, otlpEndpoint } = options;
 	const tls = tlsOf(options);
 	const cluster = { ...(await targetOf(options)), timeoutMs: options.timeout };
 	// gRPC takes longer to load than most commands run.
@@ -50,6 +57,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 		cluster,
 		listen,
 		listenMetrics,
+		otlpEndpoint,
 		...tls,
 		...(advertiseClientUrls === undefined ? {} : { clientUrl: advertiseClientUrls }),
 	}).catch((error: Error) => {
@@ -80,6 +88,7 @@ export function addGatewayCommand(balsa: Command, output: Output): void {
 			LISTEN_METRICS,
 		)
 		.option("--advertise-client-urls <url>", "where clients reach it, for the list of members; by default as --listen")
+		.option("--otlp-endpoint <url>", "an OpenTelemetry collector that gets what `balsa trace` shows", webAddress)
 		.option("--cert-file <path>", "certificate of the gateway, for TLS")
 		.option("--key-file <path>", "its key")
 		.option("--trusted-ca-file <path>", "who may sign certificates of clients; with it, each client needs one")

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
-import { Changes, type ClusterEvent } from "./events";
+import { type ClusterEvent, ClusterLog } from "./events";
 import { example } from "./help";
 import type { Output } from "./output";
 import { milliseconds } from "./parse";
@@ -18,8 +18,8 @@ interface LogOptions extends ConnectionOptions {
 const TIMEOUT_MS = 1500;
 const EVERY_MS = 1000;
 
-function print(output: Output, { json }: LogOptions, { event, node, text }: ClusterEvent): void {
-	const time = new Date().toISOString();
+function print(output: Output, { json }: LogOptions, { event, node, text, timeMs }: ClusterEvent): void {
+	const time = new Date(timeMs).toISOString();
 	const problem = /^[A-Z_]+/.exec(event)?.[0];
 	const words = `${node === 0 ? "the cluster" : `member ${node}`}${problem === undefined ? " " : `: ${problem} `}${text}`;
 	output.out(json ? `${JSON.stringify({ time, node, event, text })}\n` : `${time} ${words}\n`);
@@ -28,13 +28,14 @@ function print(output: Output, { json }: LogOptions, { event, node, text }: Clus
 async function log(options: LogOptions, output: Output): Promise<void> {
 	const { members } = await targetOf(options);
 	await withClient(options, async (client) => {
-		const changes = new Changes();
+		const cluster = new ClusterLog(
+			client,
+			members.map(({ id }) => id),
+		);
 		const { ignore, signal } = ending();
 		try {
 			do {
-				const answers = await client.statuses();
-				const asked = members.map(({ id }, at) => ({ id, status: answers[at].status }));
-				for (const event of changes.next(asked)) print(output, options, event);
+				for (const event of await cluster.next()) print(output, options, event);
 				if (options.follow) await sleep(options.every, undefined, { signal }).catch(() => undefined);
 			} while (options.follow && !signal.aborted);
 		} finally {
@@ -46,7 +47,7 @@ async function log(options: LogOptions, output: Output): Promise<void> {
 export function addLogCommand(balsa: Command, output: Output): void {
 	addConnectionOptions(balsa.command("log"), TIMEOUT_MS)
 		.description("Print what happens in the cluster: boots, elections, snapshots and problems of all members.")
-		.option("--follow", "go on until Ctrl-C; without it, only say how things are")
+		.option("--follow", "go on until Ctrl-C")
 		.option("--json", "print a line of JSON for each event")
 		.addOption(
 			new Option("--every <ms>", "how often to ask the members, in milliseconds")
@@ -56,7 +57,7 @@ export function addLogCommand(balsa: Command, output: Output): void {
 		.addHelpText(
 			"after",
 			`
-Members keep no log, because their memory is for keys. So what happened before the command began is in no line.
+Each member remembers its last 64 events since its boot. Times are those of this machine.
 To keep a log, let the command run as a service, and write to a file.
 ${example("log --follow", "log --follow --json >> cluster.log")}`,
 		)

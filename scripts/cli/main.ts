@@ -1,4 +1,5 @@
 /** The `balsa` command with all its subcommands and exit codes. */
+
 import { Command, CommanderError } from "commander";
 import { addAdoptCommand } from "./adopt-command";
 import { addBackupCommands } from "./backup-commands";
@@ -23,6 +24,7 @@ import { addRecoverCommand } from "./recover";
 import { addSecretCommands } from "./secret-command";
 import { addServeCommand } from "./serve";
 import { addStatusCommand } from "./status-command";
+import { addTraceCommand } from "./trace-command";
 import { addTransactionCommands } from "./transaction-command";
 import { addUpdateCommand } from "./update-command";
 import { addUserCommands } from "./user-command";
@@ -42,6 +44,7 @@ Examples:
   balsa lock backup -- ./backup.sh    run a command while no other program has the lock
   balsa status                        one line for each member
   balsa log --follow                  what happens in the cluster: boots, elections, problems
+  balsa trace colour                  the way of the key's last write through the members, with times
   balsa transfer 2                    have the leader hand over to member 2
   balsa member list                   who the members are, and how far each has copied the log
   balsa node kill 2                   cut the power of member 2 (kill -9)
@@ -79,6 +82,7 @@ export function program(output: Output, input: Input): Command {
 	addLockCommands(balsa, output);
 	addStatusCommand(balsa, output);
 	addLogCommand(balsa, output);
+	addTraceCommand(balsa, output);
 	addLeaderCommands(balsa, output);
 	addMemberCommands(balsa, output);
 	addNodeCommands(balsa, output);

@@ -74,15 +74,19 @@ export class Backend {
 
 	/** Asks each member for its status, whether the cluster has a leader or not. */
 	async statuses(timeoutMs: number): Promise<readonly Asked[]> {
+		const ids = await this.memberIds(timeoutMs);
+		return Promise.all(ids.map(async (id) => ({ id, status: (await this.client.status(id, timeoutMs)).status })));
+	}
+
+	/** @returns the members that the leader names, or that it named last. `client` can ask each of them */
+	async memberIds(timeoutMs: number): Promise<number[]> {
 		const { membership } = await this.client.members(Math.min(MEMBERS_MS, timeoutMs));
 		if (membership !== undefined) this.#ids = new Set(membership.rows.map(({ id }) => id));
 		for (const { address, id, port } of membership?.rows ?? []) {
 			const isKnown = this.#cluster.members.some((member) => member.id === id);
 			if (!isKnown) this.client.learn(this.#cluster.locate?.(id) ?? { id, address: addressName(address), port });
 		}
-		return Promise.all(
-			Array.from(this.#ids, async (id) => ({ id, status: (await this.client.status(id, timeoutMs)).status })),
-		);
+		return [...this.#ids];
 	}
 
 	/**

@@ -2,6 +2,7 @@
  * A server of etcd's version 3 API in front of a Balsa cluster. It holds no state of the cluster: any number of gateways
  * may run, and each may end at any time.
  */
+
 import { Server, type ServerCredentials } from "@grpc/grpc-js";
 import type { ClientOptions } from "../../platform/node/client";
 import { Backend } from "./backend";
@@ -14,6 +15,7 @@ import { lockService } from "./locks";
 import { maintenanceService } from "./maintenance";
 import { clusterService } from "./members";
 import { Probes } from "./probes";
+import { Telemetry } from "./telemetry";
 import { watchService } from "./watches";
 
 export interface GatewayOptions {
@@ -26,6 +28,8 @@ export interface GatewayOptions {
 	readonly tls?: TlsFiles;
 	/** HOST:PORT of its pages for monitoring (probes.ts); without it, there are none. */
 	readonly listenMetrics?: string;
+	/** URL of an OpenTelemetry collector that gets the ways of writes. */
+	readonly otlpEndpoint?: string | undefined;
 }
 
 export class Gateway {
@@ -33,18 +37,20 @@ export class Gateway {
 	readonly #backend: Backend;
 	readonly #server: Server;
 	readonly #probes: Probes | undefined;
+	readonly #telemetry: Telemetry | undefined;
 	#isClosed = false;
 
-	private constructor(backend: Backend, server: Server, port: number, probes: Probes | undefined) {
+	private constructor(backend: Backend, server: Server, port: number, probes?: Probes, telemetry?: Telemetry) {
 		this.#backend = backend;
 		this.#server = server;
 		this.port = port;
 		this.#probes = probes;
+		this.#telemetry = telemetry;
 	}
 
 	/** @throws Error if it cannot listen at an address, or cannot use the files for TLS */
 	static async open(options: GatewayOptions): Promise<Gateway> {
-		const { cluster, listen, listenMetrics, tls } = options;
+		const { cluster, listen, listenMetrics, otlpEndpoint, tls } = options;
 		const credentials = credentialsOf(tls);
 		const backend = await Backend.open(cluster);
 		const server = new Server();
@@ -53,7 +59,8 @@ export class Gateway {
 			const scheme = tls === undefined ? "http" : "https";
 			addServices(server, backend, options.clientUrl ?? `${scheme}://${listen.replace(/:\d+$/, "")}:${port}`);
 			const probes = listenMetrics === undefined ? undefined : await Probes.open(backend, listenMetrics);
-			return new Gateway(backend, server, port, probes);
+			const telemetry = otlpEndpoint === undefined ? undefined : new Telemetry(backend, otlpEndpoint);
+			return new Gateway(backend, server, port, probes, telemetry);
 		} catch (error) {
 			server.forceShutdown();
 			await backend.close();
@@ -74,6 +81,7 @@ export class Gateway {
 		if (this.#isClosed) return;
 		this.#isClosed = true;
 		this.#probes?.close();
+		await this.#telemetry?.close();
 		await this.#backend.close();
 		this.#server.forceShutdown();
 	}

@@ -30,7 +30,6 @@ const PLAIN: { readonly [column: string]: readonly [name: string, help: string] 
 	electionsBegun: ["elections_begun_total", "Elections that the node has begun."],
 	electionsWon: ["elections_won_total", "How often the node became leader."],
 	entriesApplied: ["entries_applied_total", "Entries that the node has applied."],
-	flashErases: ["flash_erases_total", "Sectors that the node has erased."],
 	flashProgrammedBytes: ["flash_programmed_bytes_total", "Bytes that the node has written to its flash."],
 	flashPrograms: ["flash_programs_total", "Writes of the node to its flash."],
 	heapBytes: ["heap_size_bytes", "Memory of a board's JavaScript engine."],

@@ -3,12 +3,14 @@
  * On a freshly formatted flash it fills the node with as many keys and sessions as it holds, then stops it and recovers
  * it by force. On a full flash it installs the existing snapshot again.
  */
+
 import { Command, PUT, REGISTER } from "../../core/command";
 import { PROFILE_M } from "../../core/limits";
 import type { Flash } from "../../core/ports";
 import type { Member } from "../../core/replica/member";
 import { finishRecovery, prepareRecovery, readSurvivor } from "../../core/replica/recover";
 import { Replica } from "../../core/replica/replica";
+import { ConsoleTrace } from "../../firmware/events";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { CHUNK_BYTES_USED, counter, exit, print, SLOTS_USED, stopWatchdog } from "../../platform/qemu/board";
@@ -95,7 +97,7 @@ function runNode(flash: Flash): boolean {
 		flash,
 		clock: { milliseconds: () => nowMs },
 		entropy: { random32: () => 1 },
-		trace: { event: () => undefined },
+		trace: new ConsoleTrace(ignore),
 		gauges: new BoardGauges(),
 		cipher: NATIVE_CIPHER,
 		firmware: NATIVE_FIRMWARE,
@@ -128,6 +130,8 @@ function recover(flash: Flash): void {
 	if (!finishRecovery(flash, PROFILE_M, identity, snapshotSectors)) throw new Error("nothing was recovered");
 	report("it was recovered by force");
 }
+
+function ignore(): void {}
 
 export default function main(): void {
 	stopWatchdog();

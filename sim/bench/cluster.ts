@@ -119,7 +119,7 @@ export class BenchCluster {
 		configuration.stallMs = 1;
 		for (let id = 1; id <= NODES; id++) configuration.add(id, 1, ROLE_VOTER, id, 1);
 		const clock: Clock = { milliseconds: () => this.nowMs };
-		const trace: Trace = { event: () => undefined };
+		const trace: Trace = { event: () => undefined, memory: (bytes) => new ArrayBuffer(bytes) };
 		const gauges: Gauges = { gauge: () => 0 };
 		const secrets = sealing === undefined ? [] : [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }];
 		for (let id = 1; id <= NODES; id++) {

@@ -27,6 +27,8 @@ uint32_t boardRandom32(void);
 unsigned boardStackPeak(void);
 /* Bytes taken from the C heap. */
 unsigned boardHeapUsed(void);
+/* Why the board started, a number of core/resets.ts. */
+unsigned boardResetReason(void);
 
 /* Flash with the rules of NOR. Each function returns NULL, or a text that says why it did nothing. */
 enum { FLASH_SECTOR_BYTES = 4096, FLASH_PAGE_BYTES = 256 };

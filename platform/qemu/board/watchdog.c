@@ -18,8 +18,16 @@ enum { EXPIRIES_MAX = 3 };
 
 static volatile unsigned expiries;
 
+/* The last word of RAM is in no section, so it outlives a restart. It has the reason of the next one (core/resets.ts). */
+enum { NEXT_RESET = 0x203ffffc, POWER_ON = 1, SOFTWARE = 3, STUCK = 7 };
+static unsigned resetReason;
+
+unsigned boardResetReason(void) { return resetReason ? resetReason : POWER_ON; }
+
 void watchdogInitialize(void)
 {
+	resetReason = REGISTER(NEXT_RESET);
+	REGISTER(NEXT_RESET) = SOFTWARE;
 	REGISTER(WATCHDOG + LOCK) = 0x1acce551;
 	REGISTER(WATCHDOG + LOAD) = PERIOD_TICKS;
 	REGISTER(WATCHDOG + CONTROL) = 1;
@@ -40,6 +48,7 @@ __attribute__((used)) static void expired(const uint32_t* stacked)
 	char line[64];
 	snprintf(line, sizeof line, "watchdog: stuck at pc %08lx\n", (unsigned long)stacked[6]);
 	boardPrint(line);
+	REGISTER(NEXT_RESET) = STUCK;
 	boardRestart();
 }
 

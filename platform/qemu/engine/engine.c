@@ -232,6 +232,9 @@ double engineCounter(unsigned counter)
 	case COUNTER_DATAGRAMS_SENT: return networkCounters.datagramsSent;
 	case COUNTER_DATAGRAMS_DROPPED_RECEIVING: return networkCounters.droppedReceiving;
 	case COUNTER_DATAGRAMS_DROPPED_SENDING: return networkCounters.droppedSending;
+	case COUNTER_HEAP_FREE_MIN: /* Only a collection tells what is alive. */
+		return c->collections ? the->maximumHeapCount * (txSize)sizeof(txSlot) + the->maximumChunksSize - c->liveBytesPeak : 0;
+	case COUNTER_RESET_REASON: return boardResetReason();
 	default: return -1;
 	}
 }

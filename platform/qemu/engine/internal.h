@@ -19,6 +19,7 @@ typedef struct {
 	txSize chunkBytesAfter;
 	txSize slotsPeak;
 	txSize chunkBytesPeak;
+	txSize liveBytesPeak;
 	unsigned collections;
 } EngineCollections;
 extern EngineCollections engineCollections;

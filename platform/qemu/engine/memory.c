@@ -23,6 +23,8 @@ static void countCollection(txMachine* the, const char* format, ...)
 	if (c->chunkBytesPeak < the->peakChunksSize) c->chunkBytesPeak = the->peakChunksSize;
 	c->slotsAfter = the->peakHeapCount = the->currentHeapCount;
 	c->chunkBytesAfter = the->peakChunksSize = the->currentChunksSize;
+	txSize liveBytes = c->slotsAfter * (txSize)sizeof(txSlot) + c->chunkBytesAfter;
+	if (c->liveBytesPeak < liveBytes) c->liveBytesPeak = liveBytes;
 }
 
 #undef mxReport

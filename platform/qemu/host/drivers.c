@@ -38,6 +38,7 @@ uint32_t boardRandom32(void)
 }
 unsigned boardStackPeak(void) { return 0; }
 unsigned boardHeapUsed(void) { return 0; }
+unsigned boardResetReason(void) { return 0; }
 
 /* The engine's limit for the machine stack: one megabyte below the current frame. */
 char* fxCStackLimit(void)

@@ -1,0 +1,136 @@
+/**
+ * What a node keeps for its operator: metrics, and rings of its latest events and writes (core/wire/records.ts). No
+ * decision of the node depends on it. All numbers are in one array, because each further array costs a board ten slots:
+ *
+ *   rows taken by each ring | events | writes | answers | metrics: key, value | arrival of each write under way
+ */
+import { EVENT_FOLLOWER, EVENT_LEADER } from "../events";
+import type { Limits } from "../limits";
+import type { Clock, Trace } from "../ports";
+import {
+	EVENT_ROWS,
+	LATENCY_BUCKETS_MS,
+	METRIC_COMMIT_TIME,
+	METRIC_COMMITS,
+	METRIC_EVENTS,
+	METRIC_LEADER_CHANGES,
+	METRIC_LEADER_TERM,
+	RING_ANSWERS,
+	RING_EVENTS,
+	RING_WRITES,
+	RINGS,
+	ROW_COLUMNS,
+	SLOT_COLUMNS,
+	WRITE_ROWS,
+} from "../wire/records";
+
+const EVENTS = RINGS;
+const WRITES = EVENTS + EVENT_ROWS * ROW_COLUMNS;
+const ANSWERS = WRITES + WRITE_ROWS * ROW_COLUMNS;
+const TABLE = ANSWERS + WRITE_ROWS * ROW_COLUMNS;
+/** Places of the hash table of metrics, a prime. In a full table, new keys get a further place that nobody reads. */
+export const SAMPLES = 97;
+const ARRIVALS = TABLE + 2 * (SAMPLES + 1);
+/** A key is so many times the metric, plus the label. */
+export const LABELS = 1024;
+
+export class Recorder implements Trace {
+	readonly numbers: Float64Array;
+	/** Node ids by peer slot; null until the node runs. */
+	ids: ArrayLike<number> | null = null;
+	readonly clock: Clock;
+	private readonly trace: Trace;
+
+	/** @returns a recorder that passes each event on to the trace; null if that has no memory for it */
+	static of(trace: Trace, clock: Clock, limits: Limits): Recorder | null {
+		const memory = trace.memory?.(8 * (ARRIVALS + limits.proposals));
+		return memory === undefined ? null : new Recorder(trace, clock, memory);
+	}
+
+	private constructor(trace: Trace, clock: Clock, memory: ArrayBufferLike) {
+		this.numbers = new Float64Array(memory);
+		this.clock = clock;
+		this.trace = trace;
+	}
+
+	event(event: number, a: number, b: number, c: number): void {
+		const { ids, numbers } = this;
+		const row = this.note(RING_EVENTS, event, a, b, c);
+		const column = SLOT_COLUMNS[event];
+		// Another node may have the slot by the time that the row is read.
+		if (column !== undefined) {
+			const slot = numbers[row + 2 + column];
+			numbers[row + 2 + column] = ids === null || slot < 0 ? 0 : ids[slot];
+		}
+		this.add(METRIC_EVENTS, event, 1);
+		const knowsLeader = event === EVENT_LEADER || (event === EVENT_FOLLOWER && b >= 0);
+		if (knowsLeader && a > numbers[this.valueAt(METRIC_LEADER_TERM, 0)]) {
+			this.set(METRIC_LEADER_TERM, 0, a);
+			this.add(METRIC_LEADER_CHANGES, 0, 1);
+		}
+		this.trace.event(event, a, b, c);
+	}
+
+	/** Adds a row to a ring: the present moment and these four numbers. @returns where it is in `numbers` */
+	note(ring: number, a: number, b: number, c: number, d: number): number {
+		const { numbers } = this;
+		const row = this.rowAt(ring, numbers[ring]++);
+		numbers[row] = this.clock.milliseconds() * 1000;
+		numbers[row + 1] = a;
+		numbers[row + 2] = b;
+		numbers[row + 3] = c;
+		numbers[row + 4] = d;
+		return row;
+	}
+
+	/** @returns where a row is in `numbers`. @param number counts the ring's rows since boot, from 0 on */
+	rowAt(ring: number, number: number): number {
+		if (ring === RING_EVENTS) return EVENTS + (number % EVENT_ROWS) * ROW_COLUMNS;
+		return (ring === RING_WRITES ? WRITES : ANSWERS) + (number % WRITE_ROWS) * ROW_COLUMNS;
+	}
+
+	/** Notes when a client's write came. */
+	arrived(call: number, nowMs: number): void {
+		this.numbers[this.arrivalAt(call)] = nowMs * 1000;
+	}
+
+	/** Notes that a client's write is answered now. */
+	answered(call: number, index: number, modRevision: number, request: number): void {
+		const arrival = this.numbers[this.arrivalAt(call)];
+		const latency = this.numbers[this.note(RING_ANSWERS, arrival, index, modRevision, request)] - arrival;
+		let bucket = 0;
+		while (latency > LATENCY_BUCKETS_MS[bucket] * 1000) bucket++;
+		this.add(METRIC_COMMITS, bucket, 1);
+		this.add(METRIC_COMMIT_TIME, 0, latency);
+	}
+
+	/** The calls for writes have consecutive numbers, so no two share a place. */
+	private arrivalAt(call: number): number {
+		return ARRIVALS + (call % (this.numbers.length - ARRIVALS));
+	}
+
+	add(metric: number, label: number, amount: number): void {
+		this.numbers[this.valueAt(metric, label)] += amount;
+	}
+
+	set(metric: number, label: number, value: number): void {
+		this.numbers[this.valueAt(metric, label)] = value;
+	}
+
+	/** @returns where the key of a sample is in `numbers`; its value follows. A free place has the key 0 */
+	sampleAt(place: number): number {
+		return TABLE + 2 * place;
+	}
+
+	/** Finds or takes the place of a sample, by linear probing. */
+	private valueAt(metric: number, label: number): number {
+		const { numbers } = this;
+		const key = metric * LABELS + label;
+		for (let probe = 0; probe < SAMPLES; probe++) {
+			const at = TABLE + 2 * ((key + probe) % SAMPLES);
+			if (numbers[at] === 0) numbers[at] = key;
+			if (numbers[at] === key) return at + 1;
+		}
+		return ARRIVALS - 1;
+	}
+}

@@ -1,0 +1,92 @@
+/**
+ * What a node records about itself (core/replica/recorder.ts), as it answers METRICS and RECORDS. Both answers are
+ * sequences of unsigned CBOR integers. Times are microseconds, and moments count from the node's boot.
+ */
+import {
+	EVENT_ADDRESS,
+	EVENT_CONTRADICTION,
+	EVENT_FAR,
+	EVENT_FOLLOWER,
+	EVENT_LOG_FULL,
+	EVENT_NONSENSE,
+	EVENT_PATH,
+	EVENT_QUIET,
+	EVENT_SNAPSHOT_SEND,
+	EVENT_TIMEOUT_NOW,
+	EVENT_TRANSFER_BEGIN,
+	EVENT_TRUNCATED,
+	EVENT_VOTE,
+} from "../events";
+
+// METRICS: the number of the status's columns, the status, and then a metric, a label and a value for each sample.
+// Counters begin at 0 with each boot, and one that is still 0 may be missing.
+
+/** Events by their number in core/events.ts. */
+export const METRIC_EVENTS = 1;
+/** How often the node saw a leader of a new term, and the last such term. */
+export const METRIC_LEADER_CHANGES = 2;
+export const METRIC_LEADER_TERM = 3;
+/** Committed writes of clients by the first bucket of LATENCY_BUCKETS_MS that holds their latency; and its sum. */
+export const METRIC_COMMITS = 4;
+export const METRIC_COMMIT_TIME = 5;
+/** Writes of clients that were not seen committed, and reads that consensus did not confirm, by their reason. */
+export const METRIC_PROPOSALS_FAILED = 6;
+export const METRIC_READS_FAILED = 7;
+export const METRIC_PROPOSALS_PENDING = 8;
+/** Duration of the last handshake, by the member's id. */
+export const METRIC_ROUND_TRIP = 9;
+/** Valid datagrams from clients, and datagrams to them. */
+export const METRIC_REQUESTS = 10;
+export const METRIC_RESPONSES = 11;
+export const METRIC_COMPACT_REVISION = 12;
+/** Watches that wait, and watches that asked for a revision that the history had forgotten. */
+export const METRIC_WATCHES = 13;
+export const METRIC_SLOW_WATCHES = 14;
+/** Leases whose end this node has proposed as the leader. */
+export const METRIC_LEASES_EXPIRED = 15;
+/** Erases by REGION of core/journal/medium.ts; and those of the most worn sector since the format. */
+export const METRIC_ERASES = 16;
+export const METRIC_ERASE_CYCLES = 17;
+/** The longest turn that has written or applied something. */
+export const METRIC_LONGEST_TURN = 18;
+/** The last moment at which the node wrote a snapshot. */
+export const METRIC_SNAPSHOT_MOMENT = 19;
+/** As the gauges of core/ports.ts. */
+export const METRIC_HEAP_FREE_MIN = 20;
+export const METRIC_RESET_REASON = 21;
+
+/** Upper bounds. */
+export const LATENCY_BUCKETS_MS: readonly number[] = Object.freeze([1, 2, 5, 10, 20, 50, 100, 500, Infinity]);
+
+// RECORDS: the boot, the present moment, how many rows the ring has taken in this boot, and then up to PAGE_ROWS rows,
+// the latest first. The request's limit is 256 times the ring, plus the number of latest rows to skip.
+
+/** Rows: moment, event, and its three numbers (core/events.ts). A peer slot is replaced by the node's id, or by 0. */
+export const RING_EVENTS = 0;
+/** Rows: the moments at which entries were on flash and at which their turn began; first and last index; last term. */
+export const RING_WRITES = 1;
+/** Rows: the moments of a client's answer and of its request; index; modification revision or 0; `requestId`. */
+export const RING_ANSWERS = 2;
+export const RINGS = 3;
+/** How many of the latest rows the ring of events keeps, and each of the others. */
+export const EVENT_ROWS = 64;
+export const WRITE_ROWS = 32;
+export const ROW_COLUMNS = 5;
+export const PAGE_ROWS = 16;
+
+/** By event: which of its three numbers is a peer slot, from 0 on. */
+export const SLOT_COLUMNS: { readonly [event: number]: number | undefined } = Object.freeze({
+	[EVENT_FOLLOWER]: 1,
+	[EVENT_VOTE]: 1,
+	[EVENT_TRUNCATED]: 2,
+	[EVENT_SNAPSHOT_SEND]: 0,
+	[EVENT_NONSENSE]: 1,
+	[EVENT_LOG_FULL]: 2,
+	[EVENT_PATH]: 0,
+	[EVENT_ADDRESS]: 0,
+	[EVENT_FAR]: 1,
+	[EVENT_CONTRADICTION]: 1,
+	[EVENT_TRANSFER_BEGIN]: 1,
+	[EVENT_TIMEOUT_NOW]: 1,
+	[EVENT_QUIET]: 2,
+});
