@@ -4,7 +4,21 @@
  *
  *   rows taken by each ring | events | writes | answers | metrics: key, value | arrival of each write under way
  */
-import { EVENT_FOLLOWER, EVENT_LEADER } from "../events";
+import {EVENT_LEADER,
+	EVENT_ADDRESS,
+	EVENT_CONTRADICTION,
+	EVENT_FAR,
+	EVENT_FOLLOWER,
+	EVENT_LOG_FULL,
+	EVENT_NONSENSE,
+	EVENT_PATH,
+	EVENT_QUIET,
+	EVENT_SNAPSHOT_SEND,
+	EVENT_TIMEOUT_NOW,
+	EVENT_TRANSFER_BEGIN,
+	EVENT_TRUNCATED,
+	EVENT_VOTE,
+} from "../events";
 import type { Limits } from "../limits";
 import type { Clock, Trace } from "../ports";
 import {
@@ -20,7 +34,6 @@ import {
 	RING_WRITES,
 	RINGS,
 	ROW_COLUMNS,
-	SLOT_COLUMNS,
 	WRITE_ROWS,
 } from "../wire/records";
 
@@ -33,6 +46,23 @@ export const SAMPLES = 97;
 const ARRIVALS = TABLE + 2 * (SAMPLES + 1);
 /** A key is so many times the metric, plus the label. */
 export const LABELS = 1024;
+
+/** By event: which of its three numbers is a peer slot, from 0 on. */
+export const SLOT_COLUMNS: { readonly [event: number]: number | undefined } = Object.freeze({
+	[EVENT_FOLLOWER]: 1,
+	[EVENT_VOTE]: 1,
+	[EVENT_TRUNCATED]: 2,
+	[EVENT_SNAPSHOT_SEND]: 0,
+	[EVENT_NONSENSE]: 1,
+	[EVENT_LOG_FULL]: 2,
+	[EVENT_PATH]: 0,
+	[EVENT_ADDRESS]: 0,
+	[EVENT_FAR]: 1,
+	[EVENT_CONTRADICTION]: 1,
+	[EVENT_TRANSFER_BEGIN]: 1,
+	[EVENT_TIMEOUT_NOW]: 1,
+	[EVENT_QUIET]: 2,
+});
 
 export class Recorder implements Trace {
 	readonly numbers: Float64Array;

@@ -2,21 +2,7 @@
  * What a node records about itself (core/replica/recorder.ts), as it answers METRICS and RECORDS. Both answers are
  * sequences of unsigned CBOR integers. Times are microseconds, and moments count from the node's boot.
  */
-import {
-	EVENT_ADDRESS,
-	EVENT_CONTRADICTION,
-	EVENT_FAR,
-	EVENT_FOLLOWER,
-	EVENT_LOG_FULL,
-	EVENT_NONSENSE,
-	EVENT_PATH,
-	EVENT_QUIET,
-	EVENT_SNAPSHOT_SEND,
-	EVENT_TIMEOUT_NOW,
-	EVENT_TRANSFER_BEGIN,
-	EVENT_TRUNCATED,
-	EVENT_VOTE,
-} from "../events";
+
 
 // METRICS: the number of the status's columns, the status, and then a metric, a label and a value for each sample.
 // Counters begin at 0 with each boot, and one that is still 0 may be missing.
@@ -73,20 +59,3 @@ export const EVENT_ROWS = 64;
 export const WRITE_ROWS = 32;
 export const ROW_COLUMNS = 5;
 export const PAGE_ROWS = 16;
-
-/** By event: which of its three numbers is a peer slot, from 0 on. */
-export const SLOT_COLUMNS: { readonly [event: number]: number | undefined } = Object.freeze({
-	[EVENT_FOLLOWER]: 1,
-	[EVENT_VOTE]: 1,
-	[EVENT_TRUNCATED]: 2,
-	[EVENT_SNAPSHOT_SEND]: 0,
-	[EVENT_NONSENSE]: 1,
-	[EVENT_LOG_FULL]: 2,
-	[EVENT_PATH]: 0,
-	[EVENT_ADDRESS]: 0,
-	[EVENT_FAR]: 1,
-	[EVENT_CONTRADICTION]: 1,
-	[EVENT_TRANSFER_BEGIN]: 1,
-	[EVENT_TIMEOUT_NOW]: 1,
-	[EVENT_QUIET]: 2,
-});

@@ -7,7 +7,7 @@ import type { BalsaClient } from "../../platform/node/client";
 import type { Ring } from "../../platform/node/records";
 
 /** Work of one member. Times are milliseconds since 1970, by this machine's clock. */
-export interface Span {
+interface Span {
 	readonly node: number;
 	readonly beginMs: number;
 	readonly endMs: number;

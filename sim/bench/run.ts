@@ -3,8 +3,8 @@ import { PROFILE_M } from "../../core/limits";
 import { FRAME_BYTES } from "../../core/wire/frame";
 import { BenchCluster, type Sealing } from "./cluster";
 
-const PAYLOAD_BYTES = 16;
-const FLASH_BYTES = 192 * 1024;
+export const PAYLOAD_BYTES = 16;
+export const FLASH_BYTES = 192 * 1024;
 
 /** Numbers that a runtime can read; 0 where it cannot. */
 export interface Meter {

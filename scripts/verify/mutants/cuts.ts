@@ -3,10 +3,10 @@ import type { Mutant } from "./mutant";
 
 /** In `Log.write`. */
 const RECORD_AND_TRAILER = `
-	flash.program(place, stage, 0, body);
-	flash.read(place, scratch, 0, body);
-	let isWritten = compare(scratch, 0, body, stage, 0, body) === 0;
-	if (isWritten) {
+	flash.program(place, stage, 0, first);
+	flash.read(place, scratch, 0, first);
+	let isWritten = compare(scratch, 0, first, stage, 0, first) === 0;
+	if (isWritten && first === body) {
 		flash.program(place + body, stage, body, TRAILER_BYTES);
 		flash.read(place + body, scratch, 0, TRAILER_BYTES);
 		isWritten = compare(scratch, 0, TRAILER_BYTES, stage, body, TRAILER_BYTES) === 0;

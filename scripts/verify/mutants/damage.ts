@@ -69,8 +69,8 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 			{
 				in: "Log.write",
 				find: `
-					let isWritten = compare(scratch, 0, body, stage, 0, body) === 0;
-					if (isWritten) {
+					let isWritten = compare(scratch, 0, first, stage, 0, first) === 0;
+					if (isWritten && first === body) {
 						flash.program(place + body, stage, body, TRAILER_BYTES);
 						flash.read(place + body, scratch, 0, TRAILER_BYTES);
 						isWritten = compare(scratch, 0, TRAILER_BYTES, stage, body, TRAILER_BYTES) === 0;

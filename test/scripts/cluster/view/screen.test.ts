@@ -18,7 +18,8 @@ const NUMBERS = {
 	modRevision: 0,
 	version: 0,
 	lease: 0,
-	lastRefusal: 0, requestId: 0,
+	lastRefusal: 0,
+	requestId: 0,
 	...SERVED,
 };
 const U48_MAX = 2 ** 48 - 1;
