@@ -147,6 +147,34 @@ export function appendCrc32c(seed: number, target: Uint8Array, offset: number, l
 /** The result of `crc32c` for any bytes followed by their CRC. Damage that the CRC detects gives another result. */
 export const CRC32C_RESIDUE = 0x48674bc7;
 
+/** Makes a frame of `target[0, length)`: copies its head from `heads[offset, +headBytes)`, then `appendCrc32c`. */
+export function wrapFrame(
+	seed: number,
+	target: Uint8Array,
+	length: number,
+	heads: Uint8Array,
+	offset: number,
+	headBytes: number,
+): void {
+	copy(target, 0, heads, offset, headBytes);
+	appendCrc32c(seed, target, 0, length);
+}
+
+/** @returns true if `wrapFrame` has made `bytes[0, length)`, CRC included, with that seed and that head */
+export function isFrame(
+	seed: number,
+	bytes: Uint8Array,
+	length: number,
+	heads: Uint8Array,
+	offset: number,
+	headBytes: number,
+): boolean {
+	check(bytes, 0, length);
+	return (
+		compare(bytes, 0, headBytes, heads, offset, headBytes) === 0 && crc32c(seed, bytes, 0, length) === CRC32C_RESIDUE
+	);
+}
+
 /** Returned by `readRecord`: the record's kind has no shape. */
 export const UNKNOWN_KIND = -3;
 function checkValues(values: DataView, from: number, count: number): void {

@@ -8,7 +8,7 @@ groups:
         labels: { severity: critical }
         annotations: { summary: "No metrics: the gateway does not answer. The cluster may be well." }
       - alert: BalsaNoLeader
-        expr: max(balsa_is_leader) == 0
+        expr: (max(balsa_is_leader) or max(balsa_up)) == 0
         for: 10s
         labels: { severity: critical }
         annotations: { summary: "No member leads, so nobody can read or write." }
@@ -42,7 +42,7 @@ groups:
         annotations: { summary: "Member {{ $labels.node }} restarted {{ $value }} times in an hour." }
       - alert: BalsaFlashWear
         # A board has 256 sectors of flash, and each bears 100,000 erases: 7,000 a day for ten years.
-        expr: sum without (region) (increase(balsa_flash_erases_total[1d])) > 7000
+        expr: sum without (region) (rate(balsa_flash_erases_total[1d])) * 86400 > 7000
         for: 1h
         labels: { severity: warning }
         annotations: { summary: "The flash of member {{ $labels.node }} lasts less than ten years at this rate." }

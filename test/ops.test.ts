@@ -1,9 +1,14 @@
 /** The files of ops/ name what Balsa exports and understands, and Prometheus's own tool accepts them. */
+
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Deployment } from "kubernetes-models/apps/v1/Deployment";
+import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
+import { ConfigMap } from "kubernetes-models/v1/ConfigMap";
+import { Service } from "kubernetes-models/v1/Service";
 import { parseAllDocuments } from "yaml";
 import { PROCESS_INPUT } from "../scripts/cli/input";
 import { program } from "../scripts/cli/main";
@@ -68,6 +73,14 @@ describe("ops/", () => {
 		writeFileSync(file, JSON.stringify({ groups: [{ name: "dashboard", rules }] }));
 		promtool(["check", "rules", file]);
 		rmSync(folder, { recursive: true });
+	});
+
+	it("has manifests that fit the schemas of Kubernetes", () => {
+		const models = { ConfigMap, Deployment, Service, StatefulSet };
+		for (const document of parseAllDocuments(read("kubernetes.yaml"), { merge: true })) {
+			const manifest = document.toJS();
+			new models[manifest.kind as keyof typeof models](manifest).validate();
+		}
 	});
 
 	it("starts members and gateways with options that exist", async () => {

@@ -240,8 +240,7 @@ export class Member implements Driver {
 			return NOBODY;
 		}
 		const roundTripMs = this.raft.nowMs - this.hello.questions.askedMs(message.fields[HELLO_NONCE]);
-		if (roundTripMs >= 0)
-			this.responder.recorder?.set(METRIC_ROUND_TRIP, frame.sender, roundTripMs * 1000);
+		if (roundTripMs >= 0) this.responder.recorder?.set(METRIC_ROUND_TRIP, frame.sender, roundTripMs * 1000);
 		this.hello.receive(message, frame.helloPlace);
 		if (frame.helloPlace !== NOBODY) askForVote(this.raft, frame.helloPlace);
 		return NOBODY;

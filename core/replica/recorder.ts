@@ -4,11 +4,12 @@
  *
  *   rows taken by each ring | events | writes | answers | metrics: key, value | arrival of each write under way
  */
-import {EVENT_LEADER,
+import {
 	EVENT_ADDRESS,
 	EVENT_CONTRADICTION,
 	EVENT_FAR,
 	EVENT_FOLLOWER,
+	EVENT_LEADER,
 	EVENT_LOG_FULL,
 	EVENT_NONSENSE,
 	EVENT_PATH,

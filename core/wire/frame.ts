@@ -22,7 +22,7 @@
  * The first ten bytes are the same for every datagram from one member to another. So the frame builds
  * them once, then copies and compares them: on an interpreter, that is one native call for all fields.
  */
-import { appendCrc32c, CRC32C_RESIDUE, compare, copy, crc32c } from "../bytes";
+import { appendCrc32c, CRC32C_RESIDUE, compare, copy, crc32c, isFrame, wrapFrame } from "../bytes";
 import { NOBODY } from "../configuration";
 import { DATAGRAM_BYTES } from "../limits";
 import {
@@ -205,8 +205,7 @@ export class Frame {
 	 * @returns its bytes
 	 */
 	wrap(target: Uint8Array, slot: number, end: number): number {
-		copy(target, 0, this.outgoing, (slot + 1) * BODY_OFFSET, BODY_OFFSET);
-		appendCrc32c(this.memberSeed, target, 0, end);
+		wrapFrame(this.memberSeed, target, end, this.outgoing, (slot + 1) * BODY_OFFSET, BODY_OFFSET);
 		return end + TAG_BYTES;
 	}
 
@@ -245,18 +244,16 @@ export class Frame {
 		if (length > DATAGRAM_BYTES) return this.drop(DROP_LONG);
 		const sender = bytes[SENDER_AT];
 		const ringSlot = this.slots[sender];
-		if (compare(bytes, 0, BODY_OFFSET, this.incoming, ringSlot * BODY_OFFSET, BODY_OFFSET) !== 0)
-			return this.checkOther(bytes, length);
 		const seed = ringSlot === CLIENT_SLOT ? this.seed : this.memberSeed;
-		// The CRC over any bytes and their CRC is a constant, so the tag need not be read.
-		if (crc32c(seed, bytes, 0, length) !== CRC32C_RESIDUE) return this.drop(DROP_TAG);
+		if (!isFrame(seed, bytes, length, this.incoming, ringSlot * BODY_OFFSET, BODY_OFFSET))
+			return this.checkOther(bytes, length);
 		this.sender = sender;
 		this.slot = ringSlot - 1;
 		this.bodyEnd = length - TAG_BYTES;
 		return ACCEPTED;
 	}
 
-	/** Checks a frame with another header: a HELLO, or from an unknown peer or a client that knows no incarnation. */
+	/** Checks any other frame: a damaged one, a HELLO, or from an unknown peer or a client that knows no incarnation. */
 	private checkOther(bytes: Uint8Array, length: number): number {
 		const reason = this.checkFields(bytes);
 		if (reason !== ACCEPTED) return this.drop(reason);

@@ -3,7 +3,6 @@
  * sequences of unsigned CBOR integers. Times are microseconds, and moments count from the node's boot.
  */
 
-
 // METRICS: the number of the status's columns, the status, and then a metric, a label and a value for each sample.
 // Counters begin at 0 with each boot, and one that is still 0 may be missing.
 

@@ -182,17 +182,24 @@ void xs_bytes_isFilled(xsMachine *the)
 	xsmcSetTrue(xsResult);
 }
 
-/* Returns the CRC of (seed, bytes, offset, length). `part` becomes these bytes, and `room` more must follow them. */
-static uint32_t crcOf(xsMachine *the, uint32_t room, struct Bytes *part)
+static inline uint32_t seedOf(xsMachine *the)
 {
-	double seed;
+	double seed = numberAt(the, 0);
 
-	takes(the, 4);
-	seed = numberAt(the, 0);
 	if (!(seed >= 0 && seed <= 4294967295.0))
 		xsRangeError("no CRC as seed");
+	return (uint32_t)seed;
+}
+
+/* Returns the CRC of (seed, bytes, offset, length). `part` becomes these bytes, and `room` more must follow them. */
+static inline uint32_t crcOf(xsMachine *the, uint32_t room, struct Bytes *part)
+{
+	uint32_t seed;
+
+	takes(the, 4);
+	seed = seedOf(the);
 	*part = partAt(the, 1, 3, room > 0, room);
-	return ~crcUpdate(~(uint32_t)seed, part->data, part->size);
+	return ~crcUpdate(~seed, part->data, part->size);
 }
 
 void xs_bytes_crc32c(xsMachine *the)
@@ -206,10 +213,46 @@ void xs_bytes_appendCrc32c(xsMachine *the)
 {
 	struct Bytes part;
 	uint32_t crc = crcOf(the, 4, &part);
-	uint32_t k;
 
-	for (k = 0; k < 4; k++)
-		part.data[part.size + k] = (uint8_t)(crc >> (8 * k) & 0xff);
+	memcpy(part.data + part.size, &crc, 4);
+}
+
+/* Reads (seed, frame, length, heads, offset, headBytes), and returns the seed. `room` more bytes must follow the frame. */
+static inline __attribute__((always_inline)) uint32_t frameOf(xsMachine *the, uint32_t room, struct Bytes *frame,
+	struct Bytes *head)
+{
+	uint32_t seed;
+	double length;
+
+	takes(the, 6);
+	seed = seedOf(the);
+	length = numberAt(the, 2);
+	*head = partAt(the, 3, 5, 0, 0);
+	*frame = bytesAt(the, 1, room > 0);
+	check(the, 0, head->size, frame->size);
+	check(the, room, length, frame->size);
+	frame->size = (uint32_t)length;
+	return seed;
+}
+
+void xs_bytes_wrapFrame(xsMachine *the)
+{
+	struct Bytes frame, head;
+	uint32_t crc = frameOf(the, 4, &frame, &head);
+
+	memmove(frame.data, head.data, head.size);
+	crc = ~crcUpdate(~crc, frame.data, frame.size);
+	memcpy(frame.data + frame.size, &crc, 4);
+}
+
+void xs_bytes_isFrame(xsMachine *the)
+{
+	enum { CRC32C_RESIDUE = 0x48674bc7 };
+	struct Bytes frame, head;
+	uint32_t seed = frameOf(the, 0, &frame, &head);
+
+	xsmcSetBoolean(xsResult,
+		!memcmp(frame.data, head.data, head.size) && ~crcUpdate(~seed, frame.data, frame.size) == CRC32C_RESIDUE);
 }
 
 void xs_bytes_hash(xsMachine *the)

@@ -12,6 +12,8 @@ export function findEntries(bytes, offset, limit, term, longest, starts, to, mos
 export function isFilled(bytes, offset, length, value) @ "xs_bytes_isFilled";
 export function crc32c(seed, bytes, offset, length) @ "xs_bytes_crc32c";
 export function appendCrc32c(seed, target, offset, length) @ "xs_bytes_appendCrc32c";
+export function wrapFrame(seed, target, length, heads, offset, headBytes) @ "xs_bytes_wrapFrame";
+export function isFrame(seed, bytes, length, heads, offset, headBytes) @ "xs_bytes_isFrame";
 export function hash(seed, bytes, offset, length) @ "xs_bytes_hash";
 export function writeIntegers(target, offset, limit, values, from, count) @ "xs_bytes_writeIntegers";
 export function readIntegers(source, offset, limit, values, to, count) @ "xs_bytes_readIntegers";

@@ -1,7 +1,8 @@
 /** Finds what has happened in a cluster: each member's ring of events, and what only an observer sees. */
-import { SLOT_COLUMNS } from "../../core/replica/recorder";
+
 import * as EVENTS from "../../core/events";
 import { eventText } from "../../core/replica/event-text";
+import { SLOT_COLUMNS } from "../../core/replica/recorder";
 import { RESETS } from "../../core/resets";
 import { METRIC_RESET_REASON, RING_EVENTS } from "../../core/wire/records";
 import type { BalsaClient, Status } from "../../platform/node/client";

@@ -2,6 +2,7 @@
  * `npm run bench`: measures what an entry costs on five whole nodes, and prints JSON lines. On Node.js it counts
  * entries per second. On the emulated board it counts instructions, which are the same in every run.
  */
+
 import { InvalidArgumentError } from "commander";
 import { NODE_CIPHER } from "../../platform/node/cipher";
 import { BOOTS, measureBoot, measureScrubbing } from "../../sim/bench/boot";
@@ -19,6 +20,7 @@ import { integer } from "../cli/parse";
 import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
+import { sample } from "./samples";
 
 const ENTRIES = 128_000;
 const WARM_UP = 64_000;
@@ -84,24 +86,38 @@ function cipherNode(): void {
 	for (const line of measureCipher(NODE_CIPHER, "node", clock, CIPHER_ROUNDS, unit)) console.log(line);
 }
 
-async function onBoard(name: "bench" | "boot" | "cipher" | "keys" | "waits", expected: number): Promise<void> {
+async function onBoard(
+	name: "bench" | "boot" | "cipher" | "keys" | "waits",
+	expected: number,
+	isPlain = false,
+): Promise<void> {
 	const report = (line: string) => console.error(line);
 	const { path } = await buildBoard({
 		entry: `scripts/measure/${name}.firmware.ts`,
 		name,
 		memory: name === "keys" ? EXTERNAL_MEMORY : WIDE_MEMORY,
+		interpreter: isPlain ? "plain-run" : "interpreter",
 		report,
 	});
 	const board = new EmulatedBoard({ elf: path, deterministic: true, exitOnReset: true });
 	const code = await board.wait(BOARD_TIMEOUT_MS);
 	const lines = board.output.split("\n").filter((line) => line.startsWith("{"));
 	for (const line of lines) {
-		console.log(line);
+		console.log(isPlain ? line.replace("xs-board", "xs-board, plain engine") : line);
 		const { logarithm = Infinity, longest_wait_erases = 0, ratio = 0 } = JSON.parse(line) as Checked;
 		if (ratio > logarithm) throw new Error("a cost grows faster than the logarithm of the number of keys");
 		if (longest_wait_erases > WAIT_ERASES_MAX) throw new Error("a command waits for more than two sector erases");
 	}
 	if (code !== 0 || lines.length !== expected) throw new Error(`the board ended with ${code}:\n${board.output}`);
+}
+
+async function benchBoard(): Promise<void> {
+	await onBoard("bench", SHAPES.length + REQUESTS.length);
+	const { places, total } = await sample("scripts/measure/entries.firmware.ts");
+	const harness = [...places].reduce((sum, [place, samples]) => (place.startsWith("sim/") ? sum + samples : sum), 0);
+	const percent = Math.round((1000 * harness) / total) / 10;
+	console.log(JSON.stringify({ bench: "harness", runtime: "xs-board", shape: "depth1", percent }));
+	await onBoard("bench", SHAPES.length + REQUESTS.length, true);
 }
 
 const { board, boot, cipher, cluster, entries, keys, members, node, rounds, waits } = npmCommand(
@@ -149,5 +165,5 @@ if (board || !node) {
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);
 	else if (keys) await onBoard("keys", OPERATIONS.length * SIZES.length);
 	else if (waits) await onBoard("waits", 1);
-	else await onBoard("bench", SHAPES.length + REQUESTS.length);
+	else await benchBoard();
 }

@@ -8,12 +8,9 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildBoard } from "../build/firmware/build";
-import { EmulatedBoard } from "../build/firmware/emulator";
-import { WIDE_MEMORY } from "../build/firmware/memory";
 import { ROOT } from "../build/firmware/paths";
+import { sample } from "./samples";
 
-const TIMEOUT_MS = 600_000;
 /** The first line of a function, method or constructor in Biome's format. */
 const HEAD =
 	/^\t?(?:export )?(?:default )?(?:(?:private|public|protected|static|override|readonly|get|set) )*(?:function )?([A-Za-z_#$][\w$]*)\s*(?:<[^>]*>)?\(/;
@@ -42,25 +39,17 @@ function functionOf(file: string, line: number): string {
 
 async function main([entry, count = "40"]: string[]): Promise<void> {
 	if (entry === undefined) throw new Error("usage: profile.ts ENTRY.ts [LINES]");
-	const { path } = await buildBoard({ entry, name: "profile", memory: WIDE_MEMORY, profile: true });
-	const board = new EmulatedBoard({ elf: path, deterministic: true });
-	const code = await board.wait(TIMEOUT_MS);
+	const { code, output, places, total } = await sample(entry);
 	const functions = new Map<string, number>();
 	const lines: { place: string; samples: number; text: string }[] = [];
-	const merged = new Map<string, number>();
-	let total = 0;
-	for (const [, samples, place] of board.output.matchAll(/^profile (\d+) (\S+)$/gm)) {
-		merged.set(place, (merged.get(place) ?? 0) + Number(samples));
-		total += Number(samples);
-	}
-	for (const [place, samples] of merged) {
+	for (const [place, samples] of places) {
 		const [file, line] = place.split(":");
 		if (file === "elsewhere") continue;
 		const name = functionOf(file, Number(line));
 		functions.set(name, (functions.get(name) ?? 0) + samples);
 		lines.push({ place, samples, text: sourceOf(file)[Number(line) - 1]?.trim() ?? "" });
 	}
-	console.log(board.output.replace(/^(profile|opcode|qemu).*\n/gm, ""));
+	console.log(output);
 	const percent = (samples: number) => `${((100 * samples) / total).toFixed(2).padStart(6)} %`;
 	console.log(`${total} samples, exit code ${code}; by function:`);
 	for (const [name, samples] of [...functions].sort((a, b) => b[1] - a[1]).slice(0, Number(count)))

@@ -1,8 +1,12 @@
 /** Debian's etcdctl and five real boards, with two gateways between them. */
+
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { MEMBERS } from "../../scripts/cluster/local-cluster";
-import { Gateway } from "../../scripts/gateway/gateway";
+import type { Gateway } from "../../scripts/gateway/gateway";
 import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/verify/boards/boards";
+import { balsa } from "../../scripts/verify/boards/command";
+import { openGateway } from "../../scripts/verify/boards/gateway";
 import { describeEtcdctl, etcdctl } from "../scripts/gateway/etcdctl";
 import { Running } from "../scripts/gateway/running";
 
@@ -16,10 +20,7 @@ describeEtcdctl("etcdctl and five boards", () => {
 	before(async () => {
 		boards = await Boards.start("gateway");
 		await boards.leader(MEMBERS);
-		const state = boards.cluster.state();
-		const locate = (id: number) => boards.cluster.state().members.find((member) => member.id === id);
-		const open = () => Gateway.open({ cluster: { ...state, locate }, listen: "127.0.0.1:0" });
-		gateways = await Promise.all([open(), open()]);
+		gateways = await Promise.all([openGateway(boards), openGateway(boards)]);
 	});
 	after(async () => {
 		await Promise.all(running.map((each) => each.stop()));
@@ -91,5 +92,20 @@ describeEtcdctl("etcdctl and five boards", () => {
 			new RegExp(`^Leadership transferred from ${leader} to ${next}\\n`),
 		);
 		assert.match(await etcdctl(endpoint, ["endpoint", "health"]), /is healthy/);
+		assert.match(
+			await etcdctl(endpoint, ["endpoint", "status"]),
+			new RegExp(`^${endpoint}, ${next}, .*, true, false, `),
+		);
+	});
+
+	it("add, promote and remove a board, and save a snapshot", async () => {
+		await boards.cluster.request({ command: "node", action: "add", id: 6 });
+		assert.match(await ask("member add six --learner --peer-urls http://6@10.77.0.6:7000"), /^Member +6 added/);
+		await boards.settle();
+		assert.match(await ask("member promote 6"), /^Member +6 promoted/);
+		assert.match(await ask("member remove 6"), /^Member +6 removed/);
+		const path = join(boards.folder, "snapshot.db");
+		assert.match(await etcdctl(`127.0.0.1:${gateways[1].port}`, ["snapshot", "save", path]), /Snapshot saved/);
+		await balsa(boards, "backup", "verify", path);
 	});
 });

@@ -2,6 +2,7 @@
  * What core/bytes must do, as cases without a test framework. The same cases run on V8 with the TypeScript twin
  * (test/core/bytes.test.ts) and on XS with the native twin (test/xs/bytes.xs.ts).
  */
+
 import {
 	appendCrc32c,
 	CRC32C_RESIDUE,
@@ -22,6 +23,7 @@ import {
 	writeArray,
 	writeIntegers,
 } from "../../core/bytes";
+import { frames } from "./frame-cases";
 
 export interface Case {
 	readonly name: string;
@@ -386,6 +388,7 @@ export const BYTES_CASES: readonly Case[] = [
 	{ name: "copies, overlapping or not, only inside the arrays", run: copies },
 	{ name: "fills, compares and recognizes filled ranges", run: fillsAndCompares },
 	{ name: "computes CRC-32C as RFC 3720 does", run: crcs },
+	{ name: "makes and recognizes frames", run: frames },
 	{ name: "hashes seed and bytes", run: hashes },
 	{ name: "writes and reads integers in their shortest form only", run: integers },
 	{ name: "writes and reads only arrays of the given shape", run: arrays },

@@ -232,7 +232,7 @@ int main(int argc, char** argv)
 		unsigned most = operandsMax((unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize);
 		if (most == 0) fail(name, "an expression needs more than 255 slots of the stack");
 		if (most > operands) operands = most;
-		if (!fuse((unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize)) fail(name, "no memory");
+		if (BALSA_FUSES && !fuse((unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize)) fail(name, "no memory");
 		writeCode(file, i, lean);
 		hostCounts[i] = writeHosts(file, i, lean, ids);
 		codeBytes[i] = (unsigned)lean->codeSize;

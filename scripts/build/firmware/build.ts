@@ -16,6 +16,7 @@ import {
 	HOST_COMPILER,
 	hostFlags,
 	hostObjects,
+	type Interpreter,
 	imageObjects,
 	OUTPUTS,
 	type Report,
@@ -37,8 +38,8 @@ export interface BuildOptions {
 	memory?: EngineMemory;
 	/** Modules and built-ins are in flash (the default on a board); false loads the modules at the start. */
 	preload?: boolean;
-	/** Board only: the image prints at its exit which lines took the time (profile.ts). */
-	profile?: boolean;
+	/** Board only. With "plain-run", the build does not transform the bundle and its bytecode either. */
+	interpreter?: Interpreter;
 	/** Host only: compiles our own C with the address and undefined-behaviour sanitizers. */
 	sanitize?: boolean;
 	/** Gets progress, line by line. */
@@ -57,10 +58,6 @@ export interface BuildResult {
 	ramBytes: number;
 }
 
-async function bytecodeCompiler(report: Report): Promise<string> {
-	return linkTool("bytecode-compiler", HOST_COMPILER, await bytecodeCompilerObjects(report));
-}
-
 interface Image {
 	/** C files with the image's tables. */
 	tables: string[];
@@ -70,9 +67,15 @@ interface Image {
 }
 
 /** Bundles, compiles to bytecode and writes the tables into the folder. */
-async function makeImage(entry: string, preload: boolean, folder: string, report: Report): Promise<Image> {
-	const compiler = await bytecodeCompiler(report);
-	const program: Bundle = await bundle(entry, preload);
+async function makeImage(
+	entry: string,
+	preload: boolean,
+	folder: string,
+	report: Report,
+	isPlain = false,
+): Promise<Image> {
+	const compiler = await linkTool("bytecode-compiler", HOST_COMPILER, await bytecodeCompilerObjects(!isPlain, report));
+	const program: Bundle = await bundle(entry, preload, isPlain);
 	const main = join(folder, "main.js");
 	writeFileSync(main, program.code);
 	const natives = NATIVE_MODULES.filter(({ name }) => program.natives.includes(name));
@@ -140,14 +143,21 @@ async function sizesOf(elf: string): Promise<Map<string, number>> {
 
 /** @returns the ELF file for QEMU's mps2-an500, in build/firmware */
 export function buildBoard(options: BuildOptions): Promise<BuildResult> {
-	const { entry, name, memory = BOARD_MEMORY, preload = true, profile = false, report = () => {} } = options;
+	const {
+		entry,
+		name,
+		memory = BOARD_MEMORY,
+		preload = true,
+		interpreter = "interpreter",
+		report = () => {},
+	} = options;
 	if (memory !== WIDE_MEMORY && memory.isExternal !== true) checkMemory(memory);
 	const flags = boardFlags();
 	if (memory.isExternal === true) flags.push("-DBALSA_POOLS_EXTERNAL=1");
 	return inFolder(async (folder) => {
-		const image = await makeImage(entry, preload, folder, report);
+		const image = await makeImage(entry, preload, folder, report, interpreter === "plain-run");
 		const objects = [
-			...(await boardObjects({ preload, profile, memory }, image.natives, report)),
+			...(await boardObjects({ preload, interpreter, memory }, image.natives, report)),
 			...(await imageObjects(BOARD_COMPILER, flags, image.tables, memory)),
 		];
 		let elf = join(folder, "plain.elf");

@@ -72,8 +72,9 @@ export interface Bundle {
  * @param entry path of a TypeScript file
  * @param preload true if the bundle goes to the read-only heap. Variables at the top level that esbuild turned into
  * `var` then become constants again. They need no memory for changes, and a change throws
+ * @param isPlain true to leave out the transformations of rewrite.ts
  */
-export async function bundle(entry: string, preload: boolean): Promise<Bundle> {
+export async function bundle(entry: string, preload: boolean, isPlain = false): Promise<Bundle> {
 	const used = new Set<string>();
 	const result = await build({
 		entryPoints: [entry],
@@ -90,7 +91,9 @@ export async function bundle(entry: string, preload: boolean): Promise<Bundle> {
 		plugins: [nativeModules(used)],
 	});
 	const output = (suffix: string) => result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
-	const inlined = await inlineConstants(openCalls(output("main.js")), output(".map"));
+	const inlined = isPlain
+		? { code: output("main.js"), map: output(".map") }
+		: await inlineConstants(openCalls(output("main.js")), output(".map"));
 	const map = new SourceMap(JSON.parse(inlined.map) as SourceMapPayload);
 	const declared = inlined.code;
 	const code = preload ? declared.replace(/^var (\S+ = )/gm, "const $1") : declared;

@@ -86,23 +86,26 @@ const cryptoSources = (natives: readonly string[], flags: readonly string[]): So
 			]
 		: [];
 
+/**
+ * A file of platform/qemu/engine: our interpreter; the same with samples of the line that runs, which the image prints at
+ * its exit (profile.ts); or the engine's own, as an ESP32 has it.
+ */
+export type Interpreter = "interpreter" | "profiled-run" | "plain-run";
+
 export interface BoardOptions {
 	/** Modules and built-ins go to a read-only heap in flash. */
 	preload: boolean;
-	/** Samples which line runs, and prints the result at the exit (profile.ts). */
-	profile: boolean;
+	interpreter: Interpreter;
 	memory: EngineMemory;
 }
 
-const engineSources = (flags: readonly string[], profile: boolean, memory: EngineMemory): Source[] => [
+const engineSources = (flags: readonly string[], interpreter: Interpreter, memory: EngineMemory): Source[] => [
 	...vendorSources(
 		ENGINE_FILES.map((name) => join(XS, "sources", `${name}.c`)),
 		flags,
 	),
 	...vendorSources(
-		[...Object.keys(ENGINE_WRAPPERS), profile ? "profiled-run" : "interpreter"].map((name) =>
-			join(QEMU, "engine", `${name}.c`),
-		),
+		[...Object.keys(ENGINE_WRAPPERS), interpreter].map((name) => join(QEMU, "engine", `${name}.c`)),
 		[...flags, `-DBALSA_FOUND_ROWS=${memory.foundRows ?? FOUND_ROWS}`, `-I${dirname(interpreterSource())}`],
 		[
 			...[QEMU, join(QEMU, "engine/interpreter.c"), interpreterSource()],
@@ -125,19 +128,23 @@ export const boardFlags = (): string[] => [
 
 /** @param natives C files of native modules */
 export function boardObjects(
-	{ memory, preload, profile }: BoardOptions,
+	{ interpreter, memory, preload }: BoardOptions,
 	natives: readonly string[],
 	report: Report,
 ): Promise<string[]> {
 	const flags = boardFlags();
 	// Only our own code asks for the options, so all boards share the objects of the engine and of the network.
-	const own = [...flags, `-DBALSA_PRELOAD_MODULES=${preload ? 1 : 0}`, ...(profile ? ["-DBALSA_PROFILE=1"] : [])];
+	const own = [
+		...flags,
+		`-DBALSA_PRELOAD_MODULES=${preload ? 1 : 0}`,
+		...(interpreter === "profiled-run" ? ["-DBALSA_PROFILE=1"] : []),
+	];
 	return compileObjects({
 		title: "the engine and the board",
 		compiler: BOARD_COMPILER,
 		report,
 		sources: [
-			...engineSources(flags, profile, memory),
+			...engineSources(flags, interpreter, memory),
 			...ownSources(engineOwn, own),
 			...ownSources(natives, [...flags, ...COUNTED_ARGUMENTS, ...MBEDTLS_HEADERS]),
 			...cryptoSources(natives, flags),
@@ -171,7 +178,7 @@ export function hostObjects(options: HostOptions, natives: readonly string[], re
 		compiler: HOST_COMPILER,
 		report,
 		sources: [
-			...engineSources(flags, false, options.memory),
+			...engineSources(flags, "interpreter", options.memory),
 			...ownSources(engineOwn, own),
 			...ownSources(natives, [...own, ...COUNTED_ARGUMENTS, ...MBEDTLS_HEADERS]),
 			...cryptoSources(natives, flags),
@@ -201,7 +208,8 @@ export function imageObjects(
 	});
 }
 
-export function bytecodeCompilerObjects(report: Report): Promise<string[]> {
+/** @param fuses false for bytecode without superinstructions */
+export function bytecodeCompilerObjects(fuses: boolean, report: Report): Promise<string[]> {
 	const flags = ["-O1", "-fno-common", ...PLATFORM, "-DmxCompile=1", "-DmxParse=1", ...XS_HEADERS];
 	return compileObjects({
 		title: "the bytecode compiler",
@@ -214,7 +222,7 @@ export function bytecodeCompilerObjects(report: Report): Promise<string[]> {
 			),
 			...ownSources(
 				["compiler", "fuse", "operands"].map((name) => join(QEMU, "compiler", `${name}.c`)),
-				flags,
+				[...flags, `-DBALSA_FUSES=${fuses ? 1 : 0}`],
 			),
 		],
 	});

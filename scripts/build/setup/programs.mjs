@@ -1,6 +1,6 @@
 /**
  * Programs of Debian for tests, in build/etcd and build/prometheus: a real etcd to compare Balsa with (also for
- * `npm run oracle`), and promtool, which checks metrics and alert rules. They are unpacked and not installed, because the
+ * `npm run oracle`), and Prometheus, which checks metrics and alert rules. They are unpacked and not installed, because the
  * installed packages start services.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
@@ -11,7 +11,7 @@ import { ask, run, SetupFailure, say } from "./run.mjs";
 /** For each folder of build/: its packages, and each program that is needed of them with its question for the version. */
 const FOLDERS = {
 	etcd: { packages: ["etcd-client", "etcd-server"], programs: { etcd: "--version", etcdctl: "version" } },
-	prometheus: { packages: ["prometheus"], programs: { promtool: "--version" } },
+	prometheus: { packages: ["prometheus"], programs: { prometheus: "--version", promtool: "--version" } },
 };
 
 function isThere(folder, programs) {

@@ -1,4 +1,5 @@
 /** All mutants. */
+
 import { ADDRESS_MUTANTS } from "./addresses";
 import { AMNESIA_MUTANTS } from "./amnesia";
 import { CLIENT_MUTANTS } from "./client";
@@ -19,6 +20,7 @@ import { PATH_MUTANTS } from "./paths";
 import { PROMISE_MUTANTS } from "./promises";
 import { READ_MUTANTS } from "./reads";
 import { RECIPE_MUTANTS } from "./recipes";
+import { RECORD_MUTANTS } from "./records";
 import { REPLICATION_MUTANTS } from "./replication";
 import { ROT_MUTANTS } from "./rot";
 import { SCRUBBING_MUTANTS } from "./scrubbing";
@@ -73,6 +75,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...WATCH_MUTANTS,
 	...TRANSACTION_MUTANTS,
 	...ROT_MUTANTS,
+	...RECORD_MUTANTS,
 	...SCRUBBING_MUTANTS,
 	...RECIPE_MUTANTS,
 	...AMNESIA_MUTANTS,

@@ -245,4 +245,11 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 		why: "garbage behind the newest copy shows that a newer one was lost, and the node takes it for a torn write",
 		edits: [{ in: "HardState.recover", find: "!this.isBlank(b, next)", replace: "false" }],
 	},
+	{
+		id: "175",
+		name: "a record that crosses a block of the disk is written at once with its trailer",
+		oracle: "L",
+		why: "the trailer's block may reach the disk alone, and a torn record looks acknowledged",
+		edits: [{ in: "Log.write", find: "(place % atomicBytes) + total <= atomicBytes", replace: "true" }],
+	},
 ];

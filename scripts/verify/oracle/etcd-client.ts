@@ -18,7 +18,8 @@ export class EtcdClient {
 	 * @param description,group file and package of the services
 	 */
 	constructor(address: string, description = "etcd.proto", group = "etcdserverpb") {
-		this.client = new Client(address, credentials.createInsecure());
+		// Without this option, all clients of a process share one connection.
+		this.client = new Client(address, credentials.createInsecure(), { "grpc.use_local_subchannel_pool": 1 });
 		this.find = describedIn(description);
 		this.group = group;
 	}

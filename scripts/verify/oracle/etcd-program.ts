@@ -88,7 +88,7 @@ export class EtcdProgram {
 }
 
 /** @returns free TCP ports */
-async function freePorts(count: number): Promise<number[]> {
+export async function freePorts(count: number): Promise<number[]> {
 	const servers: Server[] = [];
 	for (let at = 0; at < count; at++) {
 		const server = createServer().listen(0, HOST);

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Etcd3 } from "etcd3";
+import { describeEtcdctl } from "../scripts/gateway/etcdctl";
 import { Both } from "./both";
-import { describeEtcdctl } from "./etcdctl";
 
 /** Does what the examples of the package do. @returns what they find */
 async function examples(address: string): Promise<object> {

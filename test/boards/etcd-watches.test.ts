@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { describeEtcdctl } from "../scripts/gateway/etcdctl";
+import { Running } from "../scripts/gateway/running";
 import { Both } from "./both";
-import { describeEtcdctl } from "./etcdctl";
-import { Running } from "./running";
 
 describeEtcdctl("etcdctl watch prints the same for the gateway as for etcd", () => {
 	let both: Both;

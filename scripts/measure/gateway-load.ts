@@ -1,0 +1,131 @@
+/**
+ * `npm run gateway-load`: many clients of etcd write to five boards through `balsa gateway`. No write may be lost or
+ * doubled, and the gateway's memory must not grow. Native clients then do the same, for comparison.
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { PROFILE_M } from "../../core/limits";
+import { ROOT } from "../build/firmware/paths";
+import { check } from "../cli/key-output";
+import { npmCommand } from "../cli/npm-command";
+import { integer } from "../cli/parse";
+import { expect, pause } from "../cluster/expect";
+import { statePath } from "../cluster/state";
+import { type Boards, withBoards } from "../verify/boards/boards";
+import { runProgram, type Say } from "../verify/boards/program";
+import { compare, type KeyRecord } from "../verify/boards/writer";
+import { EtcdClient } from "../verify/oracle/etcd-client";
+
+interface Options {
+	readonly clients: number;
+	readonly minutes: number;
+}
+
+type Put = (key: string, value: string) => Promise<unknown>;
+
+/** The gateway has as many sessions. */
+const NATIVE_SESSIONS = 4;
+/** After each minute, so that both meet the same load of the machine. */
+const NATIVE_MS = 6000;
+const MINUTE_MS = 60_000;
+/** How much larger the process may be in the second half of the time than in the first. */
+const GROWTH_MAX = 1.1;
+
+async function startGateway(boards: Boards) {
+	const words = [
+		join(ROOT, "scripts/cli/balsa.mjs"),
+		"gateway",
+		"--listen",
+		"127.0.0.1:0",
+		"--listen-metrics",
+		"127.0.0.1:0",
+	];
+	// The kernel ends it when this process ends.
+	const child = spawn("setpriv", ["--pdeathsig", "KILL", process.execPath, ...words], {
+		env: { ...process.env, BALSA_STATE: statePath(boards.folder) },
+		stdio: ["ignore", "pipe", "inherit"],
+	});
+	const [line] = await once(child.stdout, "data", { signal: AbortSignal.timeout(MINUTE_MS) });
+	const [port, metricsPort] = `${line}`.match(/\d+/g) ?? [];
+	const megabytes = async () => {
+		const text = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
+		return Math.round(Number(/^balsa_gateway_process_resident_memory_bytes (\d+)/m.exec(text)?.[1]) / 1e6);
+	};
+	return { address: `127.0.0.1:${port}`, megabytes };
+}
+
+/** Lets each client write its key for some time. @returns acknowledged writes a second */
+async function write(puts: readonly Put[], records: readonly KeyRecord[], milliseconds: number): Promise<number> {
+	const startMs = performance.now();
+	let writes = 0;
+	const loop = async (record: KeyRecord, at: number) => {
+		while (performance.now() - startMs < milliseconds) {
+			const value = `${record.acknowledged + record.unknown.length}`;
+			try {
+				await puts[at % puts.length](`key${at}`, value);
+				record.last = value;
+				record.acknowledged++;
+				writes++;
+			} catch {
+				record.unknown.push(value);
+				await pause(1000);
+			}
+		}
+	};
+	await Promise.all(records.map(loop));
+	return Math.round((1000 * writes) / (performance.now() - startMs));
+}
+
+async function load(boards: Boards, { clients, minutes }: Options, say: Say) {
+	await boards.leader();
+	const gateway = await startGateway(boards);
+	const records = Array.from({ length: clients }, (): KeyRecord => ({ acknowledged: 0, last: "", unknown: [] }));
+	const ofEtcd = records.map((): Put => {
+		const client = new EtcdClient(gateway.address);
+		return (key, value) => client.call("KV.Put", { key: Buffer.from(key), value: Buffer.from(value) });
+	});
+	const natives = await Promise.all(Array.from({ length: NATIVE_SESSIONS }, () => boards.open()));
+	const ofBalsa = natives.map(
+		(client): Put =>
+			async (key, value) =>
+				check(await client.put(key, value)),
+	);
+	const megabytes: number[] = [];
+	const ratios: number[] = [];
+	for (let minute = 1; minute <= minutes; minute++) {
+		const through = await write(ofEtcd, records, MINUTE_MS);
+		megabytes.push(await gateway.megabytes());
+		const native = await write(ofBalsa, records, NATIVE_MS);
+		expect(through > 0 && native > 0, "writes to be acknowledged", "none was");
+		ratios.push(through / native);
+		say(
+			`minute ${minute}: ${through} writes a second through the gateway (${megabytes.at(-1)} MB), ${native} without it`,
+		);
+	}
+	for (const [at, record] of records.entries()) compare(`key${at}`, record, await boards.client.get(`key${at}`));
+	const early = Math.max(...megabytes.slice(0, Math.ceil(minutes / 2)));
+	expect(
+		Math.max(...megabytes) <= GROWTH_MAX * early,
+		"the gateway's memory to stay flat",
+		`${megabytes.join(" ")} MB`,
+	);
+	return {
+		acknowledged: records.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
+		failed: records.reduce((sum, { unknown }) => sum + unknown.length, 0),
+		megabytes,
+		medianRatio: Number(ratios.sort((one, other) => one - other)[minutes >> 1].toFixed(2)),
+	};
+}
+
+const command = npmCommand("gateway-load", "Lets many clients of etcd write to five boards, and checks every write.")
+	.option("--clients <n>", "each has its own connection and its own key", integer(1, PROFILE_M.keys), 200)
+	.option("--minutes <n>", "how long", integer(1, 10_000), 10);
+await runProgram<Options>(command, async (options, say) => {
+	const report = await withBoards("gateway-load", (boards) => load(boards, options, say));
+	say(
+		`${report.acknowledged} writes acknowledged, ${report.failed} calls failed. None is lost, and none happened twice.`,
+	);
+	say(`The gateway has ${report.medianRatio} of the native client's throughput (the median of the minutes).`);
+	return report;
+});
