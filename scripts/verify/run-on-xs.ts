@@ -30,7 +30,7 @@ export interface XsResult {
 /** Tests that run for longer never end. */
 const TIMEOUT_MS = 300_000;
 /** The last line of the harness; without it the tests did not finish. */
-const SUM = /^xs: [1-9]\d* passing, 0 failing$/m;
+export const SUM = /^xs: [1-9]\d* passing, 0 failing$/m;
 
 export async function runOnXs(options: XsOptions): Promise<XsResult> {
 	const { tests, target, name, sanitize = false, report = () => {} } = options;

@@ -1,16 +1,17 @@
 /**
- * `npm run sim:xs`: runs the simulator inside XS, on this machine or on the emulated board. Its traces must equal those
- * of Node.js for every size of the engine's memory. The exit code is 0 only if all are equal.
+ * `npm run sim:xs`: runs the simulator inside XS, on this machine, on the emulated board or in the SDK's `xst`. Its
+ * traces must equal those of Node.js for every size of the engine's memory. The exit code is 0 only if all are equal.
  */
 import { availableParallelism } from "node:os";
 import { Option } from "commander";
 import { npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
 import type { XsTarget } from "./run-on-xs";
-import { type Comparison, compareRuns, expectedOf, fitsBoard } from "./sim-xs/compare";
+import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, fitsBoard } from "./sim-xs/compare";
 import { findDifference } from "./sim-xs/difference";
 import { MEMORY_NAMES, type MemoryName, nodeEngine } from "./sim-xs/engines";
 import type { Meter } from "./sim-xs/program";
+import { testInXst, xstEngine } from "./sim-xs/xst";
 
 interface Options {
 	seed?: number;
@@ -18,6 +19,7 @@ interface Options {
 	from?: number;
 	to?: number;
 	board?: boolean;
+	engine?: string;
 	memory?: MemoryName;
 	jobs: number;
 	json?: boolean;
@@ -40,6 +42,12 @@ const program = npmCommand(
 			"--memory <name>",
 			"the engine's memory, which decides when it collects garbage (default: each)",
 		).choices(MEMORY_NAMES),
+	)
+	.addOption(
+		new Option("--engine <path>", "run in this `xst` of the Moddable SDK, and the core's XS tests too").conflicts([
+			"board",
+			"memory",
+		]),
 	)
 	.option("--jobs <n>", "number of engines at the same time", integer(1, 64), availableParallelism())
 	.option("--json", "print a line of JSON for each run, and one at the end")
@@ -68,14 +76,35 @@ function inWords({ chunkBytesPeak, collections, microseconds, slotsPeak }: Meter
 	return `${time}, ${collections} collections, at most ${slotsPeak} slots and ${chunkBytesPeak} chunk bytes`;
 }
 
-async function explain({ engine, meter, seed }: Comparison, say: (line: string) => void): Promise<void> {
-	if (meter === null) return say(`${engine.name} did not come to the end of seed ${seed}`);
+async function explain({ engine, seed, told }: Comparison, say: (line: string) => void): Promise<void> {
+	if (!told.startsWith("{")) return say(`${engine.name} did not come to the end of seed ${seed}`);
 	const difference = await findDifference(nodeEngine, engine, seed);
 	if (difference === null) return say(`seed ${seed}: no step differs when it is done again`);
 	const tell = (title: string, lines: readonly string[]) => say([title, ...lines].join("\n  "));
 	tell(`seed ${seed}: the last that both did`, difference.common);
 	tell("then node", difference.one);
 	tell(`then ${engine.name}`, difference.other);
+}
+
+/** @returns true if the tests pass */
+async function compareInXst(
+	path: string,
+	{ jobs, json }: Options,
+	expected: readonly Expected[],
+	told: (comparison: Comparison) => void,
+): Promise<boolean> {
+	const engine = await xstEngine(path);
+	if (engine === undefined)
+		return program.error(`${path} is no xst: build it in $MODDABLE/xs/makefiles`, { exitCode: 2 });
+	const { output, passed } = await testInXst(path);
+	(json ? console.error : console.log)(output.trimEnd());
+	// One process for each seed shows progress: xst prints into a pipe only at its end.
+	const waiting = expected.values();
+	const work = async () => {
+		for (const end of waiting) await compareShare(engine, [end], told);
+	};
+	await Promise.all(Array.from({ length: jobs }, work));
+	return passed;
 }
 
 async function main(options: Options): Promise<number> {
@@ -89,17 +118,19 @@ async function main(options: Options): Promise<number> {
 	const names: readonly MemoryName[] = memory !== undefined ? [memory] : board ? ["scarce"] : MEMORY_NAMES;
 	let equal = 0;
 	const different: Comparison[] = [];
-	for (const name of names) {
-		await compareRuns(target, name, expected, jobs, (comparison) => {
-			tell(comparison, target, json);
-			if (comparison.isEqual) equal++;
-			else different.push(comparison);
-		});
-	}
+	const told = (comparison: Comparison) => {
+		tell(comparison, target, json);
+		if (comparison.isEqual) equal++;
+		else different.push(comparison);
+	};
+	let hasPassed = true;
+	if (options.engine !== undefined) hasPassed = await compareInXst(options.engine, options, expected, told);
+	else for (const name of names) await compareRuns(target, name, expected, jobs, told);
 	if (different.length > 0) await explain(different[0], json ? console.error : console.log);
 	if (json) console.log(JSON.stringify({ seeds: all.length, tooLong, equal, different: different.length }));
 	else console.log(`${equal} runs equal those of Node.js, ${different.length} differ`);
-	return different.length === 0 && equal > 0 ? 0 : 1;
+	if (!hasPassed) console.error("tests failed in this engine: see above");
+	return hasPassed && different.length === 0 && equal > 0 ? 0 : 1;
 }
 
 process.exitCode = await main(program.opts<Options>());

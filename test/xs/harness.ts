@@ -25,6 +25,7 @@ export function it(title: string, body: () => void): void {
 		body();
 		passing += 1;
 	} catch (error) {
+		if (error instanceof Error && error.name === "Unsupported") return print(`skipped: ${name}: ${error.message}`);
 		failing.push(name);
 		print(`failing: ${name}`);
 		print(error instanceof Error ? (error.stack ?? error.message) : String(error));

@@ -28,8 +28,12 @@ describe("five bare nodes", () => {
 	});
 
 	it("exchange the same messages as on V8", () => {
-		ok(circle.isLevel());
-		equal(circle.digest, DIGEST_OF_RUN);
+		const fresh = new Circle();
+		const elected = fresh.elect();
+		run(fresh, elected);
+		run(fresh, elected);
+		ok(fresh.isLevel());
+		equal(fresh.digest, DIGEST_OF_RUN);
 	});
 
 	it("print how long an entry takes", () => {
