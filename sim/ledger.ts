@@ -17,6 +17,8 @@ export class Ledger {
 	readonly origin: number;
 	/** Index of the last entry that was ever committed. */
 	committed: number;
+	/** How often an entry, a new leader's log, a commit and a state were compared with the ledger. */
+	readonly checks = { entries: 0, leaders: 0, commits: 0, states: 0 };
 	/** By index - origin - 1: every entry that was seen there. */
 	private readonly known: Known[][] = [];
 	/** By index - origin - 1: the term of the committed entry, and the term in which it was committed. */
@@ -36,6 +38,7 @@ export class Ledger {
 	 * @param isWithheld the node is a witness, which has the entry without its command
 	 */
 	hold(index: number, term: number, previousTerm: number, hash: number, isWithheld = false): void {
+		this.checks.entries++;
 		const at = index - this.origin - 1;
 		while (this.known.length <= at) this.known.push([]);
 		for (const entry of this.known[at]) {
@@ -55,6 +58,7 @@ export class Ledger {
 
 	/** @returns index of the last entry that was committed before this term: the term's leader must have it */
 	committedBefore(term: number): number {
+		this.checks.leaders++;
 		let at = this.committedIn.length;
 		while (at > 0 && this.committedIn[at - 1] >= term) at--;
 		return this.origin + at;
@@ -66,6 +70,7 @@ export class Ledger {
 	 */
 	commit(index: number, term: number, during: number): void {
 		if (index <= this.origin) return;
+		this.checks.commits++;
 		if (index <= this.committed) {
 			const other = this.committedTerm(index);
 			if (other !== term)
@@ -80,6 +85,7 @@ export class Ledger {
 
 	/** The state of a node that has applied everything up to `index`. All other nodes must reach the same state. */
 	reach(index: number, state: number): void {
+		this.checks.states++;
 		const at = index - this.origin;
 		const other = this.states[at];
 		if (other === undefined) {

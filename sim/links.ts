@@ -47,6 +47,8 @@ export class Links {
 	private readonly narrow = new Map<number, number>();
 	/** Datagrams that were longer than their path carries. */
 	tooLong = 0;
+	/** Chooses single datagrams that are lost, for a story. */
+	loses: ((bytes: Uint8Array) => boolean) | null = null;
 
 	constructor(random: Random, faults: NetworkFaults) {
 		this.random = random;
@@ -61,6 +63,10 @@ export class Links {
 	/** Nothing passes from one to the other until `mend`. */
 	cut(from: number, to: number): void {
 		this.cuts.add(this.linkOf(from, to));
+	}
+
+	isCut(from: number, to: number): boolean {
+		return this.cuts.has(this.linkOf(from, to));
 	}
 
 	/** Delays everything on this link by `delayMs`. */
@@ -110,7 +116,7 @@ export class Links {
 	): void {
 		const { faults, random } = this;
 		const link = this.linkOf(from, to);
-		if (this.cuts.has(link)) return;
+		if (this.cuts.has(link) || this.loses?.(bytes)) return;
 		if (this.narrow.size > 0 && bytes.length > (this.narrow.get(link) ?? Infinity)) {
 			this.tooLong++;
 			return;

@@ -11,6 +11,7 @@ import { STORAGE_RESERVE_BYTES } from "../core/raft/data/proposals";
 import { pairBytes } from "../core/store/capacity";
 import { configurationBytesMax } from "../core/wire/configuration";
 import { FAULTS, type FaultChoice, type FaultName, FORGETTING_FAULTS, SPECIAL_FAULTS } from "./faults/names";
+import type { Strike } from "./faults/palette";
 import { CALM, type NetworkFaults } from "./links";
 import { Random } from "./random";
 import { drawServices, mayJump, type ServiceOptions } from "./service-options";
@@ -55,6 +56,8 @@ export interface Options extends ServiceOptions {
 	/** Simulated milliseconds with faults. */
 	readonly durationMs: number;
 	readonly start: Start;
+	/** Faults that a person has added. */
+	readonly strikes?: readonly Strike[];
 }
 
 /** Options that the user may set; all others are still drawn from the seed. */
@@ -66,6 +69,7 @@ export interface Overrides extends FaultChoice {
 	readonly changesMembers?: boolean;
 	/** Whether the cluster has a key, so that all its frames are sealed. */
 	readonly sealed?: boolean;
+	readonly strikes?: readonly Strike[];
 }
 
 const NODES_MAX = 7;
@@ -113,6 +117,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 	return {
 		...drawn,
 		...services,
+		...(overrides.strikes === undefined ? {} : { strikes: overrides.strikes }),
 		seed,
 		limits,
 		// "change among the dead" needs members that change. "wiped flash" is left out where members change, because

@@ -87,7 +87,7 @@ export function simulate(
 	return run.report();
 }
 
-class Run implements Watcher {
+export class Run implements Watcher {
 	readonly options: Options;
 	readonly world: World;
 	readonly trace: RunTrace;

@@ -19,6 +19,8 @@ interface Step {
 export class RunTrace {
 	/** u32, a hash of everything so far. */
 	hash = 0;
+	/** Called with each step. */
+	onStep: ((step: Step) => void) | null = null;
 	/** Called with each line; null keeps only the last few for `lines`. */
 	private readonly print: ((line: string) => void) | null;
 	private readonly steps: Step[] = [];
@@ -66,6 +68,7 @@ export class RunTrace {
 	}
 
 	private keep(step: Step): void {
+		this.onStep?.(step);
 		if (this.print !== null) return this.print(lineOf(step));
 		this.steps[this.next] = step;
 		this.next = (this.next + 1) % KEPT;
@@ -76,6 +79,13 @@ export class RunTrace {
 		const { next, steps } = this;
 		return [...steps.slice(next), ...steps.slice(0, next)].map(lineOf);
 	}
+}
+
+/** @returns the trace hash that `npm run sim` prints for runs that held, also for a single one */
+export function hashOfRuns(hashes: Iterable<number>): number {
+	let all = 0;
+	for (const hash of hashes) all = Math.imul(all ^ hash, 0x85ebca6b) ^ (all >>> 13);
+	return all >>> 0;
 }
 
 function lineOf({ node, text, timeMs }: Step): string {

@@ -18,6 +18,7 @@ import { EventQueue } from "./events";
 import { Links, type MessageFault } from "./links";
 import { type Datagram, SimulatedNetwork } from "./network";
 import { SimulatedNode } from "./node";
+import type { Onlooker } from "./onlooker";
 import { pathBytesMin, SEAL_BYTES } from "./path-bytes";
 import { Random } from "./random";
 import { Router } from "./router";
@@ -59,6 +60,7 @@ export class World {
 	readonly links: Links;
 	readonly router: Router;
 	watcher: Watcher | null = null;
+	onlooker: Onlooker | null = null;
 	/** Called for a node that stops because its build does not speak a level; null where that must not happen. */
 	onLevelStop: ((node: SimulatedNode) => void) | null = null;
 	messages = 0;
@@ -203,6 +205,7 @@ export class World {
 		// A recovery reads the whole journal, which takes time; the inbox fills meanwhile.
 		node.resumeMs = this.nowMs + node.flash.busyMs + this.random.between(0, RECOVERY_MS_MAX);
 		node.flash.busyMs = 0;
+		this.onlooker?.touched(node);
 		this.watcher?.booted(node);
 		this.wake(node, 0);
 	}
@@ -222,12 +225,14 @@ export class World {
 		node.replica = null;
 		node.wakeMs = Infinity;
 		node.network.clear();
+		this.onlooker?.touched(node);
 	}
 
 	/** The node takes no turn for this long and its inbox fills. Its clock goes on, unless it counts no pauses. */
 	pause(node: SimulatedNode, milliseconds: number): void {
 		if (this.options.uncountedPauses) node.clock.stand(Math.max(node.resumeMs, this.nowMs));
 		node.resumeMs = Math.max(node.resumeMs, this.nowMs + milliseconds);
+		this.onlooker?.touched(node);
 	}
 
 	/** Ends the network's faults. Narrow paths stay if everything that cannot be divided gets through. */
@@ -273,6 +278,7 @@ export class World {
 		this.nowMs = event.timeMs;
 		this.eventsDone++;
 		event.run();
+		this.onlooker?.look();
 	}
 
 	/** @returns the node that leads the highest term, or undefined */
@@ -304,6 +310,7 @@ export class World {
 		if (replica === null) return;
 		if (node.resumeMs > this.nowMs) return this.wake(node, 0);
 		node.hasTurned = true;
+		this.onlooker?.touched(node);
 		if (node.clock.stands) {
 			node.clock.goOn(node.resumeMs);
 			replica.paused();
@@ -350,17 +357,21 @@ export class World {
 		this.messages++;
 		if (sender !== undefined) this.watcher?.sent(sender, bytes, bytes.length);
 		const busyMs = sender === undefined ? 0 : sender.flash.busyMs;
+		const receiver = this.router.boardAt(address);
+		let flightMs: number | null = null;
 		this.links.carry(
 			sender?.home ?? fromAddress,
-			this.router.boardAt(address)?.home ?? address,
+			receiver?.home ?? address,
 			bytes,
 			(delayMs, arrived, isStray) => {
 				const from = isStray ? this.router.anyAddress(this.nodes) : fromAddress;
 				const copy = { fromAddress: from, fromPort, bytes: arrived };
+				flightMs ??= busyMs + delayMs;
 				this.after(busyMs + delayMs, () => this.deliver(address, copy));
 			},
 			(fault) => this.watcher?.struck(fault, sender),
 		);
+		this.onlooker?.carried(sender?.id ?? 0, receiver?.id ?? 0, bytes, flightMs);
 	};
 
 	private deliver(address: number, datagram: Datagram): void {

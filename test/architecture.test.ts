@@ -4,11 +4,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
 const ROOT = join(import.meta.dirname, "..");
-const SOURCES = ["core", "platform", "firmware", "sim", "scripts"].flatMap(filesIn);
+const SOURCES = ["core", "platform", "firmware", "sim", "scripts", "site/view"].flatMap(filesIn);
 
 function filesIn(folder: string): string[] {
 	return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
-		.filter((name) => name.endsWith(".ts") && !name.endsWith(".d.ts"))
+		.filter((name) => /\.tsx?$/.test(name) && !name.endsWith(".d.ts"))
 		.map((name) => join(folder, name));
 }
 
@@ -26,7 +26,7 @@ function importsOf(path: string): Import[] {
 	for (const match of text.matchAll(/^(?:import|export)\s+[^;"]*?from\s+"([^"]+)";/gms)) {
 		const specifier = match[1];
 		const target = specifier.startsWith(".") ? relative(ROOT, join(ROOT, dirname(path), specifier)) : specifier;
-		found.push({ from: path.replace(/\.ts$/, ""), specifier, target });
+		found.push({ from: path.replace(/\.tsx?$/, ""), specifier, target });
 	}
 	return found;
 }
@@ -90,6 +90,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"platform/moddable/": ["core/", "embedded:", "timer"],
 	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],
 	"sim/": ["core/"],
+	"site/view/": ["sim/", "preact", "preact/"],
 };
 
 /**
@@ -137,7 +138,7 @@ function circles(): string[] {
 		way.pop();
 		finished.add(file);
 	};
-	for (const path of files) follow(path.replace(/\.ts$/, ""));
+	for (const path of files) follow(path.replace(/\.tsx?$/, ""));
 	return found;
 }
 
@@ -177,7 +178,7 @@ describe("architecture", () => {
 	});
 
 	it("relative imports name a file, without a suffix", () => {
-		const files = new Set(SOURCES.map((path) => path.replace(/\.ts$/, "")));
+		const files = new Set(SOURCES.map((path) => path.replace(/\.tsx?$/, "")));
 		const declared = new Set(
 			readdirSync(join(ROOT, "platform"), { recursive: true, encoding: "utf8" })
 				.filter((name) => name.endsWith(".d.ts"))

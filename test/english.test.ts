@@ -39,7 +39,7 @@ describe("texts", () => {
 		const files = execFileSync("git", ["ls-files"], { cwd: ROOT, encoding: "utf8" }).split("\n");
 		const found: string[] = [];
 		for (const path of files) {
-			if (!/\.(ts|mjs|c|h|md|cddl|sh|yml)$/.test(path) || EXCLUDED.test(path)) continue;
+			if (!/\.(tsx?|mjs|c|h|md|cddl|sh|yml)$/.test(path) || EXCLUDED.test(path)) continue;
 			for (const { line, text } of textsOf(path)) {
 				for (const part of text.split("\n"))
 					for (const [word, instead] of WORDS)

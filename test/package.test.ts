@@ -61,6 +61,19 @@ describe("the package", () => {
 		}
 	});
 
+	it("has the page of balsa view", async () => {
+		const words = ["view", "--cluster", "127.0.0.1:7401", "--cluster-id", CLUSTER_ID];
+		const child = spawn("node", ["node_modules/balsa/scripts/cli/balsa.mjs", ...words], { cwd: folder });
+		const ended = once(child, "exit");
+		try {
+			const [line] = await Promise.race([once(child.stdout, "data"), once(child.stderr, "data")]);
+			assert.match(await (await fetch(String(line).replace("Open ", ""))).text(), /<title>Balsa/);
+		} finally {
+			child.kill("SIGTERM");
+		}
+		assert.deepEqual(await ended, [0, null]);
+	});
+
 	it("has a gateway for etcd's clients, with the libraries that it needs", async () => {
 		const words = [
 			"--cluster",

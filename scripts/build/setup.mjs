@@ -12,11 +12,11 @@ import { setUpPrograms } from "./setup/programs.mjs";
 import { EXIT_ACTION_NEEDED, SetupFailure, say } from "./setup/run.mjs";
 import { setUpSources } from "./setup/vendor.mjs";
 
-const HELP = `usage: node scripts/build/setup.mjs [--help]
+const HELP = `usage: node scripts/build/setup.mjs [--help | --browser]
 
 Installs what Balsa needs and is not there yet:
   Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
-                    openssl
+                    openssl; with --browser also chromium, for the tests of the page
                     (as root or with a sudo that asks nothing; else the line to type is printed)
   node modules      as package-lock.json names them (node_modules/)
   XS, lwIP, mbedTLS C sources, pinned by hash (build/vendor/)
@@ -50,12 +50,12 @@ function takeLock(folder) {
 const [argument] = process.argv.slice(2);
 try {
 	if (argument === "--help") console.log(HELP);
-	else if (argument !== undefined)
+	else if (argument !== undefined && argument !== "--browser")
 		throw new SetupFailure(`unknown argument ${argument}; see --help`, EXIT_ACTION_NEEDED);
 	else {
 		checkNodeVersion();
 		takeLock(join(ROOT, "build", "setup"));
-		setUpPackages();
+		setUpPackages(argument === "--browser");
 		setUpModules(ROOT);
 		setUpSources(join(ROOT, "build"));
 		setUpPrograms(join(ROOT, "build"));

@@ -22,7 +22,7 @@ const LISTEN_METRICS = "127.0.0.1:2381";
 const TIMEOUT_MS = 10_000;
 
 /** @returns the text, if it is HOST:PORT or [IPV6]:PORT */
-function listenAddress(text: string): string {
+export function listenAddress(text: string): string {
 	const port = Number(/^(?:\[[\da-fA-F:]+\]|[A-Za-z0-9._-]+):(\d{1,5})$/.exec(text)?.[1]);
 	if (!(port <= 65535)) throw new InvalidArgumentError("It must be HOST:PORT.");
 	return text;

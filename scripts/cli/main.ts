@@ -26,6 +26,7 @@ import { addStatusCommand } from "./status-command";
 import { addTransactionCommands } from "./transaction-command";
 import { addUpdateCommand } from "./update-command";
 import { addUserCommands } from "./user-command";
+import { addViewCommand } from "./view-command";
 import { addWatchCommand } from "./watch-command";
 
 const EXAMPLES = `
@@ -42,6 +43,7 @@ Examples:
   balsa lock backup -- ./backup.sh    run a command while no other program has the lock
   balsa status                        one line for each member
   balsa log --follow                  what happens in the cluster: boots, elections, problems
+  balsa view                          see the cluster in a browser
   balsa transfer 2                    have the leader hand over to member 2
   balsa member list                   who the members are, and how far each has copied the log
   balsa node kill 2                   cut the power of member 2 (kill -9)
@@ -79,6 +81,7 @@ export function program(output: Output, input: Input): Command {
 	addLockCommands(balsa, output);
 	addStatusCommand(balsa, output);
 	addLogCommand(balsa, output);
+	addViewCommand(balsa, output);
 	addLeaderCommands(balsa, output);
 	addMemberCommands(balsa, output);
 	addNodeCommands(balsa, output);

@@ -23,6 +23,7 @@ import { CLUSTER_FOLDER, type ClusterState, lockFolder, readState, removeState, 
 import { dotted, MEMBERS_MAX } from "./switch/addresses";
 import { checkSocketPath } from "./switch/board-port";
 import { Switch } from "./switch/switch";
+import { Tap } from "./tap";
 
 const FOLDER_PREFIX = "balsa-";
 
@@ -68,6 +69,7 @@ const RETURNS = /^returns as \d+\.(\d+)/;
 
 export class Cluster {
 	readonly ethernet: Switch;
+	readonly tap = new Tap();
 	readonly folder: string;
 	#identity: ClusterIdentity;
 	readonly #options: ClusterOptions;
@@ -89,6 +91,7 @@ export class Cluster {
 		this.#options = options;
 		this.#identity = identity;
 		this.ethernet = ethernet;
+		ethernet.onFrame = (frame, flightMs) => this.tap.frame(frame, flightMs);
 		this.folder = folder;
 		this.#sockets = sockets;
 		this.#unlock = unlock;
@@ -290,6 +293,7 @@ export class Cluster {
 				const returns = RETURNS.exec(text);
 				// Otherwise the next renewal would begin the same incarnation again.
 				if (returns !== null) this.#beginIncarnation(member, Number(returns[1]));
+				this.tap.line(id, text);
 				say(id, text, isConsole);
 			},
 		});

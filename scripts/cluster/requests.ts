@@ -7,6 +7,7 @@ import type { ClusterState } from "./state";
 import { dotted, OUTSIDE } from "./switch/addresses";
 import type { Faults } from "./switch/link";
 import type { Switch } from "./switch/switch";
+import type { Tap, TapReply } from "./tap";
 
 /**
  * `from` and `to` are ids of members, or 0 for all outside processes. Without both, the request is for every link. A
@@ -29,11 +30,13 @@ export type ControlRequest =
 	| { command: "net"; action: "swap"; id: number; other: number }
 	| { command: "net"; action: "record"; path: string }
 	| { command: "net"; action: "heal" | "stop-recording" }
+	| { command: "tap"; after: number }
 	| { command: "status" };
 
 /** The target of the requests: see `Cluster`. */
 interface Controlled {
 	readonly ethernet: Switch;
+	readonly tap: Tap;
 	member(id: number): Member;
 	addBoard(id: number, options: { isWitness?: boolean; port?: number }): Promise<Member>;
 	renewBoard(id: number): Promise<Member>;
@@ -73,6 +76,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = Object.freeze({
 	"net record": ["path"],
 	"net stop-recording": [],
 	"net heal": [],
+	tap: ["after"],
 	status: [],
 });
 
@@ -85,6 +89,7 @@ const CHECKS: Readonly<Record<string, (value: unknown) => boolean>> = Object.fre
 	jitter: (value) => isInteger(value, 0, DELAY_MS_MAX),
 	other: (value) => isInteger(value, 1, ID_MAX),
 	bytes: (value) => isInteger(value, MTU_BYTES_MIN, MTU_BYTES_MAX),
+	after: (value) => isInteger(value, 0, Number.MAX_SAFE_INTEGER),
 	percent: (value) => typeof value === "number" && value >= 0 && value <= 100,
 	oneWay: (value) => typeof value === "boolean",
 	witness: (value) => typeof value === "boolean",
@@ -130,7 +135,14 @@ export function parseRequest(line: string): ControlRequest {
 export async function carryOut(cluster: Controlled, request: ControlRequest): Promise<string> {
 	if (request.command === "node") return carryOutNode(cluster, request);
 	if (request.command === "net") return carryOutNet(cluster, request);
-	return JSON.stringify(cluster.state());
+	return JSON.stringify(request.command === "tap" ? tapped(cluster, request.after) : cluster.state());
+}
+
+function tapped(cluster: Controlled, after: number): TapReply {
+	const { members } = cluster.state();
+	const links = members.flatMap((from) => members.map((to) => [from.id, to.id] as const));
+	const cuts = links.filter(([from, to]) => from !== to && cluster.ethernet.faults(from, to).cut);
+	return { ...cluster.tap.since(after), members, cuts };
 }
 
 async function carryOutNode(cluster: Controlled, request: ControlRequest & { command: "node" }): Promise<string> {

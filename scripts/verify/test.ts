@@ -13,6 +13,7 @@ interface Step {
 
 const STEPS: readonly Step[] = [
 	{ title: "types", command: ["npx", "--no-install", "tsc", "--noEmit"] },
+	{ title: "types of the page", command: ["npx", "--no-install", "tsc", "-p", "site/view"] },
 	{ title: "lint and format", command: ["npx", "--no-install", "biome", "check", "."] },
 	{ title: "no unused exports, files or dependencies", command: ["npx", "--no-install", "knip", "--no-progress"] },
 	{ title: "firmware for the emulated board", command: ["node", "--import", "tsx", "scripts/build/board-firmware.ts"] },

@@ -11,6 +11,7 @@ import { ClockStrikes } from "./clock-strikes";
 import { DrainStrikes } from "./drain-strikes";
 import { FlashStrikes } from "./flash-strikes";
 import { Forger } from "./forger";
+import { planStrikes } from "./hand-strikes";
 import { LinkStrikes } from "./link-strikes";
 import { Matrix } from "./matrix";
 import { MemoryStrikes } from "./memory-strikes";
@@ -90,6 +91,7 @@ export class Nemesis {
 		}
 		if (options.faults.includes("clock rate")) for (const node of world.nodes) this.clocks.setRate(node);
 		if (this.points.length > 0) this.plan();
+		planStrikes(world, options);
 	}
 
 	/** Ends all faults; the caller repairs the damage. */

@@ -20,6 +20,7 @@ import {
 } from "../../core/journal/record";
 import { SparedFlash } from "../../core/journal/spared-flash";
 import type { Flash } from "../../core/ports";
+import type { Member } from "../../core/replica/member";
 import type { MemoryFlash } from "../memory-flash";
 import type { SimulatedNode } from "../node";
 import type { World } from "../world";
@@ -152,7 +153,19 @@ export class RotStrikes {
 		if (member === null) return false;
 		const { journal } = member;
 		if (random.chance(SNAPSHOT_PERMILLE) && this.rotSnapshot(node, journal)) return true;
-		const { configuration } = member.raft;
+		const candidates = this.spareRecords(node, member);
+		// Entries that no snapshot covers are more interesting, and so are the latest ones.
+		const needed = candidates.filter(({ last }) => last > journal.snapshotIndex);
+		const choice = needed.length > 0 ? needed : candidates;
+		if (choice.length === 0) return false;
+		const { bytes, place } =
+			choice[choice.length - 1 - random.below(Math.min(choice.length, 1 + random.below(choice.length)))];
+		return this.flip(node, place + random.below(bytes));
+	}
+
+	/** @returns the records of a node's log that may rot, because enough other nodes have their entries */
+	spareRecords(node: SimulatedNode, { journal, raft }: Member): FlashRecord[] {
+		const { configuration } = raft;
 		const others: { snapshot: number; entries: Map<number, number> }[] = [];
 		for (const other of this.world.nodes) {
 			const { replica } = other;
@@ -182,14 +195,7 @@ export class RotStrikes {
 		// A record whose trailer was cut off has no second place that says which entries it has.
 		const isStrong = ({ bytes, isWhole, place, type }: FlashRecord) =>
 			isWhole && type !== RECORD_PACKED && !node.flash.isUnsettledIn(place, bytes);
-		const candidates = recordsOf(journal, node.flash).filter((record) => isStrong(record) && isSafe(record));
-		// Entries that no snapshot covers are more interesting, and so are the latest ones.
-		const needed = candidates.filter(({ last }) => last > journal.snapshotIndex);
-		const choice = needed.length > 0 ? needed : candidates;
-		if (choice.length === 0) return false;
-		const { bytes, place } =
-			choice[choice.length - 1 - random.below(Math.min(choice.length, 1 + random.below(choice.length)))];
-		return this.flip(node, place + random.below(bytes));
+		return recordsOf(journal, node.flash).filter((record) => isStrong(record) && isSafe(record));
 	}
 
 	/** One of two snapshots may rot if the node can start from the other one and its log. */

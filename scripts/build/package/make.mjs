@@ -25,3 +25,4 @@ for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).fi
 	writeFileSync(path, text.replace(/(\b(?:from|import)\s*\(?\s*"\.[^"]*)"/g, '$1.js"'));
 }
 await commandBundle();
+await import("../site.mjs");

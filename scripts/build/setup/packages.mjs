@@ -13,6 +13,9 @@ const PACKAGES = {
 	openssl: () => runs("openssl", "version"),
 };
 
+/** Only the tests of the page need a browser. */
+const BROWSER = { chromium: () => runs("chromium", "--version") };
+
 function runs(...command) {
 	return ask(...command) !== undefined;
 }
@@ -22,16 +25,17 @@ function findsFile(compiler, file) {
 	return ask(compiler, `-print-file-name=${file}`)?.includes("/");
 }
 
-function missingPackages() {
-	return Object.keys(PACKAGES).filter((name) => !PACKAGES[name]());
+function missingPackages(wanted) {
+	return Object.keys(wanted).filter((name) => !wanted[name]());
 }
 
 /**
  * Installs missing packages, if that needs no password.
  * @throws {SetupFailure} with the command to type, if it needs one
  */
-export function setUpPackages() {
-	const missing = missingPackages();
+export function setUpPackages(hasBrowser = false) {
+	const wanted = hasBrowser ? { ...PACKAGES, ...BROWSER } : PACKAGES;
+	const missing = missingPackages(wanted);
 	if (missing.length === 0) return;
 	const names = missing.join(" ");
 	if (!runs("apt-get", "--version"))
@@ -57,7 +61,7 @@ export function setUpPackages() {
 		// The old package lists may be good enough. If not, the installation fails.
 	}
 	apt("install", "--yes", "--no-install-recommends", ...missing);
-	const still = missingPackages();
+	const still = missingPackages(wanted);
 	if (still.length > 0) throw new SetupFailure(`apt installed ${still.join(" ")}, but the tools do not run`);
 }
 

@@ -79,6 +79,8 @@ interface Member {
 
 export class Switch {
 	readonly counters: SwitchCounters = { unknown: 0, unfit: 0, long: 0 };
+	/** Called for each frame on each link, with the link's delay; null if the frame is lost. */
+	onFrame: ((frame: Buffer, flightMs: number | null) => void) | undefined;
 	readonly #members = new Map<number, Member>();
 	readonly #links = new Map<number, Link>();
 	readonly #outside: OutsideTable;
@@ -276,9 +278,13 @@ export class Switch {
 	}
 
 	#transmit(from: number, to: number, frame: Buffer): void {
-		this.#link(from, to).send(() => {
+		const link = this.#link(from, to);
+		const { counters } = link;
+		const lost = counters.cut + counters.lost + counters.long;
+		link.send(() => {
 			if (this.#isOpen && this.#links.has(linkKeyOf(from, to))) this.#deliver(from, to, frame);
 		}, packetBytes(frame));
+		this.onFrame?.(frame, counters.cut + counters.lost + counters.long > lost ? null : link.faults.delayMs);
 	}
 
 	#deliver(from: number, to: number, frame: Buffer): void {

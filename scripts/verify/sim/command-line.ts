@@ -1,7 +1,9 @@
-/** The options of `npm run sim`, and the command that repeats a run. */
+/** The options of `npm run sim`. */
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError } from "commander";
+import { commandOptions, NO_FAULT } from "../../../sim/command";
 import { FAULTS, type FaultName, isFaultName, SPECIAL_FAULTS } from "../../../sim/faults/names";
+import { PALETTE, parseStrike, type Strike } from "../../../sim/faults/palette";
 import type { Overrides } from "../../../sim/options";
 import { npmCommand } from "../../cli/npm-command";
 import { integer } from "../../cli/parse";
@@ -12,7 +14,6 @@ const SEEDS = 1000;
 const COVERAGE_SEEDS = 5000;
 /** What `--evidence` and `--resume` check before they write a line. */
 const EVIDENCE_SEEDS = 5000;
-const NO_FAULT = "none";
 
 export interface Request {
 	readonly from: number;
@@ -26,6 +27,7 @@ export interface Request {
 	readonly verbose: boolean;
 	readonly json: boolean;
 	readonly history: string | null;
+	readonly open: boolean;
 	readonly shrink: boolean;
 	readonly coverage: boolean;
 	readonly evidence: boolean;
@@ -55,6 +57,8 @@ interface Values {
 	verbose: boolean;
 	json: boolean;
 	history?: string;
+	strike?: Strike[];
+	open: boolean;
 	shrink: boolean;
 	coverage: boolean;
 	evidence: boolean;
@@ -74,6 +78,12 @@ function fault(text: string, before: FaultName[] = []): FaultName[] {
 /** "none" means that no fault happens. */
 function onlyFault(text: string, before: FaultName[] = []): FaultName[] {
 	return text === NO_FAULT ? before : fault(text, before);
+}
+
+function strike(text: string, before: Strike[] = []): Strike[] {
+	const parsed = parseStrike(text);
+	if (parsed !== undefined) return [...before, parsed];
+	throw new InvalidArgumentError(`\nIt must be like 5000:kill:2. The faults are: ${Object.keys(PALETTE).join(", ")}.`);
 }
 
 function duration(text: string): number {
@@ -100,6 +110,8 @@ function program(): Command {
 		.option("--without <fault>", "leave out this fault; may be repeated", fault, [])
 		.option("--wild-clocks", "let clocks differ by more than leases allow", false)
 		.option("--sealed", "the cluster has a key, and all its frames are sealed", false)
+		.option("--strike <ms:fault:node>", "add a fault of the page's palette; may be repeated", strike)
+		.option("--open", "show the run in a browser, until Ctrl-C (with --seed)", false)
 		.option("--verbose", "print each step of a seed as text (with --seed)", false)
 		.option("--history <file>", "write the requests and answers of a seed's clients as JSON lines (with --seed)")
 		.option("--shrink", "look for a smaller run that breaks the same property (with --seed)", false)
@@ -136,8 +148,9 @@ export function parse(argv: readonly string[]): Request {
 		wrong("--seed cannot be combined with --seeds, --from or --to");
 	if (seeds !== undefined && to !== undefined) wrong("--seeds and --to both give the last seed");
 	const isOneSeed = seed !== undefined;
-	for (const name of ["verbose", "history", "shrink"] as const)
+	for (const name of ["verbose", "history", "shrink", "open"] as const)
 		if (values[name] && !isOneSeed) wrong(`--${name} is for a single run: add --seed`);
+	if (values.open && values.sealed) wrong("the page cannot run a cluster with a key: leave out --sealed");
 	const first = seed ?? from;
 	const last = seed ?? to ?? from + (seeds ?? (values.coverage ? COVERAGE_SEEDS : SEEDS)) - 1;
 	if (last < first || last > SEED_MAX) wrong(`there are no seeds from ${first} to ${last}`);
@@ -169,29 +182,6 @@ function overridesOf(values: Values): Overrides {
 		...(without.length === 0 ? {} : { without }),
 		...(wildClocks ? { wildClocks } : {}),
 		...(sealed ? { sealed } : {}),
+		...(values.strike === undefined ? {} : { strikes: values.strike }),
 	};
-}
-
-/** @returns the options for these overrides, with a blank before each; "" for none */
-function commandOptions(overrides: Overrides): string {
-	const { clients, durationMs, nodes, only, sealed, wildClocks, without = [] } = overrides;
-	let text = "";
-	if (nodes !== undefined) text += ` --nodes ${nodes}`;
-	if (clients !== undefined) text += ` --clients ${clients}`;
-	if (durationMs !== undefined) text += ` --duration ${durationMs / 1000}`;
-	if (only?.length === 0) text += ` --only ${NO_FAULT}`;
-	for (const name of only ?? []) text += ` --only ${quoted(name)}`;
-	for (const name of without) text += ` --without ${quoted(name)}`;
-	if (wildClocks) text += " --wild-clocks";
-	if (sealed) text += " --sealed";
-	return text;
-}
-
-function quoted(name: string): string {
-	return name.includes(" ") ? `"${name}"` : name;
-}
-
-/** @returns the command that repeats a seed */
-export function commandOf(seed: number, overrides: Overrides): string {
-	return `npm run sim -- --seed ${seed}${commandOptions(overrides)}`;
 }

@@ -1,7 +1,8 @@
 /** The command `npm run sim`, from its arguments to its exit code. */
 import { writeFileSync } from "node:fs";
+import { commandOf } from "../../../sim/command";
 import type { Bundle } from "./bundle";
-import { commandOf, parse, type Request } from "./command-line";
+import { parse, type Request } from "./command-line";
 import { coverage } from "./coverage";
 import { appendEvidence, missing, readEvidence, readVersion, relevant, sumEvidence } from "./evidence";
 import { Pool } from "./pool";
@@ -17,6 +18,11 @@ import { type Outcome, type Sweep, sweep } from "./sweep";
 export async function main(argv: readonly string[], bundled: () => Promise<Bundle>): Promise<number> {
 	const request = parse(argv);
 	if (request.evidenceTable) return printEvidence(request.evidenceFile);
+	if (request.open) {
+		const { openSeed } = await import("../../view/open");
+		await openSeed(request.from, request.overrides);
+		return 0;
+	}
 	const bundle = await bundled();
 	const pool = new Pool({
 		bundle: bundle.path,

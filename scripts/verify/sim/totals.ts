@@ -4,6 +4,7 @@ import { Matrix, ROWS } from "../../../sim/faults/matrix";
 import type { FaultName } from "../../../sim/faults/names";
 import type { Report } from "../../../sim/report";
 import { NO_SERVICES, type Services } from "../../../sim/services";
+import { hashOfRuns } from "../../../sim/trace";
 
 export interface Sums extends Services {
 	seeds: number;
@@ -123,8 +124,6 @@ export class Totals {
 
 	/** @returns one number for the trace hashes of all runs, in the order of the seeds */
 	traceHash(): number {
-		let all = 0;
-		for (const hash of this.hashes) all = Math.imul(all ^ hash, 0x85ebca6b) ^ (all >>> 13);
-		return all >>> 0;
+		return hashOfRuns(this.hashes);
 	}
 }

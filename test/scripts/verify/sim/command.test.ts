@@ -7,9 +7,10 @@ import { applyEdits } from "../../../../scripts/verify/mutants/edit";
 import type { Edit } from "../../../../scripts/verify/mutants/mutant";
 import { readSources } from "../../../../scripts/verify/mutants/sources";
 import { bundleSimulator } from "../../../../scripts/verify/sim/bundle";
-import { commandOf, parse } from "../../../../scripts/verify/sim/command-line";
+import { parse } from "../../../../scripts/verify/sim/command-line";
 import { main } from "../../../../scripts/verify/sim/main";
 import { propertyOf } from "../../../../scripts/verify/sim/property";
+import { commandOf } from "../../../../sim/command";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const SOURCES = readSources("core", "sim");
