@@ -27,6 +27,7 @@ addEventListener("keydown", (event) => {
 	event.preventDefault();
 	if (!event.repeat || ",.".includes(event.key)) action();
 });
+addEventListener("resize", () => player.set({}));
 addEventListener("hashchange", () => player.open(location.hash));
 
 function frame(nowMs: number, lastMs: number): void {

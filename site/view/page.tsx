@@ -50,7 +50,7 @@ export function Page({ player }: Props) {
 			<main aria-busy={!player.isLive && !player.isComplete}>
 				<Caption player={player} />
 				<Time player={player} />
-				<div class="panes">
+				<div class={player.timeline.ids.length > 5 ? "panes crowded" : "panes"}>
 					<Pane name="ring" title="Cluster">
 						<Ring player={player} />
 					</Pane>

@@ -59,7 +59,7 @@ function entriesOf({ commitIndex, faultyIndex, lastIndex, runs }: NodeView, firs
 }
 
 function Lane({ first, match, node, row }: { node: NodeView; row: number; first: number; match: number }) {
-	const entries = useMemo(() => entriesOf(node, first), [node, first]);
+	const entries = entriesOf(node, first);
 	return (
 		<g class="lane" data-role={node.role} transform={`translate(${LEFT} ${TOP + row * LANE})`}>
 			<text class="role" x="-13" y="16">
@@ -71,9 +71,7 @@ function Lane({ first, match, node, row }: { node: NodeView; row: number; first:
 	);
 }
 
-export function Logs({ player: { ms, timeline } }: Props) {
-	const [nodes, leader] = [timeline.nodes(ms), timeline.leader(ms)];
-	const columns = NARROW.matches ? 12 : 26;
+function lanesOf(nodes: readonly NodeView[], leader: NodeView | undefined, columns: number) {
 	const first = Math.max(1, ...nodes.map(({ lastIndex }) => lastIndex - columns + 1));
 	const committed = Math.max(0, ...nodes.map(({ commitIndex }) => commitIndex)) - first + 1;
 	const height = TOP + nodes.length * LANE;
@@ -107,4 +105,12 @@ export function Logs({ player: { ms, timeline } }: Props) {
 			{LEGEND}
 		</>
 	);
+}
+
+export function Logs({ player: { ms, timeline } }: Props) {
+	const nodes = timeline.nodes(ms);
+	const columns = NARROW.matches ? 12 : 26;
+	// Most changes of a node are only of its timer.
+	const shown = JSON.stringify(nodes.map((node) => ({ ...node, ms: 0, timer: null })));
+	return useMemo(() => lanesOf(nodes, timeline.leader(ms), columns), [shown, columns]);
 }
