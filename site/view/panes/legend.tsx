@@ -1,4 +1,4 @@
-/** Small marks around the origin, and the line that explains them. */
+/** Small marks around the origin, and the line that explains them. After its first move, each path is relative. */
 export const CROSS = "M-4-4l8 8m0-8l-8 8";
 export const SQUARE = "M-5-5h10v10h-10z";
 export const POINTER = "M0-4l5 7h-10z";

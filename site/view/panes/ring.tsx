@@ -1,6 +1,6 @@
 /** The nodes in a ring, the clients in its middle, and the datagrams between them. */
 import type { DatagramKind, EventOf, NodeView } from "../../../sim/stream/stream";
-import type { Props } from "../player";
+import type { Player, Props } from "../player";
 import { short } from "../words";
 import { CROSS, circle, Legend, type Mark, POINTER, SQUARE } from "./legend";
 
@@ -82,7 +82,7 @@ function Node({ node, player }: Props & { node: NodeView }) {
 	);
 }
 
-function datagramMark({ player }: Props, { flightMs, from, kind, ms, to }: EventOf<"datagram">, leastMs: number) {
+function datagramMark(player: Player, { flightMs, from, kind, ms, to }: EventOf<"datagram">, leastMs: number) {
 	const { isStill, timeline } = player;
 	const shownMs = Math.max(flightMs ?? 0, leastMs);
 	const ageMs = player.ms - ms;
@@ -92,7 +92,14 @@ function datagramMark({ player }: Props, { flightMs, from, kind, ms, to }: Event
 	const part = (isStill ? 0.7 : Math.min(1, ageMs / shownMs)) * (flightMs === null ? 0.45 : 1);
 	const place = along(placeOf(timeline.ids, from), placeOf(timeline.ids, to), part);
 	const [className, path] = ageMs > shownMs ? ["lost", CROSS] : KINDS[kind].slice(1);
-	return <path class={className} d={path} transform={`translate(${place})`} />;
+	return [{ className, path: `M${place.map((number) => number.toFixed(1))}m${path.slice(1)}` }];
+}
+
+/** One path for each kind costs the browser much less than one for each datagram. */
+function pathsOf(marks: readonly { className: string; path: string }[]) {
+	const paths = new Map<string, string>();
+	for (const { className, path } of marks) paths.set(className, (paths.get(className) ?? "") + path);
+	return [...paths].sort().map(([className, path]) => <path key={className} class={className} d={path} />);
 }
 
 export function Ring({ player }: Props) {
@@ -126,7 +133,7 @@ export function Ring({ player }: Props) {
 				{nodes.map((node) => (
 					<Node key={node.id} node={node} player={player} />
 				))}
-				<g class="datagrams">{datagrams.flatMap((datagram) => datagramMark({ player }, datagram, leastMs))}</g>
+				<g class="datagrams">{pathsOf(datagrams.flatMap((datagram) => datagramMark(player, datagram, leastMs)))}</g>
 			</svg>
 			{LEGEND}
 		</>
