@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { isPaletteFault, type PaletteFault } from "../../sim/faults/palette";
-import { type StreamEvent, trackOf } from "../../sim/stream/stream";
+import { KEPT_EVENTS, type StreamEvent, trackOf } from "../../sim/stream/stream";
 import { pageFiles } from "./files";
 
 const LOOPBACK = "127.0.0.1:0";
@@ -25,8 +25,8 @@ export class ViewServer {
 	readonly #server = createServer((request, response) => void this.#answer(request, response));
 	readonly #viewers = new Set<ServerResponse>();
 	readonly #backlog: StreamEvent[] = [];
-	/** By track: the last event that has left the backlog. It may be a state that still lasts. */
-	readonly #older = new Map<string, StreamEvent>();
+	/** By track: the last events that have left the backlog. */
+	readonly #older = new Map<string, StreamEvent[]>();
 
 	/** @param listen HOST:PORT; port 0 is any free one @throws Error of the socket */
 	static async open(listen = LOOPBACK): Promise<ViewServer> {
@@ -48,7 +48,7 @@ export class ViewServer {
 	publish(events: readonly StreamEvent[]): void {
 		this.#backlog.push(...events);
 		for (const event of this.#backlog.splice(0, this.#backlog.length - BACKLOG_EVENTS))
-			this.#older.set(trackOf(event), event);
+			this.#older.set(trackOf(event), [...(this.#older.get(trackOf(event)) ?? []), event].slice(-KEPT_EVENTS));
 		for (const viewer of this.#viewers) send(viewer, events);
 	}
 
@@ -84,9 +84,9 @@ export class ViewServer {
 		viewer.writeHead(200, { "content-type": "text/event-stream", "cache-control": "no-store" });
 		viewer.on("close", () => this.#viewers.delete(viewer));
 		this.#viewers.add(viewer);
-		const older = [...this.#older.values()].map((event) =>
-			event.type === "begin" ? { ...event, ms: this.#backlog[0].ms } : event,
-		);
+		const older = [...this.#older.values()]
+			.flat()
+			.map((event) => (event.type === "begin" ? { ...event, ms: this.#backlog[0].ms } : event));
 		send(viewer, [...older, ...this.#backlog]);
 	}
 }

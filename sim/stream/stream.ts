@@ -107,6 +107,9 @@ export const DARK: Omit<NodeView, "id"> = Object.freeze({
 	matches: {},
 });
 
+/** When the past is forgotten, each track keeps so many events: a state that lasts, the feed, each violation. */
+export const KEPT_EVENTS = 30;
+
 /** @returns the name that a state shares with those that it replaces */
 export function trackOf(event: StreamEvent): string {
 	return "id" in event ? `${event.type} ${event.id}` : event.type;

@@ -1,5 +1,5 @@
 /** Keeps a stream in one sorted track for each state and type, so that any moment costs a few binary searches. */
-import { type EventOf, type EventType, type StreamEvent, trackOf } from "../../sim/stream/stream";
+import { type EventOf, type EventType, KEPT_EVENTS, type StreamEvent, trackOf } from "../../sim/stream/stream";
 
 /** With more events than this, the timeline forgets the older half of its time. */
 const EVENTS_MAX = 400_000;
@@ -38,8 +38,8 @@ export class Timeline {
 	}
 
 	#forget(untilMs: number): void {
-		// The last event before that time may be a state that still lasts.
-		for (const track of this.#tracks.values()) this.size -= track.splice(0, countUntil(track, untilMs) - 1).length;
+		for (const track of this.#tracks.values())
+			this.size -= track.splice(0, countUntil(track, untilMs) - KEPT_EVENTS).length;
 		this.startMs = untilMs;
 	}
 

@@ -90,7 +90,7 @@ function lanesOf(nodes: readonly NodeView[], leader: NodeView | undefined, colum
 				</pattern>
 				{Array.from({ length: columns }, (_, at) => (
 					<text key={at} class="index" x={LEFT + (at + 0.5) * CELL} y="10">
-						{short(first + at, 4)}
+						{first + columns <= 1000 || (first + at) % 5 === 0 ? short(first + at, 6) : ""}
 					</text>
 				))}
 				<path
