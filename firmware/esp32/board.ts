@@ -69,6 +69,7 @@ export class Board implements Actions {
 	private readonly crashes: Crashes;
 	private readonly serial = new Serial(this);
 	private readonly discovery = new Discovery(this);
+	private readonly trace = new ConsoleTrace((line) => this.print(line));
 	private panel: Panel | null = null;
 	/** The address that the last step saw. */
 	private lastAddress = "";
@@ -139,14 +140,13 @@ export class Board implements Actions {
 		const admission = this.settings.adoption ?? this.settings.admit(this.journalOf(), this.mac);
 		if (admission !== ADMITTED && admission !== NEW_BOARD) throw new Error(admissionName(admission));
 		this.network = new DeviceNetwork(this.settings.port, () => this.turn());
-		const trace = new ConsoleTrace((line) => this.print(line));
 		this.node = new Replica(
 			{
 				network: this.network,
 				flash: this.flash,
 				clock: new DeviceClock(),
 				entropy: new DeviceEntropy(),
-				trace,
+				trace: this.trace,
 				gauges: new DeviceGauges(),
 				cipher: NATIVE_CIPHER,
 				firmware: NATIVE_FIRMWARE,
@@ -154,15 +154,15 @@ export class Board implements Actions {
 			},
 			PROFILE_M,
 		);
-		const { journalStatus, member } = this.node;
-		if (member === null) this.state = `answers its status only: ${statusName(journalStatus)}`;
-		else {
-			trace.ids = member.raft.slots.ids;
-			const { bootEpoch, id, incarnation } = member.journal;
-			this.state = `running: ${id}.${incarnation}, boot ${bootEpoch}`;
-		}
-		this.print(`node ${this.state}`);
+		this.noteState(this.node);
 		this.turnTimer = Timer.set(() => this.turn(), 0, 1);
+	}
+
+	private noteState({ journalStatus, member }: Replica): void {
+		this.trace.ids = member?.raft.slots.ids ?? null;
+		if (member === null) this.state = `answers its status only: ${statusName(journalStatus)}`;
+		else this.state = `running: ${member.journal.id}.${member.journal.incarnation}, boot ${member.journal.bootEpoch}`;
+		this.print(`node ${this.state}`);
 	}
 
 	/** Runs one turn of the replica, when datagrams wait or when the time has come that it asked for. */
@@ -186,8 +186,11 @@ export class Board implements Actions {
 		const { address, leader } = this;
 		if (address !== this.lastAddress) this.onAddress(address);
 		const member = this.node?.member ?? null;
+		// A node that has forgotten a promise stops, and returns in its next incarnation, without a restart.
+		if (this.node !== null && this.trace.ids !== (member?.raft.slots.ids ?? null)) this.noteState(this.node);
 		if (member === null) return this.panel?.show(LIGHT_NO_NODE, nowMs);
-		if (address !== "") this.discovery.step(member, nowMs);
+		// The SDK's engine would copy a literal "" each time.
+		if (address) this.discovery.step(member, nowMs);
 		if (leader === 0) this.panel?.show(LIGHT_NO_LEADER, nowMs);
 		else this.panel?.show(leader === member.journal.id ? LIGHT_LEADER : LIGHT_FOLLOWER, nowMs);
 	}

@@ -7,6 +7,8 @@ import { bytesOf } from "./text";
 
 export const CHECKED = "@";
 const HEAD_LENGTH = 10;
+/** More than any request or response has. It bounds the memory that a line takes. */
+const WORDS_MAX = 16;
 
 function headOf(text: string): string {
 	const bytes = bytesOf(text);
@@ -24,7 +26,7 @@ export function checkedWords(line: string): string[] {
 	const text = line.slice(HEAD_LENGTH);
 	if (!line.startsWith(headOf(text))) return [];
 	try {
-		return text.split(" ").map((word) => decodeURIComponent(word));
+		return text.split(" ", WORDS_MAX).map((word) => decodeURIComponent(word));
 	} catch {
 		return [];
 	}

@@ -1,9 +1,11 @@
 /** Turns the bytes of a serial line into lines of text, with echo and backspace for the person at the terminal. */
 import { CHECKED } from "./checked-line";
-import { decode } from "./text";
+import { decode, isContinuation } from "./text";
 
 /** Most bytes of a line. A list of 15 members with ports and MAC addresses fits. */
 export const LINE_BYTES_MAX = 768;
+/** Most words of a line. Beside a running node, XS has no memory for the 384 that would fit. */
+const WORDS_MAX = 20;
 
 const BACKSPACE = 8;
 const TAB = 9;
@@ -11,11 +13,6 @@ const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
 const SPACE = 32;
 const DELETE = 127;
-
-/** @returns true for a later byte of a character of UTF-8 */
-function isContinuation(byte: number): boolean {
-	return (byte & 0xc0) === 0x80;
-}
 
 /** @returns true if what follows this beginning of a line is a key or a password */
 function isSecret(text: string): boolean {
@@ -94,7 +91,7 @@ export function words(line: string): string[] {
 		const begins = isBetween;
 		isBetween = !isQuoted && (character === " " || character === "\t");
 		if (isBetween) continue;
-		if (begins) found.push("");
+		if (begins && found.push("") > WORDS_MAX) throw new Error(`a line has at most ${WORDS_MAX} words`);
 		const last = found.length - 1;
 		if (character === '"') {
 			const isAtEdge = isQuoted ? " \t".includes(line.charAt(at + 1)) : begins;

@@ -1,5 +1,13 @@
 /** Texts and their bytes. A text of bytes has one character for each: XS would take 16 bytes for each number of an array. */
 
+/** A character has at most four bytes, each written as %HH. */
+const ESCAPED_LENGTH_MAX = 12;
+
+/** @returns true for a later byte of a character of UTF-8 */
+export function isContinuation(byte: number): boolean {
+	return (byte & 0xc0) === 0x80;
+}
+
 /** @param text one character for each byte */
 export function bytesOf(text: string): Uint8Array {
 	const bytes = new Uint8Array(text.length);
@@ -9,13 +17,17 @@ export function bytesOf(text: string): Uint8Array {
 
 /** @param bytes one character for each byte of UTF-8 @returns the text that they stand for */
 export function decode(bytes: string): string {
+	let text = "";
 	let escaped = "";
-	for (let at = 0; at < bytes.length; at++) {
-		const byte = bytes.charCodeAt(at);
-		escaped += byte > 0x7f || bytes[at] === "%" ? `%${byte.toString(16)}` : bytes[at];
-	}
 	try {
-		return decodeURIComponent(escaped);
+		// One character at a time: the escapes of a whole line would not fit beside a running node.
+		for (let at = 0; at < bytes.length; at++) {
+			escaped += `%${bytes.charCodeAt(at).toString(16).padStart(2, "0")}`;
+			if (isContinuation(bytes.charCodeAt(at + 1)) && escaped.length < ESCAPED_LENGTH_MAX) continue;
+			text += decodeURIComponent(escaped);
+			escaped = "";
+		}
+		return text;
 	} catch {
 		throw new Error("the line is not UTF-8");
 	}

@@ -22,7 +22,7 @@ const HEADER_BYTES = 8;
 const GARBAGE_BYTES = 256;
 
 /** Prints how much memory is in use after a garbage collection. */
-function report(stage: string): void {
+export function report(stage: string): void {
 	// The engine collects chunks when it has no room for a new one. When it lacks slots, it collects only slots.
 	let before = 0;
 	do {

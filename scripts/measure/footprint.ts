@@ -19,6 +19,7 @@ import { BOARD_MEMORY, KEYED_MEMORY } from "../build/firmware/memory";
 import { npmCommand } from "../cli/npm-command";
 import { ensureFlash } from "../cluster/flash-file";
 import { MEMBER_PORT } from "../cluster/switch/addresses";
+import { measureEsp32 } from "./esp32/budget";
 
 const HEADER_BYTES = 8;
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
@@ -119,11 +120,13 @@ function onNode(json: boolean): void {
 	}
 }
 
-const { board, json, sealed } = npmCommand("footprint", "Prints how much memory a node takes at its start.")
+const { board, esp32, json, sealed } = npmCommand("footprint", "Prints how much memory a node takes at its start.")
 	.option("--board", "fill a node of profile M on an emulated board, and print how much of both pools is in use")
 	.option("--sealed", "the node has the cluster's key (with --board)")
+	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of manifest.json")
 	.option("--json", "print a line of JSON for each profile")
 	.parse()
-	.opts<{ board?: boolean; json?: boolean; sealed?: boolean }>();
-if (board) await onBoard(sealed === true);
+	.opts<{ board?: boolean; esp32?: boolean; json?: boolean; sealed?: boolean }>();
+if (esp32) console.log((await measureEsp32()).join("\n"));
+else if (board) await onBoard(sealed === true);
 else onNode(json === true);

@@ -16,6 +16,7 @@ const STEPS: readonly Step[] = [
 	{ title: "types of the page", command: ["npx", "--no-install", "tsc", "-p", "site/view"] },
 	{ title: "lint and format", command: ["npx", "--no-install", "biome", "check", "."] },
 	{ title: "no unused exports, files or dependencies", command: ["npx", "--no-install", "knip", "--no-progress"] },
+	{ title: "a compiler for RISC-V", command: ["node", "scripts/build/setup/programs.mjs", "riscv"] },
 	{ title: "firmware for the emulated board", command: ["node", "--import", "tsx", "scripts/build/board-firmware.ts"] },
 	{
 		title: "unit, property and single-board tests, none of them skipped",
@@ -56,6 +57,10 @@ const STEPS: readonly Step[] = [
 	{
 		title: "and so does one with a key",
 		command: ["node", "--import", "tsx", "scripts/measure/footprint.ts", "--board", "--sealed"],
+	},
+	{
+		title: "and so does the whole firmware of an ESP32",
+		command: ["node", "--import", "tsx", "scripts/measure/footprint.ts", "--esp32"],
 	},
 	{ title: "the core's tests inside XS", command: ["node", "--import", "tsx", "scripts/verify/test-xs.ts"] },
 	{

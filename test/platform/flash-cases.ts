@@ -21,7 +21,7 @@ function read(flash: Flash, offset: number, length: number): Uint8Array {
 	return bytes;
 }
 
-function refuses(run: () => void, what: string): void {
+export function refuses(run: () => void, what: string): void {
 	try {
 		run();
 	} catch {

@@ -5,7 +5,8 @@
  */
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { type Bundle, bundle, NATIVE_MODULES } from "./bundle";
+import type { Plugin } from "esbuild";
+import { type Bundle, bundle, NATIVE_MODULES, type NativeModule } from "./bundle";
 import { boardParameters } from "./emulator";
 import {
 	BOARD_COMPILER,
@@ -41,6 +42,11 @@ export interface BuildOptions {
 	profile?: boolean;
 	/** Host only: compiles our own C with the address and undefined-behaviour sanitizers. */
 	sanitize?: boolean;
+	/** For the code of another platform: its native modules, and plugins that replace its other modules. */
+	modules?: readonly NativeModule[];
+	plugins?: readonly Plugin[];
+	/** Host only: more objects and options for the linker. */
+	link?: readonly string[];
 	/** Gets progress, line by line. */
 	report?: Report;
 }
@@ -70,12 +76,13 @@ interface Image {
 }
 
 /** Bundles, compiles to bytecode and writes the tables into the folder. */
-async function makeImage(entry: string, preload: boolean, folder: string, report: Report): Promise<Image> {
+async function makeImage(options: BuildOptions, preload: boolean, folder: string, report: Report): Promise<Image> {
 	const compiler = await bytecodeCompiler(report);
-	const program: Bundle = await bundle(entry, preload);
+	const known = [...NATIVE_MODULES, ...(options.modules ?? [])];
+	const program: Bundle = await bundle(options.entry, preload, known, options.plugins);
 	const main = join(folder, "main.js");
 	writeFileSync(main, program.code);
-	const natives = NATIVE_MODULES.filter(({ name }) => program.natives.includes(name));
+	const natives = known.filter(({ name }) => program.natives.includes(name));
 	const files = new Map(natives.map(({ name, javascript }) => [name, relative(ROOT, javascript)]));
 	const code = join(folder, "code.c");
 	const rows = join(folder, "lines.txt");
@@ -140,12 +147,12 @@ async function sizesOf(elf: string): Promise<Map<string, number>> {
 
 /** @returns the ELF file for QEMU's mps2-an500, in build/firmware */
 export function buildBoard(options: BuildOptions): Promise<BuildResult> {
-	const { entry, name, memory = BOARD_MEMORY, preload = true, profile = false, report = () => {} } = options;
+	const { name, memory = BOARD_MEMORY, preload = true, profile = false, report = () => {} } = options;
 	if (memory !== WIDE_MEMORY && memory.isExternal !== true) checkMemory(memory);
 	const flags = boardFlags();
 	if (memory.isExternal === true) flags.push("-DBALSA_POOLS_EXTERNAL=1");
 	return inFolder(async (folder) => {
-		const image = await makeImage(entry, preload, folder, report);
+		const image = await makeImage(options, preload, folder, report);
 		const objects = [
 			...(await boardObjects({ preload, profile, memory }, image.natives, report)),
 			...(await imageObjects(BOARD_COMPILER, flags, image.tables, memory)),
@@ -173,16 +180,26 @@ export function buildBoard(options: BuildOptions): Promise<BuildResult> {
 
 /** @returns the path of a program for this machine that runs the same bytecode, in build/xs-host */
 export function buildHost(options: BuildOptions): Promise<BuildResult> {
-	const { entry, name, memory = WIDE_MEMORY, sanitize = false, report = () => {} } = options;
+	const { link = [], name, memory = WIDE_MEMORY, sanitize = false, report = () => {} } = options;
 	return inFolder(async (folder) => {
-		const image = await makeImage(entry, false, folder, report);
+		const image = await makeImage(options, false, folder, report);
 		const objects = [
 			...(await hostObjects({ sanitize, memory }, image.natives, report)),
 			...(await imageObjects(HOST_COMPILER, hostFlags(), image.tables, memory)),
 		];
 		const program = join(folder, name);
 		const flags = sanitize ? SANITIZERS : [];
-		await must(HOST_COMPILER, [...flags, ...objects, "-Wl,--gc-sections", "-o", program, "-lm", "-lpthread", "-ldl"]);
+		await must(HOST_COMPILER, [
+			...flags,
+			...objects,
+			...link,
+			"-Wl,--gc-sections",
+			"-o",
+			program,
+			"-lm",
+			"-lpthread",
+			"-ldl",
+		]);
 		mkdirSync(OUTPUTS.host, { recursive: true });
 		const path = join(OUTPUTS.host, name);
 		renameSync(program, path);

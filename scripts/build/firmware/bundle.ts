@@ -7,7 +7,7 @@ import { ROOT } from "./paths";
 import { inlineConstants, openCalls } from "./rewrite";
 
 /** A JavaScript module whose functions are written in C; it is not bundled. */
-interface NativeModule {
+export interface NativeModule {
 	name: string;
 	/** Its JavaScript source, with `@ "symbol"` declarations. */
 	javascript: string;
@@ -44,13 +44,13 @@ export const NATIVE_MODULES: readonly NativeModule[] = [
 	},
 ];
 
-function nativeModules(used: Set<string>): Plugin {
+function nativeModules(modules: readonly NativeModule[], used: Set<string>): Plugin {
 	return {
 		name: "native-modules",
 		setup(builder) {
 			builder.onResolve({ filter: /^\.{1,2}\// }, ({ path, resolveDir }) => {
 				const target = resolve(resolveDir, path).replace(/\.(d\.)?[jt]s$/, "");
-				const found = NATIVE_MODULES.find(({ replaces }) => replaces.includes(target));
+				const found = modules.find(({ replaces }) => replaces.includes(target));
 				if (found === undefined || !existsSync(found.javascript)) return undefined;
 				used.add(found.name);
 				return { path: found.name, external: true };
@@ -73,7 +73,12 @@ export interface Bundle {
  * @param preload true if the bundle goes to the read-only heap. Variables at the top level that esbuild turned into
  * `var` then become constants again. They need no memory for changes, and a change throws
  */
-export async function bundle(entry: string, preload: boolean): Promise<Bundle> {
+export async function bundle(
+	entry: string,
+	preload: boolean,
+	modules = NATIVE_MODULES,
+	plugins: readonly Plugin[] = [],
+): Promise<Bundle> {
 	const used = new Set<string>();
 	const result = await build({
 		entryPoints: [entry],
@@ -87,7 +92,7 @@ export async function bundle(entry: string, preload: boolean): Promise<Bundle> {
 		write: false,
 		outfile: "main.js",
 		logLevel: "silent",
-		plugins: [nativeModules(used)],
+		plugins: [...plugins, nativeModules(modules, used)],
 	});
 	const output = (suffix: string) => result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
 	const inlined = await inlineConstants(openCalls(output("main.js")), output(".map"));

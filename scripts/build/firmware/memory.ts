@@ -17,6 +17,8 @@ export interface EngineMemory {
 	foundRows?: number;
 	/** Board only: puts both pools in the place of the data flash, for programs that do not use that flash. */
 	isExternal?: boolean;
+	/** The pools of a real ESP32, whose engine has no table of found properties: that table does not count. */
+	isEsp32?: boolean;
 }
 
 export const SLOT_BYTES = 16;
@@ -59,6 +61,7 @@ export function checkMemory(memory: EngineMemory): void {
 	const slotBytes = memory.slots * SLOT_BYTES;
 	if (slotBytes > POOL_BYTES_MAX || memory.chunkBytes > POOL_BYTES_MAX)
 		throw new Error(`a pool is over ${POOL_BYTES_MAX} bytes`);
-	const bytes = slotBytes + memory.chunkBytes + (memory.foundRows ?? FOUND_ROWS) * FOUND_ROW_BYTES;
+	const foundRows = memory.isEsp32 ? 0 : (memory.foundRows ?? FOUND_ROWS);
+	const bytes = slotBytes + memory.chunkBytes + foundRows * FOUND_ROW_BYTES;
 	if (bytes > POOLS_BYTES_MAX) throw new Error(`the pools are ${bytes} bytes, over ${POOLS_BYTES_MAX}`);
 }

@@ -1,10 +1,11 @@
 /**
  * Programs of Debian for tests, in build/etcd and build/prometheus: a real etcd to compare Balsa with (also for
  * `npm run oracle`), and promtool, which checks metrics and alert rules. They are unpacked and not installed, because the
- * installed packages start services.
+ * installed packages start services. With the argument `riscv`, this program fetches a compiler for RISC-V in their
+ * place, which `npm start` does not wait for.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ask, run, SetupFailure, say } from "./run.mjs";
 
@@ -14,6 +15,15 @@ const FOLDERS = {
 	prometheus: { packages: ["prometheus"], programs: { promtool: "--version" } },
 };
 
+/** `others` are further paths to keep. The rest is mostly libraries and C++. */
+const RISCV = {
+	riscv: {
+		packages: ["gcc-riscv64-unknown-elf", "binutils-riscv64-unknown-elf"],
+		programs: { "riscv64-unknown-elf-gcc": "--version" },
+		others: /^usr\/lib\/(gcc\/[^/]+\/[^/]+\/(cc1|include|include-fixed)|[^/]+\/bin\/as)$/,
+	},
+};
+
 function isThere(folder, programs) {
 	return Object.entries(programs).every(
 		([name, question]) => existsSync(join(folder, "usr", "bin", name)) || ask(name, question) !== undefined,
@@ -21,7 +31,7 @@ function isThere(folder, programs) {
 }
 
 /** Unpacks packages, and keeps only the programs. */
-function unpack(folder, draft, { packages, programs }) {
+function unpack(folder, draft, { others, packages, programs }) {
 	const bin = join("usr", "bin");
 	const packed = join(draft, "packed");
 	mkdirSync(packed, { recursive: true });
@@ -32,6 +42,10 @@ function unpack(folder, draft, { packages, programs }) {
 	for (const file of readdirSync(packed))
 		run(`unpacking ${file}`, ["dpkg", "--extract", join("packed", file), "."], { cwd: draft });
 	for (const name of Object.keys(programs)) renameSync(join(draft, bin, name), join(draft, "kept", bin, name));
+	for (const path of readdirSync(draft, { recursive: true }).filter((name) => others?.test(name))) {
+		mkdirSync(dirname(join(draft, "kept", path)), { recursive: true });
+		renameSync(join(draft, path), join(draft, "kept", path));
+	}
 	rmSync(folder, { recursive: true, force: true });
 	renameSync(join(draft, "kept"), folder);
 }
@@ -40,8 +54,8 @@ function unpack(folder, draft, { packages, programs }) {
  * Without them, the tests that need them are skipped.
  * @param {string} build folder that gets etcd/ and prometheus/
  */
-export function setUpPrograms(build) {
-	for (const [name, wanted] of Object.entries(FOLDERS)) {
+export function setUpPrograms(build, folders = FOLDERS) {
+	for (const [name, wanted] of Object.entries(folders)) {
 		const folder = join(build, name);
 		if (isThere(folder, wanted.programs)) continue;
 		say(`Debian packages ${wanted.packages.join(" ")}: unpacking in build/${name}`);
@@ -60,4 +74,7 @@ export function setUpPrograms(build) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url))
-	setUpPrograms(fileURLToPath(new URL("../../../build", import.meta.url)));
+	setUpPrograms(
+		fileURLToPath(new URL("../../../build", import.meta.url)),
+		process.argv[2] === "riscv" ? RISCV : FOLDERS,
+	);

@@ -59,6 +59,20 @@ describe("the firmware of an ESP32", () => {
 		assert.deepEqual(bench.roles(), ["this leader"]);
 	});
 
+	it("refuses a line with more words than it has memory for", () => {
+		const bench = new Bench(1);
+		assert.match(bench.type(bench.chips[0], "a ".repeat(380)), /refused: a line has at most 20 words/);
+	});
+
+	it("shows the new incarnation of a node that has returned by itself", () => {
+		const bench = new Bench(3).form();
+		const [chip] = bench.chips;
+		// Both copies of the hard state.
+		chip.flash.bytes.fill(0, 2 * 4096, 6 * 4096);
+		assert.match(bench.type(chip, "restart", 60_000), /answers its status only/);
+		assert.match(bench.type(chip, "show"), /node {7}running: 1\.2/);
+	});
+
 	it("shows on its LED whether it is blank, leads, follows or has no quorum", () => {
 		const bench = new Bench(2, PINS);
 		bench.air.advance(100);

@@ -1,27 +1,14 @@
 /** The C of an ESP32 compiles without a warning, has each native that JavaScript names, and refuses a wrong sdkconfig. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { hostFlags } from "../../../scripts/build/firmware/engine";
-import { LWIP, ROOT } from "../../../scripts/build/firmware/paths";
+import { basename, join } from "node:path";
+import { BUILD, ROOT } from "../../../scripts/build/firmware/paths";
 import { describeXs } from "../../xs-tools";
+import { espHeaders } from "./esp-headers";
 
 const FOLDERS = ["platform/moddable", "platform/native"].map((folder) => join(ROOT, folder));
-/** The headers for which esp-idf.h stands. */
-const HEADERS = [
-	"app_update/include/esp_ota_ops.h",
-	"arch/cc.h",
-	"arch/sys_arch.h",
-	"lwipopts.h",
-	"driver/uart.h",
-	"esp_driver_usb_serial_jtag/include/driver/usb_serial_jtag.h",
-	"mc.xs.h",
-	"sdkconfig.h",
-	"xsHost.h",
-	...["heap_caps", "mac", "partition", "random", "system", "task_wdt", "timer", "wifi"].map((name) => `esp_${name}.h`),
-];
 const WARNINGS = ["-Wall", "-Wextra", "-Wshadow", "-Wconversion", "-Werror"];
 const WATCHDOG = ["ESP_TASK_WDT_EN", "ESP_TASK_WDT_PANIC", "ESP_TASK_WDT_TIMEOUT_S=10"];
 const ESP32 = [
@@ -32,6 +19,14 @@ const ESP32 = [
 	"ESP_CONSOLE_UART_NUM=0",
 ];
 const C3_WITH_USB = [...WATCHDOG, "IDF_TARGET_ESP32C3", "ESP_BROWNOUT_DET_LVL=5", "ESP_CONSOLE_USB_SERIAL_JTAG"];
+/** `npm test` unpacks it, unless it is installed. */
+const RISCV_COMPILER = [join(BUILD, "riscv/usr/bin"), ""]
+	.map((folder) => join(folder, "riscv64-unknown-elf-gcc"))
+	.find((path) => spawnSync(path, ["--version"]).status === 0);
+/** As the SDK compiles for an ESP32-C3 and C6, whose lwIP has IPv6. The headers are Debian's, of newlib and of mbed TLS. */
+const RISCV = "-march=rv32imc -mabi=ilp32 -Os -DLWIP_IPV6=1 -isystem /usr/include/newlib -idirafter /usr/include".split(
+	" ",
+);
 
 function filesOf(suffix: string): string[] {
 	return FOLDERS.flatMap((folder) =>
@@ -41,38 +36,51 @@ function filesOf(suffix: string): string[] {
 	);
 }
 
+function assertNatives(symbols: string): void {
+	const named = filesOf(".js").flatMap((path) => readFileSync(path, "utf8").match(/(?<=@ ")\w+/g) ?? []);
+	assert.deepEqual(symbols.match(/(?<= T )xs_\w+/g)?.sort(), named.sort());
+	const declared = (suffix: string) =>
+		readFileSync(join(FOLDERS[0], `natives${suffix}`), "utf8")
+			.match(/(?<=^export function )\w+/gm)
+			?.sort();
+	assert.deepEqual(declared(".js"), declared(".d.ts"));
+}
+
 describeXs("the C of an ESP32", () => {
 	let folder = "";
 	before(() => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-esp32-"));
-		for (const path of HEADERS.map((header) => join(folder, header))) {
-			mkdirSync(dirname(path), { recursive: true });
-			writeFileSync(path, `#include "${join(import.meta.dirname, "esp-idf.h")}"\n`);
-		}
 	});
 	after(() => rmSync(folder, { recursive: true }));
 
-	/** @returns the names of the natives that the files define */
-	function compile(sdkconfig: readonly string[], suffix = ".c"): string[] {
+	/** @returns the symbols of the files, as nm lists them */
+	function compile(sdkconfig: readonly string[], suffix = ".c", [compiler, ...options]: string[] = ["gcc"]): string {
 		const defines = ["-DESP_PLATFORM", ...sdkconfig.map((setting) => `-DCONFIG_${setting}`)];
-		const flags = [
-			`-I${folder}`,
-			"-isystem",
-			join(LWIP, "src/include"),
-			...hostFlags(),
-			"-O0",
-			...defines,
-			...WARNINGS,
-		];
-		const object = join(folder, "all.o");
-		execFileSync("gcc", [...flags, "-r", ...filesOf(suffix), "-o", object], { stdio: "pipe" });
-		return execFileSync("nm", [object], { encoding: "utf8" }).match(/(?<= T )xs_\w+/g) ?? [];
+		const flags = [...espHeaders(folder), "-O0", ...options, ...defines, ...WARNINGS];
+		const files = filesOf(suffix);
+		execFileSync(compiler, [...flags, "-c", ...files], { cwd: folder, stdio: "pipe" });
+		return execFileSync(
+			"nm",
+			files.map((file) => `${basename(file, ".c")}.o`),
+			{ cwd: folder, encoding: "utf8" },
+		);
 	}
 
 	it("defines the natives that JavaScript names, and no others, with either console", () => {
-		const named = filesOf(".js").flatMap((path) => readFileSync(path, "utf8").match(/(?<=@ ")\w+/g) ?? []);
-		for (const sdkconfig of [ESP32, C3_WITH_USB]) assert.deepEqual(compile(sdkconfig).sort(), named.sort());
+		for (const sdkconfig of [ESP32, C3_WITH_USB]) assertNatives(compile(sdkconfig));
 	});
+
+	(RISCV_COMPILER === undefined ? it.skip : it)(
+		"compiles for RISC-V, and needs only atomics of four bytes there",
+		() => {
+			for (const sdkconfig of [ESP32, C3_WITH_USB]) {
+				const symbols = compile(sdkconfig, ".c", [RISCV_COMPILER ?? "", ...RISCV]);
+				assertNatives(symbols);
+				// ESP-IDF has the others for some chips only.
+				assert.deepEqual(new Set(symbols.match(/(?<=__atomic_\w+_)\d+$/gm)), new Set("4"));
+			}
+		},
+	);
 
 	it("does not compile without Balsa's watchdog, level of brown-out, or console", () => {
 		const lacking = (name: string) => C3_WITH_USB.filter((setting) => !setting.includes(name));

@@ -1,12 +1,13 @@
 /*
  * What platform/moddable uses of ESP-IDF 6.0 and of the SDK's host, so that its C compiles without them. It stands for each
- * of their headers (compile.test.ts). XS, lwIP and mbed TLS bring their real headers.
+ * of their headers (esp-headers.ts). XS, lwIP and mbed TLS bring their real headers.
  */
 #ifndef BALSA_ESP_IDF_H
 #define BALSA_ESP_IDF_H
 
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 typedef int esp_err_t;
 enum { ESP_OK, ESP_MAC_WIFI_STA, WIFI_PS_NONE, ESP_PARTITION_TYPE_DATA, ESP_PARTITION_SUBTYPE_ANY };
@@ -85,7 +86,28 @@ int modMessagePostToMachine(void *machine, uint8_t *message, uint16_t length,
 /* Of a later XS than that of the emulated board. */
 #define xsmcToUnsigned(SLOT) fxToUnsigned(the, &(SLOT))
 
+/* lwIP as ESP-IDF sets it up: calls are messages to its thread, and its memory is the heap. */
+#define LWIP_TCPIP_CORE_LOCKING 0
 #define LWIP_IGMP 1
+#define LWIP_RAND() 7U
+#define MEM_ALIGNMENT 8U
+#define MEM_LIBC_MALLOC 1
+#define MEMP_MEM_MALLOC 1
+#define mem_clib_malloc lwipAllocate
+#define mem_clib_free lwipFree
+void *lwipAllocate(size_t bytes);
+void lwipFree(void *block);
+/* What the sockets do not need. */
+#define CHECKSUM_CHECK_IP 0
+#define IP_FRAG 0
+#define IP_REASSEMBLY 0
+#define LWIP_ARP 0
+#define LWIP_ICMP 0
+#define LWIP_NETCONN 0
+#define LWIP_SOCKET 0
+#define LWIP_STATS 0
+#define LWIP_TCP 0
+#define LWIP_DONT_PROVIDE_BYTEORDER_FUNCTIONS
 /* What lwIP wants of a port with threads. */
 typedef void *sys_sem_t, *sys_mutex_t, *sys_mbox_t, *sys_thread_t, *sys_prot_t;
 

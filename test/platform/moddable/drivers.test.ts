@@ -1,0 +1,59 @@
+/** The C drivers of an ESP32 run on this machine: in XS, over the real lwIP and the models of model/, with sanitizers. */
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { buildHost } from "../../../scripts/build/firmware/build";
+import { HOST_COMPILER } from "../../../scripts/build/firmware/engine";
+import { compileObjects } from "../../../scripts/build/firmware/objects";
+import { BUILD, LWIP, ROOT } from "../../../scripts/build/firmware/paths";
+import { must } from "../../../scripts/build/firmware/process";
+import { describeXs } from "../../xs-tools";
+import { espHeaders } from "./esp-headers";
+
+const HERE = import.meta.dirname;
+const FOLDER = join(BUILD, "esp32-drivers");
+const DRIVERS = join(ROOT, "platform/moddable");
+const LWIP_CORE = "def inet_chksum init ip mem memp netif pbuf timeouts udp ipv4/igmp ipv4/ip4 ipv4/ip4_addr".split(
+	" ",
+);
+const SOURCES = [
+	...["datagram", "multicast", "partition"].map((name) => join(DRIVERS, `${name}.c`)),
+	...["nor", "radio", "threads"].map((name) => join(HERE, "model", `${name}.c`)),
+	...["api/tcpip", ...LWIP_CORE.map((name) => `core/${name}`)].map((name) => join(LWIP, "src", `${name}.c`)),
+];
+
+/** @returns a native module with those functions of a file of declarations whose names match */
+function bind(path: string, prefix: string, wanted = /./) {
+	const names = readFileSync(`${path}.d.ts`, "utf8").match(/(?<=^export function )\w+/gm) ?? [];
+	const javascript = join(FOLDER, `${basename(path)}.js`);
+	const lines = names
+		.filter((name) => wanted.test(name))
+		.map((name) => `export function ${name}() @ "${prefix}${name}";\n`);
+	writeFileSync(javascript, lines.join(""));
+	return { name: basename(path), javascript, sources: [], replaces: [path] };
+}
+
+async function run(program: string, sanitizers: string): Promise<void> {
+	const sanitize = [`-fsanitize=${sanitizers}`, "-fno-sanitize-recover=all"];
+	const flags = [...espHeaders(FOLDER), "-O0", "-Wall", "-Werror", ...sanitize];
+	const sources = SOURCES.map((path) => ({ path, flags, includes: [HERE, join(ROOT, "platform")] }));
+	const objects = await compileObjects({ title: program, compiler: HOST_COMPILER, sources, report: () => {} });
+	const { path } = await buildHost({
+		entry: join(HERE, `${program}.firmware.ts`),
+		name: `test-esp32-${program}`,
+		modules: [
+			bind(join(DRIVERS, "natives"), "xs_balsa_", /^(datagram|multicast|partition)/),
+			bind(join(HERE, "model/model"), "xs_model_"),
+		],
+		link: [...objects, ...sanitize],
+	});
+	assert.equal(await must(path, [], { timeoutMs: 300_000 }), "done\n");
+}
+
+describeXs("the drivers of an ESP32", () => {
+	it("account for each datagram with a slow script, full queues and a flood", () =>
+		run("sockets", "address,undefined"));
+	it("have no data race between lwIP and the script", () => run("sockets", "thread"));
+	it("keep a journal through power cuts, and feed the watchdog in a format", () =>
+		run("partition", "address,undefined"));
+});

@@ -1,0 +1,30 @@
+/** Lets the C of an ESP32 compile without ESP-IDF. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { hostFlags } from "../../../scripts/build/firmware/engine";
+import { LWIP } from "../../../scripts/build/firmware/paths";
+
+/** The headers for which esp-idf.h stands. */
+const HEADERS = [
+	"app_update/include/esp_ota_ops.h",
+	"arch/cc.h",
+	"arch/sys_arch.h",
+	"lwipopts.h",
+	"driver/uart.h",
+	"esp_driver_usb_serial_jtag/include/driver/usb_serial_jtag.h",
+	"mc.xs.h",
+	"sdkconfig.h",
+	"xsHost.h",
+	...["heap_caps", "mac", "partition", "random", "system", "task_wdt", "timer", "wifi"].map((name) => `esp_${name}.h`),
+];
+
+/** Writes these headers into a folder. @returns the compiler's options for them, and for those of lwIP and XS */
+export function espHeaders(folder: string): string[] {
+	for (const path of HEADERS.map((header) => join(folder, header))) {
+		mkdirSync(dirname(path), { recursive: true });
+		writeFileSync(path, `#include "${join(import.meta.dirname, "esp-idf.h")}"\n`);
+	}
+	// Without the emulated board's own version of xsmc.h.
+	const engine = hostFlags().filter((flag) => !flag.endsWith("/inline"));
+	return [`-I${folder}`, "-isystem", join(LWIP, "src/include"), ...engine];
+}
