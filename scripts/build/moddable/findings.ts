@@ -5,7 +5,7 @@ import { POOL_BYTES_MAX, POOLS_BYTES_MAX, SLOT_BYTES } from "../firmware/memory"
 const OWN = /^(core|platform|firmware)\//;
 
 const ALIAS_BYTES = 4;
-const FLASH_BYTES = 4 * 1024 * 1024;
+const MEGABYTE = 1024 * 1024;
 const JOURNAL_BYTES = 1024 * 1024;
 const SECTOR_BYTES = 4096;
 /** The end of the second-stage bootloader and the partition table. */
@@ -120,7 +120,7 @@ export function findLink(linked: string): Linked {
  * @param csv a partition table of ESP-IDF in which every offset is given
  * @param application the last application partition
  */
-export function findPartitions(csv: string, application: string): string[] {
+export function findPartitions(csv: string, application: string, flashMegabytes = 4): string[] {
 	const problems: string[] = [];
 	const rows = csv
 		.split("\n")
@@ -134,7 +134,7 @@ export function findPartitions(csv: string, application: string): string[] {
 			problems.push(`partition ${name} is not aligned`);
 		end = offset + size;
 	}
-	if (end > FLASH_BYTES) problems.push("the partitions are larger than 4 MB");
+	if (end > flashMegabytes * MEGABYTE) problems.push(`the partitions are larger than ${flashMegabytes} MB`);
 	const journal = rows.find((row) => row.name === "balsa");
 	if (journal?.size !== JOURNAL_BYTES || journal.type !== "data")
 		problems.push("there is no data partition balsa of 1 MiB");

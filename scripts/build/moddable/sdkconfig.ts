@@ -13,6 +13,7 @@ const OWN = join(ROOT, "platform/moddable/sdkconfig", FILE);
 const BROWN_OUT_LEVELS: { readonly [chip: string]: number } = { esp32: 7, esp32c3: 5, esp32c6: 5, esp32s3: 4 };
 /** Settings of which only one can be on. */
 const CHOICES = [
+/^CONFIG_ESPTOOLPY_FLASHSIZE_\d+MB$/,
 	/^CONFIG_ESP_BROWNOUT_DET_LVL_SEL_/,
 	/^CONFIG_ESP_CONSOLE_(NONE|UART_DEFAULT|UART_CUSTOM|USB_CDC|USB_SERIAL_JTAG)$/,
 ];
@@ -26,13 +27,16 @@ export interface Target {
 }
 
 /** @returns the target's settings, with Balsa's over them @throws BuildFailed for a chip whose levels are not known here */
-export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target): string {
+export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target, flashMegabytes?: number): string {
 	const level = BROWN_OUT_LEVELS[chip];
 	if (level === undefined)
 		throw new BuildFailed(
 			`Balsa has no settings for an ${chip}: choose a target with one of ${Object.keys(BROWN_OUT_LEVELS).join(", ")}`,
 		);
 	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${level}=y`, hasUsb ? "CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y" : ""];
+if (flashMegabytes !== undefined)
+// The first line turns off the default of the SDK.
+ofChip.push("CONFIG_ESPTOOLPY_FLASHSIZE_4MB=n", `CONFIG_ESPTOOLPY_FLASHSIZE_${flashMegabytes}MB=y`);
 	const values = new Map<string, string>();
 	for (const [, name, value] of [sdkconfig, readFileSync(OWN, "utf8"), ...ofChip]
 		.join("\n")
@@ -70,8 +74,8 @@ function describeTarget(sdk: string, scratch: string, name: string): Target {
 }
 
 /** Writes the merged settings of a target. @returns their folder, for $SDKCONFIGPATH */
-export function writeSdkconfig(sdk: string, scratch: string, target: string): string {
-	const text = mergeSdkconfig(describeTarget(sdk, scratch, target));
+export function writeSdkconfig(sdk: string, scratch: string, target: string, flashMegabytes?: number): string {
+	const text = mergeSdkconfig(describeTarget(sdk, scratch, target), flashMegabytes);
 	const folder = join(ROOT, "build/sdkconfig", basename(target));
 	mkdirSync(folder, { recursive: true });
 	writeFileSync(join(folder, FILE), text);

@@ -87,10 +87,10 @@ describe("what a build for Moddable must hold", () => {
 		assert.throws(() => findLink(""));
 	});
 
-	it("has partition tables that fit 4 MB and hold the journal", () => {
+	it("has partition tables that fit 4 MB and 8 MB, and hold the journal", () => {
 		const table = read("platform/moddable/partitions.csv");
 		assert.deepEqual(findPartitions(table, "factory"), []);
-		assert.deepEqual(findPartitions(read("platform/moddable/partitions-ota.csv"), "ota_1"), []);
+		assert.deepEqual(findPartitions(read("platform/moddable/partitions-ota.csv"), "ota_1", 8), []);
 		const found = (from: string, to: string) => findPartitions(table.replace(from, to), "factory").join();
 		assert.match(found("0x2F0000", "0x300000"), /overlaps/);
 		assert.match(found("0x10000, ", "0x11000, "), /not aligned/);
