@@ -2,13 +2,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import { creation } from "../../../manifest.json";
 import { buildBoard } from "../../build/firmware/build";
 import { EmulatedBoard } from "../../build/firmware/emulator";
 import { KEYED_MEMORY } from "../../build/firmware/memory";
 import { ROOT } from "../../build/firmware/paths";
 
 const TIMEOUT_MS = 300_000;
+const { creation } = JSON.parse(readFileSync(join(ROOT, "manifest.json"), "utf8"));
 const POOLS = { slots: creation.heap.initial, chunkBytes: creation.chunk.initial };
 
 function standInFor(module: string): string {
