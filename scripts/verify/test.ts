@@ -11,12 +11,18 @@ interface Step {
 	readonly isRepeated?: boolean;
 }
 
+const WITH_SDK: Step = {
+title: "settings of eight ESP32 targets, and the link with the Moddable SDK",
+command: ["node", "--import", "tsx", "scripts/build/check-moddable.ts", "--no-applications"],
+};
+
 const STEPS: readonly Step[] = [
 	{ title: "types", command: ["npx", "--no-install", "tsc", "--noEmit"] },
 	{ title: "types of the page", command: ["npx", "--no-install", "tsc", "-p", "site/view"] },
 	{ title: "lint and format", command: ["npx", "--no-install", "biome", "check", "."] },
 	{ title: "no unused exports, files or dependencies", command: ["npx", "--no-install", "knip", "--no-progress"] },
 	{ title: "a compiler for RISC-V", command: ["node", "scripts/build/setup/programs.mjs", "riscv"] },
+...(process.env["MODDABLE"] ? [WITH_SDK] : []),
 	{ title: "firmware for the emulated board", command: ["node", "--import", "tsx", "scripts/build/board-firmware.ts"] },
 	{
 		title: "unit, property and single-board tests, none of them skipped",
