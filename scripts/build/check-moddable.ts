@@ -64,7 +64,9 @@ function checkLink(target: string, build: Build, problems: string[]): void {
 
 function check(sdk: string, scratch: string, applications: boolean): number {
 	const problems = findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions.csv"), "utf8"), "factory");
-	problems.push(...findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions-ota.csv"), "utf8"), "ota_1", 8));
+	problems.push(
+		...findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions-ota.csv"), "utf8"), "ota_1", 8),
+	);
 	for (const target of BOARDS.map((board) => `esp32/${board}`))
 		problems.push(
 			...checkSettings(

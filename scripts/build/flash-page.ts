@@ -25,7 +25,9 @@ export async function buildFlashPage(): Promise<string> {
 		target: "es2022",
 		loader: { ".html": "copy" },
 	});
-	const packages = Object.keys(metafile.inputs).flatMap((path) => path.match(/.*node_modules\/(?:@[^/]+\/)?[^/]+/) ?? []);
+	const packages = Object.keys(metafile.inputs).flatMap(
+		(path) => path.match(/.*node_modules\/(?:@[^/]+\/)?[^/]+/) ?? [],
+	);
 	writeFileSync(join(FOLDER, "licences.txt"), [...new Set(packages)].map(licenceOf).join("\n\n"));
 	return join(FOLDER, "index.html");
 }

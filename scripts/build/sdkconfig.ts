@@ -1,8 +1,8 @@
 /** `npm run sdkconfig`: merges the ESP-IDF settings of a target with Balsa's, and prints the command that builds with them. */
 import { join } from "node:path";
 import { Option } from "commander";
-import { ROOT } from "./firmware/paths";
 import { npmCommand } from "../cli/npm-command";
+import { ROOT } from "./firmware/paths";
 import { withSdk } from "./moddable/build";
 import { writeSdkconfig } from "./moddable/sdkconfig";
 
@@ -11,14 +11,19 @@ const command = npmCommand(
 	"Merges the settings of an ESP32 board with Balsa's, and prints the command that builds with them.",
 )
 	.argument("<target>", "a target of the Moddable SDK, for example esp32/xiao_esp32c3")
-.addOption(new Option("--flash <megabytes>", "a board with so much flash gets two slots, for `balsa update`").choices(["8", "16"]))
-.parse();
+	.addOption(
+		new Option("--flash <megabytes>", "a board with so much flash gets two slots, for `balsa update`").choices([
+			"8",
+			"16",
+		]),
+	)
+	.parse();
 const [target] = command.args;
 const { flash } = command.opts<{ flash?: string }>();
 
 process.exitCode = withSdk((sdk, scratch) => {
-const folder = writeSdkconfig(sdk, scratch, target, flash === undefined ? undefined : Number(flash));
-const table = flash === undefined ? "" : `PARTITIONS_FILE="${join(ROOT, "platform/moddable/partitions-ota.csv")}" `;
+	const folder = writeSdkconfig(sdk, scratch, target, flash === undefined ? undefined : Number(flash));
+	const table = flash === undefined ? "" : `PARTITIONS_FILE="${join(ROOT, "platform/moddable/partitions-ota.csv")}" `;
 	console.log(`${table}SDKCONFIGPATH="${folder}" mcconfig -m -p ${target} ./manifest.json`);
 	return 0;
 });

@@ -12,8 +12,8 @@ interface Step {
 }
 
 const WITH_SDK: Step = {
-title: "settings of eight ESP32 targets, and the link with the Moddable SDK",
-command: ["node", "--import", "tsx", "scripts/build/check-moddable.ts", "--no-applications"],
+	title: "settings of eight ESP32 targets, and the link with the Moddable SDK",
+	command: ["node", "--import", "tsx", "scripts/build/check-moddable.ts", "--no-applications"],
 };
 
 const STEPS: readonly Step[] = [
@@ -22,7 +22,7 @@ const STEPS: readonly Step[] = [
 	{ title: "lint and format", command: ["npx", "--no-install", "biome", "check", "."] },
 	{ title: "no unused exports, files or dependencies", command: ["npx", "--no-install", "knip", "--no-progress"] },
 	{ title: "a compiler for RISC-V", command: ["node", "scripts/build/setup/programs.mjs", "riscv"] },
-...(process.env["MODDABLE"] ? [WITH_SDK] : []),
+	...(process.env["MODDABLE"] ? [WITH_SDK] : []),
 	{ title: "firmware for the emulated board", command: ["node", "--import", "tsx", "scripts/build/board-firmware.ts"] },
 	{
 		title: "unit, property and single-board tests, none of them skipped",

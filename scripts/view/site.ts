@@ -2,6 +2,7 @@
 import { join, relative } from "node:path";
 import { PLAYGROUND } from "../../sim/stream/link";
 import { ROOT } from "../build/firmware/paths";
+import { buildFlashPage } from "../build/flash-page";
 import { npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
 import { measurePage } from "../measure/page";
@@ -31,6 +32,7 @@ const {
 console.log(
 	`${relative(".", SITE_FOLDER)}: the page has ${Math.round(compressedBytes(pageFiles()) / 1000)} KB with gzip`,
 );
+console.log(`${relative(".", await buildFlashPage())}: flashes an ESP32`);
 if (measure || picture || seeds > 0) {
 	const [browser, server] = [await launch(), await ViewServer.open()];
 	if (measure) await measurePage(browser, server.url);

@@ -63,10 +63,16 @@ describeInBrowser("the page that flashes an ESP32", () => {
 		]);
 		await page.evaluate(`${SERIAL_PORT}; 0`);
 		await page.getByText("Choose the serial port").click();
-		await page.getByText("Connect to Wi-Fi").click();
-		await page.locator("[name=ssid] input").fill("barn");
-		await page.locator("[name=password] input").fill("correct horse");
-		await page.keyboard.press("Enter");
+		await page.getByText("Connect to Wi-Fi").dispatchEvent("click");
+		// The dialog moves the focus by a timer, so typed keys could go to the wrong field.
+		for (const [name, text] of [
+			["ssid", "barn"],
+			["password", "correct horse"],
+		])
+			await page
+				.locator(`ew-filled-text-field[name=${name}]`)
+				.evaluate((field, value) => Reflect.set(field, "value", value), text);
+		await page.getByRole("button", { name: "Connect", exact: true }).dispatchEvent("click");
 		await page.getByText("Device connected to the network!").waitFor();
 		assert.deepEqual([chip.nvs.get("ssid"), chip.nvs.get("password")], ["barn", "correct horse"]);
 	});

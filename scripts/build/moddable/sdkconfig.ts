@@ -13,7 +13,7 @@ const OWN = join(ROOT, "platform/moddable/sdkconfig", FILE);
 const BROWN_OUT_LEVELS: { readonly [chip: string]: number } = { esp32: 7, esp32c3: 5, esp32c6: 5, esp32s3: 4 };
 /** Settings of which only one can be on. */
 const CHOICES = [
-/^CONFIG_ESPTOOLPY_FLASHSIZE_\d+MB$/,
+	/^CONFIG_ESPTOOLPY_FLASHSIZE_\d+MB$/,
 	/^CONFIG_ESP_BROWNOUT_DET_LVL_SEL_/,
 	/^CONFIG_ESP_CONSOLE_(NONE|UART_DEFAULT|UART_CUSTOM|USB_CDC|USB_SERIAL_JTAG)$/,
 ];
@@ -34,9 +34,9 @@ export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target, flashMegabyt
 			`Balsa has no settings for an ${chip}: choose a target with one of ${Object.keys(BROWN_OUT_LEVELS).join(", ")}`,
 		);
 	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${level}=y`, hasUsb ? "CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y" : ""];
-if (flashMegabytes !== undefined)
-// The first line turns off the default of the SDK.
-ofChip.push("CONFIG_ESPTOOLPY_FLASHSIZE_4MB=n", `CONFIG_ESPTOOLPY_FLASHSIZE_${flashMegabytes}MB=y`);
+	if (flashMegabytes !== undefined)
+		// The first line turns off the default of the SDK.
+		ofChip.push("CONFIG_ESPTOOLPY_FLASHSIZE_4MB=n", `CONFIG_ESPTOOLPY_FLASHSIZE_${flashMegabytes}MB=y`);
 	const values = new Map<string, string>();
 	for (const [, name, value] of [sdkconfig, readFileSync(OWN, "utf8"), ...ofChip]
 		.join("\n")

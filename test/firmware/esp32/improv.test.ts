@@ -45,7 +45,7 @@ describeXs("Improv Wi-Fi", () => {
 			await assert.rejects(client.provision(ssid, "a wrong one", TIMEOUT_MS), /UNABLE_TO_CONNECT/);
 			assert.deepEqual([chip.nvs.get("ssid"), chip.nvs.get("password")], [ssid, password]);
 			desk.air.advance(5000);
-			await client.requestCurrentState(TIMEOUT_MS);
+			await client.requestCurrentState();
 			assert.equal(client.state, 4);
 		} finally {
 			await client.close();

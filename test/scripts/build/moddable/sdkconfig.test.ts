@@ -14,10 +14,10 @@ describe("the settings of ESP-IDF for a target", () => {
 		assert.deepEqual(chosen("esp32s3", true), ["CONSOLE_USB_SERIAL_JTAG", "SEL_4", "SPIRAM", "WDT_EN"]);
 	});
 
-it("have the size of flash that the user names, and no other", () => {
-const merged = mergeSdkconfig({ chip: "esp32", hasUsb: false, sdkconfig: "CONFIG_ESPTOOLPY_FLASHSIZE_16MB=y" }, 8);
-assert.deepEqual(merged.match(/\d+MB=./g), ["16MB=n", "4MB=n", "8MB=y"]);
-});
+	it("have the size of flash that the user names, and no other", () => {
+		const merged = mergeSdkconfig({ chip: "esp32", hasUsb: false, sdkconfig: "CONFIG_ESPTOOLPY_FLASHSIZE_16MB=y" }, 8);
+		assert.deepEqual(merged.match(/\d+MB=./g), ["16MB=n", "4MB=n", "8MB=y"]);
+	});
 
 	it("are refused for a chip whose levels are not known", () =>
 		assert.throws(() => chosen("esp32h2", false), /choose a target/));
