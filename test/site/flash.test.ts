@@ -73,7 +73,7 @@ describeInBrowser("the page that flashes an ESP32", () => {
 				.locator(`ew-filled-text-field[name=${name}]`)
 				.evaluate((field, value) => Reflect.set(field, "value", value), text);
 		await page.getByRole("button", { name: "Connect", exact: true }).dispatchEvent("click");
-		await page.getByText("Device connected to the network!").waitFor();
+		await page.locator('[label="Device connected to the network!"]').waitFor();
 		assert.deepEqual([chip.nvs.get("ssid"), chip.nvs.get("password")], ["barn", "correct horse"]);
 	});
 });

@@ -25,13 +25,14 @@ function loadClient(): typeof ImprovSerial {
 
 describeXs("Improv Wi-Fi", () => {
 	it("names the firmware, keeps a network that works, and returns to it after one that does not", async () => {
+		const Client = loadClient();
 		const desk = await Desk.open(1);
 		const [{ chip, path }] = desk.cables;
 		const { password, ssid } = desk.air;
 		const port = new SerialPort(path);
 		const readable = new ReadableStream({ pull: async (stream) => stream.enqueue(await sleep(5, port.read())) });
 		const writable = new WritableStream({ write: (bytes) => port.write(bytes) });
-		const client = new (loadClient())({ readable, writable }, { log() {}, debug() {}, error() {} });
+		const client = new Client({ readable, writable }, { log() {}, debug() {}, error() {} });
 		try {
 			const info = await client.initialize(TIMEOUT_MS);
 			assert.deepEqual(
