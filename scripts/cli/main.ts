@@ -28,6 +28,7 @@ import { addTraceCommand } from "./trace-command";
 import { addTransactionCommands } from "./transaction-command";
 import { addUpdateCommand } from "./update-command";
 import { addUserCommands } from "./user-command";
+import { addViewCommand } from "./view-command";
 import { addWatchCommand } from "./watch-command";
 
 const EXAMPLES = `
@@ -45,6 +46,7 @@ Examples:
   balsa status                        one line for each member
   balsa log --follow                  what happens in the cluster: boots, elections, problems
   balsa trace colour                  the way of the key's last write through the members, with times
+  balsa view                          see the cluster in a browser
   balsa transfer 2                    have the leader hand over to member 2
   balsa member list                   who the members are, and how far each has copied the log
   balsa node kill 2                   cut the power of member 2 (kill -9)
@@ -83,6 +85,7 @@ export function program(output: Output, input: Input): Command {
 	addStatusCommand(balsa, output);
 	addLogCommand(balsa, output);
 	addTraceCommand(balsa, output);
+	addViewCommand(balsa, output);
 	addLeaderCommands(balsa, output);
 	addMemberCommands(balsa, output);
 	addNodeCommands(balsa, output);
