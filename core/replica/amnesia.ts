@@ -12,7 +12,7 @@
  * Until then the damaged flash stays as it is: if the cluster has no majority, it may be the last copy of something. Each
  * step can be repeated, so a power cut at any moment does no harm.
  *
- * The node speaks only to a member that spoke to it, at most once a second. The leader asks silent members who they are
+ * The node speaks only to a member that spoke to it, about once a second. The leader asks silent members who they are
  * (hello.ts), so the node needs no address.
  */
 import { MembersPage } from "../client/administration";
@@ -35,6 +35,7 @@ import {
 	REQUEST_NUMBER,
 	REQUEST_OPERATION,
 	RESPONSE,
+	RESPONSE_LEADER,
 	RESPONSE_REASON,
 } from "../wire/client-messages";
 import { Codec } from "../wire/codec";
@@ -66,6 +67,8 @@ export class Amnesia {
 	private readonly nonceLow: number;
 	private request = 0;
 	private askedMs = -Infinity;
+	/** The leader that a follower has named, until the node has asked it; else 0. */
+	private leader = 0;
 
 	constructor(ports: NodePorts, limits: Limits, remains: Remains, cause: number) {
 		const { clusterHigh, clusterLow } = remains.superblock;
@@ -82,7 +85,10 @@ export class Amnesia {
 	/** Asks the member that has just spoken to this node for the members. Only a leader answers with them. */
 	heard(id: number): void {
 		const nowMs = this.ports.clock.milliseconds();
-		if (!this.remains.mayReturn || this.isReplaced || nowMs - this.askedMs < ASK_MS) return;
+		if (!this.remains.mayReturn || this.isReplaced) return;
+		// All members greet with the same period, so the leader's greeting may fall into each pause.
+		if (id === this.leader) this.leader = 0;
+		else if (nowMs - this.askedMs < ASK_MS) return;
 		this.askedMs = nowMs;
 		this.ask(id, OPERATION_MEMBERS, this.datagram, 0);
 	}
@@ -113,7 +119,8 @@ export class Amnesia {
 		if (fields[NONCE_HIGH] !== this.nonceHigh || fields[NONCE_LOW] !== this.nonceLow) return;
 		if (fields[REQUEST_NUMBER] !== this.request) return;
 		const reason = fields[RESPONSE_REASON];
-		if (reason !== NOT_LEADER) this.refusal = reason;
+		if (reason === NOT_LEADER) this.leader = fields[RESPONSE_LEADER];
+		else this.refusal = reason;
 		if (reason === DONE && this.page.read(bytes, message.offset, message.length)) this.judge(frame.sender);
 	}
 

@@ -166,12 +166,16 @@ export class Replica {
 		noteOldImage(medium, incarnation);
 		this.member = null;
 		this.ports.network.hear?.(new Uint8Array(0), 0, 0);
-		this.wait(OLD_IMAGE);
+		// A board has no memory to wait beside the old member, which this turn still refers to. So the next turn does that.
+		this.journalStatus = OLD_IMAGE;
+		this.ports = this.drivers;
+		this.status = new StatusRow(this.drivers, OLD_IMAGE, this.frame);
 		return 0;
 	}
 
 	/** A turn of a node that does not run. */
 	private waitingTurn(): number {
+		if (this.responder === null) this.wait(this.journalStatus);
 		const isDrained = this.drainInbox(null);
 		if (this.amnesia === null || !this.amnesia.isReplaced) return isDrained ? DORMANT_MS : 0;
 		this.amnesia.format();

@@ -6,7 +6,7 @@
 import { Random } from "../../sim/random";
 import { isProgram, npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
-import { pause, waitFor } from "../cluster/expect";
+import { expect, pause, waitFor } from "../cluster/expect";
 import { writeTornByte } from "../cluster/flash-file";
 import { MEMBERS } from "../cluster/local-cluster";
 import { type Boards, withBoards } from "./boards/boards";
@@ -147,6 +147,7 @@ export async function chaos(boards: Boards, options: Options, say: Say) {
 	await writers.progress();
 	await writers.stop();
 	await writers.readBack();
+	expect(boards.consoles.crashes.length === 0, "no board to crash", boards.consoles.crashes.join());
 	const { elections, snapshotsInstalled, tornPrograms } = boards.consoles;
 	return {
 		seed,

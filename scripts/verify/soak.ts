@@ -10,7 +10,7 @@ import { PROFILE_M } from "../../core/limits";
 import { Random } from "../../sim/random";
 import { isProgram, npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
-import { pause } from "../cluster/expect";
+import { expect, pause } from "../cluster/expect";
 import { MEMBERS } from "../cluster/local-cluster";
 import { expectNothingAllocated } from "../measure/allocation";
 import { type Boards, withBoards } from "./boards/boards";
@@ -113,6 +113,7 @@ export async function soak(boards: Boards, { hours, pause: pauseMs, seed }: Opti
 	let toldMs = startMs;
 	const faults = await disturb(boards, writers, startMs + hours * HOUR_MS, seed, () => {
 		writers.check();
+		expect(boards.consoles.crashes.length === 0, "no board to crash", boards.consoles.crashes.join());
 		if (performance.now() - toldMs < REPORT_EACH_MS) return;
 		toldMs = performance.now();
 		const minutes = Math.round((toldMs - startMs) / 60_000);

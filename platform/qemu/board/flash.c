@@ -98,6 +98,8 @@ void chipErase(uint32_t at)
 	for (uint32_t i = 0; i < FLASH_SECTOR_BYTES; i++) flash[at + i] = 0xff;
 	uint32_t milliseconds = choose(CONTROL->eraseMilliseconds, eraseMilliseconds);
 	clockStall((milliseconds < ERASE_MILLISECONDS_MAX ? milliseconds : ERASE_MILLISECONDS_MAX) * 1000);
+	/* A node that formats itself erases all sectors in one turn. */
+	watchdogFeed();
 }
 
 const void* chipAt(uint32_t at) { return (const uint8_t*)flash + at; }

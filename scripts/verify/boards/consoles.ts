@@ -6,6 +6,7 @@ const LEADS = /^leads term (\d+) /;
 const INSTALLED = /^installed a snapshot /;
 // This one comes from platform/qemu/board/flash.c.
 const TORN = /^the power fails in the middle of a program/;
+const CRASH = /^(engine|watchdog): /;
 
 export class Consoles {
 	/** By member: the last line of its console, or of the launcher about it. */
@@ -14,6 +15,8 @@ export class Consoles {
 	elections = 0;
 	snapshotsInstalled = 0;
 	tornPrograms = 0;
+	/** Boards that ran out of memory or got stuck. They restart by themselves, so nothing else shows it. */
+	readonly crashes: string[] = [];
 	readonly #leaders = new Map<number, number>();
 	#twoLeaders = "";
 
@@ -21,6 +24,7 @@ export class Consoles {
 		this.lastWords.set(id, text);
 		if (INSTALLED.test(text)) this.snapshotsInstalled += 1;
 		if (TORN.test(text)) this.tornPrograms += 1;
+		if (CRASH.test(text)) this.crashes.push(`board ${id}: ${text}`);
 		const leads = LEADS.exec(text);
 		if (leads === null) return;
 		this.elections += 1;

@@ -91,4 +91,11 @@ export const AMNESIA_MUTANTS: readonly Mutant[] = [
 		why: "the leader may ask its endpoint for the next one alone",
 		edits: [{ in: "Replica.drainInbox", find: "this.isForNextIncarnation(length)", replace: "false" }],
 	},
+	{
+		id: "177",
+		name: "a forgetful node asks only the first member that greets it",
+		oracle: "L",
+		why: "if that is always a follower, the node never returns",
+		edits: [{ in: "Amnesia.heard", find: "id === this.leader", replace: "false" }],
+	},
 ];

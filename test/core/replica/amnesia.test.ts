@@ -144,6 +144,28 @@ describe("a node that may have forgotten a promise", () => {
 		cluster.await(() => has(`${node.id}.2`), "the node does not return");
 	});
 
+	it("finds the leader although followers always greet it a moment earlier", () => {
+		for (let offMs = 3000; offMs < 4200; offMs += 150) {
+			const cluster = new Cluster(5, 0, PROFILE_M, 512 * 1024);
+			const { world } = cluster;
+			const node = cluster.follower();
+			cluster.forget(node);
+			world.boot(node);
+			cluster.await(() => cluster.members().includes("("), "no learner is added");
+			world.crash(node);
+			// The others now greet the next incarnation, all with the same period. A restart moves the phase of one.
+			const other = world.nodes.find((each) => each !== node && each !== world.leader())!;
+			world.crash(other);
+			world.run(world.nowMs + offMs);
+			world.boot(other);
+			world.boot(node);
+			assert.ok(
+				world.runUntil(() => node.replica!.member !== null, world.nowMs + 8000),
+				`after ${offMs} ms`,
+			);
+		}
+	});
+
 	it("returns with the key of its cluster", () => {
 		const cluster = new Cluster(3, 0, PROFILE_S, 128 * 1024, { cipher: NODE_CIPHER });
 		const node = cluster.world.nodes[1];
