@@ -63,7 +63,7 @@ export interface Flash {
 	readonly pageBytes?: number;
 	/**
 	 * Only for a disk: a program within one aligned block of so many bytes happens as a whole or not at all. The journal
-	 * then writes a short record and its trailer at once (decision 35).
+	 * then writes a short record and its trailer at once (decision 31).
 	 */
 	readonly atomicBytes?: number;
 	read(offset: number, target: Uint8Array, targetOffset: number, length: number): void;

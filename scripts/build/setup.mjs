@@ -12,7 +12,7 @@ import { setUpPrograms } from "./setup/programs.mjs";
 import { EXIT_ACTION_NEEDED, SetupFailure, say } from "./setup/run.mjs";
 import { setUpSources } from "./setup/vendor.mjs";
 
-const HELP = `usage: node scripts/build/setup.mjs [--help | --browser]
+const HELP = `usage: node scripts/build/setup.mjs [--help | --browser | --boards]
 
 Installs what Balsa needs and is not there yet:
   Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
@@ -20,7 +20,7 @@ Installs what Balsa needs and is not there yet:
                     (as root or with a sudo that asks nothing; else the line to type is printed)
   node modules      as package-lock.json names them (node_modules/)
   XS, lwIP, mbedTLS C sources, pinned by hash (build/vendor/)
-  etcd, promtool    Debian's programs, for tests (build/etcd/, build/prometheus/)
+  etcd, Prometheus  Debian's programs, for tests (build/etcd/, build/prometheus/); not with --boards
 Nothing else of the system is touched. To remove all but the Debian packages, delete node_modules/ and build/.
 Behind a proxy, set http_proxy and https_proxy.
 
@@ -50,7 +50,7 @@ function takeLock(folder) {
 const [argument] = process.argv.slice(2);
 try {
 	if (argument === "--help") console.log(HELP);
-	else if (argument !== undefined && argument !== "--browser")
+	else if (argument !== undefined && argument !== "--browser" && argument !== "--boards")
 		throw new SetupFailure(`unknown argument ${argument}; see --help`, EXIT_ACTION_NEEDED);
 	else {
 		checkNodeVersion();
@@ -58,7 +58,7 @@ try {
 		setUpPackages(argument === "--browser");
 		setUpModules(ROOT);
 		setUpSources(join(ROOT, "build"));
-		setUpPrograms(join(ROOT, "build"));
+		if (argument !== "--boards") setUpPrograms(join(ROOT, "build"));
 	}
 } catch (error) {
 	if (!(error instanceof SetupFailure)) throw error;

@@ -63,7 +63,12 @@ async function make() {
 		logLevel: "silent",
 		plugins: [apart, beside(FOLDER)],
 	});
-	const stamps = Object.fromEntries(Object.keys(metafile.inputs).map((path) => [path, stampOf(path)]));
+	// Each start looks at each of these files, so one stands for all libraries.
+	const sources = [
+		"package-lock.json",
+		...Object.keys(metafile.inputs).filter((path) => !path.includes("node_modules/")),
+	];
+	const stamps = Object.fromEntries(sources.map((path) => [path, stampOf(path)]));
 	mkdirSync(dirname(BUNDLE), { recursive: true });
 	// The sources are written last: a bundle without them is built again.
 	for (const { path, text } of [...outputFiles, { path: SOURCES, text: JSON.stringify(stamps) }]) {

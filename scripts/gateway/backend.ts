@@ -2,7 +2,7 @@
 import { KEY_NOT_FOUND } from "../../core/reasons";
 import { type Answer, BalsaClient, type ClientOptions } from "../../platform/node/client";
 import { clusterIdText } from "../../platform/node/cluster-id";
-import { addressName } from "../../platform/node/network";
+import { addressName, type Endpoint } from "../../platform/node/network";
 import type { Asked } from "../cli/status-problems";
 import { check } from "./failure";
 import { Writers } from "./writers";
@@ -78,13 +78,18 @@ export class Backend {
 		return Promise.all(ids.map(async (id) => ({ id, status: (await this.client.status(id, timeoutMs)).status })));
 	}
 
+	/** Lets `client` ask a node. @param node as members reach it; this machine reaches an emulated board elsewhere */
+	learn(node: Endpoint): void {
+		this.client.learn(this.#cluster.locate?.(node.id) ?? node);
+	}
+
 	/** @returns the members that the leader names, or that it named last. `client` can ask each of them */
 	async memberIds(timeoutMs: number): Promise<number[]> {
 		const { membership } = await this.client.members(Math.min(MEMBERS_MS, timeoutMs));
 		if (membership !== undefined) this.#ids = new Set(membership.rows.map(({ id }) => id));
 		for (const { address, id, port } of membership?.rows ?? []) {
 			const isKnown = this.#cluster.members.some((member) => member.id === id);
-			if (!isKnown) this.client.learn(this.#cluster.locate?.(id) ?? { id, address: addressName(address), port });
+			if (!isKnown) this.learn({ id, address: addressName(address), port });
 		}
 		return [...this.#ids];
 	}

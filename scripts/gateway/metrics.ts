@@ -74,9 +74,13 @@ export class Metrics {
 	/** @param timeoutMs how long members may take to answer */
 	async text(timeoutMs: number): Promise<string> {
 		const registry = new Registry();
-		const members = await Promise.all((await this.#backend.memberIds(timeoutMs)).map((id) => this.#ask(id, timeoutMs)));
+		const ids = await this.#backend.memberIds(timeoutMs);
+		const [members] = await Promise.all([
+			Promise.all(ids.map((id) => this.#ask(id, timeoutMs))),
+			this.#tellLeases(registry, timeoutMs),
+		]);
 		tellNodes(registry, members);
-		await Promise.all([this.#tellLeases(registry, timeoutMs), this.#tellPeers(registry, members, timeoutMs)]);
+		await this.#tellPeers(registry, members, timeoutMs);
 		return `${await Registry.merge([registry, this.#own]).metrics()}\n${latencyText(members)}`;
 	}
 

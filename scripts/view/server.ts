@@ -4,7 +4,7 @@
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { isPaletteFault, type PaletteFault } from "../../sim/faults/palette";
 import { KEPT_EVENTS, type StreamEvent, trackOf } from "../../sim/stream/stream";
@@ -22,7 +22,10 @@ export class ViewServer {
 	/** Causes a fault. Without it, no request changes anything. */
 	strike: ((fault: PaletteFault, node: number) => Promise<void>) | undefined;
 	readonly #files = pageFiles();
-	readonly #server = createServer((request, response) => void this.#answer(request, response));
+	// An import would load the module at the start of every command in the bundle.
+	readonly #server = process
+		.getBuiltinModule("node:http")
+		.createServer((request, response) => void this.#answer(request, response));
 	readonly #viewers = new Set<ServerResponse>();
 	readonly #backlog: StreamEvent[] = [];
 	/** By track: the last events that have left the backlog. */

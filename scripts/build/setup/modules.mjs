@@ -21,7 +21,7 @@ export function setUpModules(root) {
 	const wanted = createHash("sha256").update(machine).update(readFileSync(lock)).digest("hex");
 	const stamp = join(root, "node_modules", ".balsa-installed");
 	if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) return;
-	say("node modules: installing (about 150 MB on the disk)");
+	say("node modules: installing (about 350 MB on the disk)");
 	run("installing the node modules", ["npm", "ci"], { cwd: root });
 	writeFileSync(stamp, wanted);
 }

@@ -37,7 +37,7 @@ export const RECORD_MUTANTS: readonly Mutant[] = [
 		why: "a question stops the node if the number is no unsigned integer",
 		edits: [
 			{
-				in: "writeRow",
+				in: "replica/writeRow",
 				find: "Math.min(Math.floor(fields[i]), Number.MAX_SAFE_INTEGER)",
 				replace: "Math.floor(fields[i])",
 			},
