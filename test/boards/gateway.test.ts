@@ -101,6 +101,7 @@ describeEtcdctl("etcdctl and five boards", () => {
 	it("add, promote and remove a board, and save a snapshot", async () => {
 		await boards.cluster.request({ command: "node", action: "add", id: 6 });
 		assert.match(await ask("member add six --learner --peer-urls http://6@10.77.0.6:7000"), /^Member +6 added/);
+		boards.client.learn(boards.cluster.member(6).record);
 		await boards.settle();
 		assert.match(await ask("member promote 6"), /^Member +6 promoted/);
 		assert.match(await ask("member remove 6"), /^Member +6 removed/);
