@@ -4,6 +4,9 @@
  * leak of one object an hour shows, whatever the engine's garbage collector does.
  */
 
+/** Fields with ports. These belong to the platform, which here is the simulator. */
+const PORTS: readonly string[] = Object.freeze(["ports", "network", "flash", "chip", "clock", "trace"]);
+
 /** @param root everything that it reaches through fields and elements is counted once, without functions */
 export function footprint(root: object): number {
 	const seen = new Set<object>([root]);
@@ -15,8 +18,7 @@ export function footprint(root: object): number {
 			continue;
 		}
 		for (const key in thing) {
-			// Ports belong to the platform, which here is the simulator.
-			if (key === "ports" || key === "network" || key === "flash" || key === "chip" || key === "trace") continue;
+			if (PORTS.includes(key)) continue;
 			const value = (thing as { readonly [key: string]: unknown })[key];
 			total++;
 			if (typeof value !== "object" || value === null || seen.has(value)) continue;

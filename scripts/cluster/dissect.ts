@@ -21,7 +21,7 @@ interface Rule {
 /** @returns the messages of the CDDL by kind */
 export function rulesOf(cddl: string): Map<number, Rule> {
 	const rules = new Map<number, Rule>();
-	for (const match of cddl.matchAll(/^([a-z-]+)\s*=\s*\[\n([^\]]*)\]/gm)) {
+	for (const match of cddl.replace(/;.*/g, "").matchAll(/^([a-z-]+)\s*=\s*\[\n([^\]]*)\]/gm)) {
 		const fields = [...match[2].matchAll(/^\t([a-z-]+):/gm)].map((field) => field[1]);
 		const kind = /^\tkind: (\d+)/m.exec(match[2]);
 		if (kind !== null) rules.set(Number(kind[1]), { name: match[1], fields });

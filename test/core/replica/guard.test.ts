@@ -151,6 +151,8 @@ describe("rights of clients", () => {
 		],
 		STATUS: [[room.allowed(5, none), READERS]],
 		PEERS: [[room.allowed(22, none), READERS]],
+		METRICS: [[room.allowed(27, none), READERS]],
+		RECORDS: [[room.allowed(28, none), READERS]],
 		MEMBERS: [[room.allowed(6, none), [READER, WRITER, ADMINISTRATOR, BOTH, OWNER]]],
 		LEASE: [
 			[room.allowed(31, none, none, lease), READERS],
