@@ -81,6 +81,8 @@ describe("a cluster with a key", () => {
 		const nextFile = join(cluster.folder, "next");
 		const old = ["--secret-file", secretFile];
 		const next = ["--secret-file", nextFile];
+		// Only the leader reports another key, and `status` asks members 1 to 3. So member 4 must not win an election.
+		assert.match((await cluster.balsa("transfer", "1", ...old)).out, /leader 1/);
 		cluster.crash(3);
 		const refused = await cluster.balsa("secret", "rotate", nextFile, ...old);
 		assert.match(refused.error, /member 3: it does not answer/);
