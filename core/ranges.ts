@@ -13,10 +13,7 @@ function checkByte(value: number): void {
 	if (!(value >= 0 && value <= 255)) throw new RangeError("not a byte");
 }
 
-/**
- * Copies `source[sourceOffset, +length)` to `target[targetOffset, +length)`. Ranges of one array may overlap. Ranges of
- * two views may overlap only if the target's begins first: on V8, asking where a view begins costs more than a short copy.
- */
+/** Copies `source[sourceOffset, +length)` to `target[targetOffset, +length)`. The ranges may overlap. */
 export function copy(
 	target: Uint8Array,
 	targetOffset: number,
@@ -29,19 +26,11 @@ export function copy(
 	const to = targetOffset | 0;
 	const from = sourceOffset | 0;
 	const count = length | 0;
-	// On V8 a short loop is faster than a new view.
+	// On V8 a short loop is faster than a new view, or than to ask whether the arrays share a buffer.
 	if (count > LOOP_BYTES_MAX) target.set(source.subarray(from, from + count), to);
-	else if (target === source && to > from && to < from + count) target.copyWithin(to, from, from + count);
-	else {
-		let i = 0;
-		for (; i + 4 <= count; i += 4) {
-			target[to + i] = source[from + i];
-			target[to + i + 1] = source[from + i + 1];
-			target[to + i + 2] = source[from + i + 2];
-			target[to + i + 3] = source[from + i + 3];
-		}
-		for (; i < count; i++) target[to + i] = source[from + i];
-	}
+	else if (target.byteOffset + to < source.byteOffset + from)
+		for (let i = 0; i < count; i++) target[to + i] = source[from + i];
+	else for (let i = count - 1; i >= 0; i--) target[to + i] = source[from + i];
 }
 
 /**

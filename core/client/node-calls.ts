@@ -77,10 +77,7 @@ export function transfer(client: Client, call: number, target: number): number {
  * @param order `nextDrainOrder` (core/raft/hand-over.ts) of the order number in the member's status
  */
 export function drain(client: Client, call: number, member: number, order: number): number {
-	const place = client.members.placeOf(member);
-	if (place === NO_ENDPOINT) return BAD_REQUEST;
-	const nothing = client.datagram;
-	return client.read(call, OPERATION_DRAIN, place, order, nothing, 0, 0, nothing, 0, 0);
+	return askNode(client, call, member, OPERATION_DRAIN, order);
 }
 
 /**
@@ -113,7 +110,7 @@ export function peers(client: Client, call: number, member: number): number {
 	return askNode(client, call, member, OPERATION_PEERS, 0);
 }
 
-/** Asks the member with that id about itself. @param operation PEERS, METRICS or RECORDS, which explains the limit */
+/** Sends the member with that id a request without strings. The operation explains the limit. */
 export function askNode(client: Client, call: number, member: number, operation: number, limit: number): number {
 	const place = client.members.placeOf(member);
 	if (place === NO_ENDPOINT) return BAD_REQUEST;

@@ -239,9 +239,13 @@ export class Member implements Driver {
 			frame.drop(DROP_KIND);
 			return NOBODY;
 		}
-		const roundTripMs = this.raft.nowMs - this.hello.questions.askedMs(message.fields[HELLO_NONCE]);
-		if (roundTripMs >= 0) this.responder.recorder?.set(METRIC_ROUND_TRIP, frame.sender, roundTripMs * 1000);
+		const { questions } = this.hello;
+		const nonce = message.fields[HELLO_NONCE];
+		const askedMs = questions.askedMs(nonce);
 		this.hello.receive(message, frame.helloPlace);
+		// Only an answer that the handshake has accepted closes its question.
+		if (questions.askedMs(nonce) !== askedMs)
+			this.responder.recorder?.set(METRIC_ROUND_TRIP, frame.sender, (this.raft.nowMs - askedMs) * 1000);
 		if (frame.helloPlace !== NOBODY) askForVote(this.raft, frame.helloPlace);
 		return NOBODY;
 	}

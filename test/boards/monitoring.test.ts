@@ -63,6 +63,7 @@ describe("monitoring of five boards", () => {
 		const text = await page();
 		for (const [, series, , value] of samplesOf(text)) first.set(series, value);
 		for (const [, name] of text.matchAll(/^# TYPE (balsa_(?!gateway)\w+)/gm)) unchanged.add(name);
+		for (const name of Object.keys(CONSTANT)) assert.ok(unchanged.has(name), `${name} is not exported`);
 	});
 	after(async () => {
 		await prometheus.stop();

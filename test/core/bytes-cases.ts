@@ -181,8 +181,8 @@ function copies(): void {
 	copy(back, 0, back, 4, 8);
 	equal(hexOf(back, 0, 16), "0405060708090a0b08090a0b0c0d0e0f", "copy downwards over itself");
 	const shared = counting(16);
-	copy(new Uint8Array(shared.buffer, 0, 10), 0, new Uint8Array(shared.buffer, 2, 10), 0, 10);
-	equal(hexOf(shared, 0, 16), "02030405060708090a0b0a0b0c0d0e0f", "copy downwards between two views of one buffer");
+	copy(new Uint8Array(shared.buffer, 2, 10), 0, new Uint8Array(shared.buffer, 0, 10), 0, 10);
+	equal(hexOf(shared, 0, 16), "000100010203040506070809" + "0c0d0e0f", "copy between two views of one buffer");
 	const target = new Uint8Array(100);
 	copy(target, 50, counting(50), 0, 50);
 	equal(hexOf(target, 48, 54), "000000010203", "copy of a long range");
