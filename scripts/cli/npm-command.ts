@@ -4,7 +4,7 @@ import { Command } from "commander";
 
 /** @returns the command without options; as in `balsa`, a mistake on the command line ends the process with 2 */
 export function npmCommand(name: string, description: string): Command {
-	return new Command(`npm ${name === "start" ? name : `run ${name}`} --`)
+	return new Command(`npm ${name === "start" || name === "test" ? name : `run ${name}`} --`)
 		.description(description)
 		.exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
 }

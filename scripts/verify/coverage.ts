@@ -28,7 +28,8 @@ function count(folder: string): coverage.CoverageMap | undefined {
 			mocha,
 			"--no-config",
 			"--reporter=dot",
-			"--timeout=300000",
+			"--timeout=600000",
+			"--forbid-pending",
 			`test/${folder}/**/*.test.ts`,
 		],
 		{

@@ -14,7 +14,7 @@ describe("writes that clients repeat on a bad network", () => {
 
 	it("may come late from a session whose close is unknown, although a second close is done (seed 34)", () => {
 		runRetries(34, 10_000);
-	}).timeout(240_000);
+	});
 
 	it("are found if a store applies one twice", () => {
 		const forget = (world: World) => {
