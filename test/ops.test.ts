@@ -1,15 +1,16 @@
-/** The files of ops/ name what Balsa exports and understands, and Prometheus's own tool accepts them. */
+/** The files of ops/ name what Balsa exports and understands, and their own tools or schemas accept them. */
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Ajv } from "ajv";
 import { Deployment } from "kubernetes-models/apps/v1/Deployment";
 import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
 import { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { Service } from "kubernetes-models/v1/Service";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { PROCESS_INPUT } from "../scripts/cli/input";
 import { program } from "../scripts/cli/main";
 import { ROOT } from "./docs/references";
@@ -20,6 +21,22 @@ const PROMTOOL = existsSync(UNPACKED) ? UNPACKED : "promtool";
 const hasPromtool = spawnSync(PROMTOOL, ["--version"]).status === 0;
 if (!hasPromtool) console.log("  Tests with promtool are skipped: `npm run setup` unpacks Debian's prometheus.");
 const withPromtool = hasPromtool ? it : it.skip;
+
+const COMPOSE_SCHEMA = join(ROOT, "build/compose/usr/lib/python3/dist-packages/compose/config/compose_spec.json");
+const SYSTEMD = join(ROOT, "build/systemd/usr");
+
+/** Runs the unpacked `systemd-analyze` with its libraries, or else the machine's own. */
+function analyze(...words: string[]) {
+	const libraries = existsSync(SYSTEMD) ? readdirSync(join(SYSTEMD, "lib")) : [];
+	const env = {
+		PATH: `${SYSTEMD}/bin:${process.env["PATH"]}`,
+		LD_LIBRARY_PATH: libraries.map((name) => `${SYSTEMD}/lib/${name}:${SYSTEMD}/lib/${name}/systemd`).join(":"),
+	};
+	return spawnSync("systemd-analyze", words, { encoding: "utf8", env });
+}
+
+const withSystemd = analyze("--version").status === 0 ? it : it.skip;
+const withCompose = existsSync(COMPOSE_SCHEMA) ? it : it.skip;
 
 function read(name: string): string {
 	return readFileSync(join(ROOT, "ops", name), "utf8");
@@ -81,6 +98,29 @@ describe("ops/", () => {
 			const manifest = document.toJS();
 			new models[manifest.kind as keyof typeof models](manifest).validate();
 		}
+	});
+
+	withSystemd("has a unit in which systemd finds no fault", () => {
+		const folder = mkdtempSync(join(tmpdir(), "balsa-"));
+		const faultsOf = (unit: string) => {
+			writeFileSync(join(folder, "balsa@.service"), unit);
+			const { status, stderr } = analyze("verify", "--man=no", "--recursive-errors=no", `${folder}/balsa@4.service`);
+			return status === 0 ? "" : stderr || "no message";
+		};
+		const unit = read("balsa@.service");
+		assert.equal(faultsOf(unit), "");
+		assert.match(faultsOf(unit.replace("Restart=", "Restrat=")), /Restrat/);
+		rmSync(folder, { recursive: true });
+	});
+
+	withCompose("has a compose file that fits the schema of Compose", () => {
+		// Ajv knows neither `id`, which is older than the draft that this schema names, nor the formats of Compose.
+		const { $schema, id, ...schema } = JSON.parse(readFileSync(COMPOSE_SCHEMA, "utf8").replace(/"id": "#[^"]*",/g, ""));
+		const fits = new Ajv({ strict: false, validateFormats: false }).compile(schema);
+		// Debian's Compose is older than the name of a project.
+		const parsed = (text: string) => parse(text.replace(/^name: \w+$/m, ""), { merge: true });
+		assert.ok(fits(parsed(read("compose.yaml"))), JSON.stringify(fits.errors));
+		assert.equal(fits(parsed(read("compose.yaml").replace("restart:", "restrat:"))), false);
 	});
 
 	it("starts members and gateways with options that exist", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -29,10 +29,10 @@ describe("the package", () => {
 
 	before(async () => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-package-"));
-		await run("node", ["scripts/build/package/make.mjs"], { cwd: ROOT });
-		const { stdout } = await run("npm", ["pack", "--silent", "--pack-destination", folder], { cwd: ROOT });
+		const { stdout } = await run("node", ["scripts/build/package/make.mjs", folder], { cwd: ROOT });
 		writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "empty", private: true, type: "module" }));
-		await run("npm", ["install", "--offline", "--no-audit", "--no-fund", join(folder, stdout.trim())], { cwd: folder });
+		await run("npm", ["install", "--offline", "--no-audit", "--no-fund", stdout.trim()], { cwd: folder });
+		assert.deepEqual(readdirSync(join(folder, "node_modules")).sort(), [".bin", ".package-lock.json", "balsa"]);
 	});
 	after(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -12,15 +12,17 @@ import { setUpPrograms } from "./setup/programs.mjs";
 import { EXIT_ACTION_NEEDED, SetupFailure, say } from "./setup/run.mjs";
 import { setUpSources } from "./setup/vendor.mjs";
 
-const HELP = `usage: node scripts/build/setup.mjs [--help | --browser | --boards]
+const HELP = `usage: node scripts/build/setup.mjs [--help | --boards | --modules | --browser]
 
 Installs what Balsa needs and is not there yet:
   Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
-                    openssl; with --browser also chromium, for the tests of the page
+                    for tests: libmbedtls-dev openssl
                     (as root or with a sudo that asks nothing; else the line to type is printed)
-  node modules      as package-lock.json names them (node_modules/)
+  node modules      as package-lock.json names them (node_modules/); for tests: its devDependencies
   XS, lwIP, mbedTLS C sources, pinned by hash (build/vendor/)
-  etcd, Prometheus  Debian's programs, for tests (build/etcd/, build/prometheus/); not with --boards
+  other programs    for tests: Debian's etcd, Prometheus, and the checkers of ops/ (unpacked in build/)
+--boards leaves out all that is for tests. --modules installs only the node modules.
+--browser also installs chromium, for the tests of the page.
 Nothing else of the system is touched. To remove all but the Debian packages, delete node_modules/ and build/.
 Behind a proxy, set http_proxy and https_proxy.
 
@@ -47,19 +49,22 @@ function takeLock(folder) {
 	flock();
 }
 
+function setUp(mode) {
+	const isForTests = mode !== "--boards";
+	checkNodeVersion();
+	takeLock(join(ROOT, "build", "setup"));
+	if (mode !== "--modules") setUpPackages(isForTests, mode === "--browser");
+	setUpModules(ROOT, isForTests);
+	if (mode === "--modules") return;
+	setUpSources(join(ROOT, "build"));
+	if (isForTests) setUpPrograms(join(ROOT, "build"));
+}
+
 const [argument] = process.argv.slice(2);
 try {
 	if (argument === "--help") console.log(HELP);
-	else if (argument !== undefined && argument !== "--browser" && argument !== "--boards")
-		throw new SetupFailure(`unknown argument ${argument}; see --help`, EXIT_ACTION_NEEDED);
-	else {
-		checkNodeVersion();
-		takeLock(join(ROOT, "build", "setup"));
-		setUpPackages(argument === "--browser");
-		setUpModules(ROOT);
-		setUpSources(join(ROOT, "build"));
-		if (argument !== "--boards") setUpPrograms(join(ROOT, "build"));
-	}
+	else if ([undefined, "--boards", "--modules", "--browser"].includes(argument)) setUp(argument);
+	else throw new SetupFailure(`unknown argument ${argument}; see --help`, EXIT_ACTION_NEEDED);
 } catch (error) {
 	if (!(error instanceof SetupFailure)) throw error;
 	say(error.message);

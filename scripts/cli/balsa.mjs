@@ -19,6 +19,6 @@ try {
 	process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
 	if (error?.code !== "ERR_MODULE_NOT_FOUND" || !error.message.includes("'esbuild'")) throw error;
-	console.error("balsa: the node modules are missing. Run `npm run setup` first.");
+	console.error("balsa: the node modules are missing. Run `npm start` or `npm ci` first.");
 	process.exitCode = EXIT_REFUSED;
 }

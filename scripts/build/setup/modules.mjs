@@ -10,18 +10,20 @@ import { run, SetupFailure, say } from "./run.mjs";
  * The stamp is written after the installation has ended, and `npm ci` removes it with the rest. So a broken-off
  * installation leaves no stamp, and the next set-up installs everything again.
  * @param {string} root folder of package-lock.json
+ * @param {boolean} isForTests false leaves out the `devDependencies`, but keeps them if they are there
  * @throws {SetupFailure} if the lock file is missing or npm fails
  */
-export function setUpModules(root) {
+export function setUpModules(root, isForTests) {
 	const lock = join(root, "package-lock.json");
 	if (!existsSync(lock))
 		throw new SetupFailure(`${lock} is missing. Restore it with 'git checkout package-lock.json'.`);
 	// Optional packages hold binaries for one kind of machine, so the machine is part of it.
 	const machine = `${process.platform} ${process.arch}\n`;
-	const wanted = createHash("sha256").update(machine).update(readFileSync(lock)).digest("hex");
+	const all = createHash("sha256").update(machine).update(readFileSync(lock)).digest("hex");
+	const wanted = isForTests ? all : `${all} without devDependencies`;
 	const stamp = join(root, "node_modules", ".balsa-installed");
-	if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) return;
-	say("node modules: installing (about 350 MB on the disk)");
-	run("installing the node modules", ["npm", "ci"], { cwd: root });
+	if (existsSync(stamp) && [all, wanted].includes(readFileSync(stamp, "utf8"))) return;
+	say(`node modules: installing (about ${isForTests ? 350 : 70} MB on the disk)`);
+	run("installing the node modules", ["npm", "ci", isForTests ? "--include=dev" : "--omit=dev"], { cwd: root });
 	writeFileSync(stamp, wanted);
 }

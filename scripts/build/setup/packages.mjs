@@ -8,8 +8,11 @@ const PACKAGES = {
 	"libnewlib-arm-none-eabi": () => findsFile("arm-none-eabi-gcc", "nano.specs"),
 	gcc: () => runs("gcc", "-dumpversion"),
 	"libc6-dev": () => findsFile("gcc", "crt1.o"),
-	"libmbedtls-dev": () => findsFile("gcc", "libmbedcrypto.so"),
 	"xz-utils": () => runs("xz", "--version"),
+};
+
+const FOR_TESTS = {
+	"libmbedtls-dev": () => findsFile("gcc", "libmbedcrypto.so"),
 	openssl: () => runs("openssl", "version"),
 };
 
@@ -33,8 +36,8 @@ function missingPackages(wanted) {
  * Installs missing packages, if that needs no password.
  * @throws {SetupFailure} with the command to type, if it needs one
  */
-export function setUpPackages(hasBrowser = false) {
-	const wanted = hasBrowser ? { ...PACKAGES, ...BROWSER } : PACKAGES;
+export function setUpPackages(isForTests, hasBrowser) {
+	const wanted = { ...PACKAGES, ...(isForTests && FOR_TESTS), ...(hasBrowser && BROWSER) };
 	const missing = missingPackages(wanted);
 	if (missing.length === 0) return;
 	const names = missing.join(" ");

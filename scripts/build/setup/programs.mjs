@@ -1,21 +1,29 @@
 /**
- * Programs of Debian for tests, in build/etcd and build/prometheus: a real etcd to compare Balsa with (also for
- * `npm run oracle`), and Prometheus, which checks metrics and alert rules. They are unpacked and not installed, because the
- * installed packages start services. With the argument `riscv`, this program fetches a compiler for RISC-V in their
- * place, which `npm start` does not wait for.
+ * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run oracle`), and
+ * the checkers of ops/. They are unpacked and not installed, because the installed packages start services. With the
+ * argument `riscv`, this program fetches a compiler for RISC-V in their place.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ask, run, SetupFailure, say } from "./run.mjs";
 
-/** For each folder of build/: its packages, and each program that is needed of them with its question for the version. */
+/**
+ * For each folder of build/: its packages, and each program that is needed of them with its question for the version.
+ * `others` are further paths to keep.
+ */
 const FOLDERS = {
 	etcd: { packages: ["etcd-client", "etcd-server"], programs: { etcd: "--version", etcdctl: "version" } },
 	prometheus: { packages: ["prometheus"], programs: { prometheus: "--version", promtool: "--version" } },
+	systemd: {
+		packages: ["systemd", "libsystemd-shared", "libapparmor1", "libip4tc2", "libkmod2"],
+		programs: { "systemd-analyze": "--version" },
+		others: /^usr\/lib\/[^/]+\/(systemd\/)?lib[^/]+\.so[.\d]*$/,
+	},
+	compose: { packages: ["docker-compose"], programs: {}, others: /\/compose_spec\.json$/ },
 };
 
-/** `others` are further paths to keep. The rest is mostly libraries and C++. */
+/** The rest of these packages is mostly libraries and C++. */
 const RISCV = {
 	riscv: {
 		packages: ["gcc-riscv64-unknown-elf", "binutils-riscv64-unknown-elf"],
@@ -25,6 +33,7 @@ const RISCV = {
 };
 
 function isThere(folder, programs) {
+	if (Object.keys(programs).length === 0) return existsSync(folder);
 	return Object.entries(programs).every(
 		([name, question]) => existsSync(join(folder, "usr", "bin", name)) || ask(name, question) !== undefined,
 	);
@@ -52,7 +61,7 @@ function unpack(folder, draft, { others, packages, programs }) {
 
 /**
  * Without them, the tests that need them are skipped.
- * @param {string} build folder that gets etcd/ and prometheus/
+ * @param {string} build folder that gets a folder for each
  */
 export function setUpPrograms(build, folders = FOLDERS) {
 	for (const [name, wanted] of Object.entries(folders)) {

@@ -127,6 +127,18 @@ describe("setup", () => {
 			}
 		});
 
+		it("lack those for tests after `npm start`, which keeps them once they are there", () => {
+			npmThat("npm$2", "exit 0");
+			for (const [options, expected] of [
+				[["--boards"], "npm--omit=dev"],
+				[["--modules"], "npm--include=dev"],
+				[["--boards"], "npm--include=dev"],
+			] as const) {
+				start(...options);
+				assert.deepEqual(installed(), [expected]);
+			}
+		});
+
 		it("are installed again after an interrupted installation", () => {
 			npmThat("half", "exit 1");
 			const result = start();
