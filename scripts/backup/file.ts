@@ -47,59 +47,64 @@ export interface Backup extends StoreState {
 	readonly members: readonly string[];
 }
 
-/** @returns the content of the file */
-export function backupText({ leases, pairs, ...head }: Backup): Uint8Array {
-	const items: object[] = [{ balsaBackup: VERSION, ...head }, ...leases];
-	for (const { key, value, ...numbers } of pairs) {
-		const { createRevision, lease, modRevision, version } = numbers;
-		items.push({
-			...field("key", key, false),
-			...field("value", value, false),
-			...{ createRevision, modRevision, version, lease },
-		});
+export type Fields = { readonly [name: string]: unknown };
+
+/** Gives the lines of one file their checksums. */
+export class LineWriter {
+	#checksum = 0;
+
+	next(json: string): Uint8Array {
+		const bytes = Buffer.from(json);
+		this.#checksum = crc32c(this.#checksum, bytes, 0, bytes.length);
+		return Buffer.from(`${hex32(this.#checksum)} ${json}\n`);
 	}
-	const texts = items.map((item) => Buffer.from(JSON.stringify(item)));
-	const end = Buffer.from(JSON.stringify({ leases: leases.length, keys: pairs.length }));
-	const length = [...texts, end].reduce((sum, json) => sum + CHECKSUM_DIGITS + 2 + json.length, 0);
-	const missing = (PAGE_BYTES + REST_BYTES - (length % PAGE_BYTES)) % PAGE_BYTES;
-	texts.push(Buffer.concat([end, Buffer.alloc(missing, " ")]));
-	let checksum = 0;
-	const lines = texts.map((json) => {
-		checksum = crc32c(checksum, json, 0, json.length);
-		return `${hex32(checksum)} ${json}\n`;
-	});
-	return Buffer.from(lines.join(""));
 }
 
-type Fields = { readonly [name: string]: unknown };
+export function fieldsOf({ createRevision, key, lease, modRevision, value, version }: Pair): Fields {
+	return { ...field("key", key, false), ...field("value", value, false), createRevision, modRevision, version, lease };
+}
+
+/** @returns the content of the file */
+export function backupText({ leases, pairs, ...head }: Backup): Uint8Array {
+	const texts = [{ balsaBackup: VERSION, ...head }, ...leases, ...pairs.map(fieldsOf)].map((item) =>
+		JSON.stringify(item),
+	);
+	const end = JSON.stringify({ leases: leases.length, keys: pairs.length });
+	const length = [...texts, end].reduce((sum, json) => sum + CHECKSUM_DIGITS + 2 + Buffer.byteLength(json), 0);
+	const missing = (PAGE_BYTES + REST_BYTES - (length % PAGE_BYTES)) % PAGE_BYTES;
+	const lines = new LineWriter();
+	return Buffer.concat([...texts, end + " ".repeat(missing)].map((json) => lines.next(json)));
+}
 
 /** Checks the lines of a file. @returns their JSON @throws Refusal that names the first line which is not as written */
-function linesOf(bytes: Uint8Array, path: string): Fields[] {
-	const found: Fields[] = [];
+export function* linesOf(bytes: Uint8Array, path: string): Generator<Fields> {
 	let checksum = 0;
-	for (let at = 0; at < bytes.length; ) {
+	for (let at = 0, number = 1; at < bytes.length; number++) {
 		const end = bytes.indexOf(LINE_END, at);
-		const where = `${path}: line ${found.length + 1}, which begins at byte ${at},`;
+		const where = `${path}: line ${number}, which begins at byte ${at},`;
 		if (end < 0) throw new Refusal("CUT_SHORT", `${where} has no end: take another backup, this one is not whole`);
 		const start = at + CHECKSUM_DIGITS + 1;
 		if (end > start) checksum = crc32c(checksum, bytes, start, end - start);
 		const isWhole = Buffer.from(bytes.subarray(at, start)).toString("latin1") === `${hex32(checksum)} `;
 		if (end <= start || !isWhole)
 			throw new Refusal(
-				found.length === 0 ? "NO_BACKUP" : "DAMAGED",
-				found.length === 0
+				number === 1 ? "NO_BACKUP" : "DAMAGED",
+				number === 1
 					? `${path} does not begin like a backup: give a file from \`balsa backup\`, or another copy of it`
 					: `${where} is damaged, or one before it is missing: take another copy of the file`,
 			);
-		found.push(JSON.parse(Buffer.from(bytes.subarray(start, end)).toString()));
+		yield JSON.parse(Buffer.from(bytes.subarray(start, end)).toString());
 		at = end + 1;
 	}
-	return found;
 }
 
 function dataOf(fields: Fields, name: string): Uint8Array {
 	const text = fields[name];
 	return typeof text === "string" ? Buffer.from(text) : Buffer.from(String(fields[`${name}Hex`]), "hex");
+}
+
+export function pairOf(fields: Fields): Pair {
+	return { ...(fields as unknown as Pair), key: dataOf(fields, "key"), value: dataOf(fields, "value") };
 }
 
 /**
@@ -108,16 +113,16 @@ function dataOf(fields: Fields, name: string): Uint8Array {
  * @throws Refusal NO_BACKUP, DAMAGED, CUT_SHORT or UNKNOWN_VERSION
  */
 export function readBackup(bytes: Uint8Array, path: string): Backup {
-	const lines = linesOf(bytes, path);
+	const lines = [...linesOf(bytes, path)];
 	const [head] = lines;
 	if (head === undefined) throw new Refusal("NO_BACKUP", `${path} is empty: give a file from \`balsa backup\``);
+	if (!("balsaBackup" in head))
+		throw new Refusal("NO_BACKUP", `${path} is what an interrupted backup has left: run \`balsa backup\` again`);
 	if (head["balsaBackup"] !== VERSION)
 		throw new Refusal("UNKNOWN_VERSION", `${path} is of a newer version: restore it with that version of Balsa`);
 	const last = lines[lines.length - 1];
 	const leases = lines.filter((line) => "lease" in line && "seconds" in line) as unknown as Backup["leases"];
-	const pairs = lines
-		.filter((line) => "modRevision" in line)
-		.map((line): Pair => ({ ...(line as unknown as Pair), key: dataOf(line, "key"), value: dataOf(line, "value") }));
+	const pairs = lines.filter((line) => "modRevision" in line).map(pairOf);
 	if (last["keys"] !== pairs.length || last["leases"] !== leases.length)
 		throw new Refusal(
 			"CUT_SHORT",

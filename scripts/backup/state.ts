@@ -1,18 +1,14 @@
 /** Reads the whole store of a running cluster as it was at one revision. */
 import { COMPACTED, DONE } from "../../core/reasons";
-import { type BalsaClient, type Pair, type WatchEvent, WatchFailure } from "../../platform/node/client";
-import { nextKey } from "../../platform/node/data";
+import { type BalsaClient, WatchFailure } from "../../platform/node/client";
 import { addressName } from "../../platform/node/network";
 import type { StoreState } from "../../platform/node/restored-image";
 import { failureOf, refused } from "../cli/exit";
 import { type Backup, SHARED_NUMBERS } from "./file";
+import type { Progress } from "./progress";
 
 /** For a lease that began and ended while the backup was made. Its keys may be in the backup. */
 const ENDED_SECONDS = 1;
-
-function nameOf({ key }: Pair): string {
-	return Buffer.from(key).toString("latin1");
-}
 
 /**
  * Reads the keys page by page, each as it is now, and watches all changes meanwhile. Where a key has changed since the
@@ -20,51 +16,53 @@ function nameOf({ key }: Pair): string {
  * many keys there are, and however fast others write.
  * @returns the pairs in the order of their keys, and their revision; undefined if the history did not last
  */
-async function readPairs(client: BalsaClient, timeoutMs: number): Promise<Omit<StoreState, "leases"> | undefined> {
-	const pairs = new Map<string, Pair>();
-	const changes = new Map<string, WatchEvent>();
+async function readPairs(
+	client: BalsaClient,
+	progress: Progress,
+	timeoutMs: number,
+): Promise<Omit<StoreState, "leases"> | undefined> {
 	const ending = new AbortController();
 	const signal = AbortSignal.any([ending.signal, AbortSignal.timeout(timeoutMs)]);
-	let page = await client.rangePage("", "", {}, timeoutMs);
-	if (page.reason !== DONE) throw failureOf(page.reason);
-	/** Every change up to this revision is in `changes`. */
-	let seen = page.revision;
+	const readPage = async () => {
+		const page = await client.rangePage(progress.from, "", {}, timeoutMs);
+		if (page.reason !== DONE) throw failureOf(page.reason);
+		progress.addPage(page.revision, page.pairs);
+		return page;
+	};
+	let page = await readPage();
+	let seen = progress.revision ?? 0;
+	// The cluster was formatted again since an interrupted backup.
+	if (page.revision < seen) return undefined;
 	/** Revision of the last page, once it was read. */
 	let last = Number.POSITIVE_INFINITY;
 	const watch = async () => {
 		for await (const { events, revision } of client.watch("", "", { revision: seen + 1, signal })) {
-			for (const event of events) changes.set(nameOf(event), event);
+			progress.addChanges(revision, events);
 			seen = revision;
 			if (seen >= last) return;
 		}
 	};
 	const read = async () => {
-		for (;;) {
-			for (const pair of page.pairs) pairs.set(nameOf(pair), pair);
-			if (!page.more || page.pairs.length === 0) break;
-			page = await client.rangePage(nextKey(page.pairs[page.pairs.length - 1].key), "", {}, timeoutMs);
-			if (page.reason !== DONE) throw failureOf(page.reason);
-		}
+		while (page.more && page.pairs.length > 0 && !ending.signal.aborted) page = await readPage();
 		last = page.revision;
 		if (seen >= last) ending.abort();
 	};
+	const tasks = [watch(), read()];
 	try {
-		await Promise.all([watch(), read()]);
+		await Promise.all(tasks);
 	} catch (error) {
 		if (error instanceof WatchFailure && error.reason === COMPACTED) return undefined;
 		throw error;
 	} finally {
 		ending.abort();
+		// A late page must not reach the progress of the next try.
+		await Promise.allSettled(tasks);
 	}
 	if (seen < last)
 		throw refused(
-			`TIMEOUT: no member told in ${timeoutMs} ms what has changed meanwhile, perhaps because every watch is in use; nothing was written. Try again, or wait longer (--timeout)`,
+			`TIMEOUT: no member told in ${timeoutMs} ms what has changed meanwhile, perhaps because every watch is in use; the backup is not complete. Try again, or wait longer (--timeout)`,
 		);
-	for (const [name, change] of changes) {
-		if (change.isDeletion) pairs.delete(name);
-		else pairs.set(name, change);
-	}
-	return { revision: seen, pairs: [...pairs.values()].sort((one, other) => Buffer.compare(one.key, other.key)) };
+	return { revision: seen, pairs: progress.pairs() };
 }
 
 /** @returns the leases by their ids, and how many seconds each lives */
@@ -79,12 +77,15 @@ async function readLeases(client: BalsaClient, timeoutMs: number): Promise<Reado
  * @param timeoutMs how long to try, and how long to wait for each answer
  * @throws CommandFailure if the cluster does not answer, or changes too fast
  */
-async function readState(client: BalsaClient, timeoutMs: number): Promise<StoreState> {
+async function readState(client: BalsaClient, progress: Progress, timeoutMs: number): Promise<StoreState> {
 	const endMs = performance.now() + timeoutMs;
 	while (performance.now() < endMs) {
 		const before = await readLeases(client, timeoutMs);
-		const found = await readPairs(client, timeoutMs);
-		if (found === undefined) continue;
+		const found = await readPairs(client, progress, timeoutMs);
+		if (found === undefined) {
+			progress.clear();
+			continue;
+		}
 		const after = await readLeases(client, timeoutMs);
 		// Only leases of that revision: together with later ones, they may be more than a cluster can have.
 		const seconds = new Map(Array.from(before).filter(([lease]) => after.has(lease)));
@@ -98,14 +99,17 @@ async function readState(client: BalsaClient, timeoutMs: number): Promise<StoreS
 	);
 }
 
-/** @param cluster the cluster's id, for people @throws CommandFailure if the cluster does not answer, or changes too fast */
-export async function takeBackup(client: BalsaClient, cluster: string, timeoutMs: number): Promise<Backup> {
-	const state = await readState(client, timeoutMs);
+/**
+ * @param progress what an earlier backup has read, if anything
+ * @throws CommandFailure if the cluster does not answer, or changes too fast
+ */
+export async function takeBackup(client: BalsaClient, progress: Progress, timeoutMs: number): Promise<Backup> {
+	const state = await readState(client, progress, timeoutMs);
 	const { membership, reason } = await client.members(timeoutMs);
 	if (membership === undefined) throw failureOf(reason);
 	const { configuration, rows } = membership;
 	return {
-		cluster,
+		cluster: progress.cluster,
 		taken: new Date().toISOString(),
 		configuration: Object.fromEntries(
 			SHARED_NUMBERS.map((name) => [name, configuration[name]]),

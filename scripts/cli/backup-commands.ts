@@ -11,6 +11,7 @@ import { PROFILES } from "../../platform/node/profile";
 import { restoredImage, storeOf } from "../../platform/node/restored-image";
 import { readSecretFile } from "../../platform/node/secret-file";
 import { type Backup, backupText, readBackup, SHARED_NUMBERS } from "../backup/file";
+import { Progress } from "../backup/progress";
 import { takeBackup } from "../backup/state";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
 import { refused, usage } from "./exit";
@@ -48,10 +49,13 @@ function readFile(path: string): Backup {
 
 async function backUp(path: string, options: ConnectionOptions, output: Output): Promise<void> {
 	const target = await targetOf(options);
-	const backup = await withClient(options, (client) => takeBackup(client, clusterIdText(target), options.timeout));
-	const text = backupText(backup);
-	writeWhole(path, (file) => writeAll(file, text, 0, text.length, 0));
-	output.out(`${path}: ${contentOf(backup)}\n`);
+	await Progress.inFile(`${path}.partial`, clusterIdText(target), async (progress) => {
+		if (progress.revision !== undefined) output.error(`${path}.partial: continuing from revision ${progress.revision}`);
+		const backup = await withClient(options, (client) => takeBackup(client, progress, options.timeout));
+		const text = backupText(backup);
+		writeWhole(path, (file) => writeAll(file, text, 0, text.length, 0));
+		output.out(`${path}: ${contentOf(backup)}\n`);
+	});
 }
 
 /** @returns the new members, with the numbers that the members of the old cluster shared */
@@ -95,7 +99,8 @@ export function addBackupCommands(balsa: Command, output: Output): void {
 		.addHelpText(
 			"after",
 			`
-The file appears, or replaces an older one, only when it is complete.
+The file appears, or replaces an older one, only when it is complete. Until then, FILE.partial has what was read, and
+the same command continues from there after an interruption.
 ${example("backup cluster.balsa", "backup verify cluster.balsa")}`,
 		)
 		.action((path: string, options: ConnectionOptions) => backUp(path, options, output));

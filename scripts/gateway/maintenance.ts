@@ -5,6 +5,7 @@ import { LEADER } from "../../core/raft/data/role";
 import { NO_LEADER, STATE_DIFFERS } from "../../core/reasons";
 import type { Pair, Status } from "../../platform/node/client";
 import { backupText } from "../backup/file";
+import { Progress } from "../backup/progress";
 import { takeBackup } from "../backup/state";
 import { problemsOf } from "../cli/status-problems";
 import type { Backend } from "./backend";
@@ -65,7 +66,7 @@ function hashOf(pairs: readonly Pair[]): number {
 /** Sends a backup, in parts (scripts/backup/file.ts). `balsa restore` makes a new cluster of it. */
 async function sendBackup(backend: Backend, call: ServerWritableStream<object, object>): Promise<void> {
 	const header = backend.header(await backend.now());
-	const bytes = backupText(await takeBackup(backend.client, backend.clusterName, BACKUP_MS));
+	const bytes = backupText(await takeBackup(backend.client, new Progress(backend.clusterName), BACKUP_MS));
 	for (let at = 0; at < bytes.length; at += PART_BYTES) {
 		const blob = bytes.subarray(at, at + PART_BYTES);
 		call.write({ header, remaining_bytes: bytes.length - at - blob.length, blob });

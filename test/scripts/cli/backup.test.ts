@@ -1,10 +1,13 @@
 /** `balsa backup` and `balsa restore`: of a cluster under load, into clusters of other sizes. */
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DONE } from "../../../core/reasons";
 import { RECOVERY_STEP } from "../../../core/replica/recover";
-import { readBackup } from "../../../scripts/backup/file";
+import { BalsaClient } from "../../../platform/node/client";
+import { fieldsOf, readBackup } from "../../../scripts/backup/file";
+import { Progress } from "../../../scripts/backup/progress";
+import { takeBackup } from "../../../scripts/backup/state";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
 import { runCommand } from "./in-process";
 
@@ -128,6 +131,61 @@ describe("balsa backup and restore", () => {
 		isOver = true;
 		await Promise.all(writers);
 		for (const client of clients) client.destroy();
+	});
+
+	/** Runs a backup whose connection breaks after two pages. @returns what it leaves */
+	async function interrupted(client: BalsaClient): Promise<Buffer> {
+		let pages = 0;
+		const { rangePage } = BalsaClient.prototype;
+		client.rangePage = (...words) => (++pages > 2 ? assert.fail("broken") : rangePage.apply(client, words));
+		const backUp = (progress: Progress) => takeBackup(client, progress, 10_000);
+		await assert.rejects(Progress.inFile(`${path}.partial`, CLUSTER_ID, backUp), /broken/);
+		return readFileSync(`${path}.partial`);
+	}
+
+	async function expectCurrent(client: BalsaClient): Promise<void> {
+		const { pairs, revision } = await client.range("", "");
+		const backup = readBackup(readFileSync(path), path);
+		assert.deepEqual([backup.revision, backup.pairs.map(fieldsOf)], [revision, pairs.map(fieldsOf)]);
+		assert.equal(existsSync(`${path}.partial`), false);
+	}
+
+	it("continues from any part of what an interrupted backup left, with the changes since then", async () => {
+		const client = await cluster.client();
+		const left = await interrupted(client);
+		assert.match((await runCommand(["backup", "verify", `${path}.partial`])).error, /NO_BACKUP: .* interrupted/);
+		await client.put("a0", "changed");
+		await client.put("a00", "new");
+		await client.delete("colour");
+		// Only whole lines count, so these are all kinds of cuts.
+		const ends = [...left.keys()].filter((at) => left[at] === 0x0a);
+		for (const length of [0, ...ends.flatMap((at) => [at, at + 1, at + 5])]) {
+			writeFileSync(`${path}.partial`, left.subarray(0, length));
+			const { error } = await cluster.balsa("backup", path);
+			assert.equal(error.includes("continuing from revision"), length > ends[0], error);
+			await expectCurrent(client);
+		}
+		client.destroy();
+	});
+
+	it("reads no key twice when it continues, and begins again if the history no longer reaches back", async () => {
+		const client = await cluster.client();
+		const left = await interrupted(client);
+		const starts: string[] = [];
+		client.rangePage = (...words) => {
+			starts.push(Buffer.from(words[0]).toString());
+			return BalsaClient.prototype.rangePage.apply(client, words);
+		};
+		await Progress.inFile(`${path}.partial`, CLUSTER_ID, (progress) => takeBackup(client, progress, 10_000));
+		assert.ok(starts.length > 0 && starts.every((key) => key > "key"), starts.join());
+		await client.delete("a00");
+		await done(cluster, "compact", `${(await client.put("a0", "later")).revision}`);
+		writeFileSync(`${path}.partial`, left);
+		await done(cluster, "backup", path);
+		await expectCurrent(client);
+		writeFileSync(`${path}.partial`, left);
+		assert.equal(await Progress.inFile(`${path}.partial`, "another", async ({ revision }) => revision), undefined);
+		client.destroy();
 	});
 
 	it("leaves the old file when no member answers", async () => {
