@@ -177,6 +177,8 @@ export const GAUGE_COLLECTIONS = 4;
 export const GAUGE_HEAP_FREE_MIN = 5;
 /** Why the board started: a number of core/resets.ts. */
 export const GAUGE_RESET_REASON = 6;
+/** The time of all garbage collections since boot. */
+export const GAUGE_COLLECTION_MICROSECONDS = 7;
 
 /**
  * Two slots for firmware images: one runs, and the other receives an update (docs/update.md). The driver keeps all state

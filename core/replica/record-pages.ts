@@ -2,9 +2,10 @@
 import { NO_ROOM, writeIntegers } from "../bytes";
 import { REGIONS } from "../journal/medium";
 import { eraseCycles } from "../journal/wear";
-import { GAUGE_HEAP_FREE_MIN, GAUGE_RESET_REASON } from "../ports";
+import { GAUGE_COLLECTION_MICROSECONDS, GAUGE_HEAP_FREE_MIN, GAUGE_RESET_REASON } from "../ports";
 import {
 	EVENT_ROWS,
+	METRIC_COLLECTION_TIME,
 	METRIC_COMPACT_REVISION,
 	METRIC_ERASE_CYCLES,
 	METRIC_ERASES,
@@ -55,6 +56,7 @@ export function writeMetrics(status: StatusRow, responder: Responder): number {
 	let at = writeIntegers(responder.page, writeRow(responder, 0, 1), PAGE_BYTES, status.row, 0, status.count);
 	at = writeThree(responder, at, METRIC_HEAP_FREE_MIN, 0, ports.gauges.gauge(GAUGE_HEAP_FREE_MIN));
 	at = writeThree(responder, at, METRIC_RESET_REASON, 0, ports.gauges.gauge(GAUGE_RESET_REASON));
+	at = writeThree(responder, at, METRIC_COLLECTION_TIME, 0, ports.gauges.gauge(GAUGE_COLLECTION_MICROSECONDS));
 	if (source !== null) {
 		const { journal, raft, requests } = source;
 		at = writeThree(responder, at, METRIC_REQUESTS, 0, responder.requests);

@@ -39,6 +39,7 @@ export const METRIC_SNAPSHOT_MOMENT = 19;
 /** As the gauges of core/ports.ts. */
 export const METRIC_HEAP_FREE_MIN = 20;
 export const METRIC_RESET_REASON = 21;
+export const METRIC_COLLECTION_TIME = 22;
 
 /** Upper bounds. */
 export const LATENCY_BUCKETS_MS: readonly number[] = Object.freeze([1, 2, 5, 10, 20, 50, 100, 500, Infinity]);

@@ -34,6 +34,7 @@ export const DATAGRAMS_DROPPED_SENDING: number;
 /** As the gauges of core/ports.ts. */
 export const HEAP_FREE_MIN: number;
 export const RESET_REASON: number;
+export const COLLECTION_MICROSECONDS: number;
 
 /** @returns the counter since boot */
 export function counter(which: number): number;

@@ -1,6 +1,7 @@
 /** Memory of the engine on the emulated board, for the status. */
 import {
 	GAUGE_CHUNK_BYTES_ALLOCATED,
+	GAUGE_COLLECTION_MICROSECONDS,
 	GAUGE_COLLECTIONS,
 	GAUGE_HEAP_BYTES,
 	GAUGE_HEAP_FREE_MIN,
@@ -13,6 +14,7 @@ import {
 	CHUNK_BYTES_ALLOCATED,
 	CHUNK_BYTES_CAPACITY,
 	CHUNK_BYTES_USED,
+	COLLECTION_MICROSECONDS,
 	COLLECTIONS,
 	counter,
 	HEAP_FREE_MIN,
@@ -42,6 +44,8 @@ export class BoardGauges implements Gauges {
 				return counter(HEAP_FREE_MIN);
 			case GAUGE_RESET_REASON:
 				return counter(RESET_REASON);
+			case GAUGE_COLLECTION_MICROSECONDS:
+				return counter(COLLECTION_MICROSECONDS);
 			default:
 				return 0;
 		}

@@ -83,6 +83,11 @@ export class Backend {
 		this.client.learn(this.#cluster.locate?.(node.id) ?? node);
 	}
 
+	/** The members that the leader named last. */
+	get knownIds(): number[] {
+		return [...this.#ids];
+	}
+
 	/** @returns the members that the leader names, or that it named last. `client` can ask each of them */
 	async memberIds(timeoutMs: number): Promise<number[]> {
 		const { membership } = await this.client.members(Math.min(MEMBERS_MS, timeoutMs));
@@ -91,7 +96,7 @@ export class Backend {
 			const isKnown = this.#cluster.members.some((member) => member.id === id);
 			if (!isKnown) this.learn({ id, address: addressName(address), port });
 		}
-		return [...this.#ids];
+		return this.knownIds;
 	}
 
 	/**

@@ -74,11 +74,13 @@ export class Metrics {
 	/** @param timeoutMs how long members may take to answer */
 	async text(timeoutMs: number): Promise<string> {
 		const registry = new Registry();
-		const ids = await this.#backend.memberIds(timeoutMs);
-		const [members] = await Promise.all([
-			Promise.all(ids.map((id) => this.#ask(id, timeoutMs))),
-			this.#tellLeases(registry, timeoutMs),
-		]);
+		// The question for the members wakes a cluster that rests, so the known members get theirs before it.
+		const known = new Map(this.#backend.knownIds.map((id) => [id, this.#ask(id, timeoutMs)]));
+		const askAll = async () => {
+			const ids = await this.#backend.memberIds(timeoutMs);
+			return Promise.all(ids.map((id) => known.get(id) ?? this.#ask(id, timeoutMs)));
+		};
+		const [members] = await Promise.all([askAll(), this.#tellLeases(registry, timeoutMs), ...known.values()]);
 		tellNodes(registry, members);
 		await this.#tellPeers(registry, members, timeoutMs);
 		return `${await Registry.merge([registry, this.#own]).metrics()}\n${latencyText(members)}`;

@@ -1,7 +1,10 @@
 /** Five boards get into trouble while a real Prometheus watches: each alert fires, and each metric changes. */
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
+import { join } from "node:path";
+import { BOARD_MEMORY, SLOT_BYTES } from "../../scripts/build/firmware/memory";
 import { pause, waitFor } from "../../scripts/cluster/expect";
+import { execute } from "../../scripts/cluster/machine-protocol";
 import type { Gateway } from "../../scripts/gateway/gateway";
 import { Boards } from "../../scripts/verify/boards/boards";
 import { balsa } from "../../scripts/verify/boards/command";
@@ -11,18 +14,9 @@ import { Writers } from "../../scripts/verify/boards/writers";
 import { ALERTS, startPrometheus } from "./prometheus";
 
 const LIMIT_MS = 120_000;
-/** Metrics that this test cannot change, and why. Tests of the core change their columns of the status. */
-const CONSTANT = {
-	balsa_flash_life_seconds: "needs an hour",
-	balsa_heap_size_bytes: "is fixed",
-	balsa_heap_free_min_bytes: "needs a collection, and changes only with a leak",
-	balsa_js_collections_total: "needs garbage",
-	balsa_messages_not_believed_total: "needs a member that lies",
-	balsa_quiet: "is off by default",
-	balsa_refusal_reason: "needs a board with another state",
-	balsa_reset_reason: "needs a crash",
-	balsa_single_copy: "needs a witness",
-};
+/** Five equal boards cannot change these metrics in some minutes. test/scripts/gateway/rare-metrics.test.ts does. */
+const ELSEWHERE = ["flash_life_seconds", "messages_not_believed_total", "quiet", "refusal_reason", "single_copy"];
+const HEAP_BYTES = BOARD_MEMORY.slots * SLOT_BYTES + BOARD_MEMORY.chunkBytes;
 
 describe("monitoring of five boards", () => {
 	let boards: Boards;
@@ -63,7 +57,7 @@ describe("monitoring of five boards", () => {
 		const text = await page();
 		for (const [, series, , value] of samplesOf(text)) first.set(series, value);
 		for (const [, name] of text.matchAll(/^# TYPE (balsa_(?!gateway)\w+)/gm)) unchanged.add(name);
-		for (const name of Object.keys(CONSTANT)) assert.ok(unchanged.has(name), `${name} is not exported`);
+		for (const name of ELSEWHERE) assert.ok(unchanged.delete(`balsa_${name}`), `${name} is not exported`);
 	});
 	after(async () => {
 		await prometheus.stop();
@@ -72,6 +66,13 @@ describe("monitoring of five boards", () => {
 	});
 
 	it("has no alert while all is well", async () => assert.equal(await prometheus.finds("ALERTS"), false));
+
+	it("has the size of the heap, which never changes", () => {
+		// The engine keeps a few bytes of each pool for itself.
+		const bytes = Number(first.get('balsa_heap_size_bytes{node="1"}'));
+		assert.ok(bytes <= HEAP_BYTES && bytes > HEAP_BYTES - 100, `${bytes} bytes`);
+		unchanged.delete("balsa_heap_size_bytes");
+	});
 
 	it("sees clients, and datagrams of strangers", async () => {
 		const watchers = await Watchers.open(boards, 1, ["key"]);
@@ -102,6 +103,14 @@ describe("monitoring of five boards", () => {
 		});
 	});
 
+	it("sees a board reset, and the garbage of its console's lines", async () => {
+		await execute(join(boards.cluster.state().folder, "5.machine"), "system_reset");
+		await provoke("reset_reason");
+		await provoke("js_collections_total js_collection_seconds_total heap_free_min_bytes", async () =>
+			type(`transfer ${((await boards.elected()).id % 2) + 1}`),
+		);
+	});
+
 	it("sees dead boards fall behind, and the majority go", async () => {
 		for (const id of [4, 5]) await type(`node kill ${id}`);
 		await (await Writers.open(boards, "many", 16)).write(2500);
@@ -121,10 +130,7 @@ describe("monitoring of five boards", () => {
 	});
 
 	it("has seen each metric change, and each alert fire", async () => {
-		assert.deepEqual(
-			[...unchanged].filter((name) => !(name in CONSTANT)),
-			[],
-		);
+		assert.deepEqual([...unchanged], []);
 		await gateway.close();
 		for (const alert of ALERTS) await waitFor(alert, LIMIT_MS, () => hasFired(alert), Boolean);
 	});

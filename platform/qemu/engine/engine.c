@@ -235,6 +235,7 @@ double engineCounter(unsigned counter)
 	case COUNTER_HEAP_FREE_MIN: /* Only a collection tells what is alive. */
 		return c->collections ? the->maximumHeapCount * (txSize)sizeof(txSlot) + the->maximumChunksSize - c->liveBytesPeak : 0;
 	case COUNTER_RESET_REASON: return boardResetReason();
+	case COUNTER_COLLECTION_MICROSECONDS: return (double)c->microseconds;
 	default: return -1;
 	}
 }

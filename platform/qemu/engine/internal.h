@@ -13,6 +13,7 @@ extern txMachine* engineMachine;
 
 /* Counts of garbage collections and allocations since boot, see memory.c. */
 typedef struct {
+	uint64_t microseconds;
 	double slotsAllocated;
 	double chunkBytesAllocated;
 	txSize slotsAfter;

@@ -8,15 +8,18 @@
  */
 #include "internal.h"
 
+#include "../board/board.h"
 #include "found.h"
 
 EngineCollections engineCollections;
+static uint64_t collectionBegan;
 
 static void countCollection(txMachine* the, const char* format, ...)
 {
 	if (c_strncmp(format, "# Slot collection", 17)) return;
 	EngineCollections* c = &engineCollections;
 	c->collections++;
+	c->microseconds += boardMicroseconds() - collectionBegan;
 	c->slotsAllocated += the->peakHeapCount - c->slotsAfter;
 	c->chunkBytesAllocated += the->peakChunksSize - c->chunkBytesAfter;
 	if (c->slotsPeak < the->peakHeapCount) c->slotsPeak = the->peakHeapCount;
@@ -27,6 +30,8 @@ static void countCollection(txMachine* the, const char* format, ...)
 	if (c->liveBytesPeak < liveBytes) c->liveBytesPeak = liveBytes;
 }
 
+/* The engine reports no beginning. In xsMemory.c, only the first line of a collection reads this constant. */
+#define XS_COLLECTING_FLAG (collectionBegan = boardMicroseconds(), XS_COLLECTING_FLAG)
 #undef mxReport
 #define mxReport 1
 #define fxReport countCollection
