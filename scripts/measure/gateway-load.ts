@@ -5,6 +5,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import type { Readable } from "node:stream";
 import { PROFILE_M } from "../../core/limits";
 import { ROOT } from "../build/firmware/paths";
 import { check } from "../cli/key-output";
@@ -22,6 +23,12 @@ interface Options {
 	readonly minutes: number;
 }
 
+/** Megabytes after a collection: of objects and buffers, and of the whole process. */
+interface Memory {
+	readonly live: number;
+	readonly resident: number;
+}
+
 type Put = (key: string, value: string) => Promise<unknown>;
 
 /** The gateway has as many sessions. */
@@ -34,6 +41,7 @@ const GROWTH_MAX = 1.1;
 
 async function startGateway(boards: Boards) {
 	const words = [
+		...["--expose-gc", "--import", join(import.meta.dirname, "live-memory.mjs")],
 		join(ROOT, "scripts/cli/balsa.mjs"),
 		"gateway",
 		"--listen",
@@ -44,15 +52,24 @@ async function startGateway(boards: Boards) {
 	// The kernel ends it when this process ends.
 	const child = spawn("setpriv", ["--pdeathsig", "KILL", process.execPath, ...words], {
 		env: { ...process.env, BALSA_STATE: statePath(boards.folder) },
-		stdio: ["ignore", "pipe", "inherit"],
+		stdio: ["ignore", "pipe", "inherit", "ipc"],
 	});
-	const [line] = await once(child.stdout, "data", { signal: AbortSignal.timeout(MINUTE_MS) });
-	const [port, metricsPort] = `${line}`.match(/\d+/g) ?? [];
-	const megabytes = async () => {
-		const text = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
-		return Math.round(Number(/^balsa_gateway_process_resident_memory_bytes (\d+)/m.exec(text)?.[1]) / 1e6);
+	const soon = () => ({ signal: AbortSignal.timeout(MINUTE_MS) });
+	const [line] = await once(child.stdout as Readable, "data", soon());
+	const memory = async (): Promise<Memory> => {
+		child.send("measure");
+		const [{ liveBytes, residentBytes }] = await once(child, "message", soon());
+		return { live: Math.round(liveBytes / 1e5) / 10, resident: Math.round(residentBytes / 1e6) };
 	};
-	return { address: `127.0.0.1:${port}`, megabytes };
+	return { address: `127.0.0.1:${/\d+/.exec(line)}`, memory };
+}
+
+function expectFlat(megabytes: readonly Memory[]): void {
+	for (const kind of ["live", "resident"] as const) {
+		const all = megabytes.map((memory) => memory[kind]);
+		const early = Math.max(...all.slice(0, Math.ceil(all.length / 2)));
+		expect(Math.max(...all) <= GROWTH_MAX * early, `the gateway's ${kind} memory to stay flat`, `${all.join(" ")} MB`);
+	}
 }
 
 /** Lets each client write its key for some time. @returns acknowledged writes a second */
@@ -91,25 +108,21 @@ async function load(boards: Boards, { clients, minutes }: Options, say: Say) {
 			async (key, value) =>
 				check(await client.put(key, value)),
 	);
-	const megabytes: number[] = [];
+	const megabytes: Memory[] = [];
 	const ratios: number[] = [];
 	for (let minute = 1; minute <= minutes; minute++) {
 		const through = await write(ofEtcd, records, MINUTE_MS);
-		megabytes.push(await gateway.megabytes());
+		const { live, resident } = await gateway.memory();
+		megabytes.push({ live, resident });
 		const native = await write(ofBalsa, records, NATIVE_MS);
 		expect(through > 0 && native > 0, "writes to be acknowledged", "none was");
 		ratios.push(through / native);
 		say(
-			`minute ${minute}: ${through} writes a second through the gateway (${megabytes.at(-1)} MB), ${native} without it`,
+			`minute ${minute}: ${through} writes a second through the gateway (${live} MB live, ${resident} MB resident), ${native} without it`,
 		);
 	}
 	for (const [at, record] of records.entries()) compare(`key${at}`, record, await boards.client.get(`key${at}`));
-	const early = Math.max(...megabytes.slice(0, Math.ceil(minutes / 2)));
-	expect(
-		Math.max(...megabytes) <= GROWTH_MAX * early,
-		"the gateway's memory to stay flat",
-		`${megabytes.join(" ")} MB`,
-	);
+	expectFlat(megabytes);
 	return {
 		acknowledged: records.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
 		failed: records.reduce((sum, { unknown }) => sum + unknown.length, 0),
