@@ -37,10 +37,21 @@ async function askSilent(
 	});
 }
 
+/**
+ * For members that follow a leader which the command line does not name. The client finds it as it would for a write.
+ * @returns its id, or 0
+ */
+async function findLeader(client: BalsaClient, target: Target, answers: readonly StatusAnswer[]): Promise<number> {
+	const isOther = (id: number) => id !== 0 && target.members.every((member) => member.id !== id);
+	if (!answers.some(({ status }) => isOther(status?.["leader"] ?? 0))) return 0;
+	const { member, reason } = await client.members();
+	return reason === DONE ? member : 0;
+}
+
 /** Asks every member for its status, and then the leader for its peers. */
-async function ask(client: BalsaClient) {
+async function ask(client: BalsaClient, target: Target) {
 	const answers = await client.statuses();
-	const leader = leaderOf(answers, (role) => role === LEADER);
+	const leader = leaderOf(answers, (role) => role === LEADER) || (await findLeader(client, target, answers));
 	const peers = leader === 0 ? [] : (await client.peers(leader)).peers;
 	return { answers, leader, peers };
 }
@@ -66,7 +77,7 @@ Example:
 		.action(async (options: StatusOptions) => {
 			const target = await targetOf(options);
 			const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
-			const { answers: asked, leader, peers } = await ask(client).finally(() => client.destroy());
+			const { answers: asked, leader, peers } = await ask(client, target).finally(() => client.destroy());
 			const answers = await askSilent(target, asked, Math.min(SILENT_MS, options.timeout));
 			const problems = problemsOf(
 				target.members.map(({ id }, i) => ({ id, status: answers[i].status })),
@@ -80,6 +91,9 @@ Example:
 				output.out(`${JSON.stringify(members, null, 2)}\n`);
 			} else {
 				const notes = problems.map(({ name, text }) => `${name}: ${text}`);
+				const silent = target.members.filter((_, i) => answers[i].status === undefined).map(({ id }) => id);
+				if (silent.length > 0)
+					notes.push(`NO_ANSWER: check the power and the network of member ${silent.join(" and ")} (docs/operate.md)`);
 				if (answers.some(({ status }) => status !== undefined && status["bootEpoch"] > 0 && status["keyId"] === 0))
 					notes.push("This cluster has no secret key: anyone in its network can change everything (docs/security.md)");
 				const rows = target.members.map(({ id }, i) => {

@@ -80,7 +80,7 @@ function statesDiffer(group: readonly Heard[]): Problem {
 		name: "STATES_DIFFER",
 		members: group.map(({ id }) => id),
 		isOfCluster: true,
-		text: `members ${together(group)} have applied the same ${group[0].status.appliedIndex} entries and hold different states (${hashes}). The member that differs repairs its state by itself; if this lasts for a minute, run the same version on all, and replace the members that differ from the majority (\`balsa member replace\`)`,
+		text: `members ${together(group)} have applied the same ${group[0].status.appliedIndex} entries and hold different states (${hashes}). The member that differs repairs its state by itself; if this lasts for a minute, run the same version on all, and replace the members that differ from the majority (\`balsa member replace\`, docs/operate.md)`,
 	};
 }
 
@@ -91,7 +91,7 @@ function standsBack({ id, status }: Heard): Problem {
 		name,
 		members: [id],
 		isOfCluster: true,
-		text: `member ${id} serves nobody: ${explanationOf(status.refusal)}`,
+		text: `member ${id} serves nobody: ${explanationOf(status.refusal)} (docs/troubleshooting.md)`,
 	};
 }
 

@@ -2,7 +2,7 @@
 import { ROLE_LEARNER, ROLE_NONE } from "../../core/configuration";
 import { statusName } from "../../core/journal/status";
 import { FOLLOWER } from "../../core/raft/data/role";
-import { AMNESIA_ROLE, roleName } from "../../core/wire/status";
+import { AMNESIA_ROLE, roleName, WORN_OUT } from "../../core/wire/status";
 import type { Status } from "../../platform/node/client";
 import { hex32 } from "../../platform/node/cluster-id";
 
@@ -19,6 +19,7 @@ export function roleText({ memberRole, role, singleCopy, witness }: Status): str
 
 /** @returns days, or from two years on years: the estimate is not more exact */
 function daysText(days: number): string {
+	if (days === WORN_OUT) return "worn out";
 	return days < 730 ? `${days} days` : `${Math.floor(days / 365)} years`;
 }
 

@@ -28,5 +28,5 @@ describe("docs/operate.md", () => {
 	const all = chapters();
 	for (const chapter of all) it(chapter.title, () => terminal.play(chapter));
 
-	it("has a section for each thing that goes wrong", () => assert.equal(all.length, 8));
+	it("has a section for each thing that goes wrong", () => assert.equal(all.length, 10));
 });

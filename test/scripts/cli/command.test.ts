@@ -148,11 +148,12 @@ describe("balsa: the command", () => {
 		const [{ code, out }, json] = await Promise.all([balsa(...words), balsa(...words, "--json")]);
 		assert.equal(code, 0);
 		const lines = out.trimEnd().split("\n");
-		assert.equal(lines.length, 6);
+		assert.equal(lines.length, 7);
 		assert.match(lines[0], /^node +role +term +commit +applied +leader +heap +packets +programs/);
 		assert.match(lines[1], /^1 +leader +1 /);
 		assert.match(lines[2], /^2 +follower +1 /);
 		assert.match(lines[3], /^3 +no answer$/);
+		assert.match(lines[6], /^NO_ANSWER: .* member 3 \(docs\/operate\.md\)$/);
 		const members = JSON.parse(json.out);
 		assert.equal(members[0].role, "leader");
 		assert.equal(members[1].leader, 1);
