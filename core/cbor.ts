@@ -37,13 +37,21 @@ export function headBytes(source: Uint8Array, offset: number, limit: number, maj
 	return offset + bytes > limit ? NOT_CANONICAL : bytes;
 }
 
+function wordAt(source: Uint8Array, offset: number): number {
+	return ((source[offset] << 24) | (source[offset + 1] << 16) | (source[offset + 2] << 8) | source[offset + 3]) >>> 0;
+}
+
+function atLeast(value: number, least: number): number {
+	return value < least ? NOT_CANONICAL : value;
+}
+
 /** @returns the value of a head of `bytes` bytes, rounded above 2^53; NOT_CANONICAL if a shorter head would hold it */
 export function headValue(source: Uint8Array, offset: number, bytes: number): number {
-	if (bytes === 1) return source[offset] % 32;
-	let value = 0;
-	for (let k = 1; k < bytes; k++) value = value * 256 + source[offset + k];
-	const least = bytes === 2 ? 24 : bytes === 3 ? 0x100 : bytes === 5 ? 0x10000 : 0x100000000;
-	return value < least ? NOT_CANONICAL : value;
+	if (bytes === 1) return source[offset] & 31;
+	if (bytes === 2) return atLeast(source[offset + 1], 24);
+	if (bytes === 3) return atLeast((source[offset + 1] << 8) | source[offset + 2], 0x100);
+	const word = wordAt(source, offset + 1);
+	return bytes === 5 ? atLeast(word, 0x10000) : atLeast(word * 0x100000000 + wordAt(source, offset + 5), 0x100000000);
 }
 
 /** @returns true if an unsigned `value` fits into `bits` bits, 1 to 48 */
@@ -71,12 +79,18 @@ export function getArray(
 	let at = offset + 1;
 	let inRange = true;
 	for (let k = 0; k < count; k++) {
-		const bytes = headBytes(source, at, limit, UNSIGNED_INTEGER);
-		const value = bytes < 0 ? NOT_CANONICAL : headValue(source, at, bytes);
-		if (value < 0) return NOT_CANONICAL;
+		if (at >= limit) return NOT_CANONICAL;
+		let value = source[at];
+		// Most integers are their own head.
+		if (value < 24) at++;
+		else {
+			const bytes = headBytes(source, at, limit, UNSIGNED_INTEGER);
+			value = bytes < 0 ? NOT_CANONICAL : headValue(source, at, bytes);
+			if (value < 0) return NOT_CANONICAL;
+			at += bytes;
+		}
 		if (!fits(value, widths[first + k])) inRange = false;
 		values.setFloat64((to + k) * 8, value, true);
-		at += bytes;
 	}
 	for (let k = 0; k < strings; k++) {
 		const bytes = headBytes(source, at, limit, BYTE_STRING);

@@ -38,6 +38,15 @@ export function crcUpdate(register: number, bytes: Uint8Array, offset: number, l
 			CRC[0x100 + bytes[i + 6]] ^
 			CRC[bytes[i + 7]];
 	}
+	if (i + 4 <= end) {
+		const four = crc ^ (bytes[i] | (bytes[i + 1] << 8) | (bytes[i + 2] << 16) | (bytes[i + 3] << 24));
+		crc =
+			CRC[0x300 + (four & 0xff)] ^
+			CRC[0x200 + ((four >>> 8) & 0xff)] ^
+			CRC[0x100 + ((four >>> 16) & 0xff)] ^
+			CRC[four >>> 24];
+		i += 4;
+	}
 	for (; i < end; i++) crc = CRC[(crc ^ bytes[i]) & 0xff] ^ (crc >>> 8);
 	return crc;
 }

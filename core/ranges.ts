@@ -3,6 +3,8 @@
  * `| 0` lets V8 count in integers.
  */
 
+import { copyShort, SHORT_BYTES_MAX } from "./short-copy";
+
 const LOOP_BYTES_MAX = 64;
 
 export function check(bytes: Uint8Array, offset: number, length: number): void {
@@ -26,11 +28,8 @@ export function copy(
 	const to = targetOffset | 0;
 	const from = sourceOffset | 0;
 	const count = length | 0;
-	// On V8 a short loop is faster than a new view, or than to ask whether the arrays share a buffer.
-	if (count > LOOP_BYTES_MAX) target.set(source.subarray(from, from + count), to);
-	else if (target.byteOffset + to < source.byteOffset + from)
-		for (let i = 0; i < count; i++) target[to + i] = source[from + i];
-	else for (let i = count - 1; i >= 0; i--) target[to + i] = source[from + i];
+	if (count > SHORT_BYTES_MAX) target.set(source.subarray(from, from + count), to);
+	else if (count > 0) copyShort(target, to, source, from, count);
 }
 
 /**

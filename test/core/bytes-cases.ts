@@ -183,6 +183,14 @@ function copies(): void {
 	const shared = counting(16);
 	copy(new Uint8Array(shared.buffer, 2, 10), 0, new Uint8Array(shared.buffer, 0, 10), 0, 10);
 	equal(hexOf(shared, 0, 16), "000100010203040506070809" + "0c0d0e0f", "copy between two views of one buffer");
+	for (let length = 0; length <= 36; length++) {
+		for (let to = 0; to <= 10; to++) {
+			const [found, expected] = [counting(48), counting(48)];
+			copy(found, to, new Uint8Array(found.buffer, 5), 0, length);
+			expected.copyWithin(to, 5, 5 + length);
+			equal(hexOf(found, 0, 48), hexOf(expected, 0, 48), `copy of ${length} bytes from 5 to ${to}`);
+		}
+	}
 	const target = new Uint8Array(100);
 	copy(target, 50, counting(50), 0, 50);
 	equal(hexOf(target, 48, 54), "000000010203", "copy of a long range");
