@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 /** The `balsa` command. */
-import { pathToFileURL } from "node:url";
-import { commandBundle } from "./bundle.mjs";
+import { loadCommand } from "./bundle.mjs";
 
 const EXIT_REFUSED = 1;
 const EXIT_UNKNOWN = 3;
@@ -15,7 +14,7 @@ process.stdout.on("error", (error) => {
 });
 
 try {
-	const { main } = await import(pathToFileURL(await commandBundle()).href);
+	const { main } = await loadCommand();
 	process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
 	if (error?.code !== "ERR_MODULE_NOT_FOUND" || !error.message.includes("'esbuild'")) throw error;

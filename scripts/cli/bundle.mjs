@@ -1,23 +1,56 @@
 /**
- * The `balsa` command as one file, `build/balsa/command.mjs`. Compiling its TypeScript takes six times as long as most
+ * The `balsa` command as one file, `build/balsa/command.cjs`. Compiling its TypeScript takes six times as long as most
  * commands run, so this happens only after a source has changed. The gateway has a file of its own, because reading its
  * libraries takes longer than most commands, too.
+ *
+ * The files are CommonJS, because Node.js 20 takes V8's bytecode from a cache only for scripts.
  */
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { createRequire } from "node:module";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const require = createRequire(import.meta.url);
+// An import would also load every part of these modules that Node.js otherwise loads on demand.
+const { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } = require("node:fs");
+const { join } = require("node:path");
+const { Script } = require("node:vm");
+
+const ROOT = join(import.meta.dirname, "../../");
 const FOLDER = join(ROOT, "build", "balsa");
-const BUNDLE = join(FOLDER, "command.mjs");
-const GATEWAY = "gateway.mjs";
+const BUNDLE = join(FOLDER, "command.cjs");
+const GATEWAY = "gateway.cjs";
+/** The bundle's last line, and then its bytecode. That line has a hash of the bundle: V8 compares only the length. */
+const CACHE = join(FOLDER, "command.cache");
 /** The bundle's sources, from the repository's root, each with the result of `stampOf` when the bundle was made. */
 const SOURCES = join(FOLDER, "sources.json");
 
-/** @returns the path of an up-to-date bundle. An installed package has only the bundle, without sources */
-export async function commandBundle() {
+/** @returns the exports of main.ts, from an up-to-date bundle. An installed package has only the bundle, without sources */
+export async function loadCommand() {
 	if (existsSync(join(ROOT, "core")) && !isCurrent()) await make();
-	return BUNDLE;
+	const text = readFileSync(BUNDLE, "utf8");
+	return run(compile(text, existsSync(CACHE) ? readFileSync(CACHE) : undefined));
+}
+
+/** @param cache as CACHE has it. That of another bundle, or of another version of V8, has no effect */
+export function compile(text, cache) {
+	const name = lastLineOf(text);
+	const cachedData = cache?.toString("utf8", 0, name.length) === name ? cache.subarray(name.length) : undefined;
+	return new Script(`(function (module, require, __dirname) {${text}\n})`, { filename: BUNDLE, cachedData });
+}
+
+function lastLineOf(text) {
+	return text.slice(text.lastIndexOf("\n"));
+}
+
+function run(script) {
+	const module = {};
+	script.runInThisContext()(module, createRequire(BUNDLE), FOLDER);
+	return module.exports;
+}
+
+function cacheOf(text) {
+	const script = compile(text);
+	// V8 compiles a function at its first call, and each start calls those that define the subcommands.
+	run(script).program().helpInformation();
+	return Buffer.concat([Buffer.from(lastLineOf(text)), script.createCachedData()]);
 }
 
 function isCurrent() {
@@ -51,15 +84,18 @@ async function make() {
 		entryPoints: { command: join(ROOT, "scripts/cli/main.ts"), gateway: join(ROOT, "scripts/gateway/gateway.ts") },
 		absWorkingDir: ROOT,
 		outdir: FOLDER,
-		outExtension: { ".js": ".mjs" },
+		outExtension: { ".js": ".cjs" },
 		...FOR_NODE,
+		format: "cjs",
+		supported: { "dynamic-import": false },
+		// What the sources had as ES modules.
+		banner: { js: '"use strict"; const __url = require("node:url").pathToFileURL(__dirname + "/").href;' },
+		define: { "import.meta.dirname": "__dirname", "import.meta.url": "__url" },
 		write: false,
 		metafile: true,
 		// Node.js reads the whole file at each start.
 		minifyWhitespace: true,
 		lineLimit: 200,
-		// Libraries in CommonJS call require.
-		banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
 		logLevel: "silent",
 		plugins: [apart, beside(FOLDER)],
 	});
@@ -69,11 +105,14 @@ async function make() {
 		...Object.keys(metafile.inputs).filter((path) => !path.includes("node_modules/")),
 	];
 	const stamps = Object.fromEntries(sources.map((path) => [path, stampOf(path)]));
-	mkdirSync(dirname(BUNDLE), { recursive: true });
+	const files = new Map(outputFiles.map(({ hash, path, text }) => [path, `${text}// ${hash}`]));
+	files.set(CACHE, cacheOf(files.get(BUNDLE)));
 	// The sources are written last: a bundle without them is built again.
-	for (const { path, text } of [...outputFiles, { path: SOURCES, text: JSON.stringify(stamps) }]) {
+	files.set(SOURCES, JSON.stringify(stamps));
+	mkdirSync(FOLDER, { recursive: true });
+	for (const [path, content] of files) {
 		// Two commands may write the same bundle at once, and neither may read half of it.
-		writeFileSync(`${path}.${process.pid}`, text);
+		writeFileSync(`${path}.${process.pid}`, content);
 		renameSync(`${path}.${process.pid}`, path);
 	}
 }

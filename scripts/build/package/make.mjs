@@ -9,7 +9,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { commandBundle } from "../../cli/bundle.mjs";
+import { loadCommand } from "../../cli/bundle.mjs";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const FOLDER = join(ROOT, "build", "package");
@@ -40,6 +40,6 @@ for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).fi
 	const text = readFileSync(path, "utf8");
 	writeFileSync(path, text.replace(/(\b(?:from|import)\s*\(?\s*"\.[^"]*)"/g, '$1.js"'));
 }
-await commandBundle();
+await loadCommand();
 await import("../site.mjs");
 pack(resolve(process.argv[2] ?? join(ROOT, "build")));

@@ -1,16 +1,35 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Script } from "node:vm";
 import { balsa } from "./processes";
 
 const FOLDER = join(import.meta.dirname, "../../../build/balsa");
+const BUNDLER = "../../../scripts/cli/bundle.mjs";
 
 describe("the balsa command in one file", () => {
-	it("looks for the local cluster in the folder of its sources, not beside the bundle", async () => {
+	let text: string;
+
+	before(async () => {
 		assert.equal((await balsa(["--help"])).code, 0);
-		const text = readFileSync(join(FOLDER, "command.mjs"), "utf8");
-		const places = [...text.matchAll(/import\.meta\.dirname\}([^`]*)/g)].map(([, path]) => join(FOLDER, path));
+		text = readFileSync(join(FOLDER, "command.cjs"), "utf8");
+	});
+
+	it("looks for the local cluster in the folder of its sources, not beside the bundle", () => {
+		const places = [...text.matchAll(/\$\{__dirname\}([^`]*)/g)].map(([, path]) => join(FOLDER, path));
 		assert.ok(places.includes(join(import.meta.dirname, "../../../scripts/build/firmware")));
-		assert.doesNotMatch(text, /import\.meta\.dirname[^}]/);
+		assert.doesNotMatch(text, /import[._]meta/);
+	});
+
+	it("runs in strict mode, as its sources do", () => {
+		assert.ok(text.startsWith('"use strict";'));
+	});
+
+	it("does not take the bytecode of another bundle of the same length", async () => {
+		const { compile } = (await import(BUNDLER)) as { compile(text: string, cache: Buffer): Script };
+		const cache = readFileSync(join(FOLDER, "command.cache"));
+		// V8 gives its verdict only on bytecode that it was offered.
+		assert.notEqual(compile(text, cache).cachedDataRejected, undefined);
+		assert.equal(compile(`${text.slice(0, -1)}!`, cache).cachedDataRejected, undefined);
 	});
 });
