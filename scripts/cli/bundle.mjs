@@ -21,6 +21,13 @@ const GATEWAY = "gateway.cjs";
 const CACHE = join(FOLDER, "command.cache");
 /** The bundle's sources, from the repository's root, each with the result of `stampOf` when the bundle was made. */
 const SOURCES = join(FOLDER, "sources.json");
+/** What else decides the bundle. Each start looks at each file, so the lock file stands for all libraries. */
+const MAKERS = [
+	"package-lock.json",
+	"scripts/build/beside.mjs",
+	"scripts/build/for-node.mjs",
+	"scripts/cli/bundle.mjs",
+];
 
 /** @returns the exports of main.ts, from an up-to-date bundle. An installed package has only the bundle, without sources */
 export async function loadCommand() {
@@ -99,11 +106,7 @@ async function make() {
 		logLevel: "silent",
 		plugins: [apart, beside(FOLDER)],
 	});
-	// Each start looks at each of these files, so one stands for all libraries.
-	const sources = [
-		"package-lock.json",
-		...Object.keys(metafile.inputs).filter((path) => !path.includes("node_modules/")),
-	];
+	const sources = [...MAKERS, ...Object.keys(metafile.inputs).filter((path) => !path.includes("node_modules/"))];
 	const stamps = Object.fromEntries(sources.map((path) => [path, stampOf(path)]));
 	const files = new Map(outputFiles.map(({ hash, path, text }) => [path, `${text}// ${hash}`]));
 	files.set(CACHE, cacheOf(files.get(BUNDLE)));

@@ -16,7 +16,10 @@ describe("the balsa command in one file", () => {
 	});
 
 	it("looks for the local cluster in the folder of its sources, not beside the bundle", () => {
-		const places = [...text.matchAll(/\$\{__dirname\}([^`]*)/g)].map(([, path]) => join(FOLDER, path));
+		// The bundler breaks long lines, also within a string.
+		const places = [...text.replaceAll("\\\n", "").matchAll(/__dirname\}([^`]*)/g)].map(([, path]) =>
+			join(FOLDER, path),
+		);
 		assert.ok(places.includes(join(import.meta.dirname, "../../../scripts/build/firmware")));
 		assert.doesNotMatch(text, /import[._]meta/);
 	});
