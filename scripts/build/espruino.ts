@@ -13,7 +13,9 @@ const ENTRY = 'import { connect } from "./balsa"; EXPORTS.connect = connect;';
 const REPLACEMENTS: Plugin = {
 	name: "replacements",
 	setup: ({ onResolve }) =>
-		onResolve({ filter: /\/(assert|crc32c|short-copy)$/ }, ({ path }) => ({ path: join(FOLDER, `${basename(path)}.ts`) })),
+		onResolve({ filter: /\/(assert|crc32c|short-copy)$/ }, ({ path }) => ({
+			path: join(FOLDER, `${basename(path)}.ts`),
+		})),
 };
 
 /** Espruino knows a function only after its declaration has run. */

@@ -1,7 +1,9 @@
 /** `npm start`: builds the firmware, boots five boards, waits for their leader, and shows what they do until Ctrl-C. */
-import { relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { createLogUpdate } from "log-update";
 import { buildFirmware, buildProgress } from "../build/board-firmware";
+import { ROOT } from "../build/firmware/paths";
+import { must } from "../build/firmware/process";
 import { npmCommand } from "../cli/npm-command";
 import { checkTools } from "./board-process";
 import type { Cluster } from "./cluster";
@@ -66,6 +68,8 @@ async function start(): Promise<void> {
 	const unusable = new UnusableFlash();
 	say("Building the firmware of the boards …");
 	const firmware = await buildFirmware(buildProgress, ensureKey(folder, key) !== undefined);
+	// The first run of `balsa` makes its bundle, which takes a second.
+	await must(process.execPath, [join(ROOT, "scripts/cli/balsa.mjs"), "--help"]);
 	say("Booting five boards …");
 	cluster = await startLocalCluster(firmware, {
 		folder,

@@ -1,8 +1,8 @@
 /** The commands of README.md, as a newcomer types them, with the boards of `npm start`. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { ROOT } from "../../scripts/build/firmware/paths";
 import { statePath } from "../../scripts/cluster/state";
 import { membersIn, Program } from "./program";
@@ -20,12 +20,10 @@ function blockWith(text: string): string[] {
 
 describe("README.md", () => {
 	const folder = mkdtempSync(join(tmpdir(), "bs-"));
-	const tools = join(folder, "bin");
 	const programs: Program[] = [];
 
 	function type(line: string): Program {
-		const environment = { BALSA_STATE: statePath(folder), PATH: `${tools}${delimiter}${process.env["PATH"]}` };
-		const program = new Program("bash", ["-c", line], environment);
+		const program = new Program("bash", ["-c", line], { BALSA_STATE: statePath(folder) });
 		programs.push(program);
 		return program;
 	}
@@ -39,10 +37,6 @@ describe("README.md", () => {
 	}
 
 	before(async () => {
-		// The real npx does not pass signals on to the command when a test ends it.
-		mkdirSync(tools);
-		const command = `#!/bin/sh\nshift\nexec "${process.execPath}" "${ROOT}/scripts/cli/balsa.mjs" "$@"\n`;
-		writeFileSync(join(tools, "npx"), command, { mode: 0o755 });
 		const start = new Program(process.execPath, ["--import", "tsx", "scripts/cluster/start.ts", "--folder", folder]);
 		programs.push(start);
 		await start.until(/^Ready after/m);
@@ -78,7 +72,7 @@ describe("README.md", () => {
 	});
 
 	it("has commands that work in their order", async () => {
-		for (const line of blockWith("npx balsa --help")) {
+		for (const line of blockWith("./balsa --help")) {
 			// These run until Ctrl-C.
 			const first = line.includes(" watch ") ? /^watching from revision/m : /^etcd's API at port/m;
 			if (!/ (watch|gateway) /.test(line)) {

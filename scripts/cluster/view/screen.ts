@@ -71,9 +71,9 @@ export function summary(members: readonly MemberView[]): string {
 export function whatToType(leader: number): string[] {
 	return [
 		"Type in another terminal, in this folder:",
-		"  npx balsa put hello world      npx balsa get hello        npx balsa status",
-		`  npx balsa node kill ${leader}          npx balsa node start ${leader}     npx balsa --help`,
-		`  npx balsa net isolate ${leader}        npx balsa net heal`,
+		"  ./balsa put hello world      ./balsa get hello        ./balsa status",
+		`  ./balsa node kill ${leader}          ./balsa node start ${leader}     ./balsa --help`,
+		`  ./balsa net isolate ${leader}        ./balsa net heal`,
 	];
 }
 
