@@ -18,6 +18,12 @@ import { Refusal } from "./refusal";
 /** Errors of file systems that cannot sync a folder. */
 const CANNOT_SYNC: readonly (string | undefined)[] = ["EINVAL", "ENOTSUP"];
 
+/**
+ * Linux may cache a file in pieces as long as the writes that made it, up to 2 MiB. Each later synchronous write of a few
+ * bytes then walks all blocks of its piece. This is also the longest program of a flash file.
+ */
+const WRITE_BYTES_MAX = 64 * 1024;
+
 /** Syncs the names in a folder to the disk: a file without its name is lost. */
 export function syncFolder(path: string): void {
 	const folder = openSync(path, constants.O_RDONLY);
@@ -75,5 +81,6 @@ export function writeWhole(path: string, write: (file: number) => void, mayRepla
 /** Writes `bytes[offset, +length)` to a file at `position`. */
 export function writeAll(file: number, bytes: Uint8Array, offset: number, length: number, position: number): void {
 	let done = 0;
-	while (done < length) done += writeSync(file, bytes, offset + done, length - done, position + done);
+	while (done < length)
+		done += writeSync(file, bytes, offset + done, Math.min(length - done, WRITE_BYTES_MAX), position + done);
 }
