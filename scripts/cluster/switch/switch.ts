@@ -12,8 +12,9 @@
  * A board's own address is its id. On the network it can have another address, as after a router has assigned new ones:
  * the switch then changes the address in the board's frames. Ports of the host always stay with the same board.
  */
-import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
+import type { RemoteInfo, Socket } from "node:dgram";
 import { join } from "node:path";
+import { directSocket } from "../../../platform/node/network";
 import { isOutside, MEMBER_PORT, MEMBERS_MAX, OUTSIDE } from "./addresses";
 import { BoardPort } from "./board-port";
 import {
@@ -239,7 +240,7 @@ export class Switch {
 			if (member.address !== id) renameSender(frame, member.address);
 			this.#route(id, frame);
 		});
-		const loopback = createSocket("udp4");
+		const loopback = directSocket();
 		await new Promise<void>((resolve, reject) => {
 			loopback.once("error", reject);
 			loopback.bind({ address: LOOPBACK, port: 0, exclusive: true }, resolve);
@@ -333,7 +334,7 @@ export class Switch {
 	}
 
 	#openRelay(process: Outside): Socket {
-		const relay = createSocket("udp4");
+		const relay = directSocket();
 		relay.on("error", () => {});
 		relay.on("message", (payload, sender) => {
 			const member = this.#attachedAt(sender.port);
