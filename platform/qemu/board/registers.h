@@ -10,6 +10,7 @@
 #define CODE_BYTES 0x00400000u
 #define TIMER0 0x40000000u
 #define TIMER1 0x40001000u
+#define DUAL_TIMER 0x40002000u
 #define UART0 0x40004000u
 #define WATCHDOG 0x40008000u
 #define FPGAIO 0x40028000u
@@ -34,6 +35,7 @@
 
 #define TIMER0_INTERRUPT 8
 #define TIMER1_INTERRUPT 9
+#define DUAL_TIMER_INTERRUPT 10
 #define LAN9118_INTERRUPT 13
 #define TICKS_PER_MICROSECOND 25u
 
@@ -49,7 +51,7 @@ static inline void interruptsRestore(uint32_t before) { __asm volatile("msr prim
 /* Internal parts of the board, not for the engine. */
 void consoleInitialize(void);
 void clockInitialize(void);
-/* Waits for an interrupt, at most so long. Interrupts must be masked. */
+/* Waits for an interrupt, at most so long; it may return earlier. Interrupts must be masked. */
 void clockSleep(uint64_t microseconds);
 /* Stops the program for so long, with interrupts masked. */
 void clockStall(uint32_t microseconds);

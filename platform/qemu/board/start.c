@@ -50,14 +50,14 @@ __attribute__((section(".vectors"), used)) void (*const vectors[16 + 32])(void) 
 	[7 ... 10] = 0,
 	[11 ... 12] = unexpectedHandler,
 	[13] = 0,
-	[14 ... 16 + TIMER0_INTERRUPT - 1] = unexpectedHandler,
-	[16 + TIMER0_INTERRUPT] = clockInterrupt,
+	[14 ... 16 + TIMER1_INTERRUPT - 1] = unexpectedHandler,
 #if defined(BALSA_PROFILE)
 	[16 + TIMER1_INTERRUPT] = profileInterrupt,
 #else
 	[16 + TIMER1_INTERRUPT] = unexpectedHandler,
 #endif
-	[16 + TIMER1_INTERRUPT + 1 ... 16 + LAN9118_INTERRUPT - 1] = unexpectedHandler,
+	[16 + DUAL_TIMER_INTERRUPT] = clockInterrupt,
+	[16 + DUAL_TIMER_INTERRUPT + 1 ... 16 + LAN9118_INTERRUPT - 1] = unexpectedHandler,
 	[16 + LAN9118_INTERRUPT] = networkInterrupt,
 	[16 + LAN9118_INTERRUPT + 1 ... 47] = unexpectedHandler,
 };
