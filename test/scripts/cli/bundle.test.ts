@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Script } from "node:vm";
+// @ts-expect-error The module is JavaScript, because it runs without the loader.
+import { compile } from "../../../scripts/cli/bundle.mjs";
 import { balsa } from "./processes";
 
 const FOLDER = join(import.meta.dirname, "../../../build/balsa");
-const BUNDLER = "../../../scripts/cli/bundle.mjs";
 
 describe("the balsa command in one file", () => {
 	let text: string;
@@ -28,8 +28,7 @@ describe("the balsa command in one file", () => {
 		assert.ok(text.startsWith('"use strict";'));
 	});
 
-	it("does not take the bytecode of another bundle of the same length", async () => {
-		const { compile } = (await import(BUNDLER)) as { compile(text: string, cache: Buffer): Script };
+	it("does not take the bytecode of another bundle of the same length", () => {
 		const cache = readFileSync(join(FOLDER, "command.cache"));
 		// V8 gives its verdict only on bytecode that it was offered.
 		assert.notEqual(compile(text, cache).cachedDataRejected, undefined);
