@@ -9,6 +9,7 @@ import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
 import { statusName } from "../../core/journal/status";
 import { PROFILE_M } from "../../core/limits";
+import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
 import { Replica } from "../../core/replica/replica";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
@@ -89,7 +90,7 @@ export class Board implements Actions {
 		(globalThis as Globals).abort = (reason, thrown) => this.onAbort(reason, thrown);
 		const store = new DeviceTextStore();
 		this.settings = new Settings(store);
-		this.crashes = new Crashes(store, resetReason());
+		this.crashes = new Crashes(store, resetReason(), NATIVE_FIRMWARE.state(FIRMWARE_PHASE) === PHASE_ON_TRIAL);
 	}
 
 	get address(): string {

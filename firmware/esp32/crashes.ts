@@ -20,12 +20,15 @@ export class Crashes {
 	readonly count: number;
 	private readonly store: TextStore;
 
-	/** Counts this boot. It writes to the store only around crashes and planned restarts. */
-	constructor(store: TextStore, resetReason: number) {
+	/**
+	 * Counts this boot. It writes to the store only around crashes and planned restarts.
+	 * @param isOnTrial true for the one boot that follows an update, whose restart is no crash
+	 */
+	constructor(store: TextStore, resetReason: number, isOnTrial: boolean) {
 		const before = store.read(KEY);
 		this.store = store;
 		this.reason = RESETS[resetReason] ?? RESETS[0];
-		const isCrash = before !== PLANNED && /software|panic|watchdog|lock-up/.test(this.reason);
+		const isCrash = !isOnTrial && before !== PLANNED && /software|panic|watchdog|lock-up/.test(this.reason);
 		this.count = isCrash ? Number(before) + 1 : 0;
 		this.note(isCrash ? String(this.count) : "");
 	}

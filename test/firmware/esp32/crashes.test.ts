@@ -6,7 +6,8 @@ const [POWER_ON, SOFTWARE, PANIC, TASK_WATCHDOG, BROWN_OUT] = [1, 3, 4, 6, 9];
 function board() {
 	const written: string[] = [];
 	const store = { read: () => written.at(-1) ?? "", write: (_key: string, text: string) => void written.push(text) };
-	return { boot: (reason: number) => new Crashes(store, reason), written };
+	const boot = (reason: number) => new Crashes(store, reason, false);
+	return { boot, bootOnTrial: () => new Crashes(store, SOFTWARE, true), written };
 }
 
 describe("a board that crashes", () => {
@@ -26,6 +27,11 @@ describe("a board that crashes", () => {
 			[SOFTWARE, SOFTWARE, POWER_ON].map((reason) => boot(reason).count),
 			[0, 1, 0],
 		);
+	});
+
+	it("does not pause its good image after several updates that it rejected", () => {
+		const { boot, bootOnTrial } = board();
+		for (let update = 0; update < 5; update++) assert.deepEqual([bootOnTrial().count, boot(SOFTWARE).pauseMs], [0, 0]);
 	});
 
 	it("writes nothing when only its power fails", () => {
