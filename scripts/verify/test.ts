@@ -20,6 +20,7 @@ const { from = all[0], only = all } = npmCommand("test", "Runs every check, and 
 onEnding((signal) => process.exit(endingCode(signal)));
 const names = all.slice(all.indexOf(from)).filter((name) => only.includes(name));
 const { failed, left, passed } = await runSteps(PHASES, names, console.log);
+console.log(`The steps took ${(process.uptime() / 60).toFixed(1)} minutes.`);
 if (left.size > 0) console.log(`To run what has not passed yet: npm test -- --only ${[...left].join(" ")}`);
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;
