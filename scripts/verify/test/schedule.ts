@@ -64,11 +64,11 @@ export async function runSteps(
 	say: (line: string) => void,
 ): Promise<Totals> {
 	const totals: Totals = { passed: 0, failed: 0, left: new Set(names) };
-	const runEach = async (steps: readonly Step[], isInBackground: boolean) => {
+	const runEach = async (steps: readonly Step[], isInBackground: () => boolean) => {
 		for (const { command, isRepeated, name, title } of steps) {
 			if (totals.failed > 0 || !totals.left.has(name)) continue;
 			const startMs = performance.now();
-			const { code, output } = await run(command, isInBackground);
+			const { code, output } = await run(command, isInBackground());
 			const { failed, passed } = count(isRepeated ? "" : output);
 			totals.passed += passed;
 			totals.failed += code === 0 ? failed : Math.max(failed, 1);
@@ -78,7 +78,11 @@ export async function runSteps(
 			else say(`${output}\n"${command.join(" ")}" ended with ${code}`);
 		}
 	};
-	for (const { background = [], steps } of phases)
-		await Promise.all([runEach(steps, false), runEach(background, true)]);
+	for (const { background = [], steps } of phases) {
+		// Once there is nothing to disturb, a step need not give way to other programs of the machine.
+		let hasForeground = steps.some(({ name }) => totals.left.has(name));
+		const foreground = runEach(steps, () => false).then(() => (hasForeground = false));
+		await Promise.all([foreground, runEach(background, () => hasForeground)]);
+	}
 	return totals;
 }

@@ -15,6 +15,10 @@ describe("the steps of npm test", () => {
 		assert.deepEqual(totals, { passed: 5, failed: 0, left: new Set() });
 	});
 
+	it("give way only to other steps", async () => {
+		assert.deepEqual((await runSteps(phases, ["idle"], () => {})).left, new Set(["idle"]));
+	});
+
 	it("stop after a failure, print its output, and name what is left", async () => {
 		const lines: string[] = [];
 		const totals = await runSteps(phases, ["one", "bad", "two"], (line) => lines.push(line));
