@@ -59,6 +59,19 @@ export interface Limits {
 	readonly replyBytes: number;
 	/** A session is protected from eviction for so many applied entries after its last use. */
 	readonly sessionProtection: number;
+
+	/**
+	 * Only in a cluster whose members may keep their keys on flash: the most keys in the ranges of one command, and the most
+	 * keys of one lease. A command is applied in one turn, and flash is slow. Such a cluster also hashes its keys as a sum,
+	 * which needs no pass over them.
+	 */
+	readonly commandKeys?: number;
+	/**
+	 * Only for a node that keeps its keys on flash, in an LSM tree (core/lsm): the tree's sectors, and the bytes of its
+	 * memtable. Members of one cluster may differ in both.
+	 */
+	readonly treeSectors?: number;
+	readonly memtableBytes?: number;
 }
 
 /** For half of the memory that Moddable gives an ESP32 by default. */
@@ -150,6 +163,44 @@ export const PROFILE_L: Limits = Object.freeze({
 });
 
 /**
+ * For the memory of profile M and a partition of 2 MiB: the keys are on flash. Run it with `LsmReplica`
+ * (core/replica/lsm/replica.ts).
+ */
+export const PROFILE_F: Limits = Object.freeze({
+	members: 7,
+	commandBytes: 1024,
+	logBytes: 7 * 1024,
+	logEntries: 256,
+	logReserveBytes: 1024,
+	logReserveEntries: 16,
+	termRuns: 64,
+	appendsInFlight: 4,
+	proposals: 64,
+	reads: 12,
+	watches: 16,
+	snapshotEvery: 1024,
+	snapshotChunkBytes: 1024,
+	keys: 10_000,
+	keyBytes: 64,
+	valueBytes: 256,
+	// A sixteenth is the reserve (core/store/capacity.ts). The rest holds 384 KiB of keys and values.
+	liveBytes: 419_431,
+	historyEvents: 64,
+	historyBytes: 4 * 1024,
+	leases: 16,
+	operations: 16,
+	sessions: 24,
+	replyBytes: 32,
+	sessionProtection: 128,
+	commandKeys: 256,
+	treeSectors: 478,
+	memtableBytes: 3456,
+});
+
+/** Bytes of the partition of a node of profile F. */
+export const PROFILE_F_PARTITION_BYTES = 2 * 1024 * 1024;
+
+/**
  * Computes a fingerprint of the limits that decide the outcome of a command or whether an entry is accepted. Members
  * that differ in one of them would reach different states from one log, so they ignore each other.
  * @returns an unsigned 32-bit number, never 0
@@ -169,6 +220,7 @@ export function limitsFingerprint(limits: Limits): number {
 		limits.leases,
 		limits.operations,
 	];
+	if (limits.commandKeys !== undefined) deciding.push(limits.commandKeys);
 	const row = new DataView(new ArrayBuffer(deciding.length * 4));
 	for (let at = 0; at < deciding.length; at++) row.setUint32(at * 4, deciding[at]);
 	return crc32c(0, new Uint8Array(row.buffer), 0, row.byteLength) || 1;
@@ -197,5 +249,6 @@ export function checkLimits(limits: Limits): void {
 	assert(limits.snapshotEvery >= limits.logEntries, "snapshots closer together than the RAM log");
 	assert(limits.keyBytes + limits.valueBytes + 64 <= limits.commandBytes, "the largest put does not fit a command");
 	assert(limits.keyBytes <= 255 && limits.valueBytes <= 65535 && limits.keys <= 65535, "a size field would wrap");
+	assert(limits.treeSectors === undefined || limits.commandKeys !== undefined, "keys on flash need `commandKeys`");
 	assert(limits.sessions <= 255, "too many sessions for their index");
 }

@@ -16,8 +16,12 @@ import { ConsoleTrace } from "./events";
 /** UDP port of every board. The switch maps it to a port of the host. */
 const PORT = 7000;
 
-/** Recovers the node from the board's flash, and says on the console what it found. @param machine null for the store */
-export function bootNode(machine: StateMachine | null): Replica {
+/**
+ * Recovers the node from the board's flash, and says on the console what it found.
+ * @param machine null for the store
+ * @param kind the class that runs these limits
+ */
+export function bootNode(machine: StateMachine | null, kind = Replica, limits = PROFILE_M): Replica {
 	const trace = new ConsoleTrace(print);
 	const ports = {
 		network: new BoardNetwork(PORT),
@@ -30,7 +34,7 @@ export function bootNode(machine: StateMachine | null): Replica {
 		firmware: NATIVE_FIRMWARE,
 		id: address() % 0x100,
 	};
-	const replica = new Replica(ports, PROFILE_M, machine);
+	const replica = new kind(ports, limits, machine);
 	const { journalStatus, member } = replica;
 	if (member === null) print(`journal: ${statusName(journalStatus)}; this board answers its status only`);
 	else {

@@ -3,6 +3,7 @@ import type { Limits } from "../core/limits";
 import type { Clock } from "../core/ports";
 import { BUILD, type Build } from "../core/raft/data/levels";
 import type { Replica } from "../core/replica/replica";
+import type { TreeLimits } from "./engines";
 import type { Oddity } from "./faults/names";
 import type { SimulatedNetwork } from "./network";
 import type { SimulatedFlash } from "./simulated-flash";
@@ -111,6 +112,8 @@ export class SimulatedNode {
 	boots = 0;
 	/** Limits of the node's firmware, if they differ from those of the others. */
 	limits: Limits | null = null;
+	/** The node's LSM tree; null if it keeps its keys in an arena. */
+	readonly tree: TreeLimits | null;
 	/** How the node's format differs from that of the others; "" when it may take part (faults/odd-boards.ts). */
 	oddity: Oddity | "" = "";
 	/** The levels that the node's firmware speaks. */
@@ -142,8 +145,16 @@ export class SimulatedNode {
 	/** The message of the assertion that stopped the node, if any. */
 	failure = "";
 
-	constructor(id: number, address: number, network: SimulatedNetwork, time: WorldTime, flash: SimulatedFlash) {
+	constructor(
+		id: number,
+		address: number,
+		network: SimulatedNetwork,
+		time: WorldTime,
+		flash: SimulatedFlash,
+		tree: TreeLimits | null = null,
+	) {
 		this.id = id;
+		this.tree = tree;
 		this.home = address;
 		this.network = network;
 		this.flash = flash;
@@ -157,6 +168,12 @@ export class SimulatedNode {
 
 	set address(address: number) {
 		this.network.address = address;
+	}
+
+	/** @returns the limits of the node's firmware in a cluster with the given ones */
+	limitsIn(cluster: Limits): Limits {
+		const limits = this.limits ?? cluster;
+		return this.tree === null ? limits : { ...limits, ...this.tree };
 	}
 
 	/** A fault impairs the node until then. */

@@ -10,6 +10,7 @@ import { STORAGE_RESERVE_BYTES } from "../core/raft/data/proposals";
 
 import { pairBytes } from "../core/store/capacity";
 import { configurationBytesMax } from "../core/wire/configuration";
+import { COMMAND_KEYS, drawTree, type TreeLimits } from "./engines";
 import { FAULTS, type FaultChoice, type FaultName, FORGETTING_FAULTS, SPECIAL_FAULTS } from "./faults/names";
 import type { Strike } from "./faults/palette";
 import { CALM, type NetworkFaults } from "./links";
@@ -58,6 +59,8 @@ export interface Options extends ServiceOptions {
 	readonly start: Start;
 	/** Faults that a person has added. */
 	readonly strikes?: readonly Strike[];
+	/** As in `WorldOptions`. */
+	readonly treeOf?: (id: number) => TreeLimits | null;
 }
 
 /** Options that the user may set; all others are still drawn from the seed. */
@@ -69,6 +72,8 @@ export interface Overrides extends FaultChoice {
 	readonly changesMembers?: boolean;
 	/** Whether the cluster has a key, so that all its frames are sealed. */
 	readonly sealed?: boolean;
+	/** Whether some members keep their keys on flash. */
+	readonly engines?: boolean;
 	readonly strikes?: readonly Strike[];
 }
 
@@ -119,12 +124,15 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 		...services,
 		...(overrides.strikes === undefined ? {} : { strikes: overrides.strikes }),
 		seed,
-		limits,
+		limits: overrides.engines ? { ...limits, commandKeys: COMMAND_KEYS } : limits,
+		...(overrides.engines ? { treeOf: (id: number) => drawTree(seed, id, limits, sectorBytes) } : {}),
 		// "change among the dead" needs members that change. "wiped flash" is left out where members change, because
 		// there boards are wiped as their next incarnation, and with witnesses, because the board may be the only one
 		// that stores committed entries.
 		faults: withWear(seed, forgets ? withForgetting(faults) : faults, overrides).filter((name) => {
 			if (overrides.without?.includes(name)) return false;
+			// The bit is flipped in an arena, and the checks undo it there. A tree has no place for that.
+			if (name === "flipped bit" && overrides.engines) return false;
 			if (name === "change among the dead") return changesMembers;
 			if (FORGETTING_FAULTS.includes(name)) return isSteady;
 			return mayJump(services, overrides, name) && !((changesMembers || witnesses > 0) && name === "wiped flash");

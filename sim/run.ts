@@ -113,8 +113,8 @@ export class Run implements Watcher {
 		this.world.clockStartMs = start.clockMs;
 		for (const node of this.world.nodes) {
 			if (node.joins) continue;
-			if (start.index > 0) age(node.flash, limits, this.world.configuration(), start);
-			if (start.hardStateWrites > 0) wear(node.flash, limits, start.hardStateWrites + node.id);
+			if (start.index > 0) age(node.flash, node.limitsIn(limits), this.world.configuration(), start);
+			if (start.hardStateWrites > 0) wear(node.flash, node.limitsIn(limits), start.hardStateWrites + node.id);
 		}
 		this.invariants = new Invariants(this.world, start.index);
 		this.world.watcher = this;

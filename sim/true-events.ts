@@ -2,6 +2,7 @@
  * Every change of a key that truly happened, by revision. The first node that reaches a revision shows it: which live
  * keys have it, and which keys are gone. This does not look at the node's history, which watches are served from.
  */
+import { NO_LEASE } from "../core/store/leases";
 import type { Store } from "../core/store/store";
 import { turnedBack } from "./faults/memory-strikes";
 import { hexOf } from "./history/history";
@@ -36,16 +37,21 @@ export class TrueEvents {
 		};
 	}
 
-	private learn({ keys, revision }: Store): void {
+	/** Compares the keys of a store with those after the revision before. */
+	private learn({ everyKey, keys, revision, view }: Store): void {
+		const { found } = view;
+		const gone = new Set(this.live.keys());
+		const changes: [string, string | null][] = [];
 		this.revision = revision;
-		for (let place = 0; place < keys.size; place++) {
-			const slot = keys.sorted[place];
-			if (keys.modRevisions[slot] !== revision) continue;
-			const key = hexOf(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
-			const before = this.live.get(key) ?? null;
-			const isLive = keys.versions[slot] > 0;
-			const value = isLive ? turnedBack(hexOf(keys.bytes, keys.valueOffset(slot), keys.valueLength(slot))) : null;
-			this.events.push({ revision, key, value, before });
+		for (view.seek(everyKey, 0, NO_LEASE); view.next(); ) {
+			const key = hexOf(keys.bytes, found.keyOffset, found.keyLength);
+			gone.delete(key);
+			if (found.modRevision === revision)
+				changes.push([key, turnedBack(hexOf(keys.bytes, found.valueOffset, found.valueLength))]);
+		}
+		for (const key of gone) changes.push([key, null]);
+		for (const [key, value] of changes.sort(([one], [other]) => (one < other ? -1 : 1))) {
+			this.events.push({ revision, key, value, before: this.live.get(key) ?? null });
 			if (value === null) this.live.delete(key);
 			else this.live.set(key, value);
 		}

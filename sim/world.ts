@@ -10,10 +10,12 @@ import type { Entropy, Gauges, Trace } from "../core/ports";
 import { speaks } from "../core/raft/data/levels";
 import { LEADER } from "../core/raft/data/role";
 import { formatNode, joiningConfiguration } from "../core/replica/format";
+import { LsmReplica } from "../core/replica/lsm/replica";
 import type { NodePorts } from "../core/replica/node-ports";
-import { Replica } from "../core/replica/replica";
+import { LsmStore } from "../core/store/lsm/store";
 import { Store } from "../core/store/store";
 import { SECOND_BUILD, SECOND_LEVEL, teachSecondLevel } from "./builds";
+import { treeFlashBytes } from "./engines";
 import { EventQueue } from "./events";
 import { Links, type MessageFault } from "./links";
 import { type Datagram, SimulatedNetwork } from "./network";
@@ -96,12 +98,13 @@ export class World {
 	}
 
 	private board(): SimulatedNode {
-		const { flashBytes, sectorBytes } = this.options;
+		const { flashBytes, limits, sectorBytes = SECTOR_BYTES, treeOf } = this.options;
 		const id = this.nodes.length + 1;
 		const address = BASE_ADDRESS + id;
 		const network = new SimulatedNetwork(address, PORT, this.transmit);
-		const flash = new SimulatedFlash(flashBytes, sectorBytes ?? SECTOR_BYTES);
-		const node = new SimulatedNode(id, address, network, this, flash);
+		const tree = treeOf?.(id) ?? null;
+		const flash = new SimulatedFlash(flashBytes + treeFlashBytes(limits, tree, sectorBytes), sectorBytes);
+		const node = new SimulatedNode(id, address, network, this, flash, tree);
 		this.nodes.push(node);
 		this.router.add(node);
 		return node;
@@ -139,7 +142,7 @@ export class World {
 		node.flash.powerOn();
 		node.flash.wipe();
 		const secrets = this.options.cipher === undefined ? [] : [SECRET];
-		formatNode(node.flash, node.limits ?? this.options.limits, this.identity(node), configuration, 0, secrets);
+		formatNode(node.flash, node.limitsIn(this.options.limits), this.identity(node), configuration, 0, secrets);
 	}
 
 	/** @returns the configuration that every first node was formatted with */
@@ -183,21 +186,18 @@ export class World {
 
 	/** Continues `boot`, if a cut during recovery was planned after the power came. */
 	bootOn(node: SimulatedNode): void {
+		const { limits } = this.options;
 		node.boots++;
 		node.hasTurned = false;
 		node.resumeMs = this.nowMs;
 		node.clock.start(this.clockStartMs);
 		try {
-			node.replica = new Replica(
-				this.portsOf(node),
-				node.limits ?? this.options.limits,
-				this.options.machine?.(),
-				node.build,
-			);
+			node.replica = new LsmReplica(this.portsOf(node), node.limitsIn(limits), this.options.machine?.(), node.build);
 			if (node.build === SECOND_BUILD) teachSecondLevel(node.replica);
 			const machine = node.replica.member?.machine;
-			// Every second node writes its snapshots in pieces.
-			if (machine instanceof Store && node.id % 2 === 1) writeInPieces(machine, () => this.flips === 0);
+			// Every second node with an arena writes its snapshots in pieces.
+			if (machine instanceof Store && !(machine instanceof LsmStore) && node.id % 2 === 1)
+				writeInPieces(machine, () => this.flips === 0);
 		} catch (error) {
 			if (node.flash.isOff || this.hasStopped(node, error)) return this.crash(node);
 			this.fail(node, error);

@@ -50,6 +50,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/reasons",
 	],
 	"core/journal/": ["core/assert", "core/bytes", "core/entry", "core/limits", "core/ports"],
+	"core/lsm/": ["core/assert", "core/bytes", "core/limits", "core/ports"],
 	"core/store/": [
 		"core/assert",
 		"core/byte-string",
@@ -57,6 +58,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/command",
 		"core/entry",
 		"core/limits",
+		"core/lsm/",
 		"core/program",
 		"core/reasons",
 		"core/reply",

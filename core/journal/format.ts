@@ -32,7 +32,7 @@ export class Formatter {
 		assert(identity.incarnation >= 1 && identity.incarnation <= 65535, "an incarnation is 1 to 65535");
 		this.identity = identity;
 		this.limits = limits;
-		this.layout = new Layout(flash, snapshotSectors);
+		this.layout = new Layout(flash, snapshotSectors, limits.treeSectors);
 		this.medium = new Medium(flash, recordBytesMax(limits, flash.sectorSize));
 		this.medium.seed = identitySeed(identity);
 		this.snapshots = new SnapshotSlots(this.medium, this.layout);
@@ -89,6 +89,7 @@ export class Formatter {
 		superblock.id = identity.id;
 		superblock.incarnation = identity.incarnation;
 		superblock.snapshotSectors = layout.snapshotSectors;
+		superblock.treeSectors = layout.snapshots - layout.tree;
 		superblock.size = medium.flash.size;
 		superblock.sectorSize = medium.sectorSize;
 		superblock.isWitness = isWitness;

@@ -1,7 +1,9 @@
 /**
  * The places of the journal's parts in the partition, as pure functions of its geometry and the limits.
  *
- *   | superblock ×2 | hard state A ×2 | hard state B ×2 | log … | snapshot 0 | snapshot 1 | spare ×2 |
+ *   | superblock ×2 | hard state A ×2 | hard state B ×2 | log … | LSM tree | snapshot 0 | snapshot 1 | spare ×2 |
+ *
+ * Only a node with its keys on flash has the tree (core/lsm). The journal leaves its sectors alone.
  *
  * Each program unit is programmed only once between two erases, because flash with ECC or encryption forbids more. So
  * no status bit is cleared later.
@@ -48,7 +50,9 @@ export function snapshotBytesMax(limits: Limits): number {
 	// A session takes 74 bytes at most. The rest is for the replies in windows, 58 bytes each.
 	const sessions = limits.sessions * 120;
 	const history = limits.historyBytes + limits.historyEvents * 10;
-	return 2048 + limits.keys * 40 + limits.liveBytes + sessions + limits.leases * 16 + history;
+	// In place of the keys, a node with a tree has their manifest, and nothing else makes up for long numbers of events.
+	const keys = limits.treeSectors === undefined ? limits.keys * 40 + limits.liveBytes : limits.historyEvents * 32;
+	return 2048 + keys + sessions + limits.leases * 16 + history;
 }
 
 /**
@@ -84,8 +88,8 @@ export class Layout {
 	/** The log is packed there (packing.ts). The spare sector behind it takes the place of a worn one. */
 	readonly spare: number;
 
-	/** @param snapshotSectors sectors of one slot, from `planLayout` or from the superblock */
-	constructor(flash: Flash, snapshotSectors: number) {
+	/** @param snapshotSectors sectors of one slot, and `treeSectors` of the tree: from the limits, or from the superblock */
+	constructor(flash: Flash, snapshotSectors: number, treeSectors = 0) {
 		this.sectorSize = flash.sectorSize;
 		this.sectors = flash.size / flash.sectorSize;
 		this.hardStateA = HARD_STATES.hardStateA;
@@ -93,8 +97,13 @@ export class Layout {
 		this.log = LOG_SECTOR;
 		this.snapshotSectors = snapshotSectors;
 		this.snapshots = this.sectors - SPARE_SECTORS - 2 * snapshotSectors;
-		this.logSectors = this.snapshots - this.log;
+		this.logSectors = this.snapshots - treeSectors - this.log;
 		this.spare = this.sectors - SPARE_SECTORS;
+	}
+
+	/** The first sector of the LSM tree. It ends where the snapshots begin. */
+	get tree(): number {
+		return this.log + this.logSectors;
 	}
 
 	/** @returns bytes from the start of the flash to the sector of the log with this sequence number */
@@ -122,7 +131,7 @@ export function snapshotSectors(flash: Flash, limits: Limits): number {
 export function planLayout(flash: Flash, limits: Limits): Layout {
 	assert(flash.sectorSize % 64 === 0 && flash.sectorSize <= 65536, "the flash's sector size is out of range");
 	assert(flash.size % flash.sectorSize === 0, "the partition does not hold whole sectors");
-	const layout = new Layout(flash, snapshotSectors(flash, limits));
+	const layout = new Layout(flash, snapshotSectors(flash, limits), limits.treeSectors);
 	assert(layout.isSound(), "the partition is too small for these limits");
 	return layout;
 }

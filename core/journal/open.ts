@@ -56,7 +56,8 @@ export function openJournal(
 	if (expected !== null && !isSame(superblock, expected)) return FOREIGN_IDENTITY;
 	if (superblock.size !== flash.size || superblock.sectorSize !== flash.sectorSize) return GEOMETRY_DIFFERS;
 	if (superblock.snapshotSectors < snapshotSectors(flash, limits)) return GEOMETRY_DIFFERS;
-	const layout = new Layout(flash, superblock.snapshotSectors);
+	if (superblock.treeSectors !== (limits.treeSectors ?? 0)) return GEOMETRY_DIFFERS;
+	const layout = new Layout(flash, superblock.snapshotSectors, superblock.treeSectors);
 	if (!layout.isSound()) return GEOMETRY_DIFFERS;
 	medium.seed = identitySeed(superblock);
 	if (isOldImage(medium)) return OLD_IMAGE;

@@ -26,7 +26,7 @@ export function salvageJournal(flash: Flash, limits: Limits): Journal | number {
 	const found = superblock.load(medium);
 	if (found !== READY) return found;
 	medium.seed = identitySeed(superblock);
-	const layout = new Layout(flash, superblock.snapshotSectors);
+	const layout = new Layout(flash, superblock.snapshotSectors, superblock.treeSectors);
 	// An older hard state will do, or none.
 	const hardState = new HardState(medium, layout);
 	hardState.recover();

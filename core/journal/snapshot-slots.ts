@@ -66,7 +66,7 @@ export class SnapshotSlots {
 	nextSequence = 1;
 
 	/** The slot of the snapshot under way, or NO_SLOT. */
-	private writing = NO_SLOT;
+	writing = NO_SLOT;
 	/** Sectors of that slot, counted from its first, that are erased or already written. */
 	private preparedSectors = 0;
 	/** Bytes of the stream for which `prepare` erases sectors in advance. */

@@ -5,8 +5,8 @@
  * (remains.ts).
  *
  *   0      4       5      6     8            12          16        18           20     24
- *   | magic| format| unit | id  | cluster high | low     | incarn. | slot size  | size | sector size | kind | flags | … | crc |
- *     u32    u8      u8     u16   u32            u32        u16       u16 sectors  u32    u32 (28)      u8     u8          60
+ *   | magic| format| unit | id  | cluster high | low     | incarn. | slot size  | size | sector size | kind | flags | tree | … | crc |
+ *     u32    u8      u8     u16   u32            u32        u16       u16 sectors  u32    u32 (28)      u8     u8      u16        60
  */
 import { crc32c } from "../bytes";
 import { HardState } from "./hard-state";
@@ -40,6 +40,8 @@ export class Superblock implements Identity {
 	incarnation = 0;
 	/** Sectors of one snapshot slot. */
 	snapshotSectors = 0;
+	/** Sectors of the LSM tree; 0 for a node whose keys are in RAM. */
+	treeSectors = 0;
 	/** Bytes of the partition and of a sector when it was formatted. */
 	size = 0;
 	sectorSize = 0;
@@ -130,6 +132,7 @@ export class Superblock implements Identity {
 		this.clusterLow = view.getUint32(12, true);
 		this.incarnation = view.getUint16(16, true);
 		this.snapshotSectors = view.getUint16(18, true);
+		this.treeSectors = view.getUint16(30, true);
 		this.size = view.getUint32(20, true);
 		this.sectorSize = view.getUint32(24, true);
 		return READY;
@@ -171,6 +174,7 @@ export class Superblock implements Identity {
 		view.setUint32(24, this.sectorSize, true);
 		view.setUint8(28, this.isWitness ? WITNESS : KEEPER);
 		view.setUint8(29, this.flags);
+		view.setUint16(30, this.treeSectors, true);
 		view.setUint32(CRC_AT, crc32c(0, bytes, 0, CRC_AT), true);
 		return bytes;
 	}

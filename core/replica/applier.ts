@@ -133,11 +133,11 @@ export class Applier {
 	}
 
 	/** As `apply`, but stops at the marked entry, and at one that must wait for the snapshot that is being written. */
-	private applyCarefully(): boolean {
+	protected applyCarefully(): boolean {
 		this.takeMark();
 		let most = ENTRIES_PER_TURN;
 		if (this.awaitsMark) most = Math.min(this.markIndex - this.raft.appliedIndex, most);
-		if (this.snapshots.writing) most = this.admitted(most);
+		most = this.allowed(most);
 		if (most === 0) return false;
 		this.most = most;
 		this.paused = false;
@@ -147,8 +147,13 @@ export class Applier {
 		return hasApplied;
 	}
 
-	/** @returns how many of the next entries, `most` at most, may be applied although a snapshot is being written */
-	private admitted(most: number): number {
+	/** @returns how many of the next entries, `most` at most, may be applied now */
+	protected allowed(most: number): number {
+		return this.snapshots.writing ? this.admitted(most) : most;
+	}
+
+	/** @returns how many of the next entries, `most` at most, the state machine admits */
+	protected admitted(most: number): number {
 		const { machine } = this;
 		const { appliedIndex, log } = this.raft;
 		const last = Math.min(appliedIndex + most, this.raft.applicableIndex());

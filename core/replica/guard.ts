@@ -22,7 +22,6 @@ import {
 } from "../command";
 import { COMPARISON_INTEGERS, HEADER_INTEGERS, OPERATION_INTEGERS, TRANSACTION_DELETE } from "../program";
 import { FORBIDDEN } from "../reasons";
-import { NONE } from "../store/keys";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import {
@@ -76,13 +75,12 @@ export class Guard {
 	/** Looks for a client, and notes its rights. @returns the offset of its salt in `bytes`, or -1 if there is none */
 	find(user: number): number {
 		const { bytes, key, store } = this;
-		const { keys } = store;
+		const { found } = store.view;
 		key[2] = user >>> 8;
 		key[3] = user;
-		const slot = keys.find(key, 0, key.length);
-		if (slot === NONE || keys.versions[slot] === 0) return -1;
-		const value = keys.valueOffset(slot);
-		const length = keys.valueLength(slot);
+		if (!store.view.get(key, 0, key.length, 0)) return -1;
+		const length = found.valueLength;
+		const value = found.pairOffset + found.pairLength - length;
 		if (length < PREFIX_AT || length < PREFIX_AT + bytes[value + PREFIX_LENGTH_AT]) return -1;
 		this.rights = bytes[value];
 		this.prefixLength = bytes[value + PREFIX_LENGTH_AT];
@@ -247,14 +245,12 @@ export class Guard {
 	/** @returns true if no key of the lease is outside the client's prefix */
 	private ownsLease(id: number): boolean {
 		const { bytes, prefixAt, prefixLength } = this;
-		const { keys, leases } = this.store;
+		const { everyKey, leases, view } = this.store;
 		const lease = leases.find(id);
 		if (prefixLength === 0 || lease === NO_LEASE) return true;
-		for (let i = 0; i < keys.size; i++) {
-			const slot = keys.sorted[i];
-			if (keys.leases[slot] !== lease || keys.versions[slot] === 0) continue;
-			const length = Math.min(keys.keyLength(slot), prefixLength);
-			if (compare(bytes, keys.keyOffset(slot), length, bytes, prefixAt, prefixLength) !== 0) return false;
+		for (view.seek(everyKey, 0, lease); view.next(); ) {
+			const length = Math.min(view.found.keyLength, prefixLength);
+			if (compare(bytes, view.found.keyOffset, length, bytes, prefixAt, prefixLength) !== 0) return false;
 		}
 		return true;
 	}

@@ -6,7 +6,6 @@ import { writeIntegers } from "../bytes";
 import type { Limits } from "../limits";
 import type { Raft } from "../raft/raft";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
-import { NONE } from "../store/keys";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import {
@@ -122,14 +121,14 @@ export class LeaseReads {
 	private writeKeys(call: number, lease: number): number {
 		const { calls, responder } = this.answers;
 		const { strings } = calls;
-		const { keys, view } = this.store;
+		const { range, view } = this.store;
 		const room = this.room(call);
 		let at = 0;
 		this.items = 0;
 		this.isMore = false;
-		for (let i = keys.seek(strings.bytes, strings.offsets[call], strings.firstLengths[call]); i < keys.size; i++) {
-			const slot = keys.sorted[i];
-			if (keys.leases[slot] !== lease || !view.look(slot, NONE, 0)) continue;
+		range.set(strings.bytes, strings.offsets[call], strings.firstLengths[call], 0, 0);
+		range.setOpen();
+		for (view.seek(range, 0, lease); view.next(); ) {
 			const after = view.write(responder.page, at, room, true);
 			this.isMore = after < 0;
 			if (this.isMore) return at;

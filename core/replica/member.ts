@@ -49,6 +49,12 @@ import { Thrift } from "./thrift";
 import { WitnessApplier } from "./witness-applier";
 import { Writer } from "./writer";
 
+export interface Parts {
+	readonly Applier: typeof Applier;
+	readonly Sender: typeof Sender;
+	readonly Snapshots: typeof Snapshots;
+}
+
 export class Member implements Driver {
 	readonly raft: Raft;
 	readonly machine: StateMachine;
@@ -108,7 +114,8 @@ export class Member implements Driver {
 		const slots = slotsFor(limits.members);
 		const { entropy, network, trace } = ports;
 		this.addresses = new Addresses(this.raft, slots, trace);
-		this.sender = new Sender(this.raft, journal, network, frame, this.codec, outgoing, this.addresses);
+		const { parts } = this;
+		this.sender = new parts.Sender(this.raft, journal, network, frame, this.codec, outgoing, this.addresses);
 		this.responder = new Responder(ports.network, frame, this.codec, outgoing, recorder);
 		const { addresses, codec, raft, responder } = this;
 		this.hello = new Hello(
@@ -129,8 +136,8 @@ export class Member implements Driver {
 		this.status = new StatusAnswers(status, this.responder, ports.network);
 		this.requests = new Requests(this.raft, machine, ports, this.responder, limits);
 		this.leaseClock = this.requests.reads.leaseClock;
-		this.snapshots = new Snapshots(this, journal, limits, configuration);
-		const kind = journal.isWitness ? WitnessApplier : Applier;
+		this.snapshots = new parts.Snapshots(this, journal, limits, configuration);
+		const kind = journal.isWitness ? WitnessApplier : parts.Applier;
 		this.applier = new kind(this.raft, journal, machine, this.requests, this.snapshots, inbox);
 		this.hello.states = new States(this.raft, this.applier, this.snapshots, slots);
 		this.repair = new Repair(this.raft, journal, this.sender, this.snapshots, this.codec, limits, outgoing);
@@ -139,6 +146,11 @@ export class Member implements Driver {
 		this.recover();
 		this.thrift = new Thrift(this.raft);
 		this.refreshSlots();
+	}
+
+	/** The classes of the parts that depend on where the keys are (lsm/member.ts). */
+	protected get parts(): Parts {
+		return { Applier, Sender, Snapshots };
 	}
 
 	/** The key-value store. Do not ask a node that has another state machine. */
@@ -306,7 +318,7 @@ export class Member implements Driver {
 	}
 
 	/** Reads a piece of the flash again, and has what has rotted there repaired before anyone needs it. */
-	private scrub(): void {
+	protected scrub(): void {
 		const { hello, journal, raft, repair, snapshots } = this;
 		const isBusy = snapshots.writing || snapshots.opening || repair.dueMs !== Infinity || isReceivingSnapshot(raft);
 		// A state that may be wrong must not get into a snapshot.

@@ -2,7 +2,6 @@
 import type { Limits } from "../limits";
 import type { Raft } from "../raft/raft";
 import { COMPACTED, DONE, KEY_NOT_FOUND } from "../reasons";
-import { Range } from "../store/range";
 import type { Store } from "../store/store";
 import { COUNT_ONLY } from "../store/view";
 import {
@@ -33,12 +32,10 @@ export class Reads extends Queries {
 	override readonly leaseClock: LeaseClock;
 	override readonly watches: Watches;
 	private readonly store: Store;
-	private readonly range: Range;
 
 	constructor(raft: Raft, store: Store, answers: Answers, ports: NodePorts, limits: Limits) {
 		super(raft, store, answers, limits);
 		this.store = store;
-		this.range = new Range(store.keys.bytes);
 		this.leaseReads = new LeaseReads(raft, store, answers, this, ports, limits);
 		this.leaseClock = this.leaseReads.clock;
 		this.watches = new Watches(raft, store, answers, limits);
@@ -120,7 +117,7 @@ export class Reads extends Queries {
 	/** Writes a page of at most `pairs` pairs and `limit` bytes. @returns its bytes */
 	private writeRange(call: number, pairs: number, limit: number): number {
 		const { calls, responder } = this.answers;
-		const { range } = this;
+		const { range } = this.store;
 		const { bytes, firstLengths, offsets, secondLengths } = calls.strings;
 		const from = offsets[call];
 		range.set(bytes, from, firstLengths[call], from + firstLengths[call], secondLengths[call]);

@@ -23,8 +23,8 @@ import { Store } from "../store/store";
 import { ConfigurationCodec } from "../wire/configuration";
 import { firstFingerprint } from "./format";
 import { CONFIGURATION_BYTES_MAX } from "./snapshot-head";
+import { loadSnapshot } from "./snapshot-load";
 import { SnapshotWriter } from "./snapshot-writer";
-import { loadSnapshot } from "./snapshots";
 import { judgeJournal } from "./spoken";
 
 /**
@@ -70,6 +70,7 @@ export class Survivor {
 	readonly first: number;
 
 	constructor(journal: Journal, limits: Limits, machine: StateMachine) {
+		assert(limits.treeSectors === undefined, "a flash with an LSM tree cannot be recovered by force");
 		this.journal = journal;
 		this.machine = machine;
 		this.configuration = new Configuration(limits.members);

@@ -11,7 +11,7 @@ import type { Identity } from "../journal/identity";
 import type { Journal } from "../journal/journal";
 import { openJournal } from "../journal/open";
 import { completeFormat, isOfAnother, noteOldImage } from "../journal/remains";
-import { FOREIGN_IDENTITY, OLD_IMAGE, READY, SUPERBLOCK_DAMAGED } from "../journal/status";
+import { FOREIGN_IDENTITY, OLD_IMAGE, READY, SNAPSHOT_DAMAGED, SUPERBLOCK_DAMAGED } from "../journal/status";
 import { checkLimits, DATAGRAM_BYTES, type Limits } from "../limits";
 import { BUILD, type Build } from "../raft/data/levels";
 import { moveEffects } from "../raft/effects";
@@ -32,7 +32,7 @@ import type { Application, NodePorts } from "./node-ports";
 import { Recorder } from "./recorder";
 import { Responder } from "./responder";
 import { sealedNetwork } from "./sealed-ports";
-import { loadSnapshot } from "./snapshots";
+import { loadSnapshot } from "./snapshot-load";
 import { judgeJournal } from "./spoken";
 import { StatusAnswers } from "./status-answers";
 import { StatusRow } from "./status-row";
@@ -96,12 +96,13 @@ export class Replica {
 		if (journal === SUPERBLOCK_DAMAGED && completeFormat(ports.flash, limits))
 			journal = openJournal(ports.flash, limits, null, judge);
 		if (typeof journal === "number") return this.wait(journal);
+		const state = this.openState(journal, limits);
+		if (state === null) return this.wait(SNAPSHOT_DAMAGED);
 		this.journalStatus = READY;
 		this.responder = null;
 		this.answers = null;
 		this.amnesia = null;
 		const configuration = new Configuration(limits.members);
-		const state = this.machine ?? new Store(limits);
 		const first = loadSnapshot(journal, state, limits, configuration, inbox);
 		checkLogRoom(journal.log.ring.sectors, ports.flash.sectorSize, limits);
 		assert(ports.flash.stallMsMax <= configuration.stallMs, "the flash is slower than the configuration says");
@@ -111,7 +112,7 @@ export class Replica {
 		this.ports = sealed === null ? ports : { ...ports, network: sealed };
 		this.frame.setShared(sharedFingerprint(limits, state), first);
 		this.status = new StatusRow(this.ports, READY, this.frame);
-		this.member = new Member(
+		this.member = new (this.memberClass(state))(
 			this.ports,
 			limits,
 			journal,
@@ -134,6 +135,16 @@ export class Replica {
 		const guard = new Guard(state, this.member.requests.answers);
 		sealed.keys.directory = guard;
 		sealed.judge = guard;
+	}
+
+	/** @returns the state before the first command, for the snapshot to fill; null if its part of the flash is damaged */
+	protected openState(_journal: Journal, limits: Limits): StateMachine | null {
+		assert(limits.treeSectors === undefined, "these limits keep the keys on flash: use LsmReplica");
+		return this.machine ?? new Store(limits);
+	}
+
+	protected memberClass(_state: StateMachine): typeof Member {
+		return Member;
 	}
 
 	/** Answers questions about the status, because the journal did not open. A forgetful node also tries to return. */

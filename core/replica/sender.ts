@@ -43,12 +43,12 @@ export class Sender {
 	messages = 0;
 	readonly withheld: Withheld;
 	private readonly addresses: Addresses;
-	private readonly raft: Raft;
+	protected readonly raft: Raft;
 	private readonly journal: Journal;
 	private readonly network: Network;
 	private readonly frame: Frame;
 	private readonly codec: Codec;
-	private readonly buffer: Uint8Array;
+	protected readonly buffer: Uint8Array;
 
 	/** @param buffer has DATAGRAM_BYTES, and the node's other senders use it too */
 	constructor(
@@ -197,7 +197,12 @@ export class Sender {
 			copy(this.buffer, at, this.buffer, WITHHELD_OFFSET + outbox.fields[row + SNAPSHOT_OFFSET], length);
 			return at + length;
 		}
-		const read = this.journal.readSnapshot(outbox.fields[row + SNAPSHOT_OFFSET], this.buffer, at, length);
-		return read === length ? at + length : NO_ROOM;
+		return this.readChunk(slot, at, length) ? at + length : NO_ROOM;
+	}
+
+	/** Reads the chunk that a message of the outbox names to `buffer[at, +length)`. @returns false if it cannot */
+	protected readChunk(slot: number, at: number, length: number): boolean {
+		const offset = this.raft.outbox.fields[slot * COLUMNS_MAX + SNAPSHOT_OFFSET];
+		return this.journal.readSnapshot(offset, this.buffer, at, length) === length;
 	}
 }

@@ -21,12 +21,11 @@ import { ConfigurationCodec } from "../wire/configuration";
 import type { Applier } from "./applier";
 import type { Sender } from "./sender";
 import { CONFIGURATION_BYTES_MAX, isStateWithheld } from "./snapshot-head";
+import { fillState, readAll } from "./snapshot-load";
 import { SnapshotReader } from "./snapshot-reader";
 import { SnapshotWriter } from "./snapshot-writer";
 import { isOfLaterBuild } from "./spoken";
 import type { Writer } from "./writer";
-
-const NOT_UNDERSTOOD = "the snapshot's content is not understood";
 
 /** Slices of an own snapshot in one turn. */
 const SLICES_PER_TURN = 3;
@@ -49,8 +48,8 @@ export class Snapshots {
 	/** Own snapshots taken, and leaders' snapshots installed, since boot. */
 	taken = 0;
 	installed = 0;
-	private readonly member: SnapshotParts;
-	private readonly journal: Journal;
+	protected readonly member: SnapshotParts;
+	protected readonly journal: Journal;
 	private readonly limits: Limits;
 	/** Free bytes of the journal that the largest proposal needs. */
 	private readonly roomWanted: number;
@@ -78,8 +77,8 @@ export class Snapshots {
 	/** Index of the incoming snapshot, or NOTHING (a blank node may get one of index 0); its bytes so far, and their CRC-32C. */
 	private receivingIndex = NOTHING;
 	private receivingTerm = 0;
-	private received = 0;
-	private incomingCrc = 0;
+	protected received = 0;
+	protected incomingCrc = 0;
 
 	/** @param configuration the one in the snapshot that the node starts from */
 	constructor(member: SnapshotParts, journal: Journal, limits: Limits, configuration: Configuration) {
@@ -150,7 +149,7 @@ export class Snapshots {
 		return due && !this.waiting;
 	}
 
-	private open(): void {
+	protected open(): void {
 		const { raft } = this.member;
 		// Only one slot is free. An incoming snapshot whose sender went silent must start again from its first byte.
 		if (raft.incoming.sender !== NOBODY) {
@@ -164,7 +163,7 @@ export class Snapshots {
 	}
 
 	/** Begins to write the present state if all sectors are erased. @returns false if not */
-	private begin(): boolean {
+	protected begin(): boolean {
 		const { applier, raft } = this.member;
 		const bytesMax = this.writer.bytesMax();
 		if (!this.journal.reserveSnapshot(bytesMax)) return false;
@@ -257,9 +256,19 @@ export class Snapshots {
 				ignore(raft, message);
 				return raft.snapshotRefused();
 			}
-			if (incoming.size > this.journal.snapshotCapacity) return raft.snapshotRefused();
+			if (!this.hasRoom(incoming.size)) return raft.snapshotRefused();
 			this.beginIncoming(incoming.index, incoming.term);
 		}
+		this.storeChunk(message);
+	}
+
+	protected hasRoom(bytes: number): boolean {
+		return bytes <= this.journal.snapshotCapacity;
+	}
+
+	protected storeChunk(message: Message): void {
+		const { raft } = this.member;
+		const { incoming } = raft;
 		const offset = incoming.chunkOffset;
 		let length = this.journal.writeSnapshot(message.bytes, offset, incoming.chunkLength);
 		// Erase the slot's next sector now, at most one a turn. The node asks again for the bytes that do not fit.
@@ -271,7 +280,7 @@ export class Snapshots {
 		this.incomingCrc = crc32c(this.incomingCrc, message.bytes, offset, length);
 		this.received += length;
 		if (incoming.offset + length < incoming.size) return raft.snapshotStored(incoming.offset + length);
-		this.install();
+		this.install(incoming.size, incoming.hash);
 	}
 
 	/** Begins to write an incoming snapshot, unless its first chunk came again because no sector was erased. */
@@ -292,9 +301,9 @@ export class Snapshots {
 	 * Checks the content of the incoming snapshot, whose bytes match the sender's hash. This comes before it replaces
 	 * anything, because a finished snapshot must load, now and at every start.
 	 */
-	private isUnderstood(reader: SnapshotReader, window: Uint8Array): boolean {
+	private isUnderstood(reader: SnapshotReader, window: Uint8Array, size: number, hash: number): boolean {
 		const { raft } = this.member;
-		const { hash, index, size, term } = raft.incoming;
+		const { index, term } = raft.incoming;
 		const { journal, limits } = this;
 		reader.begin(false);
 		while (!reader.done) {
@@ -313,13 +322,13 @@ export class Snapshots {
 		return isSpoken && configuration.isSound() && configuration.index <= index;
 	}
 
-	/** Installs the incoming snapshot, whose last byte has come. */
-	private install(): void {
+	/** Installs the incoming snapshot, whose last byte has come. @param size of the slot's stream, with its `hash` */
+	protected install(size: number, hash: number): void {
 		const { applier, machine, raft, writer } = this.member;
 		const incoming = raft.incoming;
 		this.receivingIndex = NOTHING;
 		const window = applier.scratch;
-		if (this.incomingCrc !== incoming.hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) {
+		if (this.incomingCrc !== hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) {
 			this.journal.abandonSnapshot();
 			return raft.snapshotRefused();
 		}
@@ -328,7 +337,7 @@ export class Snapshots {
 		const isNewer = isOfLaterBuild(window, 0, length, this.limits, raft.change.levels.build);
 		assert(!isNewer, "a snapshot is of a level that this build does not speak");
 		const reader = new SnapshotReader(machine, this.limits, this.journal.isWitness);
-		if (!this.isUnderstood(reader, window)) {
+		if (!this.isUnderstood(reader, window, size, hash)) {
 			// Mark: a snapshot has the sender's hash but cannot be loaded
 			this.journal.abandonSnapshot();
 			return raft.snapshotRefused();
@@ -338,7 +347,7 @@ export class Snapshots {
 			this.journal.abandonSnapshot();
 			return raft.snapshotRefused();
 		}
-		if (!this.journal.finishSnapshot(incoming.size, incoming.hash)) return raft.snapshotRefused();
+		if (!this.journal.finishSnapshot(size, hash)) return raft.snapshotRefused();
 		const configuration = new Configuration(this.limits.members);
 		fillState(this.journal, reader, window, configuration);
 		this.encode(configuration);
@@ -351,46 +360,4 @@ export class Snapshots {
 		raft.storageBytes = this.journal.roomBytes;
 		this.installed++;
 	}
-}
-
-/**
- * Loads the journal's newest snapshot. It reads the snapshot once to verify it, and a second time to fill the
- * state machine.
- * @param window a buffer of DATAGRAM_BYTES
- * @returns the fingerprint of the configuration that the cluster began with
- */
-export function loadSnapshot(
-	journal: Journal,
-	machine: StateMachine,
-	limits: Limits,
-	configuration: Configuration,
-	window: Uint8Array,
-): number {
-	const reader = new SnapshotReader(machine, limits, journal.isWitness);
-	assert(readAll(journal, reader, window, false), NOT_UNDERSTOOD);
-	assert(reader.hash === journal.snapshotHash, "the snapshot's content has another hash than its name");
-	assert(reader.index === journal.snapshotIndex, "the snapshot's content is of another index");
-	fillState(journal, reader, window, configuration);
-	return reader.first;
-}
-
-/** Fills the state machine from the journal's newest snapshot, which was verified. An assertion stops the node if it does not load. */
-function fillState(journal: Journal, reader: SnapshotReader, window: Uint8Array, configuration: Configuration): void {
-	assert(readAll(journal, reader, window, true), NOT_UNDERSTOOD);
-	const read = new ConfigurationCodec().read(reader.configuration, 0, reader.configurationLength, configuration);
-	// A node that waits to be added has a configuration with only itself.
-	const isUnderstood = read && (configuration.isSound() || configuration.isBlank());
-	assert(isUnderstood, "the snapshot's configuration is not understood");
-	assert(configuration.index <= journal.snapshotIndex, "a snapshot holds a configuration of a later index");
-}
-
-/** Reads all of the journal's newest snapshot. @returns true if it is valid */
-function readAll(journal: Journal, reader: SnapshotReader, window: Uint8Array, load: boolean): boolean {
-	reader.begin(load);
-	while (reader.position < journal.snapshotSize) {
-		const at = reader.position;
-		const length = journal.readSnapshot(at, window, 0, Math.min(window.length, journal.snapshotSize - at));
-		if (reader.take(window, 0, length, at + length === journal.snapshotSize) < 1) return false;
-	}
-	return reader.done;
 }

@@ -28,11 +28,22 @@ export function historyRingBytes(limits: Limits): number {
 	return limits.historyBytes + pairBytes(limits.keyBytes, limits.valueBytes);
 }
 
+/** @returns bytes of keys and values that the store takes */
+export function capacityBytes(limits: Limits): number {
+	return limits.liveBytes - reserveBytes(limits);
+}
+
+/** @returns bytes of the arena. With the keys on flash it has only three pairs that were read from there (lsm/keys.ts) */
+export function arenaBytes(limits: Limits): number {
+	return limits.treeSectors === undefined ? limits.liveBytes : 3 * pairBytes(limits.keyBytes, limits.valueBytes);
+}
+
 /**
  * Computes how many keys need a slot at once: the live ones, and the deleted ones that the history mentions. The
  * history has an event for each of those deletions. If the store is full again, it also has one for each key that was
- * created in their place. So at most half of the events are deletions.
+ * created in their place. So at most half of the events are deletions. With the keys on flash, only those that the
+ * history mentions have a slot.
  */
 export function slotCount(limits: Limits): number {
-	return limits.keys + (limits.historyEvents >> 1);
+	return limits.treeSectors === undefined ? limits.keys + (limits.historyEvents >> 1) : limits.historyEvents;
 }

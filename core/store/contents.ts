@@ -1,9 +1,12 @@
 /** What a store holds. `store.ts` changes it by commands, and snapshots write and read it. */
 import { hash } from "../bytes";
 import type { Limits } from "../limits";
+import { LEASE_NOT_FOUND, NO_SPACE } from "../reasons";
+import type { Reply } from "../reply";
 import { History } from "./history";
 import { Keys } from "./keys";
-import { Leases } from "./leases";
+import { Leases, NO_LEASE } from "./leases";
+import { everyKey, Range } from "./range";
 import { Sessions } from "./sessions";
 import { View } from "./view";
 
@@ -18,15 +21,29 @@ export class Contents {
 	readonly leases: Leases;
 	/** Reads the state, now or at an earlier revision. */
 	readonly view: View;
+	/** Any caller may set this range for the time of one call. */
+	readonly range: Range;
+	readonly everyKey: Range;
+	/** As in `Limits`; 0 if the cluster has no such limit. */
+	protected readonly commandKeys: number;
 	private readonly numbers = new Float64Array(3);
 	private readonly numberBytes = new Uint8Array(this.numbers.buffer);
 
-	constructor(limits: Limits) {
-		this.keys = new Keys(limits);
-		this.history = new History(this.keys, limits);
+	/** The other parameters are the parts of another engine (lsm/store.ts). By default the keys are in the arena. */
+	constructor(
+		limits: Limits,
+		keys = new Keys(limits),
+		history = new History(keys, limits),
+		view = new View(keys, history),
+	) {
+		this.keys = keys;
+		this.history = history;
 		this.leases = new Leases(this.keys, limits);
 		this.sessions = new Sessions(limits);
-		this.view = new View(this.keys, this.history);
+		this.view = view;
+		this.range = new Range(keys.bytes);
+		this.everyKey = everyKey(keys.bytes);
+		this.commandKeys = limits.commandKeys ?? 0;
 	}
 
 	/** Removes everything. */
@@ -37,6 +54,14 @@ export class Contents {
 		this.history.clear();
 		this.leases.clear();
 		this.sessions.clear();
+	}
+
+	/** @returns true if one more key can be attached to a lease; else `reply` says why not */
+	protected takesKey(lease: number, reply: Reply): boolean {
+		const { commandKeys } = this;
+		if (lease !== NO_LEASE && (commandKeys === 0 || this.view.keysOfLease(lease) < commandKeys)) return true;
+		reply.set(lease === NO_LEASE ? LEASE_NOT_FOUND : NO_SPACE, this.revision);
+		return false;
 	}
 
 	/**
@@ -50,6 +75,6 @@ export class Contents {
 		numbers[0] = this.revision;
 		numbers[1] = history.compacted;
 		numbers[2] = keys.count;
-		return this.sessions.hash(keys.hash(leases.hash(hash(0, this.numberBytes, 0, 3 * 8))));
+		return this.sessions.hash(keys.hash(leases.hash(hash(0, this.numberBytes, 0, 3 * 8)), this.commandKeys > 0));
 	}
 }

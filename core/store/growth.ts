@@ -27,7 +27,7 @@ import { pairBytes } from "./capacity";
 import type { Contents } from "./contents";
 import { NONE } from "./keys";
 import { NO_LEASE } from "./leases";
-import { everyKey, Range } from "./range";
+import type { Range } from "./range";
 import { HELD } from "./snapshot-writer";
 import type { Transaction } from "./transaction";
 
@@ -38,16 +38,11 @@ export class Growth {
 	private readonly store: Contents;
 	private readonly reader: CommandReader;
 	private readonly transaction: Transaction;
-	private readonly range: Range;
-	private readonly everyKey: Range;
 
 	constructor(store: Contents, reader: CommandReader, transaction: Transaction) {
-		const { keys } = store;
 		this.store = store;
 		this.reader = reader;
 		this.transaction = transaction;
-		this.range = new Range(keys.bytes);
-		this.everyKey = everyKey(keys.bytes);
 	}
 
 	/** Begins again. Call it when the admitted commands have been applied. */
@@ -81,7 +76,8 @@ export class Growth {
 	}
 
 	private addMany(operation: number, bytes: Uint8Array): void {
-		const { range, transaction } = this;
+		const { transaction } = this;
+		const { everyKey, range } = this.store;
 		const { row } = this.reader;
 		if (operation === DELETE_RANGE) {
 			range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
@@ -90,7 +86,7 @@ export class Growth {
 			if (transaction.read(bytes, row[KEY_OFFSET], row[KEY_LENGTH]) === DONE) transaction.measure(this);
 		} else if (operation === REVOKE || operation === EXPIRE) {
 			const lease = this.store.leases.find(row[operation === REVOKE ? NUMBER : SESSION]);
-			if (lease !== NO_LEASE) this.addRange(this.everyKey, lease);
+			if (lease !== NO_LEASE) this.addRange(everyKey, lease);
 		}
 	}
 

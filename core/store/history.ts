@@ -14,15 +14,15 @@ import { assert } from "../assert";
 import { copy, exchange } from "../bytes";
 import type { Limits } from "../limits";
 import type { Reply } from "../reply";
-import { pairBytes } from "./capacity";
-import { type Keys, NONE } from "./keys";
+import { arenaBytes, pairBytes } from "./capacity";
+import { type Keys, keyBytes, NONE } from "./keys";
 import { NO_LEASE } from "./leases";
 import type { Range } from "./range";
 
 /** The header of an empty byte string in CBOR: the value of a key that did not exist. */
 const NO_VALUE = 0x40;
 
-const VERSION_MAX = 0xffffffff;
+export const VERSION_MAX = 0xffffffff;
 
 /** Columns of an event's numbers, as in a snapshot. All but the revision are 0 if the key did not exist before. */
 export const EVENT_CREATE = 1;
@@ -34,7 +34,7 @@ export const EVENT_INTEGERS = 5;
 export class History {
 	// XS finds a field by walking the object's fields in order, so the fields that every put uses stand first.
 
-	private readonly keys: Keys;
+	protected readonly keys: Keys;
 	/** Events in use, from `first` on, modulo the capacity. */
 	count = 0;
 	first = 0;
@@ -67,7 +67,7 @@ export class History {
 		this.capacity = events;
 		this.block = Math.ceil(events / 16);
 		this.usedMax = limits.historyBytes;
-		this.ringStart = limits.liveBytes;
+		this.ringStart = arenaBytes(limits);
 		this.ringEnd = keys.bytes.length;
 		this.end = this.ringStart;
 		this.numbers = new Float64Array(events * EVENT_INTEGERS);
@@ -165,6 +165,15 @@ export class History {
 		reply.version = 1;
 	}
 
+	/** Creates a key or gives it another value. The parameters are as for `create`. */
+	put(revision: number, lease: number, bytes: Uint8Array, pair: number, length: number, reply: Reply): void {
+		const { keys } = this;
+		const keyLength = keyBytes(bytes, pair);
+		const slot = keys.find(bytes, pair + (keyLength < 24 ? 1 : 2), keyLength);
+		if (slot !== NONE && keys.versions[slot] > 0) this.replace(slot, revision, lease, bytes, pair, length, reply);
+		else this.create(revision, lease, bytes, pair, keyLength, length, reply);
+	}
+
 	/** Deletes a live key. */
 	remove(slot: number, revision: number): void {
 		const { keys } = this;
@@ -211,7 +220,7 @@ export class History {
 	 * than one with each put. Then the slots of deleted keys may be free.
 	 * @returns false if a transaction is larger than the whole history: it then keeps nothing of this revision
 	 */
-	private makeRoom(revision: number, length: number): boolean {
+	protected makeRoom(revision: number, length: number): boolean {
 		while (this.count === this.capacity || this.used + length > this.usedMax) {
 			let events = this.block;
 			if (this.count < events) events = this.count;
@@ -296,7 +305,7 @@ export class History {
 			if (++first === capacity) first = 0;
 		}
 		let gone = this.count - count;
-		if (keys.size > keys.count) {
+		if (this.mayFreeSlots()) {
 			let event = this.first;
 			for (; gone > 0; gone--) {
 				const slot = this.slots[event];
@@ -308,6 +317,11 @@ export class History {
 		this.first = first;
 		this.used = used;
 		this.compacted = revision;
+	}
+
+	/** @returns true if some keys have a slot only for the history */
+	protected mayFreeSlots(): boolean {
+		return this.keys.size > this.keys.count;
 	}
 
 	/**
@@ -334,14 +348,8 @@ export class History {
 	}
 
 	/** Restores a live key from a snapshot. The parameters are as for `create`. */
-	restoreKey(
-		revision: number,
-		lease: number,
-		bytes: Uint8Array,
-		pair: number,
-		keyLength: number,
-		length: number,
-	): number {
+	restoreKey(revision: number, lease: number, bytes: Uint8Array, pair: number, length: number): number {
+		const keyLength = keyBytes(bytes, pair);
 		this.freeSlot();
 		const found = this.keys.find(bytes, pair + (keyLength < 24 ? 1 : 2), keyLength);
 		return this.keys.create(found, revision, lease, bytes, pair, keyLength, length);

@@ -11,7 +11,7 @@
 import { assert } from "../assert";
 import { copy, gather, hash, search } from "../bytes";
 import type { Limits } from "../limits";
-import { historyRingBytes, pairBytes, reserveBytes, slotCount } from "./capacity";
+import { arenaBytes, capacityBytes, historyRingBytes, pairBytes, reserveBytes, slotCount } from "./capacity";
 
 /** No slot. */
 export const NONE = 0xffff;
@@ -62,13 +62,13 @@ export class Keys {
 
 	constructor(limits: Limits) {
 		const slots = slotCount(limits);
-		const bytes = limits.liveBytes + historyRingBytes(limits);
+		const bytes = arenaBytes(limits) + historyRingBytes(limits);
 		assert(slots >= 1 && slots < NONE, "keys out of range");
 		assert(limits.keyBytes >= 1 && limits.keyBytes <= 255, "a key's length does not fit a byte");
 		assert(pairBytes(limits.keyBytes, limits.valueBytes) <= 0xffff, "a pair's length does not fit 16 bits");
 		this.bytes = new Uint8Array(bytes);
-		this.limit = limits.liveBytes;
-		this.capacity = limits.liveBytes - reserveBytes(limits);
+		this.limit = arenaBytes(limits);
+		this.capacity = capacityBytes(limits);
 		assert(this.capacity >= reserveBytes(limits), "live bytes do not hold a pair and the reserve");
 		this.countMax = limits.keys;
 		this.createRevisions = new Float64Array(slots);
@@ -211,9 +211,10 @@ export class Keys {
 
 	/**
 	 * Computes a hash of all live keys, in their order, from the bytes in memory.
+	 * @param isSum true to add the hashes of the keys, as a node with its keys on flash does (lsm/totals.ts)
 	 * @returns an unsigned 32-bit number
 	 */
-	hash(seed: number): number {
+	hash(seed: number, isSum = false): number {
 		let result = seed;
 		for (let place = 0; place < this.size; place++) {
 			const slot = this.sorted[place];
@@ -222,7 +223,7 @@ export class Keys {
 			const revisions = this.modRevisions[slot] * 13 + this.createRevisions[slot] * 7;
 			const numbers = revisions + this.versions[slot] + this.leaseIds[this.leases[slot]] * 3;
 			const own = hash(numbers, this.bytes, this.offsets[slot], this.pairLengths[slot]);
-			result = own ^ Math.imul(result, 31);
+			result = isSum ? result + own : own ^ Math.imul(result, 31);
 		}
 		return result >>> 0;
 	}

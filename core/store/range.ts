@@ -66,6 +66,12 @@ export class Range {
 		return compare(keys.bytes, key, length, endBytes, endOffset, endLength) < 0;
 	}
 
+	/** @returns true if a key that is not below the first one is in the range */
+	reaches(bytes: Uint8Array, key: number, length: number): boolean {
+		if (this.endLength === 0) return compare(bytes, key, length, this.bytes, this.offset, this.length) === 0;
+		return this.isOpen || compare(bytes, key, length, this.endBytes, this.endOffset, this.endLength) < 0;
+	}
+
 	/** @returns true if no key can be in the range, because its end is not after its first key */
 	get isEmpty(): boolean {
 		const { endBytes, endLength, endOffset } = this;

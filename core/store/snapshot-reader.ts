@@ -22,17 +22,17 @@ export class StoreReader {
 	done = false;
 	private readonly store: Contents;
 	private readonly limits: Limits;
-	private isLoading = false;
+	protected isLoading = false;
 	/** Index of the last entry that the state includes. */
 	private index = 0;
-	private item = 0;
+	protected item = 0;
 	private revision = 0;
 	private compacted = 0;
 	/** The items before which leases, events and keys begin, and the number of all. */
 	private leases = 0;
 	private events = 0;
-	private keys = 0;
-	private items = 0;
+	protected keys = 0;
+	protected items = 0;
 	/** Totals and last names of the items so far, to check that they fit and ascend. */
 	private used = 0;
 	private historyUsed = 0;
@@ -44,10 +44,10 @@ export class StoreReader {
 	private lastRevision = 0;
 	private lastKeyLength = 0;
 	/** The ids of the leases, in their order: a key must have one of them, or none. */
-	private readonly leaseIds: Float64Array;
+	protected readonly leaseIds: Float64Array;
 	private readonly lastKey: Uint8Array;
-	private readonly itemBytes: number;
-	private readonly numbers = new Float64Array(ROW_INTEGERS);
+	protected readonly itemBytes: number;
+	protected readonly numbers = new Float64Array(ROW_INTEGERS);
 	private readonly row = new DataView(this.numbers.buffer);
 	private readonly widths = new Uint8Array([...SESSION_BITS, ...LEASE_BITS, ...EVENT_BITS]);
 
@@ -102,7 +102,7 @@ export class StoreReader {
 	}
 
 	/** @returns the offset after the item, or -1 */
-	private readItem(bytes: Uint8Array, at: number, end: number): number {
+	protected readItem(bytes: Uint8Array, at: number, end: number): number {
 		if (this.item < this.leases) return this.readSession(bytes, at, end);
 		if (this.item < this.events) return this.readLease(bytes, at, end);
 		return this.item < this.keys ? this.readEvent(bytes, at, end) : this.readKey(bytes, at, end);
@@ -191,11 +191,15 @@ export class StoreReader {
 		const pair = pairBytes(length, valueLength);
 		this.used += pair;
 		if (this.used > store.keys.capacity) return -1;
-		if (this.isLoading) {
-			const slot = store.history.restoreKey(modRevision, store.leases.find(lease), bytes, after - pair, length, pair);
-			store.keys.createRevisions[slot] = createRevision;
-			store.keys.versions[slot] = version;
-		}
+		if (this.isLoading) this.loadKey(bytes, after - pair, pair);
 		return after;
+	}
+
+	/** Loads the key that was read last. @param pair offset in `bytes` of key and value, which are `length` bytes long */
+	protected loadKey(bytes: Uint8Array, pair: number, length: number): void {
+		const { numbers, store } = this;
+		const slot = store.history.restoreKey(numbers[1], store.leases.find(numbers[3]), bytes, pair, length);
+		store.keys.createRevisions[slot] = numbers[0];
+		store.keys.versions[slot] = numbers[2];
 	}
 }

@@ -36,7 +36,7 @@ export class StoreWriter {
 	private readonly store: Contents;
 	/** The part that is being written, how many of its items were written or passed, and how many it has. */
 	private part = END;
-	private item = 0;
+	protected item = 0;
 	private items = 0;
 	/** Id of the lease that was written last. */
 	private lease = 0;
@@ -60,10 +60,14 @@ export class StoreWriter {
 
 	/** @returns an upper bound for the bytes of the present state's items */
 	bytesMax(): number {
-		const { history, keys, leases, sessions } = this.store;
+		const { keys } = this.store;
+		return this.bytesBeforeKeys() + keys.count * (1 + ITEM_INTEGERS) * INTEGER_BYTES_MAX + keys.used;
+	}
+
+	protected bytesBeforeKeys(): number {
+		const { history, leases, sessions } = this.store;
 		const rows = sessions.rows * (1 + ROW_INTEGERS) + leases.count * (1 + LEASE_INTEGERS);
-		const items = history.count * (1 + EVENT_INTEGERS) + keys.count * (1 + ITEM_INTEGERS);
-		return (rows + items) * INTEGER_BYTES_MAX + history.used + keys.used;
+		return (rows + history.count * (1 + EVENT_INTEGERS)) * INTEGER_BYTES_MAX + history.used;
 	}
 
 	/** Begins with the present state. @param integers become those of the snapshot's head */
@@ -167,7 +171,7 @@ export class StoreWriter {
 		return at;
 	}
 
-	private writeKeys(target: Uint8Array, offset: number, limit: number): number {
+	protected writeKeys(target: Uint8Array, offset: number, limit: number): number {
 		const { history, keys, view } = this.store;
 		const { revision, slot: last } = this;
 		const since = history.after(revision);

@@ -56,49 +56,48 @@ import {
 	OUT_OF_ORDER,
 	SESSION_EXPIRED,
 	SESSION_LIMIT,
+	TOO_MANY_OPERATIONS,
 	VALUE_TOO_LARGE,
 } from "../reasons";
 import { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Contents } from "./contents";
 import { Growth } from "./growth";
-import { NONE } from "./keys";
+import type { History } from "./history";
+import { type Keys, NONE } from "./keys";
 import { NO_LEASE } from "./leases";
-import { everyKey, Range } from "./range";
+import type { Range } from "./range";
 import type { Session } from "./session";
 import { LINES } from "./sessions";
 import { storeItemBytes } from "./snapshot";
 import { StoreReader } from "./snapshot-reader";
 import { StoreWriter } from "./snapshot-writer";
 import { Transaction } from "./transaction";
+import type { View } from "./view";
 
 export class Store extends Contents implements StateMachine {
 	readonly reader = new CommandReader();
 	/** The command that is being applied: columns of `core/command.ts`. */
-	private readonly command = this.reader.row;
+	protected readonly command = this.reader.row;
 	private readonly commandView = this.reader.view;
 	private readonly commandShapes = this.reader.shapes;
 	/** A pair of at most this many bytes has no value that is too large, whatever its key. */
 	private readonly pairBytesSafe: number;
-	private readonly limits: Limits;
+	protected readonly limits: Limits;
 	readonly transaction: Transaction;
-	private readonly range: Range;
-	private readonly everyKey: Range;
 	/** The reply to commands whose reply no session keeps. */
 	private readonly answer = new Reply();
-	private readonly writer = new StoreWriter(this);
+	protected writer = new StoreWriter(this);
 	private readonly growth: Growth;
-	private readonly stateReader: StoreReader;
+	protected stateReader: StoreReader;
 	readonly kind = 0;
 
-	constructor(limits: Limits) {
-		super(limits);
+	constructor(limits: Limits, keys?: Keys, history?: History, view?: View) {
+		super(limits, keys, history, view);
 		assert(storeItemBytes(limits) <= DATAGRAM_BYTES, "a slice of a snapshot does not hold the largest item");
 		this.stateReader = new StoreReader(this, limits);
 		this.limits = limits;
 		this.pairBytesSafe = limits.valueBytes + 2;
-		this.range = new Range(this.keys.bytes);
-		this.everyKey = everyKey(this.keys.bytes);
 		this.transaction = new Transaction(this.keys, this.history, this.leases, this.view, limits);
 		this.growth = new Growth(this, this.reader, this.transaction);
 	}
@@ -129,7 +128,7 @@ export class Store extends Contents implements StateMachine {
 	}
 
 	/** Reads the program of the command in `command`. */
-	private readTransaction(bytes: Uint8Array): number {
+	protected readTransaction(bytes: Uint8Array): number {
 		return this.transaction.read(bytes, this.command[KEY_OFFSET], this.command[KEY_LENGTH]);
 	}
 
@@ -199,7 +198,7 @@ export class Store extends Contents implements StateMachine {
 	}
 
 	/** @param end offset after the command, which is also where its pair ends if it has one */
-	private execute(reply: Reply, operation: number, bytes: Uint8Array, end: number): void {
+	protected execute(reply: Reply, operation: number, bytes: Uint8Array, end: number): void {
 		if (operation > COMPARE_AND_PUT && operation !== PUT_LEASED) return this.executeOther(reply, operation, bytes);
 		const keys = this.keys;
 		const row = this.command;
@@ -233,10 +232,7 @@ export class Store extends Contents implements StateMachine {
 			if (operation === DELETE) return this.remove(reply, isLive ? slot : NONE);
 			if (operation === PUT_LEASED) {
 				lease = this.leases.find(row[NUMBER]);
-				if (lease === NO_LEASE) {
-					reply.set(LEASE_NOT_FOUND, this.revision);
-					return;
-				}
+				if (!this.takesKey(lease, reply)) return;
 			} else if ((isLive ? keys.modRevisions[slot] : 0) !== row[NUMBER]) {
 				// Mark: a comparison fails
 				this.describe(reply, CONFLICT, isLive ? slot : NONE);
@@ -259,25 +255,27 @@ export class Store extends Contents implements StateMachine {
 	}
 
 	/** @returns the revision that the next change gets */
-	private next(): number {
+	protected next(): number {
 		if (this.revision >= U48_MAX) assert(false, "the last revision is reached");
 		return this.revision + 1;
 	}
 
-	private executeOther(reply: Reply, operation: number, bytes: Uint8Array): void {
-		const row = this.command;
+	protected executeOther(reply: Reply, operation: number, bytes: Uint8Array): void {
+		const { command: row, commandKeys: most } = this;
 		reply.set(DONE, this.revision);
 		switch (operation) {
 			case DELETE_RANGE: {
 				const reason = this.checkSizes(operation);
 				this.range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
-				if (reason === DONE) this.removeRange(reply, this.range, NO_LEASE);
-				else reply.reason = reason;
+				if (reason !== DONE) reply.reason = reason;
+				else if (most > 0 && this.view.countKeys(this.range, most) > most) reply.reason = TOO_MANY_OPERATIONS;
+				else this.removeRange(reply, this.range, NO_LEASE);
 				return;
 			}
 			case TRANSACTION: {
 				const reason = this.readTransaction(bytes);
 				if (reason !== DONE) reply.reason = reason;
+				else if (most > 0 && this.transaction.countKeys(most) > most) reply.reason = TOO_MANY_OPERATIONS;
 				else if (this.transaction.apply(reply, this.next())) this.revision = reply.revision;
 				return;
 			}
@@ -334,7 +332,7 @@ export class Store extends Contents implements StateMachine {
 		reply.revision = revision;
 	}
 
-	private checkSizes(operation: number): number {
+	protected checkSizes(operation: number): number {
 		const keyLength = this.command[KEY_LENGTH];
 		if (keyLength === 0) return BAD_REQUEST;
 		if (keyLength > this.limits.keyBytes) return KEY_TOO_LARGE;

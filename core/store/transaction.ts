@@ -31,7 +31,7 @@ import {
 import { Reply } from "../reply";
 import { pairBytes } from "./capacity";
 import type { History } from "./history";
-import { type Keys, NONE } from "./keys";
+import type { Keys } from "./keys";
 import { type Leases, NO_LEASE } from "./leases";
 import { Range } from "./range";
 import type { View } from "./view";
@@ -230,17 +230,37 @@ export class Transaction {
 		}
 	}
 
+	/**
+	 * Counts the keys in the ranges of the transaction that was read: those of its comparisons and of both lists. A single key
+	 * is no range. It stops counting above `most`.
+	 */
+	countKeys(most: number): number {
+		const { fields } = this;
+		let count = 0;
+		for (let item = 0; item < this.comparisons + this.thens + this.elses && count <= most; item++) {
+			this.load(item);
+			const isCompared = item < this.comparisons;
+			if ((isCompared ? fields[COMPARED_END + 1] : this.endLength()) === 0) continue;
+			this.locate(isCompared ? COMPARED_KEY : KEY, isCompared ? COMPARED_END : SECOND);
+			count += this.view.countKeys(this.range, most - count);
+		}
+		return count;
+	}
+
+	/** Operations of the longer list of the transaction that was read. */
+	get operations(): number {
+		return Math.max(this.thens, this.elses);
+	}
+
 	private holds(): boolean {
-		const { fields, keys, view } = this;
+		const { fields, view } = this;
 		for (let item = 0; item < this.comparisons; item++) {
 			this.load(item);
 			this.locate(COMPARED_KEY, COMPARED_END);
-			let place = this.range.start(keys);
-			const end = this.range.end(keys, place);
+			view.seek(this.range, 0, NO_LEASE);
 			const isCounted = fields[TARGET] === TARGET_COUNT;
 			let count = 0;
-			for (; place < end; place++) {
-				if (!view.look(keys.sorted[place], NONE, 0)) continue;
+			while (view.next()) {
 				count++;
 				if (!isCounted && !this.isSo(this.order())) return false;
 			}
@@ -281,26 +301,24 @@ export class Transaction {
 
 	/** @returns DONE if each operation finds room after those before it, and each lease exists */
 	private admits(first: number, last: number): number {
-		const { fields, keys } = this;
+		const { fields, keys, view } = this;
+		const { commandKeys } = this.limits;
 		let { count, used } = keys;
 		for (let item = first; item < last; item++) {
 			this.load(item);
 			const kind = fields[KIND];
 			if (kind === TRANSACTION_DELETE) {
 				this.locate(KEY, SECOND);
-				let place = this.range.start(keys);
-				const end = this.range.end(keys, place);
-				for (; place < end; place++) {
-					const slot = keys.sorted[place];
-					if (keys.versions[slot] === 0) continue;
+				for (view.seek(this.range, 0, NO_LEASE); view.next(); ) {
 					count--;
-					used -= keys.pairLengths[slot];
+					used -= view.found.pairLength;
 				}
 			} else {
-				if (fields[NUMBER] !== 0 && this.leases.find(fields[NUMBER]) === NO_LEASE) return LEASE_NOT_FOUND;
-				const slot = keys.find(this.bytes, fields[KEY], fields[KEY + 1]);
-				const isLive = slot !== NONE && keys.versions[slot] > 0;
-				used += pairBytes(fields[KEY + 1], fields[SECOND + 1]) - (isLive ? keys.pairLengths[slot] : 0);
+				const lease = this.leases.find(fields[NUMBER]);
+				if (fields[NUMBER] !== 0 && lease === NO_LEASE) return LEASE_NOT_FOUND;
+				if (commandKeys !== undefined && lease !== NO_LEASE && view.keysOfLease(lease) >= commandKeys) return NO_SPACE;
+				const isLive = view.get(this.bytes, fields[KEY], fields[KEY + 1], 0);
+				used += pairBytes(fields[KEY + 1], fields[SECOND + 1]) - (isLive ? view.found.pairLength : 0);
 				if (!isLive) count++;
 				if (used > keys.capacity || count > this.limits.keys) return NO_SPACE;
 			}
@@ -310,7 +328,7 @@ export class Transaction {
 
 	/** Applies one operation. @returns true if it changed a key */
 	private change(item: number, revision: number): boolean {
-		const { bytes, fields, history, keys } = this;
+		const { bytes, fields, history } = this;
 		this.load(item);
 		const keyLength = fields[KEY + 1];
 		if (fields[KIND] === TRANSACTION_DELETE) {
@@ -320,10 +338,7 @@ export class Transaction {
 		const lease = this.leases.find(fields[NUMBER]);
 		const pair = fields[KEY] - (keyLength < 24 ? 1 : 2);
 		const length = fields[SECOND] + fields[SECOND + 1] - pair;
-		const slot = keys.find(bytes, fields[KEY], keyLength);
-		if (slot !== NONE && keys.versions[slot] > 0)
-			history.replace(slot, revision, lease, bytes, pair, length, this.reply);
-		else history.create(revision, lease, bytes, pair, keyLength, length, this.reply);
+		history.put(revision, lease, bytes, pair, length, this.reply);
 		return true;
 	}
 }

@@ -1,8 +1,12 @@
-/** Reads the state as it is, or as it was at an earlier revision that the history still reaches. */
+/**
+ * Reads the state as it is, or as it was at an earlier revision that the history still reaches. `get`, `look`, `seek` and
+ * `next` are the port through which everything else reads keys. Here they read the arena, and in lsm/view.ts the flash.
+ */
 import { copy, writeIntegers } from "../bytes";
 import { COMPACTED, DONE, FUTURE_REVISION } from "../reasons";
 import { EVENT_CREATE, EVENT_INTEGERS, EVENT_LEASE, EVENT_MOD, EVENT_VERSION, type History } from "./history";
 import { type Keys, keyBytes, NONE, valueBytes } from "./keys";
+import { NO_LEASE } from "./leases";
 import type { Range } from "./range";
 
 /** Flags of a range: its items come with empty values, or only their number is wanted. */
@@ -14,7 +18,7 @@ export const ITEM_INTEGERS = 4;
 /** The header of an empty byte string in CBOR. */
 const EMPTY = 0x40;
 
-/** A key as it is or was. Its bytes are in `Keys.bytes` until the next command is applied. */
+/** A key as it is or was. Its bytes are in `Keys.bytes` until the next read or command. */
 class Found {
 	createRevision = 0;
 	modRevision = 0;
@@ -26,6 +30,10 @@ class Found {
 	pairLength = 0;
 	keyLength = 0;
 
+	get keyOffset(): number {
+		return this.pairOffset + (this.keyLength < 24 ? 1 : 2);
+	}
+
 	get valueLength(): number {
 		return valueBytes(this.keyLength, this.pairLength);
 	}
@@ -36,13 +44,19 @@ class Found {
 }
 
 export class View {
-	/** The result of `get` and `look`. */
+	/** The result of `get`, `look` and `next`. */
 	readonly found = new Found();
 	/** Results of `range`: how many keys it wrote or counted, and whether more are left. */
 	count = 0;
 	isMore = false;
-	private readonly keys: Keys;
-	private readonly history: History;
+	protected readonly keys: Keys;
+	protected readonly history: History;
+	/** The places in `Keys.sorted` that `next` has left, and what `seek` was asked for. */
+	protected place = 0;
+	protected end = 0;
+	protected revision = 0;
+	protected firstEvent = NONE;
+	private lease = NO_LEASE;
 	private readonly numbers = new Float64Array(ITEM_INTEGERS);
 	private readonly row = new DataView(this.numbers.buffer);
 
@@ -88,6 +102,45 @@ export class View {
 		return true;
 	}
 
+	/**
+	 * Begins to read the keys of a range in their order, with `next`. No other read and no command may come between.
+	 * @param revision 0 for the present one
+	 * @param lease the place of a lease, to read only its keys at the present revision; NO_LEASE for all
+	 */
+	seek(range: Range, revision: number, lease: number): void {
+		this.place = range.start(this.keys);
+		this.end = range.end(this.keys, this.place);
+		this.revision = revision;
+		this.firstEvent = this.since(revision);
+		this.lease = lease;
+	}
+
+	/** Describes the next key in `found`. @returns false after the last one */
+	next(): boolean {
+		const { keys, lease } = this;
+		while (this.place < this.end) {
+			const slot = keys.sorted[this.place++];
+			if ((lease === NO_LEASE || keys.leases[slot] === lease) && this.look(slot, this.firstEvent, this.revision))
+				return true;
+		}
+		return false;
+	}
+
+	/** @returns how many keys a range has; it stops counting above `most` */
+	countKeys(range: Range, most: number): number {
+		let count = 0;
+		for (this.seek(range, 0, NO_LEASE); count <= most && this.next(); ) count++;
+		return count;
+	}
+
+	/** @returns how many keys the lease at a place has */
+	keysOfLease(lease: number): number {
+		const { leases, size, sorted } = this.keys;
+		let count = 0;
+		for (let place = 0; place < size; place++) if (leases[sorted[place]] === lease) count++;
+		return count;
+	}
+
 	/** Describes what a key was before an event of the history. @returns false if it did not exist */
 	lookBack(event: number): boolean {
 		const { found, history } = this;
@@ -122,15 +175,11 @@ export class View {
 		offset: number,
 		limit: number,
 	): number {
-		const { keys } = this;
-		let place = range.start(keys);
-		const end = range.end(keys, place);
-		const since = this.since(revision);
+		this.seek(range, revision, NO_LEASE);
 		let at = offset;
 		this.count = 0;
 		this.isMore = false;
-		for (; place < end; place++) {
-			if (!this.look(keys.sorted[place], since, revision)) continue;
+		while (this.next()) {
 			if ((flags & COUNT_ONLY) === 0) {
 				const after = most > 0 && this.count === most ? -1 : this.write(target, at, limit, (flags & KEYS_ONLY) !== 0);
 				if (after < 0) {

@@ -2,7 +2,7 @@
 import { relative } from "node:path";
 import { isProgram, npmCommand } from "../cli/npm-command";
 import { buildBoard } from "./firmware/build";
-import { BOARD_MEMORY, KEYED_MEMORY } from "./firmware/memory";
+import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "./firmware/memory";
 import { ROOT } from "./firmware/paths";
 
 /**
@@ -21,6 +21,11 @@ export async function buildFirmware(
 		`${relative(ROOT, path)}: flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}`,
 	);
 	return path;
+}
+
+/** @returns the path of the ELF file for profile F, whose keys are on flash */
+export async function buildTreeFirmware(report: (line: string) => void): Promise<string> {
+	return (await buildBoard({ entry: "firmware/qemu-lsm.ts", name: "balsa-lsm", memory: TREE_MEMORY, report })).path;
 }
 
 /**

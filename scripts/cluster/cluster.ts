@@ -43,7 +43,7 @@ export interface ClusterOptions {
 	readonly firmware: string;
 	/** Ids of the first members, 1 to 99. */
 	readonly members: readonly number[];
-	/** Creates the flash content of a new member, at most PARTITION_BYTES. */
+	/** Creates the flash content of a new member. */
 	readonly format: (member: NewMember) => Uint8Array;
 	/** Folder for flash images, logs and the state file; build/cluster of the repository by default. */
 	readonly folder?: string;

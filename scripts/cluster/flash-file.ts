@@ -11,6 +11,7 @@ import { Refusal } from "../../platform/node/refusal";
 export const FLASH_FILE_BYTES = 16 * 1024 * 1024;
 const CONTROL_OFFSET = FLASH_FILE_BYTES - 4096;
 const ERASE_TIME_OFFSET = CONTROL_OFFSET;
+const PARTITION_SIZE_OFFSET = CONTROL_OFFSET + 8;
 const TORN_BYTE_OFFSET = CONTROL_OFFSET + 12;
 const SEED_OFFSET = CONTROL_OFFSET + 16;
 const SEED_BYTES = 16;
@@ -19,7 +20,7 @@ export const ERASE_MS_MAX = 400;
 
 /**
  * Makes sure that the file exists.
- * @param partition creates the content of a new flash, at most PARTITION_BYTES; the rest of the partition is blank
+ * @param partition creates the content of a new flash. The partition is as long, but has at least PARTITION_BYTES
  * @throws Refusal if there is a file that is not a flash
  */
 export function ensureFlash(path: string, partition: () => Uint8Array): void {
@@ -49,11 +50,12 @@ export function checkFlash(path: string): void {
  */
 export function writeFlash(path: string, content: Uint8Array): void {
 	// The file has a hole after the partition, which takes no room on the disk.
-	const partition = Buffer.alloc(PARTITION_BYTES, 0xff);
+	const partition = Buffer.alloc(Math.max(PARTITION_BYTES, content.length), 0xff);
 	partition.set(content);
 	writeWhole(path, (file) => {
-		writeAll(file, partition, 0, PARTITION_BYTES, 0);
+		writeAll(file, partition, 0, partition.length, 0);
 		ftruncateSync(file, FLASH_FILE_BYTES);
+		if (partition.length > PARTITION_BYTES) writeAll(file, wordOf(partition.length), 0, 4, PARTITION_SIZE_OFFSET);
 	});
 }
 
@@ -78,10 +80,14 @@ export function writeTornByte(path: string, number: number): void {
 	writeWord(path, TORN_BYTE_OFFSET, number);
 }
 
-function writeWord(path: string, offset: number, value: number): void {
+function wordOf(value: number): Buffer {
 	const word = Buffer.alloc(4);
 	word.writeUInt32LE(value);
-	writeAt(path, offset, word);
+	return word;
+}
+
+function writeWord(path: string, offset: number, value: number): void {
+	writeAt(path, offset, wordOf(value));
 }
 
 function writeAt(path: string, offset: number, bytes: Buffer): void {

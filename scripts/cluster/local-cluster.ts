@@ -1,7 +1,7 @@
 /** The five emulated boards of this repository, formatted as one cluster, with the built firmware. */
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Secrets } from "../../core/journal/secret";
-import { type Limits, PROFILE_M } from "../../core/limits";
+import { type Limits, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import { joiningConfiguration } from "../../core/replica/format";
 import { formattedImage } from "../../platform/node/image";
 import { addressNumber } from "../../platform/node/network";
@@ -20,7 +20,8 @@ export const MEMBERS: readonly number[] = Object.freeze([1, 2, 3, 4, 5]);
 function partitionOf(member: NewMember, limits: Limits, secrets: Secrets): Uint8Array {
 	const { clusterHigh, clusterLow, members } = member.cluster;
 	const identity = { clusterHigh, clusterLow, id: member.id, incarnation: member.incarnation };
-	const image = (first: Configuration) => formattedImage(identity, first, limits, undefined, 0, secrets);
+	const bytes = limits.treeSectors === undefined ? undefined : PROFILE_F_PARTITION_BYTES;
+	const image = (first: Configuration) => formattedImage(identity, first, limits, bytes, 0, secrets);
 	if (member.isJoining) return image(joiningConfiguration(identity, member.isWitness));
 	const configuration = new Configuration(limits.members);
 	for (const id of [...members].sort((a, b) => a - b))

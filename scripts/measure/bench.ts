@@ -7,10 +7,12 @@ import { InvalidArgumentError } from "commander";
 import { NODE_CIPHER } from "../../platform/node/cipher";
 import { BOOTS, measureBoot, measureScrubbing } from "../../sim/bench/boot";
 import { CIPHER_LINES, measureCipher } from "../../sim/bench/cipher";
+import { measureFilter } from "../../sim/bench/filter";
 import { APPENDS, measureFlash } from "../../sim/bench/flash";
 import { BATCH, measureKeys, OPERATIONS, SIZES } from "../../sim/bench/keys";
 import { measureRequests, REQUESTS } from "../../sim/bench/requests";
 import { type Meter, measure, SHAPES } from "../../sim/bench/run";
+import { StoreBench } from "../../sim/bench/store";
 import { measureWaits } from "../../sim/bench/waits";
 import { buildBoard } from "../build/firmware/build";
 import { EmulatedBoard } from "../build/firmware/emulator";
@@ -20,6 +22,7 @@ import { integer } from "../cli/parse";
 import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
+import { measureLittlefs, measureSqlite } from "./other-stores";
 import { sample } from "./samples";
 
 const ENTRIES = 128_000;
@@ -28,6 +31,9 @@ const WARM_UP = 64_000;
 const BATCHES = 500;
 /** Of the measurement with `--keys`. */
 const COMMANDS = 1_000_000;
+/** Of the measurement with `--store`. */
+const STORE_PUTS = 60_000;
+const FILTER_LOOKUPS = 10_000_000;
 const CIPHER_ROUNDS = 10_000;
 const BOARD_TIMEOUT_MS = 600_000;
 /** No command may wait longer for a snapshot, in the time that a chip needs to erase a sector. */
@@ -35,6 +41,7 @@ const WAIT_ERASES_MAX = 2;
 
 /** Figures of a line that have a limit. */
 interface Checked {
+	readonly allocated?: number;
 	readonly logarithm?: number;
 	readonly longest_wait_erases?: number;
 	readonly ratio?: number;
@@ -46,23 +53,24 @@ const entriesOf = (text: string): number => {
 	return entries;
 };
 
+const NODE_METER: Meter = {
+	runtime: "node",
+	ticks: () => performance.now() * 1000,
+	slots: () => 0,
+	chunkBytes: () => 0,
+	collections: () => 0,
+};
+
 function benchNode(entries: number): void {
-	const meter: Meter = {
-		runtime: "node",
-		ticks: () => performance.now() * 1000,
-		slots: () => 0,
-		chunkBytes: () => 0,
-		collections: () => 0,
-	};
 	for (const shape of SHAPES) {
 		console.log(
-			measure(meter, shape, WARM_UP, entries, (ticks, count) => ({
+			measure(NODE_METER, shape, WARM_UP, entries, (ticks, count) => ({
 				entries_per_second: Math.round((count / ticks) * 1e6),
 			})),
 		);
 	}
 	const unit = (ticks: number, count: number) => ({ microseconds: Math.round((ticks * 10) / count) / 10 });
-	measureRequests(meter, BATCHES, unit, (line) => console.log(line));
+	measureRequests(NODE_METER, BATCHES, unit, (line) => console.log(line));
 	for (const batch of APPENDS) console.log(measureFlash(batch));
 }
 
@@ -80,6 +88,21 @@ function keysNode(): void {
 	for (const line of measureKeys("node", () => performance.now() * 1000, rounds, unit)) console.log(line);
 }
 
+async function storeNode(): Promise<void> {
+	const line = new StoreBench().measure(NODE_METER, STORE_PUTS, "microseconds", Math.round);
+	console.log(line);
+	const { buffer_bytes, get, miss, write_amplification } = JSON.parse(line);
+	if (buffer_bytes > 12 * 1024) throw new Error("the tree's buffers take more than 12 KiB");
+	if (write_amplification > 9) throw new Error("a record is written more than nine times");
+	if (get.bytes_in_blocks_of_256 > 3 || miss.bytes_in_blocks_of_256 > 1.1) throw new Error("a lookup reads too much");
+	const errors = measureFilter(FILTER_LOOKUPS);
+	console.log(JSON.stringify({ bench: "filter", ...errors }));
+	if (errors.falseNegatives > 0 || Math.abs(errors.falsePositiveRate / errors.formula - 1) > 0.2)
+		throw new Error("the filters err more than their formula says");
+	console.log(JSON.stringify(measureSqlite(STORE_PUTS)));
+	console.log(JSON.stringify(await measureLittlefs()));
+}
+
 function cipherNode(): void {
 	const unit = (ticks: number) => ({ microseconds: Math.round(ticks * 10) / 10 });
 	const clock = () => performance.now() * 1000;
@@ -87,7 +110,7 @@ function cipherNode(): void {
 }
 
 async function onBoard(
-	name: "bench" | "boot" | "cipher" | "keys" | "waits",
+	name: "bench" | "boot" | "cipher" | "keys" | "store" | "waits",
 	expected: number,
 	isPlain = false,
 ): Promise<void> {
@@ -95,7 +118,7 @@ async function onBoard(
 	const { path } = await buildBoard({
 		entry: `scripts/measure/${name}.firmware.ts`,
 		name,
-		memory: name === "keys" ? EXTERNAL_MEMORY : WIDE_MEMORY,
+		memory: name === "keys" || name === "store" ? EXTERNAL_MEMORY : WIDE_MEMORY,
 		interpreter: isPlain ? "plain-run" : "interpreter",
 		report,
 	});
@@ -104,7 +127,8 @@ async function onBoard(
 	const lines = board.output.split("\n").filter((line) => line.startsWith("{"));
 	for (const line of lines) {
 		console.log(isPlain ? line.replace("xs-board", "xs-board, plain engine") : line);
-		const { logarithm = Infinity, longest_wait_erases = 0, ratio = 0 } = JSON.parse(line) as Checked;
+		const { allocated = 0, logarithm = Infinity, longest_wait_erases = 0, ratio = 0 } = JSON.parse(line) as Checked;
+		if (allocated > 0) throw new Error("the store allocates in steady state");
 		if (ratio > logarithm) throw new Error("a cost grows faster than the logarithm of the number of keys");
 		if (longest_wait_erases > WAIT_ERASES_MAX) throw new Error("a command waits for more than two sector erases");
 	}
@@ -120,7 +144,7 @@ async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length, true);
 }
 
-const { board, boot, cipher, cluster, entries, keys, members, node, rounds, waits } = npmCommand(
+const { board, boot, cipher, cluster, entries, keys, members, node, rounds, store, waits } = npmCommand(
 	"bench",
 	"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
 )
@@ -135,6 +159,10 @@ const { board, boot, cipher, cluster, entries, keys, members, node, rounds, wait
 	.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
 	.option("--rounds <n>", "with --cluster: seconds for each load, of which the best counts", integer(1, 100), 5)
 	.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
+	.option(
+		"--store",
+		"measure the LSM tree of profile F when it is full, its filters, and SQLite and littlefs beside it",
+	)
 	.option("--waits", "measure how long commands wait while a full node takes snapshots, with the times of a flash chip")
 	.option("--entries <n>", "number of entries on Node.js", entriesOf, ENTRIES)
 	.parse()
@@ -148,6 +176,7 @@ const { board, boot, cipher, cluster, entries, keys, members, node, rounds, wait
 		entries: number;
 		keys?: boolean;
 		node?: boolean;
+		store?: boolean;
 		waits?: boolean;
 	}>();
 const plan = { rounds, milliseconds: 1000 };
@@ -156,6 +185,7 @@ if (node || !board) {
 	else if (boot) bootNode();
 	else if (cipher) cipherNode();
 	else if (keys) keysNode();
+	else if (store) await storeNode();
 	else if (waits) console.log(measureWaits("node", () => performance.now() * 1000));
 	else benchNode(entries);
 }
@@ -164,6 +194,7 @@ if (board || !node) {
 	else if (boot) await onBoard("boot", BOOTS.length + 1);
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);
 	else if (keys) await onBoard("keys", OPERATIONS.length * SIZES.length);
+	else if (store) await onBoard("store", 1);
 	else if (waits) await onBoard("waits", 1);
 	else await benchBoard();
 }

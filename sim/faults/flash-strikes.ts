@@ -1,5 +1,5 @@
 /** Damage to a node's flash from outside, except for power cuts in the middle of an operation. */
-import { planLayout } from "../../core/journal/layout";
+import { type Layout, planLayout } from "../../core/journal/layout";
 import type { Limits } from "../../core/limits";
 import { drain } from "../../core/raft/hand-over";
 import type { SimulatedNode } from "../node";
@@ -7,6 +7,7 @@ import type { Options } from "../options";
 import { mayForget } from "../returns";
 import type { SilentFault } from "../simulated-flash";
 import type { World } from "../world";
+import { drawTableByte } from "./table-strikes";
 
 const HARD_STATE_SECTORS = 2;
 const BLANK = 0xff;
@@ -14,19 +15,21 @@ const BLANK = 0xff;
 export class FlashStrikes {
 	private readonly world: World;
 	private readonly limits: Limits;
-	/** Offset of a snapshot's header, in either slot. */
-	private readonly snapshotHeaders: readonly number[];
 
 	constructor(world: World, options: Options) {
 		this.world = world;
 		this.limits = options.limits;
-		const { snapshots, snapshotSectors } = planLayout(world.nodes[0].flash, options.limits);
-		this.snapshotHeaders = [snapshots, snapshots + snapshotSectors].map((sector) => sector * options.sectorBytes);
+	}
+
+	private layoutOf({ flash, tree }: SimulatedNode): Layout {
+		return planLayout(flash, tree === null ? this.limits : { ...this.limits, ...tree });
 	}
 
 	/** @returns true if a running node programs the header of a snapshot there, which it does last */
 	isFinishing(node: SimulatedNode, offset: number): boolean {
-		return node.replica !== null && this.snapshotHeaders.includes(offset);
+		if (node.replica === null || offset % node.flash.sectorSize !== 0) return false;
+		const { sectorSize, snapshots, snapshotSectors } = this.layoutOf(node);
+		return offset === snapshots * sectorSize || offset === (snapshots + snapshotSectors) * sectorSize;
 	}
 
 	/** Makes every operation slow for a while. */
@@ -53,18 +56,31 @@ export class FlashStrikes {
 	}
 
 	/** Erases one of the two copies of the hard state, or both. */
-	loseHardState({ flash }: SimulatedNode, copies = 1): void {
-		const { hardStateA, hardStateB } = planLayout(flash, this.limits);
+	loseHardState(node: SimulatedNode, copies = 1): void {
+		const { flash } = node;
+		const { hardStateA, hardStateB } = this.layoutOf(node);
 		const first = copies === 2 || this.world.random.below(2) === 0 ? hardStateA : hardStateB;
 		const start = first * flash.sectorSize;
 		flash.bytes.fill(BLANK, start, start + copies * HARD_STATE_SECTORS * flash.sectorSize);
+	}
+
+	/**
+	 * Destroys something without which a node cannot run: its hard state, or a block of keys in its snapshot.
+	 * @param stop takes the node's power, or returns false if the cluster cannot bear the loss
+	 */
+	destroy(node: SimulatedNode, stop: () => boolean): void {
+		const { random } = this.world;
+		const byte = drawTableByte(node, random, false);
+		if (!stop()) return;
+		if (byte < 0) this.loseHardState(node, 2);
+		else node.flash.bytes[byte] ^= 1 << random.below(8);
 	}
 
 	/** Arms a fault that the flash does not report, if the node and the cluster can bear it. */
 	strikeSilently(node: SimulatedNode, fault: SilentFault): void {
 		const { flash } = node;
 		const { random } = this.world;
-		const { hardStateA, hardStateB, log, sectors, snapshots, spare } = planLayout(flash, this.limits);
+		const { hardStateA, hardStateB, log, sectors, snapshots, spare } = this.layoutOf(node);
 		node.mayStop = true;
 		if (fault === "lost write") return flash.loseNext();
 		// The node has one spare sector, which misdirected bytes may use up too.

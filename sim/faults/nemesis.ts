@@ -316,8 +316,7 @@ export class Nemesis {
 			case "wiped flash":
 				return this.wipe(node);
 			case "forgotten promises":
-				if (this.forget(node, fault)) this.flashes.loseHardState(node, 2);
-				return;
+				return this.flashes.destroy(node, () => this.forget(node, fault));
 			case "rot":
 				return this.rot(node);
 			case "misdirected write":

@@ -24,6 +24,7 @@ import type { Member } from "../../core/replica/member";
 import type { MemoryFlash } from "../memory-flash";
 import type { SimulatedNode } from "../node";
 import type { World } from "../world";
+import { drawTableByte } from "./table-strikes";
 
 /** Largest number of cells that rot at once, in one byte. */
 const ROTTEN_BITS_MAX = 4;
@@ -152,6 +153,8 @@ export class RotStrikes {
 		const member = node.replica?.member ?? null;
 		if (member === null) return false;
 		const { journal } = member;
+		const footer = drawTableByte(node, random, true);
+		if (footer >= 0) return this.flip(node, footer);
 		if (random.chance(SNAPSHOT_PERMILLE) && this.rotSnapshot(node, journal)) return true;
 		const candidates = this.spareRecords(node, member);
 		// Entries that no snapshot covers are more interesting, and so are the latest ones.

@@ -66,8 +66,9 @@ export class BalsaSubject implements Subject {
 	private readonly reader = new PageReader();
 	private readonly events = new EventReader();
 
-	constructor(limits: Limits) {
-		this.store = new Store(limits);
+	/** @param store an empty one */
+	constructor(limits: Limits, store = new Store(limits)) {
+		this.store = store;
 		this.session = this.write(commands.REGISTER).session;
 		this.store.revision = 1;
 	}

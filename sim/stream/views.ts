@@ -33,7 +33,7 @@ export function runsOf(log: { lastIndex: number; termAt(index: number): number }
 
 /** @returns what a journal knows about its flash */
 export function placesOf({ hardState, log, medium, superblock }: Journal): Omit<FlashView, "id" | "erases" | "torn"> {
-	const layout = new Layout(medium.flash, superblock.snapshotSectors);
+	const layout = new Layout(medium.flash, superblock.snapshotSectors, superblock.treeSectors);
 	return {
 		log: layout.log,
 		snapshots: layout.snapshots,

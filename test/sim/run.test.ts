@@ -5,6 +5,13 @@ import { drawOptions } from "../../sim/options";
 import { simulate } from "../../sim/run";
 
 describe("runs of the simulator", () => {
+	it("hold all invariants for 30 seeds in which some members keep their keys on flash", () => {
+		let installed = 0;
+		for (let seed = 1; seed <= 30; seed++)
+			installed += simulate(drawOptions(seed, { engines: true })).snapshotsInstalled;
+		assert.ok(installed > 5, `${installed} snapshots were installed`);
+	});
+
 	it("hold all invariants for 150 seeds, and every fault happens", () => {
 		const matrix = new Matrix();
 		let committed = 0;

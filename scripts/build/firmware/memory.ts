@@ -44,6 +44,9 @@ export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chun
  */
 export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_456, chunkBytes: 98_304, foundRows: 512 };
 
+/** The same memory for a node of profile F, which has more objects than profile M and no arena. */
+export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chunkBytes: 83_968 };
+
 /** For tests and benchmarks that run several nodes at once: an emulated board has room for them, an ESP32 does not. */
 export const WIDE_MEMORY: EngineMemory = {
 	slots: 65_536,

@@ -30,7 +30,7 @@ import {
 } from "../../../core/journal/record";
 import { SectorHeader, sectorSeed } from "../../../core/journal/sector";
 import { SnapshotSlots } from "../../../core/journal/snapshot-slots";
-import { READY, statusName } from "../../../core/journal/status";
+import { READY, SNAPSHOT_DAMAGED, statusName } from "../../../core/journal/status";
 import { NO_COPY, Superblock } from "../../../core/journal/superblock";
 import type { Limits } from "../../../core/limits";
 import { BUILD } from "../../../core/raft/data/levels";
@@ -39,6 +39,7 @@ import { clusterIdText } from "../../../platform/node/cluster-id";
 import { ImageFlash } from "../../../platform/node/image";
 import { incarnationName } from "../../../platform/node/membership";
 import { adviceOf } from "../../../platform/node/status-words";
+import { type TreeReport, treeOf } from "./tree";
 
 const RECORD_TYPES: { readonly [type: number]: string } = Object.freeze({
 	[RECORD_ENTRIES]: "entries",
@@ -140,15 +141,18 @@ export interface FlashContent {
 	readonly hardState: readonly HardStateReport[];
 	readonly snapshots: readonly SnapshotReport[];
 	readonly log: readonly SectorReport[];
+	/** Only for a node that keeps its keys on flash. */
+	readonly tree?: TreeReport;
 }
 
 function regionsOf(layout: Layout): Region[] {
-	const { hardStateA, hardStateB, log, logSectors, snapshotSectors, snapshots, spare } = layout;
+	const { hardStateA, hardStateB, log, logSectors, snapshotSectors, snapshots, spare, tree } = layout;
 	return [
 		{ name: "superblock", sector: 0, sectors: hardStateA },
 		{ name: "hard state A", sector: hardStateA, sectors: hardStateB - hardStateA },
 		{ name: "hard state B", sector: hardStateB, sectors: log - hardStateB },
 		{ name: "log", sector: log, sectors: logSectors },
+		...(tree < snapshots ? [{ name: "tree", sector: tree, sectors: snapshots - tree }] : []),
 		{ name: "snapshot 0", sector: snapshots, sectors: snapshotSectors },
 		{ name: "snapshot 1", sector: snapshots + snapshotSectors, sectors: snapshotSectors },
 		{ name: "spare", sector: spare, sectors: layout.sectors - spare },
@@ -233,6 +237,7 @@ interface Decision {
 	readonly report: RecoveryReport;
 	/** Numbers of the first and the last sector of the log. */
 	readonly used: readonly [number, number];
+	readonly tree: TreeReport | undefined;
 }
 
 /** Lets a boot decide about a copy of the image. */
@@ -240,18 +245,20 @@ function decide(image: ImageFlash, limits: Limits): Decision {
 	const copy = new ImageFlash(image.bytes, image.size, image.sectorSize);
 	let facts: Omit<RecoveryReport, "status"> = {};
 	let used: readonly [number, number] = [0, 0];
+	let tree: TreeReport | undefined;
 	const check = (journal: Journal, keepsLog: boolean): number => {
 		const { firstIndex, lastIndex, lastTerm, log, snapshotIndex } = journal;
 		const faulty = journal.firstFaulty();
 		facts = { snapshotIndex, firstIndex, lastIndex, lastTerm, keepsLog };
 		if (faulty !== Infinity) facts = { ...facts, firstFaulty: faulty };
 		used = [log.ring.tailSequence, log.ring.headSequence];
-		return judgeJournal(journal, keepsLog, limits, BUILD);
+		if (limits.treeSectors !== undefined) tree = treeOf(journal, limits);
+		return tree?.isWhole === false ? SNAPSHOT_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
 	};
 	const opened = openJournal(copy, limits, null, check);
 	const status = typeof opened === "number" ? opened : READY;
 	const advice = status === READY ? {} : { advice: adviceOf(status) };
-	return { report: { status: statusName(status), ...advice, ...facts }, used };
+	return { report: { status: statusName(status), ...advice, ...facts }, used, tree };
 }
 
 /** @returns the records that the node has acknowledged, and that have rotted */
@@ -283,12 +290,12 @@ function headerDamage({ rotten: copy }: Superblock, log: readonly SectorReport[]
 
 /** @param limits of the node that wrote the flash */
 export function reportOf(image: ImageFlash, limits: Limits): FlashReport {
-	const { report: recovery, used } = decide(image, limits);
+	const { report: recovery, tree, used } = decide(image, limits);
 	const stops = recovery.advice === undefined ? [] : [`${recovery.status}: ${recovery.advice}`];
 	const medium = new Medium(image, recordBytesMax(limits, image.sectorSize));
 	const superblock = new Superblock();
 	const isKnown = superblock.load(medium) === READY && superblock.size === image.size;
-	const layout = new Layout(image, superblock.snapshotSectors);
+	const layout = new Layout(image, superblock.snapshotSectors, superblock.treeSectors);
 	if (!isKnown || !layout.isSound()) return { recovery, damage: stops };
 	medium.seed = identitySeed(superblock);
 	const hardState = new HardState(medium, layout);
@@ -307,6 +314,7 @@ export function reportOf(image: ImageFlash, limits: Limits): FlashReport {
 		hardState: [hardStateOf(medium, "A", layout.hardStateA), hardStateOf(medium, "B", layout.hardStateB)],
 		snapshots: snapshotsOf(slots),
 		log: logOf(medium, layout, used),
+		...(tree === undefined ? {} : { tree }),
 	};
 	const headers = headerDamage(superblock, content.log, used);
 	const worn = medium.isWorn

@@ -1,5 +1,6 @@
 /** The report of a flash as text for people. */
 import type { FlashContent, FlashReport, RecordReport, SectorReport } from "./report";
+import type { TreeReport } from "./tree";
 
 function count(number: number, thing: string): string {
 	return `${number.toLocaleString("en-US")} ${thing}${number === 1 ? "" : "s"}`;
@@ -18,8 +19,19 @@ function logText(used: readonly SectorReport[]): string {
 	return `${count(records, "record")} in ${count(used.length, "sector")}, from index ${used[0].firstIndex}; ${erased}`;
 }
 
+function treeText({ erases, isWhole, olderSectors, runs, sectors, usedSectors }: TreeReport): string {
+	if (!isWhole) return "DAMAGED: a table does not match its checksum";
+	const free = sectors - usedSectors - olderSectors;
+	const first = `${count(runs.length, "run")} in ${count(usedSectors, "sector")}, ${olderSectors} more of the older snapshot, ${free} free; erased ${erases}× on average`;
+	const lines = runs.map(
+		({ fillPercent, level, records, tables, tombstones }) =>
+			`${" ".repeat(28)}level ${level}: ${count(tables, "table")}, ${fillPercent}% full, ${count(records, "record")}, ${count(tombstones, "tombstone")} among them`,
+	);
+	return [first, ...lines].join("\n");
+}
+
 /** @returns what each region holds, by its name */
-function contents({ hardState, log, snapshots }: FlashContent): Map<string, string> {
+function contents({ hardState, log, snapshots, tree }: FlashContent): Map<string, string> {
 	const texts = new Map<string, string>();
 	for (const { boots, copy, erases, term, votedFor, write } of hardState)
 		texts.set(
@@ -29,6 +41,7 @@ function contents({ hardState, log, snapshots }: FlashContent): Map<string, stri
 				: `write ${write}: term ${term}, ${votedFor === null ? "no vote" : `vote for ${votedFor}`}, ${count(boots, "boot")}; erased ${erases}×`,
 		);
 	texts.set("log", logText(log.filter(({ isInUse }) => isInUse)));
+	if (tree !== undefined) texts.set("tree", treeText(tree));
 	for (const { bytes, erases, index, isWhole, number, slot, term } of snapshots)
 		texts.set(
 			`snapshot ${slot}`,

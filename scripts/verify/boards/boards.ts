@@ -2,10 +2,11 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Configuration } from "../../../core/configuration";
+import { PROFILE_F, PROFILE_M } from "../../../core/limits";
 import { LEADER } from "../../../core/raft/data/role";
 import { roleName } from "../../../core/wire/status";
 import { BalsaClient, type Status } from "../../../platform/node/client";
-import { buildFirmware, buildProgress } from "../../build/board-firmware";
+import { buildFirmware, buildProgress, buildTreeFirmware } from "../../build/board-firmware";
 import { ROOT } from "../../build/firmware/paths";
 import type { Cluster } from "../../cluster/cluster";
 import { keyOf } from "../../cluster/cluster-key";
@@ -63,15 +64,17 @@ export class Boards {
 	 * Boots five boards with new flash.
 	 * @param name name of the folder in build/ where each run has its own folder
 	 * @param hasKey the cluster has a secret key
+	 * @param profile F is built without room for a key
 	 * @throws Refusal like `Cluster.start`
 	 */
-	static async start(name: string, hasKey = false): Promise<Boards> {
-		const elf = await firmware(hasKey);
+	static async start(name: string, hasKey = false, profile: "M" | "F" = "M"): Promise<Boards> {
+		const elf = await (profile === "F" ? buildTreeFirmware(buildProgress) : firmware(hasKey));
+		const limits = profile === "F" ? PROFILE_F : PROFILE_M;
 		const folder = ownFolder(name);
 		const consoles = new Consoles();
 		const say = (id: number, text: string) => consoles.hear(id, text);
 		const startMs = performance.now();
-		const boards = new Boards(await startLocalCluster(elf, { folder, hasKey, say }), folder, consoles);
+		const boards = new Boards(await startLocalCluster(elf, { folder, hasKey, say }, limits), folder, consoles);
 		boards.bootMs = performance.now() - startMs;
 		boards.client = await boards.open();
 		return boards;
@@ -177,8 +180,9 @@ export async function withBoards<Result>(
 	name: string,
 	work: (boards: Boards) => Promise<Result>,
 	hasKey = false,
+	profile: "M" | "F" = "M",
 ): Promise<Result> {
-	const boards = await Boards.start(name, hasKey);
+	const boards = await Boards.start(name, hasKey, profile);
 	try {
 		const result = await work(boards);
 		await boards.remove();

@@ -30,6 +30,7 @@ import { SLICE_MUTANTS } from "./slices";
 import { STATE_MUTANTS } from "./states";
 import { STORAGE_MUTANTS } from "./storage";
 import { TRANSACTION_MUTANTS } from "./transactions";
+import { TREE_MUTANTS } from "./trees";
 import { TRUST_MUTANTS } from "./trust";
 import { UPDATE_MUTANTS } from "./updates";
 import { WATCH_MUTANTS } from "./watches";
@@ -79,6 +80,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...SCRUBBING_MUTANTS,
 	...RECIPE_MUTANTS,
 	...AMNESIA_MUTANTS,
+	...TREE_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 
 /** @throws {MutantDrift} if an edit does not fit the source, if an id occurs twice, or if a pitfall has no mutant */

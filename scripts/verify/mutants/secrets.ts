@@ -263,7 +263,7 @@ export const SECRET_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Guard.ownsLease",
-				find: "compare(bytes, keys.keyOffset(slot), length, bytes, prefixAt, prefixLength) !== 0",
+				find: "compare(bytes, view.found.keyOffset, length, bytes, prefixAt, prefixLength) !== 0",
 				replace: "false",
 			},
 		],

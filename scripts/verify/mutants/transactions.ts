@@ -36,8 +36,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Transaction.holds",
-				find: "if (!view.look(keys.sorted[place], NONE, 0)) continue;\ncount++;",
-				replace: "count++;\nif (!view.look(keys.sorted[place], NONE, 0)) continue;",
+				find: "view.seek(this.range, 0, NO_LEASE);\nconst isCounted = fields[TARGET] === TARGET_COUNT;\nlet count = 0;",
+				replace:
+					"const isCounted = fields[TARGET] === TARGET_COUNT;\nconst first = this.range.start(this.keys);\nlet count = this.range.end(this.keys, first) - first - view.countKeys(this.range, Infinity);\nview.seek(this.range, 0, NO_LEASE);",
 			},
 		],
 	},
@@ -62,7 +63,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Transaction.admits",
-				find: "if (fields[NUMBER] !== 0 && this.leases.find(fields[NUMBER]) === NO_LEASE) return LEASE_NOT_FOUND;",
+				find: "if (fields[NUMBER] !== 0 && lease === NO_LEASE) return LEASE_NOT_FOUND;",
 				replace: "",
 			},
 		],

@@ -104,7 +104,7 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		name: "a node installs a snapshot without checking its contents",
 		oracle: "L",
 		why: "malformed bytes stop the node, now and at every start",
-		edits: [{ in: "Snapshots.install", find: "!this.isUnderstood(reader, window)", replace: "false" }],
+		edits: [{ in: "Snapshots.install", find: "!this.isUnderstood(reader, window, size, hash)", replace: "false" }],
 	},
 	{
 		id: "95l",

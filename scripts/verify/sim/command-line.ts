@@ -51,6 +51,7 @@ interface Values {
 	without: FaultName[];
 	wildClocks: boolean;
 	sealed: boolean;
+	engines: boolean;
 	jobs: number;
 	timeout: number;
 	keepGoing: boolean;
@@ -109,6 +110,7 @@ function program(): Command {
 		.option("--only <fault>", `only this fault; may be repeated; "${NO_FAULT}" for no fault at all`, onlyFault)
 		.option("--without <fault>", "leave out this fault; may be repeated", fault, [])
 		.option("--wild-clocks", "let clocks differ by more than leases allow", false)
+		.option("--engines", "each member keeps its keys in RAM or in an LSM tree on flash, as the seed draws", false)
 		.option("--sealed", "the cluster has a key, and all its frames are sealed", false)
 		.option("--strike <ms:fault:node>", "add a fault of the page's palette; may be repeated", strike)
 		.option("--open", "show the run in a browser, until Ctrl-C (with --seed)", false)
@@ -150,6 +152,7 @@ export function parse(argv: readonly string[]): Request {
 	const isOneSeed = seed !== undefined;
 	for (const name of ["verbose", "history", "shrink", "open"] as const)
 		if (values[name] && !isOneSeed) wrong(`--${name} is for a single run: add --seed`);
+	if (values.open && values.engines) wrong("the page cannot show keys that are on flash: leave out --engines");
 	if (values.open && values.sealed) wrong("the page cannot run a cluster with a key: leave out --sealed");
 	const first = seed ?? from;
 	const last = seed ?? to ?? from + (seeds ?? (values.coverage ? COVERAGE_SEEDS : SEEDS)) - 1;
@@ -173,7 +176,7 @@ export function parse(argv: readonly string[]): Request {
 }
 
 function overridesOf(values: Values): Overrides {
-	const { clients, duration, nodes, only, sealed, wildClocks, without } = values;
+	const { clients, duration, engines, nodes, only, sealed, wildClocks, without } = values;
 	return {
 		...(nodes === undefined ? {} : { nodes }),
 		...(clients === undefined ? {} : { clients }),
@@ -182,6 +185,7 @@ function overridesOf(values: Values): Overrides {
 		...(without.length === 0 ? {} : { without }),
 		...(wildClocks ? { wildClocks } : {}),
 		...(sealed ? { sealed } : {}),
+		...(engines ? { engines } : {}),
 		...(values.strike === undefined ? {} : { strikes: values.strike }),
 	};
 }

@@ -18,10 +18,11 @@ export interface Coverage {
 	readonly gaps: readonly string[];
 }
 
-export function coverage(totals: Totals, marks: readonly Mark[]): Coverage {
+/** @param hasTrees true for runs with `--engines`. These must walk the paths of the LSM tree, and other runs all the rest */
+export function coverage(totals: Totals, marks: readonly Mark[], hasTrees = false): Coverage {
 	const table = matrixLines(totals);
-	const walked = markLines(totals, marks);
-	return { lines: [...table.lines, "", ...walked.lines], gaps: [...table.gaps, ...walked.gaps] };
+	const walked = markLines(totals, marks, hasTrees);
+	return { lines: [...table.lines, "", ...walked.lines], gaps: [...(hasTrees ? [] : table.gaps), ...walked.gaps] };
 }
 
 function matrixLines({ matrix }: Totals): Coverage {
@@ -57,11 +58,12 @@ function headings(widths: readonly number[]): string[] {
 	});
 }
 
-function markLines({ marks: hits }: Totals, marks: readonly Mark[]): Coverage {
+function markLines({ marks: hits }: Totals, marks: readonly Mark[], hasTrees: boolean): Coverage {
 	const gaps: string[] = [];
 	const lines: string[] = [];
 	for (let i = 0; i < marks.length; i++) {
 		const { file, line, words } = marks[i];
+		if (file.includes("/lsm/") !== hasTrees) continue;
 		lines.push(`${String(hits[i] ?? 0).padStart(12)}  ${words}  (${file}:${line})`);
 		if ((hits[i] ?? 0) === 0) gaps.push(`never walked: ${words} (${file}:${line})`);
 	}

@@ -66,7 +66,7 @@ async function look(request: Request, pool: Pool, bundle: Bundle): Promise<numbe
 		} else for (const failure of failures) printFailure(failure, overrides);
 	}
 	if (request.shrink && failures.length > 0) await smaller(request, pool, bundle, outcome);
-	const gaps = request.coverage ? printCoverage(outcome, bundle, json) : 0;
+	const gaps = request.coverage ? printCoverage(outcome, bundle, request) : 0;
 	return failures.length === 0 && gaps === 0 ? 0 : 1;
 }
 
@@ -79,8 +79,8 @@ function printJson({ from, overrides, to }: Request, { failures, totals }: Outco
 }
 
 /** @returns the number of gaps */
-function printCoverage({ totals }: Outcome, { marks }: Bundle, json: boolean): number {
-	const { gaps, lines } = coverage(totals, marks);
+function printCoverage({ totals }: Outcome, { marks }: Bundle, { json, overrides }: Request): number {
+	const { gaps, lines } = coverage(totals, marks, overrides.engines);
 	if (json) {
 		console.log(JSON.stringify({ gaps }));
 		return gaps.length;

@@ -10,7 +10,7 @@ import { NO_CALL } from "../../../core/raft/data/proposals";
 import { transferLeadership } from "../../../core/raft/rules/transfer";
 import { CHANGE_UNDER_WAY, CONFLICT, DONE, NOT_CAUGHT_UP, NOT_LEADER } from "../../../core/reasons";
 import type { Replica } from "../../../core/replica/replica";
-import { loadSnapshot } from "../../../core/replica/snapshots";
+import { loadSnapshot } from "../../../core/replica/snapshot-load";
 import { Store } from "../../../core/store/store";
 import {
 	ClientMessage,

@@ -2,11 +2,16 @@ import { CLOSE, COMPARE_AND_PUT, Command, DELETE, PUT, REGISTER } from "../../..
 import { ENTRY_COMMAND } from "../../../core/entry";
 import type { Limits } from "../../../core/limits";
 import { PROFILE_S } from "../../../core/limits";
+import { openRuns } from "../../../core/lsm/manifest";
+import { PRESENT } from "../../../core/lsm/runs";
+import { Tree, treeSectorsMin } from "../../../core/lsm/tree";
 import { SnapshotReader } from "../../../core/replica/snapshot-reader";
 import { SnapshotWriter } from "../../../core/replica/snapshot-writer";
 import type { Reply } from "../../../core/reply";
+import { LsmStore } from "../../../core/store/lsm/store";
 import { Range } from "../../../core/store/range";
 import { Store } from "../../../core/store/store";
+import { MemoryFlash } from "../../../sim/memory-flash";
 
 export const SMALL: Limits = Object.freeze({
 	...PROFILE_S,
@@ -17,6 +22,22 @@ export const SMALL: Limits = Object.freeze({
 	sessions: 4,
 	sessionProtection: 8,
 });
+
+const SECTOR_BYTES = 1024;
+
+/** @returns the limits of a node that keeps its keys on flash, with a memtable that holds little more than one record */
+export function onFlash(limits: Limits): Limits {
+	const memtableBytes = 40 + limits.keyBytes + limits.valueBytes;
+	const treeSectors = treeSectorsMin(limits, limits.liveBytes, SECTOR_BYTES);
+	return { commandKeys: 1000, ...limits, memtableBytes, treeSectors };
+}
+
+/** @returns an empty store with the engine that the limits name. @param flash of a tree; by default a blank one */
+export function storeOf(limits: Limits, flash?: MemoryFlash): Store {
+	if (limits.treeSectors === undefined) return new Store(limits);
+	const own = flash ?? new MemoryFlash(limits.treeSectors * SECTOR_BYTES, SECTOR_BYTES);
+	return new LsmStore(limits, new Tree(own, 0, limits, 1, 0));
+}
 
 export function bytesOf(text: string): Uint8Array {
 	return new TextEncoder().encode(text);
@@ -81,7 +102,7 @@ export class Machine {
 	readonly store: Store;
 	readonly limits: Limits;
 
-	constructor(limits: Limits = SMALL, store = new Store(limits)) {
+	constructor(limits: Limits = SMALL, store = storeOf(limits)) {
 		this.limits = limits;
 		this.store = store;
 	}
@@ -128,6 +149,7 @@ export class Machine {
 
 	/** @returns the whole snapshot, written in slices of `slice` bytes */
 	snapshot(term = 3, configuration = bytesOf("configuration"), slice = 4096): Uint8Array {
+		if (this.store instanceof LsmStore) this.store.tree.flush();
 		const writer = new SnapshotWriter(this.store, this.limits);
 		writer.begin(term, configuration, 0, configuration.length);
 		const buffer = new Uint8Array(slice);
@@ -145,9 +167,14 @@ export class Machine {
 		return readAll(reader, stream, window, false) && readAll(reader, stream, window, true) ? reader : undefined;
 	}
 
+	/** @returns a store that starts from this one's snapshot, and from a copy of its flash if it has a tree */
 	copy(): Machine {
-		const other = new Machine(this.limits);
-		if (other.restore(this.snapshot()) === undefined) throw new Error("the store refuses its own snapshot");
+		const { limits, store } = this;
+		const stream = this.snapshot();
+		const flash = store instanceof LsmStore ? (store.tree.tables.flash as MemoryFlash).copy() : undefined;
+		const other = new Machine(limits, storeOf(limits, flash));
+		if (other.restore(stream) === undefined) throw new Error("the store refuses its own snapshot");
+		if (other.store instanceof LsmStore && !openRuns(other.store.tree, PRESENT)) throw new Error("a run is damaged");
 		return other;
 	}
 }

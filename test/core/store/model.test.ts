@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, REGISTER } from "../../../core/command";
 import { ENTRY_NO_OP } from "../../../core/entry";
 import * as reasons from "../../../core/reasons";
-import { encode, Machine, type Outcome, SMALL } from "./machine";
+import { encode, Machine, type Outcome, onFlash, SMALL } from "./machine";
 
 /** Every outcome that a command can have. The test must reach each of them to be worth anything. */
 const REASONS = {
@@ -177,10 +177,10 @@ const STEP: fc.Arbitrary<Step> = fc.record({
 	expected: fc.nat(3),
 });
 
-function run(steps: readonly Step[], restoreAt: number, reached: Map<number, number>): void {
+function run(steps: readonly Step[], restoreAt: number, reached: Map<number, number>, limits = SMALL): void {
 	const model = new Model();
 	const clients = new Clients();
-	const machines = [new Machine()];
+	const machines = [new Machine(limits)];
 	steps.forEach((step, at) => {
 		// From here on a second replica continues from a snapshot of the first.
 		if (at === restoreAt || at === restoreAt + 40) machines.push(machines[0].copy());
@@ -248,7 +248,8 @@ function compareAll(machines: readonly Machine[], model: Model): void {
 			ids,
 			[...model.sessions.keys()].sort((x, y) => x - y),
 		);
-		assert.deepEqual(machine.snapshot(), machines[0].snapshot());
+		// A manifest names sectors, which differ.
+		if (machine.limits.treeSectors === undefined) assert.deepEqual(machine.snapshot(), machines[0].snapshot());
 	}
 }
 
@@ -263,6 +264,15 @@ describe("core/store against a model", () => {
 		);
 		for (const [name, reason] of Object.entries(REASONS))
 			assert.ok((reached.get(reason) ?? 0) >= 20, `${name} was reached ${reached.get(reason)} times`);
+	});
+
+	it("does so with its keys on flash too", () => {
+		fc.assert(
+			fc.property(fc.array(STEP, { minLength: 60, maxLength: 400, size: "max" }), fc.nat(300), (steps, restoreAt) => {
+				run(steps, restoreAt, new Map(), onFlash(SMALL));
+			}),
+			{ numRuns: 30, seed: 1 },
+		);
 	});
 
 	it("keeps every pair intact through thousands of moves in a full arena", () => {

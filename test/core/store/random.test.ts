@@ -4,7 +4,7 @@ import { type Limits, PROFILE_M } from "../../../core/limits";
 import { BalsaSubject } from "../../../sim/store/balsa-subject";
 import { StoreModel } from "../../../sim/store/model";
 import { RandomCommands } from "../../../sim/store/random-commands";
-import { Machine } from "./machine";
+import { Machine, onFlash, storeOf } from "./machine";
 
 /** More than the commands of a seed need. */
 const LARGE: Limits = Object.freeze({
@@ -33,7 +33,7 @@ type Endings = Map<string, number>;
 
 /** Runs the commands of a seed, and counts how they end. Now and then the store goes on from its own snapshot. */
 function run(seed: number, commands: number, limits: Limits, endings: Endings): void {
-	const subject = new BalsaSubject(limits);
+	const subject = new BalsaSubject(limits, storeOf(limits));
 	const { keys, leases, operations } = limits;
 	const model = new StoreModel("balsa", { keys, bytes: subject.store.keys.capacity, leases, operations });
 	const source = new RandomCommands(seed, model, true);
@@ -72,6 +72,8 @@ describe("core/store answers random commands as the model does", () => {
 	for (const [title, limits] of Object.entries({
 		"at its limits": SMALL,
 		"with a history that holds no transaction": TINY,
+		"with its keys on flash, at its limits": onFlash(SMALL),
+		"with its keys on flash, and a history that holds no transaction": onFlash(TINY),
 	}))
 		it(title, () => {
 			const endings = runAll(limits);

@@ -1,0 +1,89 @@
+/**
+ * A place among records in the order of their keys. A record is one array in deterministic CBOR:
+ *
+ *   [createRevision, modRevision, version, lease, key bstr, value bstr]
+ *
+ * These are the bytes of a key in a snapshot (core/store/snapshot.ts), so a merge and a transfer only copy them. A record
+ * with version 0 is a tombstone: it hides the key's records in older runs.
+ */
+import { assert } from "../assert";
+import { readArray } from "../bytes";
+
+export const RECORD_ARRAY = 0x86;
+export const RECORD_INTEGERS = 4;
+/** The most bytes of a record before its key: the array's head, three integers of 48 bits and one of 32. */
+export const RECORD_HEAD_BYTES_MAX = 1 + 9 + 9 + 5 + 9;
+
+/** Columns of `Row.numbers`. */
+export const CREATE_REVISION = 0;
+export const MOD_REVISION = 1;
+export const VERSION = 2;
+export const LEASE = 3;
+const KEY = 4;
+const KEY_LENGTH = 5;
+const COLUMNS = 8;
+
+/** The numbers of the record that was read last. All cursors of a tree share one row. */
+export class Row {
+	readonly numbers = new Float64Array(COLUMNS);
+	readonly view = new DataView(this.numbers.buffer);
+	readonly widths = new Uint8Array([48, 48, 32, 48]);
+}
+
+export abstract class Cursor {
+	/** The record is `bytes[start, end)`, and its key `bytes[key, +keyLength)`. */
+	readonly bytes: Uint8Array;
+	start = 0;
+	end = 0;
+	key = 0;
+	keyLength = 0;
+	isTombstone = false;
+	/** Of two cursors at one key, the one with the lower age has the newer record. */
+	readonly age: number;
+	private readonly row: Row;
+
+	constructor(bytes: Uint8Array, row: Row, age: number) {
+		this.bytes = bytes;
+		this.row = row;
+		this.age = age;
+	}
+
+	/** Goes to the next record. @returns false after the last one */
+	abstract next(): boolean;
+
+	/**
+	 * Goes to the record at `start`, whose bytes have passed a checksum or come from this node's memory.
+	 * @returns its numbers, valid until any cursor of the tree moves
+	 */
+	read(start: number): Float64Array {
+		const { bytes, row } = this;
+		const { numbers } = row;
+		this.start = start;
+		this.end = readArray(bytes, start, bytes.length, row.view, 0, RECORD_INTEGERS, 2, row.widths, 0);
+		if (this.end < 0) assert(false, "a record of the LSM tree is not understood");
+		this.key = numbers[KEY];
+		this.keyLength = numbers[KEY_LENGTH];
+		this.isTombstone = numbers[VERSION] === 0;
+		return numbers;
+	}
+}
+
+/** @returns bytes of the CBOR head of a key, which has at most 255 bytes */
+export function keyHeadBytes(keyLength: number): number {
+	return keyLength < 24 ? 1 : 2;
+}
+
+/** @returns how many first bytes two keys have in common */
+export function commonBytes(
+	one: Uint8Array,
+	at: number,
+	length: number,
+	other: Uint8Array,
+	otherAt: number,
+	otherLength: number,
+): number {
+	const most = Math.min(length, otherLength);
+	let common = 0;
+	while (common < most && one[at + common] === other[otherAt + common]) common++;
+	return common;
+}

@@ -1,0 +1,41 @@
+/**
+ * A blocked Bloom filter (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). All bits of
+ * a key lie in one line, so a lookup reads 32 bytes of flash. A line ends with its own checksum: a rotten bit must not
+ * hide a key.
+ */
+import { hash } from "../bytes";
+
+export const LINE_BYTES = 32;
+/** Bits of a line before its checksum. */
+export const LINE_BITS = (LINE_BYTES - 4) * 8;
+/** Bits that a key sets. */
+export const PROBES = 6;
+
+/** @returns the number from which a key's line and bits follow: 31 bits, so that XS keeps it as an integer */
+export function keyHash(bytes: Uint8Array, offset: number, length: number): number {
+	return hash(0, bytes, offset, length) >>> 1;
+}
+
+/** @returns offset of a key's line in a filter of so many lines */
+export function lineOf(keyHash: number, lines: number): number {
+	return ((keyHash >> 16) % lines) * LINE_BYTES;
+}
+
+/**
+ * Looks at a key's bits in the line at `bytes[line]`. They follow from the hash by Marsaglia's xorshift.
+ * @param sets true to set them
+ * @returns true if all are set
+ */
+export function probe(bytes: Uint8Array, line: number, keyHash: number, sets: boolean): boolean {
+	let mixed = keyHash;
+	for (let left = PROBES; left > 0; left--) {
+		mixed ^= mixed << 13;
+		mixed ^= mixed >>> 17;
+		mixed ^= mixed << 5;
+		const bit = ((mixed & 0xffff) * LINE_BITS) >> 16;
+		const at = line + (bit >> 3);
+		if (sets) bytes[at] |= 1 << (bit & 7);
+		else if ((bytes[at] & (1 << (bit & 7))) === 0) return false;
+	}
+	return true;
+}

@@ -1,0 +1,80 @@
+/**
+ * Reads several runs as one: each key once, in ascending order, with its newest record. A tree has one set of cursors, and
+ * so one block of RAM for each run. Reads, merges and transfers share them. Each of these keeps only a key between two of
+ * its steps, and seeks again.
+ */
+import { compare } from "../bytes";
+import type { Cursor, Row } from "./cursor";
+import type { Memtable } from "./memtable";
+import { RunCursor } from "./run-cursor";
+import { RUNS_MAX, type Runs } from "./runs";
+import type { Tables } from "./tables";
+
+export class Merge {
+	/** The cursor at the record that `seek` or `next` has found. */
+	top: Cursor;
+	/** The cursor of the first run. A lookup of one key uses it too. */
+	readonly first: RunCursor;
+	private readonly runs: Runs;
+	private readonly memtable: Memtable;
+	private readonly cursors: RunCursor[] = [];
+	/** The cursors that are not at their end, at different keys: the one with the lowest key is the last. */
+	private readonly queue: Cursor[];
+	private count = 0;
+
+	constructor(tables: Tables, runs: Runs, memtable: Memtable, row: Row) {
+		this.runs = runs;
+		this.memtable = memtable;
+		const blocks = new Uint8Array(RUNS_MAX * tables.blockBytesMax);
+		for (let age = 1; age <= RUNS_MAX; age++) this.cursors.push(new RunCursor(blocks, row, age, tables, runs));
+		this.queue = [memtable, ...this.cursors];
+		this.first = this.cursors[0];
+		this.top = memtable;
+	}
+
+	/**
+	 * Goes to the first key that is not below the given one, which must not lie in the bytes of a cursor.
+	 * @param first place in `Runs.stacks` of the newest run; `count` runs are read from there on
+	 * @returns false if there is no such key
+	 */
+	seek(first: number, count: number, hasMemtable: boolean, bytes: Uint8Array, key: number, keyLength: number): boolean {
+		const { cursors, memtable } = this;
+		this.count = 0;
+		if (hasMemtable && memtable.seek(bytes, key, keyLength)) this.insert(memtable);
+		for (let place = 0; place < count; place++)
+			if (cursors[place].seek(this.runs.stacks[first + place], bytes, key, keyLength)) this.insert(cursors[place]);
+		if (this.count > 0) this.top = this.queue[this.count - 1];
+		return this.count > 0;
+	}
+
+	/** Goes to the next key. @returns false after the last one */
+	next(): boolean {
+		const { top } = this;
+		this.count--;
+		if (top.next()) this.insert(top);
+		if (this.count > 0) this.top = this.queue[this.count - 1];
+		return this.count > 0;
+	}
+
+	/** Puts a cursor into the queue. Of two at one key the older one moves on: its record is hidden. */
+	private insert(cursor: Cursor): void {
+		const { queue } = this;
+		let moving = cursor;
+		let place = this.count;
+		while (place > 0) {
+			const other = queue[place - 1];
+			const order = compare(moving.bytes, moving.key, moving.keyLength, other.bytes, other.key, other.keyLength);
+			if (order < 0) break;
+			if (order === 0) {
+				if (moving.age < other.age) {
+					queue[place - 1] = moving;
+					moving = other;
+				}
+				if (!moving.next()) return;
+			}
+			place--;
+		}
+		for (let at = this.count++; at > place; at--) queue[at] = queue[at - 1];
+		queue[place] = moving;
+	}
+}

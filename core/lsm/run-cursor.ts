@@ -1,0 +1,127 @@
+/** Reads the records of a run, with one block of it in RAM. */
+import { assert } from "../assert";
+import { compare } from "../bytes";
+import { Cursor, commonBytes, type Row } from "./cursor";
+import type { Runs } from "./runs";
+import { BLOCK_HEAD_BYTES, CRC_BYTES, DAMAGED, TABLE_DAMAGED, type Tables } from "./tables";
+
+/** In `nextBlock`: the table has no more blocks. */
+const NO_BLOCK = -1;
+const FENCE_BYTES = 4;
+
+/** @returns four bytes of a key from `prefix` on as a number, with zeros after its end. It never falls as keys ascend */
+function fenceOf(bytes: Uint8Array, key: number, keyLength: number, prefix: number): number {
+	let fence = 0;
+	for (let at = prefix; at < prefix + FENCE_BYTES; at++) fence = fence * 0x100 + (at < keyLength ? bytes[key + at] : 0);
+	return fence;
+}
+
+export class RunCursor extends Cursor {
+	private readonly tables: Tables;
+	private readonly runs: Runs;
+	private run = 0;
+	private table = 0;
+	/** Offset of the next block in the table; and the offset in `bytes` after this block's records. */
+	private nextBlock = NO_BLOCK;
+	private limit = 0;
+
+	/** @param bytes has `blockBytesMax` for each cursor, by its age from 1 on */
+	constructor(bytes: Uint8Array, row: Row, age: number, tables: Tables, runs: Runs) {
+		super(bytes, row, age);
+		this.tables = tables;
+		this.runs = runs;
+	}
+
+	/** Goes to the first record of a block. A block that has rotted stops the node: its keys cannot be skipped. */
+	private enter(table: number, offset: number): void {
+		const { bytes, tables } = this;
+		const sector = this.runs.sectorOf(this.run, table);
+		const at = (this.age - 1) * tables.blockBytesMax;
+		let length = tables.readBlock(sector, offset, bytes, at);
+		// A read may fail once.
+		if (length === DAMAGED) length = tables.readBlock(sector, offset, bytes, at);
+		if (length === DAMAGED) assert(false, TABLE_DAMAGED);
+		this.table = table;
+		this.nextBlock = tables.isLast ? NO_BLOCK : offset + length;
+		this.limit = at + length - CRC_BYTES;
+		this.read(at + BLOCK_HEAD_BYTES);
+	}
+
+	next(): boolean {
+		if (this.end < this.limit) this.read(this.end);
+		else if (this.nextBlock !== NO_BLOCK) this.enter(this.table, this.nextBlock);
+		else if (this.table + 1 < this.runs.counts[this.run]) this.enter(this.table + 1, 0);
+		else return false;
+		return true;
+	}
+
+	/** Goes to the record of a key. @returns false if the run has none */
+	get(run: number, bytes: Uint8Array, key: number, keyLength: number, keyHash: number): boolean {
+		this.run = run;
+		// A key without the run's prefix is in no table, so it does not matter which one the fences name.
+		const table = this.tableOf(bytes, key, keyLength);
+		if (!this.tables.mayHave(this.runs.sectorOf(run, table), keyHash)) return false;
+		return this.seekIn(table, bytes, key, keyLength) === 0;
+	}
+
+	/** Goes to the first record whose key is not below the given one. @returns false if the run has none */
+	seek(run: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
+		this.run = run;
+		this.enter(0, 0);
+		if (compare(this.bytes, this.key, this.keyLength, bytes, key, keyLength) >= 0) return true;
+		const prefix = this.runs.prefixes[run];
+		if (keyLength < prefix || compare(this.bytes, this.key, prefix, bytes, key, prefix) !== 0) return false;
+		return this.seekIn(this.tableOf(bytes, key, keyLength), bytes, key, keyLength) >= 0;
+	}
+
+	/** @returns 0 at the given key, above 0 at the next higher one, below 0 at the end of the run */
+	private seekIn(table: number, bytes: Uint8Array, key: number, keyLength: number): number {
+		this.enter(table, this.tables.blockOf(this.runs.sectorOf(this.run, table), bytes, key, keyLength));
+		for (;;) {
+			const order = compare(this.bytes, this.key, this.keyLength, bytes, key, keyLength);
+			if (order >= 0 || !this.next()) return order;
+		}
+	}
+
+	/**
+	 * Finds the last table whose first key is not above a key, or else the first table. The fences in RAM decide. Only if a
+	 * fence equals that of the key, the table's first key is read from flash.
+	 */
+	private tableOf(bytes: Uint8Array, key: number, keyLength: number): number {
+		const { run, runs } = this;
+		const { fences, sectors } = runs;
+		const start = runs.starts[run];
+		let low = 0;
+		let high = runs.counts[run] - 1;
+		const wanted = high === 0 ? 0 : fenceOf(bytes, key, keyLength, runs.prefixes[run]);
+		while (low < high) {
+			const middle = (low + high + 1) >> 1;
+			let order = fences[sectors[start + middle]] - wanted;
+			if (order === 0) {
+				this.enter(middle, 0);
+				order = compare(this.bytes, this.key, this.keyLength, bytes, key, keyLength);
+			}
+			if (order > 0) high = middle - 1;
+			else low = middle;
+		}
+		return low;
+	}
+
+	/** Notes the prefix and the fences of a run that is complete. @param lastKey its last key, from offset 0 */
+	complete(run: number, lastKey: Uint8Array, lastKeyLength: number): void {
+		this.run = run;
+		this.enter(0, 0);
+		this.runs.prefixes[run] = commonBytes(this.bytes, this.key, this.keyLength, lastKey, 0, lastKeyLength);
+		this.readFences(run);
+	}
+
+	/** Notes the fences of a run whose prefix is known. */
+	readFences(run: number): void {
+		const { runs } = this;
+		this.run = run;
+		for (let table = 1; table < runs.counts[run]; table++) {
+			this.enter(table, 0);
+			runs.fences[runs.sectorOf(run, table)] = fenceOf(this.bytes, this.key, this.keyLength, runs.prefixes[run]);
+		}
+	}
+}

@@ -1,0 +1,175 @@
+/**
+ * Tables on flash. A table is one sector with records in the order of their keys. It is written once and never changed.
+ *
+ *   table   | block | block | … | blank | index, a sixteenth | filter, a line for each KiB |
+ *   block   | length u16 | records | crc u32 |      at most 256 bytes, or one record; bit 15 marks the last block
+ *   index   | starts u16 … | count u8 | block u16, separator bstr | … | crc u32 |
+ *
+ * Each checksum is seeded with the node's identity and its place, so bytes that were written elsewhere do not count. Index
+ * and filter only save reads: if one has rotted, a lookup reads the blocks. docs/flash-format.md has the details.
+ */
+import { assert } from "../assert";
+import { CRC32C_RESIDUE, crc32c, isFilled, search } from "../bytes";
+import type { Flash } from "../ports";
+import { LINE_BYTES, lineOf, probe } from "./filter";
+
+export const BLOCK_BYTES = 256;
+export const BLOCK_HEAD_BYTES = 2;
+export const CRC_BYTES = 4;
+export const LAST_BLOCK = 0x8000;
+export const BLANK = 0xff;
+/** Returned by `Tables.readBlock` and `Tables.check`. */
+export const DAMAGED = -1;
+
+/** Why a node stops when it cannot read its own keys. */
+export const TABLE_DAMAGED =
+	"TABLE_DAMAGED: keys on flash have rotted; at its next start the node takes them from its log or from the other members";
+
+/** @returns bytes of a table's index */
+export function indexBytes(sectorSize: number): number {
+	return sectorSize >> 4;
+}
+
+/** @returns lines of a table's filter */
+export function filterLines(sectorSize: number): number {
+	return sectorSize >> 10;
+}
+
+/** @returns bytes of a table's blocks, at most */
+function dataBytes(sectorSize: number): number {
+	return sectorSize - indexBytes(sectorSize) - filterLines(sectorSize) * LINE_BYTES;
+}
+
+/** @returns bytes of records that surely fit a table. Any two blocks in a row have more than BLOCK_BYTES */
+export function tableRoomBytes(sectorSize: number): number {
+	const data = dataBytes(sectorSize);
+	return data - (2 * Math.floor(data / BLOCK_BYTES) + 1) * (BLOCK_HEAD_BYTES + CRC_BYTES);
+}
+
+export class Tables {
+	readonly flash: Flash;
+	readonly dataBytes: number;
+	readonly lines: number;
+	/** Bytes of the longest block. */
+	readonly blockBytesMax: number;
+	/** Result of `readBlock`: true if it was the last block of its table. */
+	isLast = false;
+	private readonly start: number;
+	private readonly seed: number;
+	/** Takes an index, or a line of a filter. */
+	private readonly index: Uint8Array;
+	private readonly starts: DataView;
+	/** The numbers from 0 on: an index is sorted already. */
+	private readonly order: DataView;
+
+	/**
+	 * @param start offset in the flash of sector 0
+	 * @param seed of the checksums
+	 */
+	constructor(flash: Flash, start: number, seed: number, recordBytesMax: number) {
+		const { sectorSize } = flash;
+		assert(sectorSize % 1024 === 0 && sectorSize <= 32768, "the flash's sectors do not suit an LSM tree");
+		this.flash = flash;
+		this.start = start;
+		this.seed = seed;
+		this.dataBytes = dataBytes(sectorSize);
+		this.lines = filterLines(sectorSize);
+		this.blockBytesMax = Math.max(BLOCK_BYTES, BLOCK_HEAD_BYTES + recordBytesMax + CRC_BYTES);
+		this.index = new Uint8Array(indexBytes(sectorSize));
+		const entries = this.index.length >> 4;
+		this.starts = new DataView(this.index.buffer, 0, 2 * entries);
+		this.order = new DataView(new ArrayBuffer(2 * entries));
+		for (let entry = 0; entry < entries; entry++) this.order.setUint16(2 * entry, entry, true);
+	}
+
+	/** @returns offset in the flash of a sector */
+	placeOf(sector: number): number {
+		return this.start + sector * this.flash.sectorSize;
+	}
+
+	/** @returns the seed of the checksum of the bytes at an offset in the flash */
+	seedOf(place: number): number {
+		return (this.seed ^ place) >>> 0;
+	}
+
+	/**
+	 * Reads a block to `target[at, +blockBytesMax)`, and sets `isLast`.
+	 * @param offset of the block in its table
+	 * @returns bytes of the block, or DAMAGED
+	 */
+	readBlock(sector: number, offset: number, target: Uint8Array, at: number): number {
+		const { flash } = this;
+		const place = this.placeOf(sector) + offset;
+		const room = this.dataBytes - offset;
+		let first = BLOCK_BYTES;
+		if (room < first) first = room;
+		flash.read(place, target, at, first);
+		const head = target[at] | (target[at + 1] << 8);
+		const length = head & ~LAST_BLOCK;
+		if (length <= BLOCK_HEAD_BYTES + CRC_BYTES || length > room || length > this.blockBytesMax) return DAMAGED;
+		if (length > first) flash.read(place + first, target, at + first, length - first);
+		this.isLast = head >= LAST_BLOCK;
+		return crc32c(this.seedOf(place), target, at, length) === CRC32C_RESIDUE ? length : DAMAGED;
+	}
+
+	/** @returns false if the table surely has no key with that hash */
+	mayHave(sector: number, keyHash: number): boolean {
+		const offset = this.dataBytes + this.index.length + lineOf(keyHash, this.lines);
+		return !this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, keyHash, false);
+	}
+
+	/** @returns offset of a block from which on the table has all of its keys that are not below the given one */
+	blockOf(sector: number, bytes: Uint8Array, key: number, keyLength: number): number {
+		const { index, starts } = this;
+		if (!this.load(sector, this.dataBytes, index.length)) return 0;
+		const found = search(this.order, index[index.length >> 3], starts, index, bytes, key, keyLength);
+		const entry = found < 0 ? -2 - found : found;
+		if (entry < 0) return 0;
+		const separator = starts.getUint16(2 * entry, true);
+		return index[separator - 2] | (index[separator - 1] << 8);
+	}
+
+	/** Reads a piece that ends with its checksum into `index`. @returns false if it has rotted */
+	private load(sector: number, offset: number, length: number): boolean {
+		const place = this.placeOf(sector) + offset;
+		this.flash.read(place, this.index, 0, length);
+		return crc32c(this.seedOf(place), this.index, 0, length) === CRC32C_RESIDUE;
+	}
+
+	/**
+	 * Reads all blocks of a table.
+	 * @param buffer of `blockBytesMax`
+	 * @returns the table's checksum, which is the CRC-32C of the checksums of its blocks; or DAMAGED
+	 */
+	check(sector: number, buffer: Uint8Array): number {
+		let checksum = 0;
+		let offset = 0;
+		do {
+			const length = this.readBlock(sector, offset, buffer, 0);
+			if (length === DAMAGED) return DAMAGED;
+			checksum = crc32c(checksum, buffer, length - CRC_BYTES, CRC_BYTES);
+			offset += length;
+		} while (!this.isLast);
+		return checksum;
+	}
+
+	/** @returns true if a table's index and filter match their checksums */
+	isFooterWhole(sector: number): boolean {
+		const filter = this.dataBytes + this.index.length;
+		for (let line = 0; line < this.lines; line++)
+			if (!this.load(sector, filter + line * LINE_BYTES, LINE_BYTES)) return false;
+		return this.load(sector, this.dataBytes, this.index.length);
+	}
+
+	/** Erases a sector. @returns false if it is not blank then */
+	erase(sector: number): boolean {
+		const { flash, index } = this;
+		const place = this.placeOf(sector);
+		flash.erase(place);
+		for (let at = 0; at < flash.sectorSize; at += index.length) {
+			flash.read(place + at, index, 0, index.length);
+			if (!isFilled(index, 0, index.length, BLANK)) return false;
+		}
+		return true;
+	}
+}

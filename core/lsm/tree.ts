@@ -1,0 +1,252 @@
+/**
+ * A log-structured merge tree on NOR flash, in fixed memory: a memtable, and a stack of sorted runs. It knows no
+ * commands and no log. It is durable only through manifests (manifest.ts), which the caller keeps in its snapshots.
+ * docs/decisions/0032-keys-on-flash.md says why it is built this way.
+ *
+ * The caller asks `admits` before each command, and calls `step` in its turns. Then no call erases more than one sector or
+ * writes more than a few. A caller that does neither gets the same results: `put` then does the steps that it needs.
+ */
+import { assert } from "../assert";
+import type { Limits } from "../limits";
+import type { Flash } from "../ports";
+import { Compaction, FLUSHES_PER_MERGE } from "./compaction";
+import { type Cursor, RECORD_HEAD_BYTES_MAX, Row } from "./cursor";
+import { keyHash } from "./filter";
+import { Memtable } from "./memtable";
+import { Merge } from "./merge";
+import { RunWriter } from "./run-writer";
+import { LAST_LEVEL, PRESENT, RUNS_MAX, Runs, WORN_SECTORS_MAX } from "./runs";
+import { Tables, tableRoomBytes } from "./tables";
+
+/** Free sectors that merges leave to flushes. */
+const FLUSH_SECTORS = RUNS_MAX;
+/** Sectors beside two whole states: for flushes before and during a full merge, and for those that wear out. */
+const SPARE_SECTORS = 2 * FLUSH_SECTORS + WORN_SECTORS_MAX;
+
+/** @returns bytes of the longest record: its key has a head of two bytes, and its value one of three */
+function recordBytesMax(limits: Limits): number {
+	return RECORD_HEAD_BYTES_MAX + 2 + limits.keyBytes + 3 + limits.valueBytes;
+}
+
+/** @returns the most tables of a run with so many bytes of records: a table ends when the next record does not fit */
+function tablesFor(bytes: number, limits: Limits, sectorSize: number): number {
+	return Math.ceil(
+		bytes / Math.max(tableRoomBytes(sectorSize) - recordBytesMax(limits), tableRoomBytes(sectorSize) / 2),
+	);
+}
+
+/**
+ * A full merge and an incoming snapshot each write a state beside the old one.
+ * @param pairBytes the most bytes of all keys and values
+ * @returns the fewest sectors of a tree
+ */
+export function treeSectorsMin(limits: Limits, pairBytes: number, sectorSize: number): number {
+	return 2 * tablesFor(pairBytes + limits.keys * RECORD_HEAD_BYTES_MAX, limits, sectorSize) + SPARE_SECTORS;
+}
+
+export class Tree {
+	readonly tables: Tables;
+	readonly runs: Runs;
+	readonly memtable: Memtable;
+	readonly merge: Merge;
+	readonly writer: RunWriter;
+	readonly compaction: Compaction;
+	/** Bytes of the records that are neither hidden nor tombstones. The caller counts them. */
+	liveBytes = 0;
+	/** Flushes since boot. A flush ends the use of the cursors: seek again. */
+	flushes = 0;
+	/** Bytes of the records that were put since boot. */
+	putBytes = 0;
+	/** True while the caller writes a run of its own with `writer`. Then the tree writes nothing. */
+	isLent = false;
+	/** Flushes for which the command that `admits` has refused waits; 0 if none waits. */
+	wantedFlushes = 0;
+	/** Free sectors for which `makeRoom` was called in vain. */
+	private wantedSectors = 0;
+	private readonly limits: Limits;
+
+	/**
+	 * @param start offset in the flash of the tree's first sector
+	 * @param seed of the checksums
+	 * @param first any number: the sector that is used first. It should differ from boot to boot
+	 */
+	constructor(flash: Flash, start: number, limits: Limits, seed: number, first: number) {
+		const { keyBytes, memtableBytes = 0, treeSectors = 0 } = limits;
+		assert(memtableBytes >= recordBytesMax(limits), "the memtable does not hold the largest record");
+		assert(memtableBytes <= tableRoomBytes(flash.sectorSize), "the memtable does not fit a sector");
+		const row = new Row();
+		this.limits = limits;
+		this.tables = new Tables(flash, start, seed, recordBytesMax(limits));
+		this.runs = new Runs(treeSectors, first % treeSectors);
+		this.memtable = new Memtable(memtableBytes, row);
+		this.merge = new Merge(this.tables, this.runs, this.memtable, row);
+		this.writer = new RunWriter(this.tables, this.runs, this.merge.first, keyBytes);
+		this.compaction = new Compaction(this.runs, this.merge, this.writer, keyBytes);
+	}
+
+	/** Empties the present state. The snapshots keep their runs. */
+	clear(): void {
+		this.compaction.abandon();
+		this.memtable.clear();
+		this.runs.clear(PRESENT);
+		this.liveBytes = 0;
+		this.wantedFlushes = 0;
+		this.wantedSectors = 0;
+	}
+
+	/** @returns a cursor at a key's record, valid until the next call of the tree; null if the key is not live */
+	get(bytes: Uint8Array, key: number, keyLength: number): Cursor | null {
+		const { memtable, runs } = this;
+		if (memtable.get(bytes, key, keyLength)) return memtable.isTombstone ? null : memtable;
+		const cursor = this.merge.first;
+		const hashed = keyHash(bytes, key, keyLength);
+		const height = runs.heights[PRESENT];
+		for (let place = 0; place < height; place++)
+			if (cursor.get(runs.stacks[place], bytes, key, keyLength, hashed)) return cursor.isTombstone ? null : cursor;
+		return null;
+	}
+
+	/** As `Merge.seek`, in the present state or in that of a snapshot. It finds tombstones too. */
+	seek(stack: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
+		return this.merge.seek(stack * RUNS_MAX, this.runs.heights[stack], stack === PRESENT, bytes, key, keyLength);
+	}
+
+	/** As `Memtable.put`, and it makes room if there is none. The pair must not lie in the bytes of a cursor. */
+	put(numbers: DataView, source: Uint8Array, pair: number, keyLength: number, length: number): number {
+		const { memtable, runs } = this;
+		if (!memtable.hasRoom(1, RECORD_HEAD_BYTES_MAX + length)) this.flush();
+		// Whatever the memtable holds can be flushed at once. Else a snapshot could wait for a merge, which waits for it.
+		while (memtable.count === 0 && (runs.heights[PRESENT] === RUNS_MAX || this.isCramped)) {
+			this.wantedFlushes = 1;
+			this.flushes++;
+			assert(this.step(true), "the LSM tree has no room for a command");
+			this.wantedFlushes = 0;
+		}
+		const bytes = memtable.put(numbers, source, pair, keyLength, length);
+		this.putBytes += bytes;
+		return bytes;
+	}
+
+	/** Writes the memtable as a run of level 0, if it has a record. */
+	flush(): void {
+		const { memtable, runs, writer } = this;
+		if (memtable.count === 0) return;
+		assert(!this.isLent, "a flush while a snapshot comes in");
+		const run = runs.open(0);
+		do {
+			for (let place = 0; memtable.goTo(place); place++)
+				if (!writer.write(memtable.bytes, memtable.start, memtable.end, memtable.key, memtable.keyLength))
+					assert(false, "the memtable does not fit a table");
+		} while (!writer.close(run));
+		writer.complete(run);
+		runs.splice(PRESENT, 0, 0, run);
+		memtable.clear();
+		this.flushes++;
+		this.compaction.plan(FLUSHES_PER_MERGE);
+	}
+
+	/**
+	 * Says whether a command can put its records now without an erase or a merge. If not, the next steps make room for it.
+	 * @param bytes of all its records, at most
+	 */
+	admits(records: number, bytes: number): boolean {
+		const { memtable, runs } = this;
+		// `put` does not know yet how long a record's numbers are.
+		const fits = memtable.hasRoom(records, bytes + RECORD_HEAD_BYTES_MAX);
+		this.wantedFlushes = 0;
+		if (records === 0 || (fits && memtable.count > 0)) return true;
+		const room = memtable.bytes.length - RECORD_HEAD_BYTES_MAX - this.limits.keyBytes;
+		const needed = Math.max(Math.ceil(records / memtable.countMax), Math.ceil(bytes / room));
+		// No merge makes a stack lower than a run for each level.
+		const flushes = Math.min(needed, RUNS_MAX - LAST_LEVEL);
+		const hasRoom = runs.heights[PRESENT] + flushes <= RUNS_MAX && runs.free > flushes && !this.isCramped;
+		if (memtable.count === 0 && hasRoom && (fits || (runs.erased >= flushes && !this.isLent))) return true;
+		this.wantedFlushes = flushes;
+		return false;
+	}
+
+	/** True if hidden records and tombstones take so much room that a full merge must come before more of them. */
+	private get isCramped(): boolean {
+		const { runs } = this;
+		const room = runs.sectors.length - runs.tablesOf(PRESENT);
+		return room < this.tablesFor(this.liveBytes) + SPARE_SECTORS && runs.heights[PRESENT] > 0;
+	}
+
+	/** The most tables of a state within the limits, in one run. */
+	get stateTablesMax(): number {
+		return (this.runs.sectors.length - SPARE_SECTORS) >> 1;
+	}
+
+	/** @returns the most tables of a run with so many bytes of records */
+	tablesFor(bytes: number): number {
+		return tablesFor(bytes, this.limits, this.tables.flash.sectorSize);
+	}
+
+	/**
+	 * Gives up all merges for a run that the caller wants to write. If there is no room for it, the next steps and
+	 * snapshots make some.
+	 * @returns true if so many tables have room
+	 */
+	makeRoom(tables: number): boolean {
+		const hasRoom = this.runs.free + this.compaction.tables > tables;
+		this.wantedSectors = hasRoom ? 0 : tables + 1;
+		if (hasRoom) this.compaction.abandon();
+		return hasRoom;
+	}
+
+	/** Sectors that only snapshots hold. The next two snapshots free them. */
+	get pinned(): number {
+		return this.runs.used - this.runs.tablesOf(PRESENT) - this.compaction.tables;
+	}
+
+	/** True if free sectors run short while snapshots hold runs that the present state no longer has. */
+	get wantsSnapshot(): boolean {
+		const { free, sectors } = this.runs;
+		const isShort = free <= FLUSH_SECTORS + (sectors.length >> 4) || free + this.compaction.tables < this.wantedSectors;
+		return isShort && this.pinned > 0;
+	}
+
+	/** True while a command or an incoming snapshot waits for steps. */
+	get isUrgent(): boolean {
+		return this.wantedFlushes > 0 || this.wantedSectors > 0;
+	}
+
+	/**
+	 * Does one piece of work: it erases a sector, or writes a table.
+	 * @param mayErase false if the caller's turn has had its erase
+	 * @returns false if there is nothing to do, or nothing until snapshots have freed sectors
+	 */
+	step(mayErase: boolean): boolean {
+		const { compaction, memtable, runs } = this;
+		if (this.isLent) {
+			// The caller's table is in the first free sector, and it will need the second one.
+			if (runs.erased >= Math.min(2, runs.free)) return false;
+			if (mayErase) this.writer.erase();
+			return true;
+		}
+		this.plan();
+		const isFlushDue = this.wantedFlushes > 0 && memtable.count > 0;
+		const mayMerge = compaction.isBusy && runs.free > (compaction.isFull ? 1 : FLUSH_SECTORS);
+		// One sector stays erased for the memtable, which a snapshot flushes at any time.
+		const wanted = Math.max(this.wantedFlushes, (memtable.count > 0 ? 1 : 0) + (mayMerge ? 1 : 0));
+		if (isFlushDue && runs.erased > 0) this.flush();
+		else if (runs.erased < wanted && runs.erased < runs.free) {
+			if (mayErase) this.writer.erase();
+		} else if (mayMerge) compaction.step();
+		else return false;
+		return true;
+	}
+
+	private plan(): void {
+		const { compaction, runs } = this;
+		const height = runs.heights[PRESENT];
+		if (compaction.isFull) return;
+		const room = runs.end - runs.tablesOf(PRESENT);
+		if (room >= this.wantedSectors && this.pinned === 0) this.wantedSectors = 0;
+		const isStuck = runs.free <= FLUSH_SECTORS && compaction.isBusy && this.pinned === 0;
+		if (height > 0 && (isStuck || room < this.wantedSectors || this.isCramped)) {
+			// Mark: all runs of the LSM tree are merged, because room is short
+			compaction.beginFull();
+		} else compaction.plan(height + this.wantedFlushes > RUNS_MAX ? 1 : FLUSHES_PER_MERGE);
+	}
+}

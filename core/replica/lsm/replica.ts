@@ -1,0 +1,64 @@
+/**
+ * A node that keeps its keys on flash if its limits have `treeSectors`, as profile F has. With other limits it is a plain
+ * `Replica`. Firmware that needs no tree uses that class, and so has none of this code.
+ */
+import type { Journal } from "../../journal/journal";
+import { Layout } from "../../journal/layout";
+import { DATAGRAM_BYTES, type Limits } from "../../limits";
+import { openRuns } from "../../lsm/manifest";
+import { SNAPSHOTS } from "../../lsm/runs";
+import { Tree } from "../../lsm/tree";
+import type { StateMachine } from "../../state-machine";
+import { findLastItem, holdRuns } from "../../store/lsm/snapshot";
+import { LsmStore } from "../../store/lsm/store";
+import { Store } from "../../store/store";
+import type { Member } from "../member";
+import { Replica } from "../replica";
+import { LsmMember } from "./member";
+import { readSlotEnd } from "./stream";
+
+/** A prime: boots begin with sectors that are far apart, so a board that often restarts wears all alike. */
+const BOOT_STRIDE = 97;
+
+/**
+ * Makes the tree of a journal, in which both slots hold their runs. It writes nothing, and reads no table.
+ * @returns null if the manifest of the snapshot in force is not one of this tree
+ */
+export function findTree(journal: Journal, limits: Limits): Tree | null {
+	const { medium, snapshots, superblock } = journal;
+	const layout = new Layout(medium.chip, superblock.snapshotSectors, superblock.treeSectors);
+	const tree = new Tree(
+		medium.chip,
+		layout.tree * layout.sectorSize,
+		limits,
+		medium.seed,
+		journal.bootEpoch * BOOT_STRIDE,
+	);
+	const window = new Uint8Array(DATAGRAM_BYTES);
+	const holds = (slot: number): boolean => {
+		const end = readSlotEnd(journal, slot, window);
+		const start = findLastItem(window, 0, end);
+		return start < 0 || holdRuns(tree.runs, SNAPSHOTS + slot, window, start, end);
+	};
+	if (!holds(snapshots.newestSlot)) return null;
+	const older = snapshots.slots[1 - snapshots.newestSlot];
+	if (older.whole) older.whole = holds(1 - snapshots.newestSlot);
+	return tree;
+}
+
+export class LsmReplica extends Replica {
+	/** Reads all tables of the snapshot in force. If one has rotted, the node has lost its state, as with a rotten slot. */
+	protected override openState(journal: Journal, limits: Limits): StateMachine | null {
+		if (limits.treeSectors === undefined) return super.openState(journal, limits);
+		// A witness keeps no key, so it needs no tree.
+		if (journal.isWitness) return new Store(limits);
+		const tree = findTree(journal, limits);
+		return tree !== null && openRuns(tree, SNAPSHOTS + journal.snapshots.newestSlot)
+			? new LsmStore(limits, tree)
+			: null;
+	}
+
+	protected override memberClass(state: StateMachine): typeof Member {
+		return state instanceof LsmStore ? LsmMember : super.memberClass(state);
+	}
+}

@@ -1,0 +1,146 @@
+/**
+ * The snapshot of a node with its keys on flash, as a peer gets it: the same bytes that a node with an arena would send.
+ *
+ *   slot     | head | sessions | leases | events | manifest |
+ *   stream   | head | sessions | leases | events | keys, merged from the manifest's runs … |
+ *
+ * The stream's size is known from the totals. Its hash takes a pass over all keys, so the node computes it only when a
+ * peer needs the snapshot, and sends no chunk until then.
+ */
+import { copy, crc32c } from "../../bytes";
+import type { Journal } from "../../journal/journal";
+import { SNAPSHOT_HEADER_BYTES } from "../../journal/layout";
+import { SNAPSHOTS } from "../../lsm/runs";
+import type { Tree } from "../../lsm/tree";
+import { findLastItem, keysBytesOf } from "../../store/lsm/snapshot";
+
+/** Records that one call passes over, at most. */
+const RECORDS_PER_STEP = 128;
+
+/** Reads the end of a slot's stream, which has the manifest if there is one. @returns bytes read to `target` */
+export function readSlotEnd({ medium, snapshots }: Journal, slot: number, target: Uint8Array): number {
+	const { size } = snapshots.slots[slot];
+	const length = Math.min(size, target.length);
+	medium.flash.read(snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES + size - length, target, 0, length);
+	return length;
+}
+
+export class SnapshotStream {
+	/** Bytes of the stream; and its CRC-32C, once `isHashed`. */
+	size = 0;
+	hash = 0;
+	isHashed = false;
+	/** True while a peer waits for the hash. */
+	isWanted = false;
+	private readonly journal: Journal;
+	private readonly tree: Tree;
+	/** Bytes of the stream that are in the slot. */
+	private stored = 0;
+	/**
+	 * By reader, which is the slot of a peer or the last one for the hash: a key, and the offset in the stream at which its
+	 * record begins. A reader goes on from there.
+	 */
+	private readonly keys: Uint8Array;
+	private readonly keyLengths: Uint8Array;
+	private readonly offsets: Uint32Array;
+	private readonly keyBytes: number;
+
+	constructor(journal: Journal, tree: Tree, peers: number, keyBytes: number) {
+		this.journal = journal;
+		this.tree = tree;
+		this.keyBytes = keyBytes;
+		this.keys = new Uint8Array((peers + 1) * keyBytes);
+		this.keyLengths = new Uint8Array(peers + 1);
+		this.offsets = new Uint32Array(peers + 1);
+	}
+
+	/** Becomes the stream of the journal's newest snapshot. @param window a buffer of DATAGRAM_BYTES */
+	open(window: Uint8Array): void {
+		const { journal } = this;
+		const length = readSlotEnd(journal, journal.snapshots.newestSlot, window);
+		const start = findLastItem(window, 0, length);
+		// The snapshot with which a node is formatted has no manifest.
+		this.isHashed = start < 0;
+		this.hash = start < 0 ? journal.snapshotHash : 0;
+		this.stored = journal.snapshotSize - (start < 0 ? 0 : length - start);
+		this.size = this.stored + (start < 0 ? 0 : keysBytesOf(window, start));
+		this.isWanted = false;
+		this.offsets.fill(0);
+		this.keyLengths.fill(0);
+	}
+
+	/** Hashes the next piece. @param window any buffer */
+	hashStep(window: Uint8Array): void {
+		const { offsets, stored, tree } = this;
+		const reader = offsets.length - 1;
+		let at = offsets[reader];
+		if (at < stored) {
+			const length = this.journal.readSnapshot(at, window, 0, Math.min(window.length, stored - at));
+			this.hash = crc32c(this.hash, window, 0, length);
+			offsets[reader] = at + length;
+			// The slot has rotted, and the next snapshot replaces it.
+			if (length === 0) this.isWanted = false;
+			return;
+		}
+		let isMore = this.seek(reader);
+		for (let left = RECORDS_PER_STEP; isMore && left > 0; left--) {
+			const { top } = tree.merge;
+			if (!top.isTombstone) {
+				this.hash = crc32c(this.hash, top.bytes, top.start, top.end - top.start);
+				at += top.end - top.start;
+			}
+			isMore = tree.merge.next();
+		}
+		if (isMore) this.mark(reader, at);
+		this.isHashed = !isMore;
+		this.isWanted = isMore;
+	}
+
+	/**
+	 * Copies `length` bytes of the stream from `offset` on to `target[at]`.
+	 * @returns false if they are too far from those that the peer read last. The next calls come nearer
+	 */
+	read(peer: number, offset: number, target: Uint8Array, at: number, length: number): boolean {
+		const { offsets, stored } = this;
+		const { merge } = this.tree;
+		const end = offset + length;
+		const inSlot = Math.min(end, stored) - offset;
+		if (inSlot > 0 && this.journal.readSnapshot(offset, target, at, inSlot) !== inSlot) return false;
+		if (end <= stored || length === 0) return true;
+		if (offsets[peer] > offset || offsets[peer] < stored) {
+			offsets[peer] = stored;
+			this.keyLengths[peer] = 0;
+		}
+		let position = offsets[peer];
+		let left = RECORDS_PER_STEP + (length >> 3);
+		for (let isMore = this.seek(peer); isMore; isMore = merge.next()) {
+			const { top } = merge;
+			const after = position + (top.isTombstone ? 0 : top.end - top.start);
+			if (after <= offset && left-- === 0) {
+				// Mark: a peer wants a chunk that is far from its last one
+				this.mark(peer, position);
+				return false;
+			}
+			if (position <= offset && after > offset) this.mark(peer, position);
+			const from = Math.max(position, offset);
+			if (after > from)
+				copy(target, at + from - offset, top.bytes, top.start + from - position, Math.min(after, end) - from);
+			if (after >= end) return true;
+			position = after;
+		}
+		return false;
+	}
+
+	private seek(reader: number): boolean {
+		const stack = SNAPSHOTS + this.journal.snapshots.newestSlot;
+		return this.tree.seek(stack, this.keys, reader * this.keyBytes, this.keyLengths[reader]);
+	}
+
+	/** Lets a reader go on from the record that the tree is at. */
+	private mark(reader: number, offset: number): void {
+		const { top } = this.tree.merge;
+		this.offsets[reader] = offset;
+		this.keyLengths[reader] = top.keyLength;
+		copy(this.keys, reader * this.keyBytes, top.bytes, top.key, top.keyLength);
+	}
+}

@@ -1,0 +1,170 @@
+/**
+ * The keys of a store, in an LSM tree on flash. Of the arena only the index is left, for the keys that the history
+ * mentions: it treats them all as deleted ones. In place of the live pairs, `bytes` begins with room for three:
+ *
+ *   bytes   | of `fetch` | of `next` | of a tombstone | pairs of the history (history.ts) |
+ */
+import { compare, copy } from "../../bytes";
+import type { Limits } from "../../limits";
+import { type Cursor, keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
+import { PRESENT } from "../../lsm/runs";
+import type { Tree } from "../../lsm/tree";
+import { pairBytes } from "../capacity";
+import { Keys } from "../keys";
+import { NO_LEASE } from "../leases";
+import type { Range } from "../range";
+import { Totals } from "./totals";
+
+/** The header of an empty byte string in CBOR. */
+const NO_VALUE = 0x40;
+
+export class LsmKeys extends Keys {
+	readonly tree: Tree;
+	readonly totals: Totals;
+	/** The record that `fetch` or `next` has found: its integers, and its pair in `bytes`. */
+	readonly numbers = new Float64Array(RECORD_INTEGERS);
+	readonly row = new DataView(this.numbers.buffer);
+	pair = 0;
+	pairLength = 0;
+	foundKeyLength = 0;
+	private recordBytes = 0;
+	private readonly pairBytesMax: number;
+	/** What `next` reads: the range, the id of the lease or 0, and how many keys may be left. */
+	private range!: Range;
+	private leaseId = 0;
+	private left = 0;
+	/** True if the tree's cursor is at a record that `next` has not looked at; the tree's flushes when it was set. */
+	private isFresh = false;
+	private flushes = 0;
+
+	constructor(limits: Limits, tree: Tree) {
+		super(limits);
+		this.tree = tree;
+		this.totals = new Totals(limits);
+		this.pairBytesMax = pairBytes(limits.keyBytes, limits.valueBytes);
+	}
+
+	/** Empties the tree too. The constructor of `Keys` calls `clear` before there is one. */
+	clearAll(): void {
+		this.tree.clear();
+		this.totals.clear();
+	}
+
+	override hash(seed: number): number {
+		return (seed + this.totals.sum) >>> 0;
+	}
+
+	/** Finds a key. @returns false if it is not live */
+	fetch(bytes: Uint8Array, key: number, keyLength: number): boolean {
+		const cursor = this.tree.get(bytes, key, keyLength);
+		if (cursor !== null) this.take(cursor, 0);
+		return cursor !== null;
+	}
+
+	private take(cursor: Cursor, pair: number): void {
+		const numbers = cursor.read(cursor.start);
+		for (let column = 0; column < RECORD_INTEGERS; column++) this.numbers[column] = numbers[column];
+		const from = cursor.key - keyHeadBytes(cursor.keyLength);
+		this.pair = pair;
+		this.pairLength = cursor.end - from;
+		this.foundKeyLength = cursor.keyLength;
+		this.recordBytes = cursor.end - cursor.start;
+		copy(this.bytes, pair, cursor.bytes, from, this.pairLength);
+	}
+
+	/** Begins to read the live keys of a range with `next`. @param lease the place of a lease, or NO_LEASE for all keys */
+	begin(range: Range, lease: number): void {
+		const { totals, tree } = this;
+		const { bytes, length, offset } = range;
+		this.range = range;
+		this.leaseId = this.leaseIds[lease];
+		this.left = lease === NO_LEASE ? this.count : totals.keysOf(lease);
+		this.flushes = tree.flushes;
+		this.isFresh = true;
+		// A single key needs no cursor in each run: the filters save most reads.
+		if (range.endLength === 0 || this.left === 0) return;
+		const hint = totals.hintOf(lease);
+		const hintLength = totals.leases[hint - 1];
+		const isLater = compare(totals.leases, hint, hintLength, bytes, offset, length) > 0;
+		if (!(isLater ? tree.seek(PRESENT, totals.leases, hint, hintLength) : tree.seek(PRESENT, bytes, offset, length)))
+			this.left = 0;
+	}
+
+	/** Finds the next key. The caller may have deleted the one before. @returns false after the last one */
+	next(): boolean {
+		const { range, tree } = this;
+		if (this.left === 0) return false;
+		if (range.endLength === 0) {
+			this.left = 0;
+			return this.fetch(range.bytes, range.offset, range.length);
+		}
+		const { merge } = tree;
+		let isMore = this.isFresh || (this.flushes === tree.flushes ? merge.next() : this.seekAgain());
+		this.isFresh = false;
+		for (; isMore && range.reaches(merge.top.bytes, merge.top.key, merge.top.keyLength); isMore = merge.next()) {
+			const { top } = merge;
+			if (top.isTombstone || (this.leaseId !== 0 && top.read(top.start)[LEASE] !== this.leaseId)) continue;
+			this.take(top, this.pairBytesMax);
+			this.left--;
+			return true;
+		}
+		this.left = 0;
+		return false;
+	}
+
+	/** Goes to the tombstone of the key that was found last, for which the tree has flushed. */
+	private seekAgain(): boolean {
+		const { foundKeyLength, tree } = this;
+		this.flushes = tree.flushes;
+		return tree.seek(PRESENT, this.bytes, this.pair + keyHeadBytes(foundKeyLength), foundKeyLength);
+	}
+
+	/** @returns offset in `bytes` of a pair with the key of another one and an empty value */
+	withoutValue(bytes: Uint8Array, pair: number, keyLength: number): number {
+		const at = 2 * this.pairBytesMax;
+		const length = keyHeadBytes(keyLength) + keyLength;
+		copy(this.bytes, at, bytes, pair, length);
+		this.bytes[at + length] = NO_VALUE;
+		return at;
+	}
+
+	/** Takes the record that was found last out of the totals. The caller writes the one that hides it. */
+	drop(): void {
+		this.tally(-1, this.bytes, this.pair, this.foundKeyLength, this.pairLength, this.recordBytes);
+	}
+
+	/** Writes a live record with the integers in `numbers`. @param pair offset in `bytes` of key and value */
+	write(bytes: Uint8Array, pair: number, keyLength: number, length: number): void {
+		this.tally(1, bytes, pair, keyLength, length, this.tree.put(this.row, bytes, pair, keyLength, length));
+	}
+
+	/** Writes a tombstone for the key that was found last. */
+	writeTombstone(): void {
+		const { bytes, foundKeyLength } = this;
+		const pair = this.withoutValue(bytes, this.pair, foundKeyLength);
+		this.numbers.fill(0);
+		this.tree.put(this.row, bytes, pair, foundKeyLength, keyHeadBytes(foundKeyLength) + foundKeyLength + 1);
+	}
+
+	private tally(
+		sign: number,
+		bytes: Uint8Array,
+		pair: number,
+		keyLength: number,
+		length: number,
+		record: number,
+	): void {
+		const { numbers } = this;
+		const lease = numbers[LEASE] === 0 ? NO_LEASE : this.leaseIds.indexOf(numbers[LEASE]);
+		this.totals.add(sign, numbers, lease, bytes, pair, keyLength, length, record);
+		this.takeTotals();
+	}
+
+	/** Passes the totals on to the fields that the store and the tree read. */
+	takeTotals(): void {
+		const { totals } = this;
+		this.count = totals.count;
+		this.used = totals.used;
+		this.tree.liveBytes = totals.recordBytes;
+	}
+}

@@ -1,0 +1,25 @@
+/** Rot in the tables of a node that keeps its keys on flash. */
+import { RUNS_MAX, SNAPSHOTS } from "../../core/lsm/runs";
+import { LsmStore } from "../../core/store/lsm/store";
+import type { SimulatedNode } from "../node";
+import type { Random } from "../random";
+
+/** Every block has so many bytes: length, a record with a key of one byte, and checksum. */
+const BLOCK_BYTES_MIN = 14;
+
+/**
+ * Draws a byte in a table of a node's newest snapshot.
+ * @param isFooter true for one of the index or the filter, which the node can do without; false for one of a block
+ * @returns its offset in the flash; -1 in half of the calls, and if the node has no such table
+ */
+export function drawTableByte({ replica }: SimulatedNode, random: Random, isFooter: boolean): number {
+	const member = replica?.member;
+	if (!member || !(member.machine instanceof LsmStore) || !member.journal.snapshots.isWhole) return -1;
+	const { runs, tables } = member.machine.tree;
+	const stack = SNAPSHOTS + member.journal.snapshots.newestSlot;
+	if (runs.heights[stack] === 0 || random.chance(500)) return -1;
+	const run = runs.stacks[stack * RUNS_MAX + random.below(runs.heights[stack])];
+	const table = tables.placeOf(runs.sectorOf(run, random.below(runs.counts[run])));
+	if (!isFooter) return table + random.below(BLOCK_BYTES_MIN);
+	return table + random.between(tables.dataBytes, tables.flash.sectorSize - 1);
+}

@@ -1,0 +1,280 @@
+import assert from "node:assert/strict";
+import { Command, DELETE, PUT, REGISTER } from "../../../core/command";
+import { SNAPSHOT_DAMAGED } from "../../../core/journal/status";
+import { type Limits, PROFILE_S } from "../../../core/limits";
+import { SNAPSHOTS } from "../../../core/lsm/runs";
+import { treeSectorsMin } from "../../../core/lsm/tree";
+import { LsmSnapshots } from "../../../core/replica/lsm/snapshots";
+import type { Member } from "../../../core/replica/member";
+import { capacityBytes } from "../../../core/store/capacity";
+import { LsmStore } from "../../../core/store/lsm/store";
+import { CALM } from "../../../sim/links";
+import { Random } from "../../../sim/random";
+import { cutsErase, TORN_FAULTS } from "../../../sim/simulated-flash";
+import { type SimulatedNode, World } from "../../../sim/world";
+import { Machine } from "../store/machine";
+
+const SECTOR_BYTES = 1024;
+const KEYS = 600;
+const LIMITS: Limits = Object.freeze({
+	...PROFILE_S,
+	keys: KEYS,
+	keyBytes: 16,
+	valueBytes: 64,
+	liveBytes: 40_000,
+	snapshotEvery: 100,
+	commandKeys: 32,
+});
+/** As small as the limits allow, so that room is often short. */
+const TREE = { treeSectors: treeSectorsMin(LIMITS, capacityBytes(LIMITS), SECTOR_BYTES), memtableBytes: 500 };
+const PATIENCE_MS = 120_000;
+
+function memberOf(node: SimulatedNode | undefined): Member {
+	const member = node?.replica?.member;
+	assert.ok(member);
+	return member;
+}
+
+function treeOf(node: SimulatedNode) {
+	const { machine } = memberOf(node);
+	assert.ok(machine instanceof LsmStore);
+	return machine.tree;
+}
+
+/** A cluster in which the nodes with the given ids keep their keys on flash. */
+class Cluster {
+	readonly world: World;
+	readonly random = new Random(1);
+	/** By key: the value of the last write that was acknowledged, and of all that came after it. */
+	readonly allowed = new Map<string, (string | undefined)[]>();
+	private readonly command = new Command();
+	private readonly bytes = new Uint8Array(LIMITS.commandBytes);
+
+	constructor(nodes: number, trees: readonly number[]) {
+		const treeOf = (id: number) => (trees.includes(id) ? TREE : null);
+		const flashBytes = 200 * SECTOR_BYTES;
+		this.world = new World({
+			seed: 1,
+			nodes,
+			limits: LIMITS,
+			flashBytes,
+			sectorBytes: SECTOR_BYTES,
+			network: CALM,
+			treeOf,
+		});
+		for (const node of this.world.nodes) this.world.boot(node);
+		this.command.operation = REGISTER;
+		assert.ok(this.propose("", ""));
+		this.command.session = memberOf(this.world.leader()).store.sessions.table[0].id;
+	}
+
+	until(condition: () => boolean, what: string): void {
+		assert.ok(this.world.runUntil(condition, this.world.nowMs + PATIENCE_MS), what);
+	}
+
+	/** @returns false if the leader has lost its power before it answered */
+	private propose(key: string, value: string): boolean {
+		const { bytes, command, world } = this;
+		this.until(() => world.leader() !== undefined, "no leader");
+		const node = world.leader();
+		const replica = node?.replica;
+		assert.ok(replica);
+		Object.assign(command, { keyLength: key.length, valueLength: value.length, sequence: command.sequence + 1 });
+		const length = command.write(bytes, 0, bytes.length, Buffer.from(key), Buffer.from(value));
+		let isAnswered = false;
+		replica.application = {
+			answered: () => {
+				isAnswered = true;
+			},
+		};
+		this.until(() => node.replica === null || replica.propose(bytes, 0, length) >= 0, "the leader takes no write");
+		if (node.replica !== null) world.wake(node, 0);
+		this.until(() => isAnswered || node.replica === null, "no answer");
+		return isAnswered;
+	}
+
+	/** Puts or deletes a random key. */
+	write(): void {
+		const { allowed, random } = this;
+		const key = `key ${random.below(KEYS)}`;
+		const value = random.chance(80) ? undefined : `${random.next()}`.padEnd(random.between(40, 60), ".");
+		this.command.operation = value === undefined ? DELETE : PUT;
+		const before = allowed.get(key) ?? [undefined];
+		allowed.set(key, this.propose(key, value ?? "") ? [value] : [...before, value]);
+	}
+
+	writes(count: number): void {
+		for (let left = count; left > 0; left--) this.write();
+	}
+
+	/** Waits until all nodes have applied everything, and checks their keys and their hashes. */
+	check(): void {
+		const { nodes } = this.world;
+		const isApplied = ({ replica }: SimulatedNode) =>
+			replica?.member?.raft.appliedIndex === this.world.leader()?.replica?.member?.raft.log.lastIndex;
+		this.until(() => this.world.leader() !== undefined && nodes.every(isApplied), "a node stays behind");
+		for (const node of nodes) {
+			const { store } = memberOf(node);
+			const machine = new Machine(LIMITS, store);
+			assert.equal(store.stateHash(), memberOf(nodes[0]).store.stateHash());
+			for (const [key, values] of this.allowed) assert.ok(values.includes(machine.get(key)), `${key} at ${node.id}`);
+		}
+	}
+
+	/** Lets a node miss so many entries that it needs the leader's snapshot. */
+	fallBehind(node: SimulatedNode): void {
+		const { lastIndex } = memberOf(node).raft.log;
+		this.world.crash(node);
+		while (memberOf(this.world.leader()).raft.log.baseIndex <= lastIndex) this.writes(50);
+		this.world.boot(node);
+	}
+
+	get follower(): SimulatedNode {
+		return this.world.nodes.find((node) => node !== this.world.leader()) as SimulatedNode;
+	}
+}
+
+describe("core/replica/lsm", () => {
+	it("keeps every acknowledged write through power cuts in flushes, merges and snapshots", () => {
+		const cluster = new Cluster(1, [1]);
+		const { random, world } = cluster;
+		const [node] = world.nodes;
+		let inMerges = 0;
+		for (let cut = 0; cut < 90; cut++) {
+			const kind = TORN_FAULTS[cut % TORN_FAULTS.length];
+			const tree = treeOf(node);
+			node.flash.arm(random, kind, random.below(cutsErase(kind) ? 40 : 250));
+			while (node.replica !== null) cluster.write();
+			if (tree.compaction.isBusy) inMerges++;
+			world.boot(node);
+			cluster.check();
+		}
+		assert.ok(inMerges >= 30, `${inMerges} cuts in merges`);
+	});
+
+	for (const [title, senders, receivers] of [
+		["a tree to a tree", true, true],
+		["a tree to an arena", true, false],
+		["an arena to a tree", false, true],
+	] as const)
+		it(`sends a full state from ${title} that has one already`, () => {
+			const { id } = new Cluster(3, []).follower;
+			const cluster = new Cluster(
+				3,
+				[1, 2, 3].filter((each) => (each === id ? receivers : senders)),
+			);
+			const node = cluster.world.nodes[id - 1];
+			assert.notEqual(cluster.world.leader(), node);
+			cluster.writes(1300);
+			cluster.fallBehind(node);
+			cluster.check();
+			assert.equal(memberOf(node).snapshots.installed, 1);
+			cluster.world.crash(node);
+			cluster.world.boot(node);
+			cluster.writes(100);
+			cluster.check();
+		});
+
+	it("keeps its own state when the power fails while a snapshot comes in", () => {
+		const cluster = new Cluster(3, [1, 2, 3]);
+		const { follower, random, world } = cluster;
+		cluster.writes(700);
+		cluster.fallBehind(follower);
+		for (let cut = 0; cut < 12; cut++) {
+			const kind = TORN_FAULTS[cut % TORN_FAULTS.length];
+			follower.flash.arm(random, kind, random.below(cutsErase(kind) ? 25 : 120));
+			cluster.until(() => follower.replica === null, "the snapshot came before the cut");
+			world.boot(follower);
+			assert.ok(memberOf(follower).store.keys.count > 300);
+		}
+		cluster.check();
+		assert.equal(memberOf(follower).snapshots.installed, 1);
+	});
+
+	it("gives a peer the same bytes as an arena would, from any offset", () => {
+		const cluster = new Cluster(2, [1]);
+		cluster.writes(900);
+		cluster.check();
+		const [tree, arena] = cluster.world.nodes.map(memberOf);
+		for (const node of cluster.world.nodes) {
+			cluster.until(() => !memberOf(node).snapshots.writing && !memberOf(node).snapshots.opening, "a snapshot stays");
+			memberOf(node).snapshots.take();
+			cluster.world.wake(node, 0);
+		}
+		cluster.until(() => [tree, arena].every(({ raft }) => raft.snapshot.index === raft.appliedIndex), "no snapshot");
+		const expected = new Uint8Array(arena.journal.snapshotSize);
+		arena.journal.readSnapshot(0, expected, 0, expected.length);
+		// The present state goes on, and the stream must not.
+		cluster.writes(40);
+		assert.equal(tree.journal.snapshotIndex, arena.journal.snapshotIndex);
+		assert.ok(tree.snapshots instanceof LsmSnapshots);
+		const { stream } = tree.snapshots;
+		assert.equal(stream.size, expected.length);
+		while (!stream.isHashed) stream.hashStep(new Uint8Array(1000));
+		assert.equal(stream.hash, arena.journal.snapshotHash);
+		for (let read = 0; read < 60; read++) {
+			const offset = cluster.random.below(expected.length);
+			const chunk = new Uint8Array(Math.min(1 + cluster.random.below(1024), expected.length - offset));
+			for (let tries = 1; !stream.read(read % 2, offset, chunk, 0, chunk.length); tries++) assert.ok(tries < 10);
+			assert.deepEqual(chunk, expected.subarray(offset, offset + chunk.length));
+		}
+	});
+
+	it("erases one sector in a turn at most", () => {
+		const cluster = new Cluster(1, [1]);
+		const [{ flash, replica }] = cluster.world.nodes;
+		assert.ok(replica);
+		const erases = () => flash.erases.reduce((sum, each) => sum + each, 0);
+		const turn = replica.turn.bind(replica);
+		let most = 0;
+		replica.turn = () => {
+			const before = erases();
+			const idleMs = turn();
+			most = Math.max(most, erases() - before);
+			return idleMs;
+		};
+		cluster.writes(1500);
+		assert.equal(most, 1);
+	});
+
+	it("starts from its older snapshot when the newer slot has rotted: the runs of both are kept", () => {
+		const cluster = new Cluster(1, [1]);
+		const [node] = cluster.world.nodes;
+		for (let round = 0; round < 6; round++) {
+			cluster.writes(290);
+			const { journal, snapshots } = memberOf(node);
+			const before = treeOf(node);
+			cluster.until(() => !snapshots.writing && !snapshots.opening, "a snapshot stays");
+			// The start in between must find the older slot's runs too.
+			cluster.world.crash(node);
+			cluster.world.boot(node);
+			const { newestSlot } = journal.snapshots;
+			const older = SNAPSHOTS + 1 - newestSlot;
+			assert.equal(treeOf(node).runs.tablesOf(older), before.runs.tablesOf(older));
+			cluster.world.crash(node);
+			node.flash.bytes[journal.snapshots.placeOf(newestSlot) + 100] ^= 1;
+			cluster.world.boot(node);
+			assert.equal(memberOf(node).journal.snapshots.newestSlot, 1 - newestSlot);
+			cluster.check();
+		}
+	});
+
+	it("finds a rotten table while it is idle, stops, and does not start with it", () => {
+		const cluster = new Cluster(1, [1]);
+		const { world } = cluster;
+		const [node] = world.nodes;
+		cluster.writes(450);
+		world.run(world.nowMs + 10_000);
+		const { journal, snapshots } = memberOf(node);
+		const { taken } = snapshots;
+		snapshots.take();
+		cluster.until(() => snapshots.taken > taken, "no snapshot");
+		const { runs, tables } = treeOf(node);
+		assert.ok(runs.tablesOf(SNAPSHOTS + journal.snapshots.newestSlot) > 10);
+		node.flash.bytes[tables.placeOf(runs.sectorAt(runs.tablesOf(0) - 1)) + 9] ^= 1;
+		assert.throws(() => world.run(world.nowMs + 300_000), /TABLE_DAMAGED/);
+		world.crash(node);
+		world.boot(node);
+		assert.equal(node.replica?.journalStatus, SNAPSHOT_DAMAGED);
+	});
+});
