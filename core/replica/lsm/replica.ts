@@ -1,6 +1,6 @@
 /**
  * A node that keeps its keys on flash if its limits have `treeSectors`, as profile F has. With other limits it is a plain
- * `Replica`. Firmware that needs no tree uses that class, and so has none of this code.
+ * `Replica`. A bundle that uses only that class has none of this code.
  */
 import type { Journal } from "../../journal/journal";
 import { Layout } from "../../journal/layout";
