@@ -5,7 +5,7 @@ import { Replica } from "../core/replica/replica";
 import type { StateMachine } from "../core/state-machine";
 import { NATIVE_CIPHER } from "../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../platform/native/firmware";
-import { address, print } from "../platform/qemu/board";
+import { address, counter, print, TRANSLATED_FUNCTIONS } from "../platform/qemu/board";
 import { BoardClock } from "../platform/qemu/clock";
 import { BoardEntropy } from "../platform/qemu/entropy";
 import { BoardFlash } from "../platform/qemu/flash";
@@ -22,6 +22,7 @@ const PORT = 7000;
  * @param kind the class that runs these limits
  */
 export function bootNode(machine: StateMachine | null, kind = Replica, limits = PROFILE_M): Replica {
+	print(`firmware: ${counter(TRANSLATED_FUNCTIONS)} functions are translated to C`);
 	const trace = new ConsoleTrace(print);
 	const ports = {
 		network: new BoardNetwork(PORT),

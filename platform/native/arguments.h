@@ -35,7 +35,21 @@ static inline double numberAt(xsMachine *the, int place)
 	return xsmcToNumber(*slot);
 }
 
-static inline struct Bytes bytesAt(xsMachine *the, int place, int writable)
+/* Returns an offset or a length. It is below 2^31, so the sum of two does not overflow. A fraction is dropped. */
+static inline __attribute__((always_inline)) uint32_t sizeAt(xsMachine *the, int place)
+{
+	xsSlot *slot = &xsArg(place);
+	double size;
+
+	if (xsmcTypeOf(*slot) == xsIntegerType && xsmcToInteger(*slot) >= 0)
+		return (uint32_t)xsmcToInteger(*slot);
+	size = numberAt(the, place);
+	if (!(size >= 0 && size <= INT32_MAX))
+		xsRangeError("outside the bytes");
+	return (uint32_t)size;
+}
+
+static inline __attribute__((always_inline)) struct Bytes bytesAt(xsMachine *the, int place, int writable)
 {
 	struct Bytes bytes;
 	void *data = NULL;
@@ -54,18 +68,25 @@ static inline void check(xsMachine *the, double offset, double length, uint32_t 
 		xsRangeError("outside the bytes");
 }
 
+/* The same for integers, which need no floating point. */
+static inline void checkRange(xsMachine *the, uint32_t offset, uint32_t length, uint32_t size)
+{
+	if (offset > size || length > size - offset)
+		xsRangeError("outside the bytes");
+}
+
 /* Returns a part of the buffer in argument `place`. The next argument is its offset. `room` more bytes must follow it. */
 static inline __attribute__((always_inline)) struct Bytes partAt(xsMachine *the, int place, int lengthPlace,
 	int writable, uint32_t room)
 {
 	struct Bytes part = bytesAt(the, place, writable);
-	double offset = numberAt(the, place + 1);
-	double length = numberAt(the, lengthPlace);
+	uint32_t offset = sizeAt(the, place + 1);
+	uint32_t length = sizeAt(the, lengthPlace);
 
-	if (!(offset >= 0 && length >= 0 && offset + length + room <= (double)part.size))
+	if (part.size < room || offset + length > part.size - room)
 		xsRangeError("outside the bytes");
-	part.data += (uint32_t)offset;
-	part.size = (uint32_t)length;
+	part.data += offset;
+	part.size = length;
 	return part;
 }
 

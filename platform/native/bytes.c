@@ -38,17 +38,17 @@ void xs_bytes_copy(xsMachine *the)
 void xs_bytes_exchange(xsMachine *the)
 {
 	struct Bytes target, source;
-	double kept, place;
+	uint32_t kept, place;
 
 	takes(the, 6);
 	target = bytesAt(the, 0, 1);
-	kept = numberAt(the, 1);
-	place = numberAt(the, 2);
+	kept = sizeAt(the, 1);
+	place = sizeAt(the, 2);
 	source = partAt(the, 3, 5, 0, 0);
-	check(the, kept, source.size, target.size);
-	check(the, place, source.size, target.size);
-	memmove(target.data + (uint32_t)kept, target.data + (uint32_t)place, source.size);
-	memmove(target.data + (uint32_t)place, source.data, source.size);
+	checkRange(the, kept, source.size, target.size);
+	checkRange(the, place, source.size, target.size);
+	memmove(target.data + kept, target.data + place, source.size);
+	memmove(target.data + place, source.data, source.size);
 }
 
 void xs_bytes_fill(xsMachine *the)
@@ -221,17 +221,16 @@ void xs_bytes_appendCrc32c(xsMachine *the)
 static inline __attribute__((always_inline)) uint32_t frameOf(xsMachine *the, uint32_t room, struct Bytes *frame,
 	struct Bytes *head)
 {
-	uint32_t seed;
-	double length;
+	uint32_t seed, length;
 
 	takes(the, 6);
 	seed = seedOf(the);
-	length = numberAt(the, 2);
+	length = sizeAt(the, 2);
 	*head = partAt(the, 3, 5, 0, 0);
 	*frame = bytesAt(the, 1, room > 0);
-	check(the, 0, head->size, frame->size);
-	check(the, room, length, frame->size);
-	frame->size = (uint32_t)length;
+	checkRange(the, 0, head->size, frame->size);
+	checkRange(the, room, length, frame->size);
+	frame->size = length;
 	return seed;
 }
 

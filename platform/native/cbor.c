@@ -28,17 +28,15 @@ void xs_bytes_search(xsMachine *the)
 {
 	struct Bytes order, starts, pairs, key;
 	uint32_t low = 0, high, width;
-	double count;
 
 	takes(the, 7);
 	order = bytesAt(the, 0, 0);
-	count = numberAt(the, 1);
+	high = sizeAt(the, 1);
 	starts = bytesAt(the, 2, 0);
 	pairs = bytesAt(the, 3, 0);
 	key = partAt(the, 4, 6, 0, 0);
-	check(the, 0, 2 * count, order.size);
+	checkRange(the, 0, 2 * high, order.size);
 	width = starts.size > order.size ? 4 : 2;
-	high = (uint32_t)count;
 	while (low < high) {
 		uint32_t middle = (low + high) / 2;
 		uint32_t at = elementAt(the, starts, elementAt(the, order, middle, 2), width);
@@ -47,7 +45,7 @@ void xs_bytes_search(xsMachine *the)
 
 		if (length >= 24)
 			length = elementAt(the, pairs, at++, 1);
-		check(the, at, length, pairs.size);
+		checkRange(the, at, length, pairs.size);
 		found = memcmp(pairs.data + at, key.data, length < key.size ? length : key.size);
 		if (found == 0 && length == key.size) {
 			xsmcSetInteger(xsResult, (xsIntegerValue)middle);
@@ -105,14 +103,15 @@ static uint8_t *putIntegers(xsMachine *the, const struct Run *run, uint8_t *at)
 
 	for (k = 0; k < run->count; k++) {
 		double value;
-		uint64_t integer;
+		uint64_t integer = 0;
 
 		memcpy(&value, run->row + 8 * k, 8);
-		if (!(value >= 0 && value <= INTEGER_MAX))
-			xsRangeError("not an unsigned integer");
 		/* The processor has an instruction that converts to 32 bits; 64 bits need a library call. */
-		integer = value <= 4294967295.0 ? (uint32_t)value : (uint64_t)value;
-		if ((double)integer != value)
+		if (value >= 0 && value <= 4294967295.0 && (double)(uint32_t)value == value)
+			integer = (uint32_t)value;
+		else if (value >= 0 && value <= INTEGER_MAX && (double)(uint64_t)value == value)
+			integer = (uint64_t)value;
+		else
 			xsRangeError("not an unsigned integer");
 		if (at != NULL)
 			at = putHead(at, run->bytes.data + run->limit, 0, integer);
@@ -165,21 +164,21 @@ void xs_bytes_writeArray(xsMachine *the)
 }
 
 /* Returns the widths in bits of `count` integers, from `first` of the table on, after checking that each is valid. */
-static const uint8_t *widthsOf(xsMachine *the, struct Bytes table, double first, uint32_t count)
+static const uint8_t *widthsOf(xsMachine *the, struct Bytes table, uint32_t first, uint32_t count)
 {
 	uint32_t k;
 
-	check(the, first, count, table.size);
+	checkRange(the, first, count, table.size);
 	for (k = 0; k < count; k++)
-		if (table.data[(uint32_t)first + k] < 1 || table.data[(uint32_t)first + k] > 48)
+		if (table.data[first + k] < 1 || table.data[first + k] > 48)
 			xsRangeError("no width of an integer");
-	return table.data + (uint32_t)first;
+	return table.data + first;
 }
 
 void xs_bytes_readArray(xsMachine *the)
 {
 	struct Run run = runOf(the, 9, 0);
-	const uint8_t *widths = widthsOf(the, bytesAt(the, 7, 0), numberAt(the, 8), run.count);
+	const uint8_t *widths = widthsOf(the, bytesAt(the, 7, 0), sizeAt(the, 8), run.count);
 	struct Shape shape = { run.count, run.strings, widths };
 
 	answer(the, getArray(run.bytes.data, run.offset, run.limit, &shape, run.row, run.row + 8 * run.count));
@@ -187,7 +186,7 @@ void xs_bytes_readArray(xsMachine *the)
 
 void xs_bytes_readRecord(xsMachine *the)
 {
-	double offset, limit, places;
+	uint32_t offset, limit, places;
 	struct Bytes source, values, shapes;
 	struct Shape shape;
 	const uint8_t *at;
@@ -195,15 +194,15 @@ void xs_bytes_readRecord(xsMachine *the)
 	int32_t end;
 
 	takes(the, 6);
-	offset = numberAt(the, 1);
-	limit = numberAt(the, 2);
-	places = numberAt(the, 4);
+	offset = sizeAt(the, 1);
+	limit = sizeAt(the, 2);
+	places = sizeAt(the, 4);
 	source = bytesAt(the, 0, 0);
 	values = bytesAt(the, 3, 1);
 	shapes = bytesAt(the, 5, 0);
-	check(the, offset, limit - offset, source.size);
-	check(the, 8 * places, 0, values.size);
-	at = source.data + (uint32_t)offset;
+	if (offset > limit || limit > source.size || places > values.size / 8)
+		xsRangeError("outside the bytes");
+	at = source.data + offset;
 	xsmcSetInteger(xsResult, NOT_CANONICAL);
 	if (limit - offset < 2 || at[0] >> 5 != MAJOR_ARRAY >> 5)
 		return;
@@ -215,9 +214,8 @@ void xs_bytes_readRecord(xsMachine *the)
 	shape.strings = shapes.data[kind * SHAPE_BYTES + 1];
 	if (shape.count > SHAPE_BYTES - 2 || shape.count > places || shape.count + shape.strings > 23)
 		xsRangeError("no array of this shape");
-	check(the, 8 * places, 16 * (double)shape.strings, values.size);
+	checkRange(the, 8 * places, 16 * shape.strings, values.size);
 	shape.widths = widthsOf(the, shapes, kind * SHAPE_BYTES + 2, shape.count);
-	end = getArray(source.data, (uint32_t)offset, (uint32_t)limit, &shape, values.data,
-		values.data + 8 * (uint32_t)places);
+	end = getArray(source.data, offset, limit, &shape, values.data, values.data + 8 * places);
 	xsmcSetInteger(xsResult, end < 0 ? end : end == (int32_t)limit ? (int32_t)kind : NOT_CANONICAL);
 }

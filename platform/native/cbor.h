@@ -36,7 +36,8 @@ static uint8_t *putHead(uint8_t *at, const uint8_t *end, uint32_t major, uint64_
 }
 
 /* Reads a head of `major`. Returns the place after it, or NULL when there is none in its shortest form. */
-static const uint8_t *getHead(const uint8_t *at, const uint8_t *end, uint32_t major, uint64_t *value)
+static inline __attribute__((always_inline)) const uint8_t *getHead(const uint8_t *at, const uint8_t *end,
+	uint32_t major, uint64_t *value)
 {
 	uint32_t first, size, k;
 	uint64_t read = 0;
@@ -63,7 +64,11 @@ static const uint8_t *getHead(const uint8_t *at, const uint8_t *end, uint32_t ma
 
 static uint8_t *putValue(uint8_t *row, uint64_t integer)
 {
-	double value = integer <= 0xffffffffu ? (double)(uint32_t)integer : (double)integer;
+	/* The processor has an instruction that converts 32 bits; 64 bits need a library call. */
+	double value = (double)(uint32_t)integer;
+
+	if (integer > 0xffffffffu)
+		value += (double)(uint32_t)(integer >> 32) * 4294967296.0;
 
 	memcpy(row, &value, 8);
 	return row + 8;

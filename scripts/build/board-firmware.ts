@@ -5,27 +5,34 @@ import { buildBoard } from "./firmware/build";
 import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "./firmware/memory";
 import { ROOT } from "./firmware/paths";
 
-/**
- * @param hasKey the cluster has a secret key
- * @returns the path of the ELF file, which is built only if something has changed
- */
-export async function buildFirmware(
-	report: (line: string) => void = console.log,
-	hasKey = false,
-	name = hasKey ? "balsa-keyed" : "balsa",
-): Promise<string> {
+export const INTERPRETER_HELP = "interpret all bytecode, and translate no function to C";
+
+export interface FirmwareOptions {
+	/** The cluster has a secret key. */
+	readonly hasKey?: boolean;
+	/** No function is translated to C. */
+	readonly isInterpreted?: boolean | undefined;
+	/** Of the ELF file, without its suffix. */
+	readonly name?: string;
+}
+
+/** @returns the path of the ELF file, which is built only if something has changed */
+export async function buildFirmware(report: (line: string) => void, options: FirmwareOptions): Promise<string> {
+	const { hasKey = false, isInterpreted = false, name = hasKey ? "balsa-keyed" : "balsa" } = options;
 	const memory = hasKey ? KEYED_MEMORY : BOARD_MEMORY;
-	const built = await buildBoard({ entry: "firmware/qemu.ts", name, memory, report });
-	const { bytecodeBytes, flashBytes, path, preloadBytes, ramBytes } = built;
+	const translates = isInterpreted ? "none" : "hot";
+	const built = await buildBoard({ entry: "firmware/qemu.ts", name, memory, translates, report });
+	const { bytecodeBytes, flashBytes, path, preloadBytes, program, ramBytes, translation } = built;
 	report(
-		`${relative(ROOT, path)}: flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}`,
+		`${relative(ROOT, path)}: flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}; ${translation.translated.length} of ${program.functions.length} functions translated to C`,
 	);
 	return path;
 }
 
 /** @returns the path of the ELF file for profile F, whose keys are on flash */
 export async function buildTreeFirmware(report: (line: string) => void): Promise<string> {
-	return (await buildBoard({ entry: "firmware/qemu-lsm.ts", name: "balsa-lsm", memory: TREE_MEMORY, report })).path;
+	const entry = "firmware/qemu-lsm.ts";
+	return (await buildBoard({ entry, name: "balsa-lsm", memory: TREE_MEMORY, translates: "hot", report })).path;
 }
 
 /**
@@ -36,9 +43,10 @@ export function buildProgress(line: string): void {
 }
 
 if (isProgram(import.meta.filename)) {
-	const { update } = npmCommand("build", "Builds the firmware of the emulated board.")
+	const { interpreter, update } = npmCommand("build", "Builds the firmware of the emulated board.")
 		.option("--update", "build a file for `balsa update`, and leave the one that running boards restart from")
+		.option("--interpreter", INTERPRETER_HELP)
 		.parse()
-		.opts();
-	await (update ? buildFirmware(console.log, true, "update") : buildFirmware());
+		.opts<{ interpreter?: boolean; update?: boolean }>();
+	await buildFirmware(console.log, { isInterpreted: interpreter, ...(update ? { hasKey: true, name: "update" } : {}) });
 }

@@ -1,7 +1,7 @@
 /** `npm start`: builds the firmware, boots five boards, waits for their leader, and shows what they do until Ctrl-C. */
 import { join, relative, resolve } from "node:path";
 import { createLogUpdate } from "log-update";
-import { buildFirmware, buildProgress } from "../build/board-firmware";
+import { buildFirmware, buildProgress, INTERPRETER_HELP } from "../build/board-firmware";
 import { ROOT } from "../build/firmware/paths";
 import { must } from "../build/firmware/process";
 import { npmCommand } from "../cli/npm-command";
@@ -67,7 +67,10 @@ async function start(): Promise<void> {
 	checkTools();
 	const unusable = new UnusableFlash();
 	say("Building the firmware of the boards …");
-	const firmware = await buildFirmware(buildProgress, ensureKey(folder, key) !== undefined);
+	const firmware = await buildFirmware(buildProgress, {
+		hasKey: ensureKey(folder, key) !== undefined,
+		isInterpreted: interpreter,
+	});
 	// The first run of `balsa` makes its bundle, which takes a second.
 	await must(process.execPath, [join(ROOT, "scripts/cli/balsa.mjs"), "--help"]);
 	say("Booting five boards …");
@@ -112,7 +115,7 @@ async function end(code: number, line: string): Promise<void> {
 	process.exit(code);
 }
 
-const { folder, key } = npmCommand(
+const { folder, interpreter, key } = npmCommand(
 	"start",
 	"Boots five emulated boards as one cluster and shows what they do, until Ctrl-C.",
 )
@@ -122,8 +125,9 @@ const { folder, key } = npmCommand(
 		CLUSTER_FOLDER,
 	)
 	.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
+	.option("--interpreter", INTERPRETER_HELP)
 	.parse()
-	.opts<{ folder: string; key: boolean }>();
+	.opts<{ folder: string; interpreter?: boolean; key: boolean }>();
 
 const shownFolder = relative(process.cwd(), resolve(folder)) || ".";
 

@@ -109,24 +109,31 @@ function cipherNode(): void {
 	for (const line of measureCipher(NODE_CIPHER, "node", clock, CIPHER_ROUNDS, unit)) console.log(line);
 }
 
+/** How the board runs the program, by the words that the lines have behind "xs-board". */
+const ENGINES = Object.freeze({
+	"": { translates: "hot" },
+	", interpreter": {},
+	", plain engine": { interpreter: "plain-run" },
+} as const);
+
 async function onBoard(
 	name: "bench" | "boot" | "cipher" | "keys" | "store" | "waits",
 	expected: number,
-	isPlain = false,
+	engine: keyof typeof ENGINES = interpreter ? ", interpreter" : "",
 ): Promise<void> {
 	const report = (line: string) => console.error(line);
 	const { path } = await buildBoard({
 		entry: `scripts/measure/${name}.firmware.ts`,
 		name,
 		memory: name === "keys" || name === "store" ? EXTERNAL_MEMORY : WIDE_MEMORY,
-		interpreter: isPlain ? "plain-run" : "interpreter",
+		...ENGINES[engine],
 		report,
 	});
 	const board = new EmulatedBoard({ elf: path, deterministic: true, exitOnReset: true });
 	const code = await board.wait(BOARD_TIMEOUT_MS);
 	const lines = board.output.split("\n").filter((line) => line.startsWith("{"));
 	for (const line of lines) {
-		console.log(isPlain ? line.replace("xs-board", "xs-board, plain engine") : line);
+		console.log(line.replace("xs-board", `xs-board${engine}`));
 		const { allocated = 0, logarithm = Infinity, longest_wait_erases = 0, ratio = 0 } = JSON.parse(line) as Checked;
 		if (allocated > 0) throw new Error("the store allocates in steady state");
 		if (ratio > logarithm) throw new Error("a cost grows faster than the logarithm of the number of keys");
@@ -137,19 +144,21 @@ async function onBoard(
 
 async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length);
-	const { places, total } = await sample("scripts/measure/entries.firmware.ts");
+	const { places, total } = await sample("scripts/measure/entries.firmware.ts", interpreter ? "none" : "hot");
 	const harness = [...places].reduce((sum, [place, samples]) => (place.startsWith("sim/") ? sum + samples : sum), 0);
 	const percent = Math.round((1000 * harness) / total) / 10;
 	console.log(JSON.stringify({ bench: "harness", runtime: "xs-board", shape: "depth1", percent }));
-	await onBoard("bench", SHAPES.length + REQUESTS.length, true);
+	if (!interpreter) await onBoard("bench", SHAPES.length + REQUESTS.length, ", interpreter");
+	await onBoard("bench", SHAPES.length + REQUESTS.length, ", plain engine");
 }
 
-const { board, boot, cipher, cluster, entries, keys, members, node, rounds, store, waits } = npmCommand(
+const { board, boot, cipher, cluster, entries, interpreter, keys, members, node, rounds, store, waits } = npmCommand(
 	"bench",
 	"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
 )
 	.option("--node", "measure only on Node.js")
 	.option("--board", "measure only on the emulated board")
+	.option("--interpreter", "count the instructions of a board that translates no function to C")
 	.option(
 		"--boot",
 		"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",
@@ -174,6 +183,7 @@ const { board, boot, cipher, cluster, entries, keys, members, node, rounds, stor
 		members: number;
 		rounds: number;
 		entries: number;
+		interpreter?: boolean;
 		keys?: boolean;
 		node?: boolean;
 		store?: boolean;

@@ -1,7 +1,7 @@
 /**
  * Shows where a firmware spends its instructions, by function and by line of TypeScript:
  *
- *   node --import tsx scripts/measure/profile.ts ENTRY.ts [LINES]
+ *   node --import tsx scripts/measure/profile.ts ENTRY.ts [LINES] [--interpreter]
  *
  * The program runs on the emulated board, which counts instructions, until it exits. A sample is taken every 97,000
  * instructions. The time of native functions and of the engine counts for the line that called them.
@@ -38,8 +38,8 @@ function functionOf(file: string, line: number): string {
 }
 
 async function main([entry, count = "40"]: string[]): Promise<void> {
-	if (entry === undefined) throw new Error("usage: profile.ts ENTRY.ts [LINES]");
-	const { code, output, places, total } = await sample(entry);
+	if (entry === undefined) throw new Error("usage: profile.ts ENTRY.ts [LINES] [--interpreter]");
+	const { code, output, places, total } = await sample(entry, process.argv.includes("--interpreter") ? "none" : "hot");
 	const functions = new Map<string, number>();
 	const lines: { place: string; samples: number; text: string }[] = [];
 	for (const [place, samples] of places) {
@@ -59,7 +59,7 @@ async function main([entry, count = "40"]: string[]): Promise<void> {
 		console.log(`${percent(samples)}  ${place}  ${text.slice(0, 100)}`);
 }
 
-main(process.argv.slice(2)).catch((error: unknown) => {
+main(process.argv.slice(2).filter((word) => word !== "--interpreter")).catch((error: unknown) => {
 	console.error(error instanceof Error ? error.message : error);
 	process.exit(1);
 });

@@ -9,7 +9,7 @@ import { integer } from "../cli/parse";
 import type { XsTarget } from "./run-on-xs";
 import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, fitsBoard } from "./sim-xs/compare";
 import { findDifference } from "./sim-xs/difference";
-import { MEMORY_NAMES, type MemoryName, nodeEngine } from "./sim-xs/engines";
+import { MEMORY_NAMES, type MemoryName, nodeEngine, type Translating } from "./sim-xs/engines";
 import type { Meter } from "./sim-xs/program";
 import { testInXst, xstEngine } from "./sim-xs/xst";
 
@@ -21,6 +21,8 @@ interface Options {
 	board?: boolean;
 	engine?: string;
 	memory?: MemoryName;
+	translated?: boolean;
+	exits?: number;
 	jobs: number;
 	json?: boolean;
 }
@@ -48,6 +50,14 @@ const program = npmCommand(
 			"board",
 			"memory",
 		]),
+	)
+	.addOption(
+		new Option("--translated", "translate every function to C; the first build takes minutes").conflicts("engine"),
+	)
+	.addOption(
+		new Option("--exits <builds>", "the same, but the C exits at random; each build takes its share of the seeds")
+			.argParser(integer(1, 1000))
+			.conflicts(["engine", "board", "translated"]),
 	)
 	.option("--jobs <n>", "number of engines at the same time", integer(1, 64), availableParallelism())
 	.option("--json", "print a line of JSON for each run, and one at the end")
@@ -107,6 +117,15 @@ async function compareInXst(
 	return passed;
 }
 
+/** @returns how each program is built, with the runs that it takes */
+function buildsOf({ exits, translated }: Options, expected: readonly Expected[]): [Translating, readonly Expected[]][] {
+	if (exits === undefined) return [[translated ? { translates: "all" } : {}, expected]];
+	return Array.from({ length: exits }, (_, build) => [
+		{ translates: "all", exitSeed: build + 1 },
+		expected.filter((_, i) => i % exits === build),
+	]);
+}
+
 async function main(options: Options): Promise<number> {
 	const { board = false, jobs, json = false, memory } = options;
 	if (board && memory === "ample") program.error("a board has no ample memory", { exitCode: 2 });
@@ -125,7 +144,9 @@ async function main(options: Options): Promise<number> {
 	};
 	let hasPassed = true;
 	if (options.engine !== undefined) hasPassed = await compareInXst(options.engine, options, expected, told);
-	else for (const name of names) await compareRuns(target, name, expected, jobs, told);
+	else
+		for (const [translating, share] of buildsOf(options, expected))
+			for (const name of names) await compareRuns(target, name, share, jobs, told, translating);
 	if (different.length > 0) await explain(different[0], json ? console.error : console.log);
 	if (json) console.log(JSON.stringify({ seeds: all.length, tooLong, equal, different: different.length }));
 	else console.log(`${equal} runs equal those of Node.js, ${different.length} differ`);

@@ -1,30 +1,35 @@
 /**
  * Runs the core's tests inside XS: on this machine with sanitizers for our C code, and on the emulated board.
  *
- *   node --import tsx scripts/verify/test-xs.ts [--host] [TEST.xs.ts...]
+ *   node --import tsx scripts/verify/test-xs.ts [--host] [--translated] [TEST.xs.ts...]
  *
- * `--host` leaves out the board. Without file names, all tests of test/xs run.
+ * `--host` leaves out the board. The hot functions run as C, and with `--translated` all do, which takes minutes to
+ * compile. Without file names, all tests of test/xs run.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../build/firmware/paths";
+import { hotFunctions } from "../build/translator/hot-functions";
 import { runOnXs, type XsTarget } from "./run-on-xs";
 
 const FOLDER = "test/xs";
 
 const { positionals, values } = parseArgs({
 	allowPositionals: true,
-	options: { host: { type: "boolean", default: false } },
+	options: { host: { type: "boolean", default: false }, translated: { type: "boolean", default: false } },
 });
 const all = readdirSync(join(ROOT, FOLDER)).filter((name) => name.endsWith(".xs.ts"));
 const tests = positionals.length > 0 ? positionals : all.sort().map((name) => join(FOLDER, name));
 const targets: XsTarget[] = values.host ? ["host"] : ["host", "board"];
+const hot = hotFunctions();
+// The tests do not use every hot function, so the list is not checked here.
+const translates = (title: string) => values.translated || hot.has(title);
 
 let failed = 0;
 let passed = 0;
 for (const target of targets) {
-	const result = await runOnXs({ tests, target, name: "tests", sanitize: target === "host" });
+	const result = await runOnXs({ tests, target, name: "tests", sanitize: target === "host", translates });
 	const sum = /^xs: (\d+) passing, (\d+) failing$/m.exec(result.output);
 	passed += Number(sum?.[1] ?? 0);
 	failed += Number(sum?.[2] ?? 0) + (result.passed || Number(sum?.[2] ?? 0) > 0 ? 0 : 1);

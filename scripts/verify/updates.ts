@@ -50,6 +50,7 @@ export class Updates {
 			entry: "scripts/verify/updates.firmware.ts",
 			name: "editions",
 			memory: KEYED_MEMORY,
+			translates: "hot",
 		});
 		return new Updates(boards, readFileSync(path));
 	}

@@ -205,6 +205,12 @@ export class BenchCluster {
 		this.settleDue();
 	}
 
+	/** Lets time pass, in which the leader sends heartbeats. */
+	wait(milliseconds: number): void {
+		this.nowMs += milliseconds;
+		this.settle();
+	}
+
 	/** Commits and applies `entries` on all nodes, `depth` at a time. */
 	run(entries: number, depth: number): void {
 		const command = this.command;
@@ -256,8 +262,7 @@ export class BenchCluster {
 	 * @throws Error unless every node has applied the same entries
 	 */
 	checkEqual(): void {
-		this.nowMs += 200;
-		this.settle();
+		this.wait(200);
 		const first = this.replicas[0].member;
 		for (let i = 1; i < NODES; i++) {
 			const store = this.replicas[i].member?.store;

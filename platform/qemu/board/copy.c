@@ -1,5 +1,5 @@
 /*
- * memset, memcpy and memmove by words. Those of the small C library go byte by byte, with some four instructions for
+ * memset, memcpy, memmove and memcmp by words. Those of the small C library go byte by byte, with some four instructions for
  * each. An ESP32 has fast versions in its ROM.
  */
 #pragma GCC optimize("no-tree-loop-distribute-patterns", "no-ivopts", "no-tree-scev-cprop") /* otherwise the compiler turns a copying loop into a call of these functions */
@@ -24,7 +24,7 @@ void* memset(void* target, int value, size_t count)
 	return target;
 }
 
-static void copyUp(uint8_t* to, const uint8_t* from, size_t count)
+static inline __attribute__((always_inline)) void copyUp(uint8_t* to, const uint8_t* from, size_t count)
 {
 	for (; count >= 16; count -= 16, to += 16, from += 16) {
 		uint32_t a = ((const Word*)from)[0], b = ((const Word*)from)[1];
@@ -56,4 +56,13 @@ void* memmove(void* target, const void* source, size_t count)
 	if ((uintptr_t)target - (uintptr_t)source >= count) copyUp(target, source, count);
 	else copyDown(target, source, count);
 	return target;
+}
+
+int memcmp(const void* one, const void* other, size_t count)
+{
+	const uint8_t *a = one, *b = other;
+	for (; count >= 4 && *(const Word*)a == *(const Word*)b; count -= 4) a += 4, b += 4;
+	for (; count > 0; count--, a++, b++)
+		if (*a != *b) return *a - *b;
+	return 0;
 }

@@ -16,12 +16,12 @@ SECTIONS
 	.text : { KEEP(*(.vectors)) *(.text*) . = ALIGN(4); } > FLASH
 	.rodata : { *(.rodata*) . = ALIGN(8); } > FLASH
 	.ARM.exidx : { *(.ARM.exidx*) } > FLASH
+	.external (NOLOAD) : { *(.bss.external) } > EXTERNAL
+	.bss (NOLOAD) : { bssStart = .; *(.bss.found) *(.bss*) *(COMMON) . = ALIGN(8); bssEnd = .; } > RAM
 	dataLoad = LOADADDR(.data);
 	.data : { dataStart = .; *(.data*) *(.ramcode) . = ALIGN(8); dataEnd = .; } > RAM AT > FLASH
 	/* A section of its own, because the code must stay the same when the read-only heap is linked in. */
 	.sizes : { preloadBytes = .; LONG(SIZEOF(.preload)) } > FLASH
-	.external (NOLOAD) : { *(.bss.external) } > EXTERNAL
-	.bss (NOLOAD) : { bssStart = .; *(.bss*) *(COMMON) . = ALIGN(8); bssEnd = .; } > RAM
 	.heap (NOLOAD) : { heapStart = .; . = . + 64K; heapEnd = .; } > RAM
 	.stack (NOLOAD) : { . = ALIGN(8); stackBottom = .; . = . + 16K; stackTop = .; } > RAM
 	.preload : { KEEP(*(.preload)) } > PRELOAD

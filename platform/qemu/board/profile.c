@@ -37,18 +37,18 @@ void profileInterrupt(void)
 	else elsewhere++;
 }
 
-/* Prints "profile SAMPLES FILE:LINE" for each row of the line table, and "opcode NUMBER COUNT" for each opcode. */
+/* Prints "profile SAMPLES FILE:LINE PLACE" for each row of the line table, and "opcode NUMBER COUNT" for each opcode. */
 void profilePrint(void)
 {
 	char text[192];
 	REGISTER(TIMER1 + 0x00) = 0;
 	for (unsigned i = 0; i < imageLineCount && i < LINES_MAX; i++)
 		if (samples[i]) {
-			snprintf(text, sizeof text, "profile %lu %s:%u\n", (unsigned long)samples[i], imageFiles[imageLines[i].file],
-				imageLines[i].line);
+			snprintf(text, sizeof text, "profile %lu %s:%u %lu\n", (unsigned long)samples[i], imageFiles[imageLines[i].file],
+				imageLines[i].line, (unsigned long)imageLines[i].place);
 			boardPrint(text);
 		}
-	snprintf(text, sizeof text, "profile %lu elsewhere:0\n", (unsigned long)elsewhere);
+	snprintf(text, sizeof text, "profile %lu elsewhere:0 0\n", (unsigned long)elsewhere);
 	boardPrint(text);
 	for (unsigned i = 0; i < OPCODES; i++)
 		if (profileOpcodes[i]) {

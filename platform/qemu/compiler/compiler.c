@@ -1,7 +1,7 @@
 /*
  * The bytecode compiler. It turns ES modules into one C file of constant tables for the engine in ../engine.
  *
- *   compiler OUTPUT.c OUTPUT.lines NAME=PATH...
+ *   compiler OUTPUT.c OUTPUT.lines OUTPUT.listing NAME=PATH...
  *
  * It links identifiers to the numbers that the board gives them: first those of the engine, then the names of this image
  * in order. So the code stays constant in flash, and the board need not remap or copy it. A function that is written as
@@ -10,6 +10,8 @@
  * Line numbers cost nothing at run time. Each module is compiled twice, with and without the engine's line instructions.
  * The compiler compares the two streams, and writes a line "MODULE OFFSET LINE" to OUTPUT.lines for each place in the lean
  * code where the source line changes. Only the lean code goes to the board.
+ *
+ * OUTPUT.listing has the linked instructions of the first module, before they are fused, for scripts/build/translator.
  */
 #include "bytecode.h"
 
@@ -17,7 +19,7 @@
 
 extern const txString gxIDStrings[XS_ID_COUNT];
 
-enum { MODULES_MAX = 64, NAMES_MAX = 16384, PARSER_BYTES = 4 * 1024 * 1024, PARSER_SYMBOLS = 1993 };
+enum { FIRST_MODULE = 4, MODULES_MAX = 64, NAMES_MAX = 16384, PARSER_BYTES = 4 * 1024 * 1024, PARSER_SYMBOLS = 1993 };
 
 /* Functions that the engine's compiler expects from its host program. */
 __attribute__((noreturn)) void fxAbort(void* console, int status)
@@ -128,6 +130,19 @@ static void writeLines(FILE* file, const char* module, const txScript* lean, con
 	}
 }
 
+/* Writes "OFFSET INSTRUCTION BYTES [IDENTIFIER]" for each instruction. BYTES are its first ones, in hexadecimal. */
+static void writeListing(FILE* file, const unsigned char* code, unsigned bytes)
+{
+	enum { LISTED_BYTES_MAX = 1 + sizeof(double) };
+	for (const unsigned char* p = code; p < code + bytes; p += instructionBytes(p)) {
+		fprintf(file, "%u %s ", (unsigned)(p - code), gxCodeNames[*p]);
+		for (unsigned i = 0; i < instructionBytes(p) && i < LISTED_BYTES_MAX; i++) fprintf(file, "%02x", p[i]);
+		unsigned id = gxCodeSizes[*p] == 0 ? read16(p + 1) : XS_NO_ID;
+		if (id != XS_NO_ID) fprintf(file, " %s", id < XS_ID_COUNT ? gxIDStrings[id] : names[id - XS_ID_COUNT]);
+		fputc('\n', file);
+	}
+}
+
 static txScript* compileModule(const char* name, const char* path, txUnsigned flags)
 {
 	txParser parser;
@@ -211,15 +226,17 @@ static unsigned* linkSymbols(const txScript* script)
 
 int main(int argc, char** argv)
 {
-	if (argc < 4 || argc - 3 > MODULES_MAX) fail("usage", "compiler OUTPUT.c OUTPUT.lines NAME=PATH...");
+	if (argc <= FIRST_MODULE || argc - FIRST_MODULE > MODULES_MAX)
+		fail("usage", "compiler OUTPUT.c OUTPUT.lines OUTPUT.listing NAME=PATH...");
 	FILE* file = fopen(argv[1], "w");
 	FILE* lines = fopen(argv[2], "w");
-	if (!file || !lines) fail(argv[1], strerror(errno));
+	FILE* listing = fopen(argv[3], "w");
+	if (!file || !lines || !listing) fail(argv[1], strerror(errno));
 	static unsigned hostCounts[MODULES_MAX], codeBytes[MODULES_MAX];
-	unsigned modules = (unsigned)argc - 3, operands = 0;
+	unsigned modules = (unsigned)argc - FIRST_MODULE, operands = 0;
 	fprintf(file, "#include \"image.h\"\n");
 	for (unsigned i = 0; i < modules; i++) {
-		char* name = argv[i + 3];
+		char* name = argv[i + FIRST_MODULE];
 		char* path = strchr(name, '=');
 		if (!path) fail(name, "expected NAME=PATH");
 		*path++ = 0;
@@ -229,6 +246,7 @@ int main(int argc, char** argv)
 		linkName(name);
 		unsigned* ids = linkSymbols(lean);
 		linkCode((unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize, ids);
+		if (i == 0) writeListing(listing, (unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize);
 		unsigned most = operandsMax((unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize);
 		if (most == 0) fail(name, "an expression needs more than 255 slots of the stack");
 		if (most > operands) operands = most;
@@ -251,13 +269,13 @@ int main(int argc, char** argv)
 	fprintf(file, "\t0\n};\nconst unsigned imageModuleCount = %u;\nconst ImageModule imageModules[] = {\n", modules);
 	for (unsigned i = 0; i < modules; i++) {
 		fprintf(file, "\t{ ");
-		writeString(file, argv[i + 3]);
+		writeString(file, argv[i + FIRST_MODULE]);
 		fprintf(file, ", code%u, %u, ", i, codeBytes[i]);
 		if (hostCounts[i]) fprintf(file, "hosts%u, %u },\n", i, hostCounts[i]);
 		else fprintf(file, "0, 0 },\n");
-		printf("%s %u\n", argv[i + 3], codeBytes[i]);
+		printf("%s %u\n", argv[i + FIRST_MODULE], codeBytes[i]);
 	}
 	fprintf(file, "};\n");
-	if (fclose(file) || fclose(lines)) fail(argv[1], strerror(errno));
+	if (fclose(file) || fclose(lines) || fclose(listing)) fail(argv[1], strerror(errno));
 	return 0;
 }

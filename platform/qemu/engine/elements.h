@@ -6,38 +6,37 @@
 #ifndef BALSA_ELEMENTS_H
 #define BALSA_ELEMENTS_H
 
-#include "xsAll.h"
+#include "truncate.h"
+#include "views.h"
 
-/* Returns the element's address, and its array's kind in `kind`; or NULL when the accessor must do it. */
-static inline __attribute__((always_inline)) txByte* elementAt(const txSlot* instance, txIndex index, txID* kind)
+/* A buffer is aligned to a word, which is enough for the board's doubles. A view begins at a multiple of its elements' size. */
+typedef double __attribute__((may_alias)) Float64;
+typedef uint32_t __attribute__((may_alias)) Uint32;
+typedef uint16_t __attribute__((may_alias)) Uint16;
+
+static inline __attribute__((always_inline)) txBoolean isTypedArray(const txSlot* instance)
 {
-	const txSlot* array = instance->next;
-	if (!(instance->flag & XS_EXOTIC_FLAG) || array->ID != XS_TYPED_ARRAY_BEHAVIOR) return C_NULL;
-	const txTypeDispatch* type = array->value.typedArray.dispatch;
-	const txSlot* view = array->next;
-	const txSlot* buffer = view->next->value.reference->next;
-	if (!buffer->value.arrayBuffer.address || buffer->next->value.bufferInfo.maxLength >= 0 ||
-		buffer->flag & XS_DONT_SET_FLAG || index >= (txIndex)view->value.dataView.size >> type->shift)
-		return C_NULL;
-	*kind = type->constructorID;
-	return buffer->value.arrayBuffer.address + view->value.dataView.offset + (index << type->shift);
+	return instance->next && instance->next->kind == XS_TYPED_ARRAY_KIND;
 }
 
-/* Reads an element into `slot`, which may be that of the array. Returns 0 when the accessor must do it. */
-static inline __attribute__((always_inline)) txBoolean readElement(const txSlot* array, txIndex index, txSlot* slot)
+/* Reads an element of a typed array into `slot`, which may be that of the array. Returns 0 when the accessor must do it. */
+static inline __attribute__((always_inline)) txBoolean readElementOf(const txSlot* instance, txIndex index, txSlot* slot)
 {
-	txID kind;
-	const txByte* bytes = array->kind == XS_REFERENCE_KIND ? elementAt(array->value.reference, index, &kind) : C_NULL;
+	const txSlot *array = instance->next, *view = array->next;
+	const txByte* bytes = bytesOfView(view, 0);
 	if (!bytes) return 0;
+	txIndex size = (txIndex)view->value.dataView.size;
+	txID kind = array->value.typedArray.dispatch->constructorID;
+	txU4 value;
 	if (kind == mxID(_Float64Array)) {
+		if (index >= size / 8) return 0;
+		slot->value.number = ((const Float64*)bytes)[index];
 		slot->kind = XS_NUMBER_KIND;
-		memcpy(&slot->value.number, bytes, 8);
 		return 1;
 	}
-	txU4 value = 0;
-	if (kind == mxID(_Uint8Array)) value = *(const txU1*)bytes;
-	else if (kind == mxID(_Uint16Array)) memcpy(&value, bytes, 2);
-	else if (kind == mxID(_Uint32Array)) memcpy(&value, bytes, 4);
+	if (kind == mxID(_Uint8Array) && index < size) value = ((const txU1*)bytes)[index];
+	else if (kind == mxID(_Uint16Array) && index < size / 2) value = ((const Uint16*)bytes)[index];
+	else if (kind == mxID(_Uint32Array) && index < size / 4) value = ((const Uint32*)bytes)[index];
 	else return 0;
 	if (value > INT32_MAX) {
 		slot->kind = XS_NUMBER_KIND;
@@ -49,29 +48,34 @@ static inline __attribute__((always_inline)) txBoolean readElement(const txSlot*
 	return 1;
 }
 
-/* Writes an element. From `slot` on, the stack has the value, the index and the array. */
-static txBoolean writeElement(const txSlot* slot)
+/* Writes the value in `slot` to an element of a typed array. Returns 0 when the accessor must do it. */
+static inline txBoolean writeElementOf(const txSlot* instance, txIndex index, const txSlot* slot)
 {
-	txID kind;
-	txByte* bytes = slot[1].value.at.id ? C_NULL : elementAt(slot[2].value.reference, slot[1].value.at.index, &kind);
+	const txSlot *array = instance->next, *view = array->next;
+	txByte* bytes = bytesOfView(view, 1);
 	if (!bytes) return 0;
+	txIndex size = (txIndex)view->value.dataView.size;
+	txID kind = array->value.typedArray.dispatch->constructorID;
+	txU4 value;
 	if (kind == mxID(_Float64Array)) {
-		double number = slot->kind == XS_INTEGER_KIND ? slot->value.integer : slot->value.number;
-		if (slot->kind != XS_INTEGER_KIND && slot->kind != XS_NUMBER_KIND) return 0;
-		memcpy(bytes, &number, 8);
+		if (index >= size / 8) return 0;
+		if (slot->kind == XS_NUMBER_KIND) ((Float64*)bytes)[index] = slot->value.number;
+		else if (slot->kind == XS_INTEGER_KIND) ((Float64*)bytes)[index] = slot->value.integer;
+		else return 0;
 		return 1;
 	}
-	txU4 value;
 	if (slot->kind == XS_INTEGER_KIND) value = (txU4)slot->value.integer;
-	else if (slot->kind == XS_NUMBER_KIND && slot->value.number >= 0 && slot->value.number <= UINT32_MAX)
-		value = (txU4)slot->value.number;
-	else return 0;
-	if (kind == mxID(_Uint8Array)) *(txU1*)bytes = (txU1)value;
-	else if (kind == mxID(_Uint16Array)) memcpy(bytes, &value, 2);
-	else if (kind == mxID(_Uint32Array)) memcpy(bytes, &value, 4);
+	else if (slot->kind != XS_NUMBER_KIND || (value = toUnsigned(slot->value.number)) != slot->value.number) return 0;
+	if (kind == mxID(_Uint8Array) && index < size) ((txU1*)bytes)[index] = (txU1)value;
+	else if (kind == mxID(_Uint32Array) && index < size / 4) ((Uint32*)bytes)[index] = value;
+	else if (kind == mxID(_Uint16Array) && index < size / 2) ((Uint16*)bytes)[index] = (txU2)value;
 	else return 0;
 	return 1;
 }
+
+#define readElement(ARRAY, INDEX, SLOT) \
+	((ARRAY)->kind == XS_REFERENCE_KIND && isTypedArray((ARRAY)->value.reference) && \
+		readElementOf((ARRAY)->value.reference, INDEX, SLOT))
 
 static inline __attribute__((always_inline)) txBoolean isIndex(const txSlot* slot, txIndex* index)
 {
@@ -100,7 +104,8 @@ static inline __attribute__((always_inline)) txBoolean isIndex(const txSlot* slo
 	}
 
 #define setElementAt \
-	if (writeElement(mxStack)) { \
+	if (!mxStack[1].value.at.id && isTypedArray(mxStack[2].value.reference) && \
+		writeElementOf(mxStack[2].value.reference, mxStack[1].value.at.index, mxStack)) { \
 		mxStack[2].kind = mxStack->kind; \
 		mxStack[2].value = mxStack->value; \
 		mxStack += 2; \

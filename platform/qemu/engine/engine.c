@@ -2,6 +2,7 @@
 #include "internal.h"
 
 #include "../board/board.h"
+#include "../translated/translated.h"
 
 txMachine* engineMachine;
 static txSize slotsTaken, chunkBytesTaken;
@@ -236,6 +237,8 @@ double engineCounter(unsigned counter)
 		return c->collections ? the->maximumHeapCount * (txSize)sizeof(txSlot) + the->maximumChunksSize - c->liveBytesPeak : 0;
 	case COUNTER_RESET_REASON: return boardResetReason();
 	case COUNTER_COLLECTION_MICROSECONDS: return (double)c->microseconds;
+	case COUNTER_TRANSLATED_FUNCTIONS: return translationCount;
+	case COUNTER_TRANSLATED_EXITS: return translatedExitCount;
 	default: return -1;
 	}
 }

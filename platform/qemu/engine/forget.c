@@ -6,14 +6,16 @@
 
 enum { PATIENCE = 64 };
 
-struct FoundTable engineFound;
+/* The linker script puts this section first, where the alignment wastes no memory. */
+Found foundRows[BALSA_FOUND_ROWS] __attribute__((aligned(BALSA_FOUND_ROWS * sizeof(Found)), section(".bss.found")));
+struct FoundState engineFound;
 
 void engineForget(void)
 {
 	engineFound.patience = PATIENCE;
 	if (!engineFound.isFilled) return;
 	engineFound.isFilled = 0;
-	c_memset(engineFound.rows, 0, sizeof engineFound.rows);
+	c_memset(foundRows, 0, sizeof foundRows);
 }
 
 /*

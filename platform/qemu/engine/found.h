@@ -21,8 +21,10 @@
  */
 #if UINTPTR_MAX > 0xffffffffu
 typedef uint64_t FoundKey;
+enum { PLACE_BIT = 20 };
 #else
 typedef uint32_t FoundKey;
+enum { PLACE_BIT = 0 };
 #endif
 
 typedef struct {
@@ -32,8 +34,10 @@ typedef struct {
 
 _Static_assert(BALSA_FOUND_ROWS >= 256 && !(BALSA_FOUND_ROWS & (BALSA_FOUND_ROWS - 1)), "rows");
 
-extern struct FoundTable {
-	Found rows[BALSA_FOUND_ROWS];
+/* Aligned to its size, so that `otherRow` can work on addresses. */
+extern Found foundRows[BALSA_FOUND_ROWS];
+
+extern struct FoundState {
 	/* Searches until rows are filled again. Code that allocates would only fill the table and clear it again. */
 	int patience;
 	int isFilled;
@@ -51,9 +55,23 @@ static inline __attribute__((always_inline)) FoundKey foundKey(const txSlot* ins
 #endif
 }
 
+/*
+ * Returns the second row in which a key may stand, or the first for the second (cuckoo hashing: Pagh and Rodler, 2001).
+ * Only keys for different regions of memory can be equal, and their first rows differ by an even number. So the distance
+ * is odd.
+ */
+static inline __attribute__((always_inline)) Found* otherRow(const Found* row, FoundKey key)
+{
+	uintptr_t distance = (uintptr_t)(key >> PLACE_BIT >> 1) % BALSA_FOUND_ROWS | 1;
+	return (Found*)((uintptr_t)row ^ distance * sizeof(Found));
+}
+
 static inline __attribute__((always_inline)) Found* foundRow(const txSlot* instance, txID id)
 {
-	return &engineFound.rows[((uintptr_t)instance >> 4 ^ id) % BALSA_FOUND_ROWS];
+	Found* row = &foundRows[((uintptr_t)(foundKey(instance, id) >> PLACE_BIT) ^ id) % BALSA_FOUND_ROWS];
+	/* Otherwise the compiler keeps the row's number too, and has to save a register for it. */
+	__asm__("" : "+r"(row));
+	return row;
 }
 
 #endif

@@ -14,12 +14,36 @@
  * 4. It executes frequent sequences of instructions at once (fusions.h).
  * 5. It tests the stack's bound at calls and at rarer instructions, not at each push (43,000 less).
  *
+ * It also calls the functions that were translated to C, and goes on where they exit (../translated).
+ *
  * Moddable's own build of the engine, for an ESP32, has neither these changes nor those of the other files here.
  */
 /* The compiler's guesses about branches and loops are wrong for an interpreter. This saves 22,000 instructions. */
 #pragma GCC optimize("no-reorder-blocks", "no-guess-branch-probability", "no-tree-pre", "no-ivopts")
 #include "fused.h"
 #include "image.h"
+
+#include "../translated/translated.h"
+
+/* Runs the translation of the function whose frame was just made, if it has one. `slot` is the function's code. */
+#define enterTranslation \
+	if (slot->next->ID) { \
+		mxSaveState; \
+		if (translatedEnter(the, slot->next->ID) == TRANSLATED_RETURNED) { \
+			slot = mxFrameThis; \
+			goto XS_CODE_END_ALL; \
+		} \
+		mxRestoreState; \
+	}
+
+#define resumeTranslation \
+	if (count == TRANSLATED_RESUME) { \
+		mxRestoreState; \
+		goto XS_CODE_JUMP; \
+	}
+
+/* Without this, a product or remainder of integers is 0 where the language and V8 have -0. */
+#define mxMinusZero 1
 
 /* The other setjmp in that file is in a function without these variables, so it stays as it is. */
 #undef mxTry

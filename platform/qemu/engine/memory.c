@@ -11,6 +11,8 @@
 #include "../board/board.h"
 #include "found.h"
 
+#include "../translated/translated.h"
+
 EngineCollections engineCollections;
 static uint64_t collectionBegan;
 
@@ -35,6 +37,8 @@ static void countCollection(txMachine* the, const char* format, ...)
 #undef mxReport
 #define mxReport 1
 #define fxReport countCollection
+/* The source reads this flag only where a collection begins, and the collector needs whole frames. */
+#define XS_COLLECTING_FLAG (translatedCompleteFrames(the), XS_COLLECTING_FLAG)
 #define fxNewSlot(THE) takeSlot(THE)
 txSlot* takeSlot(txMachine* the);
 #include "xsMemory.c"

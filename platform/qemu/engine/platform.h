@@ -40,6 +40,16 @@
 #define htons(x) __builtin_bswap16(x)
 #define ntohs(x) __builtin_bswap16(x)
 #define C_PATH_MAX 128
+/*
+ * The library's longjmp does not restore these registers, which a function must keep for its caller. So each function that
+ * calls setjmp saves them itself.
+ */
+#undef setjmp
+#define setjmp(BUFFER) \
+	({ \
+		__asm__ volatile("" ::: "d8", "d9", "d10", "d11", "d12", "d13", "d14", "d15"); \
+		setjmp(BUFFER); \
+	})
 #endif
 
 #if defined(BALSA_PRELOAD)

@@ -5,6 +5,7 @@
 #include "internal.h"
 
 #include "../board/board.h"
+#include "../translated/translated.h"
 
 static const ImageLine* findLine(const txByte* code)
 {
@@ -49,8 +50,8 @@ static txID functionName(txSlot* frame)
 static const txByte* placeIn(txMachine* the, txSlot* frame, txSlot* above)
 {
 	(void)frame;
-	if (!above) return the->code;
-	return above->value.frame.code ? above->value.frame.code - 1 : C_NULL;
+	if (!above) return translatedPlace(the->code);
+	return above->value.frame.code ? translatedPlace(above->value.frame.code) - 1 : C_NULL;
 }
 
 /* Replaces the engine's fxCaptureErrorStack. Its slots have the same shape. */
@@ -62,6 +63,7 @@ void engineCaptureStack(txMachine* the, txSlot* internal, txSlot* first)
 	slot->kind = XS_INSTANCE_KIND;
 	slot->value.instance.garbage = C_NULL;
 	slot->value.instance.prototype = C_NULL;
+	translatedCompleteFrames(the);
 	for (txSlot* frame = the->frame; frame && frame->next; above = frame, frame = frame->next) {
 		found |= frame == first;
 		if (!found) continue;
@@ -82,6 +84,7 @@ void enginePrintStack(void)
 {
 	txMachine* the = engineMachine;
 	if (!the) return;
+	translatedCompleteFrames(the);
 	txSlot* above = C_NULL;
 	for (txSlot* frame = the->frame; frame && frame->next; above = frame, frame = frame->next) {
 		const ImageLine* line = findLine(placeIn(the, frame, above));

@@ -6,6 +6,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Plugin } from "esbuild";
+import { checkHotFunctions, hotFunctions } from "../translator/hot-functions";
+import { type Program, readListing } from "../translator/listing";
+import { type TranslatedProgram, translateProgram } from "../translator/program";
 import { type Bundle, bundle, NATIVE_MODULES, type NativeModule } from "./bundle";
 import { boardParameters } from "./emulator";
 import {
@@ -23,13 +26,17 @@ import {
 	type Report,
 	SANITIZERS,
 } from "./engine";
-import { linesTable } from "./lines";
+import { linesTable, readLines, rowAt } from "./lines";
 import { BOARD_MEMORY, checkMemory, type EngineMemory, WIDE_MEMORY } from "./memory";
 import { linkTool } from "./objects";
 import { BUILD, QEMU, ROOT } from "./paths";
 import { must } from "./process";
+import { translationObjects } from "./translation";
 
 const PRELOAD_TIMEOUT_MS = 60_000;
+
+/** "hot" is the list in scripts/build/translator/hot-functions.txt. A function chooses by the title, "FILE NAME". */
+export type Choice = "none" | "hot" | "all" | ((title: string) => boolean);
 
 export interface BuildOptions {
 	/** Path of the TypeScript file whose default export is called. */
@@ -41,6 +48,10 @@ export interface BuildOptions {
 	preload?: boolean;
 	/** Board only. With "plain-run", the build does not transform the bundle and its bytecode either. */
 	interpreter?: Interpreter;
+	/** The functions that are translated to C; by default none. */
+	translates?: Choice;
+	/** For tests: translated code exits to the interpreter at random, as this seed decides. */
+	exitSeed?: number | undefined;
 	/** Host only: compiles our own C with the address and undefined-behaviour sanitizers. */
 	sanitize?: boolean;
 	/** For the code of another platform: its native modules, and plugins that replace its other modules. */
@@ -62,6 +73,8 @@ export interface BuildResult {
 	preloadBytes: number;
 	/** Bytes of RAM in use before the start, including stacks and pools. */
 	ramBytes: number;
+	program: Program;
+	translation: TranslatedProgram;
 }
 
 interface Image {
@@ -70,6 +83,18 @@ interface Image {
 	bytecodeBytes: number;
 	/** C files of the native modules that the program uses. */
 	natives: string[];
+	program: Program;
+	translation: TranslatedProgram;
+}
+
+function translate(program: Program, { exitSeed, interpreter, translates = "none" }: BuildOptions): TranslatedProgram {
+	const hot = translates === "hot" ? hotFunctions() : new Set<string>();
+	const chooses =
+		typeof translates === "function" ? translates : (title: string) => translates === "all" || hot.has(title);
+	const isProfiled = interpreter === "profiled-run";
+	const translation = translateProgram(program, { chooses, isProfiled, exitsAtRandom: exitSeed !== undefined });
+	checkHotFunctions(hot, translation);
+	return translation;
 }
 
 /** Bundles, compiles to bytecode and writes the tables into the folder. */
@@ -77,23 +102,28 @@ async function makeImage(options: BuildOptions, preload: boolean, folder: string
 	const isPlain = options.interpreter === "plain-run";
 	const compiler = await linkTool("bytecode-compiler", HOST_COMPILER, await bytecodeCompilerObjects(!isPlain, report));
 	const known = [...NATIVE_MODULES, ...(options.modules ?? [])];
-	const program: Bundle = await bundle(options.entry, preload, known, options.plugins, isPlain);
+	const bundled: Bundle = await bundle(options.entry, preload, known, options.plugins, isPlain);
 	const main = join(folder, "main.js");
-	writeFileSync(main, program.code);
-	const natives = known.filter(({ name }) => program.natives.includes(name));
+	writeFileSync(main, bundled.code);
+	const natives = known.filter(({ name }) => bundled.natives.includes(name));
 	const files = new Map(natives.map(({ name, javascript }) => [name, relative(ROOT, javascript)]));
 	const code = join(folder, "code.c");
 	const rows = join(folder, "lines.txt");
 	const modules = ["main", ...natives.map(({ name }) => name)];
 	const paths = [`main=${main}`, ...natives.map(({ name, javascript }) => `${name}=${javascript}`)];
-	const sizes = await must(compiler, [code, rows, ...paths]);
+	const listing = join(folder, "listing.txt");
+	const sizes = await must(compiler, [code, rows, listing, ...paths]);
 	const lines = join(folder, "lines.c");
-	writeFileSync(lines, linesTable(readFileSync(rows, "utf8"), modules, program, files));
+	const origins = readLines(readFileSync(rows, "utf8"), modules, bundled, files);
+	writeFileSync(lines, linesTable(origins));
+	const program = readListing(readFileSync(listing, "utf8"), (offset) => rowAt(origins, offset));
+	const translation = translate(program, options);
 	const bytecodeBytes = sizes
 		.trim()
 		.split("\n")
 		.reduce((sum, line) => sum + Number(line.split(" ")[1]), 0);
-	return { tables: [code, lines], bytecodeBytes, natives: natives.flatMap(({ sources }) => sources) };
+	const sources = natives.flatMap((module) => module.sources);
+	return { tables: [code, lines], bytecodeBytes, natives: sources, program, translation };
 }
 
 /** Each run has its own folder, so that two builds may run at the same time. */
@@ -151,9 +181,12 @@ export function buildBoard(options: BuildOptions): Promise<BuildResult> {
 	if (memory.isExternal === true) flags.push("-DBALSA_POOLS_EXTERNAL=1");
 	return inFolder(async (folder) => {
 		const image = await makeImage(options, preload, folder, report);
+		const { program, translation } = image;
+		const tools = { compiler: BOARD_COMPILER, flags: boardFlags(), codeFlags: ["-Os"] };
 		const objects = [
 			...(await boardObjects({ preload, interpreter, memory }, image.natives, report)),
 			...(await imageObjects(BOARD_COMPILER, flags, image.tables, memory)),
+			...(await translationObjects({ ...tools, memory, units: translation.units, exitSeed: options.exitSeed, report })),
 		];
 		let elf = join(folder, "plain.elf");
 		if (preload) {
@@ -172,6 +205,8 @@ export function buildBoard(options: BuildOptions): Promise<BuildResult> {
 			flashBytes: size(".text", ".rodata", ".ARM.exidx", ".data"),
 			preloadBytes: size(".preload"),
 			ramBytes: size(".data", ".bss", ".heap", ".stack"),
+			program,
+			translation,
 		};
 	});
 }
@@ -181,12 +216,16 @@ export function buildHost(options: BuildOptions): Promise<BuildResult> {
 	const { link = [], name, memory = WIDE_MEMORY, sanitize = false, report = () => {} } = options;
 	return inFolder(async (folder) => {
 		const image = await makeImage(options, false, folder, report);
+		const { bytecodeBytes, translation } = image;
+		const flags = sanitize ? SANITIZERS : [];
+		// Whole programs are translated for the host, and time counts less there than the time to compile them.
+		const tools = { compiler: HOST_COMPILER, flags: [...hostFlags(), ...flags], codeFlags: ["-O1"] };
 		const objects = [
 			...(await hostObjects({ sanitize, memory }, image.natives, report)),
 			...(await imageObjects(HOST_COMPILER, hostFlags(), image.tables, memory)),
+			...(await translationObjects({ ...tools, memory, units: translation.units, exitSeed: options.exitSeed, report })),
 		];
 		const program = join(folder, name);
-		const flags = sanitize ? SANITIZERS : [];
 		await must(HOST_COMPILER, [
 			...flags,
 			...objects,
@@ -201,6 +240,6 @@ export function buildHost(options: BuildOptions): Promise<BuildResult> {
 		mkdirSync(OUTPUTS.host, { recursive: true });
 		const path = join(OUTPUTS.host, name);
 		renameSync(program, path);
-		return { path, bytecodeBytes: image.bytecodeBytes, flashBytes: 0, preloadBytes: 0, ramBytes: 0 };
+		return { path, bytecodeBytes, flashBytes: 0, preloadBytes: 0, ramBytes: 0, program: image.program, translation };
 	});
 }

@@ -62,8 +62,8 @@ const STRICT = ["-std=gnu11", "-Wall", "-Wextra", "-Werror"];
 
 export type Report = (line: string) => void;
 
-const ownSources = (paths: readonly string[], flags: readonly string[]): Source[] =>
-	paths.map((path) => ({ path, flags: [...flags, ...STRICT], includes: [XS, QEMU, join(ROOT, "platform/native")] }));
+export const ownSources = (paths: readonly string[], flags: readonly string[]): Source[] =>
+	paths.map((path) => ({ path, flags: [...STRICT, ...flags], includes: [XS, QEMU, join(ROOT, "platform/native")] }));
 
 /** Code by other authors, and our wrappers that include it, is compiled without warnings. */
 const vendorSources = (paths: readonly string[], flags: readonly string[], headers: readonly string[] = []): Source[] =>

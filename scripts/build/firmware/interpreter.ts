@@ -58,6 +58,18 @@ const EDITS: readonly Edit[] = [
 		"			branchUnless(offset);\n			slot->kind = XS_BOOLEAN_KIND;\n			slot->value.boolean = offset;\n",
 		6,
 	],
+	// Functions that were translated to C.
+	[
+		"slot->value.code.address = mxCode;\n",
+		"slot->value.code.address = mxCode;\n			mxFunctionInstanceHome(variable)->ID = translationAt(mxCode);\n",
+		1,
+	],
+	["(!mxFrame || (mxFrame->flag & XS_C_FLAG))", "(!mxFrame || (mxFrame->flag & (XS_C_FLAG | TRANSLATED_FLAG)))", 1],
+	["property->ID = fxGenerateProfileID(the);", "property->ID = XS_NO_ID;", 1],
+	["mxCode = slot->value.code.address;\n", "mxCode = slot->value.code.address;\n						enterTranslation;\n", 1],
+	["		offset = count;\n", "		resumeTranslation;\n		offset = count;\n", 1],
+	// The source is one off here, so that `--` makes 2^31 - 1 of -2^31.
+	["mxStack->value.integer != -2147483647)", "mxStack->value.integer != INT32_MIN)", 1],
 ];
 
 /**

@@ -1,23 +1,23 @@
-/** Writes the C table that maps a position in the bytecode to a line of TypeScript. */
+/** Maps a position in the bytecode to a line of TypeScript: as a table of C, and for the translator. */
+import type { Origin } from "../translator/listing";
 import type { Bundle } from "./bundle";
 
 /** Upper bounds of the table's fields (platform/qemu/engine/image.h). */
 const OFFSET_END = 1 << 24;
 const LINE_END = 1 << 16;
 
+/** The code from `place` to that of the next row comes from one line. A place in the first module is its offset. */
+export interface LineRow extends Origin {
+	readonly place: number;
+}
+
 /**
  * @param rows lines "MODULE OFFSET LINE" of the bytecode compiler
  * @param modules names in the order of the image
  * @param files source of each module that is not bundled, by name
  */
-export function linesTable(
-	rows: string,
-	modules: readonly string[],
-	bundle: Bundle,
-	files: Map<string, string>,
-): string {
-	const sources: string[] = [];
-	const table: string[] = [];
+export function readLines(rows: string, modules: readonly string[], bundle: Bundle, files: Map<string, string>) {
+	const table: LineRow[] = [];
 	let last = "";
 	for (const row of rows.split("\n")) {
 		if (row === "") continue;
@@ -27,20 +27,34 @@ export function linesTable(
 		if (origin === undefined) continue;
 		if (Number(offset) >= OFFSET_END || origin.line >= LINE_END)
 			throw new Error(`${name} is too large for the line table`);
-		let file = sources.indexOf(origin.file);
-		if (file < 0) file = sources.push(origin.file) - 1;
-		const place = modules.indexOf(name) * OFFSET_END + Number(offset);
-		const position = `${modules.indexOf(name)} ${file} ${origin.line}`;
+		const position = `${name} ${origin.file} ${origin.line}`;
 		if (position === last) continue;
 		last = position;
-		table.push(`\t{ ${place}u, ${file}, ${origin.line} },`);
+		table.push({ place: modules.indexOf(name) * OFFSET_END + Number(offset), ...origin });
 	}
+	return table;
+}
+
+/** @returns the row that a place belongs to */
+export function rowAt(rows: readonly LineRow[], place: number): LineRow | undefined {
+	let [low, high] = [0, rows.length];
+	while (low < high) {
+		const middle = (low + high) >> 1;
+		if (rows[middle].place <= place) low = middle + 1;
+		else high = middle;
+	}
+	return rows[low - 1];
+}
+
+/** @returns the text of a C file */
+export function linesTable(rows: readonly LineRow[]): string {
+	const sources = [...new Set(rows.map(({ file }) => file))];
 	return [
 		'#include "image.h"',
 		"const ImageLine imageLines[] = {",
-		...table,
+		...rows.map(({ file, line, place }) => `\t{ ${place}u, ${sources.indexOf(file)}, ${line} },`),
 		"\t{ 0, 0, 0 }\n};",
-		`const unsigned imageLineCount = ${table.length};`,
+		`const unsigned imageLineCount = ${rows.length};`,
 		"const char* const imageFiles[] = {",
 		...sources.map((source) => `\t${JSON.stringify(source)},`),
 		"\t0\n};",

@@ -36,7 +36,7 @@ const built = new Map<boolean, Promise<string>>();
 
 /** @returns path of the boards' firmware image, which a process builds once. @param hasKey the cluster has a secret key */
 export function firmware(hasKey = false): Promise<string> {
-	const path = built.get(hasKey) ?? buildFirmware(buildProgress, hasKey);
+	const path = built.get(hasKey) ?? buildFirmware(buildProgress, { hasKey });
 	built.set(hasKey, path);
 	return path;
 }

@@ -1,7 +1,16 @@
 /** Compares whole runs inside XS with the same runs on Node.js. */
 import type { EngineMemory } from "../../build/firmware/memory";
 import type { XsTarget } from "../run-on-xs";
-import { BOARD_CALLS_MAX, type Engine, EngineEnded, type MemoryName, memoryOf, nodeEngine, xsEngine } from "./engines";
+import {
+	BOARD_CALLS_MAX,
+	type Engine,
+	EngineEnded,
+	type MemoryName,
+	memoryOf,
+	nodeEngine,
+	type Translating,
+	xsEngine,
+} from "./engines";
 import type { End, Meter } from "./program";
 
 export interface Comparison {
@@ -42,6 +51,7 @@ export async function compareRuns(
 	expected: readonly Expected[],
 	jobs: number,
 	told: (comparison: Comparison) => void,
+	translating: Translating = {},
 ): Promise<void> {
 	const groups = new Map<EngineMemory, Expected[]>();
 	for (const end of expected) {
@@ -49,7 +59,7 @@ export async function compareRuns(
 		groups.set(pools, [...(groups.get(pools) ?? []), end]);
 	}
 	for (const [pools, group] of groups) {
-		const engine = xsEngine(target, memory, pools);
+		const engine = xsEngine(target, memory, pools, translating);
 		const shares = Array.from({ length: Math.min(jobs, group.length) }, (_, job) =>
 			group.filter((_, i) => i % jobs === job),
 		);

@@ -1,7 +1,7 @@
 /** The engines that can run a simulation: this process, and XS on this machine or on the emulated board. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { buildBoard, buildHost } from "../../build/firmware/build";
+import { type BuildOptions, buildBoard, buildHost } from "../../build/firmware/build";
 import { boardParameters } from "../../build/firmware/emulator";
 import { type EngineMemory, WIDE_MEMORY } from "../../build/firmware/memory";
 import { BUILD, ROOT } from "../../build/firmware/paths";
@@ -71,14 +71,24 @@ let programs = 0;
 /** Builds run one after the other, because they share the folder of objects. */
 let building: Promise<unknown> = Promise.resolve();
 
-export function xsEngine(target: XsTarget, memoryName: MemoryName, memory: EngineMemory): Engine {
+/** Which functions run as C, and whether they exit at random. */
+export type Translating = Pick<BuildOptions, "translates" | "exitSeed">;
+
+export function xsEngine(
+	target: XsTarget,
+	memoryName: MemoryName,
+	memory: EngineMemory,
+	translating: Translating = {},
+): Engine {
+	const { exitSeed, translates } = translating;
+	const how = `${translates === undefined ? "" : ", translated"}${exitSeed === undefined ? "" : `, exits ${exitSeed}`}`;
 	return {
-		name: `xs-${target} ${memoryName}`,
+		name: `xs-${target} ${memoryName}${how}`,
 		async ask(request, told = () => {}) {
 			mkdirSync(BUILD, { recursive: true });
 			const folder = mkdtempSync(join(BUILD, "sim-xs-"));
 			try {
-				const built = building.then(() => build(target, memory, request, folder));
+				const built = building.then(() => build(target, { ...translating, memory }, request, folder));
 				building = built.catch(() => {});
 				const path = await built;
 				return await answerOf(target, path, told);
@@ -90,7 +100,12 @@ export function xsEngine(target: XsTarget, memoryName: MemoryName, memory: Engin
 }
 
 /** Creates a program that answers this request, because XS has no command line. */
-async function build(target: XsTarget, memory: EngineMemory, request: Request, folder: string): Promise<string> {
+async function build(
+	target: XsTarget,
+	given: Partial<BuildOptions>,
+	request: Request,
+	folder: string,
+): Promise<string> {
 	const entry = join(folder, "entry.ts");
 	const specifier = `./${relative(folder, join(ROOT, "scripts/verify/sim-xs/firmware"))}`;
 	writeFileSync(
@@ -98,7 +113,7 @@ async function build(target: XsTarget, memory: EngineMemory, request: Request, f
 		`import { answer } from ${JSON.stringify(specifier)};\nexport default () => answer(${JSON.stringify(request)});\n`,
 	);
 	const name = `sim-xs-${process.pid}-${programs++}`;
-	const options = { entry, name, memory, preload: false };
+	const options = { ...given, entry, name, preload: false };
 	const { path } = await (target === "host" ? buildHost(options) : buildBoard(options));
 	return path;
 }

@@ -6,13 +6,14 @@
 #ifndef BALSA_XSMC_H
 #define BALSA_XSMC_H
 
-#include "xsAll.h"
+#include "views.h"
 
 #include_next "xsmc.h"
 
 static inline xsType slotType(xsMachine* the, xsSlot* slot)
 {
-	return slot->kind == XS_INTEGER_KIND || slot->kind == XS_NUMBER_KIND ? (xsType)slot->kind : fxTypeOf(the, slot);
+	if (__builtin_expect(slot->kind == XS_INTEGER_KIND, 1)) return xsIntegerType;
+	return __builtin_expect(slot->kind == XS_NUMBER_KIND, 1) ? xsNumberType : fxTypeOf(the, slot);
 }
 #undef xsmcTypeOf
 #define xsmcTypeOf(SLOT) slotType(the, &(SLOT))
@@ -39,22 +40,27 @@ static inline xsNumberValue slotToNumber(xsMachine* the, xsSlot* slot)
 #define xsmcSetInteger(SLOT, VALUE) ((SLOT).value.integer = (VALUE), (void)((SLOT).kind = XS_INTEGER_KIND))
 
 /* Finds the bytes of a Uint8Array or a DataView at once. The engine's function does it for other buffers, and refuses the rest. */
-static inline xsIntegerValue getBuffer(xsMachine* the, xsSlot* slot, void** data, xsUnsignedValue* size,
-	xsBooleanValue writable)
+static inline __attribute__((always_inline)) xsIntegerValue getBuffer(xsMachine* the, xsSlot* slot, void** data,
+	xsUnsignedValue* size, xsBooleanValue writable)
 {
 	const txSlot* array = slot->kind == XS_REFERENCE_KIND ? slot->value.reference->next : C_NULL;
 	int isBytes = array && array->kind == XS_TYPED_ARRAY_KIND && array->value.typedArray.dispatch->size == 1;
 	if (isBytes || (array && array->kind == XS_DATA_VIEW_KIND)) {
 		const txSlot* view = isBytes ? array->next : array;
-		const txSlot* buffer = view->next->value.reference->next;
-		if (buffer->value.arrayBuffer.address && !(buffer->flag & XS_DONT_SET_FLAG) &&
-			buffer->next->value.bufferInfo.maxLength < 0) {
-			*data = buffer->value.arrayBuffer.address + view->value.dataView.offset;
+		txByte* bytes = bytesOfView(view, writable);
+		if (bytes) {
+			*data = bytes;
 			*size = (xsUnsignedValue)view->value.dataView.size;
 			return xsBufferRelocatable;
 		}
 	}
-	return _xsmcGetBuffer(the, slot, data, size, writable);
+	/* With copies, the caller's variables can stay in registers. */
+	void* otherData;
+	xsUnsignedValue otherSize;
+	xsIntegerValue kind = _xsmcGetBuffer(the, slot, &otherData, &otherSize, writable);
+	*data = otherData;
+	*size = otherSize;
+	return kind;
 }
 #define _xsmcGetBuffer getBuffer
 

@@ -1,0 +1,12 @@
+/* Decides where translated code exits although no guard has failed. Only images for tests have it. */
+#include "code.h"
+
+/* The seed also sets the rate, from one exit in 4 instructions to one in 512. The generator is xorshift32 (Marsaglia, 2003). */
+int translatedExitsNow(void)
+{
+	static uint32_t state = BALSA_EXIT_SEED * 2654435761u | 1;
+	state ^= state << 13;
+	state ^= state >> 17;
+	state ^= state << 5;
+	return state % (4u << BALSA_EXIT_SEED % 8) == 0;
+}

@@ -1,0 +1,139 @@
+/** Bodies of functions with the parameters `a` and `b`, for operands.ts. Together they have every row of the translator. */
+import { Random } from "../../../../sim/random";
+
+const BINARY = "+ - * / % & | ^ << >> >>> < <= > >= === !==".split(" ");
+/** Operands whose type the translator knows in different ways, or does not know. */
+const PAIRS = [
+	["a", "b"],
+	["(a | 0)", "(b | 0)"],
+	["(a - 0)", "(b | 0)"],
+	["a", "(b - 0)"],
+	["a", "1"],
+	["-0.0", "a"],
+	["a", "undefined"],
+	["null", "a"],
+	["!a", "a"],
+	["a.field", "2"],
+];
+
+/** What the cases may use. Object literals exit to the interpreter, so `fresh` makes the objects. */
+const HELPERS = `
+	let calls;
+	calls = 0;
+	const fresh = (field) => ({ field, total: 0, list: [1, 2], row: new Float64Array(2) });
+	const same = (a) => a;
+	const noted = (a) => { calls++; return a; };
+	const second = (a, b = 7) => b;
+	const fails = (a) => { if (a > 0) throw new RangeError("positive"); return a; };
+	const caught = (a) => { try { return halves(a); } catch { return -1; } };
+	const halves = (a) => { const half = a / 2, third = a / 3; return half * 4 + third + fails(a) + half + third; };
+	const churn = () => { for (let i = 0; i < 400; i++) fresh(i); return 1; };
+	const down = (depth) => depth > 0 ? down(depth - 1) + 1 : 0;
+	const loop = (depth) => { if (depth === 0) return 5; return loop(depth - 1); };
+	const shorten = (a) => { delete a.field; return 0; };
+	function Made(field) { this.field = field; }
+	class Counter {
+		count = 0;
+		constructor() { this.step = () => this.count += 2; }
+		get total() { return this.count + 100; }
+	}
+	const counter = () => new Counter();
+	export const through = (run, a, b) => run(a, b);`;
+
+const UNARY = ["-a", "+a", "~a", "!a", "void a", "++a", "--a", "a++", "a--", "-(a | 0)", "a ? 1 : 2", "a?.field"];
+const VALUES = ["a && b", "a || b", "a ?? b", "(a && b) || 3", "!(a || b) && 1", "(a || b) && a", "a[b]", "a[b | 0]"];
+const PROPERTIES = ["a.field", "a.total", "a.length", "a.missing", "a.method(3)", "a(1)", "a.field === a.total"];
+
+/** Each has a side effect or an alias that the translator could get wrong. */
+const HAZARDS = [
+	"a.field = b; return a.field;",
+	"a[1] = b; return a[1];",
+	"if (!(b > 99)) a[b] = 3; return a[b];",
+	"return a[0]++ + ++a[1] + (a[0] += 0.5);",
+	"return a.field++ + a.field--;",
+	"const { field, total } = a; return field === total;",
+	"return a + (a = 1) + a;",
+	"let x = a; return x + (x = b) + x++ + x;",
+	"const o = fresh(a); return o.field + (o.field = 2) + o.field;",
+	"const o = fresh(fresh(1)), p = fresh(a); const x = o.field.field; o.field = p; return x + o.field.field;",
+	"let o = fresh(1); const x = o.field; o = fresh(a); return x + o.field;",
+	"const o = fresh(a); const x = o.field; shorten(o); return o.field === x;",
+	"const o = fresh(0); o.field++; o.row[0]++; o.list[0]++; return o.field + o.row[0] + o.list[0] + a;",
+	"const o = fresh(0); o.row[0]++; return a + o.row[0];",
+	"const o = fresh(0); o.field++; return a + o.field;",
+	"let x = 1; if (a) x = 2; x++; return x + a;",
+	"a++; return a + b;",
+	"calls = 0; return second(1, 2);",
+	"noted(1); return noted(a) + noted(b) + calls;",
+	"const x = a - 0; return x + (typeof b).length;",
+	"if (a) { const x = same(1); same(x); } const y = b; return y + y;",
+	"let x = 0; for (let i = 0; i < 4; i++) x = i === 2 ? a : x + 1; return x;",
+	"let x = 1; for (let i = 0; i < 3; i++) { const y = x | 0; x = y + 0.5; } return x * a;",
+	"let x = a; if (b) x = x - 1; return x * 2;",
+	"const o = fresh(1), p = fresh(a); let q = o; let x = q.field; for (let i = 0; i < 2; i++) { x += q.field; q = p; } return x;",
+	"switch (a) { case 1: return 2; case undefined: break; default: return 3; }",
+	"return second(a) + second(a, undefined) + second(a, 1, 2) + same();",
+	"return same(a > 0 ? a : b, b && a, 3);",
+	"return a.field.field;",
+	"return a.method?.(b);",
+	"const { field = 4, total } = same(a); return field + total;",
+	"return Math.min(a, 2) + Math.floor(a);",
+	"return Number(a) + Math.missing;",
+	"return unknownName;",
+	"const half = a / 2; return caught(a) + half;",
+	"const o = fresh(a); return fresh(o).field.field + churn() + o.total + same(fresh(2), churn()).field;",
+	"const c = counter(); c.step(); c.step(); return c.total + a;",
+	"return new Made(a).field;",
+	"return down(80) + loop(a === 1 ? 2000 : 3);",
+	"return [3, a, 1].map((x) => x - 1)[1];",
+];
+
+/** @returns a function that changes its variables in loops and branches. It ends, and it uses no string. */
+function randomBody(random: Random): string {
+	const pick = (choices: readonly string[]) => choices[random.below(choices.length)];
+	const place = () => pick(["a", "x", "y", "o.field", "o.total", "o.row[0]", "o.list[1]", "o.row[x & 1]"]);
+	const value = (depth: number): string => {
+		if (depth === 0) return random.chance(750) ? place() : pick(["0", "1", "3", "0.5", "2147483647", "true", "null"]);
+		const inner = () => value(random.below(depth));
+		const forms = [
+			() => `(${inner()} ${pick(BINARY)} ${inner()})`,
+			() => `(${inner()} ${pick(["&&", "||", "??", "-", ","])} ${inner()})`,
+			() => `(${inner()} ? ${inner()} : ${inner()})`,
+			() => `(${place()} ${pick(["=", "-=", "|="])} ${inner()})`,
+			() => `(${place()}${pick(["++", "--"])})`,
+			() => `${pick(["noted", "!", "-", "~"])}(${inner()})`,
+			() => `second(${inner()}, ${inner()})`,
+		];
+		return forms[random.below(forms.length)]();
+	};
+	const statement = (depth: number): string => {
+		if (depth === 0 || random.chance(400)) return `${place()} = ${value(3)};`;
+		const [inner, i] = [() => statement(depth - 1), `i${depth}`];
+		const forms = [
+			() => `if (${value(2)}) { ${inner()} } else { ${inner()} }`,
+			() =>
+				`for (let ${i} = 0; ${i} < 3; ${i}++) { ${inner()} if (${value(1)}) ${pick(["break", "continue"])}; ${inner()} }`,
+			() => `{ const kept = ${value(2)}; ${inner()} y = kept; }`,
+		];
+		return forms[random.below(forms.length)]();
+	};
+	const result = "(x - y) * 3 - o.field + o.total * 5 + o.row[0] - o.row[1] + o.list[1] * 7 + calls";
+	return `const o = fresh(2); let x = 1, y = a; ${statement(2)} ${statement(2)} return ${result};`;
+}
+
+const returning = (expression: string) => `return ${expression};`;
+
+export const NUMERIC_CASES = BINARY.map((operator) => returning(`a ${operator} b`));
+
+/** @param randomCount number of random functions, which are the same in every run */
+export function allCases(randomCount: number): string[] {
+	const binary = BINARY.flatMap((operator) => PAIRS.map(([left, right]) => `${left} ${operator} ${right}`));
+	const random = Array.from({ length: randomCount }, (_, seed) => randomBody(new Random(seed + 1)));
+	return [...[...binary, ...UNARY, ...VALUES, ...PROPERTIES].map(returning), ...HAZARDS, ...random];
+}
+
+/** @returns the text of a module whose exports are the `Cases` of operands.ts */
+export function moduleOf(bodies: readonly string[]): string {
+	const rows = bodies.map((body) => `[${JSON.stringify(body)}, (a, b) => { ${body} }],`);
+	return `${HELPERS}\nexport const cases = [\n${rows.join("\n")}\n];\n`;
+}
