@@ -23,11 +23,11 @@ describeXs("translated code", () => {
 		assert.equal(lines[at], expected[at]);
 	}
 
-	it("agrees with V8 for each operator and operand, under the sanitizers", async () =>
-		assertExpected(await program.run("host", { ...TRANSLATED, sanitize: true })));
-
-	it("agrees if it exits to the interpreter at random", async () =>
+	it("agrees with V8 for each operator and operand, if it exits to the interpreter at random", async () =>
 		assertExpected(await program.run("host", { ...TRANSLATED, exitSeed: 2 })));
+
+	it("agrees without such exits, under the sanitizers", async () =>
+		assertExpected(await program.run("host", { ...TRANSLATED, sanitize: true })));
 
 	it("agrees on the emulated board, whose classes are frozen in flash", async () =>
 		assertExpected(await program.run("board", TRANSLATED)));
