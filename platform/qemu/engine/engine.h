@@ -64,7 +64,7 @@ typedef struct {
 } EnginePools;
 extern const EnginePools enginePools;
 /* Most names of properties and modules: found.h cannot tell more from one another. */
-enum { ENGINE_NAMES_MAX = 0x1000 };
+enum { ENGINE_NAMES_MAX = 0x2000 };
 extern unsigned char engineSlotPool[];
 extern unsigned char engineChunkPool[];
 

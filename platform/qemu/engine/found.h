@@ -14,7 +14,7 @@
 /*
  * The number of a row is `place ^ name`, where an object's place is its address without the bits that are always zero:
  *
- *   key on a board     | name, bits 8 to 11 | place, bits 20 to 27, ^ name, bits 0 to 7 | place, bits 0 to 19 |
+ *   key on a board     | name, bits 8 to 12 | place, bits 19 to 26, ^ name, bits 0 to 7 | place, bits 0 to 18 |
  *
  * The row's number gives back the lower bits of the name. So a key stands for exactly one object and one name, if there
  * are at most ENGINE_NAMES_MAX names.
@@ -51,18 +51,18 @@ static inline __attribute__((always_inline)) FoundKey foundKey(const txSlot* ins
 #if UINTPTR_MAX > 0xffffffffu
 	return (FoundKey)(uintptr_t)instance << 16 | id;
 #else
-	return (FoundKey)instance >> 4 ^ (FoundKey)id << 20;
+	return (FoundKey)instance >> 4 ^ (FoundKey)id << 19;
 #endif
 }
 
 /*
  * Returns the second row in which a key may stand, or the first for the second (cuckoo hashing: Pagh and Rodler, 2001).
- * Only keys for different regions of memory can be equal, and their first rows differ by an even number. So the distance
- * is odd.
+ * The first rows of equal keys never differ in bit 1, because no region of the board has bit 24 in its addresses. The
+ * distance always has that bit, so a key in its second row is not taken for an equal one in its first.
  */
 static inline __attribute__((always_inline)) Found* otherRow(const Found* row, FoundKey key)
 {
-	uintptr_t distance = (uintptr_t)(key >> PLACE_BIT >> 1) % BALSA_FOUND_ROWS | 1;
+	uintptr_t distance = (uintptr_t)(key >> PLACE_BIT >> 1) % BALSA_FOUND_ROWS | 2;
 	return (Found*)((uintptr_t)row ^ distance * sizeof(Found));
 }
 

@@ -7,7 +7,7 @@ import { type Frame, MARKS, type SafePoint, THIS, Untranslatable } from "./frame
 import type { Instruction } from "./listing";
 import { constant, doubleLiteral, isNumber, type Operand } from "./operands";
 
-export interface Context {
+interface Context {
 	readonly frame: Frame;
 	readonly instruction: Instruction;
 	readonly getters: ReadonlySet<string>;

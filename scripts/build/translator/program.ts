@@ -1,4 +1,4 @@
-/** Makes the C files for the chosen functions of a program. Decision 32 explains it. */
+/** Makes the C files for the chosen functions of a program. Decision 33 explains it. */
 import { type SafePoint, Untranslatable } from "./frame";
 import { type Settings, translateFunction } from "./function";
 import type { Program } from "./listing";

@@ -2,7 +2,7 @@
 
 // biome-ignore lint/suspicious/noExplicitAny: operators must meet values that their types forbid.
 type Any = any;
-export type Case = (a: Any, b: Any) => unknown;
+type Case = (a: Any, b: Any) => unknown;
 
 export interface Cases {
 	/** By source text. A case that has no `b` in its text runs with only one `b`. */
