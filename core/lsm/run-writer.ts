@@ -23,10 +23,7 @@ export class RunWriter extends TableWriter {
 		assert(runs.erased < runs.free, "the LSM tree has no free sector");
 		runs.erases++;
 		if (this.tables.erase(runs.sectors[runs.used + runs.erased])) runs.erased++;
-		else {
-			// Mark: a sector of the LSM tree does not get blank
-			runs.retire(runs.erased);
-		}
+		else runs.retire(runs.erased);
 	}
 
 	/** As `add`, and opens a table if none is open. That erases a sector, unless one is erased already. */

@@ -242,7 +242,7 @@ export class Tree {
 		const height = runs.heights[PRESENT];
 		if (compaction.isFull) return;
 		const room = runs.end - runs.tablesOf(PRESENT);
-		if (room >= this.wantedSectors && this.pinned === 0) this.wantedSectors = 0;
+		if (runs.free + compaction.tables >= this.wantedSectors) this.wantedSectors = 0;
 		const isStuck = runs.free <= FLUSH_SECTORS && compaction.isBusy && this.pinned === 0;
 		if (height > 0 && (isStuck || room < this.wantedSectors || this.isCramped)) {
 			// Mark: all runs of the LSM tree are merged, because room is short

@@ -11,7 +11,7 @@
  * the oldest revisions are forgotten, each as a whole. Only the log decides when, so all replicas have the same history.
  */
 import { assert } from "../assert";
-import { copy, exchange } from "../bytes";
+import { copy, exchange, search } from "../bytes";
 import type { Limits } from "../limits";
 import type { Reply } from "../reply";
 import { arenaBytes, pairBytes } from "./capacity";
@@ -169,7 +169,10 @@ export class History {
 	put(revision: number, lease: number, bytes: Uint8Array, pair: number, length: number, reply: Reply): void {
 		const { keys } = this;
 		const keyLength = keyBytes(bytes, pair);
-		const slot = keys.find(bytes, pair + (keyLength < 24 ? 1 : 2), keyLength);
+		// As `keys.find`, without its call.
+		const key = pair + (keyLength < 24 ? 1 : 2);
+		const place = search(keys.order, keys.size, keys.starts, keys.bytes, bytes, key, keyLength);
+		const slot = place < 0 ? NONE : keys.sorted[place];
 		if (slot !== NONE && keys.versions[slot] > 0) this.replace(slot, revision, lease, bytes, pair, length, reply);
 		else this.create(revision, lease, bytes, pair, keyLength, length, reply);
 	}

@@ -314,12 +314,12 @@ export class Transaction {
 					used -= view.found.pairLength;
 				}
 			} else {
-				const lease = this.leases.find(fields[NUMBER]);
+				const lease = fields[NUMBER] === 0 ? NO_LEASE : this.leases.find(fields[NUMBER]);
 				if (fields[NUMBER] !== 0 && lease === NO_LEASE) return LEASE_NOT_FOUND;
 				if (commandKeys !== undefined && lease !== NO_LEASE && view.keysOfLease(lease) >= commandKeys) return NO_SPACE;
-				const isLive = view.get(this.bytes, fields[KEY], fields[KEY + 1], 0);
-				used += pairBytes(fields[KEY + 1], fields[SECOND + 1]) - (isLive ? view.found.pairLength : 0);
-				if (!isLive) count++;
+				const before = view.pairLengthOf(this.bytes, fields[KEY], fields[KEY + 1]);
+				used += pairBytes(fields[KEY + 1], fields[SECOND + 1]) - before;
+				if (before === 0) count++;
 				if (used > keys.capacity || count > this.limits.keys) return NO_SPACE;
 			}
 		}
@@ -335,7 +335,7 @@ export class Transaction {
 			this.locate(KEY, SECOND);
 			return history.removeRange(this.range, NO_LEASE, revision) > 0;
 		}
-		const lease = this.leases.find(fields[NUMBER]);
+		const lease = fields[NUMBER] === 0 ? NO_LEASE : this.leases.find(fields[NUMBER]);
 		const pair = fields[KEY] - (keyLength < 24 ? 1 : 2);
 		const length = fields[SECOND] + fields[SECOND + 1] - pair;
 		history.put(revision, lease, bytes, pair, length, this.reply);

@@ -1,8 +1,9 @@
 /**
- * Reads the state as it is, or as it was at an earlier revision that the history still reaches. `get`, `look`, `seek` and
- * `next` are the port through which everything else reads keys. Here they read the arena, and in lsm/view.ts the flash.
+ * Reads the state as it is, or as it was at an earlier revision that the history still reaches. `get`, `pairLengthOf`,
+ * `look`, `seek`, `next` and `keysOfLease` are the port through which everything else reads keys. Here they read the arena,
+ * and in lsm/view.ts the flash.
  */
-import { copy, writeIntegers } from "../bytes";
+import { copy, search, writeIntegers } from "../bytes";
 import { COMPACTED, DONE, FUTURE_REVISION } from "../reasons";
 import { EVENT_CREATE, EVENT_INTEGERS, EVENT_LEASE, EVENT_MOD, EVENT_VERSION, type History } from "./history";
 import { type Keys, keyBytes, NONE, valueBytes } from "./keys";
@@ -78,6 +79,14 @@ export class View {
 		return slot !== NONE && this.look(slot, this.since(revision), revision);
 	}
 
+	/** @returns bytes of a key with its present value, 0 if it does not exist */
+	pairLengthOf(bytes: Uint8Array, offset: number, length: number): number {
+		const { keys } = this;
+		// As `keys.find`, without its call.
+		const place = search(keys.order, keys.size, keys.starts, keys.bytes, bytes, offset, length);
+		return place < 0 ? 0 : keys.pairLengths[keys.sorted[place]];
+	}
+
 	/** @returns the first event after a revision, which `look` wants to know; NONE for the present state */
 	since(revision: number): number {
 		return revision === 0 ? NONE : this.history.after(revision);
@@ -93,11 +102,11 @@ export class View {
 		if (since !== NONE && keys.modRevisions[slot] > revision) return this.lookBack(this.history.endOf(slot, since));
 		found.version = keys.versions[slot];
 		if (found.version === 0) return false;
-		found.keyLength = keys.keyLength(slot);
 		found.createRevision = keys.createRevisions[slot];
 		found.modRevision = keys.modRevisions[slot];
 		found.lease = keys.leaseIds[keys.leases[slot]];
 		found.pairOffset = keys.offsets[slot];
+		found.keyLength = keyBytes(keys.bytes, found.pairOffset);
 		found.pairLength = keys.pairLengths[slot];
 		return true;
 	}
@@ -108,10 +117,14 @@ export class View {
 	 * @param lease the place of a lease, to read only its keys at the present revision; NO_LEASE for all
 	 */
 	seek(range: Range, revision: number, lease: number): void {
-		this.place = range.start(this.keys);
-		this.end = range.end(this.keys, this.place);
+		const { keys } = this;
+		// As `range.start` and `range.end`. A single key, which most comparisons have, needs one search and no other call.
+		const found = search(keys.order, keys.size, keys.starts, keys.bytes, range.bytes, range.offset, range.length);
+		this.place = found < 0 ? -1 - found : found;
+		if (range.endLength !== 0) this.end = range.end(keys, this.place);
+		else this.end = found < 0 ? this.place : found + 1;
 		this.revision = revision;
-		this.firstEvent = this.since(revision);
+		this.firstEvent = revision === 0 ? NONE : this.history.after(revision);
 		this.lease = lease;
 	}
 

@@ -90,6 +90,15 @@ async function timeCommits(boards: Boards, keys: number, commits: number): Promi
 	return { p50: at(0.5), p99: at(0.99) };
 }
 
+/** @returns slots and bytes of chunks that all boards have allocated since their boots */
+async function allocations(boards: Boards): Promise<number> {
+	const answers = await Promise.all(MEMBERS.map((id) => boards.client.status(id, PATIENCE_MS)));
+	return answers.reduce(
+		(sum, { status }) => sum + (status?.slotsAllocated ?? NaN) + (status?.chunkBytesAllocated ?? NaN),
+		0,
+	);
+}
+
 async function longestTurnMs(boards: Boards): Promise<number> {
 	const all = await Promise.all(MEMBERS.map((id) => boards.client.metrics(id, PATIENCE_MS)));
 	const samples = all.flatMap((metrics) => metrics?.samples ?? []);
@@ -113,11 +122,16 @@ async function large(boards: Boards, { commits, keys }: LargeOptions, say: Say) 
 	say(`Board ${replaced} was replaced by an empty one in ${seconds(milliseconds)}, and has the same state hash.`);
 	await balsa(boards, "transfer", replaced);
 	await readBack(clients, keys);
-	say(`It leads now, and has answered a get for each key and a range over all.`);
+	say("It leads now, and has answered a get for each key and a range over all.");
+	const before = await allocations(boards);
 	const latency = await timeCommits(boards, keys, commits);
 	await boards.settle();
+	const allocated = (await allocations(boards)) - before;
+	say(
+		`During ${commits} more writes, with their merges and snapshots, all boards allocated ${allocated} slots and bytes.`,
+	);
 	expect(boards.consoles.crashes.length === 0, "no board to crash", boards.consoles.crashes.join("; "));
-	return { latency, longestTurnMs: await longestTurnMs(boards) };
+	return { allocated, latency, longestTurnMs: await longestTurnMs(boards) };
 }
 
 const command = npmCommand(

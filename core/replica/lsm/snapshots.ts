@@ -87,7 +87,7 @@ export class LsmSnapshots extends Snapshots {
 		this.intake.abandon();
 		// The older slot's runs are not counted: the next own snapshot frees them.
 		if (tree.makeRoom(Math.min(tree.tablesFor(bytes), tree.stateTablesMax) + 1)) return true;
-		// Mark: the LSM tree has no room for an incoming snapshot yet
+		// The next turns make room, and the leader sends the first chunk again.
 		this.waiting = true;
 		return false;
 	}

@@ -117,7 +117,6 @@ export class SnapshotStream {
 			const { top } = merge;
 			const after = position + (top.isTombstone ? 0 : top.end - top.start);
 			if (after <= offset && left-- === 0) {
-				// Mark: a peer wants a chunk that is far from its last one
 				this.mark(peer, position);
 				return false;
 			}

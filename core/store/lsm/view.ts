@@ -26,6 +26,10 @@ export class LsmView extends View {
 		return this.describe(this.records.fetch(bytes, offset, length));
 	}
 
+	override pairLengthOf(bytes: Uint8Array, offset: number, length: number): number {
+		return this.records.fetch(bytes, offset, length) ? this.records.pairLength : 0;
+	}
+
 	override look(slot: number, since: number, revision: number): boolean {
 		const { records } = this;
 		if (since !== NONE && records.modRevisions[slot] > revision) return this.lookBack(this.history.endOf(slot, since));

@@ -25,8 +25,8 @@ const LIMITS: Limits = Object.freeze({
 	snapshotEvery: 100,
 	commandKeys: 32,
 });
-/** As small as the limits allow, so that room is often short. */
-const TREE = { treeSectors: treeSectorsMin(LIMITS, capacityBytes(LIMITS), SECTOR_BYTES), memtableBytes: 500 };
+/** Two records fill a table badly, as the tree's size assumes. So room is often short. */
+const BULKY: Limits = Object.freeze({ ...LIMITS, keys: 120, valueBytes: 310, liveBytes: 42_000 });
 const PATIENCE_MS = 120_000;
 
 function memberOf(node: SimulatedNode | undefined): Member {
@@ -50,13 +50,17 @@ class Cluster {
 	private readonly command = new Command();
 	private readonly bytes = new Uint8Array(LIMITS.commandBytes);
 
-	constructor(nodes: number, trees: readonly number[]) {
-		const treeOf = (id: number) => (trees.includes(id) ? TREE : null);
+	private readonly limits: Limits;
+
+	constructor(nodes: number, trees: readonly number[], limits = LIMITS) {
+		const tree = { treeSectors: treeSectorsMin(limits, capacityBytes(limits), SECTOR_BYTES), memtableBytes: 700 };
+		const treeOf = (id: number) => (trees.includes(id) ? tree : null);
+		this.limits = limits;
 		const flashBytes = 200 * SECTOR_BYTES;
 		this.world = new World({
 			seed: 1,
 			nodes,
-			limits: LIMITS,
+			limits,
 			flashBytes,
 			sectorBytes: SECTOR_BYTES,
 			network: CALM,
@@ -95,9 +99,11 @@ class Cluster {
 
 	/** Puts or deletes a random key. */
 	write(): void {
-		const { allowed, random } = this;
-		const key = `key ${random.below(KEYS)}`;
-		const value = random.chance(80) ? undefined : `${random.next()}`.padEnd(random.between(40, 60), ".");
+		const { allowed, limits, random } = this;
+		const key = `key ${random.below(limits.keys)}`;
+		const value = random.chance(80)
+			? undefined
+			: `${random.next()}`.padEnd(limits.valueBytes - random.between(4, 20), ".");
 		this.command.operation = value === undefined ? DELETE : PUT;
 		const before = allowed.get(key) ?? [undefined];
 		allowed.set(key, this.propose(key, value ?? "") ? [value] : [...before, value]);
@@ -174,6 +180,27 @@ describe("core/replica/lsm", () => {
 			cluster.writes(100);
 			cluster.check();
 		});
+
+	it("makes room by snapshots, for its merges and for a leader's state, when the tree is as small as it may be", () => {
+		const cluster = new Cluster(3, [1, 2, 3], BULKY);
+		const { follower, world } = cluster;
+		let refusals = 0;
+		let shortages = 0;
+		for (let round = 0; round < 4; round++) {
+			for (let write = 0; write < 150; write++) {
+				cluster.write();
+				if (treeOf(follower).wantsSnapshot) shortages++;
+			}
+			cluster.fallBehind(follower);
+			const tree = treeOf(follower);
+			const makeRoom = tree.makeRoom.bind(tree);
+			tree.makeRoom = (tables) => makeRoom(tables) || refusals++ < 0;
+			cluster.check();
+			assert.equal(memberOf(follower).snapshots.installed, 1);
+			assert.notEqual(world.leader(), follower);
+		}
+		assert.ok(refusals > 0 && shortages > 0, `${refusals} refusals, ${shortages} shortages`);
+	});
 
 	it("keeps its own state when the power fails while a snapshot comes in", () => {
 		const cluster = new Cluster(3, [1, 2, 3]);
