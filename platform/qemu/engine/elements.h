@@ -9,7 +9,7 @@
 #include "truncate.h"
 #include "views.h"
 
-/* A buffer is aligned to a word, which is enough for the board's doubles. A view begins at a multiple of its elements' size. */
+/* A buffer is aligned to a word, which is enough for the board's doubles. A view begins at a whole element. */
 typedef double __attribute__((may_alias)) Float64;
 typedef uint32_t __attribute__((may_alias)) Uint32;
 typedef uint16_t __attribute__((may_alias)) Uint16;

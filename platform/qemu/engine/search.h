@@ -32,7 +32,8 @@ static inline txSlot* propertyOfClass(txMachine* the, txSlot* instance, txID id)
 
 /*
  * The property takes its first row, and the one that stood there moves to its other row. If that drops a third property,
- * the table rests for some searches: a turn asks for all its properties in a cycle, so the dropped one would soon drop another.
+ * the table rests for some searches. A turn asks for its properties in a cycle, so the dropped one would soon drop
+ * another.
  */
 static inline txSlot* remember(const txSlot* instance, txID id, txSlot* property)
 {

@@ -85,7 +85,8 @@ static __attribute__((noipa)) TranslatedOutcome callOtherwise(txSlot* frame, con
 	const txSlot* code = frame[FUNCTION].kind == XS_REFERENCE_KIND ? frame[FUNCTION].value.reference->next : C_NULL;
 	if (!code) return callInterpreter(frame, call);
 	int isNative = code->kind == XS_CALLBACK_KIND || code->kind == XS_CALLBACK_X_KIND;
-	if (isNative && !(code->flag & (XS_BASE_FLAG | XS_DERIVED_FLAG))) return callNative(frame, call, code->value.callback.address);
+	if (isNative && !(code->flag & (XS_BASE_FLAG | XS_DERIVED_FLAG)))
+		return callNative(frame, call, code->value.callback.address);
 	if (code->kind == XS_CODE_X_KIND && code->next->ID && frame >= frameLimit)
 		return runWith(frame, &translations[code->next->ID], call->argumentCount);
 	return callInterpreter(frame, call);
@@ -95,7 +96,8 @@ TranslatedOutcome translatedCall(txSlot* frame, const SafePoint* call)
 {
 	const txSlot* function = frame + FUNCTION;
 	frame->value.frame.code = (txByte*)call;
-	if (function->kind == XS_HOST_FUNCTION_KIND) return callNative(frame, call, function->value.hostFunction.builder->callback);
+	if (function->kind == XS_HOST_FUNCTION_KIND)
+		return callNative(frame, call, function->value.hostFunction.builder->callback);
 	if (function->kind != XS_REFERENCE_KIND || frame < frameLimit) return callOtherwise(frame, call);
 	const txSlot* code = function->value.reference->next;
 	if (!code || code->kind != XS_CODE_X_KIND) return callOtherwise(frame, call);

@@ -1,7 +1,7 @@
 /* Decides where translated code exits although no guard has failed. Only images for tests have it. */
 #include "code.h"
 
-/* The seed also sets the rate, from one exit in 4 instructions to one in 512. The generator is xorshift32 (Marsaglia, 2003). */
+/* The seed also sets the rate: one exit in 4 to 512 instructions. The generator is xorshift32 (Marsaglia, 2003). */
 int translatedExitsNow(void)
 {
 	static uint32_t state = BALSA_EXIT_SEED * 2654435761u | 1;

@@ -205,7 +205,7 @@ export function translateFunction(
 		pass.run();
 	} while (pass.isStale);
 	const { exits, lines, lowest, parameters, points } = pass;
-	const deepest = Math.max(-lowest, ...points.map(({ layout }) => 2 + parameters + layout.length));
+	const deepest = Math.max(-lowest, 2 + parameters + Math.max(0, ...points.map(({ layout }) => layout.length)));
 	if (deepest > FRAME_SLOTS_MAX) throw new Untranslatable(`its frame has more than ${FRAME_SLOTS_MAX} slots`);
 	const text = [
 		`/* ${source.title} */`,
