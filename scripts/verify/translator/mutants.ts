@@ -50,13 +50,8 @@ const SAFE_POINTS = [
 
 const DATA_FLOW = [
 	translator("a label keeps the types of its first way", "frame.ts", "either(type, other.typeAt(position))", "type"),
-	translator(
-		"a label keeps the constants of its first way",
-		"frame.ts",
-		"other.known.get(expression) !== name",
-		"name === ''",
-	),
-	translator("a loop does not revise its label", "function.ts", "this.isStale = true", "this.isStale = false"),
+	translator("a label takes a double for an integer", "operands.ts", '? "number" : "any"', '? one : "any"'),
+	translator("a loop does not revise its label", "function.ts", "if (hasChanged && ", "if (known === undefined && "),
 	translator(
 		"an operand follows its variable",
 		"frame.ts",
