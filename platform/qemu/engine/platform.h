@@ -40,6 +40,9 @@
 #define htons(x) __builtin_bswap16(x)
 #define ntohs(x) __builtin_bswap16(x)
 #define C_PATH_MAX 128
+#endif
+
+#if defined(__ARM_FP) && !defined(__linux__)
 /*
  * The library's longjmp does not restore these registers, which a function must keep for its caller. So each function that
  * calls setjmp saves them itself.
