@@ -14,6 +14,9 @@ const SEEDS = 1000;
 const COVERAGE_SEEDS = 5000;
 /** What `--evidence` and `--resume` check before they write a line. */
 const EVIDENCE_SEEDS = 5000;
+const EVIDENCE_FILE = "docs/evidence/seeds.jsonl";
+/** With `--engines` a seed gives another run, so it counts apart. */
+const ENGINES_EVIDENCE_FILE = "docs/evidence/engines.jsonl";
 
 export interface Request {
 	readonly from: number;
@@ -66,7 +69,7 @@ interface Values {
 	resume?: number;
 	since?: string;
 	evidenceTable: boolean;
-	evidenceFile: string;
+	evidenceFile?: string;
 	chunk: number;
 	dirty: boolean;
 }
@@ -135,7 +138,10 @@ function program(): Command {
 		.option("--resume <to>", "run the seeds from 1 to this one that have no evidence yet", integer(1, SEED_MAX))
 		.option("--since <commit>", "with --resume: evidence of this commit and of later ones counts too")
 		.option("--evidence-table", "print the totals of the evidence", false)
-		.option("--evidence-file <file>", "file with the evidence", "docs/evidence/seeds.jsonl")
+		.option(
+			"--evidence-file <file>",
+			`file with the evidence (default: ${EVIDENCE_FILE}, with --engines ${ENGINES_EVIDENCE_FILE})`,
+		)
 		.option("--chunk <seeds>", "number of seeds for each line of evidence", integer(1, 1_000_000), EVIDENCE_SEEDS)
 		.option("--dirty", "allow evidence although core/ or sim/ differ from the commit; the line records that", false);
 }
@@ -158,8 +164,9 @@ export function parse(argv: readonly string[]): Request {
 	const last = seed ?? to ?? from + (seeds ?? (values.coverage ? COVERAGE_SEEDS : SEEDS)) - 1;
 	if (last < first || last > SEED_MAX) wrong(`there are no seeds from ${first} to ${last}`);
 	const overrides = overridesOf(values);
-	if ((values.evidence || values.resume !== undefined) && (isOneSeed || commandOptions(overrides) !== ""))
-		wrong("evidence needs a range of seeds without any option that changes a run");
+	const { engines, ...others } = overrides;
+	if ((values.evidence || values.resume !== undefined) && (isOneSeed || commandOptions(others) !== ""))
+		wrong("evidence needs a range of seeds without any option that changes a run, except --engines");
 	if (values.resume !== undefined && (seeds ?? values.from ?? to) !== undefined)
 		wrong("--resume chooses the seeds itself");
 	return {
@@ -169,6 +176,7 @@ export function parse(argv: readonly string[]): Request {
 		isOneSeed,
 		overrides,
 		secondsMax: values.timeout,
+		evidenceFile: values.evidenceFile ?? (engines ? ENGINES_EVIDENCE_FILE : EVIDENCE_FILE),
 		history: values.history ?? null,
 		resume: values.resume ?? null,
 		since: values.since ?? null,

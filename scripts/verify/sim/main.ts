@@ -110,7 +110,7 @@ async function smaller(request: Request, pool: Pool, bundle: Bundle, { failures 
 
 /** Runs ranges of seeds, and appends a line of evidence after each range. */
 async function gather(request: Request, pool: Pool, bundle: Bundle): Promise<number> {
-	const { chunk, dirty, evidenceFile, from, resume, since, to } = request;
+	const { chunk, dirty, evidenceFile, from, overrides, resume, since, to } = request;
 	const version = readVersion();
 	if (version.isDirty && !dirty) {
 		console.error("core/ or sim/ differ from the commit: commit first, or use --dirty, which the line will record");
@@ -126,7 +126,7 @@ async function gather(request: Request, pool: Pool, bundle: Bundle): Promise<num
 	for (const range of ranges) {
 		const outcome = await sweep(pool, {
 			...range,
-			overrides: {},
+			overrides,
 			keepGoing: true,
 			marks: bundle.marks.length,
 			onProgress: (some, failures) => progress.tell(seeds + some, failed + failures),
@@ -137,7 +137,7 @@ async function gather(request: Request, pool: Pool, bundle: Bundle): Promise<num
 		failed += outcome.failures.length;
 		const verdict = outcome.failures.length === 0 ? "clean" : `${outcome.failures.length} failed`;
 		console.log(`seeds ${range.from} to ${range.to}: ${verdict}, trace hash ${hexOf(outcome.totals.traceHash())}`);
-		printProperties(outcome.failures, {});
+		printProperties(outcome.failures, overrides);
 	}
 	progress.end(seeds);
 	if (ranges.length === 0) console.log("nothing is missing");

@@ -154,6 +154,12 @@ describe("npm run sim", () => {
 		assert.equal(existsSync(path), true);
 	});
 
+	it("keeps the evidence of mixed engines in a file of its own", () => {
+		const request = parse(["node", "sim", "--engines", "--evidence"]);
+		assert.deepEqual([request.evidenceFile, request.overrides], ["docs/evidence/engines.jsonl", { engines: true }]);
+		assert.equal(parse(["node", "sim", "--evidence"]).evidenceFile, "docs/evidence/seeds.jsonl");
+	});
+
 	it("refuses invalid arguments with exit code 2, and lists the faults", () => {
 		const unknown = usage("--only", "gremlins");
 		assert.equal(unknown.code, 2);
