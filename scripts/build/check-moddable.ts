@@ -23,6 +23,7 @@ import { writeSdkconfig } from "./moddable/sdkconfig";
 
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");
+const LSM = join(ROOT, "manifest-lsm.json");
 /** By name. */
 const APPLICATIONS = Object.freeze({
 	"balsa-application": join(ROOT, "examples/moddable/manifest.json"),
@@ -87,9 +88,9 @@ const options = npmCommand(
 	"Checks the firmware with the tools of the Moddable SDK that $MODDABLE names.",
 )
 	.option("--no-applications", "leave out the examples that include the library")
-	.option("--write-preload", "only update the lists of preloaded modules in both manifests")
+	.option("--write-preload", "only update the lists of preloaded modules in the manifests")
 	.parse()
 	.opts<{ applications: boolean; writePreload?: boolean }>();
 if (options.writePreload)
-	console.log(`the manifests preload ${writePreload(LIBRARY) + writePreload(MANIFEST)} modules`);
+	console.log(`the manifests preload ${writePreload(LIBRARY) + writePreload(LSM) + writePreload(MANIFEST)} modules`);
 else process.exitCode = withSdk((sdk, scratch) => check(sdk, scratch, options.applications));

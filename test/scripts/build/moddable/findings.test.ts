@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
@@ -114,15 +114,26 @@ describe("what a build for Moddable must hold", () => {
 	it("preloads every module that the firmware imports (npm run check:moddable -- --write-preload)", () => {
 		const firmware = `${ROOT}manifest.json`;
 		const library = `${ROOT}manifest-library.json`;
+		const lsm = `${ROOT}manifest-lsm.json`;
 		assert.ok(modulesOf(firmware).includes("firmware/main"));
 		assert.ok(modulesOf(library).length > 50);
 		assert.ok(modulesOf(library).includes("core/bytes"), "the native twin");
-		for (const manifest of [firmware, library]) assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
+		for (const manifest of [firmware, library, lsm]) assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
 		const files = readdirSync(`${ROOT}core`, { recursive: true, encoding: "utf8" }).filter((name) =>
 			name.endsWith(".ts"),
 		);
+		const both = read("manifest-library.json") + read("manifest-lsm.json");
 		for (const folder of new Set(files.map((name) => dirname(`core/${name}`))))
-			assert.ok(read("manifest-library.json").includes(`"${folder}/*"`), `the manifest has no ${folder}`);
+			assert.ok(both.includes(`"${folder}/*"`), `no manifest has ${folder}`);
+	});
+
+	it("leaves the LSM tree out of an image of profile M", () => {
+		// Moddable links each module of a manifest, whether or not a program imports it.
+		for (const manifest of ["manifest.json", "manifest-library.json"]) {
+			assert.doesNotMatch(read(manifest), /lsm/);
+			for (const module of modulesOf(`${ROOT}${manifest}`).filter((name) => existsSync(`${ROOT}${name}.ts`)))
+				assert.doesNotMatch(read(`${module}.ts`), /from "[^"]*\blsm\//, `${module} imports the tree`);
+		}
 	});
 
 	it("has a library for applications without a program of its own, which the firmware includes", () => {
