@@ -24,6 +24,16 @@ describe("balsa: leadership, and reads at one member", () => {
 		);
 	});
 
+	it("shows in the status what only the leader knows, although the command line names only a follower", async () => {
+		assert.equal((await balsa("transfer", "3")).code, 0);
+		// After this read, member 1 knows its leader.
+		assert.equal((await balsa("get", "colour", "--follower", "--from", "1")).code, 0);
+		const { configuration, progress } = cluster.members.get(3)?.running.raft ?? assert.fail();
+		progress.paths.bytes[configuration.slotOf(2)] = 688;
+		const { out } = await cluster.balsaAt([1], "status");
+		assert.match(out, /^node 3 found that the path to node 2 loses long datagrams/m);
+	});
+
 	it("keeps leadership away from a draining member until the drain ends", async () => {
 		assert.equal((await balsa("transfer", "2")).code, 0);
 		assert.match((await balsa("drain", "2")).out, /^member 2 drains; the leader is [13]\n/);
