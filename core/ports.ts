@@ -40,6 +40,8 @@ export interface Network {
 	unproven?(): void;
 	/** @returns datagrams that the driver dropped since boot for these two. @param reason of core/wire/drops.ts */
 	refused?(reason: number): number;
+	/** @returns true if frames to and from that member may be dropped until a HELLO has gone to it (core/secure) */
+	lacksSession?(id: number, incarnation: number): boolean;
 }
 
 /**

@@ -281,7 +281,7 @@ export class Hello {
 		const difference = this.differenceOf(message);
 		noteShared(raft, this.frame.sender, difference);
 		// A node that waits to be added takes the fingerprint from answers, until it has found a leader.
-		const { fields } = message;
+		const { fields, view } = message;
 		if (raft.isBlank && raft.leader === NOBODY && difference !== OTHER_LIMITS && fields[HELLO_FIRST] !== 0)
 			this.share(fields[HELLO_FIRST]);
 		if (slot === NOBODY) return;
@@ -294,7 +294,6 @@ export class Hello {
 		addresses.learn(slot, network.sourceAddress, network.sourcePort);
 		if (difference === 0 && this.states.answered(slot, fields[HELLO_STATE_INDEX], fields[HELLO_STATE]))
 			this.dueMs = raft.nowMs;
-		const { view } = message;
 		const end = message.offset + message.length;
 		for (let at = message.offset; at + HELLO_ADDRESS_BYTES <= end; at += HELLO_ADDRESS_BYTES) {
 			const other = raft.slots.find(view.getUint8(at), view.getUint16(at + 1));
@@ -355,20 +354,21 @@ export class Hello {
 
 	/** Looks for silent members, and compares states. Call it when `dueMs` has come and all responses have left. */
 	upkeep(): void {
-		const { raft } = this;
-		const { configuration } = raft;
+		const { boots, network, raft } = this;
+		const { configuration, slots } = raft;
 		this.dueMs = raft.nowMs + configuration.electionMsMin;
 		// From now on, ask a member again if it claims too high numbers again.
-		raft.slots.claims.asks = 0;
+		slots.claims.asks = 0;
 		if (raft.isQuiesced) return;
 		const asksStates = this.states.upkeep();
-		for (let slot = 0; slot < raft.slots.count; slot++) {
-			if (slot === raft.self || raft.slots.ids[slot] === 0) continue;
-			// A member that has not answered since this boot may know of a later one.
-			if ((asksStates && this.states.lacks(slot)) || this.boots.knownOf(slot) === 0) this.ask(slot);
+		for (let slot = 0; slot < slots.count; slot++) {
+			if (slot === raft.self || slots.ids[slot] === 0) continue;
+			// A member that has not answered since this boot may know of a later one. An election needs sessions that work.
+			const isUnsure = boots.knownOf(slot) === 0 || network.lacksSession?.(slots.ids[slot], slots.incarnations[slot]);
+			if ((asksStates && this.states.lacks(slot)) || isUnsure) this.ask(slot);
 		}
 		if (raft.role === LEADER) {
-			for (let slot = 0; slot < raft.slots.count; slot++) {
+			for (let slot = 0; slot < slots.count; slot++) {
 				if (raft.peerKind[slot] === NO_PEER) continue;
 				if (raft.nowMs - raft.progress.contactMs[slot] > configuration.electionMsMax) this.seek(slot);
 			}
@@ -377,8 +377,8 @@ export class Hello {
 		if (raft.nowMs - raft.leaderHeardMs <= SEARCH_TIMEOUTS * configuration.electionMsMax) return;
 		// Mark: a node that hears no leader asks at every known address
 		let other = NOBODY;
-		for (let slot = 0; slot < raft.slots.count; slot++) {
-			if (slot === raft.self || raft.slots.ids[slot] === 0) continue;
+		for (let slot = 0; slot < slots.count; slot++) {
+			if (slot === raft.self || slots.ids[slot] === 0) continue;
 			other = slot;
 			this.seek(slot);
 		}

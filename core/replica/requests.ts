@@ -12,12 +12,14 @@ import { LEADER } from "../raft/data/role";
 import { followDrainOrder } from "../raft/hand-over";
 import type { Raft } from "../raft/raft";
 import { changeConfiguration } from "../raft/rules/change";
+import { haveAsked } from "../raft/rules/credibility";
 import { transferLeadership } from "../raft/rules/transfer";
 import { BAD_REQUEST, BUSY, DONE, FLASH_WORN, NO_STATE, NOT_A_VOTER, NOT_LEADER } from "../reasons";
 import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
 import {
+	KEYS_REMOVE,
 	MEMBERS_OF_ANY,
 	OPERATION_CHANGE,
 	OPERATION_DRAIN,
@@ -94,7 +96,14 @@ export class Requests {
 
 	private changeKeys(bytes: Uint8Array): number {
 		const { fields, length, offset } = this.responder.request;
-		return this.keyOrders === null ? BAD_REQUEST : this.keyOrders.follow(fields[REQUEST_LIMIT], bytes, offset, length);
+		if (this.keyOrders === null) return BAD_REQUEST;
+		const reason = this.keyOrders.follow(fields[REQUEST_LIMIT], bytes, offset, length);
+		if (reason !== DONE || fields[REQUEST_LIMIT] !== KEYS_REMOVE) return reason;
+		// The others do not know that their sessions with this node have ended. A HELLO opens new ones.
+		const { self, slots } = this.raft;
+		for (let slot = 0; slot < slots.count; slot++)
+			if (slot !== self && slots.ids[slot] !== 0) haveAsked(this.raft, slot);
+		return DONE;
 	}
 
 	private administer(bytes: Uint8Array, operation: number): void {

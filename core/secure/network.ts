@@ -136,6 +136,12 @@ export class SealedNetwork implements Network {
 		return row !== NO_ROW && (flags[row] & (HAS_OTHER_KEY | IS_CONFIRMED)) === HAS_OTHER_KEY;
 	}
 
+	/** @returns true unless the node has shown that it has the same session */
+	lacksSession(id: number, incarnation: number): boolean {
+		const row = this.sessions.find(id, incarnation);
+		return row === NO_ROW || (this.sessions.flags[row] & IS_CONFIRMED) === 0;
+	}
+
 	private drop(reason: number): number {
 		this.drops[-reason]++;
 		this.network.unproven?.();

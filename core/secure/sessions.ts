@@ -129,7 +129,8 @@ export class Sessions {
 
 	/** Ends the session, if there is one. */
 	end(row: number): void {
-		this.flags[row] &= ~(HAS_SESSION | IS_CONFIRMED);
+		// With IS_NEW, the next frame would wait for a confirmation, and open no session.
+		this.flags[row] &= ~(HAS_SESSION | IS_CONFIRMED | IS_NEW);
 		fill(this.table, row * ROW + NAME, NAME_BYTES, 0);
 		// No frame has such a head.
 		fill(this.table, row * ROW + INCOMING, HEAD_BYTES, 0);

@@ -104,7 +104,7 @@ export function doubt(node: RaftState, message: Message): boolean {
 }
 
 /** Lets the replica ask the member in `slot`, once in each election timeout. */
-function haveAsked(node: RaftState, slot: number): void {
+export function haveAsked(node: RaftState, slot: number): void {
 	const { claims } = node.slots;
 	const bit = 1 << slot;
 	if ((claims.asks & bit) !== 0) return;

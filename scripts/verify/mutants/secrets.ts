@@ -128,6 +128,35 @@ export const SECRET_MUTANTS: readonly Mutant[] = [
 		],
 	},
 	{
+		id: "155l",
+		name: "a session that has ended still counts as new",
+		oracle: "L",
+		why: "the first vote request after a rotation opens no session, and the election is lost",
+		edits: [
+			{ in: "secure/Sessions.end", find: "HAS_SESSION | IS_CONFIRMED | IS_NEW", replace: "HAS_SESSION | IS_CONFIRMED" },
+		],
+	},
+	{
+		id: "155m",
+		name: "a node that retires a key greets nobody",
+		oracle: "L",
+		why: "the others go on with sessions that it has ended",
+		edits: [{ in: "Requests.changeKeys", find: "fields[REQUEST_LIMIT] !== KEYS_REMOVE", replace: "true" }],
+	},
+	{
+		id: "155n",
+		name: "a node leaves a session unconfirmed until it needs it",
+		oracle: "L",
+		why: "two followers keep different sessions, and their next election is lost",
+		edits: [
+			{
+				in: "Hello.upkeep",
+				find: "network.lacksSession?.(slots.ids[slot], slots.incarnations[slot])",
+				replace: "false",
+			},
+		],
+	},
+	{
 		id: "156",
 		name: "a ticket of an earlier boot counts",
 		oracle: "S5",

@@ -73,6 +73,18 @@ describe("rotation of the cluster's key", () => {
 		assert.deepEqual(exchange(stranger, ends[1]), []);
 	});
 
+	it("the first frame after the old key's end opens a session, also if the old session carried no frame", () => {
+		for (const sender of [0, 1]) {
+			const ends = [new End(1), new End(2)];
+			// So it is between two followers.
+			ends[0].sayHello(2);
+			exchange(ends[0], ends[1]);
+			for (const { network } of ends) network.setKeys([SECOND]);
+			ends[sender].send(2 - sender, "vote for me");
+			assert.deepEqual(exchange(ends[0], ends[1]), ["vote for me"]);
+		}
+	});
+
 	it("refuses other orders", () => {
 		const orders = new KeyOrders(mediumOf(formatted()), new End(1).network);
 		for (const [step, ...bytes] of [

@@ -81,7 +81,7 @@ describe("a cluster with a key", () => {
 		const nextFile = join(cluster.folder, "next");
 		const old = ["--secret-file", secretFile];
 		const next = ["--secret-file", nextFile];
-		// Only the leader reports another key, and `status` asks members 1 to 3. So member 4 must not win an election.
+		// So that the member that goes away does not lead.
 		assert.match((await cluster.balsa("transfer", "1", ...old)).out, /leader 1/);
 		cluster.crash(3);
 		const refused = await cluster.balsa("secret", "rotate", nextFile, ...old);
@@ -110,6 +110,8 @@ describe("a cluster with a key", () => {
 		isOver = true;
 		await newWriters;
 		assert.notEqual((await cluster.balsa("get", "load", "--timeout", "500", ...old)).code, 0);
+		// Only the leader reports another key. `status` must find it, although the command line names only members 1 to 3.
+		assert.match((await cluster.balsa("transfer", "4", ...next)).out, /leader 4/);
 		// The member that was away has only the old key, until a person gives it the new one.
 		await cluster.boot(3);
 		assert.notEqual((await cluster.balsa("get", "load", "--from", "3", "--timeout", "1500", ...next)).code, 0);
