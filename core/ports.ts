@@ -44,6 +44,10 @@ export interface Network {
 	lacksSession?(id: number, incarnation: number): boolean;
 }
 
+/** Why a node stops when the flash does not do what it is told, and there is no other place for the bytes. */
+export const FLASH_WORN_TEXT =
+	"FLASH_WORN: the flash did not keep what was written; if this happens again, replace the board";
+
 /**
  * NOR flash: a program only clears bits, and an erase sets a whole sector to 0xff.
  * Calls are synchronous and slow. Offsets are in bytes from the start of Balsa's own partition. A call

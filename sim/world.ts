@@ -5,8 +5,7 @@
  */
 import { Configuration, DRIFT_PER_MILLE, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../core/configuration";
 import type { Identity } from "../core/journal/identity";
-import { FLASH_WORN } from "../core/journal/medium";
-import type { Entropy, Gauges, Trace } from "../core/ports";
+import { type Entropy, FLASH_WORN_TEXT, type Gauges, type Trace } from "../core/ports";
 import { speaks } from "../core/raft/data/levels";
 import { LEADER } from "../core/raft/data/role";
 import { formatNode, joiningConfiguration } from "../core/replica/format";
@@ -338,7 +337,7 @@ export class World {
 	 * restarts as a board does. Or its first-level build met a cluster of the second level.
 	 */
 	private hasStopped(node: SimulatedNode, error: unknown): boolean {
-		if (node.mayStop && error instanceof Error && error.message.endsWith(FLASH_WORN)) {
+		if (node.mayStop && error instanceof Error && error.message.endsWith(FLASH_WORN_TEXT)) {
 			node.mayStop = false;
 			this.after(0, () => node.replica === null && this.boot(node));
 			return true;

@@ -4,7 +4,7 @@
  */
 import { assert } from "../assert";
 import { compare, isFilled } from "../bytes";
-import type { Flash } from "../ports";
+import { FLASH_WORN_TEXT, type Flash } from "../ports";
 import { LOG_SECTOR } from "./layout";
 import { SparedFlash } from "./spared-flash";
 
@@ -19,9 +19,6 @@ export const NO_RECORD = -1;
 
 /** With more failed read-backs since its start, a node stops. */
 const READ_BACKS_MAX = 8;
-/** Why a node stops when the flash does not do what it is told, and there is no other place for the bytes. */
-export const FLASH_WORN =
-	"FLASH_WORN: the flash did not keep what was written; if this happens again, replace the board";
 
 /** Regions by which erases are counted. */
 export const REGION_LOG = 0;
@@ -89,7 +86,10 @@ export class Medium {
 	replace(place: number, region: number): void {
 		const { chip, notes, sectorSize } = this;
 		const sector = Math.floor(place / sectorSize) - LOG_SECTOR;
-		assert(notes !== null && sector >= 0 && !this.isWorn && this.tryErase(chip.size - sectorSize, region), FLASH_WORN);
+		assert(
+			notes !== null && sector >= 0 && !this.isWorn && this.tryErase(chip.size - sectorSize, region),
+			FLASH_WORN_TEXT,
+		);
 		// Mark: a sector is worn out, and the spare one takes its place
 		notes.noteWorn(sector);
 		this.useSpare(notes);
@@ -154,13 +154,13 @@ export class Medium {
 
 	failReadBack(): void {
 		this.readBacksFailed++;
-		assert(false, FLASH_WORN);
+		assert(false, FLASH_WORN_TEXT);
 	}
 
 	/** Counts bytes that did not read back, and that go to another place now. */
 	countReadBack(): void {
 		this.readBacksFailed++;
-		assert(this.readBacksFailed <= READ_BACKS_MAX, FLASH_WORN);
+		assert(this.readBacksFailed <= READ_BACKS_MAX, FLASH_WORN_TEXT);
 	}
 
 	/** Erases a sector, or replaces it if it does not get blank. This boot may program it from now on. */

@@ -8,6 +8,7 @@
  * snapshot needs no copy of the keys. Free sectors are used in turn, which spreads the wear.
  */
 import { assert } from "../assert";
+import { FLASH_WORN_TEXT } from "../ports";
 
 /** The most runs of a stack. A read needs a block of RAM for each. */
 export const RUNS_MAX = 9;
@@ -135,8 +136,7 @@ export class Runs {
 		this.moveToEnd(this.used + place);
 		this.end--;
 		if (place < this.erased) this.erased--;
-		const isBorne = this.sectors.length - this.end <= WORN_SECTORS_MAX;
-		assert(isBorne, "FLASH_WORN: too many sectors of the LSM tree do not keep what is written; replace the board");
+		assert(this.sectors.length - this.end <= WORN_SECTORS_MAX, FLASH_WORN_TEXT);
 	}
 
 	private moveToEnd(place: number): void {

@@ -12,6 +12,9 @@ describe("runs of the simulator", () => {
 		assert.ok(installed > 5, `${installed} snapshots were installed`);
 	});
 
+	it("hold when a fifth lost write stops the LSM tree, as a ninth stops the journal (seed 6070)", () =>
+		assert.ok(simulate(drawOptions(6070, { engines: true })).committed > 0));
+
 	it("hold all invariants for 150 seeds, and every fault happens", () => {
 		const matrix = new Matrix();
 		let committed = 0;

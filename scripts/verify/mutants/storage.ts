@@ -220,7 +220,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Medium.failReadBack",
-				find: "assert(false, FLASH_WORN);",
+				find: "assert(false, FLASH_WORN_TEXT);",
 				replace: "",
 			},
 		],
