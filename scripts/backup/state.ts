@@ -22,7 +22,8 @@ async function readPairs(
 	timeoutMs: number,
 ): Promise<Omit<StoreState, "leases"> | undefined> {
 	const ending = new AbortController();
-	const signal = AbortSignal.any([ending.signal, AbortSignal.timeout(timeoutMs)]);
+	const { signal } = ending;
+	let timer: NodeJS.Timeout | undefined;
 	const readPage = async () => {
 		const page = await client.rangePage(progress.from, "", {}, timeoutMs);
 		if (page.reason !== DONE) throw failureOf(page.reason);
@@ -45,7 +46,9 @@ async function readPairs(
 	const read = async () => {
 		while (page.more && page.pairs.length > 0 && !ending.signal.aborted) page = await readPage();
 		last = page.revision;
+		// The time limit begins only now: the pages of a large store may take longer than it.
 		if (seen >= last) ending.abort();
+		else timer = setTimeout(() => ending.abort(), timeoutMs);
 	};
 	const tasks = [watch(), read()];
 	try {
@@ -57,6 +60,7 @@ async function readPairs(
 		ending.abort();
 		// A late page must not reach the progress of the next try.
 		await Promise.allSettled(tasks);
+		clearTimeout(timer);
 	}
 	if (seen < last)
 		throw refused(
