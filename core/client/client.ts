@@ -141,7 +141,8 @@ export class Client {
 	 * @param limit the most pairs in the answer, 0 for as many as one datagram holds; `more` in the answer tells that
 	 * pairs were left out
 	 * @param revision as for `get`; a next page with the revision of the first one is of the same state
-	 * @param flags KEYS_ONLY or COUNT_ONLY (core/store/view.ts), or 0; `version` in the answer is the number of keys
+	 * @param flags KEYS_ONLY or COUNT_ONLY (core/store/view.ts), or 0; `version` in the answer is the number of keys.
+	 * With `Limits.commandKeys`, a count stops at so many. Then `more` is set, and the only pair has the next key to count
 	 */
 	range(
 		call: number,

@@ -122,7 +122,8 @@ export class Reads extends Queries {
 		const from = offsets[call];
 		range.set(bytes, from, firstLengths[call], from + firstLengths[call], secondLengths[call]);
 		if (range.endLength === 0) range.setOpen();
-		const most = (calls.flags[call] & COUNT_ONLY) !== 0 ? 0 : pairs;
+		// To count all keys on flash would take one turn of a second or more.
+		const most = (calls.flags[call] & COUNT_ONLY) !== 0 ? this.store.commandKeys : pairs;
 		return this.store.view.range(range, calls.revisions[call], most, calls.flags[call], responder.page, 0, limit);
 	}
 }

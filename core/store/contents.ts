@@ -25,7 +25,7 @@ export class Contents {
 	readonly range: Range;
 	readonly everyKey: Range;
 	/** As in `Limits`; 0 if the cluster has no such limit. */
-	protected readonly commandKeys: number;
+	readonly commandKeys: number;
 	private readonly numbers = new Float64Array(3);
 	private readonly numberBytes = new Uint8Array(this.numbers.buffer);
 

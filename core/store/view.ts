@@ -173,7 +173,7 @@ export class View {
 	 * modification revision, version, lease, key, value. `check` must allow the revision. The next page begins at the
 	 * last key followed by a zero byte.
 	 * @param revision 0 for the present one
-	 * @param most the most items, 0 for as many as fit
+	 * @param most the most items, 0 for as many as fit. A count that stops there writes one item: the first key left out
 	 * @param flags KEYS_ONLY or COUNT_ONLY, or 0
 	 * @param limit the offset in `target` that must not be passed; if there is less room than the largest item takes, a
 	 * page may be empty although there are more keys
@@ -201,6 +201,9 @@ export class View {
 					return at;
 				}
 				at = after;
+			} else if (most > 0 && this.count === most) {
+				this.isMore = true;
+				return Math.max(at, this.write(target, at, limit, true));
 			}
 			this.count++;
 		}

@@ -17,7 +17,6 @@ import type { Configuration } from "../../core/configuration";
 import type { Secret } from "../../core/journal/secret";
 import { nextDrainOrder } from "../../core/raft/hand-over";
 import { DONE } from "../../core/reasons";
-import { COUNT_ONLY } from "../../core/store/view";
 import { KEYS_ADD } from "../../core/wire/client-messages";
 import {
 	type Answer,
@@ -44,7 +43,7 @@ import {
 } from "./leases";
 import type { Endpoint } from "./network";
 import { attempt, type Task, type TaskAnswer } from "./optimistic";
-import { type RangeOptions, readPage, readRange } from "./range";
+import { countRange, type RangeOptions, readPage, readRange } from "./range";
 import { RecipeDriver } from "./recipe-driver";
 import { type NodeMetrics, type Ring, type RingPosition, readMetrics, readRing } from "./records";
 import { type Comparison, type Operation, type TransactionAnswer, transact } from "./transaction";
@@ -273,12 +272,7 @@ export class BalsaClient {
 
 	/** Counts the keys from `from` to `to` exclusive (empty: no end). @param revision as for `getAt` */
 	async count(from: Data, to: Data, revision = 0, timeoutMs?: number): Promise<CountAnswer> {
-		const [first, end] = [bytesOf(from), bytesOf(to)];
-		return this.#connection.call(
-			timeoutMs,
-			(client, call) => client.range(call, 0, first, 0, first.length, end, 0, end.length, revision, COUNT_ONLY),
-			countOf,
-		);
+		return countRange(this.#connection, bytesOf(from), bytesOf(to), revision, timeoutMs);
 	}
 
 	/** Asks a member for its status. @param member its id */

@@ -1,7 +1,7 @@
 /** Reads ranges of any length, page by page at one revision. */
 import { COMPACTED, DONE } from "../../core/reasons";
-import { KEYS_ONLY } from "../../core/store/view";
-import { type Pair, pairsOf, type RangeAnswer } from "./answers";
+import { COUNT_ONLY, KEYS_ONLY } from "../../core/store/view";
+import { type CountAnswer, countOf, type Pair, pairsOf, type RangeAnswer } from "./answers";
 import type { Connection } from "./connection";
 import { nextKey } from "./data";
 
@@ -80,5 +80,34 @@ async function readPages(
 		if (!isCut || (limit !== 0 && pairs.length >= limit))
 			return { ...page, pairs, revision: revision || page.revision, isOneState: isPinned };
 		start = nextKey(page.pairs[page.pairs.length - 1].key);
+	}
+}
+
+/**
+ * Counts the keys of a range. A cluster that may keep its keys on flash counts them in parts. All parts are of the
+ * revision of the first one, and the count begins again if that is compacted meanwhile.
+ * @param revision 0 for the latest
+ */
+export async function countRange(
+	connection: Connection,
+	from: Uint8Array,
+	to: Uint8Array,
+	revision: number,
+	timeoutMs?: number,
+): Promise<CountAnswer> {
+	const countPart = (start: Uint8Array, at: number) =>
+		connection.call(
+			timeoutMs,
+			(client, call) => client.range(call, 0, start, 0, start.length, to, 0, to.length, at, COUNT_ONLY),
+			(call) => ({ ...countOf(call), next: call?.reason === DONE && call.more ? pairsOf(call)[0].key : undefined }),
+		);
+	for (let restarts = 0; ; restarts++) {
+		let { next, ...answer } = await countPart(from, revision);
+		while (next !== undefined) {
+			const part = await countPart(next, revision || answer.revision);
+			answer = { ...answer, reason: part.reason, count: part.reason === DONE ? answer.count + part.count : 0 };
+			next = part.next;
+		}
+		if (answer.reason !== COMPACTED || revision !== 0 || restarts === RESTARTS_MAX) return answer;
 	}
 }
