@@ -163,7 +163,7 @@ export const PROFILE_L: Limits = Object.freeze({
 });
 
 /**
- * For the memory of profile M and a partition of 2 MiB: the keys are on flash. Run it with `LsmReplica`
+ * For the memory of profile M and a partition of 2 MiB or more: the keys are on flash. Run it with `LsmReplica`
  * (core/replica/lsm/replica.ts).
  */
 export const PROFILE_F: Limits = Object.freeze({
@@ -197,8 +197,11 @@ export const PROFILE_F: Limits = Object.freeze({
 	memtableBytes: 3456,
 });
 
-/** Bytes of the partition of a node of profile F. */
-export const PROFILE_F_PARTITION_BYTES = 2 * 1024 * 1024;
+/**
+ * Bytes of the partition of a node of profile F. It runs in 2 MiB, but then its log has 20 sectors. They are full before a
+ * member has got the leader's snapshot, unless clients write little (docs/store.md).
+ */
+export const PROFILE_F_PARTITION_BYTES = 3 * 1024 * 1024;
 
 /**
  * Computes a fingerprint of the limits that decide the outcome of a command or whether an entry is accepted. Members

@@ -54,6 +54,8 @@ export class Tables {
 	readonly blockBytesMax: number;
 	/** Result of `readBlock`: true if it was the last block of its table. */
 	isLast = false;
+	/** Calls of `readBlock` since boot. */
+	blocksRead = 0;
 	private readonly start: number;
 	private readonly seed: number;
 	/** Takes an index, or a line of a filter. */
@@ -101,6 +103,7 @@ export class Tables {
 		const { flash } = this;
 		const place = this.placeOf(sector) + offset;
 		const room = this.dataBytes - offset;
+		this.blocksRead++;
 		let first = BLOCK_BYTES;
 		if (room < first) first = room;
 		flash.read(place, target, at, first);

@@ -4,6 +4,7 @@
  */
 
 import { InvalidArgumentError } from "commander";
+import { PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { NODE_CIPHER } from "../../platform/node/cipher";
 import { BOOTS, measureBoot, measureScrubbing } from "../../sim/bench/boot";
 import { CIPHER_LINES, measureCipher } from "../../sim/bench/cipher";
@@ -13,6 +14,7 @@ import { BATCH, measureKeys, OPERATIONS, SIZES } from "../../sim/bench/keys";
 import { measureRequests, REQUESTS } from "../../sim/bench/requests";
 import { type Meter, measure, SHAPES } from "../../sim/bench/run";
 import { StoreBench } from "../../sim/bench/store";
+import { measureCatchUp, TURN_LINES } from "../../sim/bench/turns";
 import { measureWaits } from "../../sim/bench/waits";
 import { buildBoard } from "../build/firmware/build";
 import { EmulatedBoard } from "../build/firmware/emulator";
@@ -103,6 +105,11 @@ async function storeNode(): Promise<void> {
 	console.log(JSON.stringify(await measureLittlefs()));
 }
 
+/** Counts only the time of the flash. */
+function turnsNode(): void {
+	for (const bytes of [2 * 1024 * 1024, PROFILE_F_PARTITION_BYTES]) console.log(measureCatchUp(bytes));
+}
+
 function cipherNode(): void {
 	const unit = (ticks: number) => ({ microseconds: Math.round(ticks * 10) / 10 });
 	const clock = () => performance.now() * 1000;
@@ -117,7 +124,7 @@ const ENGINES = Object.freeze({
 } as const);
 
 async function onBoard(
-	name: "bench" | "boot" | "cipher" | "keys" | "store" | "waits",
+	name: "bench" | "boot" | "cipher" | "keys" | "store" | "turns" | "waits",
 	expected: number,
 	engine: keyof typeof ENGINES = interpreter ? ", interpreter" : "",
 ): Promise<void> {
@@ -125,7 +132,7 @@ async function onBoard(
 	const { path } = await buildBoard({
 		entry: `scripts/measure/${name}.firmware.ts`,
 		name,
-		memory: name === "keys" || name === "store" ? EXTERNAL_MEMORY : WIDE_MEMORY,
+		memory: ["keys", "store", "turns"].includes(name) ? EXTERNAL_MEMORY : WIDE_MEMORY,
 		...ENGINES[engine],
 		report,
 	});
@@ -152,43 +159,55 @@ async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length, ", plain engine");
 }
 
-const { board, boot, cipher, cluster, entries, interpreter, keys, members, node, rounds, store, waits } = npmCommand(
-	"bench",
-	"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
-)
-	.option("--node", "measure only on Node.js")
-	.option("--board", "measure only on the emulated board")
-	.option("--interpreter", "count the instructions of a board that translates no function to C")
-	.option(
-		"--boot",
-		"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",
+const { board, boot, cipher, cluster, entries, interpreter, keys, members, node, rounds, store, turns, waits } =
+	npmCommand(
+		"bench",
+		"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
 	)
-	.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
-	.option("--cluster", "print tables of what a client feels: with five boards, and with processes beside those of etcd")
-	.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
-	.option("--rounds <n>", "with --cluster: seconds for each load, of which the best counts", integer(1, 100), 5)
-	.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
-	.option(
-		"--store",
-		"measure the LSM tree of profile F when it is full, its filters, and SQLite and littlefs beside it",
-	)
-	.option("--waits", "measure how long commands wait while a full node takes snapshots, with the times of a flash chip")
-	.option("--entries <n>", "number of entries on Node.js", entriesOf, ENTRIES)
-	.parse()
-	.opts<{
-		board?: boolean;
-		boot?: boolean;
-		cipher?: boolean;
-		cluster?: boolean;
-		members: number;
-		rounds: number;
-		entries: number;
-		interpreter?: boolean;
-		keys?: boolean;
-		node?: boolean;
-		store?: boolean;
-		waits?: boolean;
-	}>();
+		.option("--node", "measure only on Node.js")
+		.option("--board", "measure only on the emulated board")
+		.option("--interpreter", "count the instructions of a board that translates no function to C")
+		.option(
+			"--boot",
+			"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",
+		)
+		.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
+		.option(
+			"--cluster",
+			"print tables of what a client feels: with five boards, and with processes beside those of etcd",
+		)
+		.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
+		.option("--rounds <n>", "with --cluster: seconds for each load, of which the best counts", integer(1, 100), 5)
+		.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
+		.option(
+			"--store",
+			"measure the LSM tree of profile F when it is full, its filters, and SQLite and littlefs beside it",
+		)
+		.option(
+			"--turns",
+			"measure profile F: its longest turns on the board, and on Node.js how long a member needs to catch up",
+		)
+		.option(
+			"--waits",
+			"measure how long commands wait while a full node takes snapshots, with the times of a flash chip",
+		)
+		.option("--entries <n>", "number of entries on Node.js", entriesOf, ENTRIES)
+		.parse()
+		.opts<{
+			board?: boolean;
+			boot?: boolean;
+			cipher?: boolean;
+			cluster?: boolean;
+			members: number;
+			rounds: number;
+			entries: number;
+			interpreter?: boolean;
+			keys?: boolean;
+			node?: boolean;
+			store?: boolean;
+			turns?: boolean;
+			waits?: boolean;
+		}>();
 const plan = { rounds, milliseconds: 1000 };
 if (node || !board) {
 	if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
@@ -196,6 +215,7 @@ if (node || !board) {
 	else if (cipher) cipherNode();
 	else if (keys) keysNode();
 	else if (store) await storeNode();
+	else if (turns) turnsNode();
 	else if (waits) console.log(measureWaits("node", () => performance.now() * 1000));
 	else benchNode(entries);
 }
@@ -205,6 +225,7 @@ if (board || !node) {
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);
 	else if (keys) await onBoard("keys", OPERATIONS.length * SIZES.length);
 	else if (store) await onBoard("store", 1);
+	else if (turns) await onBoard("turns", TURN_LINES);
 	else if (waits) await onBoard("waits", 1);
 	else await benchBoard();
 }

@@ -30,7 +30,7 @@ class Datagram {
 }
 
 /** An inbox in a ring; addresses are node ids. */
-class BenchNetwork implements Network {
+export class BenchNetwork implements Network {
 	count = 0;
 	sentBytes = 0;
 	sourceAddress = 0;

@@ -11,13 +11,10 @@ import { formatNode } from "../../core/replica/format";
 import type { Member } from "../../core/replica/member";
 import type { Application } from "../../core/replica/node-ports";
 import { Replica } from "../../core/replica/replica";
-import { BenchFlash } from "./cluster";
+import { ChipFlash, ERASE_MICROSECONDS } from "./chip-flash";
 
-/** As the partition and the times of platform/qemu/board/flash.c. */
+/** As the partition of platform/qemu/board/flash.c. */
 const FLASH_BYTES = 1024 * 1024;
-const PAGE_BYTES = 256;
-const PAGE_MICROSECONDS = 700;
-const ERASE_MICROSECONDS = 45_000;
 
 const CLIENTS = 8;
 /** One command in so many deletes a key. The client's next command creates the key again. */
@@ -28,22 +25,6 @@ const KEY_BYTES = 16;
 const VALUE_BYTES = 45;
 const COMMAND_BYTES = 128;
 const NO_CALL = -1;
-
-/** Flash in memory that counts the time that a chip needs. */
-class ChipFlash extends BenchFlash {
-	microseconds = 0;
-
-	override program(offset: number, source: Uint8Array, sourceOffset: number, length: number): void {
-		super.program(offset, source, sourceOffset, length);
-		const pages = Math.floor((offset + length - 1) / PAGE_BYTES) - Math.floor(offset / PAGE_BYTES) + 1;
-		this.microseconds += pages * PAGE_MICROSECONDS;
-	}
-
-	override erase(offset: number): void {
-		super.erase(offset);
-		this.microseconds += ERASE_MICROSECONDS;
-	}
-}
 
 class Client {
 	session = 0;

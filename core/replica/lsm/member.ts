@@ -15,13 +15,21 @@ import { LsmSnapshots } from "./snapshots";
 /** Entries applied in one call at most: each of them may read flash. */
 const ENTRIES_PER_CALL = 16;
 /**
+ * After so many blocks, a turn applies no further entry. The end of a lease may read all tables. Sixteen of them in one turn
+ * would wake the watchdog of every member, and again after each restart.
+ */
+const BLOCKS_PER_TURN = 512;
+/**
  * Steps that a full memtable earns. Its records are written some nine times in all, each time with an erase. Spread over
  * the entries that fill the next memtable, these steps delay each entry by one at most.
  */
 const STEPS_PER_MEMTABLE = 28;
 
 class LsmApplier extends Applier {
+	declare protected readonly machine: LsmStore;
 	override paused = true;
+	/** Blocks that the entries of this turn have read. */
+	blocksRead = 0;
 
 	override resume(): void {
 		this.paused = true;
@@ -29,8 +37,12 @@ class LsmApplier extends Applier {
 
 	/** @returns true also if an entry waits for the tree, because the turn must then go on to its upkeep */
 	protected override applyCarefully(): boolean {
+		const { tables } = this.machine.tree;
+		const before = tables.blocksRead - this.blocksRead;
 		let applied = 0;
-		while (applied < ENTRIES_PER_CALL && super.applyCarefully()) applied++;
+		while (applied < ENTRIES_PER_CALL && tables.blocksRead - before < BLOCKS_PER_TURN && super.applyCarefully())
+			applied++;
+		this.blocksRead = tables.blocksRead - before;
 		return applied > 0 || this.isBehind;
 	}
 
@@ -61,6 +73,7 @@ class LsmSender extends Sender {
 export class LsmMember extends Member {
 	declare readonly machine: LsmStore;
 	declare readonly snapshots: LsmSnapshots;
+	declare readonly applier: LsmApplier;
 	declare readonly sender: LsmSender;
 	/** `Tree.putBytes` up to which the tree has had its steps. */
 	private pacedBytes = 0;
@@ -82,6 +95,7 @@ export class LsmMember extends Member {
 		const { snapshots } = this;
 		const { tree } = this.machine;
 		const erases = this.journalErases();
+		this.applier.blocksRead = 0;
 		const isBusy = super.upkeep();
 		const isHashing = snapshots.upkeep();
 		const stepBytes = tree.memtable.bytes.length / STEPS_PER_MEMTABLE;

@@ -243,4 +243,11 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		why: "the turn takes two stalls of the flash",
 		edits: [{ in: "LsmMember.upkeep", find: "this.journalErases() === erases", replace: "true" }],
 	},
+	{
+		id: "191",
+		name: "a turn applies entries however many blocks they have read",
+		oracle: "B",
+		why: "leases that end together wake the watchdog of every member",
+		edits: [{ in: "LsmApplier.applyCarefully", find: "tables.blocksRead - before < BLOCKS_PER_TURN", replace: "true" }],
+	},
 ];

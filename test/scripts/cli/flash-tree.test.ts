@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command, PUT, REGISTER } from "../../../core/command";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
+import { RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs";
 import { LsmStore } from "../../../core/store/lsm/store";
 import type { FlashReport } from "../../../scripts/cli/flash/report";
 import { CALM } from "../../../sim/links";
@@ -40,7 +41,10 @@ function flashWithKeys(): { bytes: Uint8Array; table: number } {
 	member.snapshots.take();
 	world.run(world.nowMs + 10_000);
 	const { runs, tables } = member.machine.tree;
-	return { bytes: node.flash.bytes, table: tables.placeOf(runs.sectorAt(runs.tablesOf(0) - 1)) };
+	return {
+		bytes: node.flash.bytes,
+		table: tables.placeOf(runs.sectorOf(runs.stacks[(SNAPSHOTS + member.journal.snapshots.newestSlot) * RUNS_MAX], 0)),
+	};
 }
 
 describe("balsa flash inspect, with keys on flash", () => {
@@ -56,7 +60,7 @@ describe("balsa flash inspect, with keys on flash", () => {
 				KEYS,
 			);
 			const { out } = await runCommand(["flash", "inspect", path]);
-			assert.match(out, /26-503 +tree +\d runs? in \d+ sectors, .* free; erased 1× on average/);
+			assert.match(out, /282-759 +tree +\d runs? in \d+ sectors, .* free; erased 1× on average/);
 			assert.match(out, /level 1: \d+ tables, \d\d% full/);
 			bytes[table + 20] ^= 1;
 			writeFileSync(path, bytes);

@@ -1,0 +1,260 @@
+/**
+ * The longest turns of profile F, and whether a member catches up while clients write. The cluster has a voter, which is
+ * a majority alone, and a learner. Each node has its own time, which its processor and a chip's flash move on.
+ */
+import { Command, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
+import { PROFILE_F } from "../../core/limits";
+import { DONE } from "../../core/reasons";
+import { formatNode } from "../../core/replica/format";
+import { LsmReplica } from "../../core/replica/lsm/replica";
+import type { Member } from "../../core/replica/member";
+import { ChipFlash } from "./chip-flash";
+import { BenchNetwork } from "./cluster";
+
+/** Lines that `measureTurns` prints. */
+export const TURN_LINES = 5;
+/** Writes that are under way at most. */
+const WRITERS = 16;
+/** A prime: the keys are written in an order that is not their own. */
+const STRIDE = 5003;
+const KEY_BYTES = 9;
+/** With it, as many keys as the profile allows have 381 KiB. */
+const VALUE_BYTES = 27;
+const SECOND = 1_000_000;
+/** Time passes even in a turn that does nothing. */
+const TURN_MIN = 100;
+/** A learner that has not caught up after so long is starved. */
+const PATIENCE = 60 * SECOND;
+
+/** What one turn has done. Times are in microseconds. */
+class Turn {
+	time = 0;
+	processor = 0;
+	erases = 0;
+	pages = 0;
+	readBytes = 0;
+}
+
+class TimedNode {
+	/** Microseconds at which its last turn has ended, and at which it wants the next. */
+	now = 0;
+	due = 0;
+	longest = new Turn();
+	readonly network: BenchNetwork;
+	readonly replica: LsmReplica;
+	readonly member: Member;
+	readonly flash: ChipFlash;
+
+	constructor(id: number, flashBytes: number, networks: BenchNetwork[]) {
+		const configuration = new Configuration(PROFILE_F.members);
+		configuration.add(1, 1, ROLE_VOTER, 1, 1);
+		configuration.add(2, 1, ROLE_LEARNER, 2, 1);
+		this.flash = new ChipFlash(flashBytes);
+		this.network = new BenchNetwork(id, networks);
+		networks.push(this.network);
+		formatNode(this.flash, PROFILE_F, { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 }, configuration);
+		const ports = {
+			network: this.network,
+			flash: this.flash,
+			clock: { milliseconds: () => Math.floor(this.now / 1000) },
+			entropy: { random32: () => id },
+			trace: { event: () => undefined },
+			gauges: { gauge: () => 0 },
+		};
+		this.replica = new LsmReplica(ports, PROFILE_F);
+		const { member } = this.replica;
+		if (member === null) throw new Error("the node does not run");
+		this.member = member;
+	}
+
+	turn(now: number, processor: () => number): void {
+		const { flash } = this;
+		const { erases, microseconds, pages, readBytes } = flash;
+		this.now = now;
+		const start = processor();
+		const idleMs = this.replica.turn();
+		const worked = processor() - start;
+		const time = worked + flash.microseconds - microseconds;
+		this.now += Math.max(time, TURN_MIN);
+		this.due = this.now + idleMs * 1000;
+		if (time <= this.longest.time) return;
+		this.longest = {
+			time,
+			processor: worked,
+			erases: flash.erases - erases,
+			pages: flash.pages - pages,
+			readBytes: flash.readBytes - readBytes,
+		};
+	}
+}
+
+export class TimedCluster {
+	readonly leader: TimedNode;
+	readonly learner: TimedNode;
+	/** Microseconds. */
+	now = 0;
+	/** Writes that were answered. */
+	answered = 0;
+	private proposed = 0;
+	private isCut = true;
+	private readonly processor: () => number;
+	private readonly command = new Command();
+	private readonly bytes = new Uint8Array(128);
+	private readonly key = new Uint8Array(KEY_BYTES);
+	private readonly value = new Uint8Array(VALUE_BYTES);
+
+	/** @param processor the time that the processor has worked, in microseconds */
+	constructor(flashBytes: number, processor: () => number) {
+		const networks: BenchNetwork[] = [];
+		const { command } = this;
+		this.processor = processor;
+		this.leader = new TimedNode(1, flashBytes, networks);
+		this.learner = new TimedNode(2, flashBytes, networks);
+		this.leader.replica.application = {
+			answered: (_call, reason) => {
+				if (reason !== DONE) throw new Error(`a command failed for reason ${reason}`);
+				this.answered++;
+			},
+		};
+		while (this.leader.member.raft.commitIndex === 0) this.step(Infinity);
+		command.nonceHigh = command.nonceLow = 1;
+		this.run(REGISTER);
+		command.session = this.leader.member.store.sessions.table[0].id;
+		command.sequence = 0;
+		command.keyLength = KEY_BYTES;
+	}
+
+	/** Gives a turn to the node that is due first, unless that is after `until`. */
+	private step(until: number): void {
+		const { leader, learner } = this;
+		if (this.isCut) learner.network.count = 0;
+		const dueOf = (node: TimedNode) => Math.max(node.network.count > 0 ? node.now : node.due, this.now);
+		const node = this.isCut || dueOf(leader) <= dueOf(learner) ? leader : learner;
+		const due = dueOf(node);
+		this.now = Math.min(due, until);
+		if (due <= until) node.turn(due, this.processor);
+	}
+
+	private static name(number: number, target: Uint8Array): void {
+		for (let at = KEY_BYTES - 1, rest = number; at >= 0; at--, rest = Math.floor(rest / 10))
+			target[at] = 48 + (rest % 10);
+	}
+
+	/** @returns false if the leader has no room for the command now */
+	private propose(operation: number): boolean {
+		const { bytes, command, leader } = this;
+		command.operation = operation;
+		command.valueLength = operation === DELETE_RANGE ? KEY_BYTES : VALUE_BYTES;
+		command.sequence++;
+		const isTaken = leader.replica.propose(bytes, 0, command.write(bytes, 0, bytes.length, this.key, this.value)) >= 0;
+		if (isTaken) {
+			this.proposed++;
+			leader.due = leader.now;
+		} else command.sequence--;
+		return isTaken;
+	}
+
+	private run(operation: number): void {
+		while (!this.propose(operation)) this.step(Infinity);
+		while (this.answered < this.proposed) this.step(Infinity);
+	}
+
+	/** Puts keys until `isDone`. @param perSecond the most puts in a second */
+	private write(perSecond: number, isDone: () => boolean): void {
+		let next = this.now;
+		while (!isDone()) {
+			while (next <= this.now && this.proposed - this.answered < WRITERS) {
+				TimedCluster.name((this.proposed * STRIDE) % PROFILE_F.keys, this.key);
+				if (!this.propose(PUT)) break;
+				next += SECOND / perSecond;
+			}
+			this.step(next > this.now ? next : Infinity);
+		}
+	}
+
+	/** Writes all keys, as fast as the leader takes them. The learner hears nothing of it. */
+	fill(): void {
+		this.write(Infinity, () => this.proposed > PROFILE_F.keys);
+	}
+
+	/**
+	 * Lets the learner hear the leader, which goes on writing.
+	 * @returns seconds until it has a snapshot and all entries after it; Infinity if it is starved
+	 */
+	catchUp(perSecond: number): number {
+		const { leader, learner } = this;
+		const start = this.now;
+		const hasCaughtUp = () => learner.member.raft.appliedIndex + 2 * WRITERS >= leader.member.raft.commitIndex;
+		this.isCut = false;
+		this.write(perSecond, () => hasCaughtUp() || this.now > start + PATIENCE);
+		return hasCaughtUp() ? (this.now - start) / SECOND : Infinity;
+	}
+
+	/** Deletes as many keys as one command may. */
+	deleteRange(): void {
+		TimedCluster.name(1000, this.key);
+		TimedCluster.name(1000 + (PROFILE_F.commandKeys ?? 0), this.value);
+		this.run(DELETE_RANGE);
+	}
+
+	/** Ends so many leases at once. Each has one of the first keys and one of the last. */
+	revokeWideLeases(leases: number): void {
+		const { command } = this;
+		const { ids } = this.leader.member.store.leases;
+		for (let lease = 1; lease <= leases; lease++) {
+			command.number = 0xffff;
+			this.run(GRANT);
+			command.number = ids[lease];
+			for (const number of [lease, PROFILE_F.keys - lease]) {
+				TimedCluster.name(number, this.key);
+				this.run(PUT_LEASED);
+			}
+		}
+		for (let lease = 1; lease <= leases; lease++) {
+			command.number = ids[lease];
+			while (!this.propose(REVOKE)) this.step(Infinity);
+		}
+		while (this.answered < this.proposed) this.step(Infinity);
+	}
+}
+
+/**
+ * @param processor the time that the processor has worked, in microseconds
+ * @param print gets a line of JSON with the longest turn of each kind of work
+ */
+export function measureTurns(
+	runtime: string,
+	flashBytes: number,
+	processor: () => number,
+	print: (line: string) => void,
+): void {
+	const cluster = new TimedCluster(flashBytes, processor);
+	const report = (work: string, node: TimedNode) => {
+		const { erases, pages, processor, readBytes, time } = node.longest;
+		const times = { milliseconds: Math.round(time / 1000), of_the_processor: Math.round(processor / 1000) };
+		print(JSON.stringify({ bench: "turns", runtime, work, ...times, erases, pages, bytes_read: readBytes }));
+		node.longest = new Turn();
+	};
+	cluster.fill();
+	report("puts, merges and snapshots", cluster.leader);
+	cluster.catchUp(10);
+	report("sending a snapshot", cluster.leader);
+	report("installing it, and the log after it", cluster.learner);
+	cluster.deleteRange();
+	report("deleting 256 keys", cluster.leader);
+	cluster.revokeWideLeases(PROFILE_F.leases);
+	report("ending 16 leases, each with keys at both ends", cluster.leader);
+}
+
+/** @returns a line of JSON: how long a full state takes to reach a member, by the writes that clients make in a second */
+export function measureCatchUp(flashBytes: number): string {
+	const seconds: Record<string, number | string> = {};
+	for (const perSecond of [10, 20, 30, 60, 100]) {
+		const cluster = new TimedCluster(flashBytes, () => 0);
+		cluster.fill();
+		const taken = cluster.catchUp(perSecond);
+		seconds[perSecond] = taken === Infinity ? "over 60" : Math.round(taken);
+	}
+	return JSON.stringify({ bench: "catch-up", partition_bytes: flashBytes, seconds_by_writes_a_second: seconds });
+}

@@ -1,0 +1,54 @@
+/** A full node of profile F, with the times of a flash chip. */
+import assert from "node:assert/strict";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
+import { TimedCluster } from "../../../sim/bench/turns";
+import { CALM } from "../../../sim/links";
+import { World } from "../../../sim/world";
+
+/** Bytes of the tables of a full store, with its hidden records. */
+const STATE_BYTES_MAX = 700_000;
+
+function fullCluster(flashBytes: number): TimedCluster {
+	const cluster = new TimedCluster(flashBytes, () => 0);
+	cluster.fill();
+	return cluster;
+}
+
+describe("profile F", () => {
+	it("starves a member in a partition of 2 MiB while clients write 30 keys a second, until they write less", () => {
+		const cluster = fullCluster(2 * 1024 * 1024);
+		assert.equal(cluster.catchUp(30), Infinity);
+		assert.equal(cluster.learner.member.snapshots.installed, 0);
+		assert.ok(cluster.catchUp(10) < 20);
+	});
+
+	it("lets a member catch up with one snapshot while clients write 100 keys a second", () => {
+		const cluster = fullCluster(PROFILE_F_PARTITION_BYTES);
+		assert.ok(cluster.catchUp(100) < 45);
+		assert.equal(cluster.learner.member.snapshots.installed, 1);
+	});
+
+	it("has a third of its keys in a partition of 1 MiB, with the limits of docs/store.md", () => {
+		const limits = { ...PROFILE_F, keys: 3333, liveBytes: 139_811, treeSectors: 174 };
+		const world = new World({ seed: 1, nodes: 1, limits, flashBytes: 1024 * 1024, network: CALM });
+		world.boot(world.nodes[0]);
+		const member = world.nodes[0].replica?.member;
+		assert.deepEqual([member?.store.keys.capacity, member?.journal.log.ring.sectors], [128 * 1024, 68]);
+	});
+
+	it("ends leases whose keys lie far apart in turns of their own, so that no watchdog stops all members", () => {
+		const cluster = fullCluster(PROFILE_F_PARTITION_BYTES);
+		const { flash, member, replica } = cluster.leader;
+		const turn = replica.turn.bind(replica);
+		let most = 0;
+		replica.turn = () => {
+			const before = flash.readBytes;
+			const idleMs = turn();
+			most = Math.max(most, flash.readBytes - before);
+			return idleMs;
+		};
+		cluster.revokeWideLeases(PROFILE_F.leases);
+		assert.equal(member.store.keys.count, PROFILE_F.keys - 2 * PROFILE_F.leases);
+		assert.ok(most < STATE_BYTES_MAX, `a turn has read ${most} bytes`);
+	});
+});
