@@ -41,22 +41,27 @@ export const RECOVERY_STEP = 1_000_000_000;
  * @returns the content; or the number in core/journal/status.ts that says why the journal does not open
  */
 export function readSurvivor(flash: Flash, limits: Limits, machine: StateMachine | null = null): Survivor | number {
-	const judge = (journal: Journal, keepsLog: boolean) =>
-		// Only another member could repair the entries, and the survivor has none.
-		keepsLog && journal.firstFaulty() !== Infinity ? RECORD_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
-	const journal = openJournal(flash, limits, null, judge);
+	const journal = openSurvivor(flash, limits);
 	return typeof journal === "number" ? journal : new Survivor(journal, limits, machine ?? new Store(limits));
 }
 
+/** As `readSurvivor`, but reads only the journal. */
+export function openSurvivor(flash: Flash, limits: Limits): Journal | number {
+	const judge = (journal: Journal, keepsLog: boolean) =>
+		// Only another member could repair the entries, and the survivor has none.
+		keepsLog && journal.firstFaulty() !== Infinity ? RECORD_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
+	return openJournal(flash, limits, null, judge);
+}
+
 /**
- * Reads what is left on a flash that `readSurvivor` refuses with a status that `isForgetful`. Entries that the member
- * acknowledged may be missing. Parameters and result are those of `readSurvivor`.
+ * Reads what is left on a flash that `openSurvivor` refuses with a status that `isForgetful`. Entries that the member
+ * acknowledged may be missing. Parameters and result are those of `openSurvivor`.
  */
-export function salvageSurvivor(flash: Flash, limits: Limits, machine: StateMachine | null = null): Survivor | number {
+export function salvageSurvivor(flash: Flash, limits: Limits): Journal | number {
 	const journal = salvageJournal(flash, limits);
 	if (typeof journal === "number") return journal;
 	const status = judgeJournal(journal, true, limits, BUILD);
-	return status === READY ? new Survivor(journal, limits, machine ?? new Store(limits)) : status;
+	return status === READY ? journal : status;
 }
 
 /** The content of one flash: journal, state and configuration. */
@@ -69,12 +74,12 @@ export class Survivor {
 	/** Fingerprint of the configuration that the cluster began with. */
 	readonly first: number;
 
-	constructor(journal: Journal, limits: Limits, machine: StateMachine) {
-		assert(limits.treeSectors === undefined, "a flash with an LSM tree cannot be recovered by force");
+	/** @param load fills the state machine. Keys on flash need another one than the default */
+	constructor(journal: Journal, limits: Limits, machine: StateMachine, load = loadSnapshot) {
 		this.journal = journal;
 		this.machine = machine;
 		this.configuration = new Configuration(limits.members);
-		this.first = loadSnapshot(this.journal, machine, limits, this.configuration, new Uint8Array(DATAGRAM_BYTES));
+		this.first = load(this.journal, machine, limits, this.configuration, new Uint8Array(DATAGRAM_BYTES));
 		const codec = new ConfigurationCodec();
 		const next = new Configuration(limits.members);
 		this.journal.visitEntries((index, bytes, at) => {
@@ -127,6 +132,21 @@ export function holdsMore(one: Position, other: Position): boolean {
  * @returns sectors of a snapshot slot: pass them to the second step
  */
 export function prepareRecovery(survivor: Survivor, limits: Limits, identity: Identity, address = 0, port = 0): number {
+	assert(limits.treeSectors === undefined, "a flash with an LSM tree cannot be recovered in place");
+	const { journal, machine } = survivor;
+	const configuration = beginAlone(survivor, identity, address, port);
+	const { snapshotSectors } = journal.superblock;
+	const formatter = new Formatter(journal.medium.chip, limits, identity, snapshotSectors);
+	writeFirstState(formatter, machine, limits, configuration, 1 - journal.snapshots.newestSlot);
+	return snapshotSectors;
+}
+
+/**
+ * Makes the survivor's state machine that of the new cluster, and writes nothing. The parameters are those of
+ * `prepareRecovery`.
+ * @returns the configuration of the new cluster
+ */
+export function beginAlone(survivor: Survivor, identity: Identity, address: number, port: number): Configuration {
 	assert(survivor.keepsState, "there is no state to recover");
 	const { journal, machine } = survivor;
 	const { clusterHigh, clusterLow } = journal;
@@ -136,10 +156,7 @@ export function prepareRecovery(survivor: Survivor, limits: Limits, identity: Id
 	machine.appliedIndex = index;
 	const configuration = aloneAfter(survivor, identity, address, port);
 	configuration.index = index;
-	const { snapshotSectors } = journal.superblock;
-	const formatter = new Formatter(journal.medium.chip, limits, identity, snapshotSectors);
-	writeFirstState(formatter, machine, limits, configuration, 1 - journal.snapshots.newestSlot);
-	return snapshotSectors;
+	return configuration;
 }
 
 /** Ends what clients of the old cluster may still count on. */

@@ -38,11 +38,16 @@ export function fillState(
 	configuration: Configuration,
 ): void {
 	assert(readAll(journal, reader, window, true), NOT_UNDERSTOOD);
+	readConfiguration(reader, configuration);
+	assert(configuration.index <= journal.snapshotIndex, "a snapshot holds a configuration of a later index");
+}
+
+/** Decodes the configuration of the snapshot that a reader has read. */
+export function readConfiguration(reader: SnapshotReader, configuration: Configuration): void {
 	const read = new ConfigurationCodec().read(reader.configuration, 0, reader.configurationLength, configuration);
 	// A node that waits to be added has a configuration with only itself.
 	const isUnderstood = read && (configuration.isSound() || configuration.isBlank());
 	assert(isUnderstood, "the snapshot's configuration is not understood");
-	assert(configuration.index <= journal.snapshotIndex, "a snapshot holds a configuration of a later index");
 }
 
 /** Reads all of the journal's newest snapshot. @returns true if it is valid */

@@ -13,8 +13,9 @@ import type { Identity } from "../../core/journal/identity";
 import { statusName } from "../../core/journal/status";
 import type { Trace } from "../../core/ports";
 import { LEADER } from "../../core/raft/data/role";
+import { LsmReplica } from "../../core/replica/lsm/replica";
 import type { Member } from "../../core/replica/member";
-import { Replica } from "../../core/replica/replica";
+import type { Replica } from "../../core/replica/replica";
 import type { StateMachine } from "../../core/state-machine";
 import { Alarm } from "./alarm";
 import { NODE_CIPHER } from "./cipher";
@@ -103,20 +104,22 @@ export class BalsaMember {
 
 	/**
 	 * Opens the flash and starts the member.
-	 * @throws Refusal by name: LOCKED, BAD_FLASH, MISSING_TOOL, the journal's status, OTHER_CLUSTER, OTHER_MEMBER;
-	 * Error of the system for the file or the port
+	 * @throws Refusal by name: LOCKED, BAD_FLASH, MISSING_TOOL, the journal's status, OTHER_CLUSTER, OTHER_MEMBER,
+	 * OTHER_PROFILE; Error of the system for the file or the port
 	 */
 	static async open(options: MemberOptions): Promise<BalsaMember> {
 		const own = options.peers.find((peer) => peer.id === options.id);
 		if (own === undefined) throw new Refusal("NO_ADDRESS", `the peers do not name member ${options.id} itself`);
 		const path = flashPath(options.data, options.id);
 		const { limits, partitionBytes } = profileOfFile(path);
+		if (limits.treeSectors !== undefined && options.machine !== undefined)
+			throw new Refusal("OTHER_PROFILE", `${path} is of profile F, which holds only the store: format it with M or L`);
 		const flash = new NodeFlash(path, { size: partitionBytes });
 		let network: NodeNetwork | undefined;
 		const clock = new NodeClock();
 		try {
 			network = await NodeNetwork.open(own.address, own.port);
-			const replica = new Replica(
+			const replica = new LsmReplica(
 				{
 					network,
 					flash,

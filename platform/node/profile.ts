@@ -1,12 +1,13 @@
 /**
  * The profiles that a member on Node.js can have. All members of a cluster have the same one, because its limits decide
  * the outcome of commands (docs/decisions/0019-what-all-members-share.md). `balsa format` chooses it. Later the flash
- * itself shows it, by the size of its partition.
+ * itself shows it, by its LSM tree or the size of its partition.
  */
 import { closeSync, openSync, readSync } from "node:fs";
+import { assert } from "../../core/assert";
 import { Medium } from "../../core/journal/medium";
 import { SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
-import { type Limits, PROFILE_L, PROFILE_M } from "../../core/limits";
+import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_L, PROFILE_M } from "../../core/limits";
 import { PARTITION_BYTES, SECTOR_BYTES } from "./flash";
 import { ImageFlash } from "./image";
 
@@ -21,7 +22,16 @@ export interface Profile {
 const M: Profile = Object.freeze({ name: "M", limits: PROFILE_M, partitionBytes: PARTITION_BYTES });
 /** Two snapshots take some 6 MiB, and the log gets the rest. */
 const L: Profile = Object.freeze({ name: "L", limits: PROFILE_L, partitionBytes: 16 * PARTITION_BYTES });
-export const PROFILES: readonly Profile[] = Object.freeze([M, L]);
+/** The keys are on flash. */
+const F: Profile = Object.freeze({ name: "F", limits: PROFILE_F, partitionBytes: PROFILE_F_PARTITION_BYTES });
+export const PROFILES: readonly Profile[] = Object.freeze([M, L, F]);
+
+/** @param name of one of PROFILES */
+export function profileNamed(name: string): Profile {
+	const profile = PROFILES.find((one) => one.name === name);
+	assert(profile !== undefined, "the option allows a profile that does not exist");
+	return profile;
+}
 
 /**
  * @param start the first two sectors of a flash, or more
@@ -32,7 +42,9 @@ export function profileOf(start: Uint8Array): Profile {
 	const superblock = new Superblock();
 	const sectors = start.subarray(0, 2 * SECTOR_BYTES);
 	superblock.load(new Medium(new ImageFlash(sectors, 2 * SECTOR_BYTES), SUPERBLOCK_BYTES));
-	return PROFILES.find(({ partitionBytes }) => partitionBytes === superblock.size) ?? M;
+	// A board with a tree may have a partition of any size: its log takes the rest.
+	if (superblock.treeSectors > 0) return { ...F, partitionBytes: superblock.size };
+	return superblock.size === L.partitionBytes ? L : M;
 }
 
 /** As `profileOf`, for a flash file. @throws Error of the system if the file cannot be read */

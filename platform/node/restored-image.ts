@@ -1,4 +1,4 @@
-/** The flash image of a member of a new cluster that begins with the state of a backup. */
+/** The flash image of a member of a new cluster that begins with a state: that of a backup, or of a survivor. */
 import { assert } from "../../core/assert";
 import type { Configuration } from "../../core/configuration";
 import { Formatter } from "../../core/journal/format";
@@ -8,10 +8,11 @@ import type { Secrets } from "../../core/journal/secret";
 import { leaveCluster, RECOVERY_STEP, writeFirstState } from "../../core/replica/recover";
 import { STATE_INTEGERS } from "../../core/state-machine";
 import { COMPACTED, KEYS, LEASES, REVISION } from "../../core/store/snapshot";
-import { Store } from "../../core/store/store";
+import type { Store } from "../../core/store/store";
 import type { Pair } from "./answers";
 import { ImageFlash } from "./image";
 import type { Profile } from "./profile";
+import { arenaFor, copyToTree } from "./tree-image";
 
 /** What a backup holds of the store. */
 export interface StoreState {
@@ -43,9 +44,11 @@ function item(numbers: readonly number[], strings: readonly Uint8Array[] = []): 
 	return Uint8Array.from([...head(ARRAY, numbers.length + strings.length), ...heads, ...texts]);
 }
 
-/** @returns a store with the state; undefined if its limits do not allow that */
+/** @returns an arena with the state; undefined if its limits do not allow that */
 export function storeOf({ leases, pairs, revision }: StoreState, { limits }: Profile): Store | undefined {
-	const store = new Store(limits);
+	const { commandKeys = Infinity } = limits;
+	if (leases.some(({ lease }) => pairs.filter((pair) => pair.lease === lease).length > commandKeys)) return undefined;
+	const store = arenaFor(limits);
 	const index = Math.max(revision, ...leases.map(({ lease }) => lease));
 	const integers = new Float64Array(STATE_INTEGERS);
 	integers[REVISION] = revision;
@@ -76,13 +79,24 @@ export function restoredImage(
 	profile: Profile,
 	secrets: Secrets,
 ): Uint8Array {
-	const { limits, partitionBytes } = profile;
 	const store = storeOf(state, profile);
 	assert(store !== undefined, "the backup does not fit this profile");
 	leaveCluster(store);
 	store.appliedIndex += RECOVERY_STEP;
 	configuration.index = store.appliedIndex;
+	return imageWith(store, identity, configuration, profile, secrets);
+}
+
+/** As `restoredImage`, for a state in an arena that has left its old cluster. */
+export function imageWith(
+	arena: Store,
+	identity: Identity,
+	configuration: Configuration,
+	{ limits, partitionBytes }: Profile,
+	secrets: Secrets,
+): Uint8Array {
 	const flash = new ImageFlash(undefined, partitionBytes);
+	const store = limits.treeSectors === undefined ? arena : copyToTree(arena, flash, limits, identity);
 	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
 	writeFirstState(formatter, store, limits, configuration, 0);
 	formatter.createHardState();

@@ -28,7 +28,7 @@ const ADVICE: { readonly [status: number]: string } = Object.freeze({
 	[UNKNOWN_FORMAT]: "another version wrote this flash: run that version, or format a later incarnation of this member",
 	[SUPERBLOCK_DAMAGED]: `the flash does not say whose it is. If a format was cut off and the node never ran, format it again. Otherwise ${RENEW}`,
 	[FOREIGN_IDENTITY]: `the flash belongs to another node: give each node its own. If that is lost, ${RENEW}`,
-	[GEOMETRY_DIFFERS]: "the flash was formatted with another size: run the version that formatted it",
+	[GEOMETRY_DIFFERS]: "the flash was formatted with another size or profile: run the build that formatted it",
 	[HARD_STATE_DAMAGED]: `it may have forgotten a vote: ${RENEW}`,
 	[SNAPSHOT_DAMAGED]: `no snapshot is whole: ${RENEW}`,
 	[LOG_GAP]: `a part of the log is missing: ${RENEW}`,

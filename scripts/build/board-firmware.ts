@@ -1,5 +1,6 @@
 /** Builds the firmware of the emulated board: `npm run build`. */
 import { relative } from "node:path";
+import { Option } from "commander";
 import { isProgram, npmCommand } from "../cli/npm-command";
 import { buildBoard } from "./firmware/build";
 import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "./firmware/memory";
@@ -7,32 +8,43 @@ import { ROOT } from "./firmware/paths";
 
 export const INTERPRETER_HELP = "interpret all bytecode, and translate no function to C";
 
+/** The profiles that an emulated board has the memory for. */
+export type BoardProfile = "M" | "F";
+
+/** @param whose says what has the profile, and what it is without the option */
+export function boardProfileOption(whose: string): Option {
+	return new Option("--profile <name>", `M has 256 keys in RAM, and F 10,000 on flash; ${whose}`).choices(["M", "F"]);
+}
+
 export interface FirmwareOptions {
 	/** The cluster has a secret key. */
 	readonly hasKey?: boolean;
 	/** No function is translated to C. */
 	readonly isInterpreted?: boolean | undefined;
+	/** M by default. */
+	readonly profile?: BoardProfile | undefined;
 	/** Of the ELF file, without its suffix. */
 	readonly name?: string;
 }
 
 /** @returns the path of the ELF file, which is built only if something has changed */
 export async function buildFirmware(report: (line: string) => void, options: FirmwareOptions): Promise<string> {
-	const { hasKey = false, isInterpreted = false, name = hasKey ? "balsa-keyed" : "balsa" } = options;
-	const memory = hasKey ? KEYED_MEMORY : BOARD_MEMORY;
+	const { hasKey = false, isInterpreted = false, profile = "M" } = options;
+	const usual =
+		profile === "F"
+			? { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm", memory: TREE_MEMORY }
+			: {
+					entry: "firmware/qemu.ts",
+					name: hasKey ? "balsa-keyed" : "balsa",
+					memory: hasKey ? KEYED_MEMORY : BOARD_MEMORY,
+				};
 	const translates = isInterpreted ? "none" : "hot";
-	const built = await buildBoard({ entry: "firmware/qemu.ts", name, memory, translates, report });
+	const built = await buildBoard({ ...usual, name: options.name ?? usual.name, translates, report });
 	const { bytecodeBytes, flashBytes, path, preloadBytes, program, ramBytes, translation } = built;
 	report(
 		`${relative(ROOT, path)}: flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}; ${translation.translated.length} of ${program.functions.length} functions translated to C`,
 	);
 	return path;
-}
-
-/** @returns the path of the ELF file for profile F, whose keys are on flash */
-export async function buildTreeFirmware(report: (line: string) => void): Promise<string> {
-	const entry = "firmware/qemu-lsm.ts";
-	return (await buildBoard({ entry, name: "balsa-lsm", memory: TREE_MEMORY, translates: "hot", report })).path;
 }
 
 /**
@@ -43,10 +55,15 @@ export function buildProgress(line: string): void {
 }
 
 if (isProgram(import.meta.filename)) {
-	const { interpreter, update } = npmCommand("build", "Builds the firmware of the emulated board.")
+	const { interpreter, profile, update } = npmCommand("build", "Builds the firmware of the emulated board.")
 		.option("--update", "build a file for `balsa update`, and leave the one that running boards restart from")
 		.option("--interpreter", INTERPRETER_HELP)
+		.addOption(boardProfileOption("M by default"))
 		.parse()
-		.opts<{ interpreter?: boolean; update?: boolean }>();
-	await buildFirmware(console.log, { isInterpreted: interpreter, ...(update ? { hasKey: true, name: "update" } : {}) });
+		.opts<{ interpreter?: boolean; profile?: BoardProfile; update?: boolean }>();
+	await buildFirmware(console.log, {
+		isInterpreted: interpreter,
+		profile,
+		...(update ? { hasKey: true, name: "update" } : {}),
+	});
 }

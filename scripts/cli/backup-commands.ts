@@ -1,13 +1,13 @@
 /** The commands backup and restore. */
 import { readFileSync } from "node:fs";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { mixedLoopback, unusableMembers } from "../../core/replica/usable";
 import { clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
 import { makeFolder, writeAll, writeWhole } from "../../platform/node/durable-file";
 import { flashPath } from "../../platform/node/member";
 import { addressNumber } from "../../platform/node/network";
-import { PROFILES } from "../../platform/node/profile";
+import { PROFILES, profileNamed } from "../../platform/node/profile";
 import { restoredImage, storeOf } from "../../platform/node/restored-image";
 import { readSecretFile } from "../../platform/node/secret-file";
 import { type Backup, backupText, readBackup, SHARED_NUMBERS } from "../backup/file";
@@ -15,7 +15,7 @@ import { Progress } from "../backup/progress";
 import { takeBackup } from "../backup/state";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
 import { refused, usage } from "./exit";
-import { profileNamed, writeImage } from "./format";
+import { profileOption, writeImage } from "./format";
 import { example } from "./help";
 import type { Output } from "./output";
 import { type MemberAddress, peerAddresses } from "./parse";
@@ -77,8 +77,11 @@ async function restore(path: string, options: RestoreOptions, output: Output): P
 	const backup = readFile(path);
 	const profile = profileNamed(options.profile);
 	const configuration = await configurationOf(options, backup, profile.limits.members);
-	if (storeOf(backup, profile) === undefined)
-		throw refused(`NO_SPACE: ${path} holds more than profile ${profile.name} allows; give --profile L`);
+	if (storeOf(backup, profile) === undefined) {
+		const other = PROFILES.find((one) => storeOf(backup, one) !== undefined);
+		const advice = other === undefined ? "no other profile holds it either" : `give --profile ${other.name}`;
+		throw refused(`NO_SPACE: ${path} holds more than profile ${profile.name} allows; ${advice}`);
+	}
 	const secrets = options.secretFile === undefined ? [] : [readSecretFile(options.secretFile)];
 	const cluster = randomClusterId();
 	makeFolder(options.data);
@@ -117,11 +120,7 @@ ${example("backup cluster.balsa", "backup verify cluster.balsa")}`,
 		.description("Make a new cluster from a backup: a flash image for each member.")
 		.requiredOption("--peers <addresses>", "the members of the new cluster as ID=HOST:PORT,…", peerAddresses)
 		.requiredOption("--data <dir>", "directory of the flash images; created if it is missing")
-		.addOption(
-			new Option("--profile <name>", "limits of the new cluster: M as on boards, or L with 2 MiB")
-				.choices(PROFILES.map(({ name }) => name))
-				.default("M"),
-		)
+		.addOption(profileOption("the new cluster"))
 		.option("--secret-file <file>", "the new cluster's key: `openssl rand -hex 32` makes one")
 		.option("--force", "replace existing nodes; their data and their promises are deleted")
 		.addHelpText(

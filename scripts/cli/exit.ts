@@ -1,5 +1,5 @@
 /** Exit codes of the command, and the error that ends it. */
-import { PROFILE_M } from "../../core/limits";
+import { PROFILE_F, PROFILE_M } from "../../core/limits";
 import { OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
 
 export const EXIT_DONE = 0;
@@ -32,8 +32,8 @@ export function refused(message: string): CommandFailure {
 /** For each reason: what happened, and what to do next. */
 const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	BAD_REQUEST: "the member does not take this request: run the same version of the command and of the members",
-	KEY_TOO_LARGE: `the key is longer than the cluster allows (profile M: ${PROFILE_M.keyBytes} bytes); use a shorter one`,
-	VALUE_TOO_LARGE: `the value is longer than the cluster allows (profile M: ${PROFILE_M.valueBytes} bytes); divide it among keys`,
+	KEY_TOO_LARGE: `the key is longer than the cluster allows (profile M: ${PROFILE_M.keyBytes} bytes, F: ${PROFILE_F.keyBytes}); use a shorter one`,
+	VALUE_TOO_LARGE: `the value is longer than the cluster allows (profile M: ${PROFILE_M.valueBytes} bytes, F: ${PROFILE_F.valueBytes}); divide it among keys`,
 	NO_SPACE: "the store is full; delete keys, which is still possible, then try again",
 	CONFLICT: "the key is at another revision; read it again, then compare with that",
 	KEY_NOT_FOUND: "there is no such key; `balsa range` lists those that there are",
@@ -46,7 +46,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	FUTURE_REVISION: "the store has not reached that revision; leave it out to read the current one",
 	LEASE_NOT_FOUND: "the lease has ended, and its keys with it; grant a new one",
 	LEASE_LIMIT: "every lease is in use; revoke one, or try again when one has ended",
-	TOO_MANY_OPERATIONS: "the transaction has more parts than the cluster allows; divide it",
+	TOO_MANY_OPERATIONS: `the command has more parts than the cluster allows, or its ranges have more keys (profile F: ${PROFILE_F.commandKeys}); divide it`,
 	FORBIDDEN: "this client's key has no right to do that; `balsa user list` shows the rights of each",
 	UNFORMATTED:
 		"the member was never formatted; `balsa format` makes it one, on an ESP32 the console's `format` or `join`",

@@ -4,7 +4,6 @@ import { type Command, Option } from "commander";
 import { Medium } from "../../core/journal/medium";
 import { READY } from "../../core/journal/status";
 import { SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
-import { PROFILE_F } from "../../core/limits";
 import { type ClusterId, clusterIdText } from "../../platform/node/cluster-id";
 import { ImageFlash } from "../../platform/node/image";
 import { openLocked } from "../../platform/node/locked-file";
@@ -63,8 +62,7 @@ function inspect(path: string, { clusterId }: FlashOptions): FlashReport {
 		);
 	if (isKnown && clusterId !== undefined && clusterIdText(superblock) !== clusterIdText(clusterId))
 		throw refused(`OTHER_CLUSTER: ${path} is of cluster ${clusterIdText(superblock)}, not ${clusterIdText(clusterId)}`);
-	const limits = isKnown && superblock.treeSectors > 0 ? PROFILE_F : profile.limits;
-	return reportOf(new ImageFlash(bytes.subarray(0, size), size), limits);
+	return reportOf(new ImageFlash(bytes.subarray(0, size), size), profile.limits);
 }
 
 export function addFlashCommands(balsa: Command, output: Output): void {

@@ -1,7 +1,6 @@
 /** The command format: gives a blank flash image its identity. A node never formats itself. */
 
 import { type Command, Option } from "commander";
-import { assert } from "../../core/assert";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import { STAYS_DOWN } from "../../core/journal/superblock";
@@ -12,7 +11,7 @@ import { makeFolder, writeAll, writeWhole } from "../../platform/node/durable-fi
 import { formattedImage } from "../../platform/node/image";
 import { flashPath } from "../../platform/node/member";
 import { addressNumber } from "../../platform/node/network";
-import { PROFILES, type Profile } from "../../platform/node/profile";
+import { PROFILES, profileNamed } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
 import { readSecretFile } from "../../platform/node/secret-file";
 import { refused, usage } from "./exit";
@@ -44,10 +43,10 @@ interface FormatOptions {
 	readonly force?: boolean;
 }
 
-export function profileNamed(name: string): Profile {
-	const profile = PROFILES.find((one) => one.name === name);
-	assert(profile !== undefined, "the option allows a profile that does not exist");
-	return profile;
+/** @param subject whose limits they are @returns the option that chooses a profile */
+export function profileOption(subject: string): Option {
+	const help = `limits of ${subject}: M as on boards, L with 2 MiB in RAM, or F with 10,000 keys on flash`;
+	return new Option("--profile <name>", help).choices(PROFILES.map(({ name }) => name)).default("M");
 }
 
 /** Checks combinations of options. */
@@ -133,14 +132,7 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 			"the cluster's id, 16 hexadecimal digits; random for the first member",
 			existingClusterId,
 		)
-		.addOption(
-			new Option(
-				"--profile <name>",
-				"limits of the cluster, which all its members share: M as on boards, or L with 2 MiB",
-			)
-				.choices(PROFILES.map(({ name }) => name))
-				.default("M"),
-		)
+		.addOption(profileOption("the cluster, which all its members share"))
 		.option("--secret-file <file>", "the cluster's key, which all members need: `openssl rand -hex 32` makes one")
 		.option("--incarnation <n>", "incarnation of the member, 1 to 65535; needs --join", integer(1, 65535), 1)
 		.option(

@@ -2,22 +2,16 @@
  * The command recover: makes a new cluster of one member from one flash file, when the majority of the old cluster is
  * lost for good.
  */
-import { closeSync, constants, existsSync, fstatSync, ftruncateSync, readFileSync, readSync } from "node:fs";
+import { closeSync, constants, existsSync, fstatSync, readFileSync, readSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { type Command, Option } from "commander";
-import { assert } from "../../core/assert";
 import { NOBODY, ROLE_NONE } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
+import type { Journal } from "../../core/journal/journal";
+import { readSecrets } from "../../core/journal/secret";
 import { isForgetful, statusName } from "../../core/journal/status";
-import {
-	finishRecovery,
-	holdsMore,
-	prepareRecovery,
-	readSurvivor,
-	type Survivor,
-	salvageSurvivor,
-} from "../../core/replica/recover";
+import { beginAlone, holdsMore, openSurvivor, type Survivor, salvageSurvivor } from "../../core/replica/recover";
 import { unusableAddress } from "../../core/replica/usable";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
 import { writeAll, writeWhole } from "../../platform/node/durable-file";
@@ -27,7 +21,10 @@ import { incarnationName } from "../../platform/node/membership";
 import { addressNumber } from "../../platform/node/network";
 import { type Profile, profileOf } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
+import { imageWith } from "../../platform/node/restored-image";
 import { adviceOf } from "../../platform/node/status-words";
+import { survivorOf } from "../../platform/node/tree-image";
+import { FLASH_FILE_BYTES, writePartition } from "../cluster/flash-file";
 import { recoverIdentity } from "../cluster/identity";
 import { lockFolder } from "../cluster/state";
 import { refused, usage } from "./exit";
@@ -49,7 +46,7 @@ interface OpenFile {
 	readonly file: number;
 	readonly bytes: Uint8Array;
 	readonly profile: Profile;
-	/** The recovery changes this copy. */
+	/** Reading the journal changes this copy. */
 	readonly flash: ImageFlash;
 	/** The content of the flash; or the reason why its journal does not open, a number of core/journal/status.ts. */
 	readonly survivor: Survivor | number;
@@ -81,9 +78,10 @@ function openFile(path: string): OpenFile {
 		);
 	}
 	const flash = new ImageFlash(bytes.subarray(0, partitionBytes), partitionBytes);
-	const open = { path, file, bytes, profile, flash, survivor: readSurvivor(flash, limits) };
+	const read = (journal: Journal | number) => (typeof journal === "number" ? journal : survivorOf(journal, limits));
+	const open = { path, file, bytes, profile, flash, survivor: read(openSurvivor(flash, limits)) };
 	if (typeof open.survivor !== "number" || !isForgetful(open.survivor)) return open;
-	return { ...open, survivor: salvageSurvivor(flash, limits), damage: statusName(open.survivor) };
+	return { ...open, survivor: read(salvageSurvivor(flash, limits)), damage: statusName(open.survivor) };
 }
 
 /** The content of a file, for people and for programs. */
@@ -187,7 +185,6 @@ async function addressOf(option: MemberAddress | undefined): Promise<{ address: 
  */
 async function recover(open: OpenFile, options: RecoverOptions, output: Output): Promise<void> {
 	const { flash, path, survivor } = open;
-	const { limits } = open.profile;
 	if (typeof survivor === "number") throw refused(`${statusName(survivor)}: ${adviceOf(survivor)}`);
 	if (!survivor.keepsState) throw refused(`NO_STATE: ${path} is of a witness or of a node that was never added`);
 	if (!options.json) print(output, open, false);
@@ -198,8 +195,8 @@ async function recover(open: OpenFile, options: RecoverOptions, output: Output):
 	const identity = { ...randomClusterId(), id, incarnation: incarnation + 1 };
 	const old = survivor.lastIndex;
 	const members = (describe(open)["members"] as string[]).join(" ");
-	const snapshotSectors = prepareRecovery(survivor, limits, identity, address, port);
-	assert(finishRecovery(flash, limits, identity, snapshotSectors), "the recovered state is not in the new image");
+	const configuration = beginAlone(survivor, identity, address, port);
+	const image = imageWith(survivor.store, identity, configuration, open.profile, readSecrets(flash));
 	const aside = keepOldImage(open, oldCluster);
 	// First changes the launcher's record of its boards: while the flash is still the old one, the command can be
 	// repeated.
@@ -208,8 +205,8 @@ async function recover(open: OpenFile, options: RecoverOptions, output: Output):
 	writeWhole(
 		path,
 		(file) => {
-			writeAll(file, flash.bytes, 0, flash.bytes.length, 0);
-			ftruncateSync(file, open.bytes.length);
+			if (open.bytes.length === FLASH_FILE_BYTES && image.length < FLASH_FILE_BYTES) writePartition(file, image);
+			else writeAll(file, image, 0, image.length, 0);
 		},
 		true,
 		true,

@@ -49,14 +49,17 @@ export function checkFlash(path: string): void {
  * killed process, but not a power cut of the host.
  */
 export function writeFlash(path: string, content: Uint8Array): void {
+	writeWhole(path, (file) => writePartition(file, content));
+}
+
+/** Makes an empty file the flash of a board. @param content as for `writeFlash` */
+export function writePartition(file: number, content: Uint8Array): void {
 	// The file has a hole after the partition, which takes no room on the disk.
 	const partition = Buffer.alloc(Math.max(PARTITION_BYTES, content.length), 0xff);
 	partition.set(content);
-	writeWhole(path, (file) => {
-		writeAll(file, partition, 0, partition.length, 0);
-		ftruncateSync(file, FLASH_FILE_BYTES);
-		if (partition.length > PARTITION_BYTES) writeAll(file, wordOf(partition.length), 0, 4, PARTITION_SIZE_OFFSET);
-	});
+	writeAll(file, partition, 0, partition.length, 0);
+	ftruncateSync(file, FLASH_FILE_BYTES);
+	if (partition.length > PARTITION_BYTES) writeAll(file, wordOf(partition.length), 0, 4, PARTITION_SIZE_OFFSET);
 }
 
 /** Gives the board a new random seed; call it before each start of its QEMU. */

@@ -1,13 +1,21 @@
 /** `npm start`: builds the firmware, boots five boards, waits for their leader, and shows what they do until Ctrl-C. */
 import { join, relative, resolve } from "node:path";
 import { createLogUpdate } from "log-update";
-import { buildFirmware, buildProgress, INTERPRETER_HELP } from "../build/board-firmware";
+import { profileNamed } from "../../platform/node/profile";
+import {
+	type BoardProfile,
+	boardProfileOption,
+	buildFirmware,
+	buildProgress,
+	INTERPRETER_HELP,
+} from "../build/board-firmware";
 import { ROOT } from "../build/firmware/paths";
 import { must } from "../build/firmware/process";
 import { npmCommand } from "../cli/npm-command";
 import { checkTools } from "./board-process";
 import type { Cluster } from "./cluster";
 import { ensureKey } from "./cluster-key";
+import { profileIn } from "./cluster-profile";
 import { onEnding } from "./ending";
 import { waitFor } from "./expect";
 import { MEMBERS, startLocalCluster } from "./local-cluster";
@@ -66,22 +74,28 @@ async function start(): Promise<void> {
 	if (!isTerminal) watch.onEvent = (line) => console.log(line);
 	checkTools();
 	const unusable = new UnusableFlash();
+	const profile = profileIn(folder, wanted);
 	say("Building the firmware of the boards …");
 	const firmware = await buildFirmware(buildProgress, {
 		hasKey: ensureKey(folder, key) !== undefined,
 		isInterpreted: interpreter,
+		profile,
 	});
 	// The first run of `balsa` makes its bundle, which takes a second.
 	await must(process.execPath, [join(ROOT, "scripts/cli/balsa.mjs"), "--help"]);
 	say("Booting five boards …");
-	cluster = await startLocalCluster(firmware, {
-		folder,
-		hasKey: key,
-		say: (id, text, console) => {
-			if (console) unusable.hear(id, text);
-			watch.hear(id, text, console);
+	cluster = await startLocalCluster(
+		firmware,
+		{
+			folder,
+			hasKey: key,
+			say: (id, text, console) => {
+				if (console) unusable.hear(id, text);
+				watch.hear(id, text, console);
+			},
 		},
-	});
+		profileNamed(profile).limits,
+	);
 	await watch.begin(cluster);
 	say("Waiting for a leader …");
 	await waitFor(
@@ -115,10 +129,12 @@ async function end(code: number, line: string): Promise<void> {
 	process.exit(code);
 }
 
-const { folder, interpreter, key } = npmCommand(
-	"start",
-	"Boots five emulated boards as one cluster and shows what they do, until Ctrl-C.",
-)
+const {
+	folder,
+	interpreter,
+	key,
+	profile: wanted,
+} = npmCommand("start", "Boots five emulated boards as one cluster and shows what they do, until Ctrl-C.")
 	.option(
 		"--folder <dir>",
 		"folder that keeps the boards' data for the next start; remove it to start a new cluster. `balsa` finds a cluster in another folder by BALSA_STATE=DIR/state.json",
@@ -126,8 +142,9 @@ const { folder, interpreter, key } = npmCommand(
 	)
 	.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
 	.option("--interpreter", INTERPRETER_HELP)
+	.addOption(boardProfileOption("a new cluster has M by default, and keeps its profile"))
 	.parse()
-	.opts<{ folder: string; interpreter?: boolean; key: boolean }>();
+	.opts<{ folder: string; interpreter?: boolean; key: boolean; profile?: BoardProfile }>();
 
 const shownFolder = relative(process.cwd(), resolve(folder)) || ".";
 

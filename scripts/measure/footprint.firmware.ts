@@ -5,7 +5,7 @@
  */
 
 import { Command, PUT, REGISTER } from "../../core/command";
-import { PROFILE_M } from "../../core/limits";
+import { type Limits, PROFILE_M } from "../../core/limits";
 import type { Flash } from "../../core/ports";
 import type { Member } from "../../core/replica/member";
 import { finishRecovery, prepareRecovery, readSurvivor } from "../../core/replica/recover";
@@ -64,13 +64,13 @@ class Filler {
 		while (replica.turn() === 0 || member.raft.appliedIndex < member.raft.log.lastIndex) this.tick();
 	}
 
-	fill(): void {
+	fill({ keys, sessions }: Limits): void {
 		const { command, member, replica } = this;
 		while (member.raft.commitIndex === 0) {
 			replica.turn();
 			this.tick();
 		}
-		for (let session = 1; session <= PROFILE_M.sessions; session++) {
+		for (let session = 1; session <= sessions; session++) {
 			command.operation = REGISTER;
 			command.nonceHigh = command.nonceLow = session;
 			this.run();
@@ -78,19 +78,19 @@ class Filler {
 		command.operation = PUT;
 		command.session = member.store.sessions.table[0].id;
 		command.keyLength = 16;
-		command.valueLength = 40;
-		for (let i = 0; i < PROFILE_M.keys + REWRITES; i++) {
+		command.valueLength = keys > PROFILE_M.keys ? 20 : 40;
+		for (let i = 0; i < keys + REWRITES; i++) {
 			command.sequence = i + 1;
-			this.key[0] = (i % PROFILE_M.keys) & 0xff;
-			this.key[1] = (i % PROFILE_M.keys) >>> 8;
+			this.key[0] = (i % keys) & 0xff;
+			this.key[1] = (i % keys) >>> 8;
 			this.run();
 		}
 		print(`${member.store.keys.count} keys, ${member.snapshots.taken} snapshots`);
 	}
 }
 
-/** @returns true when the node is full; its memory is free again */
-function runNode(flash: Flash): boolean {
+/** @param kind the class that runs these limits @returns true when the node is full; its memory is free again */
+export function runNode(flash: Flash, kind: typeof Replica, limits: Limits): boolean {
 	let nowMs = 0;
 	const ports = {
 		network: { sourceAddress: 0, sourcePort: 0, receive: () => 0, send: () => undefined },
@@ -102,7 +102,7 @@ function runNode(flash: Flash): boolean {
 		cipher: NATIVE_CIPHER,
 		firmware: NATIVE_FIRMWARE,
 	};
-	const replica = new Replica(ports, PROFILE_M);
+	const replica = new kind(ports, limits);
 	const { member } = replica;
 	if (member === null) throw new Error("the node does not run");
 	const { journal } = member;
@@ -110,7 +110,7 @@ function runNode(flash: Flash): boolean {
 		report("an empty node has booted");
 		new Filler(replica, member, () => {
 			nowMs += 10;
-		}).fill();
+		}).fill(limits);
 		report("it is full");
 		return true;
 	}
@@ -136,6 +136,6 @@ function ignore(): void {}
 export default function main(): void {
 	stopWatchdog();
 	const flash = new BoardFlash();
-	if (runNode(flash)) recover(flash);
+	if (runNode(flash, Replica, PROFILE_M)) recover(flash);
 	exit(0);
 }

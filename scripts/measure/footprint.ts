@@ -1,7 +1,7 @@
 /**
  * `npm run footprint`: prints the size of all buffers that a whole node allocates at its start, for each profile and
  * for each file of the core. It counts every typed array and ArrayBuffer, with the 8 bytes of XS's header. Objects live
- * in slots and are not counted here. `--board` boots and fills a node of profile M on an emulated board with the pools
+ * in slots and are not counted here. `--board` boots and fills a node on an emulated board with the pools
  * of a real one, and prints how much of both pools is in use.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,13 +9,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { SECRET_BYTES } from "../../core/journal/secret";
-import { type Limits, PROFILE_M, PROFILE_S } from "../../core/limits";
-import { Replica } from "../../core/replica/replica";
+import { type Limits, PROFILE_S } from "../../core/limits";
+import { LsmReplica } from "../../core/replica/lsm/replica";
 import { formattedImage, ImageFlash } from "../../platform/node/image";
-import { PROFILES } from "../../platform/node/profile";
+import { PROFILES, profileNamed } from "../../platform/node/profile";
+import { type BoardProfile, boardProfileOption } from "../build/board-firmware";
 import { buildBoard } from "../build/firmware/build";
 import { EmulatedBoard } from "../build/firmware/emulator";
-import { BOARD_MEMORY, KEYED_MEMORY } from "../build/firmware/memory";
+import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "../build/firmware/memory";
 import { npmCommand } from "../cli/npm-command";
 import { ensureFlash } from "../cluster/flash-file";
 import { MEMBER_PORT } from "../cluster/switch/addresses";
@@ -26,7 +27,7 @@ const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
 /** Memory that must stay free for temporary data at start-up, when a snapshot is installed, and for console lines. */
 const CHUNK_RESERVE_BYTES = 6 * 1024;
 const RESERVE_SLOTS = 128;
-const BOARD_TIMEOUT_MS = 120_000;
+const BOARD_TIMEOUT_MS = 300_000;
 const COUNTED = ["Uint8Array", "Uint16Array", "Uint32Array", "Int32Array", "Float64Array", "ArrayBuffer"] as const;
 
 /** Runs `make`, and returns the bytes that each file of the core allocated. */
@@ -72,25 +73,29 @@ function footprint(limits: Limits, partitionBytes: number): Map<string, number> 
 		trace: { event: () => undefined },
 		gauges: { gauge: () => 0 },
 	};
-	return count(() => new Replica(ports, limits));
+	return count(() => new LsmReplica(ports, limits));
 }
 
 /** Boots twice with one flash: the first boot fills the node, the second one finds it full. */
-async function onBoard(sealed: boolean): Promise<void> {
-	const memory = sealed ? KEYED_MEMORY : BOARD_MEMORY;
-	const { path } = await buildBoard({ entry: "scripts/measure/footprint.firmware.ts", name: "footprint", memory });
+async function onBoard(sealed: boolean, profile: BoardProfile): Promise<void> {
+	const { limits, partitionBytes } = profileNamed(profile);
+	const hasTree = profile === "F";
+	const memory = hasTree ? TREE_MEMORY : sealed ? KEYED_MEMORY : BOARD_MEMORY;
+	const name = hasTree ? "footprint-lsm" : "footprint";
+	const { path } = await buildBoard({ entry: `scripts/measure/${name}.firmware.ts`, name, memory });
 	const folder = mkdtempSync(join(tmpdir(), "balsa-footprint-"));
 	const flash = join(folder, "flash");
 	try {
 		const secrets = sealed ? [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }] : [];
-		ensureFlash(flash, () => formattedImage(IDENTITY, alone(PROFILE_M), PROFILE_M, undefined, 0, secrets));
+		ensureFlash(flash, () => formattedImage(IDENTITY, alone(limits), limits, partitionBytes, 0, secrets));
 		let leastLeft = memory.chunkBytes;
 		for (let boot = 1; boot <= 2; boot++) {
 			const board = new EmulatedBoard({ elf: path, flash, exitOnReset: true });
 			const code = await board.wait(BOARD_TIMEOUT_MS);
 			if (code !== 0) throw new Error(`the board ended with ${code}:\n${board.output}`);
 			const lines = board.output.split("\n").filter((line) => line.startsWith("{"));
-			if (lines.length !== (boot === 1 ? 3 : 2)) throw new Error(`the board has no memory left:\n${board.output}`);
+			if (lines.length !== (boot === 1 && !hasTree ? 3 : 2))
+				throw new Error(`the board has no memory left:\n${board.output}`);
 			for (const line of lines) {
 				console.log(line);
 				const { chunkBytes, slots } = JSON.parse(line) as { chunkBytes: number; slots: number };
@@ -120,13 +125,17 @@ function onNode(json: boolean): void {
 	}
 }
 
-const { board, esp32, json, sealed } = npmCommand("footprint", "Prints how much memory a node takes at its start.")
-	.option("--board", "fill a node of profile M on an emulated board, and print how much of both pools is in use")
+const { board, esp32, json, profile, sealed } = npmCommand(
+	"footprint",
+	"Prints how much memory a node takes at its start.",
+)
+	.option("--board", "fill a node on an emulated board, and print how much of both pools is in use")
 	.option("--sealed", "the node has the cluster's key (with --board)")
+	.addOption(boardProfileOption("with --board").default("M"))
 	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of manifest.json")
 	.option("--json", "print a line of JSON for each profile")
 	.parse()
-	.opts<{ board?: boolean; esp32?: boolean; json?: boolean; sealed?: boolean }>();
+	.opts<{ board?: boolean; esp32?: boolean; json?: boolean; profile: BoardProfile; sealed?: boolean }>();
 if (esp32) console.log((await measureEsp32()).join("\n"));
-else if (board) await onBoard(sealed === true);
+else if (board) await onBoard(sealed === true, profile);
 else onNode(json === true);

@@ -4,8 +4,8 @@ import type { Journal } from "../../core/journal/journal";
 import { RECORD_HEADER_BYTES } from "../../core/journal/layout";
 import { openJournal } from "../../core/journal/open";
 import { UNFORMATTED } from "../../core/journal/status";
-import { PROFILE_M } from "../../core/limits";
-import { PARTITION_BYTES, SECTOR_BYTES } from "../../platform/node/flash";
+import { SECTOR_BYTES } from "../../platform/node/flash";
+import { profileOfFile } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
 import { recordsOf } from "../../sim/faults/rot-strikes";
 import { MemoryFlash } from "../../sim/memory-flash";
@@ -14,13 +14,14 @@ import { placesOf, runsOf } from "../../sim/stream/views";
 
 /** Recovers the journal from a copy of the file. */
 function recover(path: string): { flash: MemoryFlash; journal: Journal | undefined } {
-	const flash = new MemoryFlash(PARTITION_BYTES, SECTOR_BYTES);
+	const { limits, partitionBytes } = profileOfFile(path);
+	const flash = new MemoryFlash(partitionBytes, SECTOR_BYTES);
 	const file = openSync(path, "r");
 	readSync(file, flash.bytes);
 	closeSync(file);
 	let journal: Journal | undefined;
 	// A check that refuses ends the recovery before it changes the journal.
-	openJournal(flash, PROFILE_M, null, (recovered) => {
+	openJournal(flash, limits, null, (recovered) => {
 		journal = recovered;
 		return UNFORMATTED;
 	});
@@ -51,9 +52,11 @@ export function readFlash(path: string): FlashContent | undefined {
 function wearOf(journal: Journal): number[] {
 	const { log, snapshots, spare } = placesOf(journal);
 	const { headSequence, sectors } = journal.log.ring;
-	return Array.from({ length: PARTITION_BYTES / SECTOR_BYTES }, (_, sector) => {
+	return Array.from({ length: journal.superblock.size / SECTOR_BYTES }, (_, sector) => {
 		if (sector < log || sector >= spare) return 0;
 		if (sector >= snapshots) return Math.floor(journal.snapshots.sequence / 2);
+		// The LSM tree counts its erases in its manifest, which is not read here.
+		if (sector >= log + sectors) return 0;
 		return Math.floor((headSequence - (sector - log || sectors)) / sectors) + 1;
 	});
 }

@@ -49,6 +49,25 @@ describe("npm start", () => {
 			assertNothingStays();
 		});
 
+	it("keeps profile F with its key through a power cut of all boards, and refuses another profile", async () => {
+		const balsa = async (...words: string[]) => {
+			const program = run(process.execPath, ["scripts/cli/balsa.mjs", ...words], { BALSA_STATE: statePath(folder) });
+			await program.ended();
+			return program.output;
+		};
+		const first = run(process.execPath, [...START, "--folder", folder, "--profile", "F"]);
+		await first.until(READY);
+		assert.match(await balsa("put", "hello", "world"), /^revision 1/);
+		first.child.kill("SIGKILL");
+		await first.until(() => membersIn(folder).length === 0);
+		const other = run(process.execPath, [...START, "--folder", folder, "--profile", "M"]);
+		assert.equal(await other.ended(), 1);
+		assert.match(other.output, /OTHER_PROFILE: .* profile F; nothing was written/);
+		await start().until(READY);
+		assert.equal(await balsa("get", "hello"), "world\n");
+		assert.match(await balsa("put", "k".repeat(65), "v"), /KEY_TOO_LARGE/);
+	});
+
 	it("ends when a signal arrives during the boot", async () => {
 		const program = start();
 		await program.until(() => membersIn(folder).length > 0);

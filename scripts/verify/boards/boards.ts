@@ -6,7 +6,7 @@ import { PROFILE_F, PROFILE_M } from "../../../core/limits";
 import { LEADER } from "../../../core/raft/data/role";
 import { roleName } from "../../../core/wire/status";
 import { BalsaClient, type Status } from "../../../platform/node/client";
-import { buildFirmware, buildProgress, buildTreeFirmware } from "../../build/board-firmware";
+import { type BoardProfile, buildFirmware, buildProgress } from "../../build/board-firmware";
 import { ROOT } from "../../build/firmware/paths";
 import type { Cluster } from "../../cluster/cluster";
 import { keyOf } from "../../cluster/cluster-key";
@@ -64,11 +64,10 @@ export class Boards {
 	 * Boots five boards with new flash.
 	 * @param name name of the folder in build/ where each run has its own folder
 	 * @param hasKey the cluster has a secret key
-	 * @param profile F is built without room for a key
 	 * @throws Refusal like `Cluster.start`
 	 */
-	static async start(name: string, hasKey = false, profile: "M" | "F" = "M"): Promise<Boards> {
-		const elf = await (profile === "F" ? buildTreeFirmware(buildProgress) : firmware(hasKey));
+	static async start(name: string, hasKey = false, profile: BoardProfile = "M"): Promise<Boards> {
+		const elf = await (profile === "F" ? buildFirmware(buildProgress, { profile }) : firmware(hasKey));
 		const limits = profile === "F" ? PROFILE_F : PROFILE_M;
 		const folder = ownFolder(name);
 		const consoles = new Consoles();

@@ -1,0 +1,24 @@
+/** The profile of a local cluster, which the flash of its boards shows. */
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { profileOfFile } from "../../platform/node/profile";
+import { Refusal } from "../../platform/node/refusal";
+import type { BoardProfile } from "../build/board-firmware";
+
+/**
+ * @param wanted what the user has asked for, if anything
+ * @returns the profile of the folder's cluster; for a new one `wanted`, or else M
+ * @throws Refusal OTHER_PROFILE if the cluster has another one than `wanted`
+ */
+export function profileIn(folder: string, wanted: BoardProfile | undefined): BoardProfile {
+	const flash = join(folder, "flash");
+	const files = existsSync(flash) ? readdirSync(flash).filter((name) => name.endsWith(".flash")) : [];
+	if (files.length === 0) return wanted ?? "M";
+	// A damaged flash reads as M, so one flash with a tree decides.
+	const found = files.some((name) => profileOfFile(join(flash, name)).name === "F") ? "F" : "M";
+	if (wanted === undefined || wanted === found) return found;
+	throw new Refusal(
+		"OTHER_PROFILE",
+		`${folder} holds a cluster of profile ${found}; nothing was written. Leave out --profile, or give another --folder for a new cluster of profile ${wanted}`,
+	);
+}
