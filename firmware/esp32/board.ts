@@ -8,7 +8,7 @@ import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
 import { statusName } from "../../core/journal/status";
-import { PROFILE_M } from "../../core/limits";
+import { type Limits, PROFILE_M } from "../../core/limits";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
 import { Replica } from "../../core/replica/replica";
 import { DeviceClock } from "../../platform/moddable/clock";
@@ -66,6 +66,8 @@ function freeLine(): string {
 export class Board implements Actions {
 	readonly settings: Settings;
 	readonly mac: string;
+	readonly limits: Limits;
+	private readonly kind: typeof Replica;
 	station: Station | null = null;
 	private readonly crashes: Crashes;
 	private readonly serial = new Serial(this);
@@ -82,7 +84,10 @@ export class Board implements Actions {
 	private turnTimer: Timer | null = null;
 	private isAborting = false;
 
-	constructor() {
+	/** @param kind the class that runs these limits */
+	constructor(kind = Replica, limits = PROFILE_M) {
+		this.kind = kind;
+		this.limits = limits;
 		const mac = new Uint8Array(6);
 		macAddress(mac);
 		this.mac = formatMac(mac);
@@ -137,11 +142,11 @@ export class Board implements Actions {
 	}
 
 	private startNode(): void {
-		continueRecovery(this.settings, this.flash, PROFILE_M, this.mac);
+		continueRecovery(this.settings, this.flash, this.limits, this.mac);
 		const admission = this.settings.adoption ?? this.settings.admit(this.journalOf(), this.mac);
 		if (admission !== ADMITTED && admission !== NEW_BOARD) throw new Error(admissionName(admission));
 		this.network = new DeviceNetwork(this.settings.port, () => this.turn());
-		this.node = new Replica(
+		this.node = new this.kind(
 			{
 				network: this.network,
 				flash: this.flash,
@@ -153,7 +158,7 @@ export class Board implements Actions {
 				firmware: NATIVE_FIRMWARE,
 				integrityOnly: config["integrityOnly"] === "1",
 			},
-			PROFILE_M,
+			this.limits,
 		);
 		this.noteState(this.node);
 		this.turnTimer = Timer.set(() => this.turn(), 0, 1);
@@ -330,7 +335,7 @@ export class Board implements Actions {
 
 	private replaceNode(identity: Identity): void {
 		try {
-			recoverByForce(this.settings, this.flash, PROFILE_M, identity, this.mac);
+			recoverByForce(this.settings, this.flash, this.limits, identity, this.mac);
 		} catch (error) {
 			this.print(`the recovery failed: ${messageOf(error)}`);
 		}

@@ -1,6 +1,6 @@
 /** Gives a board its first journal, and binds the journal to the board. */
 import type { Secrets } from "../../core/journal/secret";
-import { PROFILE_M } from "../../core/limits";
+import { type Limits, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import type { Flash } from "../../core/ports";
 import { fingerprintText, firstFingerprint, formatNode, joiningConfiguration } from "../../core/replica/format";
 import {
@@ -21,6 +21,7 @@ import { NEW_BOARD, type Settings } from "./settings";
 export interface Seat {
 	readonly flash: Flash;
 	readonly settings: Settings;
+	readonly limits: Limits;
 	/** Twelve digits. */
 	readonly mac: string;
 }
@@ -28,6 +29,12 @@ export interface Seat {
 function checkBlank({ flash, settings }: Seat): void {
 	if (settings.adoption !== null) throw new Error("`balsa adopt` has begun here: run it again, or `wipe` this board");
 	if (journalOwner(flash) !== null) throw new Error("the journal is not blank");
+}
+
+/** The library's own partition table is that of profile M. */
+function checkPartition({ flash, limits }: Seat): void {
+	if (limits.treeSectors !== undefined && flash.size < PROFILE_F_PARTITION_BYTES)
+		throw new Error("profile F needs a partition of 3 MiB: build with `npm run sdkconfig -- TARGET --profile F`");
 }
 
 /** @throws Error unless the board is blank and never was a member */
@@ -44,12 +51,13 @@ export function checkNew(seat: Seat): void {
  * @returns a line for the console
  */
 export function formatMember(seat: Seat, cluster: string, node: string, members: string, secrets: Secrets): string {
-	const { flash, mac, settings } = seat;
+	const { flash, limits, mac, settings } = seat;
+	checkPartition(seat);
 	const identity = parseIdentity(cluster, node, members, mac);
 	const own = ownMember(identity);
 	const owner = { ...identity, incarnation: own.incarnation };
-	const configuration = initialConfiguration(identity, PROFILE_M.members);
-	formatNode(flash, PROFILE_M, owner, configuration, 0, secrets);
+	const configuration = initialConfiguration(identity, limits.members);
+	formatNode(flash, limits, owner, configuration, 0, secrets);
 	settings.setPort(own.port);
 	settings.bind(owner, mac);
 	const first = `members ${fingerprintText(firstFingerprint(configuration))}, the same on all boards`;
@@ -58,13 +66,14 @@ export function formatMember(seat: Seat, cluster: string, node: string, members:
 
 /** Makes a blank board a node that waits to be added. @returns a line for the console */
 export function formatJoiner(seat: Seat, cluster: string, node: string, port: string): string {
-	const { flash, mac, settings } = seat;
+	const { flash, limits, mac, settings } = seat;
+	checkPartition(seat);
 	checkBlank(seat);
 	const identity = parseJoiner(cluster, node);
 	const ownPort = port === "" ? DEFAULT_PORT : parsePort(port);
 	if (settings.admit(null, mac) !== NEW_BOARD && !settings.isLaterIncarnation(identity))
 		throw new Error("this board lost its journal, so it needs a later incarnation: join CLUSTER ID.INCARNATION");
-	formatNode(flash, PROFILE_M, identity, joiningConfiguration(identity));
+	formatNode(flash, limits, identity, joiningConfiguration(identity));
 	settings.setPort(ownPort);
 	settings.bind(identity, mac);
 	return `node ${identity.id}.${identity.incarnation} waits to be added to cluster ${formatCluster(identity)}; restart to begin`;

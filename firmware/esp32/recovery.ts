@@ -23,8 +23,10 @@ export function objectionTo(member: Member | null): string {
 	if (member === null) return "no node runs here: `show` says why";
 	const { raft } = member;
 	if (raft.isWitness || raft.isBlank) return "this node keeps no state of a cluster";
-	if (raft.leader === NOBODY) return "";
-	return `node ${raft.slots.ids[raft.leader]} leads, so a majority lives; if you doubt it, restart and look again`;
+	if (raft.leader !== NOBODY)
+		return `node ${raft.slots.ids[raft.leader]} leads, so a majority lives; if you doubt it, restart and look again`;
+	if (raft.limits.treeSectors === undefined) return "";
+	return "profile F is recovered on a computer: copy the partition with esptool, and use `balsa recover`";
 }
 
 /** @returns lines for the console: the content of the board, and what to try first */

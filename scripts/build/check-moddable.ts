@@ -24,8 +24,10 @@ import { writeSdkconfig } from "./moddable/sdkconfig";
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");
 const LSM = join(ROOT, "manifest-lsm.json");
+const PROFILE_F = join(ROOT, "manifest-profile-f.json");
 /** By name. */
 const APPLICATIONS = Object.freeze({
+	"balsa-f": PROFILE_F,
 	"balsa-application": join(ROOT, "examples/moddable/manifest.json"),
 	"balsa-led": join(ROOT, "examples/moddable/led/manifest.json"),
 });
@@ -87,10 +89,12 @@ const options = npmCommand(
 	"check:moddable",
 	"Checks the firmware with the tools of the Moddable SDK that $MODDABLE names.",
 )
-	.option("--no-applications", "leave out the examples that include the library")
+	.option("--no-applications", "leave out the firmware of profile F, and the examples that include the library")
 	.option("--write-preload", "only update the lists of preloaded modules in the manifests")
 	.parse()
 	.opts<{ applications: boolean; writePreload?: boolean }>();
 if (options.writePreload)
-	console.log(`the manifests preload ${writePreload(LIBRARY) + writePreload(LSM) + writePreload(MANIFEST)} modules`);
+	console.log(
+		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
+	);
 else process.exitCode = withSdk((sdk, scratch) => check(sdk, scratch, options.applications));

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { Option } from "commander";
 import { npmCommand } from "../cli/npm-command";
+import { type BoardProfile, boardProfileOption } from "./board-firmware";
 import { ROOT } from "./firmware/paths";
 import { withSdk } from "./moddable/build";
 import { writeSdkconfig } from "./moddable/sdkconfig";
@@ -17,13 +18,18 @@ const command = npmCommand(
 			"16",
 		]),
 	)
+	.addOption(boardProfileOption("F needs 8 MB of flash, and has one slot").default("M"))
 	.parse();
 const [target] = command.args;
-const { flash } = command.opts<{ flash?: string }>();
+const options = command.opts<{ flash?: string; profile: BoardProfile }>();
+const hasTree = options.profile === "F";
+const flash = options.flash ?? (hasTree ? "8" : undefined);
+const partitions = join(ROOT, "platform/moddable", hasTree ? "partitions-f.csv" : "partitions-ota.csv");
+const manifest = hasTree ? "manifest-profile-f.json" : "manifest.json";
 
 process.exitCode = withSdk((sdk, scratch) => {
 	const folder = writeSdkconfig(sdk, scratch, target, flash === undefined ? undefined : Number(flash));
-	const table = flash === undefined ? "" : `PARTITIONS_FILE="${join(ROOT, "platform/moddable/partitions-ota.csv")}" `;
-	console.log(`${table}SDKCONFIGPATH="${folder}" mcconfig -m -p ${target} ./manifest.json`);
+	const table = flash === undefined ? "" : `PARTITIONS_FILE="${partitions}" `;
+	console.log(`${table}SDKCONFIGPATH="${folder}" mcconfig -m -p ${target} ./${manifest}`);
 	return 0;
 });

@@ -212,13 +212,14 @@ async function recover(open: OpenFile, options: RecoverOptions, output: Output):
 		true,
 	);
 	const cluster = clusterIdText(identity);
+	const profile = open.profile.name === "M" ? "" : ` --profile ${open.profile.name}`;
 	if (options.json)
 		output.out(`${JSON.stringify({ path, cluster, member: incarnationName(identity), oldImage: aside })}\n`);
 	else
 		output.out(
 			`${path}: member ${incarnationName(identity)}, alone in the new cluster ${cluster}; the old image is ${aside}\n` +
 				`Lost may be what members of the old cluster (${members}) acknowledged after index ${old}. What the log held is kept, also what was never acknowledged.\n` +
-				`Next: ${isBoards ? "`npm start` starts that board alone" : `\`balsa serve --id ${id}\` starts it`}; format new members with --join --cluster-id ${cluster}, and \`balsa member add\` takes them in. See docs/recovery.md.\n`,
+				`Next: ${isBoards ? "`npm start` starts that board alone" : `\`balsa serve --id ${id}\` starts it`}; format new members with --join --cluster-id ${cluster}${profile}, and \`balsa member add\` takes them in. See docs/recovery.md.\n`,
 		);
 }
 

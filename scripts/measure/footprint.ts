@@ -131,11 +131,11 @@ const { board, esp32, json, profile, sealed } = npmCommand(
 )
 	.option("--board", "fill a node on an emulated board, and print how much of both pools is in use")
 	.option("--sealed", "the node has the cluster's key (with --board)")
-	.addOption(boardProfileOption("with --board").default("M"))
-	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of manifest.json")
+	.addOption(boardProfileOption("with --board or --esp32").default("M"))
+	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of its manifest")
 	.option("--json", "print a line of JSON for each profile")
 	.parse()
 	.opts<{ board?: boolean; esp32?: boolean; json?: boolean; profile: BoardProfile; sealed?: boolean }>();
-if (esp32) console.log((await measureEsp32()).join("\n"));
+if (esp32) console.log((await measureEsp32(profile)).join("\n"));
 else if (board) await onBoard(sealed === true, profile);
 else onNode(json === true);

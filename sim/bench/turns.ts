@@ -250,7 +250,7 @@ export function measureTurns(
 /** @returns a line of JSON: how long a full state takes to reach a member, by the writes that clients make in a second */
 export function measureCatchUp(flashBytes: number): string {
 	const seconds: Record<string, number | string> = {};
-	for (const perSecond of [10, 20, 30, 60, 100]) {
+	for (const perSecond of [10, 20, 30, 60, 100, 200]) {
 		const cluster = new TimedCluster(flashBytes, () => 0);
 		cluster.fill();
 		const taken = cluster.catchUp(perSecond);

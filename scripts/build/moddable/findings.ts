@@ -6,7 +6,6 @@ const OWN = /^(core|platform|firmware)\//;
 
 const ALIAS_BYTES = 4;
 const MEGABYTE = 1024 * 1024;
-const JOURNAL_BYTES = 1024 * 1024;
 const SECTOR_BYTES = 4096;
 /** The end of the second-stage bootloader and the partition table. */
 const FIRST_FREE = 0x9000;
@@ -120,7 +119,7 @@ export function findLink(linked: string): Linked {
  * @param csv a partition table of ESP-IDF in which every offset is given
  * @param application the last application partition
  */
-export function findPartitions(csv: string, application: string, flashMegabytes = 4): string[] {
+export function findPartitions(csv: string, application: string, flashMegabytes = 4, journalMegabytes = 1): string[] {
 	const problems: string[] = [];
 	const rows = csv
 		.split("\n")
@@ -136,8 +135,8 @@ export function findPartitions(csv: string, application: string, flashMegabytes 
 	}
 	if (end > flashMegabytes * MEGABYTE) problems.push(`the partitions are larger than ${flashMegabytes} MB`);
 	const journal = rows.find((row) => row.name === "balsa");
-	if (journal?.size !== JOURNAL_BYTES || journal.type !== "data")
-		problems.push("there is no data partition balsa of 1 MiB");
+	if (journal?.size !== journalMegabytes * MEGABYTE || journal.type !== "data")
+		problems.push(`there is no data partition balsa of ${journalMegabytes} MiB`);
 	if (!rows.some((row) => row.name === application && row.type === "app"))
 		problems.push(`there is no application ${application}`);
 	return problems;

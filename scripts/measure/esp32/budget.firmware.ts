@@ -12,7 +12,7 @@ const STEP_MS = 20;
 function run(milliseconds: number): void {
 	const chip = state();
 	for (const endMs = chip.nowMs + milliseconds; chip.nowMs < endMs; chip.nowMs += STEP_MS) {
-		if (chip.alarms.length === 0) new Board().start();
+		if (chip.alarms.length === 0) chip.boot();
 		for (let at = 0; at < chip.alarms.length; at++) {
 			const alarm = chip.alarms[at];
 			if (alarm.dueMs > chip.nowMs) continue;
@@ -32,7 +32,8 @@ function request(...words: string[]): void {
 	type(`${checkedLine(["1", "", ...words])}\r`);
 }
 
-export default function main(): void {
+/** Leaves a node that hears no leader. */
+export function runBoard(): void {
 	stopWatchdog();
 	flashSetTimes(0, 0);
 	type("wipe 000000000000\rsyslog 192.168.100.2\rrestart\r");
@@ -58,7 +59,11 @@ export default function main(): void {
 		type("\r");
 	}
 	report("it has answered mDNS, Improv and the longest lines");
+}
 
+export default function main(): void {
+	state().boot = () => new Board().start();
+	runBoard();
 	type(`recover force ${CLUSTER}\r`);
 	run(6000);
 	report("it was recovered by force, and leads");

@@ -1,15 +1,26 @@
-/** Measures the XS memory of the ESP32's whole firmware: on the emulated board, in the pools that manifest.json gives. */
-import { readFileSync } from "node:fs";
+/** Measures the XS memory of the ESP32's whole firmware: on the emulated board, in the pools that its manifest gives. */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
+import { profileNamed } from "../../../platform/node/profile";
+import type { BoardProfile } from "../../build/board-firmware";
 import { buildBoard } from "../../build/firmware/build";
 import { EmulatedBoard } from "../../build/firmware/emulator";
 import { KEYED_MEMORY } from "../../build/firmware/memory";
 import { ROOT } from "../../build/firmware/paths";
+import { writeFlash } from "../../cluster/flash-file";
 
 const TIMEOUT_MS = 300_000;
-const { creation } = JSON.parse(readFileSync(join(ROOT, "manifest.json"), "utf8"));
-const POOLS = { slots: creation.heap.initial, chunkBytes: creation.chunk.initial };
+/** By profile: its manifest, the program, and what the console must show. */
+const BUILDS = Object.freeze({
+	M: {
+		manifest: "manifest.json",
+		name: "budget",
+		shown: /running: 1\.1.*key 1, check.*running: 1\.2.*leads term.*and leads"/s,
+	},
+	F: { manifest: "manifest-profile-f.json", name: "budget-lsm", shown: /running: 1\.1.*key 1, check.*longest lines"/s },
+});
 
 function standInFor(module: string): string {
 	if (module !== "natives") return `import { SDK } from "./stand-ins"; export default SDK["${module}"];`;
@@ -32,16 +43,25 @@ const STAND_INS: Plugin = {
 };
 
 /** @returns a line of JSON for each stage, and one for the pools @throws Error if the firmware runs out of memory */
-export async function measureEsp32(): Promise<string[]> {
+export async function measureEsp32(profile: BoardProfile): Promise<string[]> {
+	const { manifest, name, shown } = BUILDS[profile];
+	const { chunk, heap, stack } = JSON.parse(readFileSync(join(ROOT, manifest), "utf8")).creation;
+	const pools = { slots: heap.initial, chunkBytes: chunk.initial };
 	const { path } = await buildBoard({
-		entry: join(import.meta.dirname, "budget.firmware.ts"),
-		name: "esp32-budget",
-		memory: { ...KEYED_MEMORY, ...POOLS, stackSlots: creation.stack, isEsp32: true },
+		entry: join(import.meta.dirname, `${name}.firmware.ts`),
+		name: `esp32-${name}`,
+		memory: { ...KEYED_MEMORY, ...pools, stackSlots: stack, isEsp32: true },
 		plugins: [STAND_INS],
 	});
-	const board = new EmulatedBoard({ elf: path, exitOnReset: true });
-	await board.wait(TIMEOUT_MS);
-	if (!/running: 1\.1.*key 1, check.*running: 1\.2.*leads term.*and leads"/s.test(board.output))
-		throw new Error(`the firmware did not get through:\n${board.output}`);
-	return [...(board.output.match(/^\{.*/gm) ?? []), JSON.stringify({ stage: "the pools", ...POOLS })];
+	const folder = mkdtempSync(join(tmpdir(), "balsa-budget-"));
+	try {
+		const flash = join(folder, "flash");
+		writeFlash(flash, new Uint8Array(profileNamed(profile).partitionBytes));
+		const board = new EmulatedBoard({ elf: path, flash, exitOnReset: true });
+		await board.wait(TIMEOUT_MS);
+		if (!shown.test(board.output)) throw new Error(`the firmware did not get through:\n${board.output}`);
+		return [...(board.output.match(/^\{.*/gm) ?? []), JSON.stringify({ stage: "the pools", ...pools })];
+	} finally {
+		rmSync(folder, { recursive: true });
+	}
 }

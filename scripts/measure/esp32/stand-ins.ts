@@ -18,6 +18,8 @@ class State {
 	length = 0;
 	at = 0;
 	multicast = "";
+	/** Starts the firmware. */
+	boot!: () => void;
 }
 
 /** Modules are in flash, so the state is a global. */

@@ -5,6 +5,7 @@ import { PARTITION_BYTES } from "../../../platform/node/flash";
 import { PowerCut } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
 import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/simulated-flash";
+import type { BoardProfile } from "../../build/board-firmware";
 import type { Air, Datagram } from "./air";
 import { startFirmware } from "./firmware";
 import { Radio } from "./radio";
@@ -19,12 +20,14 @@ const ERASE_MS = 45;
 
 export class Chip {
 	readonly mac: string;
-	readonly flash = new SimulatedFlash(PARTITION_BYTES, 4096);
+	readonly flash: SimulatedFlash;
 	readonly nvs = new Map<string, string>();
 	/** The level of each pin. A pin that nothing drives is pulled up. */
 	readonly pins: number[] = [];
 	/** The values of the build. */
 	config: Record<string, string> = {};
+	/** Of the firmware that the next boot starts. */
+	profile: BoardProfile = "M";
 	/** The power fails during the write after so many. */
 	writesLeft = Infinity;
 	/** Gets the output of the serial line. */
@@ -41,7 +44,8 @@ export class Chip {
 	private isRestarting = false;
 
 	/** The chip is off until `boot`. @param number 1 to 9: the end of its MAC; its address ends in 10 more */
-	constructor(air: Air, number: number, seed = number) {
+	constructor(air: Air, number: number, seed = number, partitionBytes = PARTITION_BYTES) {
+		this.flash = new SimulatedFlash(partitionBytes, 4096);
 		this.air = air;
 		this.number = number;
 		this.mac = `240ac400000${number}`;
@@ -72,7 +76,7 @@ export class Chip {
 		this.input = [];
 		this.timers = new Timers();
 		this.radio = new Radio(this.air, 10 + this.number);
-		this.untilCut(() => startFirmware({ ...this.modules(), natives: this.natives(resetReason) }));
+		this.untilCut(() => startFirmware(this.profile, { ...this.modules(), natives: this.natives(resetReason) }));
 	}
 
 	/** Takes bytes from the serial line, and loses those for which it has no room. */

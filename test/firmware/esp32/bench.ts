@@ -1,5 +1,6 @@
 /** Simulated ESP32 boards whose time the test drives, and whose consoles it types at. */
 import { addressNumber } from "../../../platform/node/network";
+import type { BoardProfile } from "../../../scripts/build/board-firmware";
 import { Air, type Datagram } from "../../../scripts/verify/esp32/air";
 import { Chip } from "../../../scripts/verify/esp32/chip";
 
@@ -15,9 +16,16 @@ export class Bench {
 	readonly heard: Datagram[] = [];
 
 	/** Boots blank boards. @param config the values of their build */
-	constructor(count: number, config: Record<string, string> = {}) {
+	constructor(
+		count: number,
+		config: Record<string, string> = {},
+		profile: BoardProfile = "M",
+		partitionBytes?: number,
+	) {
 		this.air.devices.push({ run: () => {}, hear: (datagram) => this.heard.push(datagram) });
-		this.chips = Array.from({ length: count }, (_, at) => Object.assign(new Chip(this.air, at + 1), { config }));
+		this.chips = Array.from({ length: count }, (_, at) =>
+			Object.assign(new Chip(this.air, at + 1, undefined, partitionBytes), { config, profile }),
+		);
 		for (const chip of this.chips) chip.boot();
 	}
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { PROFILE_F_PARTITION_BYTES } from "../../../../core/limits";
 import {
 	creationOf,
 	findDevice,
@@ -91,6 +92,8 @@ describe("what a build for Moddable must hold", () => {
 		const table = read("platform/moddable/partitions.csv");
 		assert.deepEqual(findPartitions(table, "factory"), []);
 		assert.deepEqual(findPartitions(read("platform/moddable/partitions-ota.csv"), "ota_1", 8), []);
+		const megabytes = PROFILE_F_PARTITION_BYTES / 2 ** 20;
+		assert.deepEqual(findPartitions(read("platform/moddable/partitions-f.csv"), "factory", 8, megabytes), []);
 		const found = (from: string, to: string) => findPartitions(table.replace(from, to), "factory").join();
 		assert.match(found("0x2F0000", "0x300000"), /overlaps/);
 		assert.match(found("0x10000, ", "0x11000, "), /not aligned/);
@@ -118,7 +121,8 @@ describe("what a build for Moddable must hold", () => {
 		assert.ok(modulesOf(firmware).includes("firmware/main"));
 		assert.ok(modulesOf(library).length > 50);
 		assert.ok(modulesOf(library).includes("core/bytes"), "the native twin");
-		for (const manifest of [firmware, library, lsm]) assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
+		for (const manifest of [firmware, library, lsm, `${ROOT}manifest-profile-f.json`])
+			assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
 		const files = readdirSync(`${ROOT}core`, { recursive: true, encoding: "utf8" }).filter((name) =>
 			name.endsWith(".ts"),
 		);
