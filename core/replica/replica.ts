@@ -259,8 +259,10 @@ export class Replica {
 	 * @returns milliseconds until the next turn
 	 */
 	turn(): number {
-		const { member, ports } = this;
+		const { member } = this;
 		if (member === null) return this.waitingTurn();
+		// Not before: a board has no memory for a new member beside the sealed network of the node that waited.
+		const { ports } = this;
 		const { raft } = member;
 		const startMs = ports.clock.milliseconds();
 		// As `raft.setTime`, without the call: on an interpreter it would cost more than its body, in every turn.
