@@ -90,7 +90,8 @@ function onHelpersChunk(node: RaftState, message: Message): void {
 	const isSame = isIncoming(node.incoming, message.fields);
 	// The entries may have come in another way since the snapshot began.
 	if (!isNeeded(node, message.fields)) return;
-	const isWanted = isOfLeader(node) ? isSame : considerOffer(node, message, isSame);
+	// The offer comes first: a node with a rotten entry never stands for election, so it never forgets a dead leader.
+	const isWanted = considerOffer(node, message, isSame) || (isSame && isOfLeader(node));
 	if (isWanted && hearHelper(node, message)) takeChunk(node, message);
 }
 

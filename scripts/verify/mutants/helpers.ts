@@ -51,6 +51,13 @@ export const HELPER_MUTANTS: readonly Mutant[] = [
 		edits: [{ in: "considerOffer", find: "hearsLeader(node)", replace: "true" }],
 	},
 	{
+		id: "158i",
+		name: "a node waits for the rest of a dead leader's snapshot",
+		oracle: "L",
+		why: "it takes no other member's, and no node can lead if it has the longest log",
+		edits: [{ in: "considerOffer", find: "hearsLeader(node)", replace: "(hearsLeader(node) || isOfLeader(node))" }],
+	},
+	{
 		id: "158f",
 		name: "a node that follows a leader takes any member's snapshot",
 		oracle: "S4",

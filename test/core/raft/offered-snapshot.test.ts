@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { noteFaulty } from "../../../core/raft/faulty";
 import { askAgain, offerSnapshot } from "../../../core/raft/rules/helper";
+import { sendSnapshotChunk } from "../../../core/raft/rules/send";
 import { DONE } from "../../../core/reasons";
 import type { Member } from "./member";
 import { World } from "./world";
@@ -62,6 +63,25 @@ describe("a node that has lost an entry and hears no leader", () => {
 		assert.equal(lost.node.raft.snapshot.index, lost.helper.raft.snapshot.index);
 		assert.equal(lost.node.raft.appliedIndex, lost.helper.raft.snapshot.index);
 		assert.ok(lost.helper.raft.snapshot.index > 2);
+	});
+
+	it("takes it although its dead leader had begun to send another one (seed 16006 with mixed engines)", () => {
+		const lost = new Lost();
+		const { cluster } = lost.world;
+		const leader = lost.world.member(1);
+		assert.equal(lost.world.propose(1, 4), DONE);
+		cluster.work(leader);
+		lost.world.settle();
+		cluster.takeSnapshot(leader, 0);
+		sendSnapshotChunk(leader.raft, lost.node.slot, 8);
+		cluster.work(leader);
+		cluster.deliver(cluster.network.splice(0)[0]);
+		cluster.network.length = 0;
+		assert.deepEqual([lost.node.raft.incoming.index, lost.node.raft.incoming.offset], [leader.raft.snapshot.index, 8]);
+		lost.silence();
+		lost.offer();
+		lost.world.settle();
+		assert.equal(lost.node.raft.snapshot.index, lost.helper.raft.snapshot.index);
 	});
 
 	it("takes none while it hears a leader", () => {
