@@ -19,7 +19,9 @@ import {
 	ownWarnings,
 } from "./moddable/findings";
 import { writePreload } from "./moddable/preload";
+import { compileForRiscv } from "./moddable/riscv";
 import { writeSdkconfig } from "./moddable/sdkconfig";
+import { writeFirmware } from "./moddable/translated";
 
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");
@@ -65,7 +67,19 @@ function checkLink(target: string, build: Build, problems: string[]): void {
 	console.log(`${creationOf(makefile)}`);
 }
 
-function check(sdk: string, scratch: string, applications: boolean): number {
+/** The firmware of `npm run build:translated`. */
+async function checkTranslated(sdk: string, scratch: string, problems: string[]): Promise<void> {
+	const folder = join(scratch, "translated-firmware");
+	const { translated } = await writeFirmware(folder);
+	const build = configure(sdk, folder, join(folder, "manifest.json"), "balsa", "esp32");
+	checkLink("esp32, translated", build, problems);
+	if (problems.length > 0) return;
+	console.log(
+		`${translated.length} translated functions compile for RISC-V: ${compileForRiscv(sdk, folder, build)} bytes`,
+	);
+}
+
+async function check(sdk: string, scratch: string, applications: boolean): Promise<number> {
 	const problems = findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions.csv"), "utf8"), "factory");
 	problems.push(
 		...findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions-ota.csv"), "utf8"), "ota_1", 8),
@@ -78,6 +92,7 @@ function check(sdk: string, scratch: string, applications: boolean): number {
 			),
 		);
 	checkLink("esp32", configure(sdk, scratch, MANIFEST, "balsa", "esp32"), problems);
+	await checkTranslated(sdk, scratch, problems);
 	for (const [name, manifest] of applications ? Object.entries(APPLICATIONS) : [])
 		checkLink(`the application ${name}`, configure(sdk, scratch, manifest, name, "esp32"), problems);
 	for (const problem of problems) console.error(`\n${problem}`);
@@ -97,4 +112,4 @@ if (options.writePreload)
 	console.log(
 		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
 	);
-else process.exitCode = withSdk((sdk, scratch) => check(sdk, scratch, options.applications));
+else process.exitCode = await withSdk((sdk, scratch) => check(sdk, scratch, options.applications));

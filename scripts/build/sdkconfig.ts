@@ -27,7 +27,7 @@ const flash = options.flash ?? (hasTree ? "8" : undefined);
 const partitions = join(ROOT, "platform/moddable", hasTree ? "partitions-f.csv" : "partitions-ota.csv");
 const manifest = hasTree ? "manifest-profile-f.json" : "manifest.json";
 
-process.exitCode = withSdk((sdk, scratch) => {
+process.exitCode = await withSdk((sdk, scratch) => {
 	const folder = writeSdkconfig(sdk, scratch, target, flash === undefined ? undefined : Number(flash));
 	const table = flash === undefined ? "" : `PARTITIONS_FILE="${partitions}" `;
 	console.log(`${table}SDKCONFIGPATH="${folder}" mcconfig -m -p ${target} ./${manifest}`);

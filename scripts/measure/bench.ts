@@ -121,6 +121,7 @@ const ENGINES = Object.freeze({
 	"": { translates: "hot" },
 	", interpreter": {},
 	", plain engine": { interpreter: "plain-run" },
+	", plain engine with natives": { interpreter: "plain-run", translates: "hot", asNatives: true },
 } as const);
 
 async function onBoard(
@@ -157,6 +158,7 @@ async function benchBoard(): Promise<void> {
 	console.log(JSON.stringify({ bench: "harness", runtime: "xs-board", shape: "depth1", percent }));
 	if (!interpreter) await onBoard("bench", SHAPES.length + REQUESTS.length, ", interpreter");
 	await onBoard("bench", SHAPES.length + REQUESTS.length, ", plain engine");
+	await onBoard("bench", SHAPES.length + REQUESTS.length, ", plain engine with natives");
 }
 
 const { board, boot, cipher, cluster, entries, interpreter, keys, members, node, rounds, store, turns, waits } =

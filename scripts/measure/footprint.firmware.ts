@@ -13,7 +13,16 @@ import { Replica } from "../../core/replica/replica";
 import { ConsoleTrace } from "../../firmware/events";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
-import { CHUNK_BYTES_USED, counter, exit, print, SLOTS_USED, stopWatchdog } from "../../platform/qemu/board";
+import {
+	CHUNK_BYTES_USED,
+	counter,
+	exit,
+	NATIVE_STACK_PEAK,
+	print,
+	SLOTS_USED,
+	STACK_PEAK,
+	stopWatchdog,
+} from "../../platform/qemu/board";
 import { BoardFlash } from "../../platform/qemu/flash";
 import { BoardGauges } from "../../platform/qemu/gauges";
 
@@ -37,6 +46,8 @@ export function report(stage: string): void {
 			slots: counter(SLOTS_USED),
 			// The last array still exists, with the engine's header.
 			chunkBytes: counter(CHUNK_BYTES_USED) - GARBAGE_BYTES - HEADER_BYTES,
+			stackSlots: counter(STACK_PEAK),
+			machineStackBytes: counter(NATIVE_STACK_PEAK),
 		}),
 	);
 }

@@ -125,7 +125,7 @@ function onNode(json: boolean): void {
 	}
 }
 
-const { board, esp32, json, profile, sealed } = npmCommand(
+const { board, esp32, json, profile, sealed, translated } = npmCommand(
 	"footprint",
 	"Prints how much memory a node takes at its start.",
 )
@@ -133,9 +133,17 @@ const { board, esp32, json, profile, sealed } = npmCommand(
 	.option("--sealed", "the node has the cluster's key (with --board)")
 	.addOption(boardProfileOption("with --board or --esp32").default("M"))
 	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of its manifest")
+	.option("--translated", "its hot functions are natives (with --esp32)")
 	.option("--json", "print a line of JSON for each profile")
 	.parse()
-	.opts<{ board?: boolean; esp32?: boolean; json?: boolean; profile: BoardProfile; sealed?: boolean }>();
-if (esp32) console.log((await measureEsp32(profile)).join("\n"));
+	.opts<{
+		board?: boolean;
+		esp32?: boolean;
+		json?: boolean;
+		profile: BoardProfile;
+		sealed?: boolean;
+		translated?: boolean;
+	}>();
+if (esp32) console.log((await measureEsp32(profile, translated)).join("\n"));
 else if (board) await onBoard(sealed === true, profile);
 else onNode(json === true);

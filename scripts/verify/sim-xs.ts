@@ -4,6 +4,7 @@
  */
 import { availableParallelism } from "node:os";
 import { Option } from "commander";
+import { EXIT_NO_SDK, findSdk, NO_SDK } from "../build/moddable/build";
 import { npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
 import type { XsTarget } from "./run-on-xs";
@@ -11,7 +12,7 @@ import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, 
 import { findDifference } from "./sim-xs/difference";
 import { MEMORY_NAMES, type MemoryName, nodeEngine, type Translating } from "./sim-xs/engines";
 import type { Meter } from "./sim-xs/program";
-import { testInXst, xstEngine } from "./sim-xs/xst";
+import { nativesEngine, testInXst, xstEngine } from "./sim-xs/sdk";
 
 interface Options {
 	seed?: number;
@@ -23,6 +24,8 @@ interface Options {
 	memory?: MemoryName;
 	translated?: boolean;
 	exits?: number;
+	natives?: boolean;
+	sdk?: boolean;
 	jobs: number;
 	json?: boolean;
 }
@@ -58,6 +61,18 @@ const program = npmCommand(
 		new Option("--exits <builds>", "the same, but the C exits at random; each build takes its share of the seeds")
 			.argParser(integer(1, 1000))
 			.conflicts(["engine", "board", "translated"]),
+	)
+	.addOption(
+		new Option("--natives", "translate every function as for an ESP32; also with --exits").conflicts([
+			"engine",
+			"translated",
+		]),
+	)
+	.addOption(
+		new Option(
+			"--sdk",
+			"run in the engine of the SDK that $MODDABLE names, with the hot functions as natives",
+		).conflicts(["engine", "board", "memory", "translated", "exits", "natives"]),
 	)
 	.option("--jobs <n>", "number of engines at the same time", integer(1, 64), availableParallelism())
 	.option("--json", "print a line of JSON for each run, and one at the end")
@@ -118,10 +133,14 @@ async function compareInXst(
 }
 
 /** @returns how each program is built, with the runs that it takes */
-function buildsOf({ exits, translated }: Options, expected: readonly Expected[]): [Translating, readonly Expected[]][] {
-	if (exits === undefined) return [[translated ? { translates: "all" } : {}, expected]];
+function buildsOf(
+	{ exits, natives = false, translated }: Options,
+	expected: readonly Expected[],
+): [Translating, readonly Expected[]][] {
+	const all = { translates: "all", asNatives: natives } as const;
+	if (exits === undefined) return [[translated || natives ? all : {}, expected]];
 	return Array.from({ length: exits }, (_, build) => [
-		{ translates: "all", exitSeed: build + 1 },
+		{ ...all, exitSeed: build + 1 },
 		expected.filter((_, i) => i % exits === build),
 	]);
 }
@@ -129,6 +148,7 @@ function buildsOf({ exits, translated }: Options, expected: readonly Expected[])
 async function main(options: Options): Promise<number> {
 	const { board = false, jobs, json = false, memory } = options;
 	if (board && memory === "ample") program.error("a board has no ample memory", { exitCode: 2 });
+	const sdk = options.sdk ? (findSdk() ?? program.error(NO_SDK, { exitCode: EXIT_NO_SDK })) : undefined;
 	const all = await expectedOf(seedsOf(options));
 	const expected = board ? all.filter(fitsBoard) : all;
 	const tooLong = all.length - expected.length;
@@ -144,6 +164,7 @@ async function main(options: Options): Promise<number> {
 	};
 	let hasPassed = true;
 	if (options.engine !== undefined) hasPassed = await compareInXst(options.engine, options, expected, told);
+	else if (sdk !== undefined) await compareShare(nativesEngine(sdk), expected, told);
 	else
 		for (const [translating, share] of buildsOf(options, expected))
 			for (const name of names) await compareRuns(target, name, share, jobs, told, translating);

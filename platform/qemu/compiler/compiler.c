@@ -130,13 +130,12 @@ static void writeLines(FILE* file, const char* module, const txScript* lean, con
 	}
 }
 
-/* Writes "OFFSET INSTRUCTION BYTES [IDENTIFIER]" for each instruction. BYTES are its first ones, in hexadecimal. */
+/* Writes "OFFSET INSTRUCTION BYTES [IDENTIFIER]" for each instruction. BYTES are in hexadecimal. */
 static void writeListing(FILE* file, const unsigned char* code, unsigned bytes)
 {
-	enum { LISTED_BYTES_MAX = 1 + sizeof(double) };
 	for (const unsigned char* p = code; p < code + bytes; p += instructionBytes(p)) {
 		fprintf(file, "%u %s ", (unsigned)(p - code), gxCodeNames[*p]);
-		for (unsigned i = 0; i < instructionBytes(p) && i < LISTED_BYTES_MAX; i++) fprintf(file, "%02x", p[i]);
+		for (unsigned i = 0; i < instructionBytes(p); i++) fprintf(file, "%02x", p[i]);
 		unsigned id = gxCodeSizes[*p] == 0 ? read16(p + 1) : XS_NO_ID;
 		if (id != XS_NO_ID) fprintf(file, " %s", id < XS_ID_COUNT ? gxIDStrings[id] : names[id - XS_ID_COUNT]);
 		fputc('\n', file);

@@ -1,5 +1,5 @@
 /*
- * A table of the places where properties were found, by object and name, for all objects in RAM. The engine finds a
+ * A table of the places where properties were found, by object and name. The engine finds a
  * property by walking the list of the object, then that of its class, and a node reads some 600 fields for each entry
  * that it commits.
  *

@@ -61,10 +61,21 @@ static inline txSlot* searchOwnAndRemember(txSlot* instance, txID id)
 	return property ? remember(instance, id, property) : C_NULL;
 }
 
-/* Returns an own property of an object in RAM, a frozen one of its class, or NULL. */
+/*
+ * Returns an own property of an object in flash, such as `Math.min`, or NULL. No write takes a property in flash from the
+ * table. It copies the object to new slots first, and that clears the table.
+ */
+static inline txSlot* searchFlashAndRemember(txMachine* the, txSlot* instance, txID id)
+{
+	if (!id || instance->flag & XS_EXOTIC_FLAG || (instance->ID && the->aliasArray[instance->ID])) return C_NULL;
+	txSlot* property = fxOrdinaryGetProperty(the, instance, id, 0, XS_OWN);
+	return property && property->flag & XS_MARK_FLAG ? remember(instance, id, property) : C_NULL;
+}
+
+/* Returns an own property of an object, a frozen one of its class, or NULL. */
 static inline txSlot* searchAndRemember(txMachine* the, txSlot* instance, txID id)
 {
-	if (!isInRam(instance, id)) return C_NULL;
+	if (!isInRam(instance, id)) return searchFlashAndRemember(the, instance, id);
 	txSlot* property = ownProperty(instance, id);
 	if (!property) property = propertyOfClass(the, instance, id);
 	return property ? remember(instance, id, property) : C_NULL;

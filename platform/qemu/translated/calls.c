@@ -108,11 +108,5 @@ TranslatedOutcome translatedCall(txSlot* frame, const SafePoint* call)
 
 TranslatedOutcome translatedGet(txSlot* frame, const SafePoint* call, const txSlot* property)
 {
-	if (property->kind != XS_ACCESSOR_KIND) setValue(frame + THIS, property);
-	else if (!property->value.accessor.getter) setUndefined(frame + THIS);
-	else {
-		setObject(frame + FUNCTION, property->value.accessor.getter);
-		return translatedCall(frame, call);
-	}
-	return TRANSLATED_RETURNED;
+	return prepareGetter(frame + THIS, property) ? translatedCall(frame, call) : TRANSLATED_RETURNED;
 }

@@ -9,20 +9,10 @@
 #ifndef BALSA_TRANSLATED_H
 #define BALSA_TRANSLATED_H
 
-#include "xsAll.h"
+#include "../../native/translated/safe-point.h"
 
 /* Slots below its own that a frame of translated code may use. */
 enum { TRANSLATED_FRAME_SLOTS_MAX = 96 };
-
-typedef enum {
-	/* The interpreter must go on with the function, from the machine's state. */
-	TRANSLATED_EXITED,
-	/* The result is in the slot of `this`. */
-	TRANSLATED_RETURNED,
-} TranslatedOutcome;
-
-/* The frame has `this`, the function, and exactly one argument for each parameter. */
-typedef TranslatedOutcome TranslatedFunction(txSlot* frame);
 
 typedef struct {
 	TranslatedFunction* function;
@@ -38,19 +28,6 @@ typedef struct {
 extern const Translation translations[];
 extern const unsigned translationCount;
 
-/* What a frame holds at an instruction where translated code exits or calls. */
-typedef struct {
-	/* A letter for each local and operand: MARKS in scripts/build/translator/frame.ts. */
-	const char* layout;
-	uint32_t offset;
-	uint8_t parameters;
-	/* Number of locals in scope, and of letters in the layout. */
-	uint8_t scope, slots;
-	/* Of a call. Its operands are not in the layout, because they belong to the callee's frame. */
-	uint8_t argumentCount;
-} SafePoint;
-
-extern const SafePoint safePoints[];
 extern const unsigned safePointCount;
 
 /* Exits since the start. It wraps around. */

@@ -3,20 +3,22 @@
  * starts with the entry's default export. For the board, the top level of all modules runs while the image is built, as
  * with Moddable's preload.
  */
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { mkdirSync, readFileSync, renameSync } from "node:fs";
+import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { checkHotFunctions, hotFunctions } from "../translator/hot-functions";
-import { type Program, readListing } from "../translator/listing";
-import { type TranslatedProgram, translateProgram } from "../translator/program";
-import { type Bundle, bundle, NATIVE_MODULES, type NativeModule } from "./bundle";
+import type { Program } from "../translator/listing";
+import { translateToNatives } from "../translator/natives/natives";
+import { translateProgram } from "../translator/program";
+import type { TranslatedProgram } from "../translator/units";
+import { bundle, NATIVE_MODULES, type NativeModule } from "./bundle";
+import { type Bytecode, bytecodeCompiler, compileBytecode, inFolder } from "./bytecode";
 import { boardParameters } from "./emulator";
 import {
 	BOARD_COMPILER,
 	BOARD_LINK,
 	boardFlags,
 	boardObjects,
-	bytecodeCompilerObjects,
 	HOST_COMPILER,
 	hostFlags,
 	hostObjects,
@@ -26,12 +28,10 @@ import {
 	type Report,
 	SANITIZERS,
 } from "./engine";
-import { linesTable, readLines, rowAt } from "./lines";
 import { BOARD_MEMORY, checkMemory, type EngineMemory, WIDE_MEMORY } from "./memory";
-import { linkTool } from "./objects";
-import { BUILD, QEMU, ROOT } from "./paths";
+import { QEMU } from "./paths";
 import { must } from "./process";
-import { translationObjects } from "./translation";
+import { nativesObject, type TranslationBuild, translationObjects } from "./translation";
 
 const PRELOAD_TIMEOUT_MS = 60_000;
 
@@ -50,6 +50,8 @@ export interface BuildOptions {
 	interpreter?: Interpreter;
 	/** The functions that are translated to C; by default none. */
 	translates?: Choice;
+	/** They become natives, as for an ESP32, and use none of our changes to the engine. */
+	asNatives?: boolean;
 	/** For tests: translated code exits to the interpreter at random, as this seed decides. */
 	exitSeed?: number | undefined;
 	/** Host only: compiles our own C with the address and undefined-behaviour sanitizers. */
@@ -78,63 +80,49 @@ export interface BuildResult {
 }
 
 interface Image {
-	/** C files with the image's tables. */
-	tables: string[];
-	bytecodeBytes: number;
+	bytecode: Bytecode;
 	/** C files of the native modules that the program uses. */
 	natives: string[];
-	program: Program;
+	/** The functions that the engine runs as C, and those that have become natives. */
 	translation: TranslatedProgram;
-}
-
-function translate(program: Program, { exitSeed, interpreter, translates = "none" }: BuildOptions): TranslatedProgram {
-	const hot = translates === "hot" ? hotFunctions() : new Set<string>();
-	const chooses =
-		typeof translates === "function" ? translates : (title: string) => translates === "all" || hot.has(title);
-	const isProfiled = interpreter === "profiled-run";
-	const translation = translateProgram(program, { chooses, isProfiled, exitsAtRandom: exitSeed !== undefined });
-	checkHotFunctions(hot, translation);
-	return translation;
+	asNatives: TranslatedProgram | undefined;
 }
 
 /** Bundles, compiles to bytecode and writes the tables into the folder. */
 async function makeImage(options: BuildOptions, preload: boolean, folder: string, report: Report): Promise<Image> {
-	const isPlain = options.interpreter === "plain-run";
-	const compiler = await linkTool("bytecode-compiler", HOST_COMPILER, await bytecodeCompilerObjects(!isPlain, report));
+	const { exitSeed, interpreter, translates = "none" } = options;
+	const isPlain = interpreter === "plain-run";
+	const compiler = await bytecodeCompiler(!isPlain, report);
 	const known = [...NATIVE_MODULES, ...(options.modules ?? [])];
-	const bundled: Bundle = await bundle(options.entry, preload, known, options.plugins, isPlain);
-	const main = join(folder, "main.js");
-	writeFileSync(main, bundled.code);
-	const natives = known.filter(({ name }) => bundled.natives.includes(name));
-	const files = new Map(natives.map(({ name, javascript }) => [name, relative(ROOT, javascript)]));
-	const code = join(folder, "code.c");
-	const rows = join(folder, "lines.txt");
-	const modules = ["main", ...natives.map(({ name }) => name)];
-	const paths = [`main=${main}`, ...natives.map(({ name, javascript }) => `${name}=${javascript}`)];
-	const listing = join(folder, "listing.txt");
-	const sizes = await must(compiler, [code, rows, listing, ...paths]);
-	const lines = join(folder, "lines.c");
-	const origins = readLines(readFileSync(rows, "utf8"), modules, bundled, files);
-	writeFileSync(lines, linesTable(origins));
-	const program = readListing(readFileSync(listing, "utf8"), (offset) => rowAt(origins, offset));
-	const translation = translate(program, options);
-	const bytecodeBytes = sizes
-		.trim()
-		.split("\n")
-		.reduce((sum, line) => sum + Number(line.split(" ")[1]), 0);
-	const sources = natives.flatMap((module) => module.sources);
-	return { tables: [code, lines], bytecodeBytes, natives: sources, program, translation };
+	const bundled = await bundle(options.entry, preload, known, options.plugins, isPlain && !options.asNatives);
+	const modules = known.filter(({ name }) => bundled.natives.includes(name));
+	const hot = translates === "hot" ? hotFunctions() : new Set<string>();
+	const chooses =
+		typeof translates === "function" ? translates : (title: string) => translates === "all" || hot.has(title);
+	const how = { chooses, isProfiled: interpreter === "profiled-run", exitsAtRandom: exitSeed !== undefined };
+	const asNatives = options.asNatives ? await translateToNatives(bundled, how, compiler) : undefined;
+	const bytecode = await compileBytecode(
+		compiler,
+		{ ...bundled, code: asNatives?.javascript ?? bundled.code },
+		modules,
+		folder,
+	);
+	const translation = translateProgram(bytecode.program, asNatives ? { chooses: () => false } : how);
+	checkHotFunctions(hot, translation);
+	return { bytecode, natives: modules.flatMap(({ sources }) => sources), translation, asNatives };
 }
 
-/** Each run has its own folder, so that two builds may run at the same time. */
-async function inFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
-	mkdirSync(BUILD, { recursive: true });
-	const folder = mkdtempSync(join(BUILD, "image-"));
-	try {
-		return await work(folder);
-	} finally {
-		rmSync(folder, { recursive: true, force: true });
-	}
+/** @returns the objects of the image's translated functions, and of their runtime */
+async function translatedObjects(image: Image, build: Omit<TranslationBuild, "units">): Promise<string[]> {
+	const { asNatives, bytecode, translation } = image;
+	const objects = await translationObjects({ ...build, units: translation.units });
+	if (asNatives !== undefined)
+		objects.push(await nativesObject({ ...build, units: asNatives.units }, bytecode.program));
+	return objects;
+}
+
+function resultOf({ asNatives, bytecode, translation }: Image) {
+	return { bytecodeBytes: bytecode.bytes, program: bytecode.program, translation: asNatives ?? translation };
 }
 
 /** Runs the image once in the emulator, which writes the read-only heap, and links that heap in. */
@@ -181,12 +169,11 @@ export function buildBoard(options: BuildOptions): Promise<BuildResult> {
 	if (memory.isExternal === true) flags.push("-DBALSA_POOLS_EXTERNAL=1");
 	return inFolder(async (folder) => {
 		const image = await makeImage(options, preload, folder, report);
-		const { program, translation } = image;
 		const tools = { compiler: BOARD_COMPILER, flags: boardFlags(), codeFlags: ["-Os"] };
 		const objects = [
 			...(await boardObjects({ preload, interpreter, memory }, image.natives, report)),
-			...(await imageObjects(BOARD_COMPILER, flags, image.tables, memory)),
-			...(await translationObjects({ ...tools, memory, units: translation.units, exitSeed: options.exitSeed, report })),
+			...(await imageObjects(BOARD_COMPILER, flags, image.bytecode.tables, memory)),
+			...(await translatedObjects(image, { ...tools, memory, exitSeed: options.exitSeed, report })),
 		];
 		let elf = join(folder, "plain.elf");
 		if (preload) {
@@ -201,12 +188,10 @@ export function buildBoard(options: BuildOptions): Promise<BuildResult> {
 		renameSync(elf, path);
 		return {
 			path,
-			bytecodeBytes: image.bytecodeBytes,
+			...resultOf(image),
 			flashBytes: size(".text", ".rodata", ".ARM.exidx", ".data"),
 			preloadBytes: size(".preload"),
 			ramBytes: size(".data", ".bss", ".heap", ".stack"),
-			program,
-			translation,
 		};
 	});
 }
@@ -216,14 +201,13 @@ export function buildHost(options: BuildOptions): Promise<BuildResult> {
 	const { link = [], name, memory = WIDE_MEMORY, sanitize = false, report = () => {} } = options;
 	return inFolder(async (folder) => {
 		const image = await makeImage(options, false, folder, report);
-		const { bytecodeBytes, translation } = image;
 		const flags = sanitize ? SANITIZERS : [];
 		// Whole programs are translated for the host, and time counts less there than the time to compile them.
 		const tools = { compiler: HOST_COMPILER, flags: [...hostFlags(), ...flags], codeFlags: ["-O1"] };
 		const objects = [
 			...(await hostObjects({ sanitize, memory }, image.natives, report)),
-			...(await imageObjects(HOST_COMPILER, hostFlags(), image.tables, memory)),
-			...(await translationObjects({ ...tools, memory, units: translation.units, exitSeed: options.exitSeed, report })),
+			...(await imageObjects(HOST_COMPILER, hostFlags(), image.bytecode.tables, memory)),
+			...(await translatedObjects(image, { ...tools, memory, exitSeed: options.exitSeed, report })),
 		];
 		const program = join(folder, name);
 		await must(HOST_COMPILER, [
@@ -240,6 +224,6 @@ export function buildHost(options: BuildOptions): Promise<BuildResult> {
 		mkdirSync(OUTPUTS.host, { recursive: true });
 		const path = join(OUTPUTS.host, name);
 		renameSync(program, path);
-		return { path, bytecodeBytes, flashBytes: 0, preloadBytes: 0, ramBytes: 0, program: image.program, translation };
+		return { path, ...resultOf(image), flashBytes: 0, preloadBytes: 0, ramBytes: 0 };
 	});
 }

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { join, relative, resolve } from "node:path";
 import { build, type Plugin } from "esbuild";
+import { inlineFormulas } from "./formulas";
 import { ROOT } from "./paths";
 import { inlineConstants, openCalls } from "./rewrite";
 
@@ -72,8 +73,7 @@ export interface Bundle {
  * @param entry path of a TypeScript file
  * @param preload true if the bundle goes to the read-only heap. Variables at the top level that esbuild turned into
  * `var` then become constants again. They need no memory for changes, and a change throws
- * @param isPlain true to leave out the transformations of rewrite.ts
- * @param isPlain true to leave out the transformations of rewrite.ts
+ * @param isPlain true to leave out the transformations of formulas.ts and rewrite.ts
  */
 export async function bundle(
 	entry: string,
@@ -100,7 +100,7 @@ export async function bundle(
 	const output = (suffix: string) => result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
 	const inlined = isPlain
 		? { code: output("main.js"), map: output(".map") }
-		: await inlineConstants(openCalls(output("main.js")), output(".map"));
+		: await inlineConstants(openCalls(inlineFormulas(output("main.js"))), output(".map"));
 	const map = new SourceMap(JSON.parse(inlined.map) as SourceMapPayload);
 	const declared = inlined.code;
 	const code = preload ? declared.replace(/^var (\S+ = )/gm, "const $1") : declared;

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { interpreterSource } from "./interpreter";
 import { type EngineMemory, FOUND_ROWS } from "./memory";
 import { compileObjects, type Source } from "./objects";
-import { BUILD, LWIP, MBEDTLS, QEMU, ROOT, XS } from "./paths";
+import { BUILD, LWIP, MBEDTLS, NATIVE, QEMU, XS } from "./paths";
 
 export const BOARD_COMPILER = "arm-none-eabi-gcc";
 export const HOST_COMPILER = "gcc";
@@ -63,7 +63,7 @@ const STRICT = ["-std=gnu11", "-Wall", "-Wextra", "-Werror"];
 export type Report = (line: string) => void;
 
 export const ownSources = (paths: readonly string[], flags: readonly string[]): Source[] =>
-	paths.map((path) => ({ path, flags: [...STRICT, ...flags], includes: [XS, QEMU, join(ROOT, "platform/native")] }));
+	paths.map((path) => ({ path, flags: [...STRICT, ...flags], includes: [XS, QEMU, NATIVE] }));
 
 /** Code by other authors, and our wrappers that include it, is compiled without warnings. */
 const vendorSources = (paths: readonly string[], flags: readonly string[], headers: readonly string[] = []): Source[] =>
@@ -108,7 +108,7 @@ const engineSources = (flags: readonly string[], interpreter: Interpreter, memor
 		[...Object.keys(ENGINE_WRAPPERS), interpreter].map((name) => join(QEMU, "engine", `${name}.c`)),
 		[...flags, `-DBALSA_FOUND_ROWS=${memory.foundRows ?? FOUND_ROWS}`, `-I${dirname(interpreterSource())}`],
 		[
-			...[QEMU, join(QEMU, "engine/interpreter.c"), interpreterSource()],
+			...[QEMU, NATIVE, join(QEMU, "engine/interpreter.c"), interpreterSource()],
 			...Object.values(ENGINE_WRAPPERS).map((name) => join(XS, "sources", `${name}.c`)),
 		],
 	),

@@ -16,7 +16,12 @@ export interface LineRow extends Origin {
  * @param modules names in the order of the image
  * @param files source of each module that is not bundled, by name
  */
-export function readLines(rows: string, modules: readonly string[], bundle: Bundle, files: Map<string, string>) {
+export function readLines(
+	rows: string,
+	modules: readonly string[],
+	bundle: Pick<Bundle, "origin">,
+	files: Map<string, string>,
+) {
 	const table: LineRow[] = [];
 	let last = "";
 	for (const row of rows.split("\n")) {

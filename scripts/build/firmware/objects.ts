@@ -93,14 +93,19 @@ export async function compileObjects(work: Compilation): Promise<string[]> {
  * tell whether a program is stale: after a change is taken back, the objects are older than the program.
  * @returns the program's path
  */
-export async function linkTool(name: string, compiler: string, objects: readonly string[]): Promise<string> {
+export async function linkTool(
+	name: string,
+	compiler: string,
+	objects: readonly string[],
+	options: readonly string[] = ["-lm", "-lpthread"],
+): Promise<string> {
 	const folder = join(BUILD, "tools");
 	const hash = createHash("sha256").update(objects.map((object) => basename(object)).join("\0"));
 	const path = join(folder, `${name}-${hash.digest("hex").slice(0, 20)}`);
 	if (existsSync(path)) return path;
 	mkdirSync(folder, { recursive: true });
 	const temporary = `${path}.${process.pid}.tmp`;
-	await must(compiler, [...objects, "-o", temporary, "-lm", "-lpthread"]);
+	await must(compiler, [...objects, "-o", temporary, ...options]);
 	renameSync(temporary, path);
 	return path;
 }

@@ -7,3 +7,4 @@ export const XS = join(BUILD, "vendor", "xs");
 export const LWIP = join(BUILD, "vendor", "lwip");
 export const MBEDTLS = join(BUILD, "vendor", "mbedtls");
 export const QEMU = join(ROOT, "platform", "qemu");
+export const NATIVE = join(ROOT, "platform", "native");

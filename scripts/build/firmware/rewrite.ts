@@ -7,7 +7,6 @@
  *
  * V8 gains nothing from this, so only images for XS are rewritten. Lines keep their numbers.
  */
-import { parse } from "@babel/parser";
 import {
 	type CallExpression,
 	type Expression,
@@ -21,32 +20,10 @@ import {
 	type VariableDeclaration,
 } from "@babel/types";
 import { transform } from "esbuild";
-
-/** Text that replaces the source from `start` to `end`. */
-interface Edit {
-	readonly start: number;
-	readonly end: number;
-	readonly text: string;
-}
+import { apply, assignedNames, type Edit, programOf } from "./source";
 
 /** The function `assert` of core/assert.ts; in a bundle its name may have a number at its end. */
 const ASSERT = /^assert\d*$/;
-
-function programOf(code: string): Program {
-	return parse(code, { sourceType: "module", allowReturnOutsideFunction: true }).program;
-}
-
-function apply(code: string, edits: readonly Edit[]): string {
-	let result = "";
-	let at = 0;
-	for (const { end, start, text } of [...edits].sort((one, other) => one.start - other.start)) {
-		// Code after a replacement stays on its line, because the source map belongs to the old text.
-		const lineEnds = code.slice(start, end).replace(/[^\n]/g, "");
-		result += code.slice(at, start) + text + lineEnds;
-		at = end;
-	}
-	return result + code.slice(at);
-}
 
 /** @param code a bundle @returns the bundle with its assertions and object patterns expanded */
 export function openCalls(code: string): string {
@@ -129,17 +106,6 @@ export async function inlineConstants(code: string, map: string): Promise<{ code
 		sourcefile: "main.js",
 	});
 	return { code: result.code, map: result.map };
-}
-
-/** @returns names that are exported or assigned to anywhere; these stay variables */
-function assignedNames(program: Program): Set<string> {
-	const names = new Set<string>();
-	traverseFast(program, (node) => {
-		if (node.type === "AssignmentExpression" && isIdentifier(node.left)) names.add(node.left.name);
-		if (node.type === "UpdateExpression" && isIdentifier(node.argument)) names.add(node.argument.name);
-		if (node.type === "ExportSpecifier") names.add(node.local.name);
-	});
-	return names;
 }
 
 /** @returns the value of an expression over numbers and known constants; undefined for any other */

@@ -1,20 +1,23 @@
-/** Compiles the C that scripts/build/translator makes, and the files of platform/qemu/translated that it needs. */
+/** Compiles the C that scripts/build/translator makes, and the runtime that it needs. */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Program } from "../translator/listing";
+import { IDENTIFIERS_HEADER } from "../translator/natives/natives";
 import { ownSources, type Report } from "./engine";
 import { type EngineMemory, FOUND_ROWS } from "./memory";
-import { compileObjects } from "./objects";
-import { BUILD, QEMU } from "./paths";
+import { compileObjects, linkTool } from "./objects";
+import { BUILD, NATIVE, QEMU, ROOT } from "./paths";
+import { must } from "./process";
 
-const FOLDER = join(QEMU, "translated");
-const RUNTIME = ["calls", "frames", "objects", "values"];
+/** What both runtimes have. */
+const SHARED = join(NATIVE, "translated");
 /** JavaScript rounds after each operation, so a product and a sum must not become one instruction. */
 const EXACT = ["-ffp-contract=off"];
 /** To schedule instructions early needs more registers, and a short function then spends its time saving them. */
 const UNSCHEDULED = ["-fno-schedule-insns"];
-/** The translator defines constants and labels before it knows whether they are used. */
-const GENERATED = ["-Wno-unused", "-Wno-maybe-uninitialized", "-Wno-tautological-compare", "-Wno-address", "-g1"];
+/** Lets addr2line name the lines of TypeScript. */
+const LINES = "-g1";
 
 export interface TranslationBuild {
 	readonly compiler: string;
@@ -40,14 +43,46 @@ function fileOf(text: string): string {
 	return path;
 }
 
-export function translationObjects(build: TranslationBuild): Promise<string[]> {
+/** @param folder of the runtime @param own its C files, without a suffix */
+function compile(build: TranslationBuild, folder: string, own: readonly string[]): Promise<string[]> {
 	const { codeFlags, compiler, exitSeed, memory, report, units } = build;
-	const flags = [...build.flags, ...EXACT, `-I${FOLDER}`, `-DBALSA_FOUND_ROWS=${memory.foundRows ?? FOUND_ROWS}`];
-	const own = (name: string) => join(FOLDER, `${name}.c`);
+	const flags = [...build.flags, ...EXACT, `-I${folder}`, `-DBALSA_FOUND_ROWS=${memory.foundRows ?? FOUND_ROWS}`];
+	const runtime = [...own.map((name) => join(folder, `${name}.c`)), join(SHARED, "values.c")];
 	const sources = [
-		...ownSources(units.map(fileOf), [...flags, ...codeFlags, ...GENERATED]),
-		...ownSources(RUNTIME.map(own), [...flags, ...UNSCHEDULED]),
-		...(exitSeed === undefined ? [] : ownSources([own("random-exits")], [...flags, `-DBALSA_EXIT_SEED=${exitSeed}u`])),
-	];
+		...ownSources(units.map(fileOf), [...flags, ...codeFlags, LINES]),
+		...ownSources(runtime, [...flags, ...UNSCHEDULED]),
+		...(exitSeed === undefined
+			? []
+			: ownSources([join(SHARED, "random-exits.c")], [...flags, `-DBALSA_EXIT_SEED=${exitSeed}u`])),
+	].map((source) => ({ ...source, includes: [...source.includes, folder] }));
 	return compileObjects({ title: "the translated functions", compiler, report, sources });
+}
+
+export const translationObjects = (build: TranslationBuild): Promise<string[]> =>
+	compile(build, join(QEMU, "translated"), ["calls", "frames", "objects"]);
+
+/**
+ * Compiles the natives of an ESP32 for our engine, which lets tests and benchmarks run them without the SDK.
+ * @param program the bytecode of the bundle that has them
+ */
+export async function nativesObject(build: TranslationBuild, { identifiers }: Program): Promise<string> {
+	const units = build.units.map((unit) =>
+		unit.replace(/\bxsID_(\w+)/g, (_, name) => String(identifiers.get(name))).replace(IDENTIFIERS_HEADER, ""),
+	);
+	const objects = await compile({ ...build, units }, join(ROOT, "platform/moddable/translated"), [
+		"calls",
+		"numbers",
+		"objects",
+	]);
+	// Both runtimes have functions of the same names, so only the natives stay visible.
+	const joined = await linkTool("natives", build.compiler, objects, ["-r", "-nostdlib"]);
+	const path = `${joined}.o`;
+	await must(build.compiler.replace("gcc", "objcopy"), [
+		"--wildcard",
+		"--keep-global-symbol=xs_*",
+		joined,
+		`${path}.${process.pid}.tmp`,
+	]);
+	renameSync(`${path}.${process.pid}.tmp`, path);
+	return path;
 }

@@ -26,9 +26,11 @@ export interface Build {
 
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 const TAIL_LINES = 60;
-const EXIT_NO_SDK = 3;
+export const EXIT_NO_SDK = 3;
+export const NO_SDK = "NO_SDK: $MODDABLE does not name a Moddable SDK. docs/esp32.md says how to get one.";
+const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 
-function run(command: string, options: readonly string[], environment: NodeJS.ProcessEnv, cwd: string): string {
+export function run(command: string, options: readonly string[], environment: NodeJS.ProcessEnv, cwd: string): string {
 	const result = spawnSync(command, options, { env: environment, cwd, encoding: "utf8", maxBuffer: OUTPUT_BYTES_MAX });
 	if (result.error !== undefined) throw new BuildFailed(`${command} cannot be run: ${result.error.message}`);
 	const output = `${result.stdout}${result.stderr}`;
@@ -47,6 +49,11 @@ function toolsOf(sdk: string): string {
 		if (existsSync(join(folder, "mcconfig")) && existsSync(join(folder, "xsl"))) return folder;
 	}
 	throw new BuildFailed(`the SDK's tools were not built: no mcconfig and xsl under ${join(sdk, "build/bin", host)}`);
+}
+
+function environmentOf(sdk: string): NodeJS.ProcessEnv {
+	const path = [toolsOf(sdk), join(ROOT, "node_modules/.bin"), process.env["PATH"] ?? ""].join(delimiter);
+	return { ...process.env, PATH: path, MODDABLE: sdk };
 }
 
 /** The makefile first asks git for the version of ESP-IDF; an empty repository is enough. */
@@ -74,9 +81,7 @@ export function configure(
 	target: string,
 	sdkconfig?: string,
 ): Build {
-	const compilers = join(ROOT, "node_modules/.bin");
-	const path = [toolsOf(sdk), compilers, process.env["PATH"] ?? ""].join(delimiter);
-	const environment: NodeJS.ProcessEnv = { ...process.env, PATH: path, MODDABLE: sdk, SDKCONFIGPATH: sdkconfig };
+	const environment: NodeJS.ProcessEnv = { ...environmentOf(sdk), SDKCONFIGPATH: sdkconfig };
 	environment["IDF_PATH"] = standInForEspIdf(scratch, environment);
 	const output = join(scratch, name, target.replaceAll("/", "-"));
 	mkdirSync(output, { recursive: true });
@@ -100,23 +105,36 @@ export function link(build: Build): string {
 	mkdirSync(header, { recursive: true });
 	// ESP-IDF's own configuration step would write this file; the script's part of the build only waits for it.
 	writeFileSync(join(header, "sdkconfig.h"), "");
-	const jobs = `-j${Math.max(1, Math.min(2, cpus().length))}`;
-	return run("make", [jobs, "-f", build.makefile, build.linked], build.environment, join(build.makefile, ".."));
+	return run("make", [JOBS, "-f", build.makefile, build.linked], build.environment, join(build.makefile, ".."));
+}
+
+/** Builds an application as a program for Linux, which needs the headers of GLib. @returns its path */
+export function makeForHost(sdk: string, manifest: string, name: string, output: string): string {
+	const environment = environmentOf(sdk);
+	run("mcconfig", ["-p", "x-cli-lin", "-o", output, manifest], environment, output);
+	run("make", [JOBS, "-f", join(output, "tmp/lin/release", name, "makefile")], environment, output);
+	return join(output, "bin/lin/release", name);
+}
+
+/** @returns the folder of the SDK that $MODDABLE names, or undefined */
+export function findSdk(): string | undefined {
+	const sdk = process.env["MODDABLE"] ?? "";
+	return sdk !== "" && existsSync(join(sdk, "xs/includes/xsmc.h")) ? sdk : undefined;
 }
 
 /**
  * Does some work with the SDK that $MODDABLE names, and with a folder that is removed afterwards.
  * @returns an exit code: that of `work`, 1 if a tool fails, or 3 without an SDK
  */
-export function withSdk(work: (sdk: string, scratch: string) => number): number {
-	const sdk = process.env["MODDABLE"] ?? "";
-	if (sdk === "" || !existsSync(join(sdk, "xs/includes/xsmc.h"))) {
-		console.error("NO_SDK: $MODDABLE does not name a Moddable SDK. docs/esp32.md says how to get one.");
+export async function withSdk(work: (sdk: string, scratch: string) => number | Promise<number>): Promise<number> {
+	const sdk = findSdk();
+	if (sdk === undefined) {
+		console.error(NO_SDK);
 		return EXIT_NO_SDK;
 	}
 	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));
 	try {
-		return work(sdk, scratch);
+		return await work(sdk, scratch);
 	} catch (error) {
 		if (!(error instanceof BuildFailed)) throw error;
 		console.error(error.message);

@@ -1,8 +1,8 @@
 /** Requirements of a build for Moddable, checked in the output of the SDK's tools. All functions work on texts. */
 import { POOL_BYTES_MAX, POOLS_BYTES_MAX, SLOT_BYTES } from "../firmware/memory";
 
-/** Our own modules, by the folder at the beginning of their names. */
-const OWN = /^(core|platform|firmware)\//;
+/** Our own modules, by the folder at the beginning of their names. An application's program is `main`. */
+const OWN = /^((core|platform|firmware)\/|main$)/;
 
 const ALIAS_BYTES = 4;
 const MEGABYTE = 1024 * 1024;

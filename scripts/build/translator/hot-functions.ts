@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../firmware/paths";
 import { ANONYMOUS } from "./listing";
-import type { TranslatedProgram } from "./program";
+import type { TranslatedProgram } from "./units";
 
 export const HOT_FUNCTIONS = "scripts/build/translator/hot-functions.txt";
 

@@ -7,20 +7,22 @@ import { type Frame, MARKS, type SafePoint, THIS, Untranslatable } from "./frame
 import type { Instruction } from "./listing";
 import { constant, doubleLiteral, isNumber, type Operand } from "./operands";
 
-interface Context {
+export interface Context {
 	readonly frame: Frame;
 	readonly instruction: Instruction;
 	readonly getters: ReadonlySet<string>;
+	/** The C expression for the instruction's identifier. */
+	readonly id: string;
 	/** @returns a C pointer to the record of a safe point */
 	recordOf(point: SafePoint): string;
 }
 
-type Row = (context: Context) => void;
-type Rows = { readonly [name: string]: Row };
+export type Row = (context: Context) => void;
+export type Rows = { readonly [name: string]: Row };
 
 /** `this`, the function, and the four slots that `call` reserves. */
 const CALL_SLOTS = 6;
-const inSlot = (position: number): Operand => ({ place: "stack", position });
+export const inSlot = (position: number): Operand => ({ place: "stack", position });
 
 function declare(frame: Frame, mark: string): void {
 	if (frame.locals.push(mark) > frame.reserved) throw new Untranslatable("a local has no reserved slot");
@@ -177,15 +179,16 @@ function toNumeric({ frame }: Context): void {
 }
 
 /** @returns a C pointer to the slot of an object's property, which may be an accessor */
-function propertyOf({ frame, instruction }: Context, object: Operand): string {
-	const lookup = `translatedProperty(${objectOf(frame, object)}, ${instruction.operand})`;
+function propertyOf({ frame, id }: Context, object: Operand): string {
+	const lookup = `translatedProperty(${objectOf(frame, object)}, ${id})`;
 	return frame.once(lookup, () => frame.define("const txSlot*", lookup));
 }
 
 function getProperty(context: Context): void {
 	const { frame, getters, instruction } = context;
 	const property = propertyOf(context, frame.top);
-	if (getters.has(instruction.identifier ?? "")) {
+	// Arrays have their length in an accessor.
+	if (instruction.identifier === "length" || getters.has(instruction.identifier ?? "")) {
 		frame.guard(`!isUnknown(${property})`);
 		callWith(context, 1, 0, (callee, point) => `translatedGet(${callee}, ${point}, ${property});`);
 		return;
@@ -196,9 +199,9 @@ function getProperty(context: Context): void {
 	frame.operands.splice(-1, 1, value);
 }
 
-function setProperty({ frame, instruction }: Context): void {
+function setProperty({ frame, id }: Context): void {
 	const [value, object] = [frame.pop(), frame.pop()];
-	const property = frame.define("txSlot*", `translatedWritable(${objectOf(frame, object)}, ${instruction.operand})`);
+	const property = frame.define("txSlot*", `translatedWritable(${objectOf(frame, object)}, ${id})`);
 	frame.guard(property);
 	frame.detach(({ place }) => place === "heap");
 	frame.assign(property, value);
@@ -223,6 +226,12 @@ function setElement({ frame }: Context): void {
 	frame.guard(`translatedSetElement(${objectOf(frame, array)}, ${frame.indexIn(index)}, ${frame.pointerTo(value)})`);
 	frame.push(value);
 	frame.point = undefined;
+}
+
+function getVariable({ frame, id }: Context): void {
+	const pointer = frame.define("const txSlot*", `translatedGlobal(${objectOf(frame, frame.pop())}, ${id})`);
+	frame.guard(pointer);
+	frame.push({ place: "heap", pointer });
 }
 
 /** Instructions that may exit, and so need a safe point. */
@@ -266,12 +275,6 @@ export const GUARDED: Rows = {
 		frame.guard(`${pointer}->kind != XS_UNINITIALIZED_KIND`);
 		frame.push({ place: "heap", pointer });
 	},
-	get_variable: ({ frame, instruction }) => {
-		const pointer = frame.define(
-			"const txSlot*",
-			`translatedGlobal(${objectOf(frame, frame.pop())}, ${instruction.operand})`,
-		);
-		frame.guard(pointer);
-		frame.push({ place: "heap", pointer });
-	},
+	get_variable: getVariable,
+	get_this_variable: getVariable,
 };

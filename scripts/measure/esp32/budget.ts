@@ -9,6 +9,7 @@ import { buildBoard } from "../../build/firmware/build";
 import { EmulatedBoard } from "../../build/firmware/emulator";
 import { KEYED_MEMORY } from "../../build/firmware/memory";
 import { ROOT } from "../../build/firmware/paths";
+import { TRANSLATED_STACKS } from "../../build/moddable/translated";
 import { writeFlash } from "../../cluster/flash-file";
 
 const TIMEOUT_MS = 300_000;
@@ -42,16 +43,21 @@ const STAND_INS: Plugin = {
 	},
 };
 
-/** @returns a line of JSON for each stage, and one for the pools @throws Error if the firmware runs out of memory */
-export async function measureEsp32(profile: BoardProfile): Promise<string[]> {
+/**
+ * @param isTranslated true to make the hot functions natives, as `npm run build:translated` does
+ * @returns a line of JSON for each stage, and one for the pools
+ * @throws Error if the firmware runs out of memory
+ */
+export async function measureEsp32(profile: BoardProfile, isTranslated = false): Promise<string[]> {
 	const { manifest, name, shown } = BUILDS[profile];
 	const { chunk, heap, stack } = JSON.parse(readFileSync(join(ROOT, manifest), "utf8")).creation;
 	const pools = { slots: heap.initial, chunkBytes: chunk.initial };
 	const { path } = await buildBoard({
 		entry: join(import.meta.dirname, `${name}.firmware.ts`),
 		name: `esp32-${name}`,
-		memory: { ...KEYED_MEMORY, ...pools, stackSlots: stack, isEsp32: true },
+		memory: { ...KEYED_MEMORY, ...pools, stackSlots: isTranslated ? TRANSLATED_STACKS.stack : stack, isEsp32: true },
 		plugins: [STAND_INS],
+		...(isTranslated ? { translates: "hot", asNatives: true } : {}),
 	});
 	const folder = mkdtempSync(join(tmpdir(), "balsa-budget-"));
 	try {

@@ -10,7 +10,7 @@ import type { XsTarget } from "../run-on-xs";
 import { METER, type Meter, perform, type Request } from "./program";
 
 /** Called for each run as it ends, with its line, and its cost if that is known. */
-type Told = (line: string, meter: Meter | null) => void;
+export type Told = (line: string, meter: Meter | null) => void;
 
 export interface Engine {
 	readonly name: string;
@@ -72,7 +72,7 @@ let programs = 0;
 let building: Promise<unknown> = Promise.resolve();
 
 /** Which functions run as C, and whether they exit at random. */
-export type Translating = Pick<BuildOptions, "translates" | "exitSeed">;
+export type Translating = Pick<BuildOptions, "translates" | "asNatives" | "exitSeed">;
 
 export function xsEngine(
 	target: XsTarget,
@@ -80,8 +80,8 @@ export function xsEngine(
 	memory: EngineMemory,
 	translating: Translating = {},
 ): Engine {
-	const { exitSeed, translates } = translating;
-	const how = `${translates === undefined ? "" : ", translated"}${exitSeed === undefined ? "" : `, exits ${exitSeed}`}`;
+	const { asNatives, exitSeed, translates } = translating;
+	const how = `${translates === undefined ? "" : asNatives ? ", natives" : ", translated"}${exitSeed === undefined ? "" : `, exits ${exitSeed}`}`;
 	return {
 		name: `xs-${target} ${memoryName}${how}`,
 		async ask(request, told = () => {}) {

@@ -11,6 +11,7 @@ import { TRANSLATOR_MUTANTS, type TranslatorMutant } from "./mutants";
 
 /** Always the same folder, so that the engine is compiled only once. */
 const COPY = join(BUILD, "translator-mutants");
+const TESTS = "test/scripts/build/translator";
 const COPIED = ["core", "platform", "scripts", "sim", "test", "package.json", "tsconfig.json", ".mocharc.json"];
 
 function copySources(): void {
@@ -24,8 +25,8 @@ function copySources(): void {
 }
 
 /** @returns the title of the first test that fails, and its error; or undefined */
-async function firstFailure(): Promise<{ title: string; error: string } | undefined> {
-	const mocha = ["--no-install", "mocha", "--bail", "--reporter", "json", "test/scripts/build/translator"];
+async function firstFailure(tests = TESTS): Promise<{ title: string; error: string } | undefined> {
+	const mocha = ["--no-install", "mocha", "--bail", "--reporter", "json", tests];
 	const { output } = await run("npx", mocha, { cwd: COPY, timeoutMs: 1_800_000 });
 	const { failures } = JSON.parse(output.slice(output.indexOf("{"), output.lastIndexOf("}") + 1));
 	return failures.length === 0 ? undefined : { title: failures[0].title, error: failures[0].err.message };
@@ -35,7 +36,7 @@ async function firstFailure(): Promise<{ title: string; error: string } | undefi
 async function judge({ from, name, path, to }: TranslatorMutant): Promise<boolean> {
 	const source = readFileSync(join(ROOT, path), "utf8");
 	writeFileSync(join(COPY, path), source.split(from).join(to));
-	const failure = await firstFailure();
+	const failure = await firstFailure(name.startsWith("natives: ") ? `${TESTS}/natives.test.ts` : TESTS);
 	writeFileSync(join(COPY, path), source);
 	const isRefused = failure !== undefined && /gcc failed/.test(failure.error);
 	console.log(`${name}: ${isRefused ? `DOES NOT COMPILE\n${failure.error}` : (failure?.title ?? "SURVIVES")}`);

@@ -16,7 +16,10 @@ const inFolder =
 		to,
 	});
 const translator = inFolder("scripts/build/translator");
+const shared = inFolder("platform/native/translated");
 const runtime = inFolder("platform/qemu/translated");
+const natives = inFolder("scripts/build/translator/natives");
+const nativesRuntime = inFolder("platform/moddable/translated");
 
 const SAFE_POINTS = [
 	translator(
@@ -87,8 +90,8 @@ const OPERATORS = [
 	translator("`<=` is `<`", "instructions.ts", 'less_equal: comparison("<=")', 'less_equal: comparison("<")'),
 	translator("a negative number is an index", "conversions.ts", " >= 0`);", " != -1`);"),
 	translator("`?.` keeps null", "function.ts", 'taken.push(constant("undefined"))', "taken.push(tested)"),
-	runtime("a remainder loses the sign of zero", "values.c", "a > 0 && "),
-	runtime(
+	shared("a remainder loses the sign of zero", "values.c", "a > 0 && "),
+	shared(
 		"a whole double is not equal to its integer",
 		"values.c",
 		"if (other->kind == XS_NUMBER_KIND) return equalsDouble(one, other->value.number);",
@@ -103,16 +106,16 @@ const RUNTIME = [
 		"\tframe->flag = TRANSLATED_FLAG;",
 		"\tframe->flag = XS_C_FLAG;",
 	),
-	runtime("a frozen property is written", "objects.c", "property->flag & (XS_DONT_SET_FLAG | XS_MARK_FLAG) || "),
-	runtime(
+	shared("a frozen property is written", "ordinary.h", "property->flag & (XS_DONT_SET_FLAG | XS_MARK_FLAG) || "),
+	shared(
 		"a proxy is searched as a plain object",
-		"objects.c",
+		"ordinary.h",
 		"if (!isPlain(object, id))",
 		"if (!isPlain(object, id) && !id)",
 	),
-	runtime(
+	shared(
 		"an element's getter is taken as a value",
-		"objects.c",
+		"ordinary.h",
 		"item && item->kind != XS_ACCESSOR_KIND ? item",
 		"item ? item",
 	),
@@ -129,4 +132,42 @@ const RUNTIME = [
 	),
 ];
 
-export const TRANSLATOR_MUTANTS: readonly TranslatorMutant[] = [...SAFE_POINTS, ...DATA_FLOW, ...OPERATORS, ...RUNTIME];
+const NATIVES = [
+	nativesRuntime("natives: an integer product loses -0", "numbers.c", " && (*product != 0 || (a | b) >= 0)"),
+	nativesRuntime("natives: an integer remainder loses -0", "numbers.c", "a < 0 || "),
+	nativesRuntime("natives: NaN is equal to a number", "numbers.c", "a == b ? IS_EQUAL : IS_UNORDERED", "IS_EQUAL"),
+	nativesRuntime(
+		"natives: an element behind the end is read",
+		"objects.c",
+		"if (index >= (txIndex)",
+		"if (index > (txIndex)",
+	),
+	nativesRuntime(
+		"natives: an exit loses the parameters",
+		"calls.c",
+		"frame + FIRST_ARGUMENT - i);\n\t\telse",
+		"frame + FIRST_ARGUMENT);\n\t\telse",
+	),
+	nativesRuntime(
+		"natives: the collector finds unwritten slots",
+		"calls.c",
+		"clearUnwritten(frame + THIS + call->slots, call);",
+	),
+	natives(
+		"natives: a continuation calls without `this`",
+		"continuation.ts",
+		"[second, first, ...words]",
+		'[second, "undefined", ...words]',
+	),
+	natives("natives: a continuation keeps null in `?.`", "continuation.ts", " = undefined; ", "; "),
+	natives("natives: a variable is taken for a constant", "declarations.ts", ".filter((name) => !assigned.has(name))"),
+	natives("natives: a constructor is replaced", "declarations.ts", ' && !has(statement, "ThisExpression")'),
+];
+
+export const TRANSLATOR_MUTANTS: readonly TranslatorMutant[] = [
+	...SAFE_POINTS,
+	...DATA_FLOW,
+	...OPERATORS,
+	...RUNTIME,
+	...NATIVES,
+];

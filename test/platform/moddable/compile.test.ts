@@ -1,10 +1,11 @@
 /** The C of an ESP32 compiles without a warning, has each native that JavaScript names, and refuses a wrong sdkconfig. */
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { BUILD, ROOT } from "../../../scripts/build/firmware/paths";
+import { ROOT } from "../../../scripts/build/firmware/paths";
+import { RISCV_COMPILER, RISCV_FLAGS } from "../../../scripts/build/moddable/riscv";
 import { describeXs } from "../../xs-tools";
 import { espHeaders } from "./esp-headers";
 
@@ -19,14 +20,8 @@ const ESP32 = [
 	"ESP_CONSOLE_UART_NUM=0",
 ];
 const C3_WITH_USB = [...WATCHDOG, "IDF_TARGET_ESP32C3", "ESP_BROWNOUT_DET_LVL=5", "ESP_CONSOLE_USB_SERIAL_JTAG"];
-/** `npm test` unpacks it, unless it is installed. */
-const RISCV_COMPILER = [join(BUILD, "riscv/usr/bin"), ""]
-	.map((folder) => join(folder, "riscv64-unknown-elf-gcc"))
-	.find((path) => spawnSync(path, ["--version"]).status === 0);
-/** As the SDK compiles for an ESP32-C3 and C6, whose lwIP has IPv6. The headers are Debian's, of newlib and of mbed TLS. */
-const RISCV = "-march=rv32imc -mabi=ilp32 -Os -DLWIP_IPV6=1 -isystem /usr/include/newlib -idirafter /usr/include".split(
-	" ",
-);
+/** The lwIP of an ESP32-C3 and C6 has IPv6. The headers of mbed TLS are Debian's. */
+const RISCV = [...RISCV_FLAGS, "-DLWIP_IPV6=1", "-idirafter", "/usr/include"];
 
 function filesOf(suffix: string): string[] {
 	return FOLDERS.flatMap((folder) =>

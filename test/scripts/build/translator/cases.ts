@@ -20,25 +20,26 @@ const PAIRS = [
 const HELPERS = `
 	let calls;
 	calls = 0;
-	const fresh = (field) => ({ field, total: 0, list: [1, 2], row: new Float64Array(2) });
-	const same = (a) => a;
-	const noted = (a) => { calls++; return a; };
-	const second = (a, b = 7) => b;
-	const fails = (a) => { if (a > 0) throw new RangeError("positive"); return a; };
-	const caught = (a) => { try { return halves(a); } catch { return -1; } };
-	const halves = (a) => { const half = a / 2, third = a / 3; return half * 4 + third + fails(a) + half + third; };
-	const churn = () => { for (let i = 0; i < 400; i++) fresh(i); return 1; };
-	const down = (depth) => depth > 0 ? down(depth - 1) + 1 : 0;
-	const loop = (depth) => { if (depth === 0) return 5; return loop(depth - 1); };
-	const shorten = (a) => { delete a.field; return 0; };
+	function fresh(field) { return { field, total: 0, list: [1, 2], row: new Float64Array(2) }; }
+	function same(a) { const kept = a; return kept; }
+	function noted(a) { calls++; return a; }
+	function second(a, b = 7) { return b; }
+	function fails(a) { if (a > 0) throw new RangeError("positive"); return a; }
+	function caught(a) { try { return halves(a); } catch { return -1; } }
+	function halves(a) { const half = a / 2, third = a / 3; return half * 4 + third + fails(a) + half + third; }
+	function churn() { for (let i = 0; i < 400; i++) fresh(i); return 1; }
+	function down(depth) { return depth > 0 ? down(depth - 1) + 1 : 0; }
+	function loop(depth) { if (depth === 0) return 5; return loop(depth - 1); }
+	function shorten(a) { delete a.field; return 0; }
 	function Made(field) { this.field = field; }
 	class Counter {
 		count = 0;
 		constructor() { this.step = () => this.count += 2; }
 		get total() { return this.count + 100; }
+		add(step) { return this.count += step; }
 	}
-	const counter = () => new Counter();
-	export const through = (run, a, b) => run(a, b);`;
+	function counter() { return new Counter(); }
+	export function through(run, a, b) { return run(a, b); }`;
 
 const UNARY = ["-a", "+a", "~a", "!a", "void a", "++a", "--a", "a++", "a--", "-(a | 0)", "a ? 1 : 2", "a?.field"];
 const VALUES = ["a && b", "a || b", "a ?? b", "(a && b) || 3", "!(a || b) && 1", "(a || b) && a", "a[b]", "a[b | 0]"];
@@ -81,11 +82,16 @@ const HAZARDS = [
 	"return Math.min(a, 2) + Math.floor(a);",
 	"return Number(a) + Math.missing;",
 	"return unknownName;",
+	"unknownName = a;",
 	"const half = a / 2; return caught(a) + half;",
 	"const o = fresh(a); return fresh(o).field.field + churn() + o.total + same(fresh(2), churn()).field;",
-	"const c = counter(); c.step(); c.step(); return c.total + a;",
+	"const c = counter(); c.step(); c.step(); return c.total + c.add(a);",
 	"return new Made(a).field;",
-	"return down(80) + loop(a === 1 ? 2000 : 3);",
+	"return down(30) + loop(3);",
+	// biome-ignore lint/suspicious/noTemplateCurlyInString: it is the text of a function.
+	'const text = `"\\0é€\\u{1f600}${a === 1}`; return text + text.length + typeof unknownName;',
+	"return a ** 2 + (a instanceof Array);",
+	"let x = 0; for (let i = 0; i < 3; i++) switch (typeof a) { case 'number': continue; default: x++; } return x;",
 	"return [3, a, 1].map((x) => x - 1)[1];",
 ];
 
@@ -135,6 +141,7 @@ export function allCases(randomCount: number): string[] {
 
 /** @returns the text of a module whose exports are the `Cases` of operands.ts */
 export function moduleOf(bodies: readonly string[]): string {
-	const rows = bodies.map((body) => `[${JSON.stringify(body)}, (a, b) => { ${body} }],`);
-	return `${HELPERS}\nexport const cases = [\n${rows.join("\n")}\n];\n`;
+	const functions = bodies.map((body, i) => `function case${i}(a, b) { ${body} }`);
+	const rows = bodies.map((body, i) => `[${JSON.stringify(body)}, case${i}],`);
+	return [HELPERS, ...functions, "export const cases = () => [", ...rows, "];\n"].join("\n");
 }

@@ -5,7 +5,7 @@ import { GUARDED, UNGUARDED } from "../../../../scripts/build/translator/instruc
 import { describeXs } from "../../../xs-tools";
 import { allCases, moduleOf, NUMERIC_CASES } from "./cases";
 import { type Cases, runCases } from "./operands";
-import { TestProgram, TRANSLATED } from "./programs";
+import { assertLines, TestProgram, TRANSLATED } from "./programs";
 
 const RANDOM_FUNCTIONS = 100;
 
@@ -18,10 +18,7 @@ describeXs("translated code", () => {
 		runCases((await import(pathToFileURL(program.subject).href)) as Cases, (line) => expected.push(line));
 	});
 
-	function assertExpected(lines: readonly string[]): void {
-		const at = expected.findIndex((line, i) => lines[i] !== line);
-		assert.equal(lines[at], expected[at]);
-	}
+	const assertExpected = (lines: readonly string[]) => assertLines(lines, expected);
 
 	it("agrees with V8 for each operator and operand, if it exits to the interpreter at random", async () =>
 		assertExpected(await program.run("host", { ...TRANSLATED, exitSeed: 2 })));
@@ -45,7 +42,7 @@ describeXs("translated code", () => {
 
 	it("computes with numbers by itself, and leaves strings to the interpreter", async () => {
 		const main = `for (const values of [[1, -0, 0.5, 2 ** 32, NaN], ["1"]]) {
-			for (const [, run] of subject.cases) for (const a of values) for (const b of values) run(a, b);
+			for (const [, run] of subject.cases()) for (const a of values) for (const b of values) run(a, b);
 			board.print(String(board.counter(board.TRANSLATED_EXITS)));
 		}`;
 		const lines = await new TestProgram("exits", moduleOf(NUMERIC_CASES), main).run("host", TRANSLATED);

@@ -30,12 +30,14 @@ function translated() { exiting(); }
 export function exits() { if (deeper()) again(); }
 function again() { if (typeof depth === "number") exits(); }
 export const reset = () => { depth = 0; };
+export function loop(times) { if (times === 0) return 5; return loop(times - 1); }
+export function down(times) { return times > 0 ? down(times - 1) + 1 : 0; }
 export function forever() { forever(); return 1; }`;
 
 /** The compiler keeps the quotients in registers that a function must save for its caller. */
 const REGISTERS = `
 function fails(a) { const x = a / 3, y = a / 5; same(a); return same(x + y).missing.missing * x * y; }
-function same(a) { return a; }
+function same(a) { const kept = a; return kept; }
 function catches(a) { try { fails(a + 1); } catch {} }
 export function keeps(a) { return a / 2 + (catches(a), a / 4) + a * a; }`;
 
@@ -61,9 +63,11 @@ describeXs("a frame of translated code", () => {
 	it("takes a bounded part of the machine stack, and ends by name at the end of the engine's", async () => {
 		const main = `for (const recurse of [subject.direct, subject.exiting, subject.exits]) { subject.reset(); recurse(); }
 			board.print(String(board.counter(board.NATIVE_STACK_PEAK)));
+			board.print(String(subject.loop(2000) + subject.down(80)));
 			subject.forever();`;
-		const [peak, ...rest] = await new TestProgram("recursions", RECURSIONS, main).run("board", TRANSLATED);
+		const [peak, deep, ...rest] = await new TestProgram("recursions", RECURSIONS, main).run("board", TRANSLATED);
 		assert.ok(Number(peak) <= MACHINE_STACK_BYTES_MAX, peak);
+		assert.equal(deep, "85");
 		assert.equal(rest[0], "engine: stack overflow");
 		assert.match(rest.at(-2) ?? "", /^ at forever /);
 	});
@@ -71,6 +75,17 @@ describeXs("a frame of translated code", () => {
 	it("is not taken for a native's, whose return address the collector moves like a chunk (seed 7)", async () => {
 		const program = new TestProgram("compacting", COMPACTING, 'board.print(subject.outer("a"))');
 		assert.deepEqual(await program.run("host", TRANSLATED), ["a!!"]);
+	});
+
+	it("sees the change of an object in flash, although the table has its property", async () => {
+		const subject = `const box = { field: 1 };
+			export function sum() { let total = 0; for (let i = 0; i < 100; i++) total += box.field; box.field++; return total; }`;
+		const program = new TestProgram(
+			"aliases",
+			subject,
+			"board.print([subject.sum(), subject.sum(), subject.sum()].join())",
+		);
+		assert.deepEqual(await program.run("board", TRANSLATED), ["100,200,300"]);
 	});
 
 	it("keeps its doubles when an exception leaves a callee, although the library's longjmp does not", async () => {

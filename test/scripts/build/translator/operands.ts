@@ -6,7 +6,7 @@ type Case = (a: Any, b: Any) => unknown;
 
 export interface Cases {
 	/** By source text. A case that has no `b` in its text runs with only one `b`. */
-	readonly cases: readonly (readonly [text: string, run: Case])[];
+	cases(): readonly (readonly [text: string, run: Case])[];
 	/** Calls a case, so that its caller is translated too. */
 	through(run: Case, a: unknown, b: unknown): unknown;
 }
@@ -79,7 +79,7 @@ function digestOf(digest: number, value: unknown, all: readonly unknown[]): numb
 export function runCases({ cases, through }: Cases, print: (line: string) => void): void {
 	bits = new Float64Array(1);
 	words = new Int32Array(bits.buffer);
-	for (const [text, run] of cases) {
+	for (const [text, run] of cases()) {
 		const all = [...numbers(), undefined, null, true, false, "", "1", "field", ...objects()];
 		const seconds = /\bb\b/.test(text) ? all : [undefined];
 		effects = 0;

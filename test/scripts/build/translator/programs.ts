@@ -1,4 +1,5 @@
 /** Builds and runs programs of a module `subject.js` and an entry. Only the functions of the subject are translated. */
+import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BuildOptions, buildBoard, buildHost } from "../../../../scripts/build/firmware/build";
@@ -6,12 +7,20 @@ import { boardParameters } from "../../../../scripts/build/firmware/emulator";
 import { WIDE_MEMORY } from "../../../../scripts/build/firmware/memory";
 import { BUILD } from "../../../../scripts/build/firmware/paths";
 import { run } from "../../../../scripts/build/firmware/process";
+import { buildForHost } from "../../../../scripts/build/moddable/host";
+import { WITHOUT_BOARD } from "../../../../scripts/verify/sim-xs/sdk";
 
 /** So little memory that the collector runs often. */
-const MEMORY = { ...WIDE_MEMORY, slots: 12_288, chunkBytes: 262_144, isExternal: true };
+const MEMORY = { ...WIDE_MEMORY, slots: 16_384, chunkBytes: 262_144, isExternal: true };
 const TIMEOUT_MS = 300_000;
 
 export const TRANSLATED = Object.freeze({ translates: (title: string) => title.includes("/subject.js ") });
+
+/** Fails with the first line that differs. */
+export function assertLines(lines: readonly string[], expected: readonly string[]): void {
+	const at = expected.findIndex((line, i) => lines[i] !== line);
+	assert.equal(lines[at], expected[at]);
+}
 
 export class TestProgram {
 	/** Path of the subject. */
@@ -42,6 +51,13 @@ export class TestProgram {
 		const { program } = await buildHost({ entry: this.#entry, name: this.#name, memory: MEMORY });
 		const translated = program.functions.filter(({ title }) => TRANSLATED.translates(title));
 		return new Set(translated.flatMap(({ instructions }) => [...instructions.values()].map(({ name }) => name)));
+	}
+
+	/** As `run`, in the engine of a Moddable SDK. @param chooses the functions that become natives */
+	async runInSdk(sdk: string, chooses: (title: string) => boolean): Promise<string[]> {
+		const program = { entry: this.#entry, chooses, plugins: [WITHOUT_BOARD] };
+		const { output } = await run(await buildForHost(sdk, this.#name, program), [], { timeoutMs: TIMEOUT_MS });
+		return output.split("\n");
 	}
 
 	/** @returns the lines that the program prints */

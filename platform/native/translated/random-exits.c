@@ -1,5 +1,5 @@
 /* Decides where translated code exits although no guard has failed. Only images for tests have it. */
-#include "code.h"
+#include "runtime.h"
 
 /* The seed also sets the rate: one exit in 4 to 512 instructions. The generator is xorshift32 (Marsaglia, 2003). */
 int translatedExitsNow(void)

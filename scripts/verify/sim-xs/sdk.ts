@@ -1,23 +1,26 @@
 /**
- * The Moddable SDK's `xst` as an engine: the XS of an ESP32, without our changes to the interpreter. It has no natives of
- * ours, so core/bytes.ts runs as JavaScript.
+ * The XS of an ESP32, from the Moddable SDK and without our changes to the interpreter. Its program `xst` has no natives of
+ * ours, so core/bytes.ts runs as JavaScript there.
  */
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
-import { ROOT } from "../../build/firmware/paths";
+import { BUILD, ROOT } from "../../build/firmware/paths";
 import { run } from "../../build/firmware/process";
+import { buildForHost } from "../../build/moddable/host";
+import { hotFunctions } from "../../build/translator/hot-functions";
 import { SUM, type XsResult } from "../run-on-xs";
-import { type Engine, EngineEnded } from "./engines";
+import { type Engine, EngineEnded, type Told } from "./engines";
+import type { Request } from "./program";
 
 /** Tests of the board's drivers and of its cryptography, which are C. */
 const NATIVE_TESTS = /^(cipher|drivers|flash|keys)\./;
 
-const WITHOUT_BOARD: Plugin = {
+export const WITHOUT_BOARD: Plugin = {
 	name: "without-board",
 	setup: ({ onResolve }) =>
-		onResolve({ filter: /platform\/qemu\/board$/ }, () => ({ path: join(import.meta.dirname, "xst-board.ts") })),
+		onResolve({ filter: /platform\/qemu\/board$/ }, () => ({ path: join(import.meta.dirname, "sdk-board.ts") })),
 };
 
 /** @param contents a module whose imports start at the repository's root */
@@ -33,6 +36,13 @@ async function runModule(xst: string, contents: string) {
 	}
 }
 
+function answerOf({ code, output }: Awaited<ReturnType<typeof run>>, request: Request, told: Told): string[] {
+	if (code !== 0) throw new EngineEnded(`ended with ${code ?? "a signal"}: ${output.slice(-1000)}`);
+	const lines = output.split("\n").filter((line) => line !== "");
+	if (request.kind === "runs") for (const line of lines) told(line, null);
+	return lines;
+}
+
 /** @returns undefined if the program does not name a version of XS */
 export async function xstEngine(xst: string): Promise<Engine | undefined> {
 	const name = /^XS [\d.]+/.exec((await run(xst, ["-v"])).output)?.[0];
@@ -41,11 +51,23 @@ export async function xstEngine(xst: string): Promise<Engine | undefined> {
 		name,
 		async ask(request, told = () => {}) {
 			const program = `import { perform } from "./scripts/verify/sim-xs/program"; perform(${JSON.stringify(request)}, print);`;
-			const { code, output } = await runModule(xst, program);
-			if (code !== 0) throw new EngineEnded(`ended with ${code ?? "a signal"}: ${output.slice(-1000)}`);
-			const lines = output.split("\n").filter((line) => line !== "");
-			if (request.kind === "runs") for (const line of lines) told(line, null);
-			return lines;
+			return answerOf(await runModule(xst, program), request, told);
+		},
+	};
+}
+
+/** The SDK's engine as a program of its own, with the hot functions as natives. */
+export function nativesEngine(sdk: string): Engine {
+	const hot = hotFunctions();
+	return {
+		name: "the SDK's XS, natives",
+		async ask(request, told = () => {}) {
+			const entry = join(BUILD, "sim-xs-natives.ts");
+			const main = `export default () => perform(${JSON.stringify(request)}, globalThis.print);`;
+			writeFileSync(entry, `import { perform } from "../scripts/verify/sim-xs/program";\n${main}\n`);
+			// The simulator replaces methods, so its classes must not be frozen.
+			const path = await buildForHost(sdk, "sim-xs", { entry, preload: false, chooses: (title) => hot.has(title) });
+			return answerOf(await run(path, []), request, told);
 		},
 	};
 }

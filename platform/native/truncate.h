@@ -1,6 +1,6 @@
 /*
  * Conversions of a double that drop its fraction. Outside the range of 32 bits they return some integer, which is not
- * equal to the double. C leaves that case undefined, but the board's processor has an instruction that saturates.
+ * equal to the double. C leaves that case undefined, but the emulated board's processor has an instruction that saturates.
  */
 #ifndef BALSA_TRUNCATE_H
 #define BALSA_TRUNCATE_H

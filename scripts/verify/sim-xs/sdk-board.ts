@@ -1,6 +1,7 @@
-/** What tests and simulator need of platform/qemu/board, for the Moddable SDK's `xst`. */
+/** What tests and simulator need of platform/qemu/board, for the Moddable SDK's engine. */
 
-export const { print } = globalThis as unknown as { print: (line: string) => void };
+/** The SDK's linker runs this module before the global function exists. */
+export const print = (line: string): void => (globalThis as unknown as { print: typeof print }).print(line);
 export const [SLOTS_ALLOCATED, CHUNK_BYTES_ALLOCATED, COLLECTIONS] = [0, 0, 0];
 
 const EXIT = Symbol("exit");

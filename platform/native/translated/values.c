@@ -1,7 +1,5 @@
 /* The operations of values.h that are too long to stand in each place that uses them. */
-#include "values.h"
-
-#include "../engine/internal.h"
+#include "runtime.h"
 
 txInteger toInt32(double number)
 {
