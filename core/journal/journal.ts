@@ -147,10 +147,9 @@ export class Journal {
 		length: number,
 	): void {
 		const log = this.log;
-		// Checked before the call of `assert`, which on an interpreter costs more than the check.
-		if (firstIndex <= this.snapshots.index) assert(false, "an append below the snapshot");
-		if (count < 1 || firstIndex > log.lastIndex + 1) assert(false, "an append leaves a gap");
-		if (firstIndex + count > INDEX_END) assert(false, "log indexes are used up");
+		assert(firstIndex > this.snapshots.index, "an append below the snapshot");
+		assert(count >= 1 && firstIndex <= log.lastIndex + 1, "an append leaves a gap");
+		assert(firstIndex + count <= INDEX_END, "log indexes are used up");
 		if (length > log.room || firstTerm !== lastTerm)
 			log.appendInPieces(firstIndex, count, bytes, offset, offset + length);
 		else log.write(RECORD_ENTRIES, count, firstIndex, lastTerm, bytes, offset, length);

@@ -42,7 +42,7 @@ export const SECTOR_HEADER_BYTES = 32;
 
 /** @returns `bytes` rounded up to whole program units */
 export function aligned(bytes: number): number {
-	return Math.ceil(bytes / PROGRAM_UNIT) * PROGRAM_UNIT;
+	return (bytes + PROGRAM_UNIT - 1) & -PROGRAM_UNIT;
 }
 
 /** @returns an upper bound for the bytes of a snapshot of a state within `limits` */

@@ -3,11 +3,12 @@
  * already has replaces the entries from there on, so truncation erases nothing.
  */
 import { assert } from "../assert";
-import { compare, copy, crc32c, fill } from "../bytes";
+import { copy, crc32c, fill } from "../bytes";
 import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry";
 import type { Limits } from "../limits";
 import { FaultyEntries } from "./faulty-entries";
 import {
+	aligned,
 	type Layout,
 	PROGRAM_UNIT,
 	RECORD_HEADER_BYTES,
@@ -17,7 +18,7 @@ import {
 	sectorRoomBytes,
 	TRAILER_BYTES,
 } from "./layout";
-import { BLANK, type Medium, NO_RECORD } from "./medium";
+import { BLANK, type Medium } from "./medium";
 import {
 	NO_TERM,
 	placeSeed,
@@ -27,7 +28,7 @@ import {
 	RECORD_REPAIR,
 	RECORD_RESTART,
 	RECORD_TRUNCATION,
-	TRAILER_MAGIC,
+	writeTrailer,
 } from "./record";
 import { Ring } from "./ring";
 import { type SectorHeader, sectorSeed, writeSectorHeader } from "./sector";
@@ -69,7 +70,7 @@ export class Log {
 	/** The record with its trailer, as it goes to flash. */
 	private readonly stage: Uint8Array;
 	private readonly view: DataView;
-	/** The same bytes as little-endian numbers: on an interpreter this costs two thirds of a DataView call. */
+	/** The same bytes as little-endian numbers. */
 	private readonly words: Uint32Array;
 	private readonly four = new Uint8Array(4);
 
@@ -162,12 +163,7 @@ export class Log {
 	}
 
 	/**
-	 * Writes a record (see `record.ts` for its layout) at the head, reads it back, then does the same with its trailer. These are two
-	 * programs: the cells of one program may settle in any order, and the trailer must not be there before the record.
-	 * One program is enough where a disk writes both atomically.
-	 *
-	 * This is one long function because every append passes here, and on an interpreter a call costs more than the code
-	 * that it would hold.
+	 * Writes a record at the head; `record.ts` has its layout.
 	 * @param term of the last entry; see the record types for records without entries
 	 * @param length bytes of the entries at `bytes[offset]`, at most `room`
 	 */
@@ -180,64 +176,60 @@ export class Log {
 		offset: number,
 		length: number,
 	): void {
-		if (length > this.room) assert(false, "a record passes the end of its sector");
-		const { medium, stage, words } = this;
+		assert(length <= this.room, "a record passes the end of its sector");
 		const at = this.headOffset;
-		const padded = (length + PROGRAM_UNIT - 1) & -PROGRAM_UNIT;
-		const body = RECORD_HEADER_BYTES + padded;
-		const total = body + TRAILER_BYTES;
+		const body = this.stageBody(type, count, firstIndex, term, bytes, offset, length);
+		const lastIndex = firstIndex + count - 1;
+		const seed = placeSeed(this.headSeed, at + body);
+		const name = writeTrailer(this.stage, this.words, body, type, count, lastIndex, length, term, seed);
+		if (!this.program(body)) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);
+		this.headOffset = at + body + TRAILER_BYTES;
+		this.chain = name;
+		const rest = this.sectorSize - this.headOffset - OVERHEAD_BYTES;
+		this.room = Math.min(rest, this.roomMax);
+		if (type === RECORD_REPAIR) this.faulty.repaired(firstIndex, lastIndex, this.ring.headSequence, at);
+		else this.advance(type, count, firstIndex, term);
+	}
+
+	/** Puts a record's header and entries into `stage`. @returns their bytes, in whole program units */
+	private stageBody(
+		type: number,
+		count: number,
+		firstIndex: number,
+		term: number,
+		bytes: Uint8Array,
+		offset: number,
+		length: number,
+	): number {
+		const { stage, words } = this;
+		const padded = aligned(length);
 		copy(stage, RECORD_HEADER_BYTES, bytes, offset, length);
 		if (padded > length) fill(stage, RECORD_HEADER_BYTES + length, padded - length, BLANK);
-
-		const kind = type * 0x100 + count * 0x10000;
 		const indexLow = firstIndex % U32;
-		words[0] = RECORD_MAGIC + kind;
+		words[0] = RECORD_MAGIC + type * 0x100 + count * 0x10000;
 		words[1] = indexLow;
 		words[2] = (firstIndex - indexLow) / U32 + length * 0x10000;
 		words[3] = term;
 		words[4] = 0;
 		words[5] = crc32c(0, stage, RECORD_HEADER_BYTES, length);
 		words[6] = this.chain;
-		words[7] = crc32c((this.headSeed ^ at) >>> 0, stage, 0, RECORD_HEADER_BYTES - 4);
+		words[7] = crc32c(placeSeed(this.headSeed, this.headOffset), stage, 0, RECORD_HEADER_BYTES - 4);
+		return RECORD_HEADER_BYTES + padded;
+	}
 
-		const trailer = body >> 2;
-		const lastIndex = firstIndex + count - 1;
-		// As `writeTrailer` of record.ts. The padded length is its count of program units, shifted by 4 bits already.
-		words[trailer] = TRAILER_MAGIC + kind + padded * 0x100000;
-		words[trailer + 1] = lastIndex % U32;
-		words[trailer + 2] = term;
-		const name = crc32c((this.headSeed ^ (at + body)) >>> 0, stage, body, TRAILER_BYTES - 4);
-		words[trailer + 3] = name;
-
-		const place = this.headPlace + at;
-		const { atomicBytes } = this;
-		const first = total <= atomicBytes && (place % atomicBytes) + total <= atomicBytes ? total : body;
-		medium.programs += first === body ? 2 : 1;
-		medium.programmedBytes += total;
-		medium.cached = NO_RECORD;
-		const { flash, scratch } = medium;
-		flash.program(place, stage, 0, first);
-		flash.read(place, scratch, 0, first);
-		let isWritten = compare(scratch, 0, first, stage, 0, first) === 0;
+	/**
+	 * Programs the record in `stage`, and then its trailer. These are two programs: the cells of one program may settle in any
+	 * order, and the trailer must not be there before the record. One is enough where a disk writes both atomically.
+	 * @returns true if both read back
+	 */
+	private program(body: number): boolean {
+		const { atomicBytes, medium, stage } = this;
+		const place = this.headPlace + this.headOffset;
+		const total = body + TRAILER_BYTES;
+		if (total <= atomicBytes && (place % atomicBytes) + total <= atomicBytes)
+			return medium.tryProgram(place, stage, 0, total);
 		// Behind a record that is not whole, a trailer would look like an acknowledged record that has rotted.
-		if (isWritten && first === body) {
-			flash.program(place + body, stage, body, TRAILER_BYTES);
-			flash.read(place + body, scratch, 0, TRAILER_BYTES);
-			isWritten = compare(scratch, 0, TRAILER_BYTES, stage, body, TRAILER_BYTES) === 0;
-		}
-		if (!isWritten) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);
-
-		const next = at + total;
-		let room = this.sectorSize - next - OVERHEAD_BYTES;
-		if (room > this.roomMax) room = this.roomMax;
-		this.headOffset = next;
-		this.chain = name;
-		this.room = room;
-		if (type === RECORD_ENTRIES && firstIndex === this.lastIndex + 1) {
-			this.lastIndex = lastIndex;
-			this.lastTerm = term;
-		} else if (type === RECORD_REPAIR) this.faulty.repaired(firstIndex, lastIndex, this.ring.headSequence, at);
-		else this.advance(type, count, firstIndex, term);
+		return medium.tryProgram(place, stage, 0, body) && medium.tryProgram(place + body, stage, body, TRAILER_BYTES);
 	}
 
 	/**

@@ -15,7 +15,7 @@ import { SparedFlash } from "./spared-flash";
  */
 export const BLANK = 0xff;
 /** The scratch buffer holds no record that can be used again. */
-export const NO_RECORD = -1;
+const NO_RECORD = -1;
 
 /** With more failed read-backs since its start, a node stops. */
 const READ_BACKS_MAX = 8;
@@ -121,11 +121,19 @@ export class Medium {
 	 * @returns false when the flash reads back other bytes
 	 */
 	write(place: number, source: Uint8Array, offset: number, length: number): boolean {
-		this.program(place, source, offset, length);
-		if (this.matches(place, source, offset, length)) return true;
-		if (!this.isBlank(place, length)) return false;
-		this.program(place, source, offset, length);
-		return this.matches(place, source, offset, length);
+		if (this.tryProgram(place, source, offset, length)) return true;
+		return this.isBlank(place, length) && this.tryProgram(place, source, offset, length);
+	}
+
+	/** Programs whole units. @returns true if the flash reads them back */
+	tryProgram(place: number, source: Uint8Array, offset: number, length: number): boolean {
+		const { flash, scratch } = this;
+		this.programs++;
+		this.programmedBytes += length;
+		this.cached = NO_RECORD;
+		flash.program(place, source, offset, length);
+		flash.read(place, scratch, 0, length);
+		return compare(scratch, 0, length, source, offset, length) === 0;
 	}
 
 	/** Writes the first bytes of an erased sector of the log. If that fails after another erase too, the sector is worn out. */

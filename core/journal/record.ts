@@ -90,8 +90,14 @@ export class RecordHeader {
 	}
 }
 
+/** @param padded bytes of the record's entries, in whole program units @returns the first four bytes of its trailer */
+export function trailerHead(type: number, count: number, padded: number): number {
+	return TRAILER_MAGIC + type * 0x100 + count * 0x10000 + (padded / PROGRAM_UNIT) * 0x1000000;
+}
+
 /**
  * Writes the trailer of a record to `bytes[at, +TRAILER_BYTES)`.
+ * @param words the same bytes
  * @param lastIndex of its entries, or the index before `first index` if it has none
  * @param length bytes of its entries
  * @param seed `placeSeed` of the trailer's place
@@ -99,7 +105,7 @@ export class RecordHeader {
  */
 export function writeTrailer(
 	bytes: Uint8Array,
-	view: DataView,
+	words: Uint32Array,
 	at: number,
 	type: number,
 	count: number,
@@ -108,14 +114,13 @@ export function writeTrailer(
 	term: number,
 	seed: number,
 ): number {
-	view.setUint8(at, TRAILER_MAGIC);
-	view.setUint8(at + 1, type);
-	view.setUint8(at + 2, count);
-	view.setUint8(at + 3, aligned(length) / PROGRAM_UNIT);
-	view.setUint32(at + 4, lastIndex % U32, true);
-	view.setUint32(at + 8, term, true);
-	const crc = crc32c(seed, bytes, at, 12);
-	view.setUint32(at + 12, crc, true);
+	const word = at >> 2;
+	const padded = aligned(length);
+	words[word] = trailerHead(type, count, padded);
+	words[word + 1] = lastIndex % U32;
+	words[word + 2] = term;
+	const crc = crc32c(seed, bytes, at, TRAILER_BYTES - 4);
+	words[word + 3] = crc;
 	return crc;
 }
 

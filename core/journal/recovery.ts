@@ -23,7 +23,7 @@ import { crc32c } from "../bytes";
 import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry";
 import { type HardState, NOT_FOUND } from "./hard-state";
 import { identify } from "./identify";
-import { FORMAT_VERSION, PROGRAM_UNIT, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, TRAILER_BYTES } from "./layout";
+import { FORMAT_VERSION, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, TRAILER_BYTES } from "./layout";
 import type { Log } from "./log";
 import { hasFirstRecord, restoreHeader } from "./lost-header";
 import type { Medium } from "./medium";
@@ -40,6 +40,7 @@ import {
 	RecordHeader,
 	recordBytes,
 	TRAILER_MAGIC,
+	trailerHead,
 	writeTrailer,
 } from "./record";
 import { SectorHeader } from "./sector";
@@ -322,9 +323,7 @@ export class Recovery {
 		const { count, firstIndex, term, type } = this.record;
 		const { scratch, scratchWords: words } = this.medium;
 		const at = trailerAt >> 2;
-		const units = (trailerAt - RECORD_HEADER_BYTES) / PROGRAM_UNIT;
-		// As `writeTrailer` of record.ts, without its calls.
-		if (words[at] !== TRAILER_MAGIC + type * 0x100 + count * 0x10000 + units * 0x1000000) return false;
+		if (words[at] !== trailerHead(type, count, trailerAt - RECORD_HEADER_BYTES)) return false;
 		if (words[at + 1] !== (firstIndex + count - 1) % U32 || words[at + 2] !== term) return false;
 		return words[at + 3] === crc32c(seed, scratch, trailerAt, TRAILER_BYTES - 4);
 	}
@@ -333,8 +332,8 @@ export class Recovery {
 	private nameOf(record: RecordHeader, seed: number): number {
 		const { type, count, firstIndex, length, term } = record;
 		const trailer = new Uint8Array(TRAILER_BYTES);
-		const view = new DataView(trailer.buffer);
-		return writeTrailer(trailer, view, 0, type, count, firstIndex + count - 1, length, term, seed);
+		const words = new Uint32Array(trailer.buffer);
+		return writeTrailer(trailer, words, 0, type, count, firstIndex + count - 1, length, term, seed);
 	}
 
 	/**

@@ -188,7 +188,7 @@ export class Raft extends RaftState {
 	/** Reports that all entries up to `index` are applied. */
 	applied(index: number): void {
 		const isApplicable = index <= this.commitIndex && index <= this.persistence.durableIndex;
-		if (!isApplicable || index < this.appliedIndex) assert(false, "applied what may not be applied");
+		assert(isApplicable && index >= this.appliedIndex, "applied what may not be applied");
 		this.appliedIndex = index;
 		if (this.reads.count > 0) releaseReads(this);
 		else if (this.followerReads.count > 0) releaseFollowerReads(this);

@@ -65,11 +65,7 @@ export class Applier {
 		const { machine, raft } = this;
 		const { log, proposals } = raft;
 		const first = raft.appliedIndex + 1;
-		// As `raft.applicableIndex`, without its call.
-		const { durableIndex } = raft.persistence;
-		let last = raft.commitIndex;
-		if (last > durableIndex) last = durableIndex;
-		if (last >= raft.faultyIndex) last = raft.faultyIndex - 1;
+		const last = raft.applicableIndex();
 		if (this.paused || first > last) return this.paused && this.applyCarefully();
 		let end = first === last || last - first < this.most ? last : first + this.most - 1;
 		const { capacity, starts } = log;
@@ -87,14 +83,12 @@ export class Applier {
 				bytes = this.scratch;
 			}
 			if (++slot === capacity) slot = 0;
-			// Read the header without the functions of core/entry.ts: every node does this for every entry.
-			const type = bytes[at];
-			const length = bytes[at + 2] + bytes[at + 3] * 0x100;
+			const type = entryType(bytes, at);
+			const length = entryLength(bytes, at);
 			if (type === ENTRY_CONFIGURATION) this.snapshots.takeConfiguration(bytes, at + ENTRY_HEADER_BYTES, length);
 			const reply = machine.apply(index, type, bytes, at + ENTRY_HEADER_BYTES, length);
 			if (proposals.count === 0) continue;
-			// As `raft.callAt`, without its call.
-			const call = proposals.take(index);
+			const call = raft.callAt(index);
 			if (call !== NO_CALL) this.requests.answerWrite(call, reply, index);
 		}
 		if (end < first) return false;

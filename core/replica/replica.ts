@@ -265,8 +265,7 @@ export class Replica {
 		const { ports } = this;
 		const { raft } = member;
 		const startMs = ports.clock.milliseconds();
-		// As `raft.setTime`, without the call: on an interpreter it would cost more than its body, in every turn.
-		if (startMs > raft.nowMs) raft.nowMs = startMs;
+		raft.setTime(startMs);
 		const drained = this.drainInbox(member);
 		const { leaseClock } = member;
 		// After a stall, handle the waiting datagrams before the timers: a leader that spoke in the meantime is not dead.

@@ -8,7 +8,9 @@
  * A page ends between two revisions. Only a revision that is too long for a page is divided. The next page begins with
  * the same revision, and leaves out the events that the reader has.
  */
+
 import { assert } from "../assert";
+import { stringHeaderBytes } from "../byte-string";
 import { copy, writeIntegers } from "../bytes";
 import {
 	EVENT_DELETION,
@@ -181,7 +183,7 @@ export class Changes {
 	/** Writes the value of the key that the view has found, or an empty one. */
 	private writeValue(hasValue: boolean, target: Uint8Array, at: number, limit: number): number {
 		const { found } = this.view;
-		const key = found.keyLength + (found.keyLength < 24 ? 1 : 2);
+		const key = found.keyLength + stringHeaderBytes(found.keyLength);
 		const length = hasValue ? found.pairLength - key : 1;
 		if (at + length > limit) return -1;
 		if (hasValue) copy(target, at, this.keys.bytes, found.pairOffset + key, length);

@@ -10,8 +10,10 @@
  * The pairs lie in a ring at the end of the keys' bytes. No pair straddles the ring's end. When a new event needs room,
  * the oldest revisions are forgotten, each as a whole. Only the log decides when, so all replicas have the same history.
  */
+
 import { assert } from "../assert";
-import { copy, exchange, search } from "../bytes";
+import { stringHeaderBytes } from "../byte-string";
+import { copy, exchange } from "../bytes";
 import type { Limits } from "../limits";
 import type { Reply } from "../reply";
 import { arenaBytes, pairBytes } from "./capacity";
@@ -157,7 +159,7 @@ export class History {
 		const { keys } = this;
 		const isKept = this.makeRoom(revision, length);
 		// Look for the slot of a deleted key only now, because making room may have freed it.
-		const found = keys.find(bytes, pair + (keyLength < 24 ? 1 : 2), keyLength);
+		const found = keys.find(bytes, pair + stringHeaderBytes(keyLength), keyLength);
 		const slot = keys.create(found, revision, lease, bytes, pair, keyLength, length);
 		if (isKept) this.keepNothing(slot, revision);
 		reply.createRevision = revision;
@@ -169,10 +171,7 @@ export class History {
 	put(revision: number, lease: number, bytes: Uint8Array, pair: number, length: number, reply: Reply): void {
 		const { keys } = this;
 		const keyLength = keyBytes(bytes, pair);
-		// As `keys.find`, without its call.
-		const key = pair + (keyLength < 24 ? 1 : 2);
-		const place = search(keys.order, keys.size, keys.starts, keys.bytes, bytes, key, keyLength);
-		const slot = place < 0 ? NONE : keys.sorted[place];
+		const slot = keys.find(bytes, pair + stringHeaderBytes(keyLength), keyLength);
 		if (slot !== NONE && keys.versions[slot] > 0) this.replace(slot, revision, lease, bytes, pair, length, reply);
 		else this.create(revision, lease, bytes, pair, keyLength, length, reply);
 	}
@@ -334,7 +333,7 @@ export class History {
 	 */
 	restore(revision: number, bytes: Uint8Array, pair: number, keyLength: number, length: number): number {
 		const { keys } = this;
-		const key = pair + (keyLength < 24 ? 1 : 2);
+		const key = pair + stringHeaderBytes(keyLength);
 		let slot = keys.find(bytes, key, keyLength);
 		if (slot === NONE) {
 			this.freeSlot();
@@ -354,7 +353,7 @@ export class History {
 	restoreKey(revision: number, lease: number, bytes: Uint8Array, pair: number, length: number): number {
 		const keyLength = keyBytes(bytes, pair);
 		this.freeSlot();
-		const found = this.keys.find(bytes, pair + (keyLength < 24 ? 1 : 2), keyLength);
+		const found = this.keys.find(bytes, pair + stringHeaderBytes(keyLength), keyLength);
 		return this.keys.create(found, revision, lease, bytes, pair, keyLength, length);
 	}
 

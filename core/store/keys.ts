@@ -8,7 +8,9 @@
  * A key's slot and the place of its bytes depend on earlier commands, so no result depends on them. Only logical sizes
  * decide what is refused. So all replicas with the same log decide alike, also one that loaded a snapshot.
  */
+
 import { assert } from "../assert";
+import { stringHeaderBytes } from "../byte-string";
 import { copy, gather, hash, search } from "../bytes";
 import type { Limits } from "../limits";
 import { arenaBytes, capacityBytes, historyRingBytes, pairBytes, reserveBytes, slotCount } from "./capacity";
@@ -156,7 +158,7 @@ export class Keys {
 		keyLength: number,
 		length: number,
 	): number {
-		const slot = found === NONE ? this.open(bytes, pair + (keyLength < 24 ? 1 : 2), keyLength) : found;
+		const slot = found === NONE ? this.open(bytes, pair + stringHeaderBytes(keyLength), keyLength) : found;
 		this.append(slot, length);
 		copy(this.bytes, this.offsets[slot], bytes, pair, length);
 		this.pairLengths[slot] = length;
@@ -255,6 +257,6 @@ export function keyBytes(pairs: Uint8Array, offset: number): number {
 
 /** @returns bytes of the value in a pair: the rest after the key, without the value's header */
 export function valueBytes(keyLength: number, pairLength: number): number {
-	const rest = pairLength - keyLength - (keyLength < 24 ? 1 : 2);
+	const rest = pairLength - keyLength - stringHeaderBytes(keyLength);
 	return rest - (rest < 1 + 24 ? 1 : rest < 2 + 0x100 ? 2 : 3);
 }

@@ -5,11 +5,11 @@
  *
  * The store is deterministic: no clock, no randomness, no order that depends on history. The store decides whether
  * there is room when it applies a command, and applies it completely or not at all. A command that changes nothing
- * takes no revision. Applying allocates nothing and makes few calls: on an interpreter a call costs more than the work
- * of most functions. So the assertions that every entry meets test their condition first, and call `assert` only if
- * it is broken.
+ * takes no revision. Applying allocates nothing, and a put makes few calls: every node applies every entry.
  */
+
 import { assert } from "../assert";
+import { stringHeaderBytes } from "../byte-string";
 import { crc32c, readRecord, search } from "../bytes";
 import {
 	CLOSE,
@@ -140,7 +140,7 @@ export class Store extends Contents implements StateMachine {
 	 * @returns the command's reply, valid until the next call
 	 */
 	apply(index: number, type: number, bytes: Uint8Array, offset: number, length: number): Reply {
-		if (index !== this.appliedIndex + 1) assert(false, "an entry is applied out of order");
+		assert(index === this.appliedIndex + 1, "an entry is applied out of order");
 		this.appliedIndex = index;
 		if (type !== ENTRY_COMMAND) {
 			assert(type === ENTRY_NO_OP || type === ENTRY_CONFIGURATION, "a committed entry of an unknown type");
@@ -150,7 +150,7 @@ export class Store extends Contents implements StateMachine {
 		// The same as `CommandReader.read`, without the cost of its call.
 		const start = bytes[offset] < WINDOW ? offset + 1 : offset;
 		const operation = readRecord(bytes, start, end, this.commandView, KEY_OFFSET, this.commandShapes);
-		if (operation < 0) assert(false, "a committed command is not understood");
+		assert(operation >= 0, "a committed command is not understood");
 		if (operation === REGISTER) return this.register(index);
 
 		// Raft thesis §6.3: the session's next command is applied, its last command gets the stored reply.
@@ -207,11 +207,11 @@ export class Store extends Contents implements StateMachine {
 		// As `keys.find`, without its call.
 		const place = search(keys.order, keys.size, keys.starts, keys.bytes, bytes, keyOffset, keyLength);
 		const slot = place < 0 ? NONE : keys.sorted[place];
-		const pair = keyOffset - (keyLength < 24 ? 1 : 2);
+		const pair = keyOffset - stringHeaderBytes(keyLength);
 		const length = end - pair;
 		if (operation === PUT && place >= 0 && keys.pairLengths[slot] === length) {
 			// The usual command needs no further check: the key is live, and its old pair was as long.
-			if (this.revision >= U48_MAX) assert(false, "the last revision is reached");
+			assert(this.revision < U48_MAX, "the last revision is reached");
 			const revision = this.revision + 1;
 			this.revision = revision;
 			reply.reason = DONE;
@@ -256,7 +256,7 @@ export class Store extends Contents implements StateMachine {
 
 	/** @returns the revision that the next change gets */
 	protected next(): number {
-		if (this.revision >= U48_MAX) assert(false, "the last revision is reached");
+		assert(this.revision < U48_MAX, "the last revision is reached");
 		return this.revision + 1;
 	}
 

@@ -1,4 +1,5 @@
 /** Applies transactions (core/program.ts): each as a whole or not at all, and in one revision. */
+import { stringHeaderBytes } from "../byte-string";
 import { compare, readArray } from "../bytes";
 import type { Limits } from "../limits";
 import {
@@ -336,7 +337,7 @@ export class Transaction {
 			return history.removeRange(this.range, NO_LEASE, revision) > 0;
 		}
 		const lease = fields[NUMBER] === 0 ? NO_LEASE : this.leases.find(fields[NUMBER]);
-		const pair = fields[KEY] - (keyLength < 24 ? 1 : 2);
+		const pair = fields[KEY] - stringHeaderBytes(keyLength);
 		const length = fields[SECOND] + fields[SECOND + 1] - pair;
 		history.put(revision, lease, bytes, pair, length, this.reply);
 		return true;

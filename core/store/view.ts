@@ -3,7 +3,8 @@
  * `look`, `seek`, `next` and `keysOfLease` are the port through which everything else reads keys. Here they read the arena,
  * and in lsm/view.ts the flash.
  */
-import { copy, search, writeIntegers } from "../bytes";
+import { stringHeaderBytes } from "../byte-string";
+import { copy, writeIntegers } from "../bytes";
 import { COMPACTED, DONE, FUTURE_REVISION } from "../reasons";
 import { EVENT_CREATE, EVENT_INTEGERS, EVENT_LEASE, EVENT_MOD, EVENT_VERSION, type History } from "./history";
 import { type Keys, keyBytes, NONE, valueBytes } from "./keys";
@@ -32,7 +33,7 @@ class Found {
 	keyLength = 0;
 
 	get keyOffset(): number {
-		return this.pairOffset + (this.keyLength < 24 ? 1 : 2);
+		return this.pairOffset + stringHeaderBytes(this.keyLength);
 	}
 
 	get valueLength(): number {
@@ -82,9 +83,8 @@ export class View {
 	/** @returns bytes of a key with its present value, 0 if it does not exist */
 	pairLengthOf(bytes: Uint8Array, offset: number, length: number): number {
 		const { keys } = this;
-		// As `keys.find`, without its call.
-		const place = search(keys.order, keys.size, keys.starts, keys.bytes, bytes, offset, length);
-		return place < 0 ? 0 : keys.pairLengths[keys.sorted[place]];
+		const slot = keys.find(bytes, offset, length);
+		return slot === NONE ? 0 : keys.pairLengths[slot];
 	}
 
 	/** @returns the first event after a revision, which `look` wants to know; NONE for the present state */
@@ -118,13 +118,10 @@ export class View {
 	 */
 	seek(range: Range, revision: number, lease: number): void {
 		const { keys } = this;
-		// As `range.start` and `range.end`. A single key, which most comparisons have, needs one search and no other call.
-		const found = search(keys.order, keys.size, keys.starts, keys.bytes, range.bytes, range.offset, range.length);
-		this.place = found < 0 ? -1 - found : found;
-		if (range.endLength !== 0) this.end = range.end(keys, this.place);
-		else this.end = found < 0 ? this.place : found + 1;
+		this.place = range.start(keys);
+		this.end = range.end(keys, this.place);
 		this.revision = revision;
-		this.firstEvent = revision === 0 ? NONE : this.history.after(revision);
+		this.firstEvent = this.since(revision);
 		this.lease = lease;
 	}
 
@@ -219,7 +216,7 @@ export class View {
 		numbers[3] = found.lease;
 		const at = writeIntegers(target, offset, limit, this.row, 0, ITEM_INTEGERS);
 		if (at < 0) return -1;
-		const key = found.keyLength + (found.keyLength < 24 ? 1 : 2);
+		const key = found.keyLength + stringHeaderBytes(found.keyLength);
 		const length = isWithoutValue ? key + 1 : found.pairLength;
 		if (at + length > limit) return -1;
 		copy(target, at, this.keys.bytes, found.pairOffset, isWithoutValue ? key : length);

@@ -105,7 +105,9 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
 		name: "the index of a record on flash has 32 bits",
 		oracle: "S2",
 		why: "packing a number above 2^32 into words loses its high half",
-		edits: [{ in: "Log.write", find: "(firstIndex - indexLow) / U32 + length * 0x10000", replace: "length * 0x10000" }],
+		edits: [
+			{ in: "Log.stageBody", find: "(firstIndex - indexLow) / U32 + length * 0x10000", replace: "length * 0x10000" },
+		],
 	},
 	{
 		id: "73b",

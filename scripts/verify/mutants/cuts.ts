@@ -2,16 +2,8 @@
 import type { Mutant } from "./mutant";
 
 /** In `Log.write`. */
-const RECORD_AND_TRAILER = `
-	flash.program(place, stage, 0, first);
-	flash.read(place, scratch, 0, first);
-	let isWritten = compare(scratch, 0, first, stage, 0, first) === 0;
-	if (isWritten && first === body) {
-		flash.program(place + body, stage, body, TRAILER_BYTES);
-		flash.read(place + body, scratch, 0, TRAILER_BYTES);
-		isWritten = compare(scratch, 0, TRAILER_BYTES, stage, body, TRAILER_BYTES) === 0;
-	}
-`;
+export const RECORD_AND_TRAILER =
+	"return medium.tryProgram(place, stage, 0, body) && medium.tryProgram(place + body, stage, body, TRAILER_BYTES);";
 
 export const CUT_MUTANTS: readonly Mutant[] = [
 	{
@@ -245,14 +237,10 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		why: "after a power cut between the two, a torn record looks acknowledged, and the node stops",
 		edits: [
 			{
-				in: "Log.write",
+				in: "Log.program",
 				find: RECORD_AND_TRAILER,
-				replace: `
-					flash.program(place + body, stage, body, TRAILER_BYTES);
-					flash.program(place, stage, 0, body);
-					flash.read(place, scratch, 0, body + TRAILER_BYTES);
-					const isWritten = compare(scratch, 0, body + TRAILER_BYTES, stage, 0, body + TRAILER_BYTES) === 0;
-				`,
+				replace:
+					"return medium.tryProgram(place + body, stage, body, TRAILER_BYTES) && medium.tryProgram(place, stage, 0, body);",
 			},
 		],
 	},
@@ -263,13 +251,9 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		why: "its cells settle in any order, so the trailer may be whole although the record is torn",
 		edits: [
 			{
-				in: "Log.write",
+				in: "Log.program",
 				find: RECORD_AND_TRAILER,
-				replace: `
-					flash.program(place, stage, 0, body + TRAILER_BYTES);
-					flash.read(place, scratch, 0, body + TRAILER_BYTES);
-					const isWritten = compare(scratch, 0, body + TRAILER_BYTES, stage, 0, body + TRAILER_BYTES) === 0;
-				`,
+				replace: "return medium.tryProgram(place, stage, 0, body + TRAILER_BYTES);",
 			},
 		],
 	},
@@ -288,8 +272,8 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Log.write",
-				find: "if (!isWritten) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);",
-				replace: "",
+				find: "if (!this.program(body)) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);",
+				replace: "this.program(body);",
 			},
 		],
 	},

@@ -1,4 +1,5 @@
 /** Mistakes with a flash that is damaged, worn or of another node (docs/flash-faults.md). */
+import { RECORD_AND_TRAILER } from "./cuts";
 import type { Mutant } from "./mutant";
 
 export const DAMAGE_MUTANTS: readonly Mutant[] = [
@@ -67,18 +68,12 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		why: "after a power cut, an entry that nobody else has looks acknowledged, and waits for a repair forever",
 		edits: [
 			{
-				in: "Log.write",
-				find: `
-					let isWritten = compare(scratch, 0, first, stage, 0, first) === 0;
-					if (isWritten && first === body) {
-						flash.program(place + body, stage, body, TRAILER_BYTES);
-						flash.read(place + body, scratch, 0, TRAILER_BYTES);
-						isWritten = compare(scratch, 0, TRAILER_BYTES, stage, body, TRAILER_BYTES) === 0;
-					}
-				`,
+				in: "Log.program",
+				find: RECORD_AND_TRAILER,
 				replace: `
-					const isWritten = compare(scratch, 0, body, stage, 0, body) === 0;
-					flash.program(place + body, stage, body, TRAILER_BYTES);
+					const isWritten = medium.tryProgram(place, stage, 0, body);
+					medium.program(place + body, stage, body, TRAILER_BYTES);
+					return isWritten;
 				`,
 			},
 		],

@@ -90,7 +90,7 @@ export const LEVEL_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Store.apply",
-				find: 'if (operation < 0) assert(false, "a committed command is not understood");',
+				find: 'assert(operation >= 0, "a committed command is not understood");',
 				replace: "if (operation < 0) return this.refuse(BAD_REQUEST);",
 			},
 		],

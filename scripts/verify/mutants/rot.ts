@@ -41,7 +41,7 @@ export const ROT_MUTANTS: readonly Mutant[] = [
 		oracle: "S4",
 		why: "the state lacks a command that all other members have applied",
 		edits: [
-			{ in: "Applier.apply", find: "last >= raft.faultyIndex", replace: "false" },
+			{ in: "Raft.applicableIndex", find: "this.commitIndex >= this.faultyIndex", replace: "false" },
 			{
 				in: "Applier.apply",
 				find: "if (at === ROTTEN) { end = index - 1; break; }",

@@ -206,9 +206,9 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Log.write",
-				find: "if (!isWritten) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);",
+				find: "if (!this.program(body)) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);",
 				replace:
-					"if (!isWritten) this.medium.flash.program(this.headPlace + this.headOffset, this.stage, 0, length & -16);",
+					"if (!this.program(body)) this.medium.flash.program(this.headPlace + this.headOffset, this.stage, 0, length & -16);",
 			},
 		],
 	},
@@ -250,6 +250,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 		name: "a record that crosses a block of the disk is written at once with its trailer",
 		oracle: "L",
 		why: "the trailer's block may reach the disk alone, and a torn record looks acknowledged",
-		edits: [{ in: "Log.write", find: "(place % atomicBytes) + total <= atomicBytes", replace: "true" }],
+		edits: [{ in: "Log.program", find: "(place % atomicBytes) + total <= atomicBytes", replace: "true" }],
 	},
 ];
