@@ -14,6 +14,7 @@ import { ClientSeal, WANTS_AGAIN } from "../../core/secure/client-seal";
 import { clientKey } from "../../core/secure/keys";
 import { Alarm } from "./alarm";
 import { type Answer, answerOf, membersOf, refusal } from "./answers";
+import { Burst } from "./burst";
 import { NODE_CIPHER } from "./cipher";
 import type { ClusterId } from "./cluster-id";
 import { NodeEntropy } from "./entropy";
@@ -52,6 +53,13 @@ function sealOf(cluster: ClusterId, { bytes, id, user = 0 }: ClientSecret): Clie
 	return new ClientSeal(NODE_CIPHER, new NodeEntropy(), { id, user, bytes: own });
 }
 
+/** @returns the first bytes in a Buffer of their own. A small one comes from a pool */
+function copyOf(bytes: Uint8Array, length: number): Buffer {
+	const buffer = Buffer.allocUnsafe(length);
+	buffer.set(bytes.subarray(0, length));
+	return buffer;
+}
+
 export class Connection {
 	readonly #client: Client;
 	readonly #nonceLow: number;
@@ -60,8 +68,9 @@ export class Connection {
 	readonly #members: readonly Endpoint[];
 	readonly #waiting = new Map<number, (call: Call) => void>();
 	readonly #defaultTimeoutMs: number;
+	readonly #burst: Burst;
 	// Node.js reads its sockets between a timer and an immediate.
-	readonly #alarm = new Alarm(() => setImmediate(() => this.#input(() => {})));
+	readonly #alarm = new Alarm(() => setImmediate(() => this.#input(() => this.#burst.release())));
 	readonly #outgoing = new Uint8Array(DATAGRAM_BYTES);
 	#calls = 0;
 	#isOpen = true;
@@ -80,6 +89,7 @@ export class Connection {
 			this.#nonceLow,
 			random.readUInt32LE(8),
 		);
+		this.#burst = new Burst(this.#client.attempts);
 		this.#members = options.members;
 		this.#locate = options.locate;
 		for (const member of options.members)
@@ -116,6 +126,7 @@ export class Connection {
 	destroy(): void {
 		if (!this.#isOpen) return;
 		this.#isOpen = false;
+		this.#burst.release();
 		this.#client.tick(Number.POSITIVE_INFINITY);
 		this.#drain();
 		this.#alarm.clear();
@@ -179,11 +190,12 @@ export class Connection {
 	#hear(datagram: Buffer, address: string, port: number): void {
 		if (!this.#isOpen) return;
 		const length = this.#seal === undefined ? datagram.length : this.#seal.open(datagram, datagram.length);
-		if (length === WANTS_AGAIN) this.#send((target) => this.#seal?.again(target, datagram[4]) ?? 0, address, port);
+		if (length === WANTS_AGAIN) this.#sendSealed(this.#seal?.again(this.#outgoing, datagram[4]) ?? 0, address, port);
 		if (length <= 0) return;
 		const client = this.#client;
 		client.tick(Math.max(client.attempts.nowMs, Math.min(now(), client.nextDeadlineMs() - 1)));
 		client.receive(datagram, length);
+		this.#burst.received();
 		this.#drain();
 	}
 
@@ -195,23 +207,24 @@ export class Connection {
 		this.#drain();
 	}
 
-	/** Sends a datagram. @param write puts it into its buffer, and returns its length or 0 */
-	#send(write: (target: Uint8Array) => number, address: string, port: number): void {
-		const length = write(this.#outgoing);
-		// The socket may keep the bytes for a while. A small Buffer comes from a pool.
-		if (length > 0) this.#socket.send(Buffer.from(this.#outgoing.subarray(0, length)), port, address);
+	/** Sends a plain frame, which the socket may keep for a while. It is sealed only now, so that its number is the latest. */
+	#send(frame: Buffer, address: string, port: number): void {
+		if (this.#seal === undefined) this.#socket.send(frame, port, address);
+		else this.#sendSealed(this.#seal.seal(this.#outgoing, frame, frame.length), address, port);
+	}
+
+	/** @param length of the datagram in `#outgoing`, or 0 */
+	#sendSealed(length: number, address: string, port: number): void {
+		if (length > 0) this.#socket.send(copyOf(this.#outgoing, length), port, address);
 	}
 
 	#drain(): void {
 		const client = this.#client;
-		while (client.nextDatagram()) {
-			const { datagram, datagramLength } = client;
-			const write = (target: Uint8Array) => {
-				if (this.#seal !== undefined) return this.#seal.seal(target, datagram, datagramLength);
-				target.set(datagram.subarray(0, datagramLength));
-				return datagramLength;
-			};
-			this.#send(write, addressName(client.sendAddress), client.sendPort);
+		for (let call = client.attempts.nextDue(); call !== null; call = client.attempts.nextDue()) {
+			client.nextDatagram();
+			const { sendAddress, sendPort } = client;
+			const frame = copyOf(client.datagram, client.datagramLength);
+			this.#burst.add(call, () => this.#send(frame, addressName(sendAddress), sendPort));
 		}
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
 			const answered = this.#waiting.get(call.call);
