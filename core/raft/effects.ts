@@ -5,6 +5,7 @@
  *
  * So a leader's appends travel while its own flash is being written.
  */
+import { FOLLOWER } from "./data/role";
 import type { Raft } from "./raft";
 import { sendAppends } from "./rules/replicate";
 
@@ -40,6 +41,9 @@ export function moveEffects(raft: Raft, driver: Driver): boolean {
 		if (outbox.count > 0) driver.sender.send();
 		const isWritten = !persistence.isDirty && persistence.writtenIndex === log.lastIndex;
 		wrote = !isWritten && driver.writer.write();
+		// The leader waits for the acknowledgement. So a follower sends it before it applies, unless callers wait for that.
+		if (wrote && raft.role === FOLLOWER && !slots.changed)
+			if (raft.followerReads.count + raft.proposals.count + completions.count === 0) driver.sender.send();
 		// An entry that is now durable may be committed. Applying sends nothing, so it needs no further pass.
 		const applied = raft.appliedIndex < raft.commitIndex && driver.applier.apply();
 		if (wrote || applied) worked = true;

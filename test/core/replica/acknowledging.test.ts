@@ -29,4 +29,21 @@ describe("acknowledging", () => {
 			JSON.stringify(said),
 		);
 	});
+
+	it("does not wait until the follower has applied earlier entries", () => {
+		const follower = new LoneFollower(PROFILE_S, 512 * 1024);
+		follower.send(2, [APPEND_REQUEST, 1, 0, 0, 0, 1], noOp(1));
+		follower.turn();
+		const { applier } = follower.member;
+		const apply = applier.apply.bind(applier);
+		let acknowledged = 0;
+		applier.apply = () => {
+			const last = follower.answers.filter(({ kind }) => kind === APPEND_RESPONSE).pop();
+			acknowledged = last?.fields[APPEND_RESPONSE_INDEX] ?? 0;
+			return apply();
+		};
+		follower.send(2, [APPEND_REQUEST, 1, 1, 1, 1, 1], noOp(1));
+		follower.turn();
+		assert.deepEqual([acknowledged, follower.member.raft.appliedIndex], [2, 1]);
+	});
 });
