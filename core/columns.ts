@@ -26,8 +26,9 @@ export class Columns {
 		return new Uint32Array(this.buffer, this.take(4), this.length);
 	}
 
-	uint16(): Uint16Array {
-		return new Uint16Array(this.buffer, this.take(2), this.length);
+	/** @param each elements of the array for each element of the others */
+	uint16(each = 1): Uint16Array {
+		return new Uint16Array(this.buffer, this.take(2 * each), each * this.length);
 	}
 
 	uint8(): Uint8Array {

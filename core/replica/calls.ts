@@ -6,7 +6,7 @@
 import { assert } from "../assert";
 import { Columns } from "../columns";
 import { NO_CALL } from "../raft/data/proposals";
-import { OPERATION_WATCH, requestId } from "../wire/client-messages";
+import { OPERATION_WATCH } from "../wire/client-messages";
 import { CallStrings } from "./call-strings";
 
 /** The call came from a client, in a datagram. */
@@ -34,8 +34,11 @@ export class Calls {
 	readonly flags: Uint8Array;
 	/** The two byte strings of each read and watch, kept until the node can serve it. */
 	readonly strings: CallStrings;
-	/** By call: the id of its request, FREE when unused. One native search finds a repeated request by it. */
-	readonly keys: Float64Array;
+	/**
+	 * A hash table of the clients' calls, which finds a repeated request. A chain begins at 2 × bucket + 1, and goes on
+	 * at 2 × call. `indexOf` would not do: on XS it takes some 500 instructions for each element.
+	 */
+	private readonly chains: Uint16Array;
 	/** Free calls: first those for reads, then those for watches, which both keep keys, and then those for writes. */
 	private readonly free: Uint16Array;
 	private readonly reads: number;
@@ -52,12 +55,12 @@ export class Calls {
 		const keeping = reads + watches;
 		// Number 0 is no call.
 		const capacity = writes + keeping + 1;
-		const columns = new Columns(capacity, 32);
-		this.keys = columns.float64();
+		const columns = new Columns(capacity, 28);
 		this.nonceHigh = columns.uint32();
 		this.nonceLow = columns.uint32();
 		this.requests = columns.uint32();
 		this.addresses = columns.uint32();
+		this.chains = columns.uint16(2);
 		this.ports = columns.uint16();
 		this.limits = columns.uint16();
 		this.pageBytes = columns.uint16();
@@ -83,15 +86,16 @@ export class Calls {
 
 	/** @returns the call that a repeated datagram belongs to, or NO_CALL */
 	find(nonceHigh: number, nonceLow: number, request: number): number {
-		const key = requestId(nonceLow, request);
-		let call = this.keys.indexOf(key);
-		while (call > NO_CALL) {
-			if (this.nonceHigh[call] === nonceHigh && this.nonceLow[call] === nonceLow && this.requests[call] === request) {
+		const { chains } = this;
+		for (let call = chains[this.chainOf(nonceLow, request)]; call !== NO_CALL; call = chains[2 * call])
+			if (this.requests[call] === request && this.nonceLow[call] === nonceLow && this.nonceHigh[call] === nonceHigh)
 				return call;
-			}
-			call = this.keys.indexOf(key, call + 1);
-		}
 		return NO_CALL;
+	}
+
+	/** @returns where the chain of a request begins in `chains` */
+	private chainOf(nonceLow: number, request: number): number {
+		return 2 * (((nonceLow ^ request) & 0xffff) % (this.keeping + 1)) + 1;
 	}
 
 	/**
@@ -135,15 +139,22 @@ export class Calls {
 		this.requests[call] = request;
 		this.addresses[call] = address;
 		this.ports[call] = port;
-		this.keys[call] = requestId(nonceLow, request);
+		const chain = this.chainOf(nonceLow, request);
+		this.chains[2 * call] = this.chains[chain];
+		this.chains[chain] = call;
 		return call;
 	}
 
 	/** Ends a call: its number is free again. */
 	close(call: number): void {
 		assert(this.origins[call] !== FREE, "a call was answered twice");
+		if (this.origins[call] === ORIGIN_CLIENT) {
+			const { chains } = this;
+			let at = this.chainOf(this.nonceLow[call], this.requests[call]);
+			for (; chains[at] !== call; at = 2 * chains[at]) assert(chains[at] !== NO_CALL, "a call is not in its chain");
+			chains[at] = chains[2 * call];
+		}
 		this.origins[call] = FREE;
-		this.keys[call] = FREE;
 		if (call > this.keeping) {
 			this.free[this.keeping + this.freeWrites++] = call;
 			return;

@@ -38,6 +38,7 @@ import {
 	RESPONSE_MOD_REVISION,
 	RESPONSE_SESSION,
 	RESPONSE_VERSION,
+	requestId,
 	requestKind,
 } from "../wire/client-messages";
 import { METRIC_PROPOSALS_FAILED } from "../wire/records";
@@ -224,7 +225,8 @@ export class Requests {
 	answerWrite(call: number, reply: Reply, index: number): void {
 		if (this.calls.origins[call] !== ORIGIN_CLIENT) return this.endOwn(call, reply.reason, reply.revision);
 		const modRevision = reply.reason === DONE ? reply.modRevision : 0;
-		this.responder.recorder?.answered(call, index, modRevision, this.calls.keys[call]);
+		const { nonceLow, requests } = this.calls;
+		this.responder.recorder?.answered(call, index, modRevision, requestId(nonceLow[call], requests[call]));
 		const fields = this.responder.response.fields;
 		this.answers.begin(call, reply.reason, reply.revision, RESPONSE);
 		fields[RESPONSE_SESSION] = reply.session;

@@ -116,4 +116,11 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
 		why: "half of its entries are wasted",
 		edits: [{ in: "Attempts.narrow", find: "this.width = 1 - WRITES_ALONE;", replace: "" }],
 	},
+	{
+		id: "161m",
+		name: "a call that has ended stays in the table that finds repeated requests",
+		oracle: "L",
+		why: "a repetition joins it, and gets no answer",
+		edits: [{ in: "Calls.close", find: "this.origins[call] === ORIGIN_CLIENT", replace: "false" }],
+	},
 ];
