@@ -147,14 +147,16 @@ export class Calls {
 
 	/** Ends a call: its number is free again. */
 	close(call: number): void {
-		assert(this.origins[call] !== FREE, "a call was answered twice");
-		if (this.origins[call] === ORIGIN_CLIENT) {
+		const { origins } = this;
+		const origin = origins[call];
+		assert(origin !== FREE, "a call was answered twice");
+		if (origin === ORIGIN_CLIENT) {
 			const { chains } = this;
 			let at = this.chainOf(this.nonceLow[call], this.requests[call]);
 			for (; chains[at] !== call; at = 2 * chains[at]) assert(chains[at] !== NO_CALL, "a call is not in its chain");
 			chains[at] = chains[2 * call];
 		}
-		this.origins[call] = FREE;
+		origins[call] = FREE;
 		if (call > this.keeping) {
 			this.free[this.keeping + this.freeWrites++] = call;
 			return;

@@ -121,6 +121,6 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
 		name: "a call that has ended stays in the table that finds repeated requests",
 		oracle: "L",
 		why: "a repetition joins it, and gets no answer",
-		edits: [{ in: "Calls.close", find: "this.origins[call] === ORIGIN_CLIENT", replace: "false" }],
+		edits: [{ in: "Calls.close", find: "origin === ORIGIN_CLIENT", replace: "false" }],
 	},
 ];
