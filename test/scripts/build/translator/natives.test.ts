@@ -46,17 +46,15 @@ describeXs("a translated native", () => {
 	it("agrees if it exits to its continuation at random", async () =>
 		assertLines(await program.run("host", { ...NATIVES, exitSeed: 1 }), expected));
 
-	(SDK === undefined ? it.skip : it)(
-		"agrees in the engine of the SDK that $MODDABLE names, frozen by its linker",
-		async () => {
-			const interpreted = await program.runInSdk(SDK ?? "", () => false);
-			const lines = await program.runInSdk(SDK ?? "", NATIVES.translates);
+	if (SDK !== undefined)
+		it("agrees in the engine of the SDK that $MODDABLE names, frozen by its linker", async () => {
+			const interpreted = await program.runInSdk(SDK, () => false);
+			const lines = await program.runInSdk(SDK, NATIVES.translates);
 			// A continuation has the interpreter's faults, such as 0 for 0 × -1.
 			const isRight = (_: string, i: number) => interpreted[i] === expected[i];
 			assert.ok(expected.filter(isRight).length > 0.9 * expected.length);
 			assertLines(lines.filter(isRight), expected.filter(isRight));
-		},
-	);
+		});
 
 	it("is tested with every instruction that a continuation may have", async () => {
 		const names = await program.instructions();
