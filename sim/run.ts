@@ -9,6 +9,7 @@
  * All invariants are checked after every event. The same options give the same trace hash on every engine.
  */
 import type { Configuration } from "../core/configuration";
+import { VAIN_TIMEOUTS } from "../core/raft/hand-over";
 import { Administrator, Changes } from "./administrator";
 import { age, wear } from "./aged";
 import { changeAmongTheDead } from "./among-the-dead";
@@ -187,7 +188,7 @@ export class Run implements Watcher {
 		this.trace.say(startMs, 0, `nodes ${quorum.map((node) => node.id).join(", ")} are left alone`);
 		const allDrain = this.options.faults.includes("all drained") && this.world.random.chance(300);
 		if (allDrain) this.nemesis.drains.drainAll(quorum);
-		this.awaitLeader("a majority elects no leader");
+		this.awaitLeader("a majority elects no leader", allDrain ? VAIN_TIMEOUTS : 0);
 		this.nemesis.drains.lift();
 		this.probe(startMs + this.answerTimeouts * this.timeoutMs);
 		const areNamed = () => this.nemesis.oddBoards.areNamed();
@@ -222,10 +223,9 @@ export class Run implements Watcher {
 	}
 
 	/** Waits for a leader that serves. A quiescent cluster does not miss its leader until a client calls. */
-	private awaitLeader(otherwise: string): void {
+	private awaitLeader(otherwise: string, vainTimeouts = 0): void {
 		if (this.options.quietAfterMs > 0) new Probe(this.workload, this.options.keys).readAll();
-		const hasLeader = () => this.world.leader() !== undefined && this.isServing();
-		this.await(hasLeader, LEADER_TIMEOUTS, otherwise);
+		this.await(() => this.world.leader() !== undefined && this.isServing(), LEADER_TIMEOUTS + vainTimeouts, otherwise);
 	}
 
 	/** @param timeouts time limit, in longest election timeouts */

@@ -29,7 +29,7 @@ const ORDERS_A_BOOT = 256;
  * the others, one for their next if votes were split, and one to spare. It may still lead too early, because a node of
  * a lower priority waits longer. Then it hands over to that node at once.
  */
-const VAIN_TIMEOUTS = 3;
+export const VAIN_TIMEOUTS = 3;
 
 /** @returns the order number that a boot starts from */
 export function firstDrainOrder(bootEpoch: number): number {

@@ -15,6 +15,9 @@ describe("runs of the simulator", () => {
 	it("hold when a fifth lost write stops the LSM tree, as a ninth stops the journal (seed 6070)", () =>
 		assert.ok(simulate(drawOptions(6070, { engines: true })).committed > 0));
 
+	it("give a drained majority its three vain timeouts after the last late copy of a heartbeat (seed 19573)", () =>
+		assert.ok(simulate(drawOptions(19573, { engines: true })).committed > 0));
+
 	it("hold all invariants for 150 seeds, and every fault happens", () => {
 		const matrix = new Matrix();
 		let committed = 0;
