@@ -11,7 +11,7 @@ import { npmCommand } from "../cli/npm-command";
 import { sample } from "./samples";
 
 /** Instructions of bytecode. Each becomes some 11 bytes of flash. */
-const BUDGET = 18_000;
+const BUDGET = 17_000;
 /** A function with fewer samples may run only at the start. */
 const SAMPLES_MIN = 10;
 const HEAD = "# By profile. `npm run hot-functions` writes the rest of this file.";
