@@ -41,9 +41,10 @@ describeXs("translated code", () => {
 	});
 
 	it("computes with numbers by itself, and leaves strings to the interpreter", async () => {
-		const main = `for (const values of [[1, -0, 0.5, 2 ** 32, NaN], ["1"]]) {
-			for (const [, run] of subject.cases()) for (const a of values) for (const b of values) run(a, b);
-			board.print(String(board.counter(board.TRANSLATED_EXITS)));
+		const main = `const cases = subject.cases(), before = board.counter(board.TRANSLATED_EXITS);
+		for (const values of [[1, -0, 0.5, 2 ** 32, NaN], ["1"]]) {
+			for (const [, run] of cases) for (const a of values) for (const b of values) run(a, b);
+			board.print(String(board.counter(board.TRANSLATED_EXITS) - before));
 		}`;
 		const lines = await new TestProgram("exits", moduleOf(NUMERIC_CASES), main).run("host", TRANSLATED);
 		// `===` and `!==` need no conversion.
