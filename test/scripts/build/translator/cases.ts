@@ -78,6 +78,7 @@ const HAZARDS = [
 	"return same(a > 0 ? a : b, b && a, 3);",
 	"return a.field.field;",
 	"return a.method?.(b);",
+	"const kind = typeof a; return kind && a?.field;",
 	"const { field = 4, total } = same(a); return field + total;",
 	"return Math.min(a, 2) + Math.floor(a);",
 	"return Number(a) + Math.missing;",

@@ -12,14 +12,16 @@ const RANDOM_FUNCTIONS = 40;
 const NATIVES = { ...TRANSLATED, asNatives: true };
 const SDK = findSdk();
 
-/** `keeps` must find its variables again after the collector has run below slots that it has not written. */
+/**
+ * `spreads` leaves references to a buffer in slots that `waits` reserves for its parameters and never writes. The pool has no
+ * room for two such buffers, so the collector must not find them there.
+ */
 const COLLECTED = `
-function garbage() { const one = make(), two = make(), three = make(); return same(one, two, three, make()).length; }
-function make() { return new Array(40); }
+function large() { return new ArrayBuffer(150_000); }
 function same(a) { const kept = a; return kept; }
-function collects() { for (let i = 0; i < 3; i++) new ArrayBuffer(100_000); return 1; }
-function shallow(a, b) { return same(collects(), a, b); }
-export function keeps(kept) { garbage(); collects(); return shallow(garbage(), same(collects())) + kept.field; }
+function spreads(x) { same(x, x, x, x, x, x, x, x, x, x, x, x); }
+function waits(a, b, c, d, e, f, g, h, i, j, k, l, m, n) { large(); return a.field; }
+export function keeps(kept) { spreads(large()); return waits(kept) + kept.field; }
 export function forever() { forever(); return 1; }`;
 
 const REFUSED = `
@@ -80,7 +82,7 @@ describeXs("a translated native", () => {
 	});
 
 	it("survives the collector on the board's plain engine, and ends by name at the end of the stack", async () => {
-		const main = `for (let i = 0; i < 20; i++) if (subject.keeps({ field: i }) !== i + 1) board.print("wrong");
+		const main = `for (let i = 0; i < 20; i++) if (subject.keeps({ field: i }) !== 2 * i) board.print("wrong");
 			subject.forever();`;
 		const options = { ...NATIVES, interpreter: "plain-run" } as const;
 		const [first] = await new TestProgram("collected", COLLECTED, main).run("board", options);
