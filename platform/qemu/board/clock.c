@@ -64,14 +64,14 @@ void clockInterrupt(void)
  * The processor sleeps and does not spin, because several boards share the host's processors. A pending interrupt ends a
  * sleep even when it is masked, so only the timer's is enabled meanwhile, and is taken back after each sleep.
  */
-void clockStall(uint32_t microseconds)
+void clockStallUntil(uint64_t due)
 {
-	uint32_t mask = interruptsMask(), enabled = REGISTER(NVIC_ENABLE), start = REGISTER(FPGAIO + COUNTER), passed;
+	uint32_t mask = interruptsMask(), enabled = REGISTER(NVIC_ENABLE);
 	REGISTER(NVIC_DISABLE) = enabled;
 	REGISTER(NVIC_ENABLE) = 1u << TIMER0_INTERRUPT;
-	while ((passed = REGISTER(FPGAIO + COUNTER) - start) < microseconds) {
+	for (uint64_t now; (now = boardMicroseconds()) < due;) {
 		/* Without a value to reload, the timer runs once. */
-		REGISTER(TIMER0 + TIMER_VALUE) = ticksOf(microseconds - passed);
+		REGISTER(TIMER0 + TIMER_VALUE) = ticksOf(due - now);
 		REGISTER(TIMER0 + TIMER_CONTROL) = 9; /* enable, with its interrupt */
 		__asm volatile("dsb; wfi; isb" ::: "memory");
 		REGISTER(TIMER0 + TIMER_CONTROL) = 0;

@@ -60,7 +60,7 @@ static void tear(uint32_t at, const uint8_t* source, uint32_t length)
 	while (--number) flash[at++] = *source++;
 	flash[at] &= (uint8_t)(*source | boardRandom32());
 	boardPrint("the power fails in the middle of a program\n");
-	for (;;) clockStall(ERASE_MILLISECONDS_MAX * 1000);
+	clockStallUntil(UINT64_MAX);
 }
 
 const char* flashProgram(double offset, const uint8_t* source, uint32_t length)
@@ -75,10 +75,13 @@ const char* chipProgram(uint32_t at, const uint8_t* source, uint32_t length)
 	for (uint32_t i = 0; i < length; i++)
 		if (source[i] & ~flash[at + i]) return "flash: a program cannot raise a bit";
 	tear(at, source, length);
+	/* The host ends each stall late. The pages' times count from one start, so that these delays do not add up. */
+	uint64_t due = boardMicroseconds();
 	while (at < end) {
 		uint32_t pageEnd = (at / FLASH_PAGE_BYTES + 1) * FLASH_PAGE_BYTES;
 		for (; at < end && at < pageEnd; at++) flash[at] = *source++;
-		clockStall(choose(CONTROL->pageMicroseconds, pageMicroseconds));
+		due += choose(CONTROL->pageMicroseconds, pageMicroseconds);
+		clockStallUntil(due);
 	}
 	return NULL;
 }
@@ -97,7 +100,8 @@ void chipErase(uint32_t at)
 {
 	for (uint32_t i = 0; i < FLASH_SECTOR_BYTES; i++) flash[at + i] = 0xff;
 	uint32_t milliseconds = choose(CONTROL->eraseMilliseconds, eraseMilliseconds);
-	clockStall((milliseconds < ERASE_MILLISECONDS_MAX ? milliseconds : ERASE_MILLISECONDS_MAX) * 1000);
+	if (milliseconds > ERASE_MILLISECONDS_MAX) milliseconds = ERASE_MILLISECONDS_MAX;
+	clockStallUntil(boardMicroseconds() + milliseconds * 1000);
 	/* A node that formats itself erases all sectors in one turn. */
 	watchdogFeed();
 }

@@ -53,8 +53,8 @@ void consoleInitialize(void);
 void clockInitialize(void);
 /* Waits for an interrupt, at most so long; it may return earlier. Interrupts must be masked. */
 void clockSleep(uint64_t microseconds);
-/* Stops the program for so long, with interrupts masked. */
-void clockStall(uint32_t microseconds);
+/* Stops the program until boardMicroseconds reaches `due`, with interrupts masked. */
+void clockStallUntil(uint64_t due);
 void clockInterrupt(void);
 void watchdogInitialize(void);
 void watchdogFeed(void);
