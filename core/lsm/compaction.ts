@@ -159,7 +159,7 @@ export class Compaction {
 		for (; isMore; isMore = merge.next()) {
 			const { top } = merge;
 			if (top.isTombstone && dropsTombstones) continue;
-			if (!writer.write(top.bytes, top.start, top.end, top.key, top.keyLength)) break;
+			if (!writer.write(top.bytes, top.start, top.end, top.key, top.keyLength, top.lease)) break;
 		}
 		if (!writer.close(job.output)) return;
 		if (isMore) {

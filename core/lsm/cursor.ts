@@ -38,6 +38,8 @@ export abstract class Cursor {
 	key = 0;
 	keyLength = 0;
 	isTombstone = false;
+	/** Id of the record's lease, 0 for none. */
+	lease = 0;
 	/** Of two cursors at one key, the one with the lower age has the newer record. */
 	readonly age: number;
 	private readonly row: Row;
@@ -64,6 +66,7 @@ export abstract class Cursor {
 		this.key = numbers[KEY];
 		this.keyLength = numbers[KEY_LENGTH];
 		this.isTombstone = numbers[VERSION] === 0;
+		this.lease = numbers[LEASE];
 		return numbers;
 	}
 }

@@ -1,7 +1,7 @@
 /**
  * A blocked Bloom filter (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). All bits of
  * a key lie in one line, so a lookup reads 32 bytes of flash. A line ends with its own checksum: a rotten bit must not
- * hide a key.
+ * hide a key. A table's filter also has the leases of its records.
  */
 import { hash } from "../bytes";
 
@@ -14,6 +14,11 @@ export const PROBES = 6;
 /** @returns the number from which a key's line and bits follow: 31 bits, so that XS keeps it as an integer */
 export function keyHash(bytes: Uint8Array, offset: number, length: number): number {
 	return hash(0, bytes, offset, length) >>> 1;
+}
+
+/** @returns the same for the id of a lease. @param bytes any: none of them is read */
+export function leaseHash(lease: number, bytes: Uint8Array): number {
+	return hash(lease, bytes, 0, 0) >>> 1;
 }
 
 /** @returns offset of a key's line in a filter of so many lines */

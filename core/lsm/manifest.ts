@@ -88,7 +88,7 @@ export function openRuns({ merge, runs, writer }: Tree, stack: number): boolean 
 			sum = (sum + checksum) >>> 0;
 		}
 		if (sum !== runs.checksums[run]) return false;
-		merge.first.readFences(run);
+		merge.lookup.readFences(run);
 	}
 	return true;
 }

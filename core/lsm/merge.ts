@@ -6,15 +6,15 @@
 import { compare } from "../bytes";
 import type { Cursor, Row } from "./cursor";
 import type { Memtable } from "./memtable";
-import { RunCursor } from "./run-cursor";
+import { ALL_TABLES, RunCursor } from "./run-cursor";
 import { RUNS_MAX, type Runs } from "./runs";
 import type { Tables } from "./tables";
 
 export class Merge {
 	/** The cursor at the record that `seek` or `next` has found. */
 	top: Cursor;
-	/** The cursor of the first run. A lookup of one key uses it too. */
-	readonly first: RunCursor;
+	/** A cursor for lookups of one key, which leave the others where they are. */
+	readonly lookup: RunCursor;
 	private readonly runs: Runs;
 	private readonly memtable: Memtable;
 	private readonly cursors: RunCursor[] = [];
@@ -25,24 +25,34 @@ export class Merge {
 	constructor(tables: Tables, runs: Runs, memtable: Memtable, row: Row) {
 		this.runs = runs;
 		this.memtable = memtable;
-		const blocks = new Uint8Array(RUNS_MAX * tables.blockBytesMax);
+		const blocks = new Uint8Array((RUNS_MAX + 1) * tables.blockBytesMax);
 		for (let age = 1; age <= RUNS_MAX; age++) this.cursors.push(new RunCursor(blocks, row, age, tables, runs));
 		this.queue = [memtable, ...this.cursors];
-		this.first = this.cursors[0];
+		this.lookup = new RunCursor(blocks, row, RUNS_MAX + 1, tables, runs);
 		this.top = memtable;
 	}
 
 	/**
 	 * Goes to the first key that is not below the given one, which must not lie in the bytes of a cursor.
 	 * @param first place in `Runs.stacks` of the newest run; `count` runs are read from there on
+	 * @param wanted as for `RunCursor.seek`
 	 * @returns false if there is no such key
 	 */
-	seek(first: number, count: number, hasMemtable: boolean, bytes: Uint8Array, key: number, keyLength: number): boolean {
+	seek(
+		first: number,
+		count: number,
+		hasMemtable: boolean,
+		bytes: Uint8Array,
+		key: number,
+		keyLength: number,
+		wanted = ALL_TABLES,
+	): boolean {
 		const { cursors, memtable } = this;
 		this.count = 0;
 		if (hasMemtable && memtable.seek(bytes, key, keyLength)) this.insert(memtable);
 		for (let place = 0; place < count; place++)
-			if (cursors[place].seek(this.runs.stacks[first + place], bytes, key, keyLength)) this.insert(cursors[place]);
+			if (cursors[place].seek(this.runs.stacks[first + place], bytes, key, keyLength, wanted))
+				this.insert(cursors[place]);
 		if (this.count > 0) this.top = this.queue[this.count - 1];
 		return this.count > 0;
 	}

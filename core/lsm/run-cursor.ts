@@ -8,6 +8,8 @@ import { BLOCK_HEAD_BYTES, CRC_BYTES, DAMAGED, TABLE_DAMAGED, type Tables } from
 /** In `nextBlock`: the table has no more blocks. */
 const NO_BLOCK = -1;
 const FENCE_BYTES = 4;
+/** In place of a hash: every table has it. */
+export const ALL_TABLES = -1;
 
 /** @returns four bytes of a key from `prefix` on as a number, with zeros after its end. It never falls as keys ascend */
 function fenceOf(bytes: Uint8Array, key: number, keyLength: number, prefix: number): number {
@@ -24,6 +26,8 @@ export class RunCursor extends Cursor {
 	/** Offset of the next block in the table; and the offset in `bytes` after this block's records. */
 	private nextBlock = NO_BLOCK;
 	private limit = 0;
+	/** The cursor passes over the tables whose filters lack this hash. */
+	private wanted = ALL_TABLES;
 
 	/** @param bytes has `blockBytesMax` for each cursor, by its age from 1 on */
 	constructor(bytes: Uint8Array, row: Row, age: number, tables: Tables, runs: Runs) {
@@ -50,9 +54,19 @@ export class RunCursor extends Cursor {
 	next(): boolean {
 		if (this.end < this.limit) this.read(this.end);
 		else if (this.nextBlock !== NO_BLOCK) this.enter(this.table, this.nextBlock);
-		else if (this.table + 1 < this.runs.counts[this.run]) this.enter(this.table + 1, 0);
-		else return false;
+		else return this.enterWanted(this.table + 1);
 		return true;
+	}
+
+	/** Goes to the first wanted table from `first` on. @returns false if there is none */
+	private enterWanted(first: number): boolean {
+		const { run, runs, tables, wanted } = this;
+		for (let table = first; table < runs.counts[run]; table++) {
+			if (wanted !== ALL_TABLES && !tables.mayHave(runs.sectorOf(run, table), wanted)) continue;
+			this.enter(table, 0);
+			return true;
+		}
+		return false;
 	}
 
 	/** Goes to the record of a key. @returns false if the run has none */
@@ -64,9 +78,14 @@ export class RunCursor extends Cursor {
 		return this.seekIn(table, bytes, key, keyLength) === 0;
 	}
 
-	/** Goes to the first record whose key is not below the given one. @returns false if the run has none */
-	seek(run: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
+	/**
+	 * Goes to the first record whose key is not below the given one.
+	 * @param wanted a hash, or ALL_TABLES. After the key's own table, the cursor leaves out those whose filters lack it
+	 * @returns false if the run has none
+	 */
+	seek(run: number, bytes: Uint8Array, key: number, keyLength: number, wanted: number): boolean {
 		this.run = run;
+		this.wanted = wanted;
 		this.enter(0, 0);
 		if (compare(this.bytes, this.key, this.keyLength, bytes, key, keyLength) >= 0) return true;
 		const prefix = this.runs.prefixes[run];

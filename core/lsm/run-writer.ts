@@ -27,14 +27,14 @@ export class RunWriter extends TableWriter {
 	}
 
 	/** As `add`, and opens a table if none is open. That erases a sector, unless one is erased already. */
-	write(bytes: Uint8Array, start: number, end: number, key: number, keyLength: number): boolean {
+	write(bytes: Uint8Array, start: number, end: number, key: number, keyLength: number, lease: number): boolean {
 		if (!this.isOpen) {
 			const { runs } = this;
 			while (runs.erased === 0) this.erase();
 			this.begin(runs.sectors[runs.used]);
 			this.isOpen = true;
 		}
-		return this.add(bytes, start, end, key, keyLength);
+		return this.add(bytes, start, end, key, keyLength, lease);
 	}
 
 	/** Adds the open table to a run, if there is one. @returns false if it does not read back: write it again */

@@ -1,7 +1,7 @@
 /** Writes a table (tables.ts) to an erased sector, block by block, and reads it back. */
 import { appendCrc32c, copy, crc32c, fill } from "../bytes";
 import { commonBytes, keyHeadBytes } from "./cursor";
-import { keyHash, LINE_BYTES, lineOf, probe } from "./filter";
+import { keyHash, LINE_BYTES, leaseHash, lineOf, probe } from "./filter";
 import {
 	BLANK,
 	BLOCK_BYTES,
@@ -58,9 +58,10 @@ export class TableWriter {
 
 	/**
 	 * Adds the record `bytes[start, end)`, whose key is above all earlier ones.
+	 * @param lease id of its lease, 0 for none
 	 * @returns false if it does not fit. The first record always fits
 	 */
-	add(bytes: Uint8Array, start: number, end: number, key: number, keyLength: number): boolean {
+	add(bytes: Uint8Array, start: number, end: number, key: number, keyLength: number, lease: number): boolean {
 		const length = end - start;
 		const open = this.end - this.block + CRC_BYTES;
 		const closes = open + length > BLOCK_BYTES && open > BLOCK_HEAD_BYTES + CRC_BYTES;
@@ -73,9 +74,13 @@ export class TableWriter {
 		this.key = this.end + key - start;
 		this.lastKeyLength = keyLength;
 		this.end += length;
-		const hashed = keyHash(bytes, key, keyLength);
-		probe(this.footer, this.filter + lineOf(hashed, this.tables.lines), hashed, true);
+		this.addToFilter(keyHash(bytes, key, keyLength));
+		if (lease !== 0) this.addToFilter(leaseHash(lease, bytes));
 		return true;
+	}
+
+	private addToFilter(hashed: number): void {
+		probe(this.footer, this.filter + lineOf(hashed, this.tables.lines), hashed, true);
 	}
 
 	/** Programs the whole units of the open block, and opens the next one. @param flag LAST_BLOCK or 0 */
@@ -133,9 +138,9 @@ export class TableWriter {
 		const { filter, footer, sector, tables } = this;
 		this.closeBlock(LAST_BLOCK);
 		const place = tables.placeOf(sector) + tables.dataBytes;
-		appendCrc32c(tables.seedOf(place), footer, 0, filter - CRC_BYTES);
+		appendCrc32c(tables.footerSeedOf(place), footer, 0, filter - CRC_BYTES);
 		for (let line = filter; line < footer.length; line += LINE_BYTES)
-			appendCrc32c(tables.seedOf(place + line), footer, line, LINE_BYTES - CRC_BYTES);
+			appendCrc32c(tables.footerSeedOf(place + line), footer, line, LINE_BYTES - CRC_BYTES);
 		tables.flash.program(place, footer, 0, footer.length);
 		const isKept = tables.check(sector, this.buffer) === this.checksum && tables.isFooterWhole(sector);
 		return isKept ? this.checksum : DAMAGED;

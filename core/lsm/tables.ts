@@ -94,6 +94,11 @@ export class Tables {
 		return (this.seed ^ place) >>> 0;
 	}
 
+	/** @returns the same for an index or a filter. Filters of earlier builds lack the leases, and so count as rotten */
+	footerSeedOf(place: number): number {
+		return ~this.seedOf(place) >>> 0;
+	}
+
 	/**
 	 * Reads a block to `target[at, +blockBytesMax)`, and sets `isLast`.
 	 * @param offset of the block in its table
@@ -115,10 +120,10 @@ export class Tables {
 		return crc32c(this.seedOf(place), target, at, length) === CRC32C_RESIDUE ? length : DAMAGED;
 	}
 
-	/** @returns false if the table surely has no key with that hash */
-	mayHave(sector: number, keyHash: number): boolean {
-		const offset = this.dataBytes + this.index.length + lineOf(keyHash, this.lines);
-		return !this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, keyHash, false);
+	/** @returns false if the table surely has no key or lease with that hash */
+	mayHave(sector: number, hashed: number): boolean {
+		const offset = this.dataBytes + this.index.length + lineOf(hashed, this.lines);
+		return !this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, hashed, false);
 	}
 
 	/** @returns offset of a block from which on the table has all of its keys that are not below the given one */
@@ -136,7 +141,7 @@ export class Tables {
 	private load(sector: number, offset: number, length: number): boolean {
 		const place = this.placeOf(sector) + offset;
 		this.flash.read(place, this.index, 0, length);
-		return crc32c(this.seedOf(place), this.index, 0, length) === CRC32C_RESIDUE;
+		return crc32c(this.footerSeedOf(place), this.index, 0, length) === CRC32C_RESIDUE;
 	}
 
 	/**

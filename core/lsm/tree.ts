@@ -11,7 +11,7 @@ import type { Limits } from "../limits";
 import type { Flash } from "../ports";
 import { Compaction, FLUSHES_PER_MERGE } from "./compaction";
 import { type Cursor, RECORD_HEAD_BYTES_MAX, Row } from "./cursor";
-import { keyHash } from "./filter";
+import { keyHash, leaseHash } from "./filter";
 import { Memtable } from "./memtable";
 import { Merge } from "./merge";
 import { RunWriter } from "./run-writer";
@@ -80,7 +80,7 @@ export class Tree {
 		this.runs = new Runs(treeSectors, first % treeSectors);
 		this.memtable = new Memtable(memtableBytes, row);
 		this.merge = new Merge(this.tables, this.runs, this.memtable, row);
-		this.writer = new RunWriter(this.tables, this.runs, this.merge.first, keyBytes);
+		this.writer = new RunWriter(this.tables, this.runs, this.merge.lookup, keyBytes);
 		this.compaction = new Compaction(this.runs, this.merge, this.writer, keyBytes);
 	}
 
@@ -98,17 +98,35 @@ export class Tree {
 	get(bytes: Uint8Array, key: number, keyLength: number): Cursor | null {
 		const { memtable, runs } = this;
 		if (memtable.get(bytes, key, keyLength)) return memtable.isTombstone ? null : memtable;
-		const cursor = this.merge.first;
+		const { lookup } = this.merge;
+		return this.find(runs.heights[PRESENT], bytes, key, keyLength) && !lookup.isTombstone ? lookup : null;
+	}
+
+	/** Moves `Merge.lookup` to a key's newest record in the first `count` runs. @returns false if they have none */
+	private find(count: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
+		const { merge, runs } = this;
 		const hashed = keyHash(bytes, key, keyLength);
-		const height = runs.heights[PRESENT];
-		for (let place = 0; place < height; place++)
-			if (cursor.get(runs.stacks[place], bytes, key, keyLength, hashed)) return cursor.isTombstone ? null : cursor;
-		return null;
+		for (let place = 0; place < count; place++)
+			if (merge.lookup.get(runs.stacks[place], bytes, key, keyLength, hashed)) return true;
+		return false;
 	}
 
 	/** As `Merge.seek`, in the present state or in that of a snapshot. It finds tombstones too. */
 	seek(stack: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
 		return this.merge.seek(stack * RUNS_MAX, this.runs.heights[stack], stack === PRESENT, bytes, key, keyLength);
+	}
+
+	/**
+	 * As `seek` in the present state, but it leaves out the tables whose filters lack a lease. Such a table may hide a
+	 * record that the merge finds, so ask `isHidden` about each one.
+	 */
+	seekLease(lease: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
+		return this.merge.seek(0, this.runs.heights[PRESENT], true, bytes, key, keyLength, leaseHash(lease, bytes));
+	}
+
+	/** @returns true if a newer run of the present state has the key at which a cursor of the merge is */
+	isHidden({ age, bytes, key, keyLength }: Cursor): boolean {
+		return this.find(age - 1, bytes, key, keyLength);
 	}
 
 	/** As `Memtable.put`, and it makes room if there is none. The pair must not lie in the bytes of a cursor. */
@@ -135,7 +153,9 @@ export class Tree {
 		const run = runs.open(0);
 		do {
 			for (let place = 0; memtable.goTo(place); place++)
-				if (!writer.write(memtable.bytes, memtable.start, memtable.end, memtable.key, memtable.keyLength))
+				if (
+					!writer.write(memtable.bytes, memtable.start, memtable.end, memtable.key, memtable.keyLength, memtable.lease)
+				)
 					assert(false, "the memtable does not fit a table");
 		} while (!writer.close(run));
 		writer.complete(run);

@@ -13,7 +13,7 @@ import { ChipFlash } from "./chip-flash";
 import { BenchNetwork } from "./cluster";
 
 /** Lines that `measureTurns` prints. */
-export const TURN_LINES = 5;
+export const TURN_LINES = 6;
 /** Writes that are under way at most. */
 const WRITERS = 16;
 /** A prime: the keys are written in an order that is not their own. */
@@ -21,6 +21,8 @@ const STRIDE = 5003;
 const KEY_BYTES = 9;
 /** With it, as many keys as the profile allows have 381 KiB. */
 const VALUE_BYTES = 27;
+/** So many puts push an earlier record to the last level. */
+const AGING_PUTS = 6500;
 const SECOND = 1_000_000;
 /** Time passes even in a turn that does nothing. */
 const TURN_MIN = 100;
@@ -198,18 +200,24 @@ export class TimedCluster {
 		this.run(DELETE_RANGE);
 	}
 
-	/** Ends so many leases at once. Each has one of the first keys and one of the last. */
-	revokeWideLeases(leases: number): void {
+	/** Ends so many leases at once. Each has old keys at even distances, from one of the first to one of the last. */
+	revokeWideLeases(leases: number, keys: number): void {
 		const { command } = this;
 		const { ids } = this.leader.member.store.leases;
+		const distance = Math.floor((PROFILE_F.keys - leases) / (keys - 1));
 		for (let lease = 1; lease <= leases; lease++) {
 			command.number = 0xffff;
 			this.run(GRANT);
 			command.number = ids[lease];
-			for (const number of [lease, PROFILE_F.keys - lease]) {
-				TimedCluster.name(number, this.key);
+			for (let key = 0; key < keys; key++) {
+				TimedCluster.name(key * distance + lease - 1, this.key);
 				this.run(PUT_LEASED);
 			}
+		}
+		for (let put = 0; put < AGING_PUTS; put++) {
+			const number = (put * STRIDE) % PROFILE_F.keys;
+			TimedCluster.name(number, this.key);
+			if (number % distance >= leases) this.run(PUT);
 		}
 		for (let lease = 1; lease <= leases; lease++) {
 			command.number = ids[lease];
@@ -243,8 +251,10 @@ export function measureTurns(
 	report("installing it, and the log after it", cluster.learner);
 	cluster.deleteRange();
 	report("deleting 256 keys", cluster.leader);
-	cluster.revokeWideLeases(PROFILE_F.leases);
+	cluster.revokeWideLeases(PROFILE_F.leases, 2);
 	report("ending 16 leases, each with keys at both ends", cluster.leader);
+	cluster.revokeWideLeases(1, PROFILE_F.commandKeys ?? 0);
+	report("ending a lease with 256 keys all over the store", cluster.leader);
 }
 
 /** @returns a line of JSON: how long a full state takes to reach a member, by the writes that clients make in a second */

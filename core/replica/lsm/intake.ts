@@ -5,7 +5,7 @@
 import { copy, crc32c } from "../../bytes";
 import type { Journal } from "../../journal/journal";
 import type { Limits } from "../../limits";
-import { keyHeadBytes, RECORD_INTEGERS } from "../../lsm/cursor";
+import { keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
 import { LAST_LEVEL, NO_RUN, SNAPSHOTS } from "../../lsm/runs";
 import { beginLastItem, endLastItem, type KeySink } from "../../store/lsm/snapshot";
 import type { LsmStore } from "../../store/lsm/store";
@@ -98,9 +98,9 @@ export class Intake implements KeySink {
 		const pair = key - keyHeadBytes(keyLength);
 		if (start < this.firstKey) this.firstKey = start;
 		this.totals.add(1, numbers, lease, bytes, pair, keyLength, end - pair, end - start);
-		if (writer.isOpen && writer.write(bytes, start, end, key, keyLength)) return true;
+		if (writer.isOpen && writer.write(bytes, start, end, key, keyLength, numbers[LEASE])) return true;
 		// One sector stays free for the memtable.
-		return writer.close(this.run) && runs.free > 1 && writer.write(bytes, start, end, key, keyLength);
+		return writer.close(this.run) && runs.free > 1 && writer.write(bytes, start, end, key, keyLength, numbers[LEASE]);
 	}
 
 	private toSlot(bytes: Uint8Array, length: number): boolean {

@@ -86,8 +86,13 @@ export class LsmKeys extends Keys {
 		const hint = totals.hintOf(lease);
 		const hintLength = totals.leases[hint - 1];
 		const isLater = compare(totals.leases, hint, hintLength, bytes, offset, length) > 0;
-		if (!(isLater ? tree.seek(PRESENT, totals.leases, hint, hintLength) : tree.seek(PRESENT, bytes, offset, length)))
+		if (!(isLater ? this.seekTree(totals.leases, hint, hintLength) : this.seekTree(bytes, offset, length)))
 			this.left = 0;
+	}
+
+	private seekTree(bytes: Uint8Array, key: number, keyLength: number): boolean {
+		const { leaseId, tree } = this;
+		return leaseId === 0 ? tree.seek(PRESENT, bytes, key, keyLength) : tree.seekLease(leaseId, bytes, key, keyLength);
 	}
 
 	/** Finds the next key. The caller may have deleted the one before. @returns false after the last one */
@@ -103,7 +108,8 @@ export class LsmKeys extends Keys {
 		this.isFresh = false;
 		for (; isMore && range.reaches(merge.top.bytes, merge.top.key, merge.top.keyLength); isMore = merge.next()) {
 			const { top } = merge;
-			if (top.isTombstone || (this.leaseId !== 0 && top.read(top.start)[LEASE] !== this.leaseId)) continue;
+			if (top.isTombstone) continue;
+			if (this.leaseId !== 0 && (top.lease !== this.leaseId || tree.isHidden(top))) continue;
 			this.take(top, this.pairBytesMax);
 			this.left--;
 			return true;
@@ -116,7 +122,7 @@ export class LsmKeys extends Keys {
 	private seekAgain(): boolean {
 		const { foundKeyLength, tree } = this;
 		this.flushes = tree.flushes;
-		return tree.seek(PRESENT, this.bytes, this.pair + keyHeadBytes(foundKeyLength), foundKeyLength);
+		return this.seekTree(this.bytes, this.pair + keyHeadBytes(foundKeyLength), foundKeyLength);
 	}
 
 	/** @returns offset in `bytes` of a pair with the key of another one and an empty value */

@@ -51,7 +51,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "a lookup begins with the oldest run",
 		oracle: "S4",
 		why: "it finds an old value",
-		edits: [{ in: "Tree.get", find: "runs.stacks[place]", replace: "runs.stacks[runs.heights[PRESENT] - 1 - place]" }],
+		edits: [{ in: "Tree.find(count)", find: "runs.stacks[place]", replace: "runs.stacks[count - 1 - place]" }],
 	},
 	{
 		id: "190g",
@@ -81,8 +81,8 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Tables.mayHave",
-				find: "!this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, keyHash, false)",
-				replace: "(this.load(sector, offset, LINE_BYTES), probe(this.index, 0, keyHash, false))",
+				find: "!this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, hashed, false)",
+				replace: "(this.load(sector, offset, LINE_BYTES), probe(this.index, 0, hashed, false))",
 			},
 		],
 	},
@@ -249,5 +249,26 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		oracle: "B",
 		why: "leases that end together wake the watchdog of every member",
 		edits: [{ in: "LsmApplier.applyCarefully", find: "tables.blocksRead - before < BLOCKS_PER_TURN", replace: "true" }],
+	},
+	{
+		id: "191b",
+		name: "a merge leaves the leases out of its filters",
+		oracle: "S4",
+		why: "keys outlive their lease",
+		edits: [{ in: "Compaction.step", find: "top.lease", replace: "0" }],
+	},
+	{
+		id: "191c",
+		name: "a search for the keys of a lease believes a record that a skipped table hides",
+		oracle: "S4",
+		why: "the end of a lease deletes a key that has left it",
+		edits: [{ in: "Tree.isHidden", find: "age - 1", replace: "0" }],
+	},
+	{
+		id: "191d",
+		name: "a search for the keys of a lease reads all tables",
+		oracle: "B",
+		why: "the end of a lease with two keys takes longer than a stall",
+		edits: [{ in: "Tree.seekLease", find: "leaseHash(lease, bytes)", replace: "-1" }],
 	},
 ];

@@ -5,13 +5,30 @@ import { TimedCluster } from "../../../sim/bench/turns";
 import { CALM } from "../../../sim/links";
 import { World } from "../../../sim/world";
 
-/** Bytes of the tables of a full store, with its hidden records. */
-const STATE_BYTES_MAX = 700_000;
+/** Bytes of the records of a full store. */
+const STATE_BYTES = 500_000;
 
 function fullCluster(flashBytes: number): TimedCluster {
 	const cluster = new TimedCluster(flashBytes, () => 0);
 	cluster.fill();
 	return cluster;
+}
+
+/** @returns the most bytes that one turn reads while so many leases end, each with so many keys all over the store */
+function mostBytesToEnd(leases: number, keys: number): number {
+	const cluster = fullCluster(PROFILE_F_PARTITION_BYTES);
+	const { flash, member, replica } = cluster.leader;
+	const turn = replica.turn.bind(replica);
+	let most = 0;
+	replica.turn = () => {
+		const before = flash.readBytes;
+		const idleMs = turn();
+		most = Math.max(most, flash.readBytes - before);
+		return idleMs;
+	};
+	cluster.revokeWideLeases(leases, keys);
+	assert.equal(member.store.keys.count, PROFILE_F.keys - leases * keys);
+	return most;
 }
 
 describe("profile F", () => {
@@ -36,19 +53,13 @@ describe("profile F", () => {
 		assert.deepEqual([member?.store.keys.capacity, member?.journal.log.ring.sectors], [128 * 1024, 68]);
 	});
 
-	it("ends leases whose keys lie far apart in turns of their own, so that no watchdog stops all members", () => {
-		const cluster = fullCluster(PROFILE_F_PARTITION_BYTES);
-		const { flash, member, replica } = cluster.leader;
-		const turn = replica.turn.bind(replica);
-		let most = 0;
-		replica.turn = () => {
-			const before = flash.readBytes;
-			const idleMs = turn();
-			most = Math.max(most, flash.readBytes - before);
-			return idleMs;
-		};
-		cluster.revokeWideLeases(PROFILE_F.leases);
-		assert.equal(member.store.keys.count, PROFILE_F.keys - 2 * PROFILE_F.leases);
-		assert.ok(most < STATE_BYTES_MAX, `a turn has read ${most} bytes`);
+	it("ends a lease with two keys far apart without reading the keys between them", () => {
+		const most = mostBytesToEnd(1, 2);
+		assert.ok(most < STATE_BYTES / 8, `a turn has read ${most} bytes`);
+	});
+
+	it("ends leases with keys in many tables in turns of their own, so that no watchdog stops all members", () => {
+		const most = mostBytesToEnd(PROFILE_F.leases, 16);
+		assert.ok(most < STATE_BYTES / 2, `a turn has read ${most} bytes`);
 	});
 });
