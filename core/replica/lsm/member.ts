@@ -6,6 +6,7 @@ import { assert } from "../../assert";
 import { REGIONS } from "../../journal/medium";
 import { DAMAGED, TABLE_DAMAGED } from "../../lsm/tables";
 import { COLUMNS_MAX, SNAPSHOT_HASH, SNAPSHOT_OFFSET } from "../../raft/data/messages";
+import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import type { LsmStore } from "../../store/lsm/store";
 import { Applier } from "../applier";
 import { Member, type Parts } from "../member";
@@ -33,6 +34,13 @@ class LsmApplier extends Applier {
 
 	override resume(): void {
 		this.paused = true;
+	}
+
+	/** False while an entry waits for a tree that an incoming snapshot uses: no further turn would help it. */
+	override get isBehind(): boolean {
+		const { machine, raft } = this;
+		const waits = machine.tree.isLent && machine.tree.isUrgent && isReceivingSnapshot(raft);
+		return !waits && raft.appliedIndex < raft.applicableIndex();
 	}
 
 	/** @returns true also if an entry waits for the tree, because the turn must then go on to its upkeep */

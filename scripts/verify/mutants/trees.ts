@@ -271,4 +271,11 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		why: "the end of a lease with two keys takes longer than a stall",
 		edits: [{ in: "Tree.seekLease", find: "leaseHash(lease, bytes)", replace: "-1" }],
 	},
+	{
+		id: "191e",
+		name: "an entry waits for an incoming snapshot whose sender is silent",
+		oracle: "L",
+		why: "the node never applies another entry",
+		edits: [{ in: "LsmApplier.isBehind", find: "isReceivingSnapshot(raft)", replace: "true" }],
+	},
 ];

@@ -218,6 +218,28 @@ describe("core/replica/lsm", () => {
 		assert.equal(memberOf(follower).snapshots.installed, 1);
 	});
 
+	it("sleeps while an entry waits for the tree that an incoming snapshot uses, and applies it when the sender dies", () => {
+		const cluster = new Cluster(3, [1, 2, 3]);
+		const { follower, world } = cluster;
+		cluster.writes(700);
+		cluster.fallBehind(follower);
+		const { raft } = memberOf(follower);
+		cluster.until(() => treeOf(follower).isLent, "no snapshot comes in");
+		for (const node of world.nodes) if (node !== follower) world.crash(node);
+		raft.commitIndex = raft.log.lastIndex;
+		const { replica } = follower;
+		assert.ok(replica);
+		const turn = replica.turn.bind(replica);
+		let waitingTurns = 0;
+		replica.turn = () => {
+			if (treeOf(follower).isLent && treeOf(follower).isUrgent) waitingTurns++;
+			return turn();
+		};
+		world.wake(follower, 0);
+		cluster.until(() => raft.appliedIndex === raft.commitIndex, "the entry waits forever");
+		assert.ok(waitingTurns > 0 && waitingTurns < 10, `${waitingTurns} turns`);
+	});
+
 	it("gives a peer the same bytes as an arena would, from any offset", () => {
 		const cluster = new Cluster(2, [1]);
 		cluster.writes(900);
