@@ -35,6 +35,20 @@ describe("host client", () => {
 		);
 	});
 
+	it("keeps a write that follows an answer back for its burst, so that a read overtakes it", async () => {
+		assert.equal((await client.put("k", "first")).reason, DONE);
+		const arrived: string[] = [];
+		udp.cluster.override = (_, { command }) => {
+			arrived.push(command?.value ?? "read");
+			return command?.value === "slow" && !arrived.includes("read") ? SILENT : undefined;
+		};
+		const fast = client.put("k", "fast");
+		const slow = client.put("k", "slow");
+		await fast;
+		await Promise.all([client.put("k", "next"), client.get("k"), slow]);
+		assert.ok(arrived.indexOf("read") < arrived.indexOf("next"), arrived.join());
+	});
+
 	it("refuses calls above its queue size, and answers the others", async () => {
 		const answers = await Promise.all(Array.from({ length: 300 }, () => client.put("k", "v")));
 		assert.equal(answers.filter((answer) => answer.reason === DONE).length, 256);
