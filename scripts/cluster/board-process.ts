@@ -13,15 +13,10 @@ const LINE_LENGTH_MAX = 500;
 const NOISE = /ui-.*module/;
 
 /**
- * An emulator that wakes up then lets a running one finish (SCHED_BATCH in sched(7)), so they evict each other's code from
- * the host's caches less often. A host that forbids this only loses some speed.
- */
-const AS_BATCH = "chrt --batch --pid 0 $$ 2> /dev/null";
-/**
  * `setpriv` makes the kernel kill the process when its parent dies. `sh` compares the parent's process id, to notice a
  * parent that died even earlier. `exec` keeps the process, so its id is that of QEMU.
  */
-const DIE_WITH_PARENT = ["--pdeathsig", "KILL", "sh", "-c", `${AS_BATCH}; [ "$PPID" = "$0" ] && exec "$@"`];
+const DIE_WITH_PARENT = ["--pdeathsig", "KILL", "sh", "-c", '[ "$PPID" = "$0" ] && exec "$@"'];
 
 export interface BoardFiles {
 	readonly firmware: string;
