@@ -24,6 +24,7 @@ import { integer } from "../cli/parse";
 import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
+import { compareWithEtcdRaft } from "./etcd-raft";
 import { measureLittlefs, measureSqlite } from "./other-stores";
 import { sample } from "./samples";
 
@@ -161,58 +162,74 @@ async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length, ", plain engine with natives");
 }
 
-const { board, boot, cipher, cluster, entries, interpreter, keys, members, node, rounds, store, turns, waits } =
-	npmCommand(
-		"bench",
-		"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
+const {
+	board,
+	boot,
+	cipher,
+	cluster,
+	entries,
+	etcdRaft,
+	interpreter,
+	keys,
+	members,
+	node,
+	rounds,
+	store,
+	turns,
+	waits,
+} = npmCommand(
+	"bench",
+	"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
+)
+	.option("--node", "measure only on Node.js")
+	.option("--board", "measure only on the emulated board")
+	.option("--interpreter", "count the instructions of a board that translates no function to C")
+	.option(
+		"--boot",
+		"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",
 	)
-		.option("--node", "measure only on Node.js")
-		.option("--board", "measure only on the emulated board")
-		.option("--interpreter", "count the instructions of a board that translates no function to C")
-		.option(
-			"--boot",
-			"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",
-		)
-		.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
-		.option(
-			"--cluster",
-			"print tables of what a client feels: with five boards, and with processes beside those of etcd",
-		)
-		.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
-		.option("--rounds <n>", "with --cluster: seconds for each load, of which the best counts", integer(1, 100), 5)
-		.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
-		.option(
-			"--store",
-			"measure the LSM tree of profile F when it is full, its filters, and SQLite and littlefs beside it",
-		)
-		.option(
-			"--turns",
-			"measure profile F: its longest turns on the board, and on Node.js how long a member needs to catch up",
-		)
-		.option(
-			"--waits",
-			"measure how long commands wait while a full node takes snapshots, with the times of a flash chip",
-		)
-		.option("--entries <n>", "number of entries on Node.js", entriesOf, ENTRIES)
-		.parse()
-		.opts<{
-			board?: boolean;
-			boot?: boolean;
-			cipher?: boolean;
-			cluster?: boolean;
-			members: number;
-			rounds: number;
-			entries: number;
-			interpreter?: boolean;
-			keys?: boolean;
-			node?: boolean;
-			store?: boolean;
-			turns?: boolean;
-			waits?: boolean;
-		}>();
+	.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
+	.option("--cluster", "print tables of what a client feels: with five boards, and with processes beside those of etcd")
+	.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
+	.option(
+		"--rounds <n>",
+		"with --cluster or --etcd-raft: runs of each load, of which the best counts",
+		integer(1, 100),
+		5,
+	)
+	.option("--etcd-raft", "print a table of entries a second on Node.js, beside those of etcd/raft; fetches Go first")
+	.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
+	.option(
+		"--store",
+		"measure the LSM tree of profile F when it is full, its filters, and SQLite and littlefs beside it",
+	)
+	.option(
+		"--turns",
+		"measure profile F: its longest turns on the board, and on Node.js how long a member needs to catch up",
+	)
+	.option("--waits", "measure how long commands wait while a full node takes snapshots, with the times of a flash chip")
+	.option("--entries <n>", "number of entries on Node.js", entriesOf, ENTRIES)
+	.parse()
+	.opts<{
+		board?: boolean;
+		boot?: boolean;
+		cipher?: boolean;
+		cluster?: boolean;
+		members: number;
+		rounds: number;
+		entries: number;
+		etcdRaft?: boolean;
+		interpreter?: boolean;
+		keys?: boolean;
+		node?: boolean;
+		store?: boolean;
+		turns?: boolean;
+		waits?: boolean;
+	}>();
 const plan = { rounds, milliseconds: 1000 };
 if (node || !board) {
 	if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
+	else if (etcdRaft) await compareWithEtcdRaft(NODE_METER, WARM_UP, entries, rounds);
 	else if (boot) bootNode();
 	else if (cipher) cipherNode();
 	else if (keys) keysNode();
@@ -221,7 +238,7 @@ if (node || !board) {
 	else if (waits) console.log(measureWaits("node", () => performance.now() * 1000));
 	else benchNode(entries);
 }
-if (board || !node) {
+if (board || !(node || etcdRaft)) {
 	if (cluster) await compareClusters([startBoards], plan, console.log);
 	else if (boot) await onBoard("boot", BOOTS.length + 1);
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);

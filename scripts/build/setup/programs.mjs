@@ -1,7 +1,7 @@
 /**
  * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run oracle`), and
  * the checkers of ops/. They are unpacked and not installed, because the installed packages start services. With the
- * argument `riscv`, this program fetches a compiler for RISC-V in their place.
+ * argument `riscv` or `go`, this program fetches that compiler in their place.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -23,12 +23,24 @@ const FOLDERS = {
 	compose: { packages: ["docker-compose"], programs: {}, others: /\/compose_spec\.json$/ },
 };
 
-/** The rest of these packages is mostly libraries and C++. */
-const RISCV = {
+const COMPILERS = {
+	// The rest of these packages is mostly libraries and C++.
 	riscv: {
 		packages: ["gcc-riscv64-unknown-elf", "binutils-riscv64-unknown-elf"],
 		programs: { "riscv64-unknown-elf-gcc": "--version" },
 		others: /^usr\/lib\/(gcc\/[^/]+\/[^/]+\/(cc1|include|include-fixed)|[^/]+\/bin\/as)$/,
+	},
+	// With the sources of etcd/raft, for `npm run bench -- --etcd-raft`.
+	go: {
+		packages: [
+			"golang-1.19-go",
+			"golang-1.19-src",
+			"golang-etcd-server-dev",
+			"golang-github-gogo-protobuf-dev",
+			"golang-github-golang-protobuf-1-3-dev",
+		],
+		programs: {},
+		others: /^usr\/(lib\/go-1\.19|share\/(go-1\.19|gocode))$/,
 	},
 };
 
@@ -82,8 +94,8 @@ export function setUpPrograms(build, folders = FOLDERS) {
 	}
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url))
-	setUpPrograms(
-		fileURLToPath(new URL("../../../build", import.meta.url)),
-		process.argv[2] === "riscv" ? RISCV : FOLDERS,
-	);
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+	const name = process.argv[2];
+	const folders = name in COMPILERS ? { [name]: COMPILERS[name] } : FOLDERS;
+	setUpPrograms(fileURLToPath(new URL("../../../build", import.meta.url)), folders);
+}
