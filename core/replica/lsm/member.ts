@@ -16,8 +16,8 @@ import { LsmSnapshots } from "./snapshots";
 /** Entries applied in one call at most: each of them may read flash. */
 const ENTRIES_PER_CALL = 16;
 /**
- * After so many blocks, a turn applies no further entry. The end of a lease reads each table with one of its keys. Sixteen of them in one turn
- * would wake the watchdog of every member, and again after each restart.
+ * After so many blocks, a turn applies no further entry. The end of a lease reads each table with one of its keys.
+ * Sixteen of them in one turn could wake the watchdog of every member, and again after each restart.
  */
 const BLOCKS_PER_TURN = 512;
 /**

@@ -278,4 +278,17 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		why: "the node never applies another entry",
 		edits: [{ in: "LsmApplier.isBehind", find: "isReceivingSnapshot(raft)", replace: "true" }],
 	},
+	{
+		id: "191f",
+		name: "an incoming snapshot leaves the leases out of its filters",
+		oracle: "S4",
+		why: "keys outlive their lease on the member that has caught up",
+		edits: [
+			{
+				in: "Intake.takeKey",
+				find: "writer.isOpen && writer.write(bytes, start, end, key, keyLength, numbers[LEASE])",
+				replace: "writer.isOpen && writer.write(bytes, start, end, key, keyLength, 0)",
+			},
+		],
+	},
 ];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Command, DELETE, PUT, REGISTER } from "../../../core/command";
+import { Command, DELETE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../../core/command";
 import { SNAPSHOT_DAMAGED } from "../../../core/journal/status";
 import { type Limits, PROFILE_S } from "../../../core/limits";
 import { SNAPSHOTS } from "../../../core/lsm/runs";
@@ -109,6 +109,19 @@ class Cluster {
 		allowed.set(key, this.propose(key, value ?? "") ? [value] : [...before, value]);
 	}
 
+	/** Grants a lease, and attaches keys that lie far apart. @returns what revokes it */
+	lease(): () => void {
+		const { command } = this;
+		const run = (operation: number, number: number, key = "") => {
+			Object.assign(command, { operation, number });
+			assert.ok(this.propose(key, key));
+		};
+		run(GRANT, 0xffff);
+		const id = memberOf(this.world.leader()).store.leases.ids[1];
+		for (let digit = 1; digit <= 9; digit++) run(PUT_LEASED, id, `key ${digit}5 leased`);
+		return () => run(REVOKE, id);
+	}
+
 	writes(count: number): void {
 		for (let left = count; left > 0; left--) this.write();
 	}
@@ -216,6 +229,20 @@ describe("core/replica/lsm", () => {
 		}
 		cluster.check();
 		assert.equal(memberOf(follower).snapshots.installed, 1);
+	});
+
+	it("deletes the keys of a lease that came with a snapshot", () => {
+		const cluster = new Cluster(3, [1, 2, 3]);
+		const { follower } = cluster;
+		cluster.writes(700);
+		const revoke = cluster.lease();
+		cluster.fallBehind(follower);
+		cluster.check();
+		assert.equal(memberOf(follower).snapshots.installed, 1);
+		const { count } = memberOf(follower).store.keys;
+		revoke();
+		cluster.check();
+		assert.equal(memberOf(follower).store.keys.count, count - 9);
 	});
 
 	it("sleeps while an entry waits for the tree that an incoming snapshot uses, and applies it when the sender dies", () => {
