@@ -1,6 +1,7 @@
 /** The switch's end of one board's Ethernet: a unix socket that its QEMU connects to. */
 import { rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
+import { isOutside } from "./addresses";
 import { FrameReader, withLength } from "./frame-stream";
 
 /** A stopped QEMU does not read: the most bytes that may wait for it. */
@@ -24,9 +25,12 @@ export function checkSocketPath(path: string): string {
 	return path;
 }
 
-/** Writes the frames of one turn of the event loop together, so that they wake the emulator once. */
-function write(socket: Socket, frame: Buffer): void {
-	if (socket.writableCorked === 0) {
+/**
+ * A client sends its window in a burst. Its frames of one turn of the event loop are written together, so that they wake
+ * the emulator once. A member's frame goes at once.
+ */
+function write(socket: Socket, from: number, frame: Buffer): void {
+	if (isOutside(from) && socket.writableCorked === 0) {
 		socket.cork();
 		setImmediate(() => socket.uncork());
 	}
@@ -112,7 +116,7 @@ export class BoardPort {
 			this.#waiting.delete(from);
 			if (queue.frames.length > 0) this.#waiting.set(from, queue);
 			if (this.#socket === undefined) this.dropped += 1;
-			else write(this.#socket, frame);
+			else write(this.#socket, from, frame);
 		}
 		this.#timer = undefined;
 		if (this.#waiting.size > 0) this.#timer = setTimeout(() => this.#transmit(), 1);

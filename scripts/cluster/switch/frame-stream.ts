@@ -8,37 +8,32 @@ const LENGTH_BYTES = 4;
 export const STREAM_FRAME_BYTES_MAX = 2048;
 
 export class FrameReader {
-	readonly #buffer = Buffer.alloc(LENGTH_BYTES + STREAM_FRAME_BYTES_MAX);
-	#filled = 0;
+	/** The start of a frame that is not complete yet. */
+	#rest: Buffer | undefined;
 	readonly #take: (frame: Buffer) => void;
 
-	/** @param take gets its own copy of each frame */
+	/** @param take gets each frame, and may keep and change it */
 	constructor(take: (frame: Buffer) => void) {
 		this.#take = take;
 	}
 
-	/** @returns false if a length is invalid: then nothing after it can be understood */
+	/**
+	 * @param chunk belongs to the reader from now on: frames are views of it
+	 * @returns false if a length is invalid: then nothing after it can be understood
+	 */
 	push(chunk: Buffer): boolean {
+		const bytes = this.#rest === undefined ? chunk : Buffer.concat([this.#rest, chunk]);
 		let at = 0;
-		while (at < chunk.length) {
-			const wanted = this.#wanted();
-			const count = Math.min(wanted - this.#filled, chunk.length - at);
-			chunk.copy(this.#buffer, this.#filled, at, at + count);
-			this.#filled += count;
-			at += count;
-			if (this.#filled < LENGTH_BYTES) continue;
-			const length = this.#buffer.readUInt32BE(0);
+		while (at + LENGTH_BYTES <= bytes.length) {
+			const length = bytes.readUInt32BE(at);
 			if (length === 0 || length > STREAM_FRAME_BYTES_MAX) return false;
-			if (this.#filled === LENGTH_BYTES + length) {
-				this.#take(Buffer.from(this.#buffer.subarray(LENGTH_BYTES, this.#filled)));
-				this.#filled = 0;
-			}
+			const end = at + LENGTH_BYTES + length;
+			if (end > bytes.length) break;
+			this.#take(bytes.subarray(at + LENGTH_BYTES, end));
+			at = end;
 		}
+		this.#rest = at < bytes.length ? bytes.subarray(at) : undefined;
 		return true;
-	}
-
-	#wanted(): number {
-		return this.#filled < LENGTH_BYTES ? LENGTH_BYTES : LENGTH_BYTES + this.#buffer.readUInt32BE(0);
 	}
 }
 

@@ -111,7 +111,8 @@ export function udpFrame(
 	payload: Uint8Array,
 ): Buffer {
 	const length = ETHERNET_BYTES + IPV4_BYTES + UDP_BYTES + payload.length;
-	const frame = Buffer.alloc(Math.max(length, FRAME_BYTES_MIN));
+	// From the pool: `Buffer.alloc` would allocate memory for each frame.
+	const frame = Buffer.allocUnsafe(Math.max(length, FRAME_BYTES_MIN)).fill(0);
 	writeMac(frame, 0, destination);
 	writeMac(frame, 6, source);
 	frame.writeUInt16BE(ETHER_TYPE_IPV4, 12);
