@@ -183,7 +183,7 @@ const {
 )
 	.option("--node", "measure only on Node.js")
 	.option("--board", "measure only on the emulated board")
-	.option("--interpreter", "count the instructions of a board that translates no function to C")
+	.option("--interpreter", "measure boards that translate no function to C")
 	.option(
 		"--boot",
 		"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",
@@ -239,7 +239,7 @@ if (node || !board) {
 	else benchNode(entries);
 }
 if (board || !(node || etcdRaft)) {
-	if (cluster) await compareClusters([startBoards], plan, console.log);
+	if (cluster) await compareClusters([() => startBoards(interpreter)], plan, console.log);
 	else if (boot) await onBoard("boot", BOOTS.length + 1);
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);
 	else if (keys) await onBoard("keys", OPERATIONS.length * SIZES.length);

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Answer, BalsaClient } from "../../../platform/node/client";
+import { buildFirmware, buildProgress } from "../../build/board-firmware";
 import { ROOT } from "../../build/firmware/paths";
 import { must } from "../../build/firmware/process";
 import { check } from "../../cli/key-output";
@@ -48,10 +49,12 @@ function clientsOf(
 	return { open, killLeader };
 }
 
-export async function startBoards(): Promise<Subject> {
-	const boards = await Boards.start("bench");
+/** @param isInterpreted no function is translated to C */
+export async function startBoards(isInterpreted = false): Promise<Subject> {
+	const image = isInterpreted ? await buildFirmware(buildProgress, { isInterpreted, name: "interpreted" }) : undefined;
+	const boards = await Boards.start("bench", false, "M", image);
 	return {
-		name: "5 boards",
+		name: isInterpreted ? "5 boards, interpreter" : "5 boards",
 		...clientsOf(
 			() => boards.open(),
 			(id) => boards.cluster.request({ command: "node", action: "kill", id }),

@@ -64,10 +64,11 @@ export class Boards {
 	 * Boots five boards with new flash.
 	 * @param name name of the folder in build/ where each run has its own folder
 	 * @param hasKey the cluster has a secret key
+	 * @param image path of a firmware in place of the usual one
 	 * @throws Refusal like `Cluster.start`
 	 */
-	static async start(name: string, hasKey = false, profile: BoardProfile = "M"): Promise<Boards> {
-		const elf = await (profile === "F" ? buildFirmware(buildProgress, { profile }) : firmware(hasKey));
+	static async start(name: string, hasKey = false, profile: BoardProfile = "M", image?: string): Promise<Boards> {
+		const elf = image ?? (await (profile === "F" ? buildFirmware(buildProgress, { profile }) : firmware(hasKey)));
 		const limits = profile === "F" ? PROFILE_F : PROFILE_M;
 		const folder = ownFolder(name);
 		const consoles = new Consoles();
