@@ -49,7 +49,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/ports",
 		"core/reasons",
 	],
-	"core/journal/": ["core/assert", "core/bytes", "core/entry", "core/limits", "core/ports"],
+	"core/journal/": ["core/assert", "core/bytes", "core/entry", "core/limits", "core/ports", "core/slices"],
 	"core/lsm/": ["core/assert", "core/bytes", "core/limits", "core/ports"],
 	"core/store/": [
 		"core/assert",

@@ -5,6 +5,7 @@
 import { assert } from "../assert";
 import type { Limits } from "../limits";
 import type { Flash } from "../ports";
+import { atOnce, type Slices } from "../slices";
 import { HardState, NOT_FOUND } from "./hard-state";
 import { type Identity, identitySeed } from "./identity";
 import { Layout, planLayout, recordBytesMax, SUPERBLOCK_SECTORS } from "./layout";
@@ -39,11 +40,13 @@ export class Formatter {
 	}
 
 	/** Erases every sector that does not read as blank. @param first sector from which on it erases */
-	erase(first: number): void {
+	*erase(first: number): Slices<void> {
 		const { flash } = this.medium;
-		for (let place = first * flash.sectorSize; place < flash.size; place += flash.sectorSize)
+		for (let place = first * flash.sectorSize; place < flash.size; place += flash.sectorSize) {
 			// Each region erases its sectors again before it writes to them, and a spare replaces a worn one.
 			if (!this.medium.isBlank(place, flash.sectorSize)) this.medium.tryErase(place, REGION_FORMAT);
+			yield place / flash.size;
+		}
 	}
 
 	/** Adds bytes to the snapshot under way. */
@@ -107,7 +110,7 @@ export class Formatter {
  * complete: after a power cut the node must still know who it is
  * @param secrets the cluster's keys; empty if it has none
  */
-export function format(
+export function* formatting(
 	flash: Flash,
 	limits: Limits,
 	identity: Identity,
@@ -116,16 +119,23 @@ export function format(
 	isWitness = false,
 	flags = 0,
 	secrets: Secrets = [],
-): void {
+): Slices<void> {
 	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
 	// A sector that reads as blank may be half erased by an earlier format that was cut off. So the steps below erase the
 	// sectors that they write to, and later boots erase the others before they use them.
-	formatter.erase((flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS);
+	yield* formatter.erase((flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS);
 	formatter.createHardState();
+	yield 1;
 	// The medium stops the node after a few failures.
 	do {
 		formatter.snapshots.begin(0, 0);
 		formatter.writeSnapshot(stream, stream.length);
 	} while (!formatter.snapshots.finish(stream.length, hash));
+	yield 1;
 	formatter.finish(isWitness, flags, secrets);
+}
+
+/** As `formatting`, without a pause. */
+export function format(...parameters: Parameters<typeof formatting>): void {
+	atOnce(formatting(...parameters));
 }

@@ -220,7 +220,7 @@ export class Journal {
 	 * and term are known. It reads the whole log, so use it at start-up only.
 	 */
 	visitEntries(visit: EntryVisitor): void {
-		this.reader.visitEntries(this.snapshots.index + 1, visit);
+		this.reader.visitEntries(this.snapshots.index + 1, this.log.lastIndex, visit);
 	}
 
 	/**
@@ -228,20 +228,24 @@ export class Journal {
 	 * call have the term of that call. Recovery has noted them, so a start reads each record only once.
 	 */
 	visitOutline(visit: EntryVisitor): void {
-		const { log, medium, outline, reader } = this;
-		const { configurations, ends, terms } = outline;
-		const isSame = this.replacements === log.replacements && ends[ends.length - 1] === log.lastIndex;
-		if (!isSame || !log.faulty.isEmpty) {
+		const { log, medium, outline } = this;
+		const { ends, terms } = outline;
+		if (this.replacements !== log.replacements || ends[ends.length - 1] !== log.lastIndex) {
 			this.visitEntries(visit);
 			return;
 		}
-		const first = this.snapshots.index + 1;
-		let next = 0;
 		for (let run = 0; run < ends.length; run++) {
-			for (; configurations[next] <= ends[run]; next++)
-				if (configurations[next] >= first) reader.visitEntry(configurations[next], visit);
-			if (ends[run] >= first) visit(ends[run], medium.scratch, ROTTEN, terms[run]);
+			this.visitConfigurations(run === 0 ? 0 : ends[run - 1] + 1, ends[run], visit);
+			if (ends[run] > this.snapshots.index) visit(ends[run], medium.scratch, ROTTEN, terms[run]);
 		}
+	}
+
+	/** As `visitEntries`, for those from `from` to `to` that the boot could not tell from a configuration. */
+	visitConfigurations(from: number, to: number, visit: EntryVisitor): void {
+		const { configurations } = this.outline;
+		const first = Math.max(from, this.snapshots.index + 1);
+		for (let at = 0; at < configurations.length; at += 2)
+			this.reader.visitEntries(Math.max(configurations[at], first), Math.min(configurations[at + 1], to), visit);
 	}
 
 	/** Bytes of entries that surely fit the log on flash, if they come in few or in long appends. */
@@ -313,7 +317,7 @@ export class Journal {
 		if (!this.snapshots.finish(size, hash)) return false;
 		// After a power cut here, recovery finds that the log lacks the snapshot's last entry, and restarts the log.
 		if (!continues) log.restart(index, term);
-		log.free(this.snapshots.olderIndex(log.baseIndex), index);
+		log.free(this.snapshots.olderIndex(log.keptIndex), index);
 		return true;
 	}
 

@@ -11,6 +11,7 @@ import { identify } from "./identify";
 import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "./layout";
 import type { Log } from "./log";
 import type { Medium } from "./medium";
+import { copyPlain } from "./plain-records";
 import { placeSeed, RECORD_PACKED, RECORD_REPAIR, RecordHeader, recordBytes } from "./record";
 import { NO_SECTOR } from "./ring";
 
@@ -30,9 +31,11 @@ export class LogReader {
 	private readonly header = new RecordHeader();
 	/** Sector of the record found last, or NO_SECTOR; the fields below describe that record. */
 	private sector = NO_SECTOR;
-	private sectorPlace = 0;
-	private sectorSeed = 0;
+	sectorPlace = 0;
+	sectorSeed = 0;
+	/** Its offset in the sector, and that of the record behind it. */
 	private offset = 0;
+	next = 0;
 	private length = 0;
 	private term = 0;
 	/** True if its entries are of several terms. */
@@ -42,7 +45,7 @@ export class LogReader {
 	private dataCrc = 0;
 	/** The record's entries in force: from `first` to before `end`. */
 	private first = 0;
-	private end = 0;
+	end = 0;
 	/** `Log.replacements` when the record was found. */
 	private replacements = 0;
 	/** Index of an entry of the record, and its offset in the scratch buffer. */
@@ -77,8 +80,24 @@ export class LogReader {
 			this.entry = end;
 			this.entryAt = to;
 			if (end < this.end) break;
+			if (next > this.log.lastIndex) break;
+			at = this.readPlain(target, at, limit);
+			this.count += this.end - next;
+			next = this.end;
 		}
 		return at - offset;
+	}
+
+	/** Copies the plain records that follow the one found last. @returns the offset in `target` after their entries */
+	private readPlain(target: Uint8Array, offset: number, limit: number): number {
+		const { log, sector } = this;
+		const { ring } = log;
+		if (sector === NO_SECTOR || ring.isMixed(sector) || log.faulty.repairs > 0) return offset;
+		const indexEnd = sector < ring.headSequence ? ring.lowOf(sector + 1) : log.lastIndex + 1;
+		const at = copyPlain(this.medium, this, log.endOf(sector), indexEnd, target, offset, limit);
+		// No record is at hand now, and the next search goes on behind these.
+		this.first = this.end;
+		return at;
 	}
 
 	/** @param index from firstIndex to lastIndex @returns the term of that entry, even if it has rotted */
@@ -92,27 +111,19 @@ export class LogReader {
 		return this.load(index) ? this.end - 1 : index - 1;
 	}
 
-	/** As `Journal.visitEntries`, from `index` on. */
-	visitEntries(index: number, visit: EntryVisitor): void {
-		const { log, medium } = this;
-		let next = index;
-		while (next <= log.lastIndex) {
+	/** As `Journal.visitEntries`, from `first` to `last`. */
+	visitEntries(first: number, last: number, visit: EntryVisitor): void {
+		const { medium } = this;
+		let next = first;
+		while (next <= last) {
 			const isWhole = this.load(next);
 			let at = isWhole ? this.positionOf(next) : ROTTEN;
-			while (next < this.end) {
+			while (next < this.end && next <= last) {
 				visit(next, medium.scratch, at, isWhole ? entryTerm(medium.scratch, at) : this.term);
 				if (isWhole) at += ENTRY_HEADER_BYTES + entryLength(medium.scratch, at);
 				next++;
 			}
 		}
-	}
-
-	/** Calls `visit` for the entry at `index`, as `Journal.visitEntries` does. */
-	visitEntry(index: number, visit: EntryVisitor): void {
-		const isWhole = this.load(index);
-		const { scratch } = this.medium;
-		const at = isWhole ? this.positionOf(index) : ROTTEN;
-		visit(index, scratch, at, isWhole ? entryTerm(scratch, at) : this.term);
 	}
 
 	/** @returns the offset of the entry in the scratch buffer, which must hold its record */
@@ -215,7 +226,7 @@ export class LogReader {
 		const end = log.endOf(this.sector);
 		const mixed = ring.isMixed(this.sector);
 		// Entries in force above the record found last were written behind it.
-		let offset = isSame ? this.offset + recordBytes(this.length) : SECTOR_HEADER_BYTES;
+		let offset = isSame ? this.next : SECTOR_HEADER_BYTES;
 		let found = -1;
 		while (offset < end) {
 			assert(identify(medium, header, this.sectorPlace, this.sectorSeed, offset, index), DAMAGED);
@@ -233,6 +244,7 @@ export class LogReader {
 		assert(found >= 0, "an entry is not where the index of sectors says");
 		if (this.sector < ring.headSequence) this.end = Math.min(this.end, ring.lowOf(this.sector + 1));
 		this.offset = found;
+		this.next = found + recordBytes(this.length);
 		this.replacements = log.replacements;
 	}
 

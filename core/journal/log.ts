@@ -58,6 +58,8 @@ export class Log {
 	/** Name of the last record, or CRC of the head sector's header. The next record has it as `previous`. */
 	chain = 0;
 
+	/** The first entry that the sectors before the tail are kept for. */
+	private firstKept = 0;
 	private readonly medium: Medium;
 	private readonly sectorSize: number;
 	private readonly atomicBytes: number;
@@ -344,6 +346,17 @@ export class Log {
 	beginCopy(header: SectorHeader, place: number): void {
 		this.begin(header);
 		this.headPlace = place;
+	}
+
+	/** Keeps sectors before the tail, from `sequence` on, because the older snapshot at `index` needs them. */
+	keep(sequence: number, index: number): void {
+		this.firstKept = index;
+		this.ring.keep(sequence);
+	}
+
+	/** The log continues a snapshot from this index on, although this boot may not have read that far back. */
+	get keptIndex(): number {
+		return this.ring.keptSequence < this.ring.tailSequence ? this.firstKept : this.baseIndex;
 	}
 
 	/** Opens the first sector of an empty log, when the flash is formatted. */

@@ -4,6 +4,7 @@
  */
 import type { Limits } from "../limits";
 import type { Flash } from "../ports";
+import { atOnce, between, type Slices } from "../slices";
 import { HardState } from "./hard-state";
 import { type Identity, identitySeed } from "./identity";
 import { Journal } from "./journal";
@@ -40,6 +41,7 @@ export type JournalCheck = (journal: Journal, keepsLog: boolean) => number;
  * log has no free sector, it packs the last ones (packing.ts).
  * @param expected the node whose flash this should be; another node's flash gives FOREIGN_IDENTITY
  * @param check is called before anything is written
+ * @param readsAll true for a tool that shows the whole log, also what the snapshot covers
  * @returns the journal; or the number in `status.ts` that says why it did not open. Then nothing was written, except the
  * rest of a packing that the last boot began
  */
@@ -48,7 +50,19 @@ export function openJournal(
 	limits: Limits,
 	expected: Identity | null = null,
 	check: JournalCheck | null = null,
+	readsAll = false,
 ): Journal | number {
+	return atOnce(openingJournal(flash, limits, expected, check, readsAll));
+}
+
+/** As `openJournal`, in slices. */
+export function* openingJournal(
+	flash: Flash,
+	limits: Limits,
+	expected: Identity | null,
+	check: JournalCheck | null,
+	readsAll = false,
+): Slices<Journal | number> {
 	const medium = new Medium(flash, recordBytesMax(limits, flash.sectorSize));
 	const superblock = new Superblock();
 	const found = superblock.load(medium);
@@ -69,14 +83,15 @@ export function openJournal(
 	if (!superblock.isSettled && hardState.bootEpoch === 0) return SUPERBLOCK_DAMAGED;
 	medium.useSpare(hardState);
 
+	yield 0.05;
 	const snapshots = new SnapshotSlots(medium, layout);
 	const snapshotStatus = snapshots.recover(hardState.snapshotSequence, hardState.nextSnapshot);
 	if (snapshotStatus !== READY) return snapshotStatus;
 
-	const isPacked = finishPacking(medium, layout, hardState);
+	const isPacked = yield* between(0.1, 0.1, finishPacking(medium, layout, hardState));
 	const log = new Log(medium, layout, limits);
 	const recovery = new Recovery(medium, log, hardState, [snapshots.indexOf(0), snapshots.indexOf(1)]);
-	const logStatus = recovery.replay();
+	const logStatus = yield* between(0.1, 1, readsAll ? recovery.replay() : replayNeeded(recovery, snapshots));
 	if (logStatus !== READY) return logStatus;
 	snapshots.preferSettled(recovery.terms, log.lastIndex);
 
@@ -86,6 +101,7 @@ export function openJournal(
 	const inLog = snapshots.index <= log.lastIndex;
 	if (inLog && term === NO_TERM) return snapshots.lostNewest() ? SNAPSHOT_DAMAGED : LOG_GAP;
 
+	yield 1;
 	const journal = new Journal(medium, superblock, hardState, log, snapshots, recovery.outline);
 	const keepsLog = inLog && term === snapshots.term;
 	const checked = check === null ? READY : check(journal, keepsLog);
@@ -104,10 +120,19 @@ export function openJournal(
 		// Mark: the log has no entry for an installed snapshot, and restarts after it
 		log.restart(snapshots.index, snapshots.term);
 	}
-	log.free(snapshots.olderIndex(log.baseIndex), snapshots.index);
-	if (log.room >= 0 || log.ring.freeSectors > 0 || !beginPacking(journal, layout, limits)) return journal;
+	log.free(snapshots.olderIndex(log.keptIndex), snapshots.index);
+	if (log.room >= 0 || log.ring.freeSectors > 0) return journal;
+	const isPacking = yield* between(1, 1, beginPacking(journal, layout, limits));
+	if (!isPacking) return journal;
 	// Mark: the last sectors of a full log are packed
-	return openJournal(flash, limits, expected, check);
+	return yield* between(1, 1, openingJournal(flash, limits, expected, check, readsAll));
+}
+
+/** Replays the log after the snapshot in force; or after the older one, if that may take its place. */
+function replayNeeded(recovery: Recovery, snapshots: SnapshotSlots): Slices<number> {
+	const older = snapshots.olderIndex(0);
+	const kept = older < 0 ? snapshots.index : Math.min(older, snapshots.index);
+	return recovery.replay(snapshots.slots[snapshots.newestSlot].settled ? snapshots.index : kept, kept);
 }
 
 function isSame(a: Identity, b: Identity): boolean {

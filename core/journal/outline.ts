@@ -10,13 +10,17 @@ export class Outline {
 	/** By run of entries of one term: its term, and its last entry. */
 	readonly terms: number[] = [];
 	readonly ends: number[] = [];
-	/** Indexes of the configurations, in order. */
+	/**
+	 * Ranges of entries that may be configurations, in order: the first and the last index of each. Entries that have
+	 * rotted are among them, because a repair may have them.
+	 */
 	readonly configurations: number[] = [];
 
 	/** Forgets the entries from `index` on. */
 	cut(index: number): void {
 		const { configurations, ends, terms } = this;
-		while (configurations.length > 0 && configurations[configurations.length - 1] >= index) configurations.pop();
+		while (configurations[configurations.length - 2] >= index) configurations.length -= 2;
+		if (configurations[configurations.length - 1] >= index) configurations[configurations.length - 1] = index - 1;
 		while (ends.length > 1 && ends[ends.length - 2] >= index - 1) {
 			ends.pop();
 			terms.pop();
@@ -33,17 +37,24 @@ export class Outline {
 	note(record: RecordHeader, bytes: Uint8Array, isWhole: boolean): void {
 		const { firstIndex, term, type } = record;
 		const count = isWhole ? record.count : 0;
+		if (!isWhole) this.suspect(firstIndex, firstIndex + record.count - 1);
 		let at = RECORD_HEADER_BYTES;
 		for (let i = 0; i < count; i++) {
-			if (bytes[at] === ENTRY_CONFIGURATION) this.configurations.push(firstIndex + i);
+			if (bytes[at] === ENTRY_CONFIGURATION) this.suspect(firstIndex + i, firstIndex + i);
 			if (type === RECORD_PACKED) this.extend(firstIndex + i, entryTerm(bytes, at));
 			at += ENTRY_HEADER_BYTES + bytes[at + 2] + bytes[at + 3] * 0x100;
 		}
 		if (type !== RECORD_PACKED) this.extend(firstIndex + record.count - 1, term);
 	}
 
+	private suspect(first: number, last: number): void {
+		const { configurations } = this;
+		if (configurations[configurations.length - 1] === first - 1) configurations[configurations.length - 1] = last;
+		else configurations.push(first, last);
+	}
+
 	/** Notes that the entries behind the last run up to `end` have this term. */
-	private extend(end: number, term: number): void {
+	extend(end: number, term: number): void {
 		const { ends, terms } = this;
 		const last = ends.length - 1;
 		if (last >= 0 && terms[last] === term) ends[last] = end;

@@ -16,6 +16,7 @@
  */
 import { ENTRY_HEADER_BYTES, entryLength } from "../entry";
 import type { Limits } from "../limits";
+import type { Slices } from "../slices";
 import { type HardState, NOT_FOUND } from "./hard-state";
 import type { Journal } from "./journal";
 import { type Layout, RECORD_WASTE_BYTES, recordBytesMax, SECTOR_HEADER_BYTES } from "./layout";
@@ -67,7 +68,7 @@ function copyRepairs(journal: Journal, sector: number, bytes: Uint8Array, packed
  * Does the first step for as many of the last sectors as fit into one.
  * @returns false if even the last sector alone leaves too little room; then nothing was written
  */
-export function beginPacking(journal: Journal, layout: Layout, limits: Limits): boolean {
+export function* beginPacking(journal: Journal, layout: Layout, limits: Limits): Slices<boolean> {
 	const { hardState, log, medium } = journal;
 	const { ring } = log;
 	const bytes = new Uint8Array(medium.sectorSize);
@@ -75,6 +76,7 @@ export function beginPacking(journal: Journal, layout: Layout, limits: Limits): 
 	let sector = NO_SECTOR;
 	// The oldest sector stays, because the log begins in it, perhaps in the middle.
 	for (let next = ring.headSequence; next > ring.tailSequence; next--) {
+		yield 0;
 		const length = journal.read(ring.lowOf(next), bytes, 0, bytes.length);
 		const isWhole = ring.lowOf(next) + journal.readCount > log.lastIndex;
 		const repairs = copyRepairs(journal, next, bytes, null);
@@ -83,6 +85,7 @@ export function beginPacking(journal: Journal, layout: Layout, limits: Limits): 
 	}
 	if (sector === NO_SECTOR) return false;
 
+	yield 0;
 	const header = new SectorHeader();
 	const place = layout.spare * medium.sectorSize;
 	medium.load(ring.placeOf(sector), SECTOR_HEADER_BYTES);
@@ -104,14 +107,16 @@ export function beginPacking(journal: Journal, layout: Layout, limits: Limits): 
  * Does the second step if the hard state has the note. The caller then replays the log and counts the boot.
  * @returns true if it did the step; then this boot has written all of the log's last sector
  */
-export function finishPacking(medium: Medium, layout: Layout, hardState: HardState): boolean {
+export function* finishPacking(medium: Medium, layout: Layout, hardState: HardState): Slices<boolean> {
 	const { logSector, packedEnd, packedSector } = hardState;
 	if (packedSector === NOT_FOUND) return false;
 	hardState.settle();
 	const size = medium.sectorSize;
 	const place = layout.placeInLog(packedSector);
-	for (let sequence = logSector; sequence >= packedSector; sequence--)
+	for (let sequence = logSector; sequence >= packedSector; sequence--) {
 		medium.erase(layout.placeInLog(sequence), REGION_LOG);
+		yield 0;
+	}
 	const page = new Uint8Array(PAGE_BYTES);
 	for (let at = 0; at < packedEnd; at += PAGE_BYTES) {
 		const length = Math.min(PAGE_BYTES, packedEnd - at);

@@ -1,5 +1,7 @@
 /**
- * Replays the log from flash. The result depends on the image alone, and replay writes nothing. First match wins:
+ * Replays the log from flash, from the sector with the snapshot's last entry on. So a boot does not grow with the ring:
+ * the scrubber reads the older sectors later. The result depends on the image alone, and replay writes nothing. First
+ * match wins:
  *
  *   what follows the last good record of a sector        verdict
  *   the next sector's link names that record             the sector ends there, whatever follows
@@ -21,13 +23,15 @@
  */
 import { crc32c } from "../bytes";
 import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry";
+import { between, type Slices } from "../slices";
 import { type HardState, NOT_FOUND } from "./hard-state";
 import { identify } from "./identify";
-import { FORMAT_VERSION, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, TRAILER_BYTES } from "./layout";
+import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, TRAILER_BYTES } from "./layout";
 import type { Log } from "./log";
-import { hasFirstRecord, restoreHeader } from "./lost-header";
+import { restoreHeader } from "./lost-header";
 import type { Medium } from "./medium";
 import { Outline } from "./outline";
+import { replayPlain } from "./plain-records";
 import {
 	isTrailer,
 	NO_TERM,
@@ -43,17 +47,8 @@ import {
 	trailerHead,
 	writeTrailer,
 } from "./record";
-import { SectorHeader } from "./sector";
-import {
-	CHAIN_BROKEN,
-	LOG_GAP,
-	READY,
-	RECORD_DAMAGED,
-	SECTOR_DAMAGED,
-	TAIL_AMBIGUOUS,
-	UNKNOWN_FORMAT,
-	UNKNOWN_RECORD,
-} from "./status";
+import { SectorRun } from "./sector-run";
+import { CHAIN_BROKEN, LOG_GAP, READY, RECORD_DAMAGED, SECTOR_DAMAGED, TAIL_AMBIGUOUS, UNKNOWN_RECORD } from "./status";
 
 const NOTHING = -1;
 const U32 = 0x100000000;
@@ -72,7 +67,7 @@ export class Recovery {
 	/** Number of a sector whose header could not be read again, or 0. */
 	private unreadable = 0;
 	private readonly record = new RecordHeader();
-	private readonly sector = new SectorHeader();
+	private readonly run: SectorRun;
 
 	/** @param indexes last entry of the snapshot in each slot; -1 where there is none */
 	constructor(medium: Medium, log: Log, hardState: HardState, indexes: readonly number[]) {
@@ -80,47 +75,41 @@ export class Recovery {
 		this.log = log;
 		this.hardState = hardState;
 		this.indexes = indexes;
+		this.run = new SectorRun(medium, log);
 	}
 
-	/** Fills `log`. @returns READY, or the number in `status.ts` of what is wrong */
-	replay(): number {
-		const ring = this.log.ring;
-		const found = new Array<number>(ring.sectors).fill(0);
-		let head = 0;
-		for (let at = 0; at < ring.sectors; at++) {
-			if (!this.loadSector(at)) continue;
-			if (this.sector.format !== FORMAT_VERSION) return UNKNOWN_FORMAT;
-			if (this.sector.sequence % ring.sectors !== at) continue;
-			found[at] = this.sector.sequence;
-			if (found[at] > head) head = found[at];
-		}
-		if (head === 0) return SECTOR_DAMAGED;
-		let tail = head;
-		while (head - tail + 1 < ring.sectors && this.isThere(head + 1, found)) head++;
-		while (tail > 1 && head - tail + 1 < ring.sectors && this.isThere(tail - 1, found)) tail--;
-		// Sectors are opened and freed in order: a whole sector outside the run means that one between them is lost.
-		for (let sequence = tail; sequence <= head; sequence++) found[sequence % ring.sectors] = 0;
-		if (found.some((sequence) => sequence !== 0)) return LOG_GAP;
+	/**
+	 * Fills `log`.
+	 * @param needed the first entry whose term must be known; -1 to read every sector
+	 * @param kept the log keeps its entries from this one on, for the older snapshot, although it does not read them
+	 * @returns READY, or the number in `status.ts` of what is wrong
+	 */
+	*replay(needed = -1, kept = needed): Slices<number> {
+		const { log, run } = this;
+		const { ring } = log;
+		const found = yield* between(0, 0.1, run.find());
+		if (found !== READY) return found;
+		const { head, tail } = run;
 		if (head - tail + 1 < ring.sectors && this.holdsRecords(head + 1)) return SECTOR_DAMAGED;
 		const { logSector } = this.hardState;
 		if (logSector !== NOT_FOUND && logSector > head) return SECTOR_DAMAGED;
 
-		const status = this.replayAll(tail, head);
+		// Not the head: it may turn out to be empty.
+		let first = run.before(needed, head - 1);
+		const oldest = run.before(kept, first);
+		// Only the records say exactly which sectors are free, and a log that is nearly full needs each of them.
+		if (ring.isNearlyFullWith(head - oldest + 1)) first = oldest;
+		let status = yield* this.replayAll(first, head);
 		const isEmpty = status === READY ? this.isHeadEmpty() : this.unreadable === head;
-		if (!isEmpty || tail === head || ring.tailSequence === head) return status;
-		// Mark: a sector was opened, but holds no record
-		return this.replayAll(tail, head - 1);
-	}
-
-	/** @param found by place in the ring: the number of the sector there, or 0 if its header is not whole */
-	private isThere(sequence: number, found: readonly number[]): boolean {
-		const there = found[sequence % found.length];
-		return there === sequence || (there === 0 && this.isHeadless(sequence));
-	}
-
-	/** @returns true if the sector with this number has a record: then its header has rotted */
-	private isHeadless(sequence: number): boolean {
-		return hasFirstRecord(this.medium, this.log, sequence);
+		if (isEmpty && first !== head && ring.tailSequence !== head) {
+			// Mark: a sector was opened, but holds no record
+			status = yield* this.replayAll(first, head - 1);
+		}
+		if (status === READY && oldest < first && ring.tailSequence === first && log.baseIndex < needed) {
+			// Mark: a boot keeps sectors that it does not read
+			log.keep(oldest, kept);
+		}
+		return status;
 	}
 
 	/** @returns true when nothing was programmed behind the head's header. Then the header itself may be cut off. */
@@ -140,24 +129,19 @@ export class Recovery {
 	 * Replays the log, and goes without the sectors up to a damaged one if a snapshot covers their entries. The oldest
 	 * sector may be half erased with its header still whole, and any other may have rotted.
 	 */
-	private replayAll(tail: number, head: number): number {
+	private *replayAll(start: number, head: number): Slices<number> {
 		let lost = READY;
-		for (let first = tail; ; ) {
-			const status = this.replayFrom(first, head);
+		for (let first = start; ; ) {
+			const status = yield* between(0.1, 1, this.replayFrom(first, head));
 			const damaged = this.unreadable === 0 ? this.log.ring.headSequence : this.unreadable;
 			const isCovered = this.terms[0] !== NO_TERM || this.terms[1] !== NO_TERM;
 			if (status === READY) return isCovered ? READY : lost;
 			if (status === UNKNOWN_RECORD || damaged === head || (isCovered && this.isSalvage)) return status;
 			// Mark: a sector of the log is damaged, or the oldest one is partly erased
 			// For the oldest sector, `openJournal` finds the gap.
-			if (damaged > first) lost = status;
+			if (damaged > first || start > this.run.tail) lost = status;
 			first = damaged + 1;
 		}
-	}
-
-	private loadSector(at: number): boolean {
-		this.medium.load(this.log.ring.placeOf(at), SECTOR_HEADER_BYTES);
-		return this.sector.read(this.medium.scratch, this.medium.scratchView, this.medium.seed);
 	}
 
 	/**
@@ -165,8 +149,8 @@ export class Recovery {
 	 * program or the erase was cut off, and the sector has no record
 	 */
 	private isSequence(sequence: number): boolean {
-		const is = this.loadSector(sequence) && this.sector.sequence === sequence;
-		if (!is && !this.isHeadless(sequence)) this.unreadable = sequence;
+		const is = this.run.read(sequence);
+		if (!is && !this.run.isHeadless(sequence)) this.unreadable = sequence;
 		return is;
 	}
 
@@ -183,24 +167,26 @@ export class Recovery {
 		return this.somethingWhole(place, log.seedOf(sequence), SECTOR_HEADER_BYTES);
 	}
 
-	private replayFrom(tail: number, head: number): number {
+	private *replayFrom(tail: number, head: number): Slices<number> {
 		const { log, medium } = this;
+		const { sector } = this.run;
 		this.unreadable = 0;
 		for (let sequence = tail; sequence <= head; sequence++) {
+			yield (sequence - tail) / (head - tail + 1);
 			let link = NOTHING;
 			if (sequence < head) {
-				if (this.isSequence(sequence + 1)) link = this.sector.link;
+				if (this.isSequence(sequence + 1)) link = sector.link;
 				else if (this.unreadable !== 0) return SECTOR_DAMAGED;
 			}
-			if (!this.isSequence(sequence) && !restoreHeader(medium, log, sequence, sequence === tail, this.sector)) {
+			if (!this.isSequence(sequence) && !restoreHeader(medium, log, sequence, sequence === tail, sector)) {
 				if (sequence === tail) this.unreadable = tail;
 				return SECTOR_DAMAGED;
 			}
 			if (sequence === tail) this.begin();
 			else {
-				if (this.sector.firstIndex !== log.lastIndex + 1) return CHAIN_BROKEN;
+				if (sector.firstIndex !== log.lastIndex + 1) return CHAIN_BROKEN;
 				log.leave();
-				log.enter(sequence, this.sector.firstIndex, this.sector.crc);
+				log.enter(sequence, sector.firstIndex, sector.crc);
 			}
 			const status = this.replaySector(link);
 			if (status !== READY) return status;
@@ -209,7 +195,7 @@ export class Recovery {
 	}
 
 	private begin(): void {
-		this.log.begin(this.sector);
+		this.log.begin(this.run.sector);
 		this.outline.cut(0);
 		for (let slot = 0; slot < this.terms.length; slot++)
 			this.terms[slot] = this.indexes[slot] === this.log.baseIndex ? this.log.baseTerm : NO_TERM;
@@ -219,6 +205,7 @@ export class Recovery {
 	private replaySector(link: number): number {
 		const { medium, log } = this;
 		while (log.chain !== link) {
+			if (link !== NOTHING && this.replayPlainRecords(link)) continue;
 			const at = log.headOffset;
 			const rest = medium.sectorSize - at;
 			// Two kinds of records count for sure: those before the link, and those that an earlier boot relied on.
@@ -234,6 +221,15 @@ export class Recovery {
 			if (status !== READY) return status === TORN ? RECORD_DAMAGED : status;
 		}
 		return READY;
+	}
+
+	/** @returns false if the next record needs a closer look */
+	private replayPlainRecords(link: number): boolean {
+		const { indexes, log } = this;
+		// Up to the snapshots, each record may change `terms`.
+		if (log.lastIndex < Math.max(indexes[0], indexes[1]) || replayPlain(this.medium, log, link) === 0) return false;
+		this.outline.extend(log.lastIndex, log.lastTerm);
+		return true;
 	}
 
 	/** @returns the offset at which an earlier boot found the end of the log in this sector; or NOTHING */

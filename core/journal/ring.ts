@@ -1,8 +1,10 @@
 /**
  * The ring of sectors under the log: opened at the head, freed at the tail, erased ahead of need.
  *
- *   sequence   tail           head
- *      …  free | 41 | 42 | 43 | 44 … blank … | erased ahead | free …
+ *   sequence    kept      tail      head
+ *      …  free | 40 | 41 | 42 | 43 | 44 … blank … | erased ahead | free …
+ *
+ * The sectors before the tail are those that the boot has not read. They are kept for the older snapshot.
  *
  * Each boot erases the sectors that it opens, because the previous boot may have been cut off while it erased or opened
  * them. It erases ahead of need only when the log grows, so a boot loop that writes nothing erases nothing.
@@ -25,6 +27,8 @@ export class Ring {
 	/** Sequence numbers of the first and the last sector in use; head 0 when none was opened yet. */
 	headSequence = 0;
 	tailSequence = 1;
+	/** The first sector that is not free: the tail, or one before it. */
+	keptSequence = 1;
 	/** Sectors behind the head that this boot has erased. */
 	erased = 0;
 	/** Most sectors that may be erased ahead: 2, or fewer at the start of a boot. */
@@ -120,6 +124,7 @@ export class Ring {
 	dropBeforeHead(firstIndex: number): void {
 		this.medium.wantsErase = true;
 		this.tailSequence = this.headSequence;
+		this.keptSequence = this.headSequence;
 		this.snapshotSequence = this.headSequence;
 		this.low[this.headSequence % this.sectors] = firstIndex;
 		this.measure();
@@ -127,7 +132,13 @@ export class Ring {
 
 	/** Frees the oldest sector, even if it holds entries that count. */
 	dropOldest(): void {
-		this.tailSequence++;
+		if (this.keptSequence++ === this.tailSequence) this.tailSequence++;
+		this.measure();
+	}
+
+	/** Keeps the sectors from this one up to the tail. */
+	keep(sequence: number): void {
+		this.keptSequence = sequence;
 		this.measure();
 	}
 
@@ -149,11 +160,13 @@ export class Ring {
 	 */
 	free(index: number): boolean {
 		const needed = this.sectorOf(index);
-		if (needed <= this.tailSequence) return false;
+		if (needed <= this.keptSequence) return false;
+		const moves = needed > this.tailSequence;
 		this.tailSequence = needed;
+		this.keptSequence = needed;
 		this.medium.wantsErase = true;
 		this.measure();
-		return true;
+		return moves;
 	}
 
 	/** Notes the last entry of the newest snapshot: entries after it make the ring crowded. */
@@ -165,9 +178,14 @@ export class Ring {
 	/** Updates the counts after the head, the tail or the newest snapshot has moved. */
 	private measure(): void {
 		const after = this.headSequence - this.snapshotSequence;
-		const used = this.headSequence - this.tailSequence + 1;
+		const used = this.headSequence - this.keptSequence + 1;
 		this.freeSectors = this.sectors - used;
-		this.isCrowded = after * 3 > this.sectors || this.freeSectors <= RESERVE_SECTORS + 1;
+		this.isCrowded = after * 3 > this.sectors || this.isNearlyFullWith(used);
+	}
+
+	/** @returns true if so many sectors in use leave little more than the reserve */
+	isNearlyFullWith(used: number): boolean {
+		return this.sectors - used <= RESERVE_SECTORS + 1;
 	}
 
 	/** Begins a boot. @param grows false when the previous boot added nothing to the log */

@@ -4,6 +4,7 @@
  */
 import type { Limits } from "../limits";
 import type { Flash } from "../ports";
+import { atOnce } from "../slices";
 import { HardState } from "./hard-state";
 import { identitySeed } from "./identity";
 import { Journal } from "./journal";
@@ -38,7 +39,7 @@ export function salvageJournal(flash: Flash, limits: Limits): Journal | number {
 	const log = new Log(medium, layout, limits);
 	const recovery = new Recovery(medium, log, hardState, [snapshots.index, snapshots.index]);
 	recovery.isSalvage = true;
-	recovery.replay();
+	atOnce(recovery.replay());
 	const journal = new Journal(medium, superblock, hardState, log, snapshots, recovery.outline);
 	if (recovery.terms[0] !== snapshots.term) log.advance(RECORD_RESTART, 0, snapshots.index + 1, snapshots.term);
 	const faulty = journal.firstFaulty();

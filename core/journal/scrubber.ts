@@ -4,6 +4,8 @@
  *   log         41 | 42 | 43 | 44        record by record, from the oldest sector on
  *   snapshots   0 | 1                    each stream against its checksum
  *
+ * The boot has not read the sectors before the ring's tail, so their links say where they end.
+ *
  * It writes nothing. The node has the rest repaired (core/replica/member.ts): entries by other members, and a snapshot by
  * the next one, which takes its place.
  */
@@ -13,6 +15,7 @@ import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from 
 import type { Log } from "./log";
 import type { Medium } from "./medium";
 import { RECORD_PACKED, RecordHeader, recordBytes } from "./record";
+import { linkOf, NO_LINK } from "./sector";
 import type { SnapshotSlots } from "./snapshot-slots";
 
 /** The results of `step`. */
@@ -36,6 +39,8 @@ export class Scrubber {
 	/** The next record: its sector, and its offset there. */
 	private sector = 0;
 	private offset = 0;
+	/** In a sector before the tail: the name of its last record, or NO_LINK once that was read. */
+	private link = NO_LINK;
 	/** The slot that is read after the log; the snapshot's number, the bytes read, and their checksum. */
 	private slot = 0;
 	private sequence = 0;
@@ -56,15 +61,38 @@ export class Scrubber {
 	step(): number {
 		const { ring } = this.log;
 		if (ring.isCrowded || this.sector > ring.headSequence) return this.readSnapshot();
-		if (this.sector < ring.tailSequence) this.enter(ring.tailSequence);
-		const end = this.log.endOf(this.sector);
-		for (let read = 0; read < STEP_BYTES && this.offset < end; ) {
+		if (this.sector < ring.keptSequence) this.enter(ring.keptSequence);
+		if (this.sector < ring.tailSequence && this.offset === SECTOR_HEADER_BYTES && !this.findLink())
+			return this.giveUp();
+		for (let read = 0; read < STEP_BYTES && !this.isAtEnd; ) {
 			const found = this.readRecord();
 			if (found !== WHOLE) return found;
 			read += recordBytes(this.header.length);
 		}
-		if (this.offset >= end) this.enter(this.sector + 1);
+		if (this.isAtEnd) this.enter(this.sector + 1);
 		return WHOLE;
+	}
+
+	private get isAtEnd(): boolean {
+		const { log, sector } = this;
+		return sector < log.ring.tailSequence ? this.link === NO_LINK : this.offset >= log.endOf(sector);
+	}
+
+	/** @returns false if the header that has the link of this sector has rotted */
+	private findLink(): boolean {
+		const { log, medium, sector } = this;
+		const link = linkOf(medium, log.ring.placeOf(sector + 1));
+		// A sector without records ends with its header, whose checksum is its last word.
+		medium.load(log.ring.placeOf(sector), SECTOR_HEADER_BYTES);
+		this.link = link === medium.scratchWords[(SECTOR_HEADER_BYTES >> 2) - 1] ? NO_LINK : link;
+		return link !== NO_LINK;
+	}
+
+	/** Leaves a sector that cannot be read to its end. */
+	private giveUp(): number {
+		const { sector } = this;
+		this.enter(sector + 1);
+		return this.orderSnapshot(sector);
 	}
 
 	private enter(sector: number): void {
@@ -78,13 +106,15 @@ export class Scrubber {
 		const place = log.ring.placeOf(sector);
 		if (!identify(medium, header, place, log.seedOf(sector), this.offset, log.lastIndex)) {
 			// Mark: a record no longer says which entries it had
-			this.enter(sector + 1);
-			return this.orderSnapshot(sector);
+			return this.giveUp();
 		}
 		const { count, dataCrc, firstIndex, hasHeader, length, type } = header;
-		medium.load(place + this.offset, RECORD_HEADER_BYTES + length);
-		this.offset += recordBytes(length);
-		this.bytes += recordBytes(length);
+		const bytes = recordBytes(length);
+		if (bytes > medium.scratch.length || this.offset + bytes > medium.sectorSize) return this.giveUp();
+		medium.load(place + this.offset, bytes);
+		this.offset += bytes;
+		this.bytes += bytes;
+		if (medium.scratchWords[(bytes >> 2) - 1] === this.link) this.link = NO_LINK;
 		if (count === 0 || (hasHeader && dataCrc === crc32c(0, medium.scratch, RECORD_HEADER_BYTES, length))) return WHOLE;
 		if (type === RECORD_PACKED) return this.orderSnapshot(sector);
 		return this.lose(firstIndex, firstIndex + count - 1);
@@ -99,7 +129,7 @@ export class Scrubber {
 		}
 		// Mark: an entry has rotted that only the older snapshot needs
 		// After one more snapshot, the present one is the older one.
-		return last > snapshots.olderIndex(log.baseIndex) ? SNAPSHOT_NEEDED : WHOLE;
+		return last > snapshots.olderIndex(log.keptIndex) ? SNAPSHOT_NEEDED : WHOLE;
 	}
 
 	/** A sector is freed after two snapshots, unless it is the head. */

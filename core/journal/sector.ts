@@ -14,7 +14,7 @@
  */
 import { crc32c, fill } from "../bytes";
 import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "./layout";
-import { BLANK } from "./medium";
+import { BLANK, type Medium } from "./medium";
 import { NO_TERM } from "./record";
 
 /** "LS" in ASCII, little-endian. */
@@ -54,6 +54,15 @@ export class SectorHeader {
 		this.link = view.getUint32(24, true);
 		return true;
 	}
+}
+
+export const NO_LINK = -1;
+
+/** As `SectorHeader.read`, for the link alone. @param place of a sector @returns its link, or NO_LINK */
+export function linkOf(medium: Medium, place: number): number {
+	medium.load(place, SECTOR_HEADER_BYTES);
+	const isWhole = medium.scratchView.getUint32(28, true) === crc32c(medium.seed, medium.scratch, 0, 28);
+	return isWhole ? medium.scratchView.getUint32(24, true) : NO_LINK;
 }
 
 /** Writes a header at the start of `bytes`. @returns its CRC: `previous` of the sector's first record */

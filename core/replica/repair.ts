@@ -17,7 +17,7 @@ import { copy, NO_ROOM } from "../bytes";
 import { Configuration, NOBODY } from "../configuration";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength, entryTerm } from "../entry";
 import type { Journal } from "../journal/journal";
-import { ROTTEN } from "../journal/log-reader";
+import { type EntryVisitor, ROTTEN } from "../journal/log-reader";
 import { APPEND_OVERHEAD_BYTES, type Limits } from "../limits";
 import {
 	FETCH_BYTES,
@@ -261,11 +261,22 @@ export class Repair {
 		const codec = new ConfigurationCodec();
 		if (!head.read(window, 0, length)) return false;
 		if (!codec.read(window, head.configurationOffset, head.configurationLength, configuration)) return false;
-		replaceConfiguration(raft, configuration, raft.snapshot.index, false);
-		journal.visitEntries((index, bytes, at) => {
-			if (index > raft.log.lastIndex || at === ROTTEN || bytes[at] !== ENTRY_CONFIGURATION) return;
+		// To read the whole log would take seconds. Consensus knows the latest two of those that came since the start.
+		const known = [raft.previous.index, raft.configuration.index];
+		const last = Math.min(raft.log.lastIndex, journal.lastIndex);
+		const take: EntryVisitor = (index, bytes, at) => {
+			if (at === ROTTEN || bytes[at] !== ENTRY_CONFIGURATION) return;
 			takeConfiguration(raft, index, bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
-		});
+		};
+		replaceConfiguration(raft, configuration, raft.snapshot.index, false);
+		let from = journal.snapshotIndex + 1;
+		for (const index of known) {
+			if (index < from || index > last) continue;
+			journal.visitConfigurations(from, index - 1, take);
+			journal.reader.visitEntries(index, index, take);
+			from = index + 1;
+		}
+		journal.visitConfigurations(from, last, take);
 		this.missesConfigurations = false;
 		return true;
 	}

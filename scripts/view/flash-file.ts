@@ -21,10 +21,11 @@ function recover(path: string): { flash: MemoryFlash; journal: Journal | undefin
 	closeSync(file);
 	let journal: Journal | undefined;
 	// A check that refuses ends the recovery before it changes the journal.
-	openJournal(flash, limits, null, (recovered) => {
+	const take = (recovered: Journal): number => {
 		journal = recovered;
 		return UNFORMATTED;
-	});
+	};
+	openJournal(flash, limits, null, take, true);
 	return { flash, journal };
 }
 

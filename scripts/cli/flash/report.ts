@@ -255,7 +255,7 @@ function decide(image: ImageFlash, limits: Limits): Decision {
 		if (limits.treeSectors !== undefined) tree = treeOf(journal, limits);
 		return tree?.isWhole === false ? SNAPSHOT_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
 	};
-	const opened = openJournal(copy, limits, null, check);
+	const opened = openJournal(copy, limits, null, check, true);
 	const status = typeof opened === "number" ? opened : READY;
 	const advice = status === READY ? {} : { advice: adviceOf(status) };
 	return { report: { status: statusName(status), ...advice, ...facts }, used, tree };

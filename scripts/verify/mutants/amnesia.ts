@@ -49,7 +49,7 @@ export const AMNESIA_MUTANTS: readonly Mutant[] = [
 		name: "a forgetful node erases its superblocks first",
 		oracle: "L",
 		why: "after a power cut it does not know who it is, and stays down",
-		edits: [{ in: "format", find: "(flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS", replace: "0" }],
+		edits: [{ in: "formatting", find: "(flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS", replace: "0" }],
 	},
 	{
 		id: "126f",

@@ -120,7 +120,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		why: "the node acknowledges a record whose trailer was cut off, and drops it when the trailer reads as blank",
 		edits: [
 			{
-				in: "openJournal",
+				in: "openingJournal",
 				find: "hardState.setLogEnd(log.ring.headSequence, log.headOffset, log.chain);",
 				replace: "",
 			},
@@ -134,8 +134,8 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Recovery.replay",
-				find: "if (!isEmpty || tail === head || ring.tailSequence === head) return status;",
-				replace: "if (status === READY || !isEmpty || tail === head || ring.tailSequence === head) return status;",
+				find: "isEmpty && first !== head && ring.tailSequence !== head",
+				replace: "status !== READY && isEmpty && first !== head && ring.tailSequence !== head",
 			},
 		],
 	},
@@ -153,7 +153,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		why: "the superblock fades, and with it the identity of a node that has voted",
 		edits: [
 			{
-				in: "openJournal",
+				in: "openingJournal",
 				find: "if (!superblock.isSettled && hardState.bootEpoch === 0) return SUPERBLOCK_DAMAGED;",
 				replace: "",
 			},

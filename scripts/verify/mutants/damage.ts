@@ -8,7 +8,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		name: "a rotten superblock is not written again",
 		oracle: "L",
 		why: "the node stops when the other copy rots too",
-		edits: [{ in: "openJournal", find: "superblock.heal(medium);", replace: "" }],
+		edits: [{ in: "openingJournal", find: "superblock.heal(medium);", replace: "" }],
 	},
 	{
 		id: "127b",
@@ -16,7 +16,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		oracle: "S3",
 		why: "the node loses acknowledged entries, and votes for nodes that lack them",
 		edits: [
-			{ in: "Recovery.isHeadless", find: "hasFirstRecord(this.medium, this.log, sequence)", replace: "false" },
+			{ in: "SectorRun.isHeadless", find: "hasFirstRecord(this.medium, this.log, sequence)", replace: "false" },
 			{ in: "Recovery.replay", find: "this.holdsRecords(head + 1)", replace: "false" },
 			{ in: "Recovery.replay", find: "logSector !== NOT_FOUND && logSector > head", replace: "false" },
 		],

@@ -167,7 +167,7 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
 		name: "a boot leaves a log without a free sector as it is",
 		oracle: "L",
 		why: "as 120, on flash: each boot that writes opens a sector",
-		edits: [{ in: "openJournal", find: "!beginPacking(journal, layout, limits)", replace: "true" }],
+		edits: [{ in: "openingJournal", find: "log.room >= 0 || log.ring.freeSectors > 0", replace: "true" }],
 	},
 	{
 		id: "120c",

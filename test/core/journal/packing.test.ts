@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import type { Journal } from "../../../core/journal/journal";
 import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/layout";
 import { beginPacking } from "../../../core/journal/packing";
+import { atOnce } from "../../../core/slices";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
 import { PowerCut } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
@@ -153,7 +154,7 @@ describe("journal without a free sector", () => {
 		for (let sector = ring.tailSequence; sector <= ring.headSequence; sector++)
 			flash.bytes.fill(0, ring.placeOf(sector), ring.placeOf(sector) + SECTOR_HEADER_BYTES);
 		const image = flash.bytes.slice();
-		assert.equal(beginPacking(journal, planLayout(flash, LIMITS), LIMITS), false);
+		assert.equal(atOnce(beginPacking(journal, planLayout(flash, LIMITS), LIMITS)), false);
 		assert.deepEqual(flash.bytes, image);
 	});
 });

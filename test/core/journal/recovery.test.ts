@@ -199,7 +199,7 @@ describe("journal's recovery", () => {
 	it("stops at a missing sector, and at a sector with older content (flash fault 31)", () => {
 		const { flash } = lived();
 		const ring = opened(flash.copy()).log.ring;
-		assert(ring.headSequence - ring.tailSequence >= 3);
+		assert(ring.headSequence - ring.keptSequence >= 3);
 		const middle = LOG + ((ring.headSequence - 1) % LAYOUT.logSectors) * SECTOR;
 		const missing = flash.copy();
 		missing.bytes.fill(0xff, middle, middle + SECTOR);

@@ -1,0 +1,122 @@
+/**
+ * Passes over plain records, many with one read of the flash. A record is plain if it is whole, has entries of one term,
+ * and continues the record before. Nearly all are. A boot reads thousands of them, and the general way costs an
+ * interpreter several times as much for each. The caller takes that way for any other record.
+ */
+import { CRC32C_RESIDUE, copy, crc32c } from "../bytes";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES } from "../entry";
+import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./layout";
+import type { Log } from "./log";
+import type { Medium } from "./medium";
+import { RECORD_ENTRIES, RECORD_MAGIC } from "./record";
+
+/** The first two bytes of a plain record. */
+const PLAIN = RECORD_MAGIC + RECORD_ENTRIES * 0x100;
+const U32 = 0x100000000;
+
+/** @returns bytes that were read to the scratch buffer, from `offset` in a sector up to `end` at most */
+function load(medium: Medium, sectorPlace: number, offset: number, end: number): number {
+	const bytes = Math.min(end - offset, medium.scratch.length);
+	medium.load(sectorPlace + offset, bytes);
+	return bytes;
+}
+
+/**
+ * Replays the next plain records of a sector that are of the log's last term, and have no configuration.
+ * @param link the name of the sector's last record
+ * @returns how many entries the log has got
+ */
+export function replayPlain(medium: Medium, log: Log, link: number): number {
+	const { scratch, scratchWords: words } = medium;
+	const { headOffset, lastTerm } = log;
+	const loaded = load(medium, log.placeAt(0), headOffset, medium.sectorSize);
+	const seed = log.seedAt(0);
+	const first = log.lastIndex + 1;
+	const low = first % U32;
+	const high = (first - low) / U32;
+	let { chain } = log;
+	let entries = 0;
+	let at = 0;
+	while (chain !== link && at + RECORD_HEADER_BYTES <= loaded) {
+		const word = at >> 2;
+		const head = words[word];
+		const sizes = words[word + 2];
+		const length = sizes >>> 16;
+		const count = head >>> 16;
+		const body = at + RECORD_HEADER_BYTES;
+		const trailer = body + ((length + PROGRAM_UNIT - 1) & -PROGRAM_UNIT);
+		if ((head & 0xffff) !== PLAIN || count === 0 || trailer + TRAILER_BYTES > loaded) break;
+		if (words[word + 1] !== low + entries || (sizes & 0xffff) !== high) break;
+		if (words[word + 3] !== lastTerm || words[word + 6] !== chain) break;
+		if (crc32c((seed ^ (headOffset + at)) >>> 0, scratch, at, RECORD_HEADER_BYTES) !== CRC32C_RESIDUE) break;
+		if (crc32c((seed ^ (headOffset + trailer)) >>> 0, scratch, trailer, TRAILER_BYTES) !== CRC32C_RESIDUE) break;
+		if (crc32c(0, scratch, body, length) !== words[word + 5]) break;
+		if (count === 1 ? scratch[body] === ENTRY_CONFIGURATION : hasConfiguration(scratch, body, count)) break;
+		chain = words[(trailer >> 2) + 3];
+		entries += count;
+		at = trailer + TRAILER_BYTES;
+	}
+	if (entries === 0) return 0;
+	log.advance(RECORD_ENTRIES, entries, first, lastTerm);
+	log.follow(headOffset + at, chain);
+	return entries;
+}
+
+function hasConfiguration(bytes: Uint8Array, offset: number, count: number): boolean {
+	let at = offset;
+	for (let left = count; left > 0; left--) {
+		if (bytes[at] === ENTRY_CONFIGURATION) return true;
+		at += ENTRY_HEADER_BYTES + bytes[at + 2] + bytes[at + 3] * 0x100;
+	}
+	return false;
+}
+
+/** Where a reader of plain records stands. */
+export interface PlainPlace {
+	readonly sectorPlace: number;
+	readonly sectorSeed: number;
+	/** The offset in the sector of the next record, and the index of its first entry. */
+	next: number;
+	end: number;
+}
+
+/**
+ * Copies the entries of the next plain records, of as many whole records as fit `target[offset, limit)`.
+ * @param place in a sector in which no record has replaced another. It moves behind these records
+ * @param sectorEnd the offset at which the valid records of the sector end
+ * @param indexEnd the first index whose entry is not in force in this sector
+ * @returns the offset after the entries
+ */
+export function copyPlain(
+	medium: Medium,
+	place: PlainPlace,
+	sectorEnd: number,
+	indexEnd: number,
+	target: Uint8Array,
+	offset: number,
+	limit: number,
+): number {
+	const { scratch, scratchWords: words } = medium;
+	const { next, sectorSeed } = place;
+	const loaded = load(medium, place.sectorPlace, next, sectorEnd);
+	let index = place.end;
+	let to = offset;
+	let at = 0;
+	while (at + RECORD_HEADER_BYTES <= loaded) {
+		const word = at >> 2;
+		const head = words[word];
+		const length = words[word + 2] >>> 16;
+		const after = index + (head >>> 16);
+		const body = at + RECORD_HEADER_BYTES;
+		if ((head & 0xffff) !== PLAIN || after > indexEnd || to + length > limit || body + length > loaded) break;
+		if (crc32c((sectorSeed ^ (next + at)) >>> 0, scratch, at, RECORD_HEADER_BYTES) !== CRC32C_RESIDUE) break;
+		if (crc32c(0, scratch, body, length) !== words[word + 5]) break;
+		copy(target, to, scratch, body, length);
+		to += length;
+		index = after;
+		at = body + ((length + PROGRAM_UNIT - 1) & -PROGRAM_UNIT) + TRAILER_BYTES;
+	}
+	place.next = next + at;
+	place.end = index;
+	return to;
+}

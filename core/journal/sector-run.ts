@@ -1,0 +1,83 @@
+/** Finds the sectors of the log by their headers: the longest run of successive numbers that ends with the highest. */
+import type { Slices } from "../slices";
+import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "./layout";
+import type { Log } from "./log";
+import { hasFirstRecord } from "./lost-header";
+import type { Medium } from "./medium";
+import { SectorHeader } from "./sector";
+import { LOG_GAP, READY, SECTOR_DAMAGED, UNKNOWN_FORMAT } from "./status";
+
+const HEADERS_PER_SLICE = 128;
+
+export class SectorRun {
+	/** Numbers of the first and the last sector. The first ones may be free, and only wait to be erased. */
+	tail = 0;
+	head = 0;
+	/** The header that was read last. */
+	readonly sector = new SectorHeader();
+	private readonly medium: Medium;
+	private readonly log: Log;
+
+	constructor(medium: Medium, log: Log) {
+		this.medium = medium;
+		this.log = log;
+	}
+
+	/** @returns READY, or the number in `status.ts` of what is wrong */
+	*find(): Slices<number> {
+		const { sectors } = this.log.ring;
+		const found = new Uint32Array(sectors);
+		let head = 0;
+		for (let at = 0; at < sectors; at++) {
+			if ((at + 1) % HEADERS_PER_SLICE === 0) yield at / sectors;
+			if (!this.load(at)) continue;
+			if (this.sector.format !== FORMAT_VERSION) return UNKNOWN_FORMAT;
+			if (this.sector.sequence % sectors !== at) continue;
+			found[at] = this.sector.sequence;
+			if (found[at] > head) head = found[at];
+		}
+		if (head === 0) return SECTOR_DAMAGED;
+		let tail = head;
+		while (head - tail + 1 < sectors && this.isThere(head + 1, found)) head++;
+		while (tail > 1 && head - tail + 1 < sectors && this.isThere(tail - 1, found)) tail--;
+		this.tail = tail;
+		this.head = head;
+		// Sectors are opened and freed in order: a whole sector outside the run means that one between them is lost.
+		for (let sequence = head + 1; sequence < tail + sectors; sequence++)
+			if (found[sequence % sectors] !== 0) return LOG_GAP;
+		return READY;
+	}
+
+	/** @param found by place in the ring: the number of the sector there, or 0 if its header is not whole */
+	private isThere(sequence: number, found: Uint32Array): boolean {
+		const there = found[sequence % found.length];
+		return there === sequence || (there === 0 && this.isHeadless(sequence));
+	}
+
+	/** @returns true if the sector with this number has a record: then its header has rotted */
+	isHeadless(sequence: number): boolean {
+		return hasFirstRecord(this.medium, this.log, sequence);
+	}
+
+	private load(at: number): boolean {
+		const { medium } = this;
+		medium.load(this.log.ring.placeOf(at), SECTOR_HEADER_BYTES);
+		return this.sector.read(medium.scratch, medium.scratchView, medium.seed);
+	}
+
+	/** Reads a header to `sector`. @returns false if it is not whole, or of another round of the ring */
+	read(sequence: number): boolean {
+		return this.load(sequence) && this.sector.sequence === sequence;
+	}
+
+	/**
+	 * Finds where a replay may begin that needs the entries from `index` on. The log ended before that entry when the
+	 * sector was opened, so all of them were written there or later.
+	 * @returns the last such sector up to `last`, or the tail
+	 */
+	before(index: number, last: number): number {
+		let sequence = last;
+		while (sequence > this.tail && !(this.read(sequence) && this.sector.firstIndex <= index)) sequence--;
+		return Math.max(sequence, this.tail);
+	}
+}
