@@ -12,6 +12,7 @@
  */
 import { type Limits, limitsFingerprint } from "./limits";
 import type { Reply } from "./reply";
+import type { Work } from "./work";
 
 /** Unsigned integers that the state may put into the head of a snapshot, and the bits that each may have. */
 export const STATE_INTEGERS = 6;
@@ -116,6 +117,21 @@ export interface StateMachine {
 
 	/** True when the last item was read. */
 	readonly isRead: boolean;
+}
+
+/** What the store has more, because one command or one hash of it may be too long for a turn. */
+export interface SlicedMachine extends StateMachine {
+	/** The budget from which it pays. The node takes it for its own. */
+	readonly work?: Work;
+	/** Not null if `apply` or `resume` has spent the turn's work before the end of the command. */
+	readonly unfinished?: Reply | null;
+	/** Goes on with that command. The parameters are those of `apply`. */
+	resume?(bytes: Uint8Array, offset: number, length: number): Reply;
+	/**
+	 * Computes a part of `stateHash`. The state must not change from the first slice to the last.
+	 * @returns the hash, or -1 if it must be called again
+	 */
+	hashSlice?(isFirst: boolean): number;
 }
 
 /**

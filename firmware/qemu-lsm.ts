@@ -2,19 +2,16 @@
 import { PROFILE_F } from "../core/limits";
 import { LsmReplica } from "../core/replica/lsm/replica";
 import { LsmStore } from "../core/store/lsm/store";
-import { print, setTurn } from "../platform/qemu/board";
-import { bootNode } from "./qemu-node";
+import { print } from "../platform/qemu/board";
+import { runNode } from "./qemu-node";
 
 export default function main(): void {
-	const replica = bootNode(null, LsmReplica, PROFILE_F);
 	let wasMerging = false;
-	setTurn(() => {
-		const idleMs = replica.turn();
+	runNode(LsmReplica, PROFILE_F, (replica) => {
 		const machine = replica.member?.machine;
 		const isMerging = machine instanceof LsmStore && machine.tree.compaction.isDeep;
 		if (isMerging !== wasMerging)
 			print(isMerging ? "tree: a merge below level 1 begins" : "tree: that merge has ended");
 		wasMerging = isMerging;
-		return idleMs;
 	});
 }

@@ -1,11 +1,12 @@
 /** One node over the drivers of the emulated board. */
-import { statusName } from "../core/journal/status";
+import { STARTING, statusName } from "../core/journal/status";
 import { PROFILE_M } from "../core/limits";
+import type { NodePorts } from "../core/replica/node-ports";
 import { Replica } from "../core/replica/replica";
 import type { StateMachine } from "../core/state-machine";
 import { NATIVE_CIPHER } from "../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../platform/native/firmware";
-import { address, counter, print, TRANSLATED_FUNCTIONS } from "../platform/qemu/board";
+import { address, counter, print, setTurn, TRANSLATED_FUNCTIONS } from "../platform/qemu/board";
 import { BoardClock } from "../platform/qemu/clock";
 import { BoardEntropy } from "../platform/qemu/entropy";
 import { BoardFlash } from "../platform/qemu/flash";
@@ -16,15 +17,17 @@ import { ConsoleTrace } from "./events";
 /** UDP port of every board. The switch maps it to a port of the host. */
 const PORT = 7000;
 
-/**
- * Recovers the node from the board's flash, and says on the console what it found.
- * @param machine null for the store
- * @param kind the class that runs these limits
- */
-export function bootNode(machine: StateMachine | null, kind = Replica, limits = PROFILE_M): Replica {
+/** Says on the console what the start of a node has found. */
+function announce({ journalStatus, member }: Replica, trace: ConsoleTrace): void {
+	if (member === null) return print(`journal: ${statusName(journalStatus)}; this board answers its status only`);
+	trace.ids = member.raft.slots.ids;
+	const { bootEpoch, id, incarnation, lastIndex, term } = member.journal;
+	print(`node ${id}.${incarnation}, boot ${bootEpoch}, term ${term}, log to ${lastIndex}`);
+}
+
+function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts {
 	print(`firmware: ${counter(TRANSLATED_FUNCTIONS)} functions are translated to C`);
-	const trace = new ConsoleTrace(print);
-	const ports = {
+	return {
 		network: new BoardNetwork(PORT),
 		flash: new BoardFlash(),
 		clock: new BoardClock(),
@@ -34,14 +37,34 @@ export function bootNode(machine: StateMachine | null, kind = Replica, limits = 
 		cipher: NATIVE_CIPHER,
 		firmware: NATIVE_FIRMWARE,
 		id: address() % 0x100,
+		startsInSlices,
 	};
-	const replica = new kind(ports, limits, machine);
-	const { journalStatus, member } = replica;
-	if (member === null) print(`journal: ${statusName(journalStatus)}; this board answers its status only`);
-	else {
-		trace.ids = member.raft.slots.ids;
-		const { bootEpoch, id, incarnation, lastIndex, term } = member.journal;
-		print(`node ${id}.${incarnation}, boot ${bootEpoch}, term ${term}, log to ${lastIndex}`);
-	}
+}
+
+/**
+ * Recovers the node from the board's flash at once. The caller gives it its turns.
+ * @param machine null for the store
+ * @param kind the class that runs these limits
+ */
+export function bootNode(machine: StateMachine | null, kind = Replica, limits = PROFILE_M): Replica {
+	const trace = new ConsoleTrace(print);
+	const replica = new kind(portsOf(trace, false), limits, machine);
+	announce(replica, trace);
 	return replica;
+}
+
+/** Lets the board run a node with the store, which starts in slices. @param afterTurn is called after each of its turns */
+export function runNode(kind = Replica, limits = PROFILE_M, afterTurn?: (replica: Replica) => void): void {
+	const trace = new ConsoleTrace(print);
+	const replica = new kind(portsOf(trace, true), limits);
+	let isAnnounced = false;
+	setTurn(() => {
+		const idleMs = replica.turn();
+		if (!isAnnounced && replica.journalStatus !== STARTING) {
+			isAnnounced = true;
+			announce(replica, trace);
+		}
+		afterTurn?.(replica);
+		return idleMs;
+	});
 }

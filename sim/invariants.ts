@@ -39,34 +39,8 @@ import { footprint } from "./footprint";
 import { Leadership } from "./leadership";
 import { Ledger } from "./ledger";
 import type { SimulatedNode } from "./node";
+import { Seen } from "./seen";
 import type { World } from "./world";
-
-/** The last observation of a node. */
-class Seen {
-	term = 0;
-	commitIndex = 0;
-	appliedIndex = 0;
-	revision = 0;
-	lastIndex: number;
-	/** The node's entries up to here survive any crash. */
-	durableIndex: number;
-	snapshotIndex: number;
-	/** By index - origin - 1. */
-	readonly terms: number[] = [];
-	/** The term that the node led when its last turn ended, or 0. */
-	leading = 0;
-	/** The hard state on flash. */
-	durableTerm = 0;
-	votedFor = 0;
-	/** Size of everything that the member's constructors allocated. */
-	footprint = 0;
-
-	constructor(origin: number) {
-		this.lastIndex = origin;
-		this.durableIndex = origin;
-		this.snapshotIndex = origin;
-	}
-}
 
 /** Offset of the receiver in a frame's header. */
 const RECEIVER_AT = 7;
@@ -163,6 +137,8 @@ export class Invariants {
 
 	/** Checks that the member holds no more memory than after its boot. */
 	checkFootprint(node: SimulatedNode, member: Member): void {
+		// A node makes a reader for each snapshot that it takes in.
+		if (member.snapshots.reader !== null || member.snapshots.loader !== null) return;
 		const before = this.seen[node.id - 1].footprint;
 		const after = footprint(member);
 		check(after === before, `memory has grown from ${before} to ${after} fields, elements and bytes`);
@@ -173,21 +149,27 @@ export class Invariants {
 		if (member === null) return;
 		if (node.isOldImage) return check(member.raft.role !== LEADER, "a node leads from an old image of its flash");
 		const seen = this.seen[node.id - 1];
-		const { raft, store } = member;
+		const { raft } = member;
 		check(raft.term >= seen.term, "the term fell");
 		check(raft.commitIndex >= seen.commitIndex, "the commit index fell");
-		check(raft.appliedIndex >= seen.appliedIndex, "the applied index fell");
 		check(raft.appliedIndex <= raft.commitIndex, "applied what is not committed");
-		check(raft.appliedIndex === store.appliedIndex, "consensus and store differ in what is applied");
-		check(store.revision >= seen.revision, "the revision fell");
 		this.checkLog(seen, raft);
 		this.checkLeader(node, seen, raft);
 		if (raft.commitIndex > seen.commitIndex) this.checkCommit(seen, raft);
 		this.checkConfiguration(raft);
-		if (raft.isWitness) check(store.revision === 0 && store.keys.count === 0, "a witness keeps state");
-		else if (raft.appliedIndex > seen.appliedIndex) this.ledger.reach(raft.appliedIndex, this.hashOf(store));
+		if (!member.work.isMidway) this.checkState(seen, member);
 		this.remember(seen, member);
 		this.leadership.turned(node, raft, member.journal);
+	}
+
+	private checkState(seen: Seen, { raft, store }: Member): void {
+		check(raft.appliedIndex >= seen.appliedIndex, "the applied index fell");
+		check(raft.appliedIndex === store.appliedIndex, "consensus and store differ in what is applied");
+		check(store.revision >= seen.revision, "the revision fell");
+		if (raft.isWitness) check(store.revision === 0 && store.keys.count === 0, "a witness keeps state");
+		else if (raft.appliedIndex > seen.appliedIndex) this.ledger.reach(raft.appliedIndex, this.hashOf(store));
+		seen.appliedIndex = raft.appliedIndex;
+		seen.revision = store.revision;
 	}
 
 	/** Compares states as if no bit had flipped in memory. */
@@ -196,11 +178,9 @@ export class Invariants {
 	}
 
 	private remember(seen: Seen, member: Member): void {
-		const { raft, store } = member;
+		const { raft } = member;
 		seen.term = raft.term;
 		seen.commitIndex = raft.commitIndex;
-		seen.appliedIndex = raft.appliedIndex;
-		seen.revision = store.revision;
 		seen.lastIndex = raft.log.lastIndex;
 		seen.leading = raft.role === LEADER ? raft.term : 0;
 		this.rememberDurable(seen, member);

@@ -10,6 +10,7 @@ import { STORAGE_RESERVE_BYTES } from "../core/raft/data/proposals";
 
 import { pairBytes } from "../core/store/capacity";
 import { configurationBytesMax } from "../core/wire/configuration";
+import { drawPace, type Pace } from "./charges";
 import { COMMAND_KEYS, drawTree, type TreeLimits } from "./engines";
 import { FAULTS, type FaultChoice, type FaultName, FORGETTING_FAULTS, SPECIAL_FAULTS } from "./faults/names";
 import type { Strike } from "./faults/palette";
@@ -60,6 +61,7 @@ export interface Options extends ServiceOptions {
 	/** Faults that a person has added. */
 	readonly strikes?: readonly Strike[];
 	/** As in `WorldOptions`. */
+	readonly pace: Pace | null;
 	readonly treeOf?: (id: number) => TreeLimits | null;
 }
 
@@ -124,6 +126,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 		...services,
 		...(overrides.strikes === undefined ? {} : { strikes: overrides.strikes }),
 		seed,
+		pace: drawPace(seed),
 		limits: overrides.engines ? { ...limits, commandKeys: COMMAND_KEYS } : limits,
 		...(overrides.engines ? { treeOf: (id: number) => drawTree(seed, id, limits, sectorBytes) } : {}),
 		// "change among the dead" needs members that change. "wiped flash" is left out where members change, because

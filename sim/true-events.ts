@@ -35,10 +35,17 @@ export class TrueEvents {
 			if (store.revision > this.revision) this.learn(store);
 			return reply;
 		};
+		const resume = store.resume.bind(store);
+		store.resume = (bytes, offset, length) => {
+			const reply = resume(bytes, offset, length);
+			if (store.revision > this.revision) this.learn(store);
+			return reply;
+		};
 	}
 
 	/** Compares the keys of a store with those after the revision before. */
-	private learn({ everyKey, keys, revision, view }: Store): void {
+	private learn({ everyKey, keys, revision, view, work }: Store): void {
+		const { left } = work;
 		const { found } = view;
 		const gone = new Set(this.live.keys());
 		const changes: [string, string | null][] = [];
@@ -49,6 +56,8 @@ export class TrueEvents {
 			if (found.modRevision === revision)
 				changes.push([key, turnedBack(hexOf(keys.bytes, found.valueOffset, found.valueLength))]);
 		}
+		// The node does not pay for this look.
+		work.left = left;
 		for (const key of gone) changes.push([key, null]);
 		for (const [key, value] of changes.sort(([one], [other]) => (one < other ? -1 : 1))) {
 			this.events.push({ revision, key, value, before: this.live.get(key) ?? null });

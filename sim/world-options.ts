@@ -2,6 +2,7 @@
 import type { Limits } from "../core/limits";
 import type { Cipher } from "../core/ports";
 import type { StateMachine } from "../core/state-machine";
+import type { Pace } from "./charges";
 import type { TreeLimits } from "./engines";
 import type { NetworkFaults } from "./links";
 
@@ -29,6 +30,8 @@ export interface WorldOptions {
 	readonly electionMsMax?: number | undefined;
 	/** The LSM tree of the board with an id, or null for an arena; default arenas. `limits` must have `commandKeys`. */
 	readonly treeOf?: (id: number) => TreeLimits | null;
+	/** If it is given, work takes time, and the nodes start in slices. */
+	readonly pace?: Pace | null;
 	/** If it is given, the cluster has a key, and this seals its frames. */
 	readonly cipher?: Cipher;
 	/** Makes the state machine of a node at each of its starts; default the key-value store. */

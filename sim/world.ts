@@ -14,6 +14,7 @@ import type { NodePorts } from "../core/replica/node-ports";
 import { LsmStore } from "../core/store/lsm/store";
 import { Store } from "../core/store/store";
 import { SECOND_BUILD, SECOND_LEVEL, teachSecondLevel } from "./builds";
+import { finishStart, takeTurn } from "./charges";
 import { treeFlashBytes } from "./engines";
 import { EventQueue } from "./events";
 import { Links, type MessageFault } from "./links";
@@ -191,7 +192,9 @@ export class World {
 		node.resumeMs = this.nowMs;
 		node.clock.start(this.clockStartMs);
 		try {
-			node.replica = new LsmReplica(this.portsOf(node), node.limitsIn(limits), this.options.machine?.(), node.build);
+			const replica = new LsmReplica(this.portsOf(node), node.limitsIn(limits), this.options.machine?.(), node.build);
+			finishStart(replica, node.flash);
+			node.replica = replica;
 			if (node.build === SECOND_BUILD) teachSecondLevel(node.replica);
 			const machine = node.replica.member?.machine;
 			// Every second node with an arena writes its snapshots in pieces.
@@ -216,8 +219,8 @@ export class World {
 			memory: (bytes) => new ArrayBuffer(bytes),
 		};
 		const gauges: Gauges = { gauge: () => 0 };
-		const ports = { network: node.network, flash: node.flash, clock: node.clock, entropy, trace, gauges };
-		const { cipher } = this.options;
+		const { cipher, pace } = this.options;
+		const ports = { network: node.network, flash: node.flash, clock: node.clock, entropy, trace, gauges, ...pace };
 		return cipher === undefined ? ports : { ...ports, cipher };
 	}
 
@@ -320,7 +323,7 @@ export class World {
 		}
 		let idleMs = 0;
 		try {
-			idleMs = replica.turn();
+			idleMs = takeTurn(replica, node.flash, Boolean(this.options.pace));
 		} catch (error) {
 			if (node.flash.isOff || this.hasStopped(node, error)) return this.crash(node);
 			this.fail(node, error);

@@ -50,7 +50,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/reasons",
 	],
 	"core/journal/": ["core/assert", "core/bytes", "core/entry", "core/limits", "core/ports", "core/slices"],
-	"core/lsm/": ["core/assert", "core/bytes", "core/limits", "core/ports"],
+	"core/lsm/": ["core/assert", "core/bytes", "core/limits", "core/ports", "core/slices", "core/work"],
 	"core/store/": [
 		"core/assert",
 		"core/byte-string",
@@ -64,6 +64,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/reply",
 		"core/state-machine",
 		"core/watch-flags",
+		"core/work",
 	],
 	"core/wire/": [
 		"core/byte-string",

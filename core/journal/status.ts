@@ -38,6 +38,8 @@ export const MEMBER_LIMIT = 15;
 export const OTHER_LIMITS = 16;
 /** The flash is an old image of itself, or a copy of another board's: other members know a later boot of this node. */
 export const OLD_IMAGE = 17;
+/** No result yet: the node is still reading its flash. */
+export const STARTING = 18;
 
 const NAMES: readonly string[] = Object.freeze([
 	"READY",
@@ -58,6 +60,7 @@ const NAMES: readonly string[] = Object.freeze([
 	"MEMBER_LIMIT",
 	"OTHER_LIMITS",
 	"OLD_IMAGE",
+	"STARTING",
 ]);
 
 /**

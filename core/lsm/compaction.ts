@@ -6,17 +6,23 @@
  *   level 2   ▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪
  *   level 3   ▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪
  *
- * A step writes one table. The new run takes the place of its inputs when it is complete, so a merge that is given up or
+ * A step writes one table, or as much of one as the turn allows. The new run takes the place of its inputs when it is complete, so a merge that is given up or
  * loses power leaves nothing to repair. Each level has its own merge, and the highest goes first: flushes need not wait
  * for a long merge below them.
  */
 import { copy } from "../bytes";
+import { WORK_BLOCK, WORK_RECORD } from "../work";
 import type { Merge } from "./merge";
 import type { RunWriter } from "./run-writer";
 import { LAST_LEVEL, NO_RUN, PRESENT, type Runs } from "./runs";
 
 /** Runs of level 0 that are merged at once. */
 export const FLUSHES_PER_MERGE = 4;
+
+/** Records that a step passes at least, because it must first find its place. */
+const RECORDS_MIN = 4;
+/** The work for each table of a run that is complete. */
+const WORK_FENCE = WORK_BLOCK + WORK_RECORD;
 
 /** @returns tables from which on a level between the first and the last is full, in a tree of so many sectors */
 export function levelTables(level: number, sectors: number): number {
@@ -33,6 +39,8 @@ class Job {
 	/** The key with which the next table begins. */
 	readonly key: Uint8Array;
 	keyLength = 0;
+	/** True once the last table is written. */
+	isWritten = false;
 
 	constructor(keyBytes: number) {
 		this.key = new Uint8Array(keyBytes);
@@ -49,11 +57,16 @@ export class Compaction {
 	private readonly writer: RunWriter;
 	/** By the level that they empty. */
 	private readonly jobs: Job[] = [];
+	/** The merge whose table is half written, or null; and the key with which that table goes on. */
+	private writing: Job | null = null;
+	private readonly key: Uint8Array;
+	private keyLength = 0;
 
 	constructor(runs: Runs, merge: Merge, writer: RunWriter, keyBytes: number) {
 		this.runs = runs;
 		this.merge = merge;
 		this.writer = writer;
+		this.key = new Uint8Array(keyBytes);
 		for (let level = 0; level < LAST_LEVEL; level++) this.jobs.push(new Job(keyBytes));
 	}
 
@@ -66,6 +79,11 @@ export class Compaction {
 
 	get isBusy(): boolean {
 		return this.level < LAST_LEVEL;
+	}
+
+	/** True while a table is half written. No other can be written then. */
+	get isWriting(): boolean {
+		return this.writing !== null;
 	}
 
 	/** True while a merge below level 1 is under way. Those take long. */
@@ -129,6 +147,7 @@ export class Compaction {
 		job.input = this.runs.stacks[first];
 		job.inputs = inputs;
 		job.keyLength = 0;
+		job.isWritten = false;
 	}
 
 	/** Begins to merge all runs into one, which leaves only live records. It gives up the other merges. */
@@ -141,6 +160,8 @@ export class Compaction {
 	/** Gives up all merges, and frees what they have written. */
 	abandon(): void {
 		this.isFull = false;
+		if (this.writing !== null) this.writer.abandon();
+		this.writing = null;
 		for (let level = 0; level < LAST_LEVEL; level++) {
 			const job = this.jobs[level];
 			if (job.output !== NO_RUN) this.runs.release(job.output);
@@ -148,31 +169,55 @@ export class Compaction {
 		}
 	}
 
-	/** Writes the next table of the highest merge. Call it only if there is one. */
+	/** Goes on with the table that is half written, or else with the highest merge. Call it only if there is one. */
 	step(): void {
 		const { merge, runs, writer } = this;
-		const job = this.jobs[this.level];
+		const job = this.writing ?? this.jobs[this.level];
 		const first = runs.stacks.indexOf(job.input);
+		if (job.isWritten) return this.finish(job, first);
 		// A tombstone must stay as long as an older run may have its key.
 		const dropsTombstones = first + job.inputs === runs.heights[PRESENT];
-		let isMore = merge.seek(first, job.inputs, false, job.key, 0, job.keyLength);
-		for (; isMore; isMore = merge.next()) {
+		let isMore =
+			this.writing === null
+				? merge.seek(first, job.inputs, false, job.key, 0, job.keyLength)
+				: merge.seek(first, job.inputs, false, this.key, 0, this.keyLength);
+		this.writing = null;
+		for (let passed = 0; isMore; isMore = merge.next()) {
 			const { top } = merge;
+			if (merge.work.left <= 0 && passed >= RECORDS_MIN) return this.pause(job);
+			passed++;
 			if (top.isTombstone && dropsTombstones) continue;
 			if (!writer.write(top.bytes, top.start, top.end, top.key, top.keyLength, top.lease)) break;
 		}
 		if (!writer.close(job.output)) return;
-		if (isMore) {
-			job.keyLength = merge.top.keyLength;
-			copy(job.key, 0, merge.top.bytes, merge.top.key, job.keyLength);
-		} else this.finish(job, first);
+		if (isMore) job.keyLength = this.copyKey(job.key);
+		job.isWritten = !isMore;
+		if (isMore) return;
+		if (runs.counts[job.output] > 0) writer.notePrefix(job.output);
+		if (merge.work.left > runs.counts[job.output] * WORK_FENCE) this.finish(job, first);
+	}
+
+	/** Notes the key with which the next turn goes on. A table that does not read back begins again with the job's key. */
+	private pause(job: Job): void {
+		if (this.writer.isOpen) {
+			// Mark: a merge leaves a table half written until a later turn
+			this.writing = job;
+			this.keyLength = this.copyKey(this.key);
+		} else job.keyLength = this.copyKey(job.key);
+	}
+
+	/** Copies the key at which the merge is. @returns its length */
+	private copyKey(target: Uint8Array): number {
+		const { bytes, key, keyLength } = this.merge.top;
+		copy(target, 0, bytes, key, keyLength);
+		return keyLength;
 	}
 
 	private finish(job: Job, first: number): void {
 		const { runs } = this;
 		const isEmpty = runs.counts[job.output] === 0;
 		if (isEmpty) runs.release(job.output);
-		else this.writer.complete(job.output);
+		else this.merge.lookup.readFences(job.output);
 		runs.splice(PRESENT, first, job.inputs, isEmpty ? NO_RUN : job.output);
 		job.output = NO_RUN;
 		this.isFull = false;

@@ -8,6 +8,7 @@
  */
 import { assert } from "../assert";
 import { readArray } from "../bytes";
+import { WORK_RECORD, Work } from "../work";
 
 export const RECORD_ARRAY = 0x86;
 export const RECORD_INTEGERS = 4;
@@ -28,6 +29,8 @@ export class Row {
 	readonly numbers = new Float64Array(COLUMNS);
 	readonly view = new DataView(this.numbers.buffer);
 	readonly widths = new Uint8Array([48, 48, 32, 48]);
+	/** The tree's. Each record that is read pays here. */
+	readonly work = new Work();
 }
 
 export abstract class Cursor {
@@ -60,6 +63,7 @@ export abstract class Cursor {
 	read(start: number): Float64Array {
 		const { bytes, row } = this;
 		const { numbers } = row;
+		row.work.left -= WORK_RECORD;
 		this.start = start;
 		this.end = readArray(bytes, start, bytes.length, row.view, 0, RECORD_INTEGERS, 2, row.widths, 0);
 		if (this.end < 0) assert(false, "a record of the LSM tree is not understood");

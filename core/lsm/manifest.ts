@@ -6,12 +6,14 @@
  * A run's checksum is the sum of those of its tables, and a table's covers those of its blocks. So a manifest vouches for
  * every record: an old table that is whole in itself does not pass for the one that was written later.
  */
+import { atOnce, type Slices } from "../slices";
 import { LAST_LEVEL, NO_RUN, RUNS_MAX, type Runs } from "./runs";
 import { DAMAGED } from "./tables";
 import type { Tree } from "./tree";
 
 const HEAD_BYTES = 5;
 const RUN_BYTES = 8;
+const TABLES_PER_SLICE = 16;
 
 /** @returns the most bytes of a manifest */
 export function manifestBytesMax(sectors: number): number {
@@ -78,11 +80,18 @@ export function readManifest(runs: Runs, stack: number, bytes: Uint8Array, offse
 }
 
 /** Reads all tables of a stack, and makes its runs readable. @returns false if they are not what their manifest says */
-export function openRuns({ merge, runs, writer }: Tree, stack: number): boolean {
+export function openRuns(tree: Tree, stack: number): boolean {
+	return atOnce(openingRuns(tree, stack));
+}
+
+/** As `openRuns`, in slices. */
+export function* openingRuns({ merge, runs, writer }: Tree, stack: number): Slices<boolean> {
+	let read = 0;
 	for (let place = 0; place < runs.heights[stack]; place++) {
 		const run = runs.stacks[stack * RUNS_MAX + place];
 		let sum = 0;
 		for (let table = 0; table < runs.counts[run]; table++) {
+			if (++read % TABLES_PER_SLICE === 0) yield read / runs.tablesOf(stack);
 			const checksum = writer.check(runs.sectorOf(run, table));
 			if (checksum === DAMAGED) return false;
 			sum = (sum + checksum) >>> 0;

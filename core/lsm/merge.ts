@@ -4,6 +4,7 @@
  * its steps, and seeks again.
  */
 import { compare } from "../bytes";
+import { WORK_RECORD, type Work } from "../work";
 import type { Cursor, Row } from "./cursor";
 import type { Memtable } from "./memtable";
 import { ALL_TABLES, RunCursor } from "./run-cursor";
@@ -21,9 +22,11 @@ export class Merge {
 	/** The cursors that are not at their end, at different keys: the one with the lowest key is the last. */
 	private readonly queue: Cursor[];
 	private count = 0;
+	readonly work: Work;
 
 	constructor(tables: Tables, runs: Runs, memtable: Memtable, row: Row) {
 		this.runs = runs;
+		this.work = row.work;
 		this.memtable = memtable;
 		const blocks = new Uint8Array((RUNS_MAX + 1) * tables.blockBytesMax);
 		for (let age = 1; age <= RUNS_MAX; age++) this.cursors.push(new RunCursor(blocks, row, age, tables, runs));
@@ -60,6 +63,7 @@ export class Merge {
 	/** Goes to the next key. @returns false after the last one */
 	next(): boolean {
 		const { top } = this;
+		this.work.left -= WORK_RECORD;
 		this.count--;
 		if (top.next()) this.insert(top);
 		if (this.count > 0) this.top = this.queue[this.count - 1];

@@ -126,12 +126,11 @@ export class RunCursor extends Cursor {
 		return low;
 	}
 
-	/** Notes the prefix and the fences of a run that is complete. @param lastKey its last key, from offset 0 */
-	complete(run: number, lastKey: Uint8Array, lastKeyLength: number): void {
+	/** Notes the prefix of a run that is complete. @param lastKey its last key, from offset 0 */
+	notePrefix(run: number, lastKey: Uint8Array, lastKeyLength: number): void {
 		this.run = run;
 		this.enter(0, 0);
 		this.runs.prefixes[run] = commonBytes(this.bytes, this.key, this.keyLength, lastKey, 0, lastKeyLength);
-		this.readFences(run);
 	}
 
 	/** Notes the fences of a run whose prefix is known. */

@@ -1,5 +1,6 @@
 /** Writes runs, a table at a time, to sectors that this boot has erased. A sector that fails is left out. */
 import { assert } from "../assert";
+import { WORK_TABLE_RECORD } from "../work";
 import type { RunCursor } from "./run-cursor";
 import type { Runs } from "./runs";
 import { TableWriter } from "./table-writer";
@@ -34,6 +35,7 @@ export class RunWriter extends TableWriter {
 			this.begin(runs.sectors[runs.used]);
 			this.isOpen = true;
 		}
+		this.tables.work.left -= WORK_TABLE_RECORD;
 		return this.add(bytes, start, end, key, keyLength, lease);
 	}
 
@@ -58,6 +60,12 @@ export class RunWriter extends TableWriter {
 
 	/** Makes a run readable, whose last table was the last one that this writer closed. */
 	complete(run: number): void {
-		this.cursor.complete(run, this.lastKey, this.lastKeyLength);
+		this.notePrefix(run);
+		this.cursor.readFences(run);
+	}
+
+	/** Does the first half of `complete`. The second one reads each table, and can wait until other tables are written. */
+	notePrefix(run: number): void {
+		this.cursor.notePrefix(run, this.lastKey, this.lastKeyLength);
 	}
 }

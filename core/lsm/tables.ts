@@ -11,6 +11,7 @@
 import { assert } from "../assert";
 import { CRC32C_RESIDUE, crc32c, isFilled, search } from "../bytes";
 import type { Flash } from "../ports";
+import { WORK_BLOCK, type Work } from "../work";
 import { LINE_BYTES, lineOf, probe } from "./filter";
 
 export const BLOCK_BYTES = 256;
@@ -54,8 +55,7 @@ export class Tables {
 	readonly blockBytesMax: number;
 	/** Result of `readBlock`: true if it was the last block of its table. */
 	isLast = false;
-	/** Calls of `readBlock` since boot. */
-	blocksRead = 0;
+	readonly work: Work;
 	private readonly start: number;
 	private readonly seed: number;
 	/** Takes an index, or a line of a filter. */
@@ -68,10 +68,11 @@ export class Tables {
 	 * @param start offset in the flash of sector 0
 	 * @param seed of the checksums
 	 */
-	constructor(flash: Flash, start: number, seed: number, recordBytesMax: number) {
+	constructor(flash: Flash, start: number, seed: number, recordBytesMax: number, work: Work) {
 		const { sectorSize } = flash;
 		assert(sectorSize % 1024 === 0 && sectorSize <= 32768, "the flash's sectors do not suit an LSM tree");
 		this.flash = flash;
+		this.work = work;
 		this.start = start;
 		this.seed = seed;
 		this.dataBytes = dataBytes(sectorSize);
@@ -108,7 +109,7 @@ export class Tables {
 		const { flash } = this;
 		const place = this.placeOf(sector) + offset;
 		const room = this.dataBytes - offset;
-		this.blocksRead++;
+		this.work.left -= WORK_BLOCK;
 		let first = BLOCK_BYTES;
 		if (room < first) first = room;
 		flash.read(place, target, at, first);
@@ -140,6 +141,7 @@ export class Tables {
 	/** Reads a piece that ends with its checksum into `index`. @returns false if it has rotted */
 	private load(sector: number, offset: number, length: number): boolean {
 		const place = this.placeOf(sector) + offset;
+		this.work.left -= WORK_BLOCK;
 		this.flash.read(place, this.index, 0, length);
 		return crc32c(this.footerSeedOf(place), this.index, 0, length) === CRC32C_RESIDUE;
 	}

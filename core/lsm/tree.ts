@@ -9,6 +9,7 @@
 import { assert } from "../assert";
 import type { Limits } from "../limits";
 import type { Flash } from "../ports";
+import type { Work } from "../work";
 import { Compaction, FLUSHES_PER_MERGE } from "./compaction";
 import { type Cursor, RECORD_HEAD_BYTES_MAX, Row } from "./cursor";
 import { keyHash, leaseHash } from "./filter";
@@ -45,6 +46,7 @@ export function treeSectorsMin(limits: Limits, pairBytes: number, sectorSize: nu
 }
 
 export class Tree {
+	readonly work: Work;
 	readonly tables: Tables;
 	readonly runs: Runs;
 	readonly memtable: Memtable;
@@ -76,7 +78,8 @@ export class Tree {
 		assert(memtableBytes <= tableRoomBytes(flash.sectorSize), "the memtable does not fit a sector");
 		const row = new Row();
 		this.limits = limits;
-		this.tables = new Tables(flash, start, seed, recordBytesMax(limits));
+		this.tables = new Tables(flash, start, seed, recordBytesMax(limits), row.work);
+		this.work = row.work;
 		this.runs = new Runs(treeSectors, first % treeSectors);
 		this.memtable = new Memtable(memtableBytes, row);
 		this.merge = new Merge(this.tables, this.runs, this.memtable, row);
@@ -150,6 +153,7 @@ export class Tree {
 		const { memtable, runs, writer } = this;
 		if (memtable.count === 0) return;
 		assert(!this.isLent, "a flush while a snapshot comes in");
+		while (this.compaction.isWriting) this.compaction.step();
 		const run = runs.open(0);
 		do {
 			for (let place = 0; memtable.goTo(place); place++)
@@ -180,7 +184,8 @@ export class Tree {
 		// No merge makes a stack lower than a run for each level.
 		const flushes = Math.min(needed, RUNS_MAX - LAST_LEVEL);
 		const hasRoom = runs.heights[PRESENT] + flushes <= RUNS_MAX && runs.free > flushes && !this.isCramped;
-		if (memtable.count === 0 && hasRoom && (fits || (runs.erased >= flushes && !this.isLent))) return true;
+		const mayFlush = runs.erased >= flushes && !this.isLent && !this.compaction.isWriting;
+		if (memtable.count === 0 && hasRoom && (fits || mayFlush)) return true;
 		this.wantedFlushes = flushes;
 		return false;
 	}
@@ -232,7 +237,7 @@ export class Tree {
 	}
 
 	/**
-	 * Does one piece of work: it erases a sector, or writes a table.
+	 * Does one piece of work: it erases a sector, or writes a table or a part of one.
 	 * @param mayErase false if the caller's turn has had its erase
 	 * @returns false if there is nothing to do, or nothing until snapshots have freed sectors
 	 */
@@ -242,6 +247,10 @@ export class Tree {
 			// The caller's table is in the first free sector, and it will need the second one.
 			if (runs.erased >= Math.min(2, runs.free)) return false;
 			if (mayErase) this.writer.erase();
+			return true;
+		}
+		if (compaction.isWriting) {
+			compaction.step();
 			return true;
 		}
 		this.plan();

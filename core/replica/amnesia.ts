@@ -23,6 +23,7 @@ import { readSecrets } from "../journal/secret";
 import { RETURNED } from "../journal/superblock";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
 import { DONE, NOT_LEADER } from "../reasons";
+import type { Slices } from "../slices";
 import {
 	ClientMessage,
 	NONCE_HIGH,
@@ -41,7 +42,7 @@ import {
 import { Codec } from "../wire/codec";
 import { ACCEPTED } from "../wire/drops";
 import { CLIENT_ID, Frame } from "../wire/frame";
-import { formatNode, joiningConfiguration } from "./format";
+import { formattingNode, joiningConfiguration } from "./format";
 import type { NodePorts } from "./node-ports";
 import { waitingPorts } from "./sealed-ports";
 import { CONFIGURATION_BYTES_MAX } from "./snapshot-head";
@@ -162,12 +163,12 @@ export class Amnesia {
 	}
 
 	/** Formats the flash in the next incarnation, which a leader has committed. The node then waits for that leader. */
-	format(): void {
+	format(): Slices<void> {
 		const { clusterHigh, clusterLow, flags, id, isWitness } = this.remains.superblock;
 		const identity = { clusterHigh, clusterLow, id, incarnation: this.remains.nextIncarnation };
 		const { flash } = this.ports;
 		const configuration = joiningConfiguration(identity, isWitness);
-		formatNode(flash, this.limits, identity, configuration, flags | RETURNED, readSecrets(flash));
+		return formattingNode(flash, this.limits, identity, configuration, flags | RETURNED, readSecrets(flash));
 	}
 }
 

@@ -1,22 +1,26 @@
 /**
  * Applies committed entries to the state machine, in order, and hands the results to the clients that wait for them.
  */
+import { copy } from "../bytes";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../entry";
 import type { Journal } from "../journal/journal";
 import { ROTTEN } from "../journal/log-reader";
 import { NO_CALL } from "../raft/data/proposals";
 import type { Raft } from "../raft/raft";
-import type { StateMachine } from "../state-machine";
+import type { SlicedMachine } from "../state-machine";
+import { APPLYING, SNAPSHOTTING, WORK_ENTRY, WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../work";
 import type { Requests } from "./requests";
 import type { Repairer } from "./sender";
 
-/** Entries applied in one turn at most, so that a long recovery does not delay a heartbeat. */
+/** Entries applied at once at most, however large the budget is: the history must still have their events for the watches. */
 export const ENTRIES_PER_TURN = 128;
 
 /** What the applier needs of the node's snapshots (snapshots.ts). */
 export interface SnapshotProgress {
 	/** True while a snapshot of the state is written. Then only entries are applied that the state machine admits. */
 	readonly writing: boolean;
+	/** Not null while the state is replaced by a snapshot. */
+	readonly loader: object | null;
 	/** Takes the configuration that is being applied: the payload `bytes[offset, +length)` of its entry. */
 	takeConfiguration(bytes: Uint8Array, offset: number, length: number): void;
 }
@@ -24,35 +28,43 @@ export interface SnapshotProgress {
 export class Applier {
 	/** Entries applied since boot. */
 	entriesApplied = 0;
-	/** True while `apply` must be careful: a snapshot is being written, or the state must be marked. */
+	/** True while `apply` must be careful: a snapshot or a command is under way, or the state must be marked. */
 	paused = false;
-	/** Entries applied in one turn at most. */
-	private most = ENTRIES_PER_TURN;
+	protected readonly work: Work;
 	protected readonly raft: Raft;
 	private readonly journal: Journal;
-	protected readonly machine: StateMachine;
+	protected readonly machine: SlicedMachine;
 	private readonly requests: Requests;
 	protected readonly snapshots: SnapshotProgress;
 	/** The node's inbox, which is free between datagrams. It takes entries from flash, and snapshots use it too. */
 	readonly scratch: Uint8Array;
-	/** Entries that are left in it, and where the next one stands. */
-	private scratchCount = 0;
+	/** An entry in it, where that stands, and the index after its last entry. */
+	private scratchIndex = 0;
+	private scratchEnd = 0;
 	private scratchAt = 0;
+	/** The command that is half applied. Its entry may leave the RAM, or rot on flash, before it ends. */
+	private readonly command: Uint8Array | null;
+	private commandLength = 0;
 	/** The entry after which members compare their states (states.ts), 0 for none; and the state's hash then, 0 until it is taken. */
 	markIndex = 0;
 	markHash = 0;
+	/** True while that hash is half computed. */
+	isHashing = false;
 	/** Set before the node starts. */
 	repair!: Repairer;
 
 	constructor(
 		raft: Raft,
 		journal: Journal,
-		machine: StateMachine,
+		machine: SlicedMachine,
 		requests: Requests,
 		snapshots: SnapshotProgress,
 		inbox: Uint8Array,
+		work: Work,
 	) {
+		this.work = work;
 		this.scratch = inbox;
+		this.command = machine.resume === undefined ? null : new Uint8Array(inbox.length);
 		this.raft = raft;
 		this.journal = journal;
 		this.machine = machine;
@@ -60,14 +72,22 @@ export class Applier {
 		this.snapshots = snapshots;
 	}
 
-	/** Applies the entries that are committed and durable, up to a limit. @returns true if it applied any */
+	/** Applies the entries that are committed and durable, as far as the turn allows. @returns true if it applied any */
 	apply(): boolean {
-		const { machine, raft } = this;
+		const { work } = this;
+		if (work.left <= 0 || work.first !== APPLYING || work.isReading) return false;
+		// Other parts of the node have used the buffer since.
+		this.scratchEnd = 0;
+		return this.paused ? this.applyCarefully() : this.applyEntries(ENTRIES_PER_TURN);
+	}
+
+	/** Applies the next entry, and more up to `most` while the turn's work lasts. @returns true if it applied any */
+	protected applyEntries(most: number): boolean {
+		const { machine, raft, work } = this;
 		const { log, proposals } = raft;
 		const first = raft.appliedIndex + 1;
 		const last = raft.applicableIndex();
-		if (this.paused || first > last) return this.paused && this.applyCarefully();
-		let end = first === last || last - first < this.most ? last : first + this.most - 1;
+		let end = last - first < most ? last : first + most - 1;
 		const { capacity, starts } = log;
 		let slot = first % capacity;
 		for (let index = first; index <= end; index++) {
@@ -87,6 +107,11 @@ export class Applier {
 			const length = entryLength(bytes, at);
 			if (type === ENTRY_CONFIGURATION) this.snapshots.takeConfiguration(bytes, at + ENTRY_HEADER_BYTES, length);
 			const reply = machine.apply(index, type, bytes, at + ENTRY_HEADER_BYTES, length);
+			work.left -= WORK_ENTRY;
+			if (work.left <= 0) {
+				end = this.keepsUnfinished(bytes, at + ENTRY_HEADER_BYTES, length) ? index - 1 : index;
+				if (end < index) break;
+			}
 			if (proposals.count === 0) continue;
 			const call = raft.callAt(index);
 			if (call !== NO_CALL) this.requests.answerWrite(call, reply, index);
@@ -94,6 +119,32 @@ export class Applier {
 		if (end < first) return false;
 		this.entriesApplied += end - first + 1;
 		raft.applied(end);
+		return true;
+	}
+
+	/** @returns true if the command that was applied last is only half applied */
+	private keepsUnfinished(bytes: Uint8Array, offset: number, length: number): boolean {
+		if (this.command === null || !this.machine.unfinished) return false;
+		copy(this.command, 0, bytes, offset, length);
+		this.commandLength = length;
+		this.resume();
+		return true;
+	}
+
+	/** Goes on with the command that is half applied. @returns true if it has ended */
+	private finishCommand(command: Uint8Array): boolean {
+		const { machine, raft } = this;
+		const index = raft.appliedIndex + 1;
+		// Mark: a command goes on in a later turn
+		const reply = machine.resume?.(command, 0, this.commandLength);
+		if (reply === undefined || machine.unfinished) return false;
+		this.resume();
+		// The other parts have waited for a whole state. They come before the next entry, which may be as long.
+		this.work.first = SNAPSHOTTING;
+		const call = raft.proposals.count === 0 ? NO_CALL : raft.callAt(index);
+		if (call !== NO_CALL) this.requests.answerWrite(call, reply, index);
+		this.entriesApplied++;
+		raft.applied(index);
 		return true;
 	}
 
@@ -106,12 +157,15 @@ export class Applier {
 	mark(index: number): void {
 		this.markIndex = index;
 		this.markHash = 0;
+		this.isHashing = false;
 		this.resume();
 	}
 
 	/** Looks again whether `apply` must be careful. */
 	resume(): void {
-		this.paused = this.snapshots.writing || this.awaitsMark;
+		const { machine, snapshots, work } = this;
+		work.isMidway = snapshots.loader !== null || Boolean(machine.unfinished);
+		this.paused = work.isMidway || snapshots.writing || this.awaitsMark;
 	}
 
 	private get awaitsMark(): boolean {
@@ -120,25 +174,28 @@ export class Applier {
 
 	/** Takes the hash if the marked entry is the one applied last. If it is an earlier one, its state is gone. */
 	takeMark(): void {
-		if (this.markHash !== 0 || this.markIndex > this.raft.appliedIndex) return;
-		if (this.markIndex === this.raft.appliedIndex) this.markHash = this.machine.stateHash() || 1;
-		else this.markIndex = 0;
+		const { machine, markIndex } = this;
+		const { appliedIndex } = this.raft;
+		if (this.markHash !== 0 || markIndex > appliedIndex || this.snapshots.loader !== null) return;
+		if (markIndex === appliedIndex && !machine.unfinished) {
+			const hash = machine.hashSlice?.(!this.isHashing) ?? machine.stateHash();
+			this.isHashing = hash < 0;
+			if (hash >= 0) this.markHash = hash || 1;
+		} else this.markIndex = 0;
 		this.resume();
 	}
 
 	/** As `apply`, but stops at the marked entry, and at one that must wait for the snapshot that is being written. */
 	protected applyCarefully(): boolean {
+		const { machine, snapshots, work } = this;
+		if (snapshots.loader !== null) return false;
+		if (this.command !== null && machine.unfinished) return this.finishCommand(this.command);
 		this.takeMark();
-		let most = ENTRIES_PER_TURN;
+		// To ask about an entry costs as much as to apply it.
+		let most = Math.min(Math.ceil(work.left / (2 * WORK_ENTRY)), ENTRIES_PER_TURN);
 		if (this.awaitsMark) most = Math.min(this.markIndex - this.raft.appliedIndex, most);
-		most = this.allowed(most);
-		if (most === 0) return false;
-		this.most = most;
-		this.paused = false;
-		const hasApplied = this.apply();
-		this.most = ENTRIES_PER_TURN;
-		this.resume();
-		return hasApplied;
+		if (most > 0) most = this.allowed(most);
+		return most > 0 && this.applyEntries(most);
 	}
 
 	/** @returns how many of the next entries, `most` at most, may be applied now */
@@ -152,7 +209,8 @@ export class Applier {
 		const { appliedIndex, log } = this.raft;
 		const last = Math.min(appliedIndex + most, this.raft.applicableIndex());
 		let index = appliedIndex;
-		while (index < last) {
+		while (index < last && (index === appliedIndex || this.work.left > 0)) {
+			this.work.left -= WORK_ENTRY;
 			const isCached = index + 1 >= log.firstCached;
 			const at = isCached ? log.startOf(index + 1) : this.locateStored(index + 1);
 			if (at === ROTTEN) break;
@@ -168,24 +226,30 @@ export class Applier {
 	}
 
 	/**
-	 * Reads an entry that is no longer in RAM. Ask in order, from the first entry that is not applied: the buffer keeps nothing
-	 * from one such pass to the next.
+	 * Reads an entry that is no longer in RAM, and those behind it as far as the buffer holds them.
 	 * @returns its offset in the scratch buffer, or ROTTEN
 	 */
 	protected locateStored(index: number): number {
-		if (index === this.raft.appliedIndex + 1 || this.scratchCount === 0) {
+		const { journal, scratch } = this;
+		if (index < this.scratchIndex || index >= this.scratchEnd) {
 			// Mark: entries are applied from flash
-			const bytes = this.journal.read(index, this.scratch, 0, this.scratch.length);
+			const bytes = journal.read(index, scratch, 0, this.readBytes) || journal.read(index, scratch, 0, scratch.length);
+			this.work.left -= WORK_STORED_SEARCH + journal.readCount * WORK_STORED_ENTRY;
+			this.scratchIndex = index;
+			this.scratchEnd = index + journal.readCount;
+			this.scratchAt = 0;
 			if (bytes === 0) {
 				this.repair.lost(index);
 				return ROTTEN;
 			}
-			this.scratchCount = this.journal.readCount;
-			this.scratchAt = 0;
 		}
-		const at = this.scratchAt;
-		this.scratchAt = at + ENTRY_HEADER_BYTES + entryLength(this.scratch, at);
-		this.scratchCount--;
-		return at;
+		for (; this.scratchIndex < index; this.scratchIndex++)
+			this.scratchAt += ENTRY_HEADER_BYTES + entryLength(scratch, this.scratchAt);
+		return this.scratchAt;
+	}
+
+	/** Bytes of entries that are worth reading at once: those that a turn does not apply are read again. */
+	protected get readBytes(): number {
+		return this.scratch.length;
 	}
 }

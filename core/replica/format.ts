@@ -7,14 +7,14 @@
 import { assert } from "../assert";
 import { crc32c } from "../bytes";
 import { Configuration, NOBODY, ROLE_LEARNER, ROLE_WITNESS_LEARNER } from "../configuration";
-import { format } from "../journal/format";
+import { formatting } from "../journal/format";
 import type { Identity } from "../journal/identity";
 import { planLayout, sectorRoomBytes } from "../journal/layout";
 import type { Secrets } from "../journal/secret";
 import { checkLimits, type Limits } from "../limits";
 import type { Flash } from "../ports";
 import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
-
+import { atOnce, type Slices } from "../slices";
 import { Store } from "../store/store";
 import { ConfigurationCodec } from "../wire/configuration";
 import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "./snapshot-head";
@@ -75,6 +75,18 @@ export function formatNode(
 	flags = 0,
 	secrets: Secrets = [],
 ): void {
+	atOnce(formattingNode(flash, limits, identity, configuration, flags, secrets));
+}
+
+/** As `formatNode`, in slices. */
+export function* formattingNode(
+	flash: Flash,
+	limits: Limits,
+	identity: Identity,
+	configuration: Configuration,
+	flags = 0,
+	secrets: Secrets = [],
+): Slices<void> {
 	checkLimits(limits);
 	assert(configuration.count <= limits.members, "MEMBER_LIMIT: more members than a node of these limits holds");
 	const self = configuration.slotOfIncarnation(identity.id, identity.incarnation);
@@ -93,5 +105,5 @@ export function formatNode(
 	writer.begin(0, bytes, 0, length);
 	const size = writer.next(stream, 0, stream.length);
 	assert(writer.done, "a state before the first command takes one slice");
-	format(flash, limits, identity, stream.slice(0, size), writer.hash, isWitness, flags, secrets);
+	yield* formatting(flash, limits, identity, stream.slice(0, size), writer.hash, isWitness, flags, secrets);
 }

@@ -91,6 +91,8 @@ export class Guard {
 	/** Refuses the request in the plain frame `bytes[0, length)` if the client may not make it. @returns false then */
 	admits(bytes: Uint8Array, length: number, user: number): boolean {
 		const { answers } = this;
+		// The node is loading a snapshot, so it may lack the keys by which the request is judged.
+		if (this.store.appliedIndex === 0) return false;
 		// The network has just found the client, but a key may have been derived since.
 		if (this.find(user) < 0 || !answers.responder.receive(bytes, length - TAG_BYTES)) return false;
 		if (this.allows(answers.request, bytes)) return true;

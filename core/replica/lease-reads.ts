@@ -4,13 +4,13 @@
  */
 import { writeIntegers } from "../bytes";
 import type { Limits } from "../limits";
+import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
-import { DONE, LEASE_NOT_FOUND } from "../reasons";
+import { BUSY, DONE, LEASE_NOT_FOUND, NOT_LEADER } from "../reasons";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import {
 	OPERATION_KEEP_ALIVE,
-	OPERATION_LEASE,
 	READ_RESPONSE,
 	READ_RESPONSE_COUNT,
 	READ_RESPONSE_REMAINING_MS,
@@ -23,6 +23,7 @@ import { LeaseClock, WAITS } from "./lease-clock";
 import type { NodePorts } from "./node-ports";
 import type { Server } from "./node-reads";
 import { PAGE_BYTES } from "./responder";
+import type { Scan } from "./scan";
 
 /** Integers of a lease in the page of LEASES: its id, seconds, and remaining milliseconds. */
 export const LEASE_COLUMNS = 3;
@@ -32,11 +33,11 @@ export class LeaseReads {
 	/** Keep-alives that wait for an entry about their lease: `waiting[0, count)`, in any order. */
 	private readonly waiting: Uint16Array;
 	private count = 0;
-	/** Results of `writeKeys` and `writeLeases`: how many items the page has, and whether more are left. */
-	private items = 0;
-	private isMore = false;
+	/** Keys in the page of `describe` so far. */
+	private keys = 0;
 	/** Bytes of the longest item of a page: a key without its value. */
 	private readonly itemBytes: number;
+	private readonly raft: Raft;
 	private readonly store: Store;
 	private readonly answers: Answers;
 	private readonly server: Server;
@@ -46,17 +47,17 @@ export class LeaseReads {
 		this.clock = new LeaseClock(raft, store.leases, answers.calls, ports, answers.responder, limits);
 		this.waiting = new Uint16Array(limits.reads);
 		this.itemBytes = limits.keyBytes + PAIR_OVERHEAD_BYTES;
+		this.raft = raft;
 		this.store = store;
 		this.answers = answers;
 		this.server = server;
 	}
 
-	/** Serves a call, after a quorum has confirmed that this node leads. */
+	/** Serves a keep-alive or the list of leases, after a quorum has confirmed that this node leads. */
 	serve(call: number): void {
-		const { calls } = this.answers;
-		const operation = calls.operations[call];
-		if (operation === OPERATION_KEEP_ALIVE) this.keepAlive(call);
-		else if (operation === OPERATION_LEASE) this.describe(call);
+		// The node is loading a snapshot, and may lack the lease so far.
+		if (this.store.appliedIndex < this.raft.appliedIndex) this.server.answer(call, BUSY);
+		else if (this.answers.calls.operations[call] === OPERATION_KEEP_ALIVE) this.keepAlive(call);
 		else this.list(call);
 	}
 
@@ -67,7 +68,7 @@ export class LeaseReads {
 		for (let i = this.count - 1; i >= 0; i--) {
 			const call = this.waiting[i];
 			this.waiting[i] = this.waiting[--this.count];
-			this.keepAlive(call);
+			this.serve(call);
 		}
 	}
 
@@ -93,73 +94,69 @@ export class LeaseReads {
 		fields[READ_RESPONSE_REMAINING_MS] = this.clock.remainingMs(place);
 	}
 
-	/** Answers with a lease's time and a page of its keys. */
-	private describe(call: number): void {
+	/** Answers with a lease's time and a page of its keys. @returns false if it must be called again in a later turn */
+	describe(call: number, scan: Scan): boolean {
 		const { answers, store } = this;
 		const lease = store.leases.find(answers.calls.revisions[call]);
-		if (lease === NO_LEASE) return this.server.answer(call, LEASE_NOT_FOUND);
-		const end = this.writeKeys(call, lease);
-		this.begin(call, lease);
-		this.end(call, end);
+		// The call may have waited, and only the leader knows the time.
+		if (this.raft.role !== LEADER) this.server.answer(call, NOT_LEADER);
+		else if (lease === NO_LEASE) this.server.answer(call, LEASE_NOT_FOUND);
+		else {
+			const isMore = this.writeKeys(call, lease, scan);
+			if (scan.isPaused) return false;
+			this.begin(call, lease);
+			this.end(call, scan.page, scan.end, this.keys, isMore);
+		}
+		return true;
 	}
 
-	/** Answers with a page of leases. */
-	private list(call: number): void {
-		const end = this.writeLeases(call);
-		this.answers.begin(call, DONE, this.store.revision, READ_RESPONSE);
-		this.end(call, end);
-	}
-
-	private end(call: number, length: number): void {
-		const { page, response } = this.answers.responder;
-		response.fields[READ_RESPONSE_COUNT] = this.items;
-		response.fields[RESPONSE_MORE] = this.isMore ? 1 : 0;
+	private end(call: number, page: Uint8Array, length: number, items: number, isMore: boolean): void {
+		const { fields } = this.answers.responder.response;
+		fields[READ_RESPONSE_COUNT] = items;
+		fields[RESPONSE_MORE] = isMore ? 1 : 0;
 		this.answers.end(call, page, 0, length);
 	}
 
-	/** Writes the keys of a lease from the first string of the request on, as a range without values. @returns its bytes */
-	private writeKeys(call: number, lease: number): number {
-		const { calls, responder } = this.answers;
-		const { strings } = calls;
+	/**
+	 * Writes the keys of a lease from the first string of the request on, as a range without values.
+	 * @returns true if more are left than the page holds
+	 */
+	private writeKeys(call: number, lease: number, scan: Scan): boolean {
+		const { strings } = this.answers.calls;
 		const { range, view } = this.store;
 		const room = this.room(call);
-		let at = 0;
-		this.items = 0;
-		this.isMore = false;
+		if (!scan.isPaused) this.keys = 0;
 		range.set(strings.bytes, strings.offsets[call], strings.firstLengths[call], 0, 0);
 		range.setOpen();
-		for (view.seek(range, 0, lease); view.next(); ) {
-			const after = view.write(responder.page, at, room, true);
-			this.isMore = after < 0;
-			if (this.isMore) return at;
-			at = after;
-			this.items++;
+		for (view.seek(range, 0, lease, scan.bookmark); view.next(); this.keys++) {
+			const after = view.write(scan.page, scan.end, room, true);
+			if (after < 0) return true;
+			scan.end = after;
 		}
-		return at;
+		return false;
 	}
 
-	/** Writes the leases above the request's revision in ascending order of their ids, LEASE_COLUMNS integers each. */
-	private writeLeases(call: number): number {
+	/** Answers with the leases above the request's revision in ascending order of their ids, LEASE_COLUMNS integers each. */
+	private list(call: number): void {
 		const { calls, responder } = this.answers;
 		// The response is begun only after the page.
 		const { row } = responder.response;
-		const { leases } = this.store;
+		const { leases, revision } = this.store;
 		const room = this.room(call);
 		let at = 0;
-		this.items = 0;
-		this.isMore = false;
+		let items = 0;
 		let place = leases.after(calls.revisions[call]);
 		for (; place !== NO_LEASE; place = leases.after(leases.ids[place])) {
 			row.setFloat64(0, leases.ids[place], true);
 			row.setFloat64(8, leases.seconds[place], true);
 			row.setFloat64(16, this.clock.remainingMs(place), true);
 			const after = writeIntegers(responder.page, at, room, row, 0, LEASE_COLUMNS);
-			this.isMore = after < 0;
-			if (this.isMore) return at;
+			if (after < 0) break;
 			at = after;
-			this.items++;
+			items++;
 		}
-		return at;
+		this.answers.begin(call, DONE, revision, READ_RESPONSE);
+		this.end(call, responder.page, at, items, place !== NO_LEASE);
 	}
 
 	/** @returns the most bytes of the page in the response; a single item always fits */

@@ -24,13 +24,14 @@ import { askForVote } from "../raft/roles";
 import { admitUnknownPeer } from "../raft/rules/peers";
 import { wakeGroup } from "../raft/rules/quiescence";
 import { isReceivingSnapshot } from "../raft/rules/snapshot";
-import { type StateMachine, sharedFingerprint } from "../state-machine";
+import { type SlicedMachine, type StateMachine, sharedFingerprint } from "../state-machine";
 import { Store } from "../store/store";
 import { Codec } from "../wire/codec";
 import { ConfigurationCodec } from "../wire/configuration";
 import { DROP_KIND, DROP_SENDER } from "../wire/drops";
 import { type Frame, STRANGER } from "../wire/frame";
 import { METRIC_ROUND_TRIP, METRIC_SNAPSHOT_MOMENT } from "../wire/records";
+import { SNAPSHOTTING, WORK_PER_TURN, Work } from "../work";
 import { Addresses, endpointOf } from "./addresses";
 import { Applier } from "./applier";
 import { Hello } from "./hello";
@@ -57,6 +58,7 @@ export interface Parts {
 
 export class Member implements Driver {
 	readonly raft: Raft;
+	readonly work: Work;
 	readonly machine: StateMachine;
 	readonly addresses: Addresses;
 	readonly hello: Hello;
@@ -90,7 +92,7 @@ export class Member implements Driver {
 		journal: Journal,
 		frame: Frame,
 		status: StatusRow,
-		machine: StateMachine,
+		machine: SlicedMachine,
 		configuration: Configuration,
 		first: number,
 		inbox: Uint8Array,
@@ -105,6 +107,10 @@ export class Member implements Driver {
 		this.codec = new Codec();
 		this.message = new Message(inbox);
 		this.machine = machine;
+		// A state machine of the application may have a field of that name.
+		const work = machine.work instanceof Work ? machine.work : new Work();
+		work.perTurn = ports.workPerTurn ?? WORK_PER_TURN;
+		this.work = work;
 		const seed = ports.entropy.random32();
 		const { id, incarnation } = journal;
 		const encoding = new ConfigurationCodec();
@@ -134,14 +140,15 @@ export class Member implements Driver {
 		this.hello.first = first;
 		this.writer = new Writer(this.raft, journal, recorder);
 		this.status = new StatusAnswers(status, this.responder, ports.network);
-		this.requests = new Requests(this.raft, machine, ports, this.responder, limits);
+		this.requests = new Requests(this.raft, machine, ports, this.responder, limits, work);
 		this.leaseClock = this.requests.reads.leaseClock;
 		this.snapshots = new parts.Snapshots(this, journal, limits, configuration);
 		const kind = journal.isWitness ? WitnessApplier : parts.Applier;
-		this.applier = new kind(this.raft, journal, machine, this.requests, this.snapshots, inbox);
+		this.applier = new kind(this.raft, journal, machine, this.requests, this.snapshots, inbox, work);
 		this.hello.states = new States(this.raft, this.applier, this.snapshots, slots);
 		this.repair = new Repair(this.raft, journal, this.sender, this.snapshots, this.codec, limits, outgoing);
 		this.sender.repair = this.repair;
+		this.sender.work = work;
 		this.applier.repair = this.repair;
 		this.recover();
 		this.thrift = new Thrift(this.raft);
@@ -322,7 +329,7 @@ export class Member implements Driver {
 		const { hello, journal, raft, repair, snapshots } = this;
 		const isBusy = snapshots.writing || snapshots.opening || repair.dueMs !== Infinity || isReceivingSnapshot(raft);
 		// A state that may be wrong must not get into a snapshot.
-		if (isBusy || raft.isBlank || hello.states.isInDoubt()) return;
+		if (isBusy || this.work.isMidway || raft.isBlank || hello.states.isInDoubt()) return;
 		const found = journal.scrubber.step();
 		if (found === ENTRIES_ROTTEN) repair.refresh();
 		else if (found === SNAPSHOT_NEEDED) snapshots.take();
@@ -333,15 +340,24 @@ export class Member implements Driver {
 	 * @returns true when there is more to do at once
 	 */
 	upkeep(): boolean {
-		const { journal, raft, snapshots } = this;
+		const { applier, journal, raft, snapshots, work } = this;
 		const erased = journal.medium.wantsErase && journal.prepare();
 		// Ask again after a snapshot's last step: an older snapshot may still hold a full log, and only another one frees it.
-		const more = snapshots.writing || snapshots.opening || snapshots.isDue();
-		if (more) {
-			snapshots.step();
-			this.responder.recorder?.set(METRIC_SNAPSHOT_MOMENT, 0, raft.nowMs * 1000);
-		}
+		const more =
+			snapshots.writing || snapshots.opening || snapshots.loader !== null || applier.isHashing || snapshots.isDue();
+		const mayStep = more && (!work.isMidway || snapshots.loader !== null);
+		if (mayStep && work.allows(SNAPSHOTTING)) this.stepSnapshot();
 		raft.storageBytes = journal.log.roomBytes();
-		return more || erased || (raft.appliedIndex < raft.commitIndex && this.applier.isBehind);
+		return more || erased || (raft.appliedIndex < raft.commitIndex && applier.isBehind);
+	}
+
+	private stepSnapshot(): void {
+		const { applier, snapshots } = this;
+		if (snapshots.loader !== null) snapshots.load();
+		else if (applier.isHashing) applier.takeMark();
+		else {
+			snapshots.step();
+			this.responder.recorder?.set(METRIC_SNAPSHOT_MOMENT, 0, this.raft.nowMs * 1000);
+		}
 	}
 }

@@ -16,6 +16,13 @@ export interface NodePorts {
 	readonly integrityOnly?: boolean;
 	/** Id of the member, if the board knows it without its flash. The flash of another member is FOREIGN_IDENTITY then. */
 	readonly id?: number;
+	/**
+	 * True if the node reads its flash in its first turns, a slice in each, so that the rest of the board lives meanwhile.
+	 * By default its constructor reads all of it.
+	 */
+	readonly startsInSlices?: boolean;
+	/** The budget of a turn, for an engine that is faster than that of an ESP32. By default WORK_PER_TURN of core/work.ts. */
+	readonly workPerTurn?: number;
 }
 
 /** The application on the same board. It calls the node without the network. */

@@ -25,8 +25,11 @@ import {
 	REQUEST_OPERATION,
 } from "../wire/client-messages";
 import { METRIC_READS_FAILED } from "../wire/records";
+import { WORK_DATAGRAM, type Work } from "../work";
 import type { Answers } from "./answers";
+import { ORIGIN_CLIENT } from "./calls";
 import { NodeReads } from "./node-reads";
+import { ReadQueue } from "./read-queue";
 import { PAGE_BYTES } from "./responder";
 
 /** Work of a service that time or new entries make due. A turn looks at the fields, and calls `check` only if it must. */
@@ -55,13 +58,20 @@ export class Queries {
 	/** The store's leases and watches. */
 	readonly leaseClock: Pick<Due, "nextMs" | "dueMs" | "check"> = NOTHING_DUE;
 	readonly watches: Pick<Due, "count" | "check" | "nextDeadlineMs"> = NOTHING_DUE;
+	readonly queue: ReadQueue;
+	/** Ends the reads of the application on this node. Set before the node starts. */
+	owner!: { endOwn(call: number, reason: number, revision: number): void };
 	protected readonly answers: Answers;
-	private readonly raft: Raft;
+	private readonly work: Work;
+	protected readonly raft: Raft;
 	private readonly machine: StateMachine;
 	private readonly keyBytes: number;
 
-	constructor(raft: Raft, machine: StateMachine, answers: Answers, limits: Limits) {
+	constructor(raft: Raft, machine: StateMachine, answers: Answers, limits: Limits, work: Work) {
 		this.raft = raft;
+		this.work = work;
+		// A read of the application takes the call of a write.
+		this.queue = new ReadQueue(this, work, limits.reads + limits.proposals);
 		this.machine = machine;
 		this.answers = answers;
 		this.keyBytes = limits.keyBytes;
@@ -134,6 +144,7 @@ export class Queries {
 	/** Refuses a read. */
 	answer(call: number, reason: number): void {
 		const { answers } = this;
+		if (answers.calls.origins[call] !== ORIGIN_CLIENT) return this.owner.endOwn(call, reason, this.machine.revision);
 		const told = reason === NOT_LEADER ? answers.whyNotLeader() : reason;
 		answers.begin(call, told, this.machine.revision, READ_RESPONSE);
 		answers.end(call, answers.responder.page, 0, 0);
@@ -141,13 +152,29 @@ export class Queries {
 
 	/** Serves a read, whose state is new enough now. */
 	serve(call: number): void {
+		this.queue.add(call);
+	}
+
+	/** Answers a read of the queue from the state. @returns false if it must be called again in a later turn */
+	read(call: number): boolean {
+		this.work.left -= WORK_DATAGRAM;
+		if (this.answers.calls.origins[call] === ORIGIN_CLIENT) return this.query(call);
+		this.owner.endOwn(call, DONE, this.machine.revision);
+		return true;
+	}
+
+	/** As `read`, for a client. */
+	protected query(call: number): boolean {
 		const { answers, machine } = this;
 		const { bytes, firstLengths, offsets } = answers.calls.strings;
 		const { page } = answers.responder;
 		const written = machine.query?.(bytes, offsets[call], firstLengths[call], page, PAGE_BYTES) ?? -BAD_REQUEST;
-		if (written < 0) return this.answer(call, -written);
-		answers.begin(call, DONE, machine.revision, READ_RESPONSE);
-		answers.end(call, page, 0, written);
+		if (written < 0) this.answer(call, -written);
+		else {
+			answers.begin(call, DONE, machine.revision, READ_RESPONSE);
+			answers.end(call, page, 0, written);
+		}
+		return true;
 	}
 
 	/** Notes the end of an entry that the leader itself has proposed. */

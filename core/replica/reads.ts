@@ -9,6 +9,7 @@ import {
 	isNodeRead,
 	isOfLeases,
 	isPaged,
+	OPERATION_LEASE,
 	OPERATION_WATCH,
 	READ_RESPONSE,
 	READ_RESPONSE_COUNT,
@@ -25,6 +26,7 @@ import { LeaseReads } from "./lease-reads";
 import type { NodePorts } from "./node-ports";
 import { Queries } from "./queries";
 import { PAGE_BYTES } from "./responder";
+import { Scan } from "./scan";
 import { Watches } from "./watches";
 
 export class Reads extends Queries {
@@ -32,9 +34,11 @@ export class Reads extends Queries {
 	override readonly leaseClock: LeaseClock;
 	override readonly watches: Watches;
 	private readonly store: Store;
+	private readonly scan: Scan;
 
 	constructor(raft: Raft, store: Store, answers: Answers, ports: NodePorts, limits: Limits) {
-		super(raft, store, answers, limits);
+		super(raft, store, answers, limits, store.work);
+		this.scan = new Scan(limits, answers.responder.page);
 		this.store = store;
 		this.leaseReads = new LeaseReads(raft, store, answers, this, ports, limits);
 		this.leaseClock = this.leaseReads.clock;
@@ -67,18 +71,35 @@ export class Reads extends Queries {
 		fields[STATUS_SESSIONS] = sessions.count;
 	}
 
-	/** Serves a read, whose state is new enough now. */
+	/** Only the keys must wait for their turn. So a long command does not delay a keep-alive. */
 	override serve(call: number): void {
+		const operation = this.answers.calls.operations[call];
+		if (isOfLeases(operation) && operation !== OPERATION_LEASE) this.leaseReads.serve(call);
+		else super.serve(call);
+	}
+
+	protected override query(call: number): boolean {
+		const isDone = this.readKeys(call);
+		if (isDone) this.scan.clear();
+		return isDone;
+	}
+
+	abandon(): void {
+		this.scan.clear();
+	}
+
+	private readKeys(call: number): boolean {
 		const { answers, store } = this;
 		const { calls } = answers;
 		const operation = calls.operations[call];
-		if (isOfLeases(operation)) return this.leaseReads.serve(call);
+		if (operation === OPERATION_LEASE) return this.leaseReads.describe(call, this.scan);
 		const reason = store.view.check(calls.revisions[call], store.revision);
 		if (reason !== DONE) {
 			answers.begin(call, reason, reason === COMPACTED ? store.history.compacted : store.revision, READ_RESPONSE);
 			answers.end(call, answers.responder.page, 0, 0);
-		} else if (isPaged(operation)) this.serveRange(call);
+		} else if (isPaged(operation)) return this.serveRange(call);
 		else this.serveGet(call);
+		return true;
 	}
 
 	private serveGet(call: number): void {
@@ -97,33 +118,39 @@ export class Reads extends Queries {
 		answers.end(call, store.keys.bytes, found.valueOffset, found.valueLength);
 	}
 
-	private serveRange(call: number): void {
-		const { answers, store } = this;
+	private serveRange(call: number): boolean {
+		const { answers, scan, store } = this;
 		const { calls, responder } = answers;
-		const wanted = calls.pageBytes[call];
-		const limit = wanted === 0 ? PAGE_BYTES : Math.min(wanted, PAGE_BYTES);
-		let end = this.writeRange(call, calls.limits[call], limit);
-		if (end === 0 && store.view.isMore) {
-			// Mark: a pair is longer than the requested page
-			end = this.writeRange(call, 1, PAGE_BYTES);
+		if (!scan.isLong) {
+			const wanted = calls.pageBytes[call];
+			this.writeRange(call, calls.limits[call], wanted === 0 ? PAGE_BYTES : Math.min(wanted, PAGE_BYTES));
+			scan.isLong = scan.end === 0 && store.view.isMore;
 		}
+		if (scan.isLong) {
+			// Mark: a pair is longer than the requested page
+			this.writeRange(call, 1, PAGE_BYTES);
+		}
+		if (scan.isPaused) return false;
 		answers.begin(call, DONE, store.revision, READ_RESPONSE);
 		const fields = responder.response.fields;
 		fields[RESPONSE_MORE] = store.view.isMore ? 1 : 0;
 		fields[READ_RESPONSE_COUNT] = store.view.count;
-		answers.end(call, responder.page, 0, end);
+		answers.end(call, scan.page, 0, scan.end);
+		return true;
 	}
 
-	/** Writes a page of at most `pairs` pairs and `limit` bytes. @returns its bytes */
-	private writeRange(call: number, pairs: number, limit: number): number {
-		const { calls, responder } = this.answers;
-		const { range } = this.store;
+	/** Writes a page of at most `pairs` pairs and `limit` bytes, or goes on with it. */
+	private writeRange(call: number, pairs: number, limit: number): void {
+		const { scan } = this;
+		const { calls } = this.answers;
+		const { range, view } = this.store;
 		const { bytes, firstLengths, offsets, secondLengths } = calls.strings;
 		const from = offsets[call];
 		range.set(bytes, from, firstLengths[call], from + firstLengths[call], secondLengths[call]);
 		if (range.endLength === 0) range.setOpen();
-		// To count all keys on flash would take one turn of a second or more.
+		// To count all keys on flash would hold up the writes for seconds.
 		const most = (calls.flags[call] & COUNT_ONLY) !== 0 ? this.store.commandKeys : pairs;
-		return this.store.view.range(range, calls.revisions[call], most, calls.flags[call], responder.page, 0, limit);
+		const { bookmark, end, page } = scan;
+		scan.end = view.range(range, calls.revisions[call], most, calls.flags[call], page, end, limit, bookmark);
 	}
 }

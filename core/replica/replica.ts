@@ -9,32 +9,32 @@ import { Configuration, NOBODY, slotsFor } from "../configuration";
 import { EVENT_RETURNS } from "../events";
 import type { Identity } from "../journal/identity";
 import type { Journal } from "../journal/journal";
-import { openJournal } from "../journal/open";
+import { openingJournal } from "../journal/open";
 import { completeFormat, isOfAnother, noteOldImage } from "../journal/remains";
-import { FOREIGN_IDENTITY, OLD_IMAGE, READY, SNAPSHOT_DAMAGED, SUPERBLOCK_DAMAGED } from "../journal/status";
+import { FOREIGN_IDENTITY, OLD_IMAGE, READY, SNAPSHOT_DAMAGED, STARTING, SUPERBLOCK_DAMAGED } from "../journal/status";
 import { checkLimits, DATAGRAM_BYTES, type Limits } from "../limits";
 import { BUILD, type Build } from "../raft/data/levels";
 import { moveEffects } from "../raft/effects";
 import { drain } from "../raft/hand-over";
 import { paused } from "../raft/rules/timers";
 import { UNFORMATTED } from "../reasons";
+import { atOnce, between, type Slices } from "../slices";
 import { type StateMachine, sharedFingerprint } from "../state-machine";
 import { Store } from "../store/store";
-import { Codec } from "../wire/codec";
 import { ACCEPTED, DROP_RECEIVER, DROP_TAG } from "../wire/drops";
-import { CLIENT_ID, Frame, RECEIVER_AT, SENDER_AT } from "../wire/frame";
-import { type Amnesia, findAmnesia } from "./amnesia";
+import { Frame } from "../wire/frame";
+import { STATUS_START_PERCENT } from "../wire/status";
+import { BYTES_PER_WORK_SHIFT, WORK_DATAGRAM } from "../work";
+import { Bystander } from "./bystander";
 import { checkLogRoom } from "./format";
 import { Guard } from "./guard";
 import { KeyOrders } from "./key-orders";
 import { Member } from "./member";
 import type { Application, NodePorts } from "./node-ports";
 import { Recorder } from "./recorder";
-import { Responder } from "./responder";
 import { sealedNetwork } from "./sealed-ports";
-import { loadSnapshot } from "./snapshot-load";
+import { loadingSnapshot } from "./snapshot-load";
 import { judgeJournal } from "./spoken";
-import { StatusAnswers } from "./status-answers";
 import { StatusRow } from "./status-row";
 
 /** Most datagrams that a turn handles before it checks the timers and moves effects. */
@@ -47,9 +47,9 @@ const IDLE_MS_MAX = 60_000;
 const DORMANT_MS = 1000;
 
 export class Replica {
-	/** READY, or the number in core/journal/status.ts that says why the journal did not open. */
+	/** READY, STARTING, or the number in core/journal/status.ts that says why the journal did not open. */
 	journalStatus = READY;
-	/** null when the journal did not open. */
+	/** null while the node starts, and when the journal did not open. */
 	member: Member | null = null;
 	status!: StatusRow;
 	frame!: Frame;
@@ -61,18 +61,19 @@ export class Replica {
 	private readonly build: Build;
 	private readonly machine: StateMachine | null;
 	private readonly inbox = new Uint8Array(DATAGRAM_BYTES);
-	/** These two answer for a node that does not run; null when it runs. */
-	private responder: Responder | null = null;
-	private answers: StatusAnswers | null = null;
-	/** Set while the node may have forgotten a promise, and does not run. */
-	private amnesia: Amnesia | null = null;
+	/** Answers for a node that does not run; null when it runs. */
+	private bystander: Bystander | null = null;
+	/** What is left to do of a start in slices. */
+	private starting: Slices<void> | null = null;
 	private ownApplication: Application | null = null;
 	private busyTurns = 0;
+	/** True if the datagrams of the last turn have spent all its work. Then this turn is for the rest. */
+	private skipsInbox = false;
 	/** True at the start, so that sectors are erased before the first write needs them. */
 	private upkeepDue = true;
 
 	/**
-	 * Recovers the node from its flash. It reads the whole journal, which takes long on a board.
+	 * Recovers the node from its flash. That takes seconds on a board, unless the ports say `startsInSlices`.
 	 * @param machine what the members replicate, in its state before the first command; null for the key-value store
 	 * @param build the levels that this build speaks; tests of mixed clusters pass another
 	 */
@@ -84,26 +85,58 @@ export class Replica {
 		this.limits = limits;
 		this.build = build;
 		this.machine = machine;
-		this.start();
+		this.start(this.boot());
+	}
+
+	/** Does a start at once, or lets the next turns do it. */
+	private start(slices: Slices<void>): void {
+		if (this.drivers.startsInSlices !== true) return atOnce(slices);
+		this.starting = slices;
+		// A board has no memory for a second one beside that of a node that returns. The next turn makes it.
+		if (this.bystander === null) this.wait(STARTING);
+		else this.leave(STARTING);
+	}
+
+	/** How far the node is in its start, from 0 to 99, while `journalStatus` is STARTING. */
+	get startPercent(): number {
+		return this.status.fields[STATUS_START_PERCENT];
 	}
 
 	/** Starts the member that the flash holds, or only answers questions about the status. */
-	private start(): void {
+	private *boot(): Slices<void> {
 		const { build, drivers: ports, inbox, limits } = this;
-		if (ports.id !== undefined && isOfAnother(ports.flash, ports.id)) return this.wait(FOREIGN_IDENTITY);
+		if (ports.id !== undefined && isOfAnother(ports.flash, ports.id)) return this.giveUp(FOREIGN_IDENTITY);
 		const judge = (journal: Journal, keepsLog: boolean) => judgeJournal(journal, keepsLog, limits, build);
-		let journal = openJournal(ports.flash, limits, null, judge);
+		let journal = yield* between(0, 0.5, openingJournal(ports.flash, limits, null, judge));
 		if (journal === SUPERBLOCK_DAMAGED && completeFormat(ports.flash, limits))
-			journal = openJournal(ports.flash, limits, null, judge);
-		if (typeof journal === "number") return this.wait(journal);
-		const state = this.openState(journal, limits);
-		if (state === null) return this.wait(SNAPSHOT_DAMAGED);
-		this.journalStatus = READY;
-		this.responder = null;
-		this.answers = null;
-		this.amnesia = null;
+			journal = yield* between(0, 0.5, openingJournal(ports.flash, limits, null, judge));
+		if (typeof journal === "number") return this.giveUp(journal);
+		const state = yield* between(0.5, 0.7, this.openState(journal, limits));
+		if (state === null) return this.giveUp(SNAPSHOT_DAMAGED);
 		const configuration = new Configuration(limits.members);
-		const first = loadSnapshot(journal, state, limits, configuration, inbox);
+		const first = yield* between(0.7, 0.99, loadingSnapshot(journal, state, limits, configuration, inbox));
+		yield 0.99;
+		this.leave(READY);
+		this.run(journal, state, configuration, first);
+	}
+
+	private giveUp(journalStatus: number): void {
+		this.leave(journalStatus);
+		this.wait(journalStatus);
+	}
+
+	/** Lets go of the member or the bystander, so that a board has memory for the next one. */
+	private leave(journalStatus: number): void {
+		this.journalStatus = journalStatus;
+		this.member = null;
+		this.bystander = null;
+		this.ports = this.drivers;
+		this.status = new StatusRow(this.drivers, journalStatus, this.frame);
+	}
+
+	/** Makes the member. @param first as for `Member` */
+	private run(journal: Journal, state: StateMachine, configuration: Configuration, first: number): void {
+		const { build, drivers: ports, inbox, limits } = this;
 		checkLogRoom(journal.log.ring.sectors, ports.flash.sectorSize, limits);
 		assert(ports.flash.stallMsMax <= configuration.stallMs, "the flash is slower than the configuration says");
 		const slots = slotsFor(limits.members);
@@ -138,7 +171,8 @@ export class Replica {
 	}
 
 	/** @returns the state before the first command, for the snapshot to fill; null if its part of the flash is damaged */
-	protected openState(_journal: Journal, limits: Limits): StateMachine | null {
+	protected *openState(_journal: Journal, limits: Limits): Slices<StateMachine | null> {
+		yield 0;
 		assert(limits.treeSectors === undefined, "these limits keep the keys on flash: use LsmReplica");
 		return this.machine ?? new Store(limits);
 	}
@@ -147,58 +181,51 @@ export class Replica {
 		return Member;
 	}
 
-	/** Answers questions about the status, because the journal did not open. A forgetful node also tries to return. */
-	private wait(journalStatus: number): void {
-		const { drivers, limits } = this;
+	/** Only answers questions about the status from now on. */
+	private wait(journalStatus: number): Bystander {
+		const bystander = new Bystander(this.drivers, this.limits, journalStatus, this.recorder);
 		this.journalStatus = journalStatus;
-		const amnesia = findAmnesia(drivers, limits, journalStatus);
-		this.amnesia = amnesia;
-		const ports = amnesia === null ? drivers : amnesia.ports;
-		this.ports = ports;
-		if (amnesia === null) this.frame = new Frame(0, 0, CLIENT_ID, 0, limits.members);
-		else {
-			const { clusterHigh, clusterLow, id, incarnation } = amnesia.remains.superblock;
-			this.frame = new Frame(clusterHigh, clusterLow, id, incarnation, slotsFor(limits.members));
-		}
-		this.status = new StatusRow(ports, journalStatus, this.frame);
-		this.status.amnesia = amnesia;
-		this.responder = new Responder(
-			ports.network,
-			this.frame,
-			new Codec(),
-			new Uint8Array(DATAGRAM_BYTES),
-			this.recorder,
-		);
-		this.answers = new StatusAnswers(this.status, this.responder, ports.network);
+		this.bystander = bystander;
+		this.frame = bystander.frame;
+		this.status = bystander.status;
+		return bystander;
 	}
 
 	/** Ends this incarnation, because the flash is an old image and lacks promises of later boots. */
 	private forget({ incarnation, medium }: Journal): number {
 		noteOldImage(medium, incarnation);
-		this.member = null;
 		this.ports.network.hear?.(new Uint8Array(0), 0, 0);
 		// A board has no memory to wait beside the old member, which this turn still refers to. So the next turn does that.
-		this.journalStatus = OLD_IMAGE;
-		this.ports = this.drivers;
-		this.status = new StatusRow(this.drivers, OLD_IMAGE, this.frame);
+		this.leave(OLD_IMAGE);
 		return 0;
 	}
 
 	/** A turn of a node that does not run. */
 	private waitingTurn(): number {
-		if (this.responder === null) this.wait(this.journalStatus);
-		const isDrained = this.drainInbox(null);
-		if (this.amnesia === null || !this.amnesia.isReplaced) return isDrained ? DORMANT_MS : 0;
-		this.amnesia.format();
-		this.start();
-		this.ports.trace.event(EVENT_RETURNS, this.frame.id, this.frame.incarnation, 0);
+		const isDrained = (this.bystander ?? this.wait(this.journalStatus)).drain(this.inbox);
+		if (this.starting !== null) {
+			const slice = this.starting.next();
+			if (slice.done) this.starting = null;
+			else this.status.fields[STATUS_START_PERCENT] = Math.max(Math.floor(slice.value * 100), this.startPercent);
+			return 0;
+		}
+		const formatting = this.bystander?.amnesia?.isReplaced ? this.bystander.amnesia.format() : null;
+		if (formatting === null) return isDrained ? DORMANT_MS : 0;
+		this.start(this.comeBack(formatting));
 		return 0;
+	}
+
+	/** Formats the flash in the next incarnation, and starts. */
+	private *comeBack(formatting: Slices<void>): Slices<void> {
+		yield* between(0, 0.9, formatting);
+		yield* between(0.9, 1, this.boot());
+		this.ports.trace.event(EVENT_RETURNS, this.frame.id, this.frame.incarnation, 0);
 	}
 
 	/** The identity of a node that has forgotten a promise and tries to return by itself; else null. */
 	get returning(): Identity | null {
-		const remains = this.amnesia === null ? null : this.amnesia.remains;
-		return remains === null || !remains.mayReturn ? null : remains.superblock;
+		const remains = this.bystander?.amnesia?.remains;
+		return remains?.mayReturn ? remains.superblock : null;
 	}
 
 	/** Sets the application that is told the ends of `propose` calls. */
@@ -263,10 +290,12 @@ export class Replica {
 		if (member === null) return this.waitingTurn();
 		// Not before: a board has no memory for a new member beside the sealed network of the node that waited.
 		const { ports } = this;
-		const { raft } = member;
+		const { raft, work } = member;
 		const startMs = ports.clock.milliseconds();
 		raft.setTime(startMs);
-		const drained = this.drainInbox(member);
+		work.left = work.perTurn;
+		const drained = !this.skipsInbox && this.drainInbox(member);
+		this.skipsInbox = work.left <= 0;
 		const { leaseClock } = member;
 		// After a stall, handle the waiting datagrams before the timers: a leader that spoke in the meantime is not dead.
 		if (drained || this.busyTurns === BUSY_TURNS_MAX) {
@@ -285,17 +314,19 @@ export class Replica {
 			member.lookAround(!hasWorked);
 		}
 		let endMs = startMs;
-		if (hasWorked) {
+		if (hasWorked || work.left <= 0) {
 			this.upkeepDue = member.upkeep();
 			// Only a turn that may have used the flash has taken noticeable time.
 			endMs = ports.clock.milliseconds();
 			if (endMs - startMs > member.longestTurnMs) member.longestTurnMs = endMs - startMs;
 		}
-		const { nodeReads, watches } = member.requests.reads;
+		const { nodeReads, queue, watches } = member.requests.reads;
 		const hasReads = nodeReads.count > 0;
 		if (hasReads) nodeReads.check();
+		if (queue.count > 0) queue.check();
 		if (watches.count > 0) watches.check();
-		if (this.upkeepDue || !drained) return 0;
+		if (work.end(this.skipsInbox)) this.upkeepDue = true;
+		if (this.upkeepDue || !drained || queue.count > 0) return 0;
 		let deadlineMs = raft.nextDeadlineMs();
 		if (hasReads) deadlineMs = Math.min(deadlineMs, nodeReads.nextDeadlineMs());
 		if (leaseClock.dueMs < deadlineMs) deadlineMs = leaseClock.dueMs;
@@ -307,42 +338,26 @@ export class Replica {
 		return idleMs;
 	}
 
-	/**
-	 * True for a member's datagram to another incarnation of this node. When a leader has added the next one, it may ask
-	 * this endpoint for that one alone.
-	 */
-	private isForNextIncarnation(length: number): boolean {
-		const { frame, inbox } = this;
-		return inbox[RECEIVER_AT] === frame.id && inbox[SENDER_AT] !== CLIENT_ID && frame.isTagged(inbox, length);
-	}
-
-	/** @returns true when the inbox is empty */
-	private drainInbox(member: Member | null): boolean {
+	/** Handles datagrams for half of the turn's work. @returns true when the inbox is empty */
+	private drainInbox(member: Member): boolean {
 		const { frame, inbox, ports } = this;
+		const { work } = member;
+		const reserve = work.left >> 1;
 		// Leases need the time at which each datagram was handled, not the time at which the turn began.
-		const leasing = member !== null && member.raft.configuration.leaseMs > 0;
-		for (let i = 0; i < DATAGRAMS_PER_TURN; i++) {
+		const leasing = member.raft.configuration.leaseMs > 0;
+		for (let i = 0; i < DATAGRAMS_PER_TURN && work.left > reserve; i++) {
 			const length = ports.network.receive(inbox);
-			if (length <= 0) {
-				if (length === 0) return true;
-				continue;
-			}
+			if (length === 0) return true;
+			work.left -= WORK_DATAGRAM;
+			if (length < 0) continue;
+			work.left -= length >> BYTES_PER_WORK_SHIFT;
 			this.status.datagramsReceived++;
 			const reason = frame.check(inbox, length);
-			if (reason !== ACCEPTED) {
-				if (member === null) {
-					if (reason === DROP_RECEIVER && this.isForNextIncarnation(length)) this.amnesia?.heard(inbox[SENDER_AT]);
-					else this.amnesia?.receive(inbox, length);
-					continue;
-				}
-				if (reason === DROP_RECEIVER) member.overhear(length);
-				else if (reason === DROP_TAG) member.hello.mistagged(inbox);
-				continue;
-			}
-			if (leasing) member.raft.setTime(ports.clock.milliseconds());
-			if (member !== null) member.receive(frame.bodyEnd);
-			else if (frame.sender !== CLIENT_ID) this.amnesia?.heard(frame.sender);
-			else if (this.responder?.receive(inbox, frame.bodyEnd)) this.answers?.answer();
+			if (reason === ACCEPTED) {
+				if (leasing) member.raft.setTime(ports.clock.milliseconds());
+				member.receive(frame.bodyEnd);
+			} else if (reason === DROP_RECEIVER) member.overhear(length);
+			else if (reason === DROP_TAG) member.hello.mistagged(inbox);
 		}
 		return false;
 	}

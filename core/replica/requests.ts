@@ -42,6 +42,7 @@ import {
 	requestKind,
 } from "../wire/client-messages";
 import { METRIC_PROPOSALS_FAILED } from "../wire/records";
+import type { Work } from "../work";
 import { Answers } from "./answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER } from "./calls";
 import { answerFirmwareOrder } from "./firmware-orders";
@@ -69,7 +70,7 @@ export class Requests {
 	private readonly responder: Responder;
 	readonly members: Members;
 
-	constructor(raft: Raft, machine: StateMachine, ports: NodePorts, responder: Responder, limits: Limits) {
+	constructor(raft: Raft, machine: StateMachine, ports: NodePorts, responder: Responder, limits: Limits, work: Work) {
 		this.answers = new Answers(raft, machine, ports.network, responder, limits);
 		this.calls = this.answers.calls;
 		this.raft = raft;
@@ -79,7 +80,8 @@ export class Requests {
 		this.reads =
 			machine instanceof Store
 				? new Reads(raft, machine, this.answers, ports, limits)
-				: new Queries(raft, machine, this.answers, limits);
+				: new Queries(raft, machine, this.answers, limits, work);
+		this.reads.owner = this;
 	}
 
 	/** Handles the request that the responder has decoded. It is not a question about the status. */
@@ -237,7 +239,7 @@ export class Requests {
 	}
 
 	/** Ends a call of this node: of its application, or of the leader itself. */
-	private endOwn(call: number, reason: number, revision: number): void {
+	endOwn(call: number, reason: number, revision: number): void {
 		const isOfLeader = this.calls.origins[call] === ORIGIN_LEADER;
 		this.calls.close(call);
 		if (isOfLeader) this.reads.entryEnded(call);
@@ -250,8 +252,10 @@ export class Requests {
 		const operation = this.calls.operations[call];
 		const isRead = requestKind(operation) === READ_REQUEST;
 		const isChange = operation === OPERATION_CHANGE;
-		if (this.calls.origins[call] !== ORIGIN_CLIENT)
-			return this.endOwn(call, reason, isRead || isChange ? this.machine.revision : 0);
+		const isOwn = this.calls.origins[call] !== ORIGIN_CLIENT;
+		// The application reads the state when it is told, so the state must be whole then.
+		if (isOwn && isRead && reason === DONE) return this.reads.queue.add(call);
+		if (isOwn) return this.endOwn(call, reason, isRead || isChange ? this.machine.revision : 0);
 		if (isRead) return this.reads.complete(call, reason);
 		if (operation === OPERATION_WRITE || operation === OPERATION_REGISTER)
 			responder.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);

@@ -20,6 +20,7 @@ import { WITNESS_PEER } from "../raft/data/peer-kind";
 import type { Raft } from "../raft/raft";
 import type { Codec } from "../wire/codec";
 import type { Frame } from "../wire/frame";
+import { WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../work";
 import type { Addresses } from "./addresses";
 import { HEADER_BYTES_MAX } from "./snapshot-head";
 import { Withheld } from "./withheld";
@@ -39,6 +40,7 @@ export interface Repairer {
 export class Sender {
 	/** Set before the node starts. */
 	repair!: Repairer;
+	work!: Work;
 	/** Messages sent to members since boot. */
 	messages = 0;
 	readonly withheld: Withheld;
@@ -163,6 +165,7 @@ export class Sender {
 		const { buffer } = this;
 		const { outbox, progress } = this.raft;
 		const read = this.journal.read(first, buffer, STAGING_OFFSET, STAGING_LIMIT);
+		this.work.left -= WORK_STORED_SEARCH + this.journal.readCount * 2 * WORK_STORED_ENTRY;
 		if (read === 0) this.repair.lost(first);
 		const limit = progress.paths.bytes[outbox.receiver[slot]];
 		let length = 0;
@@ -197,12 +200,17 @@ export class Sender {
 			copy(this.buffer, at, this.buffer, WITHHELD_OFFSET + outbox.fields[row + SNAPSHOT_OFFSET], length);
 			return at + length;
 		}
-		return this.readChunk(slot, at, length) ? at + length : NO_ROOM;
+		const read = this.readChunk(slot, at, length);
+		if (read === length || read < 0) return read < 0 ? NO_ROOM : at + length;
+		// Mark: a chunk is shorter than planned, because the turn's work is spent
+		const start = this.codec.encode(this.buffer, SNAPSHOT_REQUEST, outbox.row, row, read);
+		copy(this.buffer, start, this.buffer, at, read);
+		return start + read;
 	}
 
-	/** Reads the chunk that a message of the outbox names to `buffer[at, +length)`. @returns false if it cannot */
-	protected readChunk(slot: number, at: number, length: number): boolean {
+	/** Reads the chunk that a message of the outbox names to `buffer[at, +length)`. @returns how much of it, or -1 */
+	protected readChunk(slot: number, at: number, length: number): number {
 		const offset = this.raft.outbox.fields[slot * COLUMNS_MAX + SNAPSHOT_OFFSET];
-		return this.journal.readSnapshot(offset, this.buffer, at, length) === length;
+		return this.journal.readSnapshot(offset, this.buffer, at, length) === length ? length : -1;
 	}
 }

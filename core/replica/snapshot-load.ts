@@ -3,6 +3,7 @@ import { assert } from "../assert";
 import type { Configuration } from "../configuration";
 import type { Journal } from "../journal/journal";
 import type { Limits } from "../limits";
+import { atOnce, between, type Slices } from "../slices";
 import type { StateMachine } from "../state-machine";
 import { ConfigurationCodec } from "../wire/configuration";
 import { SnapshotReader } from "./snapshot-reader";
@@ -15,31 +16,34 @@ const NOT_UNDERSTOOD = "the snapshot's content is not understood";
  * @param window a buffer of DATAGRAM_BYTES
  * @returns the fingerprint of the configuration that the cluster began with
  */
-export function loadSnapshot(
+export function* loadingSnapshot(
 	journal: Journal,
 	machine: StateMachine,
 	limits: Limits,
 	configuration: Configuration,
 	window: Uint8Array,
-): number {
+): Slices<number> {
 	const reader = new SnapshotReader(machine, limits, journal.isWitness);
-	assert(readAll(journal, reader, window, false), NOT_UNDERSTOOD);
-	assert(reader.hash === journal.snapshotHash, "the snapshot's content has another hash than its name");
+	yield* between(0, 0.4, readingAll(journal, reader, window, false));
 	assert(reader.index === journal.snapshotIndex, "the snapshot's content is of another index");
-	fillState(journal, reader, window, configuration);
+	yield* between(0.4, 1, readingAll(journal, reader, window, true));
+	readConfiguration(reader, configuration);
+	assert(configuration.index <= journal.snapshotIndex, "a snapshot holds a configuration of a later index");
 	return reader.first;
 }
 
-/** Fills the state machine from the journal's newest snapshot, which was verified. An assertion stops the node if it does not load. */
-export function fillState(
-	journal: Journal,
-	reader: SnapshotReader,
-	window: Uint8Array,
-	configuration: Configuration,
-): void {
-	assert(readAll(journal, reader, window, true), NOT_UNDERSTOOD);
-	readConfiguration(reader, configuration);
-	assert(configuration.index <= journal.snapshotIndex, "a snapshot holds a configuration of a later index");
+/** As `loadingSnapshot`, without a pause. */
+export function loadSnapshot(...parameters: Parameters<typeof loadingSnapshot>): number {
+	return atOnce(loadingSnapshot(...parameters));
+}
+
+function* readingAll(journal: Journal, reader: SnapshotReader, window: Uint8Array, load: boolean): Slices<void> {
+	reader.begin(load);
+	while (!reader.done) {
+		yield reader.position / journal.snapshotSize;
+		assert(readWindow(journal, reader, window), NOT_UNDERSTOOD);
+	}
+	assert(reader.hash === journal.snapshotHash, "the snapshot's content has another hash than its name");
 }
 
 /** Decodes the configuration of the snapshot that a reader has read. */
@@ -50,13 +54,9 @@ export function readConfiguration(reader: SnapshotReader, configuration: Configu
 	assert(isUnderstood, "the snapshot's configuration is not understood");
 }
 
-/** Reads all of the journal's newest snapshot. @returns true if it is valid */
-export function readAll(journal: Journal, reader: SnapshotReader, window: Uint8Array, load: boolean): boolean {
-	reader.begin(load);
-	while (reader.position < journal.snapshotSize) {
-		const at = reader.position;
-		const length = journal.readSnapshot(at, window, 0, Math.min(window.length, journal.snapshotSize - at));
-		if (reader.take(window, 0, length, at + length === journal.snapshotSize) < 1) return false;
-	}
-	return reader.done;
+/** Gives a reader the next bytes of the journal's newest snapshot. @returns false if they are not valid */
+export function readWindow(journal: Journal, reader: SnapshotReader, window: Uint8Array): boolean {
+	const at = reader.position;
+	const length = journal.readSnapshot(at, window, 0, Math.min(window.length, journal.snapshotSize - at));
+	return reader.take(window, 0, length, at + length === journal.snapshotSize) > 0;
 }

@@ -81,11 +81,12 @@ export class SnapshotReader {
 		let at = this.position === 0 ? this.readHead(bytes, offset, end) : offset;
 		if (at >= 0 && this.hasState && !machine.isRead) at = machine.readItems(bytes, at, end, last);
 		const isWhole = !this.hasState || machine.isRead;
-		if (at <= offset || (last && !(isWhole && at === end))) return this.fail();
-		this.done = last;
+		// The store stops before the end of a window when the turn's work is spent.
+		if (at <= offset || (last && isWhole !== (at === end))) return this.fail();
+		this.done = last && isWhole;
 		this.hash = crc32c(this.hash, bytes, offset, at - offset);
 		this.position += at - offset;
-		if (last && this.isLoading) machine.appliedIndex = this.index;
+		if (this.done && this.isLoading) machine.appliedIndex = this.index;
 		return at - offset;
 	}
 

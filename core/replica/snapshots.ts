@@ -9,7 +9,6 @@ import { Configuration, NOBODY } from "../configuration";
 import { ENTRY_HEADER_BYTES } from "../entry";
 import type { Journal } from "../journal/journal";
 import type { Limits } from "../limits";
-import { speaks } from "../raft/data/levels";
 import type { Message } from "../raft/data/messages";
 import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
 import type { Raft } from "../raft/raft";
@@ -18,16 +17,19 @@ import { ignore } from "../raft/rules/credibility";
 import { isReceivingSnapshot, isSendingSnapshot } from "../raft/rules/snapshot";
 import type { StateMachine } from "../state-machine";
 import { ConfigurationCodec } from "../wire/configuration";
+import { WORK_SNAPSHOT_BYTE, type Work } from "../work";
 import type { Applier } from "./applier";
+import { readArrived, understood } from "./incoming-check";
 import type { Sender } from "./sender";
 import { CONFIGURATION_BYTES_MAX, isStateWithheld } from "./snapshot-head";
-import { fillState, readAll } from "./snapshot-load";
+import { readConfiguration } from "./snapshot-load";
 import { SnapshotReader } from "./snapshot-reader";
 import { SnapshotWriter } from "./snapshot-writer";
 import { isOfLaterBuild } from "./spoken";
+import { StateLoader } from "./state-loader";
 import type { Writer } from "./writer";
 
-/** Slices of an own snapshot in one turn. */
+/** Slices of an own snapshot in one turn, if its work lasts. */
 const SLICES_PER_TURN = 3;
 
 /** No snapshot is being received. */
@@ -40,6 +42,8 @@ export interface SnapshotParts {
 	readonly sender: Sender;
 	readonly writer: Writer;
 	readonly applier: Applier;
+	readonly work: Work;
+	readonly requests: { readonly reads: { readonly queue: { clear(): void } } };
 	/** The fingerprint of the cluster's first configuration, and whether this node's state may be wrong. */
 	readonly hello: { readonly first: number; readonly states: { isInDoubt(): boolean } };
 }
@@ -79,6 +83,10 @@ export class Snapshots {
 	private receivingTerm = 0;
 	protected received = 0;
 	protected incomingCrc = 0;
+	/** Verifies the incoming snapshot; null if none comes in, or if its bytes are no snapshot. */
+	reader: SnapshotReader | null = null;
+	/** Not null while the state is replaced. */
+	loader: StateLoader | null = null;
 
 	/** @param configuration the one in the snapshot that the node starts from */
 	constructor(member: SnapshotParts, journal: Journal, limits: Limits, configuration: Configuration) {
@@ -113,10 +121,13 @@ export class Snapshots {
 			if (!this.opening) return this.open();
 			if (!this.begin()) return;
 		}
-		const slice = this.member.applier.scratch;
+		const { applier, work } = this.member;
+		const slice = applier.scratch;
 		for (let slices = 0; slices < SLICES_PER_TURN && !this.writer.done; slices++) {
 			const length = this.writer.next(slice, 0, slice.length);
 			assert(this.journal.writeSnapshot(slice, 0, length) === length, "a snapshot is longer than its erased sectors");
+			work.left -= length * WORK_SNAPSHOT_BYTE;
+			if (work.left <= 0) break;
 		}
 		if (this.writer.done) this.finish();
 	}
@@ -156,7 +167,7 @@ export class Snapshots {
 			// Mark: a node takes its own snapshot after an incoming one has stopped
 			raft.snapshotRefused();
 		}
-		this.receivingIndex = NOTHING;
+		this.forgetIncoming();
 		this.opening = true;
 		this.journal.beginSnapshot(raft.appliedIndex, raft.log.termAt(raft.appliedIndex));
 		this.journal.reserveSnapshot(this.writer.bytesMax());
@@ -217,39 +228,70 @@ export class Snapshots {
 
 	/** Begins a snapshot although none is due. The next turns write it. */
 	take(): void {
-		if (this.writing || this.opening) return;
+		if (this.writing || this.opening || this.loader !== null) return;
 		this.open();
 		this.waiting = true;
 	}
 
 	/**
-	 * Rebuilds the state from the newest snapshot and the log, as a start does. It loads the snapshot now, and the next
-	 * turns apply the log. Call it only when no read is about to be served.
-	 * @returns false when the snapshot on flash is damaged: then the state does not change
+	 * Rebuilds the state from the newest snapshot and the log, as a start does. The next turns load the snapshot,
+	 * and then apply the log. If its content turns out to be no state, nothing changes.
+	 * @returns false when the snapshot on flash is damaged
 	 */
 	rebuild(): boolean {
 		const { journal, limits } = this;
-		const { applier, machine, raft } = this.member;
+		const { machine, work } = this.member;
+		if (this.loader !== null) return true;
 		if (this.writing || this.opening) {
 			// It is of the state that is wrong.
 			journal.abandonSnapshot();
 			this.stop();
 		}
 		if (!journal.verifySnapshot()) return false;
-		const reader = new SnapshotReader(machine, limits);
-		const window = applier.scratch;
-		if (!readAll(journal, reader, window, false)) return false;
-		const configuration = new Configuration(limits.members);
-		fillState(journal, reader, window, configuration);
-		this.encode(configuration);
-		raft.appliedIndex = journal.snapshotIndex;
+		// The state machine reads one snapshot at a time.
+		this.forgetIncoming();
+		this.loader = new StateLoader(journal, new SnapshotReader(machine, limits), work, false);
+		this.load();
 		return true;
+	}
+
+	/** Goes on to replace the state, as far as the turn allows. */
+	load(): void {
+		const { applier, raft, requests, work } = this.member;
+		const { journal, loader } = this;
+		if (loader === null) return;
+		const { reader } = loader;
+		if (!loader.read(applier.scratch) || (reader.done && !loader.isVerifying)) this.loader = null;
+		else if (reader.done) {
+			const configuration = new Configuration(this.limits.members);
+			readConfiguration(reader, configuration);
+			this.encode(configuration);
+			raft.appliedIndex = journal.snapshotIndex;
+			this.loader = new StateLoader(journal, reader, work, true);
+			requests.reads.queue.clear();
+			return this.load();
+		}
+		applier.resume();
+	}
+
+	private forgetIncoming(): void {
+		this.receivingIndex = NOTHING;
+		this.reader = null;
+	}
+
+	/** Drops the incoming snapshot: the sender begins again. */
+	protected refuse(): void {
+		this.forgetIncoming();
+		// The node may have begun a snapshot of its own since.
+		if (!this.opening && !this.writing) this.journal.abandonSnapshot();
+		this.member.raft.snapshotRefused();
 	}
 
 	/** Stores the chunk in the message that consensus has just accepted. */
 	takeChunk(message: Message): void {
 		const { raft } = this.member;
 		const incoming = raft.incoming;
+		if (this.loader !== null) return this.refuse();
 		if (incoming.offset === 0) {
 			if (isStateWithheld(message.bytes, incoming.chunkOffset, incoming.chunkLength) !== raft.isWitness) {
 				// The snapshot is for a witness and this node keeps state, or the other way round.
@@ -270,6 +312,11 @@ export class Snapshots {
 		const { raft } = this.member;
 		const { incoming } = raft;
 		const offset = incoming.chunkOffset;
+		if (this.receivingIndex === NOTHING) return this.refuse();
+		if (incoming.offset === 0) {
+			this.reader = new SnapshotReader(this.member.machine, this.limits, this.journal.isWitness);
+			this.reader.begin(false);
+		}
 		let length = this.journal.writeSnapshot(message.bytes, offset, incoming.chunkLength);
 		// Erase the slot's next sector now, at most one a turn. The node asks again for the bytes that do not fit.
 		if (length < incoming.chunkLength) {
@@ -279,7 +326,11 @@ export class Snapshots {
 		}
 		this.incomingCrc = crc32c(this.incomingCrc, message.bytes, offset, length);
 		this.received += length;
-		if (incoming.offset + length < incoming.size) return raft.snapshotStored(incoming.offset + length);
+		const isLast = incoming.offset + length === incoming.size;
+		const { journal, reader } = this;
+		if (reader !== null && !readArrived(journal, reader, this.member.applier.scratch, this.received, isLast))
+			this.reader = null;
+		if (!isLast) return raft.snapshotStored(incoming.offset + length);
 		this.install(incoming.size, incoming.hash);
 	}
 
@@ -297,59 +348,31 @@ export class Snapshots {
 		this.incomingCrc = 0;
 	}
 
-	/**
-	 * Checks the content of the incoming snapshot, whose bytes match the sender's hash. This comes before it replaces
-	 * anything, because a finished snapshot must load, now and at every start.
-	 */
-	private isUnderstood(reader: SnapshotReader, window: Uint8Array, size: number, hash: number): boolean {
-		const { raft } = this.member;
-		const { index, term } = raft.incoming;
-		const { journal, limits } = this;
-		reader.begin(false);
-		while (!reader.done) {
-			const at = reader.position;
-			const length = journal.readBegunSnapshot(at, window);
-			if (reader.take(window, 0, length, at + length === size) < 1) return false;
-		}
-		// The snapshot comes from a cluster with another first configuration, although its frames were right.
-		if (reader.first !== this.member.hello.first) return false;
-		if (reader.position !== size || reader.hash !== hash || reader.index !== index || reader.term !== term)
-			return false;
-		const configuration = new Configuration(limits.members);
-		const { configurationLength } = reader;
-		if (!this.codec.read(reader.configuration, 0, configurationLength, configuration)) return false;
-		const isSpoken = speaks(raft.change.levels.build, configuration.level);
-		return isSpoken && configuration.isSound() && configuration.index <= index;
-	}
-
 	/** Installs the incoming snapshot, whose last byte has come. @param size of the slot's stream, with its `hash` */
 	protected install(size: number, hash: number): void {
-		const { applier, machine, raft, writer } = this.member;
+		const { applier, hello, raft, requests, work, writer } = this.member;
+		const { reader } = this;
 		const incoming = raft.incoming;
-		this.receivingIndex = NOTHING;
+		this.forgetIncoming();
 		const window = applier.scratch;
-		if (this.incomingCrc !== hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) {
-			this.journal.abandonSnapshot();
-			return raft.snapshotRefused();
-		}
+		if (this.incomingCrc !== hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) return this.refuse();
 		// The bytes are right, but the snapshot may be of a later build. Then the node stops, and keeps the state that it has.
 		const length = this.journal.readBegunSnapshot(0, window);
 		const isNewer = isOfLaterBuild(window, 0, length, this.limits, raft.change.levels.build);
 		assert(!isNewer, "a snapshot is of a level that this build does not speak");
-		const reader = new SnapshotReader(machine, this.limits, this.journal.isWitness);
-		if (!this.isUnderstood(reader, window, size, hash)) {
+		const configuration = reader === null ? null : understood(reader, raft, hello.first);
+		if (reader === null || configuration === null) {
 			// Mark: a snapshot has the sender's hash but cannot be loaded
-			this.journal.abandonSnapshot();
-			return raft.snapshotRefused();
+			return this.refuse();
 		}
 		if (!raft.persistence.isWritten(raft.log) && !writer.write()) {
 			// Mark: a snapshot is complete before the node's term is durable
-			this.journal.abandonSnapshot();
-			return raft.snapshotRefused();
+			return this.refuse();
 		}
 		if (!this.journal.finishSnapshot(size, hash)) return raft.snapshotRefused();
-		const configuration = new Configuration(this.limits.members);
-		fillState(this.journal, reader, window, configuration);
+		this.loader = new StateLoader(this.journal, reader, work, true);
+		requests.reads.queue.clear();
+		this.load();
 		this.encode(configuration);
 		// The marked state is gone.
 		applier.mark(0);

@@ -3,6 +3,7 @@
 import { NOBODY, ROLE_NONE } from "../configuration";
 import type { Journal } from "../journal/journal";
 import { REGIONS } from "../journal/medium";
+import { STARTING } from "../journal/status";
 import { flashDays } from "../journal/wear";
 import {
 	GAUGE_CHUNK_BYTES_ALLOCATED,
@@ -20,6 +21,7 @@ import type { Frame } from "../wire/frame";
 import {
 	AMNESIA_ROLE,
 	DROP_COLUMNS,
+	STARTING_ROLE,
 	STATUS_ADDRESS_MOVES,
 	STATUS_APPLIED_INDEX,
 	STATUS_BOOT_EPOCH,
@@ -64,6 +66,7 @@ import {
 	STATUS_SNAPSHOT_INDEX,
 	STATUS_SNAPSHOTS_INSTALLED,
 	STATUS_SNAPSHOTS_TAKEN,
+	STATUS_START_PERCENT,
 	STATUS_STATE_HASH,
 	STATUS_STEP_DOWN,
 	STATUS_TERM,
@@ -73,6 +76,7 @@ import {
 	UNFORMATTED_ROLE,
 	WORN_OUT,
 } from "../wire/status";
+import type { Work } from "../work";
 import type { Addresses } from "./addresses";
 import type { Amnesia } from "./amnesia";
 import type { Applier } from "./applier";
@@ -89,6 +93,7 @@ export interface StatusSource {
 	readonly raft: Raft;
 	readonly journal: Journal;
 	readonly machine: StateMachine;
+	readonly work: Work;
 	readonly sender: Sender;
 	readonly hello: Hello;
 	readonly addresses: Addresses;
@@ -100,8 +105,8 @@ export interface StatusSource {
 }
 
 export class StatusRow {
-	readonly count = STATUS_COLUMNS;
-	readonly fields = new Float64Array(STATUS_COLUMNS);
+	readonly count: number;
+	readonly fields = new Float64Array(STATUS_START_PERCENT + 1);
 	readonly row = new DataView(this.fields.buffer);
 	/** The running member; null when the journal did not open. */
 	source: StatusSource | null = null;
@@ -117,6 +122,7 @@ export class StatusRow {
 
 	/** @param journalStatus READY, or why the journal did not open */
 	constructor(ports: NodePorts, journalStatus: number, frame: Frame) {
+		this.count = journalStatus === STARTING ? STATUS_START_PERCENT + 1 : STATUS_COLUMNS;
 		this.ports = ports;
 		this.journalStatus = journalStatus;
 		this.frame = frame;
@@ -134,7 +140,7 @@ export class StatusRow {
 		fields[STATUS_COLLECTIONS] = ports.gauges.gauge(GAUGE_COLLECTIONS);
 		let drops = 0;
 		let refused = 0;
-		fields.fill(0, STATUS_DROPS);
+		fields.fill(0, STATUS_DROPS, STATUS_COLUMNS);
 		for (let reason = 1; reason < frame.drops.length; reason++) {
 			const byDriver = ports.network.refused?.(-reason) ?? 0;
 			drops += frame.drops[reason];
@@ -148,6 +154,7 @@ export class StatusRow {
 		if (this.source === null) {
 			const { amnesia } = this;
 			fields[STATUS_ROLE] = amnesia === null ? UNFORMATTED_ROLE : AMNESIA_ROLE;
+			if (this.journalStatus === STARTING) fields[STATUS_ROLE] = STARTING_ROLE;
 			fields[STATUS_ID] = frame.id;
 			fields[STATUS_INCARNATION] = frame.incarnation;
 			fields[STATUS_REFUSAL] = amnesia === null ? 0 : amnesia.refusal;
@@ -210,7 +217,7 @@ export class StatusRow {
 		const { fields } = this;
 		const { machine } = member;
 		fields[STATUS_REVISION] = machine.revision;
-		fields[STATUS_STATE_HASH] = machine.stateHash();
+		fields[STATUS_STATE_HASH] = member.work.isMidway ? 0 : machine.stateHash();
 		member.requests.reads.describe(fields);
 		fields[STATUS_CALLS] = member.requests.calls.count;
 		fields[STATUS_ENTRIES_APPLIED] = member.applier.entriesApplied;

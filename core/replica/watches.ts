@@ -25,6 +25,7 @@ import { Range } from "../store/range";
 import type { Store } from "../store/store";
 import { READ_RESPONSE, READ_RESPONSE_COUNT, RESPONSE_MOD_REVISION, RESPONSE_MORE } from "../wire/client-messages";
 import { METRIC_SLOW_WATCHES } from "../wire/records";
+import { WATCHING, WORK_DATAGRAM } from "../work";
 import type { Answers } from "./answers";
 import { PAGE_BYTES } from "./responder";
 
@@ -36,8 +37,8 @@ export class Watches {
 	count = 0;
 	private readonly waiting: Uint16Array;
 	private readonly deadlinesMs: Float64Array;
-	/** The store's revision at the last look at all watches. Each has what came until then. */
-	private revision = 0;
+	/** Turns in a row in which the entries have waited for the watches. */
+	private insisted = 0;
 	private readonly raft: Raft;
 	private readonly store: Store;
 	private readonly answers: Answers;
@@ -64,29 +65,40 @@ export class Watches {
 		const isQuestion = calls.revisions[call] === 0;
 		if (isQuestion) calls.revisions[call] = this.store.revision + 1;
 		// If the client asked again after a lost answer, "from now on" would leave a gap. So it gets the revision at once.
-		if (this.look(call, isQuestion || waitMs === 0)) return;
+		const isOver = isQuestion || waitMs === 0;
+		if (this.store.work.isFree && this.look(call, isOver)) return;
 		assert(this.count < this.waiting.length, "more watches wait than there are");
-		if (this.count === 0) this.revision = this.store.revision;
 		this.waiting[this.count] = call;
-		this.deadlinesMs[this.count] = this.raft.nowMs + Math.min(waitMs, WAIT_MS_MAX);
+		this.deadlinesMs[this.count] = this.raft.nowMs + (isOver ? 0 : Math.min(waitMs, WAIT_MS_MAX));
 		this.setCount(this.count + 1);
 	}
 
 	/** Answers the watches that have waited for what was applied, or long enough. Call it after each turn's entries. */
 	check(): void {
 		const { reason } = this.raft.slots.refusal;
-		const hasChanged = this.store.revision !== this.revision;
-		this.revision = this.store.revision;
+		const { revision, work } = this.store;
+		const { revisions } = this.answers.calls;
+		if (work.isMidway) return;
+		let hasBegun = false;
 		for (let i = this.count - 1; i >= 0; i--) {
 			const call = this.waiting[i];
 			const isOver = this.raft.nowMs >= this.deadlinesMs[i];
-			if (reason !== DONE) this.refuse(call, reason, this.store.revision);
-			else if ((!hasChanged && !isOver) || !this.look(call, isOver)) continue;
+			if (reason !== DONE) this.refuse(call, reason, revision);
+			else if (!isOver && revisions[call] > revision) continue;
+			else if (hasBegun ? work.left <= 0 : !work.allows(WATCHING)) break;
+			else {
+				hasBegun = true;
+				if (!this.look(call, isOver)) continue;
+			}
 			const last = this.count - 1;
 			this.waiting[i] = this.waiting[last];
 			this.deadlinesMs[i] = this.deadlinesMs[last];
 			this.setCount(last);
 		}
+		if (!hasBegun) return;
+		// More entries could push the events of the other watches out of the history. But watches must not stop the log.
+		if (work.left <= 0 && ++this.insisted < this.waiting.length) work.insist(WATCHING);
+		else this.insisted = 0;
 	}
 
 	/** @returns the time at which `check` must be called at the latest; Infinity when no watch waits */
@@ -104,7 +116,7 @@ export class Watches {
 	/**
 	 * Looks for events from the watch's revision on, and answers if there are some.
 	 * @param isOver answers also without events
-	 * @returns true if the watch was answered; else its revision is now the next one of the store, so that no event is
+	 * @returns true if the watch was answered; else its revision is now the first one that it has not seen, so that no event is
 	 * looked at twice
 	 */
 	private look(call: number, isOver: boolean): boolean {
@@ -124,10 +136,11 @@ export class Watches {
 		const { page } = responder;
 		const end = changes.write(this.range, first, calls.limits[call], calls.flags[call], store.revision, page, limit);
 		if (changes.count === 0 && !isOver) {
-			calls.revisions[call] = store.revision + 1;
+			calls.revisions[call] = changes.revision + 1;
 			calls.limits[call] = 0;
 			return false;
 		}
+		store.work.left -= WORK_DATAGRAM;
 		answers.begin(call, DONE, changes.revision, READ_RESPONSE);
 		const fields = responder.response.fields;
 		fields[RESPONSE_MORE] = changes.isMore ? 1 : 0;

@@ -5,17 +5,16 @@
 import { assert } from "../assert";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../entry";
 import { ROTTEN } from "../journal/log-reader";
-import { Applier, ENTRIES_PER_TURN } from "./applier";
+import { Applier } from "./applier";
 
 export class WitnessApplier extends Applier {
-	override apply(): boolean {
-		const { machine, raft } = this;
+	protected override applyEntries(most: number): boolean {
+		const { machine, raft, work } = this;
 		const { log } = raft;
 		const types = raft.change.levels.build.entryLevels.length;
 		const first = raft.appliedIndex + 1;
 		const last = raft.applicableIndex();
-		if (this.paused || first > last) return false;
-		let end = last - first < ENTRIES_PER_TURN ? last : first + ENTRIES_PER_TURN - 1;
+		let end = last - first < most ? last : first + most - 1;
 		for (let index = first; index <= end; index++) {
 			const isCached = index >= log.firstCached;
 			const at = isCached ? log.startOf(index) : this.locateStored(index);
@@ -23,6 +22,7 @@ export class WitnessApplier extends Applier {
 				end = index - 1;
 				break;
 			}
+			if (work.left <= 0) end = index;
 			const bytes = isCached ? log.bytes : this.scratch;
 			const type = entryType(bytes, at);
 			assert(type < types, "a committed entry of an unknown type");
@@ -34,5 +34,9 @@ export class WitnessApplier extends Applier {
 		machine.appliedIndex = end;
 		raft.applied(end);
 		return true;
+	}
+
+	protected override applyCarefully(): boolean {
+		return false;
 	}
 }

@@ -6,7 +6,7 @@
  *   event      │             │ a   │ b  c  a │ b   │      page: a of 8, told up to 8. Next: from 9 on
  *
  * A page ends between two revisions. Only a revision that is too long for a page is divided. The next page begins with
- * the same revision, and leaves out the events that the reader has.
+ * the same revision, and leaves out the events that the reader has. A page is also full when the turn's work is spent.
  */
 
 import { assert } from "../assert";
@@ -22,6 +22,7 @@ import {
 	WITHOUT_PUTS,
 	WITHOUT_VALUES,
 } from "../watch-flags";
+import { WORK_ITEM, WORK_LOOK } from "../work";
 import { EVENT_INTEGERS, EVENT_VERSION, type History } from "./history";
 import { type Keys, NONE } from "./keys";
 import type { Range } from "./range";
@@ -68,6 +69,7 @@ export class Changes {
 		limit: number,
 	): number {
 		const { history } = this;
+		const { work } = this.keys;
 		const start = history.after(first - 1);
 		this.count = 0;
 		this.isMore = false;
@@ -84,22 +86,28 @@ export class Changes {
 		let wholeCount = 0;
 		for (; place < history.count; place++) {
 			const event = history.at(place);
+			work.left -= WORK_LOOK;
 			if (history.revisionOf(event) !== revision) {
+				if (work.left <= 0) {
+					// Mark: the search for events goes on in a later turn
+					this.revision = history.revisionOf(event) - 1;
+					return at;
+				}
 				revision = history.revisionOf(event);
 				whole = at;
 				wholeCount = this.count;
 				left = 0;
 			}
-			const kind = this.kindOf(event, revision, range, flags);
-			if (kind === 0) continue;
+			if (!this.isWanted(event, revision, range, flags)) continue;
 			if (left > 0) {
 				left--;
 				continue;
 			}
-			let after = at < limit ? this.writeEvent(event, kind, revision, flags, target, at, limit) : -1;
+			const hasRoom = at < limit && (work.left > 0 || this.count === 0);
+			let after = hasRoom ? this.writeEvent(event, 0, revision, flags, target, at, limit) : -1;
 			if (after < 0 && this.count === 0) {
 				// Mark: an event is longer than the wanted page
-				after = this.writeLong(event, kind, revision, flags, target);
+				after = this.writeLong(event, revision, flags, target);
 				assert(after >= 0, "a page does not hold an event");
 			}
 			if (after < 0) {
@@ -119,27 +127,31 @@ export class Changes {
 		return at;
 	}
 
-	/** @returns EVENT_PUT or EVENT_DELETION, and then the view has found the key after the event; 0 if it is not wanted */
-	private kindOf(event: number, revision: number, range: Range, flags: number): number {
-		const { history, view } = this;
-		const slot = history.slots[event];
-		if (!range.has(this.keys, slot)) return 0;
+	private isWanted(event: number, revision: number, range: Range, flags: number): boolean {
+		if (!range.has(this.keys, this.history.slots[event])) return false;
+		if ((flags & (WITHOUT_PUTS | WITHOUT_DELETIONS)) === 0) return true;
+		return (flags & (this.isPut(event, revision) ? WITHOUT_PUTS : WITHOUT_DELETIONS)) === 0;
+	}
+
+	/** @returns false for a deletion. Else the view has found the key after the event */
+	private isPut(event: number, revision: number): boolean {
+		const { history } = this;
+		this.keys.work.left -= WORK_ITEM;
 		// A revision changes a key at most once, so the state after the revision is the one after the event.
-		if (view.look(slot, history.after(revision), revision)) return (flags & WITHOUT_PUTS) === 0 ? EVENT_PUT : 0;
-		return (flags & WITHOUT_DELETIONS) === 0 ? EVENT_DELETION : 0;
+		return this.view.look(history.slots[event], history.after(revision), revision);
 	}
 
 	/** Writes an event that is longer than the wanted page. */
-	private writeLong(event: number, kind: number, revision: number, flags: number, target: Uint8Array): number {
-		const after = this.writeEvent(event, kind, revision, flags, target, 0, target.length);
+	private writeLong(event: number, revision: number, flags: number, target: Uint8Array): number {
+		const after = this.writeEvent(event, 0, revision, flags, target, 0, target.length);
 		if (after >= 0) return after;
-		return this.writeEvent(event, kind + LACKS_BEFORE, revision, flags & ~WITH_BEFORE, target, 0, target.length);
+		return this.writeEvent(event, LACKS_BEFORE, revision, flags & ~WITH_BEFORE, target, 0, target.length);
 	}
 
-	/** @returns the offset after the event, or -1 if it does not fit before `limit` */
+	/** @param lacks LACKS_BEFORE or 0 @returns the offset after the event, or -1 if it does not fit before `limit` */
 	private writeEvent(
 		event: number,
-		kind: number,
+		lacks: number,
 		revision: number,
 		flags: number,
 		target: Uint8Array,
@@ -150,8 +162,8 @@ export class Changes {
 		const { found } = view;
 		const isWithoutValue = (flags & WITHOUT_VALUES) !== 0;
 		const hasBefore = (flags & WITH_BEFORE) !== 0 && history.numbers[event * EVENT_INTEGERS + EVENT_VERSION] > 0;
-		const isPut = view.look(history.slots[event], history.after(revision), revision);
-		numbers[0] = hasBefore ? kind + HAS_BEFORE : kind;
+		const isPut = this.isPut(event, revision);
+		numbers[0] = (isPut ? EVENT_PUT : EVENT_DELETION) + (hasBefore ? HAS_BEFORE : lacks);
 		numbers[1] = isPut ? found.createRevision : 0;
 		numbers[2] = revision;
 		numbers[3] = found.version;

@@ -3,6 +3,7 @@ import { hash } from "../bytes";
 import type { Limits } from "../limits";
 import { LEASE_NOT_FOUND, NO_SPACE } from "../reasons";
 import type { Reply } from "../reply";
+import { WORK_LOOK, type Work } from "../work";
 import { History } from "./history";
 import { Keys } from "./keys";
 import { Leases, NO_LEASE } from "./leases";
@@ -26,6 +27,10 @@ export class Contents {
 	readonly everyKey: Range;
 	/** As in `Limits`; 0 if the cluster has no such limit. */
 	readonly commandKeys: number;
+	readonly work: Work;
+	/** Of `hashSlice`: the place of the next key, and the hash of all that comes before it. */
+	private hashedPlace = 0;
+	private hashed = 0;
 	private readonly numbers = new Float64Array(3);
 	private readonly numberBytes = new Uint8Array(this.numbers.buffer);
 
@@ -37,6 +42,7 @@ export class Contents {
 		view = new View(keys, history),
 	) {
 		this.keys = keys;
+		this.work = keys.work;
 		this.history = history;
 		this.leases = new Leases(this.keys, limits);
 		this.sessions = new Sessions(limits);
@@ -71,10 +77,26 @@ export class Contents {
 	 * @returns an unsigned 32-bit number
 	 */
 	stateHash(): number {
+		const { keys } = this;
+		return this.sessions.hash(keys.hash(this.hashBeforeKeys(), this.commandKeys > 0));
+	}
+
+	/** As `StateMachine.hashSlice`. */
+	hashSlice(isFirst: boolean): number {
+		const { keys, work } = this;
+		const from = isFirst ? 0 : this.hashedPlace;
+		const to = Math.min(keys.hashedPlaces, from + Math.max(Math.ceil(work.left / WORK_LOOK), 1));
+		this.hashed = keys.hash(isFirst ? this.hashBeforeKeys() : this.hashed, this.commandKeys > 0, from, to);
+		this.hashedPlace = to;
+		return to < keys.hashedPlaces ? -1 : this.sessions.hash(this.hashed);
+	}
+
+	private hashBeforeKeys(): number {
 		const { history, keys, leases, numbers } = this;
 		numbers[0] = this.revision;
 		numbers[1] = history.compacted;
 		numbers[2] = keys.count;
-		return this.sessions.hash(keys.hash(leases.hash(hash(0, this.numberBytes, 0, 3 * 8)), this.commandKeys > 0));
+		this.work.left -= (leases.count + this.sessions.count) * WORK_LOOK;
+		return leases.hash(hash(0, this.numberBytes, 0, 3 * 8));
 	}
 }

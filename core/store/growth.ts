@@ -23,6 +23,7 @@ import {
 } from "../command";
 import { ENTRY_COMMAND } from "../entry";
 import { DONE } from "../reasons";
+import { WORK_LOOK } from "../work";
 import { pairBytes } from "./capacity";
 import type { Contents } from "./contents";
 import { NONE } from "./keys";
@@ -83,7 +84,7 @@ export class Growth {
 			range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
 			this.addRange(range, NO_LEASE);
 		} else if (operation === TRANSACTION) {
-			if (transaction.read(bytes, row[KEY_OFFSET], row[KEY_LENGTH]) === DONE) transaction.measure(this);
+			if (transaction.read(bytes, row[KEY_OFFSET], row[KEY_LENGTH]) === DONE) transaction.measure(this, range);
 		} else if (operation === REVOKE || operation === EXPIRE) {
 			const lease = this.store.leases.find(row[operation === REVOKE ? NUMBER : SESSION]);
 			if (lease !== NO_LEASE) this.addRange(everyKey, lease);
@@ -104,6 +105,7 @@ export class Growth {
 		const { keys } = this.store;
 		let place = range.start(keys);
 		const end = range.end(keys, place);
+		keys.work.left -= ((end - place) * WORK_LOOK) >> 1;
 		for (; place < end; place++) {
 			const slot = keys.sorted[place];
 			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease)) continue;

@@ -16,6 +16,8 @@ import { stringHeaderBytes } from "../byte-string";
 import { copy, exchange } from "../bytes";
 import type { Limits } from "../limits";
 import type { Reply } from "../reply";
+import { WORK_ITEM, WORK_LOOK } from "../work";
+import type { Bookmark } from "./bookmark";
 import { arenaBytes, pairBytes } from "./capacity";
 import { type Keys, keyBytes, NONE } from "./keys";
 import { NO_LEASE } from "./leases";
@@ -193,20 +195,28 @@ export class History {
 	/**
 	 * Deletes the live keys of a range, in their order.
 	 * @param lease the place of a lease, to delete only its keys; NO_LEASE for all
+	 * @param bookmark is set if the turn's work is spent before the end, and the next call begins there
 	 * @returns how many keys were deleted
 	 */
-	removeRange(range: Range, lease: number, revision: number): number {
+	removeRange(range: Range, lease: number, revision: number, bookmark: Bookmark): number {
 		const { keys } = this;
+		bookmark.resume(range);
 		let place = range.start(keys);
 		let end = range.end(keys, place);
 		let removed = 0;
 		while (place < end) {
 			const slot = keys.sorted[place];
 			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease)) {
+				keys.work.left -= WORK_LOOK >> 1;
 				place++;
 				continue;
 			}
+			if (keys.work.left <= 0 && removed > 0) {
+				bookmark.set(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
+				break;
+			}
 			const { size } = keys;
+			keys.work.left -= WORK_ITEM;
 			this.remove(slot, revision);
 			removed++;
 			if (keys.size === size) continue;

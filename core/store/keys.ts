@@ -13,6 +13,7 @@ import { assert } from "../assert";
 import { stringHeaderBytes } from "../byte-string";
 import { copy, gather, hash, search } from "../bytes";
 import type { Limits } from "../limits";
+import { WORK_LOOK, Work } from "../work";
 import { arenaBytes, capacityBytes, historyRingBytes, pairBytes, reserveBytes, slotCount } from "./capacity";
 
 /** No slot. */
@@ -53,7 +54,7 @@ export class Keys {
 	readonly capacity: number;
 	/** Live keys, and their limit. */
 	count = 0;
-	private readonly countMax: number;
+	readonly countMax: number;
 	private readonly slots: number;
 	/** Ids of the leases by their place; the first is 0, which stands for none. */
 	readonly leaseIds: Float64Array;
@@ -62,7 +63,10 @@ export class Keys {
 	private end = 0;
 	private readonly limit: number;
 
-	constructor(limits: Limits) {
+	readonly work: Work;
+
+	constructor(limits: Limits, work = new Work()) {
+		this.work = work;
 		const slots = slotCount(limits);
 		const bytes = arenaBytes(limits) + historyRingBytes(limits);
 		assert(slots >= 1 && slots < NONE, "keys out of range");
@@ -211,14 +215,20 @@ export class Keys {
 		this.sorted[this.size] = slot;
 	}
 
+	/** The places in `sorted` that `hash` reads. */
+	get hashedPlaces(): number {
+		return this.size;
+	}
+
 	/**
-	 * Computes a hash of all live keys, in their order, from the bytes in memory.
+	 * Computes a hash of the live keys at the places from `from` to before `to`, from the bytes in memory.
 	 * @param isSum true to add the hashes of the keys, as a node with its keys on flash does (lsm/totals.ts)
 	 * @returns an unsigned 32-bit number
 	 */
-	hash(seed: number, isSum = false): number {
+	hash(seed: number, isSum = false, from = 0, to = this.size): number {
 		let result = seed;
-		for (let place = 0; place < this.size; place++) {
+		this.work.left -= (to - from) * WORK_LOOK;
+		for (let place = from; place < to; place++) {
 			const slot = this.sorted[place];
 			if (this.versions[slot] === 0) continue;
 			// The sum stays below 2^53 for the largest revisions. A change of any one of the numbers changes it.

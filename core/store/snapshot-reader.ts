@@ -1,6 +1,7 @@
 /** Reads the store's items of a snapshot (snapshot.ts). */
 import { compare, copy, readArray } from "../bytes";
 import type { Limits } from "../limits";
+import { WORK_ITEM } from "../work";
 import { pairBytes } from "./capacity";
 import type { Contents } from "./contents";
 import { EVENT_INTEGERS } from "./history";
@@ -16,6 +17,8 @@ const EVENT_BITS: readonly number[] = Object.freeze([48, 48, 48, 32, 48]);
 const SESSION = 0;
 const LEASE = SESSION + ROW_INTEGERS;
 const EVENT = LEASE + LEASE_BITS.length;
+
+const ITEMS_MIN = 4;
 
 export class StoreReader {
 	/** True once the last item was read. */
@@ -97,12 +100,19 @@ export class StoreReader {
 			if (at < 0) return -1;
 			this.item += 1;
 			this.done = this.item === this.items;
+			if (this.isSpent) break;
 		}
 		return at;
 	}
 
+	/** True if the turn has no work left for another item. A call takes several, because each reads a window. */
+	protected get isSpent(): boolean {
+		return this.store.work.left <= 0 && this.item % ITEMS_MIN === 0;
+	}
+
 	/** @returns the offset after the item, or -1 */
 	protected readItem(bytes: Uint8Array, at: number, end: number): number {
+		this.store.work.left -= this.isLoading ? WORK_ITEM : WORK_ITEM >> 1;
 		if (this.item < this.leases) return this.readSession(bytes, at, end);
 		if (this.item < this.events) return this.readLease(bytes, at, end);
 		return this.item < this.keys ? this.readEvent(bytes, at, end) : this.readKey(bytes, at, end);

@@ -37,7 +37,6 @@ import {
 	U32_MAX,
 	U48_MAX,
 	VALUE_LENGTH,
-	VALUE_OFFSET,
 	WINDOW,
 } from "../command";
 import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../entry";
@@ -51,12 +50,10 @@ import {
 	KEY_NOT_FOUND,
 	KEY_TOO_LARGE,
 	LEASE_LIMIT,
-	LEASE_NOT_FOUND,
 	NO_SPACE,
 	OUT_OF_ORDER,
 	SESSION_EXPIRED,
 	SESSION_LIMIT,
-	TOO_MANY_OPERATIONS,
 	VALUE_TOO_LARGE,
 } from "../reasons";
 import { Reply } from "../reply";
@@ -66,7 +63,7 @@ import { Growth } from "./growth";
 import type { History } from "./history";
 import { type Keys, NONE } from "./keys";
 import { NO_LEASE } from "./leases";
-import type { Range } from "./range";
+import { LongCommand } from "./long-command";
 import type { Session } from "./session";
 import { LINES } from "./sessions";
 import { storeItemBytes } from "./snapshot";
@@ -89,6 +86,9 @@ export class Store extends Contents implements StateMachine {
 	private readonly answer = new Reply();
 	protected writer = new StoreWriter(this);
 	private readonly growth: Growth;
+	protected readonly long: LongCommand;
+	/** The reply to a command that is half applied; else null. */
+	unfinished: Reply | null = null;
 	protected stateReader: StoreReader;
 	readonly kind = 0;
 
@@ -98,8 +98,15 @@ export class Store extends Contents implements StateMachine {
 		this.stateReader = new StoreReader(this, limits);
 		this.limits = limits;
 		this.pairBytesSafe = limits.valueBytes + 2;
-		this.transaction = new Transaction(this.keys, this.history, this.leases, this.view, limits);
+		this.transaction = new Transaction(this.work, limits);
+		this.long = new LongCommand(this, this.command, this.transaction, limits);
 		this.growth = new Growth(this, this.reader, this.transaction);
+	}
+
+	override clear(): void {
+		super.clear();
+		this.long.clear();
+		this.unfinished = null;
 	}
 
 	/**
@@ -117,7 +124,7 @@ export class Store extends Contents implements StateMachine {
 		}
 		if (operation <= 0 || operation >= EXPIRE) return BAD_REQUEST;
 		if (operation === TRANSACTION) {
-			const reason = this.readTransaction(bytes);
+			const reason = this.transaction.read(bytes, this.command[KEY_OFFSET], this.command[KEY_LENGTH]);
 			return reason === DONE && this.transaction.isAmbiguous() ? BAD_REQUEST : reason;
 		}
 		return STRINGS[operation] === 0 ? DONE : this.checkSizes(operation);
@@ -125,11 +132,6 @@ export class Store extends Contents implements StateMachine {
 
 	adds(bytes: Uint8Array, offset: number, length: number): boolean {
 		return mayAdd(this.reader.read(bytes, offset, length));
-	}
-
-	/** Reads the program of the command in `command`. */
-	protected readTransaction(bytes: Uint8Array): number {
-		return this.transaction.read(bytes, this.command[KEY_OFFSET], this.command[KEY_LENGTH]);
 	}
 
 	/**
@@ -160,7 +162,7 @@ export class Store extends Contents implements StateMachine {
 		if (session.id !== id) session = this.sessions.find(id);
 		// A command of an unknown session is never applied: the session's history is lost, so the command might run twice.
 		if (session === undefined) {
-			if (operation >= EXPIRE) return this.applyOfLeader(operation, id);
+			if (operation >= EXPIRE) return this.applyOfLeader(operation, id, bytes);
 			// Mark: a command arrives from a session that no longer exists
 			return this.refuse(operation === CLOSE ? DONE : SESSION_EXPIRED);
 		}
@@ -179,6 +181,19 @@ export class Store extends Contents implements StateMachine {
 		const reply = session.reply;
 		this.execute(reply, operation, bytes, end);
 		return reply;
+	}
+
+	/** Goes on with the command that is `unfinished`. The parameters are those of `apply`. */
+	resume(bytes: Uint8Array, offset: number, length: number): Reply {
+		const reply = this.unfinished;
+		assert(reply !== null, "no command is half applied");
+		this.applyLong(reply, this.reader.read(bytes, offset, length), bytes);
+		return reply;
+	}
+
+	private applyLong(reply: Reply, operation: number, bytes: Uint8Array): void {
+		assert(this.revision < U48_MAX, "the last revision is reached");
+		this.unfinished = this.long.apply(reply, operation, bytes) ? null : reply;
 	}
 
 	private refuse(reason: number): Reply {
@@ -261,24 +276,13 @@ export class Store extends Contents implements StateMachine {
 	}
 
 	protected executeOther(reply: Reply, operation: number, bytes: Uint8Array): void {
-		const { command: row, commandKeys: most } = this;
+		const row = this.command;
 		reply.set(DONE, this.revision);
 		switch (operation) {
-			case DELETE_RANGE: {
-				const reason = this.checkSizes(operation);
-				this.range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
-				if (reason !== DONE) reply.reason = reason;
-				else if (most > 0 && this.view.countKeys(this.range, most) > most) reply.reason = TOO_MANY_OPERATIONS;
-				else this.removeRange(reply, this.range, NO_LEASE);
+			case DELETE_RANGE:
+				reply.reason = this.checkSizes(operation);
+				if (reply.reason === DONE) this.applyLong(reply, operation, bytes);
 				return;
-			}
-			case TRANSACTION: {
-				const reason = this.readTransaction(bytes);
-				if (reason !== DONE) reply.reason = reason;
-				else if (most > 0 && this.transaction.countKeys(most) > most) reply.reason = TOO_MANY_OPERATIONS;
-				else if (this.transaction.apply(reply, this.next())) this.revision = reply.revision;
-				return;
-			}
 			case COMPACT:
 				reply.reason = this.compact(row[NUMBER]);
 				return;
@@ -289,8 +293,8 @@ export class Store extends Contents implements StateMachine {
 				else reply.lease = this.appliedIndex;
 				return;
 			default:
-				assert(operation === REVOKE, "an operation without its code");
-				this.revoke(reply, row[NUMBER]);
+				assert(operation === TRANSACTION || operation === REVOKE, "an operation without its code");
+				this.applyLong(reply, operation, bytes);
 		}
 	}
 
@@ -302,34 +306,15 @@ export class Store extends Contents implements StateMachine {
 		return DONE;
 	}
 
-	private revoke(reply: Reply, id: number): void {
-		const lease = this.leases.find(id);
-		if (lease === NO_LEASE) {
-			reply.reason = LEASE_NOT_FOUND;
-			return;
-		}
-		this.removeRange(reply, this.everyKey, lease);
-		this.leases.end(lease);
-	}
-
 	/**
 	 * Applies the leader's entry that ends a lease or notes its remaining time. The lease may be gone: a client has revoked
 	 * it, or an older leader has ended it.
 	 */
-	private applyOfLeader(operation: number, id: number): Reply {
+	private applyOfLeader(operation: number, id: number, bytes: Uint8Array): Reply {
 		const reply = this.refuse(DONE);
-		if (operation === EXPIRE) this.revoke(reply, id);
+		if (operation === EXPIRE) this.applyLong(reply, operation, bytes);
 		else this.leases.note(id, this.command[SEQUENCE]);
 		return reply;
-	}
-
-	/** Deletes the keys of a range, and only those of a lease if one is given, in one revision. */
-	private removeRange(reply: Reply, range: Range, lease: number): void {
-		const revision = this.next();
-		reply.count = this.history.removeRange(range, lease, revision);
-		if (reply.count === 0) return;
-		this.revision = revision;
-		reply.revision = revision;
 	}
 
 	protected checkSizes(operation: number): number {

@@ -1,5 +1,4 @@
-/** Applies transactions (core/program.ts): each as a whole or not at all, and in one revision. */
-import { stringHeaderBytes } from "../byte-string";
+/** Reads the program of a transaction (core/program.ts), item by item. `long-command.ts` applies it. */
 import { compare, readArray } from "../bytes";
 import type { Limits } from "../limits";
 import {
@@ -20,22 +19,12 @@ import {
 	TRANSACTION_DELETE,
 	TRANSACTION_PUT,
 } from "../program";
-import {
-	BAD_REQUEST,
-	DONE,
-	KEY_TOO_LARGE,
-	LEASE_NOT_FOUND,
-	NO_SPACE,
-	TOO_MANY_OPERATIONS,
-	VALUE_TOO_LARGE,
-} from "../reasons";
-import { Reply } from "../reply";
+import { BAD_REQUEST, DONE, KEY_TOO_LARGE, TOO_MANY_OPERATIONS, VALUE_TOO_LARGE } from "../reasons";
+import { WORK_LOOK, type Work } from "../work";
 import { pairBytes } from "./capacity";
-import type { History } from "./history";
-import type { Keys } from "./keys";
-import { type Leases, NO_LEASE } from "./leases";
-import { Range } from "./range";
-import type { View } from "./view";
+import { NO_LEASE } from "./leases";
+import type { Range } from "./range";
+import type { Found } from "./view";
 
 /** Columns of a comparison: its integers, then offset and length of its key, end and value. */
 const TARGET = 0;
@@ -46,9 +35,9 @@ const COMPARED_END = 5;
 const COMPARED_VALUE = 7;
 /** Columns of an operation: its integers, then offset and length of its key and its second string. */
 const KIND = 0;
-const NUMBER = 1;
-const KEY = 2;
-const SECOND = 4;
+export const LEASE_ID = 1;
+export const KEY = 2;
+export const SECOND = 4;
 const COLUMNS = 9;
 
 /** Is told which keys a transaction may change (growth.ts). */
@@ -58,32 +47,23 @@ interface Changes {
 }
 
 export class Transaction {
-	private readonly keys: Keys;
-	private readonly history: History;
-	private readonly leases: Leases;
-	private readonly view: View;
+	private readonly work: Work;
 	private readonly limits: Limits;
 	/** The comparison or operation that was read last, by column. */
-	private readonly fields = new Float64Array(COLUMNS);
+	readonly fields = new Float64Array(COLUMNS);
 	private readonly row = new DataView(this.fields.buffer);
 	readonly widths = new Uint8Array(PROGRAM_WIDTHS);
-	private readonly range: Range;
-	/** Takes the replies to the puts. Nobody reads them. */
-	private readonly reply = new Reply();
 	/** The program, where it ends, and where each of its items begins. */
 	private bytes: Uint8Array = new Uint8Array(0);
 	private end = 0;
 	private readonly starts: Uint32Array;
-	private comparisons = 0;
-	private thens = 0;
-	private elses = 0;
+	/** Items of the program: first the comparisons, then the operations of both lists. */
+	comparisons = 0;
+	thens = 0;
+	elses = 0;
 
-	constructor(keys: Keys, history: History, leases: Leases, view: View, limits: Limits) {
-		this.keys = keys;
-		this.range = new Range(keys.bytes);
-		this.history = history;
-		this.leases = leases;
-		this.view = view;
+	constructor(work: Work, limits: Limits) {
+		this.work = work;
 		this.limits = limits;
 		this.starts = new Uint32Array(limits.operations);
 	}
@@ -101,8 +81,9 @@ export class Transaction {
 		this.comparisons = fields[0];
 		this.thens = fields[1];
 		this.elses = fields[2];
-		const items = this.comparisons + this.thens + this.elses;
+		const { items } = this;
 		if (items > starts.length) return TOO_MANY_OPERATIONS;
+		this.work.left -= items * WORK_LOOK;
 		for (let item = 0; item < items; item++) {
 			starts[item] = at;
 			at = this.load(item);
@@ -111,6 +92,10 @@ export class Transaction {
 			if (reason !== DONE) return reason;
 		}
 		return at === this.end ? DONE : BAD_REQUEST;
+	}
+
+	get items(): number {
+		return this.comparisons + this.thens + this.elses;
 	}
 
 	/** Reads a comparison or an operation into `fields`. @returns the offset after it, or a negative number */
@@ -162,6 +147,7 @@ export class Transaction {
 			const endLength = this.endLength();
 			for (let other = item + 1; other < last; other++) {
 				this.load(other);
+				this.work.left -= 2 * WORK_LOOK;
 				// Two ranges have a key in common if the later of their first keys is in both.
 				const isLater = compare(bytes, key, keyLength, bytes, fields[KEY], fields[KEY + 1]) > 0;
 				const later = isLater ? key : fields[KEY];
@@ -193,59 +179,15 @@ export class Transaction {
 		return (endLength === 1 && bytes[end] === 0) || compare(bytes, key, keyLength, bytes, end, endLength) < 0;
 	}
 
-	/**
-	 * Applies the transaction that was read.
-	 * @param revision that of its changes
-	 * @returns true if it changed a key; `reply.count` is 1 if the comparisons held
-	 */
-	apply(reply: Reply, revision: number): boolean {
-		const holds = this.holds();
-		const first = this.comparisons + (holds ? 0 : this.thens);
-		const last = first + (holds ? this.thens : this.elses);
-		const reason = this.admits(first, last);
-		reply.set(reason, revision - 1);
-		if (reason !== DONE) return false;
-		reply.count = holds ? 1 : 0;
-		let hasChanged = false;
-		for (let item = first; item < last; item++) if (this.change(item, revision)) hasChanged = true;
-		if (hasChanged) {
-			reply.revision = revision;
-			reply.modRevision = revision;
-		}
-		return hasChanged;
-	}
-
-	/** Adds to `growth` what both lists of the transaction that was read can add to the history. */
-	measure(growth: Changes): void {
+	/** Adds to `growth` what both lists of the transaction that was read can add to the history. @param range any */
+	measure(growth: Changes, range: Range): void {
 		const { bytes, fields } = this;
-		const last = this.comparisons + this.thens + this.elses;
-		for (let item = this.comparisons; item < last; item++) {
-			this.load(item);
+		for (let item = this.comparisons; item < this.items; item++) {
+			this.locate(item, range);
 			const keyLength = fields[KEY + 1];
-			if (fields[KIND] === TRANSACTION_PUT)
-				growth.addKey(bytes, fields[KEY], keyLength, pairBytes(keyLength, fields[SECOND + 1]));
-			else {
-				this.locate(KEY, SECOND);
-				growth.addRange(this.range, NO_LEASE);
-			}
+			if (this.isPut) growth.addKey(bytes, fields[KEY], keyLength, pairBytes(keyLength, fields[SECOND + 1]));
+			else growth.addRange(range, NO_LEASE);
 		}
-	}
-
-	/**
-	 * Counts the keys in the ranges of the transaction that was read: those of its comparisons and of both lists. A single key
-	 * is no range. It stops counting above `most`.
-	 */
-	countKeys(most: number): number {
-		const { fields } = this;
-		let count = 0;
-		for (let item = 0; item < this.comparisons + this.thens + this.elses && count <= most; item++) {
-			this.load(item);
-			const isCompared = item < this.comparisons;
-			if ((isCompared ? fields[COMPARED_END + 1] : this.endLength()) === 0) continue;
-			this.locate(isCompared ? COMPARED_KEY : KEY, isCompared ? COMPARED_END : SECOND);
-			count += this.view.countKeys(this.range, most - count);
-		}
-		return count;
 	}
 
 	/** Operations of the longer list of the transaction that was read. */
@@ -253,35 +195,37 @@ export class Transaction {
 		return Math.max(this.thens, this.elses);
 	}
 
-	private holds(): boolean {
-		const { fields, view } = this;
-		for (let item = 0; item < this.comparisons; item++) {
-			this.load(item);
-			this.locate(COMPARED_KEY, COMPARED_END);
-			view.seek(this.range, 0, NO_LEASE);
-			const isCounted = fields[TARGET] === TARGET_COUNT;
-			let count = 0;
-			while (view.next()) {
-				count++;
-				if (!isCounted && !this.isSo(this.order())) return false;
-			}
-			// A missing key has only zeros, and no value that could be compared.
-			if (count > 0 && !isCounted) continue;
-			if (fields[TARGET] === TARGET_VALUE || !this.isSo(count - fields[COMPARED])) return false;
-		}
-		return true;
+	/** Reads an item into `fields`, and sets `range` to its keys. @returns false if that is a single key */
+	locate(item: number, range: Range): boolean {
+		const { bytes, fields } = this;
+		this.load(item);
+		if (item >= this.comparisons) range.set(bytes, fields[KEY], fields[KEY + 1], fields[SECOND], this.endLength());
+		else
+			range.set(bytes, fields[COMPARED_KEY], fields[COMPARED_KEY + 1], fields[COMPARED_END], fields[COMPARED_END + 1]);
+		return range.endLength > 0;
 	}
 
-	/** Sets `range` to the keys that two columns mean. */
-	private locate(key: number, end: number): void {
-		const { fields } = this;
-		this.range.set(this.bytes, fields[key], fields[key + 1], fields[end], fields[end + 1]);
+	/** True if the operation that was read is a put. Else it deletes a range. */
+	get isPut(): boolean {
+		return this.fields[KIND] === TRANSACTION_PUT;
 	}
 
-	/** @returns below 0, 0 or above 0 if the key that the view has found is less, equal or greater */
-	private order(): number {
+	/** @param pairs has the bytes of `found` @returns false if the comparison that was read fails for that key */
+	holdsFor(found: Found, pairs: Uint8Array): boolean {
+		return this.fields[TARGET] === TARGET_COUNT || this.isSo(this.order(found, pairs));
+	}
+
+	/** @returns false if the comparison that was read fails because its range has so many keys */
+	holdsForCount(count: number): boolean {
 		const { fields } = this;
-		const { found } = this.view;
+		if (count > 0 && fields[TARGET] !== TARGET_COUNT) return true;
+		// A missing key has only zeros, and no value that could be compared.
+		return fields[TARGET] !== TARGET_VALUE && this.isSo(count - fields[COMPARED]);
+	}
+
+	/** @returns below 0, 0 or above 0 if the key is less, equal or greater */
+	private order(found: Found, pairs: Uint8Array): number {
+		const { fields } = this;
 		const target = fields[TARGET];
 		const number = fields[COMPARED];
 		if (target === TARGET_VERSION) return found.version - number;
@@ -290,7 +234,7 @@ export class Transaction {
 		if (target === TARGET_LEASE) return found.lease - number;
 		const value = fields[COMPARED_VALUE];
 		const length = fields[COMPARED_VALUE + 1];
-		return compare(this.keys.bytes, found.valueOffset, found.valueLength, this.bytes, value, length);
+		return compare(pairs, found.valueOffset, found.valueLength, this.bytes, value, length);
 	}
 
 	private isSo(order: number): boolean {
@@ -298,48 +242,5 @@ export class Transaction {
 		if (relation === EQUAL) return order === 0;
 		if (relation === NOT_EQUAL) return order !== 0;
 		return relation === LESS ? order < 0 : order > 0;
-	}
-
-	/** @returns DONE if each operation finds room after those before it, and each lease exists */
-	private admits(first: number, last: number): number {
-		const { fields, keys, view } = this;
-		const { commandKeys } = this.limits;
-		let { count, used } = keys;
-		for (let item = first; item < last; item++) {
-			this.load(item);
-			const kind = fields[KIND];
-			if (kind === TRANSACTION_DELETE) {
-				this.locate(KEY, SECOND);
-				for (view.seek(this.range, 0, NO_LEASE); view.next(); ) {
-					count--;
-					used -= view.found.pairLength;
-				}
-			} else {
-				const lease = fields[NUMBER] === 0 ? NO_LEASE : this.leases.find(fields[NUMBER]);
-				if (fields[NUMBER] !== 0 && lease === NO_LEASE) return LEASE_NOT_FOUND;
-				if (commandKeys !== undefined && lease !== NO_LEASE && view.keysOfLease(lease) >= commandKeys) return NO_SPACE;
-				const before = view.pairLengthOf(this.bytes, fields[KEY], fields[KEY + 1]);
-				used += pairBytes(fields[KEY + 1], fields[SECOND + 1]) - before;
-				if (before === 0) count++;
-				if (used > keys.capacity || count > this.limits.keys) return NO_SPACE;
-			}
-		}
-		return DONE;
-	}
-
-	/** Applies one operation. @returns true if it changed a key */
-	private change(item: number, revision: number): boolean {
-		const { bytes, fields, history } = this;
-		this.load(item);
-		const keyLength = fields[KEY + 1];
-		if (fields[KIND] === TRANSACTION_DELETE) {
-			this.locate(KEY, SECOND);
-			return history.removeRange(this.range, NO_LEASE, revision) > 0;
-		}
-		const lease = fields[NUMBER] === 0 ? NO_LEASE : this.leases.find(fields[NUMBER]);
-		const pair = fields[KEY] - stringHeaderBytes(keyLength);
-		const length = fields[SECOND] + fields[SECOND + 1] - pair;
-		history.put(revision, lease, bytes, pair, length, this.reply);
-		return true;
 	}
 }

@@ -6,6 +6,8 @@
 import { stringHeaderBytes } from "../byte-string";
 import { copy, writeIntegers } from "../bytes";
 import { COMPACTED, DONE, FUTURE_REVISION } from "../reasons";
+import { WORK_LOOK } from "../work";
+import type { Bookmark } from "./bookmark";
 import { EVENT_CREATE, EVENT_INTEGERS, EVENT_LEASE, EVENT_MOD, EVENT_VERSION, type History } from "./history";
 import { type Keys, keyBytes, NONE, valueBytes } from "./keys";
 import { NO_LEASE } from "./leases";
@@ -21,7 +23,7 @@ export const ITEM_INTEGERS = 4;
 const EMPTY = 0x40;
 
 /** A key as it is or was. Its bytes are in `Keys.bytes` until the next read or command. */
-class Found {
+export class Found {
 	createRevision = 0;
 	modRevision = 0;
 	version = 0;
@@ -59,6 +61,8 @@ export class View {
 	protected revision = 0;
 	protected firstEvent = NONE;
 	private lease = NO_LEASE;
+	protected bookmark: Bookmark | null = null;
+	private start = 0;
 	private readonly numbers = new Float64Array(ITEM_INTEGERS);
 	private readonly row = new DataView(this.numbers.buffer);
 
@@ -115,10 +119,14 @@ export class View {
 	 * Begins to read the keys of a range in their order, with `next`. No other read and no command may come between.
 	 * @param revision 0 for the present one
 	 * @param lease the place of a lease, to read only its keys at the present revision; NO_LEASE for all
+	 * @param bookmark lets `next` stop when the turn's work is spent. Then it is set, and the next `seek` begins there
 	 */
-	seek(range: Range, revision: number, lease: number): void {
+	seek(range: Range, revision: number, lease: number, bookmark: Bookmark | null = null): void {
 		const { keys } = this;
+		bookmark?.resume(range);
+		this.bookmark = bookmark;
 		this.place = range.start(keys);
+		this.start = this.place;
 		this.end = range.end(keys, this.place);
 		this.revision = revision;
 		this.firstEvent = this.since(revision);
@@ -128,25 +136,26 @@ export class View {
 	/** Describes the next key in `found`. @returns false after the last one */
 	next(): boolean {
 		const { keys, lease } = this;
+		const { work } = keys;
 		while (this.place < this.end) {
-			const slot = keys.sorted[this.place++];
+			const slot = keys.sorted[this.place];
+			if (work.left <= 0 && this.bookmark !== null && this.place > this.start) {
+				this.bookmark.set(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
+				return false;
+			}
+			work.left -= WORK_LOOK;
+			this.place++;
 			if ((lease === NO_LEASE || keys.leases[slot] === lease) && this.look(slot, this.firstEvent, this.revision))
 				return true;
 		}
 		return false;
 	}
 
-	/** @returns how many keys a range has; it stops counting above `most` */
-	countKeys(range: Range, most: number): number {
-		let count = 0;
-		for (this.seek(range, 0, NO_LEASE); count <= most && this.next(); ) count++;
-		return count;
-	}
-
 	/** @returns how many keys the lease at a place has */
 	keysOfLease(lease: number): number {
 		const { leases, size, sorted } = this.keys;
 		let count = 0;
+		this.keys.work.left -= (size * WORK_LOOK) >> 2;
 		for (let place = 0; place < size; place++) if (leases[sorted[place]] === lease) count++;
 		return count;
 	}
@@ -174,6 +183,7 @@ export class View {
 	 * @param flags KEYS_ONLY or COUNT_ONLY, or 0
 	 * @param limit the offset in `target` that must not be passed; if there is less room than the largest item takes, a
 	 * page may be empty although there are more keys
+	 * @param bookmark as for `seek`. To go on, pass the offset that the last call has returned
 	 * @returns the offset after the last item
 	 */
 	range(
@@ -184,10 +194,11 @@ export class View {
 		target: Uint8Array,
 		offset: number,
 		limit: number,
+		bookmark: Bookmark | null = null,
 	): number {
-		this.seek(range, revision, NO_LEASE);
+		if (bookmark?.isSet !== true) this.count = 0;
+		this.seek(range, revision, NO_LEASE, bookmark);
 		let at = offset;
-		this.count = 0;
 		this.isMore = false;
 		while (this.next()) {
 			if ((flags & COUNT_ONLY) === 0) {
@@ -210,6 +221,7 @@ export class View {
 	/** Writes `found` as an item. @returns the offset after it, or -1 if it does not fit before `limit` */
 	write(target: Uint8Array, offset: number, limit: number, isWithoutValue: boolean): number {
 		const { found, numbers } = this;
+		this.keys.work.left -= WORK_LOOK;
 		numbers[0] = found.createRevision;
 		numbers[1] = found.modRevision;
 		numbers[2] = found.version;

@@ -7,7 +7,7 @@ export const STATUS_ID = 0;
 export const STATUS_INCARNATION = 1;
 /**
  * FOLLOWER, PRE_CANDIDATE, CANDIDATE or LEADER of core/raft/data/role.ts; UNFORMATTED_ROLE if it does not run;
- * AMNESIA_ROLE if it may have forgotten a promise.
+ * AMNESIA_ROLE if it may have forgotten a promise; STARTING_ROLE while it reads its flash.
  */
 export const STATUS_ROLE = 2;
 export const STATUS_TERM = 3;
@@ -18,7 +18,10 @@ export const STATUS_LAST_INDEX = 6;
 export const STATUS_COMMIT_INDEX = 7;
 export const STATUS_APPLIED_INDEX = 8;
 export const STATUS_REVISION = 9;
-/** Hash of the replicated state at the applied index. It is equal on all members with the same applied index. */
+/**
+ * Hash of the replicated state at the applied index. It is equal on all members with the same applied index; or 0 while
+ * the node is in the middle of a long command, or loads a snapshot.
+ */
 export const STATUS_STATE_HASH = 10;
 export const STATUS_KEYS = 11;
 export const STATUS_LIVE_BYTES = 12;
@@ -107,6 +110,8 @@ export const STATUS_DROPS = 51;
 export const DROP_COLUMNS: readonly number[] = Object.freeze([0, 0, 0, 0, 1, 2, 3, 3, 4, 0, 0, 0, 5]);
 
 export const STATUS_COLUMNS = 57;
+/** Only a node that is starting has room for this column, because its other numbers are short: how far it is, 0 to 99. */
+export const STATUS_START_PERCENT = 57;
 
 export const STATUS_AGE_UNKNOWN = 0xffffffffffff;
 
@@ -114,6 +119,7 @@ export const STATUS_AGE_UNKNOWN = 0xffffffffffff;
 export const UNFORMATTED_ROLE = 15;
 /** The role of a node that may have forgotten a promise, and neither votes nor acknowledges. */
 export const AMNESIA_ROLE = 14;
+export const STARTING_ROLE = 13;
 
 /** By column: the name in JSON. */
 export const STATUS_NAMES: readonly string[] = Object.freeze([
@@ -180,6 +186,7 @@ const ROLE_NAMES: readonly string[] = Object.freeze(["follower", "pre-candidate"
 
 /** @returns the word that people see for a role */
 export function roleName(role: number): string {
+	if (role === STARTING_ROLE) return "starting";
 	if (role === AMNESIA_ROLE) return "amnesia";
 	return role === UNFORMATTED_ROLE ? "unformatted" : (ROLE_NAMES[role] ?? "unknown");
 }

@@ -177,7 +177,7 @@ export function named(names: readonly string[], row: readonly number[]): { [name
 }
 
 export function statusOf(call: Call): Status {
-	return named(STATUS_NAMES, integersOf(call));
+	return named([...STATUS_NAMES, "startPercent"], integersOf(call));
 }
 
 export function peersOf(call: Call): Peer[] {

@@ -17,6 +17,7 @@ import { LsmReplica } from "../../core/replica/lsm/replica";
 import type { Member } from "../../core/replica/member";
 import type { Replica } from "../../core/replica/replica";
 import type { StateMachine } from "../../core/state-machine";
+import { WORK_PER_TURN } from "../../core/work";
 import { Alarm } from "./alarm";
 import { NODE_CIPHER } from "./cipher";
 import { NodeClock } from "./clock";
@@ -28,6 +29,9 @@ import { addressNumber, type Endpoint, NodeNetwork } from "./network";
 import { profileOfFile } from "./profile";
 import { Refusal } from "./refusal";
 import { adviceOf } from "./status-words";
+
+/** Node.js is at least so many times as fast as the engine of an ESP32. */
+const SPEED = 100;
 
 export interface MemberOptions {
 	readonly id: number;
@@ -129,6 +133,7 @@ export class BalsaMember {
 					gauges: new NodeGauges(),
 					cipher: NODE_CIPHER,
 					integrityOnly: options.integrityOnly === true,
+					workPerTurn: SPEED * WORK_PER_TURN,
 				},
 				limits,
 				options.machine,

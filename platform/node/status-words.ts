@@ -12,6 +12,7 @@ import {
 	RECORD_DAMAGED,
 	SECTOR_DAMAGED,
 	SNAPSHOT_DAMAGED,
+	STARTING,
 	SUPERBLOCK_DAMAGED,
 	TAIL_AMBIGUOUS,
 	UNFORMATTED,
@@ -41,6 +42,7 @@ const ADVICE: { readonly [status: number]: string } = Object.freeze({
 	[LEVEL_NOT_SPOKEN]: "this version does not speak the cluster's level: run a later one",
 	[OTHER_LIMITS]:
 		"this build has other limits than the one that wrote this flash: run a build with the limits of the others",
+	[STARTING]: "it is reading its flash, which takes some seconds: ask again",
 	[MEMBER_LIMIT]: "the cluster has more members than this build holds: remove one, or run a build with larger limits",
 });
 

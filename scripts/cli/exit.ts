@@ -71,7 +71,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	NOT_CAUGHT_UP:
 		"the new voter lags too far behind, or does not answer; `balsa member list` shows its progress. `balsa member promote` continues from there",
 	NOT_READY:
-		"the leader has committed no entry of its term yet; try again. If this continues, a majority does not answer the leader",
+		"the leader is new: it has not applied its log yet, or has committed no entry of its term; try again. `balsa status` shows how far it has applied. If that stands still, a majority does not answer the leader",
 	LEVEL_NOT_SPOKEN:
 		"a member does not speak that level, or did not answer; update it, or start it again (docs/decisions/0013-levels.md)",
 	QUORUM_AT_RISK:

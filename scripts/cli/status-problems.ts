@@ -1,6 +1,6 @@
 /** Finds the problems of a cluster in its members' statuses: each has a name, the affected members, and what to do. */
 import { ROLE_NONE } from "../../core/configuration";
-import { READY, statusName } from "../../core/journal/status";
+import { READY, STARTING, statusName } from "../../core/journal/status";
 import { LEADER } from "../../core/raft/data/role";
 import { OTHER_KEY, reasonName } from "../../core/reasons";
 import { AMNESIA_ROLE, UNFORMATTED_ROLE, WORN_OUT } from "../../core/wire/status";
@@ -62,7 +62,8 @@ function forgetful(id: number, { incarnation, journal, refusal }: Status): Probl
 function stopped({ id, status }: Heard): Problem {
 	if (status.role === AMNESIA_ROLE) return forgetful(id, status);
 	const name = statusName(status.journal);
-	return { name, members: [id], isOfCluster: false, text: `member ${id} does not run: ${adviceOf(status.journal)}` };
+	const state = status.journal === STARTING ? `is starting (${status.startPercent} %)` : "does not run";
+	return { name, members: [id], isOfCluster: false, text: `member ${id} ${state}: ${adviceOf(status.journal)}` };
 }
 
 function twoLeaders(group: readonly Heard[]): Problem {
@@ -144,7 +145,8 @@ export function problemsOf(asked: readonly Asked[], peers: readonly Peer[] = [])
 	const problems = shared(leaders, ({ term }) => term).map(twoLeaders);
 	const isLed = leaders.length > 0 || members.some(({ status }) => status.leader !== 0);
 	if (members.length > 0 && !isLed) problems.push(noLeader(members, asked.length));
-	const keepers = members.filter(({ status }) => status.witness !== 1 && status.stateHash !== undefined);
+	// A member in the middle of a long command has no hash.
+	const keepers = members.filter(({ status }) => status.witness !== 1 && status.stateHash > 0);
 	for (const group of shared(keepers, ({ appliedIndex }) => appliedIndex)) {
 		if (new Set(group.map(({ status }) => status.stateHash)).size > 1) problems.push(statesDiffer(group));
 	}

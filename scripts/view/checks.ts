@@ -30,7 +30,7 @@ export class Checks {
 			this.#check(ms, "Leader completeness", lastIndex >= earlier, `node ${id} leads without entry ${earlier}`);
 		if (runs.length > 0) this.counts["Log matching"] ??= 0;
 		for (const [of, first] of runs.slice(1)) this.#agree(ms, "Log matching", `the first entry of term ${of}`, first);
-		if (witness === 1 || appliedIndex === 0) return;
+		if (witness === 1 || appliedIndex === 0 || stateHash === 0) return;
 		this.#agree(ms, "One applied history", `the revision after entry ${appliedIndex}`, revision);
 		this.#agree(ms, "Hashes equal", `the hash after entry ${appliedIndex}`, stateHash);
 	}

@@ -8,6 +8,7 @@ import { DAMAGED, TABLE_DAMAGED } from "../../lsm/tables";
 import { COLUMNS_MAX, SNAPSHOT_HASH, SNAPSHOT_OFFSET } from "../../raft/data/messages";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import type { LsmStore } from "../../store/lsm/store";
+import { APPLYING, MERGING } from "../../work";
 import { Applier } from "../applier";
 import { Member, type Parts } from "../member";
 import { Sender } from "../sender";
@@ -15,11 +16,8 @@ import { LsmSnapshots } from "./snapshots";
 
 /** Entries applied in one call at most: each of them may read flash. */
 const ENTRIES_PER_CALL = 16;
-/**
- * After so many blocks, a turn applies no further entry. The end of a lease reads each table with one of its keys.
- * Sixteen of them in one turn could wake the watchdog of every member, and again after each restart.
- */
-const BLOCKS_PER_TURN = 512;
+/** A turn applies about so many bytes of small puts. */
+const READ_BYTES = 384;
 /**
  * Steps that a full memtable earns. Its records are written some nine times in all, each time with an erase. Spread over
  * the entries that fill the next memtable, these steps delay each entry by one at most.
@@ -29,11 +27,14 @@ const STEPS_PER_MEMTABLE = 28;
 class LsmApplier extends Applier {
 	declare protected readonly machine: LsmStore;
 	override paused = true;
-	/** Blocks that the entries of this turn have read. */
-	blocksRead = 0;
 
 	override resume(): void {
+		super.resume();
 		this.paused = true;
+	}
+
+	protected override get readBytes(): number {
+		return READ_BYTES;
 	}
 
 	/** False while an entry waits for a tree that an incoming snapshot uses: no further turn would help it. */
@@ -45,12 +46,9 @@ class LsmApplier extends Applier {
 
 	/** @returns true also if an entry waits for the tree, because the turn must then go on to its upkeep */
 	protected override applyCarefully(): boolean {
-		const { tables } = this.machine.tree;
-		const before = tables.blocksRead - this.blocksRead;
+		const { work } = this;
 		let applied = 0;
-		while (applied < ENTRIES_PER_CALL && tables.blocksRead - before < BLOCKS_PER_TURN && super.applyCarefully())
-			applied++;
-		this.blocksRead = tables.blocksRead - before;
+		while (applied < ENTRIES_PER_CALL && work.left > 0 && work.first === APPLYING && super.applyCarefully()) applied++;
 		return applied > 0 || this.isBehind;
 	}
 
@@ -63,7 +61,7 @@ class LsmSender extends Sender {
 	/** Set before the node starts. */
 	snapshots!: LsmSnapshots;
 
-	protected override readChunk(slot: number, at: number, length: number): boolean {
+	protected override readChunk(slot: number, at: number, length: number): number {
 		const { fields, receiver } = this.raft.outbox;
 		const { stream } = this.snapshots;
 		const row = slot * COLUMNS_MAX;
@@ -71,9 +69,9 @@ class LsmSender extends Sender {
 			// Mark: a chunk waits for the hash of its snapshot
 			stream.isWanted = true;
 			this.snapshots.waiting = true;
-			return false;
+			return -1;
 		}
-		if (fields[row + SNAPSHOT_HASH] !== stream.hash) return false;
+		if (fields[row + SNAPSHOT_HASH] !== stream.hash) return -1;
 		return stream.read(receiver[slot], fields[row + SNAPSHOT_OFFSET], this.buffer, at, length);
 	}
 }
@@ -100,19 +98,22 @@ export class LsmMember extends Member {
 	}
 
 	override upkeep(): boolean {
-		const { snapshots } = this;
+		const { snapshots, work } = this;
 		const { tree } = this.machine;
 		const erases = this.journalErases();
-		this.applier.blocksRead = 0;
 		const isBusy = super.upkeep();
+		// A command that has begun counts on the room that the tree had then.
+		if (work.isMidway || !work.allows(MERGING)) return isBusy;
 		const isHashing = snapshots.upkeep();
+		if (isHashing && work.left <= 0 && !tree.isUrgent) return true;
 		const stepBytes = tree.memtable.bytes.length / STEPS_PER_MEMTABLE;
 		const isFree = tree.isUrgent || tree.isLent || snapshots.opening || tree.putBytes === this.idleBytes;
-		if (!isFree && tree.putBytes - this.pacedBytes < stepBytes) return isBusy || isHashing;
+		const { isWriting } = tree.compaction;
+		if (!isFree && !isWriting && tree.putBytes - this.pacedBytes < stepBytes) return isBusy || isHashing;
 		const mayErase = this.journalErases() === erases;
 		const hasWorked = tree.step(mayErase);
 		if (!hasWorked) this.pacedBytes = tree.putBytes;
-		else if (mayErase) this.pacedBytes = Math.min(this.pacedBytes + stepBytes, tree.putBytes);
+		else if (mayErase && !isWriting) this.pacedBytes = Math.min(this.pacedBytes + stepBytes, tree.putBytes);
 		return isBusy || isHashing || hasWorked;
 	}
 
@@ -128,7 +129,7 @@ export class LsmMember extends Member {
 		const { tree } = this.machine;
 		this.idleBytes = tree.putBytes;
 		if (tree.compaction.isBusy) this.snapshots.waiting = true;
-		if (tree.isLent) return;
+		if (tree.writer.isOpen || tree.isLent) return;
 		const sector = tree.runs.sectorAt(this.scrubbed++);
 		if (sector < 0) this.scrubbed = 0;
 		// A read may fail once.

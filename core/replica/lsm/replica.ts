@@ -5,9 +5,10 @@
 import type { Journal } from "../../journal/journal";
 import { Layout } from "../../journal/layout";
 import { DATAGRAM_BYTES, type Limits } from "../../limits";
-import { openRuns } from "../../lsm/manifest";
+import { openingRuns } from "../../lsm/manifest";
 import { SNAPSHOTS } from "../../lsm/runs";
 import { Tree } from "../../lsm/tree";
+import type { Slices } from "../../slices";
 import type { StateMachine } from "../../state-machine";
 import { findLastItem, holdRuns } from "../../store/lsm/snapshot";
 import { LsmStore } from "../../store/lsm/store";
@@ -48,14 +49,14 @@ export function findTree(journal: Journal, limits: Limits): Tree | null {
 
 export class LsmReplica extends Replica {
 	/** Reads all tables of the snapshot in force. If one has rotted, the node has lost its state, as with a rotten slot. */
-	protected override openState(journal: Journal, limits: Limits): StateMachine | null {
-		if (limits.treeSectors === undefined) return super.openState(journal, limits);
+	protected override *openState(journal: Journal, limits: Limits): Slices<StateMachine | null> {
+		if (limits.treeSectors === undefined) return yield* super.openState(journal, limits);
 		// A witness keeps no key, so it needs no tree.
 		if (journal.isWitness) return new Store(limits);
 		const tree = findTree(journal, limits);
-		return tree !== null && openRuns(tree, SNAPSHOTS + journal.snapshots.newestSlot)
-			? new LsmStore(limits, tree)
-			: null;
+		if (tree === null) return null;
+		const isWhole = yield* openingRuns(tree, SNAPSHOTS + journal.snapshots.newestSlot);
+		return isWhole ? new LsmStore(limits, tree) : null;
 	}
 
 	protected override memberClass(state: StateMachine): typeof Member {

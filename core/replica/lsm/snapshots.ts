@@ -47,7 +47,8 @@ export class LsmSnapshots extends Snapshots {
 	/** Flushes the memtable too, so that the runs have the whole state. */
 	protected override begin(): boolean {
 		const { lsmWriter, tree } = this.store;
-		if ((tree.memtable.count > 0 && tree.runs.erased === 0) || !super.begin()) return false;
+		const mayFlush = tree.runs.erased > 0 && !tree.compaction.isWriting;
+		if ((tree.memtable.count > 0 && !mayFlush) || !super.begin()) return false;
 		tree.flush();
 		// The slot's header is erased by now, so no start can ask for the runs of its old snapshot.
 		lsmWriter.stack = SNAPSHOTS + this.journal.snapshots.writing;
@@ -70,7 +71,7 @@ export class LsmSnapshots extends Snapshots {
 		const { applier, raft } = this.member;
 		const { stream } = this;
 		if (this.store.tree.isUrgent && !isReceivingSnapshot(raft)) this.intake.abandon();
-		if (!stream.isWanted) return false;
+		if (!stream.isWanted) return stream.approach(applier.scratch);
 		stream.hashStep(applier.scratch);
 		if (stream.isHashed) raft.snapshot.hash = stream.hash;
 		return stream.isWanted;
@@ -83,7 +84,9 @@ export class LsmSnapshots extends Snapshots {
 	}
 
 	protected override hasRoom(bytes: number): boolean {
-		const { tree } = this.store;
+		const { tree, unfinished } = this.store;
+		// The rest of a command may need the tree.
+		if (unfinished !== null) return false;
 		this.intake.abandon();
 		// The older slot's runs are not counted: the next own snapshot frees them.
 		if (tree.makeRoom(Math.min(tree.tablesFor(bytes), tree.stateTablesMax) + 1)) return true;
@@ -106,6 +109,7 @@ export class LsmSnapshots extends Snapshots {
 		if (intake.reader.hash !== hash || !intake.finish(applier.scratch)) return this.refuse();
 		const { installed } = this;
 		this.incomingCrc = intake.hash;
+		this.reader = intake.reader;
 		this.install(intake.size, intake.hash);
 		if (this.installed === installed) return;
 		stream.hash = hash;
@@ -113,10 +117,8 @@ export class LsmSnapshots extends Snapshots {
 		raft.snapshot.hash = hash;
 	}
 
-	private refuse(): void {
+	protected override refuse(): void {
 		this.intake.abandon();
-		// The node may have begun a snapshot of its own since.
-		if (!this.opening && !this.writing) this.journal.abandonSnapshot();
-		this.member.raft.snapshotRefused();
+		super.refuse();
 	}
 }

@@ -14,8 +14,9 @@ import { SNAPSHOTS } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
 import { findLastItem, keysBytesOf } from "../../store/lsm/snapshot";
 
-/** Records that one call passes over, at most. */
-const RECORDS_PER_STEP = 128;
+/** Records that one call passes over at least, because it must first find its place. */
+const RECORDS_MIN = 8;
+const NO_PEER = -1;
 
 /** Reads the end of a slot's stream, which has the manifest if there is one. @returns bytes read to `target` */
 export function readSlotEnd({ medium, snapshots }: Journal, slot: number, target: Uint8Array): number {
@@ -44,6 +45,9 @@ export class SnapshotStream {
 	private readonly keyLengths: Uint8Array;
 	private readonly offsets: Uint32Array;
 	private readonly keyBytes: number;
+	/** The peer whose last chunk was too far from its key, and the offset of that chunk. */
+	private farPeer = NO_PEER;
+	private farOffset = 0;
 
 	constructor(journal: Journal, tree: Tree, peers: number, keyBytes: number) {
 		this.journal = journal;
@@ -65,6 +69,7 @@ export class SnapshotStream {
 		this.stored = journal.snapshotSize - (start < 0 ? 0 : length - start);
 		this.size = this.stored + (start < 0 ? 0 : keysBytesOf(window, start));
 		this.isWanted = false;
+		this.farPeer = NO_PEER;
 		this.offsets.fill(0);
 		this.keyLengths.fill(0);
 	}
@@ -83,7 +88,7 @@ export class SnapshotStream {
 			return;
 		}
 		let isMore = this.seek(reader);
-		for (let left = RECORDS_PER_STEP; isMore && left > 0; left--) {
+		for (let passed = 0; isMore && (tree.work.left > 0 || passed < RECORDS_MIN); passed++) {
 			const { top } = tree.merge;
 			if (!top.isTombstone) {
 				this.hash = crc32c(this.hash, top.bytes, top.start, top.end - top.start);
@@ -98,36 +103,49 @@ export class SnapshotStream {
 
 	/**
 	 * Copies `length` bytes of the stream from `offset` on to `target[at]`.
-	 * @returns false if they are too far from those that the peer read last. The next calls come nearer
+	 * @returns how many it has copied: fewer if tombstones have spent the turn's work. -1 if the first one is too far from
+	 * those that the peer read last; `approach` and the next calls come nearer
 	 */
-	read(peer: number, offset: number, target: Uint8Array, at: number, length: number): boolean {
+	read(peer: number, offset: number, target: Uint8Array, at: number, length: number): number {
 		const { offsets, stored } = this;
-		const { merge } = this.tree;
+		const { merge, work } = this.tree;
 		const end = offset + length;
 		const inSlot = Math.min(end, stored) - offset;
-		if (inSlot > 0 && this.journal.readSnapshot(offset, target, at, inSlot) !== inSlot) return false;
-		if (end <= stored || length === 0) return true;
+		if (inSlot > 0 && this.journal.readSnapshot(offset, target, at, inSlot) !== inSlot) return -1;
+		if (end <= stored || length === 0) return length;
 		if (offsets[peer] > offset || offsets[peer] < stored) {
 			offsets[peer] = stored;
 			this.keyLengths[peer] = 0;
 		}
 		let position = offsets[peer];
-		let left = RECORDS_PER_STEP + (length >> 3);
+		// Enough to pass the records of the chunk before.
+		let left = RECORDS_MIN + (length >> 3);
 		for (let isMore = this.seek(peer); isMore; isMore = merge.next()) {
 			const { top } = merge;
 			const after = position + (top.isTombstone ? 0 : top.end - top.start);
-			if (after <= offset && left-- === 0) {
+			if ((after <= offset || top.isTombstone) && left-- <= 0 && work.left <= 0) {
+				if (position > offset) return position - offset;
 				this.mark(peer, position);
-				return false;
+				this.farPeer = peer;
+				this.farOffset = offset;
+				return -1;
 			}
 			if (position <= offset && after > offset) this.mark(peer, position);
 			const from = Math.max(position, offset);
 			if (after > from)
 				copy(target, at + from - offset, top.bytes, top.start + from - position, Math.min(after, end) - from);
-			if (after >= end) return true;
+			if (after >= end) return length;
 			position = after;
 		}
-		return false;
+		return -1;
+	}
+
+	/** Comes nearer to the chunk that was too far, if there is one. @returns true if it is still too far */
+	approach(window: Uint8Array): boolean {
+		const peer = this.farPeer;
+		this.farPeer = NO_PEER;
+		if (peer !== NO_PEER) this.read(peer, this.farOffset, window, 0, 1);
+		return this.farPeer !== NO_PEER;
 	}
 
 	private seek(reader: number): boolean {

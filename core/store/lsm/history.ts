@@ -5,6 +5,7 @@
 import type { Limits } from "../../limits";
 import { CREATE_REVISION, keyHeadBytes, LEASE, MOD_REVISION, RECORD_INTEGERS, VERSION } from "../../lsm/cursor";
 import type { Reply } from "../../reply";
+import type { Bookmark } from "../bookmark";
 import { EVENT_CREATE, History, VERSION_MAX } from "../history";
 import { keyBytes } from "../keys";
 import type { Range } from "../range";
@@ -61,10 +62,12 @@ export class LsmHistory extends History {
 		this.records.writeTombstone();
 	}
 
-	override removeRange(range: Range, lease: number, revision: number): number {
+	override removeRange(range: Range, lease: number, revision: number, bookmark: Bookmark): number {
 		const { records } = this;
 		let removed = 0;
-		for (records.begin(range, lease); records.next(); removed++) this.removeFound(revision);
+		bookmark.resume(range);
+		for (records.begin(range, lease, true); records.next(); removed++) this.removeFound(revision);
+		records.mark(bookmark);
 		return removed;
 	}
 

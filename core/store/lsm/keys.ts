@@ -9,6 +9,8 @@ import type { Limits } from "../../limits";
 import { type Cursor, keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
 import { PRESENT } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
+import { WORK_TREE_PUT } from "../../work";
+import type { Bookmark } from "../bookmark";
 import { pairBytes } from "../capacity";
 import { Keys } from "../keys";
 import { NO_LEASE } from "../leases";
@@ -36,9 +38,12 @@ export class LsmKeys extends Keys {
 	/** True if the tree's cursor is at a record that `next` has not looked at; the tree's flushes when it was set. */
 	private isFresh = false;
 	private flushes = 0;
+	/** True if `next` stops when the turn's work is spent; and true once it has. The key that it found last comes next then. */
+	private mayPause = false;
+	isPaused = false;
 
 	constructor(limits: Limits, tree: Tree) {
-		super(limits);
+		super(limits, tree.work);
 		this.tree = tree;
 		this.totals = new Totals(limits);
 		this.pairBytesMax = pairBytes(limits.keyBytes, limits.valueBytes);
@@ -48,6 +53,11 @@ export class LsmKeys extends Keys {
 	clearAll(): void {
 		this.tree.clear();
 		this.totals.clear();
+	}
+
+	/** The totals have the sum of all keys. */
+	override get hashedPlaces(): number {
+		return 0;
 	}
 
 	override hash(seed: number): number {
@@ -73,7 +83,7 @@ export class LsmKeys extends Keys {
 	}
 
 	/** Begins to read the live keys of a range with `next`. @param lease the place of a lease, or NO_LEASE for all keys */
-	begin(range: Range, lease: number): void {
+	begin(range: Range, lease: number, mayPause: boolean): void {
 		const { totals, tree } = this;
 		const { bytes, length, offset } = range;
 		this.range = range;
@@ -81,6 +91,8 @@ export class LsmKeys extends Keys {
 		this.left = lease === NO_LEASE ? this.count : totals.keysOf(lease);
 		this.flushes = tree.flushes;
 		this.isFresh = true;
+		this.mayPause = mayPause;
+		this.isPaused = false;
 		// A single key needs no cursor in each run: the filters save most reads.
 		if (range.endLength === 0 || this.left === 0) return;
 		const hint = totals.hintOf(lease);
@@ -103,11 +115,20 @@ export class LsmKeys extends Keys {
 			this.left = 0;
 			return this.fetch(range.bytes, range.offset, range.length);
 		}
-		const { merge } = tree;
-		let isMore = this.isFresh || (this.flushes === tree.flushes ? merge.next() : this.seekAgain());
+		const { merge, work } = tree;
+		const hasFlushed = this.flushes !== tree.flushes;
+		// Each call that begins passes at least one record.
+		let mayPause = this.mayPause && !this.isFresh;
+		if (hasFlushed && mayPause && work.left <= 0) return this.pause();
+		let isMore = this.isFresh || (hasFlushed ? this.seekAgain() : merge.next());
 		this.isFresh = false;
 		for (; isMore && range.reaches(merge.top.bytes, merge.top.key, merge.top.keyLength); isMore = merge.next()) {
 			const { top } = merge;
+			if (work.left <= 0 && mayPause) {
+				this.take(top, this.pairBytesMax);
+				return this.pause();
+			}
+			mayPause = this.mayPause;
 			if (top.isTombstone) continue;
 			if (this.leaseId !== 0 && (top.lease !== this.leaseId || tree.isHidden(top))) continue;
 			this.take(top, this.pairBytesMax);
@@ -116,6 +137,18 @@ export class LsmKeys extends Keys {
 		}
 		this.left = 0;
 		return false;
+	}
+
+	private pause(): boolean {
+		this.isPaused = true;
+		this.left = 0;
+		return false;
+	}
+
+	/** Sets the bookmark if `next` has stopped before the end. */
+	mark(bookmark: Bookmark | null): void {
+		const { foundKeyLength } = this;
+		if (this.isPaused) bookmark?.set(this.bytes, this.pair + keyHeadBytes(foundKeyLength), foundKeyLength);
 	}
 
 	/** Goes to the tombstone of the key that was found last, for which the tree has flushed. */
@@ -141,6 +174,7 @@ export class LsmKeys extends Keys {
 
 	/** Writes a live record with the integers in `numbers`. @param pair offset in `bytes` of key and value */
 	write(bytes: Uint8Array, pair: number, keyLength: number, length: number): void {
+		this.work.left -= WORK_TREE_PUT;
 		this.tally(1, bytes, pair, keyLength, length, this.tree.put(this.row, bytes, pair, keyLength, length));
 	}
 
@@ -148,6 +182,7 @@ export class LsmKeys extends Keys {
 	writeTombstone(): void {
 		const { bytes, foundKeyLength } = this;
 		const pair = this.withoutValue(bytes, this.pair, foundKeyLength);
+		this.work.left -= WORK_TREE_PUT;
 		this.numbers.fill(0);
 		this.tree.put(this.row, bytes, pair, foundKeyLength, keyHeadBytes(foundKeyLength) + foundKeyLength + 1);
 	}

@@ -139,6 +139,7 @@ export class LsmReader extends StoreReader {
 			if (after < 0 || (this.item >= this.keys && !this.passOn(bytes, at, after))) return -1;
 			at = after;
 			this.item++;
+			if (this.sink === null && this.isSpent && at < end) return at;
 		}
 	}
 

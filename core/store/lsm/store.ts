@@ -15,10 +15,7 @@ import {
 	PUT,
 	PUT_LEASED,
 	REVOKE,
-	SESSION,
 	TRANSACTION,
-	VALUE_LENGTH,
-	VALUE_OFFSET,
 } from "../../command";
 import { ENTRY_COMMAND } from "../../entry";
 import { DATAGRAM_BYTES, type Limits } from "../../limits";
@@ -111,23 +108,19 @@ export class LsmStore extends Store {
 
 	/**
 	 * Says whether the tree has room for what the next entry may write. If not, the tree's next steps make room. Unlike
-	 * `Store.admits`, ask it about every entry, and apply none while a snapshot is being written.
+	 * `Store.admits`, ask it about every entry, and apply none while a snapshot is being written. To count the keys of
+	 * a range may take several turns: it says no meanwhile.
 	 */
 	override admits(type: number, bytes: Uint8Array, offset: number, length: number): boolean {
-		const { command: row, commandKeys, range, transaction } = this;
+		const { long, transaction } = this;
 		const operation = type === ENTRY_COMMAND ? this.reader.read(bytes, offset, length) : 0;
 		let records = 0;
 		let tombstones = 0;
 		if ((operation >= PUT && operation <= COMPARE_AND_PUT) || operation === PUT_LEASED) records = 1;
-		else if (operation === DELETE_RANGE) {
-			range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
-			tombstones = this.view.countKeys(range, commandKeys);
-		} else if (operation === TRANSACTION && this.readTransaction(bytes) === DONE) {
-			records = transaction.operations;
-			tombstones = transaction.countKeys(commandKeys);
-		} else if (operation === REVOKE || operation === EXPIRE) {
-			const lease = this.leases.find(row[operation === REVOKE ? NUMBER : SESSION]);
-			if (lease !== NO_LEASE) tombstones = this.view.keysOfLease(lease);
+		else if (operation === DELETE_RANGE || operation === TRANSACTION || operation === REVOKE || operation === EXPIRE) {
+			if (!long.count(this.appliedIndex + 1, operation, bytes)) return false;
+			if (operation === TRANSACTION) records = Math.min(transaction.operations, this.limits.operations);
+			tombstones = long.keys;
 		}
 		const pairs = records === 0 ? 0 : length + records * RECORD_HEAD_BYTES_MAX;
 		return this.tree.admits(records + tombstones, pairs + tombstones * (TOMBSTONE_BYTES + this.limits.keyBytes));

@@ -4,6 +4,7 @@
  */
 import { compare } from "../../bytes";
 import { CREATE_REVISION, keyHeadBytes, LEASE, MOD_REVISION, VERSION } from "../../lsm/cursor";
+import type { Bookmark } from "../bookmark";
 import type { History } from "../history";
 import { NONE } from "../keys";
 import type { Range } from "../range";
@@ -36,10 +37,10 @@ export class LsmView extends View {
 		return this.describe(records.fetch(records.bytes, records.keyOffset(slot), records.keyLength(slot)));
 	}
 
-	override seek(range: Range, revision: number, lease: number): void {
-		super.seek(range, revision, lease);
+	override seek(range: Range, revision: number, lease: number, bookmark: Bookmark | null = null): void {
+		super.seek(range, revision, lease, bookmark);
 		if (this.firstEvent === NONE) this.end = 0;
-		this.records.begin(range, lease);
+		this.records.begin(range, lease, bookmark !== null);
 		this.isPending = false;
 	}
 
@@ -49,8 +50,9 @@ export class LsmView extends View {
 		for (; this.place < this.end; this.place++) {
 			const slot = records.sorted[this.place];
 			if (records.modRevisions[slot] <= this.revision) continue;
-			const order = this.isPending ? this.orderOf(slot) : -1;
-			if (order > 0) break;
+			const order = this.isPending || records.isPaused ? this.orderOf(slot) : -1;
+			// The keys from a pause on belong to the next turn.
+			if (order > 0 || (order === 0 && records.isPaused)) break;
 			if (order === 0) this.isPending = records.next();
 			if (!this.lookBack(this.history.endOf(slot, this.firstEvent))) continue;
 			this.place++;
@@ -58,6 +60,7 @@ export class LsmView extends View {
 		}
 		const isFound = this.isPending;
 		this.isPending = false;
+		records.mark(this.bookmark);
 		return this.describe(isFound);
 	}
 

@@ -134,8 +134,8 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Recovery.replay",
-				find: "isEmpty && first !== head && ring.tailSequence !== head",
-				replace: "status !== READY && isEmpty && first !== head && ring.tailSequence !== head",
+				find: "status === READY ? this.isHeadEmpty() : this.unreadable === head",
+				replace: "status !== READY && this.unreadable === head",
 			},
 		],
 	},

@@ -1,0 +1,82 @@
+/**
+ * A node that does not run: it is still starting, or its journal did not open. It answers questions about its status. If
+ * it may have forgotten a promise, it also tries to return (amnesia.ts).
+ */
+import { slotsFor } from "../configuration";
+import { Medium } from "../journal/medium";
+import { READY, STARTING } from "../journal/status";
+import { SUPERBLOCK_BYTES, Superblock } from "../journal/superblock";
+import { DATAGRAM_BYTES, type Limits } from "../limits";
+import type { Flash } from "../ports";
+import { Codec } from "../wire/codec";
+import { ACCEPTED, DROP_RECEIVER } from "../wire/drops";
+import { CLIENT_ID, Frame, RECEIVER_AT, SENDER_AT } from "../wire/frame";
+import { type Amnesia, findAmnesia } from "./amnesia";
+import type { NodePorts } from "./node-ports";
+import type { Recorder } from "./recorder";
+import { Responder } from "./responder";
+import { waitingPorts } from "./sealed-ports";
+import { StatusAnswers } from "./status-answers";
+import { StatusRow } from "./status-row";
+
+const DATAGRAMS_PER_TURN = 16;
+
+/** @returns whose the flash is, or null */
+function ownerOf(flash: Flash): Superblock | null {
+	const superblock = new Superblock();
+	return superblock.load(new Medium(flash, SUPERBLOCK_BYTES)) === READY ? superblock : null;
+}
+
+export class Bystander {
+	/** Set if the node may have forgotten a promise. */
+	readonly amnesia: Amnesia | null;
+	readonly frame: Frame;
+	readonly status: StatusRow;
+	private readonly responder: Responder;
+	private readonly answers: StatusAnswers;
+
+	/** @param journalStatus STARTING, or why the journal did not open */
+	constructor(drivers: NodePorts, limits: Limits, journalStatus: number, recorder: Recorder | null) {
+		const amnesia = findAmnesia(drivers, limits, journalStatus);
+		const owner = journalStatus === STARTING ? ownerOf(drivers.flash) : (amnesia?.remains.superblock ?? null);
+		const ports = amnesia?.ports ?? (owner === null ? drivers : waitingPorts(drivers, owner));
+		this.amnesia = amnesia;
+		this.frame =
+			owner === null
+				? new Frame(0, 0, CLIENT_ID, 0, limits.members)
+				: new Frame(owner.clusterHigh, owner.clusterLow, owner.id, owner.incarnation, slotsFor(limits.members));
+		this.status = new StatusRow(ports, journalStatus, this.frame);
+		this.status.amnesia = amnesia;
+		this.responder = new Responder(ports.network, this.frame, new Codec(), new Uint8Array(DATAGRAM_BYTES), recorder);
+		this.answers = new StatusAnswers(this.status, this.responder, ports.network);
+	}
+
+	/** Handles the datagrams that came. @returns true when none is left */
+	drain(inbox: Uint8Array): boolean {
+		for (let i = 0; i < DATAGRAMS_PER_TURN; i++) {
+			const length = this.status.ports.network.receive(inbox);
+			if (length === 0) return true;
+			if (length > 0) this.receive(inbox, length);
+		}
+		return false;
+	}
+
+	private receive(inbox: Uint8Array, length: number): void {
+		const { amnesia, frame } = this;
+		this.status.datagramsReceived++;
+		const reason = frame.check(inbox, length);
+		if (reason === DROP_RECEIVER && this.isForNextIncarnation(inbox, length)) amnesia?.heard(inbox[SENDER_AT]);
+		else if (reason !== ACCEPTED) amnesia?.receive(inbox, length);
+		else if (frame.sender !== CLIENT_ID) amnesia?.heard(frame.sender);
+		else if (this.responder.receive(inbox, frame.bodyEnd)) this.answers.answer();
+	}
+
+	/**
+	 * True for a member's datagram to another incarnation of this node. When a leader has added the next one, it may ask
+	 * this endpoint for that one alone.
+	 */
+	private isForNextIncarnation(inbox: Uint8Array, length: number): boolean {
+		const { frame } = this;
+		return inbox[RECEIVER_AT] === frame.id && inbox[SENDER_AT] !== CLIENT_ID && frame.isTagged(inbox, length);
+	}
+}

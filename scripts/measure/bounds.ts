@@ -1,0 +1,35 @@
+/** Ages a flash on the host, and lets an emulated board with the engine of an ESP32 count its boot and its turns. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { NODE_CIPHER } from "../../platform/node/cipher";
+import { type WorstCase, worstFlashes } from "../../sim/bench/aging";
+import type { Bounds } from "../../sim/bench/bounds";
+import { buildBoard } from "../build/firmware/build";
+import { EmulatedBoard } from "../build/firmware/emulator";
+import { WIDE_MEMORY } from "../build/firmware/memory";
+import { writeFlash } from "../cluster/flash-file";
+
+const BOARD_TIMEOUT_MS = 900_000;
+
+/** @returns the ELF file for `countBounds` */
+export async function buildBounds(): Promise<string> {
+	const entry = "scripts/measure/bounds.firmware.ts";
+	return (await buildBoard({ entry, name: "bounds", memory: WIDE_MEMORY, interpreter: "plain-run" })).path;
+}
+
+/** @returns instructions */
+export async function countBounds(elf: string, worst: WorstCase): Promise<Bounds> {
+	const folder = mkdtempSync(join(tmpdir(), "balsa-bounds-"));
+	try {
+		const flash = join(folder, "flash");
+		writeFlash(flash, Buffer.concat(worstFlashes(worst, NODE_CIPHER)));
+		const board = new EmulatedBoard({ elf, flash, deterministic: true, exitOnReset: true });
+		const code = await board.wait(BOARD_TIMEOUT_MS);
+		const line = board.output.split("\n").find((text) => text.startsWith("{"));
+		if (code !== 0 || line === undefined) throw new Error(`the board ended with ${code}:\n${board.output}`);
+		return JSON.parse(line);
+	} finally {
+		rmSync(folder, { recursive: true });
+	}
+}

@@ -1,0 +1,79 @@
+/** Counts the work of a boot from an aged flash (aging.ts), and finds the longest turn of each thing that the node does then. */
+import { PUT } from "../../core/command";
+import type { Limits } from "../../core/limits";
+import type { Cipher, Flash } from "../../core/ports";
+import { COUNT_ONLY } from "../../core/store/view";
+import { OPERATION_LEASE, OPERATION_RANGE, OPERATION_STATUS, OPERATION_WATCH } from "../../core/wire/client-messages";
+import { fullValue, KEY_BYTES, keyOf, Rig, RigNode, scatteredKey } from "./rig";
+
+/** Enough for a tree to merge below level 1. */
+const PUTS_MIN = 1200;
+
+/** All in the unit of the meter. */
+export interface Bounds {
+	/** Entries behind the snapshot. */
+	readonly entries: number;
+	/** From power to the first turn as a member, and until the log is applied. */
+	readonly to_member: number;
+	readonly to_applied: number;
+	readonly longest_slice: number;
+	readonly longest_turn: { readonly [work: string]: number };
+}
+
+/** Asks for the status, a page and the count of all keys, the keys of each lease, and all events that the history has. */
+function read(rig: Rig): void {
+	const { call } = rig;
+	const { history, leases } = rig.voter.member.store;
+	const ask = (operation: number, revision = 0, flags = 0): void => {
+		call.operation = operation;
+		call.atRevision = revision;
+		call.flags = flags;
+		rig.ask();
+	};
+	ask(OPERATION_STATUS);
+	// The end is a single zero byte: the range has none.
+	call.bytes.set(keyOf(0));
+	call.firstLength = KEY_BYTES;
+	call.secondLength = 1;
+	ask(OPERATION_RANGE);
+	ask(OPERATION_RANGE, history.compacted);
+	ask(OPERATION_RANGE, 0, COUNT_ONLY);
+	ask(OPERATION_WATCH, history.compacted + 1);
+	for (const id of leases.ids) if (id > 0) ask(OPERATION_LEASE, id);
+}
+
+function write(rig: Rig): void {
+	const { limits } = rig;
+	const { snapshots } = rig.voter.member;
+	const { taken } = snapshots;
+	const value = fullValue(limits);
+	rig.register();
+	for (let put = 0; put < PUTS_MIN || snapshots.taken === taken; put++) rig.run(PUT, scatteredKey(put, limits), value);
+}
+
+/** @param flashes of the voter and of the empty learner */
+export function measureBounds(limits: Limits, cipher: Cipher, flashes: readonly Flash[], meter: () => number): Bounds {
+	const rig = new Rig(limits, cipher, flashes[0], meter);
+	const { voter } = rig;
+	const { journal, raft } = voter.member;
+	const boot = { entries: journal.lastIndex - journal.snapshotIndex, to_member: voter.total };
+	const slice = voter.takeLongest();
+	rig.applyLog();
+	const applied = voter.total;
+	const turns: { [work: string]: number } = { applying: voter.takeLongest() };
+	if (voter.replica.status.sealed === null) {
+		read(rig);
+		turns["reading"] = voter.takeLongest();
+	}
+	const learner = new RigNode(rig, 2, flashes[1], meter);
+	learner.takeLongest();
+	rig.learner = learner;
+	rig.until(() => learner.member.store.appliedIndex === raft.appliedIndex && !learner.member.work.isMidway);
+	if (learner.member.store.stateHash() !== voter.member.store.stateHash()) throw new Error("the states differ");
+	turns["sending a snapshot"] = voter.takeLongest();
+	turns["taking it in"] = learner.takeLongest();
+	rig.learner = null;
+	write(rig);
+	turns["writing"] = voter.takeLongest();
+	return { ...boot, to_applied: applied, longest_slice: slice, longest_turn: turns };
+}

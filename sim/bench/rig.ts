@@ -1,0 +1,182 @@
+/**
+ * A voter that is a majority alone, a learner, and a client, for the worst cases of a boot and of a turn. The same rig ages
+ * a flash on the host (aging.ts), and counts instructions on the board (bounds.ts).
+ */
+import { Call } from "../../core/client/call";
+import { Datagrams } from "../../core/client/datagrams";
+import { Session } from "../../core/client/session";
+import { Command, REGISTER } from "../../core/command";
+import { STARTING } from "../../core/journal/status";
+import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
+import type { Cipher, Flash } from "../../core/ports";
+import { DONE } from "../../core/reasons";
+import { LsmReplica } from "../../core/replica/lsm/replica";
+import type { Member } from "../../core/replica/member";
+import { RESPONSE_REASON } from "../../core/wire/client-messages";
+import { BenchNetwork } from "./cluster";
+
+export const CLUSTER = Object.freeze({ clusterHigh: 1, clusterLow: 2, incarnation: 1 });
+export const KEY_BYTES = 9;
+/** A prime: the keys are written in an order that is not their own. */
+const STRIDE = 5003;
+/** More turns than any wait takes. */
+const TURNS_MAX = 200_000;
+
+/** @returns the key with a number */
+export function keyOf(number: number): Uint8Array {
+	const key = new Uint8Array(KEY_BYTES);
+	for (let at = KEY_BYTES - 1, rest = number; at >= 0; at--, rest = Math.floor(rest / 10)) key[at] = 48 + (rest % 10);
+	return key;
+}
+
+/** @returns the key of the put with a number, among all keys of a full store */
+export function scatteredKey(put: number, limits: Limits): Uint8Array {
+	return keyOf((put * STRIDE) % limits.keys);
+}
+
+/** @returns the longest value that each key of a full store can have */
+export function fullValue({ keys, liveBytes }: Limits): Uint8Array {
+	return new Uint8Array(Math.floor((liveBytes * 15) / 16 / keys) - KEY_BYTES - 3);
+}
+
+export class RigNode {
+	readonly replica: LsmReplica;
+	/** What the meter has counted for all turns, and for the longest one. The constructor counts as a turn. */
+	total = 0;
+	longest = 0;
+	private readonly meter: () => number;
+
+	constructor(rig: Rig, id: number, flash: Flash, meter: () => number) {
+		const ports = {
+			network: rig.networks[id - 1],
+			flash,
+			clock: { milliseconds: () => rig.nowMs },
+			entropy: { random32: () => Math.imul(++rig.draws, 0x9e3779b1) >>> 0 },
+			trace: { event: () => undefined, memory: (bytes: number) => new ArrayBuffer(bytes) },
+			gauges: { gauge: () => 0 },
+			cipher: rig.cipher,
+			startsInSlices: true,
+		};
+		this.meter = meter;
+		const start = meter();
+		this.replica = new LsmReplica(ports, rig.limits);
+		this.count(start);
+		while (this.replica.journalStatus === STARTING) this.turn();
+	}
+
+	get member(): Member {
+		const { member, journalStatus } = this.replica;
+		if (member === null) throw new Error(`the node does not run: status ${journalStatus}`);
+		return member;
+	}
+
+	/** @returns as `Replica.turn` */
+	turn(): number {
+		const start = this.meter();
+		const idleMs = this.replica.turn();
+		this.count(start);
+		return idleMs;
+	}
+
+	private count(start: number): void {
+		const counted = this.meter() - start;
+		this.total += counted;
+		if (counted > this.longest) this.longest = counted;
+	}
+
+	/** @returns the longest turn since the last call */
+	takeLongest(): number {
+		const { longest } = this;
+		this.longest = 0;
+		return longest;
+	}
+}
+
+export class Rig {
+	nowMs = 0;
+	draws = 0;
+	/** Of the voter, the learner and the client. */
+	readonly networks: BenchNetwork[] = [];
+	readonly limits: Limits;
+	readonly cipher: Cipher;
+	readonly voter: RigNode;
+	/** Until it is set, the learner hears nothing. */
+	learner: RigNode | null = null;
+	/** Called after each round of turns. */
+	onTurn: (() => void) | null = null;
+	readonly command = new Command();
+	/** The client's next request. */
+	readonly call = new Call(DATAGRAM_BYTES);
+	private readonly datagrams = new Datagrams(CLUSTER.clusterHigh, CLUSTER.clusterLow, 3, 4, DATAGRAM_BYTES);
+	private readonly bytes = new Uint8Array(DATAGRAM_BYTES);
+	private waiting = 0;
+
+	/** Starts the voter. @param meter counts work, such as instructions */
+	constructor(limits: Limits, cipher: Cipher, flash: Flash, meter: () => number) {
+		this.limits = limits;
+		this.cipher = cipher;
+		for (let id = 1; id <= 3; id++) this.networks.push(new BenchNetwork(id, this.networks));
+		this.voter = new RigNode(this, 1, flash, meter);
+		this.voter.replica.application = {
+			answered: (_call, reason) => {
+				if (reason !== DONE) throw new Error(`a command failed for reason ${reason}`);
+				this.waiting--;
+			},
+		};
+	}
+
+	/** Gives the nodes turns until something is so. */
+	until(isSo: () => boolean): void {
+		const { networks } = this;
+		for (let turns = 0; !isSo(); turns++) {
+			if (turns > TURNS_MAX) throw new Error("the rig waits in vain");
+			const idleMs = Math.min(this.voter.turn(), this.learner?.turn() ?? Infinity);
+			if (this.learner === null) networks[1].count = 0;
+			this.onTurn?.();
+			this.nowMs += networks[0].count > 0 ? 1 : Math.max(idleMs, 1);
+		}
+	}
+
+	/** Waits until the voter leads and has applied its log. */
+	applyLog(): void {
+		const { raft } = this.voter.member;
+		const { lastIndex } = raft.log;
+		this.until(() => raft.appliedIndex > lastIndex);
+	}
+
+	/** Opens the session of the commands. */
+	register(): void {
+		const { command } = this;
+		const { raft } = this.voter.member;
+		command.nonceHigh = 1;
+		command.nonceLow = raft.appliedIndex;
+		this.run(REGISTER, this.bytes.subarray(0, 0));
+		command.session = raft.appliedIndex;
+		command.sequence = 0;
+	}
+
+	/** Commits a command in a record of its own. */
+	run(operation: number, key: Uint8Array, value = key.subarray(0, 0)): void {
+		const { bytes, command, voter } = this;
+		command.operation = operation;
+		command.keyLength = key.length;
+		command.valueLength = value.length;
+		command.sequence++;
+		const length = command.write(bytes, 0, bytes.length, key, value);
+		this.until(() => voter.replica.propose(bytes, 0, length) >= 0);
+		this.waiting++;
+		this.until(() => this.waiting === 0);
+	}
+
+	/** Sends `call` to the voter, and waits for its answer. The cluster must have no key. */
+	ask(): void {
+		const { bytes, call, datagrams } = this;
+		const network = this.networks[2];
+		call.request++;
+		network.send(1, 1, datagrams.datagram, datagrams.write(call, new Session(4), 0, 1, 0));
+		this.until(() => network.count > 0);
+		const kind = datagrams.read(bytes, network.receive(bytes));
+		const reason = datagrams.response.fields[RESPONSE_REASON];
+		if (kind < 0 || (call.firstLength > 0 && reason !== DONE)) throw new Error(`no answer, or reason ${reason}`);
+	}
+}
