@@ -15,7 +15,7 @@ export const WORK_PER_TURN = 4000;
 export const WORK_DATAGRAM = 100;
 export const BYTES_PER_WORK_SHIFT = 2;
 /** An entry that is applied, with the change of one key in RAM. */
-export const WORK_ENTRY = 30;
+export const WORK_ENTRY = 40;
 /** An entry that is read from flash, and the search for the first one. */
 export const WORK_STORED_ENTRY = 14;
 export const WORK_STORED_SEARCH = 200;

@@ -11,7 +11,7 @@ import { identify } from "./identify";
 import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "./layout";
 import type { Log } from "./log";
 import type { Medium } from "./medium";
-import { copyPlain } from "./plain-records";
+import { copyPlain, skipPlain } from "./plain-records";
 import { placeSeed, RECORD_PACKED, RECORD_REPAIR, RecordHeader, recordBytes } from "./record";
 import { NO_SECTOR } from "./ring";
 
@@ -226,7 +226,7 @@ export class LogReader {
 		const end = log.endOf(this.sector);
 		const mixed = ring.isMixed(this.sector);
 		// Entries in force above the record found last were written behind it.
-		let offset = isSame ? this.next : SECTOR_HEADER_BYTES;
+		let offset = isSame ? this.next : mixed ? SECTOR_HEADER_BYTES : this.guess(index, end);
 		let found = -1;
 		while (offset < end) {
 			assert(identify(medium, header, this.sectorPlace, this.sectorSeed, offset, index), DAMAGED);
@@ -246,6 +246,16 @@ export class LogReader {
 		this.offset = found;
 		this.next = found + recordBytes(this.length);
 		this.replacements = log.replacements;
+	}
+
+	/** @returns the offset of a record that is not behind the one with the entry, in a sector that has it only once */
+	private guess(index: number, end: number): number {
+		const { header, medium, sectorPlace } = this;
+		const offset = skipPlain(medium, sectorPlace, SECTOR_HEADER_BYTES, end, index);
+		medium.load(sectorPlace + offset, RECORD_HEADER_BYTES);
+		// A length that has rotted leads astray.
+		const isWhole = header.read(medium.scratch, medium.scratchWords, placeSeed(this.sectorSeed, offset));
+		return isWhole && header.type !== RECORD_REPAIR && header.firstIndex <= index ? offset : SECTOR_HEADER_BYTES;
 	}
 
 	private enter(sector: number): void {

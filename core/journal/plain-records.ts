@@ -71,6 +71,29 @@ function hasConfiguration(bytes: Uint8Array, offset: number, count: number): boo
 	return false;
 }
 
+/**
+ * Guesses where the record with an entry is, without a look at any checksum.
+ * @param offset of a record in the sector, whose valid records end at `end`
+ * @returns the offset of the first record from there on that is not a plain one with lower indexes
+ */
+export function skipPlain(medium: Medium, sectorPlace: number, offset: number, end: number, index: number): number {
+	const words = medium.scratchWords;
+	const low = index % U32;
+	let start = offset;
+	while (start + RECORD_HEADER_BYTES <= end) {
+		const loaded = load(medium, sectorPlace, start, end);
+		let at = 0;
+		while (at + RECORD_HEADER_BYTES <= loaded) {
+			const word = at >> 2;
+			const head = words[word];
+			if ((head & 0xffff) !== PLAIN || words[word + 1] + (head >>> 16) > low) return start + at;
+			at += RECORD_HEADER_BYTES + (((words[word + 2] >>> 16) + PROGRAM_UNIT - 1) & -PROGRAM_UNIT) + TRAILER_BYTES;
+		}
+		start += at;
+	}
+	return offset;
+}
+
 /** Where a reader of plain records stands. */
 export interface PlainPlace {
 	readonly sectorPlace: number;

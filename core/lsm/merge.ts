@@ -6,6 +6,7 @@
 import { compare } from "../bytes";
 import { WORK_RECORD, type Work } from "../work";
 import type { Cursor, Row } from "./cursor";
+import { leaseHash } from "./filter";
 import type { Memtable } from "./memtable";
 import { ALL_TABLES, RunCursor } from "./run-cursor";
 import { RUNS_MAX, type Runs } from "./runs";
@@ -22,6 +23,8 @@ export class Merge {
 	/** The cursors that are not at their end, at different keys: the one with the lowest key is the last. */
 	private readonly queue: Cursor[];
 	private count = 0;
+	/** Id of the lease whose records are wanted; 0 for all records. */
+	private lease = 0;
 	readonly work: Work;
 
 	constructor(tables: Tables, runs: Runs, memtable: Memtable, row: Row) {
@@ -38,7 +41,7 @@ export class Merge {
 	/**
 	 * Goes to the first key that is not below the given one, which must not lie in the bytes of a cursor.
 	 * @param first place in `Runs.stacks` of the newest run; `count` runs are read from there on
-	 * @param wanted as for `RunCursor.seek`
+	 * @param lease an id, to leave out most records of the runs that lack this lease; 0 for none
 	 * @returns false if there is no such key
 	 */
 	seek(
@@ -48,9 +51,11 @@ export class Merge {
 		bytes: Uint8Array,
 		key: number,
 		keyLength: number,
-		wanted = ALL_TABLES,
+		lease = 0,
 	): boolean {
 		const { cursors, memtable } = this;
+		const wanted = lease === 0 ? ALL_TABLES : leaseHash(lease, bytes);
+		this.lease = lease;
 		this.count = 0;
 		if (hasMemtable && memtable.seek(bytes, key, keyLength)) this.insert(memtable);
 		for (let place = 0; place < count; place++)
@@ -62,10 +67,14 @@ export class Merge {
 
 	/** Goes to the next key. @returns false after the last one */
 	next(): boolean {
-		const { top } = this;
+		const { lease, top } = this;
 		this.work.left -= WORK_RECORD;
 		this.count--;
-		if (top.next()) this.insert(top);
+		let isMore = top.next();
+		// To pass them here costs a third of what the queue would.
+		if (lease !== 0 && top !== this.memtable)
+			while (isMore && top.lease !== lease && this.work.left > 0) isMore = top.next();
+		if (isMore) this.insert(top);
 		if (this.count > 0) this.top = this.queue[this.count - 1];
 		return this.count > 0;
 	}

@@ -85,7 +85,8 @@ export class Runs {
 		const sector = sectors[used];
 		sectors.copyWithin(place + 1, place, used);
 		sectors[place] = sector;
-		for (let other = 0; other < RUN_NUMBERS; other++) if (other !== run && starts[other] >= place) starts[other]++;
+		if (place < used)
+			for (let other = 0; other < RUN_NUMBERS; other++) if (other !== run && starts[other] >= place) starts[other]++;
 		counts[run]++;
 		this.checksums[run] += checksum;
 		this.used = used + 1;
@@ -95,12 +96,27 @@ export class Runs {
 	/** Adds a certain sector to a run, as a manifest says. @returns false if it is not free */
 	claim(run: number, sector: number): boolean {
 		const { sectors, used } = this;
-		const place = sectors.indexOf(sector, used);
+		const place = this.freePlaceOf(sector);
 		if (place < 0 || this.erased > 0) return false;
 		sectors.copyWithin(used + 1, used, place);
 		sectors[used] = sector;
 		this.append(run, 0);
 		return true;
+	}
+
+	/** @returns the place of a free sector, or -1 */
+	private freePlaceOf(sector: number): number {
+		const { sectors, used } = this;
+		const { length } = sectors;
+		// At a boot they still ascend from the first one on, around the end. On XS `indexOf` is slow.
+		const wanted = (sector - sectors[used] + length) % length;
+		let low = used;
+		for (let high = length - 1; low < high; ) {
+			const middle = (low + high) >> 1;
+			if ((sectors[middle] - sectors[used] + length) % length < wanted) low = middle + 1;
+			else high = middle;
+		}
+		return sectors[low] === sector ? low : sectors.indexOf(sector, used);
 	}
 
 	/** @returns the run that begins with a sector, or NO_RUN */

@@ -12,7 +12,7 @@ import type { Flash } from "../ports";
 import type { Work } from "../work";
 import { Compaction, FLUSHES_PER_MERGE } from "./compaction";
 import { type Cursor, RECORD_HEAD_BYTES_MAX, Row } from "./cursor";
-import { keyHash, leaseHash } from "./filter";
+import { keyHash } from "./filter";
 import { Memtable } from "./memtable";
 import { Merge } from "./merge";
 import { RunWriter } from "./run-writer";
@@ -120,11 +120,11 @@ export class Tree {
 	}
 
 	/**
-	 * As `seek` in the present state, but it leaves out the tables whose filters lack a lease. Such a table may hide a
-	 * record that the merge finds, so ask `isHidden` about each one.
+	 * As `seek` in the present state, but it leaves out the tables whose filters lack a lease, and other records
+	 * without it. Those may hide a record that the merge finds, so ask `isHidden` about each one.
 	 */
 	seekLease(lease: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
-		return this.merge.seek(0, this.runs.heights[PRESENT], true, bytes, key, keyLength, leaseHash(lease, bytes));
+		return this.merge.seek(0, this.runs.heights[PRESENT], true, bytes, key, keyLength, lease);
 	}
 
 	/** @returns true if a newer run of the present state has the key at which a cursor of the merge is */

@@ -28,6 +28,8 @@ export interface SnapshotProgress {
 export class Applier {
 	/** Entries applied since boot. */
 	entriesApplied = 0;
+	/** The work of those since the last snapshot: a boot would do it again. */
+	replayWork = 0;
 	/** True while `apply` must be careful: a snapshot or a command is under way, or the state must be marked. */
 	paused = false;
 	protected readonly work: Work;
@@ -75,10 +77,13 @@ export class Applier {
 	/** Applies the entries that are committed and durable, as far as the turn allows. @returns true if it applied any */
 	apply(): boolean {
 		const { work } = this;
-		if (work.left <= 0 || work.first !== APPLYING || work.isReading) return false;
+		const { left } = work;
+		if (left <= 0 || work.first !== APPLYING || work.isReading) return false;
 		// Other parts of the node have used the buffer since.
 		this.scratchEnd = 0;
-		return this.paused ? this.applyCarefully() : this.applyEntries(ENTRIES_PER_TURN);
+		const hasApplied = this.paused ? this.applyCarefully() : this.applyEntries(ENTRIES_PER_TURN);
+		this.replayWork += left - work.left;
+		return hasApplied;
 	}
 
 	/** Applies the next entry, and more up to `most` while the turn's work lasts. @returns true if it applied any */

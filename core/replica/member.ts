@@ -110,6 +110,7 @@ export class Member implements Driver {
 		// A state machine of the application may have a field of that name.
 		const work = machine.work instanceof Work ? machine.work : new Work();
 		work.perTurn = ports.workPerTurn ?? WORK_PER_TURN;
+		work.left = work.perTurn;
 		this.work = work;
 		const seed = ports.entropy.random32();
 		const { id, incarnation } = journal;

@@ -22,14 +22,14 @@ import {
 	VALUE_OFFSET,
 } from "../command";
 import type { Limits } from "../limits";
+import { TRANSACTION_PUT } from "../program";
 import { DONE, LEASE_NOT_FOUND, NO_SPACE, TOO_MANY_OPERATIONS } from "../reasons";
 import type { Reply } from "../reply";
-import { WORK_ITEM } from "../work";
+import { WORK_ITEM, WORK_LOOK } from "../work";
 import { Bookmark } from "./bookmark";
-import { pairBytes } from "./capacity";
 import type { Contents } from "./contents";
 import { NO_LEASE } from "./leases";
-import { KEY, LEASE_ID, SECOND, type Transaction } from "./transaction";
+import { KEY, KIND, LEASE_ID, type Transaction } from "./transaction";
 
 const COUNTING = 0;
 const COMPARING = 1;
@@ -120,8 +120,8 @@ export class LongCommand {
 		this.bookmark.isSet = false;
 		if (reason !== DONE) this.refuse(reason);
 		else if (operation === TRANSACTION || operation === DELETE_RANGE) {
-			const items = operation === TRANSACTION ? transaction.items : 1;
-			this.enter(COUNTING, 0, store.commandKeys > 0 ? items : 0);
+			const isCounted = store.commandKeys > 0 && (operation === DELETE_RANGE || transaction.hasRanges);
+			this.enter(COUNTING, 0, isCounted ? (operation === TRANSACTION ? transaction.items : 1) : 0);
 		} else if (this.leaseOf(operation) === NO_LEASE) this.refuse(LEASE_NOT_FOUND);
 		else {
 			if (store.commandKeys > 0) this.keys = store.view.keysOfLease(this.leaseOf(operation));
@@ -150,17 +150,23 @@ export class LongCommand {
 
 	/** Does an item, or as much of it as the turn allows. @param reply takes what nobody reads; null while counting */
 	private step(operation: number, bytes: Uint8Array, reply: Reply | null): void {
-		if (this.item < this.end) {
-			this.store.work.left -= WORK_ITEM;
-			const isRange = this.locate(operation, bytes);
-			if (this.stage === COUNTING) this.countRange(isRange);
-			else if (this.stage === COMPARING) this.compare();
-			else if (this.stage === ADMITTING) this.admit(bytes);
-			else if (reply !== null) this.change(operation, bytes, reply);
-			if (this.bookmark.isSet || this.stage === ENDED) return;
-			this.item++;
-		}
-		if (this.item >= this.end) this.advance(operation);
+		const { item, stage } = this;
+		// Puts are the usual operations, and have loops of their own.
+		if (operation === TRANSACTION && stage === ADMITTING) this.admitPuts(bytes);
+		else if (operation === TRANSACTION && stage === CHANGING && reply !== null) this.changePuts(bytes, reply);
+		if (this.item === item && item < this.end && this.stage < ENDED) this.passRange(operation, bytes);
+		if (this.item >= this.end && this.stage < ENDED) this.advance(operation);
+	}
+
+	private passRange(operation: number, bytes: Uint8Array): void {
+		const { stage } = this;
+		this.store.work.left -= WORK_ITEM;
+		const isRange = this.locate(operation, bytes);
+		if (stage === COUNTING) this.countRange(isRange);
+		else if (stage === COMPARING) this.compare();
+		else if (stage === ADMITTING) this.admitDeletion();
+		else this.remove(operation);
+		if (!this.bookmark.isSet) this.item++;
 	}
 
 	/** Goes to the next stage. */
@@ -205,33 +211,60 @@ export class LongCommand {
 		this.tally = 0;
 	}
 
-	/** Refuses the transaction unless the operation finds room after those before it, and its lease exists. */
-	private admit(bytes: Uint8Array): void {
-		const { fields, isPut } = this.transaction;
-		const { commandKeys, keys, leases, range, view } = this.store;
-		if (!isPut) {
-			for (view.seek(range, 0, NO_LEASE, this.bookmark); view.next(); this.tally--) this.used -= view.found.pairLength;
-			return;
-		}
-		const lease = leases.find(fields[LEASE_ID]);
-		if (fields[LEASE_ID] !== 0 && lease === NO_LEASE) return this.refuse(LEASE_NOT_FOUND);
-		if (commandKeys > 0 && lease !== NO_LEASE && view.keysOfLease(lease) >= commandKeys) return this.refuse(NO_SPACE);
-		const before = view.pairLengthOf(bytes, fields[KEY], fields[KEY + 1]);
-		this.used += pairBytes(fields[KEY + 1], fields[SECOND + 1]) - before;
-		if (before === 0) this.tally++;
-		if (this.used > keys.capacity || this.tally > keys.countMax) this.refuse(NO_SPACE);
+	private admitDeletion(): void {
+		const { range, view } = this.store;
+		for (view.seek(range, 0, NO_LEASE, this.bookmark); view.next(); this.tally--) this.used -= view.found.pairLength;
 	}
 
-	private change(operation: number, bytes: Uint8Array, reply: Reply): void {
-		const { fields, isPut } = this.transaction;
-		const { history, leases, range, revision } = this.store;
-		if (operation === TRANSACTION && isPut) {
-			const pair = fields[KEY] - stringHeaderBytes(fields[KEY + 1]);
-			const length = fields[SECOND] + fields[SECOND + 1] - pair;
-			history.put(revision + 1, leases.find(fields[LEASE_ID]), bytes, pair, length, reply);
-			this.tally++;
-			return;
+	/** Refuses the transaction unless each of the next puts finds room after those before it, and its lease exists. */
+	private admitPuts(bytes: Uint8Array): void {
+		const { end, transaction } = this;
+		const { fields } = transaction;
+		const { keys, view, work } = this.store;
+		const { capacity, countMax } = keys;
+		while (this.item < end) {
+			const after = transaction.load(this.item);
+			if (fields[KIND] !== TRANSACTION_PUT) return;
+			if (fields[LEASE_ID] !== 0 && !this.admitsLease(fields[LEASE_ID])) return;
+			const key = fields[KEY];
+			const keyLength = fields[KEY + 1];
+			const before = view.pairLengthOf(bytes, key, keyLength);
+			this.used += after - key + stringHeaderBytes(keyLength) - before;
+			if (before === 0) this.tally++;
+			if (this.used > capacity || this.tally > countMax) return this.refuse(NO_SPACE);
+			this.item++;
+			work.left -= WORK_LOOK;
+			if (work.left <= 0) return;
 		}
+	}
+
+	private admitsLease(id: number): boolean {
+		const { commandKeys, leases, view } = this.store;
+		const lease = leases.find(id);
+		if (lease === NO_LEASE) this.refuse(LEASE_NOT_FOUND);
+		else if (commandKeys > 0 && view.keysOfLease(lease) >= commandKeys) this.refuse(NO_SPACE);
+		return this.reason === DONE;
+	}
+
+	private changePuts(bytes: Uint8Array, reply: Reply): void {
+		const { end, transaction } = this;
+		const { fields } = transaction;
+		const { history, leases, revision, work } = this.store;
+		while (this.item < end) {
+			const after = transaction.load(this.item);
+			if (fields[KIND] !== TRANSACTION_PUT) return;
+			const lease = fields[LEASE_ID] === 0 ? NO_LEASE : leases.find(fields[LEASE_ID]);
+			const pair = fields[KEY] - stringHeaderBytes(fields[KEY + 1]);
+			history.put(revision + 1, lease, bytes, pair, after - pair, reply);
+			this.tally++;
+			this.item++;
+			work.left -= WORK_ITEM;
+			if (work.left <= 0) return;
+		}
+	}
+
+	private remove(operation: number): void {
+		const { history, range, revision } = this.store;
 		const lease = operation === TRANSACTION || operation === DELETE_RANGE ? NO_LEASE : this.leaseOf(operation);
 		this.tally += history.removeRange(range, lease, revision + 1, this.bookmark);
 	}

@@ -34,7 +34,7 @@ const COMPARED_KEY = 3;
 const COMPARED_END = 5;
 const COMPARED_VALUE = 7;
 /** Columns of an operation: its integers, then offset and length of its key and its second string. */
-const KIND = 0;
+export const KIND = 0;
 export const LEASE_ID = 1;
 export const KEY = 2;
 export const SECOND = 4;
@@ -61,6 +61,8 @@ export class Transaction {
 	comparisons = 0;
 	thens = 0;
 	elses = 0;
+	/** False if each item is about a single key. */
+	hasRanges = false;
 
 	constructor(work: Work, limits: Limits) {
 		this.work = work;
@@ -83,6 +85,7 @@ export class Transaction {
 		this.elses = fields[2];
 		const { items } = this;
 		if (items > starts.length) return TOO_MANY_OPERATIONS;
+		this.hasRanges = false;
 		this.work.left -= items * WORK_LOOK;
 		for (let item = 0; item < items; item++) {
 			starts[item] = at;
@@ -99,7 +102,7 @@ export class Transaction {
 	}
 
 	/** Reads a comparison or an operation into `fields`. @returns the offset after it, or a negative number */
-	private load(item: number): number {
+	load(item: number): number {
 		const { bytes, end, row, starts, widths } = this;
 		if (item < this.comparisons) return readArray(bytes, starts[item], end, row, 0, COMPARISON_INTEGERS, 3, widths, 3);
 		return readArray(bytes, starts[item], end, row, 0, OPERATION_INTEGERS, 2, widths, 6);
@@ -107,6 +110,7 @@ export class Transaction {
 
 	private checkComparison(): number {
 		const { fields } = this;
+		if (fields[COMPARED_END + 1] > 0) this.hasRanges = true;
 		const isKnown =
 			fields[TARGET] >= TARGET_VERSION &&
 			fields[TARGET] <= TARGET_COUNT &&
@@ -120,7 +124,9 @@ export class Transaction {
 		const kind = fields[KIND];
 		if (kind < TRANSACTION_PUT || kind > TRANSACTION_DELETE) return BAD_REQUEST;
 		if (kind === TRANSACTION_PUT && fields[SECOND + 1] > limits.valueBytes) return VALUE_TOO_LARGE;
-		return this.checkKey(fields[KEY + 1]);
+		if (kind === TRANSACTION_DELETE && fields[SECOND + 1] > 0) this.hasRanges = true;
+		const keyLength = fields[KEY + 1];
+		return keyLength > 0 && keyLength <= limits.keyBytes ? DONE : this.checkKey(keyLength);
 	}
 
 	private checkKey(length: number): number {
@@ -185,7 +191,8 @@ export class Transaction {
 		for (let item = this.comparisons; item < this.items; item++) {
 			this.locate(item, range);
 			const keyLength = fields[KEY + 1];
-			if (this.isPut) growth.addKey(bytes, fields[KEY], keyLength, pairBytes(keyLength, fields[SECOND + 1]));
+			if (fields[KIND] === TRANSACTION_PUT)
+				growth.addKey(bytes, fields[KEY], keyLength, pairBytes(keyLength, fields[SECOND + 1]));
 			else growth.addRange(range, NO_LEASE);
 		}
 	}
@@ -203,11 +210,6 @@ export class Transaction {
 		else
 			range.set(bytes, fields[COMPARED_KEY], fields[COMPARED_KEY + 1], fields[COMPARED_END], fields[COMPARED_END + 1]);
 		return range.endLength > 0;
-	}
-
-	/** True if the operation that was read is a put. Else it deletes a range. */
-	get isPut(): boolean {
-		return this.fields[KIND] === TRANSACTION_PUT;
 	}
 
 	/** @param pairs has the bytes of `found` @returns false if the comparison that was read fails for that key */

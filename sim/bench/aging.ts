@@ -5,11 +5,11 @@
 import { TransactionBuilder } from "../../core/client/transaction-builder";
 import { DELETE_RANGE, GRANT, PUT, PUT_LEASED, REVOKE, TRANSACTION } from "../../core/command";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
-import { SECRET_BYTES } from "../../core/journal/secret";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import type { Cipher } from "../../core/ports";
 import { formatNode } from "../../core/replica/format";
 import { MemoryFlash } from "../memory-flash";
+import { SECRET } from "../sealing";
 import { CLUSTER, fullValue, KEY_BYTES, keyOf, Rig, scatteredKey } from "./rig";
 
 const SECTOR_BYTES = 4096;
@@ -43,7 +43,7 @@ function formatted(limits: Limits, id: number, hasKey: boolean): MemoryFlash {
 	const configuration = new Configuration(limits.members);
 	configuration.add(1, 1, ROLE_VOTER, 1, 1);
 	configuration.add(2, 1, ROLE_LEARNER, 2, 1);
-	const secrets = hasKey ? [{ id: 1, bytes: new Uint8Array(SECRET_BYTES).fill(7) }] : [];
+	const secrets = hasKey ? [SECRET] : [];
 	formatNode(flash, limits, { ...CLUSTER, id }, configuration, 0, secrets);
 	return flash;
 }

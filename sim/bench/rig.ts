@@ -19,6 +19,7 @@ export const CLUSTER = Object.freeze({ clusterHigh: 1, clusterLow: 2, incarnatio
 export const KEY_BYTES = 9;
 /** A prime: the keys are written in an order that is not their own. */
 const STRIDE = 5003;
+const REQUEST_BYTES = 128;
 /** More turns than any wait takes. */
 const TURNS_MAX = 200_000;
 
@@ -106,8 +107,8 @@ export class Rig {
 	onTurn: (() => void) | null = null;
 	readonly command = new Command();
 	/** The client's next request. */
-	readonly call = new Call(DATAGRAM_BYTES);
-	private readonly datagrams = new Datagrams(CLUSTER.clusterHigh, CLUSTER.clusterLow, 3, 4, DATAGRAM_BYTES);
+	readonly call = new Call(REQUEST_BYTES);
+	private readonly datagrams = new Datagrams(CLUSTER.clusterHigh, CLUSTER.clusterLow, 3, 4, REQUEST_BYTES);
 	private readonly bytes = new Uint8Array(DATAGRAM_BYTES);
 	private waiting = 0;
 

@@ -87,6 +87,8 @@ export class LsmMember extends Member {
 	private idleBytes = 0;
 	/** The place among the tree's sectors that is read again next. */
 	private scrubbed = 0;
+	/** The last entry of the log at the boot. */
+	private readonly bootIndex = this.raft.log.lastIndex;
 
 	constructor(...parameters: ConstructorParameters<typeof Member>) {
 		super(...parameters);
@@ -98,7 +100,7 @@ export class LsmMember extends Member {
 	}
 
 	override upkeep(): boolean {
-		const { snapshots, work } = this;
+		const { raft, snapshots, work } = this;
 		const { tree } = this.machine;
 		const erases = this.journalErases();
 		const isBusy = super.upkeep();
@@ -106,6 +108,14 @@ export class LsmMember extends Member {
 		if (work.isMidway || !work.allows(MERGING)) return isBusy;
 		const isHashing = snapshots.upkeep();
 		if (isHashing && work.left <= 0 && !tree.isUrgent) return true;
+		// Merges would take most of the time in which a boot applies its log, so they wait for that if they can.
+		if (
+			raft.appliedIndex < Math.min(this.bootIndex, raft.log.lastIndex) &&
+			!tree.isUrgent &&
+			!tree.isLent &&
+			!snapshots.opening
+		)
+			return isBusy || isHashing;
 		const stepBytes = tree.memtable.bytes.length / STEPS_PER_MEMTABLE;
 		const isFree = tree.isUrgent || tree.isLent || snapshots.opening || tree.putBytes === this.idleBytes;
 		const { isWriting } = tree.compaction;

@@ -15,10 +15,16 @@ import { pairBytes } from "../capacity";
 import { Keys } from "../keys";
 import { NO_LEASE } from "../leases";
 import type { Range } from "../range";
+import { Gap } from "./gap";
 import { Totals } from "./totals";
 
 /** The header of an empty byte string in CBOR. */
 const NO_VALUE = 0x40;
+
+/** Fewer tombstones are not worth forgetting the gap that is known. */
+const GAP_TOMBSTONES_MIN = 32;
+/** In place of their number: the search has found a key, or looks only for those of a lease. */
+const NOT_LEADING = -1;
 
 export class LsmKeys extends Keys {
 	readonly tree: Tree;
@@ -41,10 +47,15 @@ export class LsmKeys extends Keys {
 	/** True if `next` stops when the turn's work is spent; and true once it has. The key that it found last comes next then. */
 	private mayPause = false;
 	isPaused = false;
+	private readonly gap: Gap;
+	/** Tombstones that the search has passed before its first key; and true if it has begun at the end of the gap. */
+	private leading = NOT_LEADING;
+	private isBehindGap = false;
 
 	constructor(limits: Limits, tree: Tree) {
 		super(limits, tree.work);
 		this.tree = tree;
+		this.gap = new Gap(limits.keyBytes);
 		this.totals = new Totals(limits);
 		this.pairBytesMax = pairBytes(limits.keyBytes, limits.valueBytes);
 	}
@@ -53,6 +64,7 @@ export class LsmKeys extends Keys {
 	clearAll(): void {
 		this.tree.clear();
 		this.totals.clear();
+		this.gap.endLength = 0;
 	}
 
 	/** The totals have the sum of all keys. */
@@ -85,7 +97,6 @@ export class LsmKeys extends Keys {
 	/** Begins to read the live keys of a range with `next`. @param lease the place of a lease, or NO_LEASE for all keys */
 	begin(range: Range, lease: number, mayPause: boolean): void {
 		const { totals, tree } = this;
-		const { bytes, length, offset } = range;
 		this.range = range;
 		this.leaseId = this.leaseIds[lease];
 		this.left = lease === NO_LEASE ? this.count : totals.keysOf(lease);
@@ -95,11 +106,28 @@ export class LsmKeys extends Keys {
 		this.isPaused = false;
 		// A single key needs no cursor in each run: the filters save most reads.
 		if (range.endLength === 0 || this.left === 0) return;
+		if (!this.seekFirst(range, lease)) this.left = 0;
+	}
+
+	/** Goes to the first record of a range that may be a live key of the lease. @returns false if there is none */
+	private seekFirst({ bytes, length, offset }: Range, lease: number): boolean {
+		const { gap, totals } = this;
+		this.leading = lease === NO_LEASE ? 0 : NOT_LEADING;
+		this.isBehindGap = lease === NO_LEASE && gap.has(bytes, offset, length);
+		if (this.isBehindGap) return this.seekTree(gap.bytes, gap.end, gap.endLength);
 		const hint = totals.hintOf(lease);
 		const hintLength = totals.leases[hint - 1];
 		const isLater = compare(totals.leases, hint, hintLength, bytes, offset, length) > 0;
-		if (!(isLater ? this.seekTree(totals.leases, hint, hintLength) : this.seekTree(bytes, offset, length)))
-			this.left = 0;
+		return isLater ? this.seekTree(totals.leases, hint, hintLength) : this.seekTree(bytes, offset, length);
+	}
+
+	/** Notes the tombstones from the first key of the range up to a record, if no live key was among them. */
+	private noteGap({ bytes, key, keyLength }: Cursor, least: number): void {
+		const { gap, leading, range } = this;
+		this.leading = NOT_LEADING;
+		if (leading === NOT_LEADING) return;
+		if (this.isBehindGap || (leading >= least && gap.beginAt(range.bytes, range.offset, range.length)))
+			gap.endAt(bytes, key, keyLength);
 	}
 
 	private seekTree(bytes: Uint8Array, key: number, keyLength: number): boolean {
@@ -125,11 +153,16 @@ export class LsmKeys extends Keys {
 		for (; isMore && range.reaches(merge.top.bytes, merge.top.key, merge.top.keyLength); isMore = merge.next()) {
 			const { top } = merge;
 			if (work.left <= 0 && mayPause) {
+				this.noteGap(top, 1);
 				this.take(top, this.pairBytesMax);
 				return this.pause();
 			}
 			mayPause = this.mayPause;
-			if (top.isTombstone) continue;
+			if (top.isTombstone) {
+				if (this.leading !== NOT_LEADING) this.leading++;
+				continue;
+			}
+			if (this.leading !== NOT_LEADING) this.noteGap(top, GAP_TOMBSTONES_MIN);
 			if (this.leaseId !== 0 && (top.lease !== this.leaseId || tree.isHidden(top))) continue;
 			this.take(top, this.pairBytesMax);
 			this.left--;
@@ -174,6 +207,8 @@ export class LsmKeys extends Keys {
 
 	/** Writes a live record with the integers in `numbers`. @param pair offset in `bytes` of key and value */
 	write(bytes: Uint8Array, pair: number, keyLength: number, length: number): void {
+		const key = pair + keyHeadBytes(keyLength);
+		if (this.gap.has(bytes, key, keyLength)) this.gap.endAt(bytes, key, keyLength);
 		this.work.left -= WORK_TREE_PUT;
 		this.tally(1, bytes, pair, keyLength, length, this.tree.put(this.row, bytes, pair, keyLength, length));
 	}

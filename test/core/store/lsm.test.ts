@@ -5,6 +5,7 @@ import { Random } from "../../../sim/random";
 import { BalsaSubject } from "../../../sim/store/balsa-subject";
 import type { Answer, Command } from "../../../sim/store/commands";
 import { Machine, onFlash, storeOf } from "./machine";
+import { Pauses, sliced } from "./sliced";
 
 const { memtableBytes: _bytes, treeSectors: _sectors, ...shared } = PROFILE_F;
 const LIMITS = Object.freeze({ ...shared, keys: 400, liveBytes: 16_000, historyEvents: 32, commandKeys: 60 });
@@ -64,6 +65,42 @@ describe("core/store/lsm", () => {
 			if (command.kind === "revoke") grant(command.lease);
 		}
 		for (const reason of ["DONE", "COMPACTED", "TOO_MANY_OPERATIONS"]) assert.ok(reasons.has(reason), reason);
+	});
+
+	it("reaches the same state in both engines with hundreds of keys, however the slices fall", () => {
+		const random = new Random(2);
+		const pauses = new Pauses();
+		const whole = new BalsaSubject(LIMITS, new Store(LIMITS));
+		const both = new Both();
+		for (const { store } of [both.arena, both.tree]) sliced(store, random, pauses);
+		const answer = (command: Command) => assert.deepEqual(both.answer(command), whole.answer(command));
+		for (let lease = 1; lease <= 3; lease++) answer({ kind: "grant", lease, seconds: 100 });
+		for (let number = 1; number <= 3000; number++) {
+			const command = draw(random, whole.store.revision);
+			answer(command);
+			if (command.kind === "revoke") answer({ kind: "grant", lease: command.lease, seconds: 100 });
+			assert.equal(both.tree.store.stateHash(), whole.store.stateHash());
+		}
+		for (const [what, count] of Object.entries(pauses)) assert.ok(count > 100, `${what}: ${count} pauses`);
+	});
+
+	it("passes the tombstones at the front of a queue once, and still finds a key that is put among them", () => {
+		const both = new Both();
+		const { store } = both.tree;
+		const name = (number: number) => `q${String(number).padStart(3, "0")}`;
+		for (let number = 0; number < 400; number++) both.answer({ kind: "put", key: name(number), value: "", lease: 0 });
+		const workOf = (end: number): number => {
+			store.work.left = 1e9;
+			assert.equal(both.answer({ kind: "deleteRange", key: "q", end: name(end) }).count, 40);
+			return 1e9 - store.work.left;
+		};
+		const works = [40, 80, 120, 160, 200, 240, 280, 320, 360].map(workOf);
+		assert.ok(works[8] < 2 * works[1], `${works}`);
+		for (const number of [359, 200, 0]) {
+			both.answer({ kind: "put", key: name(number), value: "again", lease: 0 });
+			const { range } = both.answer({ kind: "range", key: "q", end: "r", revision: 0, limit: 1, ...UNFILTERED });
+			assert.equal(range?.pairs[0].key, name(number));
+		}
 	});
 
 	it("refuses a deletion and a transaction whose ranges have more than `commandKeys` keys, in both engines", () => {

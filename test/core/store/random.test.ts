@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { type Limits, PROFILE_M } from "../../../core/limits";
+import type { Store } from "../../../core/store/store";
+import { Random } from "../../../sim/random";
 import { BalsaSubject } from "../../../sim/store/balsa-subject";
 import { StoreModel } from "../../../sim/store/model";
 import { RandomCommands } from "../../../sim/store/random-commands";
 import { Machine, onFlash, storeOf } from "./machine";
+import { Pauses, sliced } from "./sliced";
 
 /** More than the commands of a seed need. */
 const LARGE: Limits = Object.freeze({
@@ -32,13 +35,15 @@ const TINY: Limits = Object.freeze({ ...SMALL, historyEvents: 3, historyBytes: 1
 type Endings = Map<string, number>;
 
 /** Runs the commands of a seed, and counts how they end. Now and then the store goes on from its own snapshot. */
-function run(seed: number, commands: number, limits: Limits, endings: Endings): void {
-	const subject = new BalsaSubject(limits, storeOf(limits));
+function run(seed: number, commands: number, limits: Limits, endings: Endings, pauses?: Pauses): void {
+	const random = new Random(seed);
+	const slice = (store: Store) => (pauses ? sliced(store, random, pauses) : store);
+	const subject = new BalsaSubject(limits, slice(storeOf(limits)));
 	const { keys, leases, operations } = limits;
 	const model = new StoreModel("balsa", { keys, bytes: subject.store.keys.capacity, leases, operations });
 	const source = new RandomCommands(seed, model, true);
 	for (let number = 1; number <= commands; number++) {
-		if (number % 97 === 0) subject.store = new Machine(limits, subject.store).copy().store;
+		if (number % 97 === 0) subject.store = slice(new Machine(limits, subject.store).copy().store);
 		const command = source.next();
 		const expected = model.answer(command);
 		const answer = subject.answer(command);
@@ -55,9 +60,9 @@ function run(seed: number, commands: number, limits: Limits, endings: Endings): 
 }
 
 /** @returns how the commands of some seeds end */
-function runAll(limits: Limits): Endings {
+function runAll(limits: Limits, pauses?: Pauses): Endings {
 	const endings: Endings = new Map();
-	for (let seed = 1; seed <= 5; seed++) run(seed, 1000, limits, endings);
+	for (let seed = 1; seed <= 5; seed++) run(seed, 1000, limits, endings, pauses);
 	return endings;
 }
 
@@ -74,10 +79,17 @@ describe("core/store answers random commands as the model does", () => {
 		"with a history that holds no transaction": TINY,
 		"with its keys on flash, at its limits": onFlash(SMALL),
 		"with its keys on flash, and a history that holds no transaction": onFlash(TINY),
-	}))
+	})) {
 		it(title, () => {
 			const endings = runAll(limits);
 			for (const reason of ["FORGOTTEN", "COMPACTED", "NO_SPACE", "LEASE_LIMIT", "TOO_MANY_OPERATIONS"])
 				assert.ok((endings.get(reason) ?? 0) >= 10, `${reason}: ${endings.get(reason)} times`);
 		});
+
+		it(`${title}, however the slices of its commands and ranges fall`, () => {
+			const pauses = new Pauses();
+			runAll(limits, pauses);
+			assert.ok(pauses.commands > 1000 && pauses.ranges > 300, JSON.stringify(pauses));
+		});
+	}
 });

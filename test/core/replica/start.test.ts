@@ -1,0 +1,73 @@
+/** A node that starts in slices answers for its status meanwhile, also in a cluster with a key. */
+import assert from "node:assert/strict";
+import { Client } from "../../../core/client/client";
+import { askNode } from "../../../core/client/node-calls";
+import { READY, STARTING } from "../../../core/journal/status";
+import { DATAGRAM_BYTES, PROFILE_M } from "../../../core/limits";
+import { LsmReplica } from "../../../core/replica/lsm/replica";
+import { OPERATION_STATUS } from "../../../core/wire/client-messages";
+import { roleName } from "../../../core/wire/status";
+import { statusOf } from "../../../platform/node/answers";
+import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { worstFlashes } from "../../../sim/bench/aging";
+import { BenchNetwork } from "../../../sim/bench/cluster";
+import { CLUSTER } from "../../../sim/bench/rig";
+import { MemoryFlash } from "../../../sim/memory-flash";
+import { clientNetwork } from "../../../sim/sealing";
+
+for (const load of ["single writes", "a lease with 256 keys"] as const)
+	describe(`a node of profile M that starts in slices, ${load === "single writes" ? "with" : "without"} a key`, () => {
+		it("says how far it is, and then serves the same client", () => {
+			const [image] = worstFlashes({ profile: "M", load }, NODE_CIPHER);
+			const flash = new MemoryFlash(image.length, 4096);
+			flash.bytes.set(image);
+			const networks: BenchNetwork[] = [];
+			for (const id of [1, 2, 3]) networks.push(new BenchNetwork(id, networks));
+			let nowMs = 0;
+			const entropy = { random32: () => Math.imul(++nowMs, 0x9e3779b1) >>> 0 };
+			const ports = {
+				network: networks[0],
+				flash,
+				clock: { milliseconds: () => nowMs },
+				entropy,
+				trace: { event: () => undefined },
+				gauges: { gauge: () => 0 },
+				cipher: NODE_CIPHER,
+				startsInSlices: true,
+			};
+			const replica = new LsmReplica(ports, PROFILE_M);
+			assert.deepEqual([replica.journalStatus, replica.member], [STARTING, null]);
+
+			const network = clientNetwork(networks[2], load === "single writes" ? NODE_CIPHER : undefined, entropy, CLUSTER);
+			const limits = { members: 1, writes: 1, reads: 1, requestBytes: 64 };
+			const client = new Client(limits, CLUSTER.clusterHigh, CLUSTER.clusterLow, 0x12345678, 0x23456789, 3);
+			client.members.set(1, 1, 1);
+			const inbox = new Uint8Array(DATAGRAM_BYTES);
+			const status = () => {
+				askNode(client, 1, 1, OPERATION_STATUS, 0);
+				for (let turns = 0; turns < 20; turns++) {
+					client.tick(++nowMs);
+					while (client.nextDatagram()) network.send(1, 1, client.datagram, client.datagramLength);
+					replica.turn();
+					networks[1].count = 0;
+					for (let length = network.receive(inbox); length !== 0; length = network.receive(inbox))
+						if (length > 0) client.receive(inbox, length);
+					const call = client.nextAnswer();
+					if (call !== null) return statusOf(call);
+				}
+				assert.fail(`the node does not answer at ${replica.startPercent} percent`);
+			};
+			const percents: number[] = [];
+			let last = status();
+			for (; last["journal"] === STARTING; last = status()) {
+				assert.deepEqual([roleName(last["role"]), last["id"]], ["starting", 1]);
+				percents.push(last["startPercent"]);
+			}
+			assert.deepEqual(
+				percents,
+				percents.toSorted((one, other) => one - other),
+			);
+			assert.ok(percents[0] < 10 && percents[percents.length - 1] > 90 && new Set(percents).size > 30, `${percents}`);
+			assert.deepEqual([last["journal"], last["keys"], last["startPercent"]], [READY, 256, undefined]);
+		});
+	});
