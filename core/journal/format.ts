@@ -5,7 +5,7 @@
 import { assert } from "../assert";
 import type { Limits } from "../limits";
 import type { Flash } from "../ports";
-import { atOnce, type Slices } from "../slices";
+import { atOnce, between, type Slices } from "../slices";
 import { HardState, NOT_FOUND } from "./hard-state";
 import { type Identity, identitySeed } from "./identity";
 import { Layout, planLayout, recordBytesMax, SUPERBLOCK_SECTORS } from "./layout";
@@ -15,6 +15,8 @@ import { readSecrets, type Secrets } from "./secret";
 import { SnapshotSlots } from "./snapshot-slots";
 import { READY } from "./status";
 import { RETURNED, Superblock } from "./superblock";
+
+const BLANKS_PER_SLICE = 64;
 
 /**
  * Writes the first journal of a node. Each step erases the sectors that it writes to, so it can be repeated from its
@@ -44,8 +46,9 @@ export class Formatter {
 		const { flash } = this.medium;
 		for (let place = first * flash.sectorSize; place < flash.size; place += flash.sectorSize) {
 			// Each region erases its sectors again before it writes to them, and a spare replaces a worn one.
-			if (!this.medium.isBlank(place, flash.sectorSize)) this.medium.tryErase(place, REGION_FORMAT);
-			yield place / flash.size;
+			const isBlank = this.medium.isBlank(place, flash.sectorSize);
+			if (!isBlank) this.medium.tryErase(place, REGION_FORMAT);
+			if (!isBlank || (place / flash.sectorSize + 1) % BLANKS_PER_SLICE === 0) yield place / flash.size;
 		}
 	}
 
@@ -123,7 +126,7 @@ export function* formatting(
 	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
 	// A sector that reads as blank may be half erased by an earlier format that was cut off. So the steps below erase the
 	// sectors that they write to, and later boots erase the others before they use them.
-	yield* formatter.erase((flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS);
+	yield* between(0, 1, formatter.erase((flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS));
 	formatter.createHardState();
 	yield 1;
 	// The medium stops the node after a few failures.

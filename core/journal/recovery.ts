@@ -99,11 +99,11 @@ export class Recovery {
 		const oldest = run.before(kept, first);
 		// Only the records say exactly which sectors are free, and a log that is nearly full needs each of them.
 		if (ring.isNearlyFullWith(head - oldest + 1)) first = oldest;
-		let status = yield* this.replayAll(first, head);
+		let status = yield* between(0.1, 1, this.replayAll(first, head));
 		const isEmpty = status === READY ? this.isHeadEmpty() : this.unreadable === head;
 		if (isEmpty && first !== head && ring.tailSequence !== head) {
 			// Mark: a sector was opened, but holds no record
-			status = yield* this.replayAll(first, head - 1);
+			status = yield* between(1, 1, this.replayAll(first, head - 1));
 		}
 		if (status === READY && oldest < first && ring.tailSequence === first && log.baseIndex < needed) {
 			// Mark: a boot keeps sectors that it does not read
@@ -132,7 +132,7 @@ export class Recovery {
 	private *replayAll(start: number, head: number): Slices<number> {
 		let lost = READY;
 		for (let first = start; ; ) {
-			const status = yield* between(0.1, 1, this.replayFrom(first, head));
+			const status = yield* between(0, 1, this.replayFrom(first, head));
 			const damaged = this.unreadable === 0 ? this.log.ring.headSequence : this.unreadable;
 			const isCovered = this.terms[0] !== NO_TERM || this.terms[1] !== NO_TERM;
 			if (status === READY) return isCovered ? READY : lost;

@@ -14,7 +14,7 @@ import type { Secrets } from "../journal/secret";
 import { checkLimits, type Limits } from "../limits";
 import type { Flash } from "../ports";
 import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
-import { atOnce, type Slices } from "../slices";
+import { atOnce, between, type Slices } from "../slices";
 import { Store } from "../store/store";
 import { ConfigurationCodec } from "../wire/configuration";
 import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "./snapshot-head";
@@ -105,5 +105,6 @@ export function* formattingNode(
 	writer.begin(0, bytes, 0, length);
 	const size = writer.next(stream, 0, stream.length);
 	assert(writer.done, "a state before the first command takes one slice");
-	yield* formatting(flash, limits, identity, stream.slice(0, size), writer.hash, isWitness, flags, secrets);
+	const first = stream.slice(0, size);
+	yield* between(0, 1, formatting(flash, limits, identity, first, writer.hash, isWitness, flags, secrets));
 }

@@ -12,18 +12,20 @@ import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from 
 import { Formatter } from "../journal/format";
 import type { Identity } from "../journal/identity";
 import type { Journal } from "../journal/journal";
-import { openJournal } from "../journal/open";
+import type { EntryVisitor } from "../journal/log-reader";
+import { openingJournal } from "../journal/open";
 import { salvageJournal } from "../journal/salvage";
 import { READY, RECORD_DAMAGED } from "../journal/status";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
 import type { Flash } from "../ports";
 import { BUILD } from "../raft/data/levels";
+import { atOnce, between, type Slices } from "../slices";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
 import { ConfigurationCodec } from "../wire/configuration";
 import { firstFingerprint } from "./format";
 import { CONFIGURATION_BYTES_MAX } from "./snapshot-head";
-import { loadSnapshot } from "./snapshot-load";
+import { loadingSnapshot } from "./snapshot-load";
 import { SnapshotWriter } from "./snapshot-writer";
 import { judgeJournal } from "./spoken";
 
@@ -33,6 +35,8 @@ import { judgeJournal } from "./spoken";
  * four the numbers still fit the four bytes that CBOR uses anyway.
  */
 export const RECOVERY_STEP = 1_000_000_000;
+/** A transaction may take a million instructions. */
+const ENTRIES_PER_SLICE = 8;
 
 /**
  * Reads what one flash holds, without running its node.
@@ -41,16 +45,40 @@ export const RECOVERY_STEP = 1_000_000_000;
  * @returns the content; or the number in core/journal/status.ts that says why the journal does not open
  */
 export function readSurvivor(flash: Flash, limits: Limits, machine: StateMachine | null = null): Survivor | number {
-	const journal = openSurvivor(flash, limits);
-	return typeof journal === "number" ? journal : new Survivor(journal, limits, machine ?? new Store(limits));
+	return atOnce(readingSurvivor(flash, limits, machine));
+}
+
+/** As `readSurvivor`, in slices. */
+export function* readingSurvivor(
+	flash: Flash,
+	limits: Limits,
+	machine: StateMachine | null,
+): Slices<Survivor | number> {
+	const journal = yield* between(0, 0.2, openingSurvivor(flash, limits));
+	if (typeof journal === "number") return journal;
+	return yield* between(0.2, 1, loadingSurvivor(journal, limits, machine ?? new Store(limits)));
+}
+
+/** Fills a state machine from the snapshot and the log of a journal without a tree. */
+export function* loadingSurvivor(journal: Journal, limits: Limits, state: StateMachine): Slices<Survivor> {
+	const configuration = new Configuration(limits.members);
+	const window = new Uint8Array(DATAGRAM_BYTES);
+	const first = yield* between(0, 0.25, loadingSnapshot(journal, state, limits, configuration, window));
+	const survivor = new Survivor(journal, state, configuration, first);
+	yield* between(0.25, 1, survivor.applyLog(limits));
+	return survivor;
 }
 
 /** As `readSurvivor`, but reads only the journal. */
 export function openSurvivor(flash: Flash, limits: Limits): Journal | number {
+	return atOnce(openingSurvivor(flash, limits));
+}
+
+function openingSurvivor(flash: Flash, limits: Limits): Slices<Journal | number> {
 	const judge = (journal: Journal, keepsLog: boolean) =>
 		// Only another member could repair the entries, and the survivor has none.
 		keepsLog && journal.firstFaulty() !== Infinity ? RECORD_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
-	return openJournal(flash, limits, null, judge);
+	return openingJournal(flash, limits, null, judge);
 }
 
 /**
@@ -74,21 +102,30 @@ export class Survivor {
 	/** Fingerprint of the configuration that the cluster began with. */
 	readonly first: number;
 
-	/** @param load fills the state machine. Keys on flash need another one than the default */
-	constructor(journal: Journal, limits: Limits, machine: StateMachine, load = loadSnapshot) {
+	/** Call `applyLog` next. The parameters are what the journal's snapshot holds. */
+	constructor(journal: Journal, machine: StateMachine, configuration: Configuration, first: number) {
 		this.journal = journal;
 		this.machine = machine;
-		this.configuration = new Configuration(limits.members);
-		this.first = load(this.journal, machine, limits, this.configuration, new Uint8Array(DATAGRAM_BYTES));
+		this.configuration = configuration;
+		this.first = first;
+	}
+
+	*applyLog(limits: Limits): Slices<void> {
+		const { journal, machine } = this;
+		const { lastIndex, snapshotIndex } = journal;
 		const codec = new ConfigurationCodec();
 		const next = new Configuration(limits.members);
-		this.journal.visitEntries((index, bytes, at) => {
+		const apply: EntryVisitor = (index, bytes, at) => {
 			const type = entryType(bytes, at);
 			const [payload, length] = [at + ENTRY_HEADER_BYTES, entryLength(bytes, at)];
 			const isNext = type === ENTRY_CONFIGURATION && codec.read(bytes, payload, length, next) && next.isSound();
 			if (isNext) this.configuration.copyFrom(next);
-			if (!this.journal.isWitness) machine.apply(index, type, bytes, payload, length);
-		});
+			if (!journal.isWitness) machine.apply(index, type, bytes, payload, length);
+		};
+		for (let index = snapshotIndex + 1; index <= lastIndex; index += ENTRIES_PER_SLICE) {
+			yield (index - snapshotIndex - 1) / (lastIndex - snapshotIndex);
+			journal.reader.visitEntries(index, Math.min(index + ENTRIES_PER_SLICE - 1, lastIndex), apply);
+		}
 	}
 
 	/** The key-value store. Do not ask a survivor that has another state machine. */
@@ -132,12 +169,24 @@ export function holdsMore(one: Position, other: Position): boolean {
  * @returns sectors of a snapshot slot: pass them to the second step
  */
 export function prepareRecovery(survivor: Survivor, limits: Limits, identity: Identity, address = 0, port = 0): number {
+	return atOnce(preparingRecovery(survivor, limits, identity, address, port));
+}
+
+/** As `prepareRecovery`, in slices. */
+export function* preparingRecovery(
+	survivor: Survivor,
+	limits: Limits,
+	identity: Identity,
+	address = 0,
+	port = 0,
+): Slices<number> {
 	assert(limits.treeSectors === undefined, "a flash with an LSM tree cannot be recovered in place");
 	const { journal, machine } = survivor;
 	const configuration = beginAlone(survivor, identity, address, port);
 	const { snapshotSectors } = journal.superblock;
 	const formatter = new Formatter(journal.medium.chip, limits, identity, snapshotSectors);
-	writeFirstState(formatter, machine, limits, configuration, 1 - journal.snapshots.newestSlot);
+	const slot = 1 - journal.snapshots.newestSlot;
+	yield* between(0, 1, writingFirstState(formatter, machine, limits, configuration, slot));
 	return snapshotSectors;
 }
 
@@ -171,13 +220,13 @@ export function leaveCluster(store: Store): void {
  * @param machine the state, with the index from which the log goes on
  * @param slot the snapshot slot that gets it
  */
-export function writeFirstState(
+export function* writingFirstState(
 	formatter: Formatter,
 	machine: StateMachine,
 	limits: Limits,
 	configuration: Configuration,
 	slot: number,
-): void {
+): Slices<void> {
 	const bytes = new Uint8Array(CONFIGURATION_BYTES_MAX);
 	const length = new ConfigurationCodec().write(bytes, 0, bytes.length, configuration);
 	assert(length > 0, "the configuration is too large");
@@ -186,7 +235,11 @@ export function writeFirstState(
 	writer.first = firstFingerprint(configuration);
 	writer.begin(0, bytes, 0, length);
 	const slice = new Uint8Array(DATAGRAM_BYTES);
-	while (!writer.done) formatter.writeSnapshot(slice, writer.next(slice, 0, slice.length));
+	const bytesMax = writer.bytesMax();
+	while (!writer.done) {
+		yield writer.position / bytesMax;
+		formatter.writeSnapshot(slice, writer.next(slice, 0, slice.length));
+	}
 	assert(formatter.snapshots.finish(writer.position, writer.hash), "the first state does not read back");
 }
 

@@ -18,7 +18,7 @@ import { moveEffects } from "../raft/effects";
 import { drain } from "../raft/hand-over";
 import { paused } from "../raft/rules/timers";
 import { UNFORMATTED } from "../reasons";
-import { atOnce, between, type Slices } from "../slices";
+import { atOnce, between, Slicer, type Slices } from "../slices";
 import { type StateMachine, sharedFingerprint } from "../state-machine";
 import { Store } from "../store/store";
 import { ACCEPTED, DROP_RECEIVER, DROP_TAG } from "../wire/drops";
@@ -64,7 +64,7 @@ export class Replica {
 	/** Answers for a node that does not run; null when it runs. */
 	private bystander: Bystander | null = null;
 	/** What is left to do of a start in slices. */
-	private starting: Slices<void> | null = null;
+	private starting: Slicer<void> | null = null;
 	private ownApplication: Application | null = null;
 	private busyTurns = 0;
 	/** True if the datagrams of the last turn have spent all its work. Then this turn is for the rest. */
@@ -91,7 +91,7 @@ export class Replica {
 	/** Does a start at once, or lets the next turns do it. */
 	private start(slices: Slices<void>): void {
 		if (this.drivers.startsInSlices !== true) return atOnce(slices);
-		this.starting = slices;
+		this.starting = new Slicer(slices);
 		// A board has no memory for a second one beside that of a node that returns. The next turn makes it.
 		if (this.bystander === null) this.wait(STARTING);
 		else this.leave(STARTING);
@@ -99,7 +99,7 @@ export class Replica {
 
 	/** How far the node is in its start, from 0 to 99, while `journalStatus` is STARTING. */
 	get startPercent(): number {
-		return this.status.fields[STATUS_START_PERCENT];
+		return this.starting?.percent ?? 0;
 	}
 
 	/** Starts the member that the flash holds, or only answers questions about the status. */
@@ -204,9 +204,8 @@ export class Replica {
 	private waitingTurn(): number {
 		const isDrained = (this.bystander ?? this.wait(this.journalStatus)).drain(this.inbox);
 		if (this.starting !== null) {
-			const slice = this.starting.next();
-			if (slice.done) this.starting = null;
-			else this.status.fields[STATUS_START_PERCENT] = Math.max(Math.floor(slice.value * 100), this.startPercent);
+			if (this.starting.step()) this.status.fields[STATUS_START_PERCENT] = this.startPercent;
+			else this.starting = null;
 			return 0;
 		}
 		const formatting = this.bystander?.amnesia?.isReplaced ? this.bystander.amnesia.format() : null;

@@ -9,6 +9,7 @@
  * response, so a second copy of a request changes nothing. MAC is that of the board, or empty for any.
  */
 import { readSecrets } from "../../core/journal/secret";
+import { between, type Slices } from "../../core/slices";
 import { checkedLine, checkedWords } from "./checked-line";
 import { formatMember, type Seat } from "./format";
 import { formatCluster } from "./identity";
@@ -39,14 +40,14 @@ function journalWords({ flash, mac, settings }: Seat): string[] {
 	}
 }
 
-function prepare(board: Seat, [cluster, node, members, key]: readonly string[]): void {
+function* prepare(board: Seat, [cluster, node, members, key]: readonly string[]): Slices<void> {
 	const { settings } = board;
 	const [admission, present] = journalWords(board);
 	if (settings.adoption === PREPARED && present === cluster) return;
 	if (settings.adoption === null && admission !== admissionName(NEW_BOARD)) throw new Error("the board is not blank");
 	const secret = parseKey(key);
 	settings.setAdoption(PREPARING);
-	formatMember(board, cluster, node, members, [secret]);
+	yield* between(0, 1, formatMember(board, cluster, node, members, [secret]));
 	settings.setAdoption(PREPARED);
 }
 
@@ -59,7 +60,7 @@ function commit(board: Adoptee, cluster: string): void {
 }
 
 /** Executes a checked line. @returns the response, which has the board's state; "" for a damaged line */
-export function respond(board: Adoptee, line: string): string {
+export function* respond(board: Adoptee, line: string): Slices<string> {
 	const [number, mac, command, ...rest] = checkedWords(line);
 	// A terminal that echoes sends the board its own responses.
 	if (command === undefined || mac === "done" || mac === "refused") return "";
@@ -68,7 +69,7 @@ export function respond(board: Adoptee, line: string): string {
 		if (command === "wifi") {
 			checkNetwork(rest[0], rest[1]);
 			board.setNetwork(rest[0], rest[1]);
-		} else if (command === "prepare") prepare(board, rest);
+		} else if (command === "prepare") yield* between(0, 1, prepare(board, rest));
 		else if (command === "commit") commit(board, rest[0]);
 		else if (command !== "state") throw new Error(`this firmware has no request ${command}`);
 		const { address, leader, settings } = board;

@@ -7,10 +7,11 @@ import Timer from "timer";
 import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
-import { statusName } from "../../core/journal/status";
+import { STARTING, statusName } from "../../core/journal/status";
 import { type Limits, PROFILE_M } from "../../core/limits";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
 import { Replica } from "../../core/replica/replica";
+import { between, type Slices } from "../../core/slices";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
 import { DeviceFlash } from "../../platform/moddable/flash";
@@ -38,7 +39,7 @@ import { CALM_MS, Crashes } from "./crashes";
 import { Discovery } from "./discovery";
 import { firstBoot } from "./first-boot";
 import { checkNew, formatJoiner, formatMember } from "./format";
-import { heardLine } from "./heard";
+import { heardLine, progressOf } from "./heard";
 import { drawCluster, formatCluster, formatMac, parseMac } from "./identity";
 import { journalOwner } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
@@ -47,6 +48,7 @@ import { continueRecovery, objectionTo, recoverByForce, survey } from "./recover
 import { Serial } from "./serial";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
 import { sendSyslog } from "./syslog";
+import { Task } from "./task";
 import { messageOf } from "./text";
 
 /** How often the board looks at console, button and mDNS. The UART's buffer of 1,024 bytes fills in 89 ms at the earliest. */
@@ -70,7 +72,8 @@ export class Board implements Actions {
 	private readonly kind: typeof Replica;
 	station: Station | null = null;
 	private readonly crashes: Crashes;
-	private readonly serial = new Serial(this);
+	private readonly task = new Task();
+	private readonly serial = new Serial(this, this.task);
 	private readonly discovery = new Discovery(this);
 	private readonly trace = new ConsoleTrace((line) => this.print(line));
 	private panel: Panel | null = null;
@@ -79,6 +82,8 @@ export class Board implements Actions {
 	private openedFlash: DeviceFlash | null = null;
 	/** The node's state, as `show` prints it. */
 	private state = "starting";
+	/** The status of the journal that `state` tells. */
+	private journalStatus = STARTING;
 	private network: DeviceNetwork | null = null;
 	private node: Replica | null = null;
 	private turnTimer: Timer | null = null;
@@ -120,13 +125,18 @@ export class Board implements Actions {
 			this.state = `pauses for ${pauseMs / 1000} s after ${count} crashes in a row; \`restart\` tries at once`;
 			this.print(`node ${this.state}`);
 		}
-		Timer.set(() => this.startRadioAndNode(), pauseMs);
+		Timer.set(() => this.startWhenFree(), pauseMs);
 		Timer.set(() => this.crashes.calm(), pauseMs + CALM_MS);
 	}
 
-	private startRadioAndNode(): void {
+	private startWhenFree(): void {
+		if (this.task.isBusy) Timer.set(() => this.startWhenFree(), STEP_MS);
+		else this.task.begin("first boot", this.startRadioAndNode());
+	}
+
+	private *startRadioAndNode(): Slices<void> {
 		try {
-			this.applyFirstBoot();
+			yield* between(0, 1, this.applyFirstBoot());
 			// Without enough memory ESP-IDF restarts the board and says nothing.
 			this.print(`the radio starts; if the board restarts now, this was too little: ${freeLine()}`);
 			consoleFlush();
@@ -157,16 +167,19 @@ export class Board implements Actions {
 				cipher: NATIVE_CIPHER,
 				firmware: NATIVE_FIRMWARE,
 				integrityOnly: config["integrityOnly"] === "1",
+				startsInSlices: true,
 			},
 			this.limits,
 		);
-		this.noteState(this.node);
+		this.state = "starting";
 		this.turnTimer = Timer.set(() => this.turn(), 0, 1);
 	}
 
 	private noteState({ journalStatus, member }: Replica): void {
+		this.journalStatus = journalStatus;
 		this.trace.ids = member?.raft.slots.ids ?? null;
-		if (member === null) this.state = `answers its status only: ${statusName(journalStatus)}`;
+		if (journalStatus === STARTING) this.state = "starting";
+		else if (member === null) this.state = `answers its status only: ${statusName(journalStatus)}`;
 		else this.state = `running: ${member.journal.id}.${member.journal.incarnation}, boot ${member.journal.bootEpoch}`;
 		this.print(`node ${this.state}`);
 	}
@@ -175,6 +188,8 @@ export class Board implements Actions {
 	private turn(): void {
 		if (this.node === null || this.turnTimer === null) return;
 		const waitMs = Math.min(TURN_MS_MAX, Math.ceil(this.node.turn()));
+		// A node that has forgotten a promise stops, and returns in its next incarnation, without a restart.
+		if (this.node.journalStatus !== this.journalStatus) this.noteState(this.node);
 		// A repeating timer is not freed after its call, so each turn can schedule the next one.
 		Timer.schedule(this.turnTimer, waitMs, TURN_MS_MAX);
 	}
@@ -192,8 +207,6 @@ export class Board implements Actions {
 		const { address, leader } = this;
 		if (address !== this.lastAddress) this.onAddress(address);
 		const member = this.node?.member ?? null;
-		// A node that has forgotten a promise stops, and returns in its next incarnation, without a restart.
-		if (this.node !== null && this.trace.ids !== (member?.raft.slots.ids ?? null)) this.noteState(this.node);
 		if (member === null) return this.panel?.show(LIGHT_NO_NODE, nowMs);
 		// The SDK's engine would copy a literal "" each time.
 		if (address) this.discovery.step(member, nowMs);
@@ -221,14 +234,14 @@ export class Board implements Actions {
 	}
 
 	/** Applies the build's settings: the network if none is set, the format if the board is new. */
-	private applyFirstBoot(): void {
+	private *applyFirstBoot(): Slices<void> {
 		try {
 			const { ssid, password, cluster, key, members, node } = firstBoot(config);
 			if (ssid !== "" && this.settings.ssid === "") this.settings.setNetwork(ssid, password);
 			if (cluster === "" || members === "") return;
 			if (this.settings.admit(this.journalOf(), this.mac) !== NEW_BOARD) return;
 			if (cluster === "new") throw new Error("each board would draw another id: give `cluster` 16 hexadecimal digits");
-			this.print(this.format(cluster, node, members, key === "" ? [] : [parseKey(key)]));
+			this.print(yield* between(0, 1, this.format(cluster, node, members, key === "" ? [] : [parseKey(key)])));
 		} catch (error) {
 			this.print(`first boot: ${messageOf(error)}`);
 		}
@@ -253,7 +266,8 @@ export class Board implements Actions {
 			`           failed attempts ${radio?.reconnector.failures ?? 0}, losses ${radio?.reconnector.losses ?? 0}`,
 			`port       ${this.settings.port}`,
 			`journal    ${this.journalLine()}`,
-			`node       ${this.state}`,
+			`node       ${this.state}${progressOf(this.node)}`,
+			`busy with  ${this.task.text}`,
 			`memory     ${heapUsedBytes()} of ${heapBytes()} bytes of XS`,
 			`free       ${freeLine()}`,
 			`heard      ${this.node === null ? "nobody: no node runs" : heardLine(this.node)}`,
@@ -278,22 +292,25 @@ export class Board implements Actions {
 	}
 
 	/** The bond stays, so a board that was a member returns only in a later incarnation. */
-	wipe(mac: string): string {
+	*wipe(mac: string): Slices<string> {
 		if (parseMac(mac) !== this.mac) throw new Error(`this board is ${this.mac}`);
 		const { flash } = this;
 		this.node = null;
 		this.state = "stopped: its journal was wiped";
-		for (let place = 0; place < flash.size; place += flash.sectorSize) flash.erase(place);
+		for (let place = 0; place < flash.size; place += flash.sectorSize) {
+			flash.erase(place);
+			yield place / flash.size;
+		}
 		this.settings.abandonAdoption();
 		return "the journal is blank; next: `format` or `join`";
 	}
 
-	format(cluster: string, node: string, members: string, secrets: Secrets = []): string {
+	format(cluster: string, node: string, members: string, secrets: Secrets = []): Slices<string> {
 		checkNew(this);
 		return formatMember(this, cluster === "new" ? drawCluster(random32) : cluster, node, members, secrets);
 	}
 
-	join(cluster: string, node: string, port: string): string {
+	join(cluster: string, node: string, port: string): Slices<string> {
 		return formatJoiner(this, cluster, node, port);
 	}
 
@@ -326,16 +343,17 @@ export class Board implements Actions {
 			id: journal.id,
 			incarnation: journal.incarnation + 1,
 		};
-		// Free the node's memory first. A timer also has more stack left than a call from the console.
 		this.node = null;
 		this.state = "stopped for a recovery by force";
-		Timer.set(() => this.replaceNode(identity), 0);
+		this.task.begin("recovery by force", this.replaceNode(identity));
 		return `node ${identity.id}.${identity.incarnation} begins the new cluster ${formatCluster(identity)}; the board restarts`;
 	}
 
-	private replaceNode(identity: Identity): void {
+	private *replaceNode(identity: Identity): Slices<void> {
+		// The console's call still refers to the node, whose memory is needed now.
+		yield 0;
 		try {
-			recoverByForce(this.settings, this.flash, this.limits, identity, this.mac);
+			yield* between(0, 1, recoverByForce(this.settings, this.flash, this.limits, identity, this.mac));
 		} catch (error) {
 			this.print(`the recovery failed: ${messageOf(error)}`);
 		}

@@ -1,4 +1,5 @@
 /** The commands of a board's serial console. `Actions` does the work on the board. */
+import { between, type Slices } from "../../core/slices";
 import { parseAddress, parseEndpoint } from "./identity";
 import { words } from "./line";
 import { checkNetwork } from "./settings";
@@ -14,11 +15,11 @@ export interface Actions {
 	/** @param server as `Settings.syslog` */
 	setSyslog(server: string): void;
 	/** @param mac of this board, typed as a confirmation */
-	wipe(mac: string): string;
+	wipe(mac: string): Slices<string>;
 	/** @returns a line that says what was done */
-	format(cluster: string, node: string, members: string): string;
+	format(cluster: string, node: string, members: string): Slices<string>;
 	/** @param port "" for the default port */
-	join(cluster: string, node: string, port: string): string;
+	join(cluster: string, node: string, port: string): Slices<string>;
 	bind(node: string): string;
 	/** @param key as in a secret file */
 	setKey(key: string): string;
@@ -49,12 +50,17 @@ const HELP: readonly string[] = Object.freeze([
 	"restart                         restarts the board: what was set takes effect",
 ]);
 
+/** Lets the board do the slices of a long command. */
+export type Perform = (name: string, slices: Slices<void>) => void;
+
 export class Console {
 	private readonly actions: Actions;
 	private readonly print: (text: string) => void;
+	private readonly perform: Perform;
 
 	/** @param print writes one line, without its end */
-	constructor(actions: Actions, print: (line: string) => void) {
+	constructor(actions: Actions, print: (line: string) => void, perform: Perform) {
+		this.perform = perform;
 		this.actions = actions;
 		this.print = print;
 	}
@@ -63,6 +69,14 @@ export class Console {
 		try {
 			const [command, ...rest] = words(line);
 			this.run(command, rest);
+		} catch (error) {
+			this.print(`refused: ${messageOf(error)}`);
+		}
+	}
+
+	private *report(slices: Slices<string>): Slices<void> {
+		try {
+			this.print(yield* between(0, 1, slices));
 		} catch (error) {
 			this.print(`refused: ${messageOf(error)}`);
 		}
@@ -92,15 +106,15 @@ export class Console {
 				return;
 			case "wipe":
 				if (rest.length !== 1) throw new Error("wipe MAC, with this board's MAC as `show` prints it");
-				this.print(this.actions.wipe(rest[0]));
+				this.perform(command, this.report(this.actions.wipe(rest[0])));
 				return;
 			case "format":
 				if (rest.length < 3) throw new Error("format CLUSTER NODE MEMBER...");
-				this.print(this.actions.format(rest[0], rest[1], rest.slice(2).join(" ")));
+				this.perform(command, this.report(this.actions.format(rest[0], rest[1], rest.slice(2).join(" "))));
 				return;
 			case "join":
 				if (rest.length < 2 || rest.length > 3) throw new Error("join CLUSTER NODE [PORT]");
-				this.print(this.actions.join(rest[0], rest[1], rest[2] ?? ""));
+				this.perform(command, this.report(this.actions.join(rest[0], rest[1], rest[2] ?? "")));
 				return;
 			case "key":
 				this.print(this.actions.setKey(rest.join(" ")));

@@ -2,7 +2,8 @@
 import type { Secrets } from "../../core/journal/secret";
 import { type Limits, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import type { Flash } from "../../core/ports";
-import { fingerprintText, firstFingerprint, formatNode, joiningConfiguration } from "../../core/replica/format";
+import { fingerprintText, firstFingerprint, formattingNode, joiningConfiguration } from "../../core/replica/format";
+import { between, type Slices } from "../../core/slices";
 import {
 	DEFAULT_PORT,
 	formatCluster,
@@ -50,14 +51,20 @@ export function checkNew(seat: Seat): void {
  * Makes the board a first member, whatever its flash holds. The texts are those of `parseIdentity`.
  * @returns a line for the console
  */
-export function formatMember(seat: Seat, cluster: string, node: string, members: string, secrets: Secrets): string {
+export function* formatMember(
+	seat: Seat,
+	cluster: string,
+	node: string,
+	members: string,
+	secrets: Secrets,
+): Slices<string> {
 	const { flash, limits, mac, settings } = seat;
 	checkPartition(seat);
 	const identity = parseIdentity(cluster, node, members, mac);
 	const own = ownMember(identity);
 	const owner = { ...identity, incarnation: own.incarnation };
 	const configuration = initialConfiguration(identity, limits.members);
-	formatNode(flash, limits, owner, configuration, 0, secrets);
+	yield* between(0, 1, formattingNode(flash, limits, owner, configuration, 0, secrets));
 	settings.setPort(own.port);
 	settings.bind(owner, mac);
 	const first = `members ${fingerprintText(firstFingerprint(configuration))}, the same on all boards`;
@@ -65,7 +72,7 @@ export function formatMember(seat: Seat, cluster: string, node: string, members:
 }
 
 /** Makes a blank board a node that waits to be added. @returns a line for the console */
-export function formatJoiner(seat: Seat, cluster: string, node: string, port: string): string {
+export function* formatJoiner(seat: Seat, cluster: string, node: string, port: string): Slices<string> {
 	const { flash, limits, mac, settings } = seat;
 	checkPartition(seat);
 	checkBlank(seat);
@@ -73,7 +80,7 @@ export function formatJoiner(seat: Seat, cluster: string, node: string, port: st
 	const ownPort = port === "" ? DEFAULT_PORT : parsePort(port);
 	if (settings.admit(null, mac) !== NEW_BOARD && !settings.isLaterIncarnation(identity))
 		throw new Error("this board lost its journal, so it needs a later incarnation: join CLUSTER ID.INCARNATION");
-	formatNode(flash, limits, identity, joiningConfiguration(identity));
+	yield* between(0, 1, formattingNode(flash, limits, identity, joiningConfiguration(identity)));
 	settings.setPort(ownPort);
 	settings.bind(identity, mac);
 	return `node ${identity.id}.${identity.incarnation} waits to be added to cluster ${formatCluster(identity)}; restart to begin`;

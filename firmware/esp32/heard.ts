@@ -1,5 +1,6 @@
 /** The line of `show` about the members that a board hears. It tells wrong addresses from boards that are off. */
 import { NOBODY } from "../../core/configuration";
+import { STARTING } from "../../core/journal/status";
 import { NO_PEER } from "../../core/raft/data/peer-kind";
 import { LEADER } from "../../core/raft/data/role";
 import { leaderAgeMs } from "../../core/replica/node-reads";
@@ -26,4 +27,12 @@ export function heardLine(replica: Replica): string {
 	if (raft.leader !== NOBODY)
 		return `node ${raft.slots.ids[raft.leader]} leads, heard ${leaderAgeMs(raft)} ms ago; ${counts}`;
 	return `no leader, ${answering} of ${others} members answered; ${counts}`;
+}
+
+/** @returns how far a node is that reads its flash or applies its log, to follow its state; else "" */
+export function progressOf(replica: Replica | null): string {
+	if (replica?.journalStatus === STARTING) return `, ${replica.startPercent} %`;
+	const raft = replica?.member?.raft;
+	if (raft === undefined || raft.appliedIndex >= raft.commitIndex) return "";
+	return `; has applied ${raft.appliedIndex} of ${raft.commitIndex} entries`;
 }

@@ -12,8 +12,9 @@ import { statusName } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";
 import type { Flash } from "../../core/ports";
 import type { Member } from "../../core/replica/member";
-import { finishRecovery, prepareRecovery, readSurvivor } from "../../core/replica/recover";
+import { finishRecovery, preparingRecovery, readingSurvivor } from "../../core/replica/recover";
 import type { Replica } from "../../core/replica/replica";
+import { between, type Slices } from "../../core/slices";
 import { heardLine } from "./heard";
 import { formatCluster } from "./identity";
 import type { Settings } from "./settings";
@@ -61,16 +62,16 @@ export function survey(replica: Replica | null): string[] {
  * @param identity that of the new member, with a new cluster id
  * @param mac this board's MAC, twelve digits
  */
-export function recoverByForce(
+export function* recoverByForce(
 	settings: Settings,
 	flash: Flash,
 	limits: Limits,
 	identity: Identity,
 	mac: string,
-): void {
-	const survivor = readSurvivor(flash, limits);
+): Slices<void> {
+	const survivor = yield* between(0, 0.8, readingSurvivor(flash, limits, null));
 	if (typeof survivor === "number") throw new Error(statusName(survivor));
-	const snapshotSectors = prepareRecovery(survivor, limits, identity);
+	const snapshotSectors = yield* between(0.8, 1, preparingRecovery(survivor, limits, identity));
 	settings.setRecovery({ identity, snapshotSectors });
 	continueRecovery(settings, flash, limits, mac);
 }

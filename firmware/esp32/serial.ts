@@ -1,43 +1,79 @@
 /** A board's serial line, which three parties share: a person, `balsa adopt`, and a browser that speaks Improv. */
+import { between, type Slices } from "../../core/slices";
 import { consoleOpen, consoleRead, consoleWrite } from "../../platform/moddable/natives";
 import { type Adoptee, respond } from "./adoption";
 import { CHECKED } from "./checked-line";
 import { type Actions, Console } from "./console";
 import { Improv, type ImprovBoard } from "./improv";
 import { LineReader } from "./line";
+import type { Task } from "./task";
 
 const READ_BYTES = 64;
 /** As much as the driver's buffer holds. A sender that never stops must not keep the node from its turns. */
 const READS_PER_STEP = 16;
+/** A script that types `show` after `format` wants the result. A person who waits this long wants to know how far it is. */
+const PATIENCE_MS = 1000;
 
 export class Serial {
 	/** Lines for which the output had no room. */
 	linesLost = 0;
 	private readonly isOpen = consoleOpen();
 	private readonly typed = new Uint8Array(READ_BYTES);
+	/** How many bytes that has, and how many of them are handled. */
+	private count = 0;
+	private at = 0;
 	private readonly lines: LineReader;
 	private readonly improv: Improv;
+	private readonly board: Actions & Adoptee;
+	private readonly task: Task;
+	/** A line that waits until the task has ended, and since when. The bytes behind it wait too, so all keep their order. */
+	private held: string | null = null;
+	private heldMs = 0;
 
-	constructor(board: Actions & Adoptee & ImprovBoard) {
+	constructor(board: Actions & Adoptee & ImprovBoard, task: Task) {
+		this.board = board;
+		this.task = task;
 		this.improv = new Improv(board);
 		this.lines = new LineReader((line) => {
-			if (line.startsWith(CHECKED)) this.print(respond(board, line) || "refused: the line is damaged");
-			else new Console(board, (text) => this.print(text)).execute(line);
+			this.held = line;
 		}, consoleWrite);
 	}
 
 	/** Handles the bytes that have come. Without any, it allocates nothing. */
 	step(nowMs: number): void {
 		const { improv, lines, typed } = this;
-		let count = READ_BYTES;
-		for (let read = 0; read < READS_PER_STEP && count === READ_BYTES; read++) {
-			count = consoleRead(typed);
-			for (let at = 0; at < count; at++) {
-				if (improv.push(typed[at])) lines.discard();
-				else lines.push(typed[at]);
+		for (let reads = 0; this.release(nowMs); ) {
+			if (this.at === this.count) {
+				this.at = 0;
+				this.count = reads++ < READS_PER_STEP ? consoleRead(typed) : 0;
+				if (this.count === 0) break;
 			}
+			const byte = typed[this.at++];
+			if (improv.push(byte)) lines.discard();
+			else lines.push(byte);
+			this.heldMs = nowMs;
 		}
 		improv.step(nowMs);
+	}
+
+	/** Executes the line that is held, if it may. @returns false if it must wait */
+	private release(nowMs: number): boolean {
+		const { board, held, task } = this;
+		if (held === null) return true;
+		if (task.isBusy && (nowMs - this.heldMs < PATIENCE_MS || !/^\s*(show|help)\s*$/.test(held))) return false;
+		this.held = null;
+		if (held.startsWith(CHECKED)) task.begin("adoption", this.answer(held));
+		else
+			new Console(
+				board,
+				(text) => this.print(text),
+				(name, slices) => task.begin(name, slices),
+			).execute(held);
+		return true;
+	}
+
+	private *answer(line: string): Slices<void> {
+		this.print((yield* between(0, 1, respond(this.board, line))) || "refused: the line is damaged");
 	}
 
 	/** In a debug build, the line goes to the debugger. */

@@ -5,7 +5,8 @@ import { Formatter } from "../../core/journal/format";
 import type { Identity } from "../../core/journal/identity";
 import { planLayout } from "../../core/journal/layout";
 import type { Secrets } from "../../core/journal/secret";
-import { leaveCluster, RECOVERY_STEP, writeFirstState } from "../../core/replica/recover";
+import { leaveCluster, RECOVERY_STEP, writingFirstState } from "../../core/replica/recover";
+import { atOnce } from "../../core/slices";
 import { STATE_INTEGERS } from "../../core/state-machine";
 import { COMPACTED, KEYS, LEASES, REVISION } from "../../core/store/snapshot";
 import type { Store } from "../../core/store/store";
@@ -98,7 +99,7 @@ export function imageWith(
 	const flash = new ImageFlash(undefined, partitionBytes);
 	const store = limits.treeSectors === undefined ? arena : copyToTree(arena, flash, limits, identity);
 	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
-	writeFirstState(formatter, store, limits, configuration, 0);
+	atOnce(writingFirstState(formatter, store, limits, configuration, 0));
 	formatter.createHardState();
 	formatter.finish(false, 0, secrets);
 	return flash.bytes;

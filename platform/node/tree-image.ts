@@ -3,6 +3,7 @@
  * profile F, so restoring and recovering work on one. Both ways use the stream that members send to each other.
  */
 import { assert } from "../../core/assert";
+import { Configuration } from "../../core/configuration";
 import { type Identity, identitySeed } from "../../core/journal/identity";
 import type { Journal } from "../../core/journal/journal";
 import { planLayout } from "../../core/journal/layout";
@@ -14,9 +15,10 @@ import { Tree } from "../../core/lsm/tree";
 import type { Flash } from "../../core/ports";
 import { findTree } from "../../core/replica/lsm/replica";
 import { SnapshotStream } from "../../core/replica/lsm/stream";
-import { Survivor } from "../../core/replica/recover";
+import { loadingSurvivor, Survivor } from "../../core/replica/recover";
 import { readConfiguration } from "../../core/replica/snapshot-load";
 import { SnapshotReader } from "../../core/replica/snapshot-reader";
+import { atOnce } from "../../core/slices";
 import { STATE_INTEGERS } from "../../core/state-machine";
 import { LsmStore } from "../../core/store/lsm/store";
 import { Store } from "../../core/store/store";
@@ -55,7 +57,7 @@ export function copyToTree(arena: Store, flash: Flash, limits: Limits, identity:
  */
 export function survivorOf(journal: Journal, limits: Limits): Survivor | number {
 	const arena = arenaFor(limits);
-	if (limits.treeSectors === undefined || journal.isWitness) return new Survivor(journal, limits, arena);
+	if (limits.treeSectors === undefined || journal.isWitness) return atOnce(loadingSurvivor(journal, limits, arena));
 	const tree = findTree(journal, limits);
 	if (tree === null || !openRuns(tree, SNAPSHOTS + journal.snapshots.newestSlot)) return SNAPSHOT_DAMAGED;
 	const stream = new SnapshotStream(journal, tree, 1, limits.keyBytes);
@@ -63,10 +65,14 @@ export function survivorOf(journal: Journal, limits: Limits): Survivor | number 
 	const bytes = new Uint8Array(stream.size);
 	const reader = new SnapshotReader(arena, limits);
 	reader.begin(true);
-	if (!stream.read(0, 0, bytes, 0, bytes.length) || reader.take(bytes, 0, bytes.length, true) !== bytes.length)
+	if (
+		stream.read(0, 0, bytes, 0, bytes.length) !== bytes.length ||
+		reader.take(bytes, 0, bytes.length, true) !== bytes.length
+	)
 		return SNAPSHOT_DAMAGED;
-	return new Survivor(journal, limits, arena, (_journal, _machine, _limits, configuration) => {
-		readConfiguration(reader, configuration);
-		return reader.first;
-	});
+	const configuration = new Configuration(limits.members);
+	readConfiguration(reader, configuration);
+	const survivor = new Survivor(journal, arena, configuration, reader.first);
+	atOnce(survivor.applyLog(limits));
+	return survivor;
 }

@@ -8,7 +8,7 @@ import { DATAGRAM_BYTES, type Limits } from "../../limits";
 import { openingRuns } from "../../lsm/manifest";
 import { SNAPSHOTS } from "../../lsm/runs";
 import { Tree } from "../../lsm/tree";
-import type { Slices } from "../../slices";
+import { between, type Slices } from "../../slices";
 import type { StateMachine } from "../../state-machine";
 import { findLastItem, holdRuns } from "../../store/lsm/snapshot";
 import { LsmStore } from "../../store/lsm/store";
@@ -53,9 +53,11 @@ export class LsmReplica extends Replica {
 		if (limits.treeSectors === undefined) return yield* super.openState(journal, limits);
 		// A witness keeps no key, so it needs no tree.
 		if (journal.isWitness) return new Store(limits);
+		yield 0;
 		const tree = findTree(journal, limits);
 		if (tree === null) return null;
-		const isWhole = yield* openingRuns(tree, SNAPSHOTS + journal.snapshots.newestSlot);
+		yield 0;
+		const isWhole = yield* between(0, 1, openingRuns(tree, SNAPSHOTS + journal.snapshots.newestSlot));
 		return isWhole ? new LsmStore(limits, tree) : null;
 	}
 

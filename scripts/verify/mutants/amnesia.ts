@@ -56,7 +56,7 @@ export const AMNESIA_MUTANTS: readonly Mutant[] = [
 		name: "no boot completes a format that was cut off at its last step",
 		oracle: "L",
 		why: "the old identity is gone, the new one is not whole, and the node stays down",
-		edits: [{ in: "Replica.start", find: "completeFormat(ports.flash, limits)", replace: "false" }],
+		edits: [{ in: "Replica.boot", find: "completeFormat(ports.flash, limits)", replace: "false" }],
 	},
 	{
 		id: "126g",
@@ -89,7 +89,7 @@ export const AMNESIA_MUTANTS: readonly Mutant[] = [
 		name: "a forgetful node hears only questions for its own incarnation",
 		oracle: "L",
 		why: "the leader may ask its endpoint for the next one alone",
-		edits: [{ in: "Replica.drainInbox", find: "this.isForNextIncarnation(length)", replace: "false" }],
+		edits: [{ in: "Bystander.receive", find: "this.isForNextIncarnation(inbox, length)", replace: "false" }],
 	},
 	{
 		id: "177",

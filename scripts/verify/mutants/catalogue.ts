@@ -36,6 +36,7 @@ import { UPDATE_MUTANTS } from "./updates";
 import { WATCH_MUTANTS } from "./watches";
 import { WINDOW_MUTANTS } from "./windows";
 import { WITNESS_MUTANTS } from "./witness";
+import { WORK_MUTANTS } from "./work";
 
 /** Pitfalls are numbered from 1. */
 const ROWS = 74;
@@ -81,6 +82,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...RECIPE_MUTANTS,
 	...AMNESIA_MUTANTS,
 	...TREE_MUTANTS,
+	...WORK_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 
 /** @throws {MutantDrift} if an edit does not fit the source, if an id occurs twice, or if a pitfall has no mutant */

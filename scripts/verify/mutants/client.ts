@@ -132,9 +132,9 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
 		why: "it trusts the buffer from one turn to the next",
 		edits: [
 			{
-				in: "Applier.locateStored",
-				find: "index === this.raft.appliedIndex + 1 || this.scratchCount === 0",
-				replace: "this.scratchCount === 0",
+				in: "Applier.apply",
+				find: "this.scratchEnd = 0;",
+				replace: "",
 			},
 		],
 	},

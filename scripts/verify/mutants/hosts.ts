@@ -34,7 +34,7 @@ export const HOST_MUTANTS: readonly Mutant[] = [
 		name: "a node is formatted with more members than it can hold",
 		oracle: "L",
 		why: "it stops at every start, and its flash is no longer blank",
-		edits: [{ in: "formatNode", find: "configuration.count <= limits.members", replace: "true" }],
+		edits: [{ in: "formattingNode", find: "configuration.count <= limits.members", replace: "true" }],
 	},
 	{
 		id: "96e",
@@ -90,7 +90,7 @@ export const HOST_MUTANTS: readonly Mutant[] = [
 		oracle: "S3",
 		why: "a power cut leaves neither the old member nor the new one",
 		edits: [
-			{ in: "prepareRecovery", find: "1 - journal.snapshots.newestSlot", replace: "journal.snapshots.newestSlot" },
+			{ in: "preparingRecovery", find: "1 - journal.snapshots.newestSlot", replace: "journal.snapshots.newestSlot" },
 		],
 	},
 	{

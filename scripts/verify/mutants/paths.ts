@@ -115,7 +115,7 @@ export const PATH_MUTANTS: readonly Mutant[] = [
 		name: "a range leaves out a pair that is longer than the page",
 		oracle: "L",
 		why: "the page is empty and announces more, so the client asks for it again and again",
-		edits: [{ in: "Reads.serveRange", find: "end === 0 && store.view.isMore", replace: "false" }],
+		edits: [{ in: "Reads.serveRange", find: "scan.end === 0 && store.view.isMore", replace: "false" }],
 	},
 	{
 		id: "86l",

@@ -43,7 +43,7 @@ export const ROT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{ in: "Raft.applicableIndex", find: "this.commitIndex >= this.faultyIndex", replace: "false" },
 			{
-				in: "Applier.apply",
+				in: "Applier.applyEntries",
 				find: "if (at === ROTTEN) { end = index - 1; break; }",
 				replace: "if (at === ROTTEN) continue;",
 			},

@@ -62,7 +62,7 @@ export const SLICE_MUTANTS: readonly Mutant[] = [
 		name: "a transaction counts as one change of the history",
 		oracle: "S4",
 		why: "it may make the history forget what a snapshot still needs",
-		edits: [{ in: "Growth.addMany", find: "transaction.measure(this);", replace: "this.events++;" }],
+		edits: [{ in: "Growth.addMany", find: "transaction.measure(this, range);", replace: "this.events++;" }],
 	},
 	{
 		id: "123g",

@@ -116,7 +116,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 			{ in: "onSnapshotRequest", find: "!isIncoming(incoming, fields)", replace: "incoming.sender === NOBODY" },
 			{ in: "Snapshots.install", find: "this.incomingCrc !== hash", replace: "false" },
 			{
-				in: "loadSnapshot",
+				in: "readingAll",
 				find: 'assert(reader.hash === journal.snapshotHash, "the snapshot\'s content has another hash than its name");',
 				replace: "",
 			},

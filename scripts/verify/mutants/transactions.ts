@@ -9,9 +9,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		why: "it must hold for every key, or a changed key goes unnoticed",
 		edits: [
 			{
-				in: "Transaction.holds",
-				find: "count++;\nif (!isCounted && !this.isSo(this.order())) return false;",
-				replace: "count++;\nif (!isCounted && count === 1 && !this.isSo(this.order())) return false;",
+				in: "LongCommand.compare",
+				find: "transaction.holdsFor(view.found, keys.bytes)",
+				replace: "this.tally > 0 || transaction.holdsFor(view.found, keys.bytes)",
 			},
 		],
 	},
@@ -22,9 +22,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		why: "`version = 1` must fail for a key that does not exist",
 		edits: [
 			{
-				in: "Transaction.holds",
-				find: "if (count > 0 && !isCounted) continue;",
-				replace: "if (!isCounted) continue;",
+				in: "Transaction.holdsForCount",
+				find: "count > 0 && fields[TARGET] !== TARGET_COUNT",
+				replace: "fields[TARGET] !== TARGET_COUNT",
 			},
 		],
 	},
@@ -35,10 +35,10 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		why: "a replica that has forgotten them counts others, and takes the other branch",
 		edits: [
 			{
-				in: "Transaction.holds",
-				find: "view.seek(this.range, 0, NO_LEASE);\nconst isCounted = fields[TARGET] === TARGET_COUNT;\nlet count = 0;",
+				in: "LongCommand.compare",
+				find: "transaction.holdsForCount(this.tally)",
 				replace:
-					"const isCounted = fields[TARGET] === TARGET_COUNT;\nconst first = this.range.start(this.keys);\nlet count = this.range.end(this.keys, first) - first - view.countKeys(this.range, Infinity);\nview.seek(this.range, 0, NO_LEASE);",
+					"transaction.holdsForCount(transaction.fields[0] === TARGET_COUNT ? this.store.range.end(this.store.keys, this.store.range.start(this.store.keys)) - this.store.range.start(this.store.keys) : this.tally)",
 			},
 		],
 	},
@@ -49,9 +49,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		why: "a transaction is applied as a whole or not at all",
 		edits: [
 			{
-				in: "Transaction.apply",
-				find: "this.admits(first, last)",
-				replace: "this.admits(first, Math.min(first + 1, last))",
+				in: "LongCommand.admitPuts",
+				find: "this.used > capacity || this.tally > countMax",
+				replace: "this.item === this.transaction.comparisons && (this.used > capacity || this.tally > countMax)",
 			},
 		],
 	},
@@ -62,9 +62,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		why: "the key would outlive its holder",
 		edits: [
 			{
-				in: "Transaction.admits",
-				find: "if (fields[NUMBER] !== 0 && lease === NO_LEASE) return LEASE_NOT_FOUND;",
-				replace: "",
+				in: "LongCommand.admitsLease",
+				find: "this.refuse(LEASE_NOT_FOUND);",
+				replace: "return true;",
 			},
 		],
 	},
@@ -73,7 +73,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		name: "a deletion that finds no key takes a revision",
 		oracle: "S4",
 		why: "watches and reads would wait for a revision in which nothing happened",
-		edits: [{ in: "Store.removeRange", find: "if (reply.count === 0) return;", replace: "" }],
+		edits: [{ in: "LongCommand.apply", find: "this.tally > 0", replace: "true" }],
 	},
 	{
 		id: "140g",

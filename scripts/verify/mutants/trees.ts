@@ -111,7 +111,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "a start does not compare a run with its manifest",
 		oracle: "S4",
 		why: "an earlier table in the same sector is whole in itself",
-		edits: [{ in: "openRuns", find: "sum !== runs.checksums[run]", replace: "false" }],
+		edits: [{ in: "openingRuns", find: "sum !== runs.checksums[run]", replace: "false" }],
 	},
 	{
 		id: "190m",
@@ -208,7 +208,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "a deletion of a range goes on with cursors that a flush has moved",
 		oracle: "S4",
 		why: "it skips keys, or deletes others",
-		edits: [{ in: "LsmKeys.next", find: "this.flushes === tree.flushes", replace: "true" }],
+		edits: [{ in: "LsmKeys.next", find: "this.flushes !== tree.flushes", replace: "false" }],
 	},
 	{
 		id: "190x",
@@ -231,8 +231,8 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "LsmReplica.openState",
-				find: "tree !== null && openRuns(tree, SNAPSHOTS + journal.snapshots.newestSlot)",
-				replace: "tree !== null",
+				find: "isWhole ? new LsmStore(limits, tree) : null",
+				replace: "new LsmStore(limits, tree)",
 			},
 		],
 	},
@@ -245,10 +245,10 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 	},
 	{
 		id: "191",
-		name: "a turn applies entries however many blocks they have read",
+		name: "a turn searches a range however many blocks it has read",
 		oracle: "B",
 		why: "leases that end together wake the watchdog of every member",
-		edits: [{ in: "LsmApplier.applyCarefully", find: "tables.blocksRead - before < BLOCKS_PER_TURN", replace: "true" }],
+		edits: [{ in: "LsmKeys.begin", find: "this.mayPause = mayPause;", replace: "" }],
 	},
 	{
 		id: "191b",
@@ -269,7 +269,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "a search for the keys of a lease reads all tables",
 		oracle: "B",
 		why: "the end of a lease with two keys takes longer than a stall",
-		edits: [{ in: "Tree.seekLease", find: "leaseHash(lease, bytes)", replace: "-1" }],
+		edits: [{ in: "Merge.seek", find: "leaseHash(lease, bytes)", replace: "-1" }],
 	},
 	{
 		id: "191e",

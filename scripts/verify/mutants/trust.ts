@@ -104,7 +104,13 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		name: "a node installs a snapshot without checking its contents",
 		oracle: "L",
 		why: "malformed bytes stop the node, now and at every start",
-		edits: [{ in: "Snapshots.install", find: "!this.isUnderstood(reader, window, size, hash)", replace: "false" }],
+		edits: [
+			{
+				in: "readArrived",
+				find: "reader.take(window, 0, length, isLast && at + length === received) < 1",
+				replace: "false",
+			},
+		],
 	},
 	{
 		id: "95l",

@@ -9,7 +9,7 @@ export const UPDATE_MUTANTS: readonly Mutant[] = [
 		why: "anybody in the network runs a program on the board",
 		edits: [
 			{
-				in: "Replica.start",
+				in: "Replica.run",
 				find: "this.status.source = this.member;",
 				replace: "this.status.source = this.member; this.member.requests.firmware = this.drivers.firmware ?? null;",
 			},

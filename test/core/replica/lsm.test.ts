@@ -291,7 +291,7 @@ describe("core/replica/lsm", () => {
 		for (let read = 0; read < 60; read++) {
 			const offset = cluster.random.below(expected.length);
 			const chunk = new Uint8Array(Math.min(1 + cluster.random.below(1024), expected.length - offset));
-			for (let tries = 1; !stream.read(read % 2, offset, chunk, 0, chunk.length); tries++) assert.ok(tries < 10);
+			for (let tries = 1; stream.read(read % 2, offset, chunk, 0, chunk.length) < 0; tries++) assert.ok(tries < 10);
 			assert.deepEqual(chunk, expected.subarray(offset, offset + chunk.length));
 		}
 	});

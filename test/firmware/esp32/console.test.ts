@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { atOnce } from "../../../core/slices";
 import { type Actions, Console } from "../../../firmware/esp32/console";
 import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/esp32/line";
 
@@ -11,12 +12,14 @@ function terminal() {
 	const actions: Actions = {
 		show: () => ["board      240ac4000001"],
 		setNetwork: (ssid, password) => asked.push(["wifi", ssid, password]),
-		format: (cluster, node, members) => {
+		*format(cluster, node, members) {
+			yield 0;
 			asked.push(["format", cluster, node, members]);
 			if (cluster === "bad") throw new Error("a cluster id has 16 hexadecimal digits: bad");
 			return "node 1";
 		},
-		join: (cluster, node, port) => {
+		*join(cluster, node, port) {
+			yield 0;
 			asked.push(["join", cluster, node, port]);
 			return "node 6.1 waits";
 		},
@@ -30,7 +33,10 @@ function terminal() {
 		},
 		setFixedAddress: (text) => asked.push(["ip", text]),
 		setSyslog: (server) => asked.push(["syslog", server]),
-		wipe: (mac) => `wiped ${asked.push(["wipe", mac])}`,
+		*wipe(mac) {
+			yield 0;
+			return `wiped ${asked.push(["wipe", mac])}`;
+		},
 		survey: () => ["member 3.1"],
 		recover: (cluster) => {
 			asked.push(["recover", cluster]);
@@ -38,7 +44,11 @@ function terminal() {
 		},
 		restart: () => asked.push(["restart"]),
 	};
-	const console = new Console(actions, (line) => printed.push(line));
+	const console = new Console(
+		actions,
+		(line) => printed.push(line),
+		(_name, slices) => atOnce(slices),
+	);
 	const reader = new LineReader(
 		(line) => console.execute(line),
 		(text) => {

@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import { statusName } from "../../../core/journal/status";
 import { type Limits, PROFILE_M, PROFILE_S } from "../../../core/limits";
 import { RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover";
+import { atOnce } from "../../../core/slices";
 import { journalOwner } from "../../../firmware/esp32/journal-owner";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "../../../firmware/esp32/recovery";
 import { ADMITTED, admissionName, Settings, type TextStore } from "../../../firmware/esp32/settings";
@@ -159,7 +160,7 @@ describe("recovery by force on a board", () => {
 			const random = new Random(snapshots);
 			const counts = { old: 0, new: 0, again: 0 };
 			const recover = (store: MemoryStore, flash: MemoryFlash) =>
-				recoverByForce(new Settings(store), flash, LIMITS, NEW, MAC);
+				atOnce(recoverByForce(new Settings(store), flash, LIMITS, NEW, MAC));
 			for (const { kept, where } of cuts(start, random, recover)) {
 				const isBegun = new Settings(new MemoryStore(kept.texts)).recovery !== null;
 				if (isBegun)
@@ -182,7 +183,7 @@ describe("recovery by force on a board", () => {
 			if (offset === 0) throw new PowerCut();
 			erase.call(flash, offset);
 		};
-		assert.throws(() => recoverByForce(new Settings(store), flash, LIMITS, NEW, MAC), PowerCut);
+		assert.throws(() => atOnce(recoverByForce(new Settings(store), flash, LIMITS, NEW, MAC)), PowerCut);
 		assert.throws(() => journalOwner(flash), /SUPERBLOCK_DAMAGED/);
 		return { flash: flash.copy(), texts: store.texts };
 	}
