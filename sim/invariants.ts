@@ -323,7 +323,9 @@ export class Invariants {
 
 	/** A node whose state differs from most rebuilds it, from its own snapshot or the leader's. */
 	private goBack(node: SimulatedNode, event: number): void {
-		if (this.world.flips === 0) {
+		// So does a node whose entry rots while it is half applied.
+		const hasRotted = event === EVENT_REBUILT && node.replica?.member?.raft.faultyIndex !== Infinity;
+		if (this.world.flips === 0 && !hasRotted) {
 			check(event !== EVENT_REBUILT, "a node rebuilt a right state");
 			return;
 		}

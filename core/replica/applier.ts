@@ -1,7 +1,6 @@
 /**
  * Applies committed entries to the state machine, in order, and hands the results to the clients that wait for them.
  */
-import { copy } from "../bytes";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../entry";
 import type { Journal } from "../journal/journal";
 import { ROTTEN } from "../journal/log-reader";
@@ -44,9 +43,8 @@ export class Applier {
 	private scratchIndex = 0;
 	private scratchEnd = 0;
 	private scratchAt = 0;
-	/** The command that is half applied. Its entry may leave the RAM, or rot on flash, before it ends. */
-	private readonly command: Uint8Array | null;
-	private commandLength = 0;
+	/** True if the entry of a command that is half applied has rotted. Only a rebuild makes the state whole then. */
+	hasLostCommand = false;
 	/** The entry after which members compare their states (states.ts), 0 for none; and the state's hash then, 0 until it is taken. */
 	markIndex = 0;
 	markHash = 0;
@@ -66,7 +64,6 @@ export class Applier {
 	) {
 		this.work = work;
 		this.scratch = inbox;
-		this.command = machine.resume === undefined ? null : new Uint8Array(inbox.length);
 		this.raft = raft;
 		this.journal = journal;
 		this.machine = machine;
@@ -114,7 +111,8 @@ export class Applier {
 			const reply = machine.apply(index, type, bytes, at + ENTRY_HEADER_BYTES, length);
 			work.left -= WORK_ENTRY;
 			if (work.left <= 0) {
-				end = this.keepsUnfinished(bytes, at + ENTRY_HEADER_BYTES, length) ? index - 1 : index;
+				end = machine.unfinished ? index - 1 : index;
+				this.resume();
 				if (end < index) break;
 			}
 			if (proposals.count === 0) continue;
@@ -127,21 +125,18 @@ export class Applier {
 		return true;
 	}
 
-	/** @returns true if the command that was applied last is only half applied */
-	private keepsUnfinished(bytes: Uint8Array, offset: number, length: number): boolean {
-		if (this.command === null || !this.machine.unfinished) return false;
-		copy(this.command, 0, bytes, offset, length);
-		this.commandLength = length;
-		this.resume();
-		return true;
-	}
-
 	/** Goes on with the command that is half applied. @returns true if it has ended */
-	private finishCommand(command: Uint8Array): boolean {
+	private finishCommand(): boolean {
 		const { machine, raft } = this;
+		const { log } = raft;
 		const index = raft.appliedIndex + 1;
+		const isCached = index >= log.firstCached;
+		const at = isCached ? log.startOf(index) : this.locateStored(index);
+		this.hasLostCommand = at === ROTTEN;
+		if (at === ROTTEN) return false;
+		const bytes = isCached ? log.bytes : this.scratch;
 		// Mark: a command goes on in a later turn
-		const reply = machine.resume?.(command, 0, this.commandLength);
+		const reply = machine.resume?.(bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
 		if (reply === undefined || machine.unfinished) return false;
 		this.resume();
 		// The other parts have waited for a whole state. They come before the next entry, which may be as long.
@@ -194,7 +189,7 @@ export class Applier {
 	protected applyCarefully(): boolean {
 		const { machine, snapshots, work } = this;
 		if (snapshots.loader !== null) return false;
-		if (this.command !== null && machine.unfinished) return this.finishCommand(this.command);
+		if (machine.unfinished) return this.finishCommand();
 		this.takeMark();
 		// To ask about an entry costs as much as to apply it.
 		let most = Math.min(Math.ceil(work.left / (2 * WORK_ENTRY)), ENTRIES_PER_TURN);

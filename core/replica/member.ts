@@ -7,6 +7,7 @@ import { assert } from "../assert";
 import type { Configuration } from "../configuration";
 import { NOBODY, slotsFor } from "../configuration";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength } from "../entry";
+import { EVENT_REBUILT } from "../events";
 import type { Journal } from "../journal/journal";
 import { ROTTEN } from "../journal/log-reader";
 import { ENTRIES_ROTTEN, SNAPSHOT_NEEDED } from "../journal/scrubber";
@@ -343,6 +344,7 @@ export class Member implements Driver {
 	upkeep(): boolean {
 		const { applier, journal, raft, snapshots, work } = this;
 		const erased = journal.medium.wantsErase && journal.prepare();
+		if (applier.hasLostCommand) this.dropCommand();
 		// Ask again after a snapshot's last step: an older snapshot may still hold a full log, and only another one frees it.
 		const more =
 			snapshots.writing || snapshots.opening || snapshots.loader !== null || applier.isHashing || snapshots.isDue();
@@ -350,6 +352,16 @@ export class Member implements Driver {
 		if (mayStep && work.allows(SNAPSHOTTING)) this.stepSnapshot();
 		raft.storageBytes = journal.log.roomBytes();
 		return more || erased || (raft.appliedIndex < raft.commitIndex && applier.isBehind);
+	}
+
+	/** Goes back to the state before a command that cannot go on. Its repair may need a snapshot, and that a whole state. */
+	private dropCommand(): void {
+		const { applier, raft } = this;
+		const { appliedIndex } = raft;
+		applier.hasLostCommand = false;
+		if (!this.snapshots.rebuild()) return;
+		applier.mark(0);
+		raft.trace.event(EVENT_REBUILT, appliedIndex, raft.snapshot.index, 0);
 	}
 
 	private stepSnapshot(): void {

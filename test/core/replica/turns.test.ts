@@ -3,10 +3,12 @@ import assert from "node:assert/strict";
 import type { Client } from "../../../core/client/client";
 import { LOCAL, rangeFrom } from "../../../core/client/node-calls";
 import { deleteRange } from "../../../core/client/store-calls";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/layout";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
 import { DONE } from "../../../core/reasons";
 import { STATUS_STATE_HASH } from "../../../core/wire/status";
 import { keyOf } from "../../../sim/bench/rig";
+import { recordsOf } from "../../../sim/faults/rot-strikes";
 import { CALM } from "../../../sim/links";
 import { type SimulatedNode, World } from "../../../sim/world";
 import { SimulatedClient } from "../client/simulated-client";
@@ -58,6 +60,30 @@ describe("a command that takes several turns", () => {
 			assert.ok(answer.value.includes(text(249)), answer.value);
 			assert.ok(w.runUntil(() => told.length > 0, w.nowMs + 5000));
 			assert.deepEqual(told, [1]);
+		});
+
+		it(`is applied whole although its entry rots in its middle, in profile ${name}`, () => {
+			const { w, client } = filled(limits, 250, 400);
+			const node = followerOf(w);
+			assert.equal(askNode(w, client, remove(0, 249)).reason, DONE);
+			w.run(w.nowMs + 2000);
+			// After a restart the entry is only on flash.
+			w.crash(node);
+			w.boot(node);
+			const { journal, raft, snapshots, store, work } = memberOf(node);
+			assert.ok(w.runUntil(() => work.isMidway && store.keys.count < 200, w.nowMs + 10_000));
+			const record = recordsOf(journal, node.flash)
+				.reverse()
+				.find(({ first }) => first <= raft.appliedIndex + 1);
+			assert.ok(record);
+			node.flash.bytes[record.place + RECORD_HEADER_BYTES] ^= 1;
+			journal.medium.load(0, 16);
+			const rebuild = snapshots.rebuild.bind(snapshots);
+			let rebuilds = 0;
+			snapshots.rebuild = () => ++rebuilds > 0 && rebuild();
+			w.run(w.nowMs + 10_000);
+			assert.deepEqual([rebuilds, store.keys.count], [1, 1]);
+			assert.equal(store.stateHash(), memberOf(leaderOf(w)).store.stateHash());
 		});
 
 		it(`is applied whole after a power cut in its middle, in profile ${name}`, () => {
