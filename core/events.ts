@@ -55,7 +55,7 @@ export const EVENT_CONFIGURATION_CUT = 21;
 export const EVENT_CONFIGURATION_COMMITTED = 22;
 /**
  * This node rebuilds its state from its snapshot and log, because most members have another state: the entry after
- * which it differed, the snapshot's index, 0.
+ * which it differed, the snapshot's index, 0. With 1 in place of that 0, the next entry has rotted while it was half applied.
  */
 export const EVENT_REBUILT = 23;
 /** Entries have rotted on this node's flash, or all are repaired: the first such entry or 0, the last entry, 0. */

@@ -150,8 +150,8 @@ const SENTENCES: { readonly [event: string]: (a: number, b: number, c: number, i
 	[EVENT_DIFFERS]: (a, b) => `learns that node ${a} differs from it: ${reasonName(b)}`,
 	[EVENT_REFUSAL]: (a, b, c) =>
 		a === 0 ? "serves clients again" : `serves no client: ${reasonName(a)} (${b} nodes differ from it, ${c} agree)`,
-	[EVENT_REBUILT]: (a, b) =>
-		`rebuilds its state from flash: after entry ${a} members had different states (snapshot at entry ${b})`,
+	[EVENT_REBUILT]: (a, b, c) =>
+		`rebuilds its state from flash: after entry ${a} ${c === 1 ? "a command has rotted that was half applied" : "members had different states"} (snapshot at entry ${b})`,
 	[EVENT_FAULTY]: (a) =>
 		a === 0
 			? "has repaired its log"

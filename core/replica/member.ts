@@ -361,7 +361,7 @@ export class Member implements Driver {
 		applier.hasLostCommand = false;
 		if (!this.snapshots.rebuild()) return;
 		applier.mark(0);
-		raft.trace.event(EVENT_REBUILT, appliedIndex, raft.snapshot.index, 0);
+		raft.trace.event(EVENT_REBUILT, appliedIndex, raft.snapshot.index, 1);
 	}
 
 	private stepSnapshot(): void {

@@ -42,7 +42,7 @@ export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chun
  * The same memory for a node with the cluster's key, which needs more of both pools. A smaller table of found properties
  * makes room for that.
  */
-export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_456, chunkBytes: 98_304, foundRows: 512 };
+export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_584, chunkBytes: 98_304, foundRows: 256 };
 
 /** The same memory for a node of profile F, which has more objects than profile M and no arena. */
 export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chunkBytes: 83_968 };
