@@ -62,7 +62,7 @@ export interface Limits {
 
 	/**
 	 * Only in a cluster whose members may keep their keys on flash: the most keys in the ranges of one command, and the most
-	 * keys of one lease. A command is applied in one turn, and flash is slow. Such a cluster also hashes its keys as a sum,
+	 * keys of one lease. Readers wait for a command, and flash is slow. Such a cluster also hashes its keys as a sum,
 	 * which needs no pass over them.
 	 */
 	readonly commandKeys?: number;
