@@ -46,6 +46,8 @@ export class LogReader {
 	/** The record's entries in force: from `first` to before `end`. */
 	private first = 0;
 	end = 0;
+	/** In a mixed sector: the lowest index that one of the records behind it replaces. */
+	private replacedFrom = 0;
 	/** `Log.replacements` when the record was found. */
 	private replacements = 0;
 	/** Index of an entry of the record, and its offset in the scratch buffer. */
@@ -227,21 +229,27 @@ export class LogReader {
 		const mixed = ring.isMixed(this.sector);
 		// Entries in force above the record found last were written behind it.
 		let offset = isSame ? this.next : mixed ? SECTOR_HEADER_BYTES : this.guess(index, end);
+		// To read a mixed sector to its end for each of its entries would be too long for a turn.
+		const takesFirst = !mixed || (isSame && index < this.replacedFrom);
 		let found = -1;
+		let expected = 0;
 		while (offset < end) {
 			assert(identify(medium, header, this.sectorPlace, this.sectorSeed, offset, index), DAMAGED);
 			if (header.type !== RECORD_REPAIR) {
-				const last = header.firstIndex + header.count - 1;
-				if (header.firstIndex <= index && index <= last) {
+				const { firstIndex } = header;
+				if (firstIndex <= index && index < firstIndex + header.count) {
 					found = offset;
 					this.take();
-					if (!mixed) break;
-				} else if (mixed && header.firstIndex <= index) found = -1;
-				else if (mixed && found >= 0) this.end = Math.min(this.end, header.firstIndex);
+					if (takesFirst) break;
+					this.replacedFrom = Infinity;
+				} else if (firstIndex <= index) found = -1;
+				else if (firstIndex < expected) this.replacedFrom = Math.min(this.replacedFrom, firstIndex);
+				expected = firstIndex + header.count;
 			}
 			offset += recordBytes(header.length);
 		}
 		assert(found >= 0, "an entry is not where the index of sectors says");
+		if (mixed) this.end = Math.min(this.end, this.replacedFrom);
 		if (this.sector < ring.headSequence) this.end = Math.min(this.end, ring.lowOf(this.sector + 1));
 		this.offset = found;
 		this.next = found + recordBytes(this.length);
