@@ -2,7 +2,7 @@
  * Decides whether a client with a key of its own may do what it asks for, before the node looks at the request. What is
  * not allowed here is forbidden, also a later version's operation.
  */
-import { compare, readArray } from "../bytes";
+import { compare, copy, readArray } from "../bytes";
 import {
 	CLOSE,
 	COMPARE_AND_PUT,
@@ -52,6 +52,8 @@ import { MAY_ADMINISTER, MAY_READ, MAY_WRITE, PREFIX_AT, PREFIX_LENGTH_AT, SALT_
 
 /** In place of the length of an end: the range has none. */
 const OPEN = -1;
+/** To read more keys of a lease from flash costs more than to search again behind a prefix. */
+const FEW_KEYS = 4;
 
 export class Guard {
 	/** Of the store's keys. The salt that `find` returned an offset of stands there, and the client's prefix. */
@@ -250,10 +252,25 @@ export class Guard {
 		const { everyKey, leases, view } = this.store;
 		const lease = leases.find(id);
 		if (prefixLength === 0 || lease === NO_LEASE) return true;
-		for (view.seek(everyKey, 0, lease); view.next(); ) {
+		let maySkip = this.store.commandKeys > 0 && view.keysOfLease(lease) > FEW_KEYS;
+		for (view.seek(everyKey, 0, lease); view.next(); maySkip = false) {
 			const length = Math.min(view.found.keyLength, prefixLength);
 			if (compare(bytes, view.found.keyOffset, length, bytes, prefixAt, prefixLength) !== 0) return false;
+			if (maySkip) this.skipPrefix(lease);
 		}
 		return true;
+	}
+
+	/** Lets the view go on at the highest key that the client's prefix can have. */
+	private skipPrefix(lease: number): void {
+		const { limits, range, view } = this.store;
+		const { keyBytes } = limits;
+		// The response is begun only later.
+		const { page } = this.answers.responder;
+		page.fill(0xff, 0, keyBytes);
+		copy(page, 0, this.bytes, this.prefixAt, this.prefixLength);
+		range.set(page, 0, keyBytes, 0, 0);
+		range.setOpen();
+		view.seek(range, 0, lease);
 	}
 }

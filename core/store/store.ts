@@ -80,7 +80,7 @@ export class Store extends Contents implements StateMachine {
 	private readonly commandShapes = this.reader.shapes;
 	/** A pair of at most this many bytes has no value that is too large, whatever its key. */
 	private readonly pairBytesSafe: number;
-	protected readonly limits: Limits;
+	readonly limits: Limits;
 	readonly transaction: Transaction;
 	/** The reply to commands whose reply no session keeps. */
 	private readonly answer = new Reply();

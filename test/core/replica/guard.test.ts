@@ -11,6 +11,7 @@ import { Guard } from "../../../core/replica/guard";
 import { MAY_ADMINISTER, MAY_READ, MAY_WRITE, USERS_BEGIN } from "../../../core/replica/users";
 import { Store } from "../../../core/store/store";
 import * as messages from "../../../core/wire/client-messages";
+import { onFlash, storeOf } from "../store/machine";
 
 const READER = 1;
 const WRITER = 2;
@@ -21,19 +22,23 @@ const OWNER = 5;
 /** No rights at all. */
 const NOBODY = 6;
 
-/** Only its scratch buffer is used. */
-const ANSWERS = { responder: { response: new messages.ClientMessage() } } as unknown as Answers;
+/** Only its scratch buffers are used. */
+const ANSWERS = {
+	responder: { response: new messages.ClientMessage(), page: new Uint8Array(256) },
+} as unknown as Answers;
 
 const text = (value: string) => new TextEncoder().encode(value);
 
 class Room {
-	readonly store = new Store(PROFILE_S);
-	readonly guard = new Guard(this.store, ANSWERS);
+	readonly store: Store;
+	readonly guard: Guard;
 	private index = 0;
 	private session = 0;
 	private sequence = 0;
 
-	constructor() {
+	constructor(store = new Store(PROFILE_S)) {
+		this.store = store;
+		this.guard = new Guard(store, ANSWERS);
 		const register = new Command();
 		register.operation = commands.REGISTER;
 		this.session = this.apply(register);
@@ -237,6 +242,18 @@ describe("rights of clients", () => {
 		assert.deepEqual(allowed([compare("window")], put("door/1")), ALL_KEYS);
 		assert.deepEqual(allowed([], [TRANSACTION_DELETE, 0, text("door/"), Uint8Array.of(0)]), ALL_KEYS);
 		assert.deepEqual(allowed([], put("\0u\0\x01")), [ADMINISTRATOR]);
+	});
+
+	it("finds the one foreign key among many keys of a lease on flash", () => {
+		for (const foreignKey of ["", "a", "door", "door0", "window"]) {
+			const flash = new Room(storeOf(onFlash(PROFILE_S)));
+			const id = flash.change(commands.GRANT, 60);
+			const keys = ["door/", "door/1", "door/2", "door/3", "door/4", foreignKey || "door/5"].map(text);
+			const highest = new Uint8Array(PROFILE_S.keyBytes).fill(0xff);
+			highest.set(keys[0]);
+			for (const key of [...keys, highest]) flash.change(commands.PUT_LEASED, id, key, door);
+			assert.deepEqual(flash.allowed(30, none, none, id), foreignKey === "" ? WRITERS : ALL_KEYS, foreignKey);
+		}
 	});
 
 	it("leaves no operation and no command out, and forbids those that do not exist", () => {
