@@ -4,8 +4,12 @@
  * entries that are applied. The higher of both counts.
  */
 import { STARTING } from "../core/journal/status";
+import { PROFILE_M } from "../core/limits";
+import type { Member } from "../core/replica/member";
 import type { Replica } from "../core/replica/replica";
-import { WORK_ENTRY, WORK_PER_TURN } from "../core/work";
+import { LsmStore } from "../core/store/lsm/store";
+import { Store } from "../core/store/store";
+import { WORK_ENTRY, WORK_LOOK, WORK_PER_TURN } from "../core/work";
 import { Random } from "./random";
 import type { SimulatedFlash } from "./simulated-flash";
 
@@ -54,9 +58,15 @@ export function takeTurn(replica: Replica, flash: SimulatedFlash, takesTime: boo
 		throw new Error(`a turn with a budget of ${perTurn} has applied ${entries} entries`);
 	const seen = (flash.reads + flash.operations - operations) * WORK_FLASH + entries * WORK_ENTRY;
 	const work = Math.max(seen, perTurn - left);
-	check(work, perTurn + STEP_WORK_MAX);
+	check(work, perTurn + STEP_WORK_MAX + passOnHost(member));
 	if (takesTime) flash.busyMs += Math.floor(work / WORK_PER_MS);
 	return idleMs;
+}
+
+/** The search for the keys of a lease passes all keys in RAM in one step. Only a host has so many that it counts. */
+function passOnHost({ machine }: Member): number {
+	const keys = machine instanceof Store ? machine.keys.countMax : 0;
+	return keys > PROFILE_M.keys && !(machine instanceof LsmStore) ? keys * WORK_LOOK : 0;
 }
 
 /** Does the slices of a start one after the other: the checks of a run know no node that is half started. */

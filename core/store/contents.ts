@@ -85,8 +85,9 @@ export class Contents {
 	hashSlice(isFirst: boolean): number {
 		const { keys, work } = this;
 		const from = isFirst ? 0 : this.hashedPlace;
+		if (isFirst) this.hashed = this.hashBeforeKeys();
 		const to = Math.min(keys.hashedPlaces, from + Math.max(Math.ceil(work.left / WORK_LOOK), 1));
-		this.hashed = keys.hash(isFirst ? this.hashBeforeKeys() : this.hashed, this.commandKeys > 0, from, to);
+		this.hashed = keys.hash(this.hashed, this.commandKeys > 0, from, to);
 		this.hashedPlace = to;
 		return to < keys.hashedPlaces ? -1 : this.sessions.hash(this.hashed);
 	}

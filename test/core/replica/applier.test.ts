@@ -20,6 +20,7 @@ describe("applying", () => {
 		// The node reads these entries from flash. The last four have reached no majority.
 		follower.boot();
 		follower.append(2, 1, [COMMITTED + 4, 1], COMMITTED, []);
+		follower.settle();
 		const { raft } = follower.member;
 		assert.equal(raft.appliedIndex, COMMITTED);
 
@@ -34,6 +35,7 @@ describe("applying", () => {
 		assert.equal(raft.appliedIndex, COMMITTED);
 		follower.settle();
 		follower.append(3, 2, [last, 2], last, []);
+		follower.settle();
 		assert.equal(raft.appliedIndex, last);
 		assert.equal(follower.value("lost"), undefined);
 		assert.equal(follower.value("found"), "y".repeat(250));

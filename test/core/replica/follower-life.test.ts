@@ -164,10 +164,12 @@ class Life {
 
 	private check(): void {
 		const { follower, history } = this;
-		const { raft, store } = follower.member;
-		assert.equal(store.appliedIndex, raft.appliedIndex);
+		const { raft, store, work } = follower.member;
 		assert.ok(raft.commitIndex <= history.commitIndex, "the follower treats uncommitted entries as committed");
-		assert.equal(store.stateHash(), history.hashes[raft.appliedIndex], `wrong state at ${raft.appliedIndex}`);
+		if (!work.isMidway) {
+			assert.equal(store.appliedIndex, raft.appliedIndex);
+			assert.equal(store.stateHash(), history.hashes[raft.appliedIndex], `wrong state at ${raft.appliedIndex}`);
+		}
 		for (const { fields, kind } of follower.answers) {
 			if (kind !== APPEND_RESPONSE || fields[APPEND_RESPONSE_STATUS] !== APPEND_ACCEPTED) continue;
 			if (fields[TERM] !== history.term) continue;

@@ -291,7 +291,11 @@ describe("core/replica/lsm", () => {
 		for (let read = 0; read < 60; read++) {
 			const offset = cluster.random.below(expected.length);
 			const chunk = new Uint8Array(Math.min(1 + cluster.random.below(1024), expected.length - offset));
-			for (let tries = 1; stream.read(read % 2, offset, chunk, 0, chunk.length) < 0; tries++) assert.ok(tries < 10);
+			for (let got = 0, turns = 0; got < chunk.length; turns++) {
+				assert.ok(turns < 10);
+				tree.work.left = tree.work.perTurn;
+				got += Math.max(stream.read(read % 2, offset + got, chunk, got, chunk.length - got), 0);
+			}
 			assert.deepEqual(chunk, expected.subarray(offset, offset + chunk.length));
 		}
 	});

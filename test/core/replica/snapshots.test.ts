@@ -101,7 +101,8 @@ describe("a replica", () => {
 	});
 
 	it("applies entries while it erases sectors for its snapshot and while it writes it", () => {
-		const follower = new LoneFollower(LIMITS, 512 * 1024);
+		// The history has room for all old values meanwhile. The next test is of one that has not.
+		const follower = new LoneFollower({ ...LIMITS, historyBytes: 6 * 1024 }, 512 * 1024);
 		fill(follower, 97);
 		const { journal, raft, snapshots } = follower.member;
 		const erased = () => journal.medium.erases[REGION_SNAPSHOT];
@@ -162,6 +163,7 @@ describe("a replica", () => {
 			sending.chunk(wanted(follower));
 		}
 		follower.append(2, term, [300, 1], 300, [put(term, 2, 299, "key", "new")]);
+		follower.settle();
 		assert.equal(follower.member.raft.log.lastIndex, 301);
 	});
 

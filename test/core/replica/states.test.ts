@@ -204,7 +204,7 @@ describe("states of members", () => {
 	it("that never agree are compared once in each period, and made again ever more rarely", () => {
 		const world = new Compared(4);
 		// As if two nodes had a build that comes to other states.
-		for (const node of world.nodes.slice(2)) memberOf(node).store.stateHash = () => 7;
+		for (const node of world.nodes.slice(2)) memberOf(node).store.hashSlice = () => 7;
 		world.run(world.nowMs + PERIOD_MS);
 		world.hellos.length = 0;
 		const periods = 20;
@@ -220,10 +220,10 @@ describe("states of members", () => {
 		const world = new Compared(4);
 		const node = followerOf(world);
 		const refusal = () => memberOf(node).raft.slots.refusal.reason;
-		memberOf(node).store.stateHash = () => 7;
+		memberOf(node).store.hashSlice = () => 7;
 		assert.ok(world.runUntil(() => refusal() === STATE_DIFFERS, world.nowMs + 2 * PERIOD_MS));
 		const other = world.nodes.find((each) => each !== node && each !== leaderOf(world)) ?? node;
-		memberOf(other).store.stateHash = () => 7;
+		memberOf(other).store.hashSlice = () => 7;
 		assert.ok(world.runUntil(() => refusal() === 0, world.nowMs + 2 * PERIOD_MS));
 		assert.equal(world.difference(node, leaderOf(world)), STATE_DIFFERS);
 	});
@@ -235,11 +235,11 @@ describe("states of members", () => {
 		const [lost] = world.nodes.filter((each) => each !== node && each !== leaderOf(world));
 		world.crash(lost);
 		const refusal = () => memberOf(node).raft.slots.refusal.reason;
-		memberOf(node).store.stateHash = () => 7;
+		memberOf(node).store.hashSlice = () => 7;
 		assert.ok(world.runUntil(() => refusal() === STATE_DIFFERS, world.nowMs + 3 * PERIOD_MS));
 		// As if the leader's state were another one than that of the two others, and the node had taken it in.
-		memberOf(leaderOf(world)).store.stateHash = () => 9;
-		memberOf(node).store.stateHash = () => 9;
+		memberOf(leaderOf(world)).store.hashSlice = () => 9;
+		memberOf(node).store.hashSlice = () => 9;
 		memberOf(node).snapshots.installed++;
 		assert.ok(world.runUntil(() => refusal() === 0, world.nowMs + 3 * PERIOD_MS));
 	});
@@ -251,9 +251,9 @@ describe("states of members", () => {
 		const [lost] = world.nodes.filter((each) => each !== node && each !== leader);
 		world.crash(lost);
 		const refusal = () => memberOf(node).raft.slots.refusal.reason;
-		memberOf(node).store.stateHash = () => 7;
+		memberOf(node).store.hashSlice = () => 7;
 		assert.ok(world.runUntil(() => refusal() === STATE_DIFFERS, world.nowMs + 3 * PERIOD_MS));
-		memberOf(leader).store.stateHash = () => 7;
+		memberOf(leader).store.hashSlice = () => 7;
 		// The leader has no snapshot that the node lacks.
 		memberOf(leader).raft.snapshot.size = 0;
 		assert.ok(world.runUntil(() => refusal() === 0, world.nowMs + 3 * PERIOD_MS));
@@ -293,7 +293,7 @@ describe("states of members", () => {
 		const node = followerOf(world);
 		const { snapshots, store } = memberOf(node);
 		// The node computes other hashes, as if its build had a mistake.
-		store.stateHash = () => 7;
+		store.hashSlice = () => 7;
 		world.run(world.nowMs + 3 * PERIOD_MS);
 		assert.equal(statusOf(node)[STATUS_REFUSAL], STATE_DIFFERS);
 		const { installed } = snapshots;
@@ -308,7 +308,7 @@ describe("states of members", () => {
 		const node = followerOf(world);
 		const others = world.nodes.filter((each) => each !== node);
 		const { raft, store } = memberOf(node);
-		store.stateHash = () => 7;
+		store.hashSlice = () => 7;
 		const standsBack = () => raft.slots.refusal.reason === STATE_DIFFERS;
 		assert.ok(world.runUntil(standsBack, world.nowMs + 2 * PERIOD_MS));
 		for (const each of others) world.crash(each);
@@ -324,7 +324,7 @@ describe("states of members", () => {
 		const world = new Compared(3);
 		const node = followerOf(world);
 		const { raft, store } = memberOf(node);
-		store.stateHash = () => 7;
+		store.hashSlice = () => 7;
 		const standsBack = () => raft.slots.refusal.reason === STATE_DIFFERS;
 		assert.ok(world.runUntil(standsBack, world.nowMs + 2 * PERIOD_MS));
 		// The leader compares states once more while it hands over. Then it asks as a learner.
