@@ -115,7 +115,7 @@ export const PROFILE_M: Limits = Object.freeze({
 	proposals: 64,
 	reads: 12,
 	watches: 16,
-	snapshotEvery: 1024,
+	snapshotEvery: 2400,
 	snapshotChunkBytes: 1024,
 	keys: 256,
 	keyBytes: 128,

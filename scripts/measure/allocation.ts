@@ -19,7 +19,7 @@ const WRITERS = 8;
 const WATCHED = Array.from({ length: PROFILE_M.watches }, (_, at) => `a${at % WRITERS}/${Math.floor(at / WRITERS)}`);
 const ENTRIES = 10_000;
 /** More than the number of entries between two snapshots (core/limits.ts), so that each board has taken one. */
-const WARM_UP = 1200;
+const WARM_UP = PROFILE_M.snapshotEvery + 200;
 
 /** A board's work and allocations between two readings of its counters. */
 function difference(id: number, before: Status, after: Status) {

@@ -27,7 +27,7 @@ import { BoardFlash } from "../../platform/qemu/flash";
 import { BoardGauges } from "../../platform/qemu/gauges";
 
 /** Number of puts after the store is full: enough for snapshots, and for the ring in RAM to wrap around. */
-const REWRITES = 2_500;
+const REWRITES = 2 * PROFILE_M.snapshotEvery + 450;
 const HEADER_BYTES = 8;
 /** So small that a board has room for it even when its memory is nearly used up. */
 const GARBAGE_BYTES = 256;

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { join } from "node:path";
+import { PROFILE_M } from "../../core/limits";
 import { BOARD_MEMORY, SLOT_BYTES } from "../../scripts/build/firmware/memory";
 import { pause, waitFor } from "../../scripts/cluster/expect";
 import { execute } from "../../scripts/cluster/machine-protocol";
@@ -113,7 +114,8 @@ describe("monitoring of five boards", () => {
 
 	it("sees dead boards fall behind, and the majority go", async () => {
 		for (const id of [4, 5]) await type(`node kill ${id}`);
-		await (await Writers.open(boards, "many", 16)).write(2500);
+		// After two snapshots, the leader's log no longer has what they missed.
+		await (await Writers.open(boards, "many", 16)).write(2 * PROFILE_M.snapshotEvery + 450);
 		await provoke("BalsaNodeDown BalsaNoReserve BalsaMemberBehind peer_lag_entries");
 		await boards.client.get("key");
 		await type(`node kill ${((await boards.elected()).id % 3) + 1}`);

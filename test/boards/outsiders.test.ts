@@ -3,6 +3,7 @@
  * replacement.
  */
 import assert from "node:assert/strict";
+import { PROFILE_M } from "../../core/limits";
 import { MEMBERS } from "../../scripts/cluster/local-cluster";
 import { Flooder } from "../../scripts/measure/boards/flooder";
 import { recordDatagrams } from "../../scripts/measure/boards/recorded";
@@ -21,7 +22,7 @@ const PATH_BYTES = 600;
 const WRITES_OF_A_LOG = 150;
 const TIMES_TOO_LATE = 5;
 /** More entries than a node writes between two snapshots (core/limits.ts). */
-const WRITES_OF_A_SNAPSHOT = 1100;
+const WRITES_OF_A_SNAPSHOT = PROFILE_M.snapshotEvery + 100;
 
 describe("boards", () => {
 	let boards: Boards;
