@@ -32,7 +32,7 @@ import type { Store } from "../core/store/store";
 import { Codec } from "../core/wire/codec";
 import { ConfigurationCodec } from "../core/wire/configuration";
 import { TAG_BYTES } from "../core/wire/frame";
-import { SECOND_LEVEL } from "./builds";
+import { NEXT_LEVEL } from "./builds";
 import { isKept, isMajority } from "./electorate";
 import { hashWithoutFlips } from "./faults/memory-strikes";
 import { footprint } from "./footprint";
@@ -89,7 +89,7 @@ export class Invariants {
 			"a node that has forgotten a promise runs on",
 		);
 		// The board got its old build back after the level was raised.
-		if (journalStatus === LEVEL_NOT_SPOKEN && !speaks(node.build, SECOND_LEVEL)) return;
+		if (journalStatus === LEVEL_NOT_SPOKEN && !speaks(node.build, NEXT_LEVEL)) return;
 		// The board was restarted with a build of other limits.
 		if (journalStatus === OTHER_LIMITS && node.limits !== null) return;
 		if (member === null) throw new Error(`the journal did not open: ${statusName(journalStatus)}`);

@@ -5,7 +5,9 @@
  */
 
 import { SNAPSHOT_HEADER_BYTES, sectorRoomBytes, snapshotBytesMax } from "../core/journal/layout";
+import { WINDOWS_MIN } from "../core/journal/slot-moves";
 import { type Limits, PROFILE_S } from "../core/limits";
+import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../core/raft/data/levels";
 import { STORAGE_RESERVE_BYTES } from "../core/raft/data/proposals";
 
 import { pairBytes } from "../core/store/capacity";
@@ -48,6 +50,8 @@ export interface Options extends ServiceOptions {
 	readonly limits: Limits;
 	readonly flashBytes: number;
 	readonly sectorBytes: number;
+	/** The level at which the cluster begins. */
+	readonly level: number;
 	readonly network: NetworkFaults;
 	/** The faults that happen, in the order of FAULTS. */
 	readonly faults: readonly FaultName[];
@@ -124,6 +128,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 	return {
 		...drawn,
 		...services,
+		...drawLevel(seed, limits, sectorBytes, drawn.flashBytes),
 		...(overrides.strikes === undefined ? {} : { strikes: overrides.strikes }),
 		seed,
 		pace: drawPace(seed),
@@ -202,9 +207,22 @@ function drawLimits(random: Random): Limits {
 	};
 }
 
+function slotSectors(limits: Limits, sectorBytes: number): number {
+	return Math.ceil((SNAPSHOT_HEADER_BYTES + snapshotBytesMax(limits)) / sectorBytes);
+}
+
+/** A quarter of the clusters begins at the level at which slots move. Their log is just large enough, so they move often. */
+function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes: number) {
+	const random = new Random(seed ^ 0x1f83d9ab);
+	if (!random.chance(250)) return { level: FIRST_LEVEL };
+	const slot = slotSectors(limits, sectorBytes);
+	const sectors = FIXED_SECTORS + (2 + WINDOWS_MIN) * slot + random.below(slot + 1);
+	return { level: MOVING_SLOTS_LEVEL, flashBytes: Math.max(flashBytes, sectors * sectorBytes) };
+}
+
 /** Draws a log on flash of a few sectors, which is full most of the time, or of many. */
 function drawSectors(random: Random, limits: Limits, sectorBytes: number): number {
-	const slots = 2 * Math.ceil((SNAPSHOT_HEADER_BYTES + snapshotBytesMax(limits)) / sectorBytes);
+	const slots = 2 * slotSectors(limits, sectorBytes);
 	const least = Math.ceil((2 * STORAGE_RESERVE_BYTES) / sectorRoomBytes(limits, sectorBytes)) + 3;
 	const log = Math.max(least, LOG_SECTORS_MIN) + random.below(random.chance(600) ? 3 : 24);
 	return FIXED_SECTORS + slots + log;

@@ -52,11 +52,11 @@ export const NO_SERVICES = Object.freeze({
 	leasePromisesKept: 0,
 	/** Pauses that clocks did not count and that drivers reported. */
 	pausesReported: 0,
-	/** Boards restarted with a build that speaks a second level, and with the first again; nodes that met a level that they do not speak. */
+	/** Boards restarted with a build that speaks the level above ours, and with the first again; nodes that met a level that they do not speak. */
 	updates: 0,
 	updatesTakenBack: 0,
 	levelStops: 0,
-	/** Raises of the cluster's level; entries of the second level; and such entries refused before the raise. */
+	/** Raises of the cluster's level; entries of the next level; and such entries refused before the raise. */
 	raisesDone: 0,
 	raisesRefused: 0,
 	secondEntries: 0,

@@ -1,6 +1,6 @@
 /**
- * Updates the boards of a run, one after another, to a build that speaks a second level, and sometimes takes an
- * update back. It asks leaders to raise the cluster's level, mostly too early, and to propose entries of the second
+ * Updates the boards of a run, one after another, to a build that speaks the level above ours, and sometimes takes an
+ * update back. It asks leaders to raise the cluster's level, mostly too early, and to propose entries of the next
  * level, whether it is raised or not. All other faults of the seed go on meanwhile.
  */
 
@@ -13,7 +13,7 @@ import { LEADER } from "../core/raft/data/role";
 import { DONE, LEVEL_NOT_SPOKEN } from "../core/reasons";
 import type { Replica } from "../core/replica/replica";
 import { OPERATION_WRITE } from "../core/wire/client-messages";
-import { SECOND_BUILD, SECOND_ENTRY, SECOND_LEVEL } from "./builds";
+import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "./builds";
 import type { SimulatedNode } from "./node";
 import { Random } from "./random";
 import type { Services } from "./services";
@@ -31,7 +31,7 @@ export class Updater {
 	private readonly services: Services;
 	private readonly random: Random;
 	private readonly everyMs: number;
-	/** Boards whose present incarnation has run the second build. */
+	/** Boards whose present incarnation has run the next build. */
 	private readonly updated = new Set<SimulatedNode>();
 	/** The members at the last raise of the level. A member that joins later was not asked (seed 1544). */
 	private readonly members = new Set<SimulatedNode>();
@@ -53,8 +53,8 @@ export class Updater {
 	stop(): void {
 		this.active = false;
 		for (const node of this.world.nodes) {
-			const isOld = node.build !== SECOND_BUILD || node.replica?.journalStatus === STATUS_LEVEL;
-			node.build = SECOND_BUILD;
+			const isOld = node.build !== NEXT_BUILD || node.replica?.journalStatus === STATUS_LEVEL;
+			node.build = NEXT_BUILD;
 			if (isOld && node.replica !== null) this.world.crash(node);
 		}
 	}
@@ -80,7 +80,7 @@ export class Updater {
 		const raft = node.replica?.member?.raft;
 		if (event !== EVENT_CONFIGURATION || raft === undefined || raft.role !== LEADER) return;
 		const { configuration, previous } = raft;
-		if (configuration.level !== SECOND_LEVEL || previous.level === SECOND_LEVEL) return;
+		if (configuration.level !== NEXT_LEVEL || previous.level === NEXT_LEVEL) return;
 		this.members.clear();
 		for (const each of this.world.nodes)
 			if (configuration.slotOfIncarnation(each.id, each.incarnation) !== NOBODY) this.members.add(each);
@@ -113,7 +113,7 @@ export class Updater {
 		const { nodes } = this.world;
 		if (kind < UPDATE_PERMILLE + TAKE_BACK_PERMILLE) {
 			const isUpdate = kind < UPDATE_PERMILLE;
-			const those = nodes.filter((each) => !each.isWiped && (each.build === SECOND_BUILD) !== isUpdate);
+			const those = nodes.filter((each) => !each.isWiped && (each.build === NEXT_BUILD) !== isUpdate);
 			if (those.length > 0) this.run(those[this.random.below(those.length)], isUpdate);
 		} else {
 			const leaders = nodes.filter((each) => each.replica?.member?.raft.role === LEADER);
@@ -126,11 +126,11 @@ export class Updater {
 	}
 
 	/** Restarts the board with one of the two builds. */
-	private run(node: SimulatedNode, isSecond: boolean): void {
+	private run(node: SimulatedNode, isNext: boolean): void {
 		if (node.isWiped) return;
-		node.build = isSecond ? SECOND_BUILD : BUILD;
-		if (isSecond) this.updated.add(node);
-		if (isSecond) this.services.updates++;
+		node.build = isNext ? NEXT_BUILD : BUILD;
+		if (isNext) this.updated.add(node);
+		if (isNext) this.services.updates++;
 		else this.services.updatesTakenBack++;
 		if (node.replica === null) return;
 		this.world.crash(node);
@@ -149,8 +149,7 @@ export class Updater {
 			next.add(ids[slot], incarnations[slot], roles[slot], addresses[slot], ports[slot]);
 		}
 		next.copyNumbers(current);
-		if (current.level === SECOND_LEVEL) next.level = 1;
-		else next.level = SECOND_LEVEL;
+		next.level = current.level === NEXT_LEVEL ? 1 : current.level + 1;
 		const isRaise = next.level > current.level;
 		const call = replica.changeConfiguration(next, current.index);
 		if (call === -LEVEL_NOT_SPOKEN) services.raisesRefused++;
@@ -158,7 +157,7 @@ export class Updater {
 		if (call >= 0) this.raises.get(replica)?.add(call);
 	}
 
-	/** Proposes an entry of the second level at a leader of any build and level. */
+	/** Proposes an entry of the next level at a leader of any build and level. */
 	private propose(replica: Replica): void {
 		const { member } = replica;
 		if (member === null) return;
@@ -166,11 +165,11 @@ export class Updater {
 		const call = calls.openLocal(OPERATION_WRITE);
 		if (call === NO_CALL) return;
 		const { raft } = member;
-		const reason = raft.propose(SECOND_ENTRY, PAYLOAD, 0, PAYLOAD.length, call);
+		const reason = raft.propose(NEXT_ENTRY, PAYLOAD, 0, PAYLOAD.length, call);
 		if (reason === DONE) this.services.secondEntries++;
 		else calls.close(call);
 		if (reason === LEVEL_NOT_SPOKEN) this.services.secondEntriesRefused++;
-		if (reason === DONE && raft.configuration.level < SECOND_LEVEL)
-			throw new Error("an entry of the second level was proposed at the first");
+		if (reason === DONE && raft.configuration.level < NEXT_LEVEL)
+			throw new Error("an entry of the next level was proposed before the raise");
 	}
 }

@@ -22,6 +22,8 @@ export interface WorldOptions {
 	readonly leaseMs?: number;
 	readonly driftPerMille?: number;
 	readonly quietAfterMs?: number;
+	/** The level at which the cluster begins; default 1. */
+	readonly level?: number;
 	/** Clocks do not count pauses; the drivers report them. */
 	readonly uncountedPauses?: boolean;
 	/** Priorities by id - 1; default 0. */

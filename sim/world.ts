@@ -13,7 +13,7 @@ import { LsmReplica } from "../core/replica/lsm/replica";
 import type { NodePorts } from "../core/replica/node-ports";
 import { LsmStore } from "../core/store/lsm/store";
 import { Store } from "../core/store/store";
-import { SECOND_BUILD, SECOND_LEVEL, teachSecondLevel } from "./builds";
+import { NEXT_BUILD, NEXT_LEVEL, teachNextLevel } from "./builds";
 import { finishStart, takeTurn } from "./charges";
 import { treeFlashBytes } from "./engines";
 import { EventQueue } from "./events";
@@ -150,6 +150,7 @@ export class World {
 		const { driftPerMille = DRIFT_PER_MILLE, leaseMs = 0, limits, priorities = [], quietAfterMs = 0 } = this.options;
 		const configuration = new Configuration(limits.members);
 		configuration.electionMsMax = this.options.electionMsMax ?? configuration.electionMsMax;
+		configuration.level = this.options.level ?? configuration.level;
 		configuration.leaseMs = leaseMs;
 		configuration.driftPerMille = driftPerMille;
 		configuration.quietAfterMs = quietAfterMs;
@@ -195,7 +196,7 @@ export class World {
 			const replica = new LsmReplica(this.portsOf(node), node.limitsIn(limits), this.options.machine?.(), node.build);
 			finishStart(replica, node.flash);
 			node.replica = replica;
-			if (node.build === SECOND_BUILD) teachSecondLevel(node.replica);
+			if (node.build === NEXT_BUILD) teachNextLevel(node.replica);
 			const machine = node.replica.member?.machine;
 			// Every second node with an arena writes its snapshots in pieces.
 			if (machine instanceof Store && !(machine instanceof LsmStore) && node.id % 2 === 1)
@@ -337,7 +338,7 @@ export class World {
 
 	/**
 	 * True if the node stopped for an allowed reason. Either its flash got a new fault since the last such stop, and it
-	 * restarts as a board does. Or its first-level build met a cluster of the second level.
+	 * restarts as a board does. Or its build met a cluster of the next level.
 	 */
 	private hasStopped(node: SimulatedNode, error: unknown): boolean {
 		if (node.mayStop && error instanceof Error && error.message.endsWith(FLASH_WORN_TEXT)) {
@@ -346,7 +347,7 @@ export class World {
 			return true;
 		}
 		const isLevel = error instanceof Error && error.message.endsWith("of a level that this build does not speak");
-		if (!isLevel || this.onLevelStop === null || speaks(node.build, SECOND_LEVEL)) return false;
+		if (!isLevel || this.onLevelStop === null || speaks(node.build, NEXT_LEVEL)) return false;
 		this.onLevelStop(node);
 		return true;
 	}

@@ -12,6 +12,7 @@ import { Layout, planLayout, recordBytesMax, SUPERBLOCK_SECTORS } from "./layout
 import { Log } from "./log";
 import { Medium, REGION_FORMAT } from "./medium";
 import { readSecrets, type Secrets } from "./secret";
+import { movesMax } from "./slot-moves";
 import { SnapshotSlots } from "./snapshot-slots";
 import { READY } from "./status";
 import { RETURNED, Superblock } from "./superblock";
@@ -70,12 +71,17 @@ export class Formatter {
 
 	/** @returns true when the flash holds a whole first snapshot of this identity, from an earlier boot */
 	findSnapshot(): boolean {
-		return this.snapshots.recover(NOT_FOUND, NOT_FOUND) === READY;
+		const { layout } = this;
+		// It stands where the flash's earlier node had a slot.
+		for (layout.moves = 0; layout.moves <= movesMax(layout); layout.moves++)
+			if (this.snapshots.recover(NOT_FOUND, NOT_FOUND) === READY) return true;
+		return false;
 	}
 
 	/** Writes hard state of term 0. It can note a worn sector from then on. Call it before `finish`. */
 	createHardState(): void {
 		const hardState = new HardState(this.medium, this.layout);
+		hardState.moves = this.layout.moves;
 		hardState.create();
 		this.medium.useSpare(hardState);
 	}

@@ -6,9 +6,9 @@
  *   0       4        5        6             8       12           16         20           24           28          32
  *   | magic | format | vote's | incarnation | term  | boot epoch | sequence | log sector | log offset | log chain | snapshot | …
  *     u32     u8       id u8    u16           u32     u32          u32        u32          u32          u32         u32
- *   36      40              44           48            52 … 60    60
- *   | next  | packed sector | packed end | worn sector | reserved | crc |
- *     u32     u32             u32          u32           blank      u32
+ *   36      40              44           48            52      54        55          56          60
+ *   | next  | packed sector | packed end | worn sector | moves | reached | home lead | gap start | crc |
+ *     u32     u32             u32          u32           u16     u8        u8          u32         u32
  *
  * Log sector, offset and chain say where this boot found the end of the log. Records before that end count, whatever
  * their cells say later. What stands behind it in that sector never counts (recovery.ts).
@@ -22,13 +22,15 @@
  * "Worn sector" no longer keeps data, and is counted from the first sector of the log. A spare sector is used instead
  * (medium.ts). The field is blank if there is none.
  *
+ * The fields from "moves" on are blank until a snapshot slot moves (slot-moves.ts). From then on the format is 4.
+ *
  * The sequence number says in which slot a write stands, in both copies. If the power failed during a program, its slot
  * may read as blank now and as something else later. So each boot skips a number, and erases the sectors that it
  * continues in.
  */
 import { assert } from "../assert";
 import { crc32c, fill } from "../bytes";
-import { FORMAT_VERSION, type Layout } from "./layout";
+import { FORMAT_MOVED, FORMAT_VERSION, type Layout } from "./layout";
 import { BLANK, type Medium, REGION_HARD_STATE } from "./medium";
 import { HARD_STATE_DAMAGED, READY, UNKNOWN_FORMAT } from "./status";
 
@@ -41,6 +43,8 @@ const SEQUENCE_MAX = 0xffffffff;
 const ERASE_AHEAD_SLOTS = 4;
 /** No boot has found an end of the log, or a snapshot, yet. */
 export const NOT_FOUND = 0xffffffff;
+/** The unit of `homeLead`, in erases. */
+export const LEAD_ERASES = 512;
 
 /** There is no run of slots. */
 const NO_RUN = -1;
@@ -81,6 +85,16 @@ export class HardState {
 	packedEnd = NOT_FOUND;
 	/** The sector that a spare one replaces, counted from the first sector of the log. */
 	wornSector = NOT_FOUND;
+	/** Moves of the snapshot slots, and the number of the first sector that the log opens in the gap of the last one. */
+	moves = 0;
+	gapStart = 0;
+	/** How much more the slots had been erased than the log when they left their homes. */
+	homeLead = 0;
+	/** A head at the gap that this boot has noted, or 0. The flash has it as "reached", counted from 2 before the gap. */
+	headInGap = 0;
+	/** The number of the write that counted this boot, and that of the log's head then. */
+	bootSequence = 0;
+	bootHead = 0;
 
 	private readonly medium: Medium;
 	private readonly slots: number;
@@ -100,7 +114,6 @@ export class HardState {
 		this.b = new Copy(layout.hardStateB * medium.sectorSize);
 		fill(this.stage, 0, SLOT_BYTES, BLANK);
 		this.view.setUint32(0, MAGIC, true);
-		this.view.setUint8(4, FORMAT_VERSION);
 	}
 
 	/**
@@ -134,6 +147,11 @@ export class HardState {
 		this.packedSector = view.getUint32(40, true);
 		this.packedEnd = view.getUint32(44, true);
 		this.wornSector = view.getUint32(48, true);
+		const hasMoved = view.getUint8(4) === FORMAT_MOVED;
+		this.moves = hasMoved ? view.getUint16(52, true) : 0;
+		this.homeLead = hasMoved ? view.getUint8(55) : 0;
+		this.gapStart = hasMoved ? view.getUint32(56, true) : 0;
+		this.headInGap = hasMoved && view.getUint8(54) > 0 ? this.gapStart - 2 + view.getUint8(54) : 0;
 	}
 
 	/** The first write of an incarnation, when the flash is formatted. */
@@ -155,12 +173,16 @@ export class HardState {
 	countBoot(snapshot: number, nextSnapshot: number): void {
 		assert(this.bootEpoch < SEQUENCE_MAX, "boot epochs are used up");
 		this.bootEpoch++;
+		this.bootHead = this.packedSector === NOT_FOUND ? this.logSector : this.packedSector;
 		this.snapshotSequence = snapshot;
 		this.nextSnapshot = nextSnapshot;
 		this.packedSector = NOT_FOUND;
 		this.packedEnd = NOT_FOUND;
+		// The log's end says as much, and a packing may take the head back.
+		this.headInGap = 0;
 		if (this.isSettled) this.save();
 		else this.settle();
+		this.bootSequence = this.sequence;
 	}
 
 	/** Repeats the last write. It may have been cut off, and then the next boot may not find it. */
@@ -182,6 +204,28 @@ export class HardState {
 		this.wornSector = place;
 		if (this.isSettled) this.save();
 		else this.settle();
+	}
+
+	/** Writes that a slot has moved. */
+	noteMove(moves: number, gapStart: number): void {
+		this.moves = moves;
+		this.gapStart = gapStart;
+		this.headInGap = 0;
+		this.save();
+	}
+
+	/** Writes that the log has opened this sector, which is in the gap or just before it. */
+	noteHeadInGap(head: number): void {
+		this.headInGap = head;
+		this.save();
+	}
+
+	/** Ask before a write that can wait. @returns false if it would have to erase: then `prepare` does that */
+	isReady(): boolean {
+		const { a, b } = this;
+		const run = this.runOf(this.sequence + 1);
+		this.isInUse = true;
+		return (a.run === run || a.erasedRun === run) && (b.run === run || b.erasedRun === run);
 	}
 
 	/**
@@ -231,6 +275,7 @@ export class HardState {
 	private stageNext(): void {
 		this.sequence++;
 		const view = this.view;
+		view.setUint8(4, this.moves > 0 ? FORMAT_MOVED : FORMAT_VERSION);
 		view.setUint8(5, this.votedFor);
 		view.setUint16(6, this.votedIncarnation, true);
 		view.setUint32(8, this.term, true);
@@ -245,6 +290,11 @@ export class HardState {
 		view.setUint32(44, this.packedEnd, true);
 		view.setUint32(48, this.wornSector, true);
 		this.medium.wantsErase = true;
+		if (this.moves === 0) return;
+		view.setUint16(52, this.moves, true);
+		view.setUint8(54, this.headInGap === 0 ? 0 : this.headInGap + 2 - this.gapStart);
+		view.setUint8(55, this.homeLead);
+		view.setUint32(56, this.gapStart, true);
 	}
 
 	/** @returns false when the flash reads back other bytes */
@@ -311,7 +361,7 @@ export class HardState {
 			// Checked before the checksum, because half of the slots are blank.
 			if (view.getUint32(0, true) !== MAGIC) continue;
 			if (view.getUint32(CRC_AT, true) !== this.checksum(medium.scratch, place)) continue;
-			if (view.getUint8(4) !== FORMAT_VERSION) return false;
+			if (view.getUint8(4) !== FORMAT_VERSION && view.getUint8(4) !== FORMAT_MOVED) return false;
 			const sequence = view.getUint32(16, true);
 			if (sequence % (2 * this.slots) !== index || sequence <= copy.sequence) continue;
 			if (sequence >= this.sequence) this.take(view);

@@ -14,7 +14,8 @@ import type { Medium } from "./medium";
 import type { Outline } from "./outline";
 import { RECORD_ENTRIES } from "./record";
 import { Scrubber } from "./scrubber";
-import type { SnapshotSlots } from "./snapshot-slots";
+import { canMove, moveSlot, noteHead } from "./slot-moves";
+import { NO_SLOT, type SnapshotSlots } from "./snapshot-slots";
 import type { Superblock } from "./superblock";
 
 /** Indexes are 48 bits wide. */
@@ -23,6 +24,8 @@ const INDEX_END = 0x1000000000000;
 export class Journal {
 	/** Number of entries that the last `read` copied. */
 	readCount = 0;
+	/** True if the snapshot slots move through the ring. Then frequent snapshots wear no sector out early. */
+	slotsMove = false;
 
 	/** Also counts the flash operations. */
 	readonly medium: Medium;
@@ -54,6 +57,12 @@ export class Journal {
 		this.scrubber = new Scrubber(medium, log, snapshots);
 		this.outline = outline;
 		this.replacements = log.replacements;
+		this.slotsMove = hardState.moves > 0;
+	}
+
+	/** Lets the slots move if the ring is large enough. From the first move on, no build of level 1 opens the flash. */
+	allowMoves(): void {
+		this.slotsMove = canMove(this.snapshots.layout);
 	}
 
 	get clusterHigh(): number {
@@ -269,6 +278,7 @@ export class Journal {
 	prepare(): boolean {
 		if (!this.medium.wantsErase) return false;
 		const ring = this.log.ring;
+		if (this.slotsMove) noteHead(this.snapshots.layout, ring, this.hardState);
 		const erased = ring.prepare(1) || this.snapshots.prepare() || this.hardState.prepare() || ring.prepare(2);
 		this.medium.wantsErase = erased;
 		return erased;
@@ -281,7 +291,10 @@ export class Journal {
 	 */
 	beginSnapshot(index: number, term: number): void {
 		assert(index >= this.snapshots.index, "a snapshot older than the one there is");
+		// A snapshot that begins again counts on the sectors that are erased for it.
+		const mayMove = this.slotsMove && this.snapshots.writing === NO_SLOT;
 		this.snapshots.begin(index, term);
+		if (mayMove) moveSlot(this.snapshots, this.log.ring, this.hardState);
 	}
 
 	/**

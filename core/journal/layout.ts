@@ -1,9 +1,12 @@
 /**
- * The places of the journal's parts in the partition, as pure functions of its geometry and the limits.
+ * The places of the journal's parts in the partition. They follow from its geometry, the limits, and the moves of the slots.
  *
  *   | superblock ×2 | hard state A ×2 | hard state B ×2 | log … | LSM tree | snapshot 0 | snapshot 1 | spare ×2 |
  *
  * Only a node with its keys on flash has the tree (core/lsm). The journal leaves its sectors alone.
+ *
+ * The log's ring is divided into windows of the size of a slot. A slot that has moved lies in a window, and the ring has
+ * the slot's home in place of that window (slot-moves.ts).
  *
  * Each program unit is programmed only once between two erases, because flash with ECC or encryption forbids more. So
  * no status bit is cleared later.
@@ -17,6 +20,8 @@ import type { Flash } from "../ports";
 export const PROGRAM_UNIT = 16;
 /** Version of everything that the journal writes; a flash with another number is UNKNOWN_FORMAT. */
 export const FORMAT_VERSION = 3;
+/** The version in the hard state once a slot has moved. A build that would look for the slots at their homes refuses it. */
+export const FORMAT_MOVED = 4;
 
 export const SUPERBLOCK_SECTORS = 2;
 const HARD_STATE_SECTORS = 2;
@@ -87,6 +92,8 @@ export class Layout {
 	readonly snapshotSectors: number;
 	/** The log is packed there (packing.ts). The spare sector behind it takes the place of a worn one. */
 	readonly spare: number;
+	/** Moves of the slots, as the hard state counts them. Slot 0 moves first, and slot 1 follows one window behind. */
+	moves = 0;
 
 	/** @param snapshotSectors sectors of one slot, and `treeSectors` of the tree: from the limits, or from the superblock */
 	constructor(flash: Flash, snapshotSectors: number, treeSectors = 0) {
@@ -106,9 +113,35 @@ export class Layout {
 		return this.log + this.logSectors;
 	}
 
+	get windows(): number {
+		return Math.floor(this.logSectors / this.snapshotSectors);
+	}
+
+	/** @returns the place in the ring at which a slot is after so many moves; the end of the ring while it is at home */
+	windowOf(slot: number, moves: number): number {
+		const own = (moves + 1 - slot) >> 1;
+		return own === 0 ? this.logSectors : ((own - slot) % this.windows) * this.snapshotSectors;
+	}
+
+	/** @returns bytes from the start of the flash to a snapshot slot */
+	placeOfSlot(slot: number): number {
+		const window = this.windowOf(slot, this.moves);
+		return (window < this.logSectors ? this.log + window : this.homeOf(slot)) * this.sectorSize;
+	}
+
+	/** @returns the first sector of a slot that has not moved */
+	homeOf(slot: number): number {
+		return this.snapshots + slot * this.snapshotSectors;
+	}
+
 	/** @returns bytes from the start of the flash to the sector of the log with this sequence number */
 	placeInLog(sequence: number): number {
-		return (this.log + (sequence % this.logSectors)) * this.sectorSize;
+		const at = sequence % this.logSectors;
+		for (let slot = 0; slot < 2 && this.moves > 0; slot++) {
+			const within = at - this.windowOf(slot, this.moves);
+			if (within >= 0 && within < this.snapshotSectors) return (this.homeOf(slot) + within) * this.sectorSize;
+		}
+		return (this.log + at) * this.sectorSize;
 	}
 
 	/** @returns true when no region is too small */

@@ -15,6 +15,7 @@ import { beginPacking, finishPacking } from "./packing";
 import { NO_TERM } from "./record";
 import { Recovery } from "./recovery";
 import { isOldImage } from "./remains";
+import { movesMax } from "./slot-moves";
 import { SnapshotSlots } from "./snapshot-slots";
 import {
 	FOREIGN_IDENTITY,
@@ -24,6 +25,7 @@ import {
 	READY,
 	SNAPSHOT_DAMAGED,
 	SUPERBLOCK_DAMAGED,
+	UNKNOWN_FORMAT,
 } from "./status";
 import { Superblock } from "./superblock";
 
@@ -82,6 +84,8 @@ export function* openingJournal(
 	// A format whose last programs were cut off may look whole. No node has booted from it yet, so nothing is lost.
 	if (!superblock.isSettled && hardState.bootEpoch === 0) return SUPERBLOCK_DAMAGED;
 	medium.useSpare(hardState);
+	if (hardState.moves > movesMax(layout)) return UNKNOWN_FORMAT;
+	layout.moves = hardState.moves;
 
 	yield 0.05;
 	const snapshots = new SnapshotSlots(medium, layout);

@@ -75,7 +75,7 @@ export class Recovery {
 		this.log = log;
 		this.hardState = hardState;
 		this.indexes = indexes;
-		this.run = new SectorRun(medium, log);
+		this.run = new SectorRun(medium, log, hardState);
 	}
 
 	/**
@@ -88,7 +88,8 @@ export class Recovery {
 		const { log, run } = this;
 		const { ring } = log;
 		const found = yield* between(0, 0.1, run.find());
-		if (found !== READY) return found;
+		// A salvage may not know the gap of the last move. It takes the sectors up to the head as they are.
+		if (found !== READY && !(found === LOG_GAP && this.isSalvage)) return found;
 		const { head, tail } = run;
 		if (head - tail + 1 < ring.sectors && this.holdsRecords(head + 1)) return SECTOR_DAMAGED;
 		const { logSector } = this.hardState;

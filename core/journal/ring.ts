@@ -45,7 +45,7 @@ export class Ring {
 	/** Sequence number of the sector that holds the newest snapshot's last entry. */
 	private snapshotSequence = 0;
 	private readonly medium: Medium;
-	private readonly layout: Layout;
+	readonly layout: Layout;
 	/** Number of free sectors. It is a field, not a getter, because each turn reads it. */
 	freeSectors: number;
 

@@ -10,6 +10,7 @@ import { identitySeed } from "./identity";
 import { Journal } from "./journal";
 import { Layout, recordBytesMax } from "./layout";
 import { Log } from "./log";
+import { guessMoves } from "./lost-moves";
 import { Medium } from "./medium";
 import { RECORD_RESTART, RECORD_TRUNCATION } from "./record";
 import { Recovery } from "./recovery";
@@ -30,8 +31,10 @@ export function salvageJournal(flash: Flash, limits: Limits): Journal | number {
 	const layout = new Layout(flash, superblock.snapshotSectors, superblock.treeSectors);
 	// An older hard state will do, or none.
 	const hardState = new HardState(medium, layout);
-	hardState.recover();
+	const isKnown = hardState.recover() === READY;
 	medium.useSpare(hardState);
+	if (isKnown) layout.moves = hardState.moves;
+	else guessMoves(medium, layout, hardState, limits);
 	const snapshots = new SnapshotSlots(medium, layout);
 	const snapshotStatus = snapshots.recover(hardState.snapshotSequence, hardState.nextSnapshot);
 	if (snapshotStatus !== READY) return snapshotStatus;

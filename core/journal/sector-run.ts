@@ -1,10 +1,12 @@
 /** Finds the sectors of the log by their headers: the longest run of successive numbers that ends with the highest. */
 import type { Slices } from "../slices";
+import type { HardState } from "./hard-state";
 import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "./layout";
 import type { Log } from "./log";
 import { hasFirstRecord } from "./lost-header";
 import type { Medium } from "./medium";
 import { SectorHeader } from "./sector";
+import { gapEnd } from "./slot-moves";
 import { LOG_GAP, READY, SECTOR_DAMAGED, UNKNOWN_FORMAT } from "./status";
 
 const HEADERS_PER_SLICE = 128;
@@ -17,8 +19,10 @@ export class SectorRun {
 	readonly sector = new SectorHeader();
 	private readonly medium: Medium;
 	private readonly log: Log;
+	private readonly hardState: HardState;
 
-	constructor(medium: Medium, log: Log) {
+	constructor(medium: Medium, log: Log, hardState: HardState) {
+		this.hardState = hardState;
 		this.medium = medium;
 		this.log = log;
 	}
@@ -42,10 +46,24 @@ export class SectorRun {
 		while (tail > 1 && head - tail + 1 < sectors && this.isThere(tail - 1, found)) tail--;
 		this.tail = tail;
 		this.head = head;
-		// Sectors are opened and freed in order: a whole sector outside the run means that one between them is lost.
-		for (let sequence = head + 1; sequence < tail + sectors; sequence++)
-			if (found[sequence % sectors] !== 0) return LOG_GAP;
-		return READY;
+		return head < this.hardState.headInGap || this.hasStray(found) ? LOG_GAP : READY;
+	}
+
+	/**
+	 * Sectors are opened and freed in order: a whole sector outside the run means that one between them is lost. Only the
+	 * gap of a slot's move may part the free sectors, and hold anything (slot-moves.ts).
+	 */
+	private hasStray(found: Uint32Array): boolean {
+		const { hardState, head } = this;
+		const { layout, sectors } = this.log.ring;
+		const end = gapEnd(layout, hardState);
+		let isInRow = true;
+		for (let next = this.tail - 1 + sectors; next > head; next--) {
+			if (next >= hardState.gapStart && next < end) continue;
+			isInRow = isInRow && next > sectors && this.isThere(next - sectors, found);
+			if (!isInRow && found[next % sectors] !== 0) return true;
+		}
+		return false;
 	}
 
 	/** @param found by place in the ring: the number of the sector there, or 0 if its header is not whole */

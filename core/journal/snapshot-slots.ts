@@ -13,6 +13,7 @@ import { assert } from "../assert";
 import { copy, crc32c, fill, isFilled } from "../bytes";
 import { aligned, FORMAT_VERSION, type Layout, SNAPSHOT_HEADER_BYTES } from "./layout";
 import { BLANK, type Medium, REGION_SNAPSHOT } from "./medium";
+import { Slot } from "./slot";
 import { READY, SNAPSHOT_DAMAGED, UNKNOWN_FORMAT } from "./status";
 
 const SLOTS = 2;
@@ -25,23 +26,7 @@ const MAGIC = 0x504e5342;
 const U32 = 0x100000000;
 /** Bytes that are programmed at once, unless the flash wants more. */
 const PAGE_BYTES = 256;
-const NO_SLOT = -1;
-
-/** The header of a slot, and what was found out about it. */
-class Slot {
-	/** True when header and stream are whole. */
-	whole = false;
-	/** True when the header is whole. Then a stream that does not match it has rotted. */
-	finished = false;
-	/** True when the program of the header surely ended, so its cells cannot fade. */
-	settled = false;
-	sequence = 0;
-	index = 0;
-	term = 0;
-	size = 0;
-	streamCrc = 0;
-	hash = 0;
-}
+export const NO_SLOT = -1;
 
 export class SnapshotSlots {
 	/** Most bytes that a stream may have. */
@@ -55,8 +40,8 @@ export class SnapshotSlots {
 	writingIndex = 0;
 	writingTerm = 0;
 
+	readonly layout: Layout;
 	private readonly medium: Medium;
-	private readonly start: number;
 	private readonly sectors: number;
 	/** By sector of both slots: 1 when this boot has erased the sector and programmed nothing there since. */
 	private readonly erased: Uint8Array;
@@ -81,7 +66,7 @@ export class SnapshotSlots {
 
 	constructor(medium: Medium, layout: Layout) {
 		this.medium = medium;
-		this.start = layout.snapshots * medium.sectorSize;
+		this.layout = layout;
 		this.sectors = layout.snapshotSectors;
 		this.erased = new Uint8Array(SLOTS * this.sectors);
 		this.capacity = layout.snapshotCapacity();
@@ -190,6 +175,11 @@ export class SnapshotSlots {
 		this.pageAt = SNAPSHOT_HEADER_BYTES;
 		this.pageEnd = SNAPSHOT_HEADER_BYTES;
 		this.medium.wantsErase = true;
+	}
+
+	/** Call it when the slot of a snapshot that has just begun has moved. */
+	forgetErases(): void {
+		fill(this.erased, this.writing * this.sectors, this.sectors, 0);
 	}
 
 	abandon(): void {
@@ -331,7 +321,7 @@ export class SnapshotSlots {
 	}
 
 	placeOf(slot: number): number {
-		return this.start + slot * this.sectors * this.medium.sectorSize;
+		return this.layout.placeOfSlot(slot);
 	}
 
 	streamMatches(slot: number): boolean {

@@ -1,15 +1,27 @@
-/** How long the flash lasts if the node goes on as since its boot. */
-import type { HardState } from "./hard-state";
+/**
+ * How often the parts of the flash were erased, and how long the first of them lasts if the node goes on as since its boot.
+ * Sectors of the log, snapshots and writes of the hard state are numbered since the format, so nothing else is counted.
+ */
+import { type HardState, LEAD_ERASES, SLOT_BYTES } from "./hard-state";
+import type { Layout } from "./layout";
 import type { Ring } from "./ring";
 import type { SnapshotSlots } from "./snapshot-slots";
 
 /** Erases that each sector bears, as data sheets of NOR flash promise. */
-const ERASES_MAX = 100_000;
+export const ERASES_MAX = 100_000;
 const DAY_MS = 86_400_000;
 /** A shorter time says too little about a day. */
 const UPTIME_MS_MIN = 3_600_000;
 /** The cells lose their charge in some decades, even if nothing wears them. */
 const DAYS_MAX = 36_500;
+/** Slots that have not moved for so many rounds of the ring count as slots that stay. */
+const ROUNDS_MAX = 16;
+
+/** The erases of a busy sector of an LSM tree, since the format and since the boot. */
+export interface TreeWear {
+	readonly treeErases: number;
+	readonly treeErasesSinceBoot: number;
+}
 
 /**
  * @param erases of the most worn sector since the format, and since the boot; rounds of a region count in parts
@@ -19,26 +31,79 @@ function daysLeft(erases: number, since: number, uptimeMs: number): number {
 	return since <= 0 ? DAYS_MAX : ((ERASES_MAX - erases) * uptimeMs) / (since * DAY_MS);
 }
 
-/**
- * The sectors of the log are erased in turn, and so are the two snapshots. Both are numbered since the format, so nothing
- * else has to be counted.
- * @returns whole days, from 1 to 36,500; 0 in the first hour after a boot
- */
+/** @returns erases of each sector of the hard state by so many writes */
+export function hardStateErases({ sectorSize }: Layout, writes: number): number {
+	return (writes * SLOT_BYTES) / (2 * sectorSize);
+}
+
+/** @returns erases of the first sector of a window: the ring's while no slot is there, and its share of the snapshots */
+export function windowErases({ windows }: Layout, rounds: number, snapshots: number): number {
+	return (rounds * (windows - 2) + snapshots) / windows;
+}
+
+/** @returns erases by the snapshots since the last move, if a crowded ring has kept the slots from moving on; else 0 */
+function stayErases({ logSectors }: Layout, { gapStart }: HardState, head: number, snapshots: number): number {
+	return head - gapStart > ROUNDS_MAX * logSectors ? (snapshots * (head - gapStart)) / (2 * head) : 0;
+}
+
+/** @returns erases of the most worn sector that the slots have moved to; 0 if they are at home */
+export function movedErases(layout: Layout, hardState: HardState, head: number, snapshots: number): number {
+	if (layout.moves === 0) return 0;
+	const stay = stayErases(layout, hardState, head, snapshots);
+	const share = stay > 0 ? hardState.gapStart / head : 1;
+	return stay + share * windowErases(layout, head / layout.logSectors, snapshots);
+}
+
+/** @returns erases of the first sector of a slot's home, which belongs to the ring once the slots move */
+export function homeErases({ homeLead, moves }: HardState, rounds: number, snapshots: number): number {
+	return moves === 0 ? snapshots / 2 : rounds + homeLead * LEAD_ERASES;
+}
+
+/** @returns whole days, from 1 to 36,500; 0 in the first hour after a boot */
 export function flashDays(
 	ring: Ring,
 	snapshots: SnapshotSlots,
-	{ logSector, nextSnapshot }: HardState,
+	hardState: HardState,
 	uptimeMs: number,
+	tree: TreeWear | null = null,
 ): number {
 	if (uptimeMs < UPTIME_MS_MIN) return 0;
+	const { layout } = snapshots;
+	const { bootSequence, sequence } = hardState;
+	const writes = hardStateErases(layout, sequence - bootSequence);
+	const ofHardState = daysLeft(hardStateErases(layout, sequence), writes, uptimeMs);
+	const ofTree = tree === null ? DAYS_MAX : daysLeft(tree.treeErases, tree.treeErasesSinceBoot, uptimeMs);
+	const ofRing = daysOfLogAndSlots(ring, snapshots, hardState, uptimeMs);
+	return Math.max(1, Math.floor(Math.min(ofRing, ofHardState, ofTree, DAYS_MAX)));
+}
+
+function daysOfLogAndSlots(ring: Ring, snapshots: SnapshotSlots, hardState: HardState, uptimeMs: number): number {
 	const { headSequence, sectors } = ring;
-	const ofLog = daysLeft(headSequence / sectors, (headSequence - logSector) / sectors, uptimeMs);
-	const { nextSequence } = snapshots;
-	const ofSnapshots = daysLeft(nextSequence / 2, (nextSequence - nextSnapshot) / 2, uptimeMs);
-	return Math.max(1, Math.floor(Math.min(ofLog, ofSnapshots, DAYS_MAX)));
+	const { layout, nextSequence } = snapshots;
+	const rounds = headSequence / sectors;
+	const newRounds = (headSequence - hardState.bootHead) / sectors;
+	const newSnapshots = nextSequence - hardState.nextSnapshot;
+	const home = homeErases(hardState, rounds, nextSequence);
+	if (layout.moves === 0)
+		return Math.min(daysLeft(rounds, newRounds, uptimeMs), daysLeft(home, newSnapshots / 2, uptimeMs));
+	const stay = stayErases(layout, hardState, headSequence, nextSequence);
+	const since = stay > 0 ? newSnapshots / 2 : windowErases(layout, newRounds, newSnapshots);
+	const ofWindows = daysLeft(movedErases(layout, hardState, headSequence, nextSequence), since, uptimeMs);
+	return Math.min(daysLeft(home, newRounds, uptimeMs), ofWindows);
 }
 
 /** @returns about how often the most worn sector was erased since the format */
-export function eraseCycles(ring: Ring, snapshots: SnapshotSlots): number {
-	return Math.ceil(Math.max(ring.headSequence / ring.sectors, snapshots.nextSequence / 2));
+export function eraseCycles(
+	ring: Ring,
+	snapshots: SnapshotSlots,
+	hardState: HardState | null = null,
+	tree: TreeWear | null = null,
+): number {
+	const { layout, nextSequence } = snapshots;
+	const rounds = ring.headSequence / ring.sectors;
+	if (hardState === null) return Math.ceil(Math.max(rounds, nextSequence / 2));
+	const home = homeErases(hardState, rounds, nextSequence);
+	const moved = movedErases(layout, hardState, ring.headSequence, nextSequence);
+	const ofHardState = hardStateErases(layout, hardState.sequence);
+	return Math.ceil(Math.max(rounds, home, moved, ofHardState, tree === null ? 0 : tree.treeErases));
 }

@@ -11,6 +11,7 @@ import { EVENT_REBUILT } from "../events";
 import type { Journal } from "../journal/journal";
 import { ROTTEN } from "../journal/log-reader";
 import { ENTRIES_ROTTEN, SNAPSHOT_NEEDED } from "../journal/scrubber";
+import type { TreeWear } from "../journal/wear";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
 import type { Network } from "../ports";
 import type { Build } from "../raft/data/levels";
@@ -160,6 +161,11 @@ export class Member implements Driver {
 	/** The classes of the parts that depend on where the keys are (lsm/member.ts). */
 	protected get parts(): Parts {
 		return { Applier, Sender, Snapshots };
+	}
+
+	/** The erases of the sectors with the keys; null if the keys are in RAM. */
+	get treeWear(): TreeWear | null {
+		return null;
 	}
 
 	/** The key-value store. Do not ask a node that has another state machine. */

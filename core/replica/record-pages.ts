@@ -65,7 +65,8 @@ export function writeMetrics(status: StatusRow, responder: Responder): number {
 		at = writeThree(responder, at, METRIC_PROPOSALS_PENDING, 0, raft.proposals.count);
 		at = writeThree(responder, at, METRIC_WATCHES, 0, requests.reads.watches.count);
 		at = writeThree(responder, at, METRIC_COMPACT_REVISION, 0, requests.reads.compactRevision);
-		at = writeThree(responder, at, METRIC_ERASE_CYCLES, 0, eraseCycles(journal.log.ring, journal.snapshots));
+		const cycles = eraseCycles(journal.log.ring, journal.snapshots, journal.hardState, source.treeWear);
+		at = writeThree(responder, at, METRIC_ERASE_CYCLES, 0, cycles);
 		for (let region = 0; region < REGIONS; region++)
 			at = writeThree(responder, at, METRIC_ERASES, region, journal.medium.erases[region]);
 	}

@@ -185,6 +185,7 @@ export function* preparingRecovery(
 	const configuration = beginAlone(survivor, identity, address, port);
 	const { snapshotSectors } = journal.superblock;
 	const formatter = new Formatter(journal.medium.chip, limits, identity, snapshotSectors);
+	formatter.snapshots.layout.moves = journal.snapshots.layout.moves;
 	const slot = 1 - journal.snapshots.newestSlot;
 	yield* between(0, 1, writingFirstState(formatter, machine, limits, configuration, slot));
 	return snapshotSectors;

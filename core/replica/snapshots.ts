@@ -9,6 +9,7 @@ import { Configuration, NOBODY } from "../configuration";
 import { ENTRY_HEADER_BYTES } from "../entry";
 import type { Journal } from "../journal/journal";
 import type { Limits } from "../limits";
+import { MOVING_SLOTS_LEVEL } from "../raft/data/levels";
 import type { Message } from "../raft/data/messages";
 import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
 import type { Raft } from "../raft/raft";
@@ -16,7 +17,7 @@ import type { Raft } from "../raft/raft";
 import { ignore } from "../raft/rules/credibility";
 import { isReceivingSnapshot, isSendingSnapshot } from "../raft/rules/snapshot";
 import type { StateMachine } from "../state-machine";
-import { ConfigurationCodec } from "../wire/configuration";
+import { ConfigurationCodec, hasLevel } from "../wire/configuration";
 import { WORK_SNAPSHOT_BYTE, type Work } from "../work";
 import type { Applier } from "./applier";
 import { readArrived, understood } from "./incoming-check";
@@ -104,11 +105,18 @@ export class Snapshots {
 		assert(length <= CONFIGURATION_BYTES_MAX, "the configuration is larger than a snapshot carries");
 		copy(this.configuration, 0, bytes, offset, length);
 		this.configurationLength = length;
+		this.followLevel();
 	}
 
 	private encode(configuration: Configuration): void {
 		this.configurationLength = this.codec.write(this.configuration, 0, CONFIGURATION_BYTES_MAX, configuration);
 		assert(this.configurationLength > 0, "the configuration does not fit a snapshot");
+		this.followLevel();
+	}
+
+	/** Only an applied level counts: a board may return to its old image until the raise is committed. */
+	private followLevel(): void {
+		if (hasLevel(this.configuration, 0, MOVING_SLOTS_LEVEL)) this.journal.allowMoves();
 	}
 
 	/**

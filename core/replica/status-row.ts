@@ -4,7 +4,7 @@ import { NOBODY, ROLE_NONE } from "../configuration";
 import type { Journal } from "../journal/journal";
 import { REGIONS } from "../journal/medium";
 import { STARTING } from "../journal/status";
-import { flashDays } from "../journal/wear";
+import { flashDays, type TreeWear } from "../journal/wear";
 import {
 	GAUGE_CHUNK_BYTES_ALLOCATED,
 	GAUGE_COLLECTIONS,
@@ -102,6 +102,7 @@ export interface StatusSource {
 	readonly applier: Applier;
 	readonly snapshots: Snapshots;
 	readonly longestTurnMs: number;
+	readonly treeWear: TreeWear | null;
 }
 
 export class StatusRow {
@@ -160,12 +161,12 @@ export class StatusRow {
 			fields[STATUS_REFUSAL] = amnesia === null ? 0 : amnesia.refusal;
 			return;
 		}
-		this.fillJournal(this.source.journal);
+		this.fillJournal(this.source);
 		this.fillConsensus(this.source);
 		this.fillState(this.source);
 	}
 
-	private fillJournal(journal: Journal): void {
+	private fillJournal({ journal, treeWear }: StatusSource): void {
 		const { fields } = this;
 		const medium = journal.medium;
 		fields[STATUS_ID] = journal.id;
@@ -179,7 +180,7 @@ export class StatusRow {
 		const { hardState, log, snapshots } = journal;
 		fields[STATUS_FLASH_DAYS] = medium.isWorn
 			? WORN_OUT
-			: flashDays(log.ring, snapshots, hardState, fields[STATUS_UPTIME_MS]);
+			: flashDays(log.ring, snapshots, hardState, fields[STATUS_UPTIME_MS], treeWear);
 	}
 
 	private fillConsensus(member: StatusSource): void {

@@ -16,6 +16,7 @@ import { type Meter, measure, SHAPES } from "../../sim/bench/run";
 import { StoreBench } from "../../sim/bench/store";
 import { measureCatchUp, TURN_LINES } from "../../sim/bench/turns";
 import { measureWaits } from "../../sim/bench/waits";
+import { measureWear, WEAR_LOADS } from "../../sim/bench/wear";
 import { buildBoard } from "../build/firmware/build";
 import { EmulatedBoard } from "../build/firmware/emulator";
 import { EXTERNAL_MEMORY, WIDE_MEMORY } from "../build/firmware/memory";
@@ -177,6 +178,7 @@ const {
 	store,
 	turns,
 	waits,
+	wear,
 } = npmCommand(
 	"bench",
 	"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
@@ -208,6 +210,7 @@ const {
 		"measure profile F: its longest turns on the board, and on Node.js how long a member needs to catch up",
 	)
 	.option("--waits", "measure how long commands wait while a full node takes snapshots, with the times of a flash chip")
+	.option("--wear", "count the erases of each sector, and print how many years a flash lasts; takes some minutes")
 	.option("--entries <n>", "number of entries on Node.js", entriesOf, ENTRIES)
 	.parse()
 	.opts<{
@@ -225,9 +228,10 @@ const {
 		store?: boolean;
 		turns?: boolean;
 		waits?: boolean;
+		wear?: boolean;
 	}>();
 const plan = { rounds, milliseconds: 1000 };
-if (node || !board) {
+if (node || wear || !board) {
 	if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
 	else if (etcdRaft) await compareWithEtcdRaft(NODE_METER, WARM_UP, entries, rounds);
 	else if (boot) bootNode();
@@ -236,9 +240,10 @@ if (node || !board) {
 	else if (store) await storeNode();
 	else if (turns) turnsNode();
 	else if (waits) console.log(measureWaits("node", () => performance.now() * 1000));
+	else if (wear) for (const load of WEAR_LOADS) console.log(measureWear(load));
 	else benchNode(entries);
 }
-if (board || !(node || etcdRaft)) {
+if (!wear && (board || !(node || etcdRaft))) {
 	if (cluster) await compareClusters([() => startBoards(interpreter)], plan, console.log);
 	else if (boot) await onBoard("boot", BOOTS.length + 1);
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);

@@ -50,7 +50,7 @@ function named(text: string): CutCase {
 
 const program = npmCommand(
 	"power-cuts",
-	"Cuts the power at every program and erase in the lives of a journal, and again at every operation of the next boot. A life has 10,000 to 40,000 cases.",
+	"Cuts the power at every program and erase in the lives of a journal, and again at every operation of the next boot. A life has 10,000 to 60,000 cases.",
 )
 	.option("--from <n>", "the first life", integer(1, LIVES_MAX), 1)
 	.option("--to <n>", "the last life (default: 9 after the first)", integer(1, LIVES_MAX))
@@ -119,4 +119,5 @@ try {
 const { seconds } = watch;
 if (options.json) console.log(JSON.stringify({ ...all, seconds }));
 say(`${all.cases} cases of ${all.lives} lives ended well; in ${all.again} the power failed again in recovery`);
+say(`the snapshot slots moved ${all.moves} times`);
 say(`${seconds.toFixed(1)} s, ${watch.rate(all.cases)} cases/s`);

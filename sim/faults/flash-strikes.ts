@@ -27,9 +27,8 @@ export class FlashStrikes {
 
 	/** @returns true if a running node programs the header of a snapshot there, which it does last */
 	isFinishing(node: SimulatedNode, offset: number): boolean {
-		if (node.replica === null || offset % node.flash.sectorSize !== 0) return false;
-		const { sectorSize, snapshots, snapshotSectors } = this.layoutOf(node);
-		return offset === snapshots * sectorSize || offset === (snapshots + snapshotSectors) * sectorSize;
+		const snapshots = node.replica?.member?.journal.snapshots;
+		return snapshots !== undefined && (offset === snapshots.placeOf(0) || offset === snapshots.placeOf(1));
 	}
 
 	/** Makes every operation slow for a while. */

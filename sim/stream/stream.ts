@@ -33,6 +33,8 @@ export interface FlashView {
 	readonly log: number;
 	readonly snapshots: number;
 	readonly spare: number;
+	/** The first sectors of the snapshot slots, once they move through the log. */
+	readonly slots?: readonly number[];
 	/** The sector that the log writes to. */
 	readonly head: number;
 	readonly torn: number;

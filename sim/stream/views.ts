@@ -1,7 +1,6 @@
 /** Turns parts of a node into their views. Nothing here reads flash: a read may change what a simulated chip does next. */
 import { isVoting, isWitness, ROLE_NONE } from "../../core/configuration";
 import type { Journal } from "../../core/journal/journal";
-import { Layout } from "../../core/journal/layout";
 import { FOLLOWER } from "../../core/raft/data/role";
 import { roleName } from "../../core/wire/status";
 import { hexOf } from "../history/history";
@@ -32,12 +31,13 @@ export function runsOf(log: { lastIndex: number; termAt(index: number): number }
 }
 
 /** @returns what a journal knows about its flash */
-export function placesOf({ hardState, log, medium, superblock }: Journal): Omit<FlashView, "id" | "erases" | "torn"> {
-	const layout = new Layout(medium.flash, superblock.snapshotSectors, superblock.treeSectors);
+export function placesOf({ hardState, log, medium, snapshots }: Journal): Omit<FlashView, "id" | "erases" | "torn"> {
+	const { layout } = snapshots;
 	return {
 		log: layout.log,
 		snapshots: layout.snapshots,
 		spare: layout.spare,
+		...(layout.moves > 0 ? { slots: [0, 1].map((slot) => layout.placeOfSlot(slot) / layout.sectorSize) } : {}),
 		head: layout.placeInLog(log.ring.headSequence) / layout.sectorSize,
 		retired: medium.isWorn ? layout.log + hardState.wornSector : -1,
 	};

@@ -1,7 +1,7 @@
 /** Boards are updated one after another under all faults, in the seeds that have updates. */
 import assert from "node:assert/strict";
 import { BUILD } from "../../core/raft/data/levels";
-import { SECOND_BUILD } from "../../sim/builds";
+import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/builds";
 import { drawOptions } from "../../sim/options";
 import { simulate } from "../../sim/run";
 import { NO_SERVICES } from "../../sim/services";
@@ -39,7 +39,7 @@ describe("levels in the simulator", () => {
 		const { raft } = leader.replica.member;
 		const other = world.nodes.find((node) => node !== leader);
 		assert.ok(other);
-		assert.deepEqual([other.build, leader.build], [BUILD, SECOND_BUILD]);
+		assert.deepEqual([other.build, leader.build], [BUILD, NEXT_BUILD]);
 		// Simulates a leader that did not ask the members.
 		world.watcher = {
 			booted: (node) => updater.booted(node),
@@ -51,7 +51,7 @@ describe("levels in the simulator", () => {
 		};
 		raft.change.levels.lacks = () => false;
 		const next = world.configuration();
-		next.level = 2;
+		next.level = NEXT_LEVEL;
 		leader.replica.changeConfiguration(next, raft.configuration.index);
 		world.wake(leader, 0);
 		assert.throws(() => world.run(world.nowMs + 5000), /the level was raised over node \d, which never spoke it/);

@@ -1,13 +1,13 @@
 /** Three boards without faults. Only the leader has an updated build. */
 import assert from "node:assert/strict";
 import { PROFILE_S } from "../../core/limits";
-import { SECOND_BUILD } from "../../sim/builds";
+import { NEXT_BUILD } from "../../sim/builds";
 import { CALM } from "../../sim/links";
 import { World } from "../../sim/world";
 
 export function buildWorld(): World {
 	const world = new World({ seed: 3, nodes: 3, limits: PROFILE_S, flashBytes: 256 * 1024, network: CALM });
-	world.nodes[0].build = SECOND_BUILD;
+	world.nodes[0].build = NEXT_BUILD;
 	for (const node of world.nodes) {
 		world.boot(node);
 		// The first node that boots is the first to stand for election.

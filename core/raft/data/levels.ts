@@ -22,8 +22,14 @@ export interface Build {
 
 /** For a type that no node proposes: the entry that stands for a command at a witness. */
 const NEVER = Infinity;
+/** From this level on, the snapshot slots of a node move through its flash (core/journal/slot-moves.ts). */
+export const MOVING_SLOTS_LEVEL = 2;
 /** This build. The no-ops, commands and configurations of core/entry.ts belong to the first level. */
-export const BUILD: Build = Object.freeze({ lowest: 1, highest: 1, entryLevels: Object.freeze([1, 1, 1, NEVER]) });
+export const BUILD: Build = Object.freeze({
+	lowest: 1,
+	highest: MOVING_SLOTS_LEVEL,
+	entryLevels: Object.freeze([1, 1, 1, NEVER]),
+});
 /** How many levels a build may be behind. A configuration with a level beyond that is malformed, and stops no node. */
 export const LEVELS_AHEAD = 64;
 /** Every build speaks this level. A build that speaks no other need not report its levels. */

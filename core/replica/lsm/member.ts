@@ -4,6 +4,8 @@
  */
 import { assert } from "../../assert";
 import { REGIONS } from "../../journal/medium";
+import type { TreeWear } from "../../journal/wear";
+import { PRESENT } from "../../lsm/runs";
 import { DAMAGED, TABLE_DAMAGED } from "../../lsm/tables";
 import { COLUMNS_MAX, SNAPSHOT_HASH, SNAPSHOT_OFFSET } from "../../raft/data/messages";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
@@ -89,14 +91,32 @@ export class LsmMember extends Member {
 	private scrubbed = 0;
 	/** The last entry of the log at the boot. */
 	private readonly bootIndex = this.raft.log.lastIndex;
+	private readonly erasesAtBoot: number;
 
 	constructor(...parameters: ConstructorParameters<typeof Member>) {
 		super(...parameters);
 		this.sender.snapshots = this.snapshots;
+		this.erasesAtBoot = this.machine.tree.runs.erases;
 	}
 
 	protected override get parts(): Parts {
 		return { Applier: LsmApplier, Sender: LsmSender, Snapshots: LsmSnapshots };
+	}
+
+	override get treeWear(): TreeWear {
+		return this;
+	}
+
+	/** Keys that are written again let all sectors take their turn. */
+	get treeErases(): number {
+		const { runs } = this.machine.tree;
+		return runs.erases / runs.sectors.length;
+	}
+
+	/** Keys that stay keep their sectors out of turn, so the others bear more. The forecast assumes that. */
+	get treeErasesSinceBoot(): number {
+		const { runs } = this.machine.tree;
+		return (runs.erases - this.erasesAtBoot) / (runs.end - runs.tablesOf(PRESENT));
 	}
 
 	override upkeep(): boolean {

@@ -15,6 +15,7 @@ import { LEADERSHIP_MUTANTS } from "./leadership";
 import { LEASE_MUTANTS } from "./leases";
 import { LEVEL_MUTANTS } from "./levels";
 import { MEMBERSHIP_MUTANTS } from "./membership";
+import { MOVE_MUTANTS } from "./moves";
 import { type Mutant, MutantDrift, rowOf } from "./mutant";
 import { PATH_MUTANTS } from "./paths";
 import { PROMISE_MUTANTS } from "./promises";
@@ -83,6 +84,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...AMNESIA_MUTANTS,
 	...TREE_MUTANTS,
 	...WORK_MUTANTS,
+	...MOVE_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 
 /** @throws {MutantDrift} if an edit does not fit the source, if an id occurs twice, or if a pitfall has no mutant */

@@ -59,7 +59,7 @@ export const SCRUBBING_MUTANTS: readonly Mutant[] = [
 		name: "the flash seems to wear as fast as if all its erases were of this boot",
 		oracle: "B",
 		why: "sectors are numbered since the format",
-		edits: [{ in: "flashDays", find: "(headSequence - logSector) / sectors", replace: "headSequence / sectors" }],
+		edits: [{ in: "daysOfLogAndSlots", find: "headSequence - hardState.bootHead", replace: "headSequence" }],
 	},
 	{
 		id: "159f",

@@ -74,6 +74,8 @@ export class CutSums {
 	again = 0;
 	/** Cases in which all of the interrupted step was there, although nobody was told so. */
 	whole = 0;
+	/** Moves of snapshot slots in the lives themselves. */
+	moves = 0;
 }
 
 /** @returns random numbers that depend only on the case */
@@ -236,6 +238,6 @@ class Cutter {
  */
 export function cutLife(life: number, sums: CutSums, only?: CutCase): void {
 	const cutter = new Cutter(life, sums, only);
-	live(life, STEPS, (operation) => cutter.cut(operation));
+	sums.moves += live(life, STEPS, (operation) => cutter.cut(operation));
 	sums.lives++;
 }

@@ -17,7 +17,7 @@ describe("journal under power cuts", () => {
 		const sums = new CutSums();
 		for (let life = 1; sums.cases < CASES; life++) cutLife(life, sums);
 		console.log(`      ${JSON.stringify(sums)}`);
-		assert(sums.whole > 100);
+		assert(sums.whole > 100 && sums.moves > 0);
 	});
 
 	it("repeats a case by its name", () => {

@@ -8,7 +8,7 @@ import { entryTerm } from "../../../core/entry";
 import { format } from "../../../core/journal/format";
 import { identitySeed } from "../../../core/journal/identity";
 import type { Journal } from "../../../core/journal/journal";
-import { planLayout } from "../../../core/journal/layout";
+import { FORMAT_MOVED, planLayout } from "../../../core/journal/layout";
 import { sectorSeed } from "../../../core/journal/sector";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
 import { MemoryFlash } from "../../../sim/memory-flash";
@@ -259,7 +259,7 @@ describe("journal's recovery", () => {
 
 		const hardState = flash.copy();
 		const slot = HARD_STATE_A + 64;
-		hardState.bytes[slot + 4] = 4;
+		hardState.bytes[slot + 4] = FORMAT_MOVED + 1;
 		seal(hardState, slot, 60, (SEED ^ slot) >>> 0);
 		assert.equal(statusOf(hardState), "UNKNOWN_FORMAT");
 

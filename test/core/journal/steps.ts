@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { format } from "../../../core/journal/format";
 import type { Journal } from "../../../core/journal/journal";
+import { sectorRoomBytes } from "../../../core/journal/layout";
 import type { MemoryFlash } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
 import { SimulatedFlash } from "../../../sim/simulated-flash";
@@ -24,6 +25,13 @@ const PARTITIONS = [
 	{ sectorSize: 2048, sectors: 20 },
 	...Array.from({ length: 12 }, () => ({ sectorSize: 1024, sectors: 20 })),
 ];
+/** In every fourth life the slots move. Their ring has four windows, and up to four more sectors. */
+const MOVING_EVERY = 4;
+const MOVING_SECTORS = 26;
+/** A steady node of those lives takes a snapshot when its log has more sectors, so that the windows are free. */
+const MOVING_USED_SECTORS = 3;
+/** The most steps before the first cut: the slots may have gone round the ring by then. */
+const MOVING_AGE_STEPS = 800;
 
 /** A program or an erase that is about to happen. */
 export interface Operation {
@@ -61,16 +69,24 @@ interface Pending {
 	written: number;
 }
 
+/** Only the lives with moves have so many sectors. */
+function allowMoves(journal: Journal): void {
+	if (journal.log.ring.layout.sectors >= MOVING_SECTORS) journal.allowMoves();
+}
+
 /** A journal, what it must hold, and what it may hold while it writes. */
 class Life {
 	readonly model: Model;
 	outcomes: readonly Model[];
+	/** Moves of slots when a snapshot of its own began. */
+	moves = 0;
 	private readonly flash: MemoryFlash;
 	private readonly random: Random;
 	private journal: Journal;
 	private pending: Pending | null = null;
 
 	constructor(flash: MemoryFlash, random: Random, journal: Journal, model: Model) {
+		allowMoves(journal);
 		this.flash = flash;
 		this.random = random;
 		this.journal = journal;
@@ -78,8 +94,14 @@ class Life {
 		this.outcomes = [model.copy()];
 	}
 
+	/** @returns the room that the log has with so many sectors in use */
+	roomWith(sectors: number): number {
+		return (this.journal.log.ring.sectors - sectors) * sectorRoomBytes(LIMITS, this.flash.sectorSize);
+	}
+
 	restart(): void {
 		this.journal = opened(this.flash);
+		allowMoves(this.journal);
 		this.model.checkOutline(this.journal);
 		this.pending = null;
 	}
@@ -168,7 +190,9 @@ class Life {
 
 	private begin(index: number, bytes: Uint8Array): Pending {
 		const term = this.model.termAt(index);
+		const { moves } = this.journal.hardState;
 		this.journal.beginSnapshot(index, term);
+		if (this.journal.hardState.moves !== moves) this.moves++;
 		return { index, term, bytes, written: 0 };
 	}
 
@@ -203,21 +227,30 @@ class Life {
  * Runs a new journal on a tiny partition. At times it is steady, and at times its boots soon end, so that the log gets
  * full and is packed.
  * @param watch is called before each program and erase
+ * @returns how often the slots have moved
  */
-export function live(seed: number, steps: number, watch: (operation: Operation) => void): void {
+export function live(seed: number, steps: number, watch: (operation: Operation) => void): number {
 	const random = new Random(seed);
-	const { sectors, sectorSize } = PARTITIONS[seed % PARTITIONS.length];
+	const moves = seed % MOVING_EVERY === 0;
+	const { sectors, sectorSize } = moves
+		? { sectorSize: 1024, sectors: MOVING_SECTORS + ((seed / MOVING_EVERY) % 5) }
+		: PARTITIONS[seed % PARTITIONS.length];
 	const flash = new WatchedFlash(sectors * sectorSize, sectorSize);
 	format(flash, LIMITS, IDENTITY, FIRST_STREAM, 0xabcd);
 	const life = new Life(flash, random, opened(flash), new Model());
+	const roomBytes = moves ? life.roomWith(MOVING_USED_SECTORS) : STEADY_ROOM_BYTES;
+	for (let age = moves && random.chance(700) ? random.below(MOVING_AGE_STEPS) : 0; age > 0; age--)
+		life.step(age, roomBytes);
+	life.moves = 0;
 	let number = 0;
 	flash.watch = (offset, bytes) => watch({ number: number++, offset, bytes, flash, outcomes: life.outcomes });
 	let isSteady = true;
-	for (let step = 1; step <= steps; step++) {
+	for (let step = 1; step <= (moves ? 2 * steps : steps); step++) {
 		if (step % MODE_STEPS === 0) isSteady = random.chance(600);
 		if (random.chance(isSteady ? 80 : 700)) life.restart();
-		life.step(step, isSteady ? STEADY_ROOM_BYTES : 0);
+		life.step(step, isSteady ? roomBytes : 0);
 	}
+	return life.moves;
 }
 
 /** @returns the outcome that the journal matches */

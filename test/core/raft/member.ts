@@ -67,7 +67,8 @@ export function hashOf(bytes: Uint8Array): number {
 export class Member {
 	raft!: Raft;
 	running = false;
-	build: Build = BUILD;
+	/** The first level alone, so that no node reports its levels unless a test asks for that. */
+	build: Build = { ...BUILD, highest: 1 };
 	/** The disk. */
 	term = 0;
 	votedFor = -1;

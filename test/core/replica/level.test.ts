@@ -13,7 +13,7 @@ import { PeerRow } from "../../../core/replica/peer-row";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { DROP_CBOR, DROP_KIND } from "../../../core/wire/drops";
 import { PEER_ID, PEER_LEVEL } from "../../../core/wire/status";
-import { SECOND_BUILD, SECOND_ENTRY } from "../../../sim/builds";
+import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "../../../sim/builds";
 import { CALM } from "../../../sim/links";
 import { PORT, type SimulatedNode, World } from "../../../sim/world";
 import { readyJournal } from "../journal/ready";
@@ -26,7 +26,7 @@ class Cluster {
 
 	constructor(updated: readonly number[]) {
 		for (const node of this.world.nodes) {
-			if (updated.includes(node.id)) node.build = SECOND_BUILD;
+			if (updated.includes(node.id)) node.build = NEXT_BUILD;
 			if (!node.joins) this.world.boot(node);
 		}
 		this.leader();
@@ -72,12 +72,12 @@ class Cluster {
 		return reason;
 	}
 
-	/** Writes entries of level 2 until the log no longer holds the earlier ones. */
+	/** Writes entries of the next level until the log no longer holds the earlier ones. */
 	fill(): void {
 		const leader = this.leader();
 		const { raft } = leader.replica!.member!;
 		for (let entries = 0; entries < 2 * SMALL.snapshotEvery + 10; entries++) {
-			raft.propose(SECOND_ENTRY, new Uint8Array(8), 0, 8, 1000 + entries);
+			raft.propose(NEXT_ENTRY, new Uint8Array(8), 0, 8, 1000 + entries);
 			// The test does not wait for these calls.
 			raft.proposals.abandon(raft.completions);
 			while (raft.takeCompletion());
@@ -97,21 +97,21 @@ class Cluster {
 describe("levels of whole replicas", () => {
 	it("are raised once all members are updated, one after the other, and are never lowered", () => {
 		const cluster = new Cluster([]);
-		assert.equal(cluster.raise(2), LEVEL_NOT_SPOKEN);
+		assert.equal(cluster.raise(NEXT_LEVEL), LEVEL_NOT_SPOKEN);
 		for (const id of [1, 2, 3]) {
-			cluster.restart(cluster.node(id), SECOND_BUILD);
+			cluster.restart(cluster.node(id), NEXT_BUILD);
 			cluster.world.run(cluster.world.nowMs + 3000);
-			const reason = cluster.raise(2);
+			const reason = cluster.raise(NEXT_LEVEL);
 			assert.equal(reason, id === 3 ? DONE : LEVEL_NOT_SPOKEN, `after node ${id}`);
 		}
 		assert.equal(cluster.raise(1), LEVEL_LOWERED);
 		cluster.world.run(cluster.world.nowMs + 1000);
-		for (const id of [1, 2, 3]) assert.equal(cluster.node(id).replica!.member!.raft.configuration.level, 2);
+		for (const id of [1, 2, 3]) assert.equal(cluster.node(id).replica!.member!.raft.configuration.level, NEXT_LEVEL);
 	});
 
 	it("are shown by the leader for each member that reported them", () => {
 		const cluster = new Cluster([1, 2, 3]);
-		cluster.raise(3);
+		cluster.raise(NEXT_LEVEL + 1);
 		// The followers' reports are still on their way.
 		cluster.world.run(cluster.world.nowMs + 200);
 		const { raft } = cluster.leader().replica!.member!;
@@ -124,14 +124,14 @@ describe("levels of whole replicas", () => {
 		};
 		assert.deepEqual(
 			levels(),
-			[1, 2, 3].map((id) => [id, 2]),
+			[1, 2, 3].map((id) => [id, NEXT_LEVEL]),
 		);
-		assert.equal(cluster.raise(2), DONE);
+		assert.equal(cluster.raise(NEXT_LEVEL), DONE);
 	});
 
 	it("that a node does not speak stop it at start: its flash stays unchanged, and it answers only status requests", () => {
 		const cluster = new Cluster([1, 2, 3]);
-		assert.equal(cluster.raise(2), DONE);
+		assert.equal(cluster.raise(NEXT_LEVEL), DONE);
 		const node = cluster.world.nodes.find((one) => one !== cluster.leader() && !one.joins)!;
 		cluster.world.run(cluster.world.nowMs + 1000);
 		cluster.world.crash(node);
@@ -146,13 +146,13 @@ describe("levels of whole replicas", () => {
 		cluster.restart(node, { lowest: 2, highest: 3, entryLevels: [1, 1, 1] });
 		assert.equal(node.replica!.journalStatus, LEVEL_STATUS);
 		assert.deepEqual(node.flash.bytes, before);
-		cluster.restart(node, SECOND_BUILD);
+		cluster.restart(node, NEXT_BUILD);
 		assert.equal(node.replica!.journalStatus, READY);
 	});
 
 	it("that a node does not speak stop it at start when only its snapshot shows them", () => {
 		const cluster = new Cluster([1, 2, 3]);
-		assert.equal(cluster.raise(2), DONE);
+		assert.equal(cluster.raise(NEXT_LEVEL), DONE);
 		const leader = cluster.leader();
 		cluster.fill();
 		cluster.world.crash(leader);
@@ -164,9 +164,9 @@ describe("levels of whole replicas", () => {
 		assert.equal(configurations, 0);
 		const statuses: string[] = [];
 		for (const [lowest, highest] of [
-			[1, 1],
-			[3, 4],
-			[2, 3],
+			[1, NEXT_LEVEL - 1],
+			[NEXT_LEVEL + 1, NEXT_LEVEL + 2],
+			[NEXT_LEVEL, NEXT_LEVEL + 1],
 		]) {
 			cluster.restart(leader, { lowest, highest, entryLevels: [1, 1, 1] });
 			statuses.push(statusName(leader.replica!.journalStatus));
@@ -176,7 +176,7 @@ describe("levels of whole replicas", () => {
 
 	it("keep a board with an older build from becoming a voter, with a named reason", () => {
 		const cluster = new Cluster([1, 2, 3]);
-		assert.equal(cluster.raise(2), DONE);
+		assert.equal(cluster.raise(NEXT_LEVEL), DONE);
 		cluster.fill();
 		const board = cluster.node(4);
 		cluster.world.boot(board);
@@ -196,7 +196,7 @@ describe("levels of whole replicas", () => {
 		cluster.world.boot(board);
 		assert.equal(board.replica!.member!.raft.isBlank, true);
 		assert.equal(board.replica!.member!.journal.lastIndex, 0);
-		cluster.restart(board, SECOND_BUILD);
+		cluster.restart(board, NEXT_BUILD);
 		cluster.world.run(cluster.world.nowMs + 5000);
 		let reason = add(1);
 		for (let tries = 0; reason !== DONE && tries < 20; tries++) {
@@ -210,7 +210,7 @@ describe("levels of whole replicas", () => {
 describe("a node whose build is too old", () => {
 	const follower = () => new LoneFollower(PROFILE_S, 256 * 1024);
 	const unknown: [string, Uint8Array, RegExp][] = [
-		["a type of entry", entry(SECOND_ENTRY, 1, new Uint8Array(8)), /a committed entry of an unknown type/],
+		["a type of entry", entry(NEXT_ENTRY, 1, new Uint8Array(8)), /a committed entry of an unknown type/],
 		["a command", entry(1, 1, Uint8Array.of(0x83, 6, 1, 2)), /a committed command is not understood/],
 	];
 	for (const [what, bytes, name] of unknown)
@@ -232,7 +232,7 @@ describe("a node whose build is too old", () => {
 		const lone = follower();
 		const next = new Configuration(PROFILE_S.members);
 		next.copyFrom(lone.configuration);
-		next.level = 2;
+		next.level = NEXT_LEVEL;
 		next.index = 2;
 		const bytes = new Uint8Array(300);
 		const end = new ConfigurationCodec().write(bytes, 0, bytes.length, next);
