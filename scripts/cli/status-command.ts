@@ -5,6 +5,7 @@ import { DONE, UNREACHABLE } from "../../core/reasons";
 import { BalsaClient, type StatusAnswer } from "../../platform/node/client";
 import { addConnectionOptions, type ConnectionOptions } from "./connection";
 import { failureOf, refused } from "./exit";
+import { levelNotes } from "./level-note";
 import type { Output } from "./output";
 import { leaderOf, pathNotes } from "./path-notes";
 import { memberJson, peerJson } from "./status-json";
@@ -49,11 +50,11 @@ async function findLeader(client: BalsaClient, target: Target, answers: readonly
 }
 
 /** Asks every member for its status, and then the leader for its peers. */
-async function ask(client: BalsaClient, target: Target) {
+async function ask(client: BalsaClient, target: Target, json = false) {
 	const answers = await client.statuses();
 	const leader = leaderOf(answers, (role) => role === LEADER) || (await findLeader(client, target, answers));
 	const peers = leader === 0 ? [] : (await client.peers(leader)).peers;
-	return { answers, leader, peers };
+	return { answers, leader, peers, advice: json ? [] : await levelNotes(client, peers) };
 }
 
 export function addStatusCommand(balsa: Command, output: Output): void {
@@ -77,7 +78,8 @@ Example:
 		.action(async (options: StatusOptions) => {
 			const target = await targetOf(options);
 			const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
-			const { answers: asked, leader, peers } = await ask(client, target).finally(() => client.destroy());
+			const found = await ask(client, target, options.json).finally(() => client.destroy());
+			const { advice, answers: asked, leader, peers } = found;
 			const answers = await askSilent(target, asked, Math.min(SILENT_MS, options.timeout));
 			const problems = problemsOf(
 				target.members.map(({ id }, i) => ({ id, status: answers[i].status })),
@@ -102,7 +104,7 @@ Example:
 					return [String(id), ...cells];
 				});
 				const lines = table([["node", ...STATUS_COLUMNS.map(([head]) => head)], ...rows], 2);
-				output.out(`${[...lines, ...pathNotes(leader, peers), ...notes].join("\n")}\n`);
+				output.out(`${[...lines, ...pathNotes(leader, peers), ...advice, ...notes].join("\n")}\n`);
 			}
 			if (answers.every((answer) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
 			const [worst] = problems.filter(({ isOfCluster }) => isOfCluster);

@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { BUILD } from "../../core/raft/data/levels";
 import { type ClusterId, randomClusterId } from "../../platform/node/cluster-id";
 import { writeWhole } from "../../platform/node/durable-file";
 import { Refusal } from "../../platform/node/refusal";
@@ -19,6 +20,8 @@ export interface BoardIncarnation {
 export interface ClusterIdentity extends ClusterId {
 	/** Ids of the members in the first configuration. */
 	readonly members: readonly number[];
+	/** The level of the first configuration; undefined for level 1. */
+	readonly level?: number;
 	/**
 	 * All boards so far, in their latest incarnations; undefined while there are only the first members in their first
 	 * incarnation.
@@ -63,7 +66,8 @@ export function ensureIdentity(folder: string, members: readonly number[]): Clus
 			`${folder} holds a cluster of the members ${both}: remove it to start a new cluster`,
 		);
 	}
-	const identity = { ...randomClusterId(), members: [...members] };
+	// All boards of a new cluster get this build, so none has an old image to return to.
+	const identity = { ...randomClusterId(), members: [...members], level: BUILD.highest };
 	write(path, identity);
 	return identity;
 }

@@ -2,6 +2,7 @@
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Secrets } from "../../core/journal/secret";
 import { type Limits, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
+import { FIRST_LEVEL } from "../../core/raft/data/levels";
 import { joiningConfiguration } from "../../core/replica/format";
 import { formattedImage } from "../../platform/node/image";
 import { addressNumber } from "../../platform/node/network";
@@ -18,12 +19,13 @@ export const MEMBERS: readonly number[] = Object.freeze([1, 2, 3, 4, 5]);
  * incarnation
  */
 function partitionOf(member: NewMember, limits: Limits, secrets: Secrets): Uint8Array {
-	const { clusterHigh, clusterLow, members } = member.cluster;
+	const { clusterHigh, clusterLow, level = FIRST_LEVEL, members } = member.cluster;
 	const identity = { clusterHigh, clusterLow, id: member.id, incarnation: member.incarnation };
 	const bytes = limits.treeSectors === undefined ? undefined : PROFILE_F_PARTITION_BYTES;
 	const image = (first: Configuration) => formattedImage(identity, first, limits, bytes, 0, secrets);
 	if (member.isJoining) return image(joiningConfiguration(identity, member.isWitness));
 	const configuration = new Configuration(limits.members);
+	configuration.level = level;
 	for (const id of [...members].sort((a, b) => a - b))
 		configuration.add(
 			id,

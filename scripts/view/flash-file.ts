@@ -4,6 +4,7 @@ import type { Journal } from "../../core/journal/journal";
 import { RECORD_HEADER_BYTES } from "../../core/journal/layout";
 import { openJournal } from "../../core/journal/open";
 import { UNFORMATTED } from "../../core/journal/status";
+import { homeErases, windowErases } from "../../core/journal/wear";
 import { SECTOR_BYTES } from "../../platform/node/flash";
 import { profileOfFile } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
@@ -52,12 +53,15 @@ export function readFlash(path: string): FlashContent | undefined {
 /** A board counts no erases by sector. But log and snapshots go round, so their numbers tell (core/journal/wear.ts). */
 function wearOf(journal: Journal): number[] {
 	const { log, snapshots, spare } = placesOf(journal);
-	const { headSequence, sectors } = journal.log.ring;
+	const { headSequence, layout, sectors } = journal.log.ring;
+	const [rounds, taken] = [headSequence / sectors, journal.snapshots.sequence];
 	return Array.from({ length: journal.superblock.size / SECTOR_BYTES }, (_, sector) => {
 		if (sector < log || sector >= spare) return 0;
-		if (sector >= snapshots) return Math.floor(journal.snapshots.sequence / 2);
+		if (sector >= snapshots) return Math.floor(homeErases(journal.hardState, rounds, taken));
 		// The LSM tree counts its erases in its manifest, which is not read here.
 		if (sector >= log + sectors) return 0;
+		const beginsWindow = layout.moves > 0 && (sector - log) % layout.snapshotSectors === 0;
+		if (beginsWindow) return Math.ceil(windowErases(layout, rounds, taken));
 		return Math.floor((headSequence - (sector - log || sectors)) / sectors) + 1;
 	});
 }

@@ -20,7 +20,6 @@ const ELSEWHERE: { readonly [name: string]: string } = {
 	SEQUENCE_STALE: "the client reports OUTCOME_UNKNOWN, because the write may have been applied",
 	OUT_OF_ORDER: "the client sends the write again",
 	INDEX_LIMIT: "the log has room for 2^48 entries",
-	LEVEL_LOWERED: "there is only one level so far",
 	LOG_FULL: "a client tries again, and a leader with a majority has room again within milliseconds",
 	NOT_LEADER: "the client asks the leader that the answer names",
 	NOT_READY: "a leader that has just been elected commits an entry within milliseconds, or steps down",

@@ -8,6 +8,7 @@ import { identify } from "../../../core/journal/identify";
 import { identitySeed } from "../../../core/journal/identity";
 import type { Journal } from "../../../core/journal/journal";
 import {
+	FORMAT_MOVED,
 	FORMAT_VERSION,
 	Layout,
 	RECORD_HEADER_BYTES,
@@ -15,6 +16,7 @@ import {
 	SECTOR_HEADER_BYTES,
 	TRAILER_BYTES,
 } from "../../../core/journal/layout";
+import { guessMoves } from "../../../core/journal/lost-moves";
 import { Medium } from "../../../core/journal/medium";
 import { openJournal } from "../../../core/journal/open";
 import {
@@ -29,9 +31,11 @@ import {
 	recordBytes,
 } from "../../../core/journal/record";
 import { SectorHeader, sectorSeed } from "../../../core/journal/sector";
+import { movesMax } from "../../../core/journal/slot-moves";
 import { SnapshotSlots } from "../../../core/journal/snapshot-slots";
 import { READY, SNAPSHOT_DAMAGED, statusName } from "../../../core/journal/status";
 import { NO_COPY, Superblock } from "../../../core/journal/superblock";
+import { windowErases } from "../../../core/journal/wear";
 import type { Limits } from "../../../core/limits";
 import { BUILD } from "../../../core/raft/data/levels";
 import { judgeJournal } from "../../../core/replica/spoken";
@@ -40,6 +44,7 @@ import { ImageFlash } from "../../../platform/node/image";
 import { incarnationName } from "../../../platform/node/membership";
 import { adviceOf } from "../../../platform/node/status-words";
 import { type TreeReport, treeOf } from "./tree";
+import { type WearReport, wearOf } from "./wear";
 
 const RECORD_TYPES: { readonly [type: number]: string } = Object.freeze({
 	[RECORD_ENTRIES]: "entries",
@@ -143,20 +148,29 @@ export interface FlashContent {
 	readonly log: readonly SectorReport[];
 	/** Only for a node that keeps its keys on flash. */
 	readonly tree?: TreeReport;
+	readonly wear: WearReport;
+}
+
+/** A slot that has moved lies within the log, which has the slot's home in return. */
+function slotRegions(layout: Layout, slot: number): Region[] {
+	const { sectorSize, snapshotSectors: sectors } = layout;
+	const [sector, home] = [layout.placeOfSlot(slot) / sectorSize, layout.homeOf(slot)];
+	const region = { name: `snapshot ${slot}`, sector, sectors };
+	return sector === home ? [region] : [region, { name: "more log", sector: home, sectors }];
 }
 
 function regionsOf(layout: Layout): Region[] {
-	const { hardStateA, hardStateB, log, logSectors, snapshotSectors, snapshots, spare, tree } = layout;
+	const { hardStateA, hardStateB, log, logSectors, snapshots, spare, tree } = layout;
 	return [
 		{ name: "superblock", sector: 0, sectors: hardStateA },
 		{ name: "hard state A", sector: hardStateA, sectors: hardStateB - hardStateA },
 		{ name: "hard state B", sector: hardStateB, sectors: log - hardStateB },
 		{ name: "log", sector: log, sectors: logSectors },
 		...(tree < snapshots ? [{ name: "tree", sector: tree, sectors: snapshots - tree }] : []),
-		{ name: "snapshot 0", sector: snapshots, sectors: snapshotSectors },
-		{ name: "snapshot 1", sector: snapshots + snapshotSectors, sectors: snapshotSectors },
+		...slotRegions(layout, 0),
+		...slotRegions(layout, 1),
 		{ name: "spare", sector: spare, sectors: layout.sectors - spare },
-	];
+	].sort((one, other) => one.sector - other.sector);
 }
 
 function hardStateOf(medium: Medium, copy: "A" | "B", sector: number): HardStateReport {
@@ -170,9 +184,12 @@ function hardStateOf(medium: Medium, copy: "A" | "B", sector: number): HardState
 	return { copy, write, term, votedFor, boots, erases };
 }
 
-function snapshotsOf(slots: SnapshotSlots): SnapshotReport[] {
+/** @param head number of the log's last sector */
+function snapshotsOf(slots: SnapshotSlots, head: number): SnapshotReport[] {
+	const { layout } = slots;
 	return slots.slots.map(({ finished, index, sequence, size, term, whole }, slot) => {
-		const erases = Math.ceil(sequence / 2);
+		const isHome = layout.placeOfSlot(slot) === layout.homeOf(slot) * layout.sectorSize;
+		const erases = Math.ceil(isHome ? sequence / 2 : windowErases(layout, head / layout.logSectors, sequence));
 		if (!finished) return { slot, number: 0, index: 0, term: 0, bytes: 0, isWhole: false, erases };
 		return { slot, number: sequence, index, term, bytes: size, isWhole: whole, erases };
 	});
@@ -210,8 +227,8 @@ function logOf(medium: Medium, layout: Layout, used: readonly [number, number]):
 	const header = new SectorHeader();
 	const sectors: SectorReport[] = [];
 	for (let at = 0; at < layout.logSectors; at++) {
-		const sector = layout.log + at;
-		const place = sector * sectorSize;
+		const place = layout.placeInLog(at);
+		const sector = place / sectorSize;
 		medium.load(place, SECTOR_HEADER_BYTES);
 		if (!header.read(medium.scratch, medium.scratchView, medium.seed)) continue;
 		const { firstIndex, sequence: number } = header;
@@ -299,22 +316,27 @@ export function reportOf(image: ImageFlash, limits: Limits): FlashReport {
 	if (!isKnown || !layout.isSound()) return { recovery, damage: stops };
 	medium.seed = identitySeed(superblock);
 	const hardState = new HardState(medium, layout);
-	hardState.recover();
+	const isRecovered = hardState.recover() === READY;
 	medium.useSpare(hardState);
+	if (isRecovered && hardState.moves <= movesMax(layout)) layout.moves = hardState.moves;
+	else guessMoves(medium, layout, hardState, limits);
 	const slots = new SnapshotSlots(medium, layout);
 	slots.recover(hardState.snapshotSequence, hardState.nextSnapshot);
+	const log = logOf(medium, layout, used);
+	const head = log.at(-1)?.number ?? 0;
 	const content: FlashContent = {
 		cluster: clusterIdText(superblock),
 		member: incarnationName(superblock),
 		isWitness: superblock.isWitness,
-		format: FORMAT_VERSION,
+		format: layout.moves > 0 ? FORMAT_MOVED : FORMAT_VERSION,
 		bytes: image.size,
 		sectorBytes: image.sectorSize,
 		regions: regionsOf(layout),
 		hardState: [hardStateOf(medium, "A", layout.hardStateA), hardStateOf(medium, "B", layout.hardStateB)],
-		snapshots: snapshotsOf(slots),
-		log: logOf(medium, layout, used),
+		snapshots: snapshotsOf(slots, head),
+		log,
 		...(tree === undefined ? {} : { tree }),
+		wear: wearOf(hardState, slots, head, tree?.erases ?? 0),
 	};
 	const headers = headerDamage(superblock, content.log, used);
 	const worn = medium.isWorn

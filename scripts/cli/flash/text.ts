@@ -1,6 +1,7 @@
 /** The report of a flash as text for people. */
 import type { FlashContent, FlashReport, RecordReport, SectorReport } from "./report";
 import type { TreeReport } from "./tree";
+import type { WearReport } from "./wear";
 
 function count(number: number, thing: string): string {
 	return `${number.toLocaleString("en-US")} ${thing}${number === 1 ? "" : "s"}`;
@@ -66,6 +67,11 @@ function sectorText({ firstIndex, hasRest, isInUse, number, records, sector }: S
 	return `    ${number} in sector ${sector}, from index ${firstIndex}: ${count(records.length, "record")}${rest}${use}`;
 }
 
+function wearText({ erases, part, percentUsed, slotsMove }: WearReport): string {
+	const slots = slotsMove ? "The snapshot slots move through the log." : "The snapshot slots have not moved.";
+	return `Most worn: ${part}, erased ${erases}×, which is ${percentUsed}% of its life. ${slots}`;
+}
+
 function contentLines(content: FlashContent, hasRecords: boolean): string[] {
 	const { bytes, cluster, format, isWitness, log, member, regions, sectorBytes } = content;
 	const texts = contents(content);
@@ -77,6 +83,7 @@ function contentLines(content: FlashContent, hasRecords: boolean): string[] {
 	];
 	for (const { name, sector, sectors } of regions)
 		lines.push(`  ${sectorsText(sector, sectors).padEnd(9)} ${name.padEnd(13)} ${texts.get(name) ?? ""}`.trimEnd());
+	lines.push("", wearText(content.wear));
 	if (!hasRecords) return lines;
 	lines.push("", "  sectors of the log, the oldest first:");
 	for (const sector of log) lines.push(sectorText(sector), ...sector.records.map(recordText));

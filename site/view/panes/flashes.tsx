@@ -6,6 +6,7 @@ import { CROSS, circle, Legend, POINTER, SQUARE } from "./legend";
 
 const [LEFT, WIDTH, GAP, TOP, ROW] = [18, 370, 6, 16, 22];
 const SHADES = 5;
+const SLOT = circle(3);
 const RETIRED = `${circle(5)}M-3 3l6-6`;
 
 const LEGEND = (
@@ -13,6 +14,7 @@ const LEGEND = (
 		marks={[
 			["most erased", "sector", SQUARE],
 			["write head", "match", POINTER],
+			["moved snapshot", "match", SLOT],
 			["torn", "lost", CROSS],
 			["retired", "lost", RETIRED],
 		]}
@@ -26,7 +28,7 @@ function leftOf({ erases, log, snapshots, spare }: FlashView, sector: number): n
 }
 
 function mapOf(flash: FlashView, row: number) {
-	const { erases, head, id, retired, torn } = flash;
+	const { erases, head, id, retired, slots = [], torn } = flash;
 	const width = WIDTH / erases.length;
 	const least = Math.min(...erases);
 	const range = Math.max(SHADES - 1, Math.max(...erases) - least);
@@ -46,6 +48,7 @@ function mapOf(flash: FlashView, row: number) {
 			{shades.map((path, shade) => (
 				<path key={shade} class="sector" d={path} fill-opacity={0.16 + 0.21 * shade} />
 			))}
+			{slots.map((sector) => mark(sector, "match", SLOT, 7))}
 			{mark(head, "match", POINTER, 16)}
 			{mark(torn, "lost torn", CROSS, 6)}
 			{mark(retired, "lost", RETIRED, 7)}
@@ -57,9 +60,10 @@ function FlashMap({ flash, row }: { flash: FlashView; row: number }) {
 	return useMemo(() => mapOf(flash, row), [flash, row]);
 }
 
-function labelOf({ erases, head, id, retired, torn }: FlashView): string {
+function labelOf({ erases, head, id, retired, slots, torn }: FlashView): string {
+	const moved = slots === undefined ? "" : `, its snapshots are at ${slots.join(" and ")}`;
 	const marks = `${torn < 0 ? "" : `, ${torn} is torn`}${retired < 0 ? "" : `, ${retired} is retired`}`;
-	return `Node ${id} writes to sector ${head}${marks}; at most ${Math.max(...erases)} erases.`;
+	return `Node ${id} writes to sector ${head}${moved}${marks}; at most ${Math.max(...erases)} erases.`;
 }
 
 export function Flashes({ player: { ms, timeline } }: Props) {
@@ -82,7 +86,7 @@ export function Flashes({ player: { ms, timeline } }: Props) {
 					log
 				</text>
 				<text class="index" x={leftOf(first, (first.snapshots + first.spare) / 2)} y="10">
-					snapshots
+					{flashes.some(({ slots }) => slots !== undefined) ? "log" : "snapshots"}
 				</text>
 				{flashes.map((flash, row) => (
 					<FlashMap key={flash.id} flash={flash} row={row} />

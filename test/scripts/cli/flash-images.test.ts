@@ -1,26 +1,27 @@
 /**
  * Images of flash that earlier versions wrote. This version must still read them, and say about them what it said then.
  *
- * `BALSA_WRITE_IMAGES=1 npx mocha test/scripts/cli/flash-images.test.ts` writes those of the current format.
+ * `BALSA_WRITE_IMAGES=1 npx mocha test/scripts/cli/flash-images.test.ts` writes those that are missing.
  */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { FORMAT_VERSION } from "../../../core/journal/layout";
+import { FORMAT_MOVED, FORMAT_VERSION } from "../../../core/journal/layout";
 import { PROFILE_M } from "../../../core/limits";
 import { ImageFlash } from "../../../platform/node/image";
-import { type FlashReport, reportOf } from "../../../scripts/cli/flash/report";
-import { livedFlash, tornFlash } from "./flash-image";
+import { type FlashContent, type FlashReport, reportOf } from "../../../scripts/cli/flash/report";
+import { livedFlash, movedFlash, tornFlash } from "./flash-image";
 
 const FOLDER = join(import.meta.dirname, "flash-images");
 const IMAGES: { readonly [name: string]: () => Uint8Array } = {
-	lived: () => livedFlash(1),
-	torn: tornFlash,
+	[`format-${FORMAT_VERSION}-lived`]: () => livedFlash(1),
+	[`format-${FORMAT_VERSION}-torn`]: tornFlash,
+	[`format-${FORMAT_MOVED}-moved`]: movedFlash,
 };
 
 /** @returns the report, with the records of the log as counts: the whole list would be longer than the image */
-function factsOf(image: Uint8Array): unknown {
+function factsOf(image: Uint8Array): { readonly content?: object } {
 	const report: FlashReport = reportOf(new ImageFlash(image), PROFILE_M);
 	const { content } = report;
 	if (content === undefined) return report;
@@ -31,8 +32,9 @@ function factsOf(image: Uint8Array): unknown {
 
 function write(): void {
 	for (const [name, make] of Object.entries(IMAGES)) {
+		const path = join(FOLDER, name);
+		if (existsSync(`${path}.gz`)) continue;
 		const image = make();
-		const path = join(FOLDER, `format-${FORMAT_VERSION}-${name}`);
 		writeFileSync(`${path}.gz`, gzipSync(image, { level: 9 }));
 		writeFileSync(`${path}.json`, `${JSON.stringify(factsOf(image), null, "\t")}\n`);
 	}
@@ -44,10 +46,14 @@ describe("flash images of earlier versions", () => {
 	for (const name of names)
 		it(`reads ${name}`, () => {
 			const image = gunzipSync(readFileSync(join(FOLDER, `${name}.gz`)));
-			assert.deepEqual(factsOf(image), JSON.parse(readFileSync(join(FOLDER, `${name}.json`), "utf8")));
+			const facts = factsOf(image);
+			const said = JSON.parse(readFileSync(join(FOLDER, `${name}.json`), "utf8"));
+			// The first images are older than the report's field for wear.
+			const { wear } = facts.content as FlashContent;
+			assert.deepEqual(facts, { ...said, content: { wear, ...said.content } });
 		});
 
 	it("has images of the current format", () => {
-		for (const name of Object.keys(IMAGES)) assert.ok(names.includes(`format-${FORMAT_VERSION}-${name}`), name);
+		for (const name of Object.keys(IMAGES)) assert.ok(names.includes(name), name);
 	});
 });
