@@ -5,7 +5,7 @@ import * as types from "../../core/journal/record";
 import { PROFILE_M } from "../../core/limits";
 import { ImageFlash } from "../../platform/node/image";
 import { reportOf } from "../../scripts/cli/flash/report";
-import { livedFlash } from "../scripts/cli/flash-image";
+import { livedFlash, movedFlash } from "../scripts/cli/flash-image";
 import { page, rowsOf } from "./references";
 
 const PAGE = page("flash-format.md");
@@ -118,8 +118,27 @@ class Reader {
 		return newest ?? assert.fail("no hard state");
 	}
 
+	/** @returns the sector in the log's region at which a slot begins; null if it is at home */
+	private windowOf(slot: number): number | null {
+		const { moves, version } = this.hardState("hard state A");
+		const own = version === 3 ? 0 : Math.floor((moves + 1 - slot) / 2);
+		const size = this.superblock["slot size"];
+		const { sectors } = this.regions.find(({ name }) => name === "log") ?? assert.fail();
+		return own === 0 ? null : ((own - slot) % Math.floor(sectors / size)) * size;
+	}
+
+	private placeInLog(at: number): number {
+		for (const slot of [0, 1]) {
+			const within = at - (this.windowOf(slot) ?? Infinity);
+			if (within >= 0 && within < this.superblock["slot size"])
+				return this.placeOf(`snapshot ${slot}`) + within * this.sectorBytes;
+		}
+		return this.placeOf("log") + at * this.sectorBytes;
+	}
+
 	snapshot(slot: number): Values {
-		const place = this.placeOf(`snapshot ${slot}`);
+		const window = this.windowOf(slot);
+		const place = window === null ? this.placeOf(`snapshot ${slot}`) : this.placeOf("log") + window * this.sectorBytes;
 		const found = this.atPlace(SNAPSHOT, place) ?? assert.fail("no snapshot");
 		assert.equal(crc32c(0, this.bytes, place + STREAM_OFFSET, found["size"]), found["stream checksum"]);
 		return found;
@@ -130,9 +149,9 @@ class Reader {
 		const region = this.regions.find(({ name }) => name === "log") ?? assert.fail();
 		const sectors: { place: number; header: Values }[] = [];
 		for (let at = 0; at < region.sectors; at++) {
-			const place = (region.sector + at) * this.sectorBytes;
+			const place = this.placeInLog(at);
 			const header = this.read(SECTOR, place, this.identity);
-			if (header !== null) sectors.push({ place, header });
+			if (header !== null && header["number"] % region.sectors === at) sectors.push({ place, header });
 		}
 		sectors.sort((one, other) => one.header["number"] - other.header["number"]);
 		const entries: [number, number][] = [];
@@ -178,6 +197,19 @@ describe("docs/flash-format.md", () => {
 				.filter(([name]) => isType(name))
 				.sort(([, one], [, other]) => Number(one) - Number(other)),
 		);
+	});
+
+	it("is enough to read a flash whose slots have moved", () => {
+		const bytes = movedFlash();
+		const reader = new Reader(bytes);
+		const { content, recovery } = reportOf(new ImageFlash(bytes), PROFILE_M);
+		assert.deepEqual(
+			[0, 1].map((slot) => reader.snapshot(slot)["index"]),
+			content?.snapshots.map(({ index }) => index),
+		);
+		const { lastIndex = 0, snapshotIndex = 0 } = recovery;
+		const needed = reader.log().filter(([index]) => index > snapshotIndex);
+		assert.deepEqual([needed.length, needed.at(-1)?.[0]], [lastIndex - snapshotIndex, lastIndex]);
 	});
 
 	it("is enough to read a flash", () => {
