@@ -13,6 +13,7 @@ import { LocalReads } from "./local-reads";
 import type { SimulatedNode } from "./node";
 import { Operator } from "./operator";
 import type { Options } from "./options";
+import { RingTurner } from "./ring-turner";
 import { NO_SERVICES, type Services } from "./services";
 import { Updater } from "./updater";
 import { Watches } from "./watches";
@@ -31,6 +32,7 @@ export class Attendance {
 	/** Leaders whose committed entries only one state-keeping member holds. */
 	private readonly singles = new Set<SimulatedNode>();
 	private readonly updater: Updater | null;
+	private readonly ringTurner: RingTurner | null;
 	private readonly watches: Watches;
 
 	constructor(world: World, options: Options, ledger: Ledger) {
@@ -46,6 +48,7 @@ export class Attendance {
 		this.operator = operatorMs === 0 ? null : new Operator(world, this.services, seed, operatorMs);
 		this.holders = holders === 0 ? null : new Holders(world, this.services, seed, holders);
 		this.updater = updateMs === 0 ? null : new Updater(world, this.services, seed, updateMs);
+		this.ringTurner = options.turnsRings ? new RingTurner(world) : null;
 	}
 
 	/** Ends all orders; draining nodes may lead again. */
@@ -54,6 +57,7 @@ export class Attendance {
 		this.operator?.stop();
 		this.holders?.stop();
 		this.updater?.stop();
+		this.ringTurner?.stop();
 	}
 
 	/** True when every order was answered, and every watch was told everything. */

@@ -52,6 +52,8 @@ export interface Options extends ServiceOptions {
 	readonly sectorBytes: number;
 	/** The level at which the cluster begins. */
 	readonly level: number;
+	/** True if the nodes use up their sectors quickly, so that their slots move often. */
+	readonly turnsRings: boolean;
 	readonly network: NetworkFaults;
 	/** The faults that happen, in the order of FAULTS. */
 	readonly faults: readonly FaultName[];
@@ -211,13 +213,13 @@ function slotSectors(limits: Limits, sectorBytes: number): number {
 	return Math.ceil((SNAPSHOT_HEADER_BYTES + snapshotBytesMax(limits)) / sectorBytes);
 }
 
-/** A quarter of the clusters begins at the level at which slots move. Their log is just large enough, so they move often. */
+/** A quarter of the clusters begins at the level at which slots move. Their log is just large enough for that. */
 function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes: number) {
 	const random = new Random(seed ^ 0x1f83d9ab);
-	if (!random.chance(250)) return { level: FIRST_LEVEL };
+	if (!random.chance(250)) return { level: FIRST_LEVEL, turnsRings: false };
 	const slot = slotSectors(limits, sectorBytes);
-	const sectors = FIXED_SECTORS + (2 + WINDOWS_MIN) * slot + random.below(slot + 1);
-	return { level: MOVING_SLOTS_LEVEL, flashBytes: Math.max(flashBytes, sectors * sectorBytes) };
+	const bytes = (FIXED_SECTORS + (2 + WINDOWS_MIN) * slot + random.below(3 * slot)) * sectorBytes;
+	return { level: MOVING_SLOTS_LEVEL, turnsRings: random.chance(800), flashBytes: Math.max(flashBytes, bytes) };
 }
 
 /** Draws a log on flash of a few sectors, which is full most of the time, or of many. */
