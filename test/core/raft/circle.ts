@@ -204,7 +204,7 @@ class CircleDriver implements Driver {
 }
 
 /** The result of a run, in numbers that must be equal on every engine. */
-export const DIGEST_OF_RUN = 1203544062;
+export const DIGEST_OF_RUN = 3119395303;
 
 /** An election, single entries, batches, reads and heartbeats. */
 export function run(circle: Circle, leader: number): void {
