@@ -49,8 +49,9 @@ describe("balsa flash", () => {
 		assert.match(out, /member 1\.1 of cluster 0000000100000002\nformat \d+, 256 sectors of 4,096 bytes/);
 		assert.match(out, / 2-3 +hard state A +write \d+: term 5, no vote, 2 boots/);
 		assert.match(out, / log +[\d,]+ records in \d+ sectors, from index 1; erased 1×/);
-		assert.match(out, / snapshot 0 +number 3, up to index 2048 of term 3, [\d,]+ bytes, whole/);
-		assert.match(out, /finds the snapshot at index 2048, and a log with entries 1 to 2057, the last of term 5\./);
+		assert.match(out, / snapshot 0 +number 3, up to index 3881 of term 3, [\d,]+ bytes, whole/);
+		assert.match(out, /finds the snapshot at index 3881, and a log with entries 1 to 3890, the last of term 5\./);
+		assert.match(out, /Most worn: snapshots, erased 2×, which is 0% of its life\. The snapshot slots have not moved\./);
 		assert.match(out, /The node can start\./);
 	});
 
@@ -108,7 +109,7 @@ describe("balsa flash", () => {
 		// Behind the snapshot, the node needs the entry.
 		const last = content.log.at(-1);
 		const { out: shown } = await flash("inspect", rotten((last?.sector ?? 0) * SECTOR + 70));
-		assert.match(shown, /Entry 20\d\d has rotted\. The node gets it from another member.*\nThe node can start\./);
+		assert.match(shown, /Entry 38\d\d has rotted\. The node gets it from another member.*\nThe node can start\./);
 		const { code, out } = await flash("verify", rotten(cases[2][0]), "--json");
 		assert.equal(code, 1);
 		assert.equal(JSON.parse(out).damage.length, 1);
