@@ -215,7 +215,7 @@ function slotSectors(limits: Limits, sectorBytes: number): number {
 
 /** A quarter of the clusters begins at the level at which slots move. Their log is just large enough for that. */
 function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes: number) {
-	const random = new Random(seed ^ 0x1f83d9ab);
+	const random = new Random(seed ^ 0x1f83d9af);
 	if (!random.chance(250)) return { level: FIRST_LEVEL, turnsRings: false };
 	const slot = slotSectors(limits, sectorBytes);
 	const bytes = (FIXED_SECTORS + (2 + WINDOWS_MIN) * slot + random.below(3 * slot)) * sectorBytes;
