@@ -49,7 +49,13 @@ export const MOVE_MUTANTS: readonly Mutant[] = [
 		name: "a recovery by force writes its snapshot to the home of a slot that has moved",
 		oracle: "S3",
 		why: "the survivor's log is there, and a power cut leaves neither member whole",
-		edits: [{ in: "prepareRecovery", find: "journal.snapshots.layout.moves", replace: "0" }],
+		edits: [
+			{
+				in: "prepareRecovery",
+				find: "formatter.snapshots.layout.moves = journal.snapshots.layout.moves;",
+				replace: "",
+			},
+		],
 	},
 	{
 		id: "200h",

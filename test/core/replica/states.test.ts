@@ -138,6 +138,9 @@ describe("states of members", () => {
 		let writes = 0;
 		const write = () => void world.client.put("busy", `${writes++}`, write);
 		for (let i = 0; i < 4; i++) write();
+		world.run(world.nowMs + 3000);
+		// Now no snapshot is due before the comparison ends. One of the wrong state would leave nothing to rebuild from.
+		memberOf(node).snapshots.take();
 		world.run(world.nowMs + 1000);
 		spoil(world, node, false);
 		assert.ok(world.runUntil(() => world.tellers(EVENT_REBUILT).length > 0, world.nowMs + PERIOD_MS));
