@@ -1,5 +1,5 @@
 /**
- * Moves the snapshot slots through the log's ring, so that all these sectors share their erases (decision 34). A slot has
+ * Moves the snapshot slots through the log's ring, so that all these sectors share their erases (decision 37). A slot has
  * swapped places with one window of the ring (layout.ts). It moves on by a window just before it is overwritten, if the log
  * needs neither of the two windows then. So nothing is copied, and a move is one write of the hard state.
  *

@@ -51,7 +51,7 @@ export const MOVE_MUTANTS: readonly Mutant[] = [
 		why: "the survivor's log is there, and a power cut leaves neither member whole",
 		edits: [
 			{
-				in: "prepareRecovery",
+				in: "preparingRecovery",
 				find: "formatter.snapshots.layout.moves = journal.snapshots.layout.moves;",
 				replace: "",
 			},
