@@ -3,7 +3,6 @@
  * sector unused, as after a boot, and takes a snapshot every few sectors.
  */
 import { SECTOR_HEADER_BYTES } from "../core/journal/layout";
-import { isReceivingSnapshot } from "../core/raft/rules/snapshot";
 import type { Member } from "../core/replica/member";
 import type { World } from "./world";
 
@@ -36,14 +35,14 @@ export class RingTurner {
 	}
 }
 
-/** @returns true if the node has begun a snapshot */
-function turn({ hello, journal, raft, repair, snapshots }: Member): boolean {
+/** @returns true if the node is to take a snapshot in its next turn. Only a turn may use the flash, which can fail */
+function turn({ journal, raft, snapshots }: Member): boolean {
 	const { log } = journal;
 	const { ring } = log;
 	if (log.headOffset > SECTOR_HEADER_BYTES && ring.freeSectors >= FREE_SECTORS_MIN) log.room = -1;
-	const isBusy = snapshots.opening || snapshots.writing || repair.dueMs !== Infinity || isReceivingSnapshot(raft);
-	if (isBusy || raft.isBlank || hello.states.isInDoubt() || raft.appliedIndex <= journal.snapshotIndex) return false;
+	if (raft.appliedIndex <= journal.snapshotIndex) return false;
 	if (ring.headSequence - ring.sectorOf(journal.snapshotIndex + 1) < ring.layout.snapshotSectors / 2) return false;
-	snapshots.take();
+	ring.isCrowded = true;
+	snapshots.waiting = true;
 	return true;
 }
