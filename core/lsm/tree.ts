@@ -231,6 +231,11 @@ export class Tree {
 		return isShort && this.pinned > 0;
 	}
 
+	/** True if a command waits, and merges have no sectors to make room for it. */
+	get isExhausted(): boolean {
+		return this.wantedFlushes > 0 && this.runs.free <= FLUSH_SECTORS;
+	}
+
 	/** True while a command or an incoming snapshot waits for steps. */
 	get isUrgent(): boolean {
 		return this.wantedFlushes > 0 || this.wantedSectors > 0;

@@ -110,7 +110,8 @@ export class Raft extends RaftState {
 		if (this.role !== LEADER) return NOT_LEADER;
 		if (type > ENTRY_CONFIGURATION && !hasEntries(this, type)) return LEVEL_NOT_SPOKEN;
 		if (length > this.limits.commandBytes) return REQUEST_TOO_LARGE;
-		if (this.proposals.count >= this.proposals.limit) return this.proposals.isOpen() ? BUSY : TRANSFERRING;
+		const { log, proposals } = this;
+		if (proposals.count >= proposals.limit) return proposals.isOpen() ? BUSY : TRANSFERRING;
 		const storageBytes = this.storageBytes - ENTRY_HEADER_BYTES - length;
 		if (storageBytes < STORAGE_RESERVE_BYTES) {
 			// Mark: the log on flash is full except for its reserve
@@ -119,10 +120,13 @@ export class Raft extends RaftState {
 		// No Math.min: this runs for each entry, and in an interpreter that call costs more than the comparison.
 		let evictable = this.persistence.durableIndex;
 		if (this.appliedIndex < evictable) evictable = this.appliedIndex;
-		if (this.log.lastIndex >= INDEX_LAST) return INDEX_LIMIT;
-		if (!this.log.propose(type, this.term, bytes, offset, length, evictable, 1)) return LOG_FULL;
+		if (log.lastIndex >= proposals.lastAdmitted) {
+			// Mark: a leader slows its writers for a member that catches up
+			return log.lastIndex >= INDEX_LAST ? INDEX_LIMIT : BUSY;
+		}
+		if (!log.propose(type, this.term, bytes, offset, length, evictable, 1)) return LOG_FULL;
 		this.storageBytes = storageBytes;
-		this.proposals.add(call, this.log.lastIndex);
+		proposals.add(call, log.lastIndex);
 		this.appendsDue = true;
 		return DONE;
 	}

@@ -20,11 +20,13 @@ import { observeRounds } from "./rules/catch-up";
 import { advanceChange, advanceDraft, dropDeparted } from "./rules/change";
 import { abandonFollowerReads, pingLeader } from "./rules/follower-reads";
 import { askLevels } from "./rules/levels";
+import { paceWriters } from "./rules/pace";
 import { endPathRound, judgePath } from "./rules/paths";
 import { considerQuiescence } from "./rules/quiescence";
 import { openReadRound, watchReads } from "./rules/read-index";
 import { sendEmptyAppend, sendEntries } from "./rules/replicate";
-import { askForOffset, sendChunk } from "./rules/snapshot";
+import { sendAppend } from "./rules/send";
+import { askForOffset, awaitsHash, sendChunk } from "./rules/snapshot";
 import { mayCampaign } from "./rules/successors";
 import { restartElectionTimer, watchQuorum } from "./rules/timers";
 import { answerTransfer, transferLeadership, watchTransfer } from "./rules/transfer";
@@ -37,6 +39,7 @@ import type { RaftState } from "./state";
  */
 export function heartbeat(node: RaftState): void {
 	observeRounds(node);
+	paceWriters(node);
 	if (node.change.isUnderWay) advanceChange(node);
 	const { heartbeatMs, stallMs } = node.configuration;
 	// This heartbeat is later than a flash stall explains. The process may have been suspended and the clock with it,
@@ -79,8 +82,11 @@ function sendHeartbeat(node: RaftState, slot: number, isRound: boolean): void {
 		if (moved) return;
 		// Mark: a leader sends a chunk of a snapshot again
 		sendChunk(node, slot);
+		const { baseIndex } = node.log;
+		// No chunk leaves without the hash. The answer to an empty append shows that the peer is there (rules/pace.ts).
+		if (awaitsHash(node, slot) && progress.match[slot] < baseIndex) sendAppend(node, slot, baseIndex + 1, baseIndex);
 		// Perhaps no chunk gets through. An empty one does: the peer keeps hearing its leader, and answers.
-		if (wasLate) askForOffset(node, slot);
+		else if (wasLate) askForOffset(node, slot);
 		return;
 	}
 	if (progress.state[slot] === REPLICATE && progress.inFlight(slot) > 0 && !moved) {

@@ -14,7 +14,8 @@ import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
 import type { Raft } from "../raft/raft";
 
 import { ignore } from "../raft/rules/credibility";
-import { isReceivingSnapshot, isSendingSnapshot } from "../raft/rules/snapshot";
+import { holdsSnapshot } from "../raft/rules/pace";
+import { isReceivingSnapshot } from "../raft/rules/snapshot";
 import type { StateMachine } from "../state-machine";
 import { ConfigurationCodec } from "../wire/configuration";
 import { WORK_SNAPSHOT_BYTE, type Work } from "../work";
@@ -72,7 +73,7 @@ export class Snapshots {
 	/** True while this node's own snapshot is being written. Then only entries are applied that the state machine admits. */
 	writing = false;
 	/**
-	 * True while an own snapshot is due and must wait: for an incoming one, or until states are compared. Then the node
+	 * True while an own snapshot is due and must wait: for an incoming one, for a member, or until states are compared. Then the node
 	 * looks again in each turn, because the wait may end by time alone.
 	 */
 	waiting = false;
@@ -134,8 +135,8 @@ export class Snapshots {
 
 	/**
 	 * Says whether the node must take a snapshot now. It never interrupts an incoming snapshot, because that frees the log
-	 * too. On slow flash, own and incoming snapshots could restart each other, and neither would end. It interrupts an
-	 * outgoing snapshot only when the log must be freed.
+	 * too. On slow flash, own and incoming snapshots could restart each other, and neither would end. A leader also
+	 * waits for a member that catches up (core/raft/rules/pace.ts).
 	 */
 	isDue(): boolean {
 		const { raft } = this.member;
@@ -154,9 +155,10 @@ export class Snapshots {
 		// Nothing was applied since the last snapshot. One more frees the entries that the log keeps for the older one.
 		// Without it, a log full of uncommitted entries could never take the entry that commits them.
 		if (behind === 0) due = crowded && this.journal.olderSnapshotHoldsLog;
-		else if (!due) due = !isSendingSnapshot(raft);
+		else due = true;
 		// A state that may be wrong must not overwrite the snapshots on flash.
 		this.waiting = due && (isReceivingSnapshot(raft) || this.member.hello.states.isInDoubt());
+		if (due && raft.log.terms.count <= this.termRunsMost && holdsSnapshot(raft)) this.waiting = true;
 		return due && !this.waiting;
 	}
 

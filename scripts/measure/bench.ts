@@ -205,7 +205,7 @@ const {
 	)
 	.option(
 		"--turns",
-		"measure profile F: its longest turns on the board, and on Node.js how long a member needs to catch up",
+		"measure profile F: its longest turns on the board, and on Node.js how long a member needs until it votes",
 	)
 	.option("--waits", "measure how long commands wait while a full node takes snapshots, with the times of a flash chip")
 	.option("--entries <n>", "number of entries on Node.js", entriesOf, ENTRIES)

@@ -1,10 +1,10 @@
 /**
- * The longest turns of profile F, and whether a member catches up while clients write. The cluster has a voter, which is
- * a majority alone, and a learner. Each node has its own time, which its processor and a chip's flash move on.
+ * The longest turns of profile F, and whether a member catches up while clients write. The cluster has voters, which are
+ * a majority alone, and a late member. Each node has its own time, which its processor and a chip's flash move on.
  */
 import { Command, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
-import { PROFILE_F } from "../../core/limits";
+import { type Limits, PROFILE_F } from "../../core/limits";
 import { DONE } from "../../core/reasons";
 import { formatNode } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
@@ -29,6 +29,16 @@ const TURN_MIN = 100;
 /** A learner that has not caught up after so long is starved. */
 const PATIENCE = 60 * SECOND;
 
+/** How a cluster differs from one voter and a learner of profile F. */
+export interface Shape {
+	readonly limits?: Limits;
+	/** Voters besides the late member. */
+	readonly voters?: number;
+	/** The role of the late member. */
+	readonly role?: number;
+	readonly valueBytes?: number;
+}
+
 /** What one turn has done. Times are in microseconds. */
 class Turn {
 	time = 0;
@@ -43,19 +53,18 @@ class TimedNode {
 	now = 0;
 	due = 0;
 	longest = new Turn();
+	/** Its turns take so many times as long as those of a usual board. */
+	slowness = 1;
 	readonly network: BenchNetwork;
 	readonly replica: LsmReplica;
 	readonly member: Member;
 	readonly flash: ChipFlash;
 
-	constructor(id: number, flashBytes: number, networks: BenchNetwork[]) {
-		const configuration = new Configuration(PROFILE_F.members);
-		configuration.add(1, 1, ROLE_VOTER, 1, 1);
-		configuration.add(2, 1, ROLE_LEARNER, 2, 1);
+	constructor(id: number, flashBytes: number, networks: BenchNetwork[], limits: Limits, configuration: Configuration) {
 		this.flash = new ChipFlash(flashBytes);
 		this.network = new BenchNetwork(id, networks);
 		networks.push(this.network);
-		formatNode(this.flash, PROFILE_F, { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 }, configuration);
+		formatNode(this.flash, limits, { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 }, configuration);
 		const ports = {
 			network: this.network,
 			flash: this.flash,
@@ -64,7 +73,7 @@ class TimedNode {
 			trace: { event: () => undefined },
 			gauges: { gauge: () => 0 },
 		};
-		this.replica = new LsmReplica(ports, PROFILE_F);
+		this.replica = new LsmReplica(ports, limits);
 		const { member } = this.replica;
 		if (member === null) throw new Error("the node does not run");
 		this.member = member;
@@ -78,7 +87,7 @@ class TimedNode {
 		const idleMs = this.replica.turn();
 		const worked = processor() - start;
 		const time = worked + flash.microseconds - microseconds;
-		this.now += Math.max(time, TURN_MIN);
+		this.now += Math.max(time, TURN_MIN) * this.slowness;
 		this.due = this.now + idleMs * 1000;
 		if (time <= this.longest.time) return;
 		this.longest = {
@@ -93,33 +102,49 @@ class TimedNode {
 
 export class TimedCluster {
 	readonly leader: TimedNode;
+	/** The late member. */
 	readonly learner: TimedNode;
+	readonly nodes: TimedNode[] = [];
 	/** Microseconds. */
 	now = 0;
 	/** Writes that were answered. */
 	answered = 0;
+	/** Writes that the leader has refused, and the most microseconds between two answers in the last call that wrote. */
+	refused = 0;
+	longestGap = 0;
+	/** True while the late member takes no turns, and loses what is sent to it. */
+	isCut = true;
 	private proposed = 0;
-	private isCut = true;
+	private answeredAt = 0;
+	private readonly keys: number;
 	private readonly processor: () => number;
 	private readonly command = new Command();
-	private readonly bytes = new Uint8Array(128);
+	private readonly bytes = new Uint8Array(1024);
 	private readonly key = new Uint8Array(KEY_BYTES);
-	private readonly value = new Uint8Array(VALUE_BYTES);
+	private readonly value: Uint8Array;
 
 	/** @param processor the time that the processor has worked, in microseconds */
-	constructor(flashBytes: number, processor: () => number) {
+	constructor(flashBytes: number, processor: () => number, shape: Shape = {}) {
+		const { limits = PROFILE_F, role = ROLE_LEARNER, valueBytes = VALUE_BYTES, voters = 1 } = shape;
 		const networks: BenchNetwork[] = [];
-		const { command } = this;
+		const { command, nodes } = this;
 		this.processor = processor;
-		this.leader = new TimedNode(1, flashBytes, networks);
-		this.learner = new TimedNode(2, flashBytes, networks);
+		this.value = new Uint8Array(valueBytes);
+		this.keys = Math.min(limits.keys, Math.floor((limits.liveBytes * 0.9) / (KEY_BYTES + valueBytes)));
+		const configuration = new Configuration(limits.members);
+		for (let id = 1; id <= voters + 1; id++) configuration.add(id, 1, id > voters ? role : ROLE_VOTER, id, 1);
+		for (let id = 1; id <= voters + 1; id++) nodes.push(new TimedNode(id, flashBytes, networks, limits, configuration));
+		this.learner = nodes[voters];
+		while (nodes.every(({ member }) => member.raft.commitIndex === 0)) this.step(Infinity);
+		this.leader = nodes.filter(({ member }) => member.raft.commitIndex > 0)[0];
 		this.leader.replica.application = {
 			answered: (_call, reason) => {
 				if (reason !== DONE) throw new Error(`a command failed for reason ${reason}`);
 				this.answered++;
+				this.longestGap = Math.max(this.longestGap, this.now - this.answeredAt);
+				this.answeredAt = this.now;
 			},
 		};
-		while (this.leader.member.raft.commitIndex === 0) this.step(Infinity);
 		command.nonceHigh = command.nonceLow = 1;
 		this.run(REGISTER);
 		command.session = this.leader.member.store.sessions.table[0].id;
@@ -129,10 +154,11 @@ export class TimedCluster {
 
 	/** Gives a turn to the node that is due first, unless that is after `until`. */
 	private step(until: number): void {
-		const { leader, learner } = this;
+		const { learner, nodes } = this;
 		if (this.isCut) learner.network.count = 0;
 		const dueOf = (node: TimedNode) => Math.max(node.network.count > 0 ? node.now : node.due, this.now);
-		const node = this.isCut || dueOf(leader) <= dueOf(learner) ? leader : learner;
+		let node = nodes[0];
+		for (const other of nodes) if (dueOf(other) < dueOf(node) && !(other === learner && this.isCut)) node = other;
 		const due = dueOf(node);
 		this.now = Math.min(due, until);
 		if (due <= until) node.turn(due, this.processor);
@@ -147,13 +173,16 @@ export class TimedCluster {
 	private propose(operation: number): boolean {
 		const { bytes, command, leader } = this;
 		command.operation = operation;
-		command.valueLength = operation === DELETE_RANGE ? KEY_BYTES : VALUE_BYTES;
+		command.valueLength = operation === DELETE_RANGE ? KEY_BYTES : this.value.length;
 		command.sequence++;
 		const isTaken = leader.replica.propose(bytes, 0, command.write(bytes, 0, bytes.length, this.key, this.value)) >= 0;
 		if (isTaken) {
 			this.proposed++;
 			leader.due = leader.now;
-		} else command.sequence--;
+		} else {
+			command.sequence--;
+			this.refused++;
+		}
 		return isTaken;
 	}
 
@@ -163,21 +192,25 @@ export class TimedCluster {
 	}
 
 	/** Puts keys until `isDone`. @param perSecond the most puts in a second */
-	private write(perSecond: number, isDone: () => boolean): void {
+	write(perSecond: number, isDone: () => boolean): void {
 		let next = this.now;
+		this.answeredAt = this.now;
+		this.longestGap = 0;
 		while (!isDone()) {
 			while (next <= this.now && this.proposed - this.answered < WRITERS) {
-				TimedCluster.name((this.proposed * STRIDE) % PROFILE_F.keys, this.key);
+				TimedCluster.name((this.proposed * STRIDE) % this.keys, this.key);
 				if (!this.propose(PUT)) break;
 				next += SECOND / perSecond;
 			}
 			this.step(next > this.now ? next : Infinity);
 		}
+		this.longestGap = Math.max(this.longestGap, this.now - this.answeredAt);
 	}
 
 	/** Writes all keys, as fast as the leader takes them. The learner hears nothing of it. */
-	fill(): void {
-		this.write(Infinity, () => this.proposed > PROFILE_F.keys);
+	fill(puts = PROFILE_F.keys): void {
+		const end = this.proposed + puts;
+		this.write(Infinity, () => this.proposed >= end);
 	}
 
 	/**
@@ -186,11 +219,45 @@ export class TimedCluster {
 	 */
 	catchUp(perSecond: number): number {
 		const { leader, learner } = this;
+		return this.admit(
+			perSecond,
+			() => learner.member.raft.appliedIndex + 2 * WRITERS >= leader.member.raft.commitIndex,
+		);
+	}
+
+	/** As `catchUp`. @returns seconds until it has stored all entries, so that commits can count on it */
+	store(perSecond: number): number {
+		const { persistence } = this.learner.member.raft;
+		return this.admit(perSecond, () => persistence.durableIndex + 2 * WRITERS >= this.leader.member.raft.commitIndex);
+	}
+
+	/** As `catchUp`, and asks the leader all the time to promote the learner. @returns seconds until it votes */
+	promote(perSecond: number): number {
+		const { member, replica } = this.leader;
+		const { raft } = this.learner.member;
+		const next = new Configuration(raft.limits.members);
+		for (let id = 1; id <= this.nodes.length; id++) next.add(id, 1, ROLE_VOTER, id, 1);
+		let isAsked = false;
+		return this.admit(perSecond, () => {
+			if (!isAsked && replica.changeConfiguration(next, 0) >= 0) {
+				isAsked = true;
+				this.proposed++;
+			}
+			const { commitIndex, configuration } = member.raft;
+			return raft.voter[raft.self] === 1 && commitIndex >= configuration.index;
+		});
+	}
+
+	private admit(perSecond: number, isDone: () => boolean): number {
 		const start = this.now;
-		const hasCaughtUp = () => learner.member.raft.appliedIndex + 2 * WRITERS >= leader.member.raft.commitIndex;
 		this.isCut = false;
-		this.write(perSecond, () => hasCaughtUp() || this.now > start + PATIENCE);
-		return hasCaughtUp() ? (this.now - start) / SECOND : Infinity;
+		this.write(perSecond, () => isDone() || this.now > start + PATIENCE);
+		return isDone() ? (this.now - start) / SECOND : Infinity;
+	}
+
+	grant(seconds: number): void {
+		this.command.number = seconds;
+		this.run(GRANT);
 	}
 
 	/** Deletes as many keys as one command may. */
@@ -206,8 +273,7 @@ export class TimedCluster {
 		const { ids } = this.leader.member.store.leases;
 		const distance = Math.floor((PROFILE_F.keys - leases) / (keys - 1));
 		for (let lease = 1; lease <= leases; lease++) {
-			command.number = 0xffff;
-			this.run(GRANT);
+			this.grant(0xffff);
 			command.number = ids[lease];
 			for (let key = 0; key < keys; key++) {
 				TimedCluster.name(key * distance + lease - 1, this.key);
@@ -257,14 +323,18 @@ export function measureTurns(
 	report("ending a lease with 256 keys all over the store", cluster.leader);
 }
 
-/** @returns a line of JSON: how long a full state takes to reach a member, by the writes that clients make in a second */
+/** @returns a line of JSON: how long an empty member needs until it votes, by the writes that clients make in a second */
 export function measureCatchUp(flashBytes: number): string {
 	const seconds: Record<string, number | string> = {};
+	const served: Record<string, number> = {};
 	for (const perSecond of [10, 20, 30, 60, 100, 200]) {
 		const cluster = new TimedCluster(flashBytes, () => 0);
 		cluster.fill();
-		const taken = cluster.catchUp(perSecond);
+		const { answered, now } = cluster;
+		const taken = cluster.promote(perSecond);
+		served[perSecond] = Math.round(((cluster.answered - answered) * SECOND) / (cluster.now - now));
 		seconds[perSecond] = taken === Infinity ? "over 60" : Math.round(taken);
 	}
-	return JSON.stringify({ bench: "catch-up", partition_bytes: flashBytes, seconds_by_writes_a_second: seconds });
+	const figures = { seconds_by_writes_a_second: seconds, served_by_writes_a_second: served };
+	return JSON.stringify({ bench: "catch-up", partition_bytes: flashBytes, ...figures });
 }

@@ -100,7 +100,14 @@ function clocks(raft: Raft): void {
 	raft.change.committedMs = 0;
 	raft.change.askedMs = 0;
 	// A learner has caught up as soon as it acknowledges everything that existed when its round began.
-	const { startMs, tookMs } = raft.progress.catchUp;
+	const { debt, goal, position, startMs, stillBeats, tookMs } = raft.progress.catchUp;
+	// No peer is behind for an election timeout, so the leader slows no writer. Only that needs the rounds of voters.
+	for (const column of [debt, position, stillBeats]) column.fill(0);
+	for (let slot = 0; slot < goal.length; slot++) {
+		if (raft.voter[slot] === 0) continue;
+		goal[slot] = 0;
+		tookMs[slot] = Infinity;
+	}
 	startMs.fill(0);
 	for (let slot = 0; slot < tookMs.length; slot++) if (tookMs[slot] !== Infinity) tookMs[slot] = 0;
 	const random = raft.random as unknown as { state: number; step: number };

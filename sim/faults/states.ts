@@ -1,10 +1,12 @@
 /** What a node is doing, for the table of faults by states. */
 
 import { ENTRY_HEADER_BYTES } from "../../core/entry";
+import { SNAPSHOT } from "../../core/raft/data/progress";
 import { STORAGE_RESERVE_BYTES } from "../../core/raft/data/proposals";
 
 import { CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role";
-import { isReceivingSnapshot, isSendingSnapshot } from "../../core/raft/rules/snapshot";
+import type { Raft } from "../../core/raft/raft";
+import { isReceivingSnapshot } from "../../core/raft/rules/snapshot";
 import type { SimulatedNode } from "../node";
 
 /** A node may be in several at once. */
@@ -52,6 +54,16 @@ export function visitStates(node: SimulatedNode, commandBytes: number, visit: (s
 	if (isSendingSnapshot(raft)) visit("sending a snapshot");
 	if (isReceivingSnapshot(raft)) visit("receiving a snapshot");
 	if (raft.storageBytes - ENTRY_HEADER_BYTES - commandBytes < STORAGE_RESERVE_BYTES) visit("log full");
+}
+
+/** A peer that answered none of this many rounds no longer counts as receiving a snapshot. */
+const SILENT_ROUNDS = 16;
+
+/** True while a leader sends its snapshot to a peer that still answers. */
+export function isSendingSnapshot({ progress, role, round, slots }: Raft): boolean {
+	for (let slot = 0; role === LEADER && slot < slots.count; slot++)
+		if (progress.state[slot] === SNAPSHOT && progress.round[slot] + SILENT_ROUNDS >= round) return true;
+	return false;
 }
 
 /** The last chunk of a snapshot is being stored and installed. */

@@ -17,9 +17,6 @@ export const PROBE = 0;
 export const REPLICATE = 1;
 export const SNAPSHOT = 2;
 
-/** A peer that answered none of this many rounds no longer counts as receiving a snapshot. */
-const SILENT_ROUNDS = 16;
-
 export class Progress {
 	/** False while every peer receives datagrams of full length and answers them. Most turns need only this flag. */
 	hasPaths = false;
@@ -37,7 +34,7 @@ export class Progress {
 	/** Last indices of the appends in flight, a ring of `window` for each peer. */
 	private readonly flights: Float64Array;
 	private readonly window: number;
-	/** Rounds in which learners catch up. */
+	/** Rounds in which peers catch up. */
 	readonly catchUp: CatchUp;
 	/** 1: the peer made progress since the last heartbeat. */
 	readonly moved: Uint8Array;
@@ -146,13 +143,6 @@ export class Progress {
 		this.flightCount[slot] = 0;
 		this.snapshotIndex[slot] = snapshotIndex;
 		this.snapshotOffset[slot] = 0;
-	}
-
-	/** @returns true if a peer that still answers is receiving a snapshot */
-	isSendingSnapshot(count: number, round: number): boolean {
-		for (let slot = 0; slot < count; slot++) {
-			if (this.state[slot] === SNAPSHOT && this.round[slot] + SILENT_ROUNDS >= round) return true;
-		}
-		return false;
+		this.catchUp.position[slot] = 0;
 	}
 }

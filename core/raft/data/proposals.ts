@@ -4,6 +4,7 @@
  */
 import { assert } from "../../assert";
 import { OUTCOME_UNKNOWN } from "../../reasons";
+import { INDEX_LAST } from "./claims";
 import type { Completions } from "./completions";
 
 /** Returned by `take` for an entry that no call of this node waits for. */
@@ -22,6 +23,8 @@ export class Proposals {
 	count = 0;
 	/** The most calls at once; 0 while the leader hands over leadership. No call is accepted while `count >= limit`. */
 	limit: number;
+	/** No call is accepted once the log has reached this index. It is low while a member catches up (rules/pace.ts). */
+	lastAdmitted = INDEX_LAST;
 	/** A ring in order of index. */
 	private readonly call: Uint32Array;
 	private readonly index: Float64Array;
@@ -71,6 +74,7 @@ export class Proposals {
 
 	/** The node no longer leads. The next leader may still commit the entries, or they are lost. */
 	abandon(answers: Completions): void {
+		this.lastAdmitted = INDEX_LAST;
 		while (this.count > 0) {
 			// Mark: the outcome of a proposal is unknown because the node lost leadership
 			answers.add(this.take(this.index[this.head]), OUTCOME_UNKNOWN, 0);

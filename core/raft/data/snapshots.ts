@@ -27,6 +27,8 @@ export class OwnSnapshot extends SnapshotName {
 	withheldHash = 0;
 	/** A member needs the state at this entry or later. If this snapshot is older, the caller takes a new one. */
 	wantedIndex = 0;
+	/** When a member whose state differs last asked for a further chunk, in milliseconds. */
+	fetchedMs = -Infinity;
 }
 
 /** The snapshot that a leader is sending, and its latest chunk, which the caller must store. */

@@ -6,12 +6,11 @@
 import { NO_PEER } from "../data/peer-kind";
 import type { RaftState } from "../state";
 
-/** Called with each heartbeat: starts the next round of each learner whose last one has ended. */
+/** Called with each heartbeat: starts the next round of each peer whose last one has ended. */
 export function observeRounds(node: RaftState): void {
-	const { log, nowMs, progress, voter } = node;
+	const { log, nowMs, progress } = node;
 	for (let slot = 0; slot < node.slots.count; slot++) {
-		if (node.peerKind[slot] !== NO_PEER && voter[slot] === 0)
-			progress.catchUp.observe(slot, progress.match[slot], log.lastIndex, nowMs);
+		if (node.peerKind[slot] !== NO_PEER) progress.catchUp.observe(slot, progress.match[slot], log.lastIndex, nowMs);
 	}
 }
 

@@ -6,7 +6,8 @@ import { assert } from "../../assert";
 import { NOBODY } from "../../configuration";
 import { EVENT_SNAPSHOT_SEND } from "../../events";
 import { CHUNK_BYTES_MIN } from "../data/paths";
-import { LEADER } from "../data/role";
+import { FULL_PEER } from "../data/peer-kind";
+import { SNAPSHOT } from "../data/progress";
 import type { RaftState } from "../state";
 import { chunkLength } from "./paths";
 import { requestChunk, sendSnapshotChunk } from "./send";
@@ -41,6 +42,7 @@ export function sendState(node: RaftState, slot: number, index: number, offset: 
 	if (index > snapshot.index) snapshot.wantedIndex = index;
 	if (index > snapshot.index || progress.match[slot] < snapshot.index) return;
 	progress.snapshotOffset[slot] = index === snapshot.index ? offset : 0;
+	if (progress.snapshotOffset[slot] > 0) snapshot.fetchedMs = node.nowMs;
 	// Short chunks get through on any path. Entries go on meanwhile, so the path's size is not learned from chunks here.
 	const length = Math.min(chunkLength(node, slot), CHUNK_BYTES_MIN);
 	if (length > 0) sendSnapshotChunk(node, slot, length);
@@ -65,9 +67,9 @@ export function askForOffset(node: RaftState, slot: number): void {
 	sendSnapshotChunk(node, slot, 0);
 }
 
-/** @returns true while the latest snapshot is being sent to a peer: a new one would start that over */
-export function isSendingSnapshot(node: RaftState): boolean {
-	return node.role === LEADER && node.progress.isSendingSnapshot(node.slots.count, node.round);
+/** @returns true if no chunk can leave for a peer, because the caller has not computed the snapshot's hash yet */
+export function awaitsHash({ peerKind, progress, snapshot }: RaftState, slot: number): boolean {
+	return snapshot.hash === 0 && progress.state[slot] === SNAPSHOT && peerKind[slot] === FULL_PEER;
 }
 
 /** @returns true while a snapshot comes in and its sender is not silent: taking an own one would start that over */

@@ -9,6 +9,7 @@ import type { Journal } from "../../journal/journal";
 import type { Limits } from "../../limits";
 import { PRESENT, SNAPSHOTS } from "../../lsm/runs";
 import type { Message } from "../../raft/data/messages";
+import { holdsSnapshot } from "../../raft/rules/pace";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import { LsmStore } from "../../store/lsm/store";
 import { type SnapshotParts, Snapshots } from "../snapshots";
@@ -35,7 +36,8 @@ export class LsmSnapshots extends Snapshots {
 		const { hello, raft } = this.member;
 		if (raft.isBlank || !this.store.tree.wantsSnapshot) return false;
 		// Mark: a snapshot is taken to free sectors of the LSM tree
-		this.waiting = isReceivingSnapshot(raft) || hello.states.isInDoubt();
+		const isHeld = holdsSnapshot(raft) && !this.store.tree.isExhausted;
+		this.waiting = isHeld || isReceivingSnapshot(raft) || hello.states.isInDoubt();
 		return !this.waiting;
 	}
 

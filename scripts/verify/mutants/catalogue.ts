@@ -16,6 +16,7 @@ import { LEASE_MUTANTS } from "./leases";
 import { LEVEL_MUTANTS } from "./levels";
 import { MEMBERSHIP_MUTANTS } from "./membership";
 import { type Mutant, MutantDrift, rowOf } from "./mutant";
+import { PACE_MUTANTS } from "./pace";
 import { PATH_MUTANTS } from "./paths";
 import { PROMISE_MUTANTS } from "./promises";
 import { READ_MUTANTS } from "./reads";
@@ -65,6 +66,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...PATH_MUTANTS,
 	...HOST_MUTANTS,
 	...HELPER_MUTANTS,
+	...PACE_MUTANTS,
 	...SERVICE_MUTANTS,
 	...SECRET_MUTANTS,
 	...WINDOW_MUTANTS,

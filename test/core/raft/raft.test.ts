@@ -13,8 +13,8 @@ import {
 import { FOLLOWER, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role";
 import { Raft } from "../../../core/raft/raft";
 import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery";
-import { isSendingSnapshot } from "../../../core/raft/rules/snapshot";
 import { BUSY, DONE, INDEX_LIMIT, LOG_FULL, NOT_LEADER, REQUEST_TOO_LARGE } from "../../../core/reasons";
+import { isSendingSnapshot } from "../../../sim/faults/states";
 import { Cluster } from "./cluster";
 import { ENCODING } from "./encoding";
 import type { Member } from "./member";
@@ -206,7 +206,7 @@ describe("raft", () => {
 		assert.equal(one.raft.progress.snapshotOffset[2], 0);
 		world.cluster.crash(three, false);
 		for (let i = 0; i < 20; i++) world.heartbeat(1);
-		assert.ok(!isSendingSnapshot(one.raft), "a peer that is gone must not keep the log from freeing entries");
+		assert.ok(!isSendingSnapshot(one.raft));
 		world.cluster.start(three);
 		for (let i = 0; i < 3; i++) world.heartbeat(1);
 		assert.equal(three.raft.appliedIndex, 6);

@@ -32,19 +32,6 @@ function mostBytesToEnd(leases: number, keys: number): number {
 }
 
 describe("profile F", () => {
-	it("starves a member in a partition of 2 MiB while clients write 30 keys a second, until they write less", () => {
-		const cluster = fullCluster(2 * 1024 * 1024);
-		assert.equal(cluster.catchUp(30), Infinity);
-		assert.equal(cluster.learner.member.snapshots.installed, 0);
-		assert.ok(cluster.catchUp(10) < 20);
-	});
-
-	it("lets a member catch up with one snapshot while clients write 100 keys a second", () => {
-		const cluster = fullCluster(PROFILE_F_PARTITION_BYTES);
-		assert.ok(cluster.catchUp(100) < 45);
-		assert.equal(cluster.learner.member.snapshots.installed, 1);
-	});
-
 	it("has a third of its keys in a partition of 1 MiB, with the limits of docs/store.md", () => {
 		const limits = { ...PROFILE_F, keys: 3333, liveBytes: 139_811, treeSectors: 174 };
 		const world = new World({ seed: 1, nodes: 1, limits, flashBytes: 1024 * 1024, network: CALM });
