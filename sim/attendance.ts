@@ -13,6 +13,7 @@ import { LocalReads } from "./local-reads";
 import type { SimulatedNode } from "./node";
 import { Operator } from "./operator";
 import type { Options } from "./options";
+import type { Past } from "./past";
 import { NO_SERVICES, type Services } from "./services";
 import { Updater } from "./updater";
 import { Watches } from "./watches";
@@ -33,13 +34,16 @@ export class Attendance {
 	private readonly updater: Updater | null;
 	private readonly watches: Watches;
 
-	constructor(world: World, options: Options, ledger: Ledger) {
+	constructor(world: World, options: Options, ledger: Ledger, past: Past) {
 		const { clockSpreadPermille, holders, operatorMs, seed, triesLeases, updateMs, wildClocks } = options;
 		this.world = world;
 		this.hasWitnesses = options.witnesses > 0;
 		if (this.hasWitnesses) this.services.witnessRuns = 1;
+		if (options.aging !== null) this.services.agedRuns = 1;
+		if (past.hasWear) this.services.agedWornRuns = 1;
+		this.services.agedCalls = past.history.operations.length;
 		this.localReads = new LocalReads(world, this.services, ledger, clockSpreadPermille);
-		this.watches = new Watches(world, options, this.services);
+		this.watches = new Watches(world, options, this.services, past.truth);
 		this.handOvers = new HandOvers(this.services);
 		this.leases = new Leases(world, this.services, wildClocks);
 		this.trial = triesLeases ? new LeaseTrial(world, options, this.services) : null;

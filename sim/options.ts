@@ -29,6 +29,12 @@ export interface Start {
 	readonly hardStateWrites: number;
 }
 
+/** The past of an aged run (past.ts). */
+interface Aging {
+	/** True if a sector of one board wears out in it. */
+	readonly isWorn: boolean;
+}
+
 export interface Options extends ServiceOptions {
 	readonly seed: number;
 	readonly nodes: number;
@@ -58,6 +64,8 @@ export interface Options extends ServiceOptions {
 	/** Simulated milliseconds with faults. */
 	readonly durationMs: number;
 	readonly start: Start;
+	/** null if the run begins with an empty store and an empty log. */
+	readonly aging: Aging | null;
 	/** Faults that a person has added. */
 	readonly strikes?: readonly Strike[];
 	/** As in `WorldOptions`. */
@@ -76,6 +84,8 @@ export interface Overrides extends FaultChoice {
 	readonly sealed?: boolean;
 	/** Whether some members keep their keys on flash. */
 	readonly engines?: boolean;
+	/** Whether the run has a past. */
+	readonly aged?: boolean;
 	readonly strikes?: readonly Strike[];
 }
 
@@ -84,6 +94,9 @@ const NODES_MAX = 7;
 const FIXED_SECTORS = 8;
 const LOG_SECTORS_MIN = 6;
 const EDGES = [0x80000000, 0x100000000];
+const AGED_PERMILLE = 150;
+/** The time that the past of an aged run may take. */
+const PAST_MS = 1_000_000;
 
 /** @returns the options of this seed's run */
 export function drawOptions(seed: number, overrides: Overrides = {}): Options {
@@ -121,8 +134,11 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 	// A majority must always remember, and there must be room for the next incarnations.
 	const isSteady = !changesMembers && witnesses === 0 && services.updateMs === 0 && voters >= 3 && voters <= 5;
 	const forgets = isSteady && mayForget(seed, faults, overrides);
+	const aging = drawAging(seed, drawn.start, voters - witnesses, overrides);
 	return {
 		...drawn,
+		aging,
+		start: aging === null ? drawn.start : { ...drawn.start, clockMs: Math.max(drawn.start.clockMs, PAST_MS) },
 		...services,
 		...(overrides.strikes === undefined ? {} : { strikes: overrides.strikes }),
 		seed,
@@ -149,6 +165,18 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 		durationMs: overrides.durationMs ?? drawn.durationMs,
 		clockSpreadPermille: faults.includes("clock rate") ? spreadPermille : 0,
 	};
+}
+
+/** @param keepers voters that keep a state */
+function drawAging(seed: number, start: Start, keepers: number, { aged, only, without }: Overrides): Aging | null {
+	// A sequence of its own, so that the other seeds give the same runs as before.
+	const random = new Random(seed ^ 0x1f83d9ab);
+	// The past would cross the edge of an index before any fault could strike there. A run without faults is for watching.
+	const isDrawn = random.chance(AGED_PERMILLE) && start.index === 0 && only?.length !== 0;
+	if (!(aged ?? isDrawn)) return null;
+	// A worn node refuses writes unless another one can lead.
+	const mayWear = keepers > 1 && (only?.includes("stuck sector") ?? true) && !without?.includes("stuck sector");
+	return { isWorn: random.chance(400) && mayWear };
 }
 
 function mayForget(seed: number, faults: readonly FaultName[], overrides: Overrides): boolean {

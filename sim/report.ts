@@ -23,9 +23,9 @@ export interface Report {
 	readonly history: History;
 }
 
-/** @returns how many calls of clients ended in each way */
-export function outcomesOf({ operations }: History): Report["operations"] {
+/** @returns how many calls of clients ended in each way, from the call `first` on */
+export function outcomesOf({ operations }: History, first: number): Report["operations"] {
 	const outcomes = { done: 0, refused: 0, unknown: 0 };
-	for (const { outcome } of operations) outcomes[outcome]++;
+	for (const { outcome } of operations.slice(first)) outcomes[outcome]++;
 	return outcomes;
 }

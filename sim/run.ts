@@ -6,7 +6,7 @@
  *   heal      all nodes return, answer every call, and agree
  *   judgement the clients' history must be linearizable
  *
- * All invariants are checked after every event. The same options give the same trace hash on every engine.
+ * An aged run has a past before them (past.ts). All invariants are checked after every event. The same options give the same trace hash on every engine.
  */
 import type { Configuration } from "../core/configuration";
 import { VAIN_TIMEOUTS } from "../core/raft/hand-over";
@@ -19,20 +19,23 @@ import { areEven, hasMember, hasVoter, isAgreed } from "./electorate";
 import { Attacker, type SealedOptions } from "./faults/attacker";
 import { answerWithoutFlips } from "./faults/memory-strikes";
 import { Nemesis } from "./faults/nemesis";
-import type { History } from "./history/history";
 import { Invariants } from "./invariants";
 import type { MessageFault } from "./links";
 import type { SimulatedNode } from "./node";
 import type { Options } from "./options";
+import { Past } from "./past";
 import { Probe } from "./probe";
 import { outcomesOf, type Report } from "./report";
 import { hasReturned, judgeStrays, noteReturns, restartWithStrays } from "./returns";
 import { awaitRightStates } from "./right-states";
 import { survivors } from "./survivors";
 import { RunTrace } from "./trace";
+import { Violation } from "./violation";
 import { WATCH_MS_MAX } from "./watches";
 import { Workload } from "./workload";
 import { type Watcher, World } from "./world";
+
+export { Violation };
 
 /** Time limits after the faults have ended, in longest election timeouts: for a leader, and for all answers. */
 const LEADER_TIMEOUTS = 10;
@@ -44,27 +47,6 @@ const LATEST_MS = 8000;
 
 /** Steps of the search for an order. One history in 10,000 takes more than 200,000. */
 const STEPS_MAX = 5_000_000;
-
-/** The broken property, the time, and the events that led to it. */
-export class Violation extends Error {
-	override readonly name = "Violation";
-	readonly seed: number;
-	readonly atMs: number;
-	/** Trace hash up to the failure. */
-	readonly traceHash: number;
-	/** The last steps as text. */
-	readonly lines: readonly string[];
-	readonly history: History;
-
-	constructor(run: Run, cause: unknown) {
-		super(cause instanceof Error ? cause.message : String(cause), { cause });
-		this.seed = run.options.seed;
-		this.atMs = run.world.nowMs;
-		this.traceHash = run.trace.hash;
-		this.lines = run.trace.lines();
-		this.history = run.workload.history;
-	}
-}
 
 /** Called after each turn of a node, with the number of events and the trace hash so far. */
 export type Follow = (events: number, traceHash: number) => void;
@@ -83,7 +65,7 @@ export function simulate(
 	try {
 		run.live();
 	} catch (error) {
-		throw new Violation(run, error);
+		throw new Violation(run.world, run.trace, run.workload.history, error);
 	}
 	return run.report();
 }
@@ -100,6 +82,7 @@ export class Run implements Watcher {
 	readonly administrator: Administrator | null;
 	private readonly attacker: Attacker | null;
 	private readonly follow: Follow | null;
+	private readonly committedBefore: number;
 	private snapshotsTaken = 0;
 	private snapshotsInstalled = 0;
 
@@ -118,9 +101,17 @@ export class Run implements Watcher {
 			if (start.hardStateWrites > 0) wear(node.flash, node.limitsIn(limits), start.hardStateWrites + node.id);
 		}
 		this.invariants = new Invariants(this.world, start.index);
+		const past = new Past(this.world, options, this.invariants, this.trace);
+		this.committedBefore = this.invariants.ledger.committed;
 		this.world.watcher = this;
-		this.attendance = new Attendance(this.world, options, this.invariants.ledger);
-		this.workload = new Workload(this.world, options, this.attendance.services, this.attendance.localReads);
+		this.attendance = new Attendance(this.world, options, this.invariants.ledger, past);
+		this.workload = new Workload(
+			this.world,
+			options,
+			this.attendance.services,
+			this.attendance.localReads,
+			past.history,
+		);
 		this.attendance.holders?.join(this.workload);
 		this.nemesis = new Nemesis(this.world, options, this.workload, (node, fault) => this.say(node, fault));
 		this.administrator = options.changesMembers ? new Administrator(this.world, (node) => this.renewed(node)) : null;
@@ -385,11 +376,11 @@ export class Run implements Watcher {
 			messages: this.world.messages,
 			simulatedMs: this.world.nowMs - this.options.start.clockMs,
 			terms: this.invariants.leaders.size,
-			committed: this.invariants.ledger.committed - this.options.start.index,
+			committed: this.invariants.ledger.committed - this.committedBefore,
 			crashes: this.nemesis.crashes,
 			snapshotsTaken: this.snapshotsTaken,
 			snapshotsInstalled: this.snapshotsInstalled,
-			operations: outcomesOf(history),
+			operations: outcomesOf(history, this.attendance.services.agedCalls),
 			services: this.attendance.services,
 			changes: this.administrator?.changes ?? new Changes(),
 			matrix: this.nemesis.matrix,

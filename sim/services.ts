@@ -63,6 +63,10 @@ export const NO_SERVICES = Object.freeze({
 	secondEntriesRefused: 0,
 	/** Times that a leader let the whole cluster quiesce. */
 	rests: 0,
+	/** Runs that began aged; those in which a board had met a worn sector by then; and the calls of their pasts. */
+	agedRuns: 0,
+	agedWornRuns: 0,
+	agedCalls: 0,
 	/** Runs with witnesses; and commands withheld from witnesses, counted at each send. */
 	witnessRuns: 0,
 	withheldEntries: 0,

@@ -13,7 +13,7 @@ import type { SimulatedNode } from "./node";
 import type { Options } from "./options";
 import type { Random } from "./random";
 import type { Services } from "./services";
-import { type TrueEvent, TrueEvents } from "./true-events";
+import type { TrueEvent, TrueEvents } from "./true-events";
 import type { World } from "./world";
 
 /** The clients of the workload have lower numbers. */
@@ -24,11 +24,11 @@ export const WATCH_MS_MAX = 3000;
 const RESTART_PERMILLE = 20;
 
 export class Watches {
-	private readonly truth = new TrueEvents();
+	private readonly truth: TrueEvents;
 	private readonly watchers: OneWatch[] = [];
 
-	constructor(world: World, options: Options, services: Services) {
-		this.truth.revision = options.start.revision;
+	constructor(world: World, options: Options, services: Services, truth: TrueEvents) {
+		this.truth = truth;
 		for (let number = 0; number < options.watches; number++)
 			this.watchers.push(new OneWatch(world, options, services, this.truth, NUMBER + number));
 	}

@@ -3,7 +3,7 @@ import type { Call } from "../core/client/call";
 import { COMPACTED, DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, REVISION_NOT_REACHED } from "../core/reasons";
 import { clientAddress, type NodeQuestion, SimulatedClient } from "./client";
 import type { Clients } from "./faults/nemesis";
-import { History, hexOf, type Operation, type Question } from "./history/history";
+import { type History, hexOf, type Operation, type Question } from "./history/history";
 import type { LocalReads } from "./local-reads";
 import type { Options } from "./options";
 import type { Services } from "./services";
@@ -27,7 +27,7 @@ const LULL_EVERY_MS = 9000;
 const LULL_AFTER_MS = 5000;
 
 export class Workload implements Clients {
-	readonly history = new History();
+	readonly history: History;
 	readonly clients: SimulatedClient[] = [];
 	readonly addresses: number[] = [];
 	private readonly world: World;
@@ -46,7 +46,8 @@ export class Workload implements Clients {
 	/** The highest revision that any client was told. */
 	private revision = 0;
 
-	constructor(world: World, options: Options, services: Services, localReads: LocalReads) {
+	constructor(world: World, options: Options, services: Services, localReads: LocalReads, history: History) {
+		this.history = history;
 		this.world = world;
 		this.options = options;
 		this.services = services;
@@ -86,7 +87,7 @@ export class Workload implements Clients {
 
 	private goOn(client: SimulatedClient): void {
 		const { random } = this.world;
-		const isMuch = this.history.operations.length > MUCH;
+		const isMuch = this.history.operations.length > this.services.agedCalls + MUCH;
 		const thinkMsMax = isMuch ? Math.max(this.options.thinkMsMax, SLOW_MS) : this.options.thinkMsMax;
 		const isBurst = this.options.window > 1 && !isMuch && random.chance(BURST_PERMILLE);
 		this.world.after((isBurst ? 0 : random.between(1, thinkMsMax)) + this.lullMs(), () => {

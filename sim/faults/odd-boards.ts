@@ -40,7 +40,8 @@ export class OddBoards {
 		this.struck = struck;
 		const kinds = (Object.keys(REASONS) as Oddity[]).filter((name) => options.faults.includes(name));
 		// No other flash holds what a cluster has gone through together.
-		const mayBegin = kinds.length > 0 && options.start.index === 0 && !options.changesMembers;
+		const isNew = options.start.index === 0 && options.aging === null;
+		const mayBegin = kinds.length > 0 && isNew && !options.changesMembers;
 		if (mayBegin && world.random.chance(RUNS_PERMILLE)) this.begin(kinds);
 	}
 

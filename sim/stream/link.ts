@@ -29,9 +29,9 @@ export function linkText({ atMs, commit, source }: Link): string {
 	return `#${given.map(([name, value]) => `${name}=${encodeURI(String(value))}`).join("&")}`;
 }
 
-function fieldsOf({ clients, durationMs, nodes, only, strikes, wildClocks, without }: Overrides) {
+function fieldsOf({ aged, clients, durationMs, nodes, only, strikes, wildClocks, without }: Overrides) {
 	const named = only?.length === 0 ? NO_FAULT : only;
-	return { nodes, clients, durationMs, only: named, without, wildClocks, strikes: strikes?.map(strikeText) };
+	return { nodes, clients, durationMs, only: named, without, wildClocks, aged, strikes: strikes?.map(strikeText) };
 }
 
 /** @throws Error that names the wrong field */
@@ -64,6 +64,7 @@ export function parseLink(text: string): Link {
 		...(fields.has("only") && { only: faults("only") }),
 		...(fields.has("without") && { without: faults("without") }),
 		...(fields.get("wildClocks") === "true" && { wildClocks: true }),
+		...(fields.get("aged") === "true" && { aged: true }),
 		...(fields.has("strikes") && { strikes: list("strikes").map((word) => parseStrike(word) ?? wrong("strikes")) }),
 	};
 	return { source: { seed: integer("seed", 1, 0xffffffff), overrides }, ...rest };

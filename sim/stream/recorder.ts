@@ -29,7 +29,7 @@ export class Recorder implements Onlooker {
 	private readonly rounds = new Map<string, number>();
 	/** Calls of clients: the open ones, and how many were seen and were done. */
 	private open: Operation[] = [];
-	private seen = 0;
+	private seen: number;
 	private done = 0;
 	private committed: number;
 
@@ -39,6 +39,8 @@ export class Recorder implements Onlooker {
 		this.emit = emit;
 		this.changed = new Set(run.world.nodes);
 		this.committed = run.invariants.ledger.committed;
+		// The calls of an aged run's past are not shown.
+		this.seen = run.workload.history.operations.length;
 		run.world.onlooker = this;
 		run.trace.onStep = ({ node, text }) => {
 			const isFault = isFaultName(text);

@@ -55,6 +55,7 @@ interface Values {
 	wildClocks: boolean;
 	sealed: boolean;
 	engines: boolean;
+	aged: boolean;
 	jobs: number;
 	timeout: number;
 	keepGoing: boolean;
@@ -114,6 +115,7 @@ function program(): Command {
 		.option("--without <fault>", "leave out this fault; may be repeated", fault, [])
 		.option("--wild-clocks", "let clocks differ by more than leases allow", false)
 		.option("--engines", "each member keeps its keys in RAM or in an LSM tree on flash, as the seed draws", false)
+		.option("--aged", "every run begins with wrapped logs and a full store, not only some", false)
 		.option("--sealed", "the cluster has a key, and all its frames are sealed", false)
 		.option("--strike <ms:fault:node>", "add a fault of the page's palette; may be repeated", strike)
 		.option("--open", "show the run in a browser, until Ctrl-C (with --seed)", false)
@@ -184,7 +186,7 @@ export function parse(argv: readonly string[]): Request {
 }
 
 function overridesOf(values: Values): Overrides {
-	const { clients, duration, engines, nodes, only, sealed, wildClocks, without } = values;
+	const { aged, clients, duration, engines, nodes, only, sealed, wildClocks, without } = values;
 	return {
 		...(nodes === undefined ? {} : { nodes }),
 		...(clients === undefined ? {} : { clients }),
@@ -194,6 +196,7 @@ function overridesOf(values: Values): Overrides {
 		...(wildClocks ? { wildClocks } : {}),
 		...(sealed ? { sealed } : {}),
 		...(engines ? { engines } : {}),
+		...(aged ? { aged } : {}),
 		...(values.strike === undefined ? {} : { strikes: values.strike }),
 	};
 }

@@ -67,6 +67,7 @@ export function sumLines(sums: Sums): string[] {
 		`changes of the members: ${count(sums.changesAsked)} asked for, ${count(sums.changesAccepted)} accepted, ${count(sums.changesCommitted)} configurations committed, ${count(sums.changesAtRisk)} refused for voters that were silent; ${count(sums.incarnationsBegun)} boards began another incarnation`,
 		`orders: transfers ${count(sums.transfersDone)} done, ${count(sums.transfersRefused)} refused, ${count(sums.transfersUnknown)} unknown; drains ${count(sums.drainsDone)} done, ${count(sums.drainsRefused)} refused, ${count(sums.drainsUnknown)} unknown, ${count(sums.drainsLate)} late; the group rested ${count(sums.rests)} times`,
 		`leaders that handed over: ${count(sums.handOversByPriority)} for a higher priority, ${count(sums.handOversOfRemoved)} that were left out; pauses that no clock counted: ${count(sums.pausesReported)}`,
+		`aged: ${count(sums.agedRuns)} runs, after ${count(sums.agedCalls)} calls; a sector was worn out in ${count(sums.agedWornRuns)} of them`,
 		`witnesses: in ${count(sums.witnessRuns)} runs, ${count(sums.withheldEntries)} commands withheld, a single copy ${count(sums.singleCopies)} times, spared at the end in ${count(sums.copiesSpared)} runs`,
 		`an attacker without the key: ${count(sums.attacks)} datagrams, of which no node took an altered or repeated one`,
 		`rotten entries: found in ${count(sums.logsRotten)} logs, repaired in ${count(sums.logsRepaired)}`,
