@@ -49,7 +49,8 @@ describe("aged runs", () => {
 	});
 
 	it("fail if an old key has another value than the past has written", () => {
-		const run = new Run(drawOptions(1, { aged: true, only: [] }), null, null);
+		const options = drawOptions(1, { aged: true, only: [] });
+		const run = new Run({ ...options, keys: 3, limits: { ...options.limits, keys: 16, liveBytes: 4096 } }, null, null);
 		const last = run.workload.history.operations
 			.filter(({ key, reason }) => key.length === 4 && reason === "DONE")
 			.at(-1);

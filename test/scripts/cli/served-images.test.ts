@@ -1,0 +1,56 @@
+/**
+ * Flash that released commits wrote. A member of this version must serve from it all that a member of that commit served.
+ *
+ * `BALSA_WRITE_IMAGES=COMMIT npx mocha test/scripts/cli/served-images.test.ts`, in a checkout of that commit, adds its images.
+ */
+import assert from "node:assert/strict";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { type Content, KINDS, type Kind, livedMember, Served } from "./served-images";
+
+const FOLDER = join(import.meta.dirname, "flash-images");
+const NAMES = Object.keys(KINDS) as Kind[];
+
+function write(folder: string): void {
+	mkdirSync(folder);
+	for (const kind of NAMES) {
+		const served = livedMember(kind);
+		const { journal } = served.member;
+		assert.ok(journal.snapshotIndex > 0 && journal.lastIndex > journal.snapshotIndex + 40);
+		if (kind === "f") assert.ok(served.tombstones() > 100, `${served.tombstones()} tombstones`);
+		else assert.ok(journal.log.ring.headSequence > journal.log.ring.sectors);
+		writeFileSync(join(folder, `${kind}.gz`), gzipSync(served.flash, { level: 9 }));
+		writeFileSync(join(folder, `${kind}.json.gz`), gzipSync(JSON.stringify(served.content()), { level: 9 }));
+	}
+}
+
+describe("a member on the flash of a released commit", () => {
+	const written = process.env["BALSA_WRITE_IMAGES"];
+	if (written) write(join(FOLDER, `commit-${written}`));
+	const folders = readdirSync(FOLDER).filter((name) => name.startsWith("commit-"));
+
+	it("has the images of the first release", () => assert.ok(folders.includes("commit-2337fb36")));
+
+	for (const folder of folders)
+		for (const kind of NAMES)
+			it(`serves every key, revision and lease of ${folder}/${kind}, and goes on`, () => {
+				const read = (suffix: string) => gunzipSync(readFileSync(join(FOLDER, folder, kind + suffix)));
+				const recorded: Content = JSON.parse(read(".json.gz").toString());
+				const served = new Served(kind, read(".gz"));
+				assert.deepEqual(served.content(), recorded);
+
+				// A lease must know its old keys, and a snapshot of this version must hold all others.
+				const [[ended], ...leases] = recorded.leases;
+				const keys = recorded.keys.filter((key) => key[5] !== ended);
+				assert.ok(keys.length > 100 && keys.length < recorded.keys.length);
+				served.revoke(ended);
+				const { snapshots } = served.member;
+				const { taken } = snapshots;
+				snapshots.take();
+				const after = { revision: recorded.revision + 1, keys, leases };
+				assert.deepEqual(served.content(), after);
+				assert.ok(snapshots.taken > taken);
+				assert.deepEqual(new Served(kind, served.flash).content(), after);
+			});
+});
