@@ -21,6 +21,8 @@ export interface FirmwareOptions {
 	readonly hasKey?: boolean;
 	/** No function is translated to C. */
 	readonly isInterpreted?: boolean | undefined;
+	/** The engine is the one that an ESP32 has, and no function is translated. */
+	readonly isPlain?: boolean;
 	/** M by default. */
 	readonly profile?: BoardProfile | undefined;
 	/** Of the ELF file, without its suffix. */
@@ -29,7 +31,7 @@ export interface FirmwareOptions {
 
 /** @returns the path of the ELF file, which is built only if something has changed */
 export async function buildFirmware(report: (line: string) => void, options: FirmwareOptions): Promise<string> {
-	const { hasKey = false, isInterpreted = false, profile = "M" } = options;
+	const { hasKey = false, isInterpreted = false, isPlain = false, profile = "M" } = options;
 	const usual =
 		profile === "F"
 			? { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm", memory: TREE_MEMORY }
@@ -38,8 +40,9 @@ export async function buildFirmware(report: (line: string) => void, options: Fir
 					name: hasKey ? "balsa-keyed" : "balsa",
 					memory: hasKey ? KEYED_MEMORY : BOARD_MEMORY,
 				};
-	const translates = isInterpreted ? "none" : "hot";
-	const built = await buildBoard({ ...usual, name: options.name ?? usual.name, translates, report });
+	const translates = isInterpreted || isPlain ? "none" : "hot";
+	const engine = isPlain ? ({ interpreter: "plain-run" } as const) : {};
+	const built = await buildBoard({ ...usual, ...engine, name: options.name ?? usual.name, translates, report });
 	const { bytecodeBytes, flashBytes, path, preloadBytes, program, ramBytes, translation } = built;
 	report(
 		`${relative(ROOT, path)}: flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}; ${translation.translated.length} of ${program.functions.length} functions translated to C`,

@@ -1,0 +1,105 @@
+/** Five boards with the engine that an ESP32 has, on flash that has aged. */
+import assert from "node:assert/strict";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
+import { DONE, reasonName } from "../../core/reasons";
+import type { BalsaClient } from "../../platform/node/client";
+import { PARTITION_BYTES } from "../../platform/node/flash";
+import { type BoardProfile, buildFirmware, buildProgress } from "../../scripts/build/board-firmware";
+import { MEMBERS } from "../../scripts/cluster/local-cluster";
+import { Aging } from "../../scripts/verify/boards/aging";
+import { Boards } from "../../scripts/verify/boards/boards";
+
+/** Five boots and an election on a busy host. */
+const PATIENCE_MS = 60_000;
+/** A prime: the keys are written in an order that is not their own. */
+const STRIDE = 5003;
+const PART_KEYS = 250;
+
+/** By key: its value and the revision of its last change. */
+type Pairs = Map<string, [string, number]>;
+
+function keyOf(number: number): string {
+	return `key/${String(number).padStart(5, "0")}`;
+}
+
+async function switchOff({ cluster }: Boards): Promise<void> {
+	await Promise.all(cluster.members.map((member) => member.switchOff()));
+}
+
+async function switchOn(boards: Boards): Promise<void> {
+	await Promise.all(boards.cluster.members.map((member) => member.switchOn()));
+	await boards.leader(MEMBERS, 1, PATIENCE_MS);
+}
+
+async function pairsOf(client: BalsaClient): Promise<Pairs> {
+	const { pairs, reason } = await client.range("key/", "key0");
+	assert.equal(reasonName(reason), "DONE");
+	const text = (bytes: Uint8Array) => Buffer.from(bytes).toString();
+	return new Map(pairs.map(({ key, modRevision, value }) => [text(key), [text(value), modRevision]]));
+}
+
+describe("five boards with the flashed engine and aged flash", () => {
+	let boards: Boards;
+
+	/** Leaves the boards off, with an empty store. */
+	async function prepare(profile: BoardProfile, hasKey: boolean): Promise<void> {
+		const image = await buildFirmware(buildProgress, { hasKey, isPlain: true, name: `aged-${profile}`, profile });
+		boards = await Boards.start("aged", hasKey, profile, image);
+		await switchOff(boards);
+	}
+
+	afterEach(async function () {
+		// The logs of a test that has failed stay.
+		await (this.currentTest?.state === "passed" ? boards.remove() : boards?.stop());
+	});
+
+	it("lose power together and serve all data again, with a key and a ring of single writes that has wrapped", async () => {
+		await prepare("M", true);
+		const aging = new Aging(boards, PROFILE_M, PARTITION_BYTES);
+		const pairs: Pairs = new Map();
+		// The worst moment: nearly the most log that a snapshot leaves to apply.
+		const isYoung = ({ journal }: Aging["members"][number]) =>
+			journal.log.ring.headSequence <= journal.log.ring.sectors ||
+			journal.lastIndex - journal.snapshotIndex < 0.9 * PROFILE_M.snapshotEvery;
+		for (let put = 0; aging.members.some(isYoung); put++) {
+			const [key, value] = [keyOf(put % 240), `${put}`];
+			pairs.set(key, [value, aging.put(key, value)]);
+		}
+		aging.end();
+		await switchOn(boards);
+		const client = await boards.open(undefined, PATIENCE_MS);
+		for (let put = 0; put < 10; put++) {
+			const { reason, revision } = await client.put(keyOf(put), "on the boards");
+			assert.equal(reason, DONE);
+			pairs.set(keyOf(put), ["on the boards", revision]);
+		}
+
+		await switchOff(boards);
+		await switchOn(boards);
+		assert.deepEqual(await pairsOf(client), pairs);
+		assert.equal((await client.put("after", "the power cut")).reason, DONE);
+		await boards.settle();
+		assert.deepEqual(boards.consoles.crashes, []);
+	});
+
+	it("delete 10,000 keys of profile F from the first one on, in parts, without an election", async () => {
+		await prepare("F", false);
+		const { keys } = PROFILE_F;
+		const aging = new Aging(boards, PROFILE_F, PROFILE_F_PARTITION_BYTES);
+		for (let put = 0; put < keys; put++) aging.put(keyOf((put * STRIDE) % keys), `${put}`.padEnd(27, "."));
+		aging.end();
+		await switchOn(boards);
+		await boards.settle();
+		const before = await boards.leader(MEMBERS, 1, PATIENCE_MS);
+		const client = await boards.open(undefined, PATIENCE_MS);
+		// Each part passes over the tombstones of all parts before it.
+		for (let end = PART_KEYS; end <= keys; end += PART_KEYS) {
+			const { count, reason } = await client.deleteRange("key/", keyOf(end));
+			assert.deepEqual([reasonName(reason), count], ["DONE", PART_KEYS], `before ${keyOf(end)}`);
+		}
+		await boards.settle();
+		assert.deepEqual(await boards.leader(MEMBERS, 1, PATIENCE_MS), before);
+		assert.equal((await pairsOf(client)).size, 0);
+		assert.deepEqual(boards.consoles.crashes, []);
+	});
+});
