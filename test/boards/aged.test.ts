@@ -14,6 +14,8 @@ const PATIENCE_MS = 60_000;
 /** A prime: the keys are written in an order that is not their own. */
 const STRIDE = 5003;
 const PART_KEYS = 250;
+/** Parts that the boards delete. The host deletes the others, which would take the boards minutes. */
+const BOARD_PARTS = 4;
 
 /** By key: its value and the revision of its last change. */
 type Pairs = Map<string, [string, number]>;
@@ -87,13 +89,16 @@ describe("five boards with the flashed engine and aged flash", () => {
 		const { keys } = PROFILE_F;
 		const aging = new Aging(boards, PROFILE_F, PROFILE_F_PARTITION_BYTES);
 		for (let put = 0; put < keys; put++) aging.put(keyOf((put * STRIDE) % keys), `${put}`.padEnd(27, "."));
+		// Each part passes over the tombstones of the parts before it, so the last ones are the longest.
+		let end = PART_KEYS;
+		for (; end <= keys - BOARD_PARTS * PART_KEYS; end += PART_KEYS) aging.deleteRange("key/", keyOf(end));
+		aging.snapshot();
 		aging.end();
 		await switchOn(boards);
 		await boards.settle();
 		const before = await boards.leader(MEMBERS, 1, PATIENCE_MS);
 		const client = await boards.open(undefined, PATIENCE_MS);
-		// Each part passes over the tombstones of all parts before it.
-		for (let end = PART_KEYS; end <= keys; end += PART_KEYS) {
+		for (; end <= keys; end += PART_KEYS) {
 			const { count, reason } = await client.deleteRange("key/", keyOf(end));
 			assert.deepEqual([reasonName(reason), count], ["DONE", PART_KEYS], `before ${keyOf(end)}`);
 		}

@@ -1,6 +1,6 @@
 /** Ages the flash of boards that are off: the host runs their members, which is much quicker than the boards are. */
 import { readFileSync } from "node:fs";
-import { Command, PUT, REGISTER } from "../../../core/command";
+import { Command, DELETE_RANGE, PUT, REGISTER } from "../../../core/command";
 import type { Limits } from "../../../core/limits";
 import type { Network } from "../../../core/ports";
 import { LEADER } from "../../../core/raft/data/role";
@@ -93,6 +93,21 @@ export class Aging {
 	/** Writes a key in an entry, and so in a record, of its own. @returns the revision */
 	put(key: string, value: string): number {
 		return this.#run(PUT, Buffer.from(key), Buffer.from(value));
+	}
+
+	deleteRange(from: string, to: string): void {
+		this.#run(DELETE_RANGE, Buffer.from(from), Buffer.from(to));
+	}
+
+	/** Lets all members take a snapshot of all writes, so that the boards have little log to apply. */
+	snapshot(): void {
+		const index = this.#leader.replica.member?.raft.commitIndex ?? 0;
+		const lacks = ({ raft }: Member) => raft.snapshot.index < index;
+		this.#runUntil("snapshots", () => {
+			const members = this.members.filter(lacks);
+			for (const { raft, snapshots } of members) if (raft.appliedIndex >= index) snapshots.take();
+			return members.length === 0;
+		});
 	}
 
 	/** Gives the boards the flash as it is now, as if their power had failed. */
