@@ -84,7 +84,6 @@ function charge({ progress }: RaftState, slot: number, beats: number): void {
 	const { debt } = progress.catchUp;
 	debt[slot] += beats;
 	if (debt[slot] <= DEBT_ALLOWED) return;
-	// Mark: a leader gives up a member that does not catch up
 	debt[slot] = DEBT_ALLOWED + DEBT_OF_SETBACK;
 }
 
