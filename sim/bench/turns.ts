@@ -114,7 +114,8 @@ export class TimedCluster {
 	longestGap = 0;
 	/** True while the late member takes no turns, and loses what is sent to it. */
 	isCut = true;
-	private proposed = 0;
+	/** Writes that the leader has taken. */
+	proposed = 0;
 	private answeredAt = 0;
 	private readonly keys: number;
 	private readonly processor: () => number;
@@ -330,9 +331,9 @@ export function measureCatchUp(flashBytes: number): string {
 	for (const perSecond of [10, 20, 30, 60, 100, 200]) {
 		const cluster = new TimedCluster(flashBytes, () => 0);
 		cluster.fill();
-		const { answered, now } = cluster;
+		const { now, proposed } = cluster;
 		const taken = cluster.promote(perSecond);
-		served[perSecond] = Math.round(((cluster.answered - answered) * SECOND) / (cluster.now - now));
+		served[perSecond] = Math.round(((cluster.proposed - proposed) * SECOND) / (cluster.now - now));
 		seconds[perSecond] = taken === Infinity ? "over 60" : Math.round(taken);
 	}
 	const figures = { seconds_by_writes_a_second: seconds, served_by_writes_a_second: served };
