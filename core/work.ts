@@ -32,6 +32,10 @@ export const WORK_TREE_PUT = 130;
 /** In the LSM tree: a block, an index or a line of a filter that is read. */
 export const WORK_BLOCK = 14;
 
+/** A boot applies the entries behind the snapshot again. A tree's are allowed less, because it must also flush and merge. */
+export const REPLAY_WORK_MAX = 100_000;
+export const TREE_REPLAY_WORK_MAX = 60_000;
+
 /** The parts that take turns, in their order. */
 export const APPLYING = 0;
 export const SNAPSHOTTING = 1;

@@ -37,6 +37,8 @@ export class Applier {
 	protected readonly machine: SlicedMachine;
 	private readonly requests: Requests;
 	protected readonly snapshots: SnapshotProgress;
+	/** The last entry of the log at the boot. */
+	private readonly bootIndex: number;
 	/** The node's inbox, which is free between datagrams. It takes entries from flash, and snapshots use it too. */
 	readonly scratch: Uint8Array;
 	/** An entry in it, where that stands, and the index after its last entry. */
@@ -66,6 +68,7 @@ export class Applier {
 		this.scratch = inbox;
 		this.raft = raft;
 		this.journal = journal;
+		this.bootIndex = journal.lastIndex;
 		this.machine = machine;
 		this.requests = requests;
 		this.snapshots = snapshots;
@@ -151,6 +154,12 @@ export class Applier {
 	/** True when the next turn can apply more entries. */
 	get isBehind(): boolean {
 		return this.raft.appliedIndex < this.raft.applicableIndex();
+	}
+
+	/** True until the log that the boot found is applied. Work that can wait does not delay that. */
+	get isReplaying(): boolean {
+		const { appliedIndex, log } = this.raft;
+		return appliedIndex < this.bootIndex && appliedIndex < log.lastIndex;
 	}
 
 	/** Orders the hash of the state after an entry: the one applied last, or a later one. 0 orders none. */

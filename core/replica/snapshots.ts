@@ -13,13 +13,12 @@ import { MOVING_SLOTS_LEVEL } from "../raft/data/levels";
 import type { Message } from "../raft/data/messages";
 import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
 import type { Raft } from "../raft/raft";
-
 import { ignore } from "../raft/rules/credibility";
 import { holdsSnapshot } from "../raft/rules/pace";
 import { isReceivingSnapshot } from "../raft/rules/snapshot";
 import type { StateMachine } from "../state-machine";
 import { ConfigurationCodec, hasLevel } from "../wire/configuration";
-import { WORK_SNAPSHOT_BYTE, type Work } from "../work";
+import { REPLAY_WORK_MAX, WORK_SNAPSHOT_BYTE, type Work } from "../work";
 import type { Applier } from "./applier";
 import { readArrived, understood } from "./incoming-check";
 import type { Sender } from "./sender";
@@ -56,6 +55,8 @@ export class Snapshots {
 	installed = 0;
 	protected readonly member: SnapshotParts;
 	protected readonly journal: Journal;
+	/** A snapshot is due when the entries behind the last one took more work. */
+	protected readonly replayWorkMax: number = REPLAY_WORK_MAX;
 	private readonly limits: Limits;
 	/** Free bytes of the journal that the largest proposal needs. */
 	private readonly roomWanted: number;
@@ -74,8 +75,8 @@ export class Snapshots {
 	/** True while this node's own snapshot is being written. Then only entries are applied that the state machine admits. */
 	writing = false;
 	/**
-	 * True while an own snapshot is due and must wait: for an incoming one, for a member, or until states are compared. Then the node
-	 * looks again in each turn, because the wait may end by time alone.
+	 * True while an own snapshot is due and must wait: for an incoming one, for a member, or until states are compared.
+	 * Then the node looks again in each turn, because the wait may end by time alone.
 	 */
 	waiting = false;
 	private index = 0;
@@ -147,7 +148,7 @@ export class Snapshots {
 	 * waits for a member that catches up (core/raft/rules/pace.ts).
 	 */
 	isDue(): boolean {
-		const { raft } = this.member;
+		const { applier, raft } = this.member;
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
 		const behind = raft.appliedIndex - raft.snapshot.index;
@@ -155,15 +156,16 @@ export class Snapshots {
 		const crowded = raft.storageBytes < this.roomWanted || this.journal.log.ring.isCrowded;
 		// A log with too many terms has no room for a new leader's first entry: a snapshot lets it forget old terms.
 		let due = crowded || raft.log.terms.count > this.termRunsMost;
-		if (!due && behind < this.limits.snapshotEvery) {
+		// Slots that stay in one place would wear out from so many snapshots.
+		const delaysBoot = applier.replayWork > this.replayWorkMax && this.journal.slotsMove && !applier.isReplaying;
+		if (!due && !delaysBoot && behind < this.limits.snapshotEvery) {
 			// The usual case.
 			this.waiting = false;
 			return false;
 		}
 		// Nothing was applied since the last snapshot. One more frees the entries that the log keeps for the older one.
 		// Without it, a log full of uncommitted entries could never take the entry that commits them.
-		if (behind === 0) due = crowded && this.journal.olderSnapshotHoldsLog;
-		else due = true;
+		due = behind > 0 || (crowded && this.journal.olderSnapshotHoldsLog);
 		// A state that may be wrong must not overwrite the snapshots on flash.
 		this.waiting = due && (isReceivingSnapshot(raft) || this.member.hello.states.isInDoubt());
 		if (due && raft.log.terms.count <= this.termRunsMost && holdsSnapshot(raft)) this.waiting = true;
@@ -192,6 +194,7 @@ export class Snapshots {
 		this.term = raft.log.termAt(this.index);
 		this.opening = false;
 		this.writing = true;
+		applier.replayWork = 0;
 		applier.resume();
 		this.writer.first = this.member.hello.first;
 		this.writer.begin(this.term, this.configuration, 0, this.configurationLength);
@@ -271,6 +274,7 @@ export class Snapshots {
 		const { journal, loader } = this;
 		if (loader === null) return;
 		const { reader } = loader;
+		applier.replayWork = 0;
 		if (!loader.read(applier.scratch) || (reader.done && !loader.isVerifying)) this.loader = null;
 		else if (reader.done) {
 			const configuration = new Configuration(this.limits.members);

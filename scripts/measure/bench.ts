@@ -6,6 +6,7 @@
 import { InvalidArgumentError } from "commander";
 import { PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { NODE_CIPHER } from "../../platform/node/cipher";
+import { WORST_CASES } from "../../sim/bench/aging";
 import { BOOTS, measureBoot, measureScrubbing } from "../../sim/bench/boot";
 import { CIPHER_LINES, measureCipher } from "../../sim/bench/cipher";
 import { measureFilter } from "../../sim/bench/filter";
@@ -22,6 +23,7 @@ import { EmulatedBoard } from "../build/firmware/emulator";
 import { EXTERNAL_MEMORY, WIDE_MEMORY } from "../build/firmware/memory";
 import { npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
+import { buildBounds, countBounds } from "./bounds";
 import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
@@ -152,6 +154,13 @@ async function onBoard(
 	if (code !== 0 || lines.length !== expected) throw new Error(`the board ended with ${code}:\n${board.output}`);
 }
 
+async function boundsBoard(): Promise<void> {
+	const elf = await buildBounds();
+	const runtime = "xs-board, plain engine";
+	for (const worst of WORST_CASES)
+		console.log(JSON.stringify({ bench: "bounds", runtime, ...worst, ...(await countBounds(elf, worst)) }));
+}
+
 async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length);
 	const { places, total } = await sample("scripts/measure/entries.firmware.ts", interpreter ? "none" : "hot");
@@ -166,6 +175,7 @@ async function benchBoard(): Promise<void> {
 const {
 	board,
 	boot,
+	bounds,
 	cipher,
 	cluster,
 	entries,
@@ -189,6 +199,10 @@ const {
 	.option(
 		"--boot",
 		"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",
+	)
+	.option(
+		"--bounds",
+		"count the worst boots and turns on aged flash, with the engine that an ESP32 has; takes some minutes",
 	)
 	.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
 	.option("--cluster", "print tables of what a client feels: with five boards, and with processes beside those of etcd")
@@ -216,6 +230,7 @@ const {
 	.opts<{
 		board?: boolean;
 		boot?: boolean;
+		bounds?: boolean;
 		cipher?: boolean;
 		cluster?: boolean;
 		members: number;
@@ -231,7 +246,8 @@ const {
 		wear?: boolean;
 	}>();
 const plan = { rounds, milliseconds: 1000 };
-if (node || wear || !board) {
+if (bounds) await boundsBoard();
+if (!bounds && (node || wear || !board)) {
 	if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
 	else if (etcdRaft) await compareWithEtcdRaft(NODE_METER, WARM_UP, entries, rounds);
 	else if (boot) bootNode();
@@ -243,7 +259,7 @@ if (node || wear || !board) {
 	else if (wear) for (const load of WEAR_LOADS) console.log(measureWear(load));
 	else benchNode(entries);
 }
-if (!wear && (board || !(node || etcdRaft))) {
+if (!bounds && !wear && (board || !(node || etcdRaft))) {
 	if (cluster) await compareClusters([() => startBoards(interpreter)], plan, console.log);
 	else if (boot) await onBoard("boot", BOOTS.length + 1);
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);

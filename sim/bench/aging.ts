@@ -7,6 +7,7 @@ import { DELETE_RANGE, GRANT, PUT, PUT_LEASED, REVOKE, TRANSACTION } from "../..
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import type { Cipher } from "../../core/ports";
+import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { formatNode } from "../../core/replica/format";
 import { MemoryFlash } from "../memory-flash";
 import { SECRET } from "../sealing";
@@ -25,25 +26,35 @@ const SNAPSHOTS = 12;
 export interface WorstCase {
 	readonly profile: "M" | "F";
 	readonly load: "single writes" | "transactions of 16 puts" | "10,000 tombstones" | "a lease with 256 keys";
+	readonly level: number;
 }
 
 export const WORST_CASES: readonly WorstCase[] = Object.freeze([
-	{ profile: "M", load: "single writes" },
-	{ profile: "M", load: "transactions of 16 puts" },
-	{ profile: "M", load: "a lease with 256 keys" },
-	{ profile: "F", load: "single writes" },
-	{ profile: "F", load: "transactions of 16 puts" },
-	{ profile: "F", load: "a lease with 256 keys" },
-	{ profile: "F", load: "10,000 tombstones" },
+	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL },
+	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL },
+	{ profile: "M", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "10,000 tombstones", level: MOVING_SLOTS_LEVEL },
+	// Here a node takes its snapshots by the count of entries alone.
+	{ profile: "M", load: "single writes", level: FIRST_LEVEL },
+	{ profile: "M", load: "transactions of 16 puts", level: FIRST_LEVEL },
+	{ profile: "F", load: "single writes", level: FIRST_LEVEL },
+	{ profile: "F", load: "transactions of 16 puts", level: FIRST_LEVEL },
 ]);
 
-function formatted(limits: Limits, id: number, hasKey: boolean): MemoryFlash {
-	const isTree = limits.treeSectors !== undefined;
-	const flash = new MemoryFlash(isTree ? PROFILE_F_PARTITION_BYTES : M_PARTITION_BYTES, SECTOR_BYTES);
+const LIMITS = Object.freeze({ M: PROFILE_M, F: PROFILE_F });
+
+/** Under single writes the cluster has a key. */
+function formatted({ level, load, profile }: WorstCase, id: number): MemoryFlash {
+	const limits = LIMITS[profile];
+	const flash = new MemoryFlash(profile === "F" ? PROFILE_F_PARTITION_BYTES : M_PARTITION_BYTES, SECTOR_BYTES);
 	const configuration = new Configuration(limits.members);
+	configuration.level = level;
 	configuration.add(1, 1, ROLE_VOTER, 1, 1);
 	configuration.add(2, 1, ROLE_LEARNER, 2, 1);
-	const secrets = hasKey ? [SECRET] : [];
+	const secrets = load === "single writes" ? [SECRET] : [];
 	formatNode(flash, limits, { ...CLUSTER, id }, configuration, 0, secrets);
 	return flash;
 }
@@ -54,9 +65,10 @@ class Aging {
 	private readonly rig: Rig;
 	private puts = 0;
 
-	constructor(limits: Limits, cipher: Cipher, hasKey: boolean) {
+	constructor(worst: WorstCase, cipher: Cipher) {
+		const limits = LIMITS[worst.profile];
 		this.limits = limits;
-		this.flash = formatted(limits, 1, hasKey);
+		this.flash = formatted(worst, 1);
 		this.rig = new Rig(limits, cipher, this.flash, () => 0);
 		this.rig.applyLog();
 		this.rig.register();
@@ -145,9 +157,7 @@ class Aging {
 	}
 }
 
-/** @returns the flashes of the voter and of the empty learner. Under single writes the cluster has a key */
-export function worstFlashes({ load, profile }: WorstCase, cipher: Cipher): readonly Uint8Array[] {
-	const limits = profile === "M" ? PROFILE_M : PROFILE_F;
-	const hasKey = load === "single writes";
-	return [new Aging(limits, cipher, hasKey).under(load).bytes, formatted(limits, 2, hasKey).bytes];
+/** @returns the flashes of the voter and of the empty learner */
+export function worstFlashes(worst: WorstCase, cipher: Cipher): readonly Uint8Array[] {
+	return [new Aging(worst, cipher).under(worst.load).bytes, formatted(worst, 2).bytes];
 }

@@ -89,8 +89,6 @@ export class LsmMember extends Member {
 	private idleBytes = 0;
 	/** The place among the tree's sectors that is read again next. */
 	private scrubbed = 0;
-	/** The last entry of the log at the boot. */
-	private readonly bootIndex = this.raft.log.lastIndex;
 	private readonly erasesAtBoot: number;
 
 	constructor(...parameters: ConstructorParameters<typeof Member>) {
@@ -120,7 +118,7 @@ export class LsmMember extends Member {
 	}
 
 	override upkeep(): boolean {
-		const { raft, snapshots, work } = this;
+		const { applier, snapshots, work } = this;
 		const { tree } = this.machine;
 		const erases = this.journalErases();
 		const isBusy = super.upkeep();
@@ -128,16 +126,11 @@ export class LsmMember extends Member {
 		if (work.isMidway || !work.allows(MERGING)) return isBusy;
 		const isHashing = snapshots.upkeep();
 		if (isHashing && work.left <= 0 && !tree.isUrgent) return true;
-		// Merges would take most of the time in which a boot applies its log, so they wait for that if they can.
-		if (
-			raft.appliedIndex < Math.min(this.bootIndex, raft.log.lastIndex) &&
-			!tree.isUrgent &&
-			!tree.isLent &&
-			!snapshots.opening
-		)
-			return isBusy || isHashing;
+		const isNeeded = tree.isUrgent || tree.isLent || snapshots.opening;
+		// Merges would take most of the time in which a boot applies its log.
+		if (applier.isReplaying && !isNeeded) return isBusy || isHashing;
 		const stepBytes = tree.memtable.bytes.length / STEPS_PER_MEMTABLE;
-		const isFree = tree.isUrgent || tree.isLent || snapshots.opening || tree.putBytes === this.idleBytes;
+		const isFree = isNeeded || tree.putBytes === this.idleBytes;
 		const { isWriting } = tree.compaction;
 		if (!isFree && !isWriting && tree.putBytes - this.pacedBytes < stepBytes) return isBusy || isHashing;
 		const mayErase = this.journalErases() === erases;
