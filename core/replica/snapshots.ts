@@ -22,7 +22,7 @@ import { REPLAY_WORK_MAX, WORK_SNAPSHOT_BYTE, type Work } from "../work";
 import type { Applier } from "./applier";
 import { readArrived, understood } from "./incoming-check";
 import type { Sender } from "./sender";
-import { CONFIGURATION_BYTES_MAX, isStateWithheld } from "./snapshot-head";
+import { isStateWithheld } from "./snapshot-head";
 import { readConfiguration } from "./snapshot-load";
 import { SnapshotReader } from "./snapshot-reader";
 import { SnapshotWriter } from "./snapshot-writer";
@@ -67,7 +67,7 @@ export class Snapshots {
 	 * The configuration at the applied index, encoded, and its length in bytes. The latest one in the log may be
 	 * uncommitted, and a snapshot must never hold that (pitfall 48).
 	 */
-	private readonly configuration = new Uint8Array(CONFIGURATION_BYTES_MAX);
+	private readonly configuration: Uint8Array;
 	private configurationLength = 0;
 	private readonly codec = new ConfigurationCodec();
 	/** True while sectors are erased for this node's own snapshot, of the state that it will have then. */
@@ -99,19 +99,20 @@ export class Snapshots {
 		this.roomWanted = STORAGE_RESERVE_BYTES + ENTRY_HEADER_BYTES + limits.commandBytes;
 		this.termRunsMost = limits.termRuns >> 1;
 		this.writer = new SnapshotWriter(member.machine, limits, journal.isWitness);
+		this.configuration = new Uint8Array(this.codec.bytesMax(limits.members));
 		this.encode(configuration);
 	}
 
 	/** As `SnapshotProgress.takeConfiguration`. */
 	takeConfiguration(bytes: Uint8Array, offset: number, length: number): void {
-		assert(length <= CONFIGURATION_BYTES_MAX, "the configuration is larger than a snapshot carries");
+		assert(length <= this.configuration.length, "the configuration has too many members");
 		copy(this.configuration, 0, bytes, offset, length);
 		this.configurationLength = length;
 		this.followLevel();
 	}
 
 	private encode(configuration: Configuration): void {
-		this.configurationLength = this.codec.write(this.configuration, 0, CONFIGURATION_BYTES_MAX, configuration);
+		this.configurationLength = this.codec.write(this.configuration, 0, this.configuration.length, configuration);
 		assert(this.configurationLength > 0, "the configuration does not fit a snapshot");
 		this.followLevel();
 	}
@@ -152,23 +153,24 @@ export class Snapshots {
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
 		const behind = raft.appliedIndex - raft.snapshot.index;
-		// A log that refuses proposals is crowded, even if few of its sectors are in use.
-		const crowded = raft.storageBytes < this.roomWanted || this.journal.log.ring.isCrowded;
+		const isFull = raft.storageBytes < this.roomWanted;
+		const { isCrowded } = this.journal.log.ring;
 		// A log with too many terms has no room for a new leader's first entry: a snapshot lets it forget old terms.
-		let due = crowded || raft.log.terms.count > this.termRunsMost;
+		const hasManyTerms = raft.log.terms.count > this.termRunsMost;
 		// Slots that stay in one place would wear out from so many snapshots.
-		const delaysBoot = applier.replayWork > this.replayWorkMax && this.journal.slotsMove && !applier.isReplaying;
-		if (!due && !delaysBoot && behind < this.limits.snapshotEvery) {
+		const delaysBoot = applier.replayWork > this.replayWorkMax && this.journal.slotsMove;
+		const isWanted = isCrowded || delaysBoot || behind >= this.limits.snapshotEvery;
+		if (!isFull && !hasManyTerms && (!isWanted || applier.isReplaying)) {
 			// The usual case.
 			this.waiting = false;
 			return false;
 		}
 		// Nothing was applied since the last snapshot. One more frees the entries that the log keeps for the older one.
 		// Without it, a log full of uncommitted entries could never take the entry that commits them.
-		due = behind > 0 || (crowded && this.journal.olderSnapshotHoldsLog);
+		const due = behind > 0 || ((isFull || isCrowded) && this.journal.olderSnapshotHoldsLog);
 		// A state that may be wrong must not overwrite the snapshots on flash.
 		this.waiting = due && (isReceivingSnapshot(raft) || this.member.hello.states.isInDoubt());
-		if (due && raft.log.terms.count <= this.termRunsMost && holdsSnapshot(raft)) this.waiting = true;
+		if (due && !hasManyTerms && holdsSnapshot(raft)) this.waiting = true;
 		return due && !this.waiting;
 	}
 
@@ -304,7 +306,7 @@ export class Snapshots {
 	/** Stores the chunk in the message that consensus has just accepted. */
 	takeChunk(message: Message): void {
 		const { raft } = this.member;
-		const incoming = raft.incoming;
+		const { incoming } = raft;
 		if (this.loader !== null) return this.refuse();
 		if (incoming.offset === 0) {
 			if (isStateWithheld(message.bytes, incoming.chunkOffset, incoming.chunkLength) !== raft.isWitness) {
@@ -366,7 +368,6 @@ export class Snapshots {
 	protected install(size: number, hash: number): void {
 		const { applier, hello, raft, requests, work, writer } = this.member;
 		const { reader } = this;
-		const incoming = raft.incoming;
 		this.forgetIncoming();
 		const window = applier.scratch;
 		if (this.incomingCrc !== hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) return this.refuse();
@@ -392,7 +393,7 @@ export class Snapshots {
 		applier.mark(0);
 		raft.snapshotInstalled(configuration);
 		this.nameWithheld();
-		raft.compacted(Math.min(this.journal.firstIndex - 1, incoming.index));
+		raft.compacted(Math.min(this.journal.firstIndex - 1, raft.incoming.index));
 		// Tell consensus the free room now. `upkeep` would do it only after a write, and a full log takes no write.
 		raft.storageBytes = this.journal.roomBytes;
 		this.installed++;

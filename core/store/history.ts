@@ -19,14 +19,9 @@ import type { Reply } from "../reply";
 import { WORK_ITEM, WORK_LOOK } from "../work";
 import type { Bookmark } from "./bookmark";
 import { arenaBytes, pairBytes } from "./capacity";
-import { type Keys, keyBytes, NONE } from "./keys";
+import { type Keys, keyBytes, NO_VALUE, NONE, VERSION_MAX } from "./keys";
 import { NO_LEASE } from "./leases";
 import type { Range } from "./range";
-
-/** The header of an empty byte string in CBOR: the value of a key that did not exist. */
-const NO_VALUE = 0x40;
-
-export const VERSION_MAX = 0xffffffff;
 
 /** Columns of an event's numbers, as in a snapshot. All but the revision are 0 if the key did not exist before. */
 export const EVENT_CREATE = 1;
@@ -202,9 +197,8 @@ export class History {
 		const { keys } = this;
 		bookmark.resume(range);
 		let place = range.start(keys);
-		let end = range.end(keys, place);
 		let removed = 0;
-		while (place < end) {
+		for (let end = range.end(keys, place); place < end; ) {
 			const slot = keys.sorted[place];
 			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease)) {
 				keys.work.left -= WORK_LOOK >> 1;
@@ -289,8 +283,7 @@ export class History {
 
 	/** Adds an event whose pair is in the ring, as if the key did not exist before. @returns offset of its row in `numbers` */
 	private add(slot: number, revision: number, start: number, length: number): number {
-		let event = this.first + this.count;
-		if (event >= this.capacity) event -= this.capacity;
+		const event = this.at(this.count);
 		const row = event * EVENT_INTEGERS;
 		this.numbers.fill(0, row, row + EVENT_INTEGERS);
 		this.numbers[row] = revision;

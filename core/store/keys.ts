@@ -18,6 +18,9 @@ import { arenaBytes, capacityBytes, historyRingBytes, pairBytes, reserveBytes, s
 
 /** No slot. */
 export const NONE = 0xffff;
+export const VERSION_MAX = 0xffffffff;
+/** The header of an empty byte string in CBOR: the value of a key that does not exist. */
+export const NO_VALUE = 0x40;
 
 /** CBOR: below 24 bytes, the header of a byte string is this plus the length. From 24 bytes on, it has two bytes. */
 const SHORT_STRING = 0x40;

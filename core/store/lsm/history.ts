@@ -6,9 +6,8 @@ import type { Limits } from "../../limits";
 import { CREATE_REVISION, keyHeadBytes, LEASE, MOD_REVISION, RECORD_INTEGERS, VERSION } from "../../lsm/cursor";
 import type { Reply } from "../../reply";
 import type { Bookmark } from "../bookmark";
-import { EVENT_CREATE, History, VERSION_MAX } from "../history";
-import { keyBytes } from "../keys";
-import type { Range } from "../range";
+import { EVENT_CREATE, History } from "../history";
+import { keyBytes, VERSION_MAX } from "../keys";
 import type { LsmKeys } from "./keys";
 
 export class LsmHistory extends History {

@@ -12,14 +12,11 @@ import type { Tree } from "../../lsm/tree";
 import { WORK_TREE_PUT } from "../../work";
 import type { Bookmark } from "../bookmark";
 import { pairBytes } from "../capacity";
-import { Keys } from "../keys";
+import { Keys, NO_VALUE } from "../keys";
 import { NO_LEASE } from "../leases";
 import type { Range } from "../range";
 import { Gap } from "./gap";
 import { Totals } from "./totals";
-
-/** The header of an empty byte string in CBOR. */
-const NO_VALUE = 0x40;
 
 /** Fewer tombstones are not worth forgetting the gap that is known. */
 const GAP_TOMBSTONES_MIN = 32;

@@ -55,7 +55,7 @@ export const HOST_MUTANTS: readonly Mutant[] = [
 		name: "a forced recovery drops entries that the survivor did not see committed",
 		oracle: "S3",
 		why: "they may have been committed and acknowledged all the same",
-		edits: [{ in: "Survivor.constructor", find: "!this.journal.isWitness", replace: "this.journal.isWitness" }],
+		edits: [{ in: "Survivor.applyLog", find: "!journal.isWitness", replace: "journal.isWitness" }],
 	},
 	{
 		id: "97c",

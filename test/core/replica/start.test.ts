@@ -18,7 +18,7 @@ import { clientNetwork } from "../../../sim/sealing";
 for (const load of ["single writes", "a lease with 256 keys"] as const)
 	describe(`a node of profile M that starts in slices, ${load === "single writes" ? "with" : "without"} a key`, () => {
 		it("says how far it is, and then serves the same client", () => {
-			const [image] = worstFlashes({ profile: "M", load }, NODE_CIPHER);
+			const [image] = worstFlashes({ profile: "M", load, level: 1 }, NODE_CIPHER);
 			const flash = new MemoryFlash(image.length, 4096);
 			flash.bytes.set(image);
 			const networks: BenchNetwork[] = [];
