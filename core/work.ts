@@ -33,8 +33,8 @@ export const WORK_TREE_PUT = 130;
 export const WORK_BLOCK = 14;
 
 /** A boot applies the entries behind the snapshot again. A tree's are allowed less, because it must also flush and merge. */
-export const REPLAY_WORK_MAX = 100_000;
-export const TREE_REPLAY_WORK_MAX = 60_000;
+export const REPLAY_WORK_MAX = 85_000;
+export const TREE_REPLAY_WORK_MAX = 50_000;
 
 /** The parts that take turns, in their order. */
 export const APPLYING = 0;

@@ -103,6 +103,6 @@ void xs_balsa_partitionErase(xsMachine *the)
 		xsRangeError("not a sector of the partition");
 	if (ESP_OK != esp_partition_erase_range(gJournal, (uint32_t)offset, gJournal->erase_size))
 		xsUnknownError("the flash cannot be erased");
-	/* To format a used partition takes 11 s and more, in one turn. */
+	/* A program may format without slices. With a used partition that takes 11 s and more. */
 	(void)esp_task_wdt_reset();
 }

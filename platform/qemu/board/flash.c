@@ -102,7 +102,7 @@ void chipErase(uint32_t at)
 	uint32_t milliseconds = choose(CONTROL->eraseMilliseconds, eraseMilliseconds);
 	if (milliseconds > ERASE_MILLISECONDS_MAX) milliseconds = ERASE_MILLISECONDS_MAX;
 	clockStallUntil(boardMicroseconds() + milliseconds * 1000);
-	/* A node that formats itself erases all sectors in one turn. */
+	/* A node that formats itself without slices erases all sectors in one turn. */
 	watchdogFeed();
 }
 

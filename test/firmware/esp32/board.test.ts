@@ -49,6 +49,18 @@ describe("the firmware of an ESP32", () => {
 		assert.deepEqual(bench.form().roles(), ["this leader"]);
 	});
 
+	it("answers `show` while it wipes its flash, and says how far it is", () => {
+		const bench = new Bench(1);
+		const [chip] = bench.chips;
+		chip.flash.bytes.fill(0x5a);
+		bench.type(chip, `wipe ${chip.mac}`, 100);
+		const percent = () => Number(/busy with {2}.+, (\d+) %/.exec(bench.type(chip, "show", 200))?.[1]);
+		const [first, second] = [percent(), percent()];
+		assert.ok(first < second && second < 100, `${first} %, then ${second} %`);
+		bench.air.advance(15_000);
+		assert.match(bench.type(chip, "show"), /busy with {2}nothing/);
+	});
+
 	it("runs only its console for five minutes after five bites of the watchdog", () => {
 		const bench = new Bench(1).form();
 		const [chip] = bench.chips;
