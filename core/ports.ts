@@ -98,6 +98,10 @@ export const NONCE_BYTES = 13;
 export const SEAL_TAG_BYTES = 8;
 export const HASH_BYTES = 32;
 
+/** False if the library of a `Cipher` found no memory. Then the result is undefined, and the caller must not use it. */
+// biome-ignore lint/suspicious/noConfusingVoidType: a cipher that cannot fail returns nothing
+export type CipherOutcome = false | void;
+
 /**
  * Cryptography of the platform: a maintained library, with the chip's accelerators if there are any. Every offset and
  * length is in bytes. A range outside its array is a programming error and throws.
@@ -121,12 +125,12 @@ export interface Cipher {
 		source: Uint8Array,
 		sourceOffset: number,
 		length: number,
-	): void;
+	): CipherOutcome;
 	/**
 	 * Checks and decrypts what `seal` wrote.
 	 * @param length of the text, without its tag
 	 * @param to offset in `bytes` that the text moves to
-	 * @returns false if the tag is wrong; then the bytes from `textOffset` on are undefined
+	 * @returns false if the tag is wrong, or without memory; then the bytes from `textOffset` on are undefined
 	 */
 	open(
 		key: Uint8Array,
@@ -147,9 +151,9 @@ export interface Cipher {
 		target: Uint8Array,
 		targetOffset: number,
 		tagBytes: number,
-	): void;
+	): CipherOutcome;
 	/** Fills `target` with HKDF-SHA-256 (RFC 5869). */
-	derive(secret: Uint8Array, salt: Uint8Array, info: Uint8Array, target: Uint8Array): void;
+	derive(secret: Uint8Array, salt: Uint8Array, info: Uint8Array, target: Uint8Array): CipherOutcome;
 	/** Compares two ranges in a time that does not depend on their bytes. */
 	equals(a: Uint8Array, aOffset: number, b: Uint8Array, bOffset: number, length: number): boolean;
 }

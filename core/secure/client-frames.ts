@@ -46,7 +46,7 @@ export function writeUint32(target: Uint8Array, at: number, value: number): void
 /**
  * Seals `source[BODY_OFFSET, length)` into `target`, where head and nonce already are.
  * @param half TO_NODE or TO_CLIENT
- * @returns bytes of the frame in `target`
+ * @returns bytes of the frame in `target`; 0 without memory, and then the frame is lost
  */
 export function sealText(
 	cipher: Cipher,
@@ -57,7 +57,7 @@ export function sealText(
 	length: number,
 ): number {
 	const text = length - BODY_OFFSET;
-	cipher.seal(key, half, target, BODY_OFFSET, NONCE_AT, TEXT_AT, source, BODY_OFFSET, text);
+	if (cipher.seal(key, half, target, BODY_OFFSET, NONCE_AT, TEXT_AT, source, BODY_OFFSET, text) === false) return 0;
 	return TEXT_AT + text + SEAL_TAG_BYTES;
 }
 

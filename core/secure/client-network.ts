@@ -40,7 +40,8 @@ export class ClientNetwork implements Network {
 	}
 
 	send(address: number, port: number, buffer: Uint8Array, length: number): void {
-		this.network.send(address, port, this.sealed, this.seal.seal(this.sealed, buffer, length));
+		const bytes = this.seal.seal(this.sealed, buffer, length);
+		if (bytes > 0) this.network.send(address, port, this.sealed, bytes);
 	}
 
 	receive(buffer: Uint8Array): number {

@@ -58,7 +58,7 @@ export class ClientSeal {
 		for (let place = 0; place < TICKETS; place++) this.last.push(null);
 	}
 
-	/** Seals the plain frame in `buffer[0, length)`. @returns bytes of the frame in `target` */
+	/** Seals the plain frame in `buffer[0, length)`. @returns bytes of the frame in `target`, 0 without memory */
 	seal(target: Uint8Array, buffer: Uint8Array, length: number): number {
 		const { cipher, echoes, key } = this;
 		const place = buffer[RECEIVER_AT] & (TICKETS - 1);

@@ -137,7 +137,8 @@ export class Handshake {
 		bytes[BODY_OFFSET] = purpose;
 		copy(bytes, NAME_AT, sessions.table, row * ROW + NAME, NAME_BYTES);
 		copy(bytes, OWN_AT, sessions.table, row * ROW + OWN_NONCE, NONCES_BYTES);
-		keys.cipher.authenticate(keys.group[key], bytes, 0, TEXT_END, bytes, TEXT_END, SEAL_TAG_BYTES);
+		if (keys.cipher.authenticate(keys.group[key], bytes, 0, TEXT_END, bytes, TEXT_END, SEAL_TAG_BYTES) === false)
+			return;
 		this.network.send(address, port, bytes, HANDSHAKE_BYTES);
 	}
 
@@ -147,6 +148,14 @@ export class Handshake {
 		const { ids, incarnations } = sessions;
 		writeHeader(target, at, keys.clusterLow, self.id, self.incarnation, ids[row], incarnations[row]);
 		target[at] = first;
+		target[at + 1] = keys.ids[key];
+	}
+
+	/** Writes the first BODY_OFFSET bytes of a sealed frame from the node of the row to this one. */
+	private writeIncomingHead(target: Uint8Array, at: number, row: number, key: number): void {
+		const { keys, self, sessions } = this;
+		writeHeader(target, at, keys.clusterLow, sessions.ids[row], sessions.incarnations[row], self.id, self.incarnation);
+		target[at] = SEALED;
 		target[at + 1] = keys.ids[key];
 	}
 
@@ -184,20 +193,19 @@ export class Handshake {
 		flags[row] &= ~(HAS_NONCE | IS_RENEWING);
 		copy(table, other, bytes, OWN_AT, HANDSHAKE_NONCE_BYTES);
 		if (purpose === CONFIRM) {
-			this.make(row, key);
-			flags[row] |= IS_CONFIRMED;
+			if (this.make(row, key)) flags[row] |= IS_CONFIRMED;
 		} else if (isSame && !isRenewing) {
 			// The other node still has the session, so the invitation was a copy, or late.
 			flags[row] |= IS_CONFIRMED;
-		} else {
-			this.make(row, key);
-			this.send(CONFIRM, row, key, sourceAddress, sourcePort);
-		}
+		} else if (this.make(row, key)) this.send(CONFIRM, row, key, sourceAddress, sourcePort);
 		return row;
 	}
 
-	/** Makes a session from both nonces of the row. */
-	private make(row: number, key: number): void {
+	/**
+	 * Makes a session from both nonces of the row.
+	 * @returns false without memory. Then the present session stays, and the members begin again with new nonces.
+	 */
+	private make(row: number, key: number): boolean {
 		const { keys, sessions } = this;
 		// Sessions are rare, so these need not stay in a board's memory.
 		const salt = new Uint8Array(NONCES_BYTES);
@@ -211,20 +219,19 @@ export class Handshake {
 		const asks = this.asks(row);
 		const half = asks ? 0 : HANDSHAKE_NONCE_BYTES;
 		const start = row * ROW;
-		const incoming = start + INCOMING;
 		copy(salt, half, table, start + OWN_NONCE, HANDSHAKE_NONCE_BYTES);
 		copy(salt, HANDSHAKE_NONCE_BYTES - half, table, start + OTHER_NONCE, HANDSHAKE_NONCE_BYTES);
+		if (asks) this.writeHead(info, INFO_HEAD_AT, SEALED, row, key);
+		else this.writeIncomingHead(info, INFO_HEAD_AT, row, key);
+		if (keys.cipher.derive(keys.secrets[key], salt, info, derived) === false) return false;
 		this.writeHead(table, start + OUTGOING, SEALED, row, key);
-		copy(table, incoming, table, start + OUTGOING, BODY_OFFSET);
-		copy(table, incoming + SENDER_AT, table, start + OUTGOING + RECEIVER_AT, 3);
-		copy(table, incoming + RECEIVER_AT, table, start + OUTGOING + SENDER_AT, 3);
-		copy(info, INFO_HEAD_AT, table, asks ? start + OUTGOING : incoming, BODY_OFFSET);
-		keys.cipher.derive(keys.secrets[key], salt, info, derived);
+		this.writeIncomingHead(table, start + INCOMING, row, key);
 		copy(table, start + OUTGOING_KEY, derived, asks ? 0 : KEY_BYTES, KEY_BYTES);
 		copy(table, start + INCOMING_KEY, derived, asks ? KEY_BYTES : 0, KEY_BYTES);
 		copy(table, start + NAME, derived, 2 * KEY_BYTES, NAME_BYTES);
 		sessions.begin(row);
 		flags[row] = (flags[row] & ~(IS_CONFIRMED | HAS_OTHER_KEY)) | HAS_SESSION | IS_NEW;
 		this.made++;
+		return true;
 	}
 }

@@ -3,7 +3,7 @@
  * text stays readable. Frames of clients are always encrypted, because they carry new keys.
  */
 import { copy } from "../bytes";
-import { type Cipher, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
+import { type Cipher, type CipherOutcome, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
 
 /** What protects the frames of a session. */
 export type Seal = Pick<Cipher, "seal" | "open">;
@@ -28,11 +28,11 @@ export class HmacSeal implements Seal {
 		source: Uint8Array,
 		sourceOffset: number,
 		length: number,
-	): void {
+	): CipherOutcome {
 		const end = textOffset + length;
 		copy(this.room, 0, key, keyOffset, KEY_BYTES);
 		copy(target, textOffset, source, sourceOffset, length);
-		this.cipher.authenticate(this.room, target, 0, end, target, end, SEAL_TAG_BYTES);
+		return this.cipher.authenticate(this.room, target, 0, end, target, end, SEAL_TAG_BYTES);
 	}
 
 	open(
@@ -48,7 +48,7 @@ export class HmacSeal implements Seal {
 		const { cipher, room } = this;
 		const end = textOffset + length;
 		copy(room, 0, key, keyOffset, KEY_BYTES);
-		cipher.authenticate(room, bytes, 0, end, room, 0, SEAL_TAG_BYTES);
+		if (cipher.authenticate(room, bytes, 0, end, room, 0, SEAL_TAG_BYTES) === false) return false;
 		if (!cipher.equals(bytes, end, room, 0, SEAL_TAG_BYTES)) return false;
 		copy(bytes, to, bytes, textOffset, length);
 		return true;

@@ -49,13 +49,18 @@ function clusterSalt({ clusterHigh, clusterLow }: ClusterId): Uint8Array {
 	return new Uint8Array(view.buffer);
 }
 
+/** Derives a key that stays. @throws without memory: nobody can work without this key */
+function deriveKey(cipher: Cipher, secret: Uint8Array, salt: Uint8Array, info: Uint8Array, key: Uint8Array): void {
+	if (cipher.derive(secret, salt, info, key) === false) throw new Error("no memory to derive a key");
+}
+
 /**
  * Derives the key of clients from a secret of the cluster. The holder of a client key cannot act as a member.
  * @returns two keys of AES: first for frames to nodes, then for frames to clients
  */
 export function clientKey(cipher: Cipher, cluster: ClusterId, { bytes, id }: Secret): Uint8Array {
 	const key = new Uint8Array(2 * KEY_BYTES);
-	cipher.derive(bytes, clusterSalt(cluster), new Uint8Array([FOR_CLIENTS, id]), key);
+	deriveKey(cipher, bytes, clusterSalt(cluster), new Uint8Array([FOR_CLIENTS, id]), key);
 	return key;
 }
 
@@ -82,7 +87,7 @@ export function keyOfUser(
 	const key = new Uint8Array(2 * KEY_BYTES);
 	const info = new Uint8Array(SALT_AT + SALT_BYTES);
 	writeUserInfo(info, id, user, salt, 0);
-	cipher.derive(bytes, clusterSalt(cluster), info, key);
+	deriveKey(cipher, bytes, clusterSalt(cluster), info, key);
 	return key;
 }
 
@@ -129,7 +134,7 @@ export class Keys {
 			ids[index] = id;
 			this.secrets[index] = bytes;
 			group[index] = new Uint8Array(HASH_BYTES);
-			cipher.derive(bytes, this.salt, new Uint8Array([FOR_GROUP, id]), group[index]);
+			deriveKey(cipher, bytes, this.salt, new Uint8Array([FOR_GROUP, id]), group[index]);
 			clients[index] = clientKey(cipher, this, secrets[index]);
 		}
 	}
@@ -143,7 +148,7 @@ export class Keys {
 		const { cipher } = this;
 		const end = length - SEAL_TAG_BYTES;
 		if (end <= 0) return 0;
-		cipher.authenticate(this.group[index], bytes, 0, end, tag, 0, SEAL_TAG_BYTES);
+		if (cipher.authenticate(this.group[index], bytes, 0, end, tag, 0, SEAL_TAG_BYTES) === false) return 0;
 		return cipher.equals(bytes, end, tag, 0, SEAL_TAG_BYTES) ? end : 0;
 	}
 
@@ -166,8 +171,10 @@ export class Keys {
 		const isSame = userInfo[1] === ids[index] && userInfo[2] * 256 + userInfo[3] === user;
 		if (isSame && compare(userInfo, SALT_AT, SALT_BYTES, directory.bytes, salt, SALT_BYTES) === 0) return userKey;
 		writeUserInfo(userInfo, ids[index], user, directory.bytes, salt);
-		this.cipher.derive(this.secrets[index], this.salt, userInfo, userKey);
-		return userKey;
+		if (this.cipher.derive(this.secrets[index], this.salt, userInfo, userKey) !== false) return userKey;
+		// Without memory, `userKey` may still be that of the user before.
+		userInfo.fill(0);
+		return null;
 	}
 
 	/** @returns the key's index, or NO_KEY */

@@ -187,7 +187,7 @@ export class SealedNetwork implements Network {
 			if (digit < LAST_DIGIT - 1 && !this.canGoOn(row, address, port)) return;
 		}
 		copy(scratch, 0, table, head, HEAD_BYTES);
-		this.cipher.seal(
+		const outcome = this.cipher.seal(
 			table,
 			row * ROW + OUTGOING_KEY,
 			scratch,
@@ -198,7 +198,7 @@ export class SealedNetwork implements Network {
 			BODY_OFFSET,
 			length - BODY_OFFSET,
 		);
-		this.network.send(address, port, scratch, sealedBytes);
+		if (outcome !== false) this.network.send(address, port, scratch, sealedBytes);
 	}
 
 	/** Keeps a short frame until there is a session. A long one is lost, as on any network. */
@@ -248,7 +248,8 @@ export class SealedNetwork implements Network {
 		copy(scratch, 0, buffer, 0, length);
 		scratch[0] = AUTHENTICATED;
 		scratch[1] = keys.ids[CURRENT];
-		keys.cipher.authenticate(keys.group[CURRENT], scratch, 0, length, scratch, length, SEAL_TAG_BYTES);
+		if (keys.cipher.authenticate(keys.group[CURRENT], scratch, 0, length, scratch, length, SEAL_TAG_BYTES) === false)
+			return;
 		this.network.send(address, port, scratch, length + SEAL_TAG_BYTES);
 	}
 

@@ -150,7 +150,7 @@ export class Visitors {
 		writeUint32(buffer, at + 4, number);
 		this.writeHead(target, TICKET, buffer[1], user);
 		const bytes = sealText(keys.cipher, key, TO_CLIENT, target, buffer, at + TICKET_BYTES);
-		network.send(network.sourceAddress, network.sourcePort, target, bytes);
+		if (bytes > 0) network.send(network.sourceAddress, network.sourcePort, target, bytes);
 		return GOT_TICKET;
 	}
 

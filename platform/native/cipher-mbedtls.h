@@ -8,7 +8,7 @@
 
 #include "cipher-frame.h"
 
-#define CIPHER_WRONG_TAG MBEDTLS_ERR_CCM_AUTH_FAILED
+#define CIPHER_IS_MISUSE(ERROR) ((ERROR) == MBEDTLS_ERR_CCM_BAD_INPUT || (ERROR) == MBEDTLS_ERR_HKDF_BAD_INPUT_DATA)
 
 /* All zeros before its first use. */
 typedef mbedtls_ccm_context CipherKey;

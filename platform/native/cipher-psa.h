@@ -15,11 +15,13 @@
 
 #include "cipher-frame.h"
 
-#define CIPHER_WRONG_TAG PSA_ERROR_INVALID_SIGNATURE
+#define CIPHER_IS_MISUSE(ERROR) ((ERROR) == PSA_ERROR_INVALID_ARGUMENT || (ERROR) == PSA_ERROR_NOT_SUPPORTED)
 #define CIPHER_CCM PSA_ALG_AEAD_WITH_SHORTENED_TAG(PSA_ALG_CCM, TAG_BYTES)
 #define CIPHER_HMAC PSA_ALG_HMAC(PSA_ALG_SHA_256)
 /* The longest `info` of RFC 5869's vectors. Balsa's have less than 20 bytes. */
 #define CIPHER_INFO_BYTES_MAX 80
+/* A whole datagram. */
+#define CIPHER_SEALED_BYTES_MAX 1472
 
 typedef psa_key_id_t CipherKey;
 
@@ -50,11 +52,16 @@ static inline int cipherSeal(CipherKey *key, const struct Frame *frame, const ui
 		frame->text, frame->length + TAG_BYTES, &written);
 }
 
+/* ESP-IDF does not let input and output overlap (MBEDTLS_PSA_ASSUME_EXCLUSIVE_BUFFERS), so the input is a copy. */
 static inline int cipherOpen(CipherKey *key, const struct Frame *frame)
 {
+	uint8_t sealed[CIPHER_SEALED_BYTES_MAX];
 	size_t written;
 
-	return psa_aead_decrypt(*key, CIPHER_CCM, frame->nonce, NONCE_BYTES, frame->bytes, frame->headBytes, frame->text,
+	if (frame->length + TAG_BYTES > sizeof sealed)
+		return PSA_ERROR_INVALID_ARGUMENT;
+	memcpy(sealed, frame->text, frame->length + TAG_BYTES);
+	return psa_aead_decrypt(*key, CIPHER_CCM, frame->nonce, NONCE_BYTES, frame->bytes, frame->headBytes, sealed,
 		frame->length + TAG_BYTES, frame->text, frame->length, &written);
 }
 

@@ -1,6 +1,6 @@
 /*
- * The port `Cipher` (core/ports.ts) for every board, over mbed TLS: here are only the arguments and their checks. An
- * error of mbed TLS can come only from wrong lengths, which are checked before, or from lack of memory. It throws.
+ * The port `Cipher` (core/ports.ts) for every board, over mbed TLS: here are only the arguments and their checks. With
+ * ESP-IDF each call of the library allocates, beside a radio that may have taken all memory. Then a native returns false.
  */
 #include <stddef.h>
 #include <stdint.h>
@@ -30,10 +30,15 @@ static inline __attribute__((always_inline)) uint8_t *rangeAt(xsMachine *the, in
 	return bytes.data + (uint32_t)offset;
 }
 
-static void must(xsMachine *the, int error)
+/* Sets the native's result to false after an error. The drivers of accelerators have many codes for lack of memory. */
+static int succeeds(xsMachine *the, int error)
 {
-	if (error != 0)
+	if (error == 0)
+		return 1;
+	if (CIPHER_IS_MISUSE(error))
 		xsUnknownError("mbed TLS failed");
+	xsmcSetFalse(xsResult);
+	return 0;
 }
 
 /*
@@ -46,6 +51,7 @@ static struct Context {
 	CipherKey ccm;
 } contexts[CONTEXTS];
 
+/* Returns NULL without memory. */
 static CipherKey *contextOf(xsMachine *the, const uint8_t *key)
 {
 	static unsigned next;
@@ -59,7 +65,8 @@ static CipherKey *contextOf(xsMachine *the, const uint8_t *key)
 	context = contexts + next;
 	next = (next + 1) % CONTEXTS;
 	context->isSet = 0;
-	must(the, cipherSetKey(&context->ccm, key));
+	if (!succeeds(the, cipherSetKey(&context->ccm, key)))
+		return NULL;
 	memcpy(context->key, wanted, KEY_BYTES);
 	context->isSet = 1;
 	return &context->ccm;
@@ -97,29 +104,29 @@ void xs_crypto_seal(xsMachine *the)
 {
 	struct Frame frame;
 	const uint8_t *source;
+	CipherKey *key;
 
 	takes(the, 9);
 	frame = frameOf(the, 8);
 	source = rangeAt(the, 6, 0, frame.length);
-	must(the, cipherSeal(contextOf(the, frame.key), &frame, source));
+	key = contextOf(the, frame.key);
+	if (key != NULL)
+		(void)succeeds(the, cipherSeal(key, &frame, source));
 }
 
 void xs_crypto_open(xsMachine *the)
 {
 	struct Frame frame;
 	double to;
-	int error;
+	CipherKey *key;
 
 	takes(the, 8);
 	frame = frameOf(the, 6);
 	to = numberAt(the, 7);
 	check(the, to, frame.length, frame.size);
-	error = cipherOpen(contextOf(the, frame.key), &frame);
-	if (error == CIPHER_WRONG_TAG) {
-		xsmcSetFalse(xsResult);
+	key = contextOf(the, frame.key);
+	if (key == NULL || !succeeds(the, cipherOpen(key, &frame)))
 		return;
-	}
-	must(the, error);
 	memmove(frame.bytes + (uint32_t)to, frame.text, frame.length);
 	xsmcSetTrue(xsResult);
 }
@@ -138,8 +145,8 @@ void xs_crypto_authenticate(xsMachine *the)
 	if (!(tagBytes >= 0 && tagBytes <= HASH_BYTES))
 		xsRangeError("outside the bytes");
 	tag = rangeAt(the, 4, 1, (uint32_t)tagBytes);
-	must(the, cipherHmac(key, text, hash));
-	memcpy(tag, hash, (uint32_t)tagBytes);
+	if (succeeds(the, cipherHmac(key, text, hash)))
+		memcpy(tag, hash, (uint32_t)tagBytes);
 }
 
 void xs_crypto_derive(xsMachine *the)
@@ -151,7 +158,7 @@ void xs_crypto_derive(xsMachine *the)
 	salt = bytesAt(the, 1, 0);
 	info = bytesAt(the, 2, 0);
 	target = bytesAt(the, 3, 1);
-	must(the, cipherDerive(secret, salt, info, target));
+	(void)succeeds(the, cipherDerive(secret, salt, info, target));
 }
 
 void xs_crypto_equals(xsMachine *the)

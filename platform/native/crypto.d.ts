@@ -1,4 +1,4 @@
-/** Natives of the port `Cipher` (core/ports.ts has the documentation), in C over mbed TLS. None of them allocates. */
+/** Natives of the port `Cipher` (core/ports.ts has the documentation), in C over mbed TLS. None allocates on the XS heap. */
 import type { Cipher } from "../../core/ports";
 
 export const seal: Cipher["seal"];

@@ -1,6 +1,6 @@
 /** Ends of a network in memory that seals frames. A test delivers, keeps, changes or repeats each datagram itself. */
 import assert from "node:assert/strict";
-import type { Network } from "../../../core/ports";
+import type { Cipher, Network } from "../../../core/ports";
 import { HmacSeal } from "../../../core/secure/hmac-seal";
 import { Keys } from "../../../core/secure/keys";
 import { SealedNetwork } from "../../../core/secure/network";
@@ -13,7 +13,7 @@ export const KEY_ID = 3;
 const LIMITS = { members: 4, sessions: 16 };
 
 /** The driver below a sealed network. */
-class Driver implements Network {
+export class Driver implements Network {
 	sourceAddress = 0;
 	sourcePort = 7;
 	/** Datagrams that the node has called unproven. */
@@ -49,6 +49,7 @@ interface EndOptions {
 	readonly bootEpoch?: number;
 	readonly incarnation?: number;
 	readonly integrityOnly?: boolean;
+	readonly cipher?: Cipher;
 }
 
 /** @returns a plain frame with a text and four bytes in the place of its CRC */
@@ -71,14 +72,14 @@ export class End {
 	constructor(id: number, options: EndOptions = {}) {
 		const { bootEpoch = 1, clusterHigh = CLUSTER_HIGH, incarnation = 1, keyId = KEY_ID, secret = SECRET } = options;
 		this.id = id;
-		const keys = new Keys(NODE_CIPHER, { clusterHigh, clusterLow: CLUSTER_LOW });
+		const keys = new Keys(options.cipher ?? NODE_CIPHER, { clusterHigh, clusterLow: CLUSTER_LOW });
 		keys.set([{ id: keyId, bytes: secret }]);
 		// The random bits are always the same: boot and counter must suffice.
 		const entropy = { random32: () => 5 };
 		const self = { id, incarnation, bootEpoch };
 		const room = { scratch: new Uint8Array(1472), cached: 0 };
 		this.network = new SealedNetwork(this.driver, entropy, keys, self, LIMITS, room);
-		if (options.integrityOnly) this.network.cipher = new HmacSeal(NODE_CIPHER);
+		if (options.integrityOnly) this.network.cipher = new HmacSeal(keys.cipher);
 	}
 
 	send(to: number, text: string): void {

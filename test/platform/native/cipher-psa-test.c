@@ -58,7 +58,7 @@ int main(void)
 		int error = run(order, parts, &result);
 		for (uint32_t i = 0; error == 0 && i < result.size; i++)
 			printf("%02x", result.data[i]);
-		puts(error == 0 ? "" : error == CIPHER_WRONG_TAG ? "wrong tag" : "failed");
+		puts(error == 0 ? "" : error == PSA_ERROR_INVALID_SIGNATURE ? "wrong tag" : "failed");
 	}
 	return 0;
 }
