@@ -205,7 +205,7 @@ export class Board implements Actions {
 		this.lastAddress = address;
 		if (address === "") return this.print("left the network");
 		if (!multicastJoin()) this.print("mDNS does not work: lwIP refuses its socket or its group");
-		this.discovery.isAnnouncing = true;
+		this.discovery.announce();
 		// The syslog server has missed all earlier lines.
 		this.print(`joined the network as ${address}; started by ${this.crashes.reason}; node ${this.state}`);
 	}

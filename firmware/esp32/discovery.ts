@@ -8,7 +8,13 @@
 import { NOBODY } from "../../core/configuration";
 import { endpointOf } from "../../core/replica/addresses";
 import type { Member } from "../../core/replica/member";
-import { multicastAddress, multicastPort, multicastReceive, multicastSend } from "../../platform/moddable/natives";
+import {
+	multicastAddress,
+	multicastPort,
+	multicastReceive,
+	multicastSend,
+	random32,
+} from "../../platform/moddable/natives";
 import {
 	CLASS_INTERNET,
 	DnsReader,
@@ -18,6 +24,7 @@ import {
 	shorts,
 	TYPE_A,
 	TYPE_ANY,
+	TYPE_NSEC,
 	TYPE_PTR,
 	TYPE_SRV,
 	TYPE_TXT,
@@ -38,6 +45,13 @@ const CACHED_SECONDS = 120;
 const ONE_SHOT_SECONDS = 10;
 /** The least time between two multicasts of a record (§6). */
 const ANNOUNCE_MS = 1000;
+/** Wi-Fi does not repeat a lost multicast, so a board announces a new address twice (§8.3). */
+const ANNOUNCEMENTS = 2;
+/** All boards answer a question for the service, so each waits 20 to 120 ms (§6). The board's step adds up to 20 ms. */
+const SHARED_DELAY_MS_MIN = 20;
+const SHARED_DELAY_MS_SPREAD = 80;
+/** The types of the host in an NSEC record (§6.1): block 0, one byte, the bit of TYPE_A. */
+const ONLY_A = "\x00\x01\x40";
 /** A node asks when it has had no leader for this time, and then at twice the interval (§5.2), up to a bound. */
 const SEARCH_MS_MIN = 5000;
 const SEARCH_MS_MAX = 60_000;
@@ -80,10 +94,26 @@ function readResponse(reader: DnsReader, records: number, member: Member): void 
 	}
 }
 
+/**
+ * Reads the known answers of a query (§7.1).
+ * @returns true if the asker has the board's PTR record for half of its life or more
+ */
+function knowsInstance(reader: DnsReader, records: number, member: Member): boolean {
+	for (let record = 0; record < Math.min(records, NAMES_MAX); record++) {
+		const [name, type] = [reader.name(), reader.short(), reader.short()];
+		const seconds = reader.short() * 0x10000 + reader.short();
+		const end = reader.short() + reader.at;
+		const isFresh = name === SERVICE && type === TYPE_PTR && 2 * seconds >= CACHED_SECONDS;
+		if (isFresh && reader.name() === instanceOf(member)) return true;
+		reader.at = end;
+	}
+	return false;
+}
+
 export class Discovery {
-	/** True if the board must multicast its records: it has a new address, or somebody has asked. */
-	isAnnouncing = false;
 	private readonly host: Host;
+	/** How often the board must still multicast its records: it has a new address, or somebody has asked. */
+	private announcements = 0;
 	/** The earliest times of the next announcement, read and search. */
 	private announceMs = 0;
 	private readMs = 0;
@@ -94,15 +124,20 @@ export class Discovery {
 		this.host = host;
 	}
 
+	/** Call it when the board has a new address. */
+	announce(): void {
+		this.announcements = ANNOUNCEMENTS;
+	}
+
 	/** Call it while the board has an address. It allocates only if it has something to read or to send. */
 	step(member: Member, nowMs: number): void {
 		const datagram = nowMs >= this.readMs ? multicastReceive() : undefined;
 		if (datagram !== undefined) {
 			this.readMs = nowMs + READ_MS;
-			this.read(new DnsReader(new Uint8Array(datagram)), member);
+			this.read(new DnsReader(new Uint8Array(datagram)), member, nowMs);
 		}
-		if (this.isAnnouncing && nowMs >= this.announceMs) {
-			this.isAnnouncing = false;
+		if (this.announcements > 0 && nowMs >= this.announceMs) {
+			this.announcements--;
 			this.announceMs = nowMs + ANNOUNCE_MS;
 			send(GROUP, PORT, this.response(member, 0, ""));
 		}
@@ -119,23 +154,39 @@ export class Discovery {
 		return `balsa-${this.host.mac}.local`;
 	}
 
-	private read(reader: DnsReader, member: Member): void {
+	private read(reader: DnsReader, member: Member, nowMs: number): void {
 		const [id, flags, questions, answers] = [reader.short(), reader.short(), reader.short(), reader.short()];
 		reader.at = HEADER_BYTES;
 		if ((flags & FLAG_RESPONSE) !== 0) return readResponse(reader, questions === 0 ? answers : 0, member);
+		const port = multicastPort();
+		let asksForService = false;
 		for (let question = 0; question < Math.min(questions, NAMES_MAX); question++) {
 			const [name, type] = [reader.name(), reader.short(), reader.short()];
 			if (!reader.isWhole || !this.has(name, type, member)) continue;
-			const port = multicastPort();
-			if (port === PORT) this.isAnnouncing = true;
-			else send(multicastAddress(), port, this.response(member, id, encodeName(name) + shorts(type, CLASS_INTERNET)));
-			return;
+			if (port !== PORT)
+				return send(
+					multicastAddress(),
+					port,
+					this.response(member, id, encodeName(name) + shorts(type, CLASS_INTERNET)),
+				);
+			if (name !== SERVICE) return this.multicastAt(nowMs);
+			asksForService = true;
 		}
+		if (asksForService && !(questions <= NAMES_MAX && knowsInstance(reader, answers, member)))
+			this.multicastAt(nowMs + SHARED_DELAY_MS_MIN + (random32() % SHARED_DELAY_MS_SPREAD));
+	}
+
+	/** Plans a multicast, unless one is planned: more questions must not put it off. */
+	private multicastAt(timeMs: number): void {
+		if (this.announcements > 0) return;
+		this.announcements = 1;
+		this.announceMs = Math.max(this.announceMs, timeMs);
 	}
 
 	private has(name: string, type: number, member: Member): boolean {
 		if (name === SERVICE) return type === TYPE_ANY || type === TYPE_PTR;
-		if (name === this.hostName) return type === TYPE_ANY || type === TYPE_A;
+		// The NSEC record denies the other types. Without it, a resolver waits seconds for an address of IPv6.
+		if (name === this.hostName) return true;
 		return name === instanceOf(member) && (type === TYPE_ANY || type === TYPE_SRV || type === TYPE_TXT);
 	}
 
@@ -149,12 +200,13 @@ export class Discovery {
 		const instance = instanceOf(member);
 		const address = parseAddress(this.host.address);
 		return [
-			shorts(id, FLAG_RESPONSE | FLAG_AUTHORITY, isCached ? 0 : 1, 4, 0, 0),
+			shorts(id, FLAG_RESPONSE | FLAG_AUTHORITY, isCached ? 0 : 1, 4, 0, 1),
 			question,
 			record(SERVICE, TYPE_PTR, encodeName(instance)),
 			record(instance, TYPE_SRV, shorts(0, 0, this.host.settings.port) + encodeName(this.hostName)),
 			record(instance, TYPE_TXT, labels(["txtvers=1"])),
 			record(this.hostName, TYPE_A, shorts(address >>> 16, address)),
+			record(this.hostName, TYPE_NSEC, encodeName(this.hostName) + ONLY_A),
 		].join("");
 	}
 }

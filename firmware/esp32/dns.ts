@@ -7,6 +7,7 @@ export const TYPE_A = 1;
 export const TYPE_PTR = 12;
 export const TYPE_TXT = 16;
 export const TYPE_SRV = 33;
+export const TYPE_NSEC = 47;
 export const TYPE_ANY = 255;
 export const CLASS_INTERNET = 1;
 export const HEADER_BYTES = 12;

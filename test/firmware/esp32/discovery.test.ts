@@ -56,6 +56,52 @@ describe("the mDNS of an ESP32", () => {
 		assert.equal(Array.from({ length: 25 }, () => ask(bench, QUERY, MDNS_PORT, 100)).flat().length, 3);
 	});
 
+	it("announces a new address twice, a second apart", () => {
+		const { air, chips, heard } = new Bench(1).form();
+		const times: number[] = [];
+		heard.length = 0;
+		chips[0].boot();
+		for (let step = 0; step < 500; step++) {
+			air.advance(20);
+			if (heard.splice(0).some(({ to, bytes }) => to === MDNS_GROUP && bytes[2] >= 0x80)) times.push(air.nowMs);
+		}
+		assert.deepEqual([times.length, times[1] - times[0]], [2, 1000]);
+	});
+
+	it("says that its host has no address of IPv6", () => {
+		const bench = new Bench(1).form();
+		for (const port of [ONE_SHOT, MDNS_PORT]) {
+			const [{ additionals }] = ask(bench, encode({ questions: [{ name: HOST, type: "AAAA" }] }), port);
+			const denials = additionals?.map((record) => record.type === "NSEC" && [record.name, record.data]);
+			assert.deepEqual(denials, [[HOST, { nextDomain: HOST, rrtypes: ["A"] }]]);
+		}
+	});
+
+	it("is silent if the asker knows the board for a minute more", () => {
+		const bench = new Bench(1).form();
+		const known = (data: string, ttl: number) => ({ name: SERVICE, type: "PTR" as const, data, ttl });
+		const other = known(`2-${CLUSTER}.${SERVICE}`, 120);
+		const count = (...answers: (typeof other)[]) =>
+			ask(bench, encode({ questions: [{ name: SERVICE, type: "PTR" }], answers }), MDNS_PORT, 1500).length;
+		assert.deepEqual([count(other), count(other, known(INSTANCE, 60)), count(known(INSTANCE, 59))], [1, 0, 1]);
+	});
+
+	it("waits a random time before it answers for the service, and none for its own name", () => {
+		const bench = new Bench(1).form();
+		const delayMs = (query: Uint8Array) => {
+			bench.air.advance(2000);
+			let waitedMs = 20;
+			for (ask(bench, query, MDNS_PORT, 20); !bench.heard.some(({ from }) => from !== COMPUTER); waitedMs += 20) {
+				assert.ok(waitedMs < 1000, "no answer");
+				bench.air.advance(20);
+			}
+			return waitedMs;
+		};
+		const stepMs = delayMs(encode({ questions: [{ name: HOST, type: "A" }] }));
+		const delays = new Set(Array.from({ length: 30 }, () => delayMs(QUERY) - stepMs));
+		assert.ok(stepMs <= 40 && delays.size > 2 && [...delays].every((ms) => ms >= 20 && ms <= 120), [...delays].join());
+	});
+
 	it("lets boards find each other when all of them have new addresses", () => {
 		const bench = new Bench(5).form();
 		bench.air.subnet = "10.0.0";
