@@ -159,7 +159,7 @@ const SENTENCES: { readonly [event: string]: (a: number, b: number, c: number, i
 	[EVENT_AMNESIA]: (a, b, c) =>
 		`has AMNESIA and does not vote: ${statusName(a)}${c === 1 ? ` (returns by itself in incarnation ${b})` : ""}`,
 	[EVENT_RETURNS]: (a, b) => `returns as ${a}.${b}, and copies the log`,
-	[EVENT_FAR]: (a, b, c, ids) => `drops ${messageOf(ids, a, b, c)}: its numbers are too high to be believed`,
+	[EVENT_FAR]: (a, b, c, ids) => `drops ${messageOf(ids, a, b, c)}: it is far ahead, so its sender must confirm it`,
 	[EVENT_CONTRADICTION]: (a, b, c, ids) =>
 		a === SECOND_LEADER
 			? `does not follow ${nodeAt(ids, b)}: term ${c} has another leader`

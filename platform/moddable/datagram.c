@@ -251,7 +251,10 @@ void xs_balsa_datagramPort(xsMachine *the)
 /* datagramSend(address, port, buffer, length) */
 void xs_balsa_datagramSend(xsMachine *the)
 {
-	if (!socketSend(the, gUDP.socket))
+	err_t error = socketSend(the, gUDP.socket);
+
+	/* Each node starts before its board has joined the network. That is no fault of the driver. */
+	if (ERR_OK != error && ERR_RTE != error)
 		countDrop(NOT_SENT);
 }
 

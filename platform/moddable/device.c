@@ -29,6 +29,12 @@
 #if !defined(CONFIG_ESP_BROWNOUT_DET_LVL) || !RESETS_IN_TIME(CONFIG_ESP_BROWNOUT_DET_LVL)
 #error "balsa: this sdkconfig lets the chip program flash below 2.7 V. `npm run sdkconfig -- TARGET` makes a safe one."
 #endif
+/* The SDK compiles for a C3 on every RISC-V chip, but ESP-IDF has functions for atomics only where the chip lacks them. */
+#if defined(CONFIG_IDF_TARGET_ESP32C6) && !defined(__riscv_atomic)
+#error "balsa: an ESP32-C6 links only with its atomic instructions. `npm run sdkconfig -- TARGET` prints C_FLAGS_SUBPLATFORM."
+#elif defined(CONFIG_IDF_TARGET_ESP32C3) && defined(__riscv_atomic)
+#error "balsa: an ESP32-C3 has no atomic instructions. Unset C_FLAGS_SUBPLATFORM."
+#endif
 
 /* milliseconds(): time since boot. The 64-bit counter of microseconds is corrected after light sleep and never wraps. */
 void xs_balsa_milliseconds(xsMachine *the)
@@ -36,7 +42,7 @@ void xs_balsa_milliseconds(xsMachine *the)
 	xsmcSetNumber(xsResult, (double)(esp_timer_get_time() / 1000));
 }
 
-/* random32(): truly random while the radio runs (ESP-IDF, esp_random). */
+/* random32(): truly random while the radio is on, and sdkconfig.defaults keeps it on from the start of Wi-Fi. */
 void xs_balsa_random32(xsMachine *the)
 {
 	xsmcSetNumber(xsResult, (double)esp_random());
@@ -80,10 +86,10 @@ void xs_balsa_resetReason(xsMachine *the)
 	xsmcSetNumber(xsResult, (double)esp_reset_reason());
 }
 
-/* freeBytes(which): the chip's own RAM that is free, as natives.d.ts numbers it */
+/* freeBytes(which): the chip's own RAM that is free, as natives.d.ts numbers it. Wi-Fi cannot use RTC memory, which has no DMA. */
 void xs_balsa_freeBytes(xsMachine *the)
 {
-	const uint32_t kind = MALLOC_CAP_8BIT | MALLOC_CAP_INTERNAL;
+	const uint32_t kind = MALLOC_CAP_8BIT | MALLOC_CAP_INTERNAL | MALLOC_CAP_DMA;
 	const size_t bytes[] = { heap_caps_get_free_size(kind), heap_caps_get_minimum_free_size(kind),
 		heap_caps_get_largest_free_block(kind), uxTaskGetStackHighWaterMark(NULL) };
 	xsUnsignedValue which = xsmcToUnsigned(xsArg(0));

@@ -10,8 +10,10 @@ unsigned gaugeFreeMessages(void *machine)
 	return uxQueueSpacesAvailable(((txMachine *)machine)->msgQueue);
 }
 
+/* Garbage fills the pools between two collections, so only a collection tells what is in use. */
 void xs_balsa_heapUsedBytes(txMachine *the)
 {
+	fxCollectGarbage(the);
 	mxResult->value.number = (txNumber)the->currentHeapCount * (txNumber)sizeof(txSlot) + (txNumber)the->currentChunksSize;
 	mxResult->kind = XS_NUMBER_KIND;
 }

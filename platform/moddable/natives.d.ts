@@ -2,7 +2,7 @@
 
 /** @returns milliseconds since boot, light sleep included */
 export function milliseconds(): number;
-/** @returns an unsigned 32-bit number, truly random while the radio runs */
+/** @returns an unsigned 32-bit number, truly random once Wi-Fi has started */
 export function random32(): number;
 /** Fills 6 bytes with the factory address of the Wi-Fi station. */
 export function macAddress(target: Uint8Array): void;
@@ -13,11 +13,12 @@ export function chipName(): string;
 export function restart(): void;
 /** @returns why the chip started: `esp_reset_reason_t` of ESP-IDF */
 export function resetReason(): number;
-/** @param which 0: the heap now; 1: its least since boot; 2: its largest block; 3: the least of the script's stack */
+/** @param which 0: the heap that Wi-Fi can use; 1: its least since boot; 2: its largest block; 3: the least of the script's stack */
 export function freeBytes(which: number): number;
 
-/** Bytes of slots and chunks of XS: those in use, and the total. */
+/** Collects garbage. @returns bytes of slots and chunks of XS that are alive */
 export function heapUsedBytes(): number;
+/** @returns bytes of both pools of XS */
 export function heapBytes(): number;
 
 /** @returns false in a debug build, where the port is the debugger's */
@@ -59,5 +60,5 @@ export function datagramReceive(buffer: Uint8Array): number;
 export function datagramAddress(): number;
 export function datagramPort(): number;
 export function datagramSend(address: number, port: number, buffer: Uint8Array, length: number): void;
-/** Datagrams lost since boot. @param cause 0: no room in a queue; 1: empty or too long; 2: not sent, without memory or route */
+/** Datagrams lost since boot. @param cause 0: no room in a queue; 1: empty or too long; 2: not sent, though the board had a network */
 export function datagramsDropped(cause: number): number;

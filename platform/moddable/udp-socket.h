@@ -71,9 +71,9 @@ static err_t sendOnStack(struct tcpip_api_call_data *data)
 
 /*
  * Takes (address, port, buffer, length). The script's thread waits until lwIP has copied the bytes, so they cannot
- * move meanwhile. Returns 0 if the datagram is lost.
+ * move meanwhile. Returns an error of lwIP if the datagram is lost.
  */
-static int socketSend(xsMachine *the, struct udp_pcb *socket)
+static err_t socketSend(xsMachine *the, struct udp_pcb *socket)
 {
 	struct SendCall call = {0};
 	void *source = NULL;
@@ -92,7 +92,7 @@ static int socketSend(xsMachine *the, struct udp_pcb *socket)
 	call.address = address;
 	call.port = (uint16_t)port;
 	call.length = (uint16_t)length;
-	return NULL != socket && ERR_OK == tcpip_api_call(sendOnStack, &call.call);
+	return NULL == socket ? (err_t)ERR_CONN : tcpip_api_call(sendOnStack, &call.call);
 }
 
 #endif

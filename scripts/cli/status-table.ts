@@ -23,6 +23,10 @@ function daysText(days: number): string {
 	return days < 730 ? `${days} days` : `${Math.floor(days / 365)} years`;
 }
 
+function freeText(bytes: number): string {
+	return bytes < 2 ** 20 ? `${Math.floor(bytes / 1024)}K free` : `${Math.floor(bytes / 2 ** 20)}M free`;
+}
+
 /** The head and the text of each column. */
 export const STATUS_COLUMNS: readonly (readonly [string, (status: Status) => string])[] = [
 	// A node that does not run shows the reason: UNFORMATTED, or the result of its journal's recovery.
@@ -37,10 +41,8 @@ export const STATUS_COLUMNS: readonly (readonly [string, (status: Status) => str
 	["commit", (status) => String(status.commitIndex)],
 	["applied", (status) => String(status.appliedIndex)],
 	["leader", (status) => (status.leader === 0 ? "-" : String(status.leader))],
-	[
-		"heap",
-		(status) => (status.heapBytes > 0 ? `${Math.round((100 * status.heapUsedBytes) / status.heapBytes)}%` : "-"),
-	],
+	// A node takes nearly all of a board's heap at its start, so a percentage would look like an alarm.
+	["heap", ({ heapBytes, heapUsedBytes }) => (heapBytes > 0 ? freeText(heapBytes - heapUsedBytes) : "-")],
 	["packets", (status) => `${status.datagramsReceived}/${status.datagramsSent}`],
 	["programs", (status) => String(status.flashPrograms)],
 	["flash lasts", ({ flashDays }) => (flashDays > 0 ? daysText(flashDays) : "-")],

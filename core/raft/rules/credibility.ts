@@ -9,6 +9,7 @@
  * confirms the sender's term and last index, and moves the bound for that sender. So a node that was away for very long
  * comes back after one question. And no single datagram brings a cluster to the end of its terms or indices.
  */
+import { NOBODY } from "../../configuration";
 import { EVENT_CONTRADICTION, EVENT_FAR, EVENT_NONSENSE } from "../../events";
 import { COUNTER_FAR, COUNTER_NONSENSE } from "../data/counters";
 import {
@@ -130,6 +131,8 @@ export function mayVoteWith(node: RaftState, slot: number): boolean {
  */
 export function isFarRoundTrue(node: RaftState, leader: number, round: number): boolean {
 	if (node.slots.claims.isRoundNear(node.term, round)) return true;
+	// A node that has started or was cut off expects to be behind. The leader's next datagram settles it.
+	if (node.leader === NOBODY) return false;
 	node.counters[COUNTER_FAR]++;
 	node.trace.event(EVENT_FAR, APPEND_REQUEST, leader, node.term);
 	return false;

@@ -26,7 +26,7 @@ export interface Size {
 }
 
 /** The number of columns, the first ones of `STATUS_COLUMNS`. It is fixed, so that nothing jumps. */
-const WIDTHS = [13, 6, 8, 8, 7, 5, 16, 9];
+const WIDTHS = [13, 6, 8, 8, 7, 9, 15, 9];
 
 const COLUMNS = STATUS_COLUMNS.slice(0, WIDTHS.length);
 

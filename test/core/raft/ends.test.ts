@@ -174,6 +174,18 @@ describe("extreme messages", () => {
 		assert.equal(raft.leader, 0);
 	});
 
+	it("is no alarm if a follower without a leader meets a far round, as after each restart", () => {
+		const world = new World(3);
+		world.elect(1);
+		const { raft } = world.member(2);
+		const hear = (round: number) => world.packet(messages.APPEND_REQUEST, 1, 2, [2, 1, 1, 0, round]);
+		hear(50_000);
+		hear(50_001);
+		assert.deepEqual([raft.answeredRound, raft.counters[COUNTER_FAR]], [50_001, 0]);
+		hear(90_000);
+		assert.deepEqual([raft.answeredRound, raft.counters[COUNTER_FAR]], [50_001, 1]);
+	});
+
 	it("never truncate a log with malformed entries (attack row 3)", () => {
 		const world = new World(3);
 		world.elect(1);

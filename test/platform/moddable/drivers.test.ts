@@ -33,19 +33,42 @@ function bind(path: string, prefix: string, wanted = /./) {
 	return { name: basename(path), javascript, sources: [], replaces: [path] };
 }
 
-async function run(program: string, sanitizers: string): Promise<void> {
+/** What a program is made of. The folder for the modules must exist when `modules` is called. */
+interface Parts {
+	readonly sources: readonly string[];
+	readonly modules: () => ReturnType<typeof bind>[];
+	readonly link: readonly string[];
+}
+
+const INPUT_AND_OUTPUT: Parts = {
+	sources: SOURCES,
+	modules: () => [
+		bind(join(DRIVERS, "natives"), "xs_balsa_", /^(datagram|multicast|partition)/),
+		bind(join(HERE, "model/model"), "xs_model_"),
+	],
+	link: [],
+};
+
+const MEMORY: Parts = {
+	sources: [join(ROOT, "platform/native/crypto.c"), join(DRIVERS, "gauges.c"), join(HERE, "model/heap.c")],
+	modules: () => [
+		bind(join(DRIVERS, "natives"), "xs_balsa_", /^heap/),
+		bind(join(HERE, "model/heap"), "xs_model_"),
+		bind(join(HERE, "model/psa"), "xs_crypto_"),
+	],
+	link: ["-Wl,--wrap=psa_aead_decrypt", "-lmbedcrypto"],
+};
+
+async function run(program: string, sanitizers: string, parts = INPUT_AND_OUTPUT): Promise<void> {
 	const sanitize = [`-fsanitize=${sanitizers}`, "-fno-sanitize-recover=all"];
-	const flags = [...espHeaders(FOLDER), "-O0", "-Wall", "-Werror", ...sanitize];
-	const sources = SOURCES.map((path) => ({ path, flags, includes: [HERE, join(ROOT, "platform")] }));
+	const flags = [...espHeaders(FOLDER), "-DESP_PLATFORM", "-O0", "-Wall", "-Werror", ...sanitize];
+	const sources = parts.sources.map((path) => ({ path, flags, includes: [HERE, join(ROOT, "platform")] }));
 	const objects = await compileObjects({ title: program, compiler: HOST_COMPILER, sources, report: () => {} });
 	const { path } = await buildHost({
 		entry: join(HERE, `${program}.firmware.ts`),
 		name: `test-esp32-${program}`,
-		modules: [
-			bind(join(DRIVERS, "natives"), "xs_balsa_", /^(datagram|multicast|partition)/),
-			bind(join(HERE, "model/model"), "xs_model_"),
-		],
-		link: [...objects, ...sanitize],
+		modules: parts.modules(),
+		link: [...objects, ...sanitize, ...parts.link],
 	});
 	assert.equal(await must(path, [], { timeoutMs: 300_000 }), "done\n");
 }
@@ -56,4 +79,6 @@ describeXs("the drivers of an ESP32", () => {
 	it("have no data race between lwIP and the script", () => run("sockets", "thread"));
 	it("keep a journal through power cuts, and feed the watchdog in a format", () =>
 		run("partition", "address,undefined"));
+	it("lose only a datagram if the cipher finds no memory, and count no garbage as used", () =>
+		run("memory", "undefined", MEMORY));
 });

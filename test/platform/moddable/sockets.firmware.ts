@@ -23,6 +23,7 @@ import {
 	lastSent,
 	occupyQueue,
 	serveQueue,
+	setLink,
 	startRadio,
 	startStack,
 } from "./model/model";
@@ -74,6 +75,10 @@ function sent(): string {
 function sends({ network }: Script): void {
 	network.send(PEER, 9, pattern(1500), 1472);
 	equal(sent(), [PEER, PORT, 9, pattern(1472)].join(), "what was sent");
+	setLink(false);
+	network.send(PEER, 9, pattern(1), 1);
+	setLink(true);
+	equal(datagramsDropped(NOT_SENT), 0, "before the board has joined");
 	denyMemory(true);
 	network.send(PEER, 9, pattern(1), 1);
 	denyMemory(false);

@@ -5,6 +5,8 @@ export function powerOn(writes: number): void;
 
 /** Starts lwIP's thread, with the address 192.168.1.11. */
 export function startStack(): void;
+/** Without a link, lwIP has no route. At the start there is one. */
+export function setLink(isUp: boolean): void;
 /** Another thread sends a datagram `count` times, from the ports 1 to `count` of 192.168.1.2. */
 export function startRadio(address: number, port: number, payload: Uint8Array, count: number): void;
 /** The radio is busy until lwIP has handled its last packet. */

@@ -92,6 +92,16 @@ static void addInterface(void *argument)
 
 void xs_model_startStack(xsMachine *the) { tcpip_init(addInterface, NULL); }
 
+static void setLink(void *isUp)
+{
+	if (NULL != isUp)
+		netif_set_link_up(&gInterface);
+	else
+		netif_set_link_down(&gInterface);
+}
+
+void xs_model_setLink(xsMachine *the) { tcpip_callback(setLink, xsmcTest(xsArg(0)) ? &gInterface : NULL); }
+
 static err_t nothing(struct tcpip_api_call_data *call) { return ERR_OK; }
 
 /* Each packet is a chain of two buffers, divided at another place. */
