@@ -21,7 +21,7 @@
  */
 import { copy } from "../bytes";
 import { type Entropy, KEY_BYTES, type Network, SEAL_TAG_BYTES } from "../ports";
-import { BODY_OFFSET, RECEIVER_AT, SENDER_AT, writeHeader } from "../wire/frame";
+import { BODY_OFFSET, SENDER_AT, writeHeader } from "../wire/frame";
 import { CURRENT, type Keys } from "./keys";
 import {
 	HANDSHAKE_NONCE_BYTES,

@@ -1,26 +1,27 @@
 /**
  * `npm run check:moddable`: checks the firmware, and applications that include the library, against a real Moddable SDK, as
- * far as that works without ESP-IDF: manifest, settings, types, bytecode, link. It ends with 1 after a problem, and with 3
- * without an SDK.
+ * far as that works without ESP-IDF: manifest, settings, types, bytecode, preload. `npm run build:esp32` links an image.
+ * This command ends with 1 after a problem, and with 3 without an SDK.
  */
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { npmCommand } from "../cli/npm-command";
 import { ROOT } from "./firmware/paths";
 import type { Build } from "./moddable/build";
-import { configure, link, withSdk } from "./moddable/build";
+import { configure, preload, withSdk } from "./moddable/build";
 import {
 	creationOf,
 	findDevice,
 	findLink,
 	findPartitions,
 	findPreloads,
+	findRainbow,
 	ownModules,
 	ownWarnings,
 } from "./moddable/findings";
 import { writePreload } from "./moddable/preload";
 import { compileForRiscv } from "./moddable/riscv";
-import { writeSdkconfig } from "./moddable/sdkconfig";
+import { writeSettings } from "./moddable/sdkconfig";
 import { writeFirmware } from "./moddable/translated";
 
 const MANIFEST = join(ROOT, "manifest.json");
@@ -35,21 +36,23 @@ const APPLICATIONS = Object.freeze({
 });
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
 const BOARDS = ["esp32c3_cdc", "xiao_esp32c3", "xiao_esp32s3", "esp32c6", "m5stack_core2", "esp32s3", "wrover_kit"];
+const PASSED = "the settings are right and the modules compile; `npm run build:esp32` makes an image";
 
 /** @returns what is wrong with a build's manifest and settings */
 function checkSettings(title: string, build: Build): string[] {
 	const makefile = readFileSync(build.makefile, "utf8");
 	const problems = [...findPreloads(makefile), ...findDevice(makefile, readFileSync(build.sdkconfig, "utf8"))];
+	problems.push(...findRainbow(readFileSync(join(build.makefile, "../mc.config.js"), "utf8")));
 	console.log(`${title}: ${problems.length === 0 ? "its settings are right" : problems.join("; ")}`);
 	return problems;
 }
 
-/** Compiles and links a build, and prints its sizes. That takes minutes: the SDK starts tsc for each module. */
-function checkLink(target: string, build: Build, problems: string[]): void {
+/** Compiles and preloads the modules of a build, and prints its sizes. That takes minutes: the SDK starts tsc for each module. */
+function checkModules(target: string, build: Build, problems: string[]): void {
 	const makefile = readFileSync(build.makefile, "utf8");
 	problems.push(...checkSettings(target, build));
 	if (problems.length > 0) return;
-	const output = link(build);
+	const output = preload(build);
 	const modules = ownModules(makefile);
 	problems.push(...ownWarnings(output));
 	const sizes = modules
@@ -57,10 +60,10 @@ function checkLink(target: string, build: Build, problems: string[]): void {
 		.sort((one, other) => other.bytes - one.bytes);
 	const total = sizes.reduce((sum, { bytes }) => sum + bytes, 0);
 	const linked = findLink(readFileSync(build.linked, "utf8"));
-	console.log(`\n${target}: bytes of bytecode, before the linker`);
+	console.log(`\n${target}: bytes of bytecode`);
 	for (const { module, bytes } of sizes) console.log(`  ${String(bytes).padStart(7)}  ${module}`);
 	console.log(`  ${String(total).padStart(7)}  in total, ${modules.length} modules`);
-	console.log(`linked, with the parts of XS and the SDK that are used:`);
+	console.log(`preloaded, with the parts of XS and the SDK that are used:`);
 	console.log(`  ${String(linked.slotBytes).padStart(7)}  bytes of slots in flash (${linked.slots})`);
 	console.log(`  ${String(linked.aliasBytes).padStart(7)}  bytes of aliases in RAM (${linked.aliases})`);
 	console.log(`  ${String(linked.keys).padStart(7)}  keys`);
@@ -72,7 +75,7 @@ async function checkTranslated(sdk: string, scratch: string, problems: string[])
 	const folder = join(scratch, "translated-firmware");
 	const { translated } = await writeFirmware(folder);
 	const build = configure(sdk, folder, join(folder, "manifest.json"), "balsa", "esp32");
-	checkLink("esp32, translated", build, problems);
+	checkModules("esp32, translated", build, problems);
 	if (problems.length > 0) return;
 	console.log(
 		`${translated.length} translated functions compile for RISC-V: ${compileForRiscv(sdk, folder, build)} bytes`,
@@ -84,19 +87,16 @@ async function check(sdk: string, scratch: string, applications: boolean): Promi
 	problems.push(
 		...findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions-ota.csv"), "utf8"), "ota_1", 8),
 	);
-	for (const target of BOARDS.map((board) => `esp32/${board}`))
-		problems.push(
-			...checkSettings(
-				target,
-				configure(sdk, scratch, MANIFEST, "balsa", target, writeSdkconfig(sdk, scratch, target)),
-			),
-		);
-	checkLink("esp32", configure(sdk, scratch, MANIFEST, "balsa", "esp32"), problems);
+	for (const target of BOARDS.map((board) => `esp32/${board}`)) {
+		const { SDKCONFIGPATH } = writeSettings(sdk, scratch, target, { profile: "M" }).variables;
+		problems.push(...checkSettings(target, configure(sdk, scratch, MANIFEST, "balsa", target, SDKCONFIGPATH)));
+	}
+	checkModules("esp32", configure(sdk, scratch, MANIFEST, "balsa", "esp32"), problems);
 	await checkTranslated(sdk, scratch, problems);
 	for (const [name, manifest] of applications ? Object.entries(APPLICATIONS) : [])
-		checkLink(`the application ${name}`, configure(sdk, scratch, manifest, name, "esp32"), problems);
+		checkModules(`the application ${name}`, configure(sdk, scratch, manifest, name, "esp32"), problems);
 	for (const problem of problems) console.error(`\n${problem}`);
-	console.log(problems.length === 0 ? "\nthe firmware links for Moddable" : `\n${problems.length} problems`);
+	console.log(problems.length === 0 ? `\n${PASSED}` : `\n${problems.length} problems`);
 	return problems.length === 0 ? 0 : 1;
 }
 

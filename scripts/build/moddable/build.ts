@@ -30,14 +30,18 @@ export const EXIT_NO_SDK = 3;
 export const NO_SDK = "NO_SDK: $MODDABLE does not name a Moddable SDK. docs/esp32.md says how to get one.";
 const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 
+/** @returns the last lines of a tool's output */
+export function tailOf(output: string): string {
+	return output.trimEnd().split("\n").slice(-TAIL_LINES).join("\n");
+}
+
 export function run(command: string, options: readonly string[], environment: NodeJS.ProcessEnv, cwd: string): string {
 	const result = spawnSync(command, options, { env: environment, cwd, encoding: "utf8", maxBuffer: OUTPUT_BYTES_MAX });
 	if (result.error !== undefined) throw new BuildFailed(`${command} cannot be run: ${result.error.message}`);
 	const output = `${result.stdout}${result.stderr}`;
-	if (result.status !== 0) {
-		const tail = output.trimEnd().split("\n").slice(-TAIL_LINES).join("\n");
-		throw new BuildFailed(`${command} ${options.join(" ")} ended with ${result.status}\n${tail}`);
-	}
+	// Values for the firmware may be passwords and keys.
+	const words = options.filter((option) => !/^\w+=/.test(option)).join(" ");
+	if (result.status !== 0) throw new BuildFailed(`${command} ${words} ended with ${result.status}\n${tailOf(output)}`);
 	return output;
 }
 
@@ -51,7 +55,7 @@ function toolsOf(sdk: string): string {
 	throw new BuildFailed(`the SDK's tools were not built: no mcconfig and xsl under ${join(sdk, "build/bin", host)}`);
 }
 
-function environmentOf(sdk: string): NodeJS.ProcessEnv {
+export function environmentOf(sdk: string): NodeJS.ProcessEnv {
 	const path = [toolsOf(sdk), join(ROOT, "node_modules/.bin"), process.env["PATH"] ?? ""].join(delimiter);
 	return { ...process.env, PATH: path, MODDABLE: sdk };
 }
@@ -66,6 +70,12 @@ function standInForEspIdf(scratch: string, environment: NodeJS.ProcessEnv): stri
 	run("git", [...who, "commit", "--quiet", "--allow-empty", "-m", "stand-in"], environment, folder);
 	run("git", [...who, "tag", "v6.0"], environment, folder);
 	return folder;
+}
+
+/** @param output the folder that mcconfig was given @returns the folder of an application's makefile */
+export function workFolder(output: string, target: string, name: string): string {
+	const [platform, board = ""] = target.split("/");
+	return join(output, "tmp", platform, board, "release", name);
 }
 
 /**
@@ -86,8 +96,7 @@ export function configure(
 	const output = join(scratch, name, target.replaceAll("/", "-"));
 	mkdirSync(output, { recursive: true });
 	run("mcconfig", ["-p", target, "-o", output, manifest], environment, scratch);
-	const [platform, board = ""] = target.split("/");
-	const folder = join(output, "tmp", platform, board, "release", name);
+	const folder = workFolder(output, target, name);
 	const project = readdirSync(folder).find((name) => name.startsWith("xsProj-"));
 	if (project === undefined) throw new BuildFailed(`mcconfig made no project for ${target}`);
 	return {
@@ -99,8 +108,8 @@ export function configure(
 	};
 }
 
-/** Checks types, compiles to bytecode and links. @returns the tools' output */
-export function link(build: Build): string {
+/** Checks types, compiles to bytecode and preloads the modules. It compiles no C. @returns the tools' output */
+export function preload(build: Build): string {
 	const header = join(build.sdkconfig, "../build/config");
 	mkdirSync(header, { recursive: true });
 	// ESP-IDF's own configuration step would write this file; the script's part of the build only waits for it.

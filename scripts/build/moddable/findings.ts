@@ -48,10 +48,13 @@ export function creationOf(makefile: string): string {
 	return `XS memory: ${chunk} bytes of chunks, ${slots} slots, ${stack} slots of stack: ${bytes} bytes in all`;
 }
 
-/**
- * Checks that the memory has a fixed size and fits, that the watchdog's period is above the longest erase, and that
- * there is a console.
- */
+/** @returns the values of an sdkconfig. mcconfig and Kconfig each have a way of their own to write "n". */
+function valuesOf(sdkconfig: string): Map<string, string> {
+	const lines = sdkconfig.matchAll(/^(?:(CONFIG_\w+)=(.*)|# (CONFIG_\w+) is not set)$/gm);
+	return new Map(Array.from(lines, ([, name, value, unset]) => [name ?? unset, value || "n"]));
+}
+
+/** Checks that the memory has a fixed size and fits, and that the settings of sdkconfig.defaults have come through. */
 export function findDevice(makefile: string, sdkconfig: string): string[] {
 	const problems: string[] = [];
 	const { chunk, chunkIncrement, slots, slotIncrement } = creation(makefile);
@@ -60,12 +63,12 @@ export function findDevice(makefile: string, sdkconfig: string): string[] {
 		problems.push("a pool is larger than a free block of an ESP32");
 	if (!(chunk + slots * SLOT_BYTES <= POOLS_BYTES_MAX)) problems.push("both pools are larger than 157,696 bytes");
 
-	const values = new Map<string, string>();
-	for (const match of sdkconfig.matchAll(/^(CONFIG_[A-Z0-9_]+)=(.*)$/gm)) values.set(match[1], match[2]);
+	const values = valuesOf(sdkconfig);
 	for (const [name, value] of [
 		["CONFIG_ESP_TASK_WDT_EN", "y"],
 		["CONFIG_ESP_TASK_WDT_PANIC", "y"],
 		["CONFIG_ESP_SYSTEM_PANIC_PRINT_REBOOT", "y"],
+		["CONFIG_ESP_WIFI_STA_DISCONNECTED_PM_ENABLE", "n"],
 		[
 			/^USE_USB = [12]$/m.test(makefile) ? "CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG" : "CONFIG_ESP_CONSOLE_UART_DEFAULT",
 			"y",
@@ -74,7 +77,16 @@ export function findDevice(makefile: string, sdkconfig: string): string[] {
 		if (values.get(name) !== value) problems.push(`${name} is ${values.get(name) ?? "not set"}, not ${value}`);
 	if (!(Number(values.get("CONFIG_ESP_TASK_WDT_TIMEOUT_S")) >= 2))
 		problems.push("the watchdog is not above the longest erase");
+	if (["ALWAYS", "ON_POWER_ON"].some((when) => values.get(`CONFIG_BOOTLOADER_SKIP_VALIDATE_${when}`) === "y"))
+		problems.push("the boot loader does not check the image");
+	const buffers = (kind: string) => Number(values.get(`CONFIG_ESP_WIFI_${kind}_RX_BUFFER_NUM`));
+	if (!(buffers("DYNAMIC") >= buffers("STATIC"))) problems.push("Wi-Fi has fewer dynamic buffers than static ones");
 	return problems;
+}
+
+/** @param config the module mc/config. Many targets animate their LED every 33 ms, in the node's engine. */
+export function findRainbow(config: string): string[] {
+	return /"rainbow":\s*true/.test(config) ? ["the target runs a rainbow on its LED"] : [];
 }
 
 /** @returns the linker's warnings, without those about the SDK's own modules: module state that would lie in flash */

@@ -10,7 +10,7 @@ import { RUNTIME_FOLDERS } from "./translated";
 export const RISCV_COMPILER = [join(BUILD, "riscv/usr/bin"), ""]
 	.map((folder) => join(folder, "riscv64-unknown-elf-gcc"))
 	.find((path) => spawnSync(path, ["--version"]).status === 0);
-/** As the SDK compiles for an ESP32-C3 and C6. The headers of the C library are Debian's, of newlib. */
+/** As the SDK compiles for each chip of RISC-V. The headers of the C library are Debian's, of newlib. */
 export const RISCV_FLAGS = "-march=rv32imc -mabi=ilp32 -Os -isystem /usr/include/newlib".split(" ");
 
 /** What the engine's headers need of ESP-IDF's. Translated code uses nothing of them. */

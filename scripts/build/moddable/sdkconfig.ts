@@ -4,13 +4,13 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { ROOT } from "../firmware/paths";
-import { BuildFailed, configure } from "./build";
+import type { BoardProfile } from "../board-firmware";
+import { BUILD, ROOT } from "../firmware/paths";
+import { configure } from "./build";
+import { chipOf } from "./chips";
 
 const FILE = "sdkconfig.defaults";
 const OWN = join(ROOT, "platform/moddable/sdkconfig", FILE);
-/** By chip: the level nearest to 2.80 V (ESP-IDF 6.0, Kconfig.power). Flash chips are specified from 2.7 V on. */
-const BROWN_OUT_LEVELS: { readonly [chip: string]: number } = { esp32: 7, esp32c3: 5, esp32c6: 5, esp32s3: 4 };
 /** Settings of which only one can be on. */
 const CHOICES = [
 	/^CONFIG_ESPTOOLPY_FLASHSIZE_\d+MB$/,
@@ -26,14 +26,25 @@ export interface Target {
 	readonly sdkconfig: string;
 }
 
+export interface Variant {
+	readonly profile: BoardProfile;
+	/** Megabytes. */
+	readonly flash?: string;
+}
+
+interface Settings {
+	readonly chip: string;
+	/** The name of its file. */
+	readonly manifest: string;
+	/** For the environment of mcconfig. */
+	readonly variables: { readonly SDKCONFIGPATH: string; readonly [name: string]: string };
+}
+
 /** @returns the target's settings, with Balsa's over them @throws BuildFailed for a chip whose levels are not known here */
 export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target, flashMegabytes?: number): string {
-	const level = BROWN_OUT_LEVELS[chip];
-	if (level === undefined)
-		throw new BuildFailed(
-			`Balsa has no settings for an ${chip}: choose a target with one of ${Object.keys(BROWN_OUT_LEVELS).join(", ")}`,
-		);
-	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${level}=y`, hasUsb ? "CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y" : ""];
+	const { brownOutLevel, settings = [] } = chipOf(chip);
+	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings];
+	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
 	if (flashMegabytes !== undefined)
 		// The first line turns off the default of the SDK.
 		ofChip.push("CONFIG_ESPTOOLPY_FLASHSIZE_4MB=n", `CONFIG_ESPTOOLPY_FLASHSIZE_${flashMegabytes}MB=y`);
@@ -73,11 +84,26 @@ function describeTarget(sdk: string, scratch: string, name: string): Target {
 	};
 }
 
-/** Writes the merged settings of a target. @returns their folder, for $SDKCONFIGPATH */
-export function writeSdkconfig(sdk: string, scratch: string, target: string, flashMegabytes?: number): string {
-	const text = mergeSdkconfig(describeTarget(sdk, scratch, target), flashMegabytes);
-	const folder = join(ROOT, "build/sdkconfig", basename(target));
+/** Writes the merged settings of a target into a folder. @returns all that mcconfig needs to build with them */
+export function writeSettings(
+	sdk: string,
+	scratch: string,
+	name: string,
+	variant: Variant,
+	folder = join(BUILD, "sdkconfig", basename(name)),
+): Settings {
+	const target = describeTarget(sdk, scratch, name);
+	const hasTree = variant.profile === "F";
+	const flash = variant.flash ?? (hasTree ? "8" : undefined);
+	const text = mergeSdkconfig(target, flash === undefined ? undefined : Number(flash));
 	mkdirSync(folder, { recursive: true });
 	writeFileSync(join(folder, FILE), text);
-	return folder;
+	const partitions = join(ROOT, "platform/moddable", hasTree ? "partitions-f.csv" : "partitions-ota.csv");
+	const { compilerFlags } = chipOf(target.chip);
+	const variables = {
+		...(flash !== undefined && { PARTITIONS_FILE: partitions }),
+		...(compilerFlags !== undefined && { C_FLAGS_SUBPLATFORM: compilerFlags }),
+		SDKCONFIGPATH: folder,
+	};
+	return { chip: target.chip, manifest: hasTree ? "manifest-profile-f.json" : "manifest.json", variables };
 }

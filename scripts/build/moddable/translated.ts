@@ -74,6 +74,7 @@ export function writeFirmware(folder: string): Promise<TranslatedProgram> {
 		build: { ...library.build, ...firmware.build },
 		include: firmware.include.filter((path: string) => path.startsWith("$(MODDABLE)")),
 		creation: { ...firmware.creation, ...TRANSLATED_STACKS, main: "main" },
+		config: firmware.config,
 		defines: firmware.defines,
 		platforms: { ...library.platforms, esp32: { ...library.platforms.esp32, modules: {} } },
 		modules: { "platform/moddable/*": "./platform/moddable/*" },

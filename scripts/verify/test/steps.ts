@@ -34,7 +34,7 @@ const TIMED = ["attack", "bench", "flood"].map((name) => `test/boards/${name}.te
 
 const WITH_SDK: Step = {
 	name: "sdk",
-	title: "settings of eight ESP32 targets, and the link with the Moddable SDK",
+	title: "settings of eight ESP32 targets, and the modules with the Moddable SDK",
 	command: script("build/check-moddable", "--no-applications"),
 };
 

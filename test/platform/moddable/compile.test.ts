@@ -1,10 +1,14 @@
-/** The C of an ESP32 compiles without a warning, has each native that JavaScript names, and refuses a wrong sdkconfig. */
+/**
+ * The C of an ESP32 compiles without a warning, has each native that JavaScript names, needs no symbol that its chip
+ * lacks, and refuses a wrong sdkconfig.
+ */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { ROOT } from "../../../scripts/build/firmware/paths";
+import { chipOf } from "../../../scripts/build/moddable/chips";
 import { RISCV_COMPILER, RISCV_FLAGS } from "../../../scripts/build/moddable/riscv";
 import { describeXs } from "../../xs-tools";
 import { espHeaders } from "./esp-headers";
@@ -12,14 +16,17 @@ import { espHeaders } from "./esp-headers";
 const FOLDERS = ["platform/moddable", "platform/native"].map((folder) => join(ROOT, folder));
 const WARNINGS = ["-Wall", "-Wextra", "-Wshadow", "-Wconversion", "-Werror"];
 const WATCHDOG = ["ESP_TASK_WDT_EN", "ESP_TASK_WDT_PANIC", "ESP_TASK_WDT_TIMEOUT_S=10"];
-const ESP32 = [
-	...WATCHDOG,
-	"IDF_TARGET_ESP32",
-	"BOOTLOADER_APP_ROLLBACK_ENABLE",
-	"ESP_BROWNOUT_DET_LVL=7",
-	"ESP_CONSOLE_UART_NUM=0",
-];
+const UPDATES = "BOOTLOADER_APP_ROLLBACK_ENABLE";
+const ESP32 = [...WATCHDOG, "IDF_TARGET_ESP32", UPDATES, "ESP_BROWNOUT_DET_LVL=7", "ESP_CONSOLE_UART_NUM=0"];
 const C3_WITH_USB = [...WATCHDOG, "IDF_TARGET_ESP32C3", "ESP_BROWNOUT_DET_LVL=5", "ESP_CONSOLE_USB_SERIAL_JTAG"];
+const C6 = [...WATCHDOG, "IDF_TARGET_ESP32C6", "ESP_BROWNOUT_DET_LVL=5", "ESP_CONSOLE_UART_NUM=0"];
+/** What XS, its host, lwIP, mbed TLS, FreeRTOS, ESP-IDF and the C library have on every chip. */
+const OF_LIBRARIES =
+	/^(_?xs|fx|mod|pbuf_|udp_|igmp_|tcpip_|ip_addr_|lwip_|sys_now$|psa_|mbedtls_|ux|esp_|heap_caps_|uart_|usb_serial_jtag_|(mem(cmp|cpy|move|set)|strlen|malloc|setjmp)$)/;
+/** The arithmetic of libgcc, such as `__adddf3`. */
+const OF_COMPILER = /^__[a-z]+[sd][fi]\d?$/;
+/** ESP-IDF has these functions only for a chip without atomic instructions (esp_libc/src/stdatomic.c). */
+const ATOMICS = /^__atomic_(load|store|exchange|fetch_add|add_fetch)_4$/;
 /** The lwIP of an ESP32-C3 and C6 has IPv6. The headers of mbed TLS are Debian's. */
 const RISCV = [...RISCV_FLAGS, "-DLWIP_IPV6=1", "-idirafter", "/usr/include"];
 
@@ -29,6 +36,18 @@ function filesOf(suffix: string): string[] {
 			.filter((name) => name.endsWith(suffix))
 			.map((name) => join(folder, name)),
 	);
+}
+
+/** @returns the compiler with the SDK's flags, and with those that Balsa adds for a chip */
+function compilerFor(chip: string): string[] {
+	return [RISCV_COMPILER ?? "", ...RISCV, ...(chipOf(chip).compilerFlags?.split(" ") ?? [])];
+}
+
+/** @returns the symbols that our files need, and that not every chip has */
+function undefinedIn(symbols: string): string[] {
+	const defined = new Set(symbols.match(/(?<= [TDRB] )\w+/g));
+	const isKnown = (name: string) => defined.has(name) || OF_LIBRARIES.test(name) || OF_COMPILER.test(name);
+	return [...new Set(symbols.match(/(?<= U )\w+/g))].filter((name) => !isKnown(name));
 }
 
 function assertNatives(symbols: string): void {
@@ -65,17 +84,28 @@ describeXs("the C of an ESP32", () => {
 		for (const sdkconfig of [ESP32, C3_WITH_USB]) assertNatives(compile(sdkconfig));
 	});
 
-	(RISCV_COMPILER === undefined ? it.skip : it)(
-		"compiles for RISC-V, and needs only atomics of four bytes there",
-		() => {
-			for (const sdkconfig of [ESP32, C3_WITH_USB]) {
-				const symbols = compile(sdkconfig, ".c", [RISCV_COMPILER ?? "", ...RISCV]);
-				assertNatives(symbols);
-				// ESP-IDF has the others for some chips only.
-				assert.deepEqual(new Set(symbols.match(/(?<=__atomic_\w+_)\d+$/gm)), new Set("4"));
-			}
-		},
-	);
+	const forRiscv = RISCV_COMPILER === undefined ? it.skip : it;
+
+	forRiscv("needs no symbol that an ESP32-C3 lacks", () => {
+		const symbols = compile([...C3_WITH_USB, UPDATES], ".c", compilerFor("esp32c3"));
+		assertNatives(symbols);
+		const others = undefinedIn(symbols);
+		assert.ok(others.length > 0, "a C3 has no atomic instructions");
+		for (const name of others) assert.match(name, ATOMICS);
+	});
+
+	forRiscv("needs no symbol that an ESP32-C6 lacks", () => {
+		for (const sdkconfig of [C6, [...C6, UPDATES]]) {
+			const symbols = compile(sdkconfig, ".c", compilerFor("esp32c6"));
+			assertNatives(symbols);
+			assert.deepEqual(undefinedIn(symbols), []);
+		}
+	});
+
+	forRiscv("does not compile with the instructions of the other chip", () => {
+		assert.throws(() => compile(C6, "device.c", compilerFor("esp32c3")), /C6 links only with/);
+		assert.throws(() => compile(C3_WITH_USB, "device.c", compilerFor("esp32c6")), /C3 has no atomic/);
+	});
 
 	it("does not compile without Balsa's watchdog, level of brown-out, or console", () => {
 		const lacking = (name: string) => C3_WITH_USB.filter((setting) => !setting.includes(name));

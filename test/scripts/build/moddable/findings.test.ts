@@ -9,6 +9,7 @@ import {
 	findLink,
 	findPartitions,
 	findPreloads,
+	findRainbow,
 	ownModules,
 	ownWarnings,
 } from "../../../../scripts/build/moddable/findings";
@@ -43,6 +44,10 @@ const SDKCONFIG = [
 	"CONFIG_ESP_TASK_WDT_TIMEOUT_S=10",
 	"CONFIG_ESP_SYSTEM_PANIC_PRINT_REBOOT=y",
 	"CONFIG_ESP_CONSOLE_UART_DEFAULT=y",
+	"CONFIG_ESP_WIFI_STATIC_RX_BUFFER_NUM=10",
+	"CONFIG_ESP_WIFI_DYNAMIC_RX_BUFFER_NUM=12",
+	"# CONFIG_ESP_WIFI_STA_DISCONNECTED_PM_ENABLE is not set",
+	"CONFIG_BOOTLOADER_SKIP_VALIDATE_ALWAYS=",
 ].join("\n");
 
 describe("what a build for Moddable must hold", () => {
@@ -69,6 +74,19 @@ describe("what a build for Moddable must hold", () => {
 		assert.match(found("WDT_EN=y", "WDT_EN=n"), /CONFIG_ESP_TASK_WDT_EN is n/);
 		assert.match(found("TIMEOUT_S=10", "TIMEOUT_S=1"), /not above/);
 		assert.match(found("CONFIG_ESP_CONSOLE_UART_DEFAULT=y", ""), /not set/);
+	});
+
+	it("has a radio that stays on, enough dynamic buffers, and a boot loader that checks the image", () => {
+		const found = (from: string, to: string) => findDevice(makefile(FIXED, ALL), SDKCONFIG.replace(from, to)).join();
+		assert.match(found("# CONFIG_ESP_WIFI_STA", "# CONFIG_OTHER"), /DISCONNECTED_PM_ENABLE is not set, not n/);
+		assert.match(found("BUFFER_NUM=12", "BUFFER_NUM=6"), /fewer dynamic buffers/);
+		assert.match(found("VALIDATE_ALWAYS=", "VALIDATE_ALWAYS=y"), /does not check the image/);
+	});
+
+	it("has no rainbow on the target's LED", () => {
+		for (const manifest of ["manifest.json", "manifest-profile-f.json"])
+			assert.equal(JSON.parse(read(manifest)).config.led.rainbow, false);
+		assert.deepEqual([findRainbow('"rainbow": true').length, findRainbow('"rainbow": false').length], [1, 0]);
 	});
 
 	it("has no linker warnings about the project's modules; warnings about the SDK are ignored", () => {

@@ -1,0 +1,43 @@
+/** What a build must know of each chip. The sources are those of ESP-IDF 6.0. */
+import { BuildFailed } from "./build";
+
+export interface Chip {
+	/** In the head of an image (`esp_chip_id_t`). */
+	readonly id: number;
+	/** The level nearest to 2.80 V (Kconfig.power). Flash chips are specified from 2.7 V on. */
+	readonly brownOutLevel: number;
+	/** Lines for its sdkconfig, beside those of all chips. */
+	readonly settings?: readonly string[];
+	/** For $C_FLAGS_SUBPLATFORM, which follows the SDK's own flags. */
+	readonly compilerFlags?: string;
+	/** Where the heap ends, if it is one range above the static data (`SOC_ROM_STACK_START`). */
+	readonly heapEnd?: number;
+}
+
+const CHIPS: { readonly [name: string]: Chip } = {
+	esp32: { id: 0, brownOutLevel: 7 },
+	esp32c3: {
+		id: 5,
+		brownOutLevel: 5,
+		// Code and heap share the RAM. With the code of Wi-Fi in it, only four packets would find room.
+		settings: ["CONFIG_ESP_WIFI_IRAM_OPT=n", "CONFIG_ESP_WIFI_RX_IRAM_OPT=n"],
+		heapEnd: 0x3fcde710,
+	},
+	esp32c6: {
+		id: 13,
+		brownOutLevel: 5,
+		// The SDK compiles without atomic instructions, and ESP-IDF has no functions in their place for this chip.
+		compilerFlags: "-march=rv32imac_zicsr_zifencei",
+		heapEnd: 0x4087e610,
+	},
+	esp32s3: { id: 9, brownOutLevel: 4 },
+};
+
+/** @param name as ESP-IDF has it @throws BuildFailed for a chip that is not known here */
+export function chipOf(name: string): Chip {
+	if (!Object.hasOwn(CHIPS, name))
+		throw new BuildFailed(
+			`Balsa has no settings for an ${name}: choose a target with one of ${Object.keys(CHIPS).join(", ")}`,
+		);
+	return CHIPS[name];
+}
