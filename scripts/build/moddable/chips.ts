@@ -26,6 +26,8 @@ const CHIPS: { readonly [name: string]: Chip } = {
 	esp32c6: {
 		id: 13,
 		brownOutLevel: 5,
+		// With the radio for Thread and Zigbee, Kconfig lets Wi-Fi sleep whatever sdkconfig.defaults says.
+		settings: ["CONFIG_IEEE802154_ENABLED=n"],
 		// The SDK compiles without atomic instructions, and ESP-IDF has no functions in their place for this chip.
 		compilerFlags: "-march=rv32imac_zicsr_zifencei",
 		heapEnd: 0x4087e610,

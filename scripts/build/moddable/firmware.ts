@@ -46,7 +46,7 @@ function judge(chip: string, work: string, folder: string, output: string): stri
 		elf: read("build/xs_esp32.elf"),
 		partitionTable: read("build/partition_table/partition-table.bin"),
 	});
-	// Kconfig drops a setting without a word if it does not know it.
+	// Kconfig overrides a setting without a word if another one selects it.
 	const problems = findDevice(readFileSync(join(work, "makefile"), "utf8"), read("sdkconfig").toString());
 	if (problems.length > 0) throw new BuildFailed(`BAD_IMAGE: ${problems.join("; ")}.`);
 	const files = collect(join(project, "build"), folder).join(" ");

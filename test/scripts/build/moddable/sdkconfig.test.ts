@@ -32,6 +32,9 @@ describe("the settings of ESP-IDF for a target", () => {
 		assert.deepEqual([inFlash("esp32c3")?.length, inFlash("esp32c6")], [2, null]);
 	});
 
+	it("turn off the second radio of a C6, which would let Wi-Fi sleep", () =>
+		assert.match(mergeSdkconfig({ chip: "esp32c6", hasUsb: false, sdkconfig: "" }), /IEEE802154_ENABLED=n/));
+
 	it("are refused for a chip whose levels are not known", () =>
 		assert.throws(() => chosen("esp32h2", false), /choose a target/));
 });
