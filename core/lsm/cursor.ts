@@ -56,6 +56,26 @@ export abstract class Cursor {
 	/** Goes to the next record. @returns false after the last one */
 	abstract next(): boolean;
 
+	/** As `next`, but it may leave out records that lack a lease. @param _lease its id */
+	nextOf(_lease: number): boolean {
+		return this.next();
+	}
+
+	/** Passes the records up to `limit` that lack a lease, at half the price of `read`: `end` is behind them then. */
+	protected passOthers(lease: number, limit: number): void {
+		const { bytes, row } = this;
+		const { numbers, view, widths } = row;
+		let at = this.end;
+		let passed = 0;
+		for (; at < limit; passed++) {
+			const end = readArray(bytes, at, limit, view, 0, RECORD_INTEGERS, 2, widths, 0);
+			if (end < 0 || numbers[LEASE] === lease) break;
+			at = end;
+		}
+		this.end = at;
+		row.work.left -= (passed * WORK_RECORD) >> 1;
+	}
+
 	/**
 	 * Goes to the record at `start`, whose bytes have passed a checksum or come from this node's memory.
 	 * @returns its numbers, valid until any cursor of the tree moves

@@ -71,9 +71,9 @@ export class Merge {
 		this.work.left -= WORK_RECORD;
 		this.count--;
 		let isMore = top.next();
-		// To pass them here costs a third of what the queue would.
+		// To pass them here costs a fraction of what the queue would.
 		if (lease !== 0 && top !== this.memtable)
-			while (isMore && top.lease !== lease && this.work.left > 0) isMore = top.next();
+			while (isMore && top.lease !== lease && this.work.left > 0) isMore = top.nextOf(lease);
 		if (isMore) this.insert(top);
 		if (this.count > 0) this.top = this.queue[this.count - 1];
 		return this.count > 0;

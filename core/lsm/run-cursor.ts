@@ -58,6 +58,11 @@ export class RunCursor extends Cursor {
 		return true;
 	}
 
+	override nextOf(lease: number): boolean {
+		this.passOthers(lease, this.limit);
+		return this.next();
+	}
+
 	/** Goes to the first wanted table from `first` on. @returns false if there is none */
 	private enterWanted(first: number): boolean {
 		const { run, runs, tables, wanted } = this;

@@ -12,7 +12,7 @@ import type { Requests } from "./requests";
 import type { Repairer } from "./sender";
 
 /** Entries applied at once at most, however large the budget is: the history must still have their events for the watches. */
-export const ENTRIES_PER_TURN = 128;
+const ENTRIES_PER_TURN = 128;
 
 /** What the applier needs of the node's snapshots (snapshots.ts). */
 export interface SnapshotProgress {

@@ -9,7 +9,7 @@ import { readWindow } from "./snapshot-load";
 import type { SnapshotReader } from "./snapshot-reader";
 
 /** The state is gone then. The next start takes the older snapshot, or the state of another member. */
-export const ROTTED_WHILE_LOADED = "SNAPSHOT_DAMAGED: a snapshot has rotted while the node loaded it; start it again";
+const ROTTED_WHILE_LOADED = "SNAPSHOT_DAMAGED: a snapshot has rotted while the node loaded it; start it again";
 
 export class StateLoader {
 	/** True until the reader has verified the snapshot. The state is still the old one then. */

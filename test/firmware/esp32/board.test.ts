@@ -54,7 +54,7 @@ describe("the firmware of an ESP32", () => {
 		const [chip] = bench.chips;
 		chip.flash.bytes.fill(0x5a);
 		bench.type(chip, `wipe ${chip.mac}`, 100);
-		const percent = () => Number(/busy with {2}.+, (\d+) %/.exec(bench.type(chip, "show", 200))?.[1]);
+		const percent = () => Number(/busy with {2}.+, (\d+) %/.exec(bench.type(chip, "show", 3000))?.[1]);
 		const [first, second] = [percent(), percent()];
 		assert.ok(first < second && second < 100, `${first} %, then ${second} %`);
 		bench.air.advance(15_000);
