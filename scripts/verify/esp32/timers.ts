@@ -21,12 +21,10 @@ export class Timers {
 		timer.repeatMs = repeatMs;
 	}
 
-	/** Calls each timer that is due, once. */
+	/** Calls each timer that is due, once. As in the SDK, one that is set meanwhile waits for the next call. */
 	fire(): void {
-		for (let at = 0; at < this.timers.length; at++) {
-			const timer = this.timers[at];
-			if (timer.dueMs > this.nowMs) continue;
-			if (timer.repeatMs === 0) this.timers.splice(at--, 1);
+		for (const timer of this.timers.filter(({ dueMs }) => dueMs <= this.nowMs)) {
+			if (timer.repeatMs === 0) this.timers.splice(this.timers.indexOf(timer), 1);
 			timer.dueMs = this.nowMs + timer.repeatMs;
 			timer.callback();
 		}
