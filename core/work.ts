@@ -32,9 +32,9 @@ export const WORK_TREE_PUT = 130;
 /** In the LSM tree: a block, an index or a line of a filter that is read. */
 export const WORK_BLOCK = 14;
 
-/** A boot applies the entries behind the snapshot again. A tree's are allowed less, because it must also flush and merge. */
-export const REPLAY_WORK_MAX = 85_000;
-export const TREE_REPLAY_WORK_MAX = 50_000;
+/** Budgets that a boot may need for the entries behind the snapshot. A tree gets fewer, because it must also merge. */
+export const REPLAY_TURNS_MAX = 21;
+export const TREE_REPLAY_TURNS_MAX = 12;
 
 /** The parts that take turns, in their order. */
 export const APPLYING = 0;

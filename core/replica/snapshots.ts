@@ -18,7 +18,7 @@ import { holdsSnapshot } from "../raft/rules/pace";
 import { isReceivingSnapshot } from "../raft/rules/snapshot";
 import type { StateMachine } from "../state-machine";
 import { ConfigurationCodec, hasLevel } from "../wire/configuration";
-import { REPLAY_WORK_MAX, WORK_SNAPSHOT_BYTE, type Work } from "../work";
+import { REPLAY_TURNS_MAX, WORK_SNAPSHOT_BYTE, type Work } from "../work";
 import type { Applier } from "./applier";
 import { readArrived, understood } from "./incoming-check";
 import type { Sender } from "./sender";
@@ -55,8 +55,8 @@ export class Snapshots {
 	installed = 0;
 	protected readonly member: SnapshotParts;
 	protected readonly journal: Journal;
-	/** A snapshot is due when the entries behind the last one took more work. */
-	protected readonly replayWorkMax: number = REPLAY_WORK_MAX;
+	/** A snapshot is due when the entries behind the last one took the work of more turns. */
+	protected readonly replayTurnsMax: number = REPLAY_TURNS_MAX;
 	private readonly limits: Limits;
 	/** Free bytes of the journal that the largest proposal needs. */
 	private readonly roomWanted: number;
@@ -149,7 +149,7 @@ export class Snapshots {
 	 * waits for a member that catches up (core/raft/rules/pace.ts).
 	 */
 	isDue(): boolean {
-		const { applier, raft } = this.member;
+		const { applier, raft, work } = this.member;
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
 		const behind = raft.appliedIndex - raft.snapshot.index;
@@ -158,7 +158,7 @@ export class Snapshots {
 		// A log with too many terms has no room for a new leader's first entry: a snapshot lets it forget old terms.
 		const hasManyTerms = raft.log.terms.count > this.termRunsMost;
 		// Slots that stay in one place would wear out from so many snapshots.
-		const delaysBoot = applier.replayWork > this.replayWorkMax && this.journal.slotsMove;
+		const delaysBoot = applier.replayWork > this.replayTurnsMax * work.perTurn && this.journal.slotsMove;
 		const isWanted = isCrowded || delaysBoot || behind >= this.limits.snapshotEvery;
 		if (!isFull && !hasManyTerms && (!isWanted || applier.isReplaying)) {
 			// The usual case.

@@ -12,14 +12,14 @@ import type { Message } from "../../raft/data/messages";
 import { holdsSnapshot } from "../../raft/rules/pace";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import { LsmStore } from "../../store/lsm/store";
-import { TREE_REPLAY_WORK_MAX } from "../../work";
+import { TREE_REPLAY_TURNS_MAX } from "../../work";
 import { type SnapshotParts, Snapshots } from "../snapshots";
 import { Intake } from "./intake";
 import { SnapshotStream } from "./stream";
 
 export class LsmSnapshots extends Snapshots {
 	readonly stream: SnapshotStream;
-	protected override readonly replayWorkMax = TREE_REPLAY_WORK_MAX;
+	protected override readonly replayTurnsMax = TREE_REPLAY_TURNS_MAX;
 	private readonly intake: Intake;
 	private readonly store: LsmStore;
 

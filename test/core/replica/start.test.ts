@@ -1,9 +1,9 @@
-/** A node that starts in slices answers for its status meanwhile, also in a cluster with a key. */
+/** A node that starts in slices answers for its status meanwhile, and finds little log to apply. */
 import assert from "node:assert/strict";
 import { Client } from "../../../core/client/client";
 import { askNode } from "../../../core/client/node-calls";
 import { READY, STARTING } from "../../../core/journal/status";
-import { DATAGRAM_BYTES, PROFILE_M } from "../../../core/limits";
+import { DATAGRAM_BYTES, PROFILE_F, PROFILE_M } from "../../../core/limits";
 import { LsmReplica } from "../../../core/replica/lsm/replica";
 import { OPERATION_STATUS } from "../../../core/wire/client-messages";
 import { roleName } from "../../../core/wire/status";
@@ -12,6 +12,7 @@ import { NODE_CIPHER } from "../../../platform/node/cipher";
 import { worstFlashes } from "../../../sim/bench/aging";
 import { BenchNetwork } from "../../../sim/bench/cluster";
 import { CLUSTER } from "../../../sim/bench/rig";
+import { WearingNode } from "../../../sim/bench/wear";
 import { MemoryFlash } from "../../../sim/memory-flash";
 import { clientNetwork } from "../../../sim/sealing";
 
@@ -71,3 +72,19 @@ for (const load of ["single writes", "a lease with 256 keys"] as const)
 			assert.deepEqual([last["journal"], last["keys"], last["startPercent"]], [READY, 256, undefined]);
 		});
 	});
+
+describe("the log that a node of profile F leaves to its next boot", () => {
+	function mostEntries(level: number): number {
+		const node = new WearingNode({ profile: "F", level, valueBytes: 8, keys: 8000 });
+		let most = 0;
+		while (node.puts < 2 * PROFILE_F.snapshotEvery) {
+			node.put();
+			most = Math.max(most, node.member.journal.lastIndex - node.member.journal.snapshotIndex);
+		}
+		return most;
+	}
+
+	it("is short where slots move", () => assert.ok(mostEntries(2) < 300));
+	it("is as long as the limits allow where they would wear out", () =>
+		assert.ok(mostEntries(1) >= PROFILE_F.snapshotEvery - 1));
+});
