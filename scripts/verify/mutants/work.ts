@@ -75,6 +75,6 @@ export const WORK_MUTANTS: readonly Mutant[] = [
 		name: "a node takes no snapshot for the sake of its next boot",
 		oracle: "B",
 		why: "after a power cut it applies its log for a minute",
-		edits: [{ in: "Snapshots.isDue", find: "isCrowded || delaysBoot", replace: "isCrowded" }],
+		edits: [{ in: "Snapshots.isDue", find: "this.journal.slotsMove", replace: "false" }],
 	},
 ];
