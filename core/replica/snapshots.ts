@@ -149,12 +149,12 @@ export class Snapshots {
 	 * waits for a member that catches up (core/raft/rules/pace.ts).
 	 */
 	isDue(): boolean {
-		const { applier, raft, work } = this.member;
+		const { applier, hello, raft, work } = this.member;
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
 		const behind = raft.appliedIndex - raft.snapshot.index;
 		const isFull = raft.storageBytes < this.roomWanted;
-		const { isCrowded } = this.journal.log.ring;
+		const isCrowded = isFull || this.journal.log.ring.isCrowded;
 		// A log with too many terms has no room for a new leader's first entry: a snapshot lets it forget old terms.
 		const hasManyTerms = raft.log.terms.count > this.termRunsMost;
 		// Slots that stay in one place would wear out from so many snapshots.
@@ -167,10 +167,10 @@ export class Snapshots {
 		}
 		// Nothing was applied since the last snapshot. One more frees the entries that the log keeps for the older one.
 		// Without it, a log full of uncommitted entries could never take the entry that commits them.
-		const due = behind > 0 || ((isFull || isCrowded) && this.journal.olderSnapshotHoldsLog);
+		const due = behind > 0 || (isCrowded && this.journal.olderSnapshotHoldsLog);
 		// A state that may be wrong must not overwrite the snapshots on flash.
-		this.waiting = due && (isReceivingSnapshot(raft) || this.member.hello.states.isInDoubt());
-		if (due && !hasManyTerms && holdsSnapshot(raft)) this.waiting = true;
+		this.waiting =
+			due && (isReceivingSnapshot(raft) || hello.states.isInDoubt() || (!hasManyTerms && holdsSnapshot(raft)));
 		return due && !this.waiting;
 	}
 
@@ -189,7 +189,7 @@ export class Snapshots {
 
 	/** Begins to write the present state if all sectors are erased. @returns false if not */
 	protected begin(): boolean {
-		const { applier, raft } = this.member;
+		const { applier, hello, raft } = this.member;
 		const bytesMax = this.writer.bytesMax();
 		if (!this.journal.reserveSnapshot(bytesMax)) return false;
 		this.index = raft.appliedIndex;
@@ -198,7 +198,7 @@ export class Snapshots {
 		this.writing = true;
 		applier.replayWork = 0;
 		applier.resume();
-		this.writer.first = this.member.hello.first;
+		this.writer.first = hello.first;
 		this.writer.begin(this.term, this.configuration, 0, this.configurationLength);
 		this.journal.beginSnapshot(this.index, this.term);
 		// All its sectors are erased, so this finds room for every slice and erases nothing.
@@ -254,8 +254,7 @@ export class Snapshots {
 	 * @returns false when the snapshot on flash is damaged
 	 */
 	rebuild(): boolean {
-		const { journal, limits } = this;
-		const { machine, work } = this.member;
+		const { journal, limits, member } = this;
 		if (this.loader !== null) return true;
 		if (this.writing || this.opening) {
 			// It is of the state that is wrong.
@@ -265,7 +264,7 @@ export class Snapshots {
 		if (!journal.verifySnapshot()) return false;
 		// The state machine reads one snapshot at a time.
 		this.forgetIncoming();
-		this.loader = new StateLoader(journal, new SnapshotReader(machine, limits), work, false);
+		this.loader = new StateLoader(journal, new SnapshotReader(member.machine, limits), member.work, false);
 		this.load();
 		return true;
 	}

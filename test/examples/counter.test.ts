@@ -13,6 +13,7 @@ import { type SimulatedNode, World } from "../../sim/world";
 import { type SimulatedAnswer, SimulatedClient } from "../core/client/simulated-client";
 
 const LOSSY = { ...CALM, lossPermille: 30, duplicatePermille: 30 };
+const PATIENCE_MS = 30_000;
 const LIMITS = { ...PROFILE_S, snapshotEvery: PROFILE_S.logEntries };
 
 function counterOf(node: SimulatedNode): Counter {
@@ -36,6 +37,8 @@ class Boards {
 		this.w = new World({ ...options, machine: () => new Counter() });
 		for (const node of this.w.nodes) this.w.boot(node);
 		this.client = new SimulatedClient(this.w, 1, seed);
+		// With one board down, three lost datagrams use up the usual ten seconds.
+		this.client.client.timeoutMs = PATIENCE_MS;
 	}
 
 	get sum(): number {
@@ -45,7 +48,7 @@ class Boards {
 	ask(verb: Parameters<SimulatedClient["call"]>[0]): SimulatedAnswer {
 		let found: SimulatedAnswer | undefined;
 		assert.ok(this.client.call(verb, (answer) => (found = answer)));
-		assert.ok(this.w.runUntil(() => found !== undefined, this.w.nowMs + 30_000));
+		assert.ok(this.w.runUntil(() => found !== undefined, this.w.nowMs + PATIENCE_MS));
 		return found as unknown as SimulatedAnswer;
 	}
 

@@ -8,6 +8,7 @@ import type { Reply } from "../../reply";
 import type { Bookmark } from "../bookmark";
 import { EVENT_CREATE, History } from "../history";
 import { keyBytes, VERSION_MAX } from "../keys";
+import type { Range } from "../range";
 import type { LsmKeys } from "./keys";
 
 export class LsmHistory extends History {

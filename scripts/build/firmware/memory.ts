@@ -29,14 +29,15 @@ export const POOLS_BYTES_MAX = 157_696;
 
 /** The memory of a board. */
 export const BOARD_MEMORY: EngineMemory = {
-	slots: 3_328,
+	slots: 3_456,
 	chunkBytes: 96_256,
 	stackSlots: 512,
 	names: 64,
+	foundRows: 512,
 };
 
 /** The same memory for a node of profile S and a client in one program, which need more objects and shorter buffers. */
-export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chunkBytes: 83_968 };
+export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chunkBytes: 83_968, foundRows: FOUND_ROWS };
 
 /**
  * The same memory for a node with the cluster's key, which needs more of both pools. A smaller table of found properties
@@ -45,7 +46,7 @@ export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chun
 export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_584, chunkBytes: 98_304, foundRows: 256 };
 
 /** The same memory for a node of profile F, which has more objects than profile M and no arena. */
-export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chunkBytes: 83_968 };
+export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_352, chunkBytes: 83_968 };
 
 /** For tests and benchmarks that run several nodes at once: an emulated board has room for them, an ESP32 does not. */
 export const WIDE_MEMORY: EngineMemory = {

@@ -9,17 +9,14 @@ const SHADES = 5;
 const SLOT = circle(3);
 const RETIRED = `${circle(5)}M-3 3l6-6`;
 
-const LEGEND = (
-	<Legend
-		marks={[
-			["most erased", "sector", SQUARE],
-			["write head", "match", POINTER],
-			["moved snapshot", "match", SLOT],
-			["torn", "lost", CROSS],
-			["retired", "lost", RETIRED],
-		]}
-	/>
-);
+const MARKS = [
+	["most erased", "sector", SQUARE],
+	["write head", "match", POINTER],
+	["torn", "lost", CROSS],
+	["retired", "lost", RETIRED],
+] as const;
+const LEGEND = <Legend marks={MARKS} />;
+const LEGEND_OF_MOVED = <Legend marks={[...MARKS, ["moved snapshot", "match", SLOT]]} />;
 
 function leftOf({ erases, log, snapshots, spare }: FlashView, sector: number): number {
 	return (
@@ -70,6 +67,7 @@ export function Flashes({ player: { ms, timeline } }: Props) {
 	const flashes = timeline.ids.flatMap((id) => timeline.at("flash", ms, id) ?? []);
 	if (flashes.length === 0) return <p class="hint">No flash is in sight.</p>;
 	const [first] = flashes;
+	const hasMoved = flashes.some(({ slots }) => slots !== undefined);
 	return (
 		<>
 			<svg
@@ -86,13 +84,13 @@ export function Flashes({ player: { ms, timeline } }: Props) {
 					log
 				</text>
 				<text class="index" x={leftOf(first, (first.snapshots + first.spare) / 2)} y="10">
-					{flashes.some(({ slots }) => slots !== undefined) ? "log" : "snapshots"}
+					{hasMoved ? "log" : "snapshots"}
 				</text>
 				{flashes.map((flash, row) => (
 					<FlashMap key={flash.id} flash={flash} row={row} />
 				))}
 			</svg>
-			{LEGEND}
+			{hasMoved ? LEGEND_OF_MOVED : LEGEND}
 		</>
 	);
 }
