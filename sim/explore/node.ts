@@ -7,6 +7,7 @@ import { assert } from "../../core/assert";
 import { Configuration, NOBODY } from "../../core/configuration";
 import { ENTRY_HEADER_BYTES, entryLength } from "../../core/entry";
 import { DATAGRAM_BYTES, type Limits, PROFILE_S } from "../../core/limits";
+import { BUILD, FIRST_LEVEL } from "../../core/raft/data/levels";
 import { APPEND_REQUEST, COLUMNS_MAX, Message } from "../../core/raft/data/messages";
 import { NO_SEND } from "../../core/raft/data/outbox";
 import { NO_CALL } from "../../core/raft/data/proposals";
@@ -260,7 +261,10 @@ export class Node implements Driver {
 
 	private begin(slot: number): Raft {
 		const encoding = new ConfigurationCodec();
-		return new Raft(this.limits, this.configuration, slot + 1, 1, 0, encoding, { event: () => undefined });
+		const raft = new Raft(this.limits, this.configuration, slot + 1, 1, 0, encoding, { event: () => undefined });
+		// Reports of levels would multiply the states, and no scope raises the level.
+		raft.change.levels.build = { ...BUILD, highest: FIRST_LEVEL };
+		return raft;
 	}
 
 	send(): void {
