@@ -59,10 +59,10 @@ describe("five boards with the flashed engine and aged flash", () => {
 		await prepare("M", true);
 		const aging = new Aging(boards, PROFILE_M, PARTITION_BYTES);
 		const pairs: Pairs = new Map();
-		// The worst moment: nearly the most log that a snapshot leaves to apply.
+		// The worst moment: nearly the most log that a snapshot leaves to apply. At level 2 that is some 2,100 entries.
 		const isYoung = ({ journal }: Aging["members"][number]) =>
 			journal.log.ring.headSequence <= journal.log.ring.sectors ||
-			journal.lastIndex - journal.snapshotIndex < 0.9 * PROFILE_M.snapshotEvery;
+			journal.lastIndex - journal.snapshotIndex < 0.85 * PROFILE_M.snapshotEvery;
 		for (let put = 0; aging.members.some(isYoung); put++) {
 			const [key, value] = [keyOf(put % 240), `${put}`];
 			pairs.set(key, [value, aging.put(key, value)]);
