@@ -95,16 +95,25 @@ export function* formattingNode(
 	const isAlone = configuration.isBlank() && configuration.count === 1;
 	assert(configuration.isSound() || isAlone, "the configuration's numbers do not go together");
 	checkLogRoom(planLayout(flash, limits).logSectors, flash.sectorSize, limits);
+	const isWitness = configuration.isWitnessAt(self);
+	const { first, hash } = firstSnapshot(limits, configuration, isWitness);
+	yield* between(0, 1, formatting(flash, limits, identity, first, hash, isWitness, flags, secrets));
+}
+
+/** It makes a store, which must not stay in the frame of a generator: a board has no memory for a second one. */
+function firstSnapshot(
+	limits: Limits,
+	configuration: Configuration,
+	isWitness: boolean,
+): { first: Uint8Array; hash: number } {
 	const bytes = new Uint8Array(CONFIGURATION_BYTES_MAX);
 	const length = new ConfigurationCodec().write(bytes, 0, bytes.length, configuration);
 	assert(length > 0, "the configuration is too large");
 	const stream = new Uint8Array(HEADER_BYTES_MAX);
-	const isWitness = configuration.isWitnessAt(self);
 	const writer = new SnapshotWriter(new Store(limits), limits, isWitness);
 	writer.first = firstFingerprint(configuration);
 	writer.begin(0, bytes, 0, length);
 	const size = writer.next(stream, 0, stream.length);
 	assert(writer.done, "a state before the first command takes one slice");
-	const first = stream.slice(0, size);
-	yield* between(0, 1, formatting(flash, limits, identity, first, writer.hash, isWitness, flags, secrets));
+	return { first: stream.slice(0, size), hash: writer.hash };
 }

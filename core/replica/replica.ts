@@ -65,6 +65,8 @@ export class Replica {
 	private bystander: Bystander | null = null;
 	/** What is left to do of a start in slices. */
 	private starting: Slicer<void> | null = null;
+	/** True from the format of the next incarnation to its boot. */
+	private isReturning = false;
 	private ownApplication: Application | null = null;
 	private busyTurns = 0;
 	/** True if the datagrams of the last turn have spent all its work. Then this turn is for the rest. */
@@ -208,16 +210,19 @@ export class Replica {
 			else this.starting = null;
 			return 0;
 		}
-		const formatting = this.bystander?.amnesia?.isReplaced ? this.bystander.amnesia.format() : null;
-		if (formatting === null) return isDrained ? DORMANT_MS : 0;
-		this.start(this.comeBack(formatting));
+		if (this.isReturning) this.start(this.comeBack());
+		else if (this.bystander?.amnesia?.isReplaced) {
+			// The boot is a start of its own: XS would keep the memory of the format as long as its caller runs.
+			this.start(this.bystander.amnesia.format());
+			this.leave(STARTING);
+			this.isReturning = true;
+		} else if (isDrained) return DORMANT_MS;
 		return 0;
 	}
 
-	/** Formats the flash in the next incarnation, and starts. */
-	private *comeBack(formatting: Slices<void>): Slices<void> {
-		yield* between(0, 0.9, formatting);
-		yield* between(0.9, 1, this.boot());
+	private *comeBack(): Slices<void> {
+		this.isReturning = false;
+		yield* between(0, 1, this.boot());
 		this.ports.trace.event(EVENT_RETURNS, this.frame.id, this.frame.incarnation, 0);
 	}
 
