@@ -1,6 +1,7 @@
 /** Finds what has happened in a cluster: each member's ring of events, and what only an observer sees. */
 
 import * as EVENTS from "../../core/events";
+import { STARTING } from "../../core/journal/status";
 import { eventText } from "../../core/replica/event-text";
 import { SLOT_COLUMNS } from "../../core/replica/recorder";
 import { RESETS } from "../../core/resets";
@@ -69,6 +70,8 @@ export class ClusterLog {
 		}
 		const told: Told[] = wasSilent ? [{ timeMs, event: "answers", text: "answers again" }] : [];
 		const { samples, status } = metrics;
+		// It does not know the number of its boot yet.
+		if (status.journal === STARTING) return told;
 		const before = this.#statuses.get(id);
 		this.#statuses.set(id, status);
 		if (before?.bootEpoch !== status.bootEpoch || before.incarnation !== status.incarnation) {

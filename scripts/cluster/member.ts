@@ -36,7 +36,8 @@ export class Member {
 		this.#events = events;
 		this.#board = new BoardProcess(record.id, files, new BoundedLog(record.log, LOG_BYTES_MAX), {
 			line: (text) => {
-				this.#booted?.();
+				// The firmware names itself before its node has read the flash.
+				if (!text.startsWith("firmware: ")) this.#booted?.();
 				events.say(record.id, text, true);
 			},
 			died: (reason) => this.#died(reason),
@@ -48,7 +49,7 @@ export class Member {
 	}
 
 	/**
-	 * Boots the board from its flash, and waits for the first line on its console.
+	 * Boots the board from its flash, and waits for the first line of its program.
 	 * @throws Refusal ALREADY_RUNNING, HOST_MEMBER, NO_FLASH, BAD_FLASH, LOCKED, NO_BOOT
 	 */
 	async switchOn(): Promise<void> {

@@ -199,7 +199,7 @@ describe("core/replica/lsm", () => {
 		const { follower, world } = cluster;
 		let refusals = 0;
 		let shortages = 0;
-		for (let round = 0; round < 4; round++) {
+		for (let round = 0; round < 4 || (refusals === 0 && round < 20); round++) {
 			for (let write = 0; write < 150; write++) {
 				cluster.write();
 				if (treeOf(follower).wantsSnapshot) shortages++;
