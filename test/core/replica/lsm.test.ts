@@ -204,6 +204,13 @@ describe("core/replica/lsm", () => {
 				cluster.write();
 				if (treeOf(follower).wantsSnapshot) shortages++;
 			}
+			// The follower goes down when its two snapshots hold many sectors.
+			const { snapshots } = memberOf(follower);
+			for (let left = 3000, taken = Infinity; left > 0; left--) {
+				if (snapshots.taken > taken && treeOf(follower).runs.free < 70) break;
+				taken = snapshots.taken;
+				cluster.write();
+			}
 			cluster.fallBehind(follower);
 			const tree = treeOf(follower);
 			const makeRoom = tree.makeRoom.bind(tree);
