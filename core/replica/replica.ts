@@ -65,8 +65,8 @@ export class Replica {
 	private bystander: Bystander | null = null;
 	/** What is left to do of a start in slices. */
 	private starting: Slicer<void> | null = null;
-	/** True from the format of the next incarnation to its boot. */
-	private isReturning = false;
+	/** As `returning`, from the format of the next incarnation to its boot. */
+	private formatted: Identity | null = null;
 	private ownApplication: Application | null = null;
 	private busyTurns = 0;
 	/** True if the datagrams of the last turn have spent all its work. Then this turn is for the rest. */
@@ -210,18 +210,18 @@ export class Replica {
 			else this.starting = null;
 			return 0;
 		}
-		if (this.isReturning) this.start(this.comeBack());
+		if (this.formatted !== null) this.start(this.comeBack());
 		else if (this.bystander?.amnesia?.isReplaced) {
 			// The boot is a start of its own: XS would keep the memory of the format as long as its caller runs.
+			this.formatted = this.bystander.amnesia.remains.superblock;
 			this.start(this.bystander.amnesia.format());
 			this.leave(STARTING);
-			this.isReturning = true;
 		} else if (isDrained) return DORMANT_MS;
 		return 0;
 	}
 
 	private *comeBack(): Slices<void> {
-		this.isReturning = false;
+		this.formatted = null;
 		yield* between(0, 1, this.boot());
 		this.ports.trace.event(EVENT_RETURNS, this.frame.id, this.frame.incarnation, 0);
 	}
@@ -229,7 +229,7 @@ export class Replica {
 	/** The identity of a node that has forgotten a promise and tries to return by itself; else null. */
 	get returning(): Identity | null {
 		const remains = this.bystander?.amnesia?.remains;
-		return remains?.mayReturn ? remains.superblock : null;
+		return remains?.mayReturn ? remains.superblock : this.formatted;
 	}
 
 	/** Sets the application that is told the ends of `propose` calls. */

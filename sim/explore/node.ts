@@ -7,13 +7,12 @@ import { assert } from "../../core/assert";
 import { Configuration, NOBODY } from "../../core/configuration";
 import { ENTRY_HEADER_BYTES, entryLength } from "../../core/entry";
 import { DATAGRAM_BYTES, type Limits, PROFILE_S } from "../../core/limits";
-import { BUILD, FIRST_LEVEL } from "../../core/raft/data/levels";
 import { APPEND_REQUEST, COLUMNS_MAX, Message } from "../../core/raft/data/messages";
 import { NO_SEND } from "../../core/raft/data/outbox";
 import { NO_CALL } from "../../core/raft/data/proposals";
 import { LEADER } from "../../core/raft/data/role";
 import { type Driver, moveEffects } from "../../core/raft/effects";
-import { Raft } from "../../core/raft/raft";
+import type { Raft } from "../../core/raft/raft";
 import {
 	recoverConfiguration,
 	recoverEntry,
@@ -22,7 +21,7 @@ import {
 	recoverSnapshot,
 } from "../../core/raft/recovery";
 import { DONE } from "../../core/reasons";
-import { ConfigurationCodec } from "../../core/wire/configuration";
+import { blankRaft } from "./blank-raft";
 import { COLUMNS, canonicalize, coarsen, entriesOf } from "./canonical";
 import { type Datagrams, membersIn, readEntry, termOf, writeEntry } from "./datagrams";
 import { Fields } from "./fields";
@@ -155,7 +154,7 @@ export class Node implements Driver {
 		});
 		this.configuration = new Configuration(nodes);
 		fillConfiguration(this.configuration, members);
-		this.raft = this.begin(0);
+		this.raft = blankRaft(this.limits, this.configuration, 0);
 		this.fields = new Fields(this.raft);
 	}
 
@@ -241,7 +240,7 @@ export class Node implements Driver {
 	/** Restarts the node from its disk. @param start number of this start among all starts */
 	restart(start: number): void {
 		this.written = [];
-		this.raft = this.begin(this.slot);
+		this.raft = blankRaft(this.limits, this.configuration, this.slot);
 		this.fields = new Fields(this.raft);
 		this.raft.preVoteRound = start * PROBES_A_START;
 		recoverSnapshot(this.raft, 0, 0, 0, 0);
@@ -257,14 +256,6 @@ export class Node implements Driver {
 		const { bytes } = this;
 		writeEntry(bytes, 0, entry, index, this.codec);
 		recoverConfiguration(this.raft, bytes, ENTRY_HEADER_BYTES, entryLength(bytes, 0));
-	}
-
-	private begin(slot: number): Raft {
-		const encoding = new ConfigurationCodec();
-		const raft = new Raft(this.limits, this.configuration, slot + 1, 1, 0, encoding, { event: () => undefined });
-		// Reports of levels would multiply the states, and no scope raises the level.
-		raft.change.levels.build = { ...BUILD, highest: FIRST_LEVEL };
-		return raft;
 	}
 
 	send(): void {

@@ -73,7 +73,7 @@ describeXs("a board under QEMU", () => {
 		const [, slots, chunkBytes] = /pools (\d+) (\d+)/.exec(board.output) ?? [];
 		const [, slotsUsed] = /used (\d+) (\d+)/.exec(board.output) ?? [];
 		assert(Number(slots) > BOARD_MEMORY.slots - 4 && Number(chunkBytes) > BOARD_MEMORY.chunkBytes - 256);
-		const foundBytes = FOUND_ROWS * FOUND_ROW_BYTES;
+		const foundBytes = (BOARD_MEMORY.foundRows ?? FOUND_ROWS) * FOUND_ROW_BYTES;
 		assert(Number(slots) * SLOT_BYTES + Number(chunkBytes) + foundBytes <= POOLS_BYTES_MAX);
 		assert(Number(slotsUsed) < 200, "built-ins and modules are in flash");
 		assert.match(board.output, /flash 1048576 255 255/);
