@@ -96,7 +96,8 @@ describe("the forecast agrees with the erases that the flash counted", () => {
 	});
 
 	it("if the tree wears first", () => {
-		const node = new WearingNode({ profile: "F", level: 2, valueBytes: 256, keys: 1200 });
+		// At level 2, a few rounds wear the windows that have had a slot more than the tree.
+		const node = new WearingNode({ profile: "F", level: 1, valueBytes: 256, keys: 1200 });
 		assertForecast(
 			node,
 			putting(node, () => node.goRound(8)),
