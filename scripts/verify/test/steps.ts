@@ -43,6 +43,7 @@ const FIRST: readonly Step[] = [
 	{ name: "page-types", title: "the page", command: tool("tsc", "-p", "site/view") },
 	{ name: "lint", title: "lint and format", command: tool("biome", "check", ".") },
 	{ name: "unused", title: "no unused exports, files or dependencies", command: tool("knip", "--no-progress") },
+	{ name: "browser", title: "Chromium, for the page", command: ["node", "scripts/build/setup.mjs", "--browser"] },
 	{ name: "riscv", title: "a compiler for RISC-V", command: ["node", "scripts/build/setup/programs.mjs", "riscv"] },
 	...(process.env["MODDABLE"] ? [WITH_SDK] : []),
 	{ name: "firmware", title: "for the emulated board", command: script("build/board-firmware") },
