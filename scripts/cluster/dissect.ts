@@ -3,7 +3,7 @@
  * datagrams, decoded by a CBOR library of other authors, with the names of core/wire/messages.cddl.
  */
 import { readFileSync } from "node:fs";
-import { decode } from "cborg";
+import { decode } from "cbor-x";
 import { BODY_OFFSET, CLIENT_ID, TAG_BYTES } from "../../core/wire/frame";
 import { isProgram, npmCommand } from "../cli/npm-command";
 import { MEMBER_PORT } from "./switch/addresses";

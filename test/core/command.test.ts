@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { encode as cborgEncode } from "cborg";
 import fc from "fast-check";
 import {
 	CLOSE,
@@ -18,6 +17,7 @@ import {
 	U32_MAX,
 	U48_MAX,
 } from "../../core/command";
+import { encode as encodeWithCborX } from "./cbor-x";
 import { encode } from "./store/machine";
 
 const U32 = fc.oneof(fc.nat(U32_MAX), fc.constantFrom(0, 23, 24, 255, 256, 65535, 65536, U32_MAX));
@@ -38,7 +38,7 @@ describe("core/command", () => {
 				if (operation === COMPARE_AND_PUT) expected.push(e);
 				if (operation === PUT || operation === DELETE || operation === COMPARE_AND_PUT) expected.push(key);
 				if (operation === PUT || operation === COMPARE_AND_PUT) expected.push(value);
-				assert.deepEqual(bytes, Uint8Array.from(cborgEncode(expected)));
+				assert.deepEqual(bytes, encodeWithCborX(expected));
 
 				const buffer = new Uint8Array(bytes.length + 9);
 				buffer.set(bytes, 4);

@@ -1,6 +1,5 @@
 /** A whole node takes the orders of an update from a client. test/boards/update.test.ts has real slots. */
 import assert from "node:assert/strict";
-import { encode } from "cborg";
 import { Client } from "../../../core/client/client";
 import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits";
 import { update } from "../../../core/client/node-calls";
@@ -21,6 +20,7 @@ import {
 import { NODE_CIPHER } from "../../../platform/node/cipher";
 import { NodeEntropy } from "../../../platform/node/entropy";
 import { formattedImage, ImageFlash } from "../../../platform/node/image";
+import { encode } from "../cbor-x";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
 const SECRET = { id: 1, bytes: new Uint8Array(32).fill(7) };

@@ -1,6 +1,5 @@
 /** Every operation of the client protocol is refused without its right. */
 import assert from "node:assert/strict";
-import { encode } from "cborg";
 import * as commands from "../../../core/command";
 import { Command } from "../../../core/command";
 import { ENTRY_COMMAND } from "../../../core/entry";
@@ -11,6 +10,7 @@ import { Guard } from "../../../core/replica/guard";
 import { MAY_ADMINISTER, MAY_READ, MAY_WRITE, USERS_BEGIN } from "../../../core/replica/users";
 import { Store } from "../../../core/store/store";
 import * as messages from "../../../core/wire/client-messages";
+import { encode } from "../cbor-x";
 import { onFlash, storeOf } from "../store/machine";
 
 const READER = 1;

@@ -1,5 +1,5 @@
 /** Programs of transactions, as core/program.ts describes them, written by a CBOR library. */
-import { encode } from "cborg";
+import { encode } from "../cbor-x";
 import { type Bytes, bytesOf } from "./machine";
 
 export interface Comparison {

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { decode as decodeWithCbor2, encode as encodeWithCbor2 } from "cbor2";
-import { decode as decodeWithCborg, encode as encodeWithCborg } from "cborg";
 import fc from "fast-check";
 import { NO_ROOM } from "../../../core/bytes";
 import { ENTRY_HEADER_BYTES } from "../../../core/entry";
@@ -12,6 +11,7 @@ import { DROP_CBOR, DROP_KIND, DROP_RANGE } from "../../../core/wire/drops";
 import { BODY_LIMIT, BODY_OFFSET, FRAME_BYTES } from "../../../core/wire/frame";
 import { PAIR_OVERHEAD_BYTES } from "../../../core/wire/page";
 import { COLUMNS_MAX, LAYOUTS } from "../../../core/wire/schema";
+import { decode as decodeWithCborX, encode as encodeWithCborX } from "../cbor-x";
 import { arbitraryMessage } from "./arbitrary";
 import { readBody } from "./reader";
 import { bodyOf, isRequest, SAMPLES, type Sample } from "./samples";
@@ -50,21 +50,22 @@ describe("core/wire/codec", () => {
 	for (const message of SAMPLES)
 		it(`reads back ${message.name}`, () => sameMessage(readBody(bodyOf(message)), message));
 
-	it("writes what cborg and cbor2 read, in the form that both call deterministic", () => {
+	it("writes what cbor-x and cbor2 read, in the form that both call deterministic", () => {
 		fc.assert(
 			fc.property(arbitraryMessage(), (message) => {
 				const body = bodyOf(message);
-				assert.deepEqual(decodeWithCborg(body, { strict: true, allowIndefinite: false }), plain(message));
+				assert.deepEqual(decodeWithCborX(body), plain(message));
+				assert.deepEqual(encodeWithCborX(plain(message)), Uint8Array.from(body));
 				assert.deepEqual(decodeWithCbor2(body, { ...DETERMINISTIC, rejectStreaming: true }), plain(message));
 			}),
 			{ numRuns: 2000 },
 		);
 	});
 
-	it("accepts what cborg and cbor2 write deterministically", () => {
+	it("accepts what cbor-x and cbor2 write deterministically", () => {
 		fc.assert(
 			fc.property(arbitraryMessage(), (message) => {
-				sameMessage(readBody(encodeWithCborg(plain(message))), message);
+				sameMessage(readBody(encodeWithCborX(plain(message))), message);
 				sameMessage(readBody(encodeWithCbor2(plain(message), DETERMINISTIC)), message);
 			}),
 			{ numRuns: 2000 },
@@ -76,7 +77,7 @@ describe("core/wire/codec", () => {
 			let variants = 0;
 			for (const body of longerForms(bodyOf(message))) {
 				variants++;
-				assert.deepEqual(decodeWithCborg(body), plain(message), "a malformed variant would prove nothing");
+				assert.deepEqual(decodeWithCborX(body), plain(message), "a malformed variant would prove nothing");
 				const result = readBody(body);
 				assert.ok(result === DROP_CBOR || result === DROP_KIND, `${message.name}: ${JSON.stringify(result)}`);
 			}
@@ -89,7 +90,7 @@ describe("core/wire/codec", () => {
 			const body = bodyOf(message);
 			const array = plain(message);
 			const indefinite = Uint8Array.from([0x9f, ...body.slice(1), 0xff]);
-			assert.deepEqual(decodeWithCborg(indefinite, { allowIndefinite: true }), array);
+			assert.deepEqual(decodeWithCborX(indefinite), array);
 			const foreign: Uint8Array[] = [indefinite, Uint8Array.from([...body, 0]), Uint8Array.from([0xc1, ...body])];
 			for (let cut = 0; cut < body.length; cut++) foreign.push(body.slice(0, cut));
 			for (let slot = 1; slot < array.length; slot++)
@@ -103,8 +104,8 @@ describe("core/wire/codec", () => {
 					{},
 					array[slot] instanceof Uint8Array ? 1 : new Uint8Array(1),
 				])
-					foreign.push(encodeWithCborg(array.map((item, i) => (i === slot ? other : item))));
-			foreign.push(encodeWithCborg([...array, 0]), encodeWithCborg(array.slice(0, -1)));
+					foreign.push(encodeWithCborX(array.map((item, i) => (i === slot ? other : item))));
+			foreign.push(encodeWithCborX([...array, 0]), encodeWithCborX(array.slice(0, -1)));
 			for (const bytes of foreign) {
 				const result = readBody(bytes);
 				assert.ok(result === DROP_CBOR || result === DROP_KIND, `${message.name}: ${JSON.stringify(result)}`);
@@ -117,7 +118,7 @@ describe("core/wire/codec", () => {
 			const { bits } = LAYOUTS[message.integers[0]];
 			for (let column = 1; column < bits.length; column++) {
 				const put = (integer: number): Sample | number =>
-					readBody(encodeWithCborg(plain(message).map((item, i) => (i === column ? integer : item))));
+					readBody(encodeWithCborX(plain(message).map((item, i) => (i === column ? integer : item))));
 				assert.ok(typeof put(2 ** bits[column] - 1) !== "number");
 				assert.equal(put(2 ** bits[column]), DROP_RANGE);
 				assert.equal(put(Number.MAX_SAFE_INTEGER), DROP_RANGE);
@@ -127,10 +128,10 @@ describe("core/wire/codec", () => {
 
 	it("rejects unknown kinds, and kinds from the wrong sender", () => {
 		for (const kind of [0, 24, 200])
-			assert.equal(readBody(encodeWithCborg([kind, 1, 2, 3])), DROP_KIND, `kind ${kind}`);
+			assert.equal(readBody(encodeWithCborX([kind, 1, 2, 3])), DROP_KIND, `kind ${kind}`);
 		const bytes = new Uint8Array(200);
 		for (const { integers, strings } of SAMPLES) {
-			const body = encodeWithCborg([...integers, ...strings]);
+			const body = encodeWithCborX([...integers, ...strings]);
 			bytes.set(body, BODY_OFFSET);
 			const end = BODY_OFFSET + body.length;
 			const kind = integers[0];

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { decode as decodeWithCborg, encode as encodeWithCborg } from "cborg";
 import fc from "fast-check";
 import { NO_ROOM } from "../../../core/bytes";
 import { Configuration } from "../../../core/configuration";
 import { ConfigurationCodec, configurationBytesMax } from "../../../core/wire/configuration";
+import { decode as decodeWithCborX, encode as encodeWithCborX } from "../cbor-x";
 
 const MEMBERS = 7;
 const codec = new ConfigurationCodec();
@@ -89,13 +89,13 @@ const EXAMPLE: Plain = [
 ];
 
 describe("core/wire/configuration", () => {
-	it("writes what cborg reads, and reads what cborg writes, byte for byte", () => {
+	it("writes what cbor-x reads, and reads what cbor-x writes, byte for byte", () => {
 		fc.assert(
 			fc.property(plain, (value) => {
 				const configuration = configurationOf(value);
 				const bytes = bytesOf(configuration);
-				assert.deepEqual(decodeWithCborg(bytes, { strict: true }), value);
-				assert.deepEqual(Uint8Array.from(encodeWithCborg(value)), bytes);
+				assert.deepEqual(decodeWithCborX(bytes), value);
+				assert.deepEqual(encodeWithCborX(value), bytes);
 				assert.deepEqual(read(bytes), configuration);
 			}),
 			{ numRuns: 1000 },
@@ -136,7 +136,7 @@ describe("core/wire/configuration", () => {
 			Object.assign(configuration, { leaseMs, driftPerMille, quietAfterMs });
 			const bytes = bytesOf(configuration);
 			assert.ok(bytes.length > without);
-			assert.deepEqual(decodeWithCborg(bytes, { strict: true }), [
+			assert.deepEqual(decodeWithCborX(bytes), [
 				...EXAMPLE.slice(0, 5),
 				leaseMs,
 				driftPerMille,
@@ -145,7 +145,7 @@ describe("core/wire/configuration", () => {
 			]);
 			assert.deepEqual(read(bytes), configuration);
 		}
-		assert.equal(read(encodeWithCborg([...EXAMPLE.slice(0, 5), 0, 10, 0, EXAMPLE[5]])), null);
+		assert.equal(read(encodeWithCborX([...EXAMPLE.slice(0, 5), 0, 10, 0, EXAMPLE[5]])), null);
 	});
 
 	it("refuses every other form", () => {
@@ -189,6 +189,6 @@ describe("core/wire/configuration", () => {
 			[...EXAMPLE.slice(0, 5), 0],
 			[...EXAMPLE.slice(0, 4), "text", members],
 		];
-		for (const other of others) assert.equal(read(encodeWithCborg(other)), null, JSON.stringify(other));
+		for (const other of others) assert.equal(read(encodeWithCborX(other)), null, JSON.stringify(other));
 	});
 });

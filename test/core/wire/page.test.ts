@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { encode as encodeWithCborg } from "cborg";
 import fc from "fast-check";
 import { PAGE_BROKEN, PAGE_END, PAGE_PAIR, PageReader } from "../../../core/wire/page";
+import { encode as encodeWithCborX } from "../cbor-x";
 import { PageWriter } from "./page-writer";
 
 type Pair = [
@@ -24,7 +24,7 @@ const pair: fc.Arbitrary<Pair> = fc.tuple(
 );
 
 function sequence(pairs: readonly Pair[]): Uint8Array {
-	return Uint8Array.from(pairs.flatMap((items) => items.flatMap((item) => [...encodeWithCborg(item)])));
+	return Uint8Array.from(pairs.flatMap((items) => items.flatMap((item) => [...encodeWithCborX(item)])));
 }
 
 function read(bytes: Uint8Array, offset: number, length: number): { pairs: Pair[]; end: number } {
@@ -45,7 +45,7 @@ function read(bytes: Uint8Array, offset: number, length: number): { pairs: Pair[
 }
 
 describe("core/wire/page", () => {
-	it("writes and reads the same sequence as cborg, with as many pairs as fit", () => {
+	it("writes and reads the same sequence as cbor-x, with as many pairs as fit", () => {
 		fc.assert(
 			fc.property(fc.array(pair, { maxLength: 8 }), fc.integer({ min: 0, max: 1200 }), (pairs, room) => {
 				const target = new Uint8Array(1472).fill(0xee);
