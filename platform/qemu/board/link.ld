@@ -15,7 +15,8 @@ SECTIONS
 {
 	.text : { KEEP(*(.vectors)) *(.text*) . = ALIGN(4); } > FLASH
 	.rodata : { *(.rodata*) . = ALIGN(8); } > FLASH
-	.ARM.exidx : { *(.ARM.exidx*) } > FLASH
+	/* The unwinder of libgcc needs the two symbols, and newer C libraries link it in. */
+	.ARM.exidx : { __exidx_start = .; *(.ARM.exidx*) __exidx_end = .; } > FLASH
 	.external (NOLOAD) : { *(.bss.external) } > EXTERNAL
 	.bss (NOLOAD) : { bssStart = .; *(.bss.found) *(.bss*) *(COMMON) . = ALIGN(8); bssEnd = .; } > RAM
 	dataLoad = LOADADDR(.data);

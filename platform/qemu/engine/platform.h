@@ -34,6 +34,9 @@
 #include <arpa/inet.h>
 #include <pthread.h>
 #include <unistd.h>
+#elif defined(__APPLE__)
+#include <arpa/inet.h>
+#define C_PATH_MAX PATH_MAX
 #else
 #define htonl(x) __builtin_bswap32(x)
 #define ntohl(x) __builtin_bswap32(x)
@@ -42,7 +45,7 @@
 #define C_PATH_MAX 128
 #endif
 
-#if defined(__ARM_FP) && !defined(__linux__)
+#if defined(__ARM_FP) && !defined(__linux__) && !defined(__APPLE__)
 /*
  * The library's longjmp does not restore these registers, which a function must keep for its caller. So each function that
  * calls setjmp saves them itself.

@@ -65,11 +65,17 @@ export type Report = (line: string) => void;
 export const ownSources = (paths: readonly string[], flags: readonly string[]): Source[] =>
 	paths.map((path) => ({ path, flags: [...STRICT, ...flags], includes: [XS, QEMU, NATIVE] }));
 
+/**
+ * xsBigInt.c passes an `unsigned long *` for an `unsigned *`, which have the same size on the board. GCC 14 takes that
+ * for an error, in spite of -w.
+ */
+const LENIENT = ["-w", "-Wno-incompatible-pointer-types"];
+
 /** Code by other authors, and our wrappers that include it, is compiled without warnings. */
 const vendorSources = (paths: readonly string[], flags: readonly string[], headers: readonly string[] = []): Source[] =>
 	paths.map((path) => ({
 		path,
-		flags: [...flags, "-w"],
+		flags: [...flags, ...LENIENT],
 		includes: [XS, join(QEMU, "engine/platform.h"), ...headers],
 	}));
 

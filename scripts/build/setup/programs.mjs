@@ -10,17 +10,16 @@ import { ask, run, SetupFailure, say } from "./run.mjs";
 
 /**
  * For each folder of build/: its packages, and each program that is needed of them with its question for the version.
- * `others` are further paths to keep.
+ * `others` are further paths to keep. A release of Debian need not have all the packages.
  */
 const FOLDERS = {
 	etcd: { packages: ["etcd-client", "etcd-server"], programs: { etcd: "--version", etcdctl: "version" } },
-	prometheus: { packages: ["prometheus"], programs: { prometheus: "--version", promtool: "--version" } },
+	prometheus: { packages: ["prometheus", "promtool"], programs: { prometheus: "--version", promtool: "--version" } },
 	systemd: {
 		packages: ["systemd", "libsystemd-shared", "libapparmor1", "libip4tc2", "libkmod2"],
 		programs: { "systemd-analyze": "--version" },
 		others: /^usr\/lib\/[^/]+\/(systemd\/)?lib[^/]+\.so[.\d]*$/,
 	},
-	compose: { packages: ["docker-compose"], programs: {}, others: /\/compose_spec\.json$/ },
 };
 
 const COMPILERS = {
@@ -57,12 +56,17 @@ function unpack(folder, draft, { others, packages, programs }) {
 	const packed = join(draft, "packed");
 	mkdirSync(packed, { recursive: true });
 	mkdirSync(join(draft, "kept", bin), { recursive: true });
+	const known = packages.filter((name) => ask("apt-cache", "show", name));
+	if (known.length === 0) throw new SetupFailure(`apt has none of ${packages.join(" ")}`);
 	// As root, apt would warn that its own user cannot write here.
-	const words = ["apt-get", "download", "-q", "-o", "APT::Sandbox::User=root", ...packages];
-	run(`fetching ${packages.join(" ")}`, words, { cwd: packed });
+	const words = ["apt-get", "download", "-q", "-o", "APT::Sandbox::User=root", ...known];
+	run(`fetching ${known.join(" ")}`, words, { cwd: packed });
 	for (const file of readdirSync(packed))
 		run(`unpacking ${file}`, ["dpkg", "--extract", join("packed", file), "."], { cwd: draft });
-	for (const name of Object.keys(programs)) renameSync(join(draft, bin, name), join(draft, "kept", bin, name));
+	for (const name of Object.keys(programs)) {
+		if (!existsSync(join(draft, bin, name))) throw new SetupFailure(`these packages have no ${name}`);
+		renameSync(join(draft, bin, name), join(draft, "kept", bin, name));
+	}
 	for (const path of readdirSync(draft, { recursive: true }).filter((name) => others?.test(name))) {
 		mkdirSync(dirname(join(draft, "kept", path)), { recursive: true });
 		renameSync(join(draft, path), join(draft, "kept", path));
@@ -79,7 +83,11 @@ export function setUpPrograms(build, folders = FOLDERS) {
 	for (const [name, wanted] of Object.entries(folders)) {
 		const folder = join(build, name);
 		if (isThere(folder, wanted.programs)) continue;
-		say(`Debian packages ${wanted.packages.join(" ")}: unpacking in build/${name}`);
+		if (ask("apt-get", "--version") === undefined) {
+			say(`tests with ${name} are skipped: install ${Object.keys(wanted.programs).join(" and ") || name} to run them`);
+			continue;
+		}
+		say(`Debian packages for ${name}: unpacking in build/${name}`);
 		const draft = join(build, "setup", name);
 		rmSync(draft, { recursive: true, force: true });
 		try {
