@@ -3,8 +3,9 @@
  * flash file of an emulated board is the same, so each can continue where the other stopped.
  *
  * The file is opened with O_DSYNC. So each program and erase is on the disk when the call returns, before anything is
- * acknowledged and in the journal's order, unless the disk lies. With `durable: false` the bytes are only handed to the
- * operating system: they survive a killed process, but not a power cut of the host.
+ * acknowledged and in the journal's order, unless the disk lies. On macOS, O_DSYNC leaves the bytes in the drive's cache,
+ * so an fsync follows each write, for which Node.js uses F_FULLFSYNC. With `durable: false` the bytes are only handed to
+ * the operating system: they survive a killed process, but not a power cut of the host.
  */
 import { closeSync, constants, fstatSync, fsyncSync, readSync } from "node:fs";
 import { dirname } from "node:path";
@@ -41,6 +42,7 @@ export class NodeFlash implements Flash {
 	erases = 0;
 
 	private readonly file: number;
+	private readonly needsSync: boolean;
 	private readonly sector: Uint8Array;
 	private readonly blank: Uint8Array;
 
@@ -54,6 +56,7 @@ export class NodeFlash implements Flash {
 		if (this.size % this.sectorSize !== 0) throw new RangeError("the partition does not hold whole sectors");
 		this.sector = new Uint8Array(this.sectorSize);
 		this.blank = new Uint8Array(this.sectorSize).fill(BLANK);
+		this.needsSync = options.durable !== false && process.platform === "darwin";
 		this.file = openLocked(path, constants.O_RDWR | (options.durable === false ? 0 : constants.O_DSYNC));
 		try {
 			const { size } = fstatSync(this.file);
@@ -107,14 +110,19 @@ export class NodeFlash implements Flash {
 		}
 		this.programs++;
 		this.programmedBytes += length;
-		writeAll(this.file, source, sourceOffset, length, offset);
+		this.write(offset, source, sourceOffset, length);
 	}
 
 	erase(offset: number): void {
 		this.demand(offset, this.sectorSize);
 		if (offset % this.sectorSize !== 0) throw new RangeError("not the start of a sector");
 		this.erases++;
-		writeAll(this.file, this.blank, 0, this.sectorSize, offset);
+		this.write(offset, this.blank, 0, this.sectorSize);
+	}
+
+	private write(offset: number, source: Uint8Array, sourceOffset: number, length: number): void {
+		writeAll(this.file, source, sourceOffset, length, offset);
+		if (this.needsSync) fsyncSync(this.file);
 	}
 
 	private demand(offset: number, length: number): void {

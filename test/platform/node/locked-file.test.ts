@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathWithoutLinux } from "../../other-system";
 
 const CONTENDER = join(import.meta.dirname, "contender.ts");
 const UNSHARE = ["--pid", "--fork", "--mount-proc", "--kill-child=KILL"];
@@ -52,10 +53,8 @@ describe("F4: the lock of a flash file", () => {
 		for (let round = 0; round < 3; round++) {
 			const owner = start("hold");
 			assert.equal(await lineOf(owner), "held");
-			assert.match(
-				await lineOf(start("hold")),
-				new RegExp(`^LOCKED: .* in use by process ${owner.pid}: stop it first`),
-			);
+			const holder = existsSync("/proc/self") ? `process ${owner.pid}` : "another process.*";
+			assert.match(await lineOf(start("hold")), new RegExp(`^LOCKED: .* in use by ${holder}: stop it first`));
 			owner.kill("SIGKILL");
 			await once(owner, "exit");
 			const next = start("hold");
@@ -64,6 +63,19 @@ describe("F4: the lock of a flash file", () => {
 			await once(next, "exit");
 		}
 	});
+
+	// Release 2337fb36 locks with flock(1), as a process with the usual PATH does.
+	for (const programs of [["perl"], []])
+		it(`is the same lock with a PATH that has ${programs[0] ?? "nothing"} in place of flock`, async () => {
+			const other = ["/usr/bin/env", `PATH=${pathWithoutLinux(join(folder, "path"), programs)}`];
+			const first = start("hold", other);
+			assert.equal(await lineOf(first), "held");
+			assert.match(await lineOf(start("hold")), /^LOCKED/);
+			first.kill("SIGKILL");
+			await once(first, "exit");
+			assert.equal(await lineOf(start("hold")), "held");
+			assert.match(await lineOf(start("hold", other)), /^LOCKED/);
+		});
 
 	it("stays with the file when another file gets its name", async () => {
 		const owner = start("hold");
