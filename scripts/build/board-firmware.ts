@@ -1,20 +1,13 @@
 /** Builds the firmware of the emulated board: `npm run build`. */
 import { relative } from "node:path";
-import { Option } from "commander";
 import { isProgram, npmCommand } from "../cli/npm-command";
+import { boardProfileOption, INTERPRETER_HELP } from "./board-options";
 import { buildBoard } from "./firmware/build";
 import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "./firmware/memory";
 import { ROOT } from "./firmware/paths";
 
-export const INTERPRETER_HELP = "interpret all bytecode, and translate no function to C";
-
 /** The profiles that an emulated board has the memory for. */
 export type BoardProfile = "M" | "F";
-
-/** @param whose says what has the profile, and what it is without the option */
-export function boardProfileOption(whose: string): Option {
-	return new Option("--profile <name>", `M has 256 keys in RAM, and F 10,000 on flash; ${whose}`).choices(["M", "F"]);
-}
 
 export interface FirmwareOptions {
 	/** The cluster has a secret key. */
@@ -64,7 +57,8 @@ if (isProgram(import.meta.filename)) {
 		.addOption(boardProfileOption("M by default"))
 		.parse()
 		.opts<{ interpreter?: boolean; profile?: BoardProfile; update?: boolean }>();
-	await buildFirmware(console.log, {
+	// The bundle of `balsa start` has this module, and cannot await at its top level.
+	void buildFirmware(console.log, {
 		isInterpreted: interpreter,
 		profile,
 		...(update ? { hasKey: true, name: "update" } : {}),

@@ -17,7 +17,10 @@ try {
 	const { main } = await loadCommand();
 	process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
-	if (error?.code !== "ERR_MODULE_NOT_FOUND" || !error.message.includes("'esbuild'")) throw error;
-	console.error("balsa: the node modules are missing. Run `npm start` or `npm ci` first.");
+	if (error?.code === "ERR_MODULE_NOT_FOUND" && error.message.includes("'esbuild'"))
+		console.error("balsa: the node modules are missing. Run `npm start` or `npm ci` first.");
+	else if (error?.code === "ENOENT" && error.path?.endsWith("command.cjs"))
+		console.error("balsa: npm did not build this package. Pack or install it again with --ignore-scripts=false.");
+	else throw error;
 	process.exitCode = EXIT_REFUSED;
 }

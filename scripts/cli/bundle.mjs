@@ -1,7 +1,7 @@
 /**
  * The `balsa` command as one file, `build/balsa/command.cjs`. Compiling its TypeScript takes six times as long as most
- * commands run, so this happens only after a source has changed. The gateway has a file of its own, because reading its
- * libraries takes longer than most commands, too.
+ * commands run, so this happens only after a source has changed. The gateway and the launcher have files of their own,
+ * because reading them takes longer than most commands, too.
  *
  * The files are CommonJS, because Node.js 20 takes V8's bytecode from a cache only for scripts.
  */
@@ -16,7 +16,11 @@ const { Script } = require("node:vm");
 const ROOT = join(import.meta.dirname, "../../");
 const FOLDER = join(ROOT, "build", "balsa");
 const BUNDLE = join(FOLDER, "command.cjs");
-const GATEWAY = "gateway.cjs";
+const MAIN = join(ROOT, "scripts/cli/main.ts");
+/** The parts that the command loads on demand. Each has the name of its source. */
+const APART = { gateway: "scripts/gateway/gateway.ts", launcher: "scripts/cluster/launcher.ts" };
+/** They build the firmware: esbuild is a native program, and Babel would double the time to make the bundles. */
+export const NOT_BUNDLED = ["@babel/parser", "@babel/types", "esbuild"];
 /** The bundle's last line, and then its bytecode. That line has a hash of the bundle: V8 compares only the length. */
 const CACHE = join(FOLDER, "command.cache");
 /** The bundle's sources, from the repository's root, each with the result of `stampOf` when the bundle was made. */
@@ -31,7 +35,7 @@ const MAKERS = [
 
 /** @returns the exports of main.ts, from an up-to-date bundle. An installed package has only the bundle, without sources */
 export async function loadCommand() {
-	if (existsSync(join(ROOT, "core")) && !isCurrent()) await make();
+	if (existsSync(MAIN) && !isCurrent()) await make();
 	const text = readFileSync(BUNDLE, "utf8");
 	return run(compile(text, existsSync(CACHE) ? readFileSync(CACHE) : undefined));
 }
@@ -63,7 +67,7 @@ function cacheOf(text) {
 function isCurrent() {
 	try {
 		const stamps = JSON.parse(readFileSync(SOURCES, "utf8"));
-		for (const path of [BUNDLE, join(FOLDER, GATEWAY)]) statSync(path);
+		for (const name of ["command", ...Object.keys(APART)]) statSync(join(FOLDER, `${name}.cjs`));
 		return Object.entries(stamps).every(([path, stamp]) => stampOf(path) === stamp);
 	} catch {
 		return false;
@@ -82,13 +86,15 @@ async function make() {
 	const apart = {
 		name: "apart",
 		setup(builder) {
-			builder.onResolve({ filter: /\/gateway\/gateway$/ }, ({ kind }) =>
-				kind === "dynamic-import" ? { path: `./${GATEWAY}`, external: true } : undefined,
-			);
+			for (const name of Object.keys(APART))
+				builder.onResolve({ filter: new RegExp(`/${name}$`) }, ({ kind }) =>
+					kind === "dynamic-import" ? { path: `./${name}.cjs`, external: true } : undefined,
+				);
 		},
 	};
 	const { metafile, outputFiles } = await build({
-		entryPoints: { command: join(ROOT, "scripts/cli/main.ts"), gateway: join(ROOT, "scripts/gateway/gateway.ts") },
+		entryPoints: { command: MAIN, ...APART },
+		external: NOT_BUNDLED,
 		absWorkingDir: ROOT,
 		outdir: FOLDER,
 		outExtension: { ".js": ".cjs" },
@@ -97,7 +103,7 @@ async function make() {
 		supported: { "dynamic-import": false },
 		// What the sources had as ES modules.
 		banner: { js: '"use strict"; const __url = require("node:url").pathToFileURL(__dirname + "/").href;' },
-		define: { "import.meta.dirname": "__dirname", "import.meta.url": "__url" },
+		define: { "import.meta.dirname": "__dirname", "import.meta.filename": "__dirname", "import.meta.url": "__url" },
 		write: false,
 		metafile: true,
 		// Node.js reads the whole file at each start.

@@ -5,6 +5,7 @@
 import { createConnection } from "node:net";
 import type { ControlReply } from "../cluster/control-server";
 import type { ControlRequest } from "../cluster/requests";
+import { START } from "../cluster/state";
 import { refused } from "./exit";
 import { localTarget } from "./target";
 
@@ -21,7 +22,7 @@ function exchange(path: string, request: ControlRequest): Promise<string> {
 			reject(refused(message));
 		};
 		socket.setTimeout(TIMEOUT_MS, () => fail("TIMEOUT: the launcher of the local cluster does not answer"));
-		socket.on("error", () => fail("NO_CLUSTER: the local cluster no longer runs; start it with `npm start`"));
+		socket.on("error", () => fail(`NO_CLUSTER: the local cluster no longer runs; start it with ${START}`));
 		socket.on("connect", () => socket.write(`${JSON.stringify(request)}\n`));
 		socket.on("data", (data) => {
 			reply += data.toString("utf8");

@@ -1,6 +1,5 @@
 /**
- * Finds the cluster that a command connects to: the one on the command line, or else the local cluster of this
- * repository.
+ * Finds the cluster that a command connects to: the one on the command line, or else the local cluster.
  */
 import { lookup } from "node:dns/promises";
 import { readFileSync } from "node:fs";
@@ -8,7 +7,7 @@ import type { ClusterId } from "../../platform/node/cluster-id";
 import type { Endpoint } from "../../platform/node/network";
 import { type ClientSecret, readClientFile } from "../../platform/node/secret-file";
 import { keyOf } from "../cluster/cluster-key";
-import { CLUSTER_FOLDER, type ClusterState, isAlive, type MemberRecord, statePath } from "../cluster/state";
+import { CLUSTER_FOLDER, type ClusterState, isAlive, type MemberRecord, START, statePath } from "../cluster/state";
 import { refused, usage } from "./exit";
 import type { MemberAddress } from "./parse";
 
@@ -41,15 +40,15 @@ function readState(): ClusterState | undefined {
 	} catch {
 		// The message is the same as for a file with other content.
 	}
-	throw refused(`${path} does not describe a cluster: start it again with \`npm start\``);
+	throw refused(`${path} does not describe a cluster: start it again with ${START}`);
 }
 
-/** @returns the cluster that runs from this repository */
+/** @returns the cluster of `npm start` or `balsa start` */
 export function localTarget(): Target {
 	const state = readState();
 	// A launcher that was killed with -9 leaves its state file behind, and another process may use the ports by now.
 	if (state === undefined || !isAlive(state.pid))
-		throw usage("no cluster runs here: start one with `npm start`, or name one with --cluster and --cluster-id");
+		throw usage(`no cluster runs here: start one with ${START}, or name one with --cluster and --cluster-id`);
 	return {
 		clusterHigh: state.clusterHigh,
 		clusterLow: state.clusterLow,

@@ -2,11 +2,10 @@
  * A cluster of emulated boards on this machine: the switch, one QEMU for each board, and a control socket for the
  * `balsa` command. The switch runs in this process, and the boards die with it.
  */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { Refusal } from "../../platform/node/refusal";
-import { checkTools } from "./board-process";
 import { ControlServer } from "./control-server";
 import { ensureFlash, writeEraseTime, writeFlash } from "./flash-file";
 import {
@@ -17,6 +16,9 @@ import {
 	nextIncarnation,
 	writeBoard,
 } from "./identity";
+import { checkTools, emulator } from "./machines/emulator";
+import type { Machine } from "./machines/machine";
+import { needsBoards, nodeProcess } from "./machines/node-process";
 import { Member } from "./member";
 import { type ControlRequest, carryOut } from "./requests";
 import { CLUSTER_FOLDER, type ClusterState, lockFolder, readState, removeState, writeState } from "./state";
@@ -39,13 +41,13 @@ export interface NewMember {
 }
 
 export interface ClusterOptions {
-	/** Path of the firmware image. */
-	readonly firmware: string;
+	/** Path of the firmware image. Without one, Node.js processes have the places of the boards. */
+	readonly firmware: string | undefined;
 	/** Ids of the first members, 1 to 99. */
 	readonly members: readonly number[];
 	/** Creates the flash content of a new member. */
 	readonly format: (member: NewMember) => Uint8Array;
-	/** Folder for flash images, logs and the state file; build/cluster of the repository by default. */
+	/** Folder for flash images, logs and the state file; CLUSTER_FOLDER by default. */
 	readonly folder?: string;
 	/** File with the cluster's key, for clients; undefined if it has none. */
 	readonly secretFile?: string | undefined;
@@ -103,10 +105,7 @@ export class Cluster {
 	 * @throws Refusal by name: LOCKED, MISSING_TOOL, NO_FIRMWARE, NO_BOOT, BAD_FLASH, OTHER_CLUSTER
 	 */
 	static async start(options: ClusterOptions): Promise<Cluster> {
-		checkTools();
-		const firmware = resolve(options.firmware);
-		if (statSync(firmware, { throwIfNoEntry: false }) === undefined)
-			throw new Refusal("NO_FIRMWARE", `there is no firmware ${firmware}`);
+		const firmware = options.firmware === undefined ? undefined : bootable(options.firmware);
 		const folder = resolve(options.folder ?? CLUSTER_FOLDER);
 		mkdirSync(join(folder, "flash"), { recursive: true });
 		mkdirSync(join(folder, "log"), { recursive: true });
@@ -152,6 +151,7 @@ export class Cluster {
 
 	/** Sets how long a sector erase takes on one board or on all, from now on; 0 restores the firmware's own time. */
 	setEraseTime(id: number | undefined, milliseconds: number): void {
+		this.#expectBoards("have a slower flash");
 		const chosen = id === undefined ? this.members : [this.member(id)];
 		for (const member of chosen) writeEraseTime(member.record.flash, milliseconds);
 	}
@@ -203,6 +203,8 @@ export class Cluster {
 		id: number,
 		{ isWitness = false, port }: { isWitness?: boolean; port?: number } = {},
 	): Promise<Member> {
+		// A running process would not learn the port of the new member.
+		this.#expectBoards("be added");
 		if (this.#members.has(id)) throw new Refusal("BOARD_THERE", `board ${id} exists already`);
 		if (id > MEMBERS_MAX)
 			throw new Refusal("OUT_OF_RANGE", `a board's id is its address on the cable, ${MEMBERS_MAX} at most`);
@@ -255,6 +257,10 @@ export class Cluster {
 		this.#changed();
 	}
 
+	#expectBoards(what: string): void {
+		if (this.#options.firmware === undefined) throw needsBoards(what);
+	}
+
 	#formatToJoin({ record }: Member): void {
 		const { flash, id, incarnation } = record;
 		const isWitness = boardsOf(this.#identity).some((board) => board.id === id && board.isWitness === true);
@@ -273,7 +279,7 @@ export class Cluster {
 
 	/** A board that is off, with its cable in the switch; its flash may not exist yet. */
 	#make(id: number, incarnation: number): Member {
-		const { bootMs = BOOT_MS, firmware, say = () => {} } = this.#options;
+		const { bootMs = BOOT_MS, say = () => {} } = this.#options;
 		const flash = join(this.folder, "flash", `${id}.flash`);
 		const record = {
 			id,
@@ -284,10 +290,7 @@ export class Cluster {
 			flash,
 			log: join(this.folder, "log", `${id}.log`),
 		};
-		const network = this.ethernet.boardPath(id);
-		const machine = join(this.#sockets, `${id}.machine`);
-		const files = { firmware, flash, network, machine };
-		const member = new Member(record, files, bootMs, {
+		const member = new Member(record, this.#machineOf(id, flash), bootMs, {
 			changed: () => this.#changed(),
 			say: (_id, text, isConsole) => {
 				const returns = RETURNS.exec(text);
@@ -299,6 +302,19 @@ export class Cluster {
 		});
 		this.#members.set(id, member);
 		return member;
+	}
+
+	#machineOf(id: number, flash: string): Machine {
+		const { firmware } = this.#options;
+		if (firmware === undefined) return nodeProcess(id, flash, this.ethernet, () => this.#portsFor(id));
+		const machine = join(this.#sockets, `${id}.machine`);
+		return emulator(id, { firmware, flash, network: this.ethernet.boardPath(id), machine });
+	}
+
+	/** A board that is gone may still be a member. It gets the sender's own port, where the switch drops the datagram. */
+	#portsFor(sender: number): Map<number, number> {
+		const boards = boardsOf(this.#identity);
+		return new Map(boards.map(({ id, isGone }) => [id, this.ethernet.loopbackPort(isGone ? sender : id)]));
 	}
 
 	#beginIncarnation({ record }: Member, incarnation: number): void {
@@ -323,6 +339,14 @@ export class Cluster {
 		await Promise.all(this.members.map((member) => member.switchOn()));
 		writeState(this.folder, this.state());
 	}
+}
+
+/** @returns the firmware's absolute path @throws Refusal MISSING_TOOL, NO_FIRMWARE */
+function bootable(firmware: string): string {
+	checkTools();
+	const path = resolve(firmware);
+	if (!existsSync(path)) throw new Refusal("NO_FIRMWARE", `there is no firmware ${path}`);
+	return path;
 }
 
 // A launcher that was killed with -9 could not remove its folder of sockets.

@@ -1,4 +1,4 @@
-/** The five emulated boards of this repository, formatted as one cluster, with the built firmware. */
+/** The five emulated boards of this machine, formatted as one cluster, with the built firmware. */
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Secrets } from "../../core/journal/secret";
 import { type Limits, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
@@ -44,7 +44,7 @@ interface LocalOptions extends Partial<Omit<ClusterOptions, "firmware" | "format
 
 /** @param limits those of the firmware @throws Refusal like `Cluster.start` */
 export function startLocalCluster(
-	firmware: string,
+	firmware: string | undefined,
 	{ hasKey = false, ...options }: LocalOptions = {},
 	limits: Limits = PROFILE_M,
 ): Promise<Cluster> {

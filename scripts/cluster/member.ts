@@ -1,14 +1,17 @@
 /** One member of the local cluster: a board that is on, off, paused or frozen, or a process of the host in its place. */
 import { Refusal } from "../../platform/node/refusal";
-import { type BoardFiles, BoardProcess } from "./board-process";
+import { BoardProcess } from "./board-process";
 import { BoundedLog } from "./bounded-log";
-import { checkFlash, writeSeed } from "./flash-file";
+import { checkFlash } from "./flash-file";
+import type { Machine } from "./machines/machine";
 import type { MemberRecord, MemberState } from "./state";
 
 const LOG_BYTES_MAX = 4 * 1024 * 1024;
-/** A board is not started again if its QEMU ends this often within DEATHS_MS. */
+/** A board is not started again if its process ends this often within DEATHS_MS. */
 const DEATHS_MAX = 5;
 const DEATHS_MS = 10_000;
+/** The firmware names itself before its node has read the flash, and `balsa serve` says why it cannot start. */
+const NOT_BOOTED = /^(firmware|balsa): /;
 
 export interface MemberEvents {
 	/** Called when the member's record has changed. */
@@ -19,6 +22,7 @@ export interface MemberEvents {
 export class Member {
 	readonly record: MemberRecord;
 	readonly #board: BoardProcess;
+	readonly #machine: Machine;
 	readonly #bootMs: number;
 	readonly #events: MemberEvents;
 	#deathTimes: number[] = [];
@@ -27,17 +31,17 @@ export class Member {
 
 	constructor(
 		record: Omit<MemberRecord, "state" | "pid" | "deaths">,
-		files: BoardFiles,
+		machine: Machine,
 		bootMs: number,
 		events: MemberEvents,
 	) {
 		this.record = { ...record, state: "off", pid: 0, deaths: 0 };
+		this.#machine = machine;
 		this.#bootMs = bootMs;
 		this.#events = events;
-		this.#board = new BoardProcess(record.id, files, new BoundedLog(record.log, LOG_BYTES_MAX), {
+		this.#board = new BoardProcess(machine, new BoundedLog(record.log, LOG_BYTES_MAX), {
 			line: (text) => {
-				// The firmware names itself before its node has read the flash.
-				if (!text.startsWith("firmware: ")) this.#booted?.();
+				if (!NOT_BOOTED.test(text)) this.#booted?.();
 				events.say(record.id, text, true);
 			},
 			died: (reason) => this.#died(reason),
@@ -94,14 +98,14 @@ export class Member {
 	/** Stops the board's machine, and with it the board's clock. @throws Refusal NOT_RUNNING, MACHINE */
 	async freeze(): Promise<void> {
 		this.#expectRunning();
-		await this.#board.freeze();
+		await this.#machine.setFrozen(true);
 		if (this.state === "running") this.#set("frozen");
 	}
 
 	/** Continues after a pause or freeze. @throws Refusal NOT_STOPPED, MACHINE */
 	async resume(): Promise<void> {
 		if (this.state === "paused") this.#board.unpause();
-		else if (this.state === "frozen") await this.#board.unfreeze();
+		else if (this.state === "frozen") await this.#machine.setFrozen(false);
 		else throw new Refusal("NOT_STOPPED", `board ${this.record.id} is ${this.state}, neither paused nor frozen`);
 		this.#set("running");
 	}
@@ -130,13 +134,14 @@ export class Member {
 	#launch(): void {
 		// QEMU would report this in its own words, once for each try.
 		checkFlash(this.record.flash);
-		this.#board.start(() => writeSeed(this.record.flash));
+		this.#board.start();
 		this.#set("running");
 	}
 
 	// A processor that locks up ends QEMU. On a real board the watchdog would reset it.
 	#died(reason: string): void {
 		const { id } = this.record;
+		const { name } = this.#machine;
 		const last = this.#board.lastLine === "" ? "" : `, after "${this.#board.lastLine}"`;
 		this.record.deaths += 1;
 		const now = performance.now();
@@ -144,18 +149,22 @@ export class Member {
 		this.#deathTimes.push(now);
 		if (this.#deathTimes.length >= DEATHS_MAX) {
 			this.#set("off");
-			this.#booted?.(`QEMU ended ${DEATHS_MAX} times (${reason}${last})`);
-			this.#events.say(id, `QEMU ended ${DEATHS_MAX} times in ${DEATHS_MS} ms (${reason}${last}); it stays off`, false);
+			this.#booted?.(`${name} ended ${DEATHS_MAX} times (${reason}${last})`);
+			this.#events.say(
+				id,
+				`${name} ended ${DEATHS_MAX} times in ${DEATHS_MS} ms (${reason}${last}); it stays off`,
+				false,
+			);
 			return;
 		}
 		try {
 			this.#launch();
-			this.#events.say(id, `QEMU ended by itself (${reason}${last}); started again`, false);
+			this.#events.say(id, `${name} ended by itself (${reason}${last}); started again`, false);
 		} catch (error) {
 			const problem = error instanceof Error ? error.message : String(error);
 			this.#set("off");
 			this.#booted?.(problem);
-			this.#events.say(id, `QEMU ended by itself (${reason}${last}); it stays off: ${problem}`, false);
+			this.#events.say(id, `${name} ended by itself (${reason}${last}); it stays off: ${problem}`, false);
 		}
 	}
 

@@ -3,7 +3,7 @@ import { closeSync, constants, readFileSync, renameSync, rmSync, writeFileSync }
 import { join } from "node:path";
 import type { ClusterId } from "../../platform/node/cluster-id";
 import { openLocked } from "../../platform/node/locked-file";
-import { BUILD } from "../build/firmware/paths";
+import { DATA, IS_INSTALLED } from "../build/firmware/paths";
 
 /**
  * running; paused: its process is stopped but its clock continues; frozen: its machine and clock are stopped; off;
@@ -42,7 +42,9 @@ export interface ClusterState extends ClusterId {
 }
 
 /** The folder with everything that a local cluster stores. */
-export const CLUSTER_FOLDER = join(BUILD, "cluster");
+export const CLUSTER_FOLDER = join(DATA, "cluster");
+/** What a person types to start it. */
+export const START = IS_INSTALLED ? "`balsa start`" : "`npm start`";
 
 /**
  * Locks a cluster's folder for this process: only one launcher or recovery may use it at a time.
@@ -50,7 +52,7 @@ export const CLUSTER_FOLDER = join(BUILD, "cluster");
  * @throws Refusal LOCKED
  */
 export function lockFolder(folder: string): () => void {
-	const advice = "a cluster runs there, end it first (Ctrl-C of `npm start`)";
+	const advice = `a cluster runs there, end it first (Ctrl-C of ${START})`;
 	const file = openLocked(join(folder, "lock"), constants.O_RDWR | constants.O_CREAT, advice);
 	return () => closeSync(file);
 }

@@ -1,13 +1,9 @@
-/**
- * `npm run gateway-load`: many clients of etcd write to five boards through `balsa gateway`. No write may be lost or
- * doubled, and the gateway's memory must not grow. Native clients then do the same, for comparison.
- */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { PROFILE_M } from "../../core/limits";
 import { ROOT } from "../build/firmware/paths";
+import { spawnTied } from "../build/firmware/tied";
 import { check } from "../cli/key-output";
 import { npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
@@ -50,7 +46,7 @@ async function startGateway(boards: Boards) {
 		"127.0.0.1:0",
 	];
 	// The kernel ends it when this process ends.
-	const child = spawn("setpriv", ["--pdeathsig", "KILL", process.execPath, ...words], {
+	const child = spawnTied(process.execPath, words, {
 		env: { ...process.env, BALSA_STATE: statePath(boards.folder) },
 		stdio: ["ignore", "pipe", "inherit", "ipc"],
 	});

@@ -1,9 +1,8 @@
-/** Debian's Prometheus with the rules of ops/alerts.yml. Their times are shorter, and their thresholds the same. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../scripts/build/firmware/paths";
+import { spawnTied } from "../../scripts/build/firmware/tied";
 import { freePorts } from "../../scripts/verify/oracle/etcd-program";
 
 const UNPACKED = join(ROOT, "build/prometheus/usr/bin/prometheus");
@@ -24,7 +23,7 @@ export async function startPrometheus(folder: string, metricsPort: number) {
 	const words = ["--config.file=prometheus.yml", "--storage.tsdb.path=series", `--web.listen-address=${address}`];
 	const program = existsSync(UNPACKED) ? UNPACKED : "prometheus";
 	// The kernel ends it when this process dies.
-	const child = spawn("setpriv", ["--pdeathsig", "KILL", program, ...words], { cwd: folder, stdio: "ignore" });
+	const child = spawnTied(program, words, { cwd: folder, stdio: "ignore" });
 	const ended = once(child, "exit");
 	return {
 		/** @returns true if the query has a result */

@@ -1,12 +1,13 @@
 /** The client for Espruino with a cluster: on Node.js, and on Espruino's Linux build if $ESPRUINO is its path. */
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "acorn";
 import { Lock } from "../../core/client/recipes/lock";
 import type { BalsaClient } from "../../platform/node/client";
 import { espruinoModule } from "../../scripts/build/espruino";
+import { spawnTied } from "../../scripts/build/firmware/tied";
 import { pause, waitFor } from "../../scripts/cluster/expect";
 import { CLUSTER_ID, HostCluster } from "../scripts/cli/host-cluster";
 
@@ -42,7 +43,7 @@ for (const [engine, command] of Object.entries(ENGINES))
 			const members = cluster.ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
 			const connect = `var balsa = require("balsa").connect(${JSON.stringify({ cluster: CLUSTER_ID, members })});`;
 			writeFileSync(join(cluster.folder, "main.js"), `${connect}\n${program}`);
-			child = spawn("setpriv", ["--pdeathsig", "KILL", ...command, "main.js"], { cwd: cluster.folder });
+			child = spawnTied(command[0], [...command.slice(1), "main.js"], { cwd: cluster.folder });
 			output = "";
 			for (const stream of [child.stdout, child.stderr]) stream?.on("data", (data) => (output += data));
 		}

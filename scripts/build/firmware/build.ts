@@ -214,7 +214,7 @@ export function buildHost(options: BuildOptions): Promise<BuildResult> {
 			...flags,
 			...objects,
 			...link,
-			"-Wl,--gc-sections",
+			process.platform === "darwin" ? "-Wl,-dead_strip" : "-Wl,--gc-sections",
 			"-o",
 			program,
 			"-lm",

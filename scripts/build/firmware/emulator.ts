@@ -1,5 +1,6 @@
 /** One emulated board as a process, for builds, tests and benchmarks. scripts/cluster has the launcher of clusters. */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
+import { spawnTied } from "./tied";
 
 export interface BoardOptions {
 	elf: string;
@@ -45,9 +46,7 @@ export class EmulatedBoard {
 	private ended: Promise<number | null>;
 
 	constructor(options: BoardOptions) {
-		this.process = spawn("setpriv", ["--pdeathsig", "KILL", "qemu-system-arm", ...boardParameters(options)], {
-			stdio: ["ignore", "pipe", "pipe"],
-		});
+		this.process = spawnTied("qemu-system-arm", boardParameters(options), { stdio: ["ignore", "pipe", "pipe"] });
 		const take = (text: string) => {
 			this.output += text;
 			this.changed();

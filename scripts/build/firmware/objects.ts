@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { BUILD } from "./paths";
+import { BUILD, ROOT } from "./paths";
 import { must } from "./process";
 
 /** Number of compilers that run at the same time. */
@@ -33,6 +33,11 @@ function headersBelow(folder: string): string[] {
 	return files.sort();
 }
 
+/** A hash leaves out where Balsa lies, so that its objects stay valid in another folder. */
+function withoutFolders(text: string): string {
+	return text.replaceAll(`${BUILD}/`, "build/").replaceAll(`${ROOT}/`, "");
+}
+
 const hashes = new Map<string, string>();
 
 /** Hash of a header, or of all headers below a folder. It is computed once a run, because a build changes no header. */
@@ -41,7 +46,7 @@ function hashHeaders(path: string): string {
 	if (digest === undefined) {
 		const hash = createHash("sha256");
 		for (const file of statSync(path).isFile() ? [path] : headersBelow(path))
-			hash.update(file).update(readFileSync(file));
+			hash.update(withoutFolders(file)).update(readFileSync(file));
 		digest = hash.digest("hex");
 		hashes.set(path, digest);
 	}
@@ -65,7 +70,8 @@ export async function compileObjects(work: Compilation): Promise<string[]> {
 	mkdirSync(folder, { recursive: true });
 	const version = await versionOf(work.compiler);
 	const objects = work.sources.map(({ path, flags, includes }) => {
-		const hash = createHash("sha256").update(version).update(path).update(flags.join("\0")).update(readFileSync(path));
+		const line = withoutFolders([path, ...flags].join("\0"));
+		const hash = createHash("sha256").update(version).update(line).update(readFileSync(path));
 		for (const include of includes) hash.update(hashHeaders(include));
 		return join(folder, `${basename(path).replace(/\.[^.]*$/, "")}-${hash.digest("hex").slice(0, 20)}.o`);
 	});

@@ -1,5 +1,5 @@
 /** Runs a tool with a time limit. The tool ends with this process, and its output is kept for error messages. */
-import { spawn } from "node:child_process";
+import { spawnTied } from "./tied";
 
 /** Number of characters that are kept from the end of the output. */
 const OUTPUT_MAX = 1_000_000;
@@ -26,7 +26,7 @@ export interface ToolResult {
 export function run(command: string, parameters: readonly string[], options: ToolOptions = {}): Promise<ToolResult> {
 	const { cwd, environment, isForSilence = false, onOutput, timeoutMs = 600_000 } = options;
 	return new Promise((resolve, reject) => {
-		const child = spawn("setpriv", ["--pdeathsig", "KILL", command, ...parameters], {
+		const child = spawnTied(command, parameters, {
 			cwd,
 			env: { ...process.env, ...environment },
 			stdio: ["ignore", "pipe", "pipe"],
@@ -42,8 +42,8 @@ export function run(command: string, parameters: readonly string[], options: Too
 			onOutput?.(text);
 			if (isForSilence) timer.refresh();
 		};
-		child.stdout.setEncoding("utf8").on("data", take);
-		child.stderr.setEncoding("utf8").on("data", take);
+		child.stdout?.setEncoding("utf8").on("data", take);
+		child.stderr?.setEncoding("utf8").on("data", take);
 		child.on("error", (error) => {
 			clearTimeout(timer);
 			reject(new Error(`${command}: ${error.message}`));

@@ -1,7 +1,7 @@
 /** The part of the command line that names a board and a variant of the firmware. */
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { npmCommand } from "../../cli/npm-command";
-import { boardProfileOption } from "../board-firmware";
+import { boardProfileOption } from "../board-options";
 
 /** The last word of a target becomes the name of a folder that is replaced. */
 function checkTarget(target: string): string {

@@ -24,6 +24,8 @@ export function setUpModules(root, isForTests) {
 	const stamp = join(root, "node_modules", ".balsa-installed");
 	if (existsSync(stamp) && [all, wanted].includes(readFileSync(stamp, "utf8"))) return;
 	say(`node modules: installing (about ${isForTests ? 350 : 70} MB on the disk)`);
-	run("installing the node modules", ["npm", "ci", isForTests ? "--include=dev" : "--omit=dev"], { cwd: root });
+	// `npm pack` passes its own options on in the environment, and `--dry-run` would install nothing.
+	const options = [isForTests ? "--include=dev" : "--omit=dev", "--ignore-scripts", "--no-dry-run"];
+	run("installing the node modules", ["npm", "ci", ...options], { cwd: root });
 	writeFileSync(stamp, wanted);
 }

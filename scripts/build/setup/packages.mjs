@@ -1,4 +1,4 @@
-/** Debian packages that the firmware's build, the emulated boards and the tests need. */
+/** Programs that the firmware's build, the emulated boards and the tests need, by the names of Debian's packages. */
 import { ask, EXIT_ACTION_NEEDED, run, SetupFailure, say } from "./run.mjs";
 
 /** For each package, a check whether its tools are there. A tool from another source is as good. */
@@ -7,17 +7,31 @@ const PACKAGES = {
 	"gcc-arm-none-eabi": () => runs("arm-none-eabi-gcc", "-dumpversion"),
 	"libnewlib-arm-none-eabi": () => findsFile("arm-none-eabi-gcc", "nano.specs"),
 	gcc: () => runs("gcc", "-dumpversion"),
-	"libc6-dev": () => findsFile("gcc", "crt1.o"),
-	"xz-utils": () => runs("xz", "--version"),
+	"libc6-dev": () => findsHeader("stdio.h"),
+	// The tar of macOS needs no other program.
+	"xz-utils": () => runs("xz", "--version") || ask("tar", "--version")?.includes("liblzma"),
 };
 
 const FOR_TESTS = {
-	"libmbedtls-dev": () => findsFile("gcc", "libmbedcrypto.so"),
+	"libmbedtls-dev": () => findsHeader("psa/crypto.h"),
 	openssl: () => runs("openssl", "version"),
 };
 
 /** Only the tests of the page need a browser. */
 const BROWSER = { chromium: () => runs("chromium", "--version") };
+
+/** What installs each of them on macOS. */
+const ON_MACOS = {
+	"qemu-system-arm": "brew install qemu",
+	"gcc-arm-none-eabi": "brew install --cask gcc-arm-embedded",
+	"libnewlib-arm-none-eabi": "brew install --cask gcc-arm-embedded",
+	gcc: "xcode-select --install",
+	"libc6-dev": "xcode-select --install",
+	"xz-utils": "brew install xz",
+	"libmbedtls-dev": 'brew install mbedtls; export CPATH="$(brew --prefix)/include" LIBRARY_PATH="$(brew --prefix)/lib"',
+	openssl: "brew install openssl",
+	chromium: "brew install --cask chromium",
+};
 
 function runs(...command) {
 	return ask(...command) !== undefined;
@@ -26,6 +40,10 @@ function runs(...command) {
 /** A compiler answers with a path if it finds the file, and otherwise with the bare name. */
 function findsFile(compiler, file) {
 	return ask(compiler, `-print-file-name=${file}`)?.includes("/");
+}
+
+function findsHeader(name) {
+	return runs("gcc", "-fsyntax-only", "-include", name, "-x", "c", "/dev/null");
 }
 
 function missingPackages(wanted) {
@@ -41,11 +59,7 @@ export function setUpPackages(isForTests, hasBrowser) {
 	const missing = missingPackages(wanted);
 	if (missing.length === 0) return;
 	const names = missing.join(" ");
-	if (!runs("apt-get", "--version"))
-		throw new SetupFailure(
-			`these are missing, and there is no apt-get to install them with (names as in Debian 12): ${names}`,
-			EXIT_ACTION_NEEDED,
-		);
+	if (!runs("apt-get", "--version")) throw new SetupFailure(adviceWithoutApt(missing), EXIT_ACTION_NEEDED);
 	const prefix = privilege();
 	if (prefix === undefined)
 		throw new SetupFailure(
@@ -66,6 +80,15 @@ export function setUpPackages(isForTests, hasBrowser) {
 	apt("install", "--yes", "--no-install-recommends", ...missing);
 	const still = missingPackages(wanted);
 	if (still.length > 0) throw new SetupFailure(`apt installed ${still.join(" ")}, but the tools do not run`);
+}
+
+function adviceWithoutApt(missing) {
+	return [
+		`these are missing, and there is no apt-get to install them with (names as in Debian): ${missing.join(" ")}`,
+		"Install them, then start again. On macOS:",
+		...new Set(missing.map((name) => `  ${ON_MACOS[name]}`)),
+		"`balsa start --processes` runs a cluster without them.",
+	].join("\n");
 }
 
 /** @returns {string[] | undefined} words before a command that run it as root; undefined if that needs a password */

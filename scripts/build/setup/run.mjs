@@ -28,12 +28,14 @@ export function say(line) {
  * Runs a program until it ends.
  * @param {string} what names the work in the error
  * @param {string[]} command program and arguments
- * @param {{ cwd?: string, signal?: string }} [options] `signal`: signal that the kernel sends the program when the
+ * @param {{ cwd?: string, signal?: string }} [options] `signal`: signal that Linux sends the program when the
  * set-up dies
  * @throws {SetupFailure} if the program is missing or fails
  */
 export function run(what, command, { cwd, signal = "KILL" } = {}) {
-	const { error, status } = spawnSync("setpriv", ["--pdeathsig", signal, ...command], { cwd, stdio: ["ignore", 2, 2] });
+	const tie = ["setpriv", "--pdeathsig", signal];
+	const [program, ...words] = ask(...tie, "/bin/sh", "-c", ":") === undefined ? command : [...tie, ...command];
+	const { error, status } = spawnSync(program, words, { cwd, stdio: ["ignore", 2, 2] });
 	if (error !== undefined || status !== 0)
 		throw new SetupFailure(
 			`${what} failed: ${error?.message ?? "see the lines above"} (docs/troubleshooting.md may help)`,

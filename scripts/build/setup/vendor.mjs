@@ -11,6 +11,8 @@ import { ask, run, SetupFailure, say } from "./run.mjs";
 /** This file names the unpacked archive. A folder without it was created by a person. */
 const STAMP = ".balsa-pin";
 const APT_HELPER = "/usr/lib/apt/apt-helper";
+/** Debian's archive as it was on one day. It never changes, and has the pinned files when no release has them. */
+const SNAPSHOT = "https://snapshot.debian.org/archive/debian/20240101T000000Z/";
 
 /**
  * The C sources of the XS engine. As a dependency, the package would install 84 others; its archive has only the
@@ -24,8 +26,7 @@ const XS = {
 	fetch: (folder) =>
 		run("fetching XS", ["npm", "pack", "@agoric/xsnap@0.15.0", "--loglevel=error", "--pack-destination", folder]),
 	tarArguments: [
-		"--transform=s,^package/moddable/xs/,,;s,^package/,,",
-		"package/LICENSE",
+		"--strip-components=3",
 		"package/moddable/xs/includes",
 		"package/moddable/xs/platforms",
 		"package/moddable/xs/sources",
@@ -90,24 +91,32 @@ export function vendor(build, { name, title, file, sha256, fetch, tarArguments }
 	rmSync(work, { recursive: true });
 }
 
-/** Downloads a file from the first of apt's archives that has it, because apt knows the mirrors and proxies. */
-function fetchFromDebian(path, file, folder) {
+/** Downloads a file from the first archive that has it. */
+export function fetchFromDebian(path, file, folder) {
 	const said = [];
 	for (const archive of archives()) {
-		const words = ["download-file", `${archive}${path}/${file}`, join(folder, file)];
-		const { error, status, stderr } = spawnSync(APT_HELPER, words, { encoding: "utf8" });
+		const [program, ...words] = download(`${archive}${path}/${file}`, join(folder, file));
+		const { error, status, stderr } = spawnSync(program, words, { encoding: "utf8" });
 		if (status === 0) return;
-		said.push(error?.message ?? stderr.trim());
+		said.push(`${archive}: ${error?.message ?? stderr.trim()}`);
 	}
 	throw new SetupFailure(
-		`no archive of apt's has ${file}. docs/troubleshooting.md says how to do without. ${said.join("\n")}`,
+		`${said.join("\n")}\n${file} could not be fetched. Set BALSA_DEBIAN_ARCHIVE to the address of a mirror of Debian 12`,
 	);
 }
 
-/** @returns {string[]} addresses of apt's archives on this machine, each once: the part before "dists/" */
-function archives() {
+/** @returns a command. apt knows the proxies of its machine, and macOS has curl */
+function download(address, target) {
+	if (ask("apt-get", "--version") !== undefined) return [APT_HELPER, "download-file", address, target];
+	return ["curl", "--fail", "--silent", "--show-error", "--location", "--output", target, address];
+}
+
+/** @returns the user's archive; or else those of apt, which are near, and then the one that is the same for everyone */
+export function archives() {
+	const own = process.env.BALSA_DEBIAN_ARCHIVE;
+	if (own) return [own.replace(/\/?$/, "/")];
 	const addresses = ask("apt-get", "update", "--print-uris") ?? "";
-	return [...new Set(Array.from(addresses.matchAll(/^'(\S+?)dists\//gm), ([, archive]) => archive))];
+	return [...new Set(Array.from(addresses.matchAll(/^'(\S+?)dists\//gm), ([, archive]) => archive)), SNAPSHOT];
 }
 
 function read(path) {

@@ -9,7 +9,8 @@ const UNTOLD: readonly RegExp[] = [
 	/^is a follower in term /,
 ];
 
-const BOOT_LINE = /^node \d+\.\d+, boot (\d+), term (\d+), log to (\d+)$/;
+/** Of a board, and of `balsa serve`. */
+const BOOT_LINE = /^(?:node \d+\.\d+,|member \d+\.\d+ listens at port \d+:) boot (\d+), term (\d+), log to (\d+)$/;
 
 /**
  * @param line of a board's console

@@ -3,6 +3,7 @@
 import { LEADER } from "../../../core/raft/data/role";
 import type { StatusAnswer } from "../../../platform/node/client";
 import type { Endpoint } from "../../../platform/node/network";
+import { IS_INSTALLED } from "../../build/firmware/paths";
 import { STATUS_COLUMNS } from "../../cli/status-table";
 import type { MemberState } from "../state";
 
@@ -29,6 +30,9 @@ export interface Size {
 const WIDTHS = [13, 6, 8, 8, 7, 9, 15, 9];
 
 const COLUMNS = STATUS_COLUMNS.slice(0, WIDTHS.length);
+
+/** The command, as the user started it. */
+const BALSA = IS_INSTALLED ? (process.env["npm_command"] === undefined ? "balsa" : "npx balsa") : "./balsa";
 
 const LINES_BESIDE_EVENTS = 17;
 const EVENTS_MIN = 3;
@@ -71,9 +75,9 @@ export function summary(members: readonly MemberView[]): string {
 export function whatToType(leader: number): string[] {
 	return [
 		"Type in another terminal, in this folder:",
-		"  ./balsa put hello world      ./balsa get hello        ./balsa status",
-		`  ./balsa node kill ${leader}          ./balsa node start ${leader}     ./balsa --help`,
-		`  ./balsa net isolate ${leader}        ./balsa net heal`,
+		`  ${BALSA} put hello world      ${BALSA} get hello        ${BALSA} status`,
+		`  ${BALSA} node kill ${leader}          ${BALSA} node start ${leader}     ${BALSA} --help`,
+		`  ${BALSA} net isolate ${leader}        ${BALSA} net heal`,
 	];
 }
 

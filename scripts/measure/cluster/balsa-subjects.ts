@@ -1,5 +1,3 @@
-/** Balsa for the benchmark: on emulated boards, and as processes on loopback that write synchronously. Neither has a key. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,6 +6,7 @@ import { type Answer, BalsaClient } from "../../../platform/node/client";
 import { buildFirmware, buildProgress } from "../../build/board-firmware";
 import { ROOT } from "../../build/firmware/paths";
 import { must } from "../../build/firmware/process";
+import { spawnTied } from "../../build/firmware/tied";
 import { check } from "../../cli/key-output";
 import { Boards } from "../../verify/boards/boards";
 import { balsa } from "../../verify/boards/command";
@@ -73,9 +72,9 @@ export async function startProcesses(count: number): Promise<Subject> {
 	const wordsOf = (id: number) => ["--id", `${id}`, "--peers", peers, "--data", folder, ...CLUSTER_ID];
 	for (const { id } of members) await must(process.execPath, [COMMAND, "format", "--profile", "L", ...wordsOf(id)]);
 	// The kernel ends them when this process dies.
-	const serve = ["--pdeathsig", "KILL", process.execPath, COMMAND, "serve"];
+	const serve = [COMMAND, "serve"];
 	const children = members.map(({ id }) =>
-		spawn("setpriv", [...serve, ...wordsOf(id)], { stdio: ["ignore", "ignore", "inherit"] }),
+		spawnTied(process.execPath, [...serve, ...wordsOf(id)], { stdio: ["ignore", "ignore", "inherit"] }),
 	);
 	const ended = Promise.all(children.map((child) => once(child, "exit")));
 	return {

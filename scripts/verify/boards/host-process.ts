@@ -1,9 +1,10 @@
 /** A member on the host: the real `balsa serve` as a process, in the place of a board. */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { dirname, join } from "node:path";
 import { ROOT } from "../../build/firmware/paths";
+import { spawnTied } from "../../build/firmware/tied";
 import type { Cluster } from "../../cluster/cluster";
 import { Unmet } from "../../cluster/expect";
 
@@ -55,8 +56,7 @@ export class HostProcess {
 			"--data",
 			data,
 		];
-		// The kernel ends it when this process dies, like the boards.
-		const child = spawn("setpriv", ["--pdeathsig", "KILL", process.execPath, ...words], {
+		const child = spawnTied(process.execPath, words, {
 			stdio: ["ignore", "pipe", "pipe"],
 			detached: true,
 		});

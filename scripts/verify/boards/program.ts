@@ -1,7 +1,7 @@
 /** Shared by the commands with five boards: `npm run demo`, chaos, rolling, allocation and flood. */
 import type { Command } from "commander";
-import { checkTools } from "../../cluster/board-process";
 import { endingCode, onEnding } from "../../cluster/ending";
+import { checkTools } from "../../cluster/machines/emulator";
 import { Boards, firmware } from "./boards";
 
 /** Prints a line for people; prints nothing with `--json`. */

@@ -1,10 +1,11 @@
 /** The etcd server that the oracle asks. It has a data folder of its own, and both are gone when the oracle ends. */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { spawnTied } from "../../build/firmware/tied";
 
 const HOST = "127.0.0.1";
 const BUILD = join(import.meta.dirname, "../../../build");
@@ -52,7 +53,7 @@ export class EtcdProgram {
 		words.push("--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer);
 		words.push("--initial-advertise-peer-urls", peer, "--initial-cluster", cluster);
 		// The kernel ends it when this process dies.
-		this.child = spawn("setpriv", ["--pdeathsig", "KILL", program, ...words], { stdio: ["ignore", "pipe", "pipe"] });
+		this.child = spawnTied(program, words, { stdio: ["ignore", "pipe", "pipe"] });
 		for (const stream of [this.child.stdout, this.child.stderr])
 			stream?.on("data", (data) => {
 				this.output = `${this.output}${data}`.slice(-MESSAGE_LENGTH_MAX);

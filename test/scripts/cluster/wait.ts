@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 
 const LIMIT_MS = 60_000;
 const POLL_MS = 10;
@@ -14,6 +15,8 @@ export async function until(what: string, holds: () => boolean): Promise<void> {
 
 /** @returns the state letter of proc(5), or undefined if there is no such process */
 export function processState(pid: number): string | undefined {
+	if (!existsSync("/proc/self"))
+		return spawnSync("/bin/ps", ["-o", "stat=", "-p", String(pid)], { encoding: "utf8" }).stdout.trim()[0];
 	try {
 		const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
 		return stat.slice(stat.lastIndexOf(")") + 2)[0];

@@ -20,17 +20,22 @@ import { ROOT } from "../../../../scripts/build/firmware/paths";
 
 interface Vendor {
 	vendor(build: string, part: object): void;
+	archives(): string[];
+	fetchFromDebian(path: string, file: string, folder: string): void;
 }
 
 /** Loads a module of the set-up, which is plain JavaScript; the caller names the functions that it uses. */
 const load = <Module>(name: string): Promise<Module> =>
 	import(pathToFileURL(join(ROOT, "scripts/build/setup", name)).href);
 
+const FOLDERS = (process.env["PATH"] ?? "").split(delimiter);
+
 /** @returns the path of a program on this machine */
-function pathOf(program: string): string {
-	const folders = (process.env["PATH"] ?? "").split(delimiter);
-	return folders.map((folder) => join(folder, program)).find((path) => existsSync(path)) ?? assert.fail(program);
+function pathOf(program: string): string | undefined {
+	return FOLDERS.map((folder) => join(folder, program)).find((path) => existsSync(path));
 }
+
+const itWith = (program: string) => (pathOf(program) === undefined ? it.skip : it);
 
 describe("setup", () => {
 	let folder: string;
@@ -44,10 +49,14 @@ describe("setup", () => {
 		cpSync(join(ROOT, "scripts/build/setup.mjs"), join(folder, "scripts/build/setup.mjs"));
 		writeFileSync(join(folder, "package-lock.json"), "{}");
 		symlinkSync(process.execPath, join(path, "node"));
-		for (const name of ["flock", "setpriv", "sh", "rm", "mkdir", "mv", "sleep"])
-			symlinkSync(pathOf(name), join(path, name));
+		link("sh", "rm", "mkdir", "mv", "sleep");
 	});
 	afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+	/** Adds programs of this machine to the PATH. */
+	function link(...names: string[]): void {
+		for (const name of names) symlinkSync(pathOf(name) ?? assert.fail(name), join(path, name));
+	}
 
 	/** Adds a one-line program to the PATH. */
 	const fake = (line: string, ...names: string[]) => {
@@ -70,24 +79,31 @@ describe("setup", () => {
 		assert.match(result.stderr, /unknown argument --hlep/);
 	});
 
-	it("lists missing packages in one line and ends with 2 when there is no apt", () => {
+	it("names the programs to install and ends with 2 when there is no apt", () => {
 		fake("exit 0", "qemu-system-arm", "xz");
-		const result = start();
+		const result = start("--boards");
 		assert.equal(result.status, 2);
-		assert.equal(
-			result.stderr,
-			"setup: these are missing, and there is no apt-get to install them with (names as in Debian 12): gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev libmbedtls-dev openssl\n",
-		);
+		assert.deepEqual(result.stderr.split("\n"), [
+			"setup: these are missing, and there is no apt-get to install them with (names as in Debian): gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev",
+			"Install them, then start again. On macOS:",
+			"  brew install --cask gcc-arm-embedded",
+			"  xcode-select --install",
+			"`balsa start --processes` runs a cluster without them.",
+			"",
+		]);
 	});
 
-	it("F4: names the package of a missing flock and ends with 2", () => {
-		rmSync(join(path, "flock"));
+	it("goes on without apt if the programs are there, and skips the tests that lack theirs", () => {
+		fake("echo /", "qemu-system-arm", "arm-none-eabi-gcc", "gcc", "xz", "openssl");
+		fake("mkdir node_modules", "npm");
+		for (const name of ["xs", "lwip", "mbedtls"]) mkdirSync(join(folder, "build/vendor", name), { recursive: true });
 		const result = start();
-		assert.equal(result.status, 2);
-		assert.match(result.stderr, /^setup: flock is missing: install util-linux/);
+		assert.equal(result.status, 0, result.stderr);
+		assert.match(result.stderr, /tests with etcd are skipped: install etcd and etcdctl/);
 	});
 
-	it("waits for another set-up in the same folder, and prints that", async () => {
+	itWith("flock")("waits for another set-up in the same folder, and prints that", async () => {
+		link("flock");
 		mkdirSync(join(folder, "build/setup"), { recursive: true });
 		const holder = [join(folder, "build/setup/lock"), "sh", "-c", "echo has it; cat"];
 		const other = spawn("flock", holder, { stdio: ["pipe", "pipe", "inherit"] });
@@ -154,7 +170,8 @@ describe("setup", () => {
 			assert.match(start().stderr, /package-lock\.json is missing\. Restore it/);
 		});
 
-		it("leave no npm process behind when the set-up is killed", async () => {
+		itWith("setpriv")("leave no npm process behind when the set-up is killed", async () => {
+			link("setpriv");
 			npmThat("half", "trap '' TERM\necho $$ > begun.new\nmv begun.new begun\nwhile :; do sleep 0.05; done");
 			const child = spawn(process.execPath, words(), { env: { PATH: path }, stdio: "ignore" });
 			const ended = once(child, "exit");
@@ -181,7 +198,7 @@ describe("setup", () => {
 		function part(file: string) {
 			mkdirSync(join(folder, file, "top"), { recursive: true });
 			writeFileSync(join(folder, file, "top", file), "content");
-			const tar = spawnSync("tar", ["--mtime=@0", "-cf", "-", "-C", join(folder, file), "top"]).stdout;
+			const tar = spawnSync("tar", ["-cf", "-", "-C", join(folder, file), "top"]).stdout;
 			return {
 				name: "part",
 				title: "the part",
@@ -194,8 +211,9 @@ describe("setup", () => {
 
 		it("are fetched once, and again when the pinned archive changes", async () => {
 			const { vendor } = await load<Vendor>("vendor.mjs");
-			vendor(build(), part("one"));
-			vendor(build(), { ...part("one"), fetch: () => assert.fail("fetched again") });
+			const one = part("one");
+			vendor(build(), one);
+			vendor(build(), { ...one, fetch: () => assert.fail("fetched again") });
 			assert.deepEqual(unpacked(), ["one"]);
 			vendor(build(), part("two"));
 			assert.deepEqual(unpacked(), ["two"]);
@@ -208,6 +226,41 @@ describe("setup", () => {
 			const wrong = { ...other, sha256: "0".repeat(64) };
 			assert.throws(() => vendor(build(), wrong), new RegExp(`the part: another file came .*${other.sha256}`));
 			assert.deepEqual(unpacked(), ["one"]);
+		});
+
+		describe("of Debian", () => {
+			const inherited = process.env;
+			beforeEach(() => {
+				process.env = { PATH: path };
+			});
+			afterEach(() => {
+				process.env = inherited;
+			});
+
+			it("have an archive that never changes, after those of apt", async () => {
+				const { archives } = await load<Vendor>("vendor.mjs");
+				const [snapshot, ...others] = archives();
+				assert.match(snapshot, /\/archive\/debian\/\d{8}T\d{6}Z\/$/);
+				assert.deepEqual(others, []);
+				fake(`echo "'file:/ubuntu/dists/noble/InRelease' name 0"`, "apt-get");
+				assert.deepEqual(archives(), ["file:/ubuntu/", snapshot]);
+			});
+
+			it("come from the user's mirror without apt, and a failure names that variable", async function () {
+				// Debian itself needs no curl.
+				if (pathOf("curl") === undefined) {
+					this.test!.title += " (not tried: there is no curl)";
+					return;
+				}
+				link("curl");
+				const { fetchFromDebian } = await load<Vendor>("vendor.mjs");
+				mkdirSync(join(folder, "mirror/pool"), { recursive: true });
+				writeFileSync(join(folder, "mirror/pool/a+b.tar"), "content");
+				process.env["BALSA_DEBIAN_ARCHIVE"] = pathToFileURL(join(folder, "mirror")).href;
+				fetchFromDebian("pool", "a+b.tar", folder);
+				assert.equal(readFileSync(join(folder, "a+b.tar"), "utf8"), "content");
+				assert.throws(() => fetchFromDebian("pool", "c.tar", folder), /c\.tar could not .* BALSA_DEBIAN_ARCHIVE/);
+			});
 		});
 
 		it("may be copied there by hand if the archive cannot be reached", async () => {

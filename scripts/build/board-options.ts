@@ -1,0 +1,9 @@
+/** Options of the commands that build a board's firmware. */
+import { Option } from "commander";
+
+export const INTERPRETER_HELP = "interpret all bytecode, and translate no function to C";
+
+/** @param whose says what has the profile, and what it is without the option */
+export function boardProfileOption(whose: string): Option {
+	return new Option("--profile <name>", `M has 256 keys in RAM, and F 10,000 on flash; ${whose}`).choices(["M", "F"]);
+}

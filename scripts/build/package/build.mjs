@@ -1,0 +1,24 @@
+/**
+ * Builds what the npm package has besides sources: ES modules with their types, the `balsa` command and its page. npm
+ * runs this program before it packs, so it prints nothing on stdout.
+ */
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { loadCommand } from "../../cli/bundle.mjs";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const FOLDER = join(ROOT, "build", "package");
+
+rmSync(FOLDER, { recursive: true, force: true });
+const compiler = join(ROOT, "node_modules", ".bin", "tsc");
+const { status } = spawnSync(compiler, ["-p", join(import.meta.dirname, "tsconfig.json")], { stdio: ["ignore", 2, 2] });
+if (status !== 0) process.exit(1);
+// TypeScript leaves imports without a suffix as they are, and Node.js needs it.
+for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((file) => /\.[jt]s$/.test(file))) {
+	const path = join(FOLDER, name);
+	const text = readFileSync(path, "utf8");
+	writeFileSync(path, text.replace(/(\b(?:from|import)\s*\(?\s*"\.[^"]*)"/g, '$1.js"'));
+}
+await loadCommand();
+await import("../site.mjs");

@@ -1,0 +1,144 @@
+/** Builds the firmware, boots five members, waits for their leader, and shows what they do until Ctrl-C. */
+import { join, relative, resolve } from "node:path";
+import { createLogUpdate } from "log-update";
+import { profileNamed } from "../../platform/node/profile";
+import { Refusal } from "../../platform/node/refusal";
+import type { BoardProfile } from "../build/board-firmware";
+import { IS_INSTALLED, ROOT } from "../build/firmware/paths";
+import { must } from "../build/firmware/process";
+import type { Cluster } from "./cluster";
+import { ensureKey } from "./cluster-key";
+import { profileIn } from "./cluster-profile";
+import { onEnding } from "./ending";
+import { waitFor } from "./expect";
+import { MEMBERS, startLocalCluster } from "./local-cluster";
+import { checkTools } from "./machines/emulator";
+import type { StartOptions } from "./start-options";
+import { closingLine, leaderOf, screen, statusLine, summary, whatToType } from "./view/screen";
+import { UnusableFlash } from "./view/unusable-flash";
+import { timeOfDay, Watch } from "./view/watch";
+
+const LEADER_MS = 30_000;
+/** Refreshes the screen at most ten times a second. */
+const FRAME_MS = 100;
+const STATUS_LINE_MS = 5000;
+const GOODBYE = "The boards have ended.";
+
+const { stdout } = process;
+const isTerminal = stdout.isTTY === true;
+const watch = new Watch();
+const draw = createLogUpdate(stdout);
+let cluster: Cluster | undefined;
+let timer: NodeJS.Timeout | undefined;
+let isEnding = false;
+
+function say(line: string): void {
+	if (isTerminal) draw(line);
+	else console.log(line);
+}
+
+function showScreen(folder: string): void {
+	const size = { columns: stdout.columns, rows: stdout.rows, hasColors: stdout.hasColors() };
+	let isNew = true;
+	watch.onChange = () => (isNew = true);
+	stdout.on("resize", () => (isNew = true));
+	timer = setInterval(() => {
+		watch.look();
+		if (!isNew) return;
+		isNew = false;
+		Object.assign(size, { columns: stdout.columns, rows: stdout.rows });
+		draw(screen({ members: watch.members, events: watch.events, folder }, size).join("\n"));
+	}, FRAME_MS);
+}
+
+function showLines(folder: string): void {
+	for (const line of [...whatToType(leaderOf(watch.members)?.id ?? MEMBERS[0]), closingLine(folder)]) console.log(line);
+	let lastMs = performance.now();
+	timer = setInterval(() => {
+		watch.look();
+		if (performance.now() - lastMs < STATUS_LINE_MS) return;
+		lastMs = performance.now();
+		console.log(`${timeOfDay()}  ${statusLine(watch.members)}`);
+	}, FRAME_MS);
+}
+
+/** @returns the path of the firmware */
+async function build({ folder, interpreter, key }: StartOptions, profile: BoardProfile): Promise<string> {
+	checkTools();
+	// Only boards need esbuild and Babel, which the package has as optional dependencies.
+	const { buildFirmware, buildProgress } = await import("../build/board-firmware").catch((error) => {
+		if (error.code !== "MODULE_NOT_FOUND") throw error;
+		const advice = "install Balsa again without --omit=optional, or give --processes";
+		throw new Refusal("MISSING_TOOL", `${error.message.split("\n")[0]}, which builds the firmware: ${advice}`);
+	});
+	say("Building the firmware of the boards …");
+	const hasKey = ensureKey(folder, key) !== undefined;
+	return buildFirmware(buildProgress, { hasKey, isInterpreted: interpreter, profile });
+}
+
+async function start(options: StartOptions): Promise<void> {
+	const { folder, key, processes } = options;
+	const shownFolder = IS_INSTALLED ? resolve(folder) : relative(process.cwd(), resolve(folder)) || ".";
+	const startMs = performance.now();
+	if (!isTerminal) watch.onEvent = (line) => console.log(line);
+	const unusable = new UnusableFlash();
+	const profile = profileIn(folder, options.profile);
+	const firmware = processes ? undefined : await build(options, profile);
+	// The first run of `balsa` makes its bundle, which takes a second.
+	await must(process.execPath, [join(ROOT, "scripts/cli/balsa.mjs"), "--help"]);
+	say(processes ? "Starting five processes in the place of boards …" : "Booting five boards …");
+	cluster = await startLocalCluster(
+		firmware,
+		{
+			folder,
+			hasKey: key,
+			say: (id, text, console) => {
+				if (console) unusable.hear(id, text);
+				watch.hear(id, text, console);
+			},
+		},
+		profileNamed(profile).limits,
+	);
+	await watch.begin(cluster);
+	say("Waiting for a leader …");
+	await waitFor(
+		"a leader",
+		LEADER_MS,
+		() => {
+			unusable.check(MEMBERS.length, shownFolder);
+			return watch.members;
+		},
+		(members) => leaderOf(members) !== undefined,
+		(members) => `${summary(members)} ${watch.events.at(-1) ?? ""}`,
+	);
+	if (isTerminal) showScreen(shownFolder);
+	else {
+		console.log(`Ready after ${((performance.now() - startMs) / 1000).toFixed(1)} s: ${summary(watch.members)}`);
+		showLines(shownFolder);
+	}
+}
+
+async function end(code: number, line: string): Promise<void> {
+	if (isEnding) return;
+	isEnding = true;
+	clearInterval(timer);
+	watch.end();
+	watch.onEvent = () => {};
+	watch.onChange = () => {};
+	await cluster?.stop();
+	if (isTerminal) draw.done();
+	if (code === 0) console.log(line);
+	else console.error(line);
+	process.exit(code);
+}
+
+/**
+ * Returns when the cluster serves. The cluster runs on, and its end is the end of this process.
+ * @param name of the command, for errors
+ */
+export function launch(name: string, options: StartOptions): Promise<void> {
+	onEnding(() => void end(0, GOODBYE));
+	// The terminal is gone, so Ctrl-C cannot end the boards.
+	stdout.on("error", () => void end(0, GOODBYE));
+	return start(options).catch((error: Error) => end(1, `${name}: ${error.message}`));
+}

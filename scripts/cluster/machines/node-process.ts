@@ -1,0 +1,42 @@
+/** `balsa serve` in the place of a board: with the board's flash, and behind its port of the switch. */
+import { dirname, join } from "node:path";
+import { directSocket } from "../../../platform/node/network";
+import { Refusal } from "../../../platform/node/refusal";
+import { ROOT } from "../../build/firmware/paths";
+import { spawnTied } from "../../build/firmware/tied";
+import type { Switch } from "../switch/switch";
+import { type Machine, memberOptions } from "./machine";
+
+const LOOPBACK = "127.0.0.1";
+
+/** @param what a process cannot do */
+export function needsBoards(what: string): Refusal {
+	return new Refusal("NEEDS_BOARDS", `only emulated boards can ${what}: start the cluster without --processes`);
+}
+
+/** @param ports gives the switch's port for each member that the configuration may name, by id */
+export function nodeProcess(id: number, flash: string, ethernet: Switch, ports: () => Map<number, number>): Machine {
+	return {
+		name: "the process",
+		boot() {
+			const port = freePort();
+			const peers = Array.from(ports().set(id, port), ([peer, at]) => `${peer}=${LOOPBACK}:${at}`).join();
+			const words = ["serve", "--id", String(id), "--peers", peers, "--data", dirname(flash)];
+			const child = spawnTied(process.execPath, [join(ROOT, "scripts/cli/balsa.mjs"), ...words], memberOptions());
+			ethernet.attach(id, port);
+			// A client may get the same port next.
+			child.once("exit", () => ethernet.detach(id));
+			return child;
+		},
+		setFrozen: () => Promise.reject(needsBoards("stop their clock")),
+	};
+}
+
+/** If another program takes the port first, the member ends, and is started again with another. */
+function freePort(): number {
+	// Without a name to look up, the socket binds at once.
+	const socket = directSocket().bind({ address: LOOPBACK, port: 0, exclusive: true });
+	const { port } = socket.address();
+	socket.close();
+	return port;
+}

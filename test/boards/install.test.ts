@@ -1,0 +1,104 @@
+/** Both ways to install Balsa, each from a fresh clone to five emulated boards in an empty folder. */
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { BUILD, ROOT, VERSION } from "../../scripts/build/firmware/paths";
+import { pathWithoutLinux } from "../other-system";
+import { membersIn, Program } from "./program";
+
+/** What a Moddable project includes: the manifests, and the folders that they name. */
+const MODDABLE = ["manifest*.json", "core", "firmware", "platform/moddable", "platform/native", "examples/moddable"];
+
+describe("an installed Balsa", () => {
+	let folder: string;
+	let repository: string;
+	let launcher: Program | undefined;
+
+	async function run(cwd: string, [program, ...words]: string[], environment = {}): Promise<string> {
+		// What `npm test` passes on would point npm at this checkout.
+		const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|BALSA_STATE)/.test(name));
+		const env = { ...Object.fromEntries(inherited), npm_config_prefer_offline: "true", ...environment };
+		return (await promisify(execFile)(program, words, { cwd, env, maxBuffer: 1 << 24 })).stdout;
+	}
+
+	async function filesOf(...paths: string[]): Promise<string[]> {
+		const listed = await run(ROOT, ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", ...paths]);
+		return listed.split("\0").filter((path) => path !== "" && existsSync(join(ROOT, path)));
+	}
+
+	before(async () => {
+		folder = mkdtempSync(join(tmpdir(), "bi-"));
+		repository = join(folder, "repository");
+		// The working tree, because a clone would lack the changes that are not committed yet.
+		for (const path of await filesOf()) cpSync(join(ROOT, path), join(repository, path), { verbatimSymlinks: true });
+		const commit = ["-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "--no-gpg-sign", "-qm", "all"];
+		for (const words of [["init", "-q"], ["add", "."], commit]) await run(repository, ["git", ...words]);
+	});
+	afterEach(async () => {
+		launcher?.child.kill("SIGTERM");
+		await launcher?.ended();
+	});
+	after(() => rmSync(folder, { recursive: true, force: true }));
+
+	/** @returns an empty project, with the package installed */
+	async function install(name: string, what: string, environment = {}): Promise<string> {
+		const project = join(folder, name);
+		mkdirSync(project);
+		await run(project, ["npm", "install", "--prefix", project, "--no-audit", what], environment);
+		const lacking = (await filesOf(...MODDABLE)).filter(
+			(path) => !existsSync(join(project, "node_modules/balsa", path)),
+		);
+		assert.deepEqual(lacking, []);
+		const imports = 'for (const name of ["client", "core", "node"]) await import("balsa/" + name)';
+		await run(project, ["node", "--input-type=module", "--eval", imports], environment);
+		return project;
+	}
+
+	/** The cache begins with the checkout's sources and objects: a first build takes a minute. */
+	function cacheIn(project: string): string {
+		const cache = join(project, "cache/balsa", VERSION);
+		mkdirSync(cache, { recursive: true });
+		for (const name of ["vendor", "objects"]) {
+			mkdirSync(join(BUILD, name), { recursive: true });
+			symlinkSync(join(BUILD, name), join(cache, name));
+		}
+		return join(project, "cache");
+	}
+
+	function changesOf(path: string): string[] {
+		const names = ["", ...readdirSync(path, { recursive: true, encoding: "utf8" })];
+		return names.map((name) => `${name} ${statSync(join(path, name)).mtimeMs}`);
+	}
+
+	async function putAndGet(project: string, variables = {}): Promise<void> {
+		const environment = { ...variables, XDG_CACHE_HOME: cacheIn(project), XDG_DATA_HOME: join(project, "data") };
+		const command = join(project, "node_modules/.bin/balsa");
+		const balsa = (line: string) => run(project, [command, ...line.split(" ")], environment);
+		const before = changesOf(join(project, "node_modules/balsa"));
+		assert.equal(await balsa("--version"), `${VERSION}\n`);
+		const started = new Program("sh", ["-c", 'cd "$0" && exec "$1" start', project, command], environment);
+		launcher = started;
+		await started.until(() => /^Ready after/m.test(started.output) || started.child.exitCode !== null);
+		assert.equal(membersIn(join(project, "data/balsa/cluster")).length, 5, started.output);
+		assert.equal(await balsa("put hello world"), "revision 1\n");
+		assert.equal(await balsa("node kill 2"), "board 2 is off\n");
+		assert.equal(await balsa("get hello"), "world\n");
+		started.child.kill("SIGKILL");
+		await started.until(() => membersIn(project).length === 0);
+		assert.deepEqual(changesOf(join(project, "node_modules/balsa")), before);
+	}
+
+	it("comes from `npm pack`, which like the site needs no program that only Linux has", async () => {
+		const environment = { PATH: pathWithoutLinux(join(folder, "path")) };
+		const clone = join(folder, "clone");
+		await run(folder, ["git", "clone", "-q", repository, clone]);
+		await run(clone, ["npm", "pack", "--silent"], environment);
+		assert.match(await run(clone, ["npm", "run", "site"], environment), /the page has \d+ KB/);
+		await putAndGet(await install("packed", join(clone, `balsa-${VERSION}.tgz`), environment), environment);
+	});
+
+	it("comes from a git URL", async () => putAndGet(await install("fetched", `git+file://${repository}`)));
+});
