@@ -1,7 +1,7 @@
 /** The functions that a firmware runs as C. `npm run hot-functions` chooses them by a profile. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../firmware/paths";
+import { IS_INSTALLED, ROOT } from "../firmware/paths";
 import { ANONYMOUS } from "./listing";
 import type { TranslatedProgram } from "./units";
 
@@ -22,7 +22,7 @@ function isDeclared(title: string): boolean {
 }
 
 /**
- * A function that was renamed would silently become slow.
+ * A function that was renamed would silently become slow. An installed package lacks the files of other programs.
  * @throws Error if a listed function no longer exists, or cannot be translated
  */
 export function checkHotFunctions(hot: ReadonlySet<string>, { refused, translated }: TranslatedProgram): void {
@@ -31,7 +31,7 @@ export function checkHotFunctions(hot: ReadonlySet<string>, { refused, translate
 		.flatMap(
 			(title) =>
 				refused.find((line) => line.startsWith(`${title}:`)) ??
-				(isDeclared(title) ? [] : `${title}: it does not exist`),
+				(IS_INSTALLED || isDeclared(title) ? [] : `${title}: it does not exist`),
 		);
 	if (problems.length === 0) return;
 	const advice = `Correct these lines of ${HOT_FUNCTIONS}, or run \`npm run hot-functions\`.`;
