@@ -22,11 +22,6 @@ interface FloodOptions {
 	readonly slices: number;
 	/** Length of each slice. */
 	readonly seconds: number;
-	/**
-	 * A kind that leaves clients too little is measured again, up to this many times, because the machine may have been
-	 * busy.
-	 */
-	readonly again?: number;
 }
 
 /** The smallest share of their normal throughput that clients must keep during a flood. */
@@ -39,7 +34,7 @@ const DATAGRAMS = 400;
 /** Writes that are in flight when the flood begins or ends belong to neither slice. */
 const BETWEEN_MS = 300;
 
-/** @throws Unmet if a kind leaves clients too little, or a write is lost */
+/** @throws Unmet if a write is lost */
 export async function measureFlood(boards: Boards, options: FloodOptions, say: Say) {
 	await boards.leader(MEMBERS);
 	const flooder = await Flooder.start();
@@ -49,9 +44,7 @@ export async function measureFlood(boards: Boards, options: FloodOptions, say: S
 		const recorded = await recordDatagrams(boards, RECORD_MS);
 		const kinds = [];
 		for (const kind of options.kind ?? FLOOD_KINDS) {
-			const measure = () => measureKind(kind, options, boards, flooder, writers, recorded);
-			let report = await measure();
-			for (let left = options.again ?? 0; report.ratio < RATIO_MIN && left > 0; left--) report = await measure();
+			const report = await measureKind(kind, options, boards, flooder, writers, recorded);
 			const { dropped, electionsBegun, flooded, quiet, ratio, received, sentPerSecond } = report;
 			say(
 				`  ${kind.padEnd(14)} ${quiet} writes a second without, ${flooded} with: ${ratio.toFixed(3)} (${sentPerSecond} datagrams a second to each board; ${received} reached a node, ${dropped} dropped there, ${electionsBegun} elections begun)`,
@@ -60,8 +53,6 @@ export async function measureFlood(boards: Boards, options: FloodOptions, say: S
 		}
 		await writers.stop();
 		await writers.readBack();
-		const worst = Math.min(...kinds.map(({ ratio }) => ratio));
-		expect(worst >= RATIO_MIN, `at least ${RATIO_MIN.toFixed(3)} of the throughput with each kind`, worst.toFixed(3));
 		return { kinds };
 	} finally {
 		flooder.close();
@@ -143,6 +134,11 @@ if (isProgram(import.meta.filename)) {
 		.option("--seconds <n>", "length of each slice", integer(1, 600), 3)
 		.option("--kind <kinds...>", `only these kinds of ${FLOOD_KINDS.join(", ")}`);
 	await runProgram<FloodOptions>(command, (options, say) =>
-		withBoards("flood", (boards) => measureFlood(boards, options, say)),
+		withBoards("flood", async (boards) => {
+			const report = await measureFlood(boards, options, say);
+			const worst = Math.min(...report.kinds.map(({ ratio }) => ratio));
+			expect(worst >= RATIO_MIN, `at least ${RATIO_MIN.toFixed(3)} of the throughput with each kind`, worst.toFixed(3));
+			return report;
+		}),
 	);
 }

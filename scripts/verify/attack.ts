@@ -35,6 +35,8 @@ interface AttackOptions {
 
 const WRITERS = 8;
 const RECORD_MS = 1500;
+/** The time without an attack before each kind: this share of the attack's time, and at most a second. */
+const QUIET_SHARE = 0.1;
 const QUIET_MS = 1000;
 /** Different datagrams of a kind for each board. They are sent in random order. */
 const DATAGRAMS = 1000;
@@ -140,20 +142,20 @@ function* attacks(
 
 /** Acknowledged writes and the time that they took. */
 class Throughput {
-	#writes = 0;
+	writes = 0;
 	#milliseconds = 0;
 
 	async measure<Result>(writers: Writers, during: () => Promise<Result>): Promise<Result> {
 		const [before, startMs] = [writers.acknowledged, performance.now()];
 		const result = await during();
 		writers.check();
-		this.#writes += writers.acknowledged - before;
+		this.writes += writers.acknowledged - before;
 		this.#milliseconds += performance.now() - startMs;
 		return result;
 	}
 
 	get perSecond(): number {
-		return (1000 * this.#writes) / this.#milliseconds;
+		return (1000 * this.writes) / this.#milliseconds;
 	}
 }
 
@@ -184,6 +186,7 @@ async function sendAll(boards: Boards, writers: Writers, flooder: Flooder, optio
 	const { calm } = await countersOf(boards);
 	const { members } = boards.cluster.state();
 	const quiet = new Throughput();
+	const quietMs = Math.min(QUIET_MS, (QUIET_SHARE * 1000 * options.count) / options.rate);
 	const attacked = new Map<string, Throughput>();
 	let sent = 0;
 	for (let round = 1; round <= options.rounds; round++) {
@@ -194,7 +197,7 @@ async function sendAll(boards: Boards, writers: Writers, flooder: Flooder, optio
 			const flood = { perSecond: options.rate, targets, limit: options.count, isShuffled: true };
 			const throughput = attacked.get(name) ?? new Throughput();
 			attacked.set(name, throughput);
-			await quiet.measure(writers, () => pause(QUIET_MS));
+			await quiet.measure(writers, () => pause(quietMs));
 			sent += await throughput.measure(writers, () => flooder.run(flood));
 			const [without, under] = [quiet, throughput].map(({ perSecond }) => Math.round(perSecond));
 			say(`  round ${round}: ${name.padEnd(24)} ${without} writes a second without, ${under} with`);
@@ -203,7 +206,8 @@ async function sendAll(boards: Boards, writers: Writers, flooder: Flooder, optio
 		}
 	}
 	const percentOf = ({ perSecond }: Throughput) => Math.floor((100 * perSecond) / quiet.perSecond);
-	return { sent, kinds: Array.from(attacked, ([name, throughput]) => ({ name, percent: percentOf(throughput) })) };
+	const kinds = Array.from(attacked, ([name, under]) => ({ name, writes: under.writes, percent: percentOf(under) }));
+	return { sent, kinds };
 }
 
 /** @throws Unmet if a board obeys or answers, or if clients are left too little */

@@ -4,9 +4,7 @@ import { startBoards, startProcesses } from "../../scripts/measure/cluster/balsa
 import { compareClusters } from "../../scripts/measure/cluster/compare";
 import { startEtcd } from "../../scripts/measure/cluster/etcd-subject";
 
-describe("the benchmark of clusters", function () {
-	// On a loaded machine etcd may be in an election when it is asked.
-	this.retries(1);
+describe("the benchmark of clusters", () => {
 	it("gets every call done, with and without windows, and after the leader's death", async () => {
 		let text = "";
 		const starts = [startBoards, () => startProcesses(3), () => startEtcd(3)];

@@ -1,7 +1,10 @@
 /** etcd for the benchmark: processes on loopback with its defaults, so with synchronous writes. Clients ask the leader. */
+import { waitFor } from "../../cluster/expect";
 import { EtcdClient } from "../../verify/oracle/etcd-client";
 import { EtcdProgram, findEtcd } from "../../verify/oracle/etcd-program";
 import type { Caller, Subject } from "./subject";
+
+const ELECTION_MS = 30_000;
 
 async function connect({ address }: EtcdProgram): Promise<EtcdClient> {
 	const client = new EtcdClient(address);
@@ -19,14 +22,20 @@ async function open(server: EtcdProgram): Promise<Caller> {
 	};
 }
 
-async function leaderOf(servers: readonly EtcdProgram[]): Promise<EtcdProgram> {
+async function findLeader(servers: readonly EtcdProgram[]): Promise<EtcdProgram | undefined> {
 	for (const server of servers) {
 		const client = await connect(server);
 		const status = client.call<{ header: { member_id: number }; leader: number }>("Maintenance.Status", {});
 		const { header, leader } = await status.finally(() => client.close());
 		if (leader === header.member_id) return server;
 	}
-	throw new Error("etcd has no leader; try again when the machine is less busy");
+	return undefined;
+}
+
+/** etcd may be in an election, above all when it has just started. */
+async function leaderOf(servers: readonly EtcdProgram[]): Promise<EtcdProgram> {
+	const ask = () => findLeader(servers);
+	return (await waitFor("a leader of etcd", ELECTION_MS, ask, (found) => found !== undefined)) as EtcdProgram;
 }
 
 export async function startEtcd(count: number): Promise<Subject> {

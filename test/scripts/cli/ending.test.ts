@@ -2,14 +2,10 @@ import assert from "node:assert/strict";
 import { BalsaClient } from "../../../platform/node/client";
 import { Processes } from "./processes";
 
-/** electionMsMin of the default configuration: no election after a silent leader is over sooner. */
-const ELECTION_MS_MIN = 1200;
-/** electionMsMax of the default configuration. */
-const ELECTION_MS_MAX = 2400;
+/** A leader whose followers are dead says this after an election timeout. */
+const GIVES_UP = /gives up handing over/;
 
-describe("P4: a member that is told to stop", function () {
-	// A loaded machine may delay the members by more than an election takes. Without the hand-over, no attempt is in time.
-	this.retries(4);
+describe("P4: a member that is told to stop", () => {
 	let cluster: Processes | undefined;
 	let client: BalsaClient | undefined;
 	afterEach(async () => {
@@ -38,31 +34,45 @@ describe("P4: a member that is told to stop", function () {
 		return ids;
 	}
 
-	const bytes = (text: string) => new TextEncoder().encode(text);
+	/** Sends a signal. @returns the member's exit code, and what it printed from then on */
+	async function end(id: number, signal: NodeJS.Signals, hear = (_text: string) => {}) {
+		let said = "";
+		cluster!.children.get(id)!.stdout!.on("data", (text) => {
+			said += text;
+			hear(String(text));
+		});
+		return { code: await cluster!.end(id, signal), said };
+	}
+
+	/** @returns a leader whose followers are dead */
+	async function loneLeader(): Promise<number> {
+		const ids = await start(3);
+		const leader = await leaderOf(ids);
+		await Promise.all(ids.filter((id) => id !== leader).map((id) => cluster!.end(id, "SIGKILL")));
+		return leader;
+	}
 
 	for (const signal of ["SIGTERM", "SIGINT"] as const)
 		it(`hands over on ${signal} if it leads, so the next write does not wait for an election`, async () => {
-			const ids = await start(3);
-			const leader = await leaderOf(ids);
-			assert.equal((await client!.put(bytes("before"), bytes("x"))).reason, 0);
-			const startMs = performance.now();
-			const ended = cluster!.end(leader, signal);
-			const answer = await client!.put(bytes("after"), bytes("y"));
-			const tookMs = performance.now() - startMs;
-			assert.equal(answer.reason, 0);
-			assert.equal(await ended, 0);
-			assert.ok(tookMs < ELECTION_MS_MIN, `the write took ${Math.round(tookMs)} ms`);
-			assert.ok(performance.now() - startMs < ELECTION_MS_MAX + 1000, "the member stops within an election timeout");
+			const leader = await leaderOf(await start(3));
+			assert.equal((await client!.put("before", "x")).reason, 0);
+			const [{ code, said }, answer] = await Promise.all([end(leader, signal), client!.put("after", "y")]);
+			assert.deepEqual([code, answer.reason], [0, 0]);
+			assert.match(said, /it handed over/);
 		});
 
-	it("stops within an election timeout even if no other can take over, and at once when it is told twice", async () => {
-		const ids = await start(3);
-		const leader = await leaderOf(ids);
-		for (const id of ids) if (id !== leader) await cluster!.end(id, "SIGKILL");
-		const startMs = performance.now();
-		const ended = cluster!.end(leader, "SIGTERM");
-		setTimeout(() => cluster!.children.get(leader)?.kill("SIGTERM"), 100);
-		assert.equal(await ended, 0);
-		assert.ok(performance.now() - startMs < ELECTION_MS_MIN, `${performance.now() - startMs} ms`);
+	it("stops by itself even if no other can take over", async () => {
+		const { code, said } = await end(await loneLeader(), "SIGTERM");
+		assert.equal(code, 0);
+		assert.match(said, GIVES_UP);
+	});
+
+	it("does not wait for a successor when it is told twice", async () => {
+		const leader = await loneLeader();
+		const insist = (text: string) => text.includes("refuses to lead") && cluster!.children.get(leader)?.kill("SIGTERM");
+		const { code, said } = await end(leader, "SIGTERM", insist);
+		assert.equal(code, 0);
+		assert.match(said, /refuses to lead/);
+		assert.doesNotMatch(said, GIVES_UP);
 	});
 });
