@@ -306,15 +306,9 @@ export class Cluster {
 
 	#machineOf(id: number, flash: string): Machine {
 		const { firmware } = this.#options;
-		if (firmware === undefined) return nodeProcess(id, flash, this.ethernet, () => this.#portsFor(id));
+		if (firmware === undefined) return nodeProcess(id, flash, this.ethernet, () => [...this.#members.keys()]);
 		const machine = join(this.#sockets, `${id}.machine`);
 		return emulator(id, { firmware, flash, network: this.ethernet.boardPath(id), machine });
-	}
-
-	/** A board that is gone may still be a member. It gets the sender's own port, where the switch drops the datagram. */
-	#portsFor(sender: number): Map<number, number> {
-		const boards = boardsOf(this.#identity);
-		return new Map(boards.map(({ id, isGone }) => [id, this.ethernet.loopbackPort(isGone ? sender : id)]));
 	}
 
 	#beginIncarnation({ record }: Member, incarnation: number): void {

@@ -14,14 +14,18 @@ export function needsBoards(what: string): Refusal {
 	return new Refusal("NEEDS_BOARDS", `only emulated boards can ${what}: start the cluster without --processes`);
 }
 
-/** @param ports gives the switch's port for each member that the configuration may name, by id */
-export function nodeProcess(id: number, flash: string, ethernet: Switch, ports: () => Map<number, number>): Machine {
+/**
+ * The process listens on loopback, so nothing that it sends to the boards' addresses in its configuration leaves this
+ * machine.
+ * @param members gives the ids of the present members
+ */
+export function nodeProcess(id: number, flash: string, ethernet: Switch, members: () => number[]): Machine {
 	return {
 		name: "the process",
 		boot() {
 			const port = freePort();
-			const peers = Array.from(ports().set(id, port), ([peer, at]) => `${peer}=${LOOPBACK}:${at}`).join();
-			const words = ["serve", "--id", String(id), "--peers", peers, "--data", dirname(flash)];
+			const peers = members().map((peer) => `${peer}=${LOOPBACK}:${peer === id ? port : ethernet.loopbackPort(peer)}`);
+			const words = ["serve", "--id", String(id), "--peers", peers.join(), "--data", dirname(flash)];
 			const child = spawnTied(process.execPath, [join(ROOT, "scripts/cli/balsa.mjs"), ...words], memberOptions());
 			ethernet.attach(id, port);
 			// A client may get the same port next.
