@@ -2,7 +2,11 @@
 import { readFileSync } from "node:fs";
 import { dirname, relative } from "node:path";
 
-/** Lets each module find files beside its source, not beside the bundle. @param {string} folder of the bundle */
+/**
+ * Lets each module find files beside its source, not beside the bundle.
+ * @param {string} folder of the bundle
+ * @returns {import("esbuild").Plugin}
+ */
 export function beside(folder) {
 	return {
 		name: "beside",

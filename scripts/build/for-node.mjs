@@ -1,4 +1,7 @@
-/** The options of esbuild with which Node.js runs our code fastest. */
+/**
+ * The options of esbuild with which Node.js runs our code fastest.
+ * @type {import("esbuild").BuildOptions}
+ */
 export const FOR_NODE = {
 	bundle: true,
 	format: "esm",

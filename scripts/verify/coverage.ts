@@ -27,7 +27,7 @@ function count(folder: string): coverage.CoverageMap | undefined {
 			"./scripts/verify/coverage/register.mjs",
 			mocha,
 			"--no-config",
-			"--reporter=dot",
+			"--reporter=list",
 			"--timeout=600000",
 			"--forbid-pending",
 			`test/${folder}/**/*.test.ts`,

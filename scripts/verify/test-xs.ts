@@ -33,7 +33,7 @@ for (const target of targets) {
 	const sum = /^xs: (\d+) passing, (\d+) failing$/m.exec(result.output);
 	passed += Number(sum?.[1] ?? 0);
 	failed += Number(sum?.[2] ?? 0) + (result.passed || Number(sum?.[2] ?? 0) > 0 ? 0 : 1);
-	if (!result.passed) console.log(result.output);
+	console.log(result.passed ? result.output.match(/^✔ .*$/gm)?.join("\n") : result.output);
 	console.log(`inside XS on the ${target}: ${result.passed ? "ok" : "FAILED"}`);
 }
 console.log(`${passed} passed, ${failed} failed`);

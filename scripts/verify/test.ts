@@ -1,26 +1,33 @@
-/** `npm test`: runs every check of the project. It prints one line for each, and a last line with the number of tests. */
+/** `npm test`: runs the checks of the project. It prints one line for each, and a last line with the number of tests. */
 import { Option } from "commander";
 import { npmCommand } from "../cli/npm-command";
 import { endingCode, onEnding } from "../cluster/ending";
 import { runSteps, stepsOf } from "./test/schedule";
-import { PHASES } from "./test/steps";
+import { ALL, QUICK } from "./test/steps";
 
-const steps = stepsOf(PHASES);
-const all = steps.map(({ name }) => name);
+const steps = stepsOf(ALL);
+const choices = steps.map(({ name }) => name);
 
-const { from = all[0], only = all } = npmCommand("test", "Runs every check, and stops after one that fails.")
-	.addOption(new Option("--only <steps...>", "run only these steps").choices(all))
+const { all, from, only } = npmCommand("test", "Runs the quick checks, and stops after one that fails.")
+	.option("--all", "run every check")
+	.addOption(new Option("--only <steps...>", "run only these steps of --all").choices(choices))
 	.addOption(
-		new Option("--from <step>", "run this step, and those after it in the list").choices(all).conflicts("only"),
+		new Option("--from <step>", "run this step of --all, and those after it").choices(choices).conflicts("only"),
 	)
 	.addHelpText("after", `\nSteps:\n${steps.map(({ name, title }) => `  ${name.padEnd(18)}${title}`).join("\n")}`)
 	.parse()
-	.opts<{ from?: string; only?: string[] }>();
+	.opts<{ all?: boolean; from?: string; only?: string[] }>();
 
 onEnding((signal) => process.exit(endingCode(signal)));
-const names = all.slice(all.indexOf(from)).filter((name) => only.includes(name));
-const { failed, left, passed } = await runSteps(PHASES, names, console.log);
+const phases = all || from || only ? ALL : QUICK;
+const names =
+	only ??
+	stepsOf(phases)
+		.map(({ name }) => name)
+		.slice(choices.indexOf(from ?? choices[0]));
+const { failed, left, passed } = await runSteps(phases, names, console.log);
 console.log(`The steps took ${(process.uptime() / 60).toFixed(1)} minutes.`);
-if (left.size > 0) console.log(`To run what has not passed yet: npm test -- --only ${[...left].join(" ")}`);
+if (phases === ALL && left.size > 0)
+	console.log(`To run what has not passed yet: npm test -- --only ${[...left].join(" ")}`);
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;

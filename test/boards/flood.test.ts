@@ -14,7 +14,6 @@ describe("boards", () => {
 			kinds.map(({ kind }) => kind),
 			FLOOD_KINDS,
 		);
-		for (const report of kinds)
-			assert.ok(report.dropped > 0 && report.flooded > 0, JSON.stringify(report));
+		for (const report of kinds) assert.ok(report.dropped > 0 && report.flooded > 0, JSON.stringify(report));
 	});
 });

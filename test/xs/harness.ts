@@ -3,7 +3,7 @@
  * totals and ends the program. State at the top level is allowed here, because tests are loaded into memory and not
  * preloaded into flash.
  */
-import { exit, print, setTurn, stopWatchdog } from "../../platform/qemu/board";
+import { exit, microseconds, print, setTurn, stopWatchdog } from "../../platform/qemu/board";
 
 stopWatchdog();
 
@@ -22,8 +22,10 @@ export function describe(title: string, body: () => void): void {
 export function it(title: string, body: () => void): void {
 	const name = [...titles, title].join(" › ");
 	try {
+		const start = microseconds();
 		body();
 		passing += 1;
+		print(`✔ ${name}: ${Math.round((microseconds() - start) / 1000)}ms`);
 	} catch (error) {
 		if (error instanceof Error && error.name === "Unsupported") return print(`skipped: ${name}: ${error.message}`);
 		failing.push(name);

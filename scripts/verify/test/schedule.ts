@@ -1,12 +1,16 @@
 /** Runs the steps of `npm test`, and counts their tests. */
 import { spawn } from "node:child_process";
-import type { Phase, Step } from "./steps";
+import type { Lane, Phase, Step } from "./steps";
 
 /**
  * Runs a program only while no other wants the processor (sched(7)). Linux may first share the processor among sessions,
  * and each emulated board is one. So the program gets a session of its own too, with the least weight.
  */
 const WHEN_IDLE = ["sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec chrt --idle 0 "$@"', "sh"];
+const GIVING_WAY = process.platform === "linux" ? WHEN_IDLE : ["nice", "-n", "19"];
+/** A test that has passed, as mocha's reporter "list" and the tests inside XS print it. */
+const PASSED = /^.*✔ (.*): (\d+)ms\n/gm;
+const SLOWEST = 3;
 
 export interface Totals {
 	passed: number;
@@ -17,7 +21,7 @@ export interface Totals {
 
 function run(command: readonly string[], isInBackground: boolean): Promise<{ code: number; output: string }> {
 	return new Promise((resolve, reject) => {
-		const [program, ...words] = isInBackground ? [...WHEN_IDLE, ...command] : command;
+		const [program, ...words] = isInBackground ? [...GIVING_WAY, ...command] : command;
 		const child = spawn(program, words, { stdio: ["ignore", "pipe", "pipe"], detached: isInBackground });
 		// Ctrl-C does not reach another session.
 		const end = () => process.kill((isInBackground ? -1 : 1) * (child.pid as number));
@@ -50,12 +54,22 @@ function count(output: string): { passed: number; failed: number } {
 	return { passed, failed };
 }
 
+/** @returns a line for each of the slowest tests that took a second or more */
+function slowest(output: string): string[] {
+	return Array.from(output.matchAll(PASSED), ([, title, ms]) => ({ title, seconds: Number(ms) / 1000 }))
+		.filter(({ seconds }) => seconds >= 1)
+		.sort((one, other) => other.seconds - one.seconds)
+		.slice(0, SLOWEST)
+		.map(({ seconds, title }) => `${seconds.toFixed(1).padStart(9)} s  ${title}`);
+}
+
 export function stepsOf(phases: readonly Phase[]): Step[] {
-	return phases.flatMap(({ background = [], steps }) => [...steps, ...background]);
+	return phases.flatMap(({ background = [], lanes }) => [...lanes, ...background].flat());
 }
 
 /**
- * Prints a line for each step that ends, and the output of a step that fails. After a failure, no further step begins.
+ * Prints a line for each step that ends, with its slowest tests or, if it fails, its output. After a failure, no further
+ * step begins.
  * @param names of the steps to run
  */
 export async function runSteps(
@@ -64,7 +78,7 @@ export async function runSteps(
 	say: (line: string) => void,
 ): Promise<Totals> {
 	const totals: Totals = { passed: 0, failed: 0, left: new Set(names) };
-	const runEach = async (steps: readonly Step[], isInBackground: () => boolean) => {
+	const runEach = async (steps: Lane, isInBackground: () => boolean) => {
 		for (const { command, isRepeated, name, title } of steps) {
 			if (totals.failed > 0 || !totals.left.has(name)) continue;
 			const startMs = performance.now();
@@ -74,15 +88,16 @@ export async function runSteps(
 			totals.failed += code === 0 ? failed : Math.max(failed, 1);
 			const figures = `${((performance.now() - startMs) / 1000).toFixed(1)} s${passed > 0 ? `, ${passed} passed` : ""}`;
 			say(`${name}: ${title} … ${code === 0 ? "ok" : "FAILED"} (${figures})`);
+			for (const line of slowest(output)) say(line);
 			if (code === 0) totals.left.delete(name);
-			else say(`${output}\n"${command.join(" ")}" ended with ${code}`);
+			else say(`${output.replace(PASSED, "")}\nThe step ${name} ended with ${code}`);
 		}
 	};
-	for (const { background = [], steps } of phases) {
+	for (const { background = [], lanes } of phases) {
 		// Once there is nothing to disturb, a step need not give way to other programs of the machine.
-		let hasForeground = steps.some(({ name }) => totals.left.has(name));
-		const foreground = runEach(steps, () => false).then(() => (hasForeground = false));
-		await Promise.all([foreground, runEach(background, () => hasForeground)]);
+		let hasForeground = lanes.flat().some(({ name }) => totals.left.has(name));
+		const foreground = Promise.all(lanes.map((lane) => runEach(lane, () => false))).then(() => (hasForeground = false));
+		await Promise.all([foreground, ...background.map((lane) => runEach(lane, () => hasForeground))]);
 	}
 	return totals;
 }

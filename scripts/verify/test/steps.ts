@@ -1,4 +1,7 @@
-/** The checks of `npm test`, and which of them may run at the same time. */
+/** The checks of `npm test` and of `npm test -- --all`, and which of them run at the same time. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { ROOT } from "../../build/firmware/paths";
 
 export interface Step {
 	/** For `--only` and `--from`. */
@@ -9,102 +12,156 @@ export interface Step {
 	readonly isRepeated?: boolean;
 }
 
-/** A phase begins when the one before it has ended. */
+/** Steps that run one after the other. */
+export type Lane = readonly Step[];
+
+/** Its lanes run at the same time. A phase begins when the one before it has ended. */
 export interface Phase {
-	/** They run one after the other. */
-	readonly steps: readonly Step[];
+	readonly lanes: readonly Lane[];
 	/**
-	 * They run one after the other too, and get only the processor time that `steps` leave. So they must not depend on
-	 * the clock: no sockets, no timers, no emulated boards.
+	 * They get only the processor time that `lanes` leave. So they must not depend on the clock: no sockets, no timers, no
+	 * emulated boards.
 	 */
-	readonly background?: readonly Step[];
+	readonly background?: readonly Lane[];
 }
 
+/** Each file of tests, by its path in test/. */
+export const TEST_FILES = readdirSync(join(ROOT, "test"), { recursive: true, encoding: "utf8" })
+	.filter((path) => path.endsWith(".test.ts"))
+	.sort();
+
+/** @returns the files whose paths begin with one of `starts`, in that order, and with none of `without` */
+function files(starts: readonly string[], without: readonly string[] = []): string[] {
+	const found = starts.flatMap((start) => TEST_FILES.filter((path) => path.startsWith(start)));
+	return [...new Set(found)]
+		.filter((path) => !without.some((start) => path.startsWith(start)))
+		.map((path) => `test/${path}`);
+}
+
+const step = (name: string, title: string, command: readonly string[]): Step => ({ name, title, command });
 const tool = (...words: string[]) => ["npx", "--no-install", ...words];
 const script = (path: string, ...words: string[]) => ["node", "--import", "tsx", `scripts/${path}.ts`, ...words];
-const without = (...patterns: string[]) => patterns.flatMap((pattern) => ["--ignore", pattern]);
-// Two processes: more would disturb the tests that start emulated boards.
-const mocha = (...words: string[]) => tool("mocha", "--parallel", "--jobs", "2", "--forbid-pending", ...words);
-const withBoards = (...words: string[]) => tool("mocha", "--config", "test/boards/.mocharc.json", ...words);
+/** With a tenth of the random cases (test/cases.ts). */
+const quick = (command: readonly string[]) => ["env", "BALSA_QUICK=1", ...command];
+const mocha = (...words: string[]) => tool("mocha", "--config=test/boards/.mocharc.json", "--reporter=list", ...words);
+const inTwo = (paths: readonly string[]) => mocha("--forbid-pending", "--parallel", "--jobs=2", ...paths);
+const bundled = (paths: readonly string[]) => script("verify/test/bundled", ...paths);
 
 /** The tests in these folders only compute. */
-const COMPUTING = ["test/core", "test/sim"];
-/** These tests compare speeds, or fail if an election begins. So nothing runs beside them. */
-const TIMED = ["attack", "bench", "flood"].map((name) => `test/boards/${name}.test.ts`);
+const COMPUTING = ["core/", "sim/"];
+/** These tests keep both processors busy, and some fail if an election begins. So no other boards run beside them. */
+const FLOODS = ["boards/attack", "boards/bench", "boards/flood"];
+/** They begin first, so that none of them runs alone at the end. */
+const LONGEST_WITH_BOARDS = ["boards/bounds", "boards/aged", "boards/errors", "boards/commands", "boards/demo"];
 
-const WITH_SDK: Step = {
-	name: "sdk",
-	title: "settings of eight ESP32 targets, and the modules with the Moddable SDK",
-	command: script("build/check-moddable", "--no-applications"),
-};
+/** Only `--all` runs these. They compile C, need a browser or etcd, install the package, or simulate for long. */
+const ONLY_WITH_ALL = [
+	"core/journal/wear",
+	"core/replica/catch-up",
+	"core/replica/profile-l",
+	"ops",
+	"package",
+	"platform/moddable/",
+	"platform/qemu/",
+	"scripts/build/esp32",
+	"scripts/build/translator/",
+	"scripts/cluster/cluster",
+	"scripts/gateway/",
+	"scripts/verify/run-on-xs",
+	"scripts/verify/sim/command",
+	"site/",
+];
 
-const FIRST: readonly Step[] = [
-	{ name: "types", title: "all but the page", command: tool("tsc", "--noEmit") },
-	{ name: "page-types", title: "the page", command: tool("tsc", "-p", "site/view") },
-	{ name: "lint", title: "lint and format", command: tool("biome", "check", ".") },
-	{ name: "unused", title: "no unused exports, files or dependencies", command: tool("knip", "--no-progress") },
-	{ name: "browser", title: "Chromium, for the page", command: ["node", "scripts/build/setup.mjs", "--browser"] },
-	{ name: "riscv", title: "a compiler for RISC-V", command: ["node", "scripts/build/setup/programs.mjs", "riscv"] },
+const STATIC: Lane = [
+	step("types", "all but the page", tool("tsc", "--noEmit")),
+	step("page-types", "the page", tool("tsc", "-p", "site/view")),
+	step("lint", "lint and format", tool("biome", "check", ".")),
+	step("unused", "no unused exports, files or dependencies", tool("knip", "--no-progress")),
+];
+const FIRMWARE = step("firmware", "for the emulated board", script("build/board-firmware"));
+const FOOTPRINT_ESP32 = step(
+	"footprint-esp32",
+	"the whole firmware of an ESP32 fits its memory",
+	script("measure/footprint", "--esp32"),
+);
+const WITH_SDK = step(
+	"sdk",
+	"settings of eight ESP32 targets, and the modules with the Moddable SDK",
+	script("build/check-moddable", "--no-applications"),
+);
+
+export const QUICK: readonly Phase[] = [
+	{ lanes: [STATIC, [FIRMWARE]] },
+	{
+		lanes: [
+			[
+				step(
+					"host",
+					"commands, drivers, the ESP32's firmware, golden files and the public surface",
+					quick(inTwo(files([""], [...COMPUTING, "boards/", ...ONLY_WITH_ALL]))),
+				),
+				step("boards", "five boards serve after their leader's death", mocha(...files(["boards/failover"]))),
+			],
+		],
+		background: [
+			[step("core", "the core and the simulator", quick(bundled(files(COMPUTING, ONLY_WITH_ALL))))],
+			[
+				step("seeds", "30 seeds of the simulator", script("verify/sim", "--seeds", "30")),
+				step("xs", "the core's tests inside XS", script("verify/test-xs", "--host")),
+				FOOTPRINT_ESP32,
+			],
+		],
+	},
+];
+
+const TOOLS: Lane = [
+	step("browser", "Chromium, for the page", ["node", "scripts/build/setup.mjs", "--browser"]),
+	step("riscv", "a compiler for RISC-V", ["node", "scripts/build/setup/programs.mjs", "riscv"]),
 	...(process.env["MODDABLE"] ? [WITH_SDK] : []),
-	{ name: "firmware", title: "for the emulated board", command: script("build/board-firmware") },
 ];
 
-const IN_REAL_TIME: readonly Step[] = [
-	{
-		name: "host",
-		title: "drivers, commands, gateway, page and single boards; no test is skipped",
-		command: mocha(...without(...COMPUTING.map((folder) => `${folder}/**`))),
-	},
-	{
-		name: "footprint",
-		title: "a full node of profile M fits the memory of a real board",
-		command: script("measure/footprint", "--board"),
-	},
-	{
-		name: "footprint-sealed",
-		title: "so does a node with a key",
-		command: script("measure/footprint", "--board", "--sealed"),
-	},
-	{
-		name: "footprint-esp32",
-		title: "so does the whole firmware of an ESP32",
-		command: script("measure/footprint", "--esp32"),
-	},
-	{ name: "xs", title: "the core's tests inside XS", command: script("verify/test-xs") },
-	{
-		name: "boards",
-		title: "five boards: start, every command and error, demo, power cuts, allocation, members and accidents",
-		command: withBoards(...without(...TIMED), "test/boards/*.test.ts"),
-	},
+const ON_THE_HOST: Lane = [
+	step(
+		"host",
+		"drivers, commands, gateway, page, golden files and single boards",
+		inTwo(files([""], [...COMPUTING, "boards/"])),
+	),
+	step("footprint", "a full node of profile M fits the memory of a real board", script("measure/footprint", "--board")),
+	step("footprint-sealed", "so does a node with a key", script("measure/footprint", "--board", "--sealed")),
+	FOOTPRINT_ESP32,
+	step("xs", "the core's tests inside XS, on the host and on a board", script("verify/test-xs")),
 ];
 
-const IN_BACKGROUND: readonly Step[] = [
-	{
-		name: "core",
-		title: "unit and property tests of the core and the simulator",
-		command: mocha(...without("test/core/raft/**"), ...COMPUTING),
-	},
-	{ name: "raft", title: "the tests of core/raft, and their branch coverage", command: script("verify/coverage") },
+const WITH_BOARDS: Lane = [
+	step(
+		"boards",
+		"five boards: start, every command and error, demo, power cuts, allocation, members and accidents",
+		inTwo(files([...LONGEST_WITH_BOARDS, "boards/"], FLOODS)),
+	),
+];
+
+const OF_THE_CORE: Lane = [
+	step("core", "unit and property tests of the core and the simulator", bundled(files(COMPUTING))),
+	{ ...step("raft", "the branch coverage of core/raft", quick(script("verify/coverage"))), isRepeated: true },
+];
+
+const SWEEPS: Lane = [
 	{
 		name: "mutants",
 		title: "the scenarios and tests of core/raft notice each of its mutants",
 		command: script("verify/mutants", "--folder", "core/raft", "--stages", "scenarios,tests"),
 		isRepeated: true,
 	},
+	step("seeds", "300 seeds of the simulator", script("verify/sim", "--seeds", "300")),
+	step(
+		"seeds-sealed",
+		"100 seeds of clusters with a key, in whose network an attacker repeats and forges datagrams",
+		script("verify/sim", "--seeds", "100", "--sealed"),
+	),
 ];
 
-const LAST: readonly Step[] = [
-	{ name: "seeds", title: "300 seeds of the simulator", command: script("verify/sim", "--seeds", "300") },
-	{
-		name: "seeds-sealed",
-		title: "100 seeds of clusters with a key, in whose network an attacker repeats and forges datagrams",
-		command: script("verify/sim", "--seeds", "100", "--sealed"),
-	},
-	{ name: "floods", title: "five boards: floods, attacks and the benchmark", command: withBoards(...TIMED) },
-];
-
-export const PHASES: readonly Phase[] = [
-	{ steps: FIRST },
-	{ steps: IN_REAL_TIME, background: IN_BACKGROUND },
-	{ steps: LAST },
+export const ALL: readonly Phase[] = [
+	{ lanes: [STATIC, [...TOOLS, FIRMWARE]] },
+	{ lanes: [ON_THE_HOST, WITH_BOARDS], background: [OF_THE_CORE, SWEEPS] },
+	{ lanes: [[step("floods", "five boards: floods, attacks and the benchmark", mocha(...files(FLOODS)))]] },
 ];

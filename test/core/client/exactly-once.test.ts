@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import * as fc from "fast-check";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import { DONE, isRefusal, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../../core/reasons";
+import { cases } from "../../cases";
 import { bytes, World } from "./world";
 
 /** The longest time that a copy of a datagram stays in the network. */
@@ -154,7 +155,7 @@ describe("a client on a bad network", () => {
 					else outcomes.unknown++;
 				}
 			}),
-			{ numRuns: 1000 },
+			{ numRuns: cases(1000) },
 		);
 		// The network was bad enough to test retries, and good enough to let calls through.
 		for (const [name, count] of Object.entries(outcomes)) assert.ok(count > 0, `${name}: ${count}`);
@@ -180,7 +181,7 @@ describe("a client on a bad network", () => {
 				for (const made of calls)
 					if (made !== undefined) assert.ok([DONE, KEY_NOT_FOUND].includes(world.answerOf(made.call).reason));
 			}),
-			{ numRuns: 300 },
+			{ numRuns: cases(300) },
 		);
 	});
 });

@@ -9,6 +9,7 @@ import { DONE } from "../../../core/reasons";
 import { Store } from "../../../core/store/store";
 import { type Bounds, isWithin } from "../../../sim/store/commands";
 import { StoreModel } from "../../../sim/store/model";
+import { cases } from "../../cases";
 import { encode } from "../store/machine";
 
 const KEYS = ["\0", "a", "a\0", "ab", "b", "c"];
@@ -122,7 +123,7 @@ describe("optimistic transactions", () => {
 					assert.equal(holds, isRight);
 					counts[holds ? "applied" : "refused"]++;
 				}),
-				{ numRuns: 3000 },
+				{ numRuns: cases(3000) },
 			);
 			assert.ok(counts.applied > 300 && counts.refused > 300, JSON.stringify(counts));
 		});

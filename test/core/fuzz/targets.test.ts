@@ -4,12 +4,13 @@
  */
 import assert from "node:assert/strict";
 import { readIntegers } from "../../../core/bytes";
+import { cases } from "../../cases";
 import { Random } from "./mutation";
 import { decodeShapes, type Shape } from "./shape";
 import { commands, configurations, integers } from "./shapes";
 import { SEALED_TARGETS, TARGETS } from "./targets";
 
-const INPUTS = 40_000;
+const INPUTS = cases(40_000);
 
 describe("fuzz", () => {
 	for (const { name, run, share } of TARGETS)

@@ -5,6 +5,7 @@ import { format } from "../../../core/journal/format";
 import { planLayout, snapshotBytesMax } from "../../../core/journal/layout";
 import { PROFILE_M } from "../../../core/limits";
 import { MemoryFlash } from "../../../sim/memory-flash";
+import { cases } from "../../cases";
 import { DIGEST_OF_LIFE, JournalLife } from "./life";
 import {
 	append,
@@ -369,7 +370,7 @@ describe("journal", () => {
 					assert.equal(model.difference(opened(flash)), "");
 				},
 			),
-			{ numRuns: 300 },
+			{ numRuns: cases(300) },
 		);
 		console.log(`      ${steps} steps, ${restarts} restarts`);
 	});

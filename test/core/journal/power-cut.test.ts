@@ -5,19 +5,20 @@ import { openJournal } from "../../../core/journal/open";
 import { READY, statusName } from "../../../core/journal/status";
 import { Random } from "../../../sim/random";
 import { SimulatedFlash } from "../../../sim/simulated-flash";
+import { cases } from "../../cases";
 import { CUTS, CutFailure, CutSums, caseNamed, cutAt, cutLife, nameOf } from "./cuts";
 import { FIRST_STREAM, formatted, IDENTITY, LIMITS, Model, opened, SECTOR, SECTORS } from "./model";
 import { readyJournal } from "./ready";
 
 /** `npm run power-cuts` runs more. */
-const CASES = 100_000;
+const CASES = cases(100_000);
 
 describe("journal under power cuts", () => {
 	it("loses nothing acknowledged and keeps nothing half, in 100,000 cases (flash fault 14)", () => {
 		const sums = new CutSums();
 		for (let life = 1; sums.cases < CASES; life++) cutLife(life, sums);
 		console.log(`      ${JSON.stringify(sums)}`);
-		assert(sums.whole > 100 && sums.moves > 0);
+		assert(sums.whole > cases(100) && sums.moves > 0);
 	});
 
 	it("repeats a case by its name", () => {

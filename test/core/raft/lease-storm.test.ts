@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { cases } from "../../cases";
 import { LeaseStorm } from "./lease-storm";
 
-const SEEDS = 200;
+const SEEDS = cases(200);
 
 describe("leases under late orders and quick restarts", () => {
 	for (const quietAfterMs of [0, 300]) {

@@ -8,6 +8,7 @@ import { hearsLeader, paused } from "../../../core/raft/rules/timers";
 import { DONE } from "../../../core/reasons";
 import { leaderAgeMs } from "../../../core/replica/node-reads";
 import { AGE_UNKNOWN } from "../../../core/wire/client-messages";
+import { cases } from "../../cases";
 import { World } from "./world";
 
 interface Round {
@@ -108,7 +109,7 @@ describe("leases", () => {
 					assert.equal(heldSinceMs(raft), naive(rounds, answered, voters));
 				}
 			}),
-			{ numRuns: 300 },
+			{ numRuns: cases(300) },
 		);
 	});
 

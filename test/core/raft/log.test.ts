@@ -4,6 +4,7 @@ import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, ENTRY_NO_OP, writeEntryHeader } from
 import { PROFILE_S } from "../../../core/limits";
 import { Log, MALFORMED } from "../../../core/raft/data/log";
 import { Message } from "../../../core/raft/data/messages";
+import { cases } from "../../cases";
 
 const LIMITS = Object.freeze({
 	...PROFILE_S,
@@ -152,7 +153,7 @@ describe("log", () => {
 					twins.check();
 				}
 			}),
-			{ numRuns: 200 },
+			{ numRuns: cases(200) },
 		);
 	});
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { APPEND_RESPONSE, COLUMNS_MAX, VOTE_REQUEST } from "../../../core/raft/data/messages";
 import { NO_SEND, Outbox } from "../../../core/raft/data/outbox";
+import { cases } from "../../cases";
 
 describe("outbox", () => {
 	it("keeps the messages that wait and the order of those that may leave, as a list does", () => {
@@ -31,7 +32,7 @@ describe("outbox", () => {
 					assert.deepEqual([outbox.chunkLength[slot], outbox.receiver[slot]], [found.mark, found.mark % 3]);
 				});
 			}),
-			{ numRuns: 500 },
+			{ numRuns: cases(500) },
 		);
 	});
 
@@ -67,7 +68,7 @@ describe("outbox", () => {
 					}
 				});
 			}),
-			{ numRuns: 300 },
+			{ numRuns: cases(300) },
 		);
 	});
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { Configuration } from "../../../core/configuration";
 import { isQuorum, quorumValue, Voters } from "../../../core/raft/data/quorum";
+import { cases } from "../../cases";
 
 /** A node with its role in each half of the configuration. */
 interface Node {
@@ -63,7 +64,7 @@ describe("quorum", () => {
 				const values = Float64Array.from(all.map(({ value }) => value));
 				assert.equal(quorumValue(values, votersOf(all), above), naiveQuorumValue(all, above));
 			}),
-			{ numRuns: 5000 },
+			{ numRuns: cases(5000) },
 		);
 	});
 
@@ -80,7 +81,7 @@ describe("quorum", () => {
 				for (const slot of granted) votes |= 1 << slot;
 				assert.equal(isQuorum(votes, votersOf(all)), naiveIsQuorum(all, granted));
 			}),
-			{ numRuns: 5000 },
+			{ numRuns: cases(5000) },
 		);
 	});
 

@@ -1,14 +1,13 @@
 /** Random schedules of bare Raft nodes, with members that stay and with members that come and go. */
 import assert from "node:assert/strict";
 import { DRIFT_PER_MILLE } from "../../../core/configuration";
+import { cases } from "../../cases";
 import { Schedule } from "./schedule";
 
-const seeds = Number(process.env["BALSA_SEEDS"] ?? 300);
+const seeds = Number(process.env["BALSA_SEEDS"] ?? cases(300));
 const first = Number(process.env["BALSA_FIRST_SEED"] ?? 1);
 
 describe("random schedules", () => {
-	// Each takes half a minute of processor time, and longer on a busy machine.
-
 	it(`keep Raft's properties and end in agreement, ${seeds} seeds`, () => {
 		let done = 0;
 		let reads = 0;

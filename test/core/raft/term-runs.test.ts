@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { TermRuns } from "../../../core/raft/data/term-runs";
+import { cases } from "../../cases";
 
 /** The naive twin: the term of each entry in an array, beginning with the base's. */
 class NaiveTerms {
@@ -56,7 +57,7 @@ describe("term runs", () => {
 					}
 				}
 			}),
-			{ numRuns: 300 },
+			{ numRuns: cases(300) },
 		);
 	});
 

@@ -17,6 +17,7 @@ import {
 } from "../../../core/raft/data/messages";
 import { NEVER, type Tear } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
+import { cases } from "../../cases";
 import { History, type Snapshot } from "./history";
 import { LoneFollower } from "./lone-follower";
 
@@ -215,9 +216,9 @@ class Life {
 }
 
 describe("a follower", () => {
-	it("applies committed entries, keeps acknowledged ones, and catches up, 200 seeds", () => {
+	it(`applies committed entries, keeps acknowledged ones, and catches up, ${cases(200)} seeds`, () => {
 		const total = { powerCuts: 0, restarts: 0, acknowledgements: 0, taken: 0, installed: 0 };
-		for (let seed = 1; seed <= 200; seed++) {
+		for (let seed = 1; seed <= cases(200); seed++) {
 			try {
 				const life = new Life(seed);
 				life.live(600);
@@ -231,9 +232,9 @@ describe("a follower", () => {
 			}
 		}
 		assert.ok(
-			total.powerCuts > 1000 && total.restarts > 2000 && total.acknowledgements > 50_000,
+			total.powerCuts > cases(1000) && total.restarts > cases(2000) && total.acknowledgements > cases(50_000),
 			JSON.stringify(total),
 		);
-		assert.ok(total.taken > 10 && total.installed > 3, JSON.stringify(total));
+		assert.ok(total.taken > cases(10) && total.installed > cases(3), JSON.stringify(total));
 	});
 });

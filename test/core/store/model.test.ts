@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, REGISTER } from "../../../core/command";
 import { ENTRY_NO_OP } from "../../../core/entry";
 import * as reasons from "../../../core/reasons";
+import { cases } from "../../cases";
 import { encode, Machine, type Outcome, onFlash, SMALL } from "./machine";
 
 /** Every outcome that a command can have. The test must reach each of them to be worth anything. */
@@ -260,7 +261,7 @@ describe("core/store against a model", () => {
 			fc.property(fc.array(STEP, { minLength: 60, maxLength: 400, size: "max" }), fc.nat(300), (steps, restoreAt) => {
 				run(steps, restoreAt, reached);
 			}),
-			{ numRuns: 150 },
+			{ numRuns: cases(150) },
 		);
 		for (const [name, reason] of Object.entries(REASONS))
 			assert.ok((reached.get(reason) ?? 0) >= 20, `${name} was reached ${reached.get(reason)} times`);

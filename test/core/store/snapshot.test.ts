@@ -7,6 +7,7 @@ import { DONE } from "../../../core/reasons";
 import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot-head";
 import { SnapshotReader } from "../../../core/replica/snapshot-reader";
 import { SnapshotWriter } from "../../../core/replica/snapshot-writer";
+import { cases } from "../../cases";
 import { bytesOf, Machine, readAll, SMALL } from "./machine";
 
 const CONFIGURATION = bytesOf("who is in");
@@ -154,7 +155,7 @@ describe("core/store/snapshot", () => {
 					);
 				}
 			}),
-			{ numRuns: 2000 },
+			{ numRuns: cases(2000) },
 		);
 	});
 

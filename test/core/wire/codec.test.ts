@@ -11,6 +11,7 @@ import { DROP_CBOR, DROP_KIND, DROP_RANGE } from "../../../core/wire/drops";
 import { BODY_LIMIT, BODY_OFFSET, FRAME_BYTES } from "../../../core/wire/frame";
 import { PAIR_OVERHEAD_BYTES } from "../../../core/wire/page";
 import { COLUMNS_MAX, LAYOUTS } from "../../../core/wire/schema";
+import { cases } from "../../cases";
 import { decode as decodeWithCborX, encode as encodeWithCborX } from "../cbor-x";
 import { arbitraryMessage } from "./arbitrary";
 import { readBody } from "./reader";
@@ -58,7 +59,7 @@ describe("core/wire/codec", () => {
 				assert.deepEqual(encodeWithCborX(plain(message)), Uint8Array.from(body));
 				assert.deepEqual(decodeWithCbor2(body, { ...DETERMINISTIC, rejectStreaming: true }), plain(message));
 			}),
-			{ numRuns: 2000 },
+			{ numRuns: cases(2000) },
 		);
 	});
 
@@ -68,7 +69,7 @@ describe("core/wire/codec", () => {
 				sameMessage(readBody(encodeWithCborX(plain(message))), message);
 				sameMessage(readBody(encodeWithCbor2(plain(message), DETERMINISTIC)), message);
 			}),
-			{ numRuns: 2000 },
+			{ numRuns: cases(2000) },
 		);
 	});
 

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { NO_ROOM } from "../../../core/bytes";
 import { Configuration } from "../../../core/configuration";
 import { ConfigurationCodec, configurationBytesMax } from "../../../core/wire/configuration";
+import { cases } from "../../cases";
 import { decode as decodeWithCborX, encode as encodeWithCborX } from "../cbor-x";
 
 const MEMBERS = 7;
@@ -98,7 +99,7 @@ describe("core/wire/configuration", () => {
 				assert.deepEqual(encodeWithCborX(value), bytes);
 				assert.deepEqual(read(bytes), configuration);
 			}),
-			{ numRuns: 1000 },
+			{ numRuns: cases(1000) },
 		);
 	});
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { PAGE_BROKEN, PAGE_END, PAGE_PAIR, PageReader } from "../../../core/wire/page";
+import { cases } from "../../cases";
 import { encode as encodeWithCborX } from "../cbor-x";
 import { PageWriter } from "./page-writer";
 
@@ -66,7 +67,7 @@ describe("core/wire/page", () => {
 				assert.ok(target.slice(100 + room).every((byte) => byte === 0xee));
 				assert.deepEqual(read(target, 100, expected.length), { pairs: taken, end: PAGE_END });
 			}),
-			{ numRuns: 1000 },
+			{ numRuns: cases(1000) },
 		);
 	});
 

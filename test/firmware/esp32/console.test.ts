@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { atOnce } from "../../../core/slices";
 import { type Actions, Console } from "../../../firmware/esp32/console";
 import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/esp32/line";
+import { cases } from "../../cases";
 
 /** Types at a console, and records what it prints and what it asks of the board. */
 function terminal() {
@@ -111,7 +112,7 @@ describe("the serial console", () => {
 			if (asked.length > 0) assert.deepEqual([...Buffer.from(asked[0][1])], bytes);
 			else assert.match(echo() + printed.join(), /refused: /);
 		};
-		fc.assert(fc.property(fc.array(byte, { maxLength: 3 }), keepsOrRefuses), { numRuns: 2000 });
+		fc.assert(fc.property(fc.array(byte, { maxLength: 3 }), keepsOrRefuses), { numRuns: cases(2000) });
 	});
 
 	it("passes on a fixed address, and its end", () => {

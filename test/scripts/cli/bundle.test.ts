@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-// @ts-expect-error The module is JavaScript, because it runs without the loader.
 import { compile } from "../../../scripts/cli/bundle.mjs";
 import { balsa } from "./processes";
 

@@ -1,0 +1,27 @@
+/**
+ * Runs files of tests from one bundle, which takes a third less time than with the loader:
+ *
+ *   node --import tsx scripts/verify/test/bundled.ts FILE...
+ *
+ * The lines of a stack trace are those of the bundle. `npx mocha FILE` shows those of the source.
+ */
+import { spawnSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { beside } from "../../build/beside.mjs";
+import { BUILD, ROOT } from "../../build/firmware/paths";
+import { FOR_NODE } from "../../build/for-node.mjs";
+
+const folder = join(BUILD, "bundles");
+const outfile = join(folder, `${process.pid}.mjs`);
+const imports = process.argv.slice(2).map((path) => `import ${JSON.stringify(`./${path}`)};`);
+const stdin = { contents: imports.join("\n"), resolveDir: ROOT };
+// The examples import the package by its name.
+const alias = { "balsa/core": join(ROOT, "exports/core.ts") };
+await build({ ...FOR_NODE, stdin, outfile, alias, packages: "external", plugins: [beside(folder)] });
+const mocha = join(ROOT, "node_modules/mocha/bin/mocha.js");
+const options = ["--no-config", "--reporter=list", "--timeout=0", "--forbid-pending"];
+const { status } = spawnSync(process.execPath, [mocha, ...options, outfile], { stdio: "inherit" });
+rmSync(outfile);
+process.exitCode = status ?? 1;
