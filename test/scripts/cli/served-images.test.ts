@@ -1,10 +1,10 @@
 /**
  * Flash that released commits wrote. A member of this version must serve from it all that a member of that commit served.
  *
- * `BALSA_WRITE_IMAGES=COMMIT npx mocha test/scripts/cli/served-images.test.ts`, in a checkout of that commit, adds its images.
+ * `BALSA_WRITE_IMAGES=COMMIT npx mocha test/scripts/cli/served-images.test.ts`, in a checkout of that commit, adds its missing images.
  */
 import assert from "node:assert/strict";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { type Content, KINDS, type Kind, livedMember, Served } from "./served-images";
@@ -13,13 +13,14 @@ const FOLDER = join(import.meta.dirname, "flash-images");
 const NAMES = Object.keys(KINDS) as Kind[];
 
 function write(folder: string): void {
-	mkdirSync(folder);
+	mkdirSync(folder, { recursive: true });
 	for (const kind of NAMES) {
+		if (existsSync(join(folder, `${kind}.gz`))) continue;
 		const served = livedMember(kind);
 		const { journal } = served.member;
 		assert.ok(journal.snapshotIndex > 0 && journal.lastIndex > journal.snapshotIndex + 40);
 		if (kind === "f") assert.ok(served.tombstones() > 100, `${served.tombstones()} tombstones`);
-		else assert.ok(journal.log.ring.headSequence > journal.log.ring.sectors);
+		if (kind.startsWith("m")) assert.ok(journal.log.ring.headSequence > journal.log.ring.sectors);
 		writeFileSync(join(folder, `${kind}.gz`), gzipSync(served.flash, { level: 9 }));
 		writeFileSync(join(folder, `${kind}.json.gz`), gzipSync(JSON.stringify(served.content()), { level: 9 }));
 	}

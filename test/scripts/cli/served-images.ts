@@ -4,7 +4,7 @@ import type { Call } from "../../../core/client/call";
 import type { Client } from "../../../core/client/client";
 import { timeToLive } from "../../../core/client/leases";
 import { grant, revoke } from "../../../core/client/store-calls";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_L, PROFILE_M } from "../../../core/limits";
 import { PRESENT } from "../../../core/lsm/runs";
 import { DONE, reasonName } from "../../../core/reasons";
 import type { Member } from "../../../core/replica/member";
@@ -19,6 +19,7 @@ import { World } from "../../../sim/world";
 export const KINDS = Object.freeze({
 	m: { limits: PROFILE_M, flashBytes: PARTITION_BYTES },
 	"m-keyed": { limits: PROFILE_M, flashBytes: PARTITION_BYTES, cipher: NODE_CIPHER },
+	l: { limits: PROFILE_L, flashBytes: 16 * PARTITION_BYTES },
 	f: { limits: PROFILE_F, flashBytes: PROFILE_F_PARTITION_BYTES },
 });
 export type Kind = keyof typeof KINDS;
@@ -126,17 +127,17 @@ export class Served {
 	}
 }
 
-/** @returns a member with a wrapped ring or with tombstones, with leases, and with changes of each kind after its snapshot */
+/** @returns a member with leases and with changes of each kind after its snapshot. M has a wrapped ring, F tombstones */
 export function livedMember(kind: Kind): Served {
 	const served = new Served(kind);
 	const name = (number: number) => `key/${String(number).padStart(4, "0")}`;
 	const leases = [0, 1, 2].map((number) => served.grant(LEASE_SECONDS + number));
-	const keys = kind === "f" ? 1500 : 200;
+	const keys = { m: 200, "m-keyed": 200, l: 600, f: 1500 }[kind];
 	for (let key = 0; key < keys; key++) served.put(name((key * 7) % keys), `first ${key}`, leases[key % 40] ?? 0);
 	const { journal, snapshots } = served.member;
 	const { ring } = journal.log;
 	// Long values that compress well keep the image small.
-	for (let put = 0; kind !== "f" && ring.headSequence < ring.sectors + 10; put++)
+	for (let put = 0; kind.startsWith("m") && ring.headSequence < ring.sectors + 10; put++)
 		served.put(`long/${put % 8}`, `${put}`.padEnd(500, "."));
 	for (let key = 0; key < keys / 3; key++) served.delete(name(key));
 	snapshots.take();
