@@ -22,6 +22,8 @@ export const PROGRAM_UNIT = 16;
 export const FORMAT_VERSION = 3;
 /** The version in the hard state once a slot has moved. A build that would look for the slots at their homes refuses it. */
 export const FORMAT_MOVED = 4;
+/** Version of the LSM tree: its tables, the hash of their filters, and its manifest. Each snapshot's header has it. */
+export const TABLE_VERSION = 1;
 
 export const SUPERBLOCK_SECTORS = 2;
 const HARD_STATE_SECTORS = 2;

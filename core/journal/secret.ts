@@ -3,12 +3,14 @@
  * record counts. The first one is written before the superblock, so a node never runs without the key that it was
  * formatted with.
  *
- *   512    513          514       515 516      520      552      584 588   592
- *   | form | current id | other id | 0 | number | secret | secret | 0 | crc | next record …
+ *   512    513          514        515          516      520      552      584 588   592
+ *   | form | current id | other id | derivation | number | secret | secret | 0 | crc | next record …
+ *
+ * Later versions keep the places of form and checksum, so that this build can tell their records from damage.
  *
  * Everyone who reads the flash reads the keys, also those that are no longer used. An ESP32 can encrypt its flash.
  */
-import { crc32c, isFilled } from "../bytes";
+import { CRC32C_RESIDUE, crc32c, isFilled } from "../bytes";
 import type { Flash } from "../ports";
 import type { Medium } from "./medium";
 
@@ -19,7 +21,11 @@ const RECORD_BYTES = 80;
 const NUMBER_AT = 4;
 const SECRETS_AT = 8;
 const CRC_AT = 76;
+/** The version of a record. */
 const FORM = 1;
+/** The version of what core/secure derives from the keys. A record has it less one. */
+const DERIVATION = 1;
+const DERIVATION_AT = 3;
 const COPIES = 2;
 const BLANK = 0xff;
 
@@ -55,7 +61,7 @@ function find(flash: Flash): Found {
 			if (isFilled(record, 0, RECORD_BYTES, BLANK)) continue;
 			// A record that was cut off takes its place too.
 			ends[copy] = place + RECORD_BYTES;
-			if (record[0] !== FORM || view.getUint32(CRC_AT, true) !== crc32c(0, record, 0, CRC_AT)) continue;
+			if (record[0] !== FORM || !isSealed(record)) continue;
 			numbers[copy] = view.getUint32(NUMBER_AT, true);
 			if (numbers[copy] <= Math.max(...numbers.slice(0, copy), -1)) continue;
 			const secretAt = (at: number) => ({ id: record[1 + at], bytes: secretOf(record, at) });
@@ -63,6 +69,28 @@ function find(flash: Flash): Found {
 		}
 	}
 	return { secrets, number: Math.max(...numbers), numbers, ends };
+}
+
+function isSealed(record: Uint8Array): boolean {
+	return crc32c(0, record, 0, RECORD_BYTES) === CRC32C_RESIDUE;
+}
+
+/** @returns in words what a whole record of a later version has; "" if the flash has no such record */
+export function laterKeys(flash: Flash): string {
+	const record = new Uint8Array(RECORD_BYTES);
+	for (let copy = 0; copy < COPIES; copy++)
+		for (let place = SECRET_PLACE; place + RECORD_BYTES <= flash.sectorSize; place += RECORD_BYTES) {
+			flash.read(copy * flash.sectorSize + place, record, 0, RECORD_BYTES);
+			if (record[0] === BLANK || !isSealed(record)) continue;
+			if (record[0] !== FORM) return `key records of version ${record[0]}`;
+			if (record[DERIVATION_AT] >= DERIVATION) return `a key derivation of version ${record[DERIVATION_AT] + 1}`;
+		}
+	return "";
+}
+
+/** @returns the version of a key file, which later versions begin with `balsa-key VERSION`; 1 for any other text */
+export function keyFileVersion(text: string): number {
+	return Number(/^balsa-key ([0-9]+)\b/.exec(text)?.[1] ?? 1);
 }
 
 function secretOf(record: Uint8Array, at: number): Uint8Array {
@@ -78,6 +106,7 @@ function encode(secrets: Secrets, number: number): Uint8Array {
 	const record = new Uint8Array(RECORD_BYTES);
 	const view = new DataView(record.buffer);
 	record[0] = FORM;
+	record[DERIVATION_AT] = DERIVATION - 1;
 	for (const [at, { bytes, id }] of secrets.entries()) {
 		record[1 + at] = id;
 		record.set(bytes, SECRETS_AT + at * SECRET_BYTES);

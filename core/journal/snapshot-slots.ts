@@ -11,7 +11,7 @@
  */
 import { assert } from "../assert";
 import { copy, crc32c, fill, isFilled } from "../bytes";
-import { aligned, FORMAT_VERSION, type Layout, SNAPSHOT_HEADER_BYTES } from "./layout";
+import { aligned, FORMAT_VERSION, type Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "./layout";
 import { BLANK, type Medium, REGION_SNAPSHOT } from "./medium";
 import { Slot } from "./slot";
 import { READY, SNAPSHOT_DAMAGED, UNKNOWN_FORMAT } from "./status";
@@ -23,6 +23,8 @@ const HEADER_BYTES = 64;
 const CONFIRMATION_BYTES = SNAPSHOT_HEADER_BYTES - HEADER_BYTES;
 /** "BSNP" in ASCII, little-endian. */
 const MAGIC = 0x504e5342;
+/** The format in a header. Its second byte is the version of the tables that the snapshot names, less one. */
+const FORMAT = FORMAT_VERSION | ((TABLE_VERSION - 1) << 8);
 const U32 = 0x100000000;
 /** Bytes that are programmed at once, unless the flash wants more. */
 const PAGE_BYTES = 256;
@@ -78,7 +80,7 @@ export class SnapshotSlots {
 	 * Reads both slots. The newest whole snapshot is in force.
 	 * @param known sequence number of the snapshot that the previous boot relied on
 	 * @param next sequence number of the first snapshot that it may have finished: it rejected those between
-	 * @returns READY, UNKNOWN_FORMAT or SNAPSHOT_DAMAGED
+	 * @returns READY, SNAPSHOT_DAMAGED, or UNKNOWN_FORMAT with that header in the medium's scratch buffer
 	 */
 	recover(known: number, next: number): number {
 		for (let slot = 0; slot < SLOTS; slot++) {
@@ -347,7 +349,7 @@ export class SnapshotSlots {
 		const view = this.medium.scratchView;
 		if (view.getUint32(CRC_AT, true) !== this.checksum(this.medium.scratch, place)) return true;
 		if (view.getUint32(0, true) !== MAGIC) return true;
-		if (view.getUint32(4, true) !== FORMAT_VERSION) return false;
+		if (view.getUint32(4, true) !== FORMAT) return false;
 		slot.sequence = view.getUint32(8, true);
 		slot.index = view.getUint32(12, true) + view.getUint16(16, true) * U32;
 		slot.term = view.getUint32(20, true);
@@ -367,7 +369,7 @@ export class SnapshotSlots {
 		fill(this.page, 0, HEADER_BYTES, BLANK);
 		fill(this.page, HEADER_BYTES, CONFIRMATION_BYTES, 0);
 		view.setUint32(0, MAGIC, true);
-		view.setUint32(4, FORMAT_VERSION, true);
+		view.setUint32(4, FORMAT, true);
 		view.setUint32(8, slot.sequence, true);
 		view.setUint32(12, low, true);
 		view.setUint32(16, (slot.index - low) / U32, true);

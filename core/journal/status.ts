@@ -73,6 +73,11 @@ export function isForgetful(status: number): boolean {
 	return status === RECORD_DAMAGED || status === CHAIN_BROKEN;
 }
 
+/** True if another version wrote the flash. It is not damaged, and this build must not write to it. */
+export function isOfAnotherVersion(status: number): boolean {
+	return status === UNKNOWN_FORMAT || status === UNKNOWN_RECORD || status === LEVEL_NOT_SPOKEN;
+}
+
 /** @returns the name that people see, for example `UNFORMATTED` */
 export function statusName(status: number): string {
 	return NAMES[status] ?? "UNKNOWN_STATUS";

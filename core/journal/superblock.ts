@@ -13,7 +13,7 @@ import { HardState } from "./hard-state";
 import { type Identity, identitySeed } from "./identity";
 import { FORMAT_VERSION, HARD_STATES, PROGRAM_UNIT } from "./layout";
 import { type Medium, REGION_FORMAT } from "./medium";
-import { readSecrets, type Secrets, settleSecrets, writeSecrets } from "./secret";
+import { laterKeys, readSecrets, type Secrets, settleSecrets, writeSecrets } from "./secret";
 import { READY, SUPERBLOCK_DAMAGED, UNFORMATTED, UNKNOWN_FORMAT } from "./status";
 
 export const SUPERBLOCK_BYTES = 64;
@@ -21,6 +21,7 @@ export const SUPERBLOCK_BYTES = 64;
 const END_BYTES = 16;
 /** Where free units begin in the sector of copy 0. */
 export const SUPERBLOCK_END = SUPERBLOCK_BYTES + END_BYTES;
+const FORMAT_AT = 4;
 const CRC_AT = 60;
 /** "BLSA" in ASCII, little-endian. */
 const MAGIC = 0x41534c42;
@@ -53,6 +54,8 @@ export class Superblock implements Identity {
 	isSettled = false;
 	/** The copy that has rotted, or NO_COPY. */
 	rotten = NO_COPY;
+	/** With UNKNOWN_FORMAT: what a later version wrote, in words; "" if the flash is of an earlier one. */
+	later = "";
 
 	/**
 	 * One whole copy is enough if the hard state says that this node has booted: then its format ended.
@@ -62,16 +65,22 @@ export class Superblock implements Identity {
 		this.isSettled = !medium.isBlank(SUPERBLOCK_BYTES, END_BYTES);
 		this.rotten = NO_COPY;
 		if (medium.isBlank(0, SUPERBLOCK_BYTES) && medium.isBlank(medium.sectorSize, SUPERBLOCK_BYTES)) return UNFORMATTED;
+		const { scratch, scratchView } = medium;
 		const second = this.loadCopy(medium, medium.sectorSize);
-		const crc = medium.scratchView.getUint32(CRC_AT, true);
+		// A right checksum proves that another version wrote this copy.
+		if (second !== READY && isSealed(medium)) return this.refuse(scratch[FORMAT_AT]);
+		const crc = scratchView.getUint32(CRC_AT, true);
+		const format = scratch[FORMAT_AT];
 		const first = this.loadCopy(medium, 0);
+		if (first !== READY && isSealed(medium)) return this.refuse(scratch[FORMAT_AT]);
+		// Rot does not give both copies the same new format.
+		if (first === UNKNOWN_FORMAT && second === first && format === scratch[FORMAT_AT]) return this.refuse(format);
+		this.later = laterKeys(medium.flash);
+		if (this.later !== "") return UNKNOWN_FORMAT;
 		if (first === READY && second === READY)
-			return crc === medium.scratchView.getUint32(CRC_AT, true) ? READY : SUPERBLOCK_DAMAGED;
-		if (first !== READY && second !== READY) return first;
+			return crc === scratchView.getUint32(CRC_AT, true) ? READY : SUPERBLOCK_DAMAGED;
+		if (first !== READY && second !== READY) return SUPERBLOCK_DAMAGED;
 		const rotten = first === READY ? 1 : 0;
-		// A right checksum proves that a later firmware wrote this copy.
-		medium.load(rotten * medium.sectorSize, SUPERBLOCK_BYTES);
-		if (isSealed(medium)) return UNKNOWN_FORMAT;
 		this.loadCopy(medium, (1 - rotten) * medium.sectorSize);
 		medium.seed = identitySeed(this);
 		const hardState = new HardState(medium, HARD_STATES);
@@ -80,6 +89,11 @@ export class Superblock implements Identity {
 		// Mark: a copy of the superblock has rotted
 		this.rotten = rotten;
 		return READY;
+	}
+
+	private refuse(format: number): number {
+		this.later = format < FORMAT_VERSION ? "" : `a superblock of format ${format}`;
+		return UNKNOWN_FORMAT;
 	}
 
 	/** Writes a rotten copy again. If its sector no longer holds it, the node runs with the other copy. */
@@ -121,7 +135,7 @@ export class Superblock implements Identity {
 		const view = medium.scratchView;
 		if (view.getUint32(0, true) !== MAGIC) return SUPERBLOCK_DAMAGED;
 		// Check the version before the checksum: a later version may keep the checksum elsewhere.
-		if (view.getUint8(4) !== FORMAT_VERSION || view.getUint8(5) !== PROGRAM_UNIT) return UNKNOWN_FORMAT;
+		if (view.getUint8(FORMAT_AT) !== FORMAT_VERSION || view.getUint8(5) !== PROGRAM_UNIT) return UNKNOWN_FORMAT;
 		if (!isSealed(medium)) return SUPERBLOCK_DAMAGED;
 		const kind = view.getUint8(28);
 		if (kind !== KEEPER && kind !== WITNESS) return UNKNOWN_FORMAT;
@@ -163,7 +177,7 @@ export class Superblock implements Identity {
 		const bytes = new Uint8Array(SUPERBLOCK_BYTES);
 		const view = new DataView(bytes.buffer);
 		view.setUint32(0, MAGIC, true);
-		view.setUint8(4, FORMAT_VERSION);
+		view.setUint8(FORMAT_AT, FORMAT_VERSION);
 		view.setUint8(5, PROGRAM_UNIT);
 		view.setUint16(6, this.id, true);
 		view.setUint32(8, this.clusterHigh, true);

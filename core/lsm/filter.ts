@@ -2,6 +2,8 @@
  * A blocked Bloom filter (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). All bits of
  * a key lie in one line, so a lookup reads 32 bytes of flash. A line ends with its own checksum: a rotten bit must not
  * hide a key. A table's filter also has the leases of its records.
+ *
+ * Filters stay on flash. Any other hash, line or bit hides the keys of old tables, and needs a new TABLE_VERSION.
  */
 import { hash } from "../bytes";
 

@@ -8,6 +8,7 @@
  *                    └─HKDF──▶ keys of a session, with the nonces of both members (sessions.ts)
  *
  * The cluster's id is part of each derivation. So a secret that two clusters share gives them different keys.
+ * Key files hold derived keys for years. Any other label, salt or length needs a new DERIVATION (core/journal/secret.ts).
  */
 import { assert } from "../assert";
 import { compare, copy } from "../bytes";

@@ -13,7 +13,7 @@ import { between, type Slices } from "../../core/slices";
 import { checkedLine, checkedWords } from "./checked-line";
 import { formatMember, type Seat } from "./format";
 import { formatCluster } from "./identity";
-import { journalOwner } from "./journal-owner";
+import { checkJournalVersion, journalOwner } from "./journal-owner";
 import { keyName, parseKey } from "./key";
 import { admissionName, checkNetwork, NEW_BOARD, PREPARED, PREPARING } from "./settings";
 import { messageOf } from "./text";
@@ -66,6 +66,8 @@ export function* respond(board: Adoptee, line: string): Slices<string> {
 	if (command === undefined || mac === "done" || mac === "refused") return "";
 	try {
 		if (mac !== "" && mac !== board.mac) throw new Error(`this is the board ${board.mac}, not ${mac}`);
+		board.settings.checkVersion();
+		checkJournalVersion(board.flash);
 		if (command === "wifi") {
 			checkNetwork(rest[0], rest[1]);
 			board.setNetwork(rest[0], rest[1]);

@@ -7,7 +7,7 @@ import Timer from "timer";
 import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
-import { STARTING, statusName } from "../../core/journal/status";
+import { isOfAnotherVersion, STARTING, UNFORMATTED } from "../../core/journal/status";
 import { type Limits, PROFILE_M } from "../../core/limits";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
 import { Replica } from "../../core/replica/replica";
@@ -41,7 +41,7 @@ import { firstBoot } from "./first-boot";
 import { checkNew, formatJoiner, formatMember } from "./format";
 import { heardLine, progressOf } from "./heard";
 import { drawCluster, formatCluster, formatMac, parseMac } from "./identity";
-import { journalOwner } from "./journal-owner";
+import { journalOwner, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
@@ -136,6 +136,7 @@ export class Board implements Actions {
 
 	private *startRadioAndNode(): Slices<void> {
 		try {
+			this.settings.checkVersion();
 			yield* between(0, 1, this.applyFirstBoot());
 			// Without enough memory ESP-IDF restarts the board and says nothing.
 			this.print(`the radio starts; if the board restarts now, this was too little: ${freeLine()}`);
@@ -179,7 +180,7 @@ export class Board implements Actions {
 		this.journalStatus = journalStatus;
 		this.trace.ids = member?.raft.slots.ids ?? null;
 		if (journalStatus === STARTING) this.state = "starting";
-		else if (member === null) this.state = `answers its status only: ${statusName(journalStatus)}`;
+		else if (member === null) this.state = `answers its status only: ${statusWords(journalStatus)}`;
 		else this.state = `running: ${member.journal.id}.${member.journal.incarnation}, boot ${member.journal.bootEpoch}`;
 		this.print(`node ${this.state}`);
 	}
@@ -198,7 +199,7 @@ export class Board implements Actions {
 	private step(): void {
 		const nowMs = milliseconds();
 		this.serial.step(nowMs);
-		if (this.panel?.wasHeld(nowMs)) {
+		if (this.panel?.wasHeld(nowMs) && this.settings.isKnown) {
 			this.print("the button was held: the board forgets its network, and keeps its journal");
 			this.setNetwork("", "");
 			this.setFixedAddress("");
@@ -294,8 +295,10 @@ export class Board implements Actions {
 	/** The bond stays, so a board that was a member returns only in a later incarnation. */
 	*wipe(mac: string): Slices<string> {
 		if (parseMac(mac) !== this.mac) throw new Error(`this board is ${this.mac}`);
+		this.settings.checkVersion();
 		const { flash } = this;
 		this.node = null;
+		this.journalStatus = UNFORMATTED;
 		this.state = "stopped: its journal was wiped";
 		for (let place = 0; place < flash.size; place += flash.sectorSize) {
 			flash.erase(place);
@@ -315,6 +318,8 @@ export class Board implements Actions {
 	}
 
 	setKey(key: string): string {
+		this.settings.checkVersion();
+		if (isOfAnotherVersion(this.journalStatus)) throw new Error(statusWords(this.journalStatus));
 		writeKey(this.flash, parseKey(key));
 		return `${keysLine(this.flash)}; restart to use it`;
 	}

@@ -3,7 +3,7 @@
  * boot writes to its flash, the others see a voter come and go, and nobody gets to type on the console.
  */
 import { RESETS } from "../../core/resets";
-import type { TextStore } from "./settings";
+import { isLater, type TextStore } from "./settings";
 
 /** After so many crashes in a row, the board waits CALM_MS before it starts radio and node. */
 const CRASHES_MAX = 5;
@@ -25,7 +25,7 @@ export class Crashes {
 	 * @param isOnTrial true for the one boot that follows an update, whose restart is no crash
 	 */
 	constructor(store: TextStore, resetReason: number, isOnTrial: boolean) {
-		const before = store.read(KEY);
+		const before = isLater(store) ? "" : store.read(KEY);
 		this.store = store;
 		this.reason = RESETS[resetReason] ?? RESETS[0];
 		const isCrash = !isOnTrial && before !== PLANNED && /software|panic|watchdog|lock-up/.test(this.reason);
@@ -49,6 +49,6 @@ export class Crashes {
 	}
 
 	private note(text: string): void {
-		if (this.store.read(KEY) !== text) this.store.write(KEY, text);
+		if (this.store.read(KEY) !== text && !isLater(this.store)) this.store.write(KEY, text);
 	}
 }

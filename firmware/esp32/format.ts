@@ -28,6 +28,7 @@ export interface Seat {
 }
 
 function checkBlank({ flash, settings }: Seat): void {
+	settings.checkVersion();
 	if (settings.adoption !== null) throw new Error("`balsa adopt` has begun here: run it again, or `wipe` this board");
 	if (journalOwner(flash) !== null) throw new Error("the journal is not blank");
 }

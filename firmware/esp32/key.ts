@@ -1,7 +1,7 @@
 /** The cluster's key, as a person gives it to a board: on the console, or in the build. */
 import { crc32c } from "../../core/bytes";
 import { Medium } from "../../core/journal/medium";
-import { changeSecrets, readSecrets, SECRET_BYTES, type Secret } from "../../core/journal/secret";
+import { changeSecrets, keyFileVersion, readSecrets, SECRET_BYTES, type Secret } from "../../core/journal/secret";
 import type { Flash } from "../../core/ports";
 import { journalOwner } from "./journal-owner";
 
@@ -10,9 +10,11 @@ const SCRATCH_BYTES = 128;
 
 /**
  * @param text as in a secret file: 64 hexadecimal digits, perhaps after the key's id
- * @throws Error whose message has nothing of the text
+ * @throws Error whose message has nothing of the key
  */
 export function parseKey(text: string): Secret {
+	const version = keyFileVersion(text);
+	if (version > 1) throw new Error(`UNKNOWN_VERSION: the key file is of version ${version}; flash a newer Balsa`);
 	const [, id = "1", digits] = /^(?:([0-9]{1,3}) )?([0-9a-fA-F]{64})$/.exec(text) ?? [];
 	if (digits === undefined || Number(id) < 1 || Number(id) > 255)
 		throw new Error("a key is the line of a secret file: an id from 1 to 255 or none, and 64 hexadecimal digits");

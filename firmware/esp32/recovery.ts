@@ -17,6 +17,7 @@ import type { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
 import { heardLine } from "./heard";
 import { formatCluster } from "./identity";
+import { checkJournalVersion } from "./journal-owner";
 import type { Settings } from "./settings";
 
 /** @returns why this board must not be recovered by force, or "" */
@@ -80,6 +81,7 @@ export function* recoverByForce(
 export function continueRecovery(settings: Settings, flash: Flash, limits: Limits, mac: string): void {
 	const { recovery } = settings;
 	if (recovery === null) return;
+	checkJournalVersion(flash);
 	const { identity, snapshotSectors } = recovery;
 	// If the flash does not hold the new member's snapshot, a person has written to it meanwhile. Then it does not change.
 	if (finishRecovery(flash, limits, identity, snapshotSectors)) settings.bind(identity, mac);

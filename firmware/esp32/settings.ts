@@ -12,6 +12,8 @@ export interface TextStore {
 	write(key: string, value: string): void;
 }
 
+/** Version 1 does not write this key. */
+const VERSION = "version";
 const SSID = "ssid";
 const PASSWORD = "password";
 const ADDRESS = "address";
@@ -56,6 +58,12 @@ export function admissionName(admission: number): string {
 	return NAMES[admission] ?? "UNKNOWN_ADMISSION";
 }
 
+/** @returns true if a later version wrote the settings: then this build must not write to the store */
+export function isLater(store: TextStore): boolean {
+	const version = store.read(VERSION);
+	return version !== "" && version !== "1";
+}
+
 /** @throws Error unless the lengths are those of IEEE 802.11 and WPA2 */
 export function checkNetwork(ssid: string, password: string): void {
 	if (ssid === "" || byteLength(ssid) > 32) throw new Error("an SSID has 1 to 32 bytes");
@@ -78,6 +86,21 @@ export class Settings {
 		this.store = store;
 	}
 
+	get isKnown(): boolean {
+		return !isLater(this.store);
+	}
+
+	/** Call it before the board acts on its settings, or writes to its journal. @throws Error if they are of a later version */
+	checkVersion(): void {
+		if (!this.isKnown)
+			throw new Error(`UNKNOWN_VERSION: the settings are of version ${this.store.read(VERSION)}; flash a newer Balsa`);
+	}
+
+	private write(key: string, value: string): void {
+		this.checkVersion();
+		this.store.write(key, value);
+	}
+
 	get ssid(): string {
 		return this.store.read(SSID);
 	}
@@ -87,8 +110,8 @@ export class Settings {
 	}
 
 	setNetwork(ssid: string, password: string): void {
-		this.store.write(SSID, ssid);
-		this.store.write(PASSWORD, password);
+		this.write(SSID, ssid);
+		this.write(PASSWORD, password);
 	}
 
 	/** Address, mask and gateway with spaces between them; "" if the router gives them. */
@@ -97,7 +120,7 @@ export class Settings {
 	}
 
 	setFixedAddress(text: string): void {
-		this.store.write(ADDRESS, text);
+		this.write(ADDRESS, text);
 	}
 
 	/** UDP port of this node. */
@@ -107,7 +130,7 @@ export class Settings {
 	}
 
 	setPort(port: number): void {
-		this.store.write(PORT, String(port));
+		this.write(PORT, String(port));
 	}
 
 	/** ADDRESS[:PORT] of the syslog server, or "". */
@@ -116,7 +139,7 @@ export class Settings {
 	}
 
 	setSyslog(server: string): void {
-		this.store.write(SYSLOG, server);
+		this.write(SYSLOG, server);
 	}
 
 	/** PREPARING or PREPARED until `balsa adopt` commits (adoption.ts); else null. */
@@ -126,13 +149,13 @@ export class Settings {
 	}
 
 	setAdoption(adoption: number | null): void {
-		this.store.write(ADOPTION, adoption === null ? "" : NAMES[adoption]);
+		this.write(ADOPTION, adoption === null ? "" : NAMES[adoption]);
 	}
 
 	/** Removes the bond of a node that never ran. Call it when the journal is blank again. */
 	abandonAdoption(): void {
 		if (this.adoption === null) return;
-		for (const key of [IDENTITY, MAC, ADOPTION]) this.store.write(key, "");
+		for (const key of [IDENTITY, MAC, ADOPTION]) this.write(key, "");
 	}
 
 	/** The recovery that must be finished before a node runs, or null. */
@@ -145,10 +168,10 @@ export class Settings {
 
 	/** Sets or clears the recovery in one write, which a power cut cannot divide. */
 	setRecovery(recovery: Recovery | null): void {
-		if (recovery === null) return this.store.write(RECOVERY, "");
+		if (recovery === null) return this.write(RECOVERY, "");
 		const { identity, snapshotSectors } = recovery;
 		const node = `${identity.id}.${identity.incarnation}`;
-		this.store.write(RECOVERY, `${formatCluster(identity)} ${node} ${snapshotSectors}`);
+		this.write(RECOVERY, `${formatCluster(identity)} ${node} ${snapshotSectors}`);
 	}
 
 	/**
@@ -156,8 +179,8 @@ export class Settings {
 	 * NOT_BOUND, which a person can resolve, and never two boards with the same node.
 	 */
 	bind(identity: Identity, mac: string): void {
-		this.store.write(IDENTITY, bondOf(identity));
-		this.store.write(MAC, mac);
+		this.write(IDENTITY, bondOf(identity));
+		this.write(MAC, mac);
 	}
 
 	/**

@@ -25,10 +25,10 @@ import { type ClusterId, clusterIdText } from "./cluster-id";
 import { NodeEntropy } from "./entropy";
 import { NodeFlash } from "./flash";
 import { NodeGauges } from "./gauges";
+import { adviceAbout } from "./later-format";
 import { addressNumber, type Endpoint, NodeNetwork } from "./network";
 import { profileOfFile } from "./profile";
 import { Refusal } from "./refusal";
-import { adviceOf } from "./status-words";
 
 /** Node.js is at least so many times as fast as the engine of an ESP32. */
 const SPEED = 100;
@@ -139,7 +139,7 @@ export class BalsaMember {
 				options.machine,
 			);
 			await untilReturned(replica, options);
-			return new BalsaMember(replica, identified(replica, options), flash, network, clock, options);
+			return new BalsaMember(replica, identified(replica, flash, options), flash, network, clock, options);
 		} catch (error) {
 			network?.close();
 			flash.close();
@@ -204,12 +204,12 @@ export class BalsaMember {
 }
 
 /** @returns the running member; throws a Refusal if it is not the one in the options */
-function identified(replica: Replica, options: MemberOptions): Member {
+function identified(replica: Replica, flash: NodeFlash, options: MemberOptions): Member {
 	const { journalStatus, member } = replica;
 	if (member === null)
 		throw new Refusal(
 			statusName(journalStatus),
-			`${flashPath(options.data, options.id)} holds no member that can run: ${adviceOf(journalStatus)}`,
+			`${flashPath(options.data, options.id)} holds no member that can run: ${adviceAbout(flash, journalStatus)}`,
 		);
 	checkIdentity(member.journal, options);
 	return member;

@@ -4,10 +4,11 @@
  *
  *   2 5f3a…             the cluster's key
  *   2 user 7 b01c…      the key of client 7 (core/replica/users.ts)
+ *   balsa-key 2 …       a later version of the file
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { SECRET_BYTES, type Secret } from "../../core/journal/secret";
+import { keyFileVersion, SECRET_BYTES, type Secret } from "../../core/journal/secret";
 import { Refusal } from "./refusal";
 
 const KEY = /^(?:(\d{1,3}) )?(?:user (\d{1,5}) )?([0-9a-f]{64})$/i;
@@ -31,7 +32,10 @@ export function makeSecretFile(path: string, id: number): Secret {
 	return secret;
 }
 
-/** @throws Refusal NO_KEY if the file cannot be read or holds something else; the message never has its content */
+/**
+ * @throws Refusal NO_KEY if the file cannot be read or holds something else, or UNKNOWN_VERSION; the message never has
+ * the key
+ */
 export function readClientFile(path: string): ClientSecret {
 	let text: string;
 	try {
@@ -39,6 +43,9 @@ export function readClientFile(path: string): ClientSecret {
 	} catch (error) {
 		throw new Refusal("NO_KEY", `the secret file cannot be read: ${(error as Error).message}`);
 	}
+	const version = keyFileVersion(text);
+	if (version > 1)
+		throw new Refusal("UNKNOWN_VERSION", `${path} is a key file of version ${version}: take a newer Balsa`);
 	const [, id = "1", user = "0", digits] = KEY.exec(text) ?? [];
 	if (digits === undefined || Number(id) < 1 || Number(id) > 255 || Number(user) > 0xffff)
 		throw new Refusal("NO_KEY", `${path} holds no key: make one with \`openssl rand -hex ${SECRET_BYTES}\``);

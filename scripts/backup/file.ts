@@ -9,7 +9,7 @@
  * Each checksum is the CRC-32C of all JSON texts up to that line, in 8 hexadecimal digits. So a line that is damaged,
  * missing, doubled or out of place is found there. Keys and values that are no UTF-8 text are `keyHex` and `valueHex`.
  * `cut -c10- FILE` is the JSON alone. Spaces at the end of the last line give the file a length that `etcdctl snapshot
- * save` accepts.
+ * save` accepts. Later versions keep the checksum of the first line, and its field `balsaBackup`.
  */
 import { crc32c } from "../../core/bytes";
 import type { Pair } from "../../platform/node/client";
@@ -76,7 +76,16 @@ export function backupText({ leases, pairs, ...head }: Backup): Uint8Array {
 	return Buffer.concat([...texts, end + " ".repeat(missing)].map((json) => lines.next(json)));
 }
 
-/** Checks the lines of a file. @returns their JSON @throws Refusal that names the first line which is not as written */
+function checkVersion({ balsaBackup: version }: Fields, path: string): void {
+	if (version !== undefined && version !== VERSION)
+		throw new Refusal("UNKNOWN_VERSION", `${path} is a backup of version ${version}: take a newer Balsa`);
+}
+
+/**
+ * Checks the lines of a file.
+ * @returns their JSON
+ * @throws Refusal that names the first line which is not as written; or UNKNOWN_VERSION, whatever follows the first line
+ */
 export function* linesOf(bytes: Uint8Array, path: string): Generator<Fields> {
 	let checksum = 0;
 	for (let at = 0, number = 1; at < bytes.length; number++) {
@@ -93,7 +102,9 @@ export function* linesOf(bytes: Uint8Array, path: string): Generator<Fields> {
 					? `${path} does not begin like a backup: give a file from \`balsa backup\`, or another copy of it`
 					: `${where} is damaged, or one before it is missing: take another copy of the file`,
 			);
-		yield JSON.parse(Buffer.from(bytes.subarray(start, end)).toString());
+		const fields: Fields = JSON.parse(Buffer.from(bytes.subarray(start, end)).toString());
+		if (number === 1) checkVersion(fields, path);
+		yield fields;
 		at = end + 1;
 	}
 }
@@ -118,8 +129,6 @@ export function readBackup(bytes: Uint8Array, path: string): Backup {
 	if (head === undefined) throw new Refusal("NO_BACKUP", `${path} is empty: give a file from \`balsa backup\``);
 	if (!("balsaBackup" in head))
 		throw new Refusal("NO_BACKUP", `${path} is what an interrupted backup has left: run \`balsa backup\` again`);
-	if (head["balsaBackup"] !== VERSION)
-		throw new Refusal("UNKNOWN_VERSION", `${path} is of a newer version: restore it with that version of Balsa`);
 	const last = lines[lines.length - 1];
 	const leases = lines.filter((line) => "lease" in line && "seconds" in line) as unknown as Backup["leases"];
 	const pairs = lines.filter((line) => "modRevision" in line).map(pairOf);

@@ -38,21 +38,22 @@ export class Progress {
 
 	/**
 	 * Runs `work` with what the file has of this cluster, and removes the file once that has succeeded.
-	 * @throws Refusal LOCKED if another backup uses the file
+	 * @throws Refusal LOCKED if another backup uses the file, UNKNOWN_VERSION if a newer Balsa has left it
 	 */
 	static async inFile<Result>(path: string, cluster: string, work: (progress: Progress) => Promise<Result>) {
 		const progress = new Progress(cluster);
 		const file = openLocked(path, constants.O_RDWR | constants.O_CREAT);
 		let isDone = false;
 		try {
-			progress.#replay(readFileSync(file));
+			progress.#replay(readFileSync(file), path);
 			progress.#file = file;
 			ftruncateSync(file, progress.#bytes);
 			const result = await work(progress);
 			isDone = true;
 			return result;
 		} finally {
-			if (isDone || progress.revision === undefined) rmSync(path, { force: true });
+			const isEmpty = progress.#file !== undefined && progress.revision === undefined;
+			if (isDone || isEmpty) rmSync(path, { force: true });
 			progress.#file = undefined;
 			closeSync(file);
 		}
@@ -84,15 +85,15 @@ export class Progress {
 		return pairs.sort((one, other) => Buffer.compare(one.key, other.key));
 	}
 
-	#replay(bytes: Uint8Array): void {
+	#replay(bytes: Uint8Array, path: string): void {
 		try {
-			for (const line of linesOf(bytes, "")) {
+			for (const line of linesOf(bytes, path)) {
 				if (this.revision === undefined && line["cluster"] !== this.cluster) return;
 				this.#add(line);
 			}
 		} catch (error) {
 			// The backup reads the rest again.
-			if (!(error instanceof Refusal)) throw error;
+			if (!(error instanceof Refusal) || error.code === "UNKNOWN_VERSION") throw error;
 		}
 	}
 

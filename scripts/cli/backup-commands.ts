@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
+import { BUILD, speaks } from "../../core/raft/data/levels";
 import { mixedLoopback, unusableMembers } from "../../core/replica/usable";
 import { clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
 import { makeFolder, writeAll, writeWhole } from "../../platform/node/durable-file";
@@ -75,6 +76,9 @@ async function configurationOf({ peers }: RestoreOptions, backup: Backup, member
 
 async function restore(path: string, options: RestoreOptions, output: Output): Promise<void> {
 	const backup = readFile(path);
+	const { level } = backup.configuration;
+	if (!speaks(BUILD, level))
+		throw refused(`LEVEL_NOT_SPOKEN: ${path} is of a cluster at level ${level}; take a newer Balsa`);
 	const profile = profileNamed(options.profile);
 	const configuration = await configurationOf(options, backup, profile.limits.members);
 	if (storeOf(backup, profile) === undefined) {

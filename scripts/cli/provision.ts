@@ -1,31 +1,53 @@
 /** The command provision: writes the cluster's key into the flash images of stopped members. */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import { recordBytesMax } from "../../core/journal/layout";
 import { Medium } from "../../core/journal/medium";
-import { changeSecrets } from "../../core/journal/secret";
+import { changeSecrets, type Secret } from "../../core/journal/secret";
+import { isOfAnotherVersion, statusName } from "../../core/journal/status";
 import { Superblock } from "../../core/journal/superblock";
+import { openSurvivor } from "../../core/replica/recover";
 import { NodeFlash } from "../../platform/node/flash";
+import { ImageFlash } from "../../platform/node/image";
+import { adviceAbout } from "../../platform/node/later-format";
 import { profileOfFile } from "../../platform/node/profile";
 import { makeSecretFile, readSecretFile } from "../../platform/node/secret-file";
 import { refused } from "./exit";
 import { example } from "./help";
 import type { Output } from "./output";
 
-/** Writes the key into one flash, which keeps its data and its promises. @returns the member */
-function provision(path: string, secret: ReturnType<typeof readSecretFile>): string {
+/** Locks a flash. @throws CommandFailure if it is missing, or of another version */
+function open(path: string): NodeFlash {
 	if (!existsSync(path)) throw refused(`NO_FLASH: ${path} does not exist; \`balsa format\` makes a flash`);
 	const { limits, partitionBytes } = profileOfFile(path);
 	const flash = new NodeFlash(path, { size: partitionBytes });
+	// To open a journal writes to it.
+	const copy = new ImageFlash(undefined, partitionBytes);
+	flash.read(0, copy.bytes, 0, partitionBytes);
+	const status = openSurvivor(copy, limits);
+	if (typeof status !== "number" || !isOfAnotherVersion(status)) return flash;
+	flash.close();
+	throw refused(`${statusName(status)}: ${path}: ${adviceAbout(copy, status)}`);
+}
+
+/** Writes the key into one flash, which keeps its data and its promises. @returns the member */
+function writeKey(path: string, flash: NodeFlash, secret: Secret): string {
+	const medium = new Medium(flash, flash.sectorSize);
+	const superblock = new Superblock();
+	if (!superblock.loadOld(medium)) throw refused(`BAD_FLASH: ${path} does not say whose it is; format it`);
+	if (!changeSecrets(medium, [secret]))
+		throw refused(`NO_SPACE: ${path} has no room for another change of keys; format it again (docs/members.md)`);
+	return `member ${superblock.id}.${superblock.incarnation}`;
+}
+
+/** Opens all flashes before it writes to a file. */
+function provision(paths: readonly string[], secretFile: string, output: Output): void {
+	const flashes = new Map<string, NodeFlash>();
 	try {
-		const medium = new Medium(flash, recordBytesMax(limits, flash.sectorSize));
-		const superblock = new Superblock();
-		if (!superblock.loadOld(medium)) throw refused(`BAD_FLASH: ${path} does not say whose it is; format it`);
-		if (!changeSecrets(medium, [secret]))
-			throw refused(`NO_SPACE: ${path} has no room for another change of keys; format it again (docs/members.md)`);
-		return `member ${superblock.id}.${superblock.incarnation}`;
+		for (const path of new Set(paths)) flashes.set(path, open(path));
+		const secret = existsSync(secretFile) ? readSecretFile(secretFile) : makeSecretFile(secretFile, 1);
+		for (const [path, flash] of flashes) output.out(`${path}: ${writeKey(path, flash, secret)} has key ${secret.id}\n`);
 	} finally {
-		flash.close();
+		for (const flash of flashes.values()) flash.close();
 	}
 }
 
@@ -36,8 +58,5 @@ export function addProvisionCommand(balsa: Command, output: Output): void {
 		.requiredOption("--secret-file <file>", "the cluster's key; made if the file does not exist")
 		.description("Give stopped members the cluster's key: to a cluster that had none, or to a member that was away.")
 		.addHelpText("after", example("provision /var/lib/balsa/3.flash --secret-file cluster.key"))
-		.action((paths: readonly string[], { secretFile }: { secretFile: string }) => {
-			const secret = existsSync(secretFile) ? readSecretFile(secretFile) : makeSecretFile(secretFile, 1);
-			for (const path of paths) output.out(`${path}: ${provision(path, secret)} has key ${secret.id}\n`);
-		});
+		.action((paths: readonly string[], { secretFile }: { secretFile: string }) => provision(paths, secretFile, output));
 }

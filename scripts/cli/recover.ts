@@ -16,13 +16,13 @@ import { unusableAddress } from "../../core/replica/usable";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
 import { writeAll, writeWhole } from "../../platform/node/durable-file";
 import { ImageFlash } from "../../platform/node/image";
+import { adviceAbout } from "../../platform/node/later-format";
 import { openLocked } from "../../platform/node/locked-file";
 import { incarnationName } from "../../platform/node/membership";
 import { addressNumber } from "../../platform/node/network";
 import { type Profile, profileOf } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
 import { imageWith } from "../../platform/node/restored-image";
-import { adviceOf } from "../../platform/node/status-words";
 import { survivorOf } from "../../platform/node/tree-image";
 import { FLASH_FILE_BYTES, writePartition } from "../cluster/flash-file";
 import { recoverIdentity } from "../cluster/identity";
@@ -110,7 +110,7 @@ function describe({ damage, path, survivor }: OpenFile): { [name: string]: unkno
 
 function print(output: Output, open: OpenFile, isMost: boolean): void {
 	if (typeof open.survivor === "number") {
-		output.out(`${open.path}: ${statusName(open.survivor)}: ${adviceOf(open.survivor)}\n`);
+		output.out(`${open.path}: ${statusName(open.survivor)}: ${adviceAbout(open.flash, open.survivor)}\n`);
 		return;
 	}
 	const facts = describe(open);
@@ -185,7 +185,7 @@ async function addressOf(option: MemberAddress | undefined): Promise<{ address: 
  */
 async function recover(open: OpenFile, options: RecoverOptions, output: Output): Promise<void> {
 	const { flash, path, survivor } = open;
-	if (typeof survivor === "number") throw refused(`${statusName(survivor)}: ${adviceOf(survivor)}`);
+	if (typeof survivor === "number") throw refused(`${statusName(survivor)}: ${adviceAbout(flash, survivor)}`);
 	if (!survivor.keepsState) throw refused(`NO_STATE: ${path} is of a witness or of a node that was never added`);
 	if (!options.json) print(output, open, false);
 	const oldCluster = clusterOf(survivor);

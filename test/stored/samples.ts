@@ -16,7 +16,7 @@ const CLUSTER = Object.freeze({ clusterHigh: 0x8f0c9a3b, clusterLow: 0x5d17e642 
 export const CLUSTER_ID = "8f0c9a3b5d17e642";
 /** Each cluster has one member. It listens at any free port. */
 export const PEERS = "1=127.0.0.1:7070";
-const TASK_WATCHDOG = 6;
+export const TASK_WATCHDOG = 6;
 
 export type Texts = { [name: string]: string };
 

@@ -33,7 +33,7 @@ import {
 import { SectorHeader, sectorSeed } from "../../../core/journal/sector";
 import { movesMax } from "../../../core/journal/slot-moves";
 import { SnapshotSlots } from "../../../core/journal/snapshot-slots";
-import { READY, SNAPSHOT_DAMAGED, statusName } from "../../../core/journal/status";
+import { isOfAnotherVersion, READY, SNAPSHOT_DAMAGED, statusName } from "../../../core/journal/status";
 import { NO_COPY, Superblock } from "../../../core/journal/superblock";
 import { windowErases } from "../../../core/journal/wear";
 import type { Limits } from "../../../core/limits";
@@ -41,8 +41,8 @@ import { BUILD } from "../../../core/raft/data/levels";
 import { judgeJournal } from "../../../core/replica/spoken";
 import { clusterIdText } from "../../../platform/node/cluster-id";
 import { ImageFlash } from "../../../platform/node/image";
+import { adviceAbout } from "../../../platform/node/later-format";
 import { incarnationName } from "../../../platform/node/membership";
-import { adviceOf } from "../../../platform/node/status-words";
 import { type TreeReport, treeOf } from "./tree";
 import { type WearReport, wearOf } from "./wear";
 
@@ -269,12 +269,14 @@ function decide(image: ImageFlash, limits: Limits): Decision {
 		facts = { snapshotIndex, firstIndex, lastIndex, lastTerm, keepsLog };
 		if (faulty !== Infinity) facts = { ...facts, firstFaulty: faulty };
 		used = [log.ring.tailSequence, log.ring.headSequence];
-		if (limits.treeSectors !== undefined) tree = treeOf(journal, limits);
-		return tree?.isWhole === false ? SNAPSHOT_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
+		const judged = judgeJournal(journal, keepsLog, limits, BUILD);
+		// The tree of another version would look damaged.
+		if (limits.treeSectors !== undefined && !isOfAnotherVersion(judged)) tree = treeOf(journal, limits);
+		return tree?.isWhole === false ? SNAPSHOT_DAMAGED : judged;
 	};
 	const opened = openJournal(copy, limits, null, check, true);
 	const status = typeof opened === "number" ? opened : READY;
-	const advice = status === READY ? {} : { advice: adviceOf(status) };
+	const advice = status === READY ? {} : { advice: adviceAbout(image, status) };
 	return { report: { status: statusName(status), ...advice, ...facts }, used, tree };
 }
 

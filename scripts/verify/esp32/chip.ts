@@ -17,6 +17,8 @@ const SOFTWARE = 3;
 /** As in console.c. */
 const INPUT_BYTES = 1024;
 const ERASE_MS = 45;
+/** Of NVS: released boards have their settings there. */
+const NAMESPACE = "balsa";
 
 export class Chip {
 	readonly mac: string;
@@ -141,7 +143,7 @@ export class Chip {
 			// A chip with one application: it has no second slot, and no trial.
 			update: { state: () => 0, limitTrial: () => {} },
 			digital: Digital,
-			"key-value": { open: () => storage },
+			"key-value": { open: ({ path }: { path: string }) => (path === NAMESPACE ? storage : undefined) },
 			timer: this.timers,
 			wifi: WiFi,
 		};

@@ -5,7 +5,8 @@ const [POWER_ON, SOFTWARE, PANIC, TASK_WATCHDOG, BROWN_OUT] = [1, 3, 4, 6, 9];
 
 function board() {
 	const written: string[] = [];
-	const store = { read: () => written.at(-1) ?? "", write: (_key: string, text: string) => void written.push(text) };
+	const read = (key: string) => (key === "crashes" ? (written.at(-1) ?? "") : "");
+	const store = { read, write: (_key: string, text: string) => void written.push(text) };
 	const boot = (reason: number) => new Crashes(store, reason, false);
 	return { boot, bootOnTrial: () => new Crashes(store, SOFTWARE, true), written };
 }

@@ -1,0 +1,141 @@
+/** This version reads what released commits stored, and writes what the first one reads (README.md). */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { Medium } from "../../core/journal/medium";
+import { changeSecrets, readSecrets, SECRET_PLACE, writeSecrets } from "../../core/journal/secret";
+import { RECOVERY_STEP } from "../../core/replica/recover";
+import { parseKey } from "../../firmware/esp32/key";
+import { ADMITTED, PREPARED, PREPARING, Settings } from "../../firmware/esp32/settings";
+import { SECTOR_BYTES } from "../../platform/node/flash";
+import { ImageFlash } from "../../platform/node/image";
+import { readClientFile, readSecretFile, writeSecretFile } from "../../platform/node/secret-file";
+import { backupText, readBackup } from "../../scripts/backup/file";
+import { KEY } from "../firmware/esp32/bench";
+import { runCommand } from "../scripts/cli/in-process";
+import { FIRST_RELEASE, Golden, Scratch } from "./golden";
+import {
+	BOUND,
+	type Content,
+	derivations,
+	LoneMember,
+	MAC,
+	PEERS,
+	RECOVERY,
+	settingsByState,
+	storeOf,
+	type Texts,
+} from "./samples";
+
+interface Recorded {
+	readonly latest: Content;
+	/** At revision 10, which is older than the snapshot. */
+	readonly earlier: Content;
+}
+
+for (const golden of Golden.all())
+	describe(`what ${golden.name} stored`, () => {
+		const scratch = new Scratch();
+		const key = (name: string) => golden.path(`${name}.key`);
+		const serve = (name: string, work: (lone: LoneMember) => Promise<void>) => {
+			scratch.write("1.flash", golden.bytes(`${name}.flash.gz`));
+			return LoneMember.run(scratch.folder, work);
+		};
+		/** @returns what the command prints, or the name of its error */
+		const said = async (lone: LoneMember, name: string, ...words: string[]) => {
+			const { code, error, out } = await lone.balsa(key(name), ...words);
+			return code === 0 ? out : /[A-Z_]{2,}/.exec(error)?.[0];
+		};
+
+		it("serves every key, revision and lease during a rotation, to both keys", () =>
+			serve("rotating", async (lone) => {
+				const { earlier, latest } = golden.json<Recorded>("rotating.json.gz");
+				assert.deepEqual(await lone.content(key("first")), latest);
+				assert.deepEqual(await lone.content(key("second")), latest);
+				assert.deepEqual(await lone.content(key("second"), 10), earlier);
+				assert.equal(await said(lone, "door-first", "get", "door/1"), "open\n");
+				assert.equal(await said(lone, "meter-first", "get", "colour"), "green\n");
+				assert.equal(await said(lone, "meter-first", "put", "colour", "red"), "FORBIDDEN");
+			}));
+
+		it("serves them after the rotation, and gives each user its rights", () =>
+			serve("rotated", async (lone) => {
+				const { earlier, latest } = golden.json<Recorded>("rotated.json.gz");
+				assert.deepEqual(await lone.content(key("second")), latest);
+				assert.deepEqual(await lone.content(key("keeper-second"), 10), earlier);
+				const users = "door\tread,write\tdoor/\nmeter\tread\t\nkeeper\tadmin\t\n";
+				assert.equal(await said(lone, "keeper-second", "user", "list"), users);
+				assert.equal(await said(lone, "door-second", "put", "door/2", "shut"), `revision ${latest.revision + 1}\n`);
+				assert.equal(await said(lone, "door-second", "get", "colour"), "FORBIDDEN");
+				assert.equal(await said(lone, "door-second", "compact", "11"), "FORBIDDEN");
+			}));
+
+		it("has the keys of its key files on flash, and no retired one", () => {
+			const [first, second] = [readSecretFile(key("first")), readSecretFile(key("second"))];
+			const live = (name: string) => readSecrets(new ImageFlash(golden.bytes(`${name}.flash.gz`)));
+			assert.deepEqual([live("rotating"), live("rotated")], [[second, first], [second]]);
+			const typed = ["first.key", "second.key"].map((name) => parseKey(golden.bytes(name).toString().trim()));
+			assert.deepEqual(typed, [first, second]);
+		});
+
+		it("restores every key, revision and lease of the backup", async () => {
+			const words = ["restore", golden.path("rotated.balsa"), "--peers", PEERS, "--data", scratch.folder];
+			assert.equal((await runCommand([...words, "--secret-file", key("second")])).error, "");
+			const { latest } = golden.json<Recorded>("rotated.json.gz");
+			await LoneMember.run(scratch.folder, async (lone) =>
+				assert.deepEqual(await lone.content(key("second")), { ...latest, revision: latest.revision + RECOVERY_STEP }),
+			);
+		});
+
+		it("derives the same keys", () => assert.deepEqual(derivations(), golden.json("derivations.json")));
+
+		it("boots an ESP32, which joins its network and leads", () => {
+			const bench = golden.board();
+			const [chip] = bench.chips;
+			assert.match(bench.type(chip, "show"), /network +barn, .*address 192\.168\.1\.11.*running: 1\.1, boot 2/s);
+			assert.deepEqual(bench.roles(), ["this leader"]);
+			assert.deepEqual(readSecrets(chip.flash), [parseKey(KEY)]);
+		});
+
+		it("reads each setting of an ESP32", () => {
+			const states = golden.json<{ [state: string]: Texts }>("esp32-states.json");
+			const of = (state: string) => new Settings(storeOf(states[state]));
+			const { fixedAddress, password, port, ssid, syslog } = of("member");
+			assert.deepEqual(
+				[ssid, password, fixedAddress, port, syslog],
+				["barn", "correct horse", "192.168.1.11 255.255.255.0 192.168.1.1", 7171, "192.168.1.2:1514"],
+			);
+			const admissions = ["member", "preparing", "prepared"].map((state) => of(state).admit(BOUND, MAC));
+			assert.deepEqual(admissions, [ADMITTED, PREPARING, PREPARED]);
+			assert.deepEqual(of("recovering").recovery, RECOVERY);
+		});
+	});
+
+describe("this version writes the same bytes as the first release, so that a board can return to it", () => {
+	const golden = FIRST_RELEASE;
+	const scratch = new Scratch();
+
+	it("key records", () => {
+		const [first, second] = ["first.key", "second.key"].map((name) => readSecretFile(golden.path(name)));
+		const flash = new ImageFlash();
+		const medium = new Medium(flash, SECTOR_BYTES);
+		for (const sector of [0, 1]) writeSecrets(medium, sector, [first]);
+		for (const secrets of [[first, second], [second, first], [second]]) changeSecrets(medium, secrets);
+		const records = (bytes: Uint8Array) =>
+			[0, SECTOR_BYTES].map((at) => Buffer.from(bytes.subarray(at + SECRET_PLACE, at + SECTOR_BYTES)).toString("hex"));
+		assert.deepEqual(records(flash.bytes), records(golden.bytes("rotated.flash.gz")));
+	});
+
+	it("key files", () => {
+		for (const name of ["second.key", "door-second.key"]) {
+			writeSecretFile(scratch.path(name), readClientFile(golden.path(name)));
+			assert.equal(readFileSync(scratch.path(name), "utf8"), golden.bytes(name).toString());
+		}
+	});
+
+	it("backups", () => {
+		const bytes = golden.bytes("rotated.balsa");
+		assert.equal(Buffer.from(backupText(readBackup(bytes, ""))).toString(), bytes.toString());
+	});
+
+	it("the settings of an ESP32", () => assert.deepEqual(settingsByState(), golden.json("esp32-states.json")));
+});

@@ -1,0 +1,69 @@
+/** Reads golden files, and gives tests copies of them. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { Bench } from "../firmware/esp32/bench";
+import type { Texts } from "./samples";
+
+/** The golden files of one released commit. */
+export class Golden {
+	readonly name: string;
+
+	constructor(name: string) {
+		this.name = name;
+	}
+
+	static all(): Golden[] {
+		return readdirSync(import.meta.dirname).flatMap((name) => (name.startsWith("commit-") ? [new Golden(name)] : []));
+	}
+
+	path(file: string): string {
+		return join(import.meta.dirname, this.name, file);
+	}
+
+	bytes(file: string): Buffer {
+		const bytes = readFileSync(this.path(file));
+		return file.endsWith(".gz") ? gunzipSync(bytes) : bytes;
+	}
+
+	json<Value>(file: string): Value {
+		return JSON.parse(this.bytes(file).toString());
+	}
+
+	/** @returns one simulated ESP32 that has booted from the golden settings and flash, with these changes */
+	board(settings: Texts = {}, flash = this.bytes("esp32.flash.gz"), resetReason?: number): Bench {
+		const bench = new Bench(1);
+		const [chip] = bench.chips;
+		chip.flash.bytes.set(flash);
+		for (const entry of Object.entries({ ...this.json<Texts>("esp32-settings.json"), ...settings }))
+			chip.nvs.set(...entry);
+		chip.boot(resetReason);
+		bench.air.advance(5000);
+		return bench;
+	}
+}
+
+export const FIRST_RELEASE = new Golden("commit-2337fb36");
+
+/** Gives each test of a suite an empty folder. */
+export class Scratch {
+	folder = "";
+
+	constructor() {
+		beforeEach(() => {
+			this.folder = mkdtempSync(join(tmpdir(), "balsa-"));
+		});
+		afterEach(() => rmSync(this.folder, { recursive: true }));
+	}
+
+	path(name: string): string {
+		return join(this.folder, name);
+	}
+
+	/** @returns the path */
+	write(name: string, content: Uint8Array | string): string {
+		writeFileSync(this.path(name), content);
+		return this.path(name);
+	}
+}
