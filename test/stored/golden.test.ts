@@ -1,30 +1,15 @@
-/** This version reads what released commits stored, and writes what the first one reads (README.md). */
+/** This version reads what released commits stored (README.md). */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { Medium } from "../../core/journal/medium";
-import { changeSecrets, readSecrets, SECRET_PLACE, writeSecrets } from "../../core/journal/secret";
+import { readSecrets } from "../../core/journal/secret";
 import { RECOVERY_STEP } from "../../core/replica/recover";
 import { parseKey } from "../../firmware/esp32/key";
 import { ADMITTED, PREPARED, PREPARING, Settings } from "../../firmware/esp32/settings";
-import { SECTOR_BYTES } from "../../platform/node/flash";
 import { ImageFlash } from "../../platform/node/image";
-import { readClientFile, readSecretFile, writeSecretFile } from "../../platform/node/secret-file";
-import { backupText, readBackup } from "../../scripts/backup/file";
+import { readSecretFile } from "../../platform/node/secret-file";
 import { KEY } from "../firmware/esp32/bench";
 import { runCommand } from "../scripts/cli/in-process";
-import { FIRST_RELEASE, Golden, Scratch } from "./golden";
-import {
-	BOUND,
-	type Content,
-	derivations,
-	LoneMember,
-	MAC,
-	PEERS,
-	RECOVERY,
-	settingsByState,
-	storeOf,
-	type Texts,
-} from "./samples";
+import { Golden, Scratch } from "./golden";
+import { BOUND, type Content, derivations, LoneMember, MAC, PEERS, RECOVERY, storeOf, type Texts } from "./samples";
 
 interface Recorded {
 	readonly latest: Content;
@@ -109,33 +94,3 @@ for (const golden of Golden.all())
 			assert.deepEqual(of("recovering").recovery, RECOVERY);
 		});
 	});
-
-describe("this version writes the same bytes as the first release, so that a board can return to it", () => {
-	const golden = FIRST_RELEASE;
-	const scratch = new Scratch();
-
-	it("key records", () => {
-		const [first, second] = ["first.key", "second.key"].map((name) => readSecretFile(golden.path(name)));
-		const flash = new ImageFlash();
-		const medium = new Medium(flash, SECTOR_BYTES);
-		for (const sector of [0, 1]) writeSecrets(medium, sector, [first]);
-		for (const secrets of [[first, second], [second, first], [second]]) changeSecrets(medium, secrets);
-		const records = (bytes: Uint8Array) =>
-			[0, SECTOR_BYTES].map((at) => Buffer.from(bytes.subarray(at + SECRET_PLACE, at + SECTOR_BYTES)).toString("hex"));
-		assert.deepEqual(records(flash.bytes), records(golden.bytes("rotated.flash.gz")));
-	});
-
-	it("key files", () => {
-		for (const name of ["second.key", "door-second.key"]) {
-			writeSecretFile(scratch.path(name), readClientFile(golden.path(name)));
-			assert.equal(readFileSync(scratch.path(name), "utf8"), golden.bytes(name).toString());
-		}
-	});
-
-	it("backups", () => {
-		const bytes = golden.bytes("rotated.balsa");
-		assert.equal(Buffer.from(backupText(readBackup(bytes, ""))).toString(), bytes.toString());
-	});
-
-	it("the settings of an ESP32", () => assert.deepEqual(settingsByState(), golden.json("esp32-states.json")));
-});

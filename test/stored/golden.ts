@@ -27,6 +27,11 @@ export class Golden {
 		return file.endsWith(".gz") ? gunzipSync(bytes) : bytes;
 	}
 
+	/** @returns a larger image, of those that served-images.test.ts serves */
+	served(kind: string): Buffer {
+		return gunzipSync(readFileSync(join(import.meta.dirname, "../scripts/cli/flash-images", this.name, `${kind}.gz`)));
+	}
+
 	json<Value>(file: string): Value {
 		return JSON.parse(this.bytes(file).toString());
 	}

@@ -3,8 +3,6 @@ import assert from "node:assert/strict";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
 import { crc32c } from "../../core/bytes";
 import { identitySeed } from "../../core/journal/identity";
 import { Layout } from "../../core/journal/layout";
@@ -79,12 +77,10 @@ async function assertRefused(scratch: Scratch, words: readonly string[], ...patt
 
 describe("a flash of a newer Balsa", () => {
 	const scratch = new Scratch();
-	const ofProfileF = () =>
-		gunzipSync(readFileSync(join(import.meta.dirname, "../scripts/cli/flash-images/commit-2337fb36/f.gz")));
 
 	for (const [words, change] of Object.entries(LATER))
 		it(`with ${words} is refused by a member and by each command`, async () => {
-			const image = words.startsWith("LSM") ? ofProfileF() : golden.bytes("rotated.flash.gz");
+			const image = words.startsWith("LSM") ? golden.served("f") : golden.bytes("rotated.flash.gz");
 			change(image);
 			const path = scratch.write("1.flash", image);
 			const pattern = new RegExp(`${words}.*${ADVICE.source}`);

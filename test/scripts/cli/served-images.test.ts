@@ -7,6 +7,9 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { openSurvivor } from "../../../core/replica/recover";
+import { ImageFlash } from "../../../platform/node/image";
+import { survivorOf } from "../../../platform/node/tree-image";
 import { type Content, KINDS, type Kind, livedMember, Served } from "./served-images";
 
 const FOLDER = join(import.meta.dirname, "flash-images");
@@ -26,6 +29,13 @@ function write(folder: string): void {
 	}
 }
 
+function hashOfKeys(kind: Kind, image: Uint8Array): number {
+	const { limits } = KINDS[kind];
+	const journal = openSurvivor(new ImageFlash(image, image.length), limits);
+	const survivor = typeof journal === "number" ? journal : survivorOf(journal, limits);
+	return typeof survivor === "number" ? assert.fail(`the flash has status ${survivor}`) : survivor.store.stateHash();
+}
+
 describe("a member on the flash of a released commit", () => {
 	const written = process.env["BALSA_WRITE_IMAGES"];
 	if (written) write(join(FOLDER, `commit-${written}`));
@@ -40,6 +50,8 @@ describe("a member on the flash of a released commit", () => {
 				const recorded: Content = JSON.parse(read(".json.gz").toString());
 				const served = new Served(kind, read(".gz"));
 				assert.deepEqual(served.content(), recorded);
+				// A tree continues the hash of its manifest. Its peers may have computed theirs from the keys.
+				assert.equal(served.member.store.stateHash(), hashOfKeys(kind, read(".gz")));
 
 				// A lease must know its old keys, and a snapshot of this version must hold all others.
 				const [[ended], ...leases] = recorded.leases;
