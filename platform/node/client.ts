@@ -43,7 +43,7 @@ import {
 } from "./leases";
 import type { Endpoint } from "./network";
 import { attempt, type Task, type TaskAnswer } from "./optimistic";
-import { countRange, type RangeOptions, readPage, readRange } from "./range";
+import { countRange, type RangeOptions, rangeOptions, readPage, readRange } from "./range";
 import { RecipeDriver } from "./recipe-driver";
 import { type NodeMetrics, type Ring, type RingPosition, readMetrics, readRing } from "./records";
 import { type Comparison, type Operation, type TransactionAnswer, transact } from "./transaction";
@@ -256,18 +256,19 @@ export class BalsaClient {
 		this.#connection.learn(member);
 	}
 
-	/** Reads one page of the keys from `from` to `to` exclusive (empty: no end). */
-	async rangePage(from: Data, to: Data, options: RangeOptions = {}, timeoutMs?: number): Promise<RangeAnswer> {
-		return readPage(this.#connection, bytesOf(from), bytesOf(to), options, timeoutMs);
+	/** Reads one page of the keys from `from` to `to` exclusive (empty: no end). @param options as for `range` */
+	async rangePage(from: Data, to: Data, options: RangeOptions | number = {}, timeoutMs?: number): Promise<RangeAnswer> {
+		return readPage(this.#connection, bytesOf(from), bytesOf(to), rangeOptions(options), timeoutMs);
 	}
 
 	/**
 	 * Reads all keys from `from` to `to` exclusive (empty: no end), page by page. All pages are of one revision, which the
 	 * answer names. Only if others write so fast that the history does not last for all pages, they are of different
 	 * revisions, and `isOneState` is false.
+	 * @param options a number is the limit
 	 */
-	async range(from: Data, to: Data, options: RangeOptions = {}, timeoutMs?: number): Promise<RangeAnswer> {
-		return readRange(this.#connection, bytesOf(from), bytesOf(to), options, timeoutMs);
+	async range(from: Data, to: Data, options: RangeOptions | number = {}, timeoutMs?: number): Promise<RangeAnswer> {
+		return readRange(this.#connection, bytesOf(from), bytesOf(to), rangeOptions(options), timeoutMs);
 	}
 
 	/** Counts the keys from `from` to `to` exclusive (empty: no end). @param revision as for `getAt` */

@@ -14,6 +14,11 @@ export interface RangeOptions {
 	readonly keysOnly?: boolean;
 }
 
+/** @param options a number is the limit, 0 for none */
+export function rangeOptions(options: RangeOptions | number): RangeOptions {
+	return typeof options === "number" ? { limit: options } : options;
+}
+
 /** Most pairs of one page. A datagram holds fewer, unless they are tiny. */
 const PAGE_PAIRS_MAX = 0xffff;
 /** How often to begin again when the history does not last for all pages. */

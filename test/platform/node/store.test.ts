@@ -51,6 +51,13 @@ describe("host client: the store", () => {
 		assert.equal((await client.count("", "", 5)).count, 5);
 	});
 
+	it("takes a number in the place of a range's options as its limit", async () => {
+		for (const key of ["a", "b", "c"]) await client.put(key, key);
+		assert.deepEqual(keysOf(await client.range("", "", 1)), ["a"]);
+		assert.deepEqual(keysOf(await client.rangePage("", "", 2)), ["a", "b"]);
+		assert.deepEqual(keysOf(await client.range("", "", 0)), ["a", "b", "c"]);
+	});
+
 	it("reads a key at a revision, until that is compacted", async () => {
 		for (const value of ["one", "two", "three"]) await client.put("key", value);
 		assert.equal(text((await client.getAt("key", 1)).value), "one");
