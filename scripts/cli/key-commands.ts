@@ -19,6 +19,7 @@ import { writeOnce } from "./writes";
 
 const STDIN_HELP = `
 Without a value, or with -, the value is what stdin has, byte for byte (a line end at its end too).
+Without a value, a terminal, /dev/null or a closed stdin is an error. An empty pipe or file is an empty value.
 To store a dash: printf - | balsa put key`;
 
 export function addKeyCommands(balsa: Command, output: Output, input: Input): void {

@@ -67,6 +67,8 @@ export async function valueFrom(text: string | undefined, options: KeyOptions, i
 	if (text !== undefined && text !== STDIN) return bytes(text, options, "value");
 	if (text === undefined && input.isTerminal)
 		throw usage("no value: give one, pipe one in, or type one after `-`, ended by Ctrl-D");
+	if (text === undefined && input.isAbsent)
+		throw usage('no value, and stdin is /dev/null or closed: give one, pipe one in, or give "" for an empty value');
 	// Two digits for each byte; line ends between them are ignored.
 	const most = options.hex ? 4 * INPUT_BYTES_MAX : INPUT_BYTES_MAX;
 	const found = await readAll(input, most);
