@@ -1,5 +1,7 @@
 /** One node over the drivers of the emulated board. */
-import { STARTING, statusName } from "../core/journal/status";
+import { Medium } from "../core/journal/medium";
+import { isOfAnotherVersion, STARTING, statusName, UNKNOWN_FORMAT } from "../core/journal/status";
+import { SUPERBLOCK_BYTES, Superblock } from "../core/journal/superblock";
 import { PROFILE_M } from "../core/limits";
 import type { NodePorts } from "../core/replica/node-ports";
 import { Replica } from "../core/replica/replica";
@@ -17,9 +19,19 @@ import { ConsoleTrace } from "./events";
 /** UDP port of every board. The switch maps it to a port of the host. */
 const PORT = 7000;
 
+/** @returns what to do if another version wrote the flash; else "" */
+function advice(status: number): string {
+	if (!isOfAnotherVersion(status)) return "";
+	const superblock = new Superblock();
+	const found = superblock.load(new Medium(new BoardFlash(), SUPERBLOCK_BYTES));
+	const isEarlier = found === UNKNOWN_FORMAT && superblock.later === "";
+	return isEarlier ? "; an earlier Balsa wrote it, and `balsa migrate` converts it" : "; it needs a newer Balsa";
+}
+
 /** Says on the console what the start of a node has found. */
 function announce({ journalStatus, member }: Replica, trace: ConsoleTrace): void {
-	if (member === null) return print(`journal: ${statusName(journalStatus)}; this board answers its status only`);
+	if (member === null)
+		return print(`journal: ${statusName(journalStatus)}; this board answers its status only${advice(journalStatus)}`);
 	trace.ids = member.raft.slots.ids;
 	const { bootEpoch, id, incarnation, lastIndex, term } = member.journal;
 	print(`node ${id}.${incarnation}, boot ${bootEpoch}, term ${term}, log to ${lastIndex}`);

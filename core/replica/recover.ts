@@ -227,12 +227,13 @@ export function* writingFirstState(
 	limits: Limits,
 	configuration: Configuration,
 	slot: number,
+	isWitness = false,
 ): Slices<void> {
 	const bytes = new Uint8Array(CONFIGURATION_BYTES_MAX);
 	const length = new ConfigurationCodec().write(bytes, 0, bytes.length, configuration);
 	assert(length > 0, "the configuration is too large");
 	formatter.snapshots.begin(machine.appliedIndex, 0, slot);
-	const writer = new SnapshotWriter(machine, limits);
+	const writer = new SnapshotWriter(machine, limits, isWitness);
 	writer.first = firstFingerprint(configuration);
 	writer.begin(0, bytes, 0, length);
 	const slice = new Uint8Array(DATAGRAM_BYTES);

@@ -1,4 +1,4 @@
-/** The flash image of a member of a new cluster that begins with a state: that of a backup, or of a survivor. */
+/** The flash image of a member of a new cluster that begins with a state: that of a backup, a survivor or a migration. */
 import { assert } from "../../core/assert";
 import type { Configuration } from "../../core/configuration";
 import { Formatter } from "../../core/journal/format";
@@ -88,7 +88,7 @@ export function restoredImage(
 	return imageWith(store, identity, configuration, profile, secrets);
 }
 
-/** As `restoredImage`, for a state in an arena that has left its old cluster. */
+/** As `restoredImage`, for a state in an arena that has left its old cluster. A witness's arena is empty. */
 export function imageWith(
 	arena: Store,
 	identity: Identity,
@@ -99,8 +99,9 @@ export function imageWith(
 	const flash = new ImageFlash(undefined, partitionBytes);
 	const store = limits.treeSectors === undefined ? arena : copyToTree(arena, flash, limits, identity);
 	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
-	atOnce(writingFirstState(formatter, store, limits, configuration, 0));
+	const isWitness = configuration.isWitnessAt(configuration.slotOf(identity.id));
+	atOnce(writingFirstState(formatter, store, limits, configuration, 0, isWitness));
 	formatter.createHardState();
-	formatter.finish(false, 0, secrets);
+	formatter.finish(isWitness, 0, secrets);
 	return flash.bytes;
 }

@@ -10,7 +10,7 @@ import { NOBODY, ROLE_NONE } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import type { Journal } from "../../core/journal/journal";
 import { readSecrets } from "../../core/journal/secret";
-import { isForgetful, statusName } from "../../core/journal/status";
+import { isForgetful, statusName, UNKNOWN_FORMAT } from "../../core/journal/status";
 import { beginAlone, holdsMore, openSurvivor, type Survivor, salvageSurvivor } from "../../core/replica/recover";
 import { unusableAddress } from "../../core/replica/usable";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
@@ -134,6 +134,9 @@ function survey(files: readonly OpenFile[], options: RecoverOptions, output: Out
 		output.out(`${JSON.stringify({ files: files.map(describe), most: clusters.size === 1 ? most.path : null })}\n`);
 	else
 		for (const file of files) print(output, file, file.path === most?.path && usable.length > 1 && clusters.size === 1);
+	const other = files.find(({ survivor }) => survivor === UNKNOWN_FORMAT);
+	if (most === undefined && other !== undefined)
+		throw refused(`UNKNOWN_FORMAT: ${adviceAbout(other.flash, UNKNOWN_FORMAT)}`);
 	if (most === undefined) throw refused("NO_STATE: none of these files holds a member's state");
 	if (clusters.size > 1)
 		throw refused("OTHER_CLUSTER: these files are from different clusters; give files of one cluster");
