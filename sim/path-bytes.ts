@@ -33,6 +33,8 @@ const READ_RESPONSE = RESPONSE + 2 * U48 - FLAG;
 const COMMAND = BEGIN + 2 * U48 + U32 + 2 * HEAD;
 const PAIR = 3 * U48 + U32 + 2 * HEAD;
 
+/** A status: the node's id, its role and the leader's id, and numbers of any width. */
+const STATUS_ROW = 3 * U8 + (STATUS_COLUMNS - 3) * U48;
 /** A row of PEERS: an id, an incarnation, a role, a state, two indices, an age, a level, bytes, a count. */
 const PEER_ROW = U8 + U16 + 2 * FLAG + 3 * U48 + U32 + U16 + U8;
 
@@ -52,7 +54,7 @@ export function pathBytesMin({ keyBytes, members, snapshotChunkBytes, valueBytes
 export function administrationBytesMin({ members }: Limits): number {
 	const configuration = configurationBytesMax(members);
 	return Math.max(
-		STATUS + Math.max(STATUS_COLUMNS * U48, members * PEER_ROW),
+		STATUS + Math.max(STATUS_ROW, members * PEER_ROW),
 		RESPONSE + configuration + (2 + members) * U48,
 		REQUEST + configuration,
 	);

@@ -146,7 +146,7 @@ export class StatusRow {
 			const byDriver = ports.network.refused?.(-reason) ?? 0;
 			drops += frame.drops[reason];
 			refused += byDriver;
-			if (reason < DROP_COLUMNS.length) fields[STATUS_DROPS + DROP_COLUMNS[reason]] += frame.drops[reason] + byDriver;
+			if (DROP_COLUMNS[reason] >= 0) fields[STATUS_DROPS + DROP_COLUMNS[reason]] += frame.drops[reason] + byDriver;
 		}
 		fields[STATUS_DATAGRAMS_RECEIVED] = this.datagramsReceived + refused;
 		fields[STATUS_DATAGRAMS_DROPPED] = drops + refused;

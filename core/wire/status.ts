@@ -100,18 +100,18 @@ export const WORN_OUT = 1;
 
 /**
  * Dropped datagrams since boot: malformed; with another key; of another cluster; for another node, or of a stranger; with a
- * wrong tag; and repeated ones.
+ * wrong tag; repeated ones; and those of commit de8e51d.
  */
 export const STATUS_DROPS = 51;
 /**
  * By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. A status must fit a short datagram, so
- * DROP_THROTTLED has none: it is what these columns leave of STATUS_DATAGRAMS_DROPPED.
+ * DROP_THROTTLED has none, -1: it is what these columns leave of STATUS_DATAGRAMS_DROPPED.
  */
-export const DROP_COLUMNS: readonly number[] = Object.freeze([0, 0, 0, 0, 1, 2, 3, 3, 4, 0, 0, 0, 5]);
+export const DROP_COLUMNS: readonly number[] = Object.freeze([0, 0, 0, 0, 1, 2, 3, 3, 4, 0, 0, 0, 5, -1, 6]);
 
-export const STATUS_COLUMNS = 57;
+export const STATUS_COLUMNS = 58;
 /** Only a node that is starting has room for this column, because its other numbers are short: how far it is, 0 to 99. */
-export const STATUS_START_PERCENT = 57;
+export const STATUS_START_PERCENT = 58;
 
 export const STATUS_AGE_UNKNOWN = 0xffffffffffff;
 
@@ -180,6 +180,7 @@ export const STATUS_NAMES: readonly string[] = Object.freeze([
 	"droppedMisdirected",
 	"droppedTag",
 	"droppedReplay",
+	"droppedOldRelease",
 ]);
 
 const ROLE_NAMES: readonly string[] = Object.freeze(["follower", "pre-candidate", "candidate", "leader"]);

@@ -64,6 +64,7 @@ static void wake(void *machine, void *refcon, uint8_t *message, uint16_t message
 static int judge(const struct pbuf *packet)
 {
 	uint8_t head[GATE_HEAD_BYTES] = {0};
+	const struct pbuf *part;
 	uint32_t crc;
 	int reason;
 
@@ -74,9 +75,11 @@ static int judge(const struct pbuf *packet)
 	if (reason < 0)
 		return reason;
 	crc = gateCrc(&gUDP.gate, head);
-	for (; NULL != packet; packet = packet->next)
-		crc = crcUpdate(crc, packet->payload, packet->len);
-	return gateJudge(&gUDP.gate, head, crc, sys_now());
+	for (part = packet; NULL != part; part = part->next)
+		crc = crcUpdate(crc, part->payload, part->len);
+	reason = gateJudge(&gUDP.gate, head, crc, sys_now());
+	/* Wi-Fi delivers a datagram in one part. */
+	return GATE_TAG == reason ? gateBadTag(&gUDP.gate, packet->payload, packet->len) : reason;
 }
 
 /*

@@ -1,12 +1,12 @@
 /** Finds the problems of a cluster in its members' statuses: each has a name, the affected members, and what to do. */
 import { ROLE_NONE } from "../../core/configuration";
-import { READY, STARTING, statusName } from "../../core/journal/status";
+import { READY, STARTING, statusName, UNKNOWN_FORMAT } from "../../core/journal/status";
 import { LEADER } from "../../core/raft/data/role";
 import { OTHER_KEY, reasonName } from "../../core/reasons";
 import { AMNESIA_ROLE, UNFORMATTED_ROLE, WORN_OUT } from "../../core/wire/status";
 import type { Peer, Status } from "../../platform/node/client";
 import { hex32 } from "../../platform/node/cluster-id";
-import { adviceOf } from "../../platform/node/status-words";
+import { adviceOf, NEWER_OR_OLD } from "../../platform/node/status-words";
 import { explanationOf } from "./exit";
 
 export interface Problem {
@@ -63,7 +63,17 @@ function stopped({ id, status }: Heard): Problem {
 	if (status.role === AMNESIA_ROLE) return forgetful(id, status);
 	const name = statusName(status.journal);
 	const state = status.journal === STARTING ? `is starting (${status.startPercent} %)` : "does not run";
-	return { name, members: [id], isOfCluster: false, text: `member ${id} ${state}: ${adviceOf(status.journal)}` };
+	const advice = status.journal === UNKNOWN_FORMAT ? NEWER_OR_OLD : adviceOf(status.journal);
+	return { name, members: [id], isOfCluster: false, text: `member ${id} ${state}: ${advice}` };
+}
+
+function hearsOldRelease({ id, status }: Heard): Problem {
+	return {
+		name: "OLD_RELEASE",
+		members: [id],
+		isOfCluster: false,
+		text: `member ${id} has dropped ${status.droppedOldRelease} datagrams of commit de8e51d since its boot: a client or a member still runs that release, and gets no answer. Update it (docs/migration.md)`,
+	};
 }
 
 function twoLeaders(group: readonly Heard[]): Problem {
@@ -153,6 +163,7 @@ export function problemsOf(asked: readonly Asked[], peers: readonly Peer[] = [])
 	problems.push(...members.filter(({ status }) => status.refusal > 0).map(standsBack));
 	problems.push(...members.filter(({ status }) => status.faultyIndex > 0).map(repairs));
 	problems.push(...members.filter(({ status }) => status.flashDays === WORN_OUT).map(isWorn));
+	problems.push(...heard.filter(({ status }) => status.droppedOldRelease > 0).map(hearsOldRelease));
 	problems.push(...peers.filter(({ difference }) => difference === OTHER_KEY).map(hasOtherKey));
 	return [...problems, ...heard.filter(({ status }) => status.journal > READY).map(stopped)];
 }

@@ -63,7 +63,8 @@ describe("the smallest MTU of a path", () => {
 
 	it("is at most 548 bytes of payload for administration, which every IPv4 path carries", () => {
 		const least = administrationBytesMin(PROFILE_M);
-		const rows = Math.max(STATUS_COLUMNS * 9, members * PEER_COLUMNS * 5);
+		// The id, the role and the leader of a status are below 256.
+		const rows = Math.max(3 * 2 + (STATUS_COLUMNS - 3) * 9, members * PEER_COLUMNS * 5);
 		const all = [
 			widest(STATUS_RESPONSE, rows),
 			widest(RESPONSE, configurationBytes() + (2 + members) * 9),

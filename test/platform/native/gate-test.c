@@ -35,7 +35,8 @@ static int verdictOf(const uint8_t *bytes, uint32_t length, uint32_t millisecond
 	if (reason < 0)
 		return reason;
 	crc = crcUpdate(gateCrc(&gate, bytes), bytes, cut);
-	return gateJudge(&gate, head, crcUpdate(crc, bytes + cut, length - cut), milliseconds);
+	reason = gateJudge(&gate, head, crcUpdate(crc, bytes + cut, length - cut), milliseconds);
+	return reason == GATE_TAG ? gateBadTag(&gate, bytes, length) : reason;
 }
 
 int main(void)
