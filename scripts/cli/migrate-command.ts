@@ -108,7 +108,7 @@ function migrate(paths: readonly string[], options: MigrateOptions, output: Outp
 	if (options.profile === undefined && profile.name === HOSTS_ONLY)
 		output.error(`balsa: note: profile M has no room, and no board runs profile L. ${forBoards(state)}`);
 	const { count, ids } = cluster.configuration;
-	const content = `revision ${state.revision}, ${state.pairs.length} keys, from ${source.path}`;
+	const content = `revision ${state.revision}, ${state.pairs.length} key${state.pairs.length === 1 ? "" : "s"}, from ${source.path}`;
 	const next =
 		boards === undefined
 			? "give each member its file, and start it with `balsa serve`; docs/migration.md has the steps for an ESP32"
@@ -116,7 +116,7 @@ function migrate(paths: readonly string[], options: MigrateOptions, output: Outp
 	output.out(
 		`${options.data}: ${isNew ? "" : "migrated already: "}members ${ids.subarray(0, count).join(" ")} of cluster ${clusterIdText(source)}, ${content}\n` +
 			`The cluster has ${limitsText(profile)}, and ${secret === undefined ? "no key" : `key ${secret.id}`}.\n` +
-			`Next: ${next}. Never start the old cluster again.\n`,
+			`Next: ${next}. After the first new write, never start the old cluster again.\n`,
 	);
 }
 
@@ -136,7 +136,7 @@ export function addMigrateCommand(balsa: Command, output: Output): void {
 			`
 Give the files of all members if you have them, and of a majority at least. Every member gets a new file. The cluster
 keeps its id and its members. After an interruption, run the same command again. docs/migration.md has the steps.
-${example("migrate a/1.flash b/2.flash c/3.flash --data new", "migrate build/old-cluster --data build/cluster")}`,
+${example("migrate a/1.flash b/2.flash c/3.flash --data new", "migrate build/cluster-old --data build/cluster")}`,
 		)
 		.action((paths: string[], options: MigrateOptions) => migrate(paths, options, output));
 }

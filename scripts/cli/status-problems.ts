@@ -67,12 +67,13 @@ function stopped({ id, status }: Heard): Problem {
 	return { name, members: [id], isOfCluster: false, text: `member ${id} ${state}: ${advice}` };
 }
 
-function hearsOldRelease({ id, status }: Heard): Problem {
+function hearOldRelease(group: readonly Heard[]): Problem {
+	const counts = group.map(({ id, status }) => `member ${id}: ${status.droppedOldRelease}`).join(", ");
 	return {
 		name: "OLD_RELEASE",
-		members: [id],
+		members: group.map(({ id }) => id),
 		isOfCluster: false,
-		text: `member ${id} has dropped ${status.droppedOldRelease} datagrams of commit de8e51d since its boot: a client or a member still runs that release, and gets no answer. Update it (docs/migration.md)`,
+		text: `datagrams of commit de8e51d were dropped since boot (${counts}). A client or a member that runs that release gets no answer: update it (docs/migration.md)`,
 	};
 }
 
@@ -163,7 +164,8 @@ export function problemsOf(asked: readonly Asked[], peers: readonly Peer[] = [])
 	problems.push(...members.filter(({ status }) => status.refusal > 0).map(standsBack));
 	problems.push(...members.filter(({ status }) => status.faultyIndex > 0).map(repairs));
 	problems.push(...members.filter(({ status }) => status.flashDays === WORN_OUT).map(isWorn));
-	problems.push(...heard.filter(({ status }) => status.droppedOldRelease > 0).map(hearsOldRelease));
+	const hearing = heard.filter(({ status }) => status.droppedOldRelease > 0);
+	if (hearing.length > 0) problems.push(hearOldRelease(hearing));
 	problems.push(...peers.filter(({ difference }) => difference === OTHER_KEY).map(hasOtherKey));
 	return [...problems, ...heard.filter(({ status }) => status.journal > READY).map(stopped)];
 }

@@ -61,6 +61,6 @@ describe("datagrams of de8e51d", () => {
 			const found = await waitFor("the drops", 30_000, ask, (one) => one.datagramsDropped >= length, JSON.stringify);
 			assert.deepEqual([found.datagramsDropped, found.droppedOldRelease], [length, length]);
 			assert.ok(found.problems.includes("OLD_RELEASE"));
-			assert.match(await status(), /^OLD_RELEASE: member 3 has dropped 6 datagrams of commit de8e51d/m);
+			assert.match(await status(), /^OLD_RELEASE: datagrams of commit de8e51d were dropped .*\(member 3: 6\)/m);
 		});
 });
