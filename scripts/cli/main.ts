@@ -17,6 +17,7 @@ import { addLeaseCommands } from "./lease-commands";
 import { addLockCommands } from "./lock-commands";
 import { addLogCommand } from "./log-command";
 import { addMemberCommands } from "./member-commands";
+import { addMigrateCommand } from "./migrate-command";
 import { type Output, PROCESS_OUTPUT } from "./output";
 import { addProvisionCommand } from "./provision";
 import { addReadCommands } from "./read-commands";
@@ -101,6 +102,7 @@ export function program(output: Output, input: Input): Command {
 	addFlashCommands(balsa, output);
 	addRecoverCommand(balsa, output);
 	addBackupCommands(balsa, output);
+	addMigrateCommand(balsa, output);
 	addCompletionCommand(balsa, output);
 	return balsa;
 }

@@ -59,6 +59,7 @@ export class Terminal {
 		const state = boards.cluster.state();
 		this.#environment = {
 			...process.env,
+			ROOT,
 			CLUSTER: clusterIdText(state),
 			MEMBERS: state.members.map(({ address, id, port }) => `${id}=${address}:${port}`).join(","),
 			BALSA_STATE: statePath(boards.folder),

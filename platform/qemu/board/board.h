@@ -40,7 +40,7 @@ const char* flashErase(double offset);
 void flashSetTimes(uint32_t pageMicroseconds, uint32_t eraseMilliseconds);
 
 /* One UDP socket with bounded queues. */
-enum { REFUSAL_REASONS = 14 };
+enum { REFUSAL_REASONS = 15 };
 typedef struct {
 	uint32_t framesReceived;
 	uint32_t framesSent;

@@ -21,9 +21,11 @@ export class UnusableFlash {
 	check(members: number, folder: string): void {
 		const ids = [...this.#reasons.keys()].sort((a, b) => a - b);
 		if (2 * (members - ids.length) > members) return;
-		throw new Refusal(
-			this.#reasons.get(ids[0]) ?? "",
-			`boards ${ids.join(", ")} cannot use their flash, which another version may have written; remove ${folder} for a new, empty cluster`,
-		);
+		const reason = this.#reasons.get(ids[0]) ?? "";
+		const advice =
+			reason === "UNKNOWN_FORMAT"
+				? "which a newer Balsa wrote: run that version, or give another --folder"
+				: `which another version may have written; remove ${folder}`;
+		throw new Refusal(reason, `boards ${ids.join(", ")} cannot use their flash, ${advice} for a new, empty cluster`);
 	}
 }
