@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { appendFileSync, readFileSync } from "node:fs";
 import { diagnose } from "cbor2";
 import {
 	CHECKPOINT,
@@ -7,29 +8,42 @@ import {
 	COMPACT,
 	COMPARE_AND_PUT,
 	Command,
+	CommandReader,
 	DELETE,
 	DELETE_RANGE,
 	EXPIRE,
 	GRANT,
+	KEY_LENGTH,
+	KEY_OFFSET,
+	NUMBER,
 	PUT,
 	PUT_LEASED,
 	REGISTER,
 	REVOKE,
+	SEQUENCE,
+	SESSION,
+	STRINGS,
 	TRANSACTION,
+	VALUE_LENGTH,
+	VALUE_OFFSET,
 } from "../../../core/command";
 import { Configuration, NOBODY, ROLE_VOTER, ROLE_WITNESS, ROLE_WITNESS_LEARNER } from "../../../core/configuration";
 import { isOfMembers } from "../../../core/wire/client-messages";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { ACCEPTED } from "../../../core/wire/drops";
 import { CLIENT_ID, Frame } from "../../../core/wire/frame";
+import { LAYOUTS } from "../../../core/wire/schema";
 import { readBody } from "./reader";
 import { isRequest, SAMPLES, type Sample, writeBody } from "./samples";
 
 /**
- * The bytes that every version of Balsa must continue to write and read. A change in this file changes the wire format,
- * which needs another version of the frame or a new message kind. `BALSA_REGENERATE=1` writes the file again.
+ * The bytes that every version of Balsa must continue to write and read. The file only grows: a change of the wire is a
+ * new kind with a new vector. `BALSA_REGENERATE=1` appends the vectors whose names the file lacks.
  */
 const FILE = new URL("./vectors.txt", import.meta.url);
+
+/** The file as each release had it: its length, and its SHA-256. */
+const RELEASED = { "2337fb36": [6778, "a5c7f2440c20101a540b53f8eae8b86bea2584e87cded37a44e9f28f80367092"] } as const;
 
 const HIGH = 0x01234567;
 const LOW = 0x89abcdef;
@@ -125,29 +139,71 @@ function hex(bytes: Uint8Array): string {
 	return Buffer.from(bytes).toString("hex");
 }
 
-function text(): string {
-	const lines = [
-		"# Golden vectors of the wire: see core/wire/messages.cddl and core/wire/frame.ts.",
-		"# Cluster 0123456789abcdef; members 1 to 5 in their first incarnation.",
-		"",
-		"# Datagrams: header, body, tag",
-	];
-	for (const sample of SAMPLES) {
+/** @returns the vectors that the code writes, each a name, a diagnosis and the bytes */
+function written(): string[] {
+	const datagrams = SAMPLES.map((sample) => {
 		const bytes = datagramOf(sample);
-		const body = bytes.slice(10, -4);
-		lines.push("", `datagram ${sample.name}`, `  ${diagnose(body)}`);
-		lines.push(`  ${hex(bytes.slice(0, 10))} ${hex(body)} ${hex(bytes.slice(-4))}`);
-	}
-	lines.push("", "# Payloads of entries");
-	for (const [name, bytes] of [...commands(), ...configurations()])
-		lines.push("", `payload ${name}`, `  ${diagnose(bytes)}`, `  ${hex(bytes)}`);
-	return `${lines.join("\n")}\n`;
+		const parts = [bytes.slice(0, 10), bytes.slice(10, -4), bytes.slice(-4)];
+		return `datagram ${sample.name}\n  ${diagnose(parts[1])}\n  ${parts.map(hex).join(" ")}`;
+	});
+	const payloads = [...commands(), ...configurations()];
+	return [...datagrams, ...payloads.map(([name, bytes]) => `payload ${name}\n  ${diagnose(bytes)}\n  ${hex(bytes)}`)];
+}
+
+function inFile(): string[] {
+	return readFileSync(FILE, "utf8").match(/^(datagram|payload) .*\n.*\n.*$/gm) ?? [];
+}
+
+function nameOf(vector: string): string {
+	return vector.split("\n")[0];
+}
+
+function payloadInFile(name: string): Buffer {
+	const vector = inFile().find((each) => nameOf(each) === `payload ${name}`)!;
+	return Buffer.from(vector.split("\n")[2].trim(), "hex");
 }
 
 describe("core/wire golden vectors", () => {
+	it("of a release are never rewritten", () => {
+		for (const [release, [length, sum]] of Object.entries(RELEASED))
+			assert.equal(createHash("sha256").update(readFileSync(FILE).subarray(0, length)).digest("hex"), sum, release);
+	});
+
 	it("match what the code writes", () => {
-		if (process.env["BALSA_REGENERATE"] === "1") writeFileSync(FILE, text());
-		assert.equal(text(), readFileSync(FILE, "utf8"));
+		const names = inFile().map(nameOf);
+		if (process.env["BALSA_REGENERATE"] === "1")
+			for (const vector of written()) if (!names.includes(nameOf(vector))) appendFileSync(FILE, `\n${vector}\n`);
+		assert.deepEqual(written().sort(), inFile().sort());
+	});
+
+	it("have each kind of message and of command", () => {
+		const kinds = new Set(SAMPLES.map(({ integers }) => `${integers[0]}`));
+		assert.deepEqual(kinds, new Set(Object.keys(LAYOUTS)));
+		assert.equal(new Set(commands().map(([, bytes]) => bytes[1])).size, STRINGS.length - 1);
+	});
+
+	it("have commands and configurations that the code reads, and writes again the same", () => {
+		const reader = new CommandReader();
+		for (const [name] of commands()) {
+			const bytes = payloadInFile(name);
+			const command = new Command();
+			command.operation = reader.read(bytes, 0, bytes.length);
+			const { row } = reader;
+			Object.assign(command, { nonceHigh: row[SESSION], nonceLow: row[SEQUENCE], number: row[NUMBER] });
+			Object.assign(command, { session: row[SESSION], keyOffset: row[KEY_OFFSET], keyLength: row[KEY_LENGTH] });
+			Object.assign(command, {
+				sequence: row[SEQUENCE],
+				valueOffset: row[VALUE_OFFSET],
+				valueLength: row[VALUE_LENGTH],
+			});
+			const target = new Uint8Array(64);
+			assert.equal(hex(target.slice(0, command.write(target, 0, 64, bytes, bytes))), hex(bytes), name);
+		}
+		for (const [name] of configurations()) {
+			const [bytes, configuration] = [payloadInFile(name), new Configuration(5)];
+			assert.ok(new ConfigurationCodec().read(bytes, 0, bytes.length, configuration), name);
+			assert.equal(hex(encoded(configuration)), hex(bytes), name);
+		}
 	});
 
 	it("can be read back from the file", () => {
