@@ -1,0 +1,159 @@
+/** The public modules: the entries of the npm package, and what docs and examples name for Moddable. */
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { API, type Symbol as Name, type Project, SymbolFlags } from "typescript/unstable/sync";
+import { Shapes, type Way } from "./shapes";
+
+const ROOT = join(import.meta.dirname, "../../..");
+
+/** By module: its public exports, or none if all are public. */
+type Modules = { [module: string]: readonly string[] };
+
+/** Modules that the docs tell programs to use, beside those that the examples import. */
+const DOCUMENTED: Modules = {
+	"core/bytes": ["crc32c"],
+	"core/client/administration": [],
+	"core/client/call": [],
+	"core/client/commands": [],
+	"core/client/leases": [],
+	"core/client/optimistic": [],
+	"core/client/recipes/barrier": [],
+	"core/client/recipes/cached-value": [],
+	"core/client/recipes/counter": [],
+	"core/client/recipes/lock": [],
+	"core/client/recipes/queue": [],
+	"core/client/store-calls": [],
+	"core/client/transaction-builder": [],
+	"core/client/watch": [],
+	"core/configuration": [],
+	"core/entry": ["ENTRY_COMMAND"],
+	"core/ports": [],
+	"core/program": [],
+	"core/reasons": [],
+	"core/replica/format": ["formatNode"],
+	"core/replica/lsm/replica": ["LsmReplica"],
+	"core/replica/recover": ["readSurvivor"],
+	"core/reply": [],
+	"core/state-machine": [],
+	"platform/native/cipher": [],
+	"platform/native/firmware": [],
+	"platform/native/update": ["limitTrial"],
+};
+
+interface Export {
+	readonly module: string;
+	readonly text: string;
+	readonly name: Name;
+}
+
+function read(path: string): string {
+	return readFileSync(join(ROOT, path), "utf8");
+}
+
+/** A module that an example for Moddable imports is public as a whole. The other examples make public what they import. */
+function publicModules(): Modules {
+	const modules = { ...DOCUMENTED };
+	const files = readdirSync(join(ROOT, "examples"), { recursive: true, encoding: "utf8" });
+	for (const file of files.filter((name) => /\.(js|ts)$/.test(name))) {
+		const imports = read(`examples/${file}`).matchAll(/\{([^{}]*)\} from "[./]*((?:core|platform|firmware)\/[^"]+)"/g);
+		for (const [, names, module] of imports) {
+			const isWhole = file.startsWith("moddable") || modules[module]?.length === 0;
+			modules[module] = isWhole ? [] : [...(modules[module] ?? []), ...names.split(/\W+/)];
+		}
+	}
+	return modules;
+}
+
+/** @returns the source of each module that exists, those of the package first */
+function sources(names: readonly string[]): Map<string, string> {
+	const entries = Object.entries(JSON.parse(read("package.json")).exports).map(([entry, target]) => [
+		`balsa${entry.slice(1)}`,
+		/exports\/[\w-]+/.exec(JSON.stringify(target))?.[0],
+	]);
+	const modules = [...names].sort().map((name) => [name, name]);
+	const found = new Map<string, string>();
+	for (const [module, stem] of [...entries.sort(), ...modules])
+		for (const path of [`${stem}.ts`, `${stem}.d.ts`].map((name) => join(ROOT, name)))
+			if (existsSync(path)) found.set(module!, path);
+	return found;
+}
+
+function withProject<Result>(files: readonly string[], task: (project: Project) => Result): Result {
+	const folder = mkdtempSync(join(tmpdir(), "balsa-surface-"));
+	const path = join(folder, "tsconfig.json");
+	const compilerOptions = { types: ["node"], typeRoots: [join(ROOT, "node_modules/@types")] };
+	const timer = join(ROOT, "node_modules/@moddable/typings/timer.d.ts");
+	const settings = { extends: join(ROOT, "tsconfig.json"), compilerOptions, files: [...files, timer], include: [] };
+	writeFileSync(path, JSON.stringify(settings));
+	const api = new API({ cwd: ROOT });
+	try {
+		return task(api.updateSnapshot({ openProjects: [path] }).getProject(path)!);
+	} finally {
+		api.close();
+		rmSync(folder, { recursive: true });
+	}
+}
+
+function exportsOf({ checker, program }: Project, module: string, path: string): Export[] {
+	return checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(path)!)!).map((name) => ({
+		module,
+		text: name.name,
+		name: name.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(name) : name,
+	}));
+}
+
+/** @param isBothWays false: only the ways in which the modules use a type, and as an input if they do not use it */
+function linesOf({ checker }: Project, exports: readonly Export[], isBothWays: boolean): string[] {
+	const homes = new Map([...exports].reverse().map((each) => [each.name.id, each]));
+	const shapes = new Shapes(checker, new Set(homes.keys()));
+	const placeOf = ({ module, text }: Export) => `type ${module} ${text}`;
+	const types = [...homes.values()].filter(({ name }) => (name.flags & SymbolFlags.Value) === 0);
+	for (const home of homes.values()) if (!types.includes(home)) shapes.value(placeOf(home), home.name);
+	const spell = (home: Export, ways: Iterable<Way>) => {
+		for (const way of ways) shapes.type(placeOf(home), home.name, way);
+	};
+	// A type may be used only by another type, so this repeats until it finds nothing new.
+	for (let known = -1; known < shapes.lines().length; ) {
+		known = shapes.lines().length;
+		for (const home of types) spell(home, isBothWays ? ["gives", "takes"] : (shapes.ways.get(home.name.id) ?? []));
+	}
+	for (const home of types) if (!shapes.ways.has(home.name.id)) spell(home, ["takes"]);
+	const names = exports.map((each) => {
+		const home = homes.get(each.name.id)!;
+		return `export ${each.module} ${each.text}${home === each ? "" : ` is that of ${home.module}`}`;
+	});
+	return [...names, ...shapes.lines()];
+}
+
+/** @returns which manifest brings each module */
+function manifestLines(modules: readonly string[]): string[] {
+	const preloadOf = (manifest: string): string[] => {
+		const { include = [], preload = [] } = JSON.parse(read(manifest));
+		return [...preload, ...include.filter((path: string) => path.startsWith("./")).flatMap(preloadOf)];
+	};
+	return ["manifest-library.json", "manifest-lsm.json"].flatMap((manifest) =>
+		preloadOf(manifest)
+			.filter((module) => modules.includes(module))
+			.map((module) => `manifest ${manifest} has ${module}`),
+	);
+}
+
+function modulesOf(released: readonly string[]): Modules {
+	const modules: Modules = {};
+	for (const [kind, module, name] of released.map((line) => line.split(" ")))
+		if (kind === "export") modules[module] = [...(modules[module] ?? []), name];
+	return modules;
+}
+
+/** @param released a release's list. Then only its exports count, so that a later export changes no line of it */
+export function moduleLines(released?: readonly string[]): string[] {
+	const modules = released === undefined ? publicModules() : modulesOf(released);
+	const isPublic = ({ module, text }: Export) =>
+		modules[module]?.length ? modules[module].includes(text) : released === undefined;
+	const files = sources(Object.keys(modules));
+	return withProject([...files.values()], (project) => {
+		const exports = [...files].flatMap(([module, path]) => exportsOf(project, module, path)).filter(isPublic);
+		return [...linesOf(project, exports, released !== undefined), ...manifestLines([...files.keys()])];
+	});
+}

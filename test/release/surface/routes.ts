@@ -1,0 +1,71 @@
+/** What the gateway and the page's server answer: routes, gRPC methods and metrics. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { Client, credentials, status } from "@grpc/grpc-js";
+import { loadSync } from "@grpc/proto-loader";
+import type { ClientOptions } from "../../../platform/node/client";
+import { Gateway } from "../../../scripts/gateway/gateway";
+import { ViewServer } from "../../../scripts/view/server";
+
+const GATEWAY = join(import.meta.dirname, "../../../scripts/gateway");
+const PROBES = ["/health", "/health/1", "/health/9", "/metrics", "/ready", "/ready/1"];
+const VIEW_ROUTES = ["GET /", "GET /events", "POST /strike"];
+
+/** @returns the names of Balsa's own metrics with their kinds, and the labels of those that have no rare samples */
+function metricLines(text: string): string[] {
+	const kinds = Array.from(text.matchAll(/^# TYPE (.*)$/gm), ([, metric]) => `metric ${metric}`);
+	const labels = Array.from(text.matchAll(/^(\w+)\{(.*)\}/gm)).flatMap(([, name, pairs]) =>
+		Array.from(pairs.matchAll(/(\w+)="/g), ([, label]) => `metric ${name} has ${label}`),
+	);
+	return [...kinds, ...labels].filter(
+		(line) => !/_(nodejs|process)_|(_failed_total|_refused_total|_rtt_seconds) has/.test(line),
+	);
+}
+
+async function probeLines(port: number, path: string): Promise<string[]> {
+	const response = await fetch(`http://127.0.0.1:${port}${path}`);
+	const text = await response.text();
+	const route = `route gateway GET ${path}: ${response.status}`;
+	return path === "/metrics" ? [route, ...metricLines(text)] : [`${route} ${text.trim()}`];
+}
+
+/** Calls each method with an empty request. One that waits for more is there too. */
+async function methodLines(port: number): Promise<string[]> {
+	const files = readdirSync(GATEWAY).filter((name) => name.endsWith(".proto"));
+	const services = files.flatMap((name) => Object.values(loadSync(join(GATEWAY, name))));
+	const paths: string[] = services.flatMap((service) => Object.values(service).flatMap((method) => method?.path ?? []));
+	const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
+	await new Promise((resolve) => client.waitForReady(Infinity, resolve));
+	const same = (bytes: Buffer) => bytes;
+	const call = (path: string) =>
+		new Promise<string[]>((resolve) =>
+			client.makeUnaryRequest(path, same, same, Buffer.alloc(0), { deadline: Date.now() + 500 }, (error) =>
+				resolve(
+					error?.details.includes("does not implement") && error.code === status.UNIMPLEMENTED ? [] : [`grpc ${path}`],
+				),
+			),
+		);
+	return (await Promise.all(paths.map(call)).finally(() => client.close())).flat();
+}
+
+export async function gatewayLines(cluster: ClientOptions): Promise<string[]> {
+	const gateway = await Gateway.open({ cluster, listen: "127.0.0.1:0", listenMetrics: "127.0.0.1:0" });
+	try {
+		const probes = await Promise.all(PROBES.map((path) => probeLines(gateway.metricsPort, path)));
+		return [...probes.flat(), ...(await methodLines(gateway.port))];
+	} finally {
+		await gateway.close();
+	}
+}
+
+export async function viewLines(): Promise<string[]> {
+	const view = await ViewServer.open();
+	view.strike = async () => {};
+	const ask = async (route: string) => {
+		const [method, path] = route.split(" ");
+		const response = await fetch(new URL(`${path}?token=${view.token}&fault=kill&node=1`, view.url), { method });
+		await response.body?.cancel();
+		return `route view ${route}: ${response.status}`;
+	};
+	return Promise.all(VIEW_ROUTES.map(ask)).finally(() => view.close());
+}

@@ -1,0 +1,142 @@
+/** A client asks a lone member for each operation, in memory. Time stands still, so each byte is the same in each run. */
+import assert from "node:assert/strict";
+import { change, members, membersOfAny } from "../../../core/client/administration";
+import { Client } from "../../../core/client/client";
+import { keepAlive, leases, timeToLive } from "../../../core/client/leases";
+import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits";
+import * as node from "../../../core/client/node-calls";
+import { compact, deleteRange, grant, revoke, transact } from "../../../core/client/store-calls";
+import { TransactionBuilder } from "../../../core/client/transaction-builder";
+import { Watch } from "../../../core/client/watch";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration";
+import { PROFILE_M } from "../../../core/limits";
+import { EQUAL, LESS, TARGET_VALUE, TARGET_VERSION } from "../../../core/program";
+import { LEADER } from "../../../core/raft/data/role";
+import { reasonName } from "../../../core/reasons";
+import { Replica } from "../../../core/replica/replica";
+import { COUNT_ONLY, KEYS_ONLY } from "../../../core/store/view";
+import { WITH_BEFORE } from "../../../core/watch-flags";
+import * as wire from "../../../core/wire/client-messages";
+import { ConfigurationCodec } from "../../../core/wire/configuration";
+import { RING_WRITES } from "../../../core/wire/records";
+import { formattedImage, ImageFlash } from "../../../platform/node/image";
+import { PROFILES } from "../../../platform/node/profile";
+import { Driver } from "../../core/secure/sealed-ends";
+
+const IDENTITY = { clusterHigh: 0x01234567, clusterLow: 0x89abcdef, id: 1, incarnation: 1 };
+const ADDRESS = 0x0a4d0001;
+const [A, B, Z] = ["a", "b", "z"].map((text) => Buffer.from(text));
+/** The index of the entry that grants it. */
+const LEASE = 6;
+
+function configuration(priority = 0): Configuration {
+	const lone = new Configuration(PROFILE_M.members);
+	lone.add(1, 1, ROLE_VOTER, ADDRESS, 4000, 0, priority);
+	return lone;
+}
+
+function changePriority(client: Client): number {
+	const bytes = new Uint8Array(100);
+	return change(client, 1, bytes, 0, new ConfigurationCodec().write(bytes, 0, bytes.length, configuration(2)));
+}
+
+function transaction(client: Client): number {
+	const builder = new TransactionBuilder(100);
+	builder.compare(TARGET_VALUE, EQUAL, 0, A, 0, 1, A, 0, 0, Z, 0, 1);
+	builder.compare(TARGET_VERSION, LESS, 9, A, 0, 1, Z, 0, 1);
+	builder.put(LEASE, Z, 0, 1, A, 0, 1);
+	builder.otherwise();
+	builder.delete(A, 0, 1, Z, 0, 1);
+	return transact(client, 1, builder);
+}
+
+type Step = readonly [name: string, call: (client: Client) => unknown];
+
+/** Each step depends on those before it. So a new one comes at the end of this list. */
+const STEPS: readonly Step[] = [
+	["register", (client) => client.register(1)],
+	["put", (client) => client.put(1, A, 0, 1, B, 0, 1)],
+	["compare-and-put", (client) => client.compareAndPut(1, 1, A, 0, 1, Z, 0, 1)],
+	["compare-and-put in conflict", (client) => client.compareAndPut(1, 1, A, 0, 1, Z, 0, 1)],
+	["grant", (client) => grant(client, 1, 600)],
+	["put-leased", (client) => client.put(1, B, 0, 1, A, 0, 1, LEASE)],
+	["transaction", transaction],
+	["get", (client) => client.get(1, B, 0, 1)],
+	["get at a revision", (client) => client.get(1, A, 0, 1, 1)],
+	["range", (client) => client.range(1, 2, A, 0, 1, Z, 0, 0)],
+	["range of keys", (client) => client.range(1, 0, A, 0, 1, Z, 0, 1, 3, KEYS_ONLY)],
+	["count", (client) => client.range(1, 0, A, 0, 1, Z, 0, 1, 0, COUNT_ONLY)],
+	["follower get", (client) => node.getFrom(client, 1, 1, node.LINEARIZABLE, 2, A, 0, 1)],
+	["follower range", (client) => node.rangeFrom(client, 1, 1, node.LINEARIZABLE, 2, 1, A, 0, 1, Z, 0, 1)],
+	["local get", (client) => node.getFrom(client, 1, 1, node.LOCAL, 2, A, 0, 1)],
+	["local range", (client) => node.rangeFrom(client, 1, 1, node.LOCAL, 2, 1, A, 0, 1, Z, 0, 1)],
+	["keep-alive", (client) => keepAlive(client, 1, LEASE)],
+	["lease", (client) => timeToLive(client, 1, LEASE, A, 0, 1)],
+	["leases", (client) => leases(client, 1, 0)],
+	["delete", (client) => client.delete(1, Z, 0, 1)],
+	["watch", (client) => new Watch(client, 1, A, new Uint8Array(1), 1, WITH_BEFORE).turn()],
+	["revoke", (client) => revoke(client, 1, LEASE)],
+	["delete-range", (client) => deleteRange(client, 1, A, 0, 1, Z, 0, 1)],
+	["compact", (client) => compact(client, 1, 3)],
+	["get of a compacted revision", (client) => client.get(1, A, 0, 1, 1)],
+	["members", (client) => members(client, 1)],
+	["members of any node", (client) => membersOfAny(client, 1)],
+	["change", changePriority],
+	["transfer", (client) => node.transfer(client, 1, 9)],
+	["drain", (client) => node.drain(client, 1, 1, 2)],
+	["keys", (client) => node.changeKeys(client, 1, 1, wire.KEYS_USE, Uint8Array.of(2))],
+	["update", (client) => node.update(client, 1, 1, wire.UPDATE_WRITE, Uint8Array.of(7, 0), A)],
+	["status", (client) => client.status(1, 1)],
+	["peers", (client) => node.peers(client, 1, 1)],
+	["metrics", (client) => node.askNode(client, 1, 1, wire.OPERATION_METRICS, 0)],
+	["records", (client) => node.askNode(client, 1, 1, wire.OPERATION_RECORDS, 256 * RING_WRITES)],
+	["two writes at once", (client) => [A, B].map((key, call) => client.put(call, key, 0, 1, Z, 0, 1))],
+	["close", (client) => client.close(1)],
+];
+
+function electedMember(network: Driver): Replica {
+	let nowMs = 0;
+	const flash = new ImageFlash(formattedImage(IDENTITY, configuration(), PROFILE_M, PROFILES[0].partitionBytes));
+	const ports = { network, flash, clock: { milliseconds: () => nowMs }, entropy: { random32: () => 5 } };
+	const replica = new Replica({ ...ports, trace: { event() {} }, gauges: { gauge: () => 0 } }, PROFILE_M);
+	for (; replica.member?.raft.role !== LEADER; nowMs += 100) replica.turn();
+	settle(replica);
+	return replica;
+}
+
+function settle(replica: Replica): void {
+	for (let turn = 0; turn < 20; turn++) replica.turn();
+}
+
+/** @returns the datagrams of a step, and what the client has read */
+function exchange(client: Client, replica: Replica, network: Driver): string[] {
+	const lines: string[] = [];
+	const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
+	while (client.nextDatagram()) {
+		const request = client.datagram.slice(0, client.datagramLength);
+		lines.push(`client ${hex(request)}`);
+		network.arrive(ADDRESS + 100, request);
+	}
+	settle(replica);
+	for (const { bytes } of network.sent.splice(0)) {
+		// What a node says about itself grows at its end, and counts what the build has done.
+		if (bytes[11] !== wire.STATUS_RESPONSE) lines.push(`member ${hex(bytes)}`);
+		client.receive(bytes, bytes.length);
+		const call = client.nextAnswer();
+		assert.ok(call !== null, `the client does not accept ${hex(bytes)}`);
+		lines.push(`reads ${reasonName(call.reason)}`);
+	}
+	return lines;
+}
+
+export function conversationLines(): string[] {
+	const network = new Driver();
+	const replica = electedMember(network);
+	const limits = { ...BOARD_CLIENT_LIMITS, window: 4 };
+	const client = new Client(limits, IDENTITY.clusterHigh, IDENTITY.clusterLow, 0xfeedface, 0x0badcafe, 1);
+	client.members.set(1, ADDRESS, 4000);
+	return STEPS.flatMap(([name, call]) => {
+		call(client);
+		return exchange(client, replica, network).map((line) => `${name}: ${line}`);
+	});
+}

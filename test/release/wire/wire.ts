@@ -1,0 +1,36 @@
+/** The wire of today's code as lines. test/core/wire/vectors.txt has each kind of message; this has what they carry. */
+import { Configuration, ROLE_VOTER } from "../../../core/configuration";
+import { PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../../core/limits";
+import { firstFingerprint } from "../../../core/replica/format";
+import { sharedFingerprint } from "../../../core/state-machine";
+import { Store } from "../../../core/store/store";
+import * as records from "../../../core/wire/records";
+import { PEER_NAMES, STATUS_NAMES } from "../../../core/wire/status";
+import { conversationLines } from "./conversation";
+import { sealedLines } from "./sealed";
+
+/** The tag of each frame between members depends on these. */
+function fingerprintLines(): string[] {
+	const first = new Configuration(3);
+	for (const id of [1, 2, 3]) first.add(id, 1, ROLE_VOTER, 0x0a4d0000 + id, 4000);
+	const store = new Store(PROFILE_S);
+	const profiles = Object.entries({ F: PROFILE_F, L: PROFILE_L, M: PROFILE_M, S: PROFILE_S });
+	return [
+		`fingerprint of three members: ${firstFingerprint(first)}`,
+		...profiles.map(([name, limits]) => `fingerprint of profile ${name}: ${sharedFingerprint(limits, store)}`),
+	];
+}
+
+/** What a node says about itself is a row of numbers, each known only by its place. */
+function columnLines(): string[] {
+	const metrics = Object.entries(records).filter(([name]) => /^(METRIC|RING)_|^ROW_COLUMNS$/.test(name));
+	return [
+		...STATUS_NAMES.map((name, column) => `column of a status: ${column} ${name}`),
+		...PEER_NAMES.map((name, column) => `column of a peer: ${column} ${name}`),
+		...metrics.map(([name, number]) => `records: ${name} ${number}`),
+	];
+}
+
+export function wireLines(): string[] {
+	return [...conversationLines(), ...sealedLines(), ...fingerprintLines(), ...columnLines()];
+}
