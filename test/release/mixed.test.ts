@@ -1,0 +1,172 @@
+/** Each release, built from the repository's history, runs with today's code. Each test goes on from the one before. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { BUILD } from "../../core/raft/data/levels";
+import { type Build, isInHistory, releasedBuild, todaysBuild } from "./builds";
+import { done, IDS, MixedCluster, until } from "./mixed-cluster";
+import { releases } from "./released";
+
+/** The highest level of each release. */
+const LEVELS: { readonly [release: string]: number } = { "2337fb36": 1 };
+/** The longest value of each profile. Long values fill the log soonest. */
+const VALUE_BYTES: { readonly [profile: string]: number } = { F: 256, M: 512 };
+
+/** Begins a watch. @returns what ends it when it has that many events, and gives them */
+function watch(cluster: MixedCluster, client: Build, key: string, revision: number) {
+	const { ended, outcome } = cluster.begin(client, `watch ${key} --rev ${revision} --json`);
+	const events = () => outcome.out.split("\n").slice(0, -1);
+	return async (count: number): Promise<(string | undefined)[]> => {
+		const hasAll = () => events().length >= count || outcome.code >= 0;
+		await until(`${count} events`, hasAll).finally(() => process.emit("SIGTERM"));
+		assert.equal((await ended).code, 0, outcome.error);
+		return events().map((line) => JSON.parse(line).value);
+	};
+}
+
+/** Uses each kind of request with the command of one build. The other build reads the backup. */
+async function useAll(cluster: MixedCluster, client: Build, other: Build): Promise<void> {
+	const json = (command: string, input?: string) => cluster.json(client, command, input);
+	const { revision } = await json("put door shut");
+	const events = watch(cluster, client, "door", revision);
+	const swap = 'value("door") = "shut"\n\nput door open\n\nget door\n';
+	assert.deepEqual([(await json("txn", swap)).succeeded, (await json("txn", swap)).succeeded], [true, false]);
+	for (const id of IDS) assert.equal((await json(`get door --follower --from ${id}`)).value, "open");
+	const { lease } = await json("lease grant 600");
+	await json(`put door mine --lease ${lease}`);
+	assert.equal((await json(`lease keep-alive ${lease} --once`)).seconds, 600);
+	assert.deepEqual((await json(`lease ttl ${lease}`)).keysHex, [Buffer.from("door").toString("hex")]);
+	assert.equal((await json("trace door")).revision, revision + 2);
+
+	const backup = join(cluster.folder, `${revision}.backup`);
+	await cluster.done(client, `backup ${backup}`);
+	assert.match(await done(other, ["backup", "verify", backup]), new RegExp(`revision ${revision + 2}\\b.* 1 lease`));
+	assert.equal((await json(`lease revoke ${lease}`)).deleted, 1);
+	assert.deepEqual(await events(4), ["shut", "open", "mine", undefined]);
+
+	await cluster.agree(client);
+	const problems = (await json("status")).flatMap((member: { problems: string[] }) => member.problems);
+	assert.deepEqual(problems, []);
+	assert.match(await cluster.done(client, "status"), /^\d +leader /m);
+	assert.match(await cluster.done(client, "log"), /leads term/);
+	assert.equal((await json("member list")).members.length, IDS.length);
+}
+
+function describeUpdate(release: string, profile: string, hasKey: boolean): void {
+	const raise = `member set --level ${BUILD.highest}`;
+	let old: Build;
+	let today: Build;
+	let cluster: MixedCluster;
+
+	async function lead(id: number, client: Build): Promise<void> {
+		if ((await cluster.agree(client))[0].leader !== id) await cluster.done(client, `transfer ${id}`);
+		assert.equal((await cluster.agree(client))[0].leader, id);
+	}
+
+	/** Stops a member until the leader's log has moved on, and checks what it has after its return. */
+	async function sendSnapshot(id: number, build: Build): Promise<void> {
+		const [{ leader }] = await cluster.agree(build);
+		const taken = async () => (await cluster.status(leader, build)).snapshotsTaken;
+		await cluster.end(id);
+		await cluster.done(build, `put before ${id}`);
+		const value = `${id}`.repeat(VALUE_BYTES[profile]);
+		const writes = Array.from({ length: 200 }, (_, at) => `put long/${at % 10} ${value}\n`).join("");
+		// The log keeps the entries after the older of two snapshots.
+		for (const wanted = (await taken()) + 2; (await taken()) < wanted; ) await cluster.done(build, "batch", writes);
+		await cluster.serve(id, build);
+		assert.ok((await cluster.agree(build))[id - 1].snapshotsInstalled > 0, "the log was enough");
+		assert.equal((await cluster.json(build, `get before --local --from ${id}`)).value, `${id}`);
+	}
+
+	before(async () => {
+		[old, today] = [await releasedBuild(release), await todaysBuild()];
+		cluster = await MixedCluster.format(old, profile, hasKey);
+		await Promise.all(IDS.map((id) => cluster.serve(id, old)));
+	});
+
+	after(() => cluster?.stop());
+
+	it("today's command works with the release's members", async () => {
+		await cluster.agree(today);
+		await useAll(cluster, today, old);
+	});
+
+	it("each build leads a mixed cluster, for the command of the other", async () => {
+		await cluster.serve(3, today);
+		await lead(3, old);
+		await useAll(cluster, old, today);
+		await lead(1, today);
+		await useAll(cluster, today, old);
+	});
+
+	it("today's member installs a snapshot of the release's", () => sendSnapshot(3, today));
+
+	it("the release's member installs a snapshot of today's", async () => {
+		await cluster.serve(2, today);
+		await lead(3, old);
+		await sendSnapshot(1, old);
+	});
+
+	if (LEVELS[release] < BUILD.highest)
+		it("the level is not raised while a member runs the release", async () => {
+			const { code, error } = await cluster.begin(today, raise).ended;
+			assert.deepEqual([code, error.split(": ")[1]], [1, "LEVEL_NOT_SPOKEN"]);
+			assert.equal((await cluster.json(old, "member list")).level, 1);
+		});
+
+	it("members return to the release with the flash that today's code wrote", async () => {
+		const [{ stateHash }] = await cluster.agree(old);
+		for (const id of [2, 3]) await cluster.serve(id, old);
+		assert.equal((await cluster.agree(old))[0].stateHash, stateHash);
+	});
+
+	it("a rolling update fails no write of the release's command, and its watch misses none", async () => {
+		const values = ["0"];
+		const events = watch(cluster, old, "count", (await cluster.json(old, "put count 0")).revision);
+		for (const id of IDS) {
+			let isUpdated = false;
+			const update = cluster.serve(id, today).then(() => cluster.agree(old));
+			const write = async () => {
+				await cluster.done(old, `put count ${values.push(`${values.length}`) - 1}`);
+				return isUpdated;
+			};
+			await Promise.all([update.finally(() => (isUpdated = true)), until("the update ends", write)]);
+		}
+		assert.deepEqual(await events(values.length), values);
+	});
+
+	it("the release's command works with today's members", () => useAll(cluster, old, today));
+
+	if (LEVELS[release] < BUILD.highest) {
+		it("and at today's highest level", async () => {
+			await cluster.done(today, raise);
+			assert.equal((await cluster.json(old, "member list")).level, BUILD.highest);
+			await useAll(cluster, old, today);
+		});
+
+		it("then the release refuses a member's flash by name, and writes nothing", async () => {
+			await cluster.end(1);
+			const flash = () => readFileSync(join(cluster.folder, "1.flash"));
+			const before = flash();
+			await assert.rejects(cluster.serve(1, old), /LEVEL_NOT_SPOKEN/);
+			assert.ok(flash().equals(before));
+			await cluster.serve(1, today);
+			await cluster.agree(old);
+		});
+	}
+}
+
+for (const release of releases()) {
+	if (!isInHistory(release)) {
+		const reason = `${release} is not in this clone's history, so nothing ran with it: \`git fetch --unshallow\` gets it`;
+		// Most reporters do not print the title of a skipped test.
+		describe(`release ${release}`, () =>
+			it(reason, function () {
+				console.log(`\nskipped: ${reason}`);
+				this.skip();
+			}));
+		continue;
+	}
+	describe(`release ${release} with today's code: profile M, with a key`, () => describeUpdate(release, "M", true));
+	describe(`release ${release} with today's code: profile F, without a key`, () => describeUpdate(release, "F", false));
+}
