@@ -11,9 +11,13 @@ import { wireLines } from "./wire/wire";
 
 const NEW_RELEASE = process.env["BALSA_RELEASE"];
 
+function isOfModules(line: string): boolean {
+	return /^(export|manifest|type) /.test(line);
+}
+
 function assertNone(lost: readonly string[], release: string): void {
 	const advice = "Keep the old form, and add the new one beside it (docs/compatibility.md)";
-	assert.ok(lost.length === 0, `programs of ${release} rely on these lines. ${advice}:\n${lost.join("\n")}`);
+	if (lost.length > 0) assert.fail(`programs of ${release} rely on these lines. ${advice}:\n${lost.join("\n")}`);
 }
 
 describe("the lists of the releases", () => {
@@ -31,11 +35,18 @@ describe("the lists of the releases", () => {
 		}
 	});
 
-	it("today's code has the public surface of each", async () => {
-		const programs = await programLines();
+	it("today's modules have the exports and types of each", () => {
 		for (const release of releases()) {
-			const released = listOf(release, "surface");
-			assertNone(losses(released, [...programs, ...moduleLines(released)]), release);
+			const released = listOf(release, "surface").filter(isOfModules);
+			assertNone(losses(released, moduleLines(released)), release);
+		}
+	});
+
+	it("today's programs have the commands, outputs and routes of each", async () => {
+		const today = await programLines();
+		for (const release of releases()) {
+			const released = listOf(release, "surface").filter((line) => !isOfModules(line));
+			assertNone(losses(released, today), release);
 		}
 	});
 

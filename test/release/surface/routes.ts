@@ -1,8 +1,8 @@
 /** What the gateway and the page's server answer: routes, gRPC methods and metrics. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { Client, credentials, status } from "@grpc/grpc-js";
-import { loadSync } from "@grpc/proto-loader";
+import { Client, credentials } from "@grpc/grpc-js";
+import { loadSync, type MethodDefinition } from "@grpc/proto-loader";
 import type { ClientOptions } from "../../../platform/node/client";
 import { Gateway } from "../../../scripts/gateway/gateway";
 import { ViewServer } from "../../../scripts/view/server";
@@ -29,23 +29,26 @@ async function probeLines(port: number, path: string): Promise<string[]> {
 	return path === "/metrics" ? [route, ...metricLines(text)] : [`${route} ${text.trim()}`];
 }
 
-/** Calls each method with an empty request. One that waits for more is there too. */
+/** Calls each method with an empty request. @returns those that the server does not refuse as unknown */
 async function methodLines(port: number): Promise<string[]> {
 	const files = readdirSync(GATEWAY).filter((name) => name.endsWith(".proto"));
-	const services = files.flatMap((name) => Object.values(loadSync(join(GATEWAY, name))));
-	const paths: string[] = services.flatMap((service) => Object.values(service).flatMap((method) => method?.path ?? []));
+	const described = files.flatMap((name) => Object.values(loadSync(join(GATEWAY, name))).flatMap(Object.values));
+	const methods: MethodDefinition<object, object>[] = described.filter((each) => each?.path !== undefined);
 	const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
-	await new Promise((resolve) => client.waitForReady(Infinity, resolve));
+	const known = new Set(methods.map(({ path }) => path));
 	const same = (bytes: Buffer) => bytes;
-	const call = (path: string) =>
-		new Promise<string[]>((resolve) =>
-			client.makeUnaryRequest(path, same, same, Buffer.alloc(0), { deadline: Date.now() + 500 }, (error) =>
-				resolve(
-					error?.details.includes("does not implement") && error.code === status.UNIMPLEMENTED ? [] : [`grpc ${path}`],
-				),
-			),
-		);
-	return (await Promise.all(paths.map(call)).finally(() => client.close())).flat();
+	const call = (path: string, ended = () => {}) =>
+		client.makeUnaryRequest(path, same, same, Buffer.alloc(0), (error) => {
+			if (error?.details.includes("does not implement")) known.delete(path);
+			ended();
+		});
+	// A stream may have no end. The server has refused an unknown one before it answers the later calls.
+	const streams = methods.filter(({ responseStream }) => responseStream).map(({ path }) => call(path));
+	for (const { path, responseStream } of methods)
+		if (!responseStream) await new Promise<void>((end) => call(path, end));
+	for (const stream of streams) stream.cancel();
+	client.close();
+	return [...known].map((path) => `grpc ${path}`);
 }
 
 export async function gatewayLines(cluster: ClientOptions): Promise<string[]> {
