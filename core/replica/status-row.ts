@@ -193,7 +193,6 @@ export class StatusRow {
 		fields[STATUS_FAULTY_INDEX] = raft.faultyIndex === Infinity ? 0 : raft.faultyIndex;
 		fields[STATUS_LAST_INDEX] = raft.log.lastIndex;
 		fields[STATUS_COMMIT_INDEX] = raft.commitIndex;
-		fields[STATUS_APPLIED_INDEX] = raft.appliedIndex;
 		fields[STATUS_ELECTIONS_WON] = raft.counters[COUNTER_TERMS_LED];
 		fields[STATUS_ELECTIONS_BEGUN] = raft.counters[COUNTER_ELECTIONS];
 		fields[STATUS_STEP_DOWN] = raft.stepDownReason;
@@ -217,8 +216,12 @@ export class StatusRow {
 	private fillState(member: StatusSource): void {
 		const { fields } = this;
 		const { machine } = member;
-		fields[STATUS_REVISION] = machine.revision;
-		fields[STATUS_STATE_HASH] = member.work.isMidway ? 0 : machine.stateHash();
+		// Half a state has no hash, and programs compare the hashes of one index. So the last whole state stays.
+		if (!member.work.isMidway) {
+			fields[STATUS_APPLIED_INDEX] = member.raft.appliedIndex;
+			fields[STATUS_REVISION] = machine.revision;
+			fields[STATUS_STATE_HASH] = machine.stateHash();
+		}
 		member.requests.reads.describe(fields);
 		fields[STATUS_CALLS] = member.requests.calls.count;
 		fields[STATUS_ENTRIES_APPLIED] = member.applier.entriesApplied;

@@ -19,8 +19,9 @@ export const STATUS_COMMIT_INDEX = 7;
 export const STATUS_APPLIED_INDEX = 8;
 export const STATUS_REVISION = 9;
 /**
- * Hash of the replicated state at the applied index. It is equal on all members with the same applied index; or 0 while
- * the node is in the middle of a long command, or loads a snapshot.
+ * Hash of the replicated state at the applied index. It is equal on all members with the same applied index. While
+ * the node is in the middle of a long command, or loads a snapshot, it repeats the index, revision and hash that it told
+ * last, or 0.
  */
 export const STATUS_STATE_HASH = 10;
 export const STATUS_KEYS = 11;

@@ -6,7 +6,7 @@ import { deleteRange } from "../../../core/client/store-calls";
 import { RECORD_HEADER_BYTES } from "../../../core/journal/layout";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
 import { DONE } from "../../../core/reasons";
-import { STATUS_STATE_HASH } from "../../../core/wire/status";
+import { STATUS_APPLIED_INDEX, STATUS_STATE_HASH } from "../../../core/wire/status";
 import { keyOf } from "../../../sim/bench/rig";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
 import { CALM } from "../../../sim/links";
@@ -51,9 +51,12 @@ describe("a command that takes several turns", () => {
 			const told: number[] = [];
 			assert.ok(node.replica);
 			node.replica.application = { answered: () => told.push(member.store.keys.count) };
+			const state = () => statusOf(node).slice(STATUS_APPLIED_INDEX, STATUS_STATE_HASH + 1);
+			const whole = state();
 			assert.ok(client.call(remove(0, 249), () => undefined));
 			assert.ok(w.runUntil(() => member.work.isMidway && member.store.keys.count < 250, w.nowMs + 5000));
-			assert.equal(statusOf(node)[STATUS_STATE_HASH], 0);
+			// Programs compare the hashes of members with the same applied index, as `balsa status` of 2337fb36 does.
+			assert.deepEqual(state(), whole);
 			assert.ok(node.replica.read() >= 0);
 			const answer = askNode(w, new SimulatedClient(w, 2, 1), firstKeyAt(node));
 			assert.deepEqual([answer.reason, answer.revision, answer.more], [DONE, revision + 1, false]);
