@@ -1,4 +1,5 @@
 /** Reads the CBOR of commit de8e51d's snapshots and commands: arrays of unsigned integers and byte strings. */
+import { decodeMultiple } from "cbor-x/decode";
 
 /** One array. Its integers stand before its byte strings. */
 export interface Item {
@@ -6,39 +7,22 @@ export interface Item {
 	readonly strings: Buffer[];
 }
 
-/** Major types of RFC 8949 §3.1. */
-const UNSIGNED = 0;
-const BYTE_STRING = 2;
-const ARRAY = 4;
-
 /** A flash that cannot be trusted or understood. The message says why. */
 export class Unreadable extends Error {}
 
+function itemOf(array: unknown): Item {
+	const elements: unknown[] = Array.isArray(array) ? array : [undefined];
+	const numbers = elements.filter((element) => ["number", "bigint"].includes(typeof element)).map(Number);
+	const strings = elements.filter((element) => Buffer.isBuffer(element));
+	if (numbers.length + strings.length < elements.length) throw new Error("another type");
+	return { numbers, strings };
+}
+
 /** @returns the arrays of a CBOR sequence @throws Unreadable */
 export function itemsOf(bytes: Buffer): Item[] {
-	let at = 0;
-	const take = (length: number) => {
-		if (at + length > bytes.length) throw new Unreadable("its data ends in the middle of an item");
-		at += length;
-		return bytes.subarray(at - length, at);
-	};
-	const head = () => {
-		const [first] = take(1);
-		const short = first & 31;
-		return [first >> 5, short < 24 ? short : take(2 ** (short - 24)).reduce((sum, byte) => sum * 256 + byte, 0)];
-	};
-	const items: Item[] = [];
-	while (at < bytes.length) {
-		const [outer, elements] = head();
-		if (outer !== ARRAY) throw new Unreadable("it has data that de8e51d does not write");
-		const item: Item = { numbers: [], strings: [] };
-		for (let element = 0; element < elements; element++) {
-			const [type, count] = head();
-			if (type === UNSIGNED) item.numbers.push(count);
-			else if (type === BYTE_STRING) item.strings.push(take(count));
-			else throw new Unreadable("it has data that de8e51d does not write");
-		}
-		items.push(item);
+	try {
+		return (decodeMultiple(bytes) as unknown[]).map(itemOf);
+	} catch {
+		throw new Unreadable("it has data that de8e51d does not write");
 	}
-	return items;
 }
