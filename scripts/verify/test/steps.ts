@@ -51,6 +51,8 @@ const bundled = (paths: readonly string[]) => script("verify/test/bundled", ...p
 const COMPUTING = ["core/", "sim/"];
 /** These tests keep both processors busy, and some fail if an election begins. So no other boards run beside them. */
 const FLOODS = ["boards/attack", "boards/bench", "boards/flood"];
+/** It needs the git history, and says so if it is skipped. */
+const WITH_RELEASES = "release/mixed";
 /** They begin first, so that none of them runs alone at the end. */
 const LONGEST_WITH_BOARDS = ["boards/bounds", "boards/aged", "boards/errors", "boards/commands", "boards/demo"];
 
@@ -69,6 +71,7 @@ const ONLY_WITH_ALL = [
 	"scripts/gateway/",
 	"scripts/verify/run-on-xs",
 	"scripts/verify/sim/command",
+	...["aged", "election", "explore/", "levels", "members", "retries", "run"].map((name) => `sim/${name}`),
 	"site/",
 ];
 
@@ -98,7 +101,7 @@ export const QUICK: readonly Phase[] = [
 				step(
 					"host",
 					"commands, drivers, the ESP32's firmware, golden files and the public surface",
-					quick(inTwo(files([""], [...COMPUTING, "boards/", ...ONLY_WITH_ALL]))),
+					quick(inTwo(files([""], [...COMPUTING, "boards/", WITH_RELEASES, ...ONLY_WITH_ALL]))),
 				),
 				step("boards", "five boards serve after their leader's death", mocha(...files(["boards/failover"]))),
 			],
@@ -124,8 +127,9 @@ const ON_THE_HOST: Lane = [
 	step(
 		"host",
 		"drivers, commands, gateway, page, golden files and single boards",
-		inTwo(files([""], [...COMPUTING, "boards/"])),
+		inTwo(files([""], [...COMPUTING, "boards/", WITH_RELEASES])),
 	),
+	step("releases", "each release, built from the history, with today's code", mocha(...files([WITH_RELEASES]))),
 	step("footprint", "a full node of profile M fits the memory of a real board", script("measure/footprint", "--board")),
 	step("footprint-sealed", "so does a node with a key", script("measure/footprint", "--board", "--sealed")),
 	FOOTPRINT_ESP32,

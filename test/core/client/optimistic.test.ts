@@ -125,7 +125,7 @@ describe("optimistic transactions", () => {
 				}),
 				{ numRuns: cases(3000) },
 			);
-			assert.ok(counts.applied > 300 && counts.refused > 300, JSON.stringify(counts));
+			assert.ok(counts.applied > cases(300) && counts.refused > cases(300), JSON.stringify(counts));
 		});
 
 	const put = (key: string): Change => ({ isPut: true, key });

@@ -5,7 +5,7 @@ import { openJournal } from "../../../core/journal/open";
 import { READY, statusName } from "../../../core/journal/status";
 import { Random } from "../../../sim/random";
 import { SimulatedFlash } from "../../../sim/simulated-flash";
-import { cases } from "../../cases";
+import { cases, IS_QUICK } from "../../cases";
 import { CUTS, CutFailure, CutSums, caseNamed, cutAt, cutLife, nameOf } from "./cuts";
 import { FIRST_STREAM, formatted, IDENTITY, LIMITS, Model, opened, SECTOR, SECTORS } from "./model";
 import { readyJournal } from "./ready";
@@ -18,7 +18,7 @@ describe("journal under power cuts", () => {
 		const sums = new CutSums();
 		for (let life = 1; sums.cases < CASES; life++) cutLife(life, sums);
 		console.log(`      ${JSON.stringify(sums)}`);
-		assert(sums.whole > cases(100) && sums.moves > 0);
+		assert(IS_QUICK || (sums.whole > 100 && sums.moves > 0));
 	});
 
 	it("repeats a case by its name", () => {

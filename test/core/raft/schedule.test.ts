@@ -1,7 +1,7 @@
 /** Random schedules of bare Raft nodes, with members that stay and with members that come and go. */
 import assert from "node:assert/strict";
 import { DRIFT_PER_MILLE } from "../../../core/configuration";
-import { cases } from "../../cases";
+import { cases, IS_QUICK } from "../../cases";
 import { Schedule } from "./schedule";
 
 const seeds = Number(process.env["BALSA_SEEDS"] ?? cases(300));
@@ -37,7 +37,7 @@ describe("random schedules", () => {
 				reads > seeds &&
 				leaders > seeds &&
 				installed > 0 &&
-				transfers > seeds / 2 &&
+				(IS_QUICK || transfers > seeds / 2) &&
 				followerReads > seeds,
 			`too little happened: ${sum}`,
 		);

@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { isOfMembers } from "../../../core/wire/client-messages";
 import { DROP_REPLAY } from "../../../core/wire/drops";
 import { LAYOUTS } from "../../../core/wire/schema";
+import { cases } from "../../cases";
 import { DIGEST_OF_CLIENT, DIGEST_OF_NODE, receiveFrames, SHORT_RUN } from "./frames";
 import { isRequest } from "./samples";
 
-const FRAMES = 1_000_000;
+const FRAMES = cases(1_000_000);
 
 describe("a million frames, random and mutated", () => {
 	for (const toNode of [true, false])
