@@ -10,19 +10,19 @@ import { NOBODY, ROLE_NONE } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import type { Journal } from "../../core/journal/journal";
 import { readSecrets } from "../../core/journal/secret";
-import { isForgetful, statusName } from "../../core/journal/status";
+import { isForgetful, statusName, UNKNOWN_FORMAT } from "../../core/journal/status";
 import { beginAlone, holdsMore, openSurvivor, type Survivor, salvageSurvivor } from "../../core/replica/recover";
 import { unusableAddress } from "../../core/replica/usable";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
 import { writeAll, writeWhole } from "../../platform/node/durable-file";
 import { ImageFlash } from "../../platform/node/image";
+import { adviceAbout } from "../../platform/node/later-format";
 import { openLocked } from "../../platform/node/locked-file";
 import { incarnationName } from "../../platform/node/membership";
 import { addressNumber } from "../../platform/node/network";
 import { type Profile, profileOf } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
 import { imageWith } from "../../platform/node/restored-image";
-import { adviceOf } from "../../platform/node/status-words";
 import { survivorOf } from "../../platform/node/tree-image";
 import { FLASH_FILE_BYTES, writePartition } from "../cluster/flash-file";
 import { recoverIdentity } from "../cluster/identity";
@@ -110,7 +110,7 @@ function describe({ damage, path, survivor }: OpenFile): { [name: string]: unkno
 
 function print(output: Output, open: OpenFile, isMost: boolean): void {
 	if (typeof open.survivor === "number") {
-		output.out(`${open.path}: ${statusName(open.survivor)}: ${adviceOf(open.survivor)}\n`);
+		output.out(`${open.path}: ${statusName(open.survivor)}: ${adviceAbout(open.flash, open.survivor)}\n`);
 		return;
 	}
 	const facts = describe(open);
@@ -134,6 +134,9 @@ function survey(files: readonly OpenFile[], options: RecoverOptions, output: Out
 		output.out(`${JSON.stringify({ files: files.map(describe), most: clusters.size === 1 ? most.path : null })}\n`);
 	else
 		for (const file of files) print(output, file, file.path === most?.path && usable.length > 1 && clusters.size === 1);
+	const other = files.find(({ survivor }) => survivor === UNKNOWN_FORMAT);
+	if (most === undefined && other !== undefined)
+		throw refused(`UNKNOWN_FORMAT: ${adviceAbout(other.flash, UNKNOWN_FORMAT)}`);
 	if (most === undefined) throw refused("NO_STATE: none of these files holds a member's state");
 	if (clusters.size > 1)
 		throw refused("OTHER_CLUSTER: these files are from different clusters; give files of one cluster");
@@ -185,7 +188,7 @@ async function addressOf(option: MemberAddress | undefined): Promise<{ address: 
  */
 async function recover(open: OpenFile, options: RecoverOptions, output: Output): Promise<void> {
 	const { flash, path, survivor } = open;
-	if (typeof survivor === "number") throw refused(`${statusName(survivor)}: ${adviceOf(survivor)}`);
+	if (typeof survivor === "number") throw refused(`${statusName(survivor)}: ${adviceAbout(flash, survivor)}`);
 	if (!survivor.keepsState) throw refused(`NO_STATE: ${path} is of a witness or of a node that was never added`);
 	if (!options.json) print(output, open, false);
 	const oldCluster = clusterOf(survivor);

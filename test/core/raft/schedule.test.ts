@@ -1,14 +1,13 @@
 /** Random schedules of bare Raft nodes, with members that stay and with members that come and go. */
 import assert from "node:assert/strict";
 import { DRIFT_PER_MILLE } from "../../../core/configuration";
+import { cases, IS_QUICK } from "../../cases";
 import { Schedule } from "./schedule";
 
-const seeds = Number(process.env["BALSA_SEEDS"] ?? 300);
+const seeds = Number(process.env["BALSA_SEEDS"] ?? cases(300));
 const first = Number(process.env["BALSA_FIRST_SEED"] ?? 1);
 
 describe("random schedules", () => {
-	// Each takes half a minute of processor time, and longer on a busy machine.
-
 	it(`keep Raft's properties and end in agreement, ${seeds} seeds`, () => {
 		let done = 0;
 		let reads = 0;
@@ -38,7 +37,7 @@ describe("random schedules", () => {
 				reads > seeds &&
 				leaders > seeds &&
 				installed > 0 &&
-				transfers > seeds / 2 &&
+				(IS_QUICK || transfers > seeds / 2) &&
 				followerReads > seeds,
 			`too little happened: ${sum}`,
 		);
