@@ -19,7 +19,7 @@ const BUNDLE = join(FOLDER, "command.cjs");
 const MAIN = join(ROOT, "scripts/cli/main.ts");
 /** The parts that the command loads on demand. Each has the name of its source. */
 const APART = { gateway: "scripts/gateway/gateway.ts", launcher: "scripts/cluster/launcher.ts" };
-/** They build the firmware: esbuild is a native program, and Babel would double the time to make the bundles. */
+/** They build the firmware: esbuild is a native program, and Babel would make each bundling slower. */
 export const NOT_BUNDLED = ["@babel/parser", "@babel/types", "esbuild"];
 /** The bundle's last line, and then its bytecode. That line has a hash of the bundle: V8 compares only the length. */
 const CACHE = join(FOLDER, "command.cache");
