@@ -31,7 +31,9 @@ describe("the package", () => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-package-"));
 		const { stdout } = await run("node", ["scripts/build/package/make.mjs", folder], { cwd: ROOT });
 		writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "empty", private: true, type: "module" }));
-		await run("npm", ["install", "--offline", "--no-audit", "--no-fund", stdout.trim()], { cwd: folder });
+		await run("npm", ["install", "--offline", "--omit=optional", "--no-audit", "--no-fund", stdout.trim()], {
+			cwd: folder,
+		});
 		assert.deepEqual(readdirSync(join(folder, "node_modules")).sort(), [".bin", ".package-lock.json", "balsa"]);
 	});
 	after(() => rmSync(folder, { recursive: true, force: true }));

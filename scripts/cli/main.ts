@@ -1,6 +1,7 @@
 /** The `balsa` command with all its subcommands and exit codes. */
 
 import { Command, CommanderError } from "commander";
+import { VERSION } from "../build/firmware/paths";
 import { addAdoptCommand } from "./adopt-command";
 import { addBackupCommands } from "./backup-commands";
 import { addBatchCommand } from "./batch-command";
@@ -24,6 +25,7 @@ import { addReadCommands } from "./read-commands";
 import { addRecoverCommand } from "./recover";
 import { addSecretCommands } from "./secret-command";
 import { addServeCommand } from "./serve";
+import { addStartCommand } from "./start-command";
 import { addStatusCommand } from "./status-command";
 import { addTraceCommand } from "./trace-command";
 import { addTransactionCommands } from "./transaction-command";
@@ -34,7 +36,8 @@ import { addWatchCommand } from "./watch-command";
 
 const EXAMPLES = `
 Examples:
-  balsa put colour blue               set a key in the cluster that runs from this repository
+  balsa start                         boot five emulated boards on this machine
+  balsa put colour blue               set a key in that cluster
   balsa put picture < picture.bin     the same with a value from stdin
   balsa get colour                    print its value
   balsa cas colour 7 green            set it only if its revision is still 7
@@ -67,6 +70,7 @@ Exit codes:
 export function program(output: Output, input: Input): Command {
 	const balsa = new Command("balsa")
 		.description("A replicated, linearizable key-value store on microcontrollers: its clients and its local cluster.")
+		.version(VERSION, "--version", "print the version of Balsa")
 		.configureOutput({
 			writeOut: (text) => output.out(text),
 			writeErr: (text) => output.error(text.replace(/\n$/, "")),
@@ -76,6 +80,7 @@ export function program(output: Output, input: Input): Command {
 		.showHelpAfterError("(balsa --help, or balsa COMMAND --help, says more)")
 		.enablePositionalOptions()
 		.addHelpText("after", EXAMPLES);
+	addStartCommand(balsa);
 	addKeyCommands(balsa, output, input);
 	addReadCommands(balsa, output);
 	addTransactionCommands(balsa, output, input);

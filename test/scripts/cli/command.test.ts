@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { spawn, spawnSync } from "node:child_process";
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -255,10 +255,14 @@ describe("balsa: the command", () => {
 		}
 	});
 
-	it("reports that its output was lost, not that the command was refused", async () => {
-		const { code, error } = await toFullDisk(["put", "a", "b", ...to]);
-		assert.deepEqual([code, error], [3, "balsa: the output cannot be written (ENOSPC)\n"]);
-	});
+	// macOS has no such device.
+	(existsSync("/dev/full") ? it : it.skip)(
+		"reports that its output was lost, not that the command was refused",
+		async () => {
+			const { code, error } = await toFullDisk(["put", "a", "b", ...to]);
+			assert.deepEqual([code, error], [3, "balsa: the output cannot be written (ENOSPC)\n"]);
+		},
+	);
 
 	it("has help for every command, with an example", async () => {
 		const commands = [
