@@ -25,7 +25,7 @@ Installs what Balsa needs and is not there yet:
 --browser also installs chromium, for the tests of the page.
 --cache is --boards for an installed package: it leaves out the node modules, and writes to DIR in place of build/.
 Nothing else of the system is touched. To remove all but the Debian packages, delete node_modules/ and build/.
-Behind a proxy, set http_proxy and https_proxy. BALSA_DEBIAN_ARCHIVE names a mirror for lwIP and mbedTLS.
+Behind a proxy, set http_proxy and https_proxy.
 
 exit code: 0 done, 1 failed, 2 you have to do something first (the message says what)`;
 

@@ -1,3 +1,7 @@
+/**
+ * `npm run gateway-load`: many clients of etcd write to five boards through `balsa gateway`. No write may be lost or
+ * doubled, and the gateway's memory must not grow. Native clients then do the same, for comparison.
+ */
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Readable } from "node:stream";

@@ -1,3 +1,4 @@
+/** Debian's Prometheus with the rules of ops/alerts.yml. Their times are shorter, and their thresholds the same. */
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

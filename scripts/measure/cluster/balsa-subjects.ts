@@ -1,3 +1,4 @@
+/** Balsa for the benchmark: on emulated boards, and as processes on loopback that write synchronously. Neither has a key. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -54,7 +54,14 @@ const FLOODS = ["boards/attack", "boards/bench", "boards/flood"];
 /** It needs the git history, and says so if it is skipped. */
 const WITH_RELEASES = "release/mixed";
 /** They begin first, so that none of them runs alone at the end. */
-const LONGEST_WITH_BOARDS = ["boards/bounds", "boards/aged", "boards/errors", "boards/commands", "boards/demo"];
+const LONGEST_WITH_BOARDS = [
+	"boards/install",
+	"boards/bounds",
+	"boards/aged",
+	"boards/errors",
+	"boards/commands",
+	"boards/demo",
+];
 
 /** Only `--all` runs these. They compile C, need a browser or etcd, install the package, or simulate for long. */
 const ONLY_WITH_ALL = [

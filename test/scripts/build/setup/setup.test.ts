@@ -20,8 +20,6 @@ import { ROOT } from "../../../../scripts/build/firmware/paths";
 
 interface Vendor {
 	vendor(build: string, part: object): void;
-	archives(): string[];
-	fetchFromDebian(path: string, file: string, folder: string): void;
 }
 
 /** Loads a module of the set-up, which is plain JavaScript; the caller names the functions that it uses. */
@@ -228,39 +226,23 @@ describe("setup", () => {
 			assert.deepEqual(unpacked(), ["one"]);
 		});
 
-		describe("of Debian", () => {
-			const inherited = process.env;
-			beforeEach(() => {
-				process.env = { PATH: path };
-			});
-			afterEach(() => {
-				process.env = inherited;
-			});
-
-			it("have an archive that never changes, after those of apt", async () => {
-				const { archives } = await load<Vendor>("vendor.mjs");
-				const [snapshot, ...others] = archives();
-				assert.match(snapshot, /\/archive\/debian\/\d{8}T\d{6}Z\/$/);
-				assert.deepEqual(others, []);
-				fake(`echo "'file:/ubuntu/dists/noble/InRelease' name 0"`, "apt-get");
-				assert.deepEqual(archives(), ["file:/ubuntu/", snapshot]);
-			});
-
-			it("come from the user's mirror without apt, and a failure names that variable", async function () {
-				// Debian itself needs no curl.
-				if (pathOf("curl") === undefined) {
-					this.test!.title += " (not tried: there is no curl)";
-					return;
-				}
-				link("curl");
-				const { fetchFromDebian } = await load<Vendor>("vendor.mjs");
-				mkdirSync(join(folder, "mirror/pool"), { recursive: true });
-				writeFileSync(join(folder, "mirror/pool/a+b.tar"), "content");
-				process.env["BALSA_DEBIAN_ARCHIVE"] = pathToFileURL(join(folder, "mirror")).href;
-				fetchFromDebian("pool", "a+b.tar", folder);
-				assert.equal(readFileSync(join(folder, "a+b.tar"), "utf8"), "content");
-				assert.throws(() => fetchFromDebian("pool", "c.tar", folder), /c\.tar could not .* BALSA_DEBIAN_ARCHIVE/);
-			});
+		it("come from the pinned commit of their repository if no archive has them", async () => {
+			const { vendor } = await load<Vendor>("vendor.mjs");
+			const address = join(folder, "origin");
+			const author = ["-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"];
+			const git = (...words: string[]) =>
+				spawnSync("git", [...author, ...words], { cwd: address, encoding: "utf8" }).stdout;
+			mkdirSync(address);
+			git("init");
+			for (const version of ["pinned", "later"]) {
+				for (const name of ["source", "test"]) writeFileSync(join(address, name), version);
+				git("add", ".");
+				git("commit", "-m", version);
+			}
+			const origin = { address, commit: git("rev-parse", "HEAD~").trim(), paths: ["source"] };
+			vendor(build(), { ...part("one"), fetch: () => {}, origin });
+			assert.deepEqual(unpacked(), ["source"]);
+			assert.equal(readFileSync(join(build(), "vendor/part/source"), "utf8"), "pinned");
 		});
 
 		it("may be copied there by hand if the archive cannot be reached", async () => {
