@@ -2,7 +2,7 @@
 import type { Locator, Page } from "playwright-core";
 import { CHROMIUM } from "../../scripts/view/browser";
 
-/** `npm test` installs Chromium, and allows no skipped test. */
+/** `npm test -- --all` installs Chromium, and allows no skipped test. */
 export const describeInBrowser = CHROMIUM === undefined ? describe.skip : describe;
 
 export function button(page: Page, name: string | RegExp): Locator {

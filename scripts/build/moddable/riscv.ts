@@ -6,7 +6,7 @@ import { BUILD } from "../firmware/paths";
 import { type Build, BuildFailed, run } from "./build";
 import { RUNTIME_FOLDERS } from "./translated";
 
-/** The path of the compiler, or undefined. `npm test` unpacks it, unless it is installed. */
+/** The path of the compiler, or undefined. `npm test -- --all` unpacks it, unless it is installed. */
 export const RISCV_COMPILER = [join(BUILD, "riscv/usr/bin"), ""]
 	.map((folder) => join(folder, "riscv64-unknown-elf-gcc"))
 	.find((path) => spawnSync(path, ["--version"]).status === 0);
