@@ -1,8 +1,10 @@
 /** Builds the firmware of the emulated board: `npm run build`. */
-import { relative } from "node:path";
+import { join, relative } from "node:path";
 import { isProgram, npmCommand } from "../cli/npm-command";
 import { boardProfileOption, INTERPRETER_HELP } from "./board-options";
 import { buildBoard } from "./firmware/build";
+import { OUTPUTS } from "./firmware/engine";
+import { keptImage } from "./firmware/kept-image";
 import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "./firmware/memory";
 import { ROOT } from "./firmware/paths";
 
@@ -35,11 +37,16 @@ export async function buildFirmware(report: (line: string) => void, options: Fir
 				};
 	const translates = isInterpreted || isPlain ? "none" : "hot";
 	const engine = isPlain ? ({ interpreter: "plain-run" } as const) : {};
-	const built = await buildBoard({ ...usual, ...engine, name: options.name ?? usual.name, translates, report });
-	const { bytecodeBytes, flashBytes, path, preloadBytes, program, ramBytes, translation } = built;
-	report(
-		`${relative(ROOT, path)}: flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}; ${translation.translated.length} of ${program.functions.length} functions translated to C`,
-	);
+	const build = { ...usual, ...engine, name: options.name ?? usual.name, translates } as const;
+	const path = join(OUTPUTS.board, `${build.name}.elf`);
+	const line = await keptImage(path, build, async () => {
+		const { bytecodeBytes, flashBytes, preloadBytes, program, ramBytes, translation } = await buildBoard({
+			...build,
+			report,
+		});
+		return `flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}; ${translation.translated.length} of ${program.functions.length} functions translated to C`;
+	});
+	report(`${relative(ROOT, path)}: ${line}`);
 	return path;
 }
 
