@@ -17,9 +17,9 @@ const folder = join(BUILD, "bundles");
 const outfile = join(folder, `${process.pid}.mjs`);
 const imports = process.argv.slice(2).map((path) => `import ${JSON.stringify(`./${path}`)};`);
 const stdin = { contents: imports.join("\n"), resolveDir: ROOT };
-// The examples import the package by its name.
-const alias = { "balsa/core": join(ROOT, "exports/core.ts") };
-await build({ ...FOR_NODE, stdin, outfile, alias, packages: "external", plugins: [beside(folder)] });
+// Fields are defined as on a board, because the simulator counts them.
+const { tsconfigRaw: _, ...fast } = FOR_NODE;
+await build({ ...fast, stdin, outfile, packages: "external", plugins: [beside(folder)] });
 const mocha = join(ROOT, "node_modules/mocha/bin/mocha.js");
 const options = ["--no-config", "--reporter=list", "--timeout=0", "--forbid-pending"];
 const { status } = spawnSync(process.execPath, [mocha, ...options, outfile], { stdio: "inherit" });

@@ -9,7 +9,7 @@ import type { Lane, Phase, Step } from "./steps";
 const WHEN_IDLE = ["sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec chrt --idle 0 "$@"', "sh"];
 const GIVING_WAY = process.platform === "linux" ? WHEN_IDLE : ["nice", "-n", "19"];
 /** A test that has passed, as mocha's reporter "list" and the tests inside XS print it. */
-const PASSED = /^.*✔ (.*): (\d+)ms\n/gm;
+const PASSED = /(?:^.*\r)?^ *✔ (.*): (\d+)ms\n/gm;
 const SLOWEST = 3;
 
 export interface Totals {
@@ -64,7 +64,7 @@ function slowest(output: string): string[] {
 }
 
 export function stepsOf(phases: readonly Phase[]): Step[] {
-	return phases.flatMap(({ background = [], lanes }) => [...lanes, ...background].flat());
+	return phases.flatMap(({ background = [], lanes, last = [] }) => [...lanes, last, ...background].flat());
 }
 
 /**
@@ -93,10 +93,12 @@ export async function runSteps(
 			else say(`${output.replace(PASSED, "")}\nThe step ${name} ended with ${code}`);
 		}
 	};
-	for (const { background = [], lanes } of phases) {
+	for (const { background = [], lanes, last = [] } of phases) {
 		// Once there is nothing to disturb, a step need not give way to other programs of the machine.
-		let hasForeground = lanes.flat().some(({ name }) => totals.left.has(name));
-		const foreground = Promise.all(lanes.map((lane) => runEach(lane, () => false))).then(() => (hasForeground = false));
+		let hasForeground = [...lanes, last].flat().some(({ name }) => totals.left.has(name));
+		const foreground = Promise.all(lanes.map((lane) => runEach(lane, () => false)))
+			.then(() => runEach(last, () => false))
+			.then(() => (hasForeground = false));
 		await Promise.all([foreground, ...background.map((lane) => runEach(lane, () => hasForeground))]);
 	}
 	return totals;

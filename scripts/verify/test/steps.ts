@@ -18,8 +18,10 @@ export type Lane = readonly Step[];
 /** Its lanes run at the same time. A phase begins when the one before it has ended. */
 export interface Phase {
 	readonly lanes: readonly Lane[];
+	/** It begins when `lanes` have ended. */
+	readonly last?: Lane;
 	/**
-	 * They get only the processor time that `lanes` leave. So they must not depend on the clock: no sockets, no timers, no
+	 * They get only the processor time that the others leave. So they must not depend on the clock: no sockets, no timers, no
 	 * emulated boards.
 	 */
 	readonly background?: readonly Lane[];
@@ -152,11 +154,12 @@ const WITH_BOARDS: Lane = [
 ];
 
 const OF_THE_CORE: Lane = [
-	step("core", "unit and property tests of the core and the simulator", bundled(files(COMPUTING))),
+	step("core", "unit and property tests of the core", bundled(files(["core/"]))),
 	{ ...step("raft", "the branch coverage of core/raft", quick(script("verify/coverage"))), isRepeated: true },
 ];
 
 const SWEEPS: Lane = [
+	step("simulator", "the tests of the simulator", bundled(files(["sim/"]))),
 	{
 		name: "mutants",
 		title: "the scenarios and tests of core/raft notice each of its mutants",
@@ -173,6 +176,9 @@ const SWEEPS: Lane = [
 
 export const ALL: readonly Phase[] = [
 	{ lanes: [STATIC, [...TOOLS, FIRMWARE]] },
-	{ lanes: [ON_THE_HOST, WITH_BOARDS], background: [OF_THE_CORE, SWEEPS] },
-	{ lanes: [[step("floods", "five boards: floods, attacks and the benchmark", mocha(...files(FLOODS)))]] },
+	{
+		lanes: [ON_THE_HOST, WITH_BOARDS],
+		last: [step("floods", "five boards: floods, attacks and the benchmark", mocha(...files(FLOODS)))],
+		background: [OF_THE_CORE, SWEEPS],
+	},
 ];

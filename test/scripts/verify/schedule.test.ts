@@ -9,7 +9,10 @@ const GIVES_WAY = process.platform === "linux" ? "chrt -p $$ | grep SCHED_IDLE" 
 describe("the steps of npm test", () => {
 	const phases = [
 		{ lanes: [[step("one", "echo 2 passing")]], background: [[step("idle", GIVES_WAY)]] },
-		{ lanes: [[step("bad", "echo why; echo '✔ good: 5ms'; exit 3"), step("two", "echo 3 passed, 0 failed")]] },
+		{
+			lanes: [[step("bad", "echo why; printf '  good: \\r  ✔ good: 5ms\\n'; exit 3")]],
+			last: [step("two", "echo 3 passed, 0 failed")],
+		},
 	];
 
 	it("add up their tests, and run only if they are named", async () => {
