@@ -4,6 +4,7 @@ import type { CallAnswer, Driver, Verb } from "../../core/client/recipes/driver"
 import { type Connection, now } from "./connection";
 
 export class RecipeDriver implements Driver {
+	report = (error: unknown): void => console.error("balsa:", error);
 	readonly #connection: Connection;
 
 	constructor(connection: Connection) {

@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { RecipeFailure } from "../../core/client/recipes/driver";
 import type { LineOptions, Ownership } from "../../core/client/recipes/line";
 import { TIMEOUT_MS } from "../../core/client/timing";
+import { DONE, reasonName } from "../../core/reasons";
 import type { BalsaClient } from "../../platform/node/client";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
 import { CommandFailure, failureOf, refused } from "./exit";
@@ -114,7 +115,13 @@ export async function hold(
 	own: (client: BalsaClient, wait: LineOptions) => Promise<Ownership | undefined>,
 ): Promise<void> {
 	const signals = new Signals();
+	let delay = DONE;
 	const wait = {
+		onDelay: (reason: number) => {
+			if (delay === DONE && options.wait === undefined)
+				output.error(`balsa: note: ${reasonName(reason)}; still trying for ${what} (--wait limits that)`);
+			delay = reason;
+		},
 		seconds: options.ttl,
 		stop: signals.first,
 		...(options.wait === undefined ? {} : { waitMs: options.wait }),
@@ -124,6 +131,7 @@ export async function hold(
 		if (owned === undefined) {
 			const signal = await Promise.race([signals.first, undefined]);
 			if (signal !== undefined) throw new CommandFailure(EXIT_SIGNAL + constants.signals[signal], "");
+			if (delay !== DONE) throw failureOf(delay);
 			throw refused(`TAKEN: another program has ${what}; try again, or wait longer (--wait)`);
 		}
 		try {

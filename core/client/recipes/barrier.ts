@@ -43,7 +43,7 @@ export class Barrier {
 				driver,
 				(client, call) => client.get(call, key, 0, key.length),
 				KEY_NOT_FOUND,
-				() => !wait.isOver,
+				wait,
 			);
 			// With another create revision, the barrier was opened and closed again meanwhile.
 			if (reason === KEY_NOT_FOUND || (closedAt > 0 && createRevision > closedAt)) return true;

@@ -8,7 +8,7 @@
  * must have the present value reads the key from the cluster.
  */
 import { KEY_NOT_FOUND } from "../../reasons";
-import { ask, type CallAnswer, type Driver, insist } from "./driver";
+import { ask, type CallAnswer, type Driver, insist, RecipeFailure } from "./driver";
 import { bytesOf } from "./names";
 import { Wait } from "./wait";
 
@@ -37,7 +37,8 @@ export class CachedValue {
 
 	/**
 	 * Reads the value, and keeps it fresh until `close`.
-	 * @param onChange gets the first value and each later one, undefined when the key is deleted
+	 * @param onChange gets the first value and each later one, undefined when the key is deleted. What it throws goes to
+	 * `driver.report`
 	 * @throws RecipeFailure if the first read fails
 	 */
 	static async open(
@@ -48,9 +49,12 @@ export class CachedValue {
 		const cached = new CachedValue(driver, bytesOf(key), onChange);
 		const name = cached.key;
 		cached.take(await ask(driver, (client, call) => client.get(call, name, 0, name.length), KEY_NOT_FOUND));
-		onChange(cached.value);
-		// A driver that is closed rejects calls. Then the value only gets older.
-		cached.keep().catch(() => cached.close());
+		cached.tell();
+		cached.keep().catch((error) => {
+			// The value only gets older now. A driver that is closed rejects calls, which needs no word.
+			cached.close();
+			if (error instanceof RecipeFailure) driver.report?.(error);
+		});
 		return cached;
 	}
 
@@ -73,16 +77,21 @@ export class CachedValue {
 		const wait = new Wait(driver, { stop });
 		while (this.isOpen) {
 			await wait.forChange(key, bytesOf(""), this.revision + 1, CONFIRM_MS);
-			const answer = await insist(
-				driver,
-				(client, call) => client.get(call, key, 0, key.length),
-				KEY_NOT_FOUND,
-				() => this.isOpen,
-			);
+			const answer = await insist(driver, (client, call) => client.get(call, key, 0, key.length), KEY_NOT_FOUND, {
+				leftMs: () => (this.isOpen ? Infinity : 0),
+			});
 			if (!this.isOpen) return;
 			const { modRevision } = this;
 			this.take(answer);
-			if (this.modRevision !== modRevision) this.onChange(this.value);
+			if (this.modRevision !== modRevision) this.tell();
+		}
+	}
+
+	private tell(): void {
+		try {
+			this.onChange(this.value);
+		} catch (error) {
+			this.driver.report?.(error);
 		}
 	}
 

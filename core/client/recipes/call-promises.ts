@@ -13,6 +13,8 @@ import type { Client } from "../client";
 import type { CallAnswer, Driver, Verb } from "./driver";
 
 export abstract class CallPromises implements Driver {
+	/** A board's program sets it, to print such errors. */
+	report?: (error: unknown) => void;
 	protected readonly client: Client;
 	private readonly waiting = new Map<number, (answer: CallAnswer) => void>();
 	private calls = 0;

@@ -5,9 +5,18 @@
  * Recipes wait for minutes and act seldom. So they are asynchronous functions, which allocate some objects for each step.
  * A node's own work stays free of allocations.
  */
-import { CONFLICT, DONE, OUTCOME_UNKNOWN, reasonName } from "../../reasons";
+import {
+	CONFLICT,
+	DONE,
+	LEASE_LIMIT,
+	NOT_LEADER,
+	OUTCOME_UNKNOWN,
+	reasonName,
+	SESSION_EXPIRED,
+	SESSION_LIMIT,
+} from "../../reasons";
 import type { Client } from "../client";
-import { RETRY_MS_MIN } from "../timing";
+import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../timing";
 
 /** Begins a call of core/client. @returns DONE, or the reason why no answer will follow */
 export type Verb = (client: Client, call: number) => number;
@@ -33,6 +42,8 @@ export interface Driver {
 	sleep(ms: number): Promise<void>;
 	/** Makes a call. @param timeoutMs undefined for the client's usual one */
 	call(timeoutMs: number | undefined, verb: Verb): Promise<CallAnswer>;
+	/** Gets an error that nobody awaits, such as one of a callback. */
+	report?: (error: unknown) => void;
 }
 
 /** A recipe cannot do its work. */
@@ -47,15 +58,58 @@ export class RecipeFailure extends Error {
 	}
 }
 
+/** For how long a call is made again while its refusal can pass. */
+export interface Patience {
+	leftMs(): number;
+	/** Gets the reason of each answer. */
+	hear?(reason: number): void;
+}
+
+const IMPATIENT: Patience = Object.freeze({ leftMs: () => 0 });
+
+/** @returns true for a refusal that can pass by itself: the cluster does not serve, or others have all sessions or leases */
+export function mayPass(reason: number): boolean {
+	return reason >= NOT_LEADER || reason === SESSION_EXPIRED || reason === SESSION_LIMIT || reason === LEASE_LIMIT;
+}
+
 /**
- * Makes a call that may happen twice: a read, or a write that changes nothing the second time. If its outcome is unknown,
- * it makes the call again. This is usual for the first write after a long rest, because the session may have expired.
- * @param allowed a reason that is no failure, besides DONE
- * @throws RecipeFailure for other reasons
+ * Makes a call until no refusal that can pass answers it, or the patience ends. An unknown outcome always gets a second
+ * call. That is usual for the first write after a long rest, because the session may have expired.
  */
+async function repeat(driver: Driver, verb: Verb, patience: Patience): Promise<CallAnswer> {
+	let pauseMs = RETRY_MS_MIN;
+	let timeoutMs: number | undefined;
+	for (let isFirst = true; ; isFirst = false) {
+		const answer = await driver.call(timeoutMs, verb);
+		const { reason } = answer;
+		patience.hear?.(reason);
+		if (isFirst && reason === OUTCOME_UNKNOWN) continue;
+		if (!mayPass(reason) || patience.leftMs() <= 0) return answer;
+		await driver.sleep(Math.min(pauseMs, patience.leftMs()));
+		// The store's own refusals are entries of the log, which wear the flash.
+		if (reason < NOT_LEADER) pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX);
+		const leftMs = patience.leftMs();
+		if (leftMs <= 0) return answer;
+		if (leftMs < TIMEOUT_MS) timeoutMs = Math.max(leftMs, RETRY_MS_MIN);
+	}
+}
+
+/**
+ * Makes a call that may happen twice: a read, or a write that changes nothing the second time.
+ * @param allowed a reason that is no failure, besides DONE
+ * @returns the last answer, which is a refusal if the patience has ended
+ * @throws RecipeFailure for a refusal that cannot pass
+ */
+export async function insist(driver: Driver, verb: Verb, allowed: number, patience: Patience): Promise<CallAnswer> {
+	const answer = await repeat(driver, verb, patience);
+	const { reason } = answer;
+	if (reason !== DONE && reason !== allowed && !mayPass(reason)) throw new RecipeFailure(reason);
+	return answer;
+}
+
+/** As `insist`, without patience. @throws RecipeFailure for every refusal */
 export async function ask(driver: Driver, verb: Verb, allowed = DONE): Promise<CallAnswer> {
-	let answer = await driver.call(undefined, verb);
-	if (answer.reason === OUTCOME_UNKNOWN) answer = await driver.call(undefined, verb);
+	const answer = await repeat(driver, verb, IMPATIENT);
 	if (answer.reason !== DONE && answer.reason !== allowed) throw new RecipeFailure(answer.reason);
 	return answer;
 }
@@ -67,30 +121,17 @@ export async function ask(driver: Driver, verb: Verb, allowed = DONE): Promise<C
  * @returns false if another program was faster
  * @throws RecipeFailure if it was refused, or with OUTCOME_UNKNOWN
  */
-export async function change(driver: Driver, verb: Verb): Promise<boolean> {
-	const first = await driver.call(undefined, verb);
-	const isUnknown = first.reason === OUTCOME_UNKNOWN;
-	const { reason, version } = isUnknown ? await driver.call(undefined, verb) : first;
+export async function change(driver: Driver, verb: Verb, patience = IMPATIENT): Promise<boolean> {
+	let isUnknown = false;
+	const { reason, version } = await repeat(driver, verb, {
+		leftMs: () => patience.leftMs(),
+		hear: (heard) => {
+			if (heard === OUTCOME_UNKNOWN) isUnknown = true;
+			patience.hear?.(heard);
+		},
+	});
 	if (reason === DONE && version > 0) return true;
 	if (isUnknown) throw new RecipeFailure(OUTCOME_UNKNOWN);
 	if (reason !== DONE && reason !== CONFLICT) throw new RecipeFailure(reason);
 	return false;
-}
-
-/**
- * As `ask`, until the call is done or permanently refused.
- * @param isWanted false when the caller no longer needs the answer; then the last one is returned, whatever its reason
- */
-export async function insist(
-	driver: Driver,
-	verb: Verb,
-	allowed: number,
-	isWanted: () => boolean,
-): Promise<CallAnswer> {
-	for (;;) {
-		const answer = await driver.call(undefined, verb);
-		if (answer.reason === DONE || answer.reason === allowed || !isWanted()) return answer;
-		if (answer.reason < 200) throw new RecipeFailure(answer.reason);
-		await driver.sleep(RETRY_MS_MIN);
-	}
 }

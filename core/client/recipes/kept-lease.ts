@@ -2,11 +2,11 @@
  * A lease that is kept alive until its holder ends it or cannot reach the cluster. The holder knows by its own clock until
  * when it may rely on the lease. A holder that is paused does not notice that the time is over, until it runs again.
  */
-import { DONE, LEASE_NOT_FOUND } from "../../reasons";
+import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons";
 import { keepAlive } from "../leases";
 import { grant, revoke } from "../store-calls";
 import { RETRY_MS_MIN } from "../timing";
-import { ask, type Driver, insist } from "./driver";
+import { type Driver, insist, type Patience } from "./driver";
 
 /** The lease is kept alive each time when this part of its time is over, so that two attempts may fail. */
 const PART = 3;
@@ -36,23 +36,42 @@ export class KeptLease {
 		);
 	}
 
-	/** @throws RecipeFailure if there is no lease to be had */
-	static async begin(driver: Driver, seconds: number): Promise<KeptLease> {
+	/** @returns undefined if the patience ended first @throws RecipeFailure for a refusal that cannot pass */
+	static async begin(driver: Driver, seconds: number, patience: Patience): Promise<KeptLease | undefined> {
 		// A lease that was granted to a lost answer ends by itself.
-		const { lease, sentMs } = await ask(driver, (client, call) => grant(client, call, seconds));
-		return new KeptLease(driver, lease, seconds, sentMs);
+		const { lease, reason, sentMs } = await insist(
+			driver,
+			(client, call) => grant(client, call, seconds),
+			DONE,
+			patience,
+		);
+		return reason === DONE ? new KeptLease(driver, lease, seconds, sentMs) : undefined;
 	}
 
 	isAlive(): boolean {
 		return this.driver.nowMs() < this.untilMs;
 	}
 
+	leftMs(): number {
+		return this.untilMs - this.driver.nowMs();
+	}
+
+	/** Looks at a key as often as the lease is kept alive, and ends the lease when the key of that create revision is gone. */
+	async endWith(key: Uint8Array, createRevision: number): Promise<void> {
+		const { driver, partMs } = this;
+		for (await driver.sleep(partMs); this.isAlive(); await driver.sleep(partMs)) {
+			const found = await driver.call(partMs, (client, call) => client.get(call, key, 0, key.length));
+			const isGone = found.reason === DONE ? found.createRevision !== createRevision : found.reason === KEY_NOT_FOUND;
+			if (isGone && this.isAlive()) return this.end();
+		}
+	}
+
 	/** Ends the lease and deletes its keys. If the cluster does not answer, the lease ends when its time is over. */
 	async end(): Promise<void> {
 		const { driver, id, untilMs } = this;
 		this.abandon();
-		const isLeft = () => driver.nowMs() < untilMs;
-		await insist(driver, (client, call) => revoke(client, call, id), LEASE_NOT_FOUND, isLeft);
+		const leftMs = () => untilMs - driver.nowMs();
+		await insist(driver, (client, call) => revoke(client, call, id), LEASE_NOT_FOUND, { leftMs });
 	}
 
 	private abandon(): void {
@@ -64,8 +83,8 @@ export class KeptLease {
 		const { driver, id, partMs } = this;
 		let pauseMs = partMs;
 		for (;;) {
-			await driver.sleep(Math.min(pauseMs, Math.max(0, this.untilMs - driver.nowMs())));
-			const leftMs = this.untilMs - driver.nowMs();
+			await driver.sleep(Math.min(pauseMs, Math.max(0, this.leftMs())));
+			const leftMs = this.leftMs();
 			if (leftMs <= 0) return;
 			const answer = await driver.call(leftMs, (client, call) => keepAlive(client, call, id));
 			// The holder may have ended the lease meanwhile.

@@ -50,6 +50,8 @@ export class Ownership {
 		this.key = key;
 		this.token = token;
 		this.lease = lease;
+		// Somebody may delete the key, and then the next one has the thing. A driver that is closed rejects calls.
+		lease.endWith(key, token).catch(() => undefined);
 	}
 
 	/** True while this program may rely on the ownership, by its own clock. It may be paused right after the question. */
@@ -57,7 +59,7 @@ export class Ownership {
 		return this.lease.isAlive();
 	}
 
-	/** Resolves when the ownership was released, or when this program can no longer rely on it. */
+	/** Resolves when the ownership was released, or when this program can no longer rely on it, or its key is gone. */
 	get ended(): Promise<void> {
 		return this.lease.ended;
 	}
@@ -96,13 +98,14 @@ export class Line {
 	/**
 	 * Waits for the front of the line.
 	 * @returns undefined if the wait ended first
-	 * @throws RecipeFailure if the cluster refuses the lease or the key
+	 * @throws RecipeFailure for a refusal that cannot pass
 	 */
 	async stand(kind: string, value: Uint8Array, options: LineOptions): Promise<Ownership | undefined> {
 		const { seconds = SECONDS } = options;
 		const wait = new Wait(this.driver, options);
 		for (;;) {
-			const lease = await KeptLease.begin(this.driver, seconds);
+			const lease = await KeptLease.begin(this.driver, seconds, wait);
+			if (lease === undefined) return undefined;
 			let owned: Ownership | undefined;
 			try {
 				owned = await this.standWith(lease, kind, value, wait, seconds * 1000);
@@ -123,7 +126,11 @@ export class Line {
 	): Promise<Ownership | undefined> {
 		const { driver } = this;
 		const key = keyOf(this.name, `/${kind}${sortable(lease.id)}`);
-		const repeat = (verb: Verb) => insist(driver, verb, LEASE_NOT_FOUND, () => lease.isAlive());
+		const patience = {
+			leftMs: () => Math.min(lease.leftMs(), wait.leftMs()),
+			hear: (reason: number) => wait.hear(reason),
+		};
+		const repeat = (verb: Verb) => insist(driver, verb, LEASE_NOT_FOUND, patience);
 		// If the outcome is unknown, the same put again keeps the create revision.
 		const { createRevision: token } = await repeat((client, call) =>
 			client.put(call, key, 0, key.length, value, 0, value.length, lease.id),

@@ -6,11 +6,11 @@
  * push may have happened, and a take may have removed a value.
  */
 import { EQUAL, TARGET_MOD_REVISION } from "../../program";
-import { KEY_NOT_FOUND } from "../../reasons";
+import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../reasons";
 import { PAGE_PAIR, PageReader } from "../../wire/page";
 import { transact } from "../store-calls";
 import { TransactionBuilder } from "../transaction-builder";
-import { ask, change, type Driver } from "./driver";
+import { ask, change, type Driver, insist, mayPass, RecipeFailure, type Verb } from "./driver";
 import { bytesOf, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
@@ -65,9 +65,13 @@ export class Queue {
 		let { from } = this;
 		for (;;) {
 			const start = from;
-			const { revision, value } = await ask(driver, (client, call) =>
-				client.range(call, 1, start, 0, start.length, to, 0, to.length),
+			const { reason, revision, value } = await insist(
+				driver,
+				(client, call) => client.range(call, 1, start, 0, start.length, to, 0, to.length),
+				DONE,
+				wait,
 			);
+			if (reason !== DONE) return undefined;
 			from = this.from;
 			reader.begin(0, value.length);
 			if (reader.next(value) !== PAGE_PAIR) {
@@ -77,20 +81,30 @@ export class Queue {
 			}
 			const key = value.slice(reader.keyOffset, reader.keyOffset + reader.keyLength);
 			// Another queue may have a name below this one.
-			if (key.length !== this.keyBytes) from = nextKey(key);
-			else if (await this.remove(key, reader.modRevision))
-				return value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
+			if (key.length !== this.keyBytes) {
+				from = nextKey(key);
+				continue;
+			}
+			const isTaken = await this.remove(key, reader.modRevision, wait);
+			if (isTaken === undefined) return undefined;
+			if (isTaken) return value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
 		}
 	}
 
-	/** @returns false if another program has taken the value */
-	private remove(key: Uint8Array, modRevision: number): Promise<boolean> {
+	/** @returns false if another program has taken the value; undefined if the wait ended first */
+	private async remove(key: Uint8Array, modRevision: number, wait: Wait): Promise<boolean | undefined> {
 		const { builder, driver } = this;
-		return change(driver, (client, call) => {
+		const verb: Verb = (client, call) => {
 			builder.begin();
 			builder.compare(TARGET_MOD_REVISION, EQUAL, modRevision, key, 0, key.length);
 			builder.delete(key, 0, key.length);
 			return transact(client, call, builder);
-		});
+		};
+		try {
+			return await change(driver, verb, wait);
+		} catch (error) {
+			if (error instanceof RecipeFailure && error.reason !== OUTCOME_UNKNOWN && mayPass(error.reason)) return undefined;
+			throw error;
+		}
 	}
 }

@@ -2,7 +2,7 @@
 import { COMPACTED, DONE } from "../../reasons";
 import { OPERATION_WATCH } from "../../wire/client-messages";
 import { RETRY_MS_MIN } from "../timing";
-import { type Driver, RecipeFailure } from "./driver";
+import { type Driver, mayPass, type Patience, RecipeFailure } from "./driver";
 
 /** How long one member waits. Then another one is asked, so a member that is cut off delays the news only this long. */
 const TURN_MS = 2000;
@@ -14,33 +14,52 @@ export interface WaitOptions {
 	readonly waitMs?: number;
 	/** When this resolves, the wait ends. */
 	readonly stop?: Promise<unknown>;
+	/** Gets the reason when a refusal that can pass begins to delay the program, and DONE when that has passed. */
+	readonly onDelay?: (reason: number) => void;
 }
 
-export class Wait {
+export class Wait implements Patience {
 	private readonly driver: Driver;
-	private readonly stop: Promise<unknown>;
+	private readonly onDelay: WaitOptions["onDelay"];
 	private endMs: number;
+	private delay = DONE;
+	/** Ends the present `forChange`. A race with `stop` would leave something behind in that promise each time. */
+	private wake: (() => void) | undefined;
 
-	constructor(driver: Driver, { stop = new Promise(() => undefined), waitMs = Infinity }: WaitOptions) {
+	constructor(driver: Driver, { onDelay, stop, waitMs = Infinity }: WaitOptions) {
+		this.onDelay = onDelay;
 		this.driver = driver;
-		this.stop = stop;
 		this.endMs = driver.nowMs() + waitMs;
-		void stop.then(() => {
+		void stop?.then(() => {
 			this.endMs = 0;
+			this.wake?.();
 		});
 	}
 
 	get isOver(): boolean {
-		return this.driver.nowMs() >= this.endMs;
+		return this.leftMs() <= 0;
+	}
+
+	leftMs(): number {
+		return this.endMs - this.driver.nowMs();
+	}
+
+	hear(reason: number): void {
+		const delay = mayPass(reason) ? reason : DONE;
+		if (delay !== this.delay) this.onDelay?.(delay);
+		this.delay = delay;
 	}
 
 	/**
 	 * Waits until a key or range may have changed, or the wait is over.
 	 * @param mostMs after this time it returns without a change
 	 */
-	async forChange(key: Uint8Array, end: Uint8Array, revision: number, mostMs: number): Promise<void> {
-		const waitMs = Math.min(this.endMs - this.driver.nowMs(), mostMs);
-		await Promise.race([this.stop, changed(this.driver, key, end, revision, waitMs)]);
+	forChange(key: Uint8Array, end: Uint8Array, revision: number, mostMs: number): Promise<void> {
+		const waitMs = Math.min(this.leftMs(), mostMs);
+		return new Promise((resolve, reject) => {
+			this.wake = resolve;
+			changed(this.driver, key, end, revision, waitMs).then(resolve, reject);
+		});
 	}
 }
 
@@ -69,7 +88,7 @@ async function changed(
 		});
 		if (answer.reason === COMPACTED || answer.value.length > 0) return;
 		if (answer.reason === DONE) first = answer.revision + 1;
-		else if (answer.reason < 200) throw new RecipeFailure(answer.reason);
+		else if (!mayPass(answer.reason)) throw new RecipeFailure(answer.reason);
 		else await driver.sleep(RETRY_MS_MIN);
 	}
 }

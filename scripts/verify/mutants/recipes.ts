@@ -59,6 +59,20 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		edits: [{ in: "Election.leader", find: "place.token < first.token", replace: "place.token > first.token" }],
 	},
 	{
+		id: "150g",
+		name: "a holder follows only its lease, and not its key",
+		oracle: "S5",
+		why: "somebody deletes the key, and the next program has the lock beside the first",
+		edits: [{ in: "KeptLease.endWith", find: "isGone && this.isAlive()", replace: "false" }],
+	},
+	{
+		id: "150h",
+		name: "a program gives up a lock when all leases are in use",
+		oracle: "L",
+		why: "after a restart of all boards, their old leases still have those places",
+		edits: [{ in: "recipes/mayPass", find: "reason === LEASE_LIMIT", replace: "false" }],
+	},
+	{
 		id: "151",
 		name: "a counter is set without a look at what it was",
 		oracle: "S5",
@@ -86,8 +100,8 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Queue.take",
-				find: "await this.remove(key, reader.modRevision)",
-				replace: "(await this.remove(key, reader.modRevision)) || true",
+				find: "await this.remove(key, reader.modRevision, wait)",
+				replace: "(await this.remove(key, reader.modRevision, wait)) || true",
 			},
 		],
 	},

@@ -97,6 +97,18 @@ describe("balsa lock and elect", () => {
 		assert.equal(readFileSync(file, "utf8"), "told\n");
 	});
 
+	it("wait for a cluster that is off, and say why", async () => {
+		cluster.crash(1);
+		const impatient = await run("lock", "--timeout", "200", "--wait", "600", "job", "--", "true");
+		assert.match(`${impatient.code} ${impatient.error}`, /^1 balsa: UNREACHABLE/);
+		const waiting = start("lock", "--timeout", "200", "job", "--", "echo", "done");
+		const ended = once(waiting, "close");
+		await until(() => waiting.text() !== "");
+		await cluster.boot(1);
+		assert.deepEqual(await ended, [0, null]);
+		assert.equal(waiting.text(), "balsa: note: UNREACHABLE; still trying for lock job (--wait limits that)\ndone\n");
+	});
+
 	it("wait no longer than they are told, and leave the line on Ctrl-C", async () => {
 		const leader = start("elect", "job", "kitchen");
 		await until(() => leader.text().includes("\n"));

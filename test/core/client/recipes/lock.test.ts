@@ -143,6 +143,21 @@ describe("a lock", () => {
 		);
 	});
 
+	for (const isPutAgain of [false, true])
+		it(`is lost within one keep-alive when its key is deleted${isPutAgain ? " and put again" : ""}`, async () => {
+			const w = new RecipeWorld(2);
+			const [first, second] = w.programs;
+			const { ended, key } = held(await w.result(new Lock(first, "printer").acquire(OPTIONS)));
+			const lost = later(ended);
+			await w.run(2 * SECONDS * 1000);
+			assert.equal(lost.length, 0);
+			await w.result(second.call(undefined, (client, call) => client.delete(call, key, 0, key.length)));
+			if (isPutAgain)
+				await w.result(second.call(undefined, (client, call) => client.put(call, key, 0, key.length, key, 0, 0)));
+			await w.run((SECONDS * 1000) / 3 + 100);
+			assert.equal(lost.length, 1);
+		});
+
 	it("is released at once, although the session has expired while it was held", async () => {
 		const w = new RecipeWorld(3);
 		const [first, second, other] = w.programs;

@@ -38,6 +38,20 @@ describe("a cached value", () => {
 		assert.equal(textOf(cached.value), "blue");
 	});
 
+	it("reports what its callback throws, and goes on with the next value", async () => {
+		const w = new RecipeWorld(2);
+		const [writer, reader] = w.programs;
+		const seen: unknown[] = [];
+		reader.report = (error) => seen.push((error as Error).name);
+		await w.result(write(writer, "speed", "{"));
+		await w.result(CachedValue.open(reader, "speed", (value) => seen.push(JSON.parse(textOf(value) ?? ""))));
+		for (const value of ["1", "two", "3"]) {
+			await w.result(write(writer, "speed", value));
+			await w.run(200);
+		}
+		assert.deepEqual(seen, ["SyntaxError", 1, "SyntaxError", 3]);
+	});
+
 	it("says how old it may be, and is soon fresh although a member is cut off from the others", async () => {
 		const w = new RecipeWorld(2);
 		const [writer, reader] = w.programs;
