@@ -15,11 +15,21 @@ import { FOR_NODE } from "../../build/for-node.mjs";
 
 const folder = join(BUILD, "bundles");
 const outfile = join(folder, `${process.pid}.mjs`);
-const imports = process.argv.slice(2).map((path) => `import ${JSON.stringify(`./${path}`)};`);
+const paths = process.argv.slice(2);
+const imports = paths.map((path) => `import ${JSON.stringify(`./${path}`)};`);
 const stdin = { contents: imports.join("\n"), resolveDir: ROOT };
-// Fields are defined as on a board, because the simulator counts them.
-const { tsconfigRaw: _, ...fast } = FOR_NODE;
-await build({ ...fast, stdin, outfile, packages: "external", plugins: [beside(folder)] });
+// The simulator counts the fields of a node, so it needs them defined from the start, although that is slower.
+const definesFields = paths.some((path) => path.startsWith("test/sim/"));
+await build({
+	...FOR_NODE,
+	tsconfigRaw: { compilerOptions: { useDefineForClassFields: definesFields } },
+	stdin,
+	outfile,
+	// The examples import the package by its name.
+	alias: { "balsa/core": join(ROOT, "exports/core.ts") },
+	packages: "external",
+	plugins: [beside(folder)],
+});
 const mocha = join(ROOT, "node_modules/mocha/bin/mocha.js");
 const options = ["--no-config", "--reporter=list", "--timeout=0", "--forbid-pending"];
 const { status } = spawnSync(process.execPath, [mocha, ...options, outfile], { stdio: "inherit" });

@@ -70,6 +70,7 @@ const ONLY_WITH_ALL = [
 	"core/journal/wear",
 	"core/replica/catch-up",
 	"core/replica/profile-l",
+	"firmware/esp32/recovery",
 	"ops",
 	"package",
 	"platform/moddable/",
@@ -80,7 +81,8 @@ const ONLY_WITH_ALL = [
 	"scripts/gateway/",
 	"scripts/verify/run-on-xs",
 	"scripts/verify/sim/command",
-	...["aged", "election", "explore/", "levels", "members", "retries", "run"].map((name) => `sim/${name}`),
+	"scripts/verify/sim-xs/runs",
+	...["aged", "election", "explore/", "levels", "members", "retries", "run", "services"].map((name) => `sim/${name}`),
 	"site/",
 ];
 
@@ -116,8 +118,9 @@ export const QUICK: readonly Phase[] = [
 			],
 		],
 		background: [
-			[step("core", "the core and the simulator", quick(bundled(files(COMPUTING, ONLY_WITH_ALL))))],
+			[step("core", "unit tests and scenarios", quick(bundled(files(["core/"], ONLY_WITH_ALL))))],
 			[
+				step("simulator", "its short tests", quick(bundled(files(["sim/"], ONLY_WITH_ALL)))),
 				step("seeds", "30 seeds of the simulator", script("verify/sim", "--seeds", "30")),
 				step("xs", "the core's tests inside XS", script("verify/test-xs", "--host")),
 				FOOTPRINT_ESP32,

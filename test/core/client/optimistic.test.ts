@@ -9,7 +9,7 @@ import { DONE } from "../../../core/reasons";
 import { Store } from "../../../core/store/store";
 import { type Bounds, isWithin } from "../../../sim/store/commands";
 import { StoreModel } from "../../../sim/store/model";
-import { cases } from "../../cases";
+import { cases, IS_QUICK } from "../../cases";
 import { encode } from "../store/machine";
 
 const KEYS = ["\0", "a", "a\0", "ab", "b", "c"];
@@ -125,7 +125,7 @@ describe("optimistic transactions", () => {
 				}),
 				{ numRuns: cases(3000) },
 			);
-			assert.ok(counts.applied > cases(300) && counts.refused > cases(300), JSON.stringify(counts));
+			assert.ok(IS_QUICK || (counts.applied > 300 && counts.refused > 300), JSON.stringify(counts));
 		});
 
 	const put = (key: string): Change => ({ isPut: true, key });

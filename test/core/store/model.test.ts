@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, REGISTER } from "../../../core/command";
 import { ENTRY_NO_OP } from "../../../core/entry";
 import * as reasons from "../../../core/reasons";
-import { cases } from "../../cases";
+import { cases, IS_QUICK } from "../../cases";
 import { encode, Machine, type Outcome, onFlash, SMALL } from "./machine";
 
 /** Every outcome that a command can have. The test must reach each of them to be worth anything. */
@@ -264,7 +264,7 @@ describe("core/store against a model", () => {
 			{ numRuns: cases(150) },
 		);
 		for (const [name, reason] of Object.entries(REASONS))
-			assert.ok((reached.get(reason) ?? 0) >= 20, `${name} was reached ${reached.get(reason)} times`);
+			assert.ok(IS_QUICK || (reached.get(reason) ?? 0) >= 20, `${name} was reached ${reached.get(reason)} times`);
 	});
 
 	it("does so with its keys on flash too", () => {
