@@ -102,6 +102,38 @@ export const PROFILE_S: Limits = Object.freeze({
 	sessionProtection: 64,
 });
 
+/**
+ * For a node beside an application, in the memory of profile M (docs/application.md). A snapshot takes six sectors, and
+ * that of no other profile does: tools tell the profile of a flash by it.
+ */
+export const PROFILE_A: Limits = Object.freeze({
+	members: 7,
+	commandBytes: 512,
+	logBytes: 4 * 1024,
+	logEntries: 96,
+	logReserveBytes: 512,
+	logReserveEntries: 8,
+	termRuns: 32,
+	appendsInFlight: 2,
+	proposals: 16,
+	reads: 10,
+	watches: 4,
+	snapshotEvery: 1024,
+	snapshotChunkBytes: 1024,
+	keys: 136,
+	keyBytes: 64,
+	valueBytes: 256,
+	// A sixteenth is the reserve (core/store/capacity.ts). The rest holds 8 KiB, and seven places in the line of `lead`.
+	liveBytes: 9 * 1024,
+	historyEvents: 32,
+	historyBytes: 2 * 1024,
+	leases: 16,
+	operations: 8,
+	sessions: 12,
+	replyBytes: 32,
+	sessionProtection: 24,
+});
+
 /** For the memory that Moddable gives an ESP32 by default: 157,696 bytes of XS memory in total. */
 export const PROFILE_M: Limits = Object.freeze({
 	members: 7,

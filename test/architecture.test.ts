@@ -87,6 +87,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	],
 	"core/secure/": ["core/assert", "core/bytes", "core/columns", "core/limits", "core/ports", "core/wire/"],
 	"core/replica/": ["core/"],
+	"core/application/": ["core/"],
 	"core/": [],
 	"platform/node/": ["core/", "node:"],
 	"platform/qemu/": ["core/"],

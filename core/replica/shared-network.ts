@@ -10,12 +10,13 @@
  */
 import { copy } from "../bytes";
 import type { Client } from "../client/client";
+import { NO_ENDPOINT } from "../client/endpoints";
 import type { Configuration } from "../configuration";
 import type { Network } from "../ports";
-import { CLIENT_ID, RECEIVER_AT } from "../wire/frame";
+import { CLIENT_ID, HELLO_FLAG, RECEIVER_AT, SENDER_AT } from "../wire/frame";
 
 /** The client's address of the node in the same program: 127.0.0.1. */
-const OWN_NODE = 0x7f000001;
+export const OWN_NODE = 0x7f000001;
 
 export class SharedNetwork implements Network {
 	sourceAddress = 0;
@@ -60,12 +61,26 @@ export class SharedNetwork implements Network {
 	}
 
 	send(address: number, port: number, buffer: Uint8Array, length: number): void {
-		if (address !== OWN_NODE) this.network.send(address, port, buffer, length);
-		else if (this.client !== null) {
-			this.client.receive(buffer, length);
+		const { client } = this;
+		if (address !== OWN_NODE) {
+			if (client !== null) followNode(client, address, port, buffer);
+			this.network.send(address, port, buffer, length);
+		} else if (client !== null) {
+			client.receive(buffer, length);
 			this.answered();
 		}
 	}
+}
+
+/**
+ * Tells a client where its node reaches a member now, from a frame that the node sends. Every node sends to the leader. A
+ * HELLO proves nothing, because it may go to a rumoured address.
+ */
+function followNode({ members }: Client, address: number, port: number, frame: Uint8Array): void {
+	const id = frame[RECEIVER_AT];
+	if (id === CLIENT_ID || id === frame[SENDER_AT] || frame[SENDER_AT] === CLIENT_ID) return;
+	const hasPlace = members.count < members.ids.length || members.placeOf(id) !== NO_ENDPOINT;
+	if (hasPlace && (frame[0] & HELLO_FLAG) === 0) members.set(id, address, port);
 }
 
 /** Tells a client the members of a configuration. @param own id of the node in the same program, or 0 */

@@ -10,12 +10,10 @@ import type { Secrets } from "../../core/journal/secret";
 import { isOfAnotherVersion, STARTING, UNFORMATTED } from "../../core/journal/status";
 import { type Limits, PROFILE_M } from "../../core/limits";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
+import type { NodePorts } from "../../core/replica/node-ports";
 import { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
-import { DeviceClock } from "../../platform/moddable/clock";
-import { DeviceEntropy } from "../../platform/moddable/entropy";
 import { DeviceFlash } from "../../platform/moddable/flash";
-import { DeviceGauges } from "../../platform/moddable/gauges";
 import {
 	consoleFlush,
 	freeBytes,
@@ -31,7 +29,6 @@ import {
 import { DeviceNetwork } from "../../platform/moddable/network";
 import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { Station } from "../../platform/moddable/station";
-import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { ConsoleTrace } from "../events";
 import type { Actions } from "./console";
@@ -44,6 +41,7 @@ import { drawCluster, formatCluster, formatMac, parseMac } from "./identity";
 import { journalOwner, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
+import { devicePorts } from "./ports";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
 import { Serial } from "./serial";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
@@ -58,7 +56,7 @@ const TURN_MS_MAX = 60_000;
 
 interface Globals {
 	/** XS calls it before it restarts the board, with the reason and the thrown value. */
-	abort?: (reason: string, thrown: unknown) => void;
+	abort?: (reason: string, thrown: unknown) => unknown;
 }
 
 function freeLine(): string {
@@ -69,7 +67,7 @@ export class Board implements Actions {
 	readonly settings: Settings;
 	readonly mac: string;
 	readonly limits: Limits;
-	private readonly kind: typeof Replica;
+	protected readonly kind: typeof Replica;
 	station: Station | null = null;
 	private readonly crashes: Crashes;
 	private readonly task = new Task();
@@ -85,7 +83,7 @@ export class Board implements Actions {
 	/** The status of the journal that `state` tells. */
 	private journalStatus = STARTING;
 	private network: DeviceNetwork | null = null;
-	private node: Replica | null = null;
+	node: Replica | null = null;
 	private turnTimer: Timer | null = null;
 	private isAborting = false;
 
@@ -142,8 +140,7 @@ export class Board implements Actions {
 			this.print(`the radio starts; if the board restarts now, this was too little: ${freeLine()}`);
 			consoleFlush();
 			// Start the radio first: the node needs its IP stack, and the hardware's random bits need its noise.
-			this.station = new Station(this.settings.ssid, this.settings.password, this.settings.fixedAddress);
-			if (!this.station.isAwake) this.print("the radio sleeps between beacons, so datagrams may be late");
+			this.startRadio();
 			this.startNode();
 		} catch (error) {
 			// Do not restart: the flash would have the same error again.
@@ -152,26 +149,21 @@ export class Board implements Actions {
 		}
 	}
 
+	protected startRadio(): void {
+		this.station = new Station(this.settings.ssid, this.settings.password, this.settings.fixedAddress);
+		if (!this.station.isAwake) this.print("the radio sleeps between beacons, so datagrams may be late");
+	}
+
+	protected makeNode(ports: NodePorts): Replica {
+		return new this.kind(ports, this.limits);
+	}
+
 	private startNode(): void {
 		continueRecovery(this.settings, this.flash, this.limits, this.mac);
 		const admission = this.settings.adoption ?? this.settings.admit(this.journalOf(), this.mac);
 		if (admission !== ADMITTED && admission !== NEW_BOARD) throw new Error(admissionName(admission));
 		this.network = new DeviceNetwork(this.settings.port, () => this.turn());
-		this.node = new this.kind(
-			{
-				network: this.network,
-				flash: this.flash,
-				clock: new DeviceClock(),
-				entropy: new DeviceEntropy(),
-				trace: this.trace,
-				gauges: new DeviceGauges(),
-				cipher: NATIVE_CIPHER,
-				firmware: NATIVE_FIRMWARE,
-				integrityOnly: config["integrityOnly"] === "1",
-				startsInSlices: true,
-			},
-			this.limits,
-		);
+		this.node = this.makeNode(devicePorts(this.network, this.flash, this.trace));
 		this.state = "starting";
 		this.turnTimer = Timer.set(() => this.turn(), 0, 1);
 	}
@@ -186,7 +178,7 @@ export class Board implements Actions {
 	}
 
 	/** Runs one turn of the replica, when datagrams wait or when the time has come that it asked for. */
-	private turn(): void {
+	protected turn(): void {
 		if (this.node === null || this.turnTimer === null) return;
 		const waitMs = Math.min(TURN_MS_MAX, Math.ceil(this.node.turn()));
 		// A node that has forgotten a promise stops, and returns in its next incarnation, without a restart.
@@ -376,19 +368,19 @@ export class Board implements Actions {
 	}
 
 	/** Prints an event, and sends it to the syslog server. Answers of the console do not come here. */
-	private print(line: string): void {
+	print(line: string): void {
 		this.serial.print(line);
 		const server = this.lastAddress === "" ? "" : this.settings.syslog;
 		if (server !== "") sendSyslog(server, this.mac, line);
 	}
 
-	/** Prints why XS stops: an uncaught exception, or no memory left. XS restarts the board when this returns. */
-	private onAbort(reason: string, thrown: unknown): void {
+	/** Prints why XS stops: an uncaught exception, or no memory left. XS restarts the board unless this returns false. */
+	protected onAbort(reason: string, thrown: unknown): unknown {
 		// Without memory, the lines below call this again.
 		if (this.isAborting) return;
 		this.isAborting = true;
 		this.print(`stopped: ${reason}`);
 		if (thrown instanceof Error) this.print(thrown.stack ?? thrown.message);
-		consoleFlush();
+		return consoleFlush();
 	}
 }

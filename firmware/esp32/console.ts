@@ -28,6 +28,10 @@ export interface Actions {
 	/** @param cluster id of the old cluster, typed as a confirmation */
 	recover(cluster: string): string;
 	restart(): void;
+	/** Runs a command of an application. @returns false if it has none of that name */
+	runOwn?(command: string, words: string[]): boolean;
+	/** @returns the lines of `help` for those */
+	ownHelp?(): string[];
 }
 
 const HELP: readonly string[] = Object.freeze([
@@ -49,6 +53,10 @@ const HELP: readonly string[] = Object.freeze([
 	"wipe MAC                        erases journal and key, or the data of another firmware",
 	"restart                         restarts the board: what was set takes effect",
 ]);
+
+export function isBuiltIn(command: string): boolean {
+	return HELP.some((line) => line.startsWith(`${command} `));
+}
 
 /** Lets the board do the slices of a long command. */
 export type Perform = (name: string, slices: Slices<void>) => void;
@@ -86,6 +94,7 @@ export class Console {
 		switch (command) {
 			case "help":
 				for (const line of HELP) this.print(line);
+				for (const line of this.actions.ownHelp?.() ?? []) this.print(line);
 				return;
 			case "show":
 				for (const line of this.actions.show()) this.print(line);
@@ -130,7 +139,7 @@ export class Console {
 				this.actions.restart();
 				return;
 			default:
-				throw new Error(`no command ${command}, try help`);
+				if (this.actions.runOwn?.(command, rest) !== true) throw new Error(`no command ${command}, try help`);
 		}
 	}
 

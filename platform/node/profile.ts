@@ -1,13 +1,14 @@
 /**
  * The profiles that a member on Node.js can have. All members of a cluster have the same one, because its limits decide
  * the outcome of commands (docs/decisions/0019-what-all-members-share.md). `balsa format` chooses it. Later the flash
- * itself shows it, by its LSM tree or the size of its partition.
+ * itself shows it, by its LSM tree, or by the size of its snapshots or its partition.
  */
 import { closeSync, openSync, readSync } from "node:fs";
 import { assert } from "../../core/assert";
+import { snapshotSectors } from "../../core/journal/layout";
 import { Medium } from "../../core/journal/medium";
 import { SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
-import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_L, PROFILE_M } from "../../core/limits";
+import { type Limits, PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_L, PROFILE_M } from "../../core/limits";
 import { PARTITION_BYTES, SECTOR_BYTES } from "./flash";
 import { ImageFlash } from "./image";
 
@@ -24,7 +25,9 @@ const M: Profile = Object.freeze({ name: "M", limits: PROFILE_M, partitionBytes:
 const L: Profile = Object.freeze({ name: "L", limits: PROFILE_L, partitionBytes: 16 * PARTITION_BYTES });
 /** The keys are on flash. */
 const F: Profile = Object.freeze({ name: "F", limits: PROFILE_F, partitionBytes: PROFILE_F_PARTITION_BYTES });
-export const PROFILES: readonly Profile[] = Object.freeze([M, L, F]);
+/** What boards with an application have. */
+const A: Profile = Object.freeze({ name: "A", limits: PROFILE_A, partitionBytes: PARTITION_BYTES });
+export const PROFILES: readonly Profile[] = Object.freeze([M, L, F, A]);
 
 /** @param name of one of PROFILES */
 export function profileNamed(name: string): Profile {
@@ -41,9 +44,11 @@ export function profileNamed(name: string): Profile {
 export function profileOf(start: Uint8Array): Profile {
 	const superblock = new Superblock();
 	const sectors = start.subarray(0, 2 * SECTOR_BYTES);
-	superblock.load(new Medium(new ImageFlash(sectors, 2 * SECTOR_BYTES), SUPERBLOCK_BYTES));
+	const flash = new ImageFlash(sectors, 2 * SECTOR_BYTES);
+	superblock.load(new Medium(flash, SUPERBLOCK_BYTES));
 	// A board with a tree may have a partition of any size: its log takes the rest.
 	if (superblock.treeSectors > 0) return { ...F, partitionBytes: superblock.size };
+	if (superblock.snapshotSectors === snapshotSectors(flash, A.limits)) return A;
 	return superblock.size === L.partitionBytes ? L : M;
 }
 

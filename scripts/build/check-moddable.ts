@@ -28,10 +28,12 @@ const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");
 const LSM = join(ROOT, "manifest-lsm.json");
 const PROFILE_F = join(ROOT, "manifest-profile-f.json");
+const APPLICATION = join(ROOT, "firmware/application/manifest.json");
 /** By name. */
 const APPLICATIONS = Object.freeze({
 	"balsa-f": PROFILE_F,
 	"balsa-application": join(ROOT, "examples/moddable/manifest.json"),
+	"balsa-pump": join(ROOT, "examples/pump/manifest.json"),
 	"balsa-led": join(ROOT, "examples/moddable/led/manifest.json"),
 });
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
@@ -110,6 +112,6 @@ const options = npmCommand(
 	.opts<{ applications: boolean; writePreload?: boolean }>();
 if (options.writePreload)
 	console.log(
-		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
+		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F, APPLICATION].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
 	);
 else process.exitCode = await withSdk((sdk, scratch) => check(sdk, scratch, options.applications));

@@ -45,7 +45,7 @@ interface FormatOptions {
 
 /** @param subject whose limits they are @returns the option that chooses a profile */
 export function profileOption(subject: string): Option {
-	const help = `limits of ${subject}: M as on boards, L with 2 MiB in RAM, or F with 10,000 keys on flash`;
+	const help = `limits of ${subject}: M as on boards, A as on boards with an application, L with 2 MiB in RAM, or F with 10,000 keys on flash`;
 	return new Option("--profile <name>", help).choices(PROFILES.map(({ name }) => name)).default("M");
 }
 

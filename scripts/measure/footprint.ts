@@ -7,6 +7,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Option } from "commander";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { SECRET_BYTES } from "../../core/journal/secret";
 import { type Limits, PROFILE_S } from "../../core/limits";
@@ -22,6 +23,7 @@ import { npmCommand } from "../cli/npm-command";
 import { ensureFlash } from "../cluster/flash-file";
 import { MEMBER_PORT } from "../cluster/switch/addresses";
 import { measureEsp32 } from "./esp32/budget";
+import { measurePump } from "./esp32/pump";
 
 const HEADER_BYTES = 8;
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
@@ -126,7 +128,7 @@ function onNode(json: boolean): void {
 	}
 }
 
-const { board, esp32, json, profile, sealed, translated } = npmCommand(
+const { board, esp32, json, profile, pump, sealed, translated } = npmCommand(
 	"footprint",
 	"Prints how much memory a node takes at its start.",
 )
@@ -135,6 +137,7 @@ const { board, esp32, json, profile, sealed, translated } = npmCommand(
 	.addOption(boardProfileOption("with --board or --esp32").default("M"))
 	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of its manifest")
 	.option("--translated", "its hot functions are natives (with --esp32)")
+	.addOption(new Option("--pump <profile>", "as --esp32, with examples/pump and a full store").choices(["A", "M", "F"]))
 	.option("--json", "print a line of JSON for each profile")
 	.parse()
 	.opts<{
@@ -142,9 +145,11 @@ const { board, esp32, json, profile, sealed, translated } = npmCommand(
 		esp32?: boolean;
 		json?: boolean;
 		profile: BoardProfile;
+		pump?: string;
 		sealed?: boolean;
 		translated?: boolean;
 	}>();
-if (esp32) console.log((await measureEsp32(profile, translated)).join("\n"));
+if (pump !== undefined) console.log((await measurePump(pump)).join("\n"));
+else if (esp32) console.log((await measureEsp32(profile, translated)).join("\n"));
 else if (board) await onBoard(sealed === true, profile);
 else onNode(json === true);

@@ -19,6 +19,8 @@ export interface EngineMemory {
 	isExternal?: boolean;
 	/** The pools of a real ESP32, whose engine has no table of found properties: that table does not count. */
 	isEsp32?: boolean;
+	/** The pools of a chip with more RAM than the first ESP32. */
+	isLarge?: boolean;
 }
 
 export const SLOT_BYTES = 16;
@@ -62,6 +64,7 @@ export const EXTERNAL_MEMORY: EngineMemory = { ...WIDE_MEMORY, chunkBytes: 14_00
 
 /** @throws Error if an ESP32 does not have that much memory */
 export function checkMemory(memory: EngineMemory): void {
+	if (memory.isLarge) return;
 	const slotBytes = memory.slots * SLOT_BYTES;
 	if (slotBytes > POOL_BYTES_MAX || memory.chunkBytes > POOL_BYTES_MAX)
 		throw new Error(`a pool is over ${POOL_BYTES_MAX} bytes`);

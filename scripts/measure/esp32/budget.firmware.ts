@@ -6,10 +6,10 @@ import { exit, flashSetTimes, stopWatchdog } from "../../../platform/qemu/board"
 import { report } from "../footprint.firmware";
 import { state } from "./stand-ins";
 
-const CLUSTER = "5d1c0a7be2f94c36";
+export const CLUSTER = "5d1c0a7be2f94c36";
 const STEP_MS = 20;
 
-function run(milliseconds: number): void {
+export function run(milliseconds: number): void {
 	const chip = state();
 	for (const endMs = chip.nowMs + milliseconds; chip.nowMs < endMs; chip.nowMs += STEP_MS) {
 		if (chip.alarms.length === 0) chip.boot();

@@ -30,7 +30,7 @@ function standInFor(module: string): string {
 	return `import { native } from "./stand-ins"; ${names.map((name) => `export const ${name} = native("${name}");`).join("")}`;
 }
 
-const STAND_INS: Plugin = {
+export const STAND_INS: Plugin = {
 	name: "stand-ins",
 	setup(builder) {
 		const namespace = "stand-in";
@@ -59,14 +59,20 @@ export async function measureEsp32(profile: BoardProfile, isTranslated = false):
 		plugins: [STAND_INS],
 		...(isTranslated ? { translates: "hot", asNatives: true } : {}),
 	});
+	const output = await runOnBoard(path, new Uint8Array(profileNamed(profile).partitionBytes));
+	if (!shown.test(output)) throw new Error(`the firmware did not get through:\n${output}`);
+	return [...(output.match(/^\{.*/gm) ?? []), JSON.stringify({ stage: "the pools", ...pools })];
+}
+
+/** Runs a firmware to its end. @returns what it has printed */
+export async function runOnBoard(elf: string, partition: Uint8Array): Promise<string> {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-budget-"));
 	try {
 		const flash = join(folder, "flash");
-		writeFlash(flash, new Uint8Array(profileNamed(profile).partitionBytes));
-		const board = new EmulatedBoard({ elf: path, flash, exitOnReset: true });
+		writeFlash(flash, partition);
+		const board = new EmulatedBoard({ elf, flash, exitOnReset: true });
 		await board.wait(TIMEOUT_MS);
-		if (!shown.test(board.output)) throw new Error(`the firmware did not get through:\n${board.output}`);
-		return [...(board.output.match(/^\{.*/gm) ?? []), JSON.stringify({ stage: "the pools", ...pools })];
+		return board.output;
 	} finally {
 		rmSync(folder, { recursive: true });
 	}

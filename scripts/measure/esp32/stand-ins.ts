@@ -18,6 +18,8 @@ class State {
 	length = 0;
 	at = 0;
 	multicast = "";
+	/** What was written last to the pin of examples/pump. */
+	pumpLevel = 0;
 	/** Starts the firmware. */
 	boot!: () => void;
 }
@@ -47,8 +49,14 @@ class WiFi {
 }
 
 class Digital {
+	readonly isPump: boolean;
+	constructor(pin: number) {
+		this.isPump = pin === 4;
+	}
 	read(): void {}
-	write(): void {}
+	write(level: number): void {
+		if (this.isPump) state().pumpLevel = level;
+	}
 }
 
 const STORAGE = {

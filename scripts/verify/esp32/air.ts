@@ -15,7 +15,7 @@ interface Device {
 	hear(datagram: Datagram): void;
 }
 
-const TICK_MS = 10;
+export const TICK_MS = 10;
 
 export class Air {
 	nowMs = 0;

@@ -5,9 +5,8 @@ import { PARTITION_BYTES } from "../../../platform/node/flash";
 import { PowerCut } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
 import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/simulated-flash";
-import type { BoardProfile } from "../../build/board-firmware";
 import type { Air, Datagram } from "./air";
-import { startFirmware } from "./firmware";
+import { type FirmwareName, type Modules, startFirmware } from "./firmware";
 import { Radio } from "./radio";
 import { Timers } from "./timers";
 
@@ -29,17 +28,23 @@ export class Chip {
 	/** The values of the build. */
 	config: Record<string, string> = {};
 	/** Of the firmware that the next boot starts. */
-	profile: BoardProfile = "M";
+	profile: FirmwareName = "M";
+	/** Starts the firmware. */
+	start = (modules: Modules) => startFirmware(this.profile, modules);
+	/** How fast the clock runs from the next boot on; 1 is right. */
+	clockRate = 1;
 	/** The power fails during the write after so many. */
 	writesLeft = Infinity;
 	/** Gets the output of the serial line. */
 	onOutput: (bytes: Buffer) => void = () => {};
 	private readonly air: Air;
-	private readonly number: number;
 	private readonly random: Random;
 	private input: number[] = [];
 	private timers = new Timers();
 	private radio: Radio;
+	/** The last byte of the address that the router gives. */
+	private host: number;
+	private rate = 1;
 	private bootMs = 0;
 	/** Nothing runs until then, because the flash works. */
 	private busyUntilMs = 0;
@@ -49,7 +54,7 @@ export class Chip {
 	constructor(air: Air, number: number, seed = number, partitionBytes = PARTITION_BYTES) {
 		this.flash = new SimulatedFlash(partitionBytes, 4096);
 		this.air = air;
-		this.number = number;
+		this.host = 10 + number;
 		this.mac = `240ac400000${number}`;
 		this.random = new Random(seed);
 		this.radio = new Radio(air, 0);
@@ -67,6 +72,18 @@ export class Chip {
 		return !this.flash.isOff;
 	}
 
+	/** In dotted form; "" while the chip is in no network. */
+	get address(): string {
+		return this.isOn ? this.radio.address : "";
+	}
+
+	/** Ends the connection to the access point. @param host the last byte of the address that the chip gets next */
+	disconnect(host = this.host): void {
+		this.host = this.radio.host = host;
+		this.radio.disconnect();
+		this.radio.onChanged();
+	}
+
 	cutPower(): void {
 		this.flash.isOff = true;
 	}
@@ -77,8 +94,9 @@ export class Chip {
 		this.bootMs = this.air.nowMs;
 		this.input = [];
 		this.timers = new Timers();
-		this.radio = new Radio(this.air, 10 + this.number);
-		this.untilCut(() => startFirmware(this.profile, { ...this.modules(), natives: this.natives(resetReason) }));
+		this.radio = new Radio(this.air, this.host);
+		this.rate = this.clockRate;
+		this.untilCut(() => this.start({ ...this.modules(), natives: this.natives(resetReason) }));
 	}
 
 	/** Takes bytes from the serial line, and loses those for which it has no room. */
@@ -90,10 +108,12 @@ export class Chip {
 		this.radio.hear(datagram);
 	}
 
-	run(): void {
+	/** @returns false if nothing was due */
+	run(): boolean {
 		const { nowMs } = this.air;
-		if (!this.isOn || nowMs < this.busyUntilMs) return;
-		this.timers.nowMs = nowMs - this.bootMs;
+		if (!this.isOn || nowMs < this.busyUntilMs) return false;
+		this.timers.nowMs = Math.floor((nowMs - this.bootMs) * this.rate);
+		if (!this.timers.isDue && !this.radio.hasWork) return false;
 		this.flash.busyMs = 0;
 		this.untilCut(() => {
 			this.radio.run();
@@ -101,6 +121,7 @@ export class Chip {
 		});
 		this.busyUntilMs = nowMs + this.flash.busyMs;
 		if (this.isRestarting) this.boot(SOFTWARE);
+		return true;
 	}
 
 	/** The firmware may catch the cut and run on, but it can no longer write or print. Other exceptions fail the test. */

@@ -1,31 +1,45 @@
 /** The ESP32's firmware on Node.js: all of its TypeScript, over natives and modules of the SDK that the caller gives. */
-import { basename } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
-import type { BoardProfile } from "../../build/board-firmware";
-import { ROOT } from "../../build/firmware/paths";
+
+/** By the last part of their names. */
+export type Modules = Readonly<Record<string, unknown>>;
+/** Evaluates a bundle. @param globals its `globalThis` @returns its exports */
+type Load = (modules: Modules, globals: object) => Record<string, unknown>;
 
 const ENTRIES = Object.freeze({ M: "firmware/main.ts", F: "firmware/main-lsm.ts" });
-const loaders = new Map<BoardProfile, ReturnType<typeof compileFunction>>();
+export type FirmwareName = keyof typeof ENTRIES;
+const loaders = new Map<FirmwareName, Load>();
 
-function compile(profile: BoardProfile) {
+/** @returns the folder of Balsa's sources. An installed package has this module in another place than a checkout */
+function rootFrom(folder: string): string {
+	return existsSync(join(folder, "manifest-library.json")) ? folder : rootFrom(dirname(folder));
+}
+
+/** @param entry path from the root of the sources */
+export function compileFirmware(entry: string): Load {
+	const root = rootFrom(import.meta.dirname);
 	const [bundle] = buildSync({
-		entryPoints: [ENTRIES[profile]],
-		absWorkingDir: ROOT,
+		entryPoints: [entry],
+		absWorkingDir: root,
+		nodePaths: [root],
 		bundle: true,
 		write: false,
 		format: "cjs",
-		packages: "external",
-		external: ["*/natives", "./crypto", "*/update"],
+		external: ["*/natives", "./crypto", "*/update", "embedded:*", "mc/config", "pins/digital", "timer"],
 	}).outputFiles;
-	return compileFunction(bundle.text, ["module", "require", "globalThis"], { filename: "esp32-firmware.js" });
+	const load = compileFunction(bundle.text, ["module", "require", "globalThis"], { filename: "esp32-firmware.js" });
+	return (modules, globals) => {
+		const module = { exports: {} };
+		load(module, (name: string) => modules[basename(name)], globals);
+		return module.exports;
+	};
 }
 
-/** @param modules by the last part of their names */
-export function startFirmware(profile: BoardProfile, modules: Readonly<Record<string, unknown>>): void {
-	const load = loaders.get(profile) ?? compile(profile);
-	loaders.set(profile, load);
-	const module = { exports: { default: () => {} } };
-	load(module, (name: string) => modules[basename(name)], {});
-	module.exports.default();
+export function startFirmware(name: FirmwareName, modules: Modules): void {
+	const load = loaders.get(name) ?? compileFirmware(ENTRIES[name]);
+	loaders.set(name, load);
+	(load(modules, {})["default"] as () => void)();
 }

@@ -30,7 +30,9 @@ export class Radio {
 	private readonly multicast = new Socket();
 	private readonly air: Air;
 	/** The last byte of the address that the router gives. */
-	private readonly host: number;
+	host: number;
+	/** `address` as a number. */
+	private own = 0;
 
 	constructor(air: Air, host: number) {
 		this.air = air;
@@ -52,6 +54,10 @@ export class Radio {
 		this.fixed = options.static.address;
 	}
 
+	get hasWork(): boolean {
+		return this.node.waiting.length > 0 || this.connection === CONNECTING;
+	}
+
 	run(): void {
 		const { air, wanted } = this;
 		if (this.node.waiting.length > 0) this.onReadable();
@@ -59,12 +65,13 @@ export class Radio {
 		const isRight = wanted.SSID === air.ssid && wanted.password === air.password;
 		this.connection = isRight ? CONNECTED : IDLE;
 		if (isRight) this.address = this.fixed || `${air.subnet}.${this.host}`;
+		if (isRight) this.own = addressNumber(this.address);
 		this.onChanged();
 	}
 
 	hear(datagram: Datagram): void {
 		if (this.address === "") return;
-		const own = addressNumber(this.address);
+		const { own } = this;
 		if (datagram.from === own || (datagram.to !== own && datagram.to !== MDNS_GROUP)) return;
 		// The rings of the drivers hold about so many.
 		for (const [socket, room] of [
@@ -79,7 +86,7 @@ export class Radio {
 			if (toPort < 1 || toPort > 65535) throw new RangeError("invalid port");
 			if (this.address === "" || socket.port === 0) return;
 			this.air.send({
-				from: addressNumber(this.address),
+				from: this.own,
 				fromPort: socket.port,
 				to,
 				toPort,

@@ -2,6 +2,7 @@
 
 import { ADDRESS_MUTANTS } from "./addresses";
 import { AMNESIA_MUTANTS } from "./amnesia";
+import { APPLICATION_MUTANTS } from "./application";
 import { CLIENT_MUTANTS } from "./client";
 import { CUT_MUTANTS } from "./cuts";
 import { DAMAGE_MUTANTS } from "./damage";
@@ -87,6 +88,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...TREE_MUTANTS,
 	...WORK_MUTANTS,
 	...MOVE_MUTANTS,
+	...APPLICATION_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 
 /** @throws {MutantDrift} if an edit does not fit the source, if an id occurs twice, or if a pitfall has no mutant */

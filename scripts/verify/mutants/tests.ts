@@ -8,7 +8,17 @@ import { type Mutant, ROOT, rowOf } from "./mutant";
 import type { Found } from "./results";
 
 /** Folders of `test/core`, in the order in which they run; the folder of the mutant's file comes first. */
-const FOLDERS = ["raft", "journal", "lsm", "store", "secure", "replica", "client", "client/recipes"] as const;
+const FOLDERS = [
+	"raft",
+	"journal",
+	"lsm",
+	"store",
+	"secure",
+	"replica",
+	"client",
+	"client/recipes",
+	"application",
+] as const;
 const SCENARIOS = "test/core/raft/scenario.test.ts";
 /** Tests of a folder that take this long will never end: the slowest takes ten seconds on an idle machine. */
 const SILENCE_SECONDS = 400;

@@ -9,7 +9,7 @@ import type { Network } from "../../../core/ports";
 import { BoardDriver } from "../../../core/replica/board-driver";
 import { Replica } from "../../../core/replica/replica";
 import { learnMembers, SharedNetwork } from "../../../core/replica/shared-network";
-import { Frame } from "../../../core/wire/frame";
+import { Frame, HELLO_FLAG } from "../../../core/wire/frame";
 import { formattedImage, ImageFlash } from "../../../platform/node/image";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 3, incarnation: 1 };
@@ -88,5 +88,19 @@ describe("a client in the program of a node", () => {
 		client.register(1);
 		assert.equal(network.receive(buffer), 0);
 		assert.equal(socket.sentTo, 0x0a4d0007);
+	});
+
+	it("asks a member where its node reaches it now, and not where the node only looks for it", () => {
+		const client = new Client(BOARD_CLIENT_LIMITS, IDENTITY.clusterHigh, IDENTITY.clusterLow, 4, 5, 6);
+		client.members.set(7, 0x0a4d0007, PORT);
+		network.connect(client, () => {});
+		const datagram = new Uint8Array(1472);
+		new Frame(IDENTITY.clusterHigh, IDENTITY.clusterLow, IDENTITY.id, 1, 1).beginTo(datagram, 7, 1);
+		network.send(0x0a4d0008, PORT, datagram, 40);
+		datagram[0] += HELLO_FLAG;
+		network.send(0x0a4d0009, PORT, datagram, 40);
+		client.register(1);
+		network.receive(datagram);
+		assert.equal(socket.sentTo, 0x0a4d0008);
 	});
 });

@@ -1,0 +1,121 @@
+/** The calls of an application, which wait in a line for a leader and for room in the client. The line allocates nothing. */
+import type { Call } from "../client/call";
+import type { Client } from "../client/client";
+import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
+import type { Store } from "../store/store";
+import type { Host } from "./host";
+import { Link } from "./link";
+
+/** Each refused registration is an entry, which ages the sessions that are in its way (core/store/sessions.ts). */
+const SESSION_PAUSE_MS = 50;
+
+export abstract class Request {
+	/** These three belong to `Calls`. `number` is that of the client's call, 0 until it has begun. */
+	next: Request | null = null;
+	number = 0;
+	deadlineMs = 0;
+
+	/** Calls a verb of the client. @returns as the verb; BUSY to be asked again later */
+	abstract begin(client: Client, call: number): number;
+	/**
+	 * Takes the end of the request, perhaps within a turn of the node. So it must not run code of the application.
+	 * @param call null if the client has not taken the request
+	 */
+	abstract end(reason: number, call: Call | null): void;
+}
+
+export class Calls {
+	readonly link: Link;
+	count = 0;
+	/** When `turn` must be called next. */
+	dueMs = Infinity;
+	private first: Request | null = null;
+	private numbers = 0;
+	private pausedUntilMs = 0;
+	private nowMs = 0;
+
+	constructor(host: Host) {
+		this.link = new Link(host, this);
+	}
+
+	/** @param isUrgent true to go before all others */
+	add(request: Request, deadlineMs: number, isUrgent = false): void {
+		let last = isUrgent ? null : this.first;
+		while (last?.next) last = last.next;
+		request.number = 0;
+		request.deadlineMs = deadlineMs;
+		request.next = last === null ? this.first : null;
+		if (last === null) this.first = request;
+		else last.next = request;
+		this.count++;
+	}
+
+	private end(request: Request, reason: number, call: Call | null): void {
+		let before = this.first === request ? null : this.first;
+		while (before !== null && before.next !== request) before = before.next;
+		if (before === null) this.first = request.next;
+		else before.next = request.next;
+		this.count--;
+		request.end(reason, call);
+	}
+
+	/** Ends the requests that have their answer. */
+	settle(client: Client): void {
+		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
+			let request = this.first;
+			while (request !== null && request.number !== call.call) request = request.next;
+			if (request === null) continue;
+			if (call.reason === SESSION_LIMIT && this.nowMs + SESSION_PAUSE_MS < request.deadlineMs) {
+				request.number = 0;
+				this.pausedUntilMs = this.nowMs + SESSION_PAUSE_MS;
+			} else this.end(request, call.reason, call);
+		}
+	}
+
+	/** Lets time pass for the calls under way. */
+	tick(nowMs: number): void {
+		const { link } = this;
+		this.nowMs = nowMs;
+		link.follow();
+		if (link.client === null) return;
+		link.client.tick(nowMs);
+		this.settle(link.client);
+	}
+
+	/** Begins the requests that can begin, and ends those that have waited too long. */
+	turn(store: Store | null): void {
+		const { link, nowMs } = this;
+		const { client } = link;
+		const isPaused = nowMs < this.pausedUntilMs;
+		this.dueMs = isPaused ? this.pausedUntilMs : Infinity;
+		if (this.first === null) return;
+		if (client !== null && store !== null) dropEvictedSession(client, store);
+		for (let request: Request | null = this.first, next = null; request !== null; request = next) {
+			next = request.next as Request | null;
+			if (request.number !== 0) continue;
+			if (nowMs >= request.deadlineMs) this.end(request, link.hasLeader ? BUSY : NO_LEADER, null);
+			else if (client === null || !link.hasLeader || isPaused || !this.begin(request, client))
+				this.dueMs = Math.min(this.dueMs, request.deadlineMs);
+		}
+		if (client === null) return;
+		// The node's next turn sends the datagrams.
+		const isDue = link.hasLeader && client.attempts.nextDue() !== null;
+		this.dueMs = isDue ? nowMs : Math.min(this.dueMs, client.nextDeadlineMs());
+	}
+
+	/** @returns false if the request must wait */
+	private begin(request: Request, client: Client): boolean {
+		client.timeoutMs = request.deadlineMs - this.nowMs;
+		const reason = request.begin(client, this.numbers + 1);
+		if (reason === DONE) request.number = ++this.numbers;
+		else if (reason !== BUSY) this.end(request, reason, null);
+		return reason !== BUSY;
+	}
+}
+
+/** A write in a session that the store has forgotten would end as OUTCOME_UNKNOWN. The own store shows that beforehand. */
+function dropEvictedSession({ attempts }: Client, store: Store): void {
+	const { id } = attempts.session;
+	const isEvicted = id !== 0 && store.appliedIndex >= id && store.sessions.find(id) === undefined;
+	if (isEvicted && attempts.free(true) !== null) attempts.session.gone();
+}

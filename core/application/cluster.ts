@@ -1,0 +1,224 @@
+/** What an application sees of Balsa (docs/application.md). It is the same on every platform; a `Host` has the rest. */
+import { propose } from "../client/commands";
+import { TIMEOUT_MS } from "../client/timing";
+import { TRANSACTION } from "../command";
+import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../ports";
+import { BUSY, DONE } from "../reasons";
+import { Campaign, type Leadership, type LeadOptions, PLACE_BYTES } from "./campaign";
+import { bytesFrom, checkOptions, checkRange, type Data, keyFrom, textFrom, valueAt, valueFrom } from "./data";
+import { CLOSED, ClusterError } from "./errors";
+import { SECONDS_MAX, SECONDS_MIN } from "./lease";
+import { Presence } from "./presence";
+import { type Order, Promised } from "./promised";
+import type { Runtime } from "./runtime";
+import { programOf, type Transaction } from "./transaction";
+import { type OnChange, Watcher } from "./watcher";
+
+const LEAD_SECONDS = 5;
+/** Calls that may wait at once. Each takes about a kilobyte of a board's memory. */
+const CALLS_MAX = 8;
+
+/** Asks for values as a Uint8Array in place of a string. */
+export interface AsBytes {
+	readonly bytes: true;
+}
+
+function wantsBytes(options: { readonly bytes?: boolean }): boolean {
+	checkOptions(options, { bytes: "boolean" });
+	return options.bytes === true;
+}
+
+function subjectOf(verb: string, key: Uint8Array): string {
+	return `the ${verb} of ${textFrom(key, 0, key.length)}`;
+}
+
+export class Cluster {
+	readonly #runtime: Runtime;
+	readonly #hasStore: boolean;
+	#presence: Presence | null = null;
+	#isClosed = false;
+
+	/** @param hasStore false if the node has a state machine of the application */
+	constructor(runtime: Runtime, hasStore: boolean) {
+		this.#runtime = runtime;
+		this.#hasStore = hasStore;
+	}
+
+	/** The id of this board's node; 0 until the node runs. */
+	get id(): number {
+		return this.#runtime.host.node?.member?.journal.id ?? 0;
+	}
+
+	/** False while this board has no copy of the store: until it is adopted, and after a start until it has caught up. */
+	get isReady(): boolean {
+		return this.#runtime.copy.finish() !== null;
+	}
+
+	/** @returns the value in this board's copy, which may be behind; undefined if the key is missing or the board not ready */
+	get(key: Data): string | undefined;
+	get(key: Data, options: AsBytes): Uint8Array | undefined;
+	get(key: Data, options = {}): string | Uint8Array | undefined {
+		const [bytes, asBytes] = [this.#key(key, "get"), wantsBytes(options)];
+		const store = this.#runtime.copy.finish();
+		if (store === null || !store.view.get(bytes, 0, bytes.length, 0)) return undefined;
+		const { valueLength, valueOffset } = store.view.found;
+		return valueAt(store.keys.bytes, valueOffset, valueLength, asBytes);
+	}
+
+	/** Tells the present values of the keys with a prefix, and then each change, from this board's copy. */
+	watch(prefix: Data, onChange: OnChange): { close(): void };
+	watch(prefix: Data, onChange: OnChange<Uint8Array>, options: AsBytes): { close(): void };
+	watch(prefix: Data, onChange: OnChange<never>, options = {}): { close(): void } {
+		this.#check("watch", true);
+		if (typeof onChange !== "function") throw new TypeError("watch needs a function as its second argument");
+		const watcher = new Watcher(this.#runtime, bytesFrom(prefix, "the prefix"), onChange, wantsBytes(options));
+		this.#runtime.begin(watcher);
+		return watcher;
+	}
+
+	/** Reads linearizably: the value includes every write that had ended before. @returns undefined if the key is missing */
+	read(key: Data): Promise<string | undefined>;
+	read(key: Data, options: AsBytes): Promise<Uint8Array | undefined>;
+	async read(key: Data, options = {}): Promise<string | Uint8Array | undefined> {
+		const [bytes, asBytes] = [this.#key(key, "read"), wantsBytes(options)];
+		return this.#call({
+			subject: subjectOf("read", bytes),
+			verb: (client, call) => client.get(call, bytes, 0, bytes.length),
+			result: ({ answer, answerLength, answerOffset, reason }) =>
+				reason === DONE ? valueAt(answer, answerOffset, answerLength, asBytes) : undefined,
+		});
+	}
+
+	/** Sets a key. With `ephemeral`, the cluster deletes it some ten seconds after this board has died. */
+	async put(key: Data, value: Data, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
+		const [name, bytes] = [this.#key(key, "put"), valueFrom(value, this.#runtime.host.limits)];
+		checkOptions(options, { ephemeral: "boolean" });
+		const presence = options.ephemeral ? this.#present() : null;
+		let lease = 0;
+		return this.#call({
+			subject: subjectOf("put", name),
+			verb: (client, call) => {
+				if (presence !== null && this.#runtime.nowMs >= presence.lease.untilMs) return BUSY;
+				lease = presence?.lease.id ?? 0;
+				return client.put(call, name, 0, name.length, bytes, 0, bytes.length, lease);
+			},
+			result: () => (presence === null ? this.#presence?.forget(name) : presence.keep(name, bytes, lease)),
+		});
+	}
+
+	/** @returns false if the key did not exist */
+	async delete(key: Data): Promise<boolean> {
+		const name = this.#key(key, "delete");
+		return this.#call({
+			subject: subjectOf("deletion", name),
+			verb: (client, call) => client.delete(call, name, 0, name.length),
+			result: ({ reason }) => {
+				this.#presence?.forget(name);
+				return reason === DONE;
+			},
+		});
+	}
+
+	/** Changes several keys at once, if all conditions hold. @returns false if one did not hold; then nothing has changed */
+	async transaction(transaction: Transaction): Promise<boolean> {
+		this.#check("transaction", true);
+		const { changed, program } = programOf(transaction, this.#runtime.host.limits);
+		return this.#call({
+			subject: "the transaction",
+			verb: (client, call) => client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
+			result: ({ holds }) => {
+				if (holds) for (const key of changed) this.#presence?.forget(key);
+				return holds;
+			},
+		});
+	}
+
+	/** Campaigns forever. Of all boards that call it with one name, at most one is between `onStart` and `onStop`. */
+	lead(name: Data, options: LeadOptions): Leadership {
+		const { limits } = this.#runtime.host;
+		const bytes = this.#key(name, "lead");
+		if (bytes.length + PLACE_BYTES > limits.keyBytes)
+			throw new RangeError(`the name for lead must have at most ${limits.keyBytes - PLACE_BYTES} bytes`);
+		checkOptions(options, { seconds: "number", label: "string", onStart: "function", onStop: "function" });
+		if (!options.onStart || !options.onStop) throw new TypeError("lead needs the options onStart and onStop");
+		const { label = "", seconds = LEAD_SECONDS } = options;
+		checkRange(seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
+		valueFrom(label, limits);
+		const campaign = new Campaign(this.#runtime, bytes, seconds, options);
+		this.#runtime.begin(campaign);
+		return campaign;
+	}
+
+	/** Sends a command to the application's own state machine, which may get it twice. @returns the revision of its reply */
+	async propose(command: Data): Promise<number> {
+		this.#check("propose", false);
+		const bytes = bytesFrom(command, "the command");
+		return this.#call({
+			subject: "the command",
+			verb: (client, call) => propose(client, call, bytes, 0, bytes.length),
+			result: ({ revision }) => revision,
+		});
+	}
+
+	/** Asks the `query` of the application's own state machine, linearizably. */
+	async query(question: Data): Promise<Uint8Array> {
+		this.#check("query", false);
+		const bytes = bytesFrom(question, "the question");
+		return this.#call({
+			subject: "the query",
+			verb: (client, call) => client.get(call, bytes, 0, bytes.length),
+			result: ({ answer, answerLength, answerOffset }) => answer.slice(answerOffset, answerOffset + answerLength),
+		});
+	}
+
+	/**
+	 * Gives up an image that is on trial after an update: closes this object, and restarts the board with the old image.
+	 * @param why for the operator
+	 * @returns false if the image is not on trial; then it only prints the reason
+	 */
+	declareUnhealthy(why: string): boolean {
+		const { host } = this.#runtime;
+		const isOnTrial = host.firmware?.state(FIRMWARE_PHASE) === PHASE_ON_TRIAL;
+		host.print(
+			`the image is unhealthy: ${why}; ${isOnTrial ? "the old one returns" : "it is not on trial, and stays"}`,
+		);
+		if (!isOnTrial) return false;
+		this.close();
+		host.firmware?.restart();
+		return true;
+	}
+
+	/** Ends all watches, campaigns and ephemeral keys. Calls that have not left reject with CLOSED. The node goes on. */
+	close(): void {
+		this.#isClosed = true;
+		this.#runtime.closeAll();
+	}
+
+	#check(verb: string, needsStore: boolean): void {
+		if (this.#isClosed) throw new ClusterError(CLOSED, verb);
+		if (needsStore !== this.#hasStore)
+			throw new TypeError(`${verb} works only ${needsStore ? "without" : "with"} the option machine`);
+	}
+
+	#key(key: Data, verb: string): Uint8Array {
+		this.#check(verb, true);
+		return keyFrom(key, this.#runtime.host.limits);
+	}
+
+	#present(): Presence {
+		if (this.#presence === null) {
+			this.#presence = new Presence(this.#runtime);
+			this.#runtime.begin(this.#presence);
+		}
+		return this.#presence;
+	}
+
+	#call<Result>(order: Order<Result>): Promise<Result> {
+		const runtime = this.#runtime;
+		if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, order.subject);
+		const request = new Promised(runtime, order);
+		runtime.calls.add(request, runtime.nowMs + TIMEOUT_MS);
+		runtime.begin(request);
+		return request.promise;
+	}
+}

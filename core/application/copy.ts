@@ -1,0 +1,50 @@
+/** The store of the own node, as far as an application may see it: whole, and never older than what it has seen. */
+import { prefixEnd } from "../client/store-calls";
+import { DONE } from "../reasons";
+import { Range } from "../store/range";
+import { Store } from "../store/store";
+import type { Host } from "./host";
+
+/** Far more turns than the longest command and the largest snapshot take. Only damaged flash reaches it. */
+const TURNS_MAX = 1000;
+
+export class Copy {
+	private readonly host: Host;
+	/** The highest revision so far. A node that rebuilds its state goes back for a while. */
+	private revision = 0;
+
+	constructor(host: Host) {
+		this.host = host;
+	}
+
+	/** @returns the store; null while it is half changed or behind, and on a node that has none */
+	look(): Store | null {
+		const member = this.host.node?.member ?? null;
+		if (member === null) return null;
+		const { applier, machine, raft, work } = member;
+		if (!(machine instanceof Store) || work.isMidway || machine.revision < this.revision) return null;
+		// A boot begins with the last snapshot, whose values may be days old.
+		if (applier.isReplaying || raft.isBlank || raft.isWitness || raft.slots.refusal.reason !== DONE) return null;
+		this.revision = machine.revision;
+		return machine;
+	}
+
+	/** As `look`, but first lets the node finish a change that is half done. Never call it within a turn of the node. */
+	finish(): Store | null {
+		const { host } = this;
+		for (let turns = 0; turns < TURNS_MAX && host.node?.member?.work.isMidway; turns++) {
+			host.node.turn();
+			host.wake();
+		}
+		return this.look();
+	}
+}
+
+/** @returns the range of the keys that begin with a prefix */
+export function rangeOf(prefix: Uint8Array): Range {
+	const range = new Range(prefix);
+	range.length = prefix.length;
+	range.endBytes = new Uint8Array(prefix.length + 1);
+	range.endLength = prefixEnd(range.endBytes, prefix, 0, prefix.length);
+	return range;
+}

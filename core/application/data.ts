@@ -1,0 +1,74 @@
+/** Checks the arguments of an application, and converts between its strings and the store's bytes. */
+import { bytesOf } from "../client/recipes/names";
+import type { Limits } from "../limits";
+import { KEY_TOO_LARGE, VALUE_TOO_LARGE } from "../reasons";
+import { ClusterError } from "./errors";
+
+/** A string stands for its UTF-8. */
+export type Data = string | Uint8Array | ArrayBuffer;
+
+/** The least code point of a character with so many later bytes. A smaller one has a shorter form. */
+const LEAST_CODES: readonly number[] = Object.freeze([0, 0x80, 0x800, 0x10000]);
+const REPLACEMENT = 0xfffd;
+
+/** @returns a copy, because the caller may change its buffer while a call waits @throws TypeError that names the argument */
+export function bytesFrom(data: unknown, name: string): Uint8Array {
+	if (data instanceof Uint8Array) return new Uint8Array(data);
+	if (data instanceof ArrayBuffer) return new Uint8Array(data.slice(0));
+	if (typeof data !== "string") throw new TypeError(`${name} must be a string, a Uint8Array or an ArrayBuffer`);
+	try {
+		return bytesOf(data);
+	} catch {
+		throw new TypeError(`${name} has half of a surrogate pair`);
+	}
+}
+
+export function keyFrom(key: unknown, limits: Limits): Uint8Array {
+	const bytes = bytesFrom(key, "the key");
+	if (bytes.length === 0 || bytes[0] === 0) throw new TypeError("the key must not be empty or begin with a zero byte");
+	if (bytes.length <= limits.keyBytes) return bytes;
+	throw new ClusterError(KEY_TOO_LARGE, `a call with a key of more than ${limits.keyBytes} bytes`);
+}
+
+export function valueFrom(value: unknown, limits: Limits): Uint8Array {
+	const bytes = bytesFrom(value, "the value");
+	if (bytes.length <= limits.valueBytes) return bytes;
+	throw new ClusterError(VALUE_TOO_LARGE, `a call with a value of more than ${limits.valueBytes} bytes`);
+}
+
+/** @param types by name of each option, what `typeof` says of it @throws TypeError for another option or type */
+export function checkOptions(options: unknown, types: Readonly<Record<string, string>>): void {
+	if (typeof options !== "object" || options === null) throw new TypeError("the options must be an object");
+	for (const [name, value] of Object.entries(options)) {
+		const type = types[name];
+		if (type === undefined) throw new TypeError(`there is no option ${name}; try ${Object.keys(types).join(", ")}`);
+		if (value === undefined || type === "any") continue;
+		if (value === null || typeof value !== type) throw new TypeError(`the option ${name} must be of type ${type}`);
+	}
+}
+
+/** @throws RangeError that names the option */
+export function checkRange(value: number, name: string, least: number, most: number): void {
+	if (!(Number.isInteger(value) && value >= least && value <= most))
+		throw new RangeError(`the option ${name} must be a whole number from ${least} to ${most}`);
+}
+
+/** Decodes UTF-8. Not every engine has a TextDecoder. A byte that belongs to no character becomes U+FFFD. */
+export function textFrom(bytes: Uint8Array, offset: number, length: number): string {
+	let text = "";
+	for (let at = offset, end = offset + length; at < end; ) {
+		const first = bytes[at++];
+		const later = first < 0xc0 ? 0 : first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
+		let code = later === 0 ? first : first & (0x3f >> later);
+		let taken = 0;
+		for (; taken < later && at < end && bytes[at] >> 6 === 2; taken++) code = (code << 6) | (bytes[at++] & 0x3f);
+		const isWhole = first < 0x80 || (later > 0 && taken === later && first < 0xf8 && code >= LEAST_CODES[later]);
+		text += String.fromCodePoint(isWhole && code <= 0x10ffff && code >> 11 !== 0x1b ? code : REPLACEMENT);
+	}
+	return text;
+}
+
+/** @returns a value in the form that the application has asked for */
+export function valueAt(bytes: Uint8Array, offset: number, length: number, asBytes: boolean): string | Uint8Array {
+	return asBytes ? bytes.slice(offset, offset + length) : textFrom(bytes, offset, length);
+}

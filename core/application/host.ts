@@ -1,0 +1,22 @@
+/** What a platform gives to an application that runs beside a node. firmware/application/board.ts is the host on an ESP32. */
+import type { Limits } from "../limits";
+import type { Clock, Entropy, Firmware } from "../ports";
+import type { Replica } from "../replica/replica";
+
+/**
+ * The host gives its node the network of `Runtime.share`. It calls `Runtime.turn` after each turn of the node, and at the
+ * latest when the time that it returned is over, also while there is no node.
+ */
+export interface Host {
+	/** null until the node has been made, and after it has ended. */
+	readonly node: Replica | null;
+	readonly limits: Limits;
+	readonly clock: Clock;
+	readonly entropy: Entropy;
+	/** Missing on a platform without updates over the air. */
+	readonly firmware?: Firmware;
+	/** Prints one line for the operator. */
+	print(line: string): void;
+	/** Asks for a turn of the node and of the runtime, soon after the caller has returned. */
+	wake(): void;
+}

@@ -1,0 +1,155 @@
+/**
+ * The client of an application, on the socket of its node. It needs no setting up, because it reads the cluster's id, the
+ * key, the members' addresses and the leader from the node.
+ *
+ *   other members <-> socket <-> Link <-> seal of the node <-> node
+ *                                 |
+ *                         seal of the client <-> client
+ *
+ * A datagram for the own node takes the same way as any other, but does not leave the board.
+ */
+import { copy } from "../bytes";
+import { DUE, RESTING, WAITING } from "../client/call";
+import { Client } from "../client/client";
+import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
+import { NOBODY } from "../configuration";
+import type { Network } from "../ports";
+import type { Member } from "../replica/member";
+import { OWN_NODE } from "../replica/shared-network";
+import { ClientSeal, WANTS_AGAIN } from "../secure/client-seal";
+import { CURRENT } from "../secure/keys";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../wire/frame";
+import type { Host } from "./host";
+
+/** The port of the own node. The address alone names it. */
+const OWN_PORT = 1;
+
+export class Link implements Network {
+	sourceAddress = 0;
+	sourcePort = 0;
+	/** null until the node has run. */
+	client: Client | null = null;
+	/** The driver. The host gives it before it makes the node. */
+	network!: Network;
+	private readonly host: Host;
+	private readonly listener: { settle(client: Client): void };
+	private seal: ClientSeal | null = null;
+	private key: { id: number; readonly user: 0; bytes: Uint8Array } | null = null;
+	/** The id of the leader that the node knew at the last look, 0 for none. */
+	private leader = 0;
+
+	/** @param listener takes the client's answers, whose bytes are gone when it has returned */
+	constructor(host: Host, listener: { settle(client: Client): void }) {
+		this.host = host;
+		this.listener = listener;
+	}
+
+	/** True if the node knows a leader, so that a call has a chance. */
+	get hasLeader(): boolean {
+		return this.leader !== 0;
+	}
+
+	private get member(): Member | null {
+		return this.host.node?.member ?? null;
+	}
+
+	/** Aims the client at the leader that the node knows now. The node finds it sooner than a client that asks around. */
+	follow(): void {
+		const { member } = this;
+		const before = this.leader;
+		this.leader = member === null || member.raft.leader === NOBODY ? 0 : member.raft.slots.ids[member.raft.leader];
+		if (member === null) return;
+		this.client ??= this.connect(member);
+		if (this.leader === 0 || this.leader === before) return;
+		this.client.members.ids[0] = this.leader;
+		this.repeat(this.client);
+	}
+
+	private connect({ journal }: Member): Client {
+		const { entropy, limits, node } = this.host;
+		const keys = node?.status.sealed?.keys;
+		if (keys !== undefined) {
+			this.key = { id: 0, user: 0, bytes: keys.clients[CURRENT] };
+			// It keeps no datagrams: `take` lets the client send them again.
+			this.seal = new ClientSeal(keys.cipher, entropy, this.key, 0);
+		}
+		// The client knows one member, the leader, and `receive` looks up its address.
+		const room = { members: 1, writes: 1, reads: 2, requestBytes: limits.commandBytes - COMMAND_OVERHEAD_BYTES };
+		const random = () => entropy.random32();
+		const client = new Client(room, journal.clusterHigh, journal.clusterLow, random(), random(), random());
+		client.members.set(journal.id, OWN_NODE, OWN_PORT);
+		return client;
+	}
+
+	/** Sends all calls under way again, at once. */
+	private repeat({ attempts }: Client): void {
+		for (let at = 0; at < attempts.used; at++) {
+			const call = attempts.calls[at];
+			if (call.phase === WAITING || call.phase === RESTING) call.phase = DUE;
+		}
+	}
+
+	/** Sends what the client has to send, and gives it its answers. @returns as `Network.receive`, for the node */
+	receive(buffer: Uint8Array): number {
+		const { client, member, network } = this;
+		// A node that has forgotten a promise asks as a client itself.
+		const isOn = client !== null && member !== null;
+		while (isOn && client.nextDatagram()) {
+			const length = this.wrap(client, buffer);
+			const id = client.members.ids[0];
+			if (id === member.journal.id) {
+				this.sourceAddress = OWN_NODE;
+				this.sourcePort = OWN_PORT;
+				return length || -1;
+			}
+			const slot = member.raft.leader;
+			if (length === 0 || slot === NOBODY || member.raft.slots.ids[slot] !== id) continue;
+			const { addresses, ports } = member.addresses;
+			if (addresses[slot] !== 0) network.send(addresses[slot], ports[slot], buffer, length);
+		}
+		const length = network.receive(buffer);
+		this.sourceAddress = network.sourceAddress;
+		this.sourcePort = network.sourcePort;
+		if (!isOn || length <= RECEIVER_AT || buffer[RECEIVER_AT] !== CLIENT_ID || buffer[SENDER_AT] === CLIENT_ID)
+			return length;
+		if (!this.take(client, buffer, length)) network.unproven?.();
+		return -1;
+	}
+
+	send(address: number, port: number, buffer: Uint8Array, length: number): void {
+		if (address !== OWN_NODE || port !== OWN_PORT) this.network.send(address, port, buffer, length);
+		else if (this.client !== null) this.take(this.client, buffer, length);
+	}
+
+	unproven(): void {
+		if (this.sourceAddress !== OWN_NODE || this.sourcePort !== OWN_PORT) this.network.unproven?.();
+	}
+
+	refused(reason: number): number {
+		return this.network.refused?.(reason) ?? 0;
+	}
+
+	/** Writes the client's datagram to `target`, sealed with the node's present key. @returns its bytes, 0 without memory */
+	private wrap({ datagram, datagramLength }: Client, target: Uint8Array): number {
+		const { key, seal } = this;
+		const keys = this.host.node?.status.sealed?.keys;
+		if (seal === null || key === null || keys === undefined) {
+			copy(target, 0, datagram, 0, datagramLength);
+			return datagramLength;
+		}
+		key.id = keys.ids[CURRENT];
+		key.bytes = keys.clients[CURRENT];
+		return seal.seal(target, datagram, datagramLength);
+	}
+
+	/** Gives the client a datagram. @returns false if it lacks the seal */
+	private take(client: Client, buffer: Uint8Array, length: number): boolean {
+		const opened = this.seal === null ? length : this.seal.open(buffer, length);
+		if (opened === WANTS_AGAIN) this.repeat(client);
+		else if (opened > 0) {
+			client.receive(buffer, opened);
+			this.listener.settle(client);
+		}
+		return opened !== 0;
+	}
+}

@@ -1,0 +1,68 @@
+/** A call whose end the application gets as a promise. */
+import type { Call } from "../client/call";
+import type { Client } from "../client/client";
+import type { Verb } from "../client/recipes/driver";
+import { DONE, KEY_NOT_FOUND } from "../reasons";
+import { Request } from "./calls";
+import { CLOSED, ClusterError } from "./errors";
+import type { Activity, Runtime } from "./runtime";
+
+export interface Order<Result> {
+	/** The call in words, for its error. */
+	readonly subject: string;
+	readonly verb: Verb;
+	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the bytes of the answer are gone. */
+	result(call: Call): Result;
+}
+
+export class Promised<Result> extends Request implements Activity {
+	isOver = false;
+	readonly promise: Promise<Result>;
+	private readonly runtime: Runtime;
+	private readonly order: Order<Result>;
+	private resolve!: (result: Result) => void;
+	private reject!: (error: Error) => void;
+	/** The result and its revision. It waits until the own store has that, so that `get` shows what `put` has written. */
+	private answer: { readonly result: Result; readonly revision: number } | null = null;
+	private isClosed = false;
+
+	constructor(runtime: Runtime, order: Order<Result>) {
+		super();
+		this.runtime = runtime;
+		this.order = order;
+		this.promise = new Promise((resolve, reject) => {
+			this.resolve = resolve;
+			this.reject = reject;
+		});
+	}
+
+	/** A call that the client has taken goes on, so that the application learns its true end. */
+	close(): void {
+		this.isClosed = true;
+		if (this.number === 0) this.deadlineMs = 0;
+		this.runtime.host.wake();
+	}
+
+	begin(client: Client, call: number): number {
+		return this.order.verb(client, call);
+	}
+
+	end(reason: number, call: Call | null): void {
+		if (call !== null && (reason === DONE || reason === KEY_NOT_FOUND)) {
+			this.answer = { result: this.order.result(call), revision: call.revision };
+			return;
+		}
+		this.isOver = true;
+		this.reject(new ClusterError(this.isClosed && call === null ? CLOSED : reason, this.order.subject));
+	}
+
+	turn(nowMs: number): number {
+		const { answer, deadlineMs } = this;
+		if (answer === null) return Infinity;
+		const revision = this.runtime.host.node?.member?.machine.revision ?? 0;
+		if (revision < answer.revision && nowMs < deadlineMs) return deadlineMs;
+		this.isOver = true;
+		this.resolve(answer.result);
+		return Infinity;
+	}
+}

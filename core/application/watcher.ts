@@ -1,0 +1,101 @@
+/**
+ * One `Cluster.watch`. It reads the history of the own store, so it costs the cluster nothing. If the history no longer
+ * reaches the last revision that it has told, it tells the difference to the present keys.
+ */
+import { nextKey } from "../client/recipes/names";
+import { NO_LEASE } from "../store/leases";
+import type { Store } from "../store/store";
+import { rangeOf } from "./copy";
+import { textFrom, valueAt } from "./data";
+import { guarded } from "./errors";
+import type { Activity, Runtime } from "./runtime";
+
+/** In place of a revision: the watch has told nothing yet. */
+const NOTHING = -1;
+
+/** @param value undefined if the key was deleted */
+export type OnChange<Value = string> = (key: string, value: Value | undefined) => unknown;
+
+/** @returns true for the record of a client's key, and for a place in the line of `lead` or of a lock */
+function isHidden(key: string): boolean {
+	return key.charCodeAt(0) === 0 || /\/[wr][0-9a-f]{12}$/.test(key);
+}
+
+export class Watcher implements Activity {
+	isOver = false;
+	private readonly runtime: Runtime;
+	private readonly prefix: Uint8Array;
+	private readonly range;
+	private readonly onChange: OnChange<never>;
+	private readonly asBytes: boolean;
+	/** The application has all changes up to this revision. */
+	private revision = NOTHING;
+	/** The keys that exist, as far as the application knows. */
+	private known: string[] = [];
+
+	constructor(runtime: Runtime, prefix: Uint8Array, onChange: OnChange<never>, asBytes: boolean) {
+		this.runtime = runtime;
+		this.prefix = prefix;
+		this.range = rangeOf(prefix);
+		this.onChange = onChange;
+		this.asBytes = asBytes;
+	}
+
+	close(): void {
+		this.isOver = true;
+	}
+
+	turn(_nowMs: number, store: Store | null): number {
+		if (store === null || store.revision === this.revision || this.isOver) return Infinity;
+		if (this.revision < store.history.compacted) this.tellDifference(store);
+		else this.tellEvents(store);
+		this.revision = store.revision;
+		return Infinity;
+	}
+
+	private tellEvents(store: Store): void {
+		const { history, keys, view } = store;
+		let place = history.count;
+		while (place > 0 && history.revisionOf(history.at(place - 1)) > this.revision) place--;
+		for (; place < history.count; place++) {
+			const event = history.at(place);
+			const slot = history.slots[event];
+			if (!this.range.has(keys, slot)) continue;
+			const key = textFrom(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
+			if (isHidden(key)) continue;
+			const revision = history.revisionOf(event);
+			const isPut = view.look(slot, history.after(revision), revision);
+			const at = this.known.indexOf(key);
+			if (isPut && at < 0) this.known.push(key);
+			if (!isPut && at >= 0) this.known.splice(at, 1);
+			this.tell(key, isPut ? store : null);
+		}
+	}
+
+	private tellDifference(store: Store): void {
+		const { keys, view } = store;
+		const { found } = view;
+		const before = this.known;
+		this.known = [];
+		// A callback may read the store, so each key needs a search of its own.
+		const rest = rangeOf(this.prefix);
+		for (view.seek(rest, 0, NO_LEASE); view.next(); view.seek(rest, 0, NO_LEASE)) {
+			rest.bytes = nextKey(keys.bytes.subarray(found.keyOffset, found.keyOffset + found.keyLength));
+			rest.length = rest.bytes.length;
+			const key = textFrom(keys.bytes, found.keyOffset, found.keyLength);
+			if (isHidden(key)) continue;
+			const at = before.indexOf(key);
+			this.known.push(at < 0 ? key : before.splice(at, 1)[0]);
+			if (found.modRevision > this.revision) this.tell(key, store);
+		}
+		for (const key of before) this.tell(key, null);
+	}
+
+	/** @param store whose view has found the value; null for a deletion */
+	private tell(key: string, store: Store | null): void {
+		if (this.isOver) return;
+		const found = store?.view.found;
+		const value = store && found && valueAt(store.keys.bytes, found.valueOffset, found.valueLength, this.asBytes);
+		guarded(this.runtime.host, `the watch of ${key}`, () => this.onChange(key, (value ?? undefined) as never));
+	}
+}

@@ -1,0 +1,92 @@
+/** The whole firmware of an ESP32, as the host of an application. */
+import Timer from "timer";
+import type { Host } from "../../core/application/host";
+import type { ClusterOptions } from "../../core/application/options";
+import { Runtime } from "../../core/application/runtime";
+import { snapshotSectors } from "../../core/journal/layout";
+import { READY } from "../../core/journal/status";
+import { Superblock } from "../../core/journal/superblock";
+import type { Limits } from "../../core/limits";
+import type { NodePorts } from "../../core/replica/node-ports";
+import type { Replica } from "../../core/replica/replica";
+import { DeviceClock } from "../../platform/moddable/clock";
+import { DeviceEntropy } from "../../platform/moddable/entropy";
+import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
+import { Board } from "../esp32/board";
+import { checkJournalVersion } from "../esp32/journal-owner";
+import { messageOf } from "../esp32/text";
+
+/** A repeating timer is not freed after its call, so each turn can schedule the next one. */
+const REPEAT_MS = 60_000;
+
+export class ApplicationBoard extends Board implements Host {
+	readonly clock = new DeviceClock();
+	readonly entropy = new DeviceEntropy();
+	readonly firmware = NATIVE_FIRMWARE;
+	readonly runtime = new Runtime(this);
+	private readonly options: ClusterOptions;
+	/** The application has a timer of its own, because its `onStop` must also come when the node has ended. */
+	private readonly timer = Timer.set(() => this.turn(), 0, REPEAT_MS);
+
+	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions) {
+		super(kind, limits);
+		this.options = options;
+	}
+
+	override get address(): string {
+		const { radio } = this.options;
+		return radio === undefined ? super.address : (radio.address ?? "");
+	}
+
+	protected override startRadio(): void {
+		if (this.options.radio === undefined) super.startRadio();
+	}
+
+	protected override makeNode(ports: NodePorts): Replica {
+		const superblock = new Superblock();
+		const isFormatted = checkJournalVersion(ports.flash, superblock) === READY;
+		// The journal of a larger profile would open, and its log would give this node another state than the others.
+		if (isFormatted && superblock.snapshotSectors !== snapshotSectors(ports.flash, this.limits))
+			throw new Error("OTHER_LIMITS: the journal is of another profile; build with its manifest, or `wipe` this board");
+		return new this.kind({ ...ports, network: this.runtime.share(ports.network) }, this.limits, this.options.machine);
+	}
+
+	protected override turn(): void {
+		super.turn();
+		Timer.schedule(this.timer, this.runtime.turn(), REPEAT_MS);
+	}
+
+	wake(): void {
+		Timer.schedule(this.timer, 0, REPEAT_MS);
+	}
+
+	runOwn(name: string, words: string[]): boolean {
+		const { commands = {} } = this.options;
+		if (!Object.keys(commands).includes(name)) return false;
+		new Promise((resolve) => resolve(commands[name](...words)))
+			.then((text) => this.print(text === undefined ? "done" : String(text)))
+			.catch((error) => this.print(`refused: ${messageOf(error)}`));
+		return true;
+	}
+
+	ownHelp(): string[] {
+		return Object.keys(this.options.commands ?? {}).map((name) => `${name.padEnd(31)} a command of the application`);
+	}
+
+	override recover(cluster: string): string {
+		if (this.options.machine !== undefined) throw new Error("a recovery by force works only with the key-value store");
+		return super.recover(cluster);
+	}
+
+	override restart(): void {
+		this.runtime.closeAll();
+		super.restart();
+	}
+
+	/** A `put` that nobody awaits fails in every outage, and that must not restart the board. */
+	protected override onAbort(reason: string, thrown: unknown): unknown {
+		if (reason !== "unhandled rejection") return super.onAbort(reason, thrown);
+		this.print(`nobody has caught ${messageOf(thrown)}`);
+		return false;
+	}
+}

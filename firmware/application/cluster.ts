@@ -1,0 +1,31 @@
+/** Makes the default export of the module "balsa" on an ESP32. */
+import { Cluster } from "../../core/application/cluster";
+import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
+import type { Limits } from "../../core/limits";
+import type { Replica } from "../../core/replica/replica";
+import { limitTrial } from "../../platform/native/update";
+import { isBuiltIn } from "../esp32/console";
+import { ApplicationBoard } from "./board";
+
+/** Modules are frozen into flash, so this is a global. */
+interface Globals {
+	balsa?: Cluster;
+}
+
+/** @param kind the class that runs these limits */
+export function clusterClass(kind: typeof Replica, limits: Limits): new (options?: ClusterOptions) => Cluster {
+	return class extends Cluster {
+		constructor(options: ClusterOptions = {}) {
+			const globals = globalThis as Globals;
+			if (globals.balsa !== undefined) throw new Error("a board has only one Cluster; pass the first one around");
+			limitTrial();
+			checkClusterOptions(options);
+			const taken = Object.keys(options.commands ?? {}).find(isBuiltIn);
+			if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
+			const board = new ApplicationBoard(kind, limits, options);
+			super(board.runtime, options.machine === undefined);
+			globals.balsa = this;
+			board.start();
+		}
+	};
+}

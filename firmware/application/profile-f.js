@@ -1,0 +1,7 @@
+/** The module "balsa" of manifest-application-f.json. That name is in no folder, so its imports cannot be relative. */
+import { PROFILE_F } from "core/limits";
+import { LsmReplica } from "core/replica/lsm/replica";
+import { clusterClass } from "firmware/application/cluster";
+
+export { ClusterError } from "core/application/errors";
+export default clusterClass(LsmReplica, PROFILE_F);

@@ -1,0 +1,70 @@
+/** Runs examples/pump with the ESP32's whole firmware, fills its store, and counts what it allocates while nothing changes. */
+import type { Cluster } from "../../../core/application/cluster";
+import pump from "../../../examples/pump/main.js";
+import {
+	CHUNK_BYTES_ALLOCATED,
+	counter,
+	exit,
+	flashSetTimes,
+	print,
+	SLOTS_ALLOCATED,
+	stopWatchdog,
+} from "../../../platform/qemu/board";
+import { report } from "../footprint.firmware";
+import { CLUSTER, run } from "./budget.firmware";
+import { state } from "./stand-ins";
+
+const STEP_MS = 20;
+const QUIET_MS = 60_000;
+/** With keys of 12 bytes, 128 such values make 8 KiB. */
+const VALUE_BYTES = 52;
+
+/** @returns false if the store has refused the key */
+async function put(cluster: Cluster, number: number): Promise<boolean> {
+	let outcome = "";
+	cluster.put(`pump/${String(number).padStart(7, "0")}`, "v".repeat(VALUE_BYTES)).then(
+		() => (outcome = "DONE"),
+		(error) => (outcome = error.code),
+	);
+	while (outcome === "") await run(STEP_MS);
+	if (outcome !== "DONE" && outcome !== "NO_SPACE") throw new Error(`a put has ended as ${outcome}`);
+	return outcome === "DONE";
+}
+
+function allocated(): number {
+	return 16 * counter(SLOTS_ALLOCATED) + counter(CHUNK_BYTES_ALLOCATED);
+}
+
+function countQuiet(): void {
+	run(5000);
+	const before = allocated();
+	run(QUIET_MS);
+	const bytes = allocated() - before;
+	print(JSON.stringify({ stage: "nothing changes for a minute", allocatedBytes: bytes, pump: state().pumpLevel }));
+}
+
+async function measure(): Promise<void> {
+	run(10_000);
+	report("it leads the pump");
+	const cluster = (globalThis as { balsa?: Cluster }).balsa as Cluster;
+	let keys = 0;
+	// The keys of profile F take no memory.
+	while (keys < 300 && (await put(cluster, keys))) keys++;
+	print(JSON.stringify({ stage: "the store", keys }));
+	report("its store is full, and it watches every key");
+	countQuiet();
+}
+
+export default function main(): void {
+	stopWatchdog();
+	flashSetTimes(0, 0);
+	Object.assign(state().settings, { ssid: "barn", mac: "000000000000", identity: `${CLUSTER}/1.1` });
+	state().boot = pump;
+	measure().then(
+		() => exit(0),
+		(error) => {
+			print(`failed: ${error.message}`);
+			exit(1);
+		},
+	);
+}

@@ -1,0 +1,52 @@
+/** Compiles the file of an application, with all that it imports, into a function that a simulated board calls at each boot. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { compileFunction } from "node:vm";
+import { build, type Plugin } from "esbuild";
+
+/** By name: the modules that the board provides, as namespaces. */
+export type Provided = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+/** Evaluates the program, and calls its default export as Moddable does. */
+export type Program = (provided: Provided, trace: (...texts: unknown[]) => void, globals: object) => Promise<void>;
+
+/** @param exported by name of a provided module, the names of its exports */
+function providing(exported: Readonly<Record<string, readonly string[]>>): Plugin {
+	const namespace = "board";
+	return {
+		name: namespace,
+		setup(builder) {
+			builder.onResolve({ filter: /./ }, ({ path }) =>
+				Object.hasOwn(exported, path) ? { namespace, path } : undefined,
+			);
+			builder.onLoad({ filter: /./, namespace }, ({ path }) => ({
+				contents: exported[path]
+					.map((name, at) => `const v${at} = $provided[${JSON.stringify(path)}].${name}; export { v${at} as ${name} };`)
+					.join("\n"),
+			}));
+		},
+	};
+}
+
+export async function compileProgram(
+	file: string | URL,
+	exported: Readonly<Record<string, readonly string[]>>,
+): Promise<Program> {
+	const path = file instanceof URL ? fileURLToPath(file) : resolve(file);
+	if (!existsSync(path)) throw new Error(`there is no program ${path}; give the path of the application's main file`);
+	const contents = `import * as program from ${JSON.stringify(path)}; const { default: main } = { ...program };
+		if (typeof main === "function") await main();`;
+	const { outputFiles } = await build({
+		stdin: { contents, resolveDir: "/" },
+		bundle: true,
+		write: false,
+		format: "esm",
+		logLevel: "silent",
+		plugins: [providing(exported)],
+	}).catch((error: Error) => {
+		const advice = `a simulated board has ${Object.keys(exported).join(", ")}; the option modules adds others`;
+		throw new Error(`${error.message}${error.message.includes("Could not resolve") ? `\n${advice}` : ""}`);
+	});
+	const text = `"use strict"; return (async () => {${outputFiles[0].text}\n})();`;
+	return compileFunction(text, ["$provided", "trace", "globalThis"], { filename: path }) as Program;
+}

@@ -1,0 +1,50 @@
+/**
+ * `npm run pumps`: runs examples/pump on five simulated boards with a key, under random faults. There must never be two pumps,
+ * and there must be one within the lease and three election timeouts after a majority can talk again.
+ */
+import { Boards, RuleBroken, tryFaults } from "../../exports/testing";
+import { npmCommand } from "../cli/npm-command";
+
+const PIN = 4;
+const HOUR_MS = 3_600_000;
+const PUMPS = Object.freeze({
+	program: new URL("../../examples/pump/main.js", import.meta.url),
+	boards: 5,
+	rule: (boards: Boards) => boards.high(PIN).length <= 1,
+});
+
+async function timeHour(): Promise<void> {
+	const startMs = performance.now();
+	const boards = await Boards.start(PUMPS);
+	await boards.advance(HOUR_MS);
+	const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+	console.log(`a simulated hour of five boards with a key took ${seconds} s; ${boards.high(PIN).length} pump runs`);
+}
+
+async function sweep(first: number, seeds: number, isLoud: boolean): Promise<void> {
+	const goal = (boards: Boards) => boards.high(PIN).length === 1;
+	let failures = 0;
+	for (let seed = first; seed < first + seeds; ) {
+		try {
+			await tryFaults({ ...PUMPS, goal, seed, seeds: first + seeds - seed, ...(isLoud ? { log: console.log } : {}) });
+			break;
+		} catch (error) {
+			if (!(error instanceof RuleBroken)) throw error;
+			console.log(error.message);
+			failures++;
+			seed = error.seed + 1;
+		}
+	}
+	console.log(`${failures} of ${seeds} seeds have failed`);
+	process.exitCode = failures === 0 ? 0 : 1;
+}
+
+const { hour, log, seed, seeds } = npmCommand("pumps", "Runs the pump on five simulated boards under random faults.")
+	.option("--seeds <count>", "how many seeds", Number, 2000)
+	.option("--seed <number>", "the first one", Number, 1)
+	.option("--log", "print the faults and the boards' lines")
+	.option("--hour", "only measure how long a simulated hour without faults takes")
+	.parse()
+	.opts<{ hour?: boolean; log?: boolean; seed: number; seeds: number }>();
+if (hour) await timeHour();
+else await sweep(seed, seeds, log === true);

@@ -1,0 +1,233 @@
+/** `Cluster.lead`: at most one board leads, and one does whenever it can. */
+import assert from "node:assert/strict";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
+import { noteOldImage } from "../../../core/journal/remains";
+import { SECRET_BYTES } from "../../../core/journal/secret";
+import { PROFILE_A } from "../../../core/limits";
+import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
+import { Plant, PORT, Station } from "./plant";
+
+/** Notes each start and stop. A start beside a running pump fails the test. */
+class Pumps {
+	readonly events: string[] = [];
+	readonly tokens: number[] = [];
+	readonly running = new Set<number>();
+	private readonly plant: Plant;
+	private most = 0;
+
+	constructor(plant: Plant) {
+		this.plant = plant;
+		plant.onStep = () => assert.ok(this.most <= 1, `two pumps: ${this.events}`);
+	}
+
+	/** The station stands behind those that have stood before. */
+	async stand({ cluster, id }: Station) {
+		const leadership = cluster.lead("pump", {
+			onStart: (token) => {
+				this.events.push(`+${id}`);
+				this.tokens.push(token);
+				this.most = Math.max(this.most, this.running.add(id).size);
+			},
+			onStop: () => {
+				this.events.push(`-${id}`);
+				this.running.delete(id);
+			},
+		});
+		await this.plant.advance(600);
+		return leadership;
+	}
+}
+
+/** `first` leads the pump, `second` is next, and `leader` leads the cluster. */
+async function line(plant = new Plant(3)) {
+	const [leader, first, second] = await plant.elect();
+	const pumps = new Pumps(plant);
+	const leadership = await pumps.stand(first);
+	await pumps.stand(second);
+	assert.deepEqual(pumps.events, [`+${first.id}`]);
+	const handedOver = [`+${first.id}`, `-${first.id}`, `+${second.id}`];
+	return { plant, leader, first, second, pumps, leadership, handedOver };
+}
+
+function placesOf({ member }: Station): string[] {
+	const { keys } = member.store;
+	return [...keys.sorted.subarray(0, keys.size)]
+		.filter((slot) => keys.versions[slot] > 0)
+		.map((slot) => Buffer.from(keys.bytes.subarray(keys.keyOffset(slot)).slice(0, keys.keyLength(slot))).toString());
+}
+
+function membersOf(roles: Record<number, number>): Configuration {
+	const members = new Configuration(PROFILE_A.members);
+	for (const [id, role] of Object.entries(roles)) members.add(Number(id), 1, role, Number(id), PORT);
+	return members;
+}
+
+describe("lead", () => {
+	it("has the keys of the recipes' line, and writes nothing while nothing changes", async () => {
+		const { leader, plant, pumps } = await line();
+		const { ids } = leader.member.store.leases;
+		const expected = [...ids].filter(Boolean).map((id) => `pump/w${id.toString(16).padStart(12, "0")}`);
+		assert.deepEqual(placesOf(leader), expected);
+		const { lastIndex } = leader.member.raft.log;
+		await plant.advance(30_000);
+		assert.deepEqual([leader.member.raft.log.lastIndex, pumps.events.length], [lastIndex, 1]);
+	});
+
+	it("stops on a board that is cut off, before the next one starts with a larger token", async () => {
+		const { first, handedOver, plant, pumps } = await line();
+		plant.isolate(first);
+		await plant.advance(7000);
+		assert.deepEqual(pumps.events, handedOver);
+		assert.ok(pumps.tokens[1] > pumps.tokens[0]);
+	});
+
+	it("stops a second before its lease can end, because its turn may come late", async () => {
+		const { first, plant, pumps } = await line();
+		let renewedMs = 0;
+		plant.passes = ({ bytes, from }) => {
+			if (from === first.id && bytes[SENDER_AT] === CLIENT_ID) renewedMs = plant.nowMs;
+			return true;
+		};
+		await plant.until(() => renewedMs > 0);
+		await plant.advance(100);
+		plant.isolate(first);
+		await plant.until(() => pumps.running.size === 0);
+		assert.equal(plant.nowMs - renewedMs, 4000);
+	});
+
+	it("counts its lease from the request, not from the answer", async () => {
+		const { first, plant, pumps } = await line();
+		let answeredMs = 0;
+		plant.passes = (datagram) => {
+			if (answeredMs > 0) return datagram.from !== first.id && datagram.to !== first.id;
+			if (datagram.to !== first.id || datagram.bytes[RECEIVER_AT] !== CLIENT_ID) return true;
+			answeredMs = plant.nowMs;
+			datagram.dueMs = answeredMs + 500;
+			return true;
+		};
+		await plant.until(() => pumps.running.size === 0);
+		assert.ok(plant.nowMs > answeredMs + 3500 && plant.nowMs <= answeredMs + 4020, `${plant.nowMs - answeredMs} ms`);
+	});
+
+	it("hands over at once when it is closed", async () => {
+		const { handedOver, leadership, plant, pumps } = await line();
+		leadership.close();
+		assert.equal(leadership.token, 0);
+		await plant.advance(500);
+		assert.deepEqual(pumps.events, handedOver);
+	});
+
+	it("goes on with its token after an outage that its lease has survived", async () => {
+		const { first, plant, pumps } = await line();
+		plant.passes = () => false;
+		await plant.advance(60_000);
+		plant.heal();
+		await plant.advance(6000);
+		assert.deepEqual(pumps.events, [`+${first.id}`, `-${first.id}`, `+${first.id}`]);
+		assert.equal(pumps.tokens[1], pumps.tokens[0]);
+	});
+
+	it("stops and stands again when somebody deletes its key", async () => {
+		const { first, leader, plant, pumps, second } = await line();
+		plant.onStep = () => {};
+		await plant.wait(leader.cluster.delete(placesOf(leader)[0]));
+		await plant.advance(1000);
+		assert.deepEqual([[...pumps.running], placesOf(first).length], [[second.id], 2]);
+	});
+
+	it("does not start from a copy that is older than the answer about its lease", async () => {
+		const { first, handedOver, leader, plant, pumps } = await line();
+		// The first board's client gets through, but its node hears nothing new.
+		const holdsBack = (isAnswered: boolean) => {
+			const { raft } = first.member;
+			raft.applicableIndex = () => raft.appliedIndex;
+			plant.passes = ({ bytes, to }) => isAnswered || to !== first.id || bytes[RECEIVER_AT] !== CLIENT_ID;
+		};
+		holdsBack(false);
+		await plant.until(() => pumps.running.size === 0);
+		await plant.wait(leader.cluster.delete(placesOf(leader)[0]));
+		holdsBack(true);
+		await plant.advance(3000);
+		assert.deepEqual(pumps.events, handedOver);
+	});
+
+	it("leaves the line if its copy no longer follows, so that it blocks nobody", async () => {
+		const { leader, leadership, plant, pumps, second } = await line();
+		await pumps.stand(leader);
+		const { raft } = second.member;
+		raft.applicableIndex = () => raft.appliedIndex;
+		leadership.close();
+		await plant.advance(8000);
+		assert.deepEqual([...pumps.running], [leader.id]);
+	});
+
+	it("fences a transaction", async () => {
+		const { first, leadership, plant } = await line();
+		assert.equal(await plant.wait(first.cluster.transaction({ leading: leadership, put: { a: "1" } })), true);
+		leadership.close();
+		assert.equal(await plant.wait(first.cluster.transaction({ leading: leadership, put: { a: "2" } })), false);
+		assert.equal(first.cluster.get("a"), "1");
+	});
+
+	it("waits for room in a full store, says so once, and does not fill the log", async () => {
+		const plant = new Plant(1, { limits: { ...PROFILE_A, keys: 2 } });
+		const [station] = await plant.elect();
+		const pumps = new Pumps(plant);
+		for (const key of ["a", "b"]) await plant.wait(station.cluster.put(key, ""));
+		await pumps.stand(station);
+		await plant.advance(1000);
+		const { lastIndex } = station.member.raft.log;
+		await plant.advance(30_000);
+		assert.equal(station.member.raft.log.lastIndex, lastIndex);
+		assert.deepEqual(station.lines, ["lead waits for room in the cluster: NO_SPACE"]);
+		await plant.wait(station.cluster.delete("a"));
+		await plant.until(() => pumps.running.size === 1, 1000);
+	});
+
+	it("goes on through a rotation of the key", async () => {
+		const { plant, pumps } = await line(new Plant(3, { hasKey: true }));
+		const next = Uint8Array.of(2, ...new Uint8Array(SECRET_BYTES).fill(7));
+		for (const [step, bytes] of [
+			[KEYS_ADD, next],
+			[KEYS_USE, Uint8Array.of(2)],
+			[KEYS_REMOVE, Uint8Array.of(1)],
+		] as const)
+			for (const { member } of plant.stations) {
+				assert.equal(member.requests.keyOrders?.follow(step, bytes, 0, bytes.length), 0);
+				await plant.advance(200);
+			}
+		await plant.advance(10_000);
+		assert.deepEqual([pumps.events.length, pumps.running.size], [1, 1]);
+	});
+
+	it("follows a leader that was no member when it began, and starts on a board that waited to be added", async () => {
+		const { first, leader, leadership, plant, pumps, second } = await line();
+		const fourth = new Station(plant, 4, null);
+		plant.stations.push(fourth);
+		await pumps.stand(fourth);
+		assert.equal(fourth.cluster.isReady, false);
+		for (const role of [ROLE_LEARNER, ROLE_VOTER]) {
+			const next = membersOf({ 1: ROLE_VOTER, 2: ROLE_VOTER, 3: ROLE_VOTER, 4: role });
+			if (role === ROLE_VOTER) next.priorities[3] = 3;
+			assert.ok(leader.member.changeConfiguration(next, leader.member.raft.configuration.index) >= 0);
+			await plant.advance(3000);
+		}
+		await plant.until(() => fourth.member.raft.leader === fourth.member.raft.self);
+		await plant.advance(6000);
+		assert.deepEqual(pumps.events, [`+${first.id}`]);
+		second.cluster.close();
+		leadership.close();
+		await plant.until(() => pumps.running.has(4), 1000);
+	});
+
+	it("starts on a board whose node returns in its next incarnation", async () => {
+		const { leadership, plant, pumps, second } = await line(new Plant(3, { hasKey: true }));
+		noteOldImage(second.member.journal.medium, 1);
+		second.boot();
+		await pumps.stand(second);
+		leadership.close();
+		await plant.until(() => pumps.running.has(second.id), 60_000);
+		assert.equal(second.member.journal.incarnation, 2);
+	});
+});

@@ -1,0 +1,156 @@
+/** Nodes with an application each, on the smallest host that there can be. A test reaches every node and every datagram. */
+import { Cluster } from "../../../core/application/cluster";
+import type { Host } from "../../../core/application/host";
+import { Runtime } from "../../../core/application/runtime";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration";
+import { SECRET_BYTES } from "../../../core/journal/secret";
+import { type Limits, PROFILE_A } from "../../../core/limits";
+import type { Network } from "../../../core/ports";
+import { LEADER } from "../../../core/raft/data/role";
+import { formatNode, joiningConfiguration } from "../../../core/replica/format";
+import type { Member } from "../../../core/replica/member";
+import { Replica } from "../../../core/replica/replica";
+import type { StateMachine } from "../../../core/state-machine";
+import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { MemoryFlash } from "../../../sim/memory-flash";
+import { Random } from "../../../sim/random";
+
+export const PORT = 7000;
+const STEP_MS = 10;
+
+export interface Datagram {
+	readonly from: number;
+	readonly to: number;
+	readonly bytes: Uint8Array;
+	dueMs: number;
+}
+
+interface Shape {
+	readonly hasKey?: boolean;
+	readonly limits?: Limits;
+	readonly machine?: () => StateMachine;
+	readonly workPerTurn?: number;
+}
+
+/** Its address is its id. */
+export class Station implements Host, Network {
+	sourceAddress = 0;
+	sourcePort = PORT;
+	node: Replica | null = null;
+	runtime!: Runtime;
+	cluster!: Cluster;
+	/** False while it has no power, or is held up. */
+	isRunning = true;
+	inbox: Datagram[] = [];
+	readonly lines: string[] = [];
+	readonly flash = new MemoryFlash(256 * 1024, 4096);
+	readonly id: number;
+	readonly limits: Limits;
+	readonly clock = { milliseconds: () => this.plant.nowMs };
+	readonly entropy = { random32: () => this.plant.random.next() };
+	private readonly plant: Plant;
+
+	constructor(plant: Plant, id: number, members: Configuration | null) {
+		const identity = { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 };
+		const secrets = plant.shape.hasKey ? [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }] : [];
+		this.plant = plant;
+		this.id = id;
+		this.limits = plant.shape.limits ?? PROFILE_A;
+		formatNode(this.flash, this.limits, identity, members ?? joiningConfiguration(identity), 0, secrets);
+		this.boot();
+	}
+
+	get member(): Member {
+		return this.node?.member as Member;
+	}
+
+	boot(): void {
+		const { clock, entropy, flash } = this;
+		const { machine, workPerTurn = 4000 } = this.plant.shape;
+		const silent = { trace: { event() {} }, gauges: { gauge: () => 0 } };
+		this.isRunning = true;
+		this.inbox = [];
+		this.runtime = new Runtime(this);
+		this.cluster = new Cluster(this.runtime, machine === undefined);
+		const ports = { ...silent, clock, entropy, flash, network: this.runtime.share(this), cipher: NODE_CIPHER };
+		this.node = new Replica({ ...ports, startsInSlices: true, workPerTurn }, this.limits, machine?.());
+	}
+
+	print(line: string): void {
+		this.lines.push(line);
+	}
+
+	wake(): void {}
+
+	send(to: number, _port: number, buffer: Uint8Array, length: number): void {
+		const datagram = { from: this.id, to, bytes: buffer.slice(0, length), dueMs: 0 };
+		if (this.plant.passes(datagram)) this.plant.stations[to - 1]?.inbox.push(datagram);
+	}
+
+	receive(buffer: Uint8Array): number {
+		const at = this.inbox.findIndex(({ dueMs }) => dueMs <= this.plant.nowMs);
+		if (at < 0) return 0;
+		const [{ bytes, from }] = this.inbox.splice(at, 1);
+		this.sourceAddress = from;
+		buffer.set(bytes);
+		return bytes.length;
+	}
+}
+
+export class Plant {
+	nowMs = 0;
+	readonly random = new Random(1);
+	readonly stations: Station[] = [];
+	readonly shape: Shape;
+	/** Decides whether a datagram arrives. It may set when. */
+	passes: (datagram: Datagram) => boolean = () => true;
+	onStep = () => {};
+
+	constructor(count: number, shape: Shape = {}) {
+		const members = new Configuration(count);
+		for (let id = 1; id <= count; id++) members.add(id, 1, ROLE_VOTER, id, PORT);
+		this.shape = shape;
+		for (let id = 1; id <= count; id++) this.stations.push(new Station(this, id, members));
+	}
+
+	/** @returns the stations when one of them leads the cluster, that one first */
+	async elect(): Promise<Station[]> {
+		const leads = (station: Station) => station.isRunning && station.member?.raft.role === LEADER;
+		await this.until(() => this.stations.some(leads));
+		await this.advance(300);
+		return [...this.stations.filter(leads), ...this.stations.filter((station) => !leads(station))];
+	}
+
+	isolate({ id }: Station): void {
+		this.passes = ({ from, to }) => from !== id && to !== id;
+	}
+
+	heal(): void {
+		this.passes = () => true;
+	}
+
+	async advance(milliseconds: number): Promise<void> {
+		for (const endMs = this.nowMs + milliseconds; this.nowMs < endMs; this.nowMs += STEP_MS) {
+			for (const { isRunning, node, runtime } of this.stations) {
+				if (!isRunning) continue;
+				node?.turn();
+				runtime.turn();
+			}
+			await new Promise((resolve) => process.nextTick(resolve));
+			this.onStep();
+		}
+	}
+
+	async until(holds: () => boolean, withinMs = 30_000): Promise<void> {
+		for (const endMs = this.nowMs + withinMs; !holds(); await this.advance(STEP_MS))
+			if (this.nowMs > endMs) throw new Error(`after ${withinMs} ms this does not hold: ${holds}`);
+	}
+
+	async wait<Result>(call: Promise<Result>): Promise<Result> {
+		let hasEnded = false;
+		const note = () => (hasEnded = true);
+		call.then(note, note);
+		await this.until(() => hasEnded);
+		return call;
+	}
+}
