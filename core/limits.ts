@@ -124,7 +124,7 @@ export const PROFILE_A: Limits = Object.freeze({
 	keyBytes: 64,
 	valueBytes: 256,
 	// A sixteenth is the reserve (core/store/capacity.ts). The rest holds 8 KiB, and seven places in the line of `lead`.
-	liveBytes: 9 * 1024,
+	liveBytes: 9360,
 	historyEvents: 32,
 	historyBytes: 2 * 1024,
 	leases: 16,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -14,14 +14,28 @@ const run = promisify(execFile);
 
 /** A program that uses each entry of the package with its types. */
 const TYPED = `
+import Cluster, { ClusterError } from "balsa";
 import { BalsaClient, type Answer } from "balsa/client";
 import { PROFILE_M, Replica, type Flash } from "balsa/core";
 import { BalsaMember, type MemberOptions } from "balsa/node";
+import type { Boards } from "balsa/testing";
 
+export const mode: string | undefined = new Cluster().get("mode");
+export const mayRepeat = (error: unknown) => error instanceof ClusterError && !error.mayHaveHappened;
+export const pumps = (boards: Boards): number => boards.high(4).length;
 export type Parts = [BalsaClient, Answer, Replica, Flash, BalsaMember, MemberOptions];
 export const keys: number = PROFILE_M.keys;
 // @ts-expect-error A key is text or bytes.
 export const wrong = (client: BalsaClient) => client.get(5);
+`;
+
+/** The test of an application, in plain JavaScript. */
+const PUMP_TEST = `
+import { tryFaults } from "balsa/testing";
+
+const goal = (boards) => boards.high(4).length === 1;
+await tryFaults({ program: "node_modules/balsa/examples/pump/main.js", seeds: 1, goal });
+console.log("one pump");
 `;
 
 describe("the package", () => {
@@ -144,6 +158,13 @@ describe("the package", () => {
 				await boards.line(new RegExp(`^board 2: press ${presses} here, ${presses} in all`));
 				for (const id of [1, 2, 3]) await boards.line(new RegExp(`^board ${id}: LEDs ${leds}`));
 			});
+	});
+
+	it("tests an application on simulated boards", async () => {
+		// In place of the optional dependency.
+		symlinkSync(join(ROOT, "node_modules/esbuild"), join(folder, "node_modules/esbuild"));
+		writeFileSync(join(folder, "pump.test.js"), PUMP_TEST);
+		assert.equal((await run("node", ["pump.test.js"], { cwd: folder })).stdout, "one pump\n");
 	});
 
 	it("has types that a strict TypeScript project checks", async () => {

@@ -16,6 +16,7 @@ import { DONE, LEASE_NOT_FOUND } from "../reasons";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import { rangeOf } from "./copy";
+import { textFrom } from "./data";
 import { guarded } from "./errors";
 import { Chore, Lease } from "./lease";
 import type { Activity, Runtime } from "./runtime";
@@ -97,13 +98,18 @@ export class Campaign extends Chore implements Activity, Leadership {
 	}
 
 	/** Looks whether the own key is the oldest of the line. */
-	private look({ revision, view }: Store): void {
+	private look({ keys, revision, view }: Store): void {
 		const { key, name, place } = this;
 		this.lookedAt = revision;
 		if (!view.get(key, 0, key.length, 0) || view.found.createRevision !== place) return this.leave();
 		if (this.isFirst) return;
-		for (view.seek(rangeOf(keyOf(name, "/")), 0, NO_LEASE); view.next(); )
-			if (view.found.keyLength === key.length && view.found.lease !== 0 && view.found.createRevision < place) return;
+		const { found } = view;
+		for (view.seek(rangeOf(keyOf(name, "/")), 0, NO_LEASE); view.next(); ) {
+			if (found.keyLength !== key.length || found.createRevision >= place) continue;
+			// A setting may be as long as a place, but does not end with the id of its lease.
+			const end = textFrom(keys.bytes, found.keyOffset + key.length - SORTABLE_BYTES, SORTABLE_BYTES);
+			if (end === sortable(found.lease)) return;
+		}
 		this.isFirst = true;
 	}
 

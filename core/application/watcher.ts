@@ -8,6 +8,7 @@ import type { Store } from "../store/store";
 import { rangeOf } from "./copy";
 import { textFrom, valueAt } from "./data";
 import { guarded } from "./errors";
+import { KeySet } from "./key-set";
 import type { Activity, Runtime } from "./runtime";
 
 /** In place of a revision: the watch has told nothing yet. */
@@ -31,7 +32,7 @@ export class Watcher implements Activity {
 	/** The application has all changes up to this revision. */
 	private revision = NOTHING;
 	/** The keys that exist, as far as the application knows. */
-	private known: string[] = [];
+	private readonly known = new KeySet();
 
 	constructor(runtime: Runtime, prefix: Uint8Array, onChange: OnChange<never>, asBytes: boolean) {
 		this.runtime = runtime;
@@ -61,41 +62,38 @@ export class Watcher implements Activity {
 			const event = history.at(place);
 			const slot = history.slots[event];
 			if (!this.range.has(keys, slot)) continue;
-			const key = textFrom(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
-			if (isHidden(key)) continue;
+			const key = keys.bytes.slice(keys.keyOffset(slot), keys.keyOffset(slot) + keys.keyLength(slot));
 			const revision = history.revisionOf(event);
-			const isPut = view.look(slot, history.after(revision), revision);
-			const at = this.known.indexOf(key);
-			if (isPut && at < 0) this.known.push(key);
-			if (!isPut && at >= 0) this.known.splice(at, 1);
-			this.tell(key, isPut ? store : null);
+			this.tell(key, view.look(slot, history.after(revision), revision) ? store : null);
 		}
 	}
 
 	private tellDifference(store: Store): void {
 		const { keys, view } = store;
 		const { found } = view;
-		const before = this.known;
-		this.known = [];
+		this.known.forEach((key) => {
+			if (!view.get(key, 0, key.length, 0)) this.tell(key, null);
+		});
 		// A callback may read the store, so each key needs a search of its own.
 		const rest = rangeOf(this.prefix);
 		for (view.seek(rest, 0, NO_LEASE); view.next(); view.seek(rest, 0, NO_LEASE)) {
-			rest.bytes = nextKey(keys.bytes.subarray(found.keyOffset, found.keyOffset + found.keyLength));
+			const key = keys.bytes.slice(found.keyOffset, found.keyOffset + found.keyLength);
+			rest.bytes = nextKey(key);
 			rest.length = rest.bytes.length;
-			const key = textFrom(keys.bytes, found.keyOffset, found.keyLength);
-			if (isHidden(key)) continue;
-			const at = before.indexOf(key);
-			this.known.push(at < 0 ? key : before.splice(at, 1)[0]);
 			if (found.modRevision > this.revision) this.tell(key, store);
 		}
-		for (const key of before) this.tell(key, null);
 	}
 
 	/** @param store whose view has found the value; null for a deletion */
-	private tell(key: string, store: Store | null): void {
-		if (this.isOver) return;
-		const found = store?.view.found;
-		const value = store && found && valueAt(store.keys.bytes, found.valueOffset, found.valueLength, this.asBytes);
-		guarded(this.runtime.host, `the watch of ${key}`, () => this.onChange(key, (value ?? undefined) as never));
+	private tell(key: Uint8Array, store: Store | null): void {
+		const name = textFrom(key, 0, key.length);
+		if (this.isOver || isHidden(name)) return;
+		let value: unknown;
+		if (store === null) this.known.delete(key);
+		else {
+			this.known.add(key);
+			value = valueAt(store.keys.bytes, store.view.found.valueOffset, store.view.found.valueLength, this.asBytes);
+		}
+		guarded(this.runtime.host, `the watch of ${name}`, () => this.onChange(name, value as never));
 	}
 }

@@ -58,18 +58,24 @@ export class Serial {
 
 	/** Executes the line that is held, if it may. @returns false if it must wait */
 	private release(nowMs: number): boolean {
-		const { board, held, task } = this;
+		const { held } = this;
 		if (held === null) return true;
-		if (task.isBusy && (nowMs - this.heldMs < PATIENCE_MS || !/^\s*(show|help)\s*$/.test(held))) return false;
+		if (this.task.isBusy && (nowMs - this.heldMs < PATIENCE_MS || !/^\s*(show|help)\s*$/.test(held))) return false;
 		this.held = null;
-		if (held.startsWith(CHECKED)) task.begin("adoption", this.answer(held));
+		this.execute(held);
+		return true;
+	}
+
+	/** A function of its own, because XS allocates the variables of a closure as soon as it enters their function. */
+	private execute(line: string): void {
+		const { board, task } = this;
+		if (line.startsWith(CHECKED)) task.begin("adoption", this.answer(line));
 		else
 			new Console(
 				board,
 				(text) => this.print(text),
 				(name, slices) => task.begin(name, slices),
-			).execute(held);
-		return true;
+			).execute(line);
 	}
 
 	private *answer(line: string): Slices<void> {

@@ -35,6 +35,8 @@ export class Reconnector {
 	private state = PAUSING;
 	/** When the attempt or the pause ends. */
 	private dueMs = 0;
+	/** The last good address. To test it again would allocate. */
+	private address: string | null = null;
 
 	constructor(radio: Radio) {
 		this.radio = radio;
@@ -48,7 +50,7 @@ export class Reconnector {
 	step(nowMs: number): number {
 		const connection = this.radio.connection;
 		// The SDK stays at CONNECTED when the lease of its address ends.
-		if (connection >= CONNECTED && /^[1-9][0-9.]+$/.test(this.radio.address)) {
+		if (connection >= CONNECTED && this.hasAddress()) {
 			this.state = JOINED;
 			this.failures = 0;
 			return WATCH_MS;
@@ -64,6 +66,12 @@ export class Reconnector {
 		}
 		if (this.state === PAUSING && nowMs >= this.dueMs) this.attempt(nowMs);
 		return Math.max(1, this.dueMs - nowMs);
+	}
+
+	private hasAddress(): boolean {
+		const { address } = this.radio;
+		if (address !== this.address && /^[1-9][0-9.]+$/.test(address)) this.address = address;
+		return address === this.address;
 	}
 
 	/** Leaves the network. The pause lets the radio's late events pass before the next attempt. */

@@ -75,7 +75,7 @@ export class Station implements Radio {
 		const waitMs = this.ssid === "" ? IDLE_MS : this.reconnector.step(milliseconds());
 		const address = this.reconnector.isJoined ? this.address : "";
 		// The address may have gone since the step looked at it.
-		this.joinedAddress = address.includes(":") ? "" : address;
+		if (address !== this.joinedAddress) this.joinedAddress = address.includes(":") ? "" : address;
 		Timer.schedule(this.timer, waitMs, waitMs);
 	}
 }

@@ -32,8 +32,8 @@ export function refused(message: string): CommandFailure {
 /** For each reason: what happened, and what to do next. */
 const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	BAD_REQUEST: "the member does not take this request: run the same version of the command and of the members",
-	KEY_TOO_LARGE: `the key is longer than the cluster allows (profile M: ${PROFILE_M.keyBytes} bytes, F: ${PROFILE_F.keyBytes}); use a shorter one`,
-	VALUE_TOO_LARGE: `the value is longer than the cluster allows (profile M: ${PROFILE_M.valueBytes} bytes, F: ${PROFILE_F.valueBytes}); divide it among keys`,
+	KEY_TOO_LARGE: `the key is longer than the cluster allows (profile M: ${PROFILE_M.keyBytes} bytes, A and F: ${PROFILE_F.keyBytes}); use a shorter one`,
+	VALUE_TOO_LARGE: `the value is longer than the cluster allows (profile M: ${PROFILE_M.valueBytes} bytes, A and F: ${PROFILE_F.valueBytes}); divide it among keys`,
 	NO_SPACE: "the store is full; delete keys, which is still possible, then try again",
 	CONFLICT: "the key is at another revision; read it again, then compare with that",
 	KEY_NOT_FOUND: "there is no such key; `balsa range` lists those that there are",

@@ -3,6 +3,7 @@
  * copy, which V8 then optimizes, and its natives act on the board that runs now.
  */
 import { compileFirmware, type Modules } from "../verify/esp32/firmware";
+import { QUICK_CIPHER } from "./cipher";
 
 export type ProfileName = "A" | "M" | "F";
 
@@ -57,7 +58,7 @@ export function libraryOf(profile: ProfileName): Record<string, unknown> {
 		compileFirmware(`firmware/application/profile-${profile.toLowerCase()}.js`)(
 			{
 				config: mirrored(() => running.modules["config"] as object),
-				crypto: running.modules["crypto"],
+				crypto: QUICK_CIPHER,
 				digital: constructed("digital"),
 				"key-value": forwarded("key-value", ["open"]),
 				natives: forwarded("natives", Object.keys(running.modules["natives"] as object)),

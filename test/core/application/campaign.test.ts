@@ -162,6 +162,15 @@ describe("lead", () => {
 		assert.deepEqual([...pumps.running], [leader.id]);
 	});
 
+	it("does not wait for a setting that is as long as a place", async () => {
+		const plant = new Plant(1);
+		const [station] = await plant.elect();
+		const pumps = new Pumps(plant);
+		await plant.wait(station.cluster.put("pump/water-level-1", "", { ephemeral: true }));
+		await pumps.stand(station);
+		assert.equal(pumps.running.size, 1);
+	});
+
 	it("fences a transaction", async () => {
 		const { first, leadership, plant } = await line();
 		assert.equal(await plant.wait(first.cluster.transaction({ leading: leadership, put: { a: "1" } })), true);

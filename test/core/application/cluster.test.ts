@@ -115,7 +115,7 @@ describe("Cluster", () => {
 			await plant.advance(10);
 		}
 		station.runtime.turn();
-		assert.deepEqual(events, ["gone=1", "kept=1", "moved=1", "moved=32", "gone=undefined"]);
+		assert.deepEqual(events, ["gone=1", "kept=1", "moved=1", "gone=undefined", "moved=32"]);
 	});
 
 	it("never shows half a revision", async () => {

@@ -1,0 +1,38 @@
+/** A set of keys in one buffer, each behind its length. An array of strings would take XS three times the memory. */
+import { compare, copy } from "../bytes";
+
+export class KeySet {
+	private bytes = new Uint8Array(0);
+
+	/** @returns the offset of the key's length, or -1 */
+	private find(key: Uint8Array): number {
+		const { bytes } = this;
+		for (let at = 0; at < bytes.length; at += 1 + bytes[at])
+			if (compare(bytes, at + 1, bytes[at], key, 0, key.length) === 0) return at;
+		return -1;
+	}
+
+	add(key: Uint8Array): void {
+		if (this.find(key) >= 0) return;
+		const before = this.bytes;
+		this.bytes = new Uint8Array(before.length + 1 + key.length);
+		this.bytes.set(before);
+		this.bytes[before.length] = key.length;
+		this.bytes.set(key, before.length + 1);
+	}
+
+	delete(key: Uint8Array): void {
+		const { bytes } = this;
+		const at = this.find(key);
+		if (at < 0) return;
+		const length = bytes.length - 1 - key.length;
+		copy(bytes, at, bytes, at + 1 + key.length, length - at);
+		this.bytes = bytes.slice(0, length);
+	}
+
+	/** Visits the keys that the set has now. The visitor may delete its key. */
+	forEach(visit: (key: Uint8Array) => void): void {
+		const bytes = this.bytes.slice();
+		for (let at = 0; at < bytes.length; at += 1 + bytes[at]) visit(bytes.subarray(at + 1, at + 1 + bytes[at]));
+	}
+}
