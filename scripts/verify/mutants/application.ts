@@ -70,7 +70,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "it sees some keys of a transaction",
 		edits: [
-			{ in: "Copy.finish", find: "return this.look();", replace: "return host.node.member.machine;" },
+			{ in: "Copy.look", find: "work.isMidway", replace: "false" },
 			{ in: "Copy.finish", find: "turns < TURNS_MAX", replace: "false" },
 		],
 	},
