@@ -14,6 +14,8 @@ interface Globals {
 
 /** @param kind the class that runs these limits */
 export function clusterClass(kind: typeof Replica, limits: Limits): new (options?: ClusterOptions) => Cluster {
+	// Moddable keeps a parameter of a preloaded closure in RAM, and a constant in flash.
+	const node = Object.freeze({ kind, limits });
 	return class extends Cluster {
 		constructor(options: ClusterOptions = {}) {
 			const globals = globalThis as Globals;
@@ -22,7 +24,7 @@ export function clusterClass(kind: typeof Replica, limits: Limits): new (options
 			checkClusterOptions(options);
 			const taken = Object.keys(options.commands ?? {}).find(isBuiltIn);
 			if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
-			const board = new ApplicationBoard(kind, limits, options);
+			const board = new ApplicationBoard(node.kind, node.limits, options);
 			super(board.runtime, options.machine === undefined);
 			globals.balsa = this;
 			board.start();
