@@ -190,7 +190,7 @@ describe("architecture", () => {
 		);
 		const wrong = IMPORTS.filter(
 			({ specifier, target }) =>
-				specifier.startsWith(".") && !specifier.endsWith(".mjs") && !files.has(target) && !declared.has(target),
+				specifier.startsWith(".") && !/\.m?js$/.test(specifier) && !files.has(target) && !declared.has(target),
 		);
 		assert.deepEqual(wrong, []);
 	});

@@ -6,7 +6,7 @@ import { compileFunction } from "node:vm";
 import { build, type Plugin } from "esbuild";
 
 /** By name: the modules that the board provides, as namespaces. */
-export type Provided = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+type Provided = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 /** Evaluates the program, and calls its default export as Moddable does. */
 export type Program = (provided: Provided, trace: (...texts: unknown[]) => void, globals: object) => Promise<void>;
 

@@ -50,6 +50,8 @@ const SDKCONFIG = [
 	"CONFIG_BOOTLOADER_SKIP_VALIDATE_ALWAYS=",
 ].join("\n");
 
+const APPLICATION = "firmware/application/manifest.json";
+
 describe("what a build for Moddable must hold", () => {
 	it("preloads each module of the project", () => {
 		assert.deepEqual(ownModules(makefile(FIXED, ALL)), ["core/raft/raft", "firmware/main"]);
@@ -139,14 +141,14 @@ describe("what a build for Moddable must hold", () => {
 		assert.ok(modulesOf(firmware).includes("firmware/main"));
 		assert.ok(modulesOf(library).length > 50);
 		assert.ok(modulesOf(library).includes("core/bytes"), "the native twin");
-		for (const manifest of [firmware, library, lsm, `${ROOT}manifest-profile-f.json`])
+		for (const manifest of [firmware, library, lsm, `${ROOT}manifest-profile-f.json`, `${ROOT}${APPLICATION}`])
 			assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
 		const files = readdirSync(`${ROOT}core`, { recursive: true, encoding: "utf8" }).filter((name) =>
 			name.endsWith(".ts"),
 		);
-		const both = read("manifest-library.json") + read("manifest-lsm.json");
+		const all = read("manifest-library.json") + read("manifest-lsm.json") + read(APPLICATION);
 		for (const folder of new Set(files.map((name) => dirname(`core/${name}`))))
-			assert.ok(both.includes(`"${folder}/*"`), `no manifest has ${folder}`);
+			assert.ok(all.includes(`"${folder}/*"`), `no manifest has ${folder}`);
 	});
 
 	it("leaves the LSM tree out of an image of profile M", () => {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { measurePump } from "../../../scripts/measure/esp32/pump";
+import { describeXs } from "../../xs-tools";
 
-describe("the pump on XS, with seven members, a key and a full store", () => {
+describeXs("the pump on XS, with seven members, a key and a full store", () => {
 	it("leaves 24 KiB of 165,888 bytes free, and allocates nothing while nothing changes", async () => {
 		const [, , , quiet, pools] = (await measurePump("A")).map((line) => JSON.parse(line));
 		assert.deepEqual([pools.bytes, quiet.allocatedBytes], [165_888, 0]);
