@@ -109,7 +109,7 @@ export const PROFILE_S: Limits = Object.freeze({
 export const PROFILE_A: Limits = Object.freeze({
 	members: 7,
 	commandBytes: 512,
-	logBytes: 4 * 1024,
+	logBytes: 3 * 1024,
 	logEntries: 96,
 	logReserveBytes: 512,
 	logReserveEntries: 8,

@@ -60,12 +60,12 @@ export class ApplicationBoard extends Board implements Host {
 		Timer.schedule(this.timer, 0, REPEAT_MS);
 	}
 
-	runOwn(name: string, words: string[]): boolean {
+	runOwn(name: string, words: string[], print: (line: string) => void): boolean {
 		const { commands = {} } = this.options;
 		if (!Object.keys(commands).includes(name)) return false;
 		new Promise((resolve) => resolve(commands[name](...words)))
-			.then((text) => this.print(text === undefined ? "done" : String(text)))
-			.catch((error) => this.print(`refused: ${messageOf(error)}`));
+			.then((text) => print(text === undefined ? "done" : String(text)))
+			.catch((error) => print(`refused: ${messageOf(error)}`));
 		return true;
 	}
 

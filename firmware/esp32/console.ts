@@ -29,7 +29,7 @@ export interface Actions {
 	recover(cluster: string): string;
 	restart(): void;
 	/** Runs a command of an application. @returns false if it has none of that name */
-	runOwn?(command: string, words: string[]): boolean;
+	runOwn?(command: string, words: string[], print: (line: string) => void): boolean;
 	/** @returns the lines of `help` for those */
 	ownHelp?(): string[];
 }
@@ -139,7 +139,8 @@ export class Console {
 				this.actions.restart();
 				return;
 			default:
-				if (this.actions.runOwn?.(command, rest) !== true) throw new Error(`no command ${command}, try help`);
+				if (this.actions.runOwn?.(command, rest, this.print) !== true)
+					throw new Error(`no command ${command}, try help`);
 		}
 	}
 

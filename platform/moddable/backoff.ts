@@ -10,6 +10,8 @@ export interface Radio {
 	readonly connection: number;
 	/** The station's address as a text; "" or one of IPv6 if it has none of IPv4. */
 	readonly address: string;
+	/** An address that was good at the last step, or "". To test it again would allocate. */
+	readonly joinedAddress?: string;
 	connect(): void;
 	disconnect(): void;
 }
@@ -35,8 +37,6 @@ export class Reconnector {
 	private state = PAUSING;
 	/** When the attempt or the pause ends. */
 	private dueMs = 0;
-	/** The last good address. To test it again would allocate. */
-	private address: string | null = null;
 
 	constructor(radio: Radio) {
 		this.radio = radio;
@@ -69,9 +69,8 @@ export class Reconnector {
 	}
 
 	private hasAddress(): boolean {
-		const { address } = this.radio;
-		if (address !== this.address && /^[1-9][0-9.]+$/.test(address)) this.address = address;
-		return address === this.address;
+		const { address, joinedAddress } = this.radio;
+		return (Boolean(joinedAddress) && address === joinedAddress) || /^[1-9][0-9.]+$/.test(address);
 	}
 
 	/** Leaves the network. The pause lets the radio's late events pass before the next attempt. */

@@ -51,6 +51,8 @@ async function measure(): Promise<void> {
 	// The keys of profile F take no memory.
 	while (keys < 300 && (await put(cluster, keys))) keys++;
 	print(JSON.stringify({ stage: "the store", keys }));
+	// The objects of the last call go with the next turns.
+	await run(1000);
 	report("its store is full, and it watches every key");
 	countQuiet();
 }
