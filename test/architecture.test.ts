@@ -87,6 +87,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	],
 	"core/secure/": ["core/assert", "core/bytes", "core/columns", "core/limits", "core/ports", "core/wire/"],
 	"core/replica/": ["core/"],
+	"core/application/": ["core/"],
 	"core/": [],
 	"platform/node/": ["core/", "node:"],
 	"platform/qemu/": ["core/"],
@@ -189,7 +190,7 @@ describe("architecture", () => {
 		);
 		const wrong = IMPORTS.filter(
 			({ specifier, target }) =>
-				specifier.startsWith(".") && !specifier.endsWith(".mjs") && !files.has(target) && !declared.has(target),
+				specifier.startsWith(".") && !/\.m?js$/.test(specifier) && !files.has(target) && !declared.has(target),
 		);
 		assert.deepEqual(wrong, []);
 	});

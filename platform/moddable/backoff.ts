@@ -10,6 +10,8 @@ export interface Radio {
 	readonly connection: number;
 	/** The station's address as a text; "" or one of IPv6 if it has none of IPv4. */
 	readonly address: string;
+	/** An address that was good at the last step, or "". To test it again would allocate. */
+	readonly joinedAddress?: string;
 	connect(): void;
 	disconnect(): void;
 }
@@ -48,7 +50,7 @@ export class Reconnector {
 	step(nowMs: number): number {
 		const connection = this.radio.connection;
 		// The SDK stays at CONNECTED when the lease of its address ends.
-		if (connection >= CONNECTED && /^[1-9][0-9.]+$/.test(this.radio.address)) {
+		if (connection >= CONNECTED && this.hasAddress()) {
 			this.state = JOINED;
 			this.failures = 0;
 			return WATCH_MS;
@@ -64,6 +66,11 @@ export class Reconnector {
 		}
 		if (this.state === PAUSING && nowMs >= this.dueMs) this.attempt(nowMs);
 		return Math.max(1, this.dueMs - nowMs);
+	}
+
+	private hasAddress(): boolean {
+		const { address, joinedAddress } = this.radio;
+		return (Boolean(joinedAddress) && address === joinedAddress) || /^[1-9][0-9.]+$/.test(address);
 	}
 
 	/** Leaves the network. The pause lets the radio's late events pass before the next attempt. */
