@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { Boards, RuleBroken, tryFaults } from "../../../exports/testing";
+import { checkedLine } from "../../../firmware/esp32/checked-line";
 import { startFirmware } from "../../../scripts/verify/esp32/firmware";
 import { cases } from "../../cases";
 
@@ -40,6 +41,18 @@ describe("the pump", () => {
 			first.cutPower();
 			await boards.until(RULES.goal, 12_200);
 		});
+
+	it("waits on a blank board, and runs when that is adopted", async () => {
+		const boards = await Boards.start({ program: PUMP, boards: 1 });
+		const [board] = boards.all;
+		board.chip.config = {};
+		board.powerOn();
+		await boards.advance(20_000);
+		assert.deepEqual([pumps(boards), board.cluster.id, board.cluster.isReady], [0, 0, false]);
+		board.type(checkedLine(["1", "", "prepare", "5d1c0a7be2f94c36", "1", "1=192.168.1.11", "ab".repeat(32)]));
+		board.type(checkedLine(["2", "", "commit", "5d1c0a7be2f94c36"]));
+		await boards.until(RULES.goal);
+	});
 
 	it("stops when its journal is wiped", async () => {
 		const boards = await Boards.start({ program: PUMP, rule: RULES.rule });
