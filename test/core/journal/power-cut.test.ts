@@ -14,7 +14,7 @@ import { readyJournal } from "./ready";
 const CASES = cases(100_000);
 
 describe("journal under power cuts", () => {
-	it(`loses nothing acknowledged and keeps nothing half, in ${CASES.toLocaleString("en")} cases (flash fault 14)`, () => {
+	it("loses nothing acknowledged and keeps nothing half, in 100,000 cases (flash fault 14)", () => {
 		const sums = new CutSums();
 		for (let life = 1; sums.cases < CASES; life++) cutLife(life, sums);
 		console.log(`      ${JSON.stringify(sums)}`);
