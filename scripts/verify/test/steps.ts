@@ -51,6 +51,8 @@ const bundled = (paths: readonly string[]) => script("verify/test/bundled", ...p
 
 /** The tests in these folders only compute. */
 const COMPUTING = ["core/", "sim/"];
+/** The step that measures coverage runs these. */
+export const COVERED = "core/raft/";
 /** These tests keep both processors busy, and some fail if an election begins. So no other boards run beside them. */
 const FLOODS = ["boards/attack", "boards/bench", "boards/flood"];
 /** It needs the git history, and says so if it is skipped. */
@@ -157,8 +159,8 @@ const WITH_BOARDS: Lane = [
 ];
 
 const OF_THE_CORE: Lane = [
-	step("core", "unit and property tests of the core", bundled(files(["core/"]))),
-	{ ...step("raft", "the branch coverage of core/raft", quick(script("verify/coverage"))), isRepeated: true },
+	step("core", "unit and property tests of the core", bundled(files(["core/"], [COVERED]))),
+	step("raft", "the tests of core/raft, and their branch coverage", script("verify/coverage")),
 ];
 
 const SWEEPS: Lane = [

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { runSteps, stepsOf } from "../../../scripts/verify/test/schedule";
-import { ALL, type Step, TEST_FILES } from "../../../scripts/verify/test/steps";
+import { ALL, COVERED, type Step, TEST_FILES } from "../../../scripts/verify/test/steps";
 
 const step = (name: string, line: string): Step => ({ name, title: "", command: ["sh", "-c", line] });
 
@@ -42,7 +42,7 @@ describe("the steps of npm test", () => {
 		const named = stepsOf(ALL).flatMap(({ command }) => command.filter((word) => word.endsWith(".test.ts")));
 		assert.deepEqual(
 			named.sort(),
-			TEST_FILES.map((path) => `test/${path}`),
+			TEST_FILES.filter((path) => !path.startsWith(COVERED)).map((path) => `test/${path}`),
 		);
 	});
 });
