@@ -89,12 +89,15 @@ export function findRainbow(config: string): string[] {
 	return /"rainbow":\s*true/.test(config) ? ["the target runs a rainbow on its LED"] : [];
 }
 
-/** @returns the linker's warnings, without those about the SDK's own modules: module state that would lie in flash */
+/**
+ * @returns the linker's warnings: module state that would lie in flash. It leaves out the SDK's own modules, and the empty
+ * prototype of each generator function, the only kind of prototype that the linker does not freeze
+ */
 export function ownWarnings(output: string): string[] {
 	return output
 		.split("\n")
 		.filter((line) => /^### (warning|error)/.test(line))
-		.filter((line) => !line.startsWith("### warning: embedded:"));
+		.filter((line) => !line.startsWith("### warning: embedded:") && !line.endsWith(".prototype: not frozen"));
 }
 
 /** The total size of all preloaded modules, classes and functions, including the SDK's. */

@@ -97,6 +97,7 @@ describe("what a build for Moddable must hold", () => {
 			"### 1748 instances, 1809 keys, 81 colors, 0 holes",
 			"### warning: embedded:network/dnssd: default() dnssd: no const",
 			"### warning: core/replica/replica: Replica() 0() status: no const",
+			"### warning: core/replica/replica: Replica.prototype.boot.prototype: not frozen",
 			"### error: firmware/main: default(): generator",
 		].join("\n");
 		assert.equal(ownWarnings(output).length, 2);
