@@ -61,8 +61,9 @@ async function watch(output: Output, options: WatchOptions, name: string): Promi
 		if (present.reason !== DONE && present.reason !== KEY_NOT_FOUND) check(present);
 		const revision = options.rev ?? present.revision + 1;
 		const ahead = revision > present.revision + 1 ? ` (the store is at ${present.revision})` : "";
-		if (!options.json) output.error(`watching from revision ${revision} on${ahead}; Ctrl-C ends`);
+		// Ctrl-C may follow the line at once.
 		const { signal, ignore } = ending();
+		if (!options.json) output.error(`watching from revision ${revision} on${ahead}; Ctrl-C ends`);
 		try {
 			const wanted = { withBefore: options.prevValue === true, revision, signal };
 			for await (const { events } of client.watch(from, to, wanted))

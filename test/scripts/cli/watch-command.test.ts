@@ -3,9 +3,15 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
+import { main } from "../../../scripts/cli/main";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
 
 const COMMAND = fileURLToPath(new URL("../../../scripts/cli/balsa.mjs", import.meta.url));
+
+function watchWords(cluster: HostCluster, words: string[]): string[] {
+	const addresses = [1, 2, 3].map((id) => `${id}=${cluster.address(id)}`).join(",");
+	return ["watch", ...words, "--cluster", addresses, "--cluster-id", CLUSTER_ID];
+}
 
 class Watching {
 	out = "";
@@ -13,8 +19,7 @@ class Watching {
 	private readonly child: ChildProcess;
 
 	constructor(cluster: HostCluster, ...words: string[]) {
-		const addresses = [1, 2, 3].map((id) => `${id}=${cluster.address(id)}`).join(",");
-		const all = ["watch", ...words, "--cluster", addresses, "--cluster-id", CLUSTER_ID];
+		const all = watchWords(cluster, words);
 		this.child = spawn(process.execPath, [COMMAND, ...all], { stdio: ["ignore", "pipe", "pipe"] });
 		this.child.stdout?.on("data", (data) => (this.out += data));
 		this.child.stderr?.on("data", (data) => (this.error += data));
@@ -53,6 +58,11 @@ describe("balsa watch", () => {
 		await one.until(() => one.out.includes("delete"));
 		assert.equal(one.out, "2\tput\tcolour\tlight\\tblue\n4\tdelete\tcolour\t\n");
 		assert.equal(await one.end("SIGINT"), 0);
+	});
+
+	it("obeys a signal that follows its first line at once", async () => {
+		const output = { out: () => {}, error: () => void process.emit("SIGTERM") };
+		assert.equal(await main(watchWords(cluster, ["colour"]), output), 0);
 	});
 
 	it("prints past changes of a prefix with the values before, as JSON or text, and ends with its reader", async () => {
