@@ -203,7 +203,8 @@ export function buildHost(options: BuildOptions): Promise<BuildResult> {
 		const image = await makeImage(options, false, folder, report);
 		const flags = sanitize ? SANITIZERS : [];
 		// Whole programs are translated for the host, and time counts less there than the time to compile them.
-		const tools = { compiler: HOST_COMPILER, flags: [...hostFlags(), ...flags], codeFlags: ["-O1"] };
+		const codeFlags = [sanitize ? "-O0" : "-O1"];
+		const tools = { compiler: HOST_COMPILER, flags: [...hostFlags(), ...flags], codeFlags };
 		const objects = [
 			...(await hostObjects({ sanitize, memory }, image.natives, report)),
 			...(await imageObjects(HOST_COMPILER, hostFlags(), image.bytecode.tables, memory)),

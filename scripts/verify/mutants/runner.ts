@@ -54,12 +54,14 @@ export class Judge {
 			...stages.flatMap((stage) => this.programs(stage, mutant)),
 		];
 		let seeds = 0;
-		for (const { stage, name, ask } of programs) {
+		for (const program of programs) {
 			if (Date.now() > deadlineMs) return { stage: undefined, by: "", seeds, isWhole: false };
+			const { stage, ask } = program;
 			const { caught, count, killer } = await ask(mutant);
 			if (stage === "simulator") seeds = count;
 			if (caught === null) continue;
-			await this.checkClean(name, ask);
+			// One run of all scenarios takes as long as the start of a few.
+			await this.checkClean(stage === "scenarios" ? this.testing(stage, scenarios()) : program);
 			if (killer !== undefined) this.killers.set(mutant.id, killer);
 			return { stage, by: caught, seeds, isWhole: true };
 		}
@@ -87,7 +89,7 @@ export class Judge {
 	}
 
 	/** Runs a program without a mutant, once. Programs that notice no mutant need no such run. */
-	private async checkClean(name: string, ask: Asking): Promise<void> {
+	private async checkClean({ name, ask }: Program): Promise<void> {
 		const verdict = this.clean.get(name) ?? ask(undefined);
 		this.clean.set(name, verdict);
 		const { caught } = await verdict;
@@ -95,13 +97,11 @@ export class Judge {
 	}
 }
 
-/** @param mutant undefined for the unchanged source */
-type Asking = (mutant: Mutant | undefined) => Promise<Verdict>;
-
 interface Program {
 	readonly stage: Stage;
 	readonly name: string;
-	readonly ask: Asking;
+	/** @param mutant undefined for the unchanged source */
+	readonly ask: (mutant: Mutant | undefined) => Promise<Verdict>;
 }
 
 function testsOf(stage: Stage, mutant: Mutant): TestProgram[] {

@@ -64,7 +64,8 @@ export function unitTests(mutant: Mutant | undefined): TestProgram[] {
 export function bundleTests(mutant: Mutant | undefined, program: TestProgram): Promise<Bundle | undefined> {
 	// A failed property test is enough, so fast-check does not look for the smallest case.
 	const shrinkless = 'import fc from "fast-check";\nfc.configureGlobal({ endOnFailure: true });\n';
-	const text = shrinkless + program.files.map((file) => `import "./${file}";`).join("\n");
+	const imports = program.files.map((file) => `import "./${file}";`).join("\n");
+	const text = program.files.includes(SCENARIOS) ? imports : shrinkless + imports;
 	return bundle(mutant, program.name, text, program.extra + (program.only ?? ""));
 }
 

@@ -171,7 +171,11 @@ const SWEEPS: Lane = [
 		command: script("verify/mutants", "--folder", "core/raft", "--stages", "scenarios,tests"),
 		isRepeated: true,
 	},
-	step("seeds", "300 seeds of the simulator", script("verify/sim", "--seeds", "300")),
+	step(
+		"seeds",
+		"seeds 151 to 300; the simulator's tests have the others",
+		script("verify/sim", "--from", "151", "--to", "300"),
+	),
 	step(
 		"seeds-sealed",
 		"100 seeds of clusters with a key, in whose network an attacker repeats and forges datagrams",

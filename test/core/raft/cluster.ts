@@ -258,7 +258,8 @@ export class Cluster {
 			assert.equal(bytes.length, outbox.chunkLength[ringSlot]);
 		}
 		assert.ok(log.lastIndex >= log.baseIndex);
-		const fields = Array.from(outbox.fields.subarray(row, row + COLUMNS_MAX));
+		const fields: number[] = [];
+		for (let column = 0; column < COLUMNS_MAX; column++) fields.push(outbox.fields[row + column]);
 		const to = this.numberOf(member, outbox.receiver[ringSlot]);
 		// No node has this address.
 		if (to === NOBODY) return;

@@ -18,6 +18,10 @@ import { ENCODING } from "./encoding";
 const PLACES = 20;
 const SIGNS = ["", "", "~", "!", "!~"];
 
+export function latin1(bytes: Uint8Array, offset: number, length: number): string {
+	return Buffer.from(bytes.buffer, bytes.byteOffset + offset, length).toString("latin1");
+}
+
 export function configurationTextOf(configuration: Configuration): string {
 	const half = (roles: Uint8Array) => {
 		const names: string[] = [];
@@ -34,11 +38,19 @@ export function configurationTextOf(configuration: Configuration): string {
 	return `{${left}${half(configuration.roles)}${level}}`;
 }
 
+/** By their bytes. The invariants read the same few configurations after each step. */
+const TEXTS = new Map<string, string>();
+
 /** Text of an encoded configuration. */
 export function configurationText(bytes: Uint8Array, offset: number, length: number): string {
+	const name = latin1(bytes, offset, length);
+	const known = TEXTS.get(name);
+	if (known !== undefined) return known;
 	const configuration = new Configuration(PLACES);
 	assert.ok(ENCODING.read(bytes, offset, length, configuration), "no configuration");
-	return configurationTextOf(configuration);
+	const text = configurationTextOf(configuration);
+	TEXTS.set(name, text);
+	return text;
 }
 
 /** @param words members as above, not joint; the other settings are those of `like` */

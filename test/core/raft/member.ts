@@ -12,7 +12,7 @@ import {
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../../core/limits";
 import { BUILD, type Build } from "../../../core/raft/data/levels";
 import type { Raft } from "../../../core/raft/raft";
-import { configurationText } from "./configurations";
+import { configurationText, latin1 } from "./configurations";
 import { ENCODING } from "./encoding";
 import { WITHHELD, withheldState } from "./withheld";
 
@@ -51,10 +51,9 @@ export function entryText(bytes: Uint8Array, offset: number): string {
 	if (entryType(bytes, offset) === ENTRY_CONFIGURATION)
 		return `${entryTerm(bytes, offset)}:${configurationText(bytes, offset + ENTRY_HEADER_BYTES, length)}`;
 	if (entryType(bytes, offset) === ENTRY_WITHHELD) return `${entryTerm(bytes, offset)}:${WITHHELD}`;
-	const payload = Buffer.from(bytes.subarray(offset + ENTRY_HEADER_BYTES, offset + ENTRY_HEADER_BYTES + length));
-	const text = payload.toString("latin1");
+	const text = latin1(bytes, offset + ENTRY_HEADER_BYTES, length);
 	const shown = length > 30 && text === text[0].repeat(length) ? `${text[0]}*${length}` : text;
-	return `${entryTerm(bytes, offset)}:${payload.length > 0 ? shown : "noop"}`;
+	return `${entryTerm(bytes, offset)}:${length > 0 ? shown : "noop"}`;
 }
 
 export function hashOf(bytes: Uint8Array): number {

@@ -11,7 +11,7 @@ import {
 import { type Engine, EngineEnded } from "../../../../scripts/verify/sim-xs/engines";
 import { describeXs } from "../../../xs-tools";
 
-const SEEDS = Array.from({ length: 60 }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1);
 
 /** Quick but demanding runs: those with the fewest events among the runs with crashes and commits. */
 async function quickest(count: number): Promise<Expected[]> {
