@@ -29,7 +29,7 @@ function advice(status: number): string {
 }
 
 /** Says on the console what the start of a node has found. */
-function announce({ journalStatus, member }: Replica, trace: ConsoleTrace): void {
+export function announce({ journalStatus, member }: Replica, trace: ConsoleTrace): void {
 	if (member === null)
 		return print(`journal: ${statusName(journalStatus)}; this board answers its status only${advice(journalStatus)}`);
 	trace.ids = member.raft.slots.ids;
@@ -37,7 +37,7 @@ function announce({ journalStatus, member }: Replica, trace: ConsoleTrace): void
 	print(`node ${id}.${incarnation}, boot ${bootEpoch}, term ${term}, log to ${lastIndex}`);
 }
 
-function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts {
+export function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts {
 	print(`firmware: ${counter(TRANSLATED_FUNCTIONS)} functions are translated to C`);
 	return {
 		network: new BoardNetwork(PORT),

@@ -1,7 +1,7 @@
 /** Builds the firmware of the emulated board: `npm run build`. */
 import { join, relative } from "node:path";
 import { isProgram, npmCommand } from "../cli/npm-command";
-import { boardProfileOption, INTERPRETER_HELP } from "./board-options";
+import { boardProfileOption, INTERPRETER_HELP, type LocalProfile } from "./board-options";
 import { buildBoard } from "./firmware/build";
 import { OUTPUTS } from "./firmware/engine";
 import { keptImage } from "./firmware/kept-image";
@@ -19,7 +19,7 @@ export interface FirmwareOptions {
 	/** The engine is the one that an ESP32 has, and no function is translated. */
 	readonly isPlain?: boolean;
 	/** M by default. */
-	readonly profile?: BoardProfile | undefined;
+	readonly profile?: LocalProfile | undefined;
 	/** Of the ELF file, without its suffix. */
 	readonly name?: string;
 }
@@ -27,14 +27,15 @@ export interface FirmwareOptions {
 /** @returns the path of the ELF file, which is built only if something has changed */
 export async function buildFirmware(report: (line: string) => void, options: FirmwareOptions): Promise<string> {
 	const { hasKey = false, isInterpreted = false, isPlain = false, profile = "M" } = options;
-	const usual =
-		profile === "F"
-			? { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm", memory: TREE_MEMORY }
-			: {
-					entry: "firmware/qemu.ts",
-					name: hasKey ? "balsa-keyed" : "balsa",
-					memory: hasKey ? KEYED_MEMORY : BOARD_MEMORY,
-				};
+	const usual = {
+		A: { entry: "firmware/qemu-a.ts", name: "balsa-a", memory: KEYED_MEMORY },
+		F: { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm", memory: TREE_MEMORY },
+		M: {
+			entry: "firmware/qemu.ts",
+			name: hasKey ? "balsa-keyed" : "balsa",
+			memory: hasKey ? KEYED_MEMORY : BOARD_MEMORY,
+		},
+	}[profile];
 	const translates = isInterpreted || isPlain ? "none" : "hot";
 	const engine = isPlain ? ({ interpreter: "plain-run" } as const) : {};
 	const build = { ...usual, ...engine, name: options.name ?? usual.name, translates } as const;

@@ -1,6 +1,10 @@
 /** Options of the commands that build a board's firmware. */
 import { Option } from "commander";
 
+/** The profiles of a local cluster. */
+export const LOCAL_PROFILES = Object.freeze(["M", "F", "A"] as const);
+export type LocalProfile = (typeof LOCAL_PROFILES)[number];
+
 export const INTERPRETER_HELP = "interpret all bytecode, and translate no function to C";
 
 /** @param whose says what has the profile, and what it is without the option */

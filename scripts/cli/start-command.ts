@@ -22,7 +22,7 @@ export function addStartCommand(balsa: Command): void {
 			`
 The first start installs QEMU and the compilers, or names them, and builds the firmware. The other commands find this
 cluster by themselves.
-${example("start", "start --processes")}`,
+${example("start", "start --app main.js", "start --processes")}`,
 		)
 		.action(async (options: StartOptions) => {
 			if (options.processes !== true) setUp();

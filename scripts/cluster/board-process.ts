@@ -1,5 +1,6 @@
 /** The process of one board, with its console. */
 import type { ChildProcess } from "node:child_process";
+import { StringDecoder } from "node:string_decoder";
 import type { BoundedLog } from "./bounded-log";
 import type { Machine } from "./machines/machine";
 
@@ -72,10 +73,12 @@ export class BoardProcess {
 	}
 
 	#lineReader(): (data: Buffer) => void {
+		// A console sends byte after byte, so a piece may end within a character.
+		const decoder = new StringDecoder();
 		let rest = "";
 		return (data) => {
 			this.#log.write(data);
-			const lines = (rest + data.toString("utf8")).split(/\r?\n/);
+			const lines = (rest + decoder.write(data)).split(/\r?\n/);
 			rest = (lines.pop() ?? "").slice(0, LINE_LENGTH_MAX);
 			for (const line of lines) {
 				const text = line.trim().slice(0, LINE_LENGTH_MAX);

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { Refusal } from "../../platform/node/refusal";
 import { ControlServer } from "./control-server";
-import { ensureFlash, writeEraseTime, writeFlash } from "./flash-file";
+import { ensureFlash, releaseInputs, writeEraseTime, writeFlash, writeInput } from "./flash-file";
 import {
 	type BoardIncarnation,
 	boardsOf,
@@ -154,6 +154,12 @@ export class Cluster {
 		this.#expectBoards("have a slower flash");
 		const chosen = id === undefined ? this.members : [this.member(id)];
 		for (const member of chosen) writeEraseTime(member.record.flash, milliseconds);
+	}
+
+	/** Drives an input of a board's application, as a button does. The level stays until the cluster ends. */
+	setPin(id: number, pin: number, level: number): void {
+		this.#expectBoards("have pins");
+		writeInput(this.member(id).record.flash, pin, level);
 	}
 
 	/** Carries out a request that came over the control socket. @returns one line for people */
@@ -328,6 +334,7 @@ export class Cluster {
 			ensureFlash(flash, () =>
 				this.#options.format({ id, incarnation, cluster: this.#identity, isJoining: false, isWitness: false }),
 			);
+			releaseInputs(flash);
 		}
 		this.#control = await ControlServer.open(join(this.#sockets, "control"), (request) => this.request(request));
 		await Promise.all(this.members.map((member) => member.switchOn()));

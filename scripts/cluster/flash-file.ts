@@ -15,6 +15,9 @@ const PARTITION_SIZE_OFFSET = CONTROL_OFFSET + 8;
 const TORN_BYTE_OFFSET = CONTROL_OFFSET + 12;
 const SEED_OFFSET = CONTROL_OFFSET + 16;
 const SEED_BYTES = 16;
+const INPUTS_OFFSET = CONTROL_OFFSET + 32;
+/** The number of pins that a board has for its application. */
+export const PINS = 64;
 /** The longest erase that the core's timing allows. */
 export const ERASE_MS_MAX = 400;
 
@@ -81,6 +84,16 @@ export function writeEraseTime(path: string, milliseconds: number): void {
  */
 export function writeTornByte(path: string, number: number): void {
 	writeWord(path, TORN_BYTE_OFFSET, number);
+}
+
+/** Gives an input of the board's application a level, 0 or 1. */
+export function writeInput(path: string, pin: number, level: number): void {
+	writeAt(path, INPUTS_OFFSET + pin, Buffer.of(level + 1));
+}
+
+/** Leaves all inputs to their pull-up or pull-down. */
+export function releaseInputs(path: string): void {
+	writeAt(path, INPUTS_OFFSET, Buffer.alloc(PINS));
 }
 
 function wordOf(value: number): Buffer {

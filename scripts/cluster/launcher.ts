@@ -1,9 +1,10 @@
 /** Builds the firmware, boots five members, waits for their leader, and shows what they do until Ctrl-C. */
+import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { createLogUpdate } from "log-update";
 import { profileNamed } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
-import type { BoardProfile } from "../build/board-firmware";
+import type { LocalProfile } from "../build/board-options";
 import { IS_INSTALLED, ROOT } from "../build/firmware/paths";
 import { must } from "../build/firmware/process";
 import type { Cluster } from "./cluster";
@@ -14,6 +15,8 @@ import { waitFor } from "./expect";
 import { MEMBERS, startLocalCluster } from "./local-cluster";
 import { checkTools } from "./machines/emulator";
 import type { StartOptions } from "./start-options";
+import { lockFolder } from "./state";
+import { Crashes } from "./view/crashes";
 import { closingLine, leaderOf, screen, statusLine, summary, whatToType } from "./view/screen";
 import { UnusableFlash } from "./view/unusable-flash";
 import { timeOfDay, Watch } from "./view/watch";
@@ -37,7 +40,7 @@ function say(line: string): void {
 	else console.log(line);
 }
 
-function showScreen(folder: string): void {
+function showScreen(folder: string, hasApplication: boolean): void {
 	const size = { columns: stdout.columns, rows: stdout.rows, hasColors: stdout.hasColors() };
 	let isNew = true;
 	watch.onChange = () => (isNew = true);
@@ -47,7 +50,7 @@ function showScreen(folder: string): void {
 		if (!isNew) return;
 		isNew = false;
 		Object.assign(size, { columns: stdout.columns, rows: stdout.rows });
-		draw(screen({ members: watch.members, events: watch.events, folder }, size).join("\n"));
+		draw(screen({ members: watch.members, events: watch.events, folder, hasApplication }, size).join("\n"));
 	}, FRAME_MS);
 }
 
@@ -62,27 +65,50 @@ function showLines(folder: string): void {
 	}, FRAME_MS);
 }
 
-/** @returns the path of the firmware */
-async function build({ folder, interpreter, key }: StartOptions, profile: BoardProfile): Promise<string> {
+/** Only boards need esbuild and Babel, which the package has as optional dependencies. */
+async function builders() {
 	checkTools();
-	// Only boards need esbuild and Babel, which the package has as optional dependencies.
-	const { buildFirmware, buildProgress } = await import("../build/board-firmware").catch((error) => {
-		if (error.code !== "MODULE_NOT_FOUND") throw error;
+	try {
+		return { ...(await import("../build/board-firmware")), ...(await import("../build/application-firmware")) };
+	} catch (error) {
+		const { code, message } = error as NodeJS.ErrnoException;
+		if (code !== "MODULE_NOT_FOUND") throw error;
 		const advice = "install Balsa again without --omit=optional, or give --processes";
-		throw new Refusal("MISSING_TOOL", `${error.message.split("\n")[0]}, which builds the firmware: ${advice}`);
-	});
+		throw new Refusal("MISSING_TOOL", `${message.split("\n")[0]}, which builds the firmware: ${advice}`);
+	}
+}
+
+/** @param folder of a local cluster @returns the path of a firmware with this program, for `balsa update` */
+export async function buildUpdate(folder: string, program: string): Promise<string> {
+	const { buildApplication, buildProgress } = await builders();
+	const path = resolve(folder, "update.elf");
+	await buildApplication(path, { program, profile: profileIn(folder, undefined) }, buildProgress);
+	return path;
+}
+
+/** @returns the path of the firmware */
+async function build({ app, folder, interpreter, key }: StartOptions, profile: LocalProfile): Promise<string> {
+	const { buildApplication, buildFirmware, buildProgress } = await builders();
 	say("Building the firmware of the boards …");
+	if (app !== undefined) {
+		// Boards restart from this file. So each cluster has its own, and that of a running one stays.
+		if (existsSync(folder)) lockFolder(folder)();
+		const path = resolve(folder, "application.elf");
+		await buildApplication(path, { program: app, profile, isInterpreted: interpreter }, buildProgress);
+		return path;
+	}
 	const hasKey = ensureKey(folder, key) !== undefined;
 	return buildFirmware(buildProgress, { hasKey, isInterpreted: interpreter, profile });
 }
 
 async function start(options: StartOptions): Promise<void> {
-	const { folder, key, processes } = options;
+	const { app, folder, key, processes } = options;
 	const shownFolder = IS_INSTALLED ? resolve(folder) : relative(process.cwd(), resolve(folder)) || ".";
 	const startMs = performance.now();
 	if (!isTerminal) watch.onEvent = (line) => console.log(line);
 	const unusable = new UnusableFlash();
-	const profile = profileIn(folder, options.profile);
+	const crashes = new Crashes();
+	const profile = profileIn(folder, options.profile, app === undefined ? "M" : "A");
 	const firmware = processes ? undefined : await build(options, profile);
 	// The first run of `balsa` makes its bundle, which takes a second.
 	await must(process.execPath, [join(ROOT, "scripts/cli/balsa.mjs"), "--help"]);
@@ -94,6 +120,7 @@ async function start(options: StartOptions): Promise<void> {
 			hasKey: key,
 			say: (id, text, console) => {
 				if (console) unusable.hear(id, text);
+				if (console && app !== undefined) crashes.hear(id, text);
 				watch.hear(id, text, console);
 			},
 		},
@@ -106,12 +133,13 @@ async function start(options: StartOptions): Promise<void> {
 		LEADER_MS,
 		() => {
 			unusable.check(MEMBERS.length, shownFolder);
+			crashes.check(MEMBERS.length);
 			return watch.members;
 		},
 		(members) => leaderOf(members) !== undefined,
 		(members) => `${summary(members)} ${watch.events.at(-1) ?? ""}`,
 	);
-	if (isTerminal) showScreen(shownFolder);
+	if (isTerminal) showScreen(shownFolder, app !== undefined);
 	else {
 		console.log(`Ready after ${((performance.now() - startMs) / 1000).toFixed(1)} s: ${summary(watch.members)}`);
 		showLines(shownFolder);

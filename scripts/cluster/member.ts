@@ -1,5 +1,6 @@
 /** One member of the local cluster: a board that is on, off, paused or frozen, or a process of the host in its place. */
 import { Refusal } from "../../platform/node/refusal";
+import { ApplicationOutput } from "./application-lines";
 import { BoardProcess } from "./board-process";
 import { BoundedLog } from "./bounded-log";
 import { checkFlash } from "./flash-file";
@@ -21,6 +22,7 @@ export interface MemberEvents {
 
 export class Member {
 	readonly record: MemberRecord;
+	readonly output: ApplicationOutput;
 	readonly #board: BoardProcess;
 	readonly #machine: Machine;
 	readonly #bootMs: number;
@@ -39,10 +41,11 @@ export class Member {
 		this.#machine = machine;
 		this.#bootMs = bootMs;
 		this.#events = events;
+		this.output = new ApplicationOutput((text) => events.say(record.id, text, true));
 		this.#board = new BoardProcess(machine, new BoundedLog(record.log, LOG_BYTES_MAX), {
 			line: (text) => {
 				if (!NOT_BOOTED.test(text)) this.#booted?.();
-				events.say(record.id, text, true);
+				this.output.hear(text);
 			},
 			died: (reason) => this.#died(reason),
 		});
@@ -86,6 +89,7 @@ export class Member {
 		this.#set("off");
 		this.#booted?.("it was switched off");
 		await ended;
+		this.output.reset();
 	}
 
 	/** Stops the board's process; real time continues. @throws Refusal NOT_RUNNING */
@@ -143,6 +147,7 @@ export class Member {
 		const { id } = this.record;
 		const { name } = this.#machine;
 		const last = this.#board.lastLine === "" ? "" : `, after "${this.#board.lastLine}"`;
+		this.output.reset();
 		this.record.deaths += 1;
 		const now = performance.now();
 		this.#deathTimes = this.#deathTimes.filter((time) => now - time < DEATHS_MS);

@@ -1,7 +1,7 @@
 /** Requests to a running cluster. */
 
 import { Refusal } from "../../platform/node/refusal";
-import { ERASE_MS_MAX } from "./flash-file";
+import { ERASE_MS_MAX, PINS } from "./flash-file";
 import type { Member } from "./member";
 import type { ClusterState } from "./state";
 import { dotted, OUTSIDE } from "./switch/addresses";
@@ -22,6 +22,7 @@ export type ControlRequest =
 	| { command: "node"; action: "add"; id: number; port?: number; witness?: boolean }
 	| { command: "node"; action: "attach"; id: number; port: number }
 	| { command: "node"; action: "erase-time"; id?: number; milliseconds: number }
+	| { command: "node"; action: "pin"; id: number; pin: number; level: number }
 	| { command: "net"; action: "cut"; from: number; to: number; oneWay?: boolean }
 	| { command: "net"; action: "isolate"; id: number }
 	| { command: "net"; action: "loss" | "duplicate" | "reorder"; percent: number; from?: number; to?: number }
@@ -42,6 +43,7 @@ interface Controlled {
 	renewBoard(id: number): Promise<Member>;
 	removeBoard(id: number): Promise<void>;
 	setEraseTime(id: number | undefined, milliseconds: number): void;
+	setPin(id: number, pin: number, level: number): void;
 	state(): ClusterState;
 }
 
@@ -65,6 +67,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = Object.freeze({
 	"node attach": ["id", "port"],
 	"node detach": ["id"],
 	"node erase-time": ["id?", "milliseconds"],
+	"node pin": ["id", "pin", "level"],
 	"net cut": ["from", "to", "oneWay?"],
 	"net isolate": ["id"],
 	"net loss": ["percent", "from?", "to?"],
@@ -89,6 +92,8 @@ const CHECKS: Readonly<Record<string, (value: unknown) => boolean>> = Object.fre
 	jitter: (value) => isInteger(value, 0, DELAY_MS_MAX),
 	other: (value) => isInteger(value, 1, ID_MAX),
 	bytes: (value) => isInteger(value, MTU_BYTES_MIN, MTU_BYTES_MAX),
+	pin: (value) => isInteger(value, 0, PINS - 1),
+	level: (value) => isInteger(value, 0, 1),
 	after: (value) => isInteger(value, 0, Number.MAX_SAFE_INTEGER),
 	percent: (value) => typeof value === "number" && value >= 0 && value <= 100,
 	oneWay: (value) => typeof value === "boolean",
@@ -142,7 +147,8 @@ function tapped(cluster: Controlled, after: number): TapReply {
 	const { members } = cluster.state();
 	const links = members.flatMap((from) => members.map((to) => [from.id, to.id] as const));
 	const cuts = links.filter(([from, to]) => from !== to && cluster.ethernet.faults(from, to).cut);
-	return { ...cluster.tap.since(after), members, cuts };
+	const pins = Object.fromEntries(members.map(({ id }) => [id, cluster.member(id).output.pins]));
+	return { ...cluster.tap.since(after), members, cuts, pins };
 }
 
 async function carryOutNode(cluster: Controlled, request: ControlRequest & { command: "node" }): Promise<string> {
@@ -185,6 +191,9 @@ async function carryOutNode(cluster: Controlled, request: ControlRequest & { com
 		case "resume":
 			await member.resume();
 			return `board ${id} runs`;
+		case "pin":
+			cluster.setPin(id, request.pin, request.level);
+			return `input ${request.pin} of board ${id} is ${request.level}`;
 		case "attach":
 			member.giveToHost();
 			cluster.ethernet.attach(id, request.port);

@@ -1,7 +1,14 @@
 /** `npm start`. */
+import { resolve } from "node:path";
 import { npmCommand } from "../cli/npm-command";
 import { launch } from "./launcher";
 import { addStartOptions, type StartOptions } from "./start-options";
 
 const command = npmCommand("start", "Boots five emulated boards as one cluster and shows what they do, until Ctrl-C.");
-await launch("npm start", addStartOptions(command).parse().opts<StartOptions>());
+// npm runs its scripts in the package's root, wherever the person has typed the command.
+const typedIn = (process.env["npm_lifecycle_event"] === "start" && process.env["INIT_CWD"]) || ".";
+await addStartOptions(command)
+	.action(({ app, ...options }: StartOptions) =>
+		launch("npm start", app === undefined ? options : { ...options, app: resolve(typedIn, app) }),
+	)
+	.parseAsync();

@@ -2,6 +2,7 @@
 import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
 import { Dissector } from "../../sim/stream/dissector";
 import type { DatagramKind } from "../../sim/stream/stream";
+import type { PinLevels } from "./application-lines";
 import type { MemberRecord } from "./state";
 import { parseUdp } from "./switch/frames";
 
@@ -33,6 +34,8 @@ export interface TapReply extends Tapped {
 	readonly lines: readonly (Tapped & { readonly id: number; readonly text: string })[];
 	readonly members: readonly MemberRecord[];
 	readonly cuts: readonly (readonly [from: number, to: number])[];
+	/** By id. */
+	readonly pins: Readonly<Record<number, PinLevels>>;
 }
 
 export class Tap {
@@ -61,7 +64,7 @@ export class Tap {
 	}
 
 	/** @param after the `number` of the last reply, or 0 */
-	since(after: number): Omit<TapReply, "members" | "cuts"> {
+	since(after: number): Omit<TapReply, "members" | "cuts" | "pins"> {
 		this.#askedMs = Math.round(performance.now());
 		const isNew = ({ number }: Tapped) => number > after;
 		return {

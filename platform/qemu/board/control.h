@@ -18,7 +18,11 @@ typedef struct {
 	volatile uint32_t tornByte;
 	/* +16: random bytes, see entropy.c */
 	volatile uint32_t seed[4];
+	/* +32: by pin, the level of an input of an application */
+	volatile uint8_t inputs[64];
 } Control;
+
+enum { INPUT_LOW = 1, INPUT_HIGH = 2 };
 
 #define CONTROL_BYTES 4096u
 #define CONTROL ((Control*)(uintptr_t)(PSRAM + PSRAM_BYTES - CONTROL_BYTES))

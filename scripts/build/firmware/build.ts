@@ -3,8 +3,8 @@
  * starts with the entry's default export. For the board, the top level of all modules runs while the image is built, as
  * with Moddable's preload.
  */
-import { mkdirSync, readFileSync, renameSync } from "node:fs";
-import { join } from "node:path";
+import { copyFileSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
 import { checkHotFunctions, hotFunctions } from "../translator/hot-functions";
 import type { Program } from "../translator/listing";
@@ -43,6 +43,8 @@ export interface BuildOptions {
 	entry: string;
 	/** The result's file name, without a suffix. */
 	name: string;
+	/** Board only: the result's folder, in place of build/firmware. */
+	folder?: string;
 	memory?: EngineMemory;
 	/** Modules and built-ins are in flash (the default on a board); false loads the modules at the start. */
 	preload?: boolean;
@@ -183,9 +185,11 @@ export function buildBoard(options: BuildOptions): Promise<BuildResult> {
 		} else await must(BOARD_COMPILER, [...BOARD_LINK, ...objects, "-lm", "-o", elf]);
 		const sizes = await sizesOf(elf);
 		const size = (...sections: string[]) => sections.reduce((sum, section) => sum + (sizes.get(section) ?? 0), 0);
-		mkdirSync(OUTPUTS.board, { recursive: true });
-		const path = join(OUTPUTS.board, `${name}.elf`);
-		renameSync(elf, path);
+		const path = join(options.folder ?? OUTPUTS.board, `${name}.elf`);
+		mkdirSync(dirname(path), { recursive: true });
+		// The folder may be on another disk, and no board must boot half a file.
+		copyFileSync(elf, `${path}.${process.pid}.tmp`);
+		renameSync(`${path}.${process.pid}.tmp`, path);
 		return {
 			path,
 			...resultOf(image),

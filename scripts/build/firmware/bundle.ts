@@ -16,6 +16,8 @@ export interface NativeModule {
 	sources: readonly string[];
 	/** Imports of these paths, without suffix, refer to this module. */
 	replaces: readonly string[];
+	/** If its source is a bundle itself: where its lines come from. */
+	origin?: Bundle["origin"];
 }
 
 export const NATIVE_MODULES: readonly NativeModule[] = [
@@ -101,18 +103,19 @@ export async function bundle(
 	const inlined = isPlain
 		? { code: output("main.js"), map: output(".map") }
 		: await inlineConstants(openCalls(inlineFormulas(output("main.js"))), output(".map"));
-	const map = new SourceMap(JSON.parse(inlined.map) as SourceMapPayload);
 	const declared = inlined.code;
 	const code = preload ? declared.replace(/^var (\S+ = )/gm, "const $1") : declared;
-	const lines = declared.split("\n");
-	return {
-		code,
-		natives: [...used],
-		origin(line) {
-			const text = lines[line - 1] ?? "";
-			const entry = map.findEntry(line - 1, Math.max(0, text.search(/\S/)));
-			if (!("originalSource" in entry)) return undefined;
-			return { file: relative(ROOT, resolve(ROOT, entry.originalSource)), line: entry.originalLine + 1 };
-		},
+	return { code, natives: [...used], origin: originsOf(declared, inlined.map, ROOT) };
+}
+
+/** @param sourceMap of the code @param folder where the paths of the map and of the result begin */
+export function originsOf(code: string, sourceMap: string, folder: string): Bundle["origin"] {
+	const map = new SourceMap(JSON.parse(sourceMap) as SourceMapPayload);
+	const lines = code.split("\n");
+	return (line) => {
+		const text = lines[line - 1] ?? "";
+		const entry = map.findEntry(line - 1, Math.max(0, text.search(/\S/)));
+		if (!("originalSource" in entry)) return undefined;
+		return { file: relative(folder, resolve(folder, entry.originalSource)), line: entry.originalLine + 1 };
 	};
 }

@@ -46,8 +46,10 @@ export async function compileBytecode(
 	writeFileSync(main, bundle.code);
 	const paths = [`main=${main}`, ...natives.map(({ name, javascript }) => `${name}=${javascript}`)];
 	const sizes = await must(compiler, [code, rows, listing, ...paths]);
-	const files = new Map(natives.map(({ name, javascript }) => [name, relative(ROOT, javascript)]));
-	const origins = readLines(readFileSync(rows, "utf8"), ["main", ...files.keys()], bundle, files);
+	const modules = new Map([["main", bundle.origin]]);
+	for (const { javascript, name, origin } of natives)
+		modules.set(name, origin ?? ((line) => ({ file: relative(ROOT, javascript), line })));
+	const origins = readLines(readFileSync(rows, "utf8"), modules);
 	writeFileSync(lines, linesTable(origins));
 	const program = readListing(readFileSync(listing, "utf8"), (offset) => rowAt(origins, offset));
 	const bytes = sizes

@@ -13,22 +13,16 @@ export interface LineRow extends Origin {
 
 /**
  * @param rows lines "MODULE OFFSET LINE" of the bytecode compiler
- * @param modules names in the order of the image
- * @param files source of each module that is not bundled, by name
+ * @param origins of each module's lines, by its name, in the order of the image
  */
-export function readLines(
-	rows: string,
-	modules: readonly string[],
-	bundle: Pick<Bundle, "origin">,
-	files: Map<string, string>,
-) {
+export function readLines(rows: string, origins: ReadonlyMap<string, Bundle["origin"]>) {
+	const modules = [...origins.keys()];
 	const table: LineRow[] = [];
 	let last = "";
 	for (const row of rows.split("\n")) {
 		if (row === "") continue;
 		const [name, offset, line] = row.split(" ");
-		const plain = files.get(name);
-		const origin = plain === undefined ? bundle.origin(Number(line)) : { file: plain, line: Number(line) };
+		const origin = origins.get(name)?.(Number(line));
 		if (origin === undefined) continue;
 		if (Number(offset) >= OFFSET_END || origin.line >= LINE_END)
 			throw new Error(`${name} is too large for the line table`);

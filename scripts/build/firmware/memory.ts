@@ -50,6 +50,18 @@ export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_584, chunk
 /** The same memory for a node of profile F, which has more objects than profile M and no arena. */
 export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_352, chunkBytes: 83_968 };
 
+/** The pools in a manifest of Moddable. */
+interface Creation {
+	readonly heap: { readonly initial: number };
+	readonly chunk: { readonly initial: number };
+	readonly stack: number;
+}
+
+/** @returns the memory that an application has on an ESP32. Its manifest says for which chips that is too much */
+export function applicationMemory({ chunk, heap, stack }: Creation): EngineMemory {
+	return { ...KEYED_MEMORY, slots: heap.initial, chunkBytes: chunk.initial, stackSlots: stack, isLarge: true };
+}
+
 /** For tests and benchmarks that run several nodes at once: an emulated board has room for them, an ESP32 does not. */
 export const WIDE_MEMORY: EngineMemory = {
 	slots: 65_536,

@@ -25,6 +25,8 @@ export function inPlainWords(line: string): string | undefined {
 			? "boots for the first time"
 			: `boots; its flash knows term ${term} and a log up to entry ${last}`;
 	}
+	// A line of a stack ends with its file.
+	if (line.startsWith("at ")) return line;
 	if (UNTOLD.some((event) => event.test(line))) return undefined;
 	return line.replace(/ \([^()]*\)$/, "").replace(/\bnode (?=\d+\b)/g, "board ");
 }

@@ -5,11 +5,14 @@ import type { StatusAnswer } from "../../../platform/node/client";
 import type { Endpoint } from "../../../platform/node/network";
 import { IS_INSTALLED } from "../../build/firmware/paths";
 import { STATUS_COLUMNS } from "../../cli/status-table";
+import type { PinLevels } from "../application-lines";
 import type { MemberState } from "../state";
 
 export interface MemberView extends Endpoint {
 	readonly state: MemberState;
 	readonly answer: StatusAnswer;
+	/** Of its application. */
+	readonly output?: { readonly pins: PinLevels; readonly lastLine: string };
 }
 
 export interface View {
@@ -18,6 +21,7 @@ export interface View {
 	readonly events: readonly string[];
 	/** The folder's path as people see it. */
 	readonly folder: string;
+	readonly hasApplication?: boolean;
 }
 
 export interface Size {
@@ -30,6 +34,8 @@ export interface Size {
 const WIDTHS = [13, 6, 8, 8, 7, 9, 15, 9];
 
 const COLUMNS = STATUS_COLUMNS.slice(0, WIDTHS.length);
+/** Beside an application, its pins and its last line have the room from here on: after role, term and last entry. */
+const APPLICATION_AT = 32;
 
 /** The command, as the user started it. */
 const BALSA = IS_INSTALLED ? (process.env["npm_command"] === undefined ? "balsa" : "npx balsa") : "./balsa";
@@ -95,16 +101,17 @@ export function screen(view: View, size: Size): string[] {
 	const leader = leaderOf(members);
 	const room = Math.max(EVENTS_MIN, rows - LINES_BESIDE_EVENTS);
 	const recent = events.slice(-room);
+	const head = line(
+		"node",
+		COLUMNS.map(([name]) => name),
+	);
+	const plain = [head, ...members.map(rowOf)];
+	const table = view.hasApplication ? withApplication(plain, members) : plain;
 	const lines: [string, (string | undefined)?][] = [
 		[`Balsa: ${summary(members)}`, BOLD],
 		[""],
-		[
-			line(
-				"node",
-				COLUMNS.map(([head]) => head),
-			),
-		],
-		...members.map((member): [string, (string | undefined)?] => [rowOf(member), styleOf(member, leader)]),
+		[table[0]],
+		...members.map((member, at): [string, (string | undefined)?] => [table[at + 1], styleOf(member, leader)]),
 		[""],
 		["What happened:"],
 		...recent.map((event): [string] => [`  ${event}`]),
@@ -128,6 +135,17 @@ function rowOf({ answer: { status }, id, state }: MemberView): string {
 	if (status === undefined) return line(String(id), [STATE_WORDS[state]]);
 	const cells = COLUMNS.map(([, text]) => text(status));
 	return line(String(id), [cells[0].split(",")[0], ...cells.slice(1)]);
+}
+
+/** @param table its head, and a row for each member */
+function withApplication(table: readonly string[], members: readonly MemberView[]): string[] {
+	const levels = members.map(({ output }) => Object.entries(output?.pins ?? {}).map((pin) => pin.join("=")));
+	const pins = ["pins", ...levels.map((each) => each.join(" "))];
+	const said = ["last line", ...members.map(({ output }) => output?.lastLine ?? "")];
+	const width = Math.max(...pins.map(({ length }) => length));
+	return table.map((row, at) =>
+		`${row.slice(0, APPLICATION_AT).padEnd(APPLICATION_AT)}   ${pins[at].padEnd(width)}   ${said[at]}`.trimEnd(),
+	);
 }
 
 function styleOf(member: MemberView, leader: MemberView | undefined): string | undefined {

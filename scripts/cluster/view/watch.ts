@@ -2,6 +2,7 @@
 import { UNREACHABLE } from "../../../core/reasons";
 import { refusal } from "../../../platform/node/answers";
 import { BalsaClient, type StatusAnswer } from "../../../platform/node/client";
+import { applicationText } from "../application-lines";
 import type { Cluster } from "../cluster";
 import { keyOf } from "../cluster-key";
 import { pause } from "../expect";
@@ -38,6 +39,8 @@ export class Watch {
 
 	/** Takes the lines of `ClusterOptions.say`. */
 	hear(id: number, text: string, console: boolean): void {
+		const own = console ? applicationText(text) : undefined;
+		if (own !== undefined) return this.#add(`board ${id}: ${own}`);
 		const words = console ? inPlainWords(text) : `: ${text}`;
 		if (words !== undefined) this.#tell(id, `${id}${console ? " " : ""}${words}`);
 	}
@@ -86,7 +89,7 @@ export class Watch {
 			const { address, id, port } = member.record;
 			const isAsked = member.state === "running" || member.state === "host";
 			const answer = isAsked ? (this.#answers.get(id) ?? NOT_ASKED) : NOT_ASKED;
-			return { id, address, port, state: member.state, answer };
+			return { id, address, port, state: member.state, answer, output: member.output };
 		});
 	}
 
@@ -111,6 +114,10 @@ export class Watch {
 		// An isolated member repeats its question again and again.
 		if (this.#lastTold.get(id) === text) return;
 		this.#lastTold.set(id, text);
+		this.#add(text);
+	}
+
+	#add(text: string): void {
 		const line = `${timeOfDay()}  ${text}`;
 		this.events.push(line);
 		if (this.events.length > EVENTS_MAX) this.events.shift();

@@ -1,0 +1,33 @@
+/* The functions of natives.js, documented in natives.d.ts. */
+#include "../engine/internal.h"
+
+#include "../board/control.h"
+
+void application_runJobs(txMachine* the)
+{
+	for (;;) {
+		while (the->promiseJobs) {
+			the->promiseJobs = 0;
+			fxRunPromiseJobs(the);
+		}
+		/* The list has two slots for each promise: the promise, and its reason. */
+		txSlot* list = mxUnhandledPromises.value.reference;
+		if (!list->next) break;
+		txSlot* reason = list->next->next;
+		mxPushUndefined();
+		mxPushSlot(mxArgv(0));
+		mxCall();
+		mxPushSlot(reason);
+		list->next = reason->next;
+		mxRunCount(1);
+		mxPop();
+	}
+	fxEndJob(the);
+}
+
+void application_inputLevel(txMachine* the)
+{
+	txUnsigned pin = fxToUnsigned(the, mxArgv(0));
+	unsigned input = pin < sizeof CONTROL->inputs ? CONTROL->inputs[pin] : 0;
+	fxInteger(the, mxResult, input == INPUT_LOW ? 0 : input == INPUT_HIGH ? 1 : -1);
+}

@@ -1,0 +1,10 @@
+/** The natives that only a firmware with an application has. */
+
+/**
+ * Runs the jobs of promises until none is left. After a turn the engine would do that itself, but it would restart the board
+ * for a rejection that nobody has caught.
+ */
+export function runJobs(onUnhandled: (reason: unknown) => void): void;
+
+/** @returns the level that the host gives a pin: 0 or 1; -1 while it gives none */
+export function inputLevel(pin: number): number;

@@ -1,0 +1,7 @@
+/** The user's program. scripts/build/firmware/program.ts makes this module of her files. */
+
+/**
+ * Evaluates the program, and calls its default export as Moddable does.
+ * @param provided the namespaces of the modules that it may import, by name
+ */
+export default function program(provided: object, trace: (...texts: unknown[]) => void): Promise<void>;

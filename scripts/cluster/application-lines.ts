@@ -1,0 +1,47 @@
+/** What a board with an application prints besides its node's events (firmware/emulated/board.ts). */
+
+const START = "firmware: starts the application";
+const OWN = /^application:(?: (.*))?$/s;
+const PIN = /^pin (\d+) is ([01])$/;
+
+/** By pin: the level of each output that the program has opened. */
+export type PinLevels = Readonly<Record<number, number>>;
+
+/** @returns a line of the program without its mark, or that of a pin as it is; undefined for any other */
+export function applicationText(line: string): string | undefined {
+	const own = OWN.exec(line);
+	// A value from the store must not steer the terminal.
+	if (own !== null) return (own[1] ?? "").replace(/\p{Cc}/gu, " ");
+	return PIN.test(line) ? line : undefined;
+}
+
+/** The pins of one board, and the last line of its program. */
+export class ApplicationOutput {
+	readonly pins: Record<number, number> = {};
+	lastLine = "";
+	readonly #say: (line: string) => void;
+
+	/** @param say gets the console's lines; of a pin it gets each change, also those that a reset makes */
+	constructor(say: (line: string) => void) {
+		this.#say = say;
+	}
+
+	hear(line: string): void {
+		const pin = PIN.exec(line);
+		if (pin !== null) return this.#set(Number(pin[1]), Number(pin[2]));
+		if (line === START) return this.reset();
+		this.lastLine = applicationText(line) ?? this.lastLine;
+		this.#say(line);
+	}
+
+	/** A board that restarts or has no power drives no pin. */
+	reset(): void {
+		for (const pin of Object.keys(this.pins)) this.#set(Number(pin), 0);
+	}
+
+	#set(pin: number, level: number): void {
+		if (this.pins[pin] === level) return;
+		this.pins[pin] = level;
+		this.#say(`pin ${pin} is ${level}`);
+	}
+}
