@@ -15,6 +15,7 @@ import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { Board } from "../esp32/board";
 import { checkJournalVersion } from "../esp32/journal-owner";
 import { messageOf } from "../esp32/text";
+import { firmwareBeside } from "./firmware";
 
 /** A repeating timer is not freed after its call, so each turn can schedule the next one. */
 const REPEAT_MS = 60_000;
@@ -48,7 +49,8 @@ export class ApplicationBoard extends Board implements Host {
 		// The journal of a larger profile would open, and its log would give this node another state than the others.
 		if (isFormatted && superblock.snapshotSectors !== snapshotSectors(ports.flash, this.limits))
 			throw new Error("OTHER_LIMITS: the journal is of another profile; build with its manifest, or `wipe` this board");
-		return new this.kind({ ...ports, network: this.runtime.share(ports.network) }, this.limits, this.options.machine);
+		const shared = { network: this.runtime.share(ports.network), firmware: firmwareBeside(this.runtime, Timer) };
+		return new this.kind({ ...ports, ...shared }, this.limits, this.options.machine);
 	}
 
 	protected override turn(): void {

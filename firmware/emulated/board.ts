@@ -8,13 +8,14 @@ import { STARTING } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
-import { runJobs } from "../../platform/qemu/application/natives";
+import { runJobs, seedRandom } from "../../platform/qemu/application/natives";
 import { digitalClass } from "../../platform/qemu/application/pins";
 import program from "../../platform/qemu/application/program";
 import { Timers } from "../../platform/qemu/application/timers";
 import { print, setTurn } from "../../platform/qemu/board";
 import { BoardClock } from "../../platform/qemu/clock";
 import { BoardEntropy } from "../../platform/qemu/entropy";
+import { firmwareBeside } from "../application/firmware";
 import { messageOf } from "../esp32/text";
 import { ConsoleTrace } from "../events";
 import { announce, portsOf } from "../qemu-node";
@@ -47,6 +48,7 @@ export class EmulatedBoard implements Host {
 	start(): void {
 		const { timers } = this;
 		print("firmware: starts the application");
+		seedRandom();
 		setTurn(() => this.turn());
 		timers.set(() => program(this.modules(), (...texts) => this.trace(texts.join(""))).catch((why) => this.crash(why)));
 		timers.set(() => this.node ?? this.print("the node waits until the program calls new Cluster()"), CLUSTER_MS);
@@ -81,7 +83,8 @@ export class EmulatedBoard implements Host {
 		if (this.node !== null) throw new Error("a board has only one Cluster; pass the first one around");
 		checkClusterOptions(options);
 		const ports = portsOf(this.events, true);
-		this.node = new this.kind({ ...ports, network: this.runtime.share(ports.network) }, this.limits, options.machine);
+		const shared = { network: this.runtime.share(ports.network), firmware: firmwareBeside(this.runtime, this.timers) };
+		this.node = new this.kind({ ...ports, ...shared }, this.limits, options.machine);
 		this.wake();
 	}
 

@@ -5,8 +5,8 @@ import type { BoundedLog } from "./bounded-log";
 import type { Machine } from "./machines/machine";
 
 const LINE_LENGTH_MAX = 500;
-/** QEMU prints this line when it has no display; it does not matter. */
-const NOISE = /ui-.*module/;
+/** QEMU prints such a line when it has no display, or when a board's alarm rings while it is set. Neither matters. */
+const NOISE = /^(?!application:).*ui-.*module|^Timer with delta zero/;
 
 export interface BoardWatcher {
 	/** Called for each line on the board's console. */

@@ -1,6 +1,7 @@
 /* The functions of natives.js, documented in natives.d.ts. */
 #include "../engine/internal.h"
 
+#include "../board/board.h"
 #include "../board/control.h"
 
 void application_runJobs(txMachine* the)
@@ -23,6 +24,12 @@ void application_runJobs(txMachine* the)
 		mxPop();
 	}
 	fxEndJob(the);
+}
+
+void application_seedRandom(txMachine* the)
+{
+	(void)the;
+	srand(boardRandom32());
 }
 
 void application_inputLevel(txMachine* the)

@@ -6,5 +6,8 @@
  */
 export function runJobs(onUnhandled: (reason: unknown) => void): void;
 
+/** Without it, `Math.random` gives the same numbers on each board and after each boot. */
+export function seedRandom(): void;
+
 /** @returns the level that the host gives a pin: 0 or 1; -1 while it gives none */
 export function inputLevel(pin: number): number;

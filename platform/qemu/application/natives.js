@@ -1,3 +1,4 @@
 /* Types and documentation are in natives.d.ts, the C functions in natives.c. */
 export function runJobs(onUnhandled) @ "application_runJobs";
+export function seedRandom() @ "application_seedRandom";
 export function inputLevel(pin) @ "application_inputLevel";

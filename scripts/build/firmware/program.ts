@@ -5,7 +5,7 @@
  * The module exports one function, which has the whole program as its body. So the program's top level runs at the boot,
  * and may open pins and make its `Cluster`.
  */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { type BuildFailure, build, formatMessagesSync, type Plugin } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
@@ -47,7 +47,7 @@ function refusalOf(file: string, { errors }: BuildFailure): Refusal {
 /** @param file the program's main module @throws Refusal NO_PROGRAM, BAD_PROGRAM */
 export async function bundleProgram(file: string): Promise<Pick<Bundle, "code" | "origin">> {
 	const path = resolve(file);
-	if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+	if (!existsSync(path) || !statSync(path).isFile())
 		throw new Refusal("NO_PROGRAM", `there is no file ${path}; give the main file of your program, such as main.js`);
 	const folder = dirname(path);
 	const contents = `import * as program from ${JSON.stringify(`./${basename(path)}`)};

@@ -143,8 +143,12 @@ function withApplication(table: readonly string[], members: readonly MemberView[
 	const pins = ["pins", ...levels.map((each) => each.join(" "))];
 	const said = ["last line", ...members.map(({ output }) => output?.lastLine ?? "")];
 	const width = Math.max(...pins.map(({ length }) => length));
+	// The words for a member that does not answer lose their explanation.
 	return table.map((row, at) =>
-		`${row.slice(0, APPLICATION_AT).padEnd(APPLICATION_AT)}   ${pins[at].padEnd(width)}   ${said[at]}`.trimEnd(),
+		`${row
+			.replace(/(:| \().*/, "")
+			.slice(0, APPLICATION_AT)
+			.padEnd(APPLICATION_AT)}   ${pins[at].padEnd(width)}   ${said[at]}`.trimEnd(),
 	);
 }
 

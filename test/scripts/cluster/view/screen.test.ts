@@ -57,6 +57,17 @@ describe("story: the screen", () => {
 			for (const line of lines) assert.ok(stripVTControlCharacters(line).length <= 80, line);
 		}
 	});
+	it("shows the pins and the last line of each board's application", () => {
+		const members = [
+			{ ...leader(3), output: { pins: { 4: 1, 12: 0 }, lastLine: "level 72 cm" } },
+			{ ...member(4, "paused"), output: { pins: { 4: 0 }, lastLine: "" } },
+		];
+		const view = { members, events: [], folder: FOLDER, hasApplication: true };
+		const lines = screen(view, { columns: 80, rows: 24, hasColors: false });
+		assert.match(lines[2], /^node +role +term .* pins {7}last line$/);
+		assert.match(lines[3], /^3 +leader +5 .* 4=1 12=0 {3}level 72 cm$/);
+		assert.match(lines[4], /^4 +paused +4=0$/);
+	});
 	it("shows all columns at 80 columns if the numbers have normal sizes", () => {
 		const packets = { datagramsReceived: 1234567, datagramsSent: 1234568, flashPrograms: 123456 };
 		const members = [member(1, "running", { role: LEADER, term: 12345, commitIndex: 1234567, ...packets })];
