@@ -4,6 +4,7 @@ import { Refusal } from "../../platform/node/refusal";
 import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault } from "../../sim/faults/palette";
 import type { DatagramKind, Emit, TermRun } from "../../sim/stream/stream";
 import { control } from "../cli/control";
+import { applicationText } from "../cluster/application-lines";
 import { writeTornByte } from "../cluster/flash-file";
 import type { MemberRecord } from "../cluster/state";
 import type { TappedDatagram, TapReply } from "../cluster/tap";
@@ -32,6 +33,8 @@ export class Emulated {
 	readonly #flashes = new Map<number, FlashContent & { stamp: string; torn: number }>();
 	/** Boards that lose their power at their next torn program. */
 	readonly #tearing = new Set<number>();
+	/** By id: the pins that were high at the last look. */
+	readonly #high = new Map<number, string>();
 	#after = 0;
 
 	/** @param now gives the stream's time */
@@ -58,12 +61,25 @@ export class Emulated {
 				kind: kind === "sealed" ? guessKind(datagram, roleOf) : kind,
 			});
 		}
+		for (const { id } of reply.members) this.#showPins(id, reply);
 		for (const { id, ms, text } of reply.lines) {
+			const own = applicationText(text);
+			if (own !== undefined) {
+				this.#emit({ type: "words", ms: ms + shiftMs, node: id, text: own, isFault: false, isOwn: true });
+				continue;
+			}
 			const isTorn = text === TORN_LINE;
 			const words = isTorn ? "loses its power: torn program" : text.replace(/^node (?=\d+\.\d+, boot)/, "starts as ");
 			this.#emit({ type: "words", ms: ms + shiftMs, node: id, text: words, isFault: isTorn });
 			if (isTorn && this.#tearing.delete(id)) await this.#torn(id);
 		}
+	}
+
+	#showPins(id: number, { pins }: TapReply): void {
+		const on = Object.entries(pins[id]).flatMap(([pin, level]) => (level === 1 ? [`pin ${pin}`] : []));
+		if (on.join() === (this.#high.get(id) ?? "")) return;
+		this.#high.set(id, on.join());
+		this.#emit({ type: "outputs", ms: this.#now(), id, on });
 	}
 
 	async #torn(id: number): Promise<void> {

@@ -1,6 +1,5 @@
 /** `npm run site`: builds the page, and on request shows it, measures it, or takes its picture. */
 import { join, relative } from "node:path";
-import { PLAYGROUND } from "../../sim/stream/link";
 import { ROOT } from "../build/firmware/paths";
 import { buildFlashPage } from "../build/flash-page";
 import { npmCommand } from "../cli/npm-command";
@@ -8,7 +7,7 @@ import { integer } from "../cli/parse";
 import { measurePage } from "../measure/page";
 import { launch, newPage, visit } from "./browser";
 import { compressedBytes, pageFiles, SITE_FOLDER } from "./files";
-import { openSeed } from "./open";
+import { openPage } from "./open";
 import { sameTrace } from "./same-trace";
 import { ViewServer } from "./server";
 
@@ -50,4 +49,4 @@ if (measure || picture || seeds > 0) {
 	await browser.close();
 	server.close();
 }
-if (open) await openSeed(PLAYGROUND.seed, PLAYGROUND.overrides);
+if (open) await openPage();

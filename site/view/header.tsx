@@ -42,8 +42,9 @@ export function Header({ player }: Props) {
 				<svg viewBox="0 0 28 28" aria-hidden="true">
 					<path d="M3 10v12M8.5 6v17M14 3v21M19.5 6v17M25 10v12" />
 				</svg>
-				Balsa <span>See it think</span>
+				Balsa
 			</h1>
+			<p>Balsa lets microcontrollers share settings and agree on who does a job, even when some fail.</p>
 			<form onSubmit={runSeed}>
 				<label>
 					Seed <input key={seed} name="seed" type="number" min="1" max="4294967295" required defaultValue={`${seed}`} />
@@ -69,14 +70,14 @@ export function Header({ player }: Props) {
 						Live cluster
 					</a>
 				)}
-				<a href={linkText({ source: PLAYGROUND })} aria-current={seed === PLAYGROUND.seed}>
-					Playground
-				</a>
 				{Object.entries(TITLES).map(([story, title]) => (
 					<a key={story} href={`#story=${story}`} aria-current={"story" in source && source.story === story}>
 						{title}
 					</a>
 				))}
+				<a href={linkText({ source: PLAYGROUND })} aria-current={seed === PLAYGROUND.seed}>
+					Playground
+				</a>
 			</nav>
 		</header>
 	);

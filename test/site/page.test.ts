@@ -143,6 +143,20 @@ describeInBrowser("the page", () => {
 		});
 	}
 
+	it("opens on the pump, says what Balsa is, and has keys that people can read", async () => {
+		await open("#at=0");
+		await see(page, "header p:has-text('Balsa lets')");
+		await see(page, "nav [aria-current=true]:text-is('The pump')");
+		for (const cell of ["pump/mode", "auto", "pump, place 1", "pump, place 5"])
+			await see(page, `td:text-is('${cell}')`);
+		const driver = () => page.locator(".outputs:has-text('pump on')").getAttribute("data-id");
+		const first = await driver();
+		await button(page, "Step 5").click();
+		await see(page, `.node[data-id="${first}"][data-role=off]`);
+		assert.notEqual(await driver(), first);
+		await see(page, "[role=log] .own:has-text('the pump is on')");
+	});
+
 	it("plays a story to its end by itself", async () => {
 		await open("#story=lost-append");
 		await page.getByLabel("Speed").selectOption("100");

@@ -9,16 +9,17 @@ const LINES = 30;
 const DETAILS = / \([^()]*\)$/;
 
 function lineOf(player: Player, line: EventOf<"words">) {
-	const { isFault, ms, node, text } = line;
+	const { isFault, isOwn, ms, node, text } = line;
+	const words = isOwn ? `Board ${node}: ${text}` : `${node === 0 ? "" : `Node ${node} `}${text.replace(DETAILS, "")}`;
 	return (
 		<a
 			key={line}
-			class={isFault ? "fault" : text.startsWith("leads") ? "leads" : ""}
+			class={isOwn ? "own" : isFault ? "fault" : text.startsWith("leads") ? "leads" : ""}
 			href={player.link(ms)}
 			title={text}
 			onClick={() => player.seek(ms)}
 		>
-			<time>{seconds(ms, 2)}</time> <span>{`${node === 0 ? "" : `Node ${node} `}${text.replace(DETAILS, "")}`}</span>
+			<time>{seconds(ms, 2)}</time> <span>{words}</span>
 		</a>
 	);
 }

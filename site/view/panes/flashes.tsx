@@ -15,6 +15,8 @@ const MARKS = [
 	["torn", "lost", CROSS],
 	["retired", "lost", RETIRED],
 ] as const;
+/** The small snapshots of profile A lie so far right that their label would be cut. */
+const LABEL_RIGHT = LEFT + WIDTH - 12;
 const LEGEND = <Legend marks={MARKS} />;
 const LEGEND_OF_MOVED = <Legend marks={[...MARKS, ["moved snapshot", "match", SLOT]]} />;
 
@@ -83,7 +85,7 @@ export function Flashes({ player: { ms, timeline } }: Props) {
 				<text class="index start" x={leftOf(first, first.log)} y="10">
 					log
 				</text>
-				<text class="index" x={leftOf(first, (first.snapshots + first.spare) / 2)} y="10">
+				<text class="index" x={Math.min(leftOf(first, (first.snapshots + first.spare) / 2), LABEL_RIGHT)} y="10">
 					{hasMoved ? "log" : "snapshots"}
 				</text>
 				{flashes.map((flash, row) => (

@@ -7,6 +7,21 @@ import { count, seconds, short } from "../words";
 /** A place in the line of a lock (core/client/recipes/line.ts): the lock's name, and whether it reads or writes. */
 const PLACE = /^(.*)\/([rw])[0-9a-f]{12}$/;
 
+/** @returns the keys in their order, but the places of each line in the order in which they wait */
+function inLine(keys: readonly KeyView[]): KeyView[] {
+	const nameOf = ({ key }: KeyView) => PLACE.exec(key)?.[1] ?? `${key} `;
+	const firstOf = (each: KeyView) => keys.findIndex((other) => nameOf(other) === nameOf(each));
+	return [...keys].sort((a, b) => firstOf(a) - firstOf(b) || a.createRevision - b.createRevision);
+}
+
+/** @returns the key; for a place in a line, its name and its rank, because the id of its lease means nothing to people */
+function keyText({ createRevision, key }: KeyView, keys: readonly KeyView[]): string {
+	const name = PLACE.exec(key)?.[1];
+	if (name === undefined) return key;
+	const before = keys.filter((other) => PLACE.exec(other.key)?.[1] === name && other.createRevision < createRevision);
+	return `${name}, place ${before.length + 1}`;
+}
+
 function leaseText({ createRevision, key, untilMs }: KeyView, keys: readonly KeyView[], ms: number): string {
 	const lease = untilMs === null ? "has a lease" : `lease ends in ${seconds(Math.max(0, untilMs - ms), 1)}`;
 	const [, name, kind] = PLACE.exec(key) ?? [];
@@ -34,10 +49,10 @@ export function Keys({ player: { ms, timeline } }: Props) {
 						</tr>
 					</thead>
 					<tbody>
-						{keys.map((each, row) => (
+						{inLine(keys).map((each, row) => (
 							<Fragment key={row}>
 								<tr>
-									<td title={each.key}>{each.key}</td>
+									<td title={each.key}>{keyText(each, keys)}</td>
 									<td title={each.value}>{each.value}</td>
 									<td>{short(each.modRevision, 6)}</td>
 									<td>{each.version}</td>

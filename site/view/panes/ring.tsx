@@ -44,6 +44,26 @@ function along([x, y]: Point, [toX, toY]: Point, part: number): Point {
 	return [x + dx * way - dy * 4, y + dy * way + dx * 4];
 }
 
+/** @returns what the node's application has switched on, or "" */
+function outputsOf({ ms, timeline }: Player, id: number): string {
+	const on = timeline.at("outputs", ms, id)?.on ?? [];
+	return on.length === 0 ? "" : `${on.join(", ").replaceAll(", pin", ",")} on`;
+}
+
+/** A label on the side of the node that its role leaves free. */
+function Outputs({ id, player }: Props & { id: number }) {
+	const text = outputsOf(player, id);
+	if (text === "") return null;
+	const [x, y] = placeOf(player.timeline.ids, id);
+	const width = 14 + 6.5 * text.length;
+	return (
+		<g class="outputs" data-id={id} transform={`translate(${x} ${y < 0 ? y + 46 : y - 46})`}>
+			<rect x={-width / 2} y="-10" width={width} height="20" rx="10" />
+			<text y="4">{text}</text>
+		</g>
+	);
+}
+
 function Node({ node, player }: Props & { node: NodeView }) {
 	const { id, role, term, timer } = node;
 	const [x, y] = placeOf(player.timeline.ids, id);
@@ -116,13 +136,16 @@ export function Ring({ player }: Props) {
 				`M${x} ${y}L${(x + toX) / 2} ${(y + toY) / 2}`;
 		}
 	const leastMs = Math.max(1, SEEN_MS * Math.min(player.rate, 1));
+	const described = nodes.map(({ id, role, term }) =>
+		[`${id}: ${role}`, `term ${term}`, outputsOf(player, id)].filter(Boolean).join(", "),
+	);
 	const datagrams = isStill && isPlaying ? [] : timeline.last("datagram", ms, DATAGRAMS_MAX);
 	return (
 		<>
 			<svg
 				viewBox="-200 -212 400 422"
 				role="img"
-				aria-label={`Nodes. ${nodes.map(({ id, role, term }) => `${id}: ${role}, term ${term}.`).join(" ")}`}
+				aria-label={`Nodes. ${described.map((text) => `${text}.`).join(" ")}`}
 			>
 				<path class="wire" d={wires.whole} />
 				<path class="wire cut" d={wires.cut} />
@@ -134,6 +157,9 @@ export function Ring({ player }: Props) {
 					<Node key={node.id} node={node} player={player} />
 				))}
 				<g class="datagrams">{pathsOf(datagrams.flatMap((datagram) => datagramMark(player, datagram, leastMs)))}</g>
+				{ids.map((id) => (
+					<Outputs key={id} id={id} player={player} />
+				))}
 			</svg>
 			{LEGEND}
 		</>
