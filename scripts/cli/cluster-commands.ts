@@ -1,6 +1,7 @@
 /** The commands node and net, for the boards and cables of the local cluster. */
 import { resolve } from "node:path";
 import { type Command, Option } from "commander";
+import { PINS } from "../cluster/flash-file";
 import type { ControlRequest } from "../cluster/requests";
 import { control } from "./control";
 import { usage } from "./exit";
@@ -67,6 +68,16 @@ export function addNodeCommands(balsa: Command, output: Output): void {
 		.addHelpText("after", example("node erase-time 400", "node erase-time 45 2"))
 		.action((time: number, id?: number) =>
 			run(output, { command: "node", action: "erase-time", milliseconds: time, ...(id === undefined ? {} : { id }) }),
+		);
+	node
+		.command("pin")
+		.argument("<member>", "id of the member", memberId)
+		.argument("<pin>", "number of the pin", integer(0, PINS - 1))
+		.argument("<level>", "0 or 1", integer(0, 1))
+		.description("Drive an input of the program of `balsa start --app`, as a button or a sensor does.")
+		.addHelpText("after", example("node pin 2 0 0", "node pin 2 0 1"))
+		.action((id: number, pin: number, level: number) =>
+			run(output, { command: "node", action: "pin", id, pin, level }),
 		);
 }
 

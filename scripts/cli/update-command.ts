@@ -6,23 +6,27 @@ import { BAD_REQUEST, DONE, FORBIDDEN } from "../../core/reasons";
 import { UPDATE_LOOK } from "../../core/wire/client-messages";
 import type { BalsaClient } from "../../platform/node/client";
 import type { Slots } from "../../platform/node/firmware";
-import { type Image, imageName, imageOf } from "../update/image";
-import { MemberUpdate } from "../update/member-update";
+import { hasApplication, type Image, imageName, imageOf } from "../update/image";
+import { MemberUpdate, TRIAL_SECONDS_MAX } from "../update/member-update";
 import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "./connection";
 import { failureOf, refused, usage } from "./exit";
 import { example } from "./help";
 import type { Output } from "./output";
-import { addId } from "./parse";
+import { addId, integer } from "./parse";
+import { firmwareFor } from "./program-firmware";
 import { targetOf } from "./target";
 
 interface Options extends ConnectionOptions {
 	only?: number[];
+	trial?: number;
 	check?: boolean;
 	json?: boolean;
 }
 
 /** Longer than a trial and a boot, so that the command sees a silent board return to its old image. */
 const TIMEOUT_MS = 90_000;
+/** Time for an application to declare its image unhealthy. */
+const TRIAL_SECONDS = 10;
 /** Time limit of the first questions. */
 const FIRST_MS = 10_000;
 
@@ -71,27 +75,37 @@ async function update(client: BalsaClient, image: Image, options: Options, outpu
 		);
 	// The leader comes last: a bad image then costs no hand-over, and a good one only one.
 	const { leader } = await client.members(timeout);
+	const trialMs = 1000 * (options.trial ?? (hasApplication(image) ? TRIAL_SECONDS : 0));
 	for (const id of boards.sort((a, b) => Number(a === leader) - Number(b === leader))) {
 		const stage = (text: string) => output.error(`member ${id} ${text}`);
-		const slots = await new MemberUpdate(client, id, image, { timeoutMs: options.timeout, stage }).run();
+		const slots = await new MemberUpdate(client, id, image, { timeoutMs: options.timeout, trialMs, stage }).run();
 		output.out(lineOf(id, slots, image, options.json));
 	}
 }
 
 export function addUpdateCommand(balsa: Command, output: Output): void {
 	addConnectionOptions(balsa.command("update"), TIMEOUT_MS)
-		.argument("<firmware>", "the application of an ESP32 (xs_esp32.bin), or the ELF file of an emulated board")
+		.argument(
+			"<firmware>",
+			"the application of an ESP32 (xs_esp32.bin); for emulated boards, your program or an ELF file",
+		)
 		.option("--only <member>", "update only this member; may be repeated", addId)
+		.option(
+			"--trial <seconds>",
+			`time for a board that has caught up to declare the image unhealthy (default: ${TRIAL_SECONDS} with an application, else 0)`,
+			integer(0, TRIAL_SECONDS_MAX),
+		)
 		.option("--check", "send nothing, and show which image each member runs")
 		.option("--json", "print a line of JSON for each member")
 		.description("Send firmware to one board after the other. A board that does not catch up returns to its old image.")
-		.addHelpText("after", example("update xs_esp32.bin --only 3", "update xs_esp32.bin"))
+		.addHelpText("after", example("update xs_esp32.bin --only 3", "update xs_esp32.bin", "update main.js"))
 		.action(async (path: string, options: Options) => {
-			if ((await targetOf(options)).key === undefined)
+			const target = await targetOf(options);
+			if (target.key === undefined)
 				throw refused(
 					"NO_KEY: only an administrator of a cluster with a key may send firmware; give the key with --secret-file (docs/security.md)",
 				);
-			const image = readImage(path);
+			const image = readImage(await firmwareFor(path, target));
 			await withClient(options, (client) => update(client, image, options, output));
 		});
 }

@@ -48,6 +48,11 @@ function boardImage(file: Buffer): Image | undefined {
 	return { id: crc32c(0, bytes, head.length, bytes.length - head.length), bytes };
 }
 
+/** True if the image has an application. XS keeps the name of each method as a text, and only `Cluster` has this one. */
+export function hasApplication({ bytes }: Image): boolean {
+	return Buffer.from(bytes).includes("declareUnhealthy");
+}
+
 /** @returns an image's number as people see it */
 export function imageName(id: number): string {
 	return id.toString(16).padStart(8, "0");

@@ -23,6 +23,8 @@ import { type Image, imageName } from "./image";
 export interface UpdateOptions {
 	/** Time limit of each wait. */
 	readonly timeoutMs: number;
+	/** How long a member that has caught up stays on trial, so that its application can declare the image unhealthy. */
+	readonly trialMs: number;
 	/** Called with each stage, as text for people. */
 	readonly stage: (text: string) => void;
 }
@@ -36,6 +38,8 @@ const PROGRESS_PERCENT = 20;
 /** Time limit of one question, and the pause between two. */
 const ASK_MS = 1000;
 const LOOK_MS = 100;
+/** A board ends its trial by itself a minute after its boot (platform/native/slots.h). The order to confirm must come first. */
+export const TRIAL_SECONDS_MAX = 45;
 
 export class MemberUpdate {
 	readonly #client: BalsaClient;
@@ -62,7 +66,7 @@ export class MemberUpdate {
 		if (slots.running === this.#image.id) slots = await this.#judge();
 		if (slots.running !== this.#image.id)
 			throw refused(
-				`ROLLED_BACK: member ${this.#id} did not catch up with the new image, and runs ${imageName(slots.running)} again. Its console says why. If it only lost its power, repeat the command`,
+				`ROLLED_BACK: member ${this.#id} did not catch up with the new image or found it unhealthy, and runs ${imageName(slots.running)} again. Its console says why. If it only lost its power, repeat the command`,
 			);
 		return slots;
 	}
@@ -139,18 +143,27 @@ export class MemberUpdate {
 			);
 	}
 
-	/** Confirms the image on trial if the member catches up with it, and else rejects it. */
+	/** Confirms the image on trial if the member catches up with it and keeps it for the trial, and else rejects it. */
 	async #judge(): Promise<Slots> {
+		const latestMs = performance.now() + 1000 * TRIAL_SECONDS_MAX;
 		this.#options.stage("catches up");
 		const isWell = await this.#untilPage((page) => this.#hasCaughtUp(this.#id, page));
 		if (!isWell) await this.#reject(this.#image.id);
-		else {
+		else if (await this.#keepsImage(Math.min(this.#options.trialMs, latestMs - performance.now()))) {
 			const { reason } = await this.#order({ step: UPDATE_CONFIRM });
 			if (reason === NO_SPACE) throw this.#failure(reason);
 		}
 		const slots = await this.#booted();
 		if (slots.phase !== PHASE_CONFIRMED) throw this.#notBack();
 		return slots;
+	}
+
+	/** @returns false as soon as the member has returned to its old image */
+	async #keepsImage(trialMs: number): Promise<boolean> {
+		if (trialMs > 0) this.#options.stage(`is on trial for ${Math.ceil(trialMs / 1000)} s`);
+		for (const endMs = performance.now() + trialMs; performance.now() < endMs; await pause(LOOK_MS))
+			if ((await this.#booted()).running !== this.#image.id) return false;
+		return true;
 	}
 
 	async #reject(image: number): Promise<void> {

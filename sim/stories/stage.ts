@@ -5,7 +5,7 @@
 import { bytesOf } from "../../core/client/recipes/names";
 import { PUT } from "../../core/command";
 import { Configuration } from "../../core/configuration";
-import { PROFILE_S } from "../../core/limits";
+import { type Limits, PROFILE_S } from "../../core/limits";
 import { LEADER } from "../../core/raft/data/role";
 import type { Raft } from "../../core/raft/raft";
 import { RECEIVER_AT } from "../../core/wire/frame";
@@ -25,6 +25,7 @@ export interface Script {
 	readonly nodes: number;
 	/** Boards that wait to be added. */
 	readonly spares?: number;
+	readonly limits?: Limits;
 	readonly play: (stage: Stage) => void;
 }
 
@@ -34,11 +35,11 @@ const HELD_MS = 400;
 const JUDGE_STEPS_MAX = 10_000;
 
 /** @returns a run in which nothing happens by itself, with a network that is slow enough to watch */
-export function stageOptions(nodes: number, spares: number): Options {
+export function stageOptions(nodes: number, spares: number, limits: Limits = { ...PROFILE_S, members: 7 }): Options {
 	return {
 		...drawOptions(PLAYGROUND.seed, { nodes, clients: 0, only: [] }),
 		spares,
-		limits: { ...PROFILE_S, members: 7 },
+		limits,
 		sectorBytes: 4096,
 		flashBytes: 32 * 4096,
 		network: { ...CALM, delayMsMin: 50, delayMsMax: 60 },
@@ -73,6 +74,20 @@ export class Stage {
 	say(text: string): void {
 		this.world.onlooker?.look();
 		this.emit({ type: "step", ms: this.world.nowMs, text });
+	}
+
+	/** Shows that a node's application has switched something. */
+	drive(id: number, name: string, isOn: boolean): void {
+		const { nowMs: ms } = this.world;
+		this.emit({ type: "outputs", ms, id, on: isOn ? [name] : [] });
+		this.emit({
+			type: "words",
+			ms,
+			node: id,
+			text: `the ${name} is ${isOn ? "on" : "off"}`,
+			isFault: false,
+			isOwn: true,
+		});
 	}
 
 	raft(id: number): Raft {

@@ -1,5 +1,6 @@
 /** The stories by their names in links. They stand apart from their scripts, which need the whole simulator. */
 export const TITLES = Object.freeze({
+	pump: "The pump",
 	election: "An election",
 	"lost-append": "A lost append",
 	partition: "A partition",

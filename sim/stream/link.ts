@@ -56,7 +56,7 @@ export function parseLink(text: string): Link {
 	const [live, story] = [fields.get("live"), fields.get("story")];
 	if (live !== undefined) return { source: { live }, ...rest };
 	if (story !== undefined) return { source: { story: isStory(story) ? story : wrong("story") }, ...rest };
-	if (!fields.has("seed")) return { source: PLAYGROUND, ...rest };
+	if (!fields.has("seed")) return { source: { story: "pump" }, ...rest };
 	const overrides: Overrides = {
 		...(fields.has("nodes") && { nodes: integer("nodes", 1, 7) }),
 		...(fields.has("clients") && { clients: integer("clients", 1, 64) }),

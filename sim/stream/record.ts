@@ -20,8 +20,8 @@ const PROPERTIES: readonly (readonly [string, Lamp])[] = [
 
 export function record(source: Simulated, emit: Emit): void {
 	if ("story" in source) {
-		const { nodes, play, spares = 0 } = SCRIPTS[source.story];
-		const run = new Run(stageOptions(nodes, spares), null, null);
+		const { limits, nodes, play, spares = 0 } = SCRIPTS[source.story];
+		const run = new Run(stageOptions(nodes, spares, limits), null, null);
 		emit({ type: "begin", ms: 0, strikesUntilMs: 0, note: "" });
 		recordRun(run, emit, () => new Stage(run, emit).perform(play));
 	} else {

@@ -75,12 +75,14 @@ interface Bodies {
 	keys: { revision: number; keys: readonly KeyView[]; note: string };
 	/** The directed links between nodes that carry nothing. */
 	cuts: { links: readonly (readonly [from: number, to: number])[] };
+	/** What a node's application has switched on, such as "pin 4". */
+	outputs: { id: number; on: readonly string[] };
 	/** Numbers of checks so far. The source does not check a lamp that is missing. */
 	checks: { counts: { readonly [lamp in Lamp]?: number } };
 	/** Ends are ids, 0 for a client. `flightMs` is null if it is lost. */
 	datagram: { from: number; to: number; kind: DatagramKind; flightMs: number | null };
-	/** A sentence without its subject, which is the node; a whole one for node 0. */
-	words: { node: number; text: string; isFault: boolean };
+	/** A sentence without its subject, which is the node; a whole one for node 0. `isOwn` marks a line of an application. */
+	words: { node: number; text: string; isFault: boolean; isOwn?: boolean };
 	/** Newly committed entries; a call's milliseconds; the milliseconds of a datagram and its answer. */
 	commits: { value: number };
 	latency: { value: number };
