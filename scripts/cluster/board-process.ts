@@ -1,11 +1,12 @@
 /** The process of one board, with its console. */
 import type { ChildProcess } from "node:child_process";
+import { StringDecoder } from "node:string_decoder";
 import type { BoundedLog } from "./bounded-log";
 import type { Machine } from "./machines/machine";
 
 const LINE_LENGTH_MAX = 500;
-/** QEMU prints this line when it has no display; it does not matter. */
-const NOISE = /ui-.*module/;
+/** QEMU prints such a line when it has no display, or when a board's alarm rings while it is set. Neither matters. */
+const NOISE = /^(?!application:).*ui-.*module|^Timer with delta zero/;
 
 export interface BoardWatcher {
 	/** Called for each line on the board's console. */
@@ -72,10 +73,12 @@ export class BoardProcess {
 	}
 
 	#lineReader(): (data: Buffer) => void {
+		// A console sends byte after byte, so a piece may end within a character.
+		const decoder = new StringDecoder();
 		let rest = "";
 		return (data) => {
 			this.#log.write(data);
-			const lines = (rest + data.toString("utf8")).split(/\r?\n/);
+			const lines = (rest + decoder.write(data)).split(/\r?\n/);
 			rest = (lines.pop() ?? "").slice(0, LINE_LENGTH_MAX);
 			for (const line of lines) {
 				const text = line.trim().slice(0, LINE_LENGTH_MAX);
