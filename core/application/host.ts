@@ -1,4 +1,7 @@
-/** What a platform gives to an application that runs beside a node. firmware/application/board.ts is the host on an ESP32. */
+/**
+ * What a platform gives to an application that runs beside a node. firmware/application/board.ts is the host on an ESP32,
+ * and platform/node/application.ts on Node.js.
+ */
 import type { Limits } from "../limits";
 import type { Clock, Entropy, Firmware } from "../ports";
 import type { Replica } from "../replica/replica";

@@ -33,6 +33,11 @@ export class Runtime {
 		return Math.floor(this.host.clock.milliseconds());
 	}
 
+	/** True if all activities are over. */
+	get isIdle(): boolean {
+		return this.activities.length === 0;
+	}
+
 	/** @returns the network for the node, which shares the driver with the application's client */
 	share(driver: Network): Network {
 		this.calls.link.network = driver;

@@ -11,7 +11,7 @@ import { performance } from "node:perf_hooks";
 import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import { statusName } from "../../core/journal/status";
-import type { Trace } from "../../core/ports";
+import type { Network, Trace } from "../../core/ports";
 import { LEADER } from "../../core/raft/data/role";
 import { LsmReplica } from "../../core/replica/lsm/replica";
 import type { Member } from "../../core/replica/member";
@@ -53,6 +53,8 @@ export interface MemberOptions {
 	readonly waitsToReturn?: () => boolean;
 	/** Called when an assertion or an error of the disk has stopped the member. */
 	readonly failed?: (error: unknown) => void;
+	/** For the module `balsa`, which shares the member's socket and gets a turn after each of the member's. Internal. */
+	readonly guest?: { share(network: Network): Network; turn(): void };
 }
 
 /** How often a member that resigns looks whether another one leads. */
@@ -79,6 +81,7 @@ export class BalsaMember {
 	#isScheduled = false;
 	#isOpen = true;
 	readonly #peers: MemberOptions["peers"];
+	readonly #guest: MemberOptions["guest"];
 	#configurationIndex = -1;
 
 	private constructor(
@@ -89,7 +92,8 @@ export class BalsaMember {
 		clock: NodeClock,
 		options: MemberOptions,
 	) {
-		const { failed, peers } = options;
+		const { failed, guest, peers } = options;
+		this.#guest = guest;
 		this.#peers = peers;
 		this.replica = replica;
 		this.running = running;
@@ -125,7 +129,7 @@ export class BalsaMember {
 			network = await NodeNetwork.open(own.address, own.port);
 			const replica = new LsmReplica(
 				{
-					network,
+					network: options.guest?.share(network) ?? network,
 					flash,
 					clock,
 					entropy: new NodeEntropy(),
@@ -162,6 +166,11 @@ export class BalsaMember {
 			await new Promise((resolve) => setTimeout(resolve, RESIGN_LOOK_MS));
 	}
 
+	/** Asks for a turn soon. Call it after a call of `replica`. */
+	wake(): void {
+		this.#schedule();
+	}
+
 	close(): void {
 		if (!this.#isOpen) return;
 		this.#isOpen = false;
@@ -193,6 +202,7 @@ export class BalsaMember {
 			if (this.#clock.stood()) this.replica.paused();
 			this.#setAddresses();
 			idleMs = this.replica.turn();
+			this.#guest?.turn();
 		} catch (error) {
 			this.close();
 			this.#failed(error);

@@ -8,7 +8,7 @@ import { Chip } from "../verify/esp32/chip";
 import { type Bench, Board } from "./board";
 import type { ProfileName } from "./library";
 import { TestNetwork } from "./network";
-import { compileProgram, type Program } from "./program";
+import { BOARD_EXPORTS, compileProgram, type Program } from "./program";
 
 const SSID = "test";
 const WAIT_MS = 60_000;
@@ -58,9 +58,8 @@ function settled(): Promise<void> {
 export function programOf({ modules = {}, program }: BoardsOptions): Promise<Program> {
 	if (typeof program !== "string" && !(program instanceof URL))
 		throw new TypeError("the option program must be the path or the URL of the application's main file");
-	const names = ["mc/config", "pins/digital", "timer", ...Object.keys(modules)];
-	const exported = Object.fromEntries(names.map((name) => [name, ["default"]]));
-	return compileProgram(program, { balsa: ["default", "ClusterError"], ...exported });
+	const standIns = Object.fromEntries(Object.keys(modules).map((name) => [name, ["default"]]));
+	return compileProgram(program, { ...BOARD_EXPORTS, ...standIns }, "the option modules adds others");
 }
 
 export class Boards {

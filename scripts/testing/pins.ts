@@ -16,14 +16,15 @@ export class Pins {
 	outputs = new Map<number, number>();
 
 	/** Resets the outputs. @param onWrite is called after each write @returns the class `Digital` for one boot */
-	boot(onWrite: () => void): unknown {
+	boot(onWrite: (pin: number, level: number, isNew: boolean) => void): unknown {
 		const { inputs } = this;
 		const outputs = new Map<number, number>();
 		this.outputs = outputs;
 		const read = (pin: number, mode = 0) => outputs.get(pin) ?? inputs.get(pin) ?? Number(mode === MODES.InputPullUp);
 		const write = (pin: number, level: number) => {
-			outputs.set(pin, level ? 1 : 0);
-			onWrite();
+			const [before, now] = [outputs.get(pin), level ? 1 : 0];
+			outputs.set(pin, now);
+			onWrite(pin, now, now !== before);
 		};
 		class Digital {
 			readonly #pin: number;

@@ -10,8 +10,17 @@ type Provided = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 /** Evaluates the program, and calls its default export as Moddable does. */
 export type Program = (provided: Provided, trace: (...texts: unknown[]) => void, globals: object) => Promise<void>;
 
-/** @param exported by name of a provided module, the names of its exports */
-function providing(exported: Readonly<Record<string, readonly string[]>>): Plugin {
+/** By name of a provided module: the names of its exports. */
+type Exported = Readonly<Record<string, readonly string[]>>;
+
+export const BOARD_EXPORTS: Exported = Object.freeze({
+	balsa: ["default", "ClusterError"],
+	"mc/config": ["default"],
+	"pins/digital": ["default"],
+	timer: ["default"],
+});
+
+function providing(exported: Exported): Plugin {
 	const namespace = "board";
 	return {
 		name: namespace,
@@ -28,10 +37,8 @@ function providing(exported: Readonly<Record<string, readonly string[]>>): Plugi
 	};
 }
 
-export async function compileProgram(
-	file: string | URL,
-	exported: Readonly<Record<string, readonly string[]>>,
-): Promise<Program> {
+/** @param advice for a program that imports a module that is not there */
+export async function compileProgram(file: string | URL, exported: Exported, advice: string): Promise<Program> {
 	const path = file instanceof URL ? fileURLToPath(file) : resolve(file);
 	if (!existsSync(path)) throw new Error(`there is no program ${path}; give the path of the application's main file`);
 	const contents = `import * as program from ${JSON.stringify(path)}; const { default: main } = { ...program };
@@ -44,8 +51,8 @@ export async function compileProgram(
 		logLevel: "silent",
 		plugins: [providing(exported)],
 	}).catch((error: Error) => {
-		const advice = `a simulated board has ${Object.keys(exported).join(", ")}; the option modules adds others`;
-		throw new Error(`${error.message}${error.message.includes("Could not resolve") ? `\n${advice}` : ""}`);
+		const help = `a simulated board has ${Object.keys(exported).join(", ")}; ${advice}`;
+		throw new Error(`${error.message}${error.message.includes("Could not resolve") ? `\n${help}` : ""}`);
 	});
 	const text = `"use strict"; return (async () => {${outputFiles[0].text}\n})();`;
 	return compileFunction(text, ["$provided", "trace", "globalThis"], { filename: path }) as Program;

@@ -1,0 +1,136 @@
+/** Applications on Node.js, beside real members with profile A and a key: the module "balsa", and `balsa serve --app`. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Election } from "../../../core/client/recipes/election";
+import Cluster, { ClusterError } from "../../../exports/application";
+import { BalsaClient } from "../../../platform/node/client";
+import { profileNamed } from "../../../platform/node/profile";
+import { writeSecretFile } from "../../../platform/node/secret-file";
+import { ROOT } from "../../../scripts/build/firmware/paths";
+import { main } from "../../../scripts/cli/main";
+import { clusterId } from "../../../scripts/cli/parse";
+import { CLUSTER_ID, HostCluster } from "../../scripts/cli/host-cluster";
+
+const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
+const EVENTS = ["unhandledRejection", "SIGINT", "SIGTERM"];
+
+async function until(holds: () => unknown): Promise<void> {
+	while (!holds()) await sleep(10);
+}
+
+describe("an application on Node.js", () => {
+	const emitter: NodeJS.EventEmitter = process;
+	let hosts: HostCluster;
+	let cluster: Cluster;
+	let listeners: unknown[];
+
+	const memberOf = (id: number) => ({
+		id,
+		data: hosts.folder,
+		peers: [{ id, address: "127.0.0.1", port: hosts.port(id) }],
+	});
+	const balsa = (command: string, ...words: string[]) =>
+		hosts.balsa(command, "--secret-file", join(hosts.folder, "key"), ...words);
+
+	/** Runs member 1 with a program, in this process. */
+	function serve(file: string) {
+		const words = ["serve", "--id", "1", "--data", hosts.folder, "--peers", `1=${hosts.address(1)}`, "--app", file];
+		const print = (text: string | Uint8Array) => void (served.output += text);
+		const served = {
+			output: "",
+			ended: Promise.resolve().then(() => main(words, { out: print, error: print })) as Promise<number>,
+		};
+		return served;
+	}
+
+	function serveText(text: string) {
+		const file = join(hosts.folder, "program.js");
+		writeFileSync(file, `import Cluster from "balsa"; import Timer from "timer"; ${text}`);
+		return serve(file);
+	}
+
+	before(async () => {
+		listeners = EVENTS.flatMap((event) => emitter.listeners(event));
+		hosts = await HostCluster.start(3, 0, [profileNamed("A")], [SECRET]);
+		writeSecretFile(join(hosts.folder, "key"), SECRET);
+		for (const id of [1, 2]) hosts.crash(id);
+		cluster = new Cluster({ member: memberOf(2) });
+		await until(() => cluster.isReady);
+	});
+	after(async () => {
+		await cluster.stop();
+		hosts.stop();
+		// `serve` expects to have its process for itself.
+		for (const event of EVENTS)
+			for (const listener of emitter.listeners(event))
+				if (!listeners.includes(listener)) emitter.off(event, listener as () => void);
+	});
+
+	it("names what is missing", async () => {
+		assert.throws(() => new Cluster(), /needs the option member/);
+		assert.throws(() => new Cluster({ member: { ...memberOf(2), id: 9 } }), /NO_DATA/);
+		const twin = new Cluster({ member: memberOf(2) });
+		const put = twin.put("a", "1");
+		await assert.rejects(twin.opened, /LOCKED/);
+		await assert.rejects(put, (error) => error instanceof ClusterError && error.code === "CLOSED");
+	});
+
+	it("excludes `balsa elect` while it leads, and waits while that leads", async () => {
+		const lead = () => cluster.lead("fan", { seconds: 300, onStart() {}, onStop() {} });
+		const first = lead();
+		await until(() => first.token);
+		assert.equal((await balsa("elect", "fan")).out, `board 2\t${first.token}\n`);
+		assert.match((await balsa("elect", "fan", "linux", "--wait", "300")).error, /TAKEN/);
+		first.close();
+
+		const client = await BalsaClient.open({
+			...clusterId(CLUSTER_ID),
+			members: [2, 3].flatMap((id) => memberOf(id).peers),
+			key: SECRET,
+		});
+		const won = await new Election(client.driver, "fan").campaign("linux", { seconds: 300 });
+		const second = lead();
+		while ((await balsa("get", "--prefix", "fan/")).out.trim().split("\n").length < 2) await sleep(10);
+		await cluster.put("seen", "its own key");
+		assert.equal(second.token, 0);
+		await won?.release();
+		await until(() => second.token > (won?.token ?? Infinity));
+		second.close();
+		client.destroy();
+	});
+
+	it("runs the unchanged pump, which stops before the next member starts", async () => {
+		const pump = serve(join(ROOT, "examples/pump/main.js"));
+		const level = () => pump.output.match(/(?<=^pin 4 is )\d/gm)?.at(-1);
+		await until(() => level() === "1");
+		await cluster.put("pump/mode", "off");
+		await until(() => level() === "0");
+		await cluster.delete("pump/mode");
+		await until(() => level() === "1");
+		const levelAtStart = new Promise((resolve) =>
+			cluster.lead("pump", { onStart: () => resolve(level()), onStop() {} }),
+		);
+		process.emit("SIGTERM");
+		assert.deepEqual([await levelAtStart, await pump.ended], ["0", 0]);
+	});
+
+	it("runs onStop and ends the member after an exception in a timer", async () => {
+		const onStart = "onStart: () => Timer.set(() => { throw new Error('dry'); })";
+		const served = serveText(`new Cluster().lead("valve", { ${onStart}, onStop: () => trace("shut\\n") });`);
+		assert.equal(await served.ended, 1);
+		assert.match(served.output, /shut\nbalsa: STOPPED: dry$/);
+	});
+
+	it("refuses a program that cannot run", async () => {
+		for (const [text, refusal] of [
+			['import "wifi";', /BAD_PROGRAM: .*"wifi".*program for Node.js/s],
+			["Timer.repeat(() => {}, 10);", /NO_CLUSTER/],
+		] as const) {
+			const served = serveText(text);
+			assert.equal(await served.ended, 1);
+			assert.match(served.output, refusal);
+		}
+	});
+});
