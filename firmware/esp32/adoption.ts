@@ -5,17 +5,19 @@
  *   NEW_BOARD ── prepare ──> PREPARING ──> PREPARED ── commit ──> ADMITTED
  *                                ^── prepare ──┘
  *
+ * `join` is the `prepare` of a board for a running cluster. It also takes a board that has lost its journal.
+ *
  * The request `NUMBER MAC COMMAND…` gets the response `NUMBER done|refused …`. The program repeats a request until it has a
  * response, so a second copy of a request changes nothing. MAC is that of the board, or empty for any.
  */
 import { readSecrets } from "../../core/journal/secret";
 import { between, type Slices } from "../../core/slices";
 import { checkedLine, checkedWords } from "./checked-line";
-import { formatMember, type Seat } from "./format";
-import { formatCluster } from "./identity";
+import { formatMember, formatWaiting, type Seat } from "./format";
+import { DEFAULT_PORT, formatCluster, parseJoiner } from "./identity";
 import { checkJournalVersion, journalOwner } from "./journal-owner";
 import { keyName, parseKey } from "./key";
-import { admissionName, checkNetwork, NEW_BOARD, PREPARED, PREPARING } from "./settings";
+import { admissionName, checkNetwork, JOURNAL_LOST, NEW_BOARD, PREPARED, PREPARING } from "./settings";
 import { messageOf } from "./text";
 
 export interface Adoptee extends Seat {
@@ -27,14 +29,15 @@ export interface Adoptee extends Seat {
 	restartSoon(): void;
 }
 
-/** @returns the admission's name or DAMAGED; then cluster id, node id and keys, if there is a journal */
+/** @returns the admission's name or DAMAGED; then cluster id, node id, keys and incarnation, if there is a journal */
 function journalWords({ flash, mac, settings }: Seat): string[] {
 	if (settings.adoption === PREPARING) return [admissionName(PREPARING)];
 	try {
 		const owner = journalOwner(flash);
 		const admission = admissionName(settings.admit(owner, mac));
 		if (owner === null) return [admission];
-		return [admission, formatCluster(owner), String(owner.id), ...readSecrets(flash).map(keyName)];
+		const keys = readSecrets(flash).map(keyName);
+		return [admission, formatCluster(owner), String(owner.id), ...keys, `incarnation ${owner.incarnation}`];
 	} catch {
 		return ["DAMAGED"];
 	}
@@ -48,6 +51,23 @@ function* prepare(board: Seat, [cluster, node, members, key]: readonly string[])
 	const secret = parseKey(key);
 	settings.setAdoption(PREPARING);
 	yield* between(0, 1, formatMember(board, cluster, node, members, [secret]));
+	settings.setAdoption(PREPARED);
+}
+
+function* join(board: Seat, [cluster, node, key]: readonly string[]): Slices<void> {
+	const { settings } = board;
+	const identity = parseJoiner(cluster, node);
+	const secrets = key === "" ? [] : [parseKey(key)];
+	const [admission, ...present] = journalWords(board);
+	const wanted = [cluster, identity.id, ...secrets.map(keyName), `incarnation ${identity.incarnation}`];
+	if (settings.adoption === PREPARED && present.join() === wanted.join()) return;
+	if (admission === admissionName(JOURNAL_LOST)) {
+		if (!settings.isLaterIncarnation(identity))
+			throw new Error(`this board was ${node} or later; give a later incarnation as ID.INCARNATION`);
+	} else if (settings.adoption === null && admission !== admissionName(NEW_BOARD))
+		throw new Error("the board is not blank");
+	settings.setAdoption(PREPARING);
+	yield* between(0, 1, formatWaiting(board, identity, DEFAULT_PORT, secrets));
 	settings.setAdoption(PREPARED);
 }
 
@@ -72,6 +92,7 @@ export function* respond(board: Adoptee, line: string): Slices<string> {
 			checkNetwork(rest[0], rest[1]);
 			board.setNetwork(rest[0], rest[1]);
 		} else if (command === "prepare") yield* between(0, 1, prepare(board, rest));
+		else if (command === "join") yield* between(0, 1, join(board, rest));
 		else if (command === "commit") commit(board, rest[0]);
 		else if (command !== "state") throw new Error(`this firmware has no request ${command}`);
 		const { address, leader, settings } = board;

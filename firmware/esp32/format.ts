@@ -1,4 +1,5 @@
 /** Gives a board its first journal, and binds the journal to the board. */
+import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
 import { type Limits, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import type { Flash } from "../../core/ports";
@@ -72,17 +73,23 @@ export function* formatMember(
 	return `node ${own.id} of cluster ${formatCluster(identity)}; ${first}; ${keysLine(flash)}; restart to begin${warningOf(configuration)}`;
 }
 
-/** Makes a blank board a node that waits to be added. @returns a line for the console */
-export function* formatJoiner(seat: Seat, cluster: string, node: string, port: string): Slices<string> {
+/** Makes the board a node that waits to be added, whatever its flash holds. */
+export function* formatWaiting(seat: Seat, identity: Identity, port: number, secrets: Secrets): Slices<void> {
 	const { flash, limits, mac, settings } = seat;
 	checkPartition(seat);
+	yield* between(0, 1, formattingNode(flash, limits, identity, joiningConfiguration(identity), 0, secrets));
+	settings.setPort(port);
+	settings.bind(identity, mac);
+}
+
+/** Makes a blank board a node that waits to be added. @returns a line for the console */
+export function* formatJoiner(seat: Seat, cluster: string, node: string, port: string): Slices<string> {
+	const { mac, settings } = seat;
 	checkBlank(seat);
 	const identity = parseJoiner(cluster, node);
 	const ownPort = port === "" ? DEFAULT_PORT : parsePort(port);
 	if (settings.admit(null, mac) !== NEW_BOARD && !settings.isLaterIncarnation(identity))
 		throw new Error("this board lost its journal, so it needs a later incarnation: join CLUSTER ID.INCARNATION");
-	yield* between(0, 1, formattingNode(flash, limits, identity, joiningConfiguration(identity)));
-	settings.setPort(ownPort);
-	settings.bind(identity, mac);
+	yield* between(0, 1, formatWaiting(seat, identity, ownPort, []));
 	return `node ${identity.id}.${identity.incarnation} waits to be added to cluster ${formatCluster(identity)}; restart to begin`;
 }

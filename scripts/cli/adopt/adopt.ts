@@ -4,6 +4,7 @@
  * run, and a later run begins again with another cluster id.
  */
 import { existsSync } from "node:fs";
+import type { Secret } from "../../../core/journal/secret";
 import { keyName } from "../../../firmware/esp32/key";
 import { clusterIdText, randomClusterId } from "../../../platform/node/cluster-id";
 import { makeSecretFile, readSecretFile } from "../../../platform/node/secret-file";
@@ -11,18 +12,26 @@ import { refused } from "../exit";
 import { hexOf } from "../parse";
 import { BoardLine, type BoardState, type Patience } from "./board-line";
 
-export interface Adoption extends Patience {
-	/** Paths of serial ports. New members get their ids in this order. */
-	readonly ports: readonly string[];
+export interface SetUp extends Patience {
 	/** null if the boards keep the network that they have. */
 	readonly network: { readonly ssid: string; readonly password: string } | null;
-	/** It is made if it does not exist. */
-	readonly secretFile: string;
 	/** Gets progress, line by line. */
 	readonly report: (line: string) => void;
 }
 
-const FREE = ["NEW_BOARD", "PREPARING", "PREPARED"];
+export interface Adoption extends SetUp {
+	/** Paths of serial ports. New members get their ids in this order. */
+	readonly ports: readonly string[];
+	/** It is made if it does not exist. */
+	readonly secretFile: string;
+}
+
+/** A board in these states has promised nothing. */
+export const FREE = ["NEW_BOARD", "PREPARING", "PREPARED"];
+
+export function keyWord({ bytes, id }: Secret): string {
+	return `${id} ${hexOf(bytes)}`;
+}
 
 /** Unlike `Promise.all`, it fails only when no board is at work any longer. */
 async function all(steps: readonly Promise<BoardState>[]): Promise<BoardState[]> {
@@ -39,7 +48,7 @@ function checkMembers(boards: readonly BoardState[], cluster: string, secretFile
 	refuseAny(
 		"NOT_A_MEMBER",
 		boards.filter((board) => board.cluster !== cluster),
-		`not in the cluster ${cluster}, which another of these boards already runs. docs/members.md says how to add a board`,
+		`not in the cluster ${cluster}, which another of these boards already runs. Adopt it alone, with --add or --replace`,
 	);
 	const key = keyName(readSecretFile(secretFile));
 	refuseAny(
@@ -49,8 +58,16 @@ function checkMembers(boards: readonly BoardState[], cluster: string, secretFile
 	);
 }
 
+export function checkNetworks(boards: readonly BoardState[], { network }: SetUp): void {
+	refuseAny(
+		"NO_NETWORK",
+		boards.filter(({ ssid }) => network === null && ssid === ""),
+		"no Wi-Fi is set. Name one with --ssid",
+	);
+}
+
 /** Only reads. @returns the cluster that an earlier run has committed, if there is one */
-async function survey(lines: readonly BoardLine[], { network, secretFile }: Adoption): Promise<string | undefined> {
+async function survey(lines: readonly BoardLine[], adoption: Adoption): Promise<string | undefined> {
 	const boards = await all(lines.map((line) => line.ask("state")));
 	const twice = boards.filter((board) => boards.some((other) => other !== board && other.mac === board.mac));
 	refuseAny("SAME_BOARD", twice, "these ports lead to one board. Name each board once");
@@ -60,18 +77,13 @@ async function survey(lines: readonly BoardLine[], { network, secretFile }: Adop
 		used,
 		`${used.map(({ admission }) => admission).join(", ")}. If nothing there is needed, erase the whole flash, and flash Balsa again (docs/esp32.md)`,
 	);
-	if (network === null)
-		refuseAny(
-			"NO_NETWORK",
-			boards.filter(({ ssid }) => ssid === ""),
-			"no Wi-Fi is set. Name one with --ssid",
-		);
+	checkNetworks(boards, adoption);
 	const cluster = boards.find(({ admission }) => admission === "ADMITTED")?.cluster;
-	if (cluster !== undefined) checkMembers(boards, cluster, secretFile);
+	if (cluster !== undefined) checkMembers(boards, cluster, adoption.secretFile);
 	return cluster;
 }
 
-async function joinNetwork(lines: readonly BoardLine[], { network, report }: Adoption): Promise<BoardState[]> {
+export async function joinNetwork(lines: readonly BoardLine[], { network, report }: SetUp): Promise<BoardState[]> {
 	report("waiting until each board has joined the network");
 	if (network !== null) await all(lines.map((line) => line.ask("wifi", network.ssid, network.password)));
 	const boards = await all(lines.map((line) => line.until(({ address }) => address !== "")));
@@ -91,7 +103,7 @@ async function prepare(
 ): Promise<string> {
 	const { report, secretFile } = adoption;
 	const secret = existsSync(secretFile) ? readSecretFile(secretFile) : makeSecretFile(secretFile, 1);
-	const key = `${secret.id} ${hexOf(secret.bytes)}`;
+	const key = keyWord(secret);
 	const cluster = clusterIdText(randomClusterId());
 	const members = boards.map(({ address }, at) => `${at + 1}=${address}`).join();
 	report(`formatting each board, with the key of ${secretFile}`);

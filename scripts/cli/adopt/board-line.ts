@@ -21,6 +21,8 @@ export interface BoardState {
 	/** "" and 0 without a journal. */
 	readonly cluster: string;
 	readonly id: number;
+	/** Also 0 if the firmware is too old to say it. */
+	readonly incarnation: number;
 	/** As `keyName` gives them. */
 	readonly keys: readonly string[];
 }
@@ -106,7 +108,8 @@ export class BoardLine {
 	private stateOf([, outcome, ...words]: readonly string[]): BoardState {
 		const { path } = this;
 		if (outcome !== "done") throw refused(`BOARD_REFUSES: ${path}: ${words[0]}. Mend that, and run this command again`);
-		const [mac, ssid, address, port, leader, admission, cluster = "", id = 0, ...keys] = words;
+		const [mac, ssid, address, port, leader, admission, cluster = "", id = 0, ...rest] = words;
+		const valuesOf = (name: string) => rest.filter((word) => word.startsWith(`${name} `));
 		this.mac = mac;
 		return {
 			path,
@@ -118,7 +121,8 @@ export class BoardLine {
 			admission,
 			cluster,
 			id: Number(id),
-			keys,
+			incarnation: Number(valuesOf("incarnation")[0]?.split(" ")[1] ?? 0),
+			keys: valuesOf("key"),
 		};
 	}
 }
