@@ -1,12 +1,16 @@
 /**
  * Three ESP32s share one LED, as in examples/boards/led.ts: each runs a member of the cluster and a client. One of them
- * drives the LED, and when it dies the next one takes over, with a larger token. Format the journals first, as for
- * examples/moddable/main.js, but with PROFILE_S.
+ * drives the LED, and when it dies the next one takes over, with a larger token. It shows a recipe with only the
+ * library; examples/pump does the same with the module `balsa`.
+ *
+ * 1. Flash examples/pump, which has profile A. Type `format` on each board's console (docs/esp32.md), but not `key`: a
+ *    client on a `SharedNetwork` cannot have one.
+ * 2. Flash this program without erasing the flash: `mcconfig -m -p esp32 ssid=NAME password=WORD`.
  */
 import { Client } from "core/client/client";
 import { BOARD_CLIENT_LIMITS } from "core/client/limits";
 import { Election } from "core/client/recipes/election";
-import { PROFILE_S } from "core/limits";
+import { PROFILE_A } from "core/limits";
 import { BoardDriver } from "core/replica/board-driver";
 import { Replica } from "core/replica/replica";
 import { learnMembers, SharedNetwork } from "core/replica/shared-network";
@@ -40,7 +44,7 @@ export default function main() {
 	const station = new Station(config.ssid, config.password);
 	let timer;
 	let turn = () => undefined;
-	const network = new SharedNetwork(new DeviceNetwork(config.port, () => turn()));
+	const network = new SharedNetwork(new DeviceNetwork(Number(config.port), () => turn()));
 	const [clock, entropy] = [new DeviceClock(), new DeviceEntropy()];
 	const ports = {
 		network,
@@ -50,9 +54,9 @@ export default function main() {
 		trace: { event() {} },
 		gauges: new DeviceGauges(),
 	};
-	const replica = new Replica(ports, PROFILE_S);
+	const replica = new Replica(ports, PROFILE_A);
 	const { member } = replica;
-	if (member === null) throw new Error("the journal is not formatted");
+	if (member === null) throw new Error("the journal does not open; prepare the board as the head of this file says");
 
 	const { clusterHigh, clusterLow, id } = member.journal;
 	const random = () => entropy.random32();
