@@ -1,6 +1,6 @@
 /** `npm run sdkconfig`: merges the ESP-IDF settings of a target with Balsa's, and prints the command that builds with them. */
 import { withSdk } from "./moddable/build";
-import { type Variant, writeSettings } from "./moddable/sdkconfig";
+import { manifestOf, mcconfigLine, type Variant, writeSettings } from "./moddable/sdkconfig";
 import { targetCommand } from "./moddable/target-command";
 
 const command = targetCommand(
@@ -10,9 +10,8 @@ const command = targetCommand(
 const [target] = command.args;
 
 process.exitCode = await withSdk((sdk, scratch) => {
-	const { manifest, variables } = writeSettings(sdk, scratch, target, command.opts<Variant>());
-	const assignments = Object.entries(variables).map(([name, value]) => `${name}="${value}"`);
-	console.log(`${assignments.join(" ")} mcconfig -m -p ${target} ./${manifest}`);
+	const variant = command.opts<Variant>();
+	console.log(mcconfigLine(writeSettings(sdk, scratch, target, variant), target, manifestOf(variant)));
 	console.error("That command ends in a monitor, which holds the port. Leave it with Ctrl-] before `balsa adopt`.");
 	return 0;
 });

@@ -7,6 +7,7 @@ import { addBackupCommands } from "./backup-commands";
 import { addBatchCommand } from "./batch-command";
 import { addNetCommands, addNodeCommands } from "./cluster-commands";
 import { addCompletionCommand } from "./completion";
+import { addEsp32Commands } from "./esp32-commands";
 import { CommandFailure, EXIT_DONE, EXIT_REFUSED, EXIT_USAGE } from "./exit";
 import { addFlashCommands } from "./flash-command";
 import { addFormatCommand } from "./format";
@@ -19,6 +20,7 @@ import { addLockCommands } from "./lock-commands";
 import { addLogCommand } from "./log-command";
 import { addMemberCommands } from "./member-commands";
 import { addMigrateCommand } from "./migrate-command";
+import { addNewCommand } from "./new-command";
 import { type Output, PROCESS_OUTPUT } from "./output";
 import { addProvisionCommand } from "./provision";
 import { addReadCommands } from "./read-commands";
@@ -36,6 +38,7 @@ import { addWatchCommand } from "./watch-command";
 
 const EXAMPLES = `
 Examples:
+  balsa new pump                      write a project: a program for the boards, with its test
   balsa start                         boot five emulated boards on this machine
   balsa put colour blue               set a key in that cluster
   balsa put picture < picture.bin     the same with a value from stdin
@@ -80,6 +83,7 @@ export function program(output: Output, input: Input): Command {
 		.showHelpAfterError("(balsa --help, or balsa COMMAND --help, says more)")
 		.enablePositionalOptions()
 		.addHelpText("after", EXAMPLES);
+	addNewCommand(balsa, output);
 	addStartCommand(balsa);
 	addKeyCommands(balsa, output, input);
 	addReadCommands(balsa, output);
@@ -96,6 +100,7 @@ export function program(output: Output, input: Input): Command {
 	addMemberCommands(balsa, output);
 	addNodeCommands(balsa, output);
 	addNetCommands(balsa, output);
+	addEsp32Commands(balsa, output);
 	addAdoptCommand(balsa, output);
 	addFormatCommand(balsa, output);
 	addProvisionCommand(balsa, output);

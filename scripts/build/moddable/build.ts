@@ -55,9 +55,9 @@ function toolsOf(sdk: string): string {
 	throw new BuildFailed(`the SDK's tools were not built: no mcconfig and xsl under ${join(sdk, "build/bin", host)}`);
 }
 
-export function environmentOf(sdk: string): NodeJS.ProcessEnv {
-	const path = [toolsOf(sdk), join(ROOT, "node_modules/.bin"), process.env["PATH"] ?? ""].join(delimiter);
-	return { ...process.env, PATH: path, MODDABLE: sdk };
+export function environmentOf(sdk: string, inherited = process.env): NodeJS.ProcessEnv {
+	const path = [toolsOf(sdk), join(ROOT, "node_modules/.bin"), inherited["PATH"] ?? ""].join(delimiter);
+	return { ...inherited, PATH: path, MODDABLE: sdk };
 }
 
 /** The makefile first asks git for the version of ESP-IDF; an empty repository is enough. */
@@ -129,6 +129,12 @@ export function makeForHost(sdk: string, manifest: string, name: string, output:
 export function findSdk(): string | undefined {
 	const sdk = process.env["MODDABLE"] ?? "";
 	return sdk !== "" && existsSync(join(sdk, "xs/includes/xsmc.h")) ? sdk : undefined;
+}
+
+/** @returns the folder of ESP-IDF that $IDF_PATH names, or undefined */
+export function findEspIdf(): string | undefined {
+	const folder = process.env["IDF_PATH"] ?? "";
+	return folder !== "" && existsSync(join(folder, "tools/idf.py")) ? folder : undefined;
 }
 
 /**

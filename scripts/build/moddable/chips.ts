@@ -12,6 +12,8 @@ export interface Chip {
 	readonly compilerFlags?: string;
 	/** Where the heap ends, if it is one range above the static data (`SOC_ROM_STACK_START`). */
 	readonly heapEnd?: number;
+	/** True if it has room for an application with profile M or F. */
+	readonly hasMoreRam?: boolean;
 }
 
 const CHIPS: { readonly [name: string]: Chip } = {
@@ -31,8 +33,9 @@ const CHIPS: { readonly [name: string]: Chip } = {
 		// The SDK compiles without atomic instructions, and ESP-IDF has no functions in their place for this chip.
 		compilerFlags: "-march=rv32imac_zicsr_zifencei",
 		heapEnd: 0x4087e610,
+		hasMoreRam: true,
 	},
-	esp32s3: { id: 9, brownOutLevel: 4 },
+	esp32s3: { id: 9, brownOutLevel: 4, hasMoreRam: true },
 };
 
 /** @param name as ESP-IDF has it @throws BuildFailed for a chip that is not known here */

@@ -54,14 +54,18 @@ function valuesOf(sdkconfig: string): Map<string, string> {
 	return new Map(Array.from(lines, ([, name, value, unset]) => [name ?? unset, value || "n"]));
 }
 
-/** Checks that the memory has a fixed size and fits, and that the settings of sdkconfig.defaults have come through. */
-export function findDevice(makefile: string, sdkconfig: string): string[] {
+/**
+ * Checks that the memory has a fixed size and fits, and that the settings of sdkconfig.defaults have come through.
+ * @param hasMoreRam as `Chip` has it
+ */
+export function findDevice(makefile: string, sdkconfig: string, hasMoreRam = false): string[] {
 	const problems: string[] = [];
 	const { chunk, chunkIncrement, slots, slotIncrement } = creation(makefile);
 	if (chunkIncrement !== 0 || slotIncrement !== 0) problems.push("XS memory may grow");
-	if (!(chunk <= POOL_BYTES_MAX && slots * SLOT_BYTES <= POOL_BYTES_MAX))
+	if (!hasMoreRam && !(chunk <= POOL_BYTES_MAX && slots * SLOT_BYTES <= POOL_BYTES_MAX))
 		problems.push("a pool is larger than a free block of an ESP32");
-	if (!(chunk + slots * SLOT_BYTES <= POOLS_BYTES_MAX)) problems.push("both pools are larger than 157,696 bytes");
+	if (!hasMoreRam && !(chunk + slots * SLOT_BYTES <= POOLS_BYTES_MAX))
+		problems.push("both pools are larger than 157,696 bytes");
 
 	const values = valuesOf(sdkconfig);
 	for (const [name, value] of [

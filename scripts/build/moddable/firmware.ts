@@ -2,20 +2,30 @@
  * Builds the image of an ESP32 with the user's Moddable SDK and ESP-IDF. mcconfig ignores a failure of ESP-IDF, and make
  * misses changed flags. So each build starts in an empty folder, and only the files that it leaves there count.
  */
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { ROOT } from "../firmware/paths";
 import { BuildFailed, environmentOf, run, tailOf, workFolder } from "./build";
+import { chipOf } from "./chips";
 import { findDevice } from "./findings";
 import { judgeImage } from "./image";
 import { type Variant, writeSettings } from "./sdkconfig";
-import { writeFirmware } from "./translated";
 
 export interface Order extends Variant {
 	readonly target: string;
 	/** NAME=VALUE, for the module mc/config. */
 	readonly values: readonly string[];
-	readonly translated?: boolean;
+	/** @param work an empty folder for sources that must be written first @returns the path of the manifest */
+	manifest(work: string): string | Promise<string>;
+	/** For the tools; by default that of this process. */
+	readonly environment?: NodeJS.ProcessEnv;
+}
+
+export interface Image {
+	readonly chip: string;
+	/** The arguments of esptool's `write-flash`, in the image's folder. */
+	readonly files: readonly string[];
+	/** About its flash and RAM. */
+	readonly lines: readonly string[];
 }
 
 /** The part of ESP-IDF's flasher_args.json that is needed here. */
@@ -34,8 +44,8 @@ function collect(built: string, folder: string): string[] {
 	return files.flatMap(([offset, file]) => [offset, basename(file)]);
 }
 
-/** @returns lines about the image @param work the folder of mcconfig's makefile */
-function judge(chip: string, work: string, folder: string, output: string): string[] {
+/** @param work the folder of mcconfig's makefile */
+function judge(chip: string, work: string, folder: string, output: string): Image {
 	const project = join(work, `xsProj-${chip}`);
 	const read = (file: string) => {
 		if (existsSync(join(project, file))) return readFileSync(join(project, file));
@@ -47,32 +57,32 @@ function judge(chip: string, work: string, folder: string, output: string): stri
 		partitionTable: read("build/partition_table/partition-table.bin"),
 	});
 	// Kconfig overrides a setting without a word if another one selects it.
-	const problems = findDevice(readFileSync(join(work, "makefile"), "utf8"), read("sdkconfig").toString());
+	const makefile = readFileSync(join(work, "makefile"), "utf8");
+	const problems = findDevice(makefile, read("sdkconfig").toString(), chipOf(chip).hasMoreRam);
 	if (problems.length > 0) throw new BuildFailed(`BAD_IMAGE: ${problems.join("; ")}.`);
-	const files = collect(join(project, "build"), folder).join(" ");
-	return [
-		...lines,
-		`flash it    (cd "${folder}" && python -m esptool --chip ${chip} --port PORT write-flash ${files})`,
-	];
+	return { chip, files: collect(join(project, "build"), folder), lines };
+}
+
+/** @returns the folder of mcconfig's makefile. Its name is that of the application, which any of its manifests may set */
+function workIn(output: string, target: string): string {
+	const parent = workFolder(output, target, "");
+	const name = existsSync(parent) && readdirSync(parent).find((each) => existsSync(join(parent, each, "makefile")));
+	if (!name) throw new BuildFailed(`NO_IMAGE: mcconfig has made no project for ${target}.`);
+	return join(parent, name);
 }
 
 /**
  * Replaces all that `folder` has.
- * @returns lines about the image, and how to flash it
  * @throws BuildFailed then the folder has no files to flash
  */
-export async function buildImage(sdk: string, scratch: string, folder: string, order: Order): Promise<string[]> {
-	const { target, translated, values } = order;
+export async function buildImage(sdk: string, scratch: string, folder: string, order: Order): Promise<Image> {
+	const { environment, target, values } = order;
 	const output = join(folder, "work");
 	rmSync(folder, { recursive: true, force: true });
 	mkdirSync(output, { recursive: true });
-	const { chip, manifest, variables } = writeSettings(sdk, scratch, target, order, output);
-	const application = translated ? join(output, "translated") : ROOT;
-	if (translated) await writeFirmware(application);
-	const path = join(application, manifest);
-	const options = ["-m", "-t", "build", "-p", target, "-o", output, path, ...values];
-	const printed = run("mcconfig", options, { ...environmentOf(sdk), ...variables }, output);
+	const { chip, variables } = writeSettings(sdk, scratch, target, order, output);
+	const options = ["-m", "-t", "build", "-p", target, "-o", output, await order.manifest(output), ...values];
+	const printed = run("mcconfig", options, { ...environmentOf(sdk, environment), ...variables }, output);
 	writeFileSync(join(folder, "build.log"), printed);
-	const name: string = JSON.parse(readFileSync(path, "utf8")).build.NAME;
-	return judge(chip, workFolder(output, target, name), folder, printed);
+	return judge(chip, workIn(output, target), folder, printed);
 }

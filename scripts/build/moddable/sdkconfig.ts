@@ -34,8 +34,6 @@ export interface Variant {
 
 interface Settings {
 	readonly chip: string;
-	/** The name of its file. */
-	readonly manifest: string;
 	/** For the environment of mcconfig. */
 	readonly variables: { readonly SDKCONFIGPATH: string; readonly [name: string]: string };
 }
@@ -105,5 +103,16 @@ export function writeSettings(
 		...(compilerFlags !== undefined && { C_FLAGS_SUBPLATFORM: compilerFlags }),
 		SDKCONFIGPATH: folder,
 	};
-	return { chip: target.chip, manifest: hasTree ? "manifest-profile-f.json" : "manifest.json", variables };
+	return { chip: target.chip, variables };
+}
+
+/** @returns the line for a shell that builds with these settings */
+export function mcconfigLine({ variables }: Settings, target: string, manifest: string): string {
+	const assignments = Object.entries(variables).map(([name, value]) => `${name}="${value}"`);
+	return `${assignments.join(" ")} mcconfig -m -p ${target} ./${manifest}`;
+}
+
+/** @returns the file name of the manifest of Balsa's own firmware */
+export function manifestOf({ profile }: Variant): string {
+	return profile === "F" ? "manifest-profile-f.json" : "manifest.json";
 }

@@ -69,6 +69,7 @@ describe("what a build for Moddable must hold", () => {
 		assert.match(found("98308,0,64,0,512,0"), /larger than a free block/);
 		assert.match(found("96000,0,4928,0,512,0"), /larger than 157,696/);
 		assert.notEqual(findDevice("", SDKCONFIG).length, 0);
+		assert.deepEqual(findDevice(makefile("131072,0,5120,0,512", ALL), SDKCONFIG, true), []);
 	});
 
 	it("has a watchdog period above the longest erase, and a console", () => {
