@@ -13,6 +13,14 @@ it("moves the pump when its board loses power", async () => {
 	await boards.until(onePump, 12_200);
 });
 
+it("moves the pump when its board is cut off from the others", async () => {
+	const boards = await Boards.start({ program, boards: 3, rule: neverTwoPumps });
+	await boards.until(onePump);
+	const [first] = boards.high(4);
+	boards.split(first);
+	await boards.until(() => onePump(boards) && first.pin(4) === 0, 12_200);
+});
+
 it("stops the pump when any board sets pump/mode to off", async () => {
 	const boards = await Boards.start({ program, boards: 3, rule: neverTwoPumps });
 	await boards.until(onePump);

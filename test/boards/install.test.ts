@@ -1,16 +1,31 @@
-/** Both ways to install Balsa, each from a fresh clone to five emulated boards in an empty folder. */
+/** Both ways to install Balsa, each from a fresh clone to five emulated boards in an empty folder. The first follows the tutorial. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from "node:fs";
+import {
+	cpSync,
+	existsSync,
+	mkdirSync,
+	mkdtempSync,
+	readdirSync,
+	readFileSync,
+	rmSync,
+	statSync,
+	symlinkSync,
+	writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { BUILD, ROOT, VERSION } from "../../scripts/build/firmware/paths";
 import { pathWithoutLinux } from "../other-system";
+import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";
 
 /** What a Moddable project includes: the manifests, and the folders that they name. */
 const MODDABLE = ["manifest*.json", "core", "firmware", "platform/moddable", "platform/native", "examples/moddable"];
+
+/** @param type runs a line in the project, and returns its output */
+type Task = (type: (line: string) => Promise<string>, launcher: Program) => Promise<void>;
 
 describe("an installed Balsa", () => {
 	let folder: string;
@@ -52,7 +67,7 @@ describe("an installed Balsa", () => {
 			(path) => !existsSync(join(project, "node_modules/balsa", path)),
 		);
 		assert.deepEqual(lacking, []);
-		const imports = 'for (const name of ["client", "core", "node"]) await import("balsa/" + name)';
+		const imports = 'for (const name of ["", "/client", "/core", "/node"]) await import("balsa" + name)';
 		await run(project, ["node", "--input-type=module", "--eval", imports], environment);
 		return project;
 	}
@@ -73,22 +88,57 @@ describe("an installed Balsa", () => {
 		return names.map((name) => `${name} ${statSync(join(path, name)).mtimeMs}`);
 	}
 
-	async function putAndGet(project: string, variables = {}): Promise<void> {
+	/** Runs five boards during a task. The package writes nothing into its folder, and no board outlives a killed launcher. */
+	async function withBoards(project: string, start: string, variables: object, task: Task): Promise<void> {
 		const environment = { ...variables, XDG_CACHE_HOME: cacheIn(project), XDG_DATA_HOME: join(project, "data") };
-		const command = join(project, "node_modules/.bin/balsa");
-		const balsa = (line: string) => run(project, [command, ...line.split(" ")], environment);
+		// What `npx balsa` runs, without the time that npx takes.
+		const direct = (line: string) => line.replace("npx balsa", "exec node_modules/.bin/balsa");
+		const type = (line: string) => run(project, ["sh", "-c", direct(line)], environment);
 		const before = changesOf(join(project, "node_modules/balsa"));
-		assert.equal(await balsa("--version"), `${VERSION}\n`);
-		const started = new Program("sh", ["-c", 'cd "$0" && exec "$1" start', project, command], environment);
+		assert.equal(await type("npx balsa --version"), `${VERSION}\n`);
+		const started = new Program("sh", ["-c", `cd "$0" && ${direct(start)}`, project], environment);
 		launcher = started;
 		await started.until(() => /^Ready after/m.test(started.output) || started.child.exitCode !== null);
 		assert.equal(membersIn(join(project, "data/balsa/cluster")).length, 5, started.output);
-		assert.equal(await balsa("put hello world"), "revision 1\n");
-		assert.equal(await balsa("node kill 2"), "board 2 is off\n");
-		assert.equal(await balsa("get hello"), "world\n");
+		await task(type, started);
 		started.child.kill("SIGKILL");
 		await started.until(() => membersIn(project).length === 0);
 		assert.deepEqual(changesOf(join(project, "node_modules/balsa")), before);
+	}
+
+	/** Follows docs/tutorial.md as far as that is possible without chips. */
+	async function followTutorial(empty: string, environment: object): Promise<void> {
+		const blockWith = blocksOf("docs/tutorial.md");
+		const project = join(empty, "pump");
+		const typeBlock = (cwd: string, text: string, more = {}) =>
+			run(cwd, ["sh", "-ec", blockWith(text).join("\n")], { ...environment, ...more });
+		const before = changesOf(join(empty, "node_modules/balsa"));
+		await typeBlock(empty, "balsa new");
+		assert.deepEqual(changesOf(join(empty, "node_modules/balsa")), before);
+		assert.match(await typeBlock(project, "npm test"), /pass 4\n. fail 0/);
+
+		const main = join(project, "main.js");
+		const sound = readFileSync(main, "utf8");
+		writeFileSync(main, sound.replace("\tisMine = false;", ""));
+		await assert.rejects(typeBlock(project, "npm test"), { stdout: /the rule does not hold/ });
+		writeFileSync(main, sound);
+
+		await withBoards(project, blockWith("balsa start")[0], environment, async (type, started) => {
+			const [elect, off, auto, kill, start] = blockWith("balsa elect");
+			const pumps = () => pumpsIn(started.output);
+			await started.until(() => pumps().length === 1);
+			const [, id] = /^board (\d)\t/.exec(await type(elect)) ?? assert.fail("no board leads");
+			await type(off);
+			await started.until(() => pumps().length === 0);
+			await type(auto);
+			await started.until(() => pumps().length === 1);
+			await type(kill.replace("2", id));
+			await started.until(() => pumps().length === 1 && pumps()[0] !== id);
+			await type(start.replace("2", id));
+		});
+		// The project has its compiler.
+		const lacking = { stderr: /NO_TOOLS: (?!.*tsc).*\$MODDABLE/s };
+		await assert.rejects(typeBlock(project, "esp32 build", { MODDABLE: "", IDF_PATH: "" }), lacking);
 	}
 
 	it("comes from `npm pack`, which like the site needs no program that only Linux has", async () => {
@@ -97,8 +147,13 @@ describe("an installed Balsa", () => {
 		await run(folder, ["git", "clone", "-q", repository, clone]);
 		await run(clone, ["npm", "pack", "--silent"], environment);
 		assert.match(await run(clone, ["npm", "run", "site"], environment), /the page has \d+ KB/);
-		await putAndGet(await install("packed", join(clone, `balsa-${VERSION}.tgz`), environment), environment);
+		await followTutorial(await install("packed", join(clone, `balsa-${VERSION}.tgz`), environment), environment);
 	});
 
-	it("comes from a git URL", async () => putAndGet(await install("fetched", `git+file://${repository}`)));
+	it("comes from a git URL", async () =>
+		withBoards(await install("fetched", `git+file://${repository}`), "npx balsa start", {}, async (type) => {
+			assert.equal(await type("npx balsa put hello world"), "revision 1\n");
+			assert.equal(await type("npx balsa node kill 2"), "board 2 is off\n");
+			assert.equal(await type("npx balsa get hello"), "world\n");
+		}));
 });

@@ -5,22 +5,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "../../scripts/build/firmware/paths";
 import { statePath } from "../../scripts/cluster/state";
+import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";
 
-const BLOCKS = readFileSync(join(ROOT, "README.md"), "utf8")
-	.split("```\n")
-	.filter((_, at) => at % 2 === 1);
-
-/** @returns the lines of the block of code that has this text */
-function blockWith(text: string): string[] {
-	const block = BLOCKS.find((each) => each.includes(text));
-	assert.ok(block, `README.md has no commands with "${text}"`);
-	return block.trim().split("\n");
-}
+const blockWith = blocksOf("README.md");
+/** test/boards/install.test.ts runs the third line, which takes long. */
+const [START, STOP] = blockWith("npm start -- --app");
 
 describe("README.md", () => {
 	const folder = mkdtempSync(join(tmpdir(), "bs-"));
 	const programs: Program[] = [];
+	let start: Program;
 
 	function type(line: string): Program {
 		const program = new Program("bash", ["-c", line], { BALSA_STATE: statePath(folder) });
@@ -37,7 +32,8 @@ describe("README.md", () => {
 	}
 
 	before(async () => {
-		const start = new Program(process.execPath, ["--import", "tsx", "scripts/cluster/start.ts", "--folder", folder]);
+		const words = ["scripts/cluster/start.ts", "--folder", folder, ...START.split(/ +/).slice(3, 5)];
+		start = new Program(process.execPath, ["--import", "tsx", ...words]);
 		programs.push(start);
 		await start.until(/^Ready after/m);
 	});
@@ -46,6 +42,16 @@ describe("README.md", () => {
 		for (const program of programs) await program.ended();
 		assert.deepEqual(membersIn(folder), []);
 		rmSync(folder, { recursive: true, force: true });
+	});
+
+	it("begins with the pump, which runs until its second command", async () => {
+		assert.equal(
+			`${blockWith("new Cluster()").join("\n")}\n`,
+			readFileSync(join(ROOT, "examples/pump/main.js"), "utf8"),
+		);
+		await start.until(() => pumpsIn(start.output).length === 1);
+		await carryOut(STOP);
+		await start.until(() => pumpsIn(start.output).length === 0);
 	});
 
 	it("shows a watch, a lock of two programs, and a board that loses its power meanwhile", async () => {
