@@ -56,7 +56,8 @@ async function build(target: string, values: string[], options: BuildOptions, ou
 		output.error(`building in ${FOLDER}; that takes some minutes`);
 		const image = await buildImage(sdk, scratch, resolve(FOLDER), order);
 		writeFileSync(NOTE, JSON.stringify(image));
-		const next = `next        \`balsa esp32 flash PORT…\`, or \`balsa update ${FOLDER}/xs_esp32.bin\``;
+		const update = options.flash && profile !== "F" ? `, or \`balsa update ${FOLDER}/xs_esp32.bin\`` : "";
+		const next = `next        \`balsa esp32 flash PORT…\`${update}`;
 		output.out(`${[`the firmware links for ${target}`, ...image.lines, next].join("\n")}\n`);
 	} finally {
 		rmSync(scratch, { recursive: true, force: true });

@@ -76,7 +76,7 @@ async function promote(place: Newcomer, administer: Administer, { replaces }: Ar
 	await (voter === undefined ? administer().promote(place) : administer().replace(voter, place)).catch((error) => {
 		if (!(error instanceof CommandFailure && error.message.startsWith("NOT_CAUGHT_UP"))) throw error;
 		throw refused(
-			`NOT_CAUGHT_UP: ${incarnationName(place)} is a learner, and has not copied the log in time. It needs the network and the profile of the others; \`balsa status\` shows it. Then run this command again`,
+			`NOT_CAUGHT_UP: ${incarnationName(place)} is a learner, and has not copied the log in time. It needs the network and the profile of the others. Check both, and run this command again`,
 		);
 	});
 }

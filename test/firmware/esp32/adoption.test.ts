@@ -68,6 +68,20 @@ describe("a board that is adopted", () => {
 		}
 	});
 
+	it("joins also without a key, and never in an incarnation that may have run", () => {
+		const { ask, bench, chip } = board();
+		const join = (node: string) => ask(["join", CLUSTER, node, ""]);
+		const response = join("4.2");
+		const { operations } = chip.flash;
+		assert.match(response, new RegExp(`PREPARED ${CLUSTER} 4 incarnation 2$`));
+		assert.deepEqual([join("4.2"), chip.flash.operations], [response, operations]);
+		ask(["commit", CLUSTER]);
+		assert.match(join("4.3"), /refused the board is not blank/);
+		bench.type(chip, `wipe ${chip.mac}`, 15_000);
+		assert.match(join("4.2"), /refused this board was 4.2 or later/);
+		assert.match(join("4.3"), /PREPARED .* incarnation 3$/);
+	});
+
 	it("is new after `wipe` only if it was never committed", () => {
 		const { ask, bench, chip } = board();
 		const wiped = () => bench.type(chip, `wipe ${chip.mac}`, 15_000) && ask(["state"]);
