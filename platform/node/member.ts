@@ -44,6 +44,8 @@ export interface MemberOptions {
 	/** What the members replicate, in its state before the first command; by default the key-value store. */
 	readonly machine?: StateMachine;
 	readonly trace?: Trace;
+	/** For the module `balsa`, which shares the member's socket and gets a turn after each of the member's. Internal. */
+	readonly guest?: { share(network: Network): Network; turn(): void };
 	/** True if frames between members are authenticated but not encrypted. All members must agree. */
 	readonly integrityOnly?: boolean;
 	/**
@@ -53,8 +55,6 @@ export interface MemberOptions {
 	readonly waitsToReturn?: () => boolean;
 	/** Called when an assertion or an error of the disk has stopped the member. */
 	readonly failed?: (error: unknown) => void;
-	/** For the module `balsa`, which shares the member's socket and gets a turn after each of the member's. Internal. */
-	readonly guest?: { share(network: Network): Network; turn(): void };
 }
 
 /** How often a member that resigns looks whether another one leads. */
@@ -76,12 +76,12 @@ export class BalsaMember {
 	readonly #flash: NodeFlash;
 	readonly #network: NodeNetwork;
 	readonly #clock: NodeClock;
+	readonly #guest: MemberOptions["guest"];
 	readonly #failed: (error: unknown) => void;
 	readonly #alarm = new Alarm(() => this.#schedule());
 	#isScheduled = false;
 	#isOpen = true;
 	readonly #peers: MemberOptions["peers"];
-	readonly #guest: MemberOptions["guest"];
 	#configurationIndex = -1;
 
 	private constructor(
