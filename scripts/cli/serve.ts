@@ -26,6 +26,8 @@ interface ServeOptions {
 	/** If given, the flash must belong to this cluster. */
 	readonly clusterId?: ClusterId;
 	readonly integrityOnly: boolean;
+	/** The file of an application. */
+	readonly app?: string;
 }
 
 /** Checks combinations of options. */
@@ -55,6 +57,9 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 		const problem = id === options.id ? "" : unusableAddress(addressNumber(address), port);
 		if (problem !== "") throw usage(`BAD_ADDRESS: member ${id}: ${problem}`);
 	}
+	// The application needs esbuild, which other commands do without.
+	const { app } = options;
+	const open = app === undefined ? BalsaMember.open : (await import("./served-application")).opener(app, output);
 	const { asked, insisted } = signals();
 	let isAsked = false;
 	void asked.then(() => (isAsked = true));
@@ -62,7 +67,7 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 	const isClosed = new Promise<void>((resolve) => (closed = resolve));
 	const trace = new ConsoleTrace((line) => output.out(`${line}\n`));
 	const failed = new Promise<never>((_resolve, reject) => {
-		BalsaMember.open({
+		open({
 			id: options.id,
 			peers,
 			data: options.data,
@@ -108,6 +113,7 @@ export function addServeCommand(balsa: Command, output: Output): void {
 		)
 		.requiredOption("--data <dir>", "directory that `balsa format` prepared")
 		.option("--cluster-id <hex>", "refuse to start if the flash belongs to another cluster", existingClusterId)
+		.option("--app <file>", "run a board's program beside the member; its pins print their levels")
 		.option("--integrity-only", "with a key: do not encrypt frames between members; give it to all or none", false)
 		.addHelpText(
 			"after",
