@@ -45,7 +45,7 @@ import type { Attempts } from "./attempts";
 import { type Call, WAITING } from "./call";
 import { NO_ENDPOINT } from "./endpoints";
 import { endReason } from "./paths";
-import { HOPS_MAX, NO_LEADER_REST_MS, RETRY_MS_MAX, TRANSFERRING_REST_MS } from "./timing";
+import { HOPS_MAX, NO_LEADER_REST_MS, RETRY_MS_MAX, TRANSFERRING_REST_MS, WAIT_MS_MIN } from "./timing";
 
 /** In `expected` of a transfer: the asked member did not answer and may have handed over. */
 const SILENT = 1;
@@ -152,7 +152,7 @@ export function onSilence(attempts: Attempts, call: Call): void {
 	call.retryMs = Math.min(2 * call.retryMs, RETRY_MS_MAX);
 	attempts.paths.silent(call);
 	// The member has had its time to wait. Now it must answer at once.
-	if (call.operation === OPERATION_WATCH) call.notBefore = 0;
+	if (call.operation === OPERATION_WATCH) call.notBefore = Math.min(call.notBefore, WAIT_MS_MIN);
 	if (isOfOneNode(call.operation) || isTransferToAny(call)) {
 		call.expected = SILENT;
 		attempts.ask(call, call.target);

@@ -21,12 +21,18 @@ import { EventReader } from "../wire/events";
 import { PAGE_PAIR } from "../wire/page";
 import type { Call } from "./call";
 import type { Client } from "./client";
-import { RETRY_MS_MAX, RETRY_MS_MIN } from "./timing";
+import { RETRY_MS_MAX, RETRY_MS_MIN, WAIT_MS_MIN } from "./timing";
 
 /** How long a member may wait for an event before it answers without one. */
 const WAIT_MS = 2000;
 /** How long after that its answer may take, with one repetition of the request. */
 const ANSWER_MS = 3 * RETRY_MS_MIN;
+/**
+ * The wait while the store is busy, and the time for each revision from which on it is. If the member dies, the client
+ * must reach the next one while the history there has the revision that the client was told last.
+ */
+const BUSY_WAIT_MS = 200;
+const BUSY_REVISION_MS = 64;
 /** A member that has heard no leader for this time, beyond the wait, is cut off: most elections take less. */
 const CUT_OFF_MS = 3000;
 
@@ -71,6 +77,9 @@ export class Watch {
 	private isCaughtUp = false;
 	/** True if the member was allowed to wait. */
 	private hasWaited = false;
+	/** True after the first answer, and while the store is busy. */
+	private hasBegun = false;
+	private isBusy = false;
 	private restMs = RETRY_MS_MIN;
 	/** Results of the last answer: up to which revision it told everything, and the member's age. */
 	private told = 0;
@@ -108,9 +117,13 @@ export class Watch {
 	private ask(): number {
 		const { bytes, client, keyLength } = this;
 		// A revision of 0 asks where the store is. That needs no wait.
-		const waitMs = this.isCaughtUp && this.first > 0 ? this.waitMs : 0;
+		const mayWait = this.isCaughtUp && this.first > 0 && this.waitMs > 0;
+		// A caller that has chosen a longer wait wants few datagrams.
+		const hurries = mayWait && this.isBusy && this.waitMs <= WAIT_MS;
+		let waitMs = this.hasBegun ? WAIT_MS_MIN : 0;
+		if (mayWait) waitMs = hurries ? Math.min(this.waitMs, BUSY_WAIT_MS) : this.waitMs;
 		const { timeoutMs } = client;
-		client.timeoutMs = waitMs + ANSWER_MS;
+		client.timeoutMs = waitMs + (hurries ? 2 * RETRY_MS_MIN : ANSWER_MS);
 		const reason = client.read(
 			this.call,
 			OPERATION_WATCH,
@@ -127,7 +140,7 @@ export class Watch {
 			this.flags,
 		);
 		client.timeoutMs = timeoutMs;
-		this.hasWaited = waitMs > 0;
+		this.hasWaited = mayWait;
 		return reason;
 	}
 
@@ -142,7 +155,10 @@ export class Watch {
 		if (this.phase !== ASKED) return true;
 		if (call.reason === DONE) {
 			this.phase = READING;
+			this.hasBegun = true;
 			this.isCaughtUp = call.revision >= call.modRevision;
+			const tookMs = Math.max(this.client.attempts.nowMs - call.sentMs, BUSY_WAIT_MS);
+			if (this.hasWaited) this.isBusy = (call.revision + 1 - this.first) * BUSY_REVISION_MS >= tookMs;
 			this.restMs = RETRY_MS_MIN;
 			this.answer = call.answer;
 			this.event.begin(call.answerOffset, call.answerLength);
