@@ -9,11 +9,11 @@
  *   while ((answered = client.nextAnswer()) !== null) …
  *
  * A verb that returns DONE gets exactly one answer. Any other return value is the reason of an immediate refusal, and
- * no answer follows.
+ * no answer follows. A verb checks its arguments before it queues the call, and returns BAD_REQUEST for a wrong one.
  */
 import { assert } from "../assert";
-import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, REGISTER, U48_MAX } from "../command";
-import { BAD_REQUEST, BUSY, DONE, REQUEST_TOO_LARGE } from "../reasons";
+import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, REGISTER, STRINGS, U48_MAX } from "../command";
+import { BAD_REQUEST, BUSY, DONE, REQUEST_TOO_LARGE, UNREACHABLE } from "../reasons";
 import {
 	OPERATION_GET,
 	OPERATION_RANGE,
@@ -30,12 +30,13 @@ import { ANSWERED, type Call, DUE, FREE, RESTING, WAITING } from "./call";
 import { Datagrams } from "./datagrams";
 import { Endpoints, NO_ENDPOINT } from "./endpoints";
 import type { Leader } from "./leader";
-import type { ClientLimits } from "./limits";
+import { type ClientLimits, isSlice, isWhole } from "./limits";
 import { onDeadline, onResponse, onSilence, onStatus } from "./retry-policy";
 import { TIMEOUT_MS } from "./timing";
 
-/** The limit of a range is a u16 on the wire. */
-const RANGE_LIMIT_MAX = 0xffff;
+/** The limit of a request is a u16 on the wire. Its operation and its flags are bytes. */
+const LIMIT_MAX = 0xffff;
+const BYTE_MAX = 0xff;
 
 export class Client {
 	readonly members: Endpoints;
@@ -70,6 +71,8 @@ export class Client {
 		seed: number,
 	) {
 		assert(limits.members >= 1 && limits.writes >= 1 && limits.reads >= 1, "a client without room for a call");
+		if (!isWhole(nonceHigh, U48_MAX) || !isWhole(nonceLow, U48_MAX))
+			throw new RangeError("nonceHigh and nonceLow must be whole numbers without a sign: give 32 random bits for each");
 		this.members = new Endpoints(limits.members);
 		this.attempts = new Attempts(limits, this.members, (nonceLow + 1) % 0x100000000, seed);
 		this.leader = this.attempts.leader;
@@ -156,7 +159,6 @@ export class Client {
 		revision = 0,
 		flags = 0,
 	): number {
-		if (!(Number.isInteger(limit) && limit >= 0 && limit <= RANGE_LIMIT_MAX)) return BAD_REQUEST;
 		return this.read(
 			call,
 			OPERATION_RANGE,
@@ -286,7 +288,9 @@ export class Client {
 		valueOffset: number,
 		valueLength: number,
 	): number {
-		if (!(Number.isInteger(number) && number >= 0 && number <= U48_MAX)) return BAD_REQUEST;
+		if (command === 0 || !isWhole(command, STRINGS.length - 1) || !isWhole(number, U48_MAX)) return BAD_REQUEST;
+		if (!isSlice(key, keyOffset, keyLength) || !isSlice(value, valueOffset, valueLength)) return BAD_REQUEST;
+		if (this.check() !== DONE) return this.check();
 		const record = this.attempts.free(true);
 		if (record === null) return BUSY;
 		if (!record.load(key, keyOffset, keyLength, value, valueOffset, valueLength)) return REQUEST_TOO_LARGE;
@@ -312,6 +316,11 @@ export class Client {
 		revision = 0,
 		flags = 0,
 	): number {
+		if (!isWhole(operation, BYTE_MAX) || !isWhole(limit, LIMIT_MAX) || !isWhole(flags, BYTE_MAX)) return BAD_REQUEST;
+		if (!isWhole(notBefore, U48_MAX) || !isWhole(revision, U48_MAX)) return BAD_REQUEST;
+		if (!isSlice(first, firstOffset, firstLength) || !isSlice(second, secondOffset, secondLength)) return BAD_REQUEST;
+		if (this.check() !== DONE) return this.check();
+		if (!isWhole(place, this.members.count - 1)) return BAD_REQUEST;
 		const record = this.attempts.free(false);
 		if (record === null) return BUSY;
 		if (!record.load(first, firstOffset, firstLength, second, secondOffset, secondLength)) return REQUEST_TOO_LARGE;
@@ -322,5 +331,11 @@ export class Client {
 		record.flags = flags;
 		this.attempts.begin(record, place);
 		return DONE;
+	}
+
+	/** Checks what every call needs: a time at which it ends, and a member to ask. */
+	private check(): number {
+		if (typeof this.timeoutMs !== "number" || !(this.timeoutMs <= Infinity)) return BAD_REQUEST;
+		return this.members.count === 0 ? UNREACHABLE : DONE;
 	}
 }

@@ -30,7 +30,7 @@ export class Endpoints {
 
 	/** Adds a member, or gives a known one its new address. */
 	set(id: number, address: number, port: number): void {
-		assert(id >= 1 && id <= 255, "a member id is 1 to 255");
+		assert(Number.isInteger(id) && id >= 1 && id <= 255, "a member id is 1 to 255");
 		let place = this.placeOf(id);
 		if (place === NO_ENDPOINT) {
 			place = this.count;

@@ -19,6 +19,18 @@ export interface ClientLimits {
 /** For a board of profile M: its largest put, and a few calls at once. */
 export const BOARD_CLIENT_LIMITS: ClientLimits = Object.freeze({ members: 7, writes: 4, reads: 2, requestBytes: 640 });
 
+/** @returns true for a whole number from 0 to `most`. Any other one has no place in a datagram */
+export function isWhole(number: number, most: number): boolean {
+	return Number.isInteger(number) && number >= 0 && number <= most;
+}
+
+/** @returns true if there is a `bytes[offset, +length)`. It calls no `isWhole`, because a board's stack is short */
+export function isSlice(bytes: Uint8Array, offset: number, length: number): boolean {
+	if (typeof bytes !== "object" || bytes === null) return false;
+	const areWhole = Number.isInteger(offset) && Number.isInteger(length);
+	return areWhole && offset >= 0 && length >= 0 && offset + length <= bytes.length;
+}
+
 /** Bytes of a member's id, address and port, and of what the client knows about the path to it. */
 const MEMBER_BYTES = 1 + 4 + 2 + 5;
 

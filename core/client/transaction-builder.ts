@@ -21,6 +21,7 @@ import {
 	TRANSACTION_PUT,
 } from "../program";
 import { BAD_REQUEST, DONE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../reasons";
+import { isSlice, isWhole } from "./limits";
 
 /** Bytes of the longest header: the head of an array, and three numbers of up to 255. */
 const HEADER_BYTES_MAX = 7;
@@ -97,13 +98,16 @@ export class TransactionBuilder {
 		valueOffset = 0,
 		valueLength = 0,
 	): number {
+		if (!isWhole(target, COUNT_MAX) || !isWhole(relation, COUNT_MAX) || !isWhole(number, U48_MAX)) return BAD_REQUEST;
+		if (!isSlice(key, keyOffset, keyLength) || !isSlice(end, endOffset, endLength)) return BAD_REQUEST;
+		if (!isSlice(value, valueOffset, valueLength)) return BAD_REQUEST;
 		this.fields[0] = target;
 		this.fields[1] = relation;
 		this.fields[2] = number;
 		this.setString(0, key, keyOffset, keyLength);
 		this.setString(1, end, endOffset, endLength);
 		this.setString(2, value, valueOffset, valueLength);
-		return this.add(COMPARISONS, number, COMPARISON_INTEGERS, COMPARISON_STRINGS);
+		return this.add(COMPARISONS, COMPARISON_INTEGERS, COMPARISON_STRINGS);
 	}
 
 	/** Adds a put. @param lease the one to attach the key to, 0 for none @returns as for `compare` */
@@ -116,11 +120,13 @@ export class TransactionBuilder {
 		valueOffset: number,
 		valueLength: number,
 	): number {
+		if (!isWhole(lease, U48_MAX)) return BAD_REQUEST;
+		if (!isSlice(key, keyOffset, keyLength) || !isSlice(value, valueOffset, valueLength)) return BAD_REQUEST;
 		this.fields[0] = TRANSACTION_PUT;
 		this.fields[1] = lease;
 		this.setString(0, key, keyOffset, keyLength);
 		this.setString(1, value, valueOffset, valueLength);
-		return this.add(this.list, lease, OPERATION_INTEGERS, OPERATION_STRINGS);
+		return this.add(this.list, OPERATION_INTEGERS, OPERATION_STRINGS);
 	}
 
 	/** Adds the deletion of a key, or of a range if it has an `end` (core/program.ts). @returns as for `compare` */
@@ -132,11 +138,12 @@ export class TransactionBuilder {
 		endOffset = 0,
 		endLength = 0,
 	): number {
+		if (!isSlice(key, keyOffset, keyLength) || !isSlice(end, endOffset, endLength)) return BAD_REQUEST;
 		this.fields[0] = TRANSACTION_DELETE;
 		this.fields[1] = 0;
 		this.setString(0, key, keyOffset, keyLength);
 		this.setString(1, end, endOffset, endLength);
-		return this.add(this.list, 0, OPERATION_INTEGERS, OPERATION_STRINGS);
+		return this.add(this.list, OPERATION_INTEGERS, OPERATION_STRINGS);
 	}
 
 	/** Writes the head of the program, whose length depends on the numbers in it. */
@@ -155,10 +162,10 @@ export class TransactionBuilder {
 		this.lengths[place] = length;
 	}
 
-	/** Adds the item in `fields` and the strings at the end of a list. @param number its number of 48 bits */
-	private add(list: number, number: number, integers: number, strings: number): number {
+	/** Adds the item in `fields` and the strings at the end of a list. */
+	private add(list: number, integers: number, strings: number): number {
 		const { bytes, counts, ends } = this;
-		if (!(Number.isInteger(number) && number >= 0 && number <= U48_MAX) || this.lengths[0] === 0) return BAD_REQUEST;
+		if (this.lengths[0] === 0) return BAD_REQUEST;
 		// First behind the program, where it can be measured and compared without harm.
 		const last = ends[ELSES];
 		const length = this.write(last, integers, strings) - last;

@@ -4,11 +4,11 @@
  */
 import type { Call } from "../../core/client/call";
 import { keepAlive } from "../../core/client/leases";
-import type { Verb } from "../../core/client/recipes/driver";
+import { mayPass, type Verb } from "../../core/client/recipes/driver";
 import { sortable } from "../../core/client/recipes/names";
 import { grant, revoke } from "../../core/client/store-calls";
-import { RETRY_MS_MIN } from "../../core/client/timing";
-import { DONE, LEASE_NOT_FOUND, NOT_LEADER } from "../../core/reasons";
+import { RETRY_MS_MAX, RETRY_MS_MIN } from "../../core/client/timing";
+import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND, NOT_LEADER } from "../../core/reasons";
 import { PAGE_PAIR, PageReader } from "../../core/wire/page";
 import type { Connection } from "./connection";
 import { bytesOf, textOf } from "./espruino";
@@ -31,7 +31,7 @@ export class Lock {
 	private isOver = false;
 	private stopWatch = () => {};
 
-	/** @param told gets DONE when the lock is held; and a reason if the cluster refuses it, or has ended its lease */
+	/** @param told gets DONE when the lock is held; and a reason if the cluster refuses it, or its lease or key is gone */
 	constructor(connection: Connection, name: string, told: (reason: number) => void) {
 		this.connection = connection;
 		this.name = name;
@@ -77,9 +77,24 @@ export class Lock {
 		const again = () =>
 			this.insist(
 				(client, call) => keepAlive(client, call, this.lease),
-				(answer) => this.keep(answer),
+				(answer) => {
+					this.keep(answer);
+					if (this.token > 0) this.checkKey();
+				},
 			);
 		setTimeout(again, (SECONDS * 1000) / 3);
+	}
+
+	/** Somebody may delete the key, and then the next program has the lock. */
+	private checkKey(): void {
+		const key = bytesOf(this.key);
+		this.connection.call(
+			(client, call) => client.get(call, key, 0, key.length),
+			(reason, answer) => {
+				const isGone = reason === DONE ? answer!.createRevision !== this.token : reason === KEY_NOT_FOUND;
+				if (isGone && !this.isOver) this.fail(LEASE_NOT_FOUND);
+			},
+		);
 	}
 
 	/** Reads the line from a key on, and waits for the first place that is ahead. @param isInLine an earlier page had the own key */
@@ -96,8 +111,7 @@ export class Lock {
 				while (reader.next(page.answer) === PAGE_PAIR) {
 					key = textOf(page.answer, reader.keyOffset, reader.keyLength);
 					if (key === this.key) isFound = true;
-					else if (key.length === this.key.length && reader.createRevision < this.token)
-						return this.waitFor(key, page.revision);
+					else if (this.isPlace(key) && reader.createRevision < this.token) return this.waitFor(key, page.revision);
 				}
 				if (page.more) return this.look(`${key}\0`, isFound);
 				if (!isFound) return this.fail(LEASE_NOT_FOUND);
@@ -105,6 +119,13 @@ export class Lock {
 				this.told(DONE);
 			},
 		);
+	}
+
+	/** Another line, or a setting, may have a name below this one. */
+	private isPlace(key: string): boolean {
+		const digits = key.slice(this.name.length + 2);
+		const isOfLine = key.length === this.key.length && "wr".indexOf(key.charAt(this.name.length + 1)) >= 0;
+		return isOfLine && sortable(parseInt(digits, 16)) === digits;
 	}
 
 	private waitFor(key: string, revision: number): void {
@@ -120,8 +141,9 @@ export class Lock {
 		this.connection.call(verb, (reason, answer) => {
 			if (this.isOver) return;
 			if (reason === DONE) then(answer!);
-			else if (reason < NOT_LEADER) this.fail(reason);
-			else setTimeout(() => this.insist(verb, then), RETRY_MS_MIN);
+			else if (!mayPass(reason)) this.fail(reason);
+			// The store's own refusals are entries of the log, which wear the flash.
+			else setTimeout(() => this.insist(verb, then), reason < NOT_LEADER ? RETRY_MS_MAX : RETRY_MS_MIN);
 		});
 	}
 

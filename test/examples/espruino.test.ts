@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "acorn";
 import { Lock } from "../../core/client/recipes/lock";
+import { DONE } from "../../core/reasons";
 import type { BalsaClient } from "../../platform/node/client";
 import { espruinoModule } from "../../scripts/build/espruino";
 import { spawnTied } from "../../scripts/build/firmware/tied";
@@ -107,6 +108,22 @@ for (const [engine, command] of Object.entries(ENGINES))
 			await printed(`told null true ${own.createRevision}`);
 			assert.equal(await lock.acquire({ waitMs: 0 }), undefined);
 			await client.revoke(own.lease);
+			await printed("told LEASE_NOT_FOUND false");
+		});
+
+		it("waits for a free lease, ignores a setting as long as a place, and learns that its key is gone", async () => {
+			await client.put("gate/water-level-1", "");
+			const leases: number[] = [];
+			for (let answer = await client.grant(600); answer.reason === DONE; answer = await client.grant(600))
+				leases.push(answer.lease);
+			const lastIndex = async () => (await client.members()).membership?.lastIndex ?? 0;
+			const before = await lastIndex();
+			start(`var lock = balsa.lock("gate", function (error) { console.log("told", error, lock.isHeld()); });`);
+			// Its session and its refused lease are an entry each.
+			await waitFor("a refusal", LIMIT_MS, lastIndex, (index) => index >= before + 2);
+			for (const lease of leases) await client.revoke(lease);
+			await printed("told null true");
+			await client.deleteRange("gate/", "gate0");
 			await printed("told LEASE_NOT_FOUND false");
 		});
 

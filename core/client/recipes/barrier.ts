@@ -5,7 +5,7 @@
  * What it does not: a closed barrier stays closed if the program that closed it dies. `balsa delete NAME` opens it.
  */
 import { KEY_NOT_FOUND } from "../../reasons";
-import { ask, type Driver, insist } from "./driver";
+import { ask, checkDriver, type Driver, insist } from "./driver";
 import { bytesOf } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
@@ -18,6 +18,7 @@ export class Barrier {
 
 	/** @param name the key that exists while the barrier is closed */
 	constructor(driver: Driver, name: string | Uint8Array) {
+		checkDriver(driver);
 		this.driver = driver;
 		this.key = bytesOf(name);
 	}

@@ -8,7 +8,7 @@
  * must have the present value reads the key from the cluster.
  */
 import { KEY_NOT_FOUND } from "../../reasons";
-import { ask, type CallAnswer, type Driver, insist, RecipeFailure } from "./driver";
+import { ask, type CallAnswer, checkDriver, type Driver, insist, RecipeFailure } from "./driver";
 import { bytesOf } from "./names";
 import { Wait } from "./wait";
 
@@ -37,8 +37,8 @@ export class CachedValue {
 
 	/**
 	 * Reads the value, and keeps it fresh until `close`.
-	 * @param onChange gets the first value and each later one, undefined when the key is deleted. What it throws goes to
-	 * `driver.report`
+	 * @param onChange gets the first value and each later one, undefined when the key is deleted. What it throws, or its
+	 * promise rejects with, goes to `driver.report`
 	 * @throws RecipeFailure if the first read fails
 	 */
 	static async open(
@@ -46,7 +46,9 @@ export class CachedValue {
 		key: string | Uint8Array,
 		onChange: (value: Uint8Array | undefined) => void = () => undefined,
 	): Promise<CachedValue> {
-		const cached = new CachedValue(driver, bytesOf(key), onChange);
+		checkDriver(driver);
+		if (typeof onChange !== "function") throw new TypeError("onChange must be a function");
+		const cached = new CachedValue(driver, bytesOf(key, "key"), onChange);
 		const name = cached.key;
 		cached.take(await ask(driver, (client, call) => client.get(call, name, 0, name.length), KEY_NOT_FOUND));
 		cached.tell();
@@ -88,10 +90,12 @@ export class CachedValue {
 	}
 
 	private tell(): void {
+		const report = (error: unknown) => this.driver.report?.(error);
 		try {
-			this.onChange(this.value);
+			const result: unknown = this.onChange(this.value);
+			if (result instanceof Promise) result.catch(report);
 		} catch (error) {
-			this.driver.report?.(error);
+			report(error);
 		}
 	}
 

@@ -34,8 +34,12 @@ export abstract class CallPromises implements Driver {
 		const call = ++this.calls;
 		client.tick(this.nowMs());
 		client.timeoutMs = timeoutMs ?? usualMs;
-		const reason = verb(client, call);
-		client.timeoutMs = usualMs;
+		let reason: number;
+		try {
+			reason = verb(client, call);
+		} finally {
+			client.timeoutMs = usualMs;
+		}
 		if (reason !== DONE) return Promise.resolve(refusal(reason));
 		const answered = new Promise<CallAnswer>((resolve) => waiting.set(call, resolve));
 		this.turn();

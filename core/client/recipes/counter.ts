@@ -5,7 +5,7 @@
  * does not: after OUTCOME_UNKNOWN, the change may have been counted or not.
  */
 import { KEY_NOT_FOUND } from "../../reasons";
-import { ask, change, type Driver } from "./driver";
+import { ask, change, checkDriver, type Driver } from "./driver";
 import { bytesOf } from "./names";
 
 export class Counter {
@@ -13,8 +13,9 @@ export class Counter {
 	private readonly key: Uint8Array;
 
 	constructor(driver: Driver, key: string | Uint8Array) {
+		checkDriver(driver);
 		this.driver = driver;
-		this.key = bytesOf(key);
+		this.key = bytesOf(key, "key");
 	}
 
 	/** @returns the number, 0 if there is no such key */
@@ -24,6 +25,7 @@ export class Counter {
 
 	/** Adds a whole number, which may be negative. @returns the sum */
 	async add(amount = 1): Promise<number> {
+		if (!Number.isSafeInteger(amount)) throw new RangeError("amount must be a whole number");
 		const { driver, key } = this;
 		for (;;) {
 			const { modRevision, number } = await this.find();

@@ -46,13 +46,19 @@ export interface Driver {
 	report?: (error: unknown) => void;
 }
 
+/** @throws TypeError if a recipe has got something else, such as the client itself */
+export function checkDriver(driver: Driver): void {
+	if (typeof driver?.call !== "function") throw new TypeError("driver must be a Driver, such as client.driver");
+}
+
 /** A recipe cannot do its work. */
 export class RecipeFailure extends Error {
 	/** A number of core/reasons.ts. After OUTCOME_UNKNOWN, the change may have happened. */
 	readonly reason: number;
 
-	constructor(reason: number) {
-		super(reasonName(reason));
+	/** @param problem which argument is wrong */
+	constructor(reason: number, problem = "") {
+		super(problem === "" ? reasonName(reason) : `${reasonName(reason)}: ${problem}`);
 		this.name = "RecipeFailure";
 		this.reason = reason;
 	}

@@ -21,8 +21,8 @@ export class Election {
 	}
 
 	/** Waits until this candidate leads. @param value what others see of it @returns undefined if the wait ended first */
-	campaign(value: string | Uint8Array, options: LineOptions = {}): Promise<Ownership | undefined> {
-		return this.line.stand(EXCLUDING, bytesOf(value), options);
+	async campaign(value: string | Uint8Array, options: LineOptions = {}): Promise<Ownership | undefined> {
+		return this.line.stand(EXCLUDING, bytesOf(value, "value"), options);
 	}
 
 	/**

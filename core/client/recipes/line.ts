@@ -9,17 +9,20 @@
  * The key with the lowest create revision has the thing. Each of the others watches only its predecessor, so one change
  * wakes one program. etcd's package `concurrency` does the same.
  */
-import { DONE, LEASE_NOT_FOUND } from "../../reasons";
+import { U32_MAX } from "../../command";
+import { BAD_REQUEST, DONE, LEASE_NOT_FOUND } from "../../reasons";
 import { PAGE_PAIR, PageReader } from "../../wire/page";
-import { type CallAnswer, type Driver, insist, type Verb } from "./driver";
+import { isWhole } from "../limits";
+import { type CallAnswer, checkDriver, type Driver, insist, RecipeFailure, type Verb } from "./driver";
 import { KeptLease } from "./kept-lease";
-import { bytesOf, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
+import { bytesOf, endsSortable, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
 /** Kinds of places. A sharing one waits only for excluding ones. */
 export const EXCLUDING = "w";
 export const SHARING = "r";
 const EXCLUDING_CODE = 0x77;
+const SHARING_CODE = 0x72;
 /** Bytes of a key after the name and the slash: the kind and the id of its lease. */
 const OWN_BYTES = 1 + SORTABLE_BYTES;
 const SECONDS = 10;
@@ -88,6 +91,7 @@ export class Line {
 	private readonly keyBytes: number;
 
 	constructor(driver: Driver, name: string | Uint8Array) {
+		checkDriver(driver);
 		this.driver = driver;
 		this.name = name;
 		this.from = keyOf(name, "/");
@@ -101,8 +105,10 @@ export class Line {
 	 * @throws RecipeFailure for a refusal that cannot pass
 	 */
 	async stand(kind: string, value: Uint8Array, options: LineOptions): Promise<Ownership | undefined> {
-		const { seconds = SECONDS } = options;
 		const wait = new Wait(this.driver, options);
+		const { seconds = SECONDS } = options;
+		if (seconds === 0 || !isWhole(seconds, U32_MAX))
+			throw new RecipeFailure(BAD_REQUEST, `seconds must be a whole number from 1 to ${U32_MAX}`);
 		for (;;) {
 			const lease = await KeptLease.begin(this.driver, seconds, wait);
 			if (lease === undefined) return undefined;
@@ -167,14 +173,19 @@ export class Line {
 			while (reader.next(value) === PAGE_PAIR) {
 				const key = value.slice(reader.keyOffset, reader.keyOffset + reader.keyLength);
 				from = nextKey(key);
-				// Other keys may have a name below this one: "printer/tray" has a line of its own.
-				if (key.length !== keyBytes) continue;
+				// Other keys may have a name below this one: "printer/tray" has a line of its own, or is a setting.
+				if (key.length !== keyBytes || !isPlace(key)) continue;
 				const content = value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
 				found.push({ key, token: reader.createRevision, value: content, revision });
 			}
 			if (!page.more || start === from) return found;
 		}
 	}
+}
+
+function isPlace(key: Uint8Array): boolean {
+	const kind = key[key.length - OWN_BYTES];
+	return (kind === EXCLUDING_CODE || kind === SHARING_CODE) && endsSortable(key);
 }
 
 /** @param key of the same line */

@@ -1,8 +1,13 @@
 /** Text and keys as bytes. Not every engine has a TextEncoder. */
 
-/** @returns bytes as they are, and text as UTF-8 @throws URIError for half of a surrogate pair */
-export function bytesOf(data: string | Uint8Array): Uint8Array {
-	if (typeof data !== "string") return data;
+/**
+ * @param name of the argument
+ * @returns bytes as they are, and text as UTF-8
+ * @throws TypeError for anything else; URIError for half of a surrogate pair
+ */
+export function bytesOf(data: string | Uint8Array, name = "name"): Uint8Array {
+	if (typeof data === "object" && typeof data?.length === "number") return data;
+	if (typeof data !== "string") throw new TypeError(`${name} must be a string or a Uint8Array`);
 	const escaped = encodeURIComponent(data);
 	const bytes = new Uint8Array(escaped.length);
 	let length = 0;
@@ -29,6 +34,13 @@ export const SORTABLE_BYTES = 12;
 /** @returns a number of 48 bits as hexadecimal digits that sort like the numbers */
 export function sortable(number: number): string {
 	return number.toString(16).padStart(SORTABLE_BYTES, "0");
+}
+
+/** @returns true if a key ends with what `sortable` makes. Any other key of the same length is not one of a recipe */
+export function endsSortable(key: Uint8Array): boolean {
+	for (let at = key.length - SORTABLE_BYTES; at < key.length; at++)
+		if (!((key[at] >= 0x30 && key[at] <= 0x39) || (key[at] >= 0x61 && key[at] <= 0x66))) return false;
+	return true;
 }
 
 /** @returns the lowest key above another one */

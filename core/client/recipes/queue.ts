@@ -10,8 +10,8 @@ import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../reasons";
 import { PAGE_PAIR, PageReader } from "../../wire/page";
 import { transact } from "../store-calls";
 import { TransactionBuilder } from "../transaction-builder";
-import { ask, change, type Driver, insist, mayPass, RecipeFailure, type Verb } from "./driver";
-import { bytesOf, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
+import { ask, change, checkDriver, type Driver, insist, mayPass, RecipeFailure, type Verb } from "./driver";
+import { bytesOf, endsSortable, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
 /** Without news, the program looks again after this time. */
@@ -30,6 +30,7 @@ export class Queue {
 
 	/** @param name the keys of the queue begin with it and a slash */
 	constructor(driver: Driver, name: string | Uint8Array) {
+		checkDriver(driver);
 		this.driver = driver;
 		this.name = bytesOf(name);
 		this.from = keyOf(name, "/");
@@ -41,7 +42,7 @@ export class Queue {
 	/** Adds a value at the end. */
 	async push(value: string | Uint8Array): Promise<void> {
 		const { driver, from } = this;
-		const bytes = bytesOf(value);
+		const bytes = bytesOf(value, "value");
 		for (;;) {
 			// The key names the revision before the push, so it is higher than those of all values that are there:
 			//
@@ -80,8 +81,8 @@ export class Queue {
 				continue;
 			}
 			const key = value.slice(reader.keyOffset, reader.keyOffset + reader.keyLength);
-			// Another queue may have a name below this one.
-			if (key.length !== this.keyBytes) {
+			// Another queue, or a setting, may have a name below this one.
+			if (key.length !== this.keyBytes || !endsSortable(key)) {
 				from = nextKey(key);
 				continue;
 			}

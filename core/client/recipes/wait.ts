@@ -12,7 +12,7 @@ const ANSWER_MS = 3 * RETRY_MS_MIN;
 export interface WaitOptions {
 	/** How long to wait, in milliseconds, by default without end. With 0, the program only tries. */
 	readonly waitMs?: number;
-	/** When this resolves, the wait ends. */
+	/** When this resolves or rejects, the wait ends. */
 	readonly stop?: Promise<unknown>;
 	/** Gets the reason when a refusal that can pass begins to delay the program, and DONE when that has passed. */
 	readonly onDelay?: (reason: number) => void;
@@ -26,14 +26,22 @@ export class Wait implements Patience {
 	/** Ends the present `forChange`. A race with `stop` would leave something behind in that promise each time. */
 	private wake: (() => void) | undefined;
 
-	constructor(driver: Driver, { onDelay, stop, waitMs = Infinity }: WaitOptions) {
-		this.onDelay = onDelay;
+	/** @throws TypeError that names a wrong option */
+	constructor(driver: Driver, options: WaitOptions) {
+		if (typeof options !== "object" || options === null) throw new TypeError("options must be an object");
+		const { onDelay, stop, waitMs = Infinity } = options;
+		if (Number.isNaN(Number(waitMs))) throw new TypeError("waitMs must be a number of milliseconds");
+		if (onDelay && typeof onDelay !== "function") throw new TypeError("onDelay must be a function");
+		if (stop && typeof stop.then !== "function") throw new TypeError("stop must be a promise");
+		this.onDelay = onDelay || undefined;
 		this.driver = driver;
-		this.endMs = driver.nowMs() + waitMs;
-		void stop?.then(() => {
+		// A member waits for whole milliseconds.
+		this.endMs = driver.nowMs() + Math.ceil(Number(waitMs));
+		const end = () => {
 			this.endMs = 0;
 			this.wake?.();
-		});
+		};
+		if (stop) void stop.then(end, end);
 	}
 
 	get isOver(): boolean {

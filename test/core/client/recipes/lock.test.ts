@@ -207,6 +207,14 @@ describe("a lock", () => {
 		held(await w.result(new Lock(second, "a").acquire({ ...OPTIONS, waitMs: 0 })));
 	});
 
+	it("does not wait for a setting below its name that is as long as a place", async () => {
+		const w = new RecipeWorld(1);
+		const [program] = w.programs;
+		for (const key of ["pump/water-level-1", "pump/x00000000002a"].map((text) => bytesOf(text)))
+			await w.result(program.call(undefined, (client, call) => client.put(call, key, 0, key.length, key, 0, 0)));
+		held(await w.result(new Lock(program, "pump").acquire({ ...OPTIONS, waitMs: 0 })));
+	});
+
 	it("goes on while the cluster changes its leader", async () => {
 		const w = new RecipeWorld(2);
 		const [first, second] = w.programs;

@@ -45,11 +45,13 @@ describe("a cached value", () => {
 		reader.report = (error) => seen.push((error as Error).name);
 		await w.result(write(writer, "speed", "{"));
 		await w.result(CachedValue.open(reader, "speed", (value) => seen.push(JSON.parse(textOf(value) ?? ""))));
+		const parse = async (value?: Uint8Array) => void JSON.parse(textOf(value) ?? "");
+		(await w.result(CachedValue.open(reader, "speed", parse))).close();
 		for (const value of ["1", "two", "3"]) {
 			await w.result(write(writer, "speed", value));
 			await w.run(200);
 		}
-		assert.deepEqual(seen, ["SyntaxError", 1, "SyntaxError", 3]);
+		assert.deepEqual(seen, ["SyntaxError", "SyntaxError", 1, "SyntaxError", 3]);
 	});
 
 	it("says how old it may be, and is soon fresh although a member is cut off from the others", async () => {
@@ -113,6 +115,7 @@ describe("a queue", () => {
 		const w = new RecipeWorld(2);
 		const [one, other] = w.programs;
 		await w.result(write(one, "jobs/0", "not a job"));
+		await w.result(write(one, "jobs/max-parallel", "as long as the key of a job"));
 		const queues = [new Queue(one, "jobs"), new Queue(other, "jobs")];
 		for (let job = 0; job < 10; job++) await w.result(queues[job % 2].push(`${job}`));
 		for (let job = 0; job < 10; job++) assert.equal(textOf(await w.result(queues[1].take())), `${job}`);
