@@ -4,10 +4,11 @@ import { readIntegers } from "../../core/bytes";
 import { MembersPage } from "../../core/client/administration";
 import type { Call } from "../../core/client/call";
 import { isTooLong } from "../../core/client/paths";
-import { DONE } from "../../core/reasons";
+import { BAD_REQUEST, DONE } from "../../core/reasons";
 import { requestId } from "../../core/wire/client-messages";
 import { PAGE_BROKEN, PAGE_PAIR, PageReader } from "../../core/wire/page";
 import { PEER_NAMES, STATUS_NAMES } from "../../core/wire/status";
+import { BadNumber } from "./arguments";
 import { MEMBERS_MAX, Membership } from "./membership";
 
 /** The result of a call. Numbers that do not apply to the call are 0. */
@@ -37,6 +38,8 @@ export interface Answer {
 	readonly lastRefusal: number;
 	/** Id of the request, for `balsa trace --id`. */
 	readonly requestId: number;
+	/** If the client has refused the call as BAD_REQUEST: which argument is wrong, and what it must be. */
+	readonly problem?: string;
 }
 
 /** A key with its value in a range. */
@@ -104,6 +107,12 @@ export function refusal(reason: number): Answer {
 		lastRefusal: DONE,
 		requestId: 0,
 	};
+}
+
+/** @returns the answer to a call with a wrong number @throws any other error again */
+export function badRequest(error: unknown): Answer {
+	if (!(error instanceof BadNumber)) throw error;
+	return { ...refusal(BAD_REQUEST), problem: error.message };
 }
 
 /** Copies a call's answer, because its record and datagram are reused. @param nonceLow of the client */

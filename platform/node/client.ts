@@ -6,13 +6,15 @@
  *   const { reason, revision } = await client.put("colour", "blue");
  *
  * Every call resolves, also when it was refused or its outcome is unknown. `reason` is DONE or another number of
- * core/reasons.ts, where `reasonName` gives its name.
+ * core/reasons.ts, where `reasonName` gives its name. A number that its argument cannot have is answered with
+ * BAD_REQUEST, and `problem` names the argument. Any other wrong argument rejects with a TypeError that names it.
  */
 
 import { change, MembersPage, members } from "../../core/client/administration";
 import { propose } from "../../core/client/commands";
-import { changeKeys, drain, getFrom, peers, transfer } from "../../core/client/node-calls";
+import { changeKeys, drain, getFrom, LOCAL, peers, transfer } from "../../core/client/node-calls";
 import { compact, deleteRange, grant, revoke } from "../../core/client/store-calls";
+import { U32_MAX } from "../../core/command";
 import type { Configuration } from "../../core/configuration";
 import type { Secret } from "../../core/journal/secret";
 import { nextDrainOrder } from "../../core/raft/hand-over";
@@ -30,7 +32,9 @@ import {
 	type StatusAnswer,
 	statusOf,
 } from "./answers";
-import { type ClientOptions, Connection, LIMITS } from "./connection";
+import { checkType, memberOf, wholeOf } from "./arguments";
+import { type ClientOptions, resolveOptions } from "./client-options";
+import { Connection, LIMITS } from "./connection";
 import { bytesOf, type Data, NO_END } from "./data";
 import { type FirmwareAnswer, type FirmwareOrder, orderFirmware } from "./firmware";
 import {
@@ -60,7 +64,7 @@ export type {
 	Status,
 	StatusAnswer,
 } from "./answers";
-export type { ClientOptions } from "./connection";
+export type { ClientOptions } from "./client-options";
 export { type Data, withPrefix } from "./data";
 export type { Task, TaskAnswer } from "./optimistic";
 export type { RangeOptions } from "./range";
@@ -80,9 +84,13 @@ export class BalsaClient {
 		this.#members = members;
 	}
 
-	/** @returns a client with its socket bound; `destroy` frees it */
+	/**
+	 * @returns a client with its socket bound; `destroy` frees it
+	 * @throws TypeError or RangeError that names a wrong option; Error if no member's host name has an address
+	 */
 	static async open(options: ClientOptions): Promise<BalsaClient> {
-		return new BalsaClient(await Connection.open(options), options.members);
+		const resolved = await resolveOptions(options);
+		return new BalsaClient(await Connection.open(resolved), resolved.members);
 	}
 
 	/** Opens the session now. Otherwise the first write opens it. */
@@ -92,9 +100,9 @@ export class BalsaClient {
 
 	/** @param lease the one to attach the key to, 0 for none: the key is deleted when the lease ends */
 	async put(key: Data, value: Data, timeoutMs?: number, lease = 0): Promise<Answer> {
-		const [name, content] = [bytesOf(key), bytesOf(value)];
+		const [name, content] = [bytesOf(key), bytesOf(value, "value")];
 		return this.#connection.call(timeoutMs, (client, call) =>
-			client.put(call, name, 0, name.length, content, 0, content.length, lease),
+			client.put(call, name, 0, name.length, content, 0, content.length, wholeOf(lease, "lease")),
 		);
 	}
 
@@ -105,7 +113,7 @@ export class BalsaClient {
 
 	/** Deletes the keys from `from` to `to` exclusive (empty: no end), in one revision. `withPrefix` gives both bounds. */
 	async deleteRange(from: Data, to: Data, timeoutMs?: number): Promise<CountAnswer> {
-		const [first, end] = [bytesOf(from), bytesOf(to)].map((key) => (key.length === 0 ? NO_END : key));
+		const [first, end] = [bytesOf(from, "from"), bytesOf(to, "to")].map((key) => (key.length === 0 ? NO_END : key));
 		return this.#connection.call(
 			timeoutMs,
 			(client, call) => deleteRange(client, call, first, 0, first.length, end, 0, end.length),
@@ -115,9 +123,9 @@ export class BalsaClient {
 
 	/** @param expected the modification revision that the key must have, 0 when it must not exist */
 	async compareAndPut(key: Data, expected: number, value: Data, timeoutMs?: number): Promise<Answer> {
-		const [name, content] = [bytesOf(key), bytesOf(value)];
+		const [name, content] = [bytesOf(key), bytesOf(value, "value")];
 		return this.#connection.call(timeoutMs, (client, call) =>
-			client.compareAndPut(call, expected, name, 0, name.length, content, 0, content.length),
+			client.compareAndPut(call, wholeOf(expected, "expected"), name, 0, name.length, content, 0, content.length),
 		);
 	}
 
@@ -145,14 +153,14 @@ export class BalsaClient {
 
 	/** Forgets the history before a revision, which can still be read. */
 	async compact(revision: number, timeoutMs?: number): Promise<Answer> {
-		return this.#connection.call(timeoutMs, (client, call) => compact(client, call, revision));
+		return this.#connection.call(timeoutMs, (client, call) => compact(client, call, wholeOf(revision, "revision")));
 	}
 
 	/** Begins a lease. The answer carries its id as `lease`. */
 	async grant(seconds: number, timeoutMs?: number): Promise<Answer> {
 		return this.#connection.call(
 			timeoutMs,
-			(client, call) => grant(client, call, seconds),
+			(client, call) => grant(client, call, wholeOf(seconds, "seconds", 1, U32_MAX)),
 			() => ({ createRevision: 0 }),
 		);
 	}
@@ -174,7 +182,7 @@ export class BalsaClient {
 
 	/** Ends a lease and deletes its keys. */
 	async revoke(lease: number, timeoutMs?: number): Promise<CountAnswer> {
-		return this.#connection.call(timeoutMs, (client, call) => revoke(client, call, lease), countOf);
+		return this.#connection.call(timeoutMs, (client, call) => revoke(client, call, wholeOf(lease, "lease")), countOf);
 	}
 
 	/**
@@ -182,7 +190,7 @@ export class BalsaClient {
 	 * asks that state machine a question.
 	 */
 	async propose(command: Data, timeoutMs?: number): Promise<Answer> {
-		const bytes = bytesOf(command);
+		const bytes = bytesOf(command, "command");
 		return this.#connection.call(timeoutMs, (client, call) => propose(client, call, bytes, 0, bytes.length));
 	}
 
@@ -194,24 +202,29 @@ export class BalsaClient {
 	/** Reads a key as it was at a revision, 0 for the latest. */
 	async getAt(key: Data, revision: number, timeoutMs?: number): Promise<Answer> {
 		const name = bytesOf(key);
-		return this.#connection.call(timeoutMs, (client, call) => client.get(call, name, 0, name.length, revision));
+		return this.#connection.call(timeoutMs, (client, call) =>
+			client.get(call, name, 0, name.length, wholeOf(revision ?? 0, "revision")),
+		);
 	}
 
 	/**
 	 * Reads a key from one member.
-	 * @param how FOLLOWER for a linearizable read; LOCAL for the state that the member has now, and its age
+	 * @param how 0 for a linearizable read; 1 for the state that the member has now, and its age
 	 * @param notBefore revision that the member must have reached, 0 for any
 	 */
 	async getFrom(member: number, how: number, key: Data, notBefore: number, timeoutMs?: number): Promise<Answer> {
 		const name = bytesOf(key);
-		return this.#connection.call(timeoutMs, (client, call) =>
-			getFrom(client, call, member, how, notBefore, name, 0, name.length),
-		);
+		return this.#connection.call(timeoutMs, (client, call) => {
+			const [way, least] = [wholeOf(how ?? 0, "how", 0, LOCAL), wholeOf(notBefore ?? 0, "notBefore")];
+			return getFrom(client, call, memberOf(member), way, least, name, 0, name.length);
+		});
 	}
 
 	/** Asks the leader to hand over. @param target id of the next leader, 0 for any member */
 	async transfer(target: number, timeoutMs?: number): Promise<Answer> {
-		return this.#connection.call(timeoutMs, (client, call) => transfer(client, call, target));
+		return this.#connection.call(timeoutMs, (client, call) =>
+			transfer(client, call, wholeOf(target, "target", 0, 0xffff)),
+		);
 	}
 
 	/** Tells a member to refuse leadership from now on, or to accept it again. */
@@ -219,7 +232,7 @@ export class BalsaClient {
 		const asked = await this.status(member, timeoutMs);
 		if (asked.status === undefined) return asked;
 		const order = nextDrainOrder(asked.status["drainOrder"], isDraining);
-		return this.#connection.call(timeoutMs, (client, call) => drain(client, call, member, order));
+		return this.#connection.call(timeoutMs, (client, call) => drain(client, call, memberOf(member), order));
 	}
 
 	/**
@@ -227,8 +240,13 @@ export class BalsaClient {
 	 * @param step KEYS_ADD, KEYS_USE or KEYS_REMOVE
 	 */
 	async changeKeys(member: number, step: number, secret: Secret, timeoutMs?: number): Promise<Answer> {
-		const bytes = step === KEYS_ADD ? Uint8Array.of(secret.id, ...secret.bytes) : Uint8Array.of(secret.id);
-		return this.#connection.call(timeoutMs, (client, call) => changeKeys(client, call, member, step, bytes));
+		checkType(secret, "secret", "object");
+		return this.#connection.call(timeoutMs, (client, call) => {
+			const which = wholeOf(step, "step", 0, 0xffff);
+			const id = Uint8Array.of(wholeOf(secret.id, "secret.id", 0, 255));
+			const bytes = which === KEYS_ADD ? Buffer.concat([id, bytesOf(secret.bytes, "secret.bytes")]) : id;
+			return changeKeys(client, call, memberOf(member), which, bytes);
+		});
 	}
 
 	/** Gives a member one step of an update of its firmware. `balsa update` takes all steps (docs/update.md). */
@@ -246,6 +264,7 @@ export class BalsaClient {
 	 * @param next the members in ascending order, with the index of the configuration that the caller saw
 	 */
 	async change(next: Configuration, timeoutMs?: number): Promise<MembersAnswer> {
+		if (!ArrayBuffer.isView(next?.ids)) throw new TypeError("next must be a Configuration");
 		const bytes = new Uint8Array(LIMITS.requestBytes);
 		const length = new MembersPage(0).write(bytes, next);
 		return this.#connection.call(timeoutMs, (client, call) => change(client, call, bytes, 0, length), membersOf);
@@ -258,7 +277,7 @@ export class BalsaClient {
 
 	/** Reads one page of the keys from `from` to `to` exclusive (empty: no end). @param options as for `range` */
 	async rangePage(from: Data, to: Data, options: RangeOptions | number = {}, timeoutMs?: number): Promise<RangeAnswer> {
-		return readPage(this.#connection, bytesOf(from), bytesOf(to), rangeOptions(options), timeoutMs);
+		return readPage(this.#connection, bytesOf(from, "from"), bytesOf(to, "to"), rangeOptions(options), timeoutMs);
 	}
 
 	/**
@@ -268,19 +287,19 @@ export class BalsaClient {
 	 * @param options a number is the limit
 	 */
 	async range(from: Data, to: Data, options: RangeOptions | number = {}, timeoutMs?: number): Promise<RangeAnswer> {
-		return readRange(this.#connection, bytesOf(from), bytesOf(to), rangeOptions(options), timeoutMs);
+		return readRange(this.#connection, bytesOf(from, "from"), bytesOf(to, "to"), rangeOptions(options), timeoutMs);
 	}
 
 	/** Counts the keys from `from` to `to` exclusive (empty: no end). @param revision as for `getAt` */
 	async count(from: Data, to: Data, revision = 0, timeoutMs?: number): Promise<CountAnswer> {
-		return countRange(this.#connection, bytesOf(from), bytesOf(to), revision, timeoutMs);
+		return countRange(this.#connection, bytesOf(from, "from"), bytesOf(to, "to"), revision ?? 0, timeoutMs);
 	}
 
 	/** Asks a member for its status. @param member its id */
 	async status(member: number, timeoutMs?: number): Promise<StatusAnswer> {
 		return this.#connection.call(
 			timeoutMs,
-			(client, call) => client.status(call, member),
+			(client, call) => client.status(call, memberOf(member)),
 			(call) => (call?.reason === DONE ? { status: statusOf(call) } : {}),
 		);
 	}
@@ -309,7 +328,7 @@ export class BalsaClient {
 	async peers(member: number, timeoutMs?: number): Promise<PeersAnswer> {
 		return this.#connection.call(
 			timeoutMs,
-			(client, call) => peers(client, call, member),
+			(client, call) => peers(client, call, memberOf(member)),
 			(call) => ({ peers: call?.reason === DONE ? peersOf(call) : [] }),
 		);
 	}
@@ -320,7 +339,7 @@ export class BalsaClient {
 	 * @throws WatchFailure while it is read, if the history no longer reaches the wanted revision
 	 */
 	watch(from: Data, to?: Data, options: WatchOptions = {}): AsyncGenerator<Revision, void> {
-		return watchRange(this.#connection, bytesOf(from), to === undefined ? undefined : bytesOf(to), options);
+		return watchRange(this.#connection, from, to, options);
 	}
 
 	/** Closes the session, if there is one. This frees its row in the cluster's table at once. */

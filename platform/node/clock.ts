@@ -62,6 +62,12 @@ export class NodeClock implements Clock {
 		return now - this.start + this.slept;
 	}
 
+	/** @returns how long the machine has slept since this object was made */
+	sleptMs(): number {
+		this.milliseconds();
+		return this.slept;
+	}
+
 	/** @returns true if time may have passed since the last call that the clock did not count: then call `Replica.paused` */
 	stood(): boolean {
 		this.milliseconds();

@@ -13,26 +13,17 @@ import { DONE } from "../../core/reasons";
 import { ClientSeal, WANTS_AGAIN } from "../../core/secure/client-seal";
 import { clientKey } from "../../core/secure/keys";
 import { Alarm } from "./alarm";
-import { type Answer, answerOf, membersOf, refusal } from "./answers";
+import { type Answer, answerOf, badRequest, membersOf, refusal } from "./answers";
+import { timeoutOf } from "./arguments";
 import { Burst } from "./burst";
 import { NODE_CIPHER } from "./cipher";
+import type { ClientOptions } from "./client-options";
+import { NodeClock } from "./clock";
 import type { ClusterId } from "./cluster-id";
 import { NodeEntropy } from "./entropy";
+import { endpointOf, hasAddress, type NamedEndpoint, Names, WARN, type Warn } from "./names";
 import { addressName, addressNumber, directSocket, type Endpoint } from "./network";
 import type { ClientSecret } from "./secret-file";
-
-export interface ClientOptions extends ClusterId {
-	readonly members: readonly Endpoint[];
-	/** If the cluster has a key: that key, or the client's own. */
-	readonly key?: ClientSecret | undefined;
-	/** Longest time from a call to its answer, by default 10,000. */
-	readonly timeoutMs?: number;
-	/**
-	 * Finds the address of a leader that is not among `members`. Without it, the client asks the members for addresses.
-	 * These are the ones that members use for each other, so they must work from here too.
-	 */
-	readonly locate?: (id: number) => Endpoint | undefined;
-}
 
 export const LIMITS: ClientLimits = Object.freeze({
 	members: 15,
@@ -43,6 +34,10 @@ export const LIMITS: ClientLimits = Object.freeze({
 });
 /** Timeout of the question for the address of an unknown leader. */
 const MEET_MS = 1000;
+/** A timer stands still while the host sleeps. So none is longer than this, and the client soon notices that it woke. */
+export const TIMER_MS_MAX = 200;
+/** In place of the port of a member whose name has no address. The client sends nothing there. */
+const NO_PORT = 0;
 
 /** Begins a call of core/client. @returns DONE, or the reason why no answer will follow */
 export type Verb = (client: Client, call: number) => number;
@@ -76,9 +71,14 @@ export class Connection {
 	#isOpen = true;
 	readonly #locate: ClientOptions["locate"];
 	#isLearning = false;
+	readonly #names: Names;
+	readonly #warn: Warn;
+	readonly #clock: NodeClock;
+	#jumps = 0;
 
 	/** Use `Connection.open`. */
-	private constructor(options: ClientOptions, socket: Socket) {
+	private constructor(options: ClientOptions, socket: Socket, clock: NodeClock) {
+		this.#clock = clock;
 		const random = randomBytes(12);
 		this.#nonceLow = random.readUInt32LE(4);
 		this.#client = new Client(
@@ -92,8 +92,9 @@ export class Connection {
 		this.#burst = new Burst(this.#client.attempts);
 		this.#members = options.members;
 		this.#locate = options.locate;
-		for (const member of options.members)
-			this.#client.members.set(member.id, addressNumber(member.address), member.port);
+		this.#warn = options.warn ?? WARN;
+		this.#names = new Names((member) => this.#place(member), this.#warn);
+		for (const member of options.members) this.learn(member);
 		this.#defaultTimeoutMs = options.timeoutMs ?? this.#client.timeoutMs;
 		this.#socket = socket;
 		this.#seal = options.key === undefined ? undefined : sealOf(options, options.key);
@@ -102,8 +103,8 @@ export class Connection {
 		socket.on("error", () => {});
 	}
 
-	/** @returns a connection with its socket bound; `destroy` frees it */
-	static async open(options: ClientOptions): Promise<Connection> {
+	/** @param options as `resolveOptions` returns them @returns a connection with its socket bound; `destroy` frees it */
+	static async open(options: ClientOptions, clock = new NodeClock()): Promise<Connection> {
 		const socket = directSocket();
 		await new Promise<void>((resolve, reject) => {
 			socket.once("error", reject);
@@ -112,14 +113,40 @@ export class Connection {
 				resolve();
 			});
 		});
-		return new Connection(options, socket);
+		return new Connection(options, socket, clock);
+	}
+
+	/** @returns whole milliseconds as by `performance.now()`, and the time for which the host has slept since `open` */
+	now(): number {
+		return Math.floor(performance.now() + this.#clock.sleptMs());
+	}
+
+	/** @returns a time by `now` as one by `performance.now()` */
+	withoutSleep(ms: number): number {
+		return Math.floor(ms - this.#clock.sleptMs());
+	}
+
+	get isOpen(): boolean {
+		return this.#isOpen;
+	}
+
+	/** How often the wall clock alone has jumped ahead. Somebody has set it, or the host does not tell of its sleep. */
+	get jumps(): number {
+		if (this.#clock.stood()) this.#jumps++;
+		return this.#jumps;
 	}
 
 	/** Adds a member that the client may ask, or changes its address. If there is no room, the client ignores the member. */
-	learn(member: Endpoint): void {
+	learn(given: NamedEndpoint): void {
+		const member = endpointOf(given, "member", NO_PORT);
 		const { members } = this.#client;
 		if (members.placeOf(member.id) < 0 && members.count === LIMITS.members) return;
-		members.set(member.id, addressNumber(member.address), member.port);
+		this.#place(member);
+		this.#names.set(member);
+	}
+
+	#place(member: Endpoint): void {
+		this.#client.members.set(member.id, addressNumber(member.address), hasAddress(member) ? member.port : NO_PORT);
 	}
 
 	/** Closes the socket. Calls under way end as if they had timed out. */
@@ -130,10 +157,15 @@ export class Connection {
 		this.#client.tick(Number.POSITIVE_INFINITY);
 		this.#drain();
 		this.#alarm.clear();
+		this.#names.clear();
 		this.#socket.close();
 	}
 
-	/** Makes a call. @param extra adds the fields of this kind of call; it gets undefined for a call that was refused at once */
+	/**
+	 * Makes a call.
+	 * @param verb may throw a BadNumber before it queues the call. Then the answer is BAD_REQUEST
+	 * @param extra adds the fields of this kind of call; it gets undefined for a call that was refused at once
+	 */
 	call(timeoutMs: number | undefined, verb: Verb): Promise<Answer>;
 	call<Extra extends object>(
 		timeoutMs: number | undefined,
@@ -149,10 +181,9 @@ export class Connection {
 		return new Promise((resolve, reject) => {
 			const number = ++this.#calls;
 			this.#input(() => {
-				this.#client.timeoutMs = timeoutMs ?? this.#defaultTimeoutMs;
-				const reason = verb(this.#client, number);
-				if (reason !== DONE) {
-					resolve({ ...refusal(reason), ...extra(undefined) });
+				const refused = this.#begin(timeoutMs, verb, number);
+				if (refused !== undefined) {
+					resolve({ ...refused, ...extra(undefined) });
 					return;
 				}
 				this.#waiting.set(number, (call) => {
@@ -164,6 +195,17 @@ export class Connection {
 				});
 			});
 		});
+	}
+
+	/** @returns the answer if the call is refused at once */
+	#begin(timeoutMs: number | undefined, verb: Verb, call: number): Answer | undefined {
+		try {
+			this.#client.timeoutMs = timeoutOf(timeoutMs ?? this.#defaultTimeoutMs);
+			const reason = verb(this.#client, call);
+			return reason === DONE ? undefined : refusal(reason);
+		} catch (error) {
+			return badRequest(error);
+		}
 	}
 
 	/** @returns the client, and a number for all calls of a watch */
@@ -193,7 +235,7 @@ export class Connection {
 		if (length === WANTS_AGAIN) this.#sendSealed(this.#seal?.again(this.#outgoing, datagram[4]) ?? 0, address, port);
 		if (length <= 0) return;
 		const client = this.#client;
-		client.tick(Math.max(client.attempts.nowMs, Math.min(now(), client.nextDeadlineMs() - 1)));
+		client.tick(Math.max(client.attempts.nowMs, Math.min(this.now(), client.nextDeadlineMs() - 1)));
 		client.receive(datagram, length);
 		this.#burst.received();
 		this.#drain();
@@ -202,13 +244,14 @@ export class Connection {
 	/** Gives the client an input: first the time, then the input, and then takes its outputs. */
 	#input(input: () => void): void {
 		if (!this.#isOpen) return;
-		this.#client.tick(now());
+		this.#client.tick(this.now());
 		input();
 		this.#drain();
 	}
 
 	/** Sends a plain frame, which the socket may keep for a while. It is sealed only now, so that its number is the latest. */
 	#send(frame: Buffer, address: string, port: number): void {
+		if (port === NO_PORT) return;
 		if (this.#seal === undefined) this.#socket.send(frame, port, address);
 		else this.#sendSealed(this.#seal.seal(this.#outgoing, frame, frame.length), address, port);
 	}
@@ -221,27 +264,44 @@ export class Connection {
 	#drain(): void {
 		const client = this.#client;
 		for (let call = client.attempts.nextDue(); call !== null; call = client.attempts.nextDue()) {
+			if (call.silent !== 0) this.#doubt(call.silent);
 			client.nextDatagram();
 			const { sendAddress, sendPort } = client;
 			const frame = copyOf(client.datagram, client.datagramLength);
 			this.#burst.add(call, () => this.#send(frame, addressName(sendAddress), sendPort));
 		}
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
+			// A short timeout ends a call before its first repetition.
+			if (call.member === 0 && call.attempts > 0 && this.#isOpen) this.#doubt(1 << call.target);
 			const answered = this.#waiting.get(call.call);
 			this.#waiting.delete(call.call);
 			answered?.(call);
 		}
 		if (client.leader.stranger !== 0 && this.#isOpen) void this.#meet(client.leader.stranger);
-		if (this.#isOpen) this.#alarm.set(Math.max(0, client.nextDeadlineMs() - now()));
+		const waitMs = client.nextDeadlineMs() - this.now();
+		if (this.#isOpen && waitMs < Infinity) this.#alarm.set(Math.max(0, Math.min(waitMs, TIMER_MS_MAX)));
+	}
+
+	/** Looks up the names of silent members again. @param places a bit for each */
+	#doubt(places: number): void {
+		const { count, ids } = this.#client.members;
+		for (let place = 0; place < count; place++) if ((places & (1 << place)) !== 0) this.#names.doubt(ids[place]);
+	}
+
+	#ask(locate: (id: number) => Endpoint | undefined, id: number): void {
+		try {
+			const found = locate(id);
+			if (found !== undefined) this.learn(found);
+		} catch (error) {
+			this.#warn(`locate has failed for member ${id}: ${error instanceof Error ? error.message : "it has thrown"}`);
+		}
 	}
 
 	/** Finds the address of an unknown leader. Calls under way are sent again anyway, and then reach it. */
 	async #meet(stranger: number): Promise<void> {
 		this.#client.leader.stranger = 0;
 		if (this.#isLearning) return;
-		const found = this.#locate?.(stranger);
-		if (found !== undefined) this.learn(found);
-		if (this.#locate !== undefined) return;
+		if (this.#locate !== undefined) return this.#ask(this.#locate, stranger);
 		this.#isLearning = true;
 		try {
 			const { membership } = await this.call(MEET_MS, membersOfAny, membersOf);
@@ -254,9 +314,4 @@ export class Connection {
 			this.#isLearning = false;
 		}
 	}
-}
-
-/** @returns whole milliseconds since the process began */
-export function now(): number {
-	return Math.floor(performance.now());
 }

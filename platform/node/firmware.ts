@@ -3,7 +3,9 @@ import { readIntegers, writeIntegers } from "../../core/bytes";
 import { update } from "../../core/client/node-calls";
 import { FIRMWARE_COLUMNS } from "../../core/ports";
 import type { Answer } from "./answers";
+import { checkType, memberOf, wholeOf } from "./arguments";
 import type { Connection } from "./connection";
+import { bytesOf } from "./data";
 
 export interface FirmwareOrder {
 	/** An UPDATE number of core/wire/client-messages.ts. */
@@ -38,13 +40,16 @@ export async function orderFirmware(
 	order: FirmwareOrder,
 	timeoutMs?: number,
 ): Promise<FirmwareAnswer> {
-	const { chunk = new Uint8Array(0), image = 0, number = 0, step } = order;
+	checkType(order, "order", "object");
+	const chunk = bytesOf(order.chunk ?? "", "order.chunk");
 	const fields = new Float64Array(FIRMWARE_COLUMNS);
 	const row = new DataView(fields.buffer);
-	fields.set([image, number]);
-	const room = new Uint8Array(HEAD_BYTES_MAX);
-	const head = room.subarray(0, writeIntegers(room, 0, room.length, row, 0, 2));
-	const answer = await connection.call(timeoutMs, (client, call) => update(client, call, member, step, head, chunk));
+	const answer = await connection.call(timeoutMs, (client, call) => {
+		fields.set([wholeOf(order.image ?? 0, "order.image"), wholeOf(order.number ?? 0, "order.number")]);
+		const room = new Uint8Array(HEAD_BYTES_MAX);
+		const head = room.subarray(0, writeIntegers(room, 0, room.length, row, 0, 2));
+		return update(client, call, memberOf(member), wholeOf(order.step, "order.step", 0, 0xffff), head, chunk);
+	});
 	if (readIntegers(answer.value, 0, answer.value.length, row, 0, FIRMWARE_COLUMNS) < 0) return answer;
 	const [running, phase, slotBytes, incoming, incomingBytes, receivedBytes] = fields;
 	return { ...answer, slots: { running, phase, slotBytes, incoming, incomingBytes, receivedBytes } };

@@ -4,6 +4,7 @@ import type { Call } from "../../core/client/call";
 import { keepAlive, leases, timeToLive } from "../../core/client/leases";
 import { DONE } from "../../core/reasons";
 import { type Answer, pairsOf } from "./answers";
+import { wholeOf } from "./arguments";
 import type { Connection } from "./connection";
 import { nextKey } from "./data";
 
@@ -11,9 +12,11 @@ export interface KeepAliveAnswer extends Answer {
 	/** How long the lease lives after each keep-alive, in seconds. */
 	readonly seconds: number;
 	/**
-	 * The lease lives at least until then, by `performance.now()`, however long the answer was on its way. 0 if it was not
-	 * kept alive.
+	 * The lease lives at least until then, by `client.driver.nowMs()`, however long the answer was on its way. 0 if it was
+	 * not kept alive.
 	 */
+	readonly untilMs: number;
+	/** The same time by `performance.now()`, which stands still while the host sleeps. */
 	readonly aliveUntilMs: number;
 }
 
@@ -41,10 +44,11 @@ export async function keepLeaseAlive(
 ): Promise<KeepAliveAnswer> {
 	return connection.call(
 		timeoutMs,
-		(client, call) => keepAlive(client, call, lease),
+		(client, call) => keepAlive(client, call, wholeOf(lease, "lease", 1)),
 		(call) => {
-			if (call?.reason !== DONE) return { seconds: 0, aliveUntilMs: 0 };
-			return { seconds: call.createRevision, aliveUntilMs: call.sentMs + call.createRevision * 1000 };
+			if (call?.reason !== DONE) return { seconds: 0, untilMs: 0, aliveUntilMs: 0 };
+			const untilMs = call.sentMs + call.createRevision * 1000;
+			return { seconds: call.createRevision, untilMs, aliveUntilMs: connection.withoutSleep(untilMs) };
 		},
 	);
 }
@@ -56,7 +60,7 @@ export async function readLease(connection: Connection, lease: number, timeoutMs
 	for (;;) {
 		const page = await connection.call(
 			timeoutMs,
-			(client, call) => timeToLive(client, call, lease, start, 0, start.length),
+			(client, call) => timeToLive(client, call, wholeOf(lease, "lease", 1), start, 0, start.length),
 			(call) => ({
 				keys: call?.reason === DONE ? pairsOf(call).map(({ key }) => key) : [],
 				seconds: call?.reason === DONE ? call.createRevision : 0,

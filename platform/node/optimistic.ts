@@ -1,8 +1,9 @@
 /** Tasks that read and then write, as one transaction without a lock (core/client/optimistic.ts). */
-import { Optimistic } from "../../core/client/optimistic";
+import { Optimistic, SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../core/client/optimistic";
 import { TransactionBuilder } from "../../core/client/transaction-builder";
 import { COMPACTED, CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons";
 import { type Answer, type Pair, refusal } from "./answers";
+import { checkType, wholeOf } from "./arguments";
 import { type Connection, LIMITS } from "./connection";
 import { bytesOf, type Data, nextKey } from "./data";
 import { readRange } from "./range";
@@ -51,7 +52,7 @@ class View {
 
 	/** @returns the keys from `from` to `to` exclusive (empty: no end) */
 	async range(from: Data, to: Data): Promise<readonly Pair[]> {
-		const [first, end] = [bytesOf(from), bytesOf(to)];
+		const [first, end] = [bytesOf(from, "from"), bytesOf(to, "to")];
 		const pairs = await this.#pairs(first, end);
 		must(this.#optimistic.readRange(pairs.length, first, 0, first.length, end, 0, end.length));
 		return pairs;
@@ -59,7 +60,7 @@ class View {
 
 	/** Sets a key when the task is done. */
 	put(key: Data, value: Data): void {
-		this.#write(key, bytesOf(value).slice());
+		this.#write(key, new Uint8Array(bytesOf(value, "value")));
 	}
 
 	/** Deletes a key when the task is done. */
@@ -68,7 +69,7 @@ class View {
 	}
 
 	#write(key: Data, value: Uint8Array | undefined): void {
-		const name = bytesOf(key).slice();
+		const name = new Uint8Array(bytesOf(key));
 		this.#writes.set(Buffer.from(name).toString("hex"), { key: name, value });
 	}
 
@@ -110,11 +111,15 @@ export async function attempt<Result>(
 	task: Task<Result>,
 	timeoutMs?: number,
 ): Promise<TaskAnswer<Result>> {
+	checkType(task, "task", "function");
 	for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
 		const lowest = Uint8Array.of(0);
-		const now = await connection.call(timeoutMs, (client, call) => client.get(call, lowest, 0, 1));
+		const now = await connection.call(timeoutMs, (client, call) => {
+			wholeOf(isolation, "isolation", SNAPSHOT_ISOLATION, SERIALIZABLE);
+			return client.get(call, lowest, 0, 1);
+		});
 		if (now.reason !== DONE && now.reason !== KEY_NOT_FOUND) return now;
-		const view = new View(connection, isolation, now.revision, timeoutMs);
+		const view = new View(connection, Number(isolation), now.revision, timeoutMs);
 		try {
 			const result = await task(view);
 			const { holds, ...answer } = await view.commit();

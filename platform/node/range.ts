@@ -1,7 +1,8 @@
 /** Reads ranges of any length, page by page at one revision. */
 import { COMPACTED, DONE } from "../../core/reasons";
 import { COUNT_ONLY, KEYS_ONLY } from "../../core/store/view";
-import { type CountAnswer, countOf, type Pair, pairsOf, type RangeAnswer } from "./answers";
+import { badRequest, type CountAnswer, countOf, type Pair, pairsOf, type RangeAnswer } from "./answers";
+import { checkType, wholeOf } from "./arguments";
 import type { Connection } from "./connection";
 import { nextKey } from "./data";
 
@@ -14,9 +15,20 @@ export interface RangeOptions {
 	readonly keysOnly?: boolean;
 }
 
-/** @param options a number is the limit, 0 for none */
+/** @param options a number is the limit, 0 for none @throws TypeError */
 export function rangeOptions(options: RangeOptions | number): RangeOptions {
-	return typeof options === "number" ? { limit: options } : options;
+	if (typeof options === "number") return { limit: options };
+	checkType(options, "options", "object");
+	return options;
+}
+
+/** @returns the options with checked numbers @param owner stands before their names @throws BadNumber */
+export function checkedRange({ keysOnly = false, limit, revision }: RangeOptions, owner = ""): RangeOptions {
+	return {
+		keysOnly,
+		limit: wholeOf(limit ?? 0, `${owner}limit`, 0, Infinity),
+		revision: wholeOf(revision ?? 0, `${owner}revision`),
+	};
 }
 
 /** Most pairs of one page. A datagram holds fewer, unless they are tiny. */
@@ -28,13 +40,16 @@ export async function readPage(
 	connection: Connection,
 	from: Uint8Array,
 	to: Uint8Array,
-	{ keysOnly, limit = 0, revision = 0 }: RangeOptions,
+	{ keysOnly, limit, revision }: RangeOptions,
 	timeoutMs?: number,
 ): Promise<RangeAnswer> {
 	const flags = keysOnly ? KEYS_ONLY : 0;
 	return connection.call(
 		timeoutMs,
-		(client, call) => client.range(call, limit, from, 0, from.length, to, 0, to.length, revision, flags),
+		(client, call) => {
+			const [most, at] = [wholeOf(limit ?? 0, "limit", 0, PAGE_PAIRS_MAX), wholeOf(revision ?? 0, "revision")];
+			return client.range(call, most, from, 0, from.length, to, 0, to.length, at, flags);
+		},
 		(call) => ({
 			pairs: call === undefined ? [] : pairsOf(call),
 			more: call?.more ?? false,
@@ -52,9 +67,15 @@ export async function readRange(
 	connection: Connection,
 	from: Uint8Array,
 	to: Uint8Array,
-	options: RangeOptions,
+	given: RangeOptions,
 	timeoutMs?: number,
 ): Promise<RangeAnswer> {
+	let options: RangeOptions;
+	try {
+		options = checkedRange(given);
+	} catch (error) {
+		return { ...badRequest(error), pairs: [], more: false, isOneState: true };
+	}
 	for (let restarts = 0; restarts <= RESTARTS_MAX; restarts++) {
 		const answer = await readPages(connection, from, to, options, true, timeoutMs);
 		if (answer.reason !== COMPACTED || options.revision) return answer;
@@ -103,7 +124,8 @@ export async function countRange(
 	const countPart = (start: Uint8Array, at: number) =>
 		connection.call(
 			timeoutMs,
-			(client, call) => client.range(call, 0, start, 0, start.length, to, 0, to.length, at, COUNT_ONLY),
+			(client, call) =>
+				client.range(call, 0, start, 0, start.length, to, 0, to.length, wholeOf(at, "revision"), COUNT_ONLY),
 			(call) => ({ ...countOf(call), next: call?.reason === DONE && call.more ? pairsOf(call)[0].key : undefined }),
 		);
 	for (let restarts = 0; ; restarts++) {

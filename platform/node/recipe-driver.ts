@@ -1,7 +1,8 @@
 /** What recipes need of a client on Node.js (core/client/recipes/driver.ts). */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallAnswer, Driver, Verb } from "../../core/client/recipes/driver";
-import { type Connection, now } from "./connection";
+import { timeoutOf } from "./arguments";
+import { type Connection, TIMER_MS_MAX } from "./connection";
 
 export class RecipeDriver implements Driver {
 	report = (error: unknown): void => console.error("balsa:", error);
@@ -11,13 +12,25 @@ export class RecipeDriver implements Driver {
 		this.#connection = connection;
 	}
 
+	/** Unlike `performance.now()`, it counts the time for which the host sleeps. */
 	nowMs(): number {
-		return now();
+		return this.#connection.now();
 	}
 
-	/** The client's socket keeps the process alive, not a pause. */
-	sleep(ms: number): Promise<void> {
-		return sleep(ms, undefined, { ref: false });
+	/**
+	 * Waits by `nowMs`. The wait ends early when the client is closed. It also does if the host may have slept for an unknown
+	 * time, so that a holder asks the cluster.
+	 */
+	async sleep(ms: number): Promise<void> {
+		const connection = this.#connection;
+		const { jumps } = connection;
+		let leftMs = timeoutOf(ms ?? 0, "ms");
+		const endMs = connection.now() + leftMs;
+		do {
+			// The client's socket keeps the process alive, not a pause.
+			await sleep(Math.max(0, Math.min(leftMs, TIMER_MS_MAX)), undefined, { ref: false });
+			leftMs = endMs - connection.now();
+		} while (leftMs > 0 && connection.jumps === jumps && connection.isOpen);
 	}
 
 	call(timeoutMs: number | undefined, verb: Verb): Promise<CallAnswer> {

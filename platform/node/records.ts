@@ -5,6 +5,7 @@ import { OPERATION_METRICS, OPERATION_RECORDS } from "../../core/wire/client-mes
 import { EVENT_ROWS, PAGE_ROWS, ROW_COLUMNS } from "../../core/wire/records";
 import { STATUS_NAMES } from "../../core/wire/status";
 import { integersOf, named, rowsOf, type Status } from "./answers";
+import { checkType, memberOf, wholeOf } from "./arguments";
 import type { Connection } from "./connection";
 
 export interface NodeMetrics {
@@ -33,7 +34,7 @@ export interface Ring extends RingPosition {
 async function ask(connection: Connection, member: number, operation: number, limit: number, timeoutMs?: number) {
 	const { integers } = await connection.call(
 		timeoutMs,
-		(client, call) => askNode(client, call, member, operation, limit),
+		(client, call) => askNode(client, call, memberOf(member), operation, limit),
 		(call) => ({ integers: call?.reason === DONE ? integersOf(call) : [] }),
 	);
 	return integers;
@@ -74,6 +75,8 @@ export async function readRing(
 	since?: RingPosition,
 	timeoutMs?: number,
 ): Promise<Ring | undefined> {
+	wholeOf(ring, "ring", 0, 0xff);
+	if (since) checkType(since, "since", "object");
 	const first = await readPage(connection, member, ring, 0, timeoutMs);
 	if (first === undefined) return undefined;
 	const { boot, taken } = first;

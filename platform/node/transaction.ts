@@ -14,10 +14,11 @@ import {
 	TARGET_VERSION,
 } from "../../core/program";
 import { DONE } from "../../core/reasons";
-import { type Answer, type RangeAnswer, refusal } from "./answers";
+import { type Answer, badRequest, type RangeAnswer, refusal } from "./answers";
+import { checkType, wholeOf } from "./arguments";
 import { type Connection, LIMITS } from "./connection";
 import { bytesOf, type Data, NO_END, nextKey } from "./data";
-import { type RangeOptions, readRange } from "./range";
+import { checkedRange, type RangeOptions, readRange } from "./range";
 
 const TARGETS = Object.freeze({
 	version: TARGET_VERSION,
@@ -56,49 +57,70 @@ export interface TransactionAnswer extends Answer {
 	readonly reads: readonly RangeAnswer[];
 }
 
-/** @returns where a range begins: a program has no empty key */
-function startOf({ key, to }: Keys): Uint8Array {
-	return key.length === 0 && to !== undefined ? NO_END : bytesOf(key);
+/** @returns key and end as core/program.ts has them: a program has no empty key @param name of the item */
+function boundsOf(keys: Keys, name: string): [key: Uint8Array, end: Uint8Array] {
+	checkType(keys, name, "object");
+	const key = bytesOf(keys.key, `${name}.key`);
+	if (keys.to === undefined) return [key, new Uint8Array(0)];
+	const end = bytesOf(keys.to, `${name}.to`);
+	return [key.length === 0 ? NO_END : key, end.length === 0 ? NO_END : end];
 }
 
-/** @returns the end of a range as core/program.ts has it */
-function endOf({ to }: Keys): Uint8Array {
-	if (to === undefined) return new Uint8Array(0);
-	return to.length === 0 ? NO_END : bytesOf(to);
+/** @throws TypeError unless the word is one of these */
+function checkWord(word: string, name: string, words: readonly string[]): void {
+	if (!words.includes(word)) throw new TypeError(`${name} must be one of "${words.join('", "')}"`);
 }
 
 /** @returns as for `TransactionBuilder.compare` */
-function addComparison(builder: TransactionBuilder, comparison: Comparison): number {
+function addComparison(builder: TransactionBuilder, comparison: Comparison, name: string): number {
+	const [key, end] = boundsOf(comparison, name);
 	const { relation, target, than } = comparison;
-	const [key, end] = [startOf(comparison), endOf(comparison)];
-	const value = typeof than === "number" ? new Uint8Array(0) : bytesOf(than);
-	const number = typeof than === "number" ? than : 0;
+	checkWord(target, `${name}.target`, Object.keys(TARGETS));
+	checkWord(relation, `${name}.relation`, Object.keys(RELATIONS));
+	const value = target === "value" ? bytesOf(than, `${name}.than`) : new Uint8Array(0);
+	const number = target === "value" ? 0 : wholeOf(than, `${name}.than`);
 	const [what, how] = [TARGETS[target], RELATIONS[relation]];
 	return builder.compare(what, how, number, key, 0, key.length, end, 0, end.length, value, 0, value.length);
 }
 
-function addOperation(builder: TransactionBuilder, operation: Operation): number {
-	if (operation.kind === "get") return DONE;
-	if (operation.kind === "delete") {
-		const [key, end] = [startOf(operation), endOf(operation)];
-		return builder.delete(key, 0, key.length, end, 0, end.length);
+function addOperation(builder: TransactionBuilder, operation: Operation, name: string): number {
+	const [key, end] = boundsOf(operation, name);
+	if (operation.kind === "delete") return builder.delete(key, 0, key.length, end, 0, end.length);
+	if (operation.kind === "get") {
+		// The read comes after the write, which must not happen if the read cannot.
+		checkedRange({ ...operation, revision: 0 }, `${name}.`);
+		return DONE;
 	}
-	const [key, value] = [bytesOf(operation.key), bytesOf(operation.value)];
-	return builder.put(operation.lease ?? 0, key, 0, key.length, value, 0, value.length);
+	checkWord(operation.kind ?? "put", `${name}.kind`, ["put", "delete", "get"]);
+	const value = bytesOf(operation.value, `${name}.value`);
+	return builder.put(wholeOf(operation.lease ?? 0, `${name}.lease`), key, 0, key.length, value, 0, value.length);
 }
 
-/** Writes a transaction. @returns DONE, or the reason why it has no room */
+/**
+ * Writes a transaction.
+ * @returns DONE, or the reason why it has no room
+ * @throws TypeError or BadNumber that names what is wrong
+ */
 function build(
 	builder: TransactionBuilder,
 	comparisons: readonly Comparison[],
 	thens: readonly Operation[],
 	elses: readonly Operation[],
 ): number {
-	const reasons = comparisons.map((comparison) => addComparison(builder, comparison));
-	reasons.push(...thens.map((operation) => addOperation(builder, operation)));
+	let reason = DONE;
+	const addAll = <Item>(
+		items: readonly Item[],
+		name: string,
+		add: (builder: TransactionBuilder, item: Item, name: string) => number,
+	) => {
+		checkType(items, name, "array");
+		for (let at = 0; at < items.length && reason === DONE; at++) reason = add(builder, items[at], `${name}[${at}]`);
+	};
+	addAll(comparisons, "comparisons", addComparison);
+	addAll(thens, "thens", addOperation);
 	builder.otherwise();
-	reasons.push(...elses.map((operation) => addOperation(builder, operation)));
-	return reasons.find((reason) => reason !== DONE) ?? DONE;
+	addAll(elses, "elses", addOperation);
+	return reason;
 }
 
 export async function transact(
@@ -109,8 +131,12 @@ export async function transact(
 	timeoutMs?: number,
 ): Promise<TransactionAnswer> {
 	const builder = new TransactionBuilder(LIMITS.requestBytes);
-	const reason = build(builder, comparisons, thens, elses);
-	if (reason !== DONE) return { ...refusal(reason), holds: false, reads: [] };
+	try {
+		const reason = build(builder, comparisons, thens, elses);
+		if (reason !== DONE) return { ...refusal(reason), holds: false, reads: [] };
+	} catch (error) {
+		return { ...badRequest(error), holds: false, reads: [] };
+	}
 	const answer = await commit(connection, builder, timeoutMs);
 	if (answer.reason !== DONE) return { ...answer, reads: [] };
 	const gets = (answer.holds ? thens : elses).filter((operation) => operation.kind === "get");

@@ -1,11 +1,12 @@
 /** Watches for applications on Node.js: an async iterator over core/client/watch.ts. */
 import type { Call } from "../../core/client/call";
 import { Watch } from "../../core/client/watch";
-import { COMPACTED, DONE, reasonName } from "../../core/reasons";
+import { BAD_REQUEST, COMPACTED, DONE, reasonName } from "../../core/reasons";
 import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../core/watch-flags";
 import type { Pair } from "./answers";
+import { checkType, wholeOf } from "./arguments";
 import type { Connection } from "./connection";
-import { NO_END } from "./data";
+import { bytesOf, type Data, NO_END } from "./data";
 
 export interface WatchOptions {
 	/** The first revision wanted; by default, changes from now on. After a read, that is the read's revision + 1. */
@@ -42,9 +43,10 @@ export class WatchFailure extends Error {
 	/** After COMPACTED: the oldest revision from which a watch can begin. */
 	readonly oldest: number;
 
-	constructor({ oldest, reason }: Watch) {
+	/** @param problem which argument is wrong */
+	constructor({ oldest, reason }: Watch, problem?: string) {
 		const lost = `: the history begins at revision ${oldest}. Read the keys, then watch from the revision after that`;
-		super(`${reasonName(reason)}${reason === COMPACTED ? lost : ""}`);
+		super(`${reasonName(reason)}${reason === COMPACTED ? lost : ""}${problem === undefined ? "" : `: ${problem}`}`);
 		this.reason = reason;
 		this.oldest = oldest;
 	}
@@ -62,21 +64,38 @@ function flagsOf(options: WatchOptions): number {
 	);
 }
 
+/** @returns the first revision wanted, 0 for changes from now on @throws WatchFailure BAD_REQUEST */
+function firstOf({ revision }: WatchOptions): number {
+	try {
+		return wholeOf(revision ?? 0, "revision");
+	} catch (error) {
+		throw new WatchFailure({ oldest: 0, reason: BAD_REQUEST } as Watch, (error as Error).message);
+	}
+}
+
 /**
  * Yields revisions as they come. It asks for more only when the caller wants more, so it never holds more than one
  * answer and one revision.
  * @param to empty for no end, undefined for the one key `from`
- * @throws WatchFailure if the watch cannot go on
+ * @throws WatchFailure if the watch cannot go on; TypeError that names a wrong argument
  */
 export async function* watchRange(
 	connection: Connection,
-	from: Uint8Array,
-	to: Uint8Array | undefined,
+	from: Data,
+	to: Data | undefined,
 	options: WatchOptions,
 ): AsyncGenerator<Revision, void> {
+	checkType(options, "options", "object");
 	const { signal } = options;
-	const end = to === undefined ? NOTHING : to.length === 0 ? NO_END : to;
-	const pages = new Pages(connection, from, end, options);
+	if (signal !== undefined && signal !== null && typeof signal.addEventListener !== "function")
+		throw new TypeError("signal must be an AbortSignal");
+	const end = to === undefined ? NOTHING : bytesOf(to, "to");
+	const pages = new Pages(
+		connection,
+		bytesOf(from, "from"),
+		to !== undefined && end.length === 0 ? NO_END : end,
+		options,
+	);
 	const { watch } = pages;
 	const stop = (): void => pages.stop();
 	signal?.addEventListener("abort", stop);
@@ -116,7 +135,7 @@ class Pages {
 		const { call, client } = connection.attach();
 		this.#connection = connection;
 		this.#call = call;
-		this.watch = new Watch(client, call, from, end, options.revision ?? 0, flagsOf(options));
+		this.watch = new Watch(client, call, from, end, firstOf(options), flagsOf(options));
 	}
 
 	/** Asks for the next answer. @returns its events; undefined if the watch was stopped or the client is closed */

@@ -11,7 +11,9 @@ export interface ConnectionOptions extends TargetOptions {
 }
 
 export function addConnectionOptions(command: Command, timeoutMs: number): Command {
+	const warn = (text: string) => command.configureOutput().writeErr?.(`balsa: warning: ${text}\n`);
 	return command
+		.hook("preAction", () => void command.setOptionValue("warn", warn))
 		.addOption(
 			new Option(
 				"--cluster <addresses>",

@@ -5,6 +5,7 @@ import { unusableAddress } from "../../core/replica/usable";
 import { ConsoleTrace } from "../../firmware/events";
 import type { ClusterId } from "../../platform/node/cluster-id";
 import { BalsaMember, flashPath } from "../../platform/node/member";
+import { hasAddress } from "../../platform/node/names";
 import { addressNumber } from "../../platform/node/network";
 import { Refusal } from "../../platform/node/refusal";
 import { refused, usage } from "./exit";
@@ -49,8 +50,13 @@ function signals(): { asked: Promise<void>; insisted: Promise<void> } {
 
 /** Runs the member until the process is told to end. */
 async function serve(options: ServeOptions, output: Output): Promise<void> {
-	const peers = await Promise.all(options.peers.map(resolveMember));
-	for (const { address, id, port } of peers) {
+	// The member looks up the names of the others, and goes on without those that are gone.
+	const peers = await Promise.all(
+		options.peers.map(({ host, id, port }) =>
+			id === options.id ? resolveMember({ host, id, port }) : { id, address: host, port },
+		),
+	);
+	for (const { address, id, port } of peers.filter(hasAddress)) {
 		// The member may listen at all addresses of its machine, but others cannot send to such an address.
 		const problem = id === options.id ? "" : unusableAddress(addressNumber(address), port);
 		if (problem !== "") throw usage(`BAD_ADDRESS: member ${id}: ${problem}`);
@@ -71,6 +77,7 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 			integrityOnly: options.integrityOnly,
 			waitsToReturn: () => !isAsked,
 			failed: reject,
+			warn: (text) => output.error(`balsa: warning: ${text}`),
 		}).then((member) => {
 			trace.ids = member.running.raft.slots.ids;
 			const { bootEpoch, id, incarnation, lastIndex, term } = member.running.journal;

@@ -1,9 +1,9 @@
 /**
  * Finds the cluster that a command connects to: the one on the command line, or else the local cluster.
  */
-import { lookup } from "node:dns/promises";
 import { readFileSync } from "node:fs";
 import type { ClusterId } from "../../platform/node/cluster-id";
+import { addressOf, type NamedEndpoint, noAddress, resolveAll, type Warn } from "../../platform/node/names";
 import type { Endpoint } from "../../platform/node/network";
 import { type ClientSecret, readClientFile } from "../../platform/node/secret-file";
 import { keyOf } from "../cluster/cluster-key";
@@ -12,7 +12,8 @@ import { refused, usage } from "./exit";
 import type { MemberAddress } from "./parse";
 
 export interface Target extends ClusterId {
-	readonly members: readonly Endpoint[];
+	readonly members: readonly NamedEndpoint[];
+	readonly warn?: Warn;
 	readonly key?: ClientSecret;
 	/** Path of the local cluster's control socket; undefined for any other cluster. */
 	readonly control?: string;
@@ -64,16 +65,30 @@ export interface TargetOptions {
 	cluster?: MemberAddress[] | "mdns";
 	clusterId?: ClusterId;
 	secretFile?: string;
+	/** Prints a warning. */
+	warn?: Warn;
 }
 
 /** @throws CommandFailure if the host name has no IPv4 address */
 export async function resolveMember(member: MemberAddress): Promise<Endpoint> {
-	try {
-		const { address } = await lookup(member.host, { family: 4 });
-		return { id: member.id, address, port: member.port };
-	} catch {
-		throw usage(`the host name "${member.host}" has no IPv4 address`);
-	}
+	const address = await addressOf(member.host);
+	if (address === undefined) throw usage(noAddress(member.host));
+	return { id: member.id, address, port: member.port };
+}
+
+/** A command may ask for its target several times, and waits and warns only once. */
+const RESOLVED = new WeakMap<readonly MemberAddress[], Promise<NamedEndpoint[]>>();
+
+/** @throws CommandFailure if none of the members has an address */
+function resolveMembers(members: readonly MemberAddress[], warn: Warn | undefined): Promise<NamedEndpoint[]> {
+	const named = members.map(({ host, id, port }) => ({ id, address: host, port }));
+	const resolved =
+		RESOLVED.get(members) ??
+		resolveAll(named, warn).catch((error: Error) => {
+			throw usage(error.message);
+		});
+	RESOLVED.set(members, resolved);
+	return resolved;
 }
 
 function keyFrom({ secretFile }: TargetOptions): Pick<Target, "key"> {
@@ -99,6 +114,7 @@ export async function targetOf(options: TargetOptions): Promise<Target> {
 		...keyFrom(options),
 		clusterHigh,
 		clusterLow,
-		members: await Promise.all(options.cluster.map(resolveMember)),
+		members: await resolveMembers(options.cluster, options.warn),
+		...(options.warn === undefined ? {} : { warn: options.warn }),
 	};
 }

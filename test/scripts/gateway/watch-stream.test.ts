@@ -56,6 +56,14 @@ describe("a stream of watches at the gateway", () => {
 		assert.deepEqual((await ask({ create_request: { key } })).watch_id, 1);
 		const ended = await ask({ cancel_request: { watch_id: 0 } });
 		assert.deepEqual([ended.watch_id, ended.canceled], [0, true]);
+		// A revision that no store can have ends that one watch or read.
+		const revision = 2 ** 53;
+		await ask({ create_request: { key, watch_id: 9, start_revision: revision } });
+		await assert.rejects(client.call("KV.Range", { key, revision }), /BAD_REQUEST/);
+		await put(key, "on");
+		const ofWatch = (id: number) => responses.filter(({ watch_id }) => watch_id === id);
+		while (ofWatch(7).length < 2 || ofWatch(9).length < 2) await sleep(10);
+		assert.deepEqual([ofWatch(7)[1].events.length, ofWatch(9)[1].cancel_reason], [1, "BAD_REQUEST"]);
 	});
 
 	it("tells a progress that never passes an event", async () => {
