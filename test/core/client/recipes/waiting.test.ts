@@ -115,6 +115,7 @@ describe("a queue", () => {
 		const w = new RecipeWorld(2);
 		const [one, other] = w.programs;
 		await w.result(write(one, "jobs/0", "not a job"));
+		await w.result(new Queue(one, "jobs/0").push("of another queue"));
 		await w.result(write(one, "jobs/max-parallel", "as long as the key of a job"));
 		const queues = [new Queue(one, "jobs"), new Queue(other, "jobs")];
 		for (let job = 0; job < 10; job++) await w.result(queues[job % 2].push(`${job}`));
