@@ -73,7 +73,27 @@ export class Growth {
 			if (this.events > 0) return false;
 			this.addMany(operation, bytes);
 		}
-		return this.store.history.outlasts(floor, this.events, this.bytes);
+		return this.outlasts(floor);
+	}
+
+	/**
+	 * Says whether the state at a revision can still be read after the admitted commands. It repeats what
+	 * `History.makeRoom` does, and may say no too early, but never too late.
+	 * @param revision from `compacted` on
+	 */
+	private outlasts(revision: number): boolean {
+		const { history } = this.store;
+		const { capacity, count, lengths } = history;
+		let room = history.usedMax - history.used;
+		let gone = 0;
+		for (; count - gone + this.events > capacity || room < this.bytes; gone++) {
+			if (gone === count) return false;
+			room += lengths[history.at(gone)];
+		}
+		if (gone === 0) return true;
+		// The last of them may be the first of a block.
+		const last = gone + history.block - 2;
+		return last < count && history.revisionOf(history.at(last)) <= revision;
 	}
 
 	private addMany(operation: number, bytes: Uint8Array): void {

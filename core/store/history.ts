@@ -30,6 +30,16 @@ export const EVENT_VERSION = 3;
 export const EVENT_LEASE = 4;
 export const EVENT_INTEGERS = 5;
 
+/** Hears what the history loses, and so knows which watches miss nothing (core/replica/watches.ts). */
+export interface HistoryReader {
+	/** The events up to a revision are about to be forgotten. */
+	forgets(revision: number): void;
+	/** The change of the key of the pair at `bytes[pair]` is not kept, because its revision is too large. */
+	omits(revision: number, bytes: Uint8Array, pair: number): void;
+	/** A snapshot has taken the place of the events up to its revision. */
+	skips(revision: number): void;
+}
+
 export class History {
 	// XS finds a field by walking the object's fields in order, so the fields that every put uses stand first.
 
@@ -39,10 +49,10 @@ export class History {
 	first = 0;
 	readonly capacity: number;
 	/** Events that are forgotten at once. */
-	private readonly block: number;
+	readonly block: number;
 	/** Bytes of all pairs, and their limit. */
 	used = 0;
-	private readonly usedMax: number;
+	readonly usedMax: number;
 	/** The oldest revision at which the state can still be read. Events up to it are forgotten. */
 	compacted = 0;
 	/** Where the next pair goes, the ring's first byte and the one after its last. */
@@ -57,6 +67,9 @@ export class History {
 	readonly slots: Uint16Array;
 	readonly starts: Uint16Array | Uint32Array;
 	readonly lengths: Uint16Array;
+	/** No key was deleted after this revision. It may differ between replicas, and no command depends on it. */
+	deletedAt = 0;
+	reader: HistoryReader | null = null;
 
 	constructor(keys: Keys, limits: Limits) {
 		const events = limits.historyEvents;
@@ -124,7 +137,10 @@ export class History {
 			this.end = start + before;
 			if (length === before) exchange(keys.bytes, start, keys.offsets[slot], bytes, pair, length);
 			else copy(keys.bytes, start, keys.bytes, keys.offsets[slot], before);
-		} else if (length === before) copy(keys.bytes, keys.offsets[slot], bytes, pair, length);
+		} else {
+			this.reader?.omits(revision, bytes, pair);
+			if (length === before) copy(keys.bytes, keys.offsets[slot], bytes, pair, length);
+		}
 		if (length !== before) {
 			keys.resize(slot, length);
 			copy(keys.bytes, keys.offsets[slot], bytes, pair, length);
@@ -159,6 +175,7 @@ export class History {
 		const found = keys.find(bytes, pair + stringHeaderBytes(keyLength), keyLength);
 		const slot = keys.create(found, revision, lease, bytes, pair, keyLength, length);
 		if (isKept) this.keepNothing(slot, revision);
+		else this.reader?.omits(revision, bytes, pair);
 		reply.createRevision = revision;
 		reply.modRevision = revision;
 		reply.version = 1;
@@ -177,12 +194,14 @@ export class History {
 	remove(slot: number, revision: number): void {
 		const { keys } = this;
 		const length = keys.pairLengths[slot];
+		this.deletedAt = revision;
 		if (this.makeRoom(revision, length)) {
 			this.keep(slot, revision);
 			keys.bury(slot, revision, this.end - length);
 			return;
 		}
 		// Mark: a transaction deletes more than the history holds
+		this.reader?.omits(revision, keys.bytes, keys.offsets[slot]);
 		keys.bury(slot, revision, keys.offsets[slot]);
 		keys.forget(slot);
 	}
@@ -237,27 +256,6 @@ export class History {
 		return this.compacted < revision;
 	}
 
-	/**
-	 * Says whether the state at a revision can still be read after more events. It repeats what `makeRoom` does, and may
-	 * say no too early, but never too late.
-	 * @param revision from `compacted` on
-	 * @param events how many are added at most
-	 * @param bytes how long their pairs are at most, all together
-	 */
-	outlasts(revision: number, events: number, bytes: number): boolean {
-		const { capacity, count, lengths } = this;
-		let room = this.usedMax - this.used;
-		let gone = 0;
-		for (; count - gone + events > capacity || room < bytes; gone++) {
-			if (gone === count) return false;
-			room += lengths[this.at(gone)];
-		}
-		if (gone === 0) return true;
-		// The last of them may be the first of a block.
-		const last = gone + this.block - 2;
-		return last < count && this.revisionOf(this.at(last)) <= revision;
-	}
-
 	/** Keeps what a live key is before `revision` changes it. */
 	private keep(slot: number, revision: number): void {
 		const { keys } = this;
@@ -301,6 +299,7 @@ export class History {
 	 * @param known how many of the oldest events are surely among them, so that their revisions need no look
 	 */
 	forget(revision: number, known = 0): void {
+		this.reader?.forgets(revision);
 		const { capacity, keys, lengths, numbers } = this;
 		let { count, first, used } = this;
 		const unknown = count - known;

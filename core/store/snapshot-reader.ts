@@ -88,6 +88,9 @@ export class StoreReader {
 		if (integers[EVENTS] > limits.historyEvents || integers[KEYS] > limits.keys) return false;
 		if (!load) return true;
 		store.history.compacted = this.compacted;
+		// Any key may have been deleted up to this revision.
+		store.history.deletedAt = this.revision;
+		store.history.reader?.skips(this.revision);
 		store.revision = this.revision;
 		return true;
 	}

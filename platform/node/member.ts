@@ -26,7 +26,8 @@ import { NodeEntropy } from "./entropy";
 import { NodeFlash } from "./flash";
 import { NodeGauges } from "./gauges";
 import { adviceAbout } from "./later-format";
-import { addressNumber, type Endpoint, NodeNetwork } from "./network";
+import { type Endpoint, NodeNetwork } from "./network";
+import { Peers } from "./peers";
 import { profileOfFile } from "./profile";
 import { Refusal } from "./refusal";
 
@@ -35,7 +36,7 @@ const SPEED = 100;
 
 export interface MemberOptions {
 	readonly id: number;
-	/** The members, this one included. It listens at its own address. */
+	/** The members, this one included, by IPv4 address or host name. It listens at its own address. */
 	readonly peers: readonly Endpoint[];
 	/** Folder with the flash image `ID.flash`. */
 	readonly data: string;
@@ -53,6 +54,8 @@ export interface MemberOptions {
 	readonly waitsToReturn?: () => boolean;
 	/** Called when an assertion or an error of the disk has stopped the member. */
 	readonly failed?: (error: unknown) => void;
+	/** Hears of a peer whose host name has no address. By default `process.emitWarning` does. */
+	readonly warn?: (text: string) => void;
 }
 
 /** How often a member that resigns looks whether another one leads. */
@@ -78,8 +81,7 @@ export class BalsaMember {
 	readonly #alarm = new Alarm(() => this.#schedule());
 	#isScheduled = false;
 	#isOpen = true;
-	readonly #peers: MemberOptions["peers"];
-	#configurationIndex = -1;
+	readonly #peers: Peers;
 
 	private constructor(
 		replica: Replica,
@@ -87,10 +89,11 @@ export class BalsaMember {
 		flash: NodeFlash,
 		network: NodeNetwork,
 		clock: NodeClock,
-		options: MemberOptions,
+		peers: Peers,
+		{ failed }: MemberOptions,
 	) {
-		const { failed, peers } = options;
 		this.#peers = peers;
+		peers.follow(replica, running);
 		this.replica = replica;
 		this.running = running;
 		this.#flash = flash;
@@ -112,8 +115,8 @@ export class BalsaMember {
 	 * OTHER_PROFILE; Error of the system for the file or the port
 	 */
 	static async open(options: MemberOptions): Promise<BalsaMember> {
-		const own = options.peers.find((peer) => peer.id === options.id);
-		if (own === undefined) throw new Refusal("NO_ADDRESS", `the peers do not name member ${options.id} itself`);
+		const peers = await Peers.resolve(options.id, options.peers, options.warn);
+		const { own } = peers;
 		const path = flashPath(options.data, options.id);
 		const { limits, partitionBytes } = profileOfFile(path);
 		if (limits.treeSectors !== undefined && options.machine !== undefined)
@@ -139,7 +142,7 @@ export class BalsaMember {
 				options.machine,
 			);
 			await untilReturned(replica, options);
-			return new BalsaMember(replica, identified(replica, flash, options), flash, network, clock, options);
+			return new BalsaMember(replica, identified(replica, flash, options), flash, network, clock, peers, options);
 		} catch (error) {
 			network?.close();
 			flash.close();
@@ -166,16 +169,9 @@ export class BalsaMember {
 		if (!this.#isOpen) return;
 		this.#isOpen = false;
 		this.#alarm.clear();
+		this.#peers.close();
 		this.#network.close();
 		this.#flash.close();
-	}
-
-	/** Sets the members' addresses from the options. They may differ from those in the configuration. */
-	#setAddresses(): void {
-		const { index } = this.running.raft.configuration;
-		if (index === this.#configurationIndex) return;
-		this.#configurationIndex = index;
-		for (const peer of this.#peers) this.replica.setAddress(peer.id, addressNumber(peer.address), peer.port);
 	}
 
 	// An immediate and not a microtask, so that Node.js reads its sockets between two turns.
@@ -191,7 +187,7 @@ export class BalsaMember {
 		let idleMs: number;
 		try {
 			if (this.#clock.stood()) this.replica.paused();
-			this.#setAddresses();
+			this.#peers.refresh(this.running.raft.configuration.index);
 			idleMs = this.replica.turn();
 		} catch (error) {
 			this.close();

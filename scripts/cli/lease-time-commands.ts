@@ -1,6 +1,4 @@
 /** The commands that keep a lease alive, and that show how long leases still live. */
-import { performance } from "node:perf_hooks";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { TIMEOUT_MS } from "../../core/client/timing";
 import { DONE, LEASE_NOT_FOUND } from "../../core/reasons";
@@ -28,19 +26,20 @@ function addOptions(command: Command): Command {
 
 /** Keeps a lease alive until it has ended. @throws CommandFailure when it has, or when nobody could be asked in time */
 async function keepAlive(client: BalsaClient, lease: number, options: TimeOptions, output: Output): Promise<void> {
-	let aliveUntilMs = 0;
+	const { driver } = client;
+	let untilMs = 0;
 	for (;;) {
 		const answer = await client.keepAlive(lease);
 		if (answer.reason === DONE) {
-			aliveUntilMs = answer.aliveUntilMs;
+			untilMs = answer.untilMs;
 			const { seconds } = answer;
 			output.out(options.json ? `${JSON.stringify({ lease, seconds })}\n` : `lease ${lease} lives for ${seconds} s\n`);
 			if (options.once) return;
-			await sleep((seconds * 1000) / PART);
+			await driver.sleep((seconds * 1000) / PART);
 			continue;
 		}
-		if (options.once || answer.reason === LEASE_NOT_FOUND || performance.now() >= aliveUntilMs) check(answer);
-		await sleep(RETRY_MS);
+		if (options.once || answer.reason === LEASE_NOT_FOUND || driver.nowMs() >= untilMs) check(answer);
+		await driver.sleep(RETRY_MS);
 	}
 }
 

@@ -11,6 +11,7 @@ import {
 	type Newcomer,
 	type Place,
 } from "../../platform/node/membership";
+import { hasAddress } from "../../platform/node/names";
 import { addressNumber } from "../../platform/node/network";
 import { MEMBER_PORT } from "../cluster/switch/addresses";
 import { Administration, type Priority } from "./administration";
@@ -101,7 +102,8 @@ async function newcomer(name: MemberName, options: NewcomerOptions, { client, ta
 		throw refused(`NO_SUCH_BOARD: no board ${id} runs here: \`balsa node add ${id}\` starts one`);
 	const named = target.members.find((member) => member.id === id);
 	const where = options.address === undefined ? named : await resolveMember({ ...options.address, id });
-	if (where === undefined) throw usage(`--address HOST:PORT must give the address of member ${id}`);
+	if (where === undefined || !hasAddress(where))
+		throw usage(`--address HOST:PORT must give the address of member ${id}`);
 	client.learn(where);
 	const isAsked = name.incarnation === undefined;
 	const status = isAsked ? (await client.status(id, Math.min(STATUS_MS, options.timeout))).status : undefined;

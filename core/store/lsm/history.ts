@@ -43,7 +43,7 @@ export class LsmHistory extends History {
 			if (this.makeRoom(revision, length)) {
 				const empty = records.withoutValue(bytes, pair, keyLength);
 				this.restore(revision, records.bytes, empty, keyLength, keyHeadBytes(keyLength) + keyLength + 1);
-			}
+			} else this.reader?.omits(revision, bytes, pair);
 			numbers[CREATE_REVISION] = revision;
 			numbers[VERSION] = 0;
 		}
@@ -58,6 +58,7 @@ export class LsmHistory extends History {
 
 	/** Deletes the key that was found last. */
 	removeFound(revision: number): void {
+		this.deletedAt = revision;
 		this.keepFound(revision);
 		this.records.writeTombstone();
 	}
@@ -75,7 +76,7 @@ export class LsmHistory extends History {
 	private keepFound(revision: number): void {
 		const { records } = this;
 		records.drop();
-		if (!this.makeRoom(revision, records.pairLength)) return;
+		if (!this.makeRoom(revision, records.pairLength)) return this.reader?.omits(revision, records.bytes, records.pair);
 		const row = this.restore(revision, records.bytes, records.pair, records.foundKeyLength, records.pairLength);
 		for (let column = 0; column < RECORD_INTEGERS; column++)
 			this.numbers[row + EVENT_CREATE + column] = records.numbers[column];

@@ -36,7 +36,7 @@ export const SLICE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Growth.admits",
-				find: "this.store.history.outlasts(floor, this.events, this.bytes)",
+				find: "this.outlasts(floor)",
 				replace: "true",
 			},
 		],
@@ -46,7 +46,7 @@ export const SLICE_MUTANTS: readonly Mutant[] = [
 		name: "the history forgets events one by one when a snapshot asks how long it lasts",
 		oracle: "S4",
 		why: "it forgets a sixteenth of them at once",
-		edits: [{ in: "History.outlasts", find: "gone + this.block - 2", replace: "gone - 1" }],
+		edits: [{ in: "Growth.outlasts", find: "gone + history.block - 2", replace: "gone - 1" }],
 	},
 	{
 		id: "123e",
