@@ -8,11 +8,22 @@
  *
  * Later versions keep the places of form and checksum, so that this build can tell their records from damage.
  *
- * Everyone who reads the flash reads the keys, also those that are no longer used. An ESP32 can encrypt its flash.
+ * A sector that runs out of room is renewed: erased, and written again with its superblock and the live keys. The other
+ * sector has both meanwhile. A sector is behind the other from before its erase until it is complete:
+ *
+ *   step         add to the other   erase   first record   superblock   last record
+ *   this one     7                  ?       0              0            8              numbers of the latest records
+ *   the other    8                  8       8              8            8
+ *
+ * Cells of a cut operation may read right and fade later. So after a power cut, the sector that is behind is renewed
+ * again, however it looks, and the other one is not erased before that.
+ *
+ * Everyone who reads the flash reads the keys, also earlier ones that no renewal has erased yet.
  */
 import { CRC32C_RESIDUE, crc32c, isFilled } from "../bytes";
 import type { Flash } from "../ports";
-import type { Medium } from "./medium";
+import { PROGRAM_UNIT } from "./layout";
+import { type Medium, REGION_FORMAT } from "./medium";
 
 export const SECRET_BYTES = 32;
 /** Where the records begin in their sector. */
@@ -28,6 +39,10 @@ const DERIVATION = 1;
 const DERIVATION_AT = 3;
 const COPIES = 2;
 const BLANK = 0xff;
+/** A superblock ends with its checksum. In copy 0, the unit behind it says that the format ended (superblock.ts). */
+const SUPERBLOCK_BYTES = 64;
+/** A sector with less room is renewed. That leaves the other one room until the next change, so each erases only once. */
+const SPARE_BYTES = 3 * RECORD_BYTES;
 
 export interface Secret {
 	/** 1 to 255; frames name it. */
@@ -120,27 +135,82 @@ function encode(secrets: Secrets, number: number): Uint8Array {
 export function writeSecrets(medium: Medium, sector: number, secrets: Secrets): void {
 	if (secrets.length === 0) return;
 	const place = sector * medium.sectorSize + SECRET_PLACE;
-	const record = encode(secrets, 0);
+	// A node that formats itself again erases the other sector next. If that is cut off, earlier records may stay there.
+	const record = encode(secrets, Math.max(find(medium.flash).number, 0));
 	medium.program(place, record, 0, RECORD_BYTES);
 	medium.confirm(place, record, 0, RECORD_BYTES);
 }
 
-/** @returns false if there is no room for another record, or if it does not read back: then the old keys count */
-export function changeSecrets(medium: Medium, secrets: Secrets): boolean {
-	const { ends, number } = find(medium.flash);
-	const record = encode(secrets, number + 1);
-	let written = 0;
-	for (let copy = COPIES - 1; copy >= 0; copy--) {
-		if (ends[copy] + RECORD_BYTES > medium.sectorSize) continue;
-		const place = copy * medium.sectorSize + ends[copy];
-		medium.program(place, record, 0, RECORD_BYTES);
-		if (medium.matches(place, record, 0, RECORD_BYTES)) written++;
-	}
-	return written === COPIES;
+/** @param end the first free place in the sector @returns false if there is no room, or the record does not read back */
+function add(medium: Medium, copy: number, end: number, record: Uint8Array): boolean {
+	if (end + RECORD_BYTES > medium.sectorSize) return false;
+	return medium.write(copy * medium.sectorSize + end, record, 0, RECORD_BYTES);
 }
 
-/** Writes the latest record again if the power failed during it: its cells may fade. */
+/** @returns what stands before the records of a sector; null if its superblock is not whole */
+function headOf(flash: Flash, copy: number, length: number): Uint8Array | null {
+	const head = new Uint8Array(length);
+	flash.read(copy * flash.sectorSize, head, 0, length);
+	return crc32c(0, head, 0, SUPERBLOCK_BYTES) === CRC32C_RESIDUE ? head : null;
+}
+
+/** Writes the head of an erased sector, the superblock last. Blank units stay free for notes (remains.ts). */
+function writeHead(medium: Medium, copy: number, head: Uint8Array): boolean {
+	const place = copy * medium.sectorSize;
+	if (copy === 0 && !medium.write(SUPERBLOCK_BYTES, new Uint8Array(PROGRAM_UNIT), 0, PROGRAM_UNIT)) return false;
+	for (let at = SUPERBLOCK_BYTES + PROGRAM_UNIT; at < head.length; at += PROGRAM_UNIT)
+		if (!isFilled(head, at, PROGRAM_UNIT, BLANK) && !medium.write(place + at, head, at, PROGRAM_UNIT)) return false;
+	return medium.write(place, head, 0, SUPERBLOCK_BYTES);
+}
+
+/** Erases a sector and writes it again. After a failure the sector is behind, so the next change tries again. */
+function renew(medium: Medium, copy: number, { ends, number, secrets }: Found): void {
+	const other = 1 - copy;
+	const superblock = headOf(medium.flash, other, SUPERBLOCK_BYTES);
+	if (superblock === null) return;
+	const head = headOf(medium.flash, copy, SECRET_PLACE) ?? superblock;
+	const hasKeys = secrets.length > 0;
+	const last = encode(secrets, number + 1);
+	// The other sector's latest record may be one that a power cut left.
+	const hasRoom = ends[other] + RECORD_BYTES <= medium.sectorSize;
+	if (hasKeys && hasRoom && !add(medium, other, ends[other], last)) return;
+	if (!medium.tryErase(copy * medium.sectorSize, REGION_FORMAT)) return;
+	if (hasKeys && !add(medium, copy, SECRET_PLACE, encode(secrets, 0))) return;
+	if (writeHead(medium, copy, head) && hasKeys) add(medium, copy, SECRET_PLACE + RECORD_BYTES, last);
+}
+
+/** Renews one sector if one is damaged or behind, or has fewer free bytes than `room`. */
+function renewWorse(medium: Medium, room: number): void {
+	const { flash } = medium;
+	const found = find(flash);
+	const { ends, numbers } = found;
+	for (let copy = 0; copy < COPIES; copy++)
+		if (headOf(flash, copy, SUPERBLOCK_BYTES) === null) return renew(medium, copy, found);
+	if (numbers[0] !== numbers[1]) return renew(medium, numbers[0] < numbers[1] ? 0 : 1, found);
+	// Of two full sectors, copy 1 got its last record first, so that one is complete.
+	const fuller = ends[1] > ends[0] ? 1 : 0;
+	if (ends[fuller] + room > medium.sectorSize) renew(medium, fuller, found);
+}
+
+/** @returns true if both sectors have the keys now */
+function addToBoth(medium: Medium, secrets: Secrets): boolean {
+	const { ends, number } = find(medium.flash);
+	const record = encode(secrets, number + 1);
+	return add(medium, 1, ends[1], record) && add(medium, 0, ends[0], record);
+}
+
+/** @returns false if a sector is worn out: then the flash has the keys of before or the new ones */
+export function changeSecrets(medium: Medium, secrets: Secrets): boolean {
+	renewWorse(medium, SPARE_BYTES);
+	// Both sectors may be full, and a record may fail on cells that a power cut left.
+	for (let tries = 0; tries < COPIES; tries++) {
+		renewWorse(medium, RECORD_BYTES);
+		if (addToBoth(medium, secrets)) return true;
+	}
+	return false;
+}
+
+/** Renews a sector if the power failed while it was written: its cells may fade. */
 export function settleSecrets(medium: Medium): void {
-	const { numbers, secrets } = find(medium.flash);
-	if (numbers[0] !== numbers[1]) changeSecrets(medium, secrets);
+	renewWorse(medium, 0);
 }

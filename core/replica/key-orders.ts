@@ -40,7 +40,7 @@ export class KeyOrders {
 	 * Follows an order.
 	 * @param step KEYS_ADD, KEYS_USE or KEYS_REMOVE
 	 * @param bytes the key's id at `offset`, and for KEYS_ADD the key
-	 * @returns DONE, when the flash has the new keys; else why nothing has changed
+	 * @returns DONE, when the flash has the new keys; NO_SPACE if it is worn out; else why nothing has changed
 	 */
 	follow(step: number, bytes: Uint8Array, offset: number, length: number): number {
 		const isKnown = step === KEYS_ADD || step === KEYS_USE || step === KEYS_REMOVE;
@@ -49,7 +49,7 @@ export class KeyOrders {
 		const secrets = readSecrets(medium.flash);
 		const next = secretsAfter(secrets, step, bytes[offset], bytes.slice(offset + 1, offset + length));
 		if (next === null) return CONFLICT;
-		if (next === secrets) return DONE;
+		// Also if the flash seems to have them: an order that failed or was cut off may have left them in one sector only.
 		if (!changeSecrets(medium, next)) return NO_SPACE;
 		network.setKeys(next);
 		return DONE;

@@ -326,11 +326,7 @@ export class SealedNetwork implements Network {
 		if (isOfOldRelease(buffer, length, this.seed)) return this.drop(DROP_OLD_RELEASE);
 		if (buffer[SENDER_AT] === CLIENT_ID) return this.receiveFromClient(buffer, length);
 		const key = keys.find(buffer[1]);
-		if (key === NO_KEY) {
-			const row = this.sessions.find(buffer[SENDER_AT], buffer[SENDER_AT + 1] * 256 + buffer[SENDER_AT + 2]);
-			if (row !== NO_ROW) this.sessions.flags[row] |= HAS_OTHER_KEY;
-			return this.drop(DROP_KEY);
-		}
+		if (key === NO_KEY) return this.dropOfOtherKey(buffer, DROP_KEY);
 		const isForMe =
 			buffer[RECEIVER_AT] === self.id && buffer[RECEIVER_AT + 1] * 256 + buffer[RECEIVER_AT + 2] === self.incarnation;
 		// The frame of a session that has ended, or never was.
@@ -339,7 +335,8 @@ export class SealedNetwork implements Network {
 			buffer[SENDER_AT] === self.id && buffer[SENDER_AT + 1] * 256 + buffer[SENDER_AT + 2] === self.incarnation;
 		this.room.cached = FORGOTTEN;
 		const end = keys.check(key, buffer, length, this.room.scratch);
-		if (end === 0) return this.drop(DROP_TAG);
+		// Two keys may have the same id: each from a file without an id has 1.
+		if (end === 0) return this.dropOfOtherKey(buffer, DROP_TAG);
 		if (isHello(buffer)) {
 			// The node looks at those for other receivers too, and even at its own. Each may be a copy.
 			this.network.unproven?.();
@@ -352,6 +349,12 @@ export class SealedNetwork implements Network {
 		this.sendKept(this.handshake.receive(buffer, key));
 		if (this.handshake.made === made) this.network.unproven?.();
 		return NOT_FOR_NODE;
+	}
+
+	private dropOfOtherKey(buffer: Uint8Array, reason: number): number {
+		const row = this.sessions.find(buffer[SENDER_AT], buffer[SENDER_AT + 1] * 256 + buffer[SENDER_AT + 2]);
+		if (row !== NO_ROW) this.sessions.flags[row] |= HAS_OTHER_KEY;
+		return this.drop(reason);
 	}
 
 	private receiveFromClient(buffer: Uint8Array, length: number): number {

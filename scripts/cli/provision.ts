@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { Medium } from "../../core/journal/medium";
 import { changeSecrets, type Secret } from "../../core/journal/secret";
-import { isOfAnotherVersion, statusName } from "../../core/journal/status";
+import { isOfAnotherVersion, READY, statusName } from "../../core/journal/status";
 import { Superblock } from "../../core/journal/superblock";
 import { openSurvivor } from "../../core/replica/recover";
 import { NodeFlash } from "../../platform/node/flash";
@@ -33,9 +33,11 @@ function open(path: string): NodeFlash {
 function writeKey(path: string, flash: NodeFlash, secret: Secret): string {
 	const medium = new Medium(flash, flash.sectorSize);
 	const superblock = new Superblock();
-	if (!superblock.loadOld(medium)) throw refused(`BAD_FLASH: ${path} does not say whose it is; format it`);
+	// A power cut during a renewal of the key records may have left only copy 1.
+	if (!superblock.loadOld(medium) && superblock.load(medium) !== READY)
+		throw refused(`BAD_FLASH: ${path} does not say whose it is; format it`);
 	if (!changeSecrets(medium, [secret]))
-		throw refused(`NO_SPACE: ${path} has no room for another change of keys; format it again (docs/members.md)`);
+		throw refused(`NO_SPACE: ${path} does not read back the key; check the disk, and repeat the command`);
 	return `member ${superblock.id}.${superblock.incarnation}`;
 }
 

@@ -1,7 +1,7 @@
 /** Rotation of the cluster's key: on a node's flash, between two nodes, and in a cluster that serves. */
 import assert from "node:assert/strict";
 import { Medium } from "../../../core/journal/medium";
-import { changeSecrets, readSecrets, SECRET_PLACE, settleSecrets } from "../../../core/journal/secret";
+import { changeSecrets, readSecrets, settleSecrets } from "../../../core/journal/secret";
 import { PROFILE_S } from "../../../core/limits";
 import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format";
@@ -99,18 +99,33 @@ describe("rotation of the cluster's key", () => {
 		assert.equal(orders.follow(KEYS_USE, Uint8Array.of(4), 0, 1), CONFLICT);
 	});
 
-	it("says so when the flash has no room for another change", () => {
-		const medium = mediumOf(formatted());
-		const orders = new KeyOrders(medium, new End(1).network);
+	it("says so when the flash is worn out, however often the order comes", () => {
+		const flash = formatted();
+		const orders = new KeyOrders(mediumOf(flash), new End(1).network);
 		const add = Uint8Array.of(4, ...NEXT);
-		let changes = 0;
-		const change = () => {
-			const isAdd = changes % 2 === 0;
-			return orders.follow(isAdd ? KEYS_ADD : KEYS_REMOVE, add, 0, isAdd ? add.length : 1);
-		};
-		while (change() === DONE) changes++;
-		assert.equal(change(), NO_SPACE);
-		assert.equal(changes + 1, Math.floor((4096 - SECRET_PLACE) / 80));
+		flash.stuck.add(0);
+		for (let i = 0; i < 3; i++) assert.equal(orders.follow(KEYS_ADD, add, 0, add.length), NO_SPACE);
+	});
+
+	it("uses the keys of an order that comes again, although the flash has them already", () => {
+		const medium = mediumOf(formatted());
+		const { network } = new End(1);
+		// So it is when a record that a power cut left reads as whole only after the boot.
+		changeSecrets(medium, [FIRST, SECOND]);
+		const add = Uint8Array.of(4, ...NEXT);
+		assert.equal(new KeyOrders(medium, network).follow(KEYS_ADD, add, 0, add.length), DONE);
+		assert.deepEqual([...network.keys.ids], [KEY_ID, 4]);
+	});
+
+	it("shows a member that has another key, also one with the same id", () => {
+		for (const options of [{ keyId: 4 }, { secret: NEXT }]) {
+			const [member, stranger] = [new End(1), new End(2, options)];
+			member.sayHello(2);
+			assert.equal(member.network.hasOtherKey(2, 1), false);
+			stranger.sayHello(1);
+			exchange(member, stranger);
+			assert.equal(member.network.hasOtherKey(2, 1), true);
+		}
 	});
 
 	for (const kind of TORN_FAULTS)
