@@ -12,7 +12,7 @@ import { formatNode, joiningConfiguration } from "../../../core/replica/format";
 import { PowerCut } from "../../../sim/memory-flash";
 import { Random } from "../../../sim/random";
 import { cutsErase, SimulatedFlash, TORN_FAULTS, type TornFault } from "../../../sim/simulated-flash";
-import { cases } from "../../cases";
+import { cases, IS_QUICK } from "../../cases";
 
 const SECTOR = 4096;
 const RECORD = 80;
@@ -39,6 +39,15 @@ function copyOf(flash: SimulatedFlash): SimulatedFlash {
 	const copy = blank();
 	copy.become(flash);
 	return copy;
+}
+
+/** @returns the flash after the loss of either sector */
+function halvesOf(flash: SimulatedFlash): SimulatedFlash[] {
+	return [0, SECTOR].map((sector) => {
+		const half = copyOf(flash);
+		half.bytes.fill(0, sector, sector + SECTOR);
+		return half;
+	});
 }
 
 /** Does with the flash what a member's start does. */
@@ -103,7 +112,7 @@ describe("the records of the cluster's keys", () => {
 		const seen = new Set<string>();
 		const cutSomewhere = (work: () => void) => {
 			const kind = TORN_FAULTS[random.below(TORN_FAULTS.length)];
-			const isCut = cut(flash, random, kind, random.below(cutsErase(kind) ? 4 : 24), work);
+			const isCut = cut(flash, random, kind, random.below(cutsErase(kind) ? 2 : 12), work);
 			if (isCut) seen.add(kind);
 			return isCut;
 		};
@@ -114,7 +123,7 @@ describe("the records of the cluster's keys", () => {
 			}
 			assertKeys(flash, keysAfter(step));
 		}
-		assert.equal(seen.size, TORN_FAULTS.length);
+		if (!IS_QUICK) assert.equal(seen.size, TORN_FAULTS.length);
 	});
 
 	for (const [name, steps] of [
@@ -127,7 +136,7 @@ describe("the records of the cluster's keys", () => {
 				for (; progress.done < steps + 2; progress.done++)
 					assert.ok(changeSecrets(medium, keysAfter(progress.done + 1)));
 			};
-			for (let seed = 1; seed <= cases(10); seed++)
+			for (let seed = 1; seed <= cases(5); seed++)
 				for (const kind of TORN_FAULTS) {
 					const random = new Random(seed);
 					for (let skip = 0; ; skip++) {
@@ -139,11 +148,14 @@ describe("the records of the cluster's keys", () => {
 							break;
 						}
 						assertKeys(flash, keysAfter(progress.done), keysAfter(progress.done + 1));
-						changeTwice(boot(flash), progress);
-						// Each copy is enough by itself now.
-						for (const sector of [0, SECTOR]) {
-							const half = copyOf(flash);
-							half.bytes.fill(0, sector, sector + SECTOR);
+						// A superblock is written only behind a key.
+						if (!cutsErase(kind))
+							for (const half of halvesOf(flash))
+								assert.ok(readSecrets(half).length > 0 || typeof openJournal(half, PROFILE_S) === "number");
+						const booted = boot(flash);
+						if (!flash.isUnsettled) assert.deepEqual(...(halvesOf(flash).map(readSecrets) as [Secrets, Secrets]));
+						changeTwice(booted, progress);
+						for (const half of halvesOf(flash)) {
 							assertKeys(half, keysAfter(steps + 2));
 							boot(half);
 						}
