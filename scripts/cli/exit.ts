@@ -65,7 +65,8 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	BUSY: "the leader is overloaded; try again",
 	LOG_FULL: "the leader's log is full until it has taken a snapshot; try again in some seconds",
 	RECOVERING: "the member is starting or installing a snapshot; try again in some seconds, or ask another",
-	UNREACHABLE: "no member answers; check the addresses, the cluster id and that the members run",
+	UNREACHABLE:
+		"no member answers; check the addresses, the cluster id and that the members run. Members are also silent if the key is missing, wrong or no longer valid (--secret-file)",
 	CHANGE_UNDER_WAY:
 		"another change of the members is still in progress; `balsa member list` shows it. Try again when it is done",
 	NOT_CAUGHT_UP:

@@ -1,9 +1,9 @@
 /** The command member: changes the members, and the values that all members share. */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type Configuration, PRIORITY_MAX } from "../../core/configuration";
+import { type Configuration, isVoting, PRIORITY_MAX } from "../../core/configuration";
 import { UNREACHABLE } from "../../core/reasons";
 import { mixedLoopback, unusableAddress } from "../../core/replica/usable";
-import { BalsaClient } from "../../platform/node/client";
+import { BalsaClient, type Status } from "../../platform/node/client";
 import {
 	type Incarnation,
 	incarnationName,
@@ -11,12 +11,13 @@ import {
 	type Newcomer,
 	type Place,
 } from "../../platform/node/membership";
-import { addressNumber } from "../../platform/node/network";
+import { addressName, addressNumber } from "../../platform/node/network";
 import { MEMBER_PORT } from "../cluster/switch/addresses";
 import { Administration, type Priority } from "./administration";
 import { addConnectionOptions, type ConnectionOptions } from "./connection";
 import { failureOf, refused, usage } from "./exit";
 import { example } from "./help";
+import { GIVE_NEW_KEY, lacksKey } from "./key-problems";
 import { membersJson, memberTable } from "./member-table";
 import type { Output } from "./output";
 import { integer, type MemberAddress, type MemberName, memberAddress, memberId, memberName } from "./parse";
@@ -66,6 +67,7 @@ interface Hands {
 	readonly administration: Administration;
 	readonly client: BalsaClient;
 	readonly target: Target;
+	readonly output: Output;
 }
 
 /** Runs a command: prints its stages on stderr as they happen, and the members at the end. */
@@ -83,7 +85,7 @@ async function run(
 	};
 	try {
 		const administration = new Administration(client, { timeoutMs: options.timeout, stage });
-		const { done, membership } = await work({ administration, client, target });
+		const { done, membership } = await work({ administration, client, target, output });
 		const warning = mixedLoopback(membership.configuration);
 		if (warning !== "") output.error(`balsa: warning: ${warning}`);
 		if (options.json) output.out(`${JSON.stringify({ done, stages, ...membersJson(membership) })}\n`);
@@ -93,8 +95,19 @@ async function run(
 	}
 }
 
+/** Warns of a node that cannot hear the leader: during a rotation, the old key still reaches both. */
+async function checkKey(id: number, node: Status, hands: Hands): Promise<void> {
+	if (node.keyId === 0) return;
+	const { status } = await hands.client.status((await hands.administration.page()).leader, STATUS_MS);
+	if (status === undefined || !lacksKey(node, status)) return;
+	hands.output.error(
+		`balsa: warning: OTHER_KEY: node ${id} has key ${node.keyId} and the cluster uses key ${status.keyId}, so the node cannot catch up. Once it is a learner, ${GIVE_NEW_KEY}`,
+	);
+}
+
 /** Finds out a new node's incarnation, whether it is a witness, and the address at which the others reach it. */
-async function newcomer(name: MemberName, options: NewcomerOptions, { client, target }: Hands): Promise<Newcomer> {
+async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands): Promise<Newcomer> {
+	const { client, target } = hands;
 	const { id } = name;
 	const board = options.address === undefined ? target.boards?.find((candidate) => candidate.id === id) : undefined;
 	if (options.address === undefined && target.boards !== undefined && board === undefined)
@@ -109,7 +122,7 @@ async function newcomer(name: MemberName, options: NewcomerOptions, { client, ta
 	if (incarnation === undefined)
 		throw failureOf(
 			UNREACHABLE,
-			`${where.address}:${where.port} does not answer as member ${id} of this cluster: \`balsa format --join\` prepares it; ${id}.INCARNATION adds it without asking it`,
+			`${where.address}:${where.port} does not answer as member ${id} of this cluster: \`balsa format --join\` prepares it, with the same --secret-file if the cluster has a key; ${id}.INCARNATION adds it without asking it`,
 		);
 	if (status !== undefined && options.witness && status.witness !== 1)
 		throw refused(`NOT_A_WITNESS: ${incarnationName({ id, incarnation })} was formatted to keep the state`);
@@ -117,8 +130,21 @@ async function newcomer(name: MemberName, options: NewcomerOptions, { client, ta
 	const reached = board === undefined ? where : { address: board.virtualAddress, port: MEMBER_PORT };
 	const problem = unusableAddress(addressNumber(reached.address), reached.port);
 	if (problem !== "") throw usage(`BAD_ADDRESS: ${problem}`);
+	if (status !== undefined) await checkKey(id, status, hands);
 	const isWitness = options.witness === true || status?.witness === 1;
 	return { id, incarnation, isWitness, address: addressNumber(reached.address), port: reached.port };
+}
+
+/** Adds a node as a learner, unless an earlier command came that far. */
+async function addLearner({ administration }: Hands, place: Newcomer): Promise<Membership> {
+	const there = (await administration.page()).find(place);
+	if (there === undefined || isVoting(there.role)) return administration.add(place);
+	// The earlier change may not be committed yet. To set nothing waits for that.
+	if (there.address === place.address && there.port === place.port) return administration.set({});
+	const name = incarnationName(place);
+	throw refused(
+		`ALREADY_A_MEMBER: ${name} is a learner at ${addressName(there.address)}:${there.port} already. If that address is wrong, \`balsa member remove ${name}\` comes first`,
+	);
 }
 
 /** @param isLast true if the last of several incarnations is meant; otherwise the user must name one */
@@ -191,7 +217,7 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 		.action((name: MemberName, options: AddOptions) =>
 			run(options, output, async (hands) => {
 				const place = await newcomer(name, options, hands);
-				const added = await hands.administration.add(place);
+				const added = await addLearner(hands, place);
 				if (options.learner) return { membership: added, done: `${incarnationName(place)} is a learner` };
 				return {
 					membership: await hands.administration.promote(place),

@@ -2,12 +2,13 @@
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import type { Secret } from "../../core/journal/secret";
-import { CONFLICT, DONE, NO_SPACE } from "../../core/reasons";
+import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";
 import type { BalsaClient } from "../../platform/node/client";
+import { writeAll, writeWhole } from "../../platform/node/durable-file";
 import { makeSecretFile, readSecretFile } from "../../platform/node/secret-file";
 import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "./connection";
-import { failureOf, refused, usage } from "./exit";
+import { type CommandFailure, explanationOf, failureOf, refused, usage } from "./exit";
 import { example } from "./help";
 import type { Output } from "./output";
 import { addId } from "./parse";
@@ -27,42 +28,72 @@ const KEY_IDS = 255;
 const REASONS: { readonly [reason: number]: string } = Object.freeze({
 	[CONFLICT]:
 		"it has two keys already, or another key with this id. `balsa status --json` shows the ids; end the last rotation with `balsa secret retire`",
-	[NO_SPACE]: "its flash has no room for another change of keys: replace the member (`balsa member replace`)",
+	[NO_SPACE]:
+		"its flash does not take the change. If it runs an earlier Balsa, its key records are full: update it (docs/update.md), and repeat the command. Otherwise the flash is worn out: replace the member (`balsa member replace`)",
 });
+
+const SILENT =
+	"it does not answer. All keys of before still work. If it is off, start it and repeat the command. If it has only the old key, run `balsa secret rotate` with the old key as --secret-file. Or go on without it (--without): it must get the key by hand then (`balsa provision`)";
 
 /** @returns the ids of all members but those in `without`, in ascending order; the client then knows their addresses */
 async function membersOf(client: BalsaClient, options: RotateOptions): Promise<number[]> {
 	return (await meetMembers(client, options)).filter((id) => !options.without?.includes(id));
 }
 
+function failureAt(id: number, reason: number): CommandFailure {
+	return failureOf(
+		reason,
+		`member ${id}: ${REASONS[reason] ?? (reason === FORBIDDEN ? explanationOf(reason) : SILENT)}`,
+	);
+}
+
 /** Gives all members one step, each until it has followed. */
 async function order(client: BalsaClient, ids: readonly number[], step: number, secret: Secret): Promise<void> {
 	for (const id of ids) {
 		const { reason } = await client.changeKeys(id, step, secret, MEMBER_MS);
-		if (reason === DONE) continue;
-		const detail =
-			REASONS[reason] ??
-			"it does not answer. All keys of before still work. Start it and repeat the command, or go on without it (--without): it must get the key by hand then (`balsa provision`)";
-		throw failureOf(reason, `member ${id}: ${detail}`);
+		if (reason !== DONE) throw failureAt(id, reason);
 	}
 }
 
 /** @returns the id of the key that a member uses, and that of another live one or 0 */
 async function keysOf(client: BalsaClient, id: number): Promise<{ readonly current: number; readonly other: number }> {
 	const { reason, status } = await client.status(id, MEMBER_MS);
-	if (status === undefined) throw failureOf(reason, `member ${id} does not answer`);
+	if (status === undefined) throw failureAt(id, reason);
 	const current = status["keyId"];
 	if (current === 0) throw refused("NO_KEY: this cluster has no key; format its members with one (docs/security.md)");
 	return { current, other: status["otherKeyId"] };
 }
 
+/** Writes another id into a key's file. Each frame names its key by the id, so two live keys cannot share one. */
+function renumber(path: string, { bytes, id: old }: Secret, id: number, output: Output): Secret {
+	const line = Buffer.from(`${id} ${Buffer.from(bytes).toString("hex")}\n`);
+	try {
+		writeWhole(path, (file) => writeAll(file, line, 0, line.length, 0));
+	} catch (error) {
+		throw refused(
+			`CONFLICT: the cluster's key has id ${old} too, and ${path} cannot be changed: ${(error as Error).message}. Nothing was changed. Write "${id} " before the 64 digits in the file, and repeat the command`,
+		);
+	}
+	output.error(`${path} now has the id ${id}, because the cluster's key has ${old}: earlier copies of it do not work`);
+	return { id, bytes };
+}
+
 async function rotate(client: BalsaClient, path: string, options: RotateOptions, output: Output): Promise<void> {
 	const ids = await membersOf(client, options);
+	if (ids.length === 0) throw usage("--without names all members");
 	const { current, other } = await keysOf(client, ids[0]);
-	const secret = existsSync(path) ? readSecretFile(path) : makeSecretFile(path, (current % KEY_IDS) + 1);
+	const nextId = (current % KEY_IDS) + 1;
+	let secret = existsSync(path) ? readSecretFile(path) : makeSecretFile(path, nextId);
+	if (secret.id === current && other === 0) {
+		// Only a member can tell whether it is the same key: the caller may have that of an administrator.
+		const { reason } = await client.changeKeys(ids[0], KEYS_ADD, secret, MEMBER_MS);
+		if (reason === CONFLICT) secret = renumber(path, secret, nextId, output);
+		else if (reason !== DONE) throw failureAt(ids[0], reason);
+	}
 	await order(client, ids, KEYS_ADD, secret);
 	await order(client, ids, KEYS_USE, secret);
 	const old = current === secret.id ? other : current;
+	if (old === 0) return output.out(`key ${secret.id} was in use already; for another key, name another file\n`);
 	output.out(
 		`key ${secret.id} is in use, and key ${old} still works. Give ${path} to all clients, then \`balsa secret retire --secret-file ${path}\`\n`,
 	);
@@ -88,7 +119,7 @@ export function addSecretCommands(balsa: Command, output: Output): void {
 	const secret = balsa.command("secret").description("Give a running cluster another secret key.");
 	const without = "id of a member that is away; may be repeated";
 	addConnectionOptions(secret.command("rotate"), TIMEOUT_MS)
-		.argument("<file>", "file with the new key; made if it does not exist")
+		.argument("<file>", "file with the new key; made if it does not exist, and given another id if its own is taken")
 		.option("--without <member>", without, addId)
 		.description("Give all members a new key, and let them use it. The old key works until `retire`.")
 		.addHelpText("after", example("secret rotate new.key --secret-file old.key"))

@@ -134,7 +134,11 @@ describe("balsa member", () => {
 		assert.match(waited.error, /it came as far as "4\.1: catching up 0\/\d+"/);
 		assert.equal(await names(), "1.1 voter, 2.1 voter, 3.1 voter, 4.1 learner");
 		await cluster.join(4, 1);
-		assertDone(await balsa("promote", "4"), "done: 4.1 votes\n");
+		const elsewhere = await balsa("add", "4.1", "--address", cluster.address(5));
+		assertRefused(elsewhere, "ALREADY_A_MEMBER");
+		assert.ok(elsewhere.error.includes(`is a learner at ${cluster.address(4)}`));
+		assertDone(await balsa("add", "4", "--learner", "--address", cluster.address(4)), "done: 4.1 is a learner\n");
+		assertDone(await balsa("add", "4.1", "--address", cluster.address(4)), "done: 4.1 votes\n");
 	});
 
 	it("sets values that all members share, and refuses contradictory ones", async () => {

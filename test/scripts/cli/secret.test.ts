@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSecretFile } from "../../../platform/node/secret-file";
 import { HostCluster } from "./host-cluster";
@@ -11,7 +11,7 @@ describe("a cluster with a key", () => {
 	let secretFile = "";
 	let otherFile = "";
 	before(async () => {
-		cluster = await HostCluster.start(3, 1, undefined, [secret]);
+		cluster = await HostCluster.start(3, 2, undefined, [secret]);
 		secretFile = join(cluster.folder, "key");
 		otherFile = join(cluster.folder, "other");
 		writeFileSync(secretFile, `${"a5".repeat(32)}\n`);
@@ -30,8 +30,9 @@ describe("a cluster with a key", () => {
 
 	it("answers no client without the key, or with another one", async () => {
 		for (const more of [[], ["--secret-file", otherFile]]) {
-			const { code, out } = await cluster.balsa("get", "door", "--timeout", "1500", ...more);
+			const { code, error, out } = await cluster.balsa("get", "door", "--timeout", "1500", ...more);
 			assert.notEqual(code, 0);
+			assert.match(error, /^balsa: UNREACHABLE: .*key is missing, wrong .*--secret-file/);
 			assert.equal(out, "");
 		}
 	});
@@ -122,6 +123,48 @@ describe("a cluster with a key", () => {
 		await cluster.boot(3);
 		const read = await cluster.balsa("get", "load", "--from", "3", "--follower", ...next);
 		assert.equal(read.code, 0, read.error);
+		assert.doesNotMatch((await cluster.balsa("status", ...next)).out, /OTHER_KEY/);
+	});
+
+	/** The key that the test before has left in use. */
+	let present = "";
+	const withPresent = (...words: string[]) => cluster.balsa(...words, "--secret-file", present);
+
+	it("rotates more often than a sector has records, also to keys of `openssl rand`, which all have id 1", async () => {
+		present = join(cluster.folder, "next");
+		// The command line names members 1 to 3, and `status` is quickest if one of them leads.
+		assert.match((await withPresent("transfer", "1")).out, /leader 1/);
+		for (let round = 0; round < 16; round++) {
+			const file = join(cluster.folder, `random${round}`);
+			const digits = (16 + round).toString(16).repeat(32);
+			writeFileSync(file, `${digits}\n`);
+			const rotated = await withPresent("secret", "rotate", file);
+			assert.equal(rotated.code, 0, rotated.error);
+			const isTaken = round % 2 === 1;
+			assert.equal(readFileSync(file, "utf8"), `${isTaken ? "2 " : ""}${digits}\n`);
+			assert.equal(rotated.error.includes("now has the id 2"), isTaken);
+			present = file;
+			assert.match((await withPresent("secret", "retire")).out, /no longer works/);
+		}
+		assert.match((await withPresent("secret", "rotate", present)).out, /^key 2 was in use already/);
+		assert.equal((await withPresent("put", "door", "shut")).code, 0);
+	});
+
+	it("names a member that joins with the old key between rotate and retire, and what helps it", async () => {
+		const old = ["--secret-file", present];
+		const file = join(cluster.folder, "last");
+		const next = ["--secret-file", file];
+		assert.equal((await cluster.balsa("secret", "rotate", file, ...old)).code, 0);
+		await cluster.join(5, 1, ...old);
+		const add = ["member", "add", "5", "--address", cluster.address(5)];
+		assert.match((await cluster.balsa(...add, ...next)).error, /UNREACHABLE: .*with the same --secret-file/);
+		const added = await cluster.balsa(...add, "--learner", ...old);
+		assert.match(added.error, /warning: OTHER_KEY: node 5 has key 2 and the cluster uses key 3/);
+		assert.match((await cluster.balsa("status", ...next)).out, /^OTHER_KEY: member 5 has never answered/m);
+		assert.match((await cluster.balsaAt([1, 2, 3, 4, 5], "status", ...old)).out, /^OTHER_KEY: member 5 has key 2/m);
+		assert.equal((await cluster.balsa("secret", "rotate", file, ...old)).code, 0);
+		assert.equal((await cluster.balsa(...add, ...next)).out, "done: 5.1 votes\n");
+		assert.equal((await cluster.balsa("secret", "retire", ...next)).code, 0);
 		assert.doesNotMatch((await cluster.balsa("status", ...next)).out, /OTHER_KEY/);
 	});
 
