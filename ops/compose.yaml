@@ -1,8 +1,8 @@
-# Three members and a gateway. A member never formats itself: docs/operate.md has the command for that.
+# Three members and a gateway. A member never formats itself: docs/operate.md has the commands, also for the keys.
 name: balsa
 
 x-balsa: &balsa
-  image: balsa
+  # Without the name of an image, Compose builds it and never pulls a stranger's.
   build: { context: .., dockerfile: ops/Dockerfile }
   restart: unless-stopped
 
@@ -29,6 +29,10 @@ services:
     environment:
       BALSA_CLUSTER: 172.30.77.11:7000,172.30.77.12:7000,172.30.77.13:7000
       BALSA_CLUSTER_ID: ${BALSA_CLUSTER_ID:?16 hexadecimal digits, made once with openssl rand -hex 8}
+      # Each caller has the rights of this key: a client's, which may only read and write.
+      BALSA_SECRET_FILE: /data/gateway.key
+    volumes: ["gateway:/data"]
+    # It has no TLS, so only programs of this machine reach it.
     ports: ["127.0.0.1:2379:2379", "127.0.0.1:2381:2381"]
     networks: [members]
 
@@ -39,3 +43,4 @@ volumes:
   flash1:
   flash2:
   flash3:
+  gateway:

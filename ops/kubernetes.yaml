@@ -1,4 +1,5 @@
-# Three members and a gateway. A member never formats itself: docs/operate.md has the command for that.
+# Three members and a gateway. A member never formats itself: docs/operate.md has the commands, also for the keys.
+# No public registry has the image: build it with ops/Dockerfile, and load it into each node.
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: balsa }
@@ -52,15 +53,20 @@ spec:
               labelSelector: { matchLabels: { app: balsa } }
       initContainers:
         - name: flash
-          image: balsa
+          image: localhost/balsa:local
+          imagePullPolicy: Never
           command: [sh, -c, 'until [ -e "/data/${HOSTNAME##*-}.flash" ]; do sleep 1; done']
-          volumeMounts: [{ name: data, mountPath: /data }]
+          volumeMounts: [{ name: data, mountPath: /data }, { name: key, mountPath: /keys, readOnly: true }]
       containers:
         - name: member
-          image: balsa
+          image: localhost/balsa:local
+          imagePullPolicy: Never
           command: [sh, -c, 'id=${HOSTNAME##*-}; exec balsa serve --id "$id" --data /data --peers "$id=0.0.0.0:7000"']
+          # For the commands that you type in this container.
+          envFrom: [{ configMapRef: { name: balsa } }]
           ports: [{ containerPort: 7000, protocol: UDP }]
-          volumeMounts: [{ name: data, mountPath: /data }]
+          volumeMounts: [{ name: data, mountPath: /data }, { name: key, mountPath: /keys, readOnly: true }]
+      volumes: [{ name: key, secret: { secretName: balsa-cluster-key } }]
   volumeClaimTemplates:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 64Mi } } }
@@ -76,11 +82,16 @@ spec:
     spec:
       containers:
         - name: gateway
-          image: balsa
+          image: localhost/balsa:local
+          imagePullPolicy: Never
           args: [gateway, --listen, "0.0.0.0:2379", --listen-metrics, "0.0.0.0:2381"]
           envFrom: [{ configMapRef: { name: balsa } }]
+          # Each caller has the rights of this key: a client's, which may only read and write.
+          env: [{ name: BALSA_SECRET_FILE, value: /keys/gateway.key }]
+          volumeMounts: [{ name: key, mountPath: /keys, readOnly: true }]
           ports: [{ containerPort: 2379 }, { containerPort: 2381 }]
           readinessProbe: { httpGet: { path: /ready, port: 2381 }, timeoutSeconds: 3 }
+      volumes: [{ name: key, secret: { secretName: balsa-gateway-key } }]
 ---
 apiVersion: v1
 kind: Service
@@ -88,3 +99,14 @@ metadata: { name: balsa-gateway }
 spec:
   selector: { app: balsa-gateway }
   ports: [{ name: etcd, port: 2379 }, { name: metrics, port: 2381 }]
+---
+# The gateway has no TLS, so only pods with this label may use it. Every pod may read the metrics.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: { name: balsa-gateway }
+spec:
+  podSelector: { matchLabels: { app: balsa-gateway } }
+  ingress:
+    - from: [{ podSelector: { matchLabels: { balsa-client: "true" } } }]
+      ports: [{ port: 2379 }]
+    - ports: [{ port: 2381 }]

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { Ajv } from "ajv";
 import { Deployment } from "kubernetes-models/apps/v1/Deployment";
 import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
+import { NetworkPolicy } from "kubernetes-models/networking.k8s.io/v1/NetworkPolicy";
 import { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { Service } from "kubernetes-models/v1/Service";
 import { parse, parseAllDocuments } from "yaml";
@@ -93,11 +94,25 @@ describe("ops/", () => {
 	});
 
 	it("has manifests that fit the schemas of Kubernetes", () => {
-		const models = { ConfigMap, Deployment, Service, StatefulSet };
+		const models = { ConfigMap, Deployment, NetworkPolicy, Service, StatefulSet };
 		for (const document of parseAllDocuments(read("kubernetes.yaml"), { merge: true })) {
 			const manifest = document.toJS();
 			new models[manifest.kind as keyof typeof models](manifest).validate();
 		}
+	});
+
+	it("pulls no image of a stranger, and gives each gateway a client's key", () => {
+		const { services } = parse(read("compose.yaml"), { merge: true });
+		for (const service of Object.values<object>(services)) assert.ok("build" in service && !("image" in service));
+		assert.match(services.gateway.environment.BALSA_SECRET_FILE, /gateway\.key$/);
+		const pods = parseAllDocuments(read("kubernetes.yaml")).flatMap(
+			(document) => document.toJS().spec?.template?.spec ?? [],
+		);
+		for (const { containers, initContainers = [] } of pods)
+			for (const { imagePullPolicy } of [...containers, ...initContainers]) assert.equal(imagePullPolicy, "Never");
+		const [, gateway] = pods;
+		assert.deepEqual(gateway.volumes, [{ name: "key", secret: { secretName: "balsa-gateway-key" } }]);
+		assert.deepEqual(gateway.containers[0].env, [{ name: "BALSA_SECRET_FILE", value: "/keys/gateway.key" }]);
 	});
 
 	withSystemd("has a unit in which systemd finds no fault", () => {

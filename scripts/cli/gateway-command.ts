@@ -1,5 +1,6 @@
 /** The command gateway: etcd's API for the cluster. */
 import { type Command, InvalidArgumentError } from "commander";
+import type { ClientSecret } from "../../platform/node/secret-file";
 import type { GatewayOptions } from "../gateway/gateway";
 import { addConnectionOptions, type ConnectionOptions } from "./connection";
 import { refused, usage } from "./exit";
@@ -43,6 +44,14 @@ function tlsOf({ certFile, keyFile, trustedCaFile }: GatewayCommandOptions): Pic
 	throw usage("TLS needs both --cert-file and --key-file");
 }
 
+/** @returns a line about whose rights the callers get; none if the cluster has no key, and so no rights */
+function rightsLine(key: ClientSecret | undefined, { secretFile, trustedCaFile }: GatewayCommandOptions): string {
+	if (key === undefined) return "";
+	const callers = trustedCaFile === undefined ? "Everyone who reaches the gateway" : "Each caller with a certificate";
+	if (key.user) return `${callers} has the rights of the client's key in ${secretFile} (\`balsa user list\`)\n`;
+	return `${callers} has all rights of the cluster's key. Give the gateway a client's key instead (\`balsa user add\`, docs/security.md)\n`;
+}
+
 /** Runs the gateway until the process is told to end. */
 async function run(options: GatewayCommandOptions, output: Output): Promise<void> {
 	const asked = new Promise<void>((resolve) => {
@@ -65,7 +74,8 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 			`NO_GATEWAY: ${error.message}; if an address is in use, give others with --listen and --listen-metrics`,
 		);
 	});
-	output.out(`etcd's API at port ${gateway.port}, metrics and health at port ${gateway.metricsPort}\n`);
+	const ports = `etcd's API at port ${gateway.port}, metrics and health at port ${gateway.metricsPort}\n`;
+	output.out(`${ports}${rightsLine(cluster.key, options)}`);
 	await asked;
 	await gateway.close();
 }
@@ -73,7 +83,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 export function addGatewayCommand(balsa: Command, output: Output): void {
 	addConnectionOptions(balsa.command("gateway"), TIMEOUT_MS)
 		.description(
-			"Serve etcd's version 3 API for the cluster, until Ctrl-C or SIGTERM. Then etcdctl and etcd's client libraries work with it. Any number of gateways may run.",
+			"Serve etcd's version 3 API for the cluster, until Ctrl-C or SIGTERM. Then etcdctl and etcd's client libraries work with it. Any number of gateways may run. Each caller has the rights of the gateway's key.",
 		)
 		.option(
 			"--listen <host:port>",
