@@ -1,4 +1,4 @@
-/** The commands of docs/operate.md for each thing that goes wrong, typed for five emulated boards. */
+/** The commands of docs/operate.md for each thing that goes wrong, typed for five emulated boards with a key. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ describe("docs/operate.md", () => {
 	let boards: Boards;
 	let terminal: Terminal;
 	before(async () => {
-		boards = await Boards.start("operate");
+		boards = await Boards.start("operate", true);
 		await boards.leader();
 		terminal = await Terminal.open(boards);
 	});

@@ -1,0 +1,98 @@
+/**
+ * The commands of the pages on members, witnesses, recovery and operation, typed as written for a cluster with a key.
+ * Only addresses, folders and the cluster's id are replaced. test/boards/operate.test.ts types those for boards.
+ */
+import assert from "node:assert/strict";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { BalsaMember } from "../../platform/node/member";
+import { CLUSTER_ID, HostCluster } from "../scripts/cli/host-cluster";
+import { runCommand } from "../scripts/cli/in-process";
+import { ROOT } from "./references";
+
+const PATH = /^(\.\/\w+|a|b|new|[\w/-]+\.(key|balsa|flash))$/;
+
+/** @returns the commands in the blocks of a section, without those of a transcript */
+function commandsOf(page: string, title: string): string[] {
+	const sections = readFileSync(join(ROOT, "docs", page), "utf8").split(/\n##? /);
+	const section = sections.find((text) => text.replace(/^# /, "").startsWith(`${title}\n`)) ?? "";
+	const lines = Array.from(section.matchAll(/^balsa (.*)$/gm), ([, line]) => line);
+	assert.ok(lines.length > 0, `${page} has no commands under "${title}"`);
+	return lines;
+}
+
+describe("the pages, for a cluster with a key", () => {
+	let cluster: HostCluster;
+	let clusterId = CLUSTER_ID;
+	const path = (name: string) => join(cluster.folder, name);
+	/** By the last digit of an address in a page: the member whose port stands for it. */
+	const places: { [digit: string]: number } = { 1: 1, 2: 2, 3: 3, 6: 4 };
+
+	before(async () => {
+		cluster = await HostCluster.start(2, 2, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
+		writeFileSync(path("cluster.key"), "a5".repeat(32));
+		await type(`user add door door.key --rights read,write ${AT} --secret-file cluster.key`);
+		await type(`put colour blue ${AT} --secret-file door.key`);
+	});
+	after(() => cluster.stop());
+
+	const AT = "--cluster 192.168.1.11:7000,192.168.1.12:7000 --cluster-id NEW";
+
+	/** Runs one command; `serve` runs in this process. @returns what it prints */
+	async function type(line: string): Promise<string> {
+		const words = line
+			.replace(/192\.168\.1\.1(\d):\d+/g, (_, digit) => cluster.address(places[digit]))
+			.replace(/8f0c9a3b5d17e642|NEW/, clusterId)
+			.split(" ")
+			.map((word) => (PATH.test(word) ? path(word) : word));
+		if (words[0] === "serve") {
+			const [id, data, peers] = ["--id", "--data", "--peers"].map((name) => words[words.indexOf(name) + 1]);
+			const own = { id: Number(id), address: "127.0.0.1", port: Number(peers.split(":")[1]) };
+			cluster.members.set(own.id, await BalsaMember.open({ id: own.id, data, peers: [own] }));
+			return "";
+		}
+		const { code, error, out } = await runCommand(words);
+		assert.equal(code, 0, `balsa ${line}\n${error}`);
+		clusterId = /new cluster ([0-9a-f]{16})/.exec(out)?.[1] ?? clusterId;
+		return out;
+	}
+
+	async function follow(page: string, title: string): Promise<string> {
+		let out = "";
+		for (const line of commandsOf(page, title)) out += await type(line);
+		return out;
+	}
+
+	function stopAll(): void {
+		for (const id of [...cluster.members.keys()]) cluster.crash(id);
+	}
+
+	it("members.md adds a process", async () =>
+		assert.match(await follow("members.md", "A process on the host"), /^done: 6\.1 votes$/m));
+
+	it("witnesses.md adds a witness", async () =>
+		assert.match(await follow("witnesses.md", "Two boards and a helper"), /^done: 3\.1 votes$/m));
+
+	it("operate.md makes a backup, and a new cluster of it", async () => {
+		const [backup, verify] = commandsOf("operate.md", "Back up");
+		await type(`${backup} ${AT}`);
+		assert.match(await type(verify), /whole/);
+		stopAll();
+		await follow("operate.md", "Restore a backup");
+		for (const id of [1, 2, 3]) await type(`serve --id ${id} --data new --peers ${id}=192.168.1.1${id}:7000`);
+		const third = "--cluster 3=192.168.1.13:7000 --cluster-id NEW";
+		assert.equal(await type(`get colour ${third} --secret-file cluster.key`), "blue\n");
+	});
+
+	it("recovery.md goes on with one survivor, and gives a client its key again", async () => {
+		stopAll();
+		for (const [folder, id] of Object.entries({ a: 1, b: 3 })) {
+			mkdirSync(path(folder));
+			copyFileSync(path(`new/${id}.flash`), path(`${folder}/${id}.flash`));
+		}
+		await type("recover b/3.flash --force --cluster-id NEW");
+		assert.match(await follow("recovery.md", "Recover"), /^done: 1\.1 votes$/m);
+		const first = "--cluster 1=192.168.1.11:7000,3=192.168.1.13:7000 --cluster-id NEW";
+		assert.equal(await type(`get colour ${first} --secret-file new-door.key`), "blue\n");
+	});
+});
