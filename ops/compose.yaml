@@ -1,8 +1,8 @@
 # Three members and a gateway. A member never formats itself: docs/operate.md has the commands, also for the keys.
 name: balsa
 
+# Without the name of an image, Compose builds it and never pulls a stranger's.
 x-balsa: &balsa
-  # Without the name of an image, Compose builds it and never pulls a stranger's.
   build: { context: .., dockerfile: ops/Dockerfile }
   restart: unless-stopped
 
