@@ -79,8 +79,15 @@ export class SharedNetwork implements Network {
 function followNode({ members }: Client, address: number, port: number, frame: Uint8Array): void {
 	const id = frame[RECEIVER_AT];
 	if (id === CLIENT_ID || id === frame[SENDER_AT] || frame[SENDER_AT] === CLIENT_ID) return;
-	const hasPlace = members.count < members.ids.length || members.placeOf(id) !== NO_ENDPOINT;
-	if (hasPlace && (frame[0] & HELLO_FLAG) === 0) members.set(id, address, port);
+	if ((frame[0] & HELLO_FLAG) !== 0) return;
+	if (members.count === members.ids.length && members.placeOf(id) === NO_ENDPOINT) {
+		// Former members have filled the list. If the place is that of a present one, a frame to it brings it back.
+		let place = id % members.count;
+		if (members.addresses[place] === OWN_NODE) place = (place + 1) % members.count;
+		if (members.addresses[place] === OWN_NODE) return;
+		members.ids[place] = id;
+	}
+	members.set(id, address, port);
 }
 
 /** Tells a client the members of a configuration. @param own id of the node in the same program, or 0 */

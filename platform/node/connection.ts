@@ -72,6 +72,8 @@ export class Connection {
 	// Node.js reads its sockets between a timer and an immediate.
 	readonly #alarm = new Alarm(() => setImmediate(() => this.#input(() => this.#burst.release())));
 	readonly #outgoing = new Uint8Array(DATAGRAM_BYTES);
+	/** Ids of the members that the options do not name, the least recently learned first. */
+	readonly #learned = new Set<number>();
 	#calls = 0;
 	#isOpen = true;
 	readonly #locate: ClientOptions["locate"];
@@ -118,8 +120,24 @@ export class Connection {
 	/** Adds a member that the client may ask, or changes its address. If there is no room, the client ignores the member. */
 	learn(member: Endpoint): void {
 		const { members } = this.#client;
-		if (members.placeOf(member.id) < 0 && members.count === LIMITS.members) return;
+		if (!this.#makeRoom(member.id)) return;
 		members.set(member.id, addressNumber(member.address), member.port);
+	}
+
+	/**
+	 * Gives a new member the place of the one that was learned least recently, once former members have filled the list.
+	 * @returns false if the options have named so many that there is no place
+	 */
+	#makeRoom(id: number): boolean {
+		const { members } = this.#client;
+		if (members.placeOf(id) < 0 && members.count === LIMITS.members) {
+			const [oldest] = this.#learned;
+			if (!this.#learned.delete(oldest)) return false;
+			members.ids[members.placeOf(oldest)] = id;
+		}
+		this.#learned.delete(id);
+		if (!this.#members.some((member) => member.id === id)) this.#learned.add(id);
+		return true;
 	}
 
 	/** Closes the socket. Calls under way end as if they had timed out. */

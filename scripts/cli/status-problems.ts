@@ -8,6 +8,7 @@ import type { Peer, Status } from "../../platform/node/client";
 import { hex32 } from "../../platform/node/cluster-id";
 import { adviceOf, NEWER_OR_OLD } from "../../platform/node/status-words";
 import { explanationOf } from "./exit";
+import { oldKeyProblems } from "./key-problems";
 
 export interface Problem {
 	readonly name: string;
@@ -167,5 +168,6 @@ export function problemsOf(asked: readonly Asked[], peers: readonly Peer[] = [])
 	const hearing = heard.filter(({ status }) => status.droppedOldRelease > 0);
 	if (hearing.length > 0) problems.push(hearOldRelease(hearing));
 	problems.push(...peers.filter(({ difference }) => difference === OTHER_KEY).map(hasOtherKey));
+	problems.push(...oldKeyProblems(heard, peers));
 	return [...problems, ...heard.filter(({ status }) => status.journal > READY).map(stopped)];
 }

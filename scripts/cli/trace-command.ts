@@ -1,9 +1,10 @@
 /** The command trace: the way of a write through the members. */
 import type { Command } from "commander";
+import { UNREACHABLE } from "../../core/reasons";
 import { WRITE_ROWS } from "../../core/wire/records";
 import type { BalsaClient } from "../../platform/node/client";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
-import { refused, usage } from "./exit";
+import { failureOf, refused, usage } from "./exit";
 import { example } from "./help";
 import { check } from "./key-output";
 import type { Output } from "./output";
@@ -60,7 +61,7 @@ async function trace(key: string | undefined, options: TraceOptions, output: Out
 	await withClient(options, async (client) => {
 		const revision = key === undefined ? undefined : await revisionOf(client, key, next);
 		const writes = await new Traces(client).next(ids, Math.min(ANSWER_MS, options.timeout));
-		if (writes === undefined) throw refused("UNREACHABLE: no member answers; check `balsa status`");
+		if (writes === undefined) throw failureOf(UNREACHABLE);
 		if (key === undefined && id === undefined) {
 			for (const write of writes) output.out(`${json ? JSON.stringify(write) : headOf(write)}\n`);
 			return;

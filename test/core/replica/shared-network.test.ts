@@ -8,7 +8,7 @@ import { PROFILE_S } from "../../../core/limits";
 import type { Network } from "../../../core/ports";
 import { BoardDriver } from "../../../core/replica/board-driver";
 import { Replica } from "../../../core/replica/replica";
-import { learnMembers, SharedNetwork } from "../../../core/replica/shared-network";
+import { learnMembers, OWN_NODE, SharedNetwork } from "../../../core/replica/shared-network";
 import { Frame, HELLO_FLAG } from "../../../core/wire/frame";
 import { formattedImage, ImageFlash } from "../../../platform/node/image";
 
@@ -102,5 +102,19 @@ describe("a client in the program of a node", () => {
 		client.register(1);
 		network.receive(datagram);
 		assert.equal(socket.sentTo, 0x0a4d0008);
+	});
+
+	it("learns a new member, however many came and went before it", () => {
+		const client = new Client(BOARD_CLIENT_LIMITS, IDENTITY.clusterHigh, IDENTITY.clusterLow, 4, 5, 6);
+		const { members } = client;
+		members.set(IDENTITY.id, OWN_NODE, PORT);
+		network.connect(client, () => {});
+		const datagram = new Uint8Array(1472);
+		for (let id = 4; id < 60; id++) {
+			new Frame(IDENTITY.clusterHigh, IDENTITY.clusterLow, IDENTITY.id, 1, 1).beginTo(datagram, id, 1);
+			network.send(0x0a4d0000 + id, PORT, datagram, 40);
+			assert.equal(members.addresses[members.placeOf(id)], 0x0a4d0000 + id);
+			assert.equal(members.addresses[members.placeOf(IDENTITY.id)], OWN_NODE);
+		}
 	});
 });

@@ -49,6 +49,17 @@ describe("host client", () => {
 		assert.ok(arrived.indexOf("read") < arrived.indexOf("next"), arrived.join());
 	});
 
+	it("learns a new member, however many came and went before it", async () => {
+		const members = [{ id: 1, address: "127.0.0.1", port: udp.ports[0] }];
+		const old = await BalsaClient.open({ clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW, members });
+		for (let id = 100; id < 140; id++) old.learn({ id, address: "127.0.0.1", port: udp.ports[2] });
+		old.learn({ id: 2, address: "127.0.0.1", port: udp.ports[1] });
+		const asked = new Set<number>();
+		udp.cluster.override = (member) => void asked.add(member);
+		await Promise.all([old.status(1), old.status(2)]).finally(() => old.destroy());
+		assert.deepEqual([...asked].sort(), [1, 2]);
+	});
+
 	it("refuses calls above its queue size, and answers the others", async () => {
 		const answers = await Promise.all(Array.from({ length: 300 }, () => client.put("k", "v")));
 		assert.equal(answers.filter((answer) => answer.reason === DONE).length, 256);
