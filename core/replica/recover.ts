@@ -31,8 +31,8 @@ import { judgeJournal } from "./spoken";
 
 /**
  * How far revisions and indexes jump. Clients may have seen revisions of writes that the survivor missed. A billion
- * covers 115 days at a hundred writes a second. There is room for 281,000 recoveries in 48 bits, and after the first
- * four the numbers still fit the four bytes that CBOR uses anyway.
+ * covers 115 days at a hundred writes a second. There is room for 281,000 recoveries in 48 bits. A board has no
+ * calendar; a host takes the revision from its clock instead (platform/node/first-revision.ts).
  */
 export const RECOVERY_STEP = 1_000_000_000;
 /** A transaction may take a million instructions. */
@@ -194,25 +194,33 @@ export function* preparingRecovery(
 /**
  * Makes the survivor's state machine that of the new cluster, and writes nothing. The parameters are those of
  * `prepareRecovery`.
+ * @param first the new cluster's revision and index, above the old ones; 0 for a step above them
  * @returns the configuration of the new cluster
  */
-export function beginAlone(survivor: Survivor, identity: Identity, address: number, port: number): Configuration {
+export function beginAlone(
+	survivor: Survivor,
+	identity: Identity,
+	address: number,
+	port: number,
+	first = 0,
+): Configuration {
 	assert(survivor.keepsState, "there is no state to recover");
 	const { journal, machine } = survivor;
 	const { clusterHigh, clusterLow } = journal;
 	assert(identity.clusterHigh !== clusterHigh || identity.clusterLow !== clusterLow, "the old cluster's id is used up");
-	const index = survivor.lastIndex + RECOVERY_STEP;
-	if (machine instanceof Store) leaveCluster(machine);
+	const index = first > 0 ? first : survivor.lastIndex + RECOVERY_STEP;
+	if (machine instanceof Store) leaveCluster(machine, first);
 	machine.appliedIndex = index;
 	const configuration = aloneAfter(survivor, identity, address, port);
 	configuration.index = index;
 	return configuration;
 }
 
-/** Ends what clients of the old cluster may still count on. */
-export function leaveCluster(store: Store): void {
+/** Ends what clients of the old cluster may still count on. @param first as for `beginAlone` */
+export function leaveCluster(store: Store, first = 0): void {
 	store.sessions.clear();
-	store.revision += RECOVERY_STEP;
+	if (first > 0) store.revision = first;
+	else store.revision += RECOVERY_STEP;
 	store.history.forget(store.revision);
 }
 

@@ -10,7 +10,7 @@
 import { closeSync, constants, fstatSync, fsyncSync, readSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Flash } from "../../core/ports";
-import { syncFolder, writeAll, writeWhole } from "./durable-file";
+import { bytesWriter, realPath, syncFolder, writeAll, writeWhole } from "./durable-file";
 import { openLocked } from "./locked-file";
 import { Refusal } from "./refusal";
 
@@ -69,7 +69,7 @@ export class NodeFlash implements Flash {
 			if (options.durable !== false) {
 				// The program that made the file may not have synced it and its name.
 				fsyncSync(this.file);
-				syncFolder(dirname(path));
+				syncFolder(dirname(realPath(path)));
 			}
 		} catch (error) {
 			closeSync(this.file);
@@ -79,8 +79,7 @@ export class NodeFlash implements Flash {
 
 	/** Makes a file of blank flash, which is on the disk when this returns. @throws Refusal EXISTS when there is one already */
 	static create(path: string, size = PARTITION_BYTES): void {
-		const blank = new Uint8Array(size).fill(BLANK);
-		writeWhole(path, (file) => writeAll(file, blank, 0, size, 0), false);
+		writeWhole(path, bytesWriter(new Uint8Array(size).fill(BLANK)), false);
 	}
 
 	close(): void {

@@ -8,6 +8,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { PRIVATE_FILE } from "./file-access";
 import { Refusal } from "./refusal";
 
 /** Exit code of a locker when another process has the lock. */
@@ -48,7 +49,7 @@ export function openLocked(
 /** @returns undefined when another opening of this file has the lock, in this process or in another */
 function openWithLock(path: string, flags: number): number | undefined {
 	try {
-		return openSync(path, flags | O_EXLOCK | constants.O_NONBLOCK, 0o666);
+		return openSync(path, flags | O_EXLOCK | constants.O_NONBLOCK, PRIVATE_FILE);
 	} catch (error) {
 		if ((error as NodeJS.ErrnoException).code === "EAGAIN") return undefined;
 		throw error;
@@ -57,7 +58,7 @@ function openWithLock(path: string, flags: number): number | undefined {
 
 /** @returns the same as `openWithLock` */
 function openThenLock(path: string, flags: number): number | undefined {
-	const file = openSync(path, flags, 0o666);
+	const file = openSync(path, flags, PRIVATE_FILE);
 	let isLocked = false;
 	try {
 		isLocked = tryLock(file);

@@ -5,6 +5,7 @@ import { Formatter } from "../../core/journal/format";
 import type { Identity } from "../../core/journal/identity";
 import { planLayout } from "../../core/journal/layout";
 import type { Secrets } from "../../core/journal/secret";
+import type { Limits } from "../../core/limits";
 import { leaveCluster, RECOVERY_STEP, writingFirstState } from "../../core/replica/recover";
 import { atOnce } from "../../core/slices";
 import { STATE_INTEGERS } from "../../core/state-machine";
@@ -45,12 +46,25 @@ function item(numbers: readonly number[], strings: readonly Uint8Array[] = []): 
 	return Uint8Array.from([...head(ARRAY, numbers.length + strings.length), ...heads, ...texts]);
 }
 
+/** Checks what would take long to find out by loading the state. */
+function mayFit({ leases, pairs }: StoreState, limits: Limits): boolean {
+	const { commandKeys = Infinity, keyBytes, valueBytes } = limits;
+	if (pairs.length > limits.keys || leases.length > limits.leases) return false;
+	if (pairs.some(({ key, value }) => key.length > keyBytes || value.length > valueBytes)) return false;
+	return leases.every(({ lease }) => pairs.filter((pair) => pair.lease === lease).length <= commandKeys);
+}
+
+/** @returns the lowest index that the log of this state can have had. The id of a lease is an index */
+export function lastIndexOf({ leases, revision }: StoreState): number {
+	return Math.max(revision, ...leases.map(({ lease }) => lease));
+}
+
 /** @returns an arena with the state; undefined if its limits do not allow that */
-export function storeOf({ leases, pairs, revision }: StoreState, { limits }: Profile): Store | undefined {
-	const { commandKeys = Infinity } = limits;
-	if (leases.some(({ lease }) => pairs.filter((pair) => pair.lease === lease).length > commandKeys)) return undefined;
+export function storeOf(state: StoreState, { limits }: Profile): Store | undefined {
+	if (!mayFit(state, limits)) return undefined;
+	const { leases, pairs, revision } = state;
 	const store = arenaFor(limits);
-	const index = Math.max(revision, ...leases.map(({ lease }) => lease));
+	const index = lastIndexOf(state);
 	const integers = new Float64Array(STATE_INTEGERS);
 	integers[REVISION] = revision;
 	integers[COMPACTED] = revision;
@@ -72,6 +86,7 @@ export function storeOf({ leases, pairs, revision }: StoreState, { limits }: Pro
  * Makes the flash of a member. All members of the new cluster get the same state and configuration.
  * @param configuration all members, and the numbers that they share
  * @param secrets the cluster's keys; empty if it has none
+ * @param first the new cluster's revision and index (first-revision.ts); 0 for a step above the old ones
  */
 export function restoredImage(
 	state: StoreState,
@@ -79,22 +94,27 @@ export function restoredImage(
 	configuration: Configuration,
 	profile: Profile,
 	secrets: Secrets,
+	first = 0,
 ): Uint8Array {
 	const store = storeOf(state, profile);
 	assert(store !== undefined, "the backup does not fit this profile");
-	leaveCluster(store);
-	store.appliedIndex += RECOVERY_STEP;
+	leaveCluster(store, first);
+	store.appliedIndex = first > 0 ? first : store.appliedIndex + RECOVERY_STEP;
 	configuration.index = store.appliedIndex;
 	return imageWith(store, identity, configuration, profile, secrets);
 }
 
-/** As `restoredImage`, for a state in an arena that has left its old cluster. A witness's arena is empty. */
+/**
+ * As `restoredImage`, for a state in an arena that has left its old cluster. A witness's arena is empty.
+ * @param flags of the superblock (core/journal/superblock.ts)
+ */
 export function imageWith(
 	arena: Store,
 	identity: Identity,
 	configuration: Configuration,
 	{ limits, partitionBytes }: Profile,
 	secrets: Secrets,
+	flags = 0,
 ): Uint8Array {
 	const flash = new ImageFlash(undefined, partitionBytes);
 	const store = limits.treeSectors === undefined ? arena : copyToTree(arena, flash, limits, identity);
@@ -102,6 +122,6 @@ export function imageWith(
 	const isWitness = configuration.isWitnessAt(configuration.slotOf(identity.id));
 	atOnce(writingFirstState(formatter, store, limits, configuration, 0, isWitness));
 	formatter.createHardState();
-	formatter.finish(isWitness, 0, secrets);
+	formatter.finish(isWitness, flags, secrets);
 	return flash.bytes;
 }

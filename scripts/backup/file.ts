@@ -1,7 +1,7 @@
 /**
  * The file of a backup: lines of text, each a checksum, a space and JSON.
  *
- *   CRC {"balsaBackup":1,"cluster":"8f0c…","revision":930,"taken":"2026-…","configuration":{…},"members":[…]}
+ *   CRC {"balsaBackup":1,"cluster":"8f0c…","revision":930,"taken":"2026-…","configuration":{…},"members":[…],"hasKey":true,…}
  *   CRC {"lease":17,"seconds":60}                                                  for each lease, by its id
  *   CRC {"key":"colour","value":"blue","createRevision":4,"modRevision":9,…}       for each key, in the order of bytes
  *   CRC {"leases":1,"keys":1}
@@ -9,15 +9,20 @@
  * Each checksum is the CRC-32C of all JSON texts up to that line, in 8 hexadecimal digits. So a line that is damaged,
  * missing, doubled or out of place is found there. Keys and values that are no UTF-8 text are `keyHex` and `valueHex`.
  * `cut -c10- FILE` is the JSON alone. Spaces at the end of the last line give the file a length that `etcdctl snapshot
- * save` accepts. Later versions keep the checksum of the first line, and its field `balsaBackup`.
+ * save` accepts. Later versions keep the checksum of the first line, and its field `balsaBackup`. A new field
+ * needs no new version, because readers ignore it.
  */
 import { crc32c } from "../../core/bytes";
 import type { Pair } from "../../platform/node/client";
 import { hex32 } from "../../platform/node/cluster-id";
+import { readLimited } from "../../platform/node/limited-file";
 import { Refusal } from "../../platform/node/refusal";
 import type { StoreState } from "../../platform/node/restored-image";
 import { field } from "../cli/key-output";
+import { isUser } from "./users";
 
+/** The largest backup has 14 MB: a full store of profile L, whose values are control characters. */
+export const BACKUP_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION = 1;
 const CHECKSUM_DIGITS = 8;
 const LINE_END = 0x0a;
@@ -37,14 +42,26 @@ export const SHARED_NUMBERS = [
 	"quietAfterMs",
 ] as const;
 
-export interface Backup extends StoreState {
+/** What made the cluster. Backups of commit 2337fb36 lack the optional fields. */
+export interface Settings {
+	readonly configuration: { readonly [name in (typeof SHARED_NUMBERS)[number]]: number };
+	/** The members at that time, as ID=HOST:PORT. A restored cluster has others. */
+	readonly members: readonly string[];
+	/** Of the preferred leaders, by their ids. */
+	readonly priorities?: { readonly [id: number]: number };
+	/** The key itself is in no backup. */
+	readonly hasKey?: boolean;
+	/** Its name; missing if the leader did not tell it. */
+	readonly profile?: string;
+}
+
+export interface Backup extends StoreState, Settings {
 	/** Id of the cluster from which it was made. */
 	readonly cluster: string;
 	/** When it was made, by the clock of that machine (ISO 8601). */
 	readonly taken: string;
-	readonly configuration: { readonly [name in (typeof SHARED_NUMBERS)[number]]: number };
-	/** The members at that time, as ID=HOST:PORT. A restored cluster has others. */
-	readonly members: readonly string[];
+	/** True if the client that made it had no right to read the users. */
+	readonly lacksUsers?: boolean;
 }
 
 export type Fields = { readonly [name: string]: unknown };
@@ -124,18 +141,43 @@ export function pairOf(fields: Fields): Pair {
  * @throws Refusal NO_BACKUP, DAMAGED, CUT_SHORT or UNKNOWN_VERSION
  */
 export function readBackup(bytes: Uint8Array, path: string): Backup {
-	const lines = [...linesOf(bytes, path)];
-	const [head] = lines;
+	const lines = linesOf(bytes, path);
+	const head: Fields | undefined = lines.next().value;
 	if (head === undefined) throw new Refusal("NO_BACKUP", `${path} is empty: give a file from \`balsa backup\``);
 	if (!("balsaBackup" in head))
 		throw new Refusal("NO_BACKUP", `${path} is what an interrupted backup has left: run \`balsa backup\` again`);
-	const last = lines[lines.length - 1];
-	const leases = lines.filter((line) => "lease" in line && "seconds" in line) as unknown as Backup["leases"];
-	const pairs = lines.filter((line) => "modRevision" in line).map(pairOf);
+	const leases: Backup["leases"][number][] = [];
+	const pairs: Pair[] = [];
+	let [last, count] = [head, 1];
+	for (last of lines) {
+		count++;
+		if ("modRevision" in last) pairs.push(pairOf(last));
+		else if ("lease" in last && "seconds" in last) leases.push(last as Backup["leases"][number]);
+	}
 	if (last["keys"] !== pairs.length || last["leases"] !== leases.length)
 		throw new Refusal(
 			"CUT_SHORT",
-			`${path} ends after line ${lines.length}, before the end of the backup: take another copy of the file`,
+			`${path} ends after line ${count}, before the end of the backup: take another copy of the file`,
 		);
 	return { ...(head as unknown as Backup), leases, pairs };
+}
+
+/** As `readBackup`, from a file or a pipe. @throws Refusal NO_FILE and TOO_LARGE too */
+export function readBackupFile(path: string): Backup {
+	let bytes: Uint8Array;
+	try {
+		bytes = readLimited(path, BACKUP_BYTES_MAX, "a backup");
+	} catch (error) {
+		if (error instanceof Refusal) throw error;
+		throw new Refusal("NO_FILE", `${path} cannot be read: ${(error as Error).message}`);
+	}
+	return readBackup(bytes, path);
+}
+
+/** @returns what a backup holds, for people */
+export function contentOf({ hasKey, leases, pairs, revision }: Backup): string {
+	const count = (number: number, what: string) => `${number} ${what}${number === 1 ? "" : "s"}`;
+	const users = hasKey === false ? 0 : pairs.filter(isUser).length;
+	const content = `revision ${revision}, ${count(pairs.length - users, "key")}, ${count(leases.length, "lease")}`;
+	return users === 0 ? content : `${content}, ${count(users, "user")}`;
 }

@@ -6,13 +6,13 @@
  *   CRC {"page":[…]}                            the next keys, as they were at that revision or a later one
  *   CRC {"revision":931,"changes":[…]}          what the next revision has changed
  */
-import { closeSync, constants, ftruncateSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, ftruncateSync, rmSync } from "node:fs";
 import type { Pair, WatchEvent } from "../../platform/node/client";
 import { nextKey } from "../../platform/node/data";
-import { writeAll } from "../../platform/node/durable-file";
-import { openLocked } from "../../platform/node/locked-file";
+import { openWorkingFile, writeAll } from "../../platform/node/durable-file";
+import { readUpTo } from "../../platform/node/limited-file";
 import { Refusal } from "../../platform/node/refusal";
-import { type Fields, fieldsOf, LineWriter, linesOf, pairOf } from "./file";
+import { BACKUP_BYTES_MAX, type Fields, fieldsOf, LineWriter, linesOf, pairOf } from "./file";
 
 function nameOf({ key }: Pair): string {
 	return Buffer.from(key).toString("latin1");
@@ -42,10 +42,11 @@ export class Progress {
 	 */
 	static async inFile<Result>(path: string, cluster: string, work: (progress: Progress) => Promise<Result>) {
 		const progress = new Progress(cluster);
-		const file = openLocked(path, constants.O_RDWR | constants.O_CREAT);
+		const file = openWorkingFile(path);
 		let isDone = false;
 		try {
-			progress.#replay(readFileSync(file), path);
+			// A longer file has so many changes that it is quicker to read the keys again.
+			progress.#replay(readUpTo(file, BACKUP_BYTES_MAX) ?? new Uint8Array(0), path);
 			progress.#file = file;
 			ftruncateSync(file, progress.#bytes);
 			const result = await work(progress);

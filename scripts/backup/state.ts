@@ -1,11 +1,16 @@
 /** Reads the whole store of a running cluster as it was at one revision. */
-import { COMPACTED, DONE } from "../../core/reasons";
+import { isDeepStrictEqual } from "node:util";
+import { COMPACTED, DONE, FUTURE_REVISION } from "../../core/reasons";
 import { type BalsaClient, WatchFailure } from "../../platform/node/client";
-import { addressName } from "../../platform/node/network";
 import type { StoreState } from "../../platform/node/restored-image";
 import { failureOf, refused } from "../cli/exit";
-import { type Backup, SHARED_NUMBERS } from "./file";
+import type { Backup } from "./file";
 import type { Progress } from "./progress";
+import { readSettings } from "./settings";
+import { readUsers, withUsers } from "./users";
+
+/** Takes a line for people. */
+type Say = (text: string) => void;
 
 /** For a lease that began and ended while the backup was made. Its keys may be in the backup. */
 const ENDED_SECONDS = 1;
@@ -37,7 +42,9 @@ async function readPairs(
 	/** Revision of the last page, once it was read. */
 	let last = Number.POSITIVE_INFINITY;
 	const watch = async () => {
-		for await (const { events, revision } of client.watch("", "", { revision: seen + 1, signal })) {
+		// A change of the users has a revision, but no event.
+		for await (const { events, revision } of client.watch("", "", { revision: seen + 1, signal, withProgress: true })) {
+			if (revision <= seen) continue;
 			progress.addChanges(revision, events);
 			seen = revision;
 			if (seen >= last) return;
@@ -76,27 +83,48 @@ async function readLeases(client: BalsaClient, timeoutMs: number): Promise<Reado
 	return new Map(leases.map(({ lease, seconds }) => [lease, seconds]));
 }
 
+/** Forgets what was read, because the history does not tell what has changed since. */
+function beginAgain(progress: Progress, say: Say): void {
+	say(`beginning again: the cluster's history does not have the changes since revision ${progress.revision}`);
+	progress.clear();
+}
+
+/** Finds out whether an interrupted backup can continue, and says which it does. */
+async function resume(client: BalsaClient, progress: Progress, timeoutMs: number, say: Say): Promise<void> {
+	const { revision } = progress;
+	if (revision === undefined) return;
+	const { reason } = await client.rangePage(progress.from, "", { revision, limit: 1 }, timeoutMs);
+	if (reason === DONE) say(`continuing from revision ${revision}`);
+	else if (reason === COMPACTED || reason === FUTURE_REVISION) beginAgain(progress, say);
+	else throw failureOf(reason);
+}
+
 /**
  * Begins again while others write so fast that the history does not reach from one answer to the next.
  * @param timeoutMs how long to try, and how long to wait for each answer
  * @throws CommandFailure if the cluster does not answer, or changes too fast
  */
-async function readState(client: BalsaClient, progress: Progress, timeoutMs: number): Promise<StoreState> {
+async function readState(client: BalsaClient, progress: Progress, timeoutMs: number, say: Say): Promise<StoreState> {
 	const endMs = performance.now() + timeoutMs;
 	while (performance.now() < endMs) {
 		const before = await readLeases(client, timeoutMs);
+		const users = await readUsers(client, timeoutMs);
 		const found = await readPairs(client, progress, timeoutMs);
 		if (found === undefined) {
-			progress.clear();
+			beginAgain(progress, say);
 			continue;
 		}
+		// Users that are the same before and after are those of that revision.
+		if (!isDeepStrictEqual(users, await readUsers(client, timeoutMs))) continue;
+		const pairs = withUsers(found.pairs, users);
 		const after = await readLeases(client, timeoutMs);
 		// Only leases of that revision: together with later ones, they may be more than a cluster can have.
 		const seconds = new Map(Array.from(before).filter(([lease]) => after.has(lease)));
-		for (const { lease } of found.pairs)
+		for (const { lease } of pairs)
 			if (lease > 0) seconds.set(lease, after.get(lease) ?? before.get(lease) ?? ENDED_SECONDS);
 		const sorted = [...seconds].sort(([one], [other]) => one - other);
-		return { ...found, leases: sorted.map(([lease, time]) => ({ lease, seconds: time })) };
+		const leases = sorted.map(([lease, time]) => ({ lease, seconds: time }));
+		return { revision: found.revision, pairs, leases };
 	}
 	throw refused(
 		"HISTORY_TOO_SHORT: others write so fast that changes are forgotten before they are read; nothing was written. Try again when the cluster has less to do, or try for longer (--timeout)",
@@ -105,20 +133,17 @@ async function readState(client: BalsaClient, progress: Progress, timeoutMs: num
 
 /**
  * @param progress what an earlier backup has read, if anything
+ * @param say is told whether the backup continues, and when it begins again
  * @throws CommandFailure if the cluster does not answer, or changes too fast
  */
-export async function takeBackup(client: BalsaClient, progress: Progress, timeoutMs: number): Promise<Backup> {
-	const state = await readState(client, progress, timeoutMs);
-	const { membership, reason } = await client.members(timeoutMs);
-	if (membership === undefined) throw failureOf(reason);
-	const { configuration, rows } = membership;
-	return {
-		cluster: progress.cluster,
-		taken: new Date().toISOString(),
-		configuration: Object.fromEntries(
-			SHARED_NUMBERS.map((name) => [name, configuration[name]]),
-		) as Backup["configuration"],
-		members: rows.map(({ address, id, port }) => `${id}=${addressName(address)}:${port}`),
-		...state,
-	};
+export async function takeBackup(
+	client: BalsaClient,
+	progress: Progress,
+	timeoutMs: number,
+	say: Say = () => undefined,
+): Promise<Backup> {
+	await resume(client, progress, timeoutMs, say);
+	const state = await readState(client, progress, timeoutMs, say);
+	const settings = await readSettings(client, timeoutMs);
+	return { cluster: progress.cluster, taken: new Date().toISOString(), ...settings, ...state };
 }

@@ -1,15 +1,14 @@
 /** The commands flash inspect and flash verify: they show and check the image of a flash, and never write to it. */
-import { closeSync, constants, fstatSync, readSync } from "node:fs";
+import { closeSync, constants } from "node:fs";
 import { type Command, Option } from "commander";
 import { Medium } from "../../core/journal/medium";
 import { READY } from "../../core/journal/status";
 import { SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
 import { type ClusterId, clusterIdText } from "../../platform/node/cluster-id";
 import { ImageFlash } from "../../platform/node/image";
-import { openLocked } from "../../platform/node/locked-file";
 import { profileOf } from "../../platform/node/profile";
-import { Refusal } from "../../platform/node/refusal";
 import { refused } from "./exit";
+import { openFlash } from "./flash/open";
 import { type FlashReport, reportOf } from "./flash/report";
 import { reportText } from "./flash/text";
 import { example } from "./help";
@@ -22,33 +21,10 @@ interface FlashOptions {
 	readonly json?: boolean;
 }
 
-/** Reads a file while no node runs from it. */
-function readWhole(path: string): Uint8Array {
-	let file: number;
-	try {
-		file = openLocked(path, constants.O_RDONLY, "stop it first, or copy the file and look at the copy");
-	} catch (error) {
-		if (error instanceof Refusal) throw error;
-		throw refused(`NO_FLASH: ${path} cannot be opened: ${(error as Error).message}`);
-	}
-	try {
-		const stat = fstatSync(file);
-		if (!stat.isFile()) throw refused(`NO_FLASH: ${path} is not a file`);
-		const bytes = new Uint8Array(stat.size);
-		for (let at = 0; at < bytes.length; ) {
-			const part = readSync(file, bytes, at, bytes.length - at, at);
-			if (part === 0) throw refused(`NO_FLASH: ${path} became shorter while it was read`);
-			at += part;
-		}
-		return bytes;
-	} finally {
-		closeSync(file);
-	}
-}
-
 /** @throws CommandFailure if the file is too short for a flash, or belongs to another cluster */
 function inspect(path: string, { clusterId }: FlashOptions): FlashReport {
-	const bytes = readWhole(path);
+	const { bytes, file } = openFlash(path, constants.O_RDONLY, "stop it first, or copy the file and look at the copy");
+	closeSync(file);
 	const profile = profileOf(bytes);
 	const superblock = new Superblock();
 	const isKnown = superblock.load(new Medium(new ImageFlash(bytes, bytes.length), SUPERBLOCK_BYTES)) === READY;

@@ -1,18 +1,19 @@
 /** The command format: gives a blank flash image its identity. A node never formats itself. */
 
+import { existsSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
+import type { Secrets } from "../../core/journal/secret";
 import { STAYS_DOWN } from "../../core/journal/superblock";
 import { fingerprintText, firstFingerprint, joiningConfiguration } from "../../core/replica/format";
 import { mixedLoopback, unusableMembers } from "../../core/replica/usable";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
-import { makeFolder, writeAll, writeWhole } from "../../platform/node/durable-file";
+import { bytesWriter, inFolder, type WholeFile, writeFiles } from "../../platform/node/durable-file";
 import { formattedImage } from "../../platform/node/image";
 import { flashPath } from "../../platform/node/member";
 import { addressNumber } from "../../platform/node/network";
 import { PROFILES, profileNamed } from "../../platform/node/profile";
-import { Refusal } from "../../platform/node/refusal";
 import { readSecretFile } from "../../platform/node/secret-file";
 import { refused, usage } from "./exit";
 import { example } from "./help";
@@ -47,6 +48,16 @@ interface FormatOptions {
 export function profileOption(subject: string): Option {
 	const help = `limits of ${subject}: M as on boards, A as on boards with an application, L with 2 MiB in RAM, or F with 10,000 keys on flash`;
 	return new Option("--profile <name>", help).choices(PROFILES.map(({ name }) => name)).default("M");
+}
+
+/** @returns the option that gives a key to the flash that a command makes. Clients read the same variable */
+export function secretOption(help: string): Option {
+	return new Option("--secret-file <file>", help).env("BALSA_SECRET_FILE");
+}
+
+/** @returns the key that a new flash has, in words */
+export function keyText(secrets: Secrets): string {
+	return secrets.length === 0 ? "no key" : `key ${secrets[0].id}`;
 }
 
 /** Checks combinations of options. */
@@ -85,14 +96,12 @@ async function configurationOf(options: FormatOptions, identity: Identity): Prom
 	return configuration;
 }
 
-/** Writes the flash completely to disk, or not at all. */
-export function writeImage(path: string, image: Uint8Array, mayReplace: boolean): void {
-	try {
-		writeWhole(path, (file) => writeAll(file, image, 0, image.length, 0), mayReplace);
-	} catch (error) {
-		if (!(error instanceof Refusal) || error.code !== "EXISTS") throw error;
-		throw refused(`FORMATTED: ${path} exists already; --force deletes its data and its promises`);
-	}
+/** Writes all flash files of a folder completely to disk, or none. */
+export function writeImages(data: string, images: readonly Omit<WholeFile, "mayReplace">[], mayReplace: boolean): void {
+	const taken = mayReplace ? undefined : images.find(({ path }) => existsSync(path));
+	if (taken !== undefined)
+		throw refused(`FORMATTED: ${taken.path} exists already; --force deletes its data and its promises`);
+	inFolder(data, () => writeFiles(images.map((image) => ({ ...image, mayReplace }))));
 }
 
 /** All members of a new cluster must be formatted with the same peers. */
@@ -102,19 +111,17 @@ async function format(options: FormatOptions, output: Output): Promise<void> {
 	const identity = { ...cluster, id: options.id, incarnation: options.incarnation };
 	const configuration = await configurationOf(options, identity);
 	const secrets = options.secretFile === undefined ? [] : [readSecretFile(options.secretFile)];
-	makeFolder(options.data);
 	const { limits, name, partitionBytes } = profileNamed(options.profile);
 	const flags = options.staysDown ? STAYS_DOWN : 0;
 	const image = formattedImage(identity, configuration, limits, partitionBytes, flags, secrets);
-	writeImage(path, image, options.force === true);
+	writeImages(options.data, [{ path, write: bytesWriter(image) }], options.force === true);
 	const fingerprint = fingerprintText(firstFingerprint(configuration));
 	const count = configuration.count === 1 ? "1 member" : `${configuration.count} members`;
 	const members = `${count}, fingerprint ${fingerprint}: it must be the same on all`;
 	const whose = options.join ? "to be added with `balsa member add`" : members;
 	const warning = mixedLoopback(configuration);
 	if (warning !== "") output.error(`balsa: warning: ${warning}`);
-	const key = secrets.length === 0 ? "no key" : `key ${secrets[0].id}`;
-	const member = `member ${options.id}.${options.incarnation} of cluster ${clusterIdText(cluster)}, ${key}`;
+	const member = `member ${options.id}.${options.incarnation} of cluster ${clusterIdText(cluster)}, ${keyText(secrets)}`;
 	output.out(`${path}: ${member}, profile ${name}, ${whose}\n`);
 }
 
@@ -133,7 +140,7 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 			existingClusterId,
 		)
 		.addOption(profileOption("the cluster, which all its members share"))
-		.option("--secret-file <file>", "the cluster's key, which all members need: `openssl rand -hex 32` makes one")
+		.addOption(secretOption("the cluster's key, which all members need: `openssl rand -hex 32` makes one"))
 		.option("--incarnation <n>", "incarnation of the member, 1 to 65535; needs --join", integer(1, 65535), 1)
 		.option(
 			"--stays-down",

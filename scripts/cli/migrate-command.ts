@@ -13,6 +13,7 @@ import { boardsFolderOf, type OldFile, type OldFiles, readOldFiles } from "../mi
 import { stateOf } from "../migration/old-store";
 import { writeFolder } from "../migration/whole-folder";
 import { refused } from "./exit";
+import { secretOption } from "./format";
 import { example } from "./help";
 import type { Output } from "./output";
 
@@ -103,7 +104,7 @@ function migrate(paths: readonly string[], options: MigrateOptions, output: Outp
 		secret,
 		configuration: settled(source.configuration, source.lastIndex + step),
 	};
-	const files = boards === undefined ? hostFiles(cluster) : boardFiles(cluster, boards, options.secretFile);
+	const files = boards === undefined ? hostFiles(cluster) : boardFiles(cluster, boards);
 	const isNew = writeFolder(options.data, files);
 	if (options.profile === undefined && profile.name === HOSTS_ONLY)
 		output.error(`balsa: note: profile M has no room, and no board runs profile L. ${forBoards(state)}`);
@@ -129,7 +130,7 @@ export function addMigrateCommand(balsa: Command, output: Output): void {
 		.description("Make today's flash files from those of a cluster of commit de8e51d. Keys, values and revisions stay.")
 		.requiredOption("--data <dir>", "a new directory for the new files; it appears when all are whole")
 		.addOption(new Option("--profile <name>", profileHelp).choices(PROFILES.map(({ name }) => name)))
-		.option("--secret-file <file>", "the new cluster's key: `openssl rand -hex 32` makes one")
+		.addOption(secretOption("the new cluster's key: `openssl rand -hex 32` makes one"))
 		.option("--accept-loss", "go on although a majority of the voters' files is gone: the latest writes may be lost")
 		.addHelpText(
 			"after",

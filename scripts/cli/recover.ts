@@ -2,32 +2,35 @@
  * The command recover: makes a new cluster of one member from one flash file, when the majority of the old cluster is
  * lost for good.
  */
-import { closeSync, constants, existsSync, fstatSync, readFileSync, readSync } from "node:fs";
+import { closeSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { type Command, Option } from "commander";
 import { NOBODY, ROLE_NONE } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import type { Journal } from "../../core/journal/journal";
-import { readSecrets } from "../../core/journal/secret";
+import { readSecrets, type Secrets } from "../../core/journal/secret";
 import { isForgetful, statusName, UNKNOWN_FORMAT } from "../../core/journal/status";
+import { STAYS_DOWN } from "../../core/journal/superblock";
 import { beginAlone, holdsMore, openSurvivor, type Survivor, salvageSurvivor } from "../../core/replica/recover";
 import { unusableAddress } from "../../core/replica/usable";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
-import { writeAll, writeWhole } from "../../platform/node/durable-file";
+import { bytesWriter, type WholeFile, writeFiles } from "../../platform/node/durable-file";
+import { firstRevision } from "../../platform/node/first-revision";
 import { ImageFlash } from "../../platform/node/image";
 import { adviceAbout } from "../../platform/node/later-format";
-import { openLocked } from "../../platform/node/locked-file";
 import { incarnationName } from "../../platform/node/membership";
 import { addressNumber } from "../../platform/node/network";
 import { type Profile, profileOf } from "../../platform/node/profile";
-import { Refusal } from "../../platform/node/refusal";
 import { imageWith } from "../../platform/node/restored-image";
+import { readClientFile, readSecretFile } from "../../platform/node/secret-file";
 import { survivorOf } from "../../platform/node/tree-image";
 import { FLASH_FILE_BYTES, writePartition } from "../cluster/flash-file";
 import { recoverIdentity } from "../cluster/identity";
 import { lockFolder } from "../cluster/state";
 import { refused, usage } from "./exit";
+import { openFlash } from "./flash/open";
+import { keyText, secretOption } from "./format";
 import { example } from "./help";
 import type { Output } from "./output";
 import { existingClusterId, type MemberAddress, memberAddress } from "./parse";
@@ -37,6 +40,7 @@ interface RecoverOptions {
 	force?: boolean;
 	clusterId?: ClusterId;
 	address?: MemberAddress;
+	secretFile?: string;
 	json?: boolean;
 }
 
@@ -60,15 +64,7 @@ function clusterOf({ journal }: Survivor): string {
 
 /** Reads and locks a flash whose node does not run. The file is not written to. */
 function openFile(path: string): OpenFile {
-	let file: number;
-	try {
-		file = openLocked(path, constants.O_RDWR);
-	} catch (error) {
-		if (error instanceof Refusal) throw error;
-		throw refused(`NO_FLASH: ${path} cannot be opened: ${(error as Error).message}`);
-	}
-	const bytes = new Uint8Array(fstatSync(file).size);
-	for (let at = 0; at < bytes.length; ) at += readSync(file, bytes, at, bytes.length - at, at);
+	const { bytes, file } = openFlash(path, constants.O_RDWR);
 	const profile = profileOf(bytes);
 	const { limits, partitionBytes } = profile;
 	if (bytes.length < partitionBytes) {
@@ -161,16 +157,25 @@ async function confirm(path: string, old: string, options: RecoverOptions): Prom
 	if (typed !== old) throw refused(`OTHER_CLUSTER: ${path} is of cluster ${old}, not ${typed}; nothing was written`);
 }
 
-/** Keeps the old image. After an interrupted recovery it exists already, with the same content. */
-function keepOldImage(open: OpenFile, cluster: string): string {
-	const path = `${open.path}.${cluster}`;
-	if (existsSync(path)) {
-		if (Buffer.compare(readFileSync(path), open.bytes) !== 0)
-			throw refused(`EXISTS: ${path} is another old image of that cluster: move it away first`);
-		return path;
-	}
-	writeWhole(path, (file) => writeAll(file, open.bytes, 0, open.bytes.length, 0), false);
-	return path;
+/** @returns the file that keeps the old image; none after an interrupted recovery, which has written it already */
+function oldImage({ bytes }: OpenFile, path: string): WholeFile[] {
+	if (!existsSync(path)) return [{ path, write: bytesWriter(bytes), mayReplace: false }];
+	if (statSync(path).size === bytes.length && readFileSync(path).equals(bytes)) return [];
+	throw refused(`EXISTS: ${path} is another old image of that cluster: move it away first`);
+}
+
+/** @returns what replaces the flash. The file of an emulated board keeps its size */
+function newImage({ bytes, path }: OpenFile, image: Uint8Array): WholeFile {
+	const isOfBoard = bytes.length === FLASH_FILE_BYTES && image.length < FLASH_FILE_BYTES;
+	const write = isOfBoard ? (file: number) => writePartition(file, image) : bytesWriter(image);
+	return { path, write, mayReplace: true, isLocked: true };
+}
+
+/** @returns the keys of the new cluster: those of the flash, unless the user gives another one */
+function secretsOf(own: Secrets, { secretFile }: RecoverOptions): Secrets {
+	if (secretFile === undefined) return own;
+	const given = readSecretFile(secretFile);
+	return own.some(({ bytes, id }) => id === given.id && Buffer.compare(bytes, given.bytes) === 0) ? own : [given];
 }
 
 /** @returns the address at which later members reach the new member; 0: the one in the survivor's configuration */
@@ -182,45 +187,43 @@ async function addressOf(option: MemberAddress | undefined): Promise<{ address: 
 	return { address: addressNumber(address), port };
 }
 
-/**
- * Moves the old image aside, writes the new one completely to disk, then renames it. An interruption at any point
- * leaves one of the two.
- */
+/** Writes the old image beside the flash, then replaces the flash. An interruption at any point leaves one of the two. */
 async function recover(open: OpenFile, options: RecoverOptions, output: Output): Promise<void> {
 	const { flash, path, survivor } = open;
 	if (typeof survivor === "number") throw refused(`${statusName(survivor)}: ${adviceAbout(flash, survivor)}`);
 	if (!survivor.keepsState) throw refused(`NO_STATE: ${path} is of a witness or of a node that was never added`);
 	if (!options.json) print(output, open, false);
 	const oldCluster = clusterOf(survivor);
+	const own = readSecrets(flash);
+	const secrets = secretsOf(own, options);
 	await confirm(path, oldCluster, options);
 	const { address, port } = await addressOf(options.address);
 	const { id, incarnation } = survivor.journal;
 	const identity = { ...randomClusterId(), id, incarnation: incarnation + 1 };
 	const old = survivor.lastIndex;
 	const members = (describe(open)["members"] as string[]).join(" ");
-	const configuration = beginAlone(survivor, identity, address, port);
-	const image = imageWith(survivor.store, identity, configuration, open.profile, readSecrets(flash));
-	const aside = keepOldImage(open, oldCluster);
-	// First changes the launcher's record of its boards: while the flash is still the old one, the command can be
-	// repeated.
-	const folder = dirname(dirname(path));
-	const isBoards = recoverBoards(folder, survivor, identity);
-	writeWhole(
-		path,
-		(file) => {
-			if (open.bytes.length === FLASH_FILE_BYTES && image.length < FLASH_FILE_BYTES) writePartition(file, image);
-			else writeAll(file, image, 0, image.length, 0);
-		},
-		true,
-		true,
-	);
+	const { revision, warning } = firstRevision(old);
+	const configuration = beginAlone(survivor, identity, address, port, revision);
+	const flags = survivor.journal.superblock.flags & STAYS_DOWN;
+	const image = imageWith(survivor.store, identity, configuration, open.profile, secrets, flags);
+	const aside = `${path}.${oldCluster}`;
+	let isBoards = false;
+	// The launcher's record of its boards changes first: while the flash is still the old one, the command can be repeated.
+	writeFiles([...oldImage(open, aside), newImage(open, image)], () => {
+		isBoards = recoverBoards(dirname(dirname(path)), survivor, identity);
+	});
+	if (warning !== "") output.error(`balsa: warning: ${warning}`);
+	if (secrets !== own)
+		output.error(
+			`balsa: note: the old flash has ${keyText(own)}, and the new one has the key of ${options.secretFile}`,
+		);
 	const cluster = clusterIdText(identity);
 	const profile = open.profile.name === "M" ? "" : ` --profile ${open.profile.name}`;
 	if (options.json)
 		output.out(`${JSON.stringify({ path, cluster, member: incarnationName(identity), oldImage: aside })}\n`);
 	else
 		output.out(
-			`${path}: member ${incarnationName(identity)}, alone in the new cluster ${cluster}; the old image is ${aside}\n` +
+			`${path}: member ${incarnationName(identity)}, alone in the new cluster ${cluster}, ${keyText(secrets)}; the old image is ${aside}\n` +
 				`Lost may be what members of the old cluster (${members}) acknowledged after index ${old}. What the log held is kept, also what was never acknowledged.\n` +
 				`Next: ${isBoards ? "`npm start` starts that board alone" : `\`balsa serve --id ${id}\` starts it`}; format new members with --join --cluster-id ${cluster}${profile}, and \`balsa member add\` takes them in. See docs/recovery.md.\n`,
 		);
@@ -238,6 +241,12 @@ function recoverBoards(folder: string, survivor: Survivor, identity: Identity): 
 	}
 }
 
+/** @returns true if BALSA_SECRET_FILE names the key of a client, which says nothing about the key of the cluster */
+function hasClientVariable(command: Command): boolean {
+	if (command.getOptionValueSource("secretFile") !== "env") return false;
+	return readClientFile(command.getOptionValue("secretFile")).user !== undefined;
+}
+
 export function addRecoverCommand(balsa: Command, output: Output): void {
 	balsa
 		.command("recover")
@@ -250,16 +259,18 @@ export function addRecoverCommand(balsa: Command, output: Output): void {
 			new Option("--cluster-id <hex>", "id of the old cluster, instead of typing it").argParser(existingClusterId),
 		)
 		.addOption(new Option("--address <host:port>", "address at which later members reach it").argParser(memberAddress))
+		.addOption(secretOption("the new cluster's key; by default it keeps the keys of the flash"))
 		.option("--json", "print one line of JSON")
 		.addHelpText(
 			"after",
 			`
-What the named member holds goes on, under a new cluster id, with revisions a billion higher; what only others
+What the named member holds goes on, under a new cluster id, with higher revisions; what only others
 held is lost. The old image stays beside the file. docs/recovery.md says what to look at first.
 ${example("recover a/1.flash b/3.flash", "recover b/3.flash --force --cluster-id 8f0c9a3b5d17e642")}`,
 		)
-		.action(async (paths: string[], options: RecoverOptions) => {
+		.action(async (paths: string[], options: RecoverOptions, command: Command) => {
 			if (options.force && paths.length !== 1) throw usage("--force takes one file: the one that holds the most");
+			if (options.force && hasClientVariable(command)) delete options.secretFile;
 			const files: OpenFile[] = [];
 			try {
 				for (const path of paths) files.push(openFile(path));

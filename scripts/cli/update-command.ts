@@ -1,11 +1,11 @@
 /** The command update: gives the boards of a running cluster another firmware, one after the other. */
-import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { PHASE_ON_TRIAL } from "../../core/ports";
 import { BAD_REQUEST, DONE, FORBIDDEN } from "../../core/reasons";
 import { UPDATE_LOOK } from "../../core/wire/client-messages";
 import type { BalsaClient } from "../../platform/node/client";
 import type { Slots } from "../../platform/node/firmware";
+import { readLimited } from "../../platform/node/limited-file";
 import { type Image, imageName, imageOf } from "../update/image";
 import { MemberUpdate } from "../update/member-update";
 import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "./connection";
@@ -25,9 +25,11 @@ interface Options extends ConnectionOptions {
 const TIMEOUT_MS = 90_000;
 /** Time limit of the first questions. */
 const FIRST_MS = 10_000;
+/** No flash chip of a board is larger, and the ELF file of an emulated board has a tenth of it. */
+const FILE_BYTES_MAX = 32 * 1024 * 1024;
 
 function readImage(path: string): Image {
-	const image = imageOf(readFileSync(path));
+	const image = imageOf(readLimited(path, FILE_BYTES_MAX, "a firmware"));
 	if (image !== undefined) return image;
 	throw usage(
 		`BAD_IMAGE: ${path} is neither the application of an ESP32 nor the ELF file of an emulated board; docs/update.md says how to build them`,

@@ -3,18 +3,19 @@
  * right, and so does an ESP32's bond to its journal. The two releases drop each other's datagrams. Nothing here is random,
  * so a repeated migration makes the same bytes.
  */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../../core/assert";
 import { Configuration, isVoting, isWitness, ROLE_NONE } from "../../core/configuration";
 import type { Secret } from "../../core/journal/secret";
-import { writeAll } from "../../platform/node/durable-file";
+import { bytesWriter } from "../../platform/node/durable-file";
 import { flashPath } from "../../platform/node/member";
 import type { Profile } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
 import { imageWith, type StoreState, storeOf } from "../../platform/node/restored-image";
+import { secretText } from "../../platform/node/secret-file";
 import { writePartition } from "../cluster/flash-file";
 import { type BoardIncarnation, boardsOf, type ClusterIdentity } from "../cluster/identity";
+import { readNote } from "./old-files";
 import type { OldMember } from "./old-member";
 import type { NewFile } from "./whole-folder";
 
@@ -80,7 +81,7 @@ function boardsIdentity({ configuration, source }: NewCluster, folder: string): 
 	const path = join(folder, "identity.json");
 	const members = membersOf(configuration);
 	try {
-		const old: ClusterIdentity = JSON.parse(readFileSync(path, "utf8"));
+		const old: ClusterIdentity = JSON.parse(readNote(path));
 		const gone = boardsOf(old)
 			.filter(({ id }) => members.every((member) => member.id !== id))
 			.map(({ id, incarnation }) => ({ id, incarnation, isGone: true as const }));
@@ -95,18 +96,18 @@ function boardsIdentity({ configuration, source }: NewCluster, folder: string): 
 }
 
 /** @param folder that of the old `npm start` @returns the files of a folder for today's */
-export function boardFiles(cluster: NewCluster, folder: string, secretFile: string | undefined): NewFile[] {
+export function boardFiles(cluster: NewCluster, folder: string): NewFile[] {
 	return [
 		...hostFiles(cluster).map(({ bytes, path }) => ({
 			path: join("flash", path),
 			bytes,
 			write: (file: number) => writePartition(file, bytes),
 		})),
-		...(secretFile === undefined ? [] : [{ ...wholeFile("cluster.key", readFileSync(secretFile)), mode: 0o600 }]),
+		...(cluster.secret === undefined ? [] : [wholeFile("cluster.key", secretText(cluster.secret))]),
 		wholeFile("identity.json", Buffer.from(`${JSON.stringify(boardsIdentity(cluster, folder))}\n`)),
 	];
 }
 
 function wholeFile(path: string, bytes: Uint8Array): NewFile {
-	return { path, bytes, write: (file) => writeAll(file, bytes, 0, bytes.length, 0) };
+	return { path, bytes, write: bytesWriter(bytes) };
 }

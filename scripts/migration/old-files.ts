@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { clusterIdText } from "../../platform/node/cluster-id";
+import { readLimited } from "../../platform/node/limited-file";
 import { incarnationName } from "../../platform/node/membership";
 import { Refusal } from "../../platform/node/refusal";
 import { isAlive } from "../cluster/state";
@@ -20,6 +21,12 @@ export interface OldFiles {
 
 /** The file of an emulated board is the largest. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
+const NOTE_BYTES_MAX = 64 * 1024;
+
+/** @returns the text of a lock file, or of the launcher's record of its boards */
+export function readNote(path: string): string {
+	return readLimited(path, NOTE_BYTES_MAX, "such a file").toString();
+}
 
 /** @param path a flash file, the --data of `balsa serve`, or the folder of `npm start` */
 function filesIn(path: string): string[] {
@@ -49,7 +56,7 @@ function startOf(pid: number): string {
 function checkStopped(path: string): void {
 	const boards = boardsFolderOf(path);
 	for (const lock of [`${path}.lock`, ...(boards === undefined ? [] : [join(boards, "lock")])].filter(existsSync)) {
-		const [id, start] = readFileSync(lock, "latin1").trim().split(" ");
+		const [id, start] = readNote(lock).trim().split(" ");
 		const pid = Number(id);
 		if (Number.isInteger(pid) && pid > 0 && isAlive(pid) && startOf(pid) === start)
 			throw new Refusal("LOCKED", `${path} is in use by process ${pid}: stop every member of the old cluster first`);

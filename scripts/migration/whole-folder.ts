@@ -1,21 +1,10 @@
 /** Writes a folder that appears with all its files, or not at all. */
 import { randomBytes } from "node:crypto";
-import {
-	closeSync,
-	existsSync,
-	fsyncSync,
-	mkdirSync,
-	openSync,
-	readdirSync,
-	readFileSync,
-	realpathSync,
-	renameSync,
-	rmSync,
-	statSync,
-} from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
-import { makeFolder, syncFolder } from "../../platform/node/durable-file";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { makeFolder, realPath, syncFolder, writeWhole } from "../../platform/node/durable-file";
 import { Refusal } from "../../platform/node/refusal";
+import { FLASH_FILE_BYTES } from "../cluster/flash-file";
 
 export interface NewFile {
 	/** From the folder on. */
@@ -24,35 +13,25 @@ export interface NewFile {
 	readonly bytes: Uint8Array;
 	/** Writes all of it into the open file. */
 	readonly write: (file: number) => void;
-	readonly mode?: number;
 }
 
 const DRAFT = /\.unfinished-[0-9a-f]{8}$/;
 
 function isThere(folder: string, { bytes, path }: NewFile): boolean {
 	const there = join(folder, path);
-	return existsSync(there) && readFileSync(there).subarray(0, bytes.length).equals(bytes);
-}
-
-function create(folder: string, { mode = 0o666, path, write }: NewFile): void {
-	const target = join(folder, path);
-	makeFolder(dirname(target));
-	const file = openSync(target, "wx", mode);
-	try {
-		write(file);
-		fsyncSync(file);
-	} finally {
-		closeSync(file);
-	}
-	syncFolder(dirname(target));
+	const found = statSync(there, { throwIfNoEntry: false });
+	if (found?.isFile() !== true || found.size > FLASH_FILE_BYTES) return false;
+	return readFileSync(there).subarray(0, bytes.length).equals(bytes);
 }
 
 function publish(folder: string, files: readonly NewFile[]): void {
-	makeFolder(dirname(folder));
 	const draft = `${folder}.unfinished-${randomBytes(4).toString("hex")}`;
-	mkdirSync(draft);
+	makeFolder(draft, statSync(folder, { throwIfNoEntry: false }));
 	try {
-		for (const file of files) create(draft, file);
+		for (const { path, write } of files) {
+			makeFolder(dirname(join(draft, path)));
+			writeWhole(join(draft, path), write, false);
+		}
 		// This replaces an empty folder, and fails if the folder has got files meanwhile.
 		renameSync(draft, folder);
 	} catch (error) {
@@ -67,9 +46,9 @@ function publish(folder: string, files: readonly NewFile[]): void {
  * @throws Refusal EXISTS if it has anything else; NOT_WRITTEN
  */
 export function writeFolder(path: string, files: readonly NewFile[]): boolean {
-	const folder = existsSync(path) ? realpathSync(path) : resolve(path);
+	const folder = realPath(path);
 	const isNew = !existsSync(folder) || (statSync(folder).isDirectory() && readdirSync(folder).length === 0);
-	if (!isNew && !files.every((file) => isThere(folder, file)))
+	if (!isNew && !(statSync(folder).isDirectory() && files.every((file) => isThere(folder, file))))
 		throw new Refusal(
 			"EXISTS",
 			`${path} has other files, or members that have run since their migration; nothing was written. Give a new folder as --data`,

@@ -37,7 +37,7 @@ async function treesDuring(folder: string, task: () => Promise<unknown>): Promis
 	for (const [name, call] of originals)
 		calls[name] = (...words) => {
 			const result = call(...words);
-			const isReading = name === "openSync" && !/[wa+]/.test(String(words[1]));
+			const isReading = name === "openSync" && (Number(words[1]) & fs.constants.O_CREAT) === 0;
 			if (isLooking || isReading || (name === "writeSync" && last === name)) return result;
 			[isLooking, last] = [true, name];
 			trees.push(treeOf(folder));

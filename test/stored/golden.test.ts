@@ -64,11 +64,13 @@ for (const golden of Golden.all())
 
 		it("restores every key, revision and lease of the backup", async () => {
 			const words = ["restore", golden.path("rotated.balsa"), "--peers", PEERS, "--data", scratch.folder];
-			assert.equal((await runCommand([...words, "--secret-file", key("second")])).error, "");
+			assert.equal((await runCommand([...words, "--secret-file", key("second")])).code, 0);
 			const { latest } = golden.json<Recorded>("rotated.json.gz");
-			await LoneMember.run(scratch.folder, async (lone) =>
-				assert.deepEqual(await lone.content(key("second")), { ...latest, revision: latest.revision + RECOVERY_STEP }),
-			);
+			await LoneMember.run(scratch.folder, async (lone) => {
+				const restored = await lone.content(key("second"));
+				assert.ok(restored.revision >= latest.revision + RECOVERY_STEP);
+				assert.deepEqual({ ...restored, revision: latest.revision }, latest);
+			});
 		});
 
 		it("derives the same keys", () => assert.deepEqual(derivations(), golden.json("derivations.json")));

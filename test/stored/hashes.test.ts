@@ -7,7 +7,11 @@ import { Golden } from "./golden";
 
 const ROOT = join(import.meta.dirname, "../..");
 const LIST = "test/stored/SHA256SUMS";
-const FOLDERS = ["test/scripts/cli/flash-images", ...Golden.all().map(({ name }) => `test/stored/${name}`)];
+const FOLDERS = [
+	"test/scripts/cli/flash-images",
+	"test/stored/backups",
+	...Golden.all().map(({ name }) => `test/stored/${name}`),
+];
 
 function lineOf(path: string): string {
 	const hash = createHash("sha256").update(readFileSync(join(ROOT, path)));

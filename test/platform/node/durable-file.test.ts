@@ -1,8 +1,17 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+	existsSync,
+	mkdirSync,
+	mkdtempSync,
+	readdirSync,
+	readFileSync,
+	rmSync,
+	statSync,
+	writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { makeFolder, writeAll, writeWhole } from "../../../platform/node/durable-file";
+import { bytesWriter, inFolder, makeFolder, writeFiles, writeWhole } from "../../../platform/node/durable-file";
 import { NodeFlash } from "../../../platform/node/flash";
 import { openLocked } from "../../../platform/node/locked-file";
 import { writeFlash } from "../../../scripts/cluster/flash-file";
@@ -16,21 +25,19 @@ describe("F9: a new file is on disk when the call returns", () => {
 	afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 	const content = Uint8Array.of(1, 2, 3);
-	const write = (path: string, mayReplace = true) =>
-		writeWhole(path, (file) => writeAll(file, content, 0, content.length, 0), mayReplace);
+	const write = (path: string, mayReplace = true) => writeWhole(path, bytesWriter(content), mayReplace);
 
 	it("syncs the content before the rename, and the folder before the call returns", () => {
 		const calls = watchFiles(() => write(join(folder, "a")));
 		assert.deepEqual(calls, [
-			"open a.new",
-			"ftruncate a.new",
-			"write a.new",
-			"fsync a.new",
-			"rename a.new a",
+			"open a.unfinished",
+			"write a.unfinished",
+			"fsync a.unfinished",
+			"rename a.unfinished a",
 			`open ${basename(folder)}`,
 			`fsync ${basename(folder)}`,
 			`close ${basename(folder)}`,
-			"close a.new",
+			"close a.unfinished",
 		]);
 		assert.deepEqual([...readFileSync(join(folder, "a"))], [1, 2, 3]);
 	});
@@ -51,11 +58,11 @@ describe("F9: a new file is on disk when the call returns", () => {
 		const calls = watchFiles(() => makeFolder(join(folder, "x", "y")));
 		assert.deepEqual(
 			calls.filter((call) => call.startsWith("fsync")),
-			["fsync x", `fsync ${basename(folder)}`],
+			[`fsync ${basename(folder)}`, "fsync x"],
 		);
 		assert.deepEqual(
 			watchFiles(() => makeFolder(join(folder, "x"))),
-			["mkdir x"],
+			[],
 		);
 	});
 
@@ -82,7 +89,22 @@ describe("F9: a new file is on disk when the call returns", () => {
 		);
 		assert.equal(readFileSync(path, "utf8"), "old");
 		assert.equal(existsSync(join(folder, "b")), false);
-		assert.equal(existsSync(`${path}.new`), false);
+		assert.equal(existsSync(`${path}.unfinished`), false);
 		assert.ok(lock > 0);
+	});
+
+	it("puts the first files back if a later one does not get its name", () => {
+		const [old, added, last] = ["old", "added", "last"].map((name) => join(folder, name));
+		writeFileSync(old, "old");
+		const { mode } = statSync(old);
+		const files = [old, added, last].map((path) => ({ path, write: bytesWriter(content), mayReplace: true }));
+		assert.throws(() => writeFiles(files, () => mkdirSync(last)), { code: "EISDIR" });
+		assert.deepEqual(readdirSync(folder).sort(), ["last", "old"]);
+		assert.deepEqual([readFileSync(old, "utf8"), statSync(old).mode], ["old", mode]);
+	});
+
+	it("leaves no new folder if its files are not written", () => {
+		assert.throws(() => inFolder(join(folder, "x", "y"), () => assert.fail("no room")), /no room/);
+		assert.deepEqual(readdirSync(folder), []);
 	});
 });

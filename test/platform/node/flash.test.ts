@@ -7,6 +7,7 @@ import { format } from "../../../core/journal/format";
 import { NodeFlash } from "../../../platform/node/flash";
 import { append, entry, FIRST_STREAM, IDENTITY, joined, LIMITS, readLog, same } from "../../core/journal/model";
 import { readyJournal } from "../../core/journal/ready";
+import { watchFiles } from "./watched-files";
 
 const OPTIONS = { size: 64 * 1024, sectorSize: 1024 };
 
@@ -69,6 +70,23 @@ describe("flash in a file", () => {
 			assert(same(readLog(found, 1), joined(entries)));
 			again.close();
 		}
+	});
+
+	it("syncs each program and erase on macOS, where a synchronous write stays in the drive's cache", () => {
+		const { platform } = process;
+		Object.defineProperty(process, "platform", { value: "darwin" });
+		let flash: NodeFlash;
+		try {
+			flash = new NodeFlash(path, OPTIONS);
+		} finally {
+			Object.defineProperty(process, "platform", { value: platform });
+		}
+		const calls = watchFiles(() => {
+			flash.program(0, Uint8Array.of(1), 0, 1);
+			flash.erase(0);
+			flash.close();
+		});
+		assert.equal(calls.map((call) => call.split(" ")[0]).join(" "), "write fsync write fsync close");
 	});
 
 	it("keeps every acknowledged entry when its process is killed, five times", async () => {

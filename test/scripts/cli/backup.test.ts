@@ -1,6 +1,6 @@
 /** `balsa backup` and `balsa restore`: of a cluster under load, into clusters of other sizes. */
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DONE } from "../../../core/reasons";
 import { RECOVERY_STEP } from "../../../core/replica/recover";
@@ -39,13 +39,25 @@ describe("balsa backup and restore", () => {
 		assert.match(out, new RegExp(`: whole; cluster ${CLUSTER_ID} at \\d{4}-.*, revision 4, 3 keys, 1 lease\n$`));
 	});
 
+	it("notes the settings, makes a file for its owner alone, and keeps the mode of an old one behind a link", async () => {
+		const { hasKey, profile } = readBackup(readFileSync(path), path);
+		assert.deepEqual([hasKey, profile, statSync(path).mode & 0o777], [false, "M", 0o600]);
+		const link = join(cluster.folder, "latest.balsa");
+		symlinkSync("cluster.balsa", link);
+		writeFileSync(path, "old");
+		chmodSync(path, 0o640);
+		await done(cluster, "backup", link);
+		assert.deepEqual([lstatSync(link).isSymbolicLink(), statSync(path).mode & 0o777], [true, 0o640]);
+		assert.equal(readBackup(readFileSync(path), path).revision, 4);
+	});
+
 	for (const size of [3, 7])
 		it(`restores them into ${size} members, under a new id and with higher revisions`, async () => {
 			const restored = await HostCluster.restore(path, size);
 			try {
 				assert.equal(await done(restored, "range", "--json"), await done(cluster, "range", "--json"));
 				const { revision } = JSON.parse(await done(restored, "put", "colour", "red", "--json"));
-				assert.equal(revision, 4 + RECOVERY_STEP + 1);
+				assert.ok(revision > 4 + RECOVERY_STEP);
 				const [lease] = (await done(restored, "lease", "list", "--json")).trim().split("\n");
 				assert.match(lease, /600/);
 				// A client that watched the old cluster is told that it has missed something.
@@ -98,7 +110,8 @@ describe("balsa backup and restore", () => {
 		await done(many, "backup", big);
 		many.stop();
 		const restore = ["restore", "--peers", "9=127.0.0.1:7000", "--data", cluster.folder];
-		assert.match((await runCommand([...restore, big])).error, /NO_SPACE: .*--profile L/);
+		assert.equal(readBackup(readFileSync(big), big).profile, "L");
+		assert.match((await runCommand([...restore, big, "--profile", "M"])).error, /NO_SPACE: .*--profile L/);
 		assert.equal((await runCommand([...restore, path])).code, 0);
 		assert.match((await runCommand([...restore, path])).error, /FORMATTED: .*9\.flash exists already/);
 	});
@@ -140,6 +153,7 @@ describe("balsa backup and restore", () => {
 		client.rangePage = (...words) => (++pages > 2 ? assert.fail("broken") : rangePage.apply(client, words));
 		const backUp = (progress: Progress) => takeBackup(client, progress, 10_000);
 		await assert.rejects(Progress.inFile(`${path}.partial`, CLUSTER_ID, backUp), /broken/);
+		assert.equal(statSync(`${path}.partial`).mode & 0o777, 0o600);
 		return readFileSync(`${path}.partial`);
 	}
 
@@ -181,7 +195,7 @@ describe("balsa backup and restore", () => {
 		await client.delete("a00");
 		await done(cluster, "compact", `${(await client.put("a0", "later")).revision}`);
 		writeFileSync(`${path}.partial`, left);
-		await done(cluster, "backup", path);
+		assert.match((await cluster.balsa("backup", path)).error, /^[^\n]*\.partial: beginning again: [^\n]*\n$/);
 		await expectCurrent(client);
 		writeFileSync(`${path}.partial`, left);
 		assert.equal(await Progress.inFile(`${path}.partial`, "another", async ({ revision }) => revision), undefined);

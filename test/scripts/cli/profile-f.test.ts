@@ -82,8 +82,8 @@ describe("profile F in the commands", () => {
 		assert.ok(cluster.members.get(1)?.running.machine instanceof LsmStore);
 		const again = join(folder, "again.balsa");
 		assert.equal((await cluster.balsa("backup", again)).code, 0);
-		const { leases, pairs, revision } = readBackup(readFileSync(again), again);
-		assert.deepEqual([revision, leases], [KEYS + RECOVERY_STEP, full.leases]);
+		const { leases, pairs, profile, revision } = readBackup(readFileSync(again), again);
+		assert.deepEqual([revision > KEYS + RECOVERY_STEP, profile, leases], [true, "F", full.leases]);
 		assert.deepEqual(pairs.map(fieldsOf), full.pairs.map(fieldsOf));
 	});
 
@@ -132,6 +132,8 @@ describe("profile F in the commands", () => {
 		// Only the backup's own limit is short: a slow host must not end a single call.
 		slow.leases = () => client.leases();
 		slow.members = () => client.members();
+		slow.range = (from, to) => client.range(from, to);
+		slow.status = (member) => client.status(member);
 		const partial = join(folder, "slow.partial");
 		const { pairs } = await Progress.inFile(partial, CLUSTER_ID, (progress) => takeBackup(slow, progress, 1000));
 		slow.destroy();
@@ -156,7 +158,7 @@ describe("profile F in the commands", () => {
 		const { count } = await next.count("", "");
 		next.destroy();
 		assert.deepEqual(after.pairs.map(fieldsOf), before.pairs.map(fieldsOf));
-		assert.equal(after.revision, before.revision + RECOVERY_STEP);
+		assert.ok(after.revision > before.revision);
 		// The first key lost its lease with the late put.
 		assert.deepEqual([revoked.reason, count], [DONE, before.pairs.length - 2]);
 	});

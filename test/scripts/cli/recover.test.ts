@@ -80,7 +80,7 @@ describe("balsa recover: a majority is lost for good", () => {
 		const alone = cluster.at([2], id);
 		assert.equal((await balsa(["get", "colour", ...alone])).out, "blue\n");
 		const written = await balsa(["put", "colour", "green", ...alone]);
-		assert.match(written.out, /^revision 10000\d{5}\n$/);
+		assert.match(written.out, /^revision \d{10,}\n$/);
 		const join = ["format", "--join", "--id", "1", "--data", cluster.folder, "--cluster-id", id];
 		assert.equal((await balsa(join)).code, 0);
 		await cluster.serve(1);
@@ -131,11 +131,11 @@ describe("balsa recover: a majority is lost for good", () => {
 		const old = readFileSync(path);
 		// The state after an interruption: the old image under its backup name, and half of the new one.
 		copyFileSync(path, `${path}.${cluster.clusterId}`);
-		writeFileSync(`${path}.new`, "half of it");
+		writeFileSync(`${path}.unfinished`, "half of it");
 		const done = await recover(path, "--force", "--cluster-id", cluster.clusterId);
 		assert.equal(done.code, 0, done.error);
 		assert.ok(!old.equals(readFileSync(path)));
-		assert.equal(existsSync(`${path}.new`), false);
+		assert.equal(existsSync(`${path}.unfinished`), false);
 		assert.ok(old.equals(readFileSync(`${path}.${cluster.clusterId}`)));
 	});
 
