@@ -60,8 +60,6 @@ export interface Backup extends StoreState, Settings {
 	readonly cluster: string;
 	/** When it was made, by the clock of that machine (ISO 8601). */
 	readonly taken: string;
-	/** True if the client that made it had no right to read the users. */
-	readonly lacksUsers?: boolean;
 }
 
 export type Fields = { readonly [name: string]: unknown };

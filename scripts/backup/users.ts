@@ -4,9 +4,6 @@ import { isUserKey, USERS_BEGIN, USERS_END } from "../../core/user-keys";
 import type { BalsaClient, Pair } from "../../platform/node/client";
 import { failureOf } from "../cli/exit";
 
-/** Follows the name of a backup that was made with the key of a client who is no administrator. */
-export const LACKS_USERS = "has no users, because only an administrator may read them: back up with such a key";
-
 export function isUser({ key }: Pair): boolean {
 	return isUserKey(key, 0, key.length);
 }

@@ -5,7 +5,6 @@ import { bytesWriter, replacedBy, writeWhole } from "../../platform/node/durable
 import { type Backup, backupText, contentOf, readBackupFile } from "../backup/file";
 import { Progress } from "../backup/progress";
 import { takeBackup } from "../backup/state";
-import { isUser, LACKS_USERS } from "../backup/users";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
 import { example } from "./help";
 import type { Output } from "./output";
@@ -21,10 +20,7 @@ async function backUp(path: string, options: ConnectionOptions, output: Output):
 	await Progress.inFile(`${path}.partial`, clusterIdText(target), async (progress) => {
 		const say = (text: string) => output.error(`${path}.partial: ${text}`);
 		const backup = await withClient(options, (client) => takeBackup(client, progress, options.timeout, say));
-		// A client that may read the users finds at least itself.
-		const lacksUsers = target.key?.user !== undefined && !backup.pairs.some(isUser);
-		writeWhole(path, bytesWriter(backupText(lacksUsers ? { ...backup, lacksUsers } : backup)));
-		if (lacksUsers) output.error(`balsa: warning: ${path} ${LACKS_USERS}`);
+		writeWhole(path, bytesWriter(backupText(backup)));
 		output.out(`${path}: ${contentOf(backup)}\n`);
 	});
 }
@@ -37,7 +33,6 @@ function settingsOf({ configuration, hasKey, profile }: Backup): string {
 
 function verify(path: string, output: Output): void {
 	const backup = readBackupFile(path);
-	if (backup.lacksUsers) output.error(`balsa: warning: ${path} ${LACKS_USERS}`);
 	output.out(
 		`${path}: whole; cluster ${backup.cluster} at ${backup.taken}${settingsOf(backup)}, ${contentOf(backup)}\n`,
 	);

@@ -13,7 +13,7 @@ import { PROFILES, type Profile, profileNamed } from "../../platform/node/profil
 import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/restored-image";
 import { readSecretFile } from "../../platform/node/secret-file";
 import { type Backup, contentOf, readBackupFile, SHARED_NUMBERS } from "../backup/file";
-import { isUser, LACKS_USERS } from "../backup/users";
+import { isUser } from "../backup/users";
 import { refused, usage } from "./exit";
 import { keyText, profileOption, secretOption, writeImages } from "./format";
 import { example } from "./help";
@@ -76,7 +76,6 @@ function gapsOf(path: string, backup: Backup, { key, profile, secretFile }: Rest
 		gaps.push(`${path} does not say whether its cluster had a key. The new one has none; --secret-file gives it one`);
 	if (backup.profile === undefined && profile === undefined)
 		gaps.push(`${path} does not say the profile of its cluster. The new one has M; --profile gives it another`);
-	if (backup.lacksUsers) gaps.push(`${path} ${LACKS_USERS}`);
 	return gaps;
 }
 

@@ -74,12 +74,11 @@ describe("a new cluster from old data", () => {
 		assert.equal((await runCommand([...told, "--secret-file", KEY])).code, 2);
 	});
 
-	it("names what a backup of the first release does not say, missing users, and an unknown profile", async () => {
+	it("names what a backup of the first release does not say, and an unknown profile", async () => {
 		const old = readBackup(golden.bytes("rotated.balsa"), "");
 		const changed = (change: Partial<Backup>) => restore(scratch.write("backup", backupText({ ...old, ...change })));
 		const { error } = made(await runCommand(changed({ pairs: old.pairs.filter((pair) => !isUser(pair)) })));
 		assert.match(error, /whether its cluster had a key.*\n.*the profile of its cluster/);
-		assert.match(made(await withVariable(KEY, changed({ lacksUsers: true }))).error, /has no users/);
 		assert.match((await runCommand(changed({ profile: "X" }))).error, /OTHER_PROFILE: .* take a newer Balsa/);
 	});
 
@@ -113,13 +112,13 @@ describe("a new cluster from old data", () => {
 		}
 	});
 
-	it("has the same settings and users in its own backup, which says if it may not read the users", async () => {
+	it("has the same settings and users in its own backup, also with the key of a reader", async () => {
 		const cluster = await HostCluster.restore(WITH_SETTINGS, 1, "--secret-file", KEY);
 		const path = scratch.path("again.balsa");
 		const backUp = async (key: string) => {
 			const { code, error } = await cluster.balsa("backup", path, "--secret-file", key);
 			assert.equal(code, 0, error);
-			return { error, ...readBackupFile(path) };
+			return readBackupFile(path);
 		};
 		try {
 			const kept = ({ configuration, hasKey, leases, pairs, priorities, profile }: Backup) => [
@@ -132,9 +131,7 @@ describe("a new cluster from old data", () => {
 			];
 			assert.deepEqual(kept(await backUp(KEY)), kept(readBackupFile(WITH_SETTINGS)));
 			await cluster.balsa("user", "add", "reader", scratch.path("reader.key"), "--secret-file", KEY);
-			const { error, lacksUsers = false, pairs } = await backUp(scratch.path("reader.key"));
-			const isWithout = !pairs.some(isUser);
-			assert.deepEqual([lacksUsers, /has no users/.test(error)], [isWithout, isWithout]);
+			assert.equal((await backUp(scratch.path("reader.key"))).pairs.filter(isUser).length, 2);
 		} finally {
 			cluster.stop();
 		}
