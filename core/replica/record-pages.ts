@@ -10,6 +10,7 @@ import {
 	METRIC_ERASE_CYCLES,
 	METRIC_ERASES,
 	METRIC_HEAP_FREE_MIN,
+	METRIC_LIMITS,
 	METRIC_LONGEST_TURN,
 	METRIC_PROPOSALS_PENDING,
 	METRIC_REQUESTS,
@@ -59,6 +60,7 @@ export function writeMetrics(status: StatusRow, responder: Responder): number {
 	at = writeThree(responder, at, METRIC_COLLECTION_TIME, 0, ports.gauges.gauge(GAUGE_COLLECTION_MICROSECONDS));
 	if (source !== null) {
 		const { journal, raft, requests } = source;
+		at = writeThree(responder, at, METRIC_LIMITS, 0, source.hello.limits);
 		at = writeThree(responder, at, METRIC_REQUESTS, 0, responder.requests);
 		at = writeThree(responder, at, METRIC_RESPONSES, 0, responder.responses);
 		at = writeThree(responder, at, METRIC_LONGEST_TURN, 0, source.longestTurnMs * 1000);

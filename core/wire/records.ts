@@ -40,6 +40,8 @@ export const METRIC_SNAPSHOT_MOMENT = 19;
 export const METRIC_HEAP_FREE_MIN = 20;
 export const METRIC_RESET_REASON = 21;
 export const METRIC_COLLECTION_TIME = 22;
+/** The fingerprint of the limits (core/limits.ts), by which a backup tells the profile. Commit 2337fb36 has none. */
+export const METRIC_LIMITS = 24;
 
 /** Upper bounds. */
 export const LATENCY_BUCKETS_MS: readonly number[] = Object.freeze([1, 2, 5, 10, 20, 50, 100, 500, Infinity]);

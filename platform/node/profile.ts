@@ -3,7 +3,7 @@
  * the outcome of commands (docs/decisions/0019-what-all-members-share.md). `balsa format` chooses it. Later the flash
  * itself shows it, by its LSM tree, or by the size of its snapshots or its partition.
  */
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, constants, openSync, readSync } from "node:fs";
 import { assert } from "../../core/assert";
 import { snapshotSectors } from "../../core/journal/layout";
 import { Medium } from "../../core/journal/medium";
@@ -55,7 +55,8 @@ export function profileOf(start: Uint8Array): Profile {
 /** As `profileOf`, for a flash file. @throws Error of the system if the file cannot be read */
 export function profileOfFile(path: string): Profile {
 	const start = new Uint8Array(2 * SECTOR_BYTES);
-	const file = openSync(path, "r");
+	// To open a pipe would wait for its other end.
+	const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
 	try {
 		readSync(file, start, 0, start.length, 0);
 	} finally {

@@ -1,6 +1,7 @@
 /** The secret key of a local cluster, in a file of its folder. */
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { makeFolder } from "../../platform/node/durable-file";
 import { type ClientSecret, makeSecretFile, readClientFile } from "../../platform/node/secret-file";
 import type { ClusterState } from "./state";
 
@@ -12,7 +13,7 @@ export function ensureKey(folder: string, isWanted: boolean): string | undefined
 	const path = join(folder, "cluster.key");
 	if (existsSync(path)) return path;
 	if (!isWanted || existsSync(join(folder, "identity.json"))) return undefined;
-	mkdirSync(folder, { recursive: true });
+	makeFolder(folder);
 	makeSecretFile(path, 1);
 	return path;
 }

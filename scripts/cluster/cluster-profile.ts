@@ -1,10 +1,12 @@
 /** The profile of a local cluster, which the flash of its boards shows. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
+import { readLimited } from "../../platform/node/limited-file";
 import { profileOfFile } from "../../platform/node/profile";
 import { Refusal } from "../../platform/node/refusal";
 import type { BoardProfile } from "../build/board-firmware";
 import { formatOf, OLD_FORMAT } from "../migration/old-member";
+import { FLASH_FILE_BYTES } from "./flash-file";
 
 /**
  * @param wanted what the user has asked for, if anything
@@ -16,7 +18,7 @@ export function profileIn(folder: string, wanted: BoardProfile | undefined): Boa
 	const files = existsSync(flash) ? readdirSync(flash).filter((name) => name.endsWith(".flash")) : [];
 	if (files.length === 0) return wanted ?? "M";
 	const shown = relative(".", folder) || ".";
-	if (files.some((name) => formatOf(readFileSync(join(flash, name))) === OLD_FORMAT))
+	if (files.some((name) => formatOf(readLimited(join(flash, name), FLASH_FILE_BYTES, "a flash")) === OLD_FORMAT))
 		throw new Refusal(
 			"UNKNOWN_FORMAT",
 			`${shown} holds a cluster of commit de8e51d; nothing was written. To keep its keys, run \`mv ${shown} ${shown}-old\` and \`balsa migrate ${shown}-old --data ${shown}\`, and start again (docs/migration.md)`,

@@ -2,9 +2,10 @@
  * A cluster of emulated boards on this machine: the switch, one QEMU for each board, and a control socket for the
  * `balsa` command. The switch runs in this process, and the boards die with it.
  */
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { makeFolder } from "../../platform/node/durable-file";
 import { Refusal } from "../../platform/node/refusal";
 import { ControlServer } from "./control-server";
 import { ensureFlash, writeEraseTime, writeFlash } from "./flash-file";
@@ -107,8 +108,8 @@ export class Cluster {
 	static async start(options: ClusterOptions): Promise<Cluster> {
 		const firmware = options.firmware === undefined ? undefined : bootable(options.firmware);
 		const folder = resolve(options.folder ?? CLUSTER_FOLDER);
-		mkdirSync(join(folder, "flash"), { recursive: true });
-		mkdirSync(join(folder, "log"), { recursive: true });
+		makeFolder(join(folder, "flash"));
+		makeFolder(join(folder, "log"));
 		const unlock = lockFolder(folder);
 		let cluster: Cluster | undefined;
 		let sockets: string | undefined;
