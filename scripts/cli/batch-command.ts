@@ -1,36 +1,34 @@
 /** The command batch: many writes in one session, with a window of them under way (decision 27). */
-import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { WINDOW } from "../../core/command";
 import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
+import { refusal } from "../../platform/node/answers";
 import type { Answer, BalsaClient } from "../../platform/node/client";
 import { failureOf, usage } from "./exit";
 import { example } from "./help";
 import { type Input, readAll } from "./input";
-import { addKeyOptions, type KeyOptions, STDIN } from "./key-input";
+import { addKeyOptions, type KeyOptions } from "./key-input";
 import { line } from "./key-output";
 import type { Output } from "./output";
-import { textOf } from "./parse";
 import { parseWrites, type WriteLine } from "./transaction-text";
 import { writeOnce } from "./writes";
 
-/** The whole text is checked before its first write. */
+/** The whole text is checked before its first write. Only its bytes are kept, and each line is read again to be sent. */
 const TEXT_BYTES_MAX = 64 * 1024 * 1024;
 
 const FORMAT = `
 Each line is a put or a del, as in \`balsa txn\`. The writes are applied in their order, each once, and each with a revision
 of its own. For each one the command prints the number of its line, its outcome and its revision.
+Empty lines and # comments are skipped. The text has at most 64 MiB, and a mistake in any line means that nothing is sent.
 
 After a write that fails, no more are begun, but up to ${WINDOW - 1} that were under way may still be applied. A line that is not
 printed was not sent. It is no failure to delete a key that does not exist.`;
 
-async function textFrom(file: string | undefined, input: Input): Promise<string> {
+async function textFrom(file: string | undefined, input: Input): Promise<Uint8Array> {
 	if (file === undefined && input.isTerminal)
 		throw usage("no writes: name a file or pipe one in; --help has the format");
-	const bytes = file === undefined || file === STDIN ? await readAll(input, TEXT_BYTES_MAX) : readFileSync(file);
-	const text = bytes === undefined ? undefined : textOf(bytes);
-	if (text === undefined)
-		throw usage("the writes must be UTF-8 text of at most 64 MiB; write other bytes as \\xHH in double quotes");
+	const text = await readAll(file, input, TEXT_BYTES_MAX);
+	if (text === undefined) throw usage("the writes have more than 64 MiB; divide them among several batches");
 	return text;
 }
 
@@ -46,17 +44,23 @@ function hasFailed({ reason }: Answer): boolean {
 /** @returns the answer that decides the exit code: an unknown outcome, else the first failure, else the last one */
 async function sendAll(
 	client: BalsaClient,
-	lines: readonly WriteLine[],
-	print: (line: WriteLine, answer: Answer) => void,
+	lines: Iterable<WriteLine>,
+	print: (line: WriteLine, answer: Answer) => Promise<void>,
 ): Promise<Answer> {
-	const open = lines.slice(0, WINDOW).map((next) => send(client, next));
-	let worst = await open[0];
-	for (let at = 0; open.length > 0; at++) {
-		const answer = await (open.shift() as Promise<Answer>);
-		print(lines[at], answer);
+	const open: [WriteLine, Promise<Answer>][] = [];
+	let worst = refusal(DONE);
+	const finishOldest = async () => {
+		const [[line, sent]] = open.splice(0, 1);
+		const answer = await sent;
+		await print(line, answer);
 		if (!hasFailed(worst) || answer.reason === OUTCOME_UNKNOWN) worst = answer;
-		if (!hasFailed(worst) && at + WINDOW < lines.length) open.push(send(client, lines[at + WINDOW]));
+	};
+	for (const line of lines) {
+		if (open.length === WINDOW) await finishOldest();
+		if (hasFailed(worst)) break;
+		open.push([line, send(client, line)]);
 	}
+	while (open.length > 0) await finishOldest();
 	return worst;
 }
 
@@ -65,14 +69,18 @@ export function addBatchCommand(balsa: Command, output: Output, input: Input): v
 		.description("Make many writes, in their order and without waiting for each. Without a file, it reads stdin.")
 		.addHelpText("after", `${FORMAT}\n${example("batch settings.txt")}`)
 		.action(async (file: string | undefined, options: KeyOptions) => {
-			const lines = parseWrites(await textFrom(file, input), options.hex === true);
-			if (lines.length === 0) return;
-			const print = ({ number }: WriteLine, { reason, revision }: Answer) => {
+			const text = await textFrom(file, input);
+			const lines = () => parseWrites(text, options.hex === true);
+			let count = 0;
+			for (const _ of lines()) count++;
+			if (count === 0) return;
+			const print = async ({ number }: WriteLine, { reason, revision }: Answer) => {
 				const fields = { line: number, outcome: reasonName(reason), ...(reason === DONE ? { revision } : {}) };
 				if (options.json) line(output, fields);
 				else output.out(`${Object.values(fields).join("\t")}\n`);
+				await output.drained?.();
 			};
-			const worst = await writeOnce(options, (client) => sendAll(client, lines, print));
+			const worst = await writeOnce(options, (client) => sendAll(client, lines(), print));
 			if (hasFailed(worst)) throw failureOf(worst.reason);
 		});
 }

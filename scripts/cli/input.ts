@@ -1,4 +1,4 @@
-import { fstatSync, statSync } from "node:fs";
+import { createReadStream, fstatSync, statSync } from "node:fs";
 import { devNull } from "node:os";
 
 /** The source of values for a command; tests can replace it. */
@@ -24,18 +24,28 @@ export const PROCESS_INPUT: Input = Object.freeze({
 	},
 });
 
+/** In place of a value or a file, this means stdin. */
+export const STDIN = "-";
+
 /**
- * Reads stdin to its end.
- * @param bytesMax limit of the size
+ * Reads a file, a pipe or a device to its end, but never past a limit.
+ * @param file undefined or STDIN for `input`
  * @returns the bytes, unchanged; undefined if there are more than `bytesMax`
  */
-export async function readAll({ chunks }: Input, bytesMax: number): Promise<Uint8Array | undefined> {
-	const parts: Uint8Array[] = [];
+export async function readAll(
+	file: string | undefined,
+	input: Input,
+	bytesMax: number,
+): Promise<Uint8Array | undefined> {
+	const isStdin = file === undefined || file === STDIN;
+	if (!isStdin && statSync(file).size > bytesMax) return undefined;
+	// The system gives memory only to the pages that are written.
+	const bytes = Buffer.allocUnsafeSlow(bytesMax);
 	let length = 0;
-	for await (const part of chunks) {
+	for await (const part of isStdin ? input.chunks : createReadStream(file)) {
+		if (length + part.length > bytesMax) return undefined;
+		bytes.set(part, length);
 		length += part.length;
-		if (length > bytesMax) return undefined;
-		parts.push(part);
 	}
-	return Buffer.concat(parts);
+	return bytes.subarray(0, length);
 }

@@ -5,7 +5,7 @@ import { VALUE_TOO_LARGE } from "../../core/reasons";
 import { nextKey, withPrefix } from "../../platform/node/data";
 import { addConnectionOptions, type ConnectionOptions } from "./connection";
 import { failureOf, usage } from "./exit";
-import { type Input, readAll } from "./input";
+import { type Input, readAll, STDIN } from "./input";
 import type { PrintOptions } from "./key-output";
 import { bytesOf, integer } from "./parse";
 
@@ -24,8 +24,6 @@ export const positive = integer(1, NUMBER_MAX);
 
 /** Limit for what is on stdin: the longest value that any cluster accepts. */
 const INPUT_BYTES_MAX = 65_535;
-/** In place of a value or a file, this means stdin. */
-export const STDIN = "-";
 
 export function addKeyOptions(command: Command): Command {
 	return addConnectionOptions(command, TIMEOUT_MS)
@@ -71,7 +69,7 @@ export async function valueFrom(text: string | undefined, options: KeyOptions, i
 		throw usage('no value, and stdin is /dev/null or closed: give one, pipe one in, or give "" for an empty value');
 	// Two digits for each byte; line ends between them are ignored.
 	const most = options.hex ? 4 * INPUT_BYTES_MAX : INPUT_BYTES_MAX;
-	const found = await readAll(input, most);
+	const found = await readAll(STDIN, input, most);
 	if (found === undefined)
 		throw failureOf(VALUE_TOO_LARGE, `stdin has more than ${most} bytes, which no cluster takes`);
 	return options.hex ? bytes(Buffer.from(found).toString("latin1").replace(/\s/g, ""), options, "value") : found;

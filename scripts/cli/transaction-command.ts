@@ -1,5 +1,4 @@
 /** The commands txn and compact. */
-import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { TIMEOUT_MS } from "../../core/client/timing";
 import { BAD_REQUEST, COMPACTED, REQUEST_TOO_LARGE } from "../../core/reasons";
@@ -7,10 +6,9 @@ import { addConnectionOptions } from "./connection";
 import { failureOf, usage } from "./exit";
 import { example } from "./help";
 import { type Input, readAll } from "./input";
-import { addKeyOptions, type KeyOptions, positive, STDIN } from "./key-input";
+import { addKeyOptions, type KeyOptions, positive } from "./key-input";
 import { check, printTransaction } from "./key-output";
 import type { Output } from "./output";
-import { textOf } from "./parse";
 import { parseTransaction } from "./transaction-text";
 import { writeOnce } from "./writes";
 
@@ -29,19 +27,18 @@ and the requests if not.
   get colour                      also with END, --prefix, --from-key, --limit=N and --keys-only
 
 A key that does not exist has version, create and mod 0. A word with spaces needs quotes; in double quotes, the escapes
-are those of \`balsa range\`. Every get shows the state after the transaction.
+are those of \`balsa range\`. Every get shows the state after the transaction. A # begins a comment at the start of a
+line, and behind a whole request or comparison. A line with only a comment does not end a part.
 It prints SUCCESS if the comparisons held, else FAILURE, and then the revision. The exit code is 0 for both.`;
 
-async function textFrom(file: string | undefined, input: Input): Promise<string> {
+async function textFrom(file: string | undefined, input: Input): Promise<Uint8Array> {
 	if (file === undefined && input.isTerminal)
 		throw usage(
 			"no transaction: name a file, pipe one in, or type one after `-`, ended by Ctrl-D; --help has the format",
 		);
-	const isStdin = file === undefined || file === STDIN;
-	const bytes = isStdin ? await readAll(input, TEXT_BYTES_MAX) : readFileSync(file);
-	if (bytes === undefined) throw failureOf(REQUEST_TOO_LARGE, "stdin has more than any transaction; divide it");
-	const text = textOf(bytes);
-	if (text === undefined) throw usage("the transaction is not UTF-8 text; write other bytes as \\xHH in double quotes");
+	const text = await readAll(file, input, TEXT_BYTES_MAX);
+	if (text === undefined)
+		throw failureOf(REQUEST_TOO_LARGE, "the text has more than 64 KiB, which no transaction has; divide it");
 	return text;
 }
 

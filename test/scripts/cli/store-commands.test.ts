@@ -58,6 +58,24 @@ describe("balsa: ranges, revisions, transactions and leases", () => {
 		assert.equal(await out("get", "--prefix", "", "--count-only"), "15\n");
 	});
 
+	it("txn, batch and put refuse an endless file or pipe", async () => {
+		const part = Buffer.alloc(1 << 20, "#\n");
+		const endless = {
+			isTerminal: false,
+			get chunks() {
+				return (async function* () {
+					for (;;) yield part;
+				})();
+			},
+		};
+		const piped = async (...words: string[]) => (await runCommand(words, "utf8", endless)).error;
+		for (const file of ["-", "/dev/zero"]) {
+			assert.match(await piped("txn", file), /^balsa: REQUEST_TOO_LARGE: the text has more than 64 KiB/);
+			assert.match(await piped("batch", file), /^balsa: the writes have more than 64 MiB/);
+		}
+		assert.match(await piped("put", "key"), /^balsa: VALUE_TOO_LARGE/);
+	});
+
 	it("get reads many keys, their names, or only their number", async () => {
 		for (const key of ["a", "a/1", "a/2", "b"]) await out("put", key, key.toUpperCase());
 		assert.equal(await out("get", "--prefix", "a/"), "a/1\tA/1\na/2\tA/2\n");

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { parseTransaction } from "../../../scripts/cli/transaction-text";
+import { parseTransaction, parseWrites } from "../../../scripts/cli/transaction-text";
 
 const bytes = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, "latin1"));
-const parse = (...lines: string[]) => parseTransaction(lines.join("\n"), false);
+const parse = (...lines: string[]) => parseTransaction(Buffer.from(lines.join("\n")), false);
 
 describe("balsa txn: the text of a transaction", () => {
 	it("is read as etcdctl reads it", () => {
@@ -85,9 +85,48 @@ describe("balsa txn: the text of a transaction", () => {
 	});
 
 	it("takes keys and values as hexadecimal digits, but not numbers", () => {
-		const { comparisons, thens } = parseTransaction("mod(00ff) = 12\n\nput 00ff 12", true);
+		const { comparisons, thens } = parseTransaction(Buffer.from("mod(00ff) = 12\n\nput 00ff 12"), true);
 		assert.deepEqual(comparisons[0], { key: bytes("\0\xff"), target: "modRevision", relation: "=", than: 12 });
 		assert.deepEqual(thens[0], { kind: "put", key: bytes("\0\xff"), value: bytes("\x12"), lease: 0 });
+	});
+
+	const CLEAN = 'version("owner") = "0"\n\nput owner "-5"\n\ndel --prefix a\n';
+	for (const [how, typed] of Object.entries({
+		"spaces in a comparison": CLEAN.replace('("owner")', " ( owner )"),
+		"spaces around a quoted key": CLEAN.replace('"owner"', ' "owner"\t'),
+		"a negative number": CLEAN.replace('"-5"', "-5"),
+		capitals: CLEAN.replace("version", "Version").replace("put", "PUT"),
+		"comments on their own lines": `# heading\n\n${CLEAN.replace("put", "  # don't\nput")}# end`,
+		"comments behind lines": CLEAN.replace(/(?<=.)\n/g, " # it's so\n"),
+		"CR alone": `# it's old\r${CLEAN.replaceAll("\n", "\r")}\n`,
+		"CR CR LF": CLEAN.replaceAll("\n", "\r\r\n"),
+		"a byte order mark": `\ufeff${CLEAN}`,
+		"UTF-16": Buffer.from(`\ufeff${CLEAN.replaceAll("\n", "\r\n")}`, "utf16le"),
+		"UTF-16 with the high byte first": Buffer.from(`\ufeff${CLEAN}`, "utf16le").swap16(),
+	}))
+		it(`is the same with ${how}`, () => assert.deepEqual(parseTransaction(Buffer.from(typed), false), parse(CLEAN)));
+
+	it("keeps as data what only looks like a comment, an option, a quote or a line end", () => {
+		for (const [line, quoted] of [
+			["put colour #ff0000", 'put colour "#ff0000"'],
+			["put # #", 'put "#" "#"'],
+			["del #a #z", 'del "#a" "#z"'],
+			["put --lease 7 -- --prefix -inf", 'put --lease=7 "--prefix" "-inf"'],
+			["put Chris’ 5”", 'put "Chris’" "5”"'],
+			['put modem "AT\r"\n', 'put modem "AT\\r"'],
+		])
+			assert.deepEqual([...parseWrites(Buffer.from(line), false)], [...parseWrites(Buffer.from(quoted), false)]);
+	});
+
+	it("is decoded in parts that may end anywhere, and line by line", () => {
+		const text = Buffer.from("put kk €€€\r\n".repeat(12_000));
+		const lines = [...parseWrites(text, false)];
+		assert.equal(lines.at(-1)?.number, 12_000);
+		assert.ok(lines.every(({ write }) => write.kind === "put" && Buffer.from(write.value).toString() === "€€€"));
+		const writes = parseWrites(Buffer.concat([text, Uint8Array.of(0xff)]), false);
+		assert.equal(writes.next().value.number, 1);
+		assert.throws(() => [...writes], /not UTF-8/);
+		assert.throws(() => [...parseWrites(Buffer.alloc(200_000, "x"), false)], /REQUEST_TOO_LARGE: line 1 is longer/);
 	});
 
 	for (const [text, message] of [
@@ -106,8 +145,23 @@ describe("balsa txn: the text of a transaction", () => {
 		["\nget --prefix --from-key a", /^line 2: give a key; or/],
 		["\nget", /^line 2: give a key; or/],
 		["\n\n\nput a b", /^line 4: a transaction has three parts/],
+		["constructor(a) = 1", /^line 1: not a comparison/],
+		["\nconstructor a", /^line 2: not a request/],
+		["\n__proto__ a", /^line 2: not a request/],
+		["value(a) >=x", /^line 1: not a comparison/],
+		["version(“owner”) = 0", /^line 1: typographic quotes/],
+		["value(a) = ‘x y’", /^line 1: typographic quotes/],
+		["\nput a „x“", /^line 2: typographic quotes/],
+		["\ndel “a b”", /^line 2: typographic quotes/],
+		["version(owner\u200b) = 0", /^line 1: a word has the invisible character U\+200B/],
+		["\ndel room/ —prefix", /^line 2: Unknown option '—prefix'/],
+		["\ndel -prefix room/", /^line 2: Unknown option '-prefix'/],
+		["\ndel -r room/", /^line 2: Unknown option '-r'/],
+		["\ndel --prefix=false a", /^line 2: Unknown option/],
+		["\nput a 1 --lease", /^line 2: It must be a whole number/],
+		["\n# note\rput a 1\n", /^line 2: some lines end with CR/],
 	] as const)
 		it(`refuses ${JSON.stringify(text)} and names the line`, () => {
-			assert.throws(() => parseTransaction(text, false), { name: "CommandFailure", exitCode: 2, message });
+			assert.throws(() => parse(text), { name: "CommandFailure", exitCode: 2, message });
 		});
 });
