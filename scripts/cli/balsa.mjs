@@ -6,7 +6,7 @@ const EXIT_REFUSED = 1;
 const EXIT_UNKNOWN = 3;
 
 // A reader that has seen enough closes the pipe (`balsa range | head -1`). Any other error would hide the command's
-// result.
+// result. Programs that serve write past this stream (output.ts).
 process.stdout.on("error", (error) => {
 	if (error.code === "EPIPE") return;
 	console.error(`balsa: the output cannot be written (${error.code})`);

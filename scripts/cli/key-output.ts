@@ -6,6 +6,9 @@ import type { Operation, TransactionAnswer } from "../../platform/node/transacti
 import { failureOf } from "./exit";
 import type { Output } from "./output";
 import { hexOf, textOf } from "./parse";
+import { escaped } from "./terminal-text";
+
+export { escaped };
 
 export interface PrintOptions {
 	hex?: boolean;
@@ -84,29 +87,6 @@ export function printValue(
 		output.out(Buffer.concat([isHex ? Buffer.from(hexOf(answer.value)) : answer.value, Buffer.from("\n")]));
 	if (isLocal && !options.json) output.error(ageOf(answer));
 	check(answer);
-}
-
-/** Escapes for bytes that are invisible or that would look like the end of a key or line. */
-const ESCAPES: { readonly [character: string]: string } = Object.freeze({
-	"\\": "\\\\",
-	"\t": "\\t",
-	"\n": "\\n",
-	"\r": "\\r",
-});
-
-function hexEscape(byte: number): string {
-	return `\\x${byte.toString(16).padStart(2, "0")}`;
-}
-
-/** @returns the bytes as one line of text; backslashes, control bytes and invalid UTF-8 are escaped */
-export function escaped(bytes: Uint8Array): string {
-	const text = textOf(bytes);
-	if (text === undefined)
-		return Array.from(bytes, (byte) => (byte < 0x80 ? escaped(Uint8Array.of(byte)) : hexEscape(byte))).join("");
-	return Array.from(text, (character) => {
-		const code = character.codePointAt(0) ?? 0;
-		return ESCAPES[character] ?? (code < 0x20 || code === 0x7f ? hexEscape(code) : character);
-	}).join("");
 }
 
 /** @returns the fields of a pair for JSON. @param hasValue false if only keys were read */

@@ -41,7 +41,7 @@ const NO_FOLLOWER =
 
 const RANGE_HELP = `
 Each pair is one line: in keys and values a backslash is \\\\, a tab \\t, a line end \\n, a carriage return \\r, and
-any other control byte, and a byte that is no UTF-8, \\xHH. --hex and --json have their own forms.
+each byte of another control character, or that is no UTF-8, \\xHH. --hex and --json have their own forms.
 When a limit leaves some out, a line on stderr says so, and with --json a last line: {"more":true,"nextHex":…}.`;
 
 function addReadOptions(command: Command): Command {
@@ -93,7 +93,7 @@ async function get(output: Output, name: string, options: GetOptions): Promise<v
 export function addReadCommands(balsa: Command, output: Output): void {
 	addReadOptions(addBoundsOptions(addKeyOptions(balsa.command("get <key>"))))
 		.description(
-			"Print the value of a key, and a line end; or the keys and values of many keys, as `balsa range` does.",
+			"Print the value of a key, and a line end; or the keys and values of many keys, as `balsa range` does. A pipe or a file gets the exact bytes of a value, and a terminal gets escapes for its control characters.",
 		)
 		.option("--follower", "let one member serve the read itself, linearizably")
 		.option(
