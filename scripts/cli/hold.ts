@@ -1,6 +1,4 @@
 /** What `balsa lock` and `balsa elect` do while they hold a lock or lead: run a command, or wait for Ctrl-C. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { constants } from "node:os";
 import type { Command } from "commander";
 import { RecipeFailure } from "../../core/client/recipes/driver";
@@ -10,7 +8,8 @@ import { DONE, reasonName } from "../../core/reasons";
 import type { BalsaClient } from "../../platform/node/client";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
 import { CommandFailure, failureOf, refused } from "./exit";
-import type { Output } from "./output";
+import { Job } from "./job";
+import { logOf, type Output } from "./output";
 import { integer, milliseconds } from "./parse";
 
 /** It was lost while the command ran. sysexits.h has this number for what may work at another time. */
@@ -21,22 +20,35 @@ const EXIT_SIGNAL = 128;
 const SECONDS_MAX = 86_400;
 /** Closing the session only helps other clients. */
 const CLOSE_TIMEOUT_MS = 1000;
+const GRACE_MS = 5000;
+/** These end the command. */
+const ENDING: readonly NodeJS.Signals[] = ["SIGTERM", "SIGHUP"];
+/** Ctrl-C and Ctrl-\. The command decides what they mean. */
+const TYPED: readonly NodeJS.Signals[] = ["SIGINT", "SIGQUIT"];
 
 export interface HoldOptions extends ConnectionOptions {
 	ttl: number;
+	grace: number;
 	wait?: number;
 }
 
 /** For the help of both commands. */
 export const HOLD_HELP = `
 COMMAND has the fencing token in BALSA_TOKEN and the key that exists meanwhile in BALSA_KEY (docs/recipes.md). Without
-COMMAND, it lasts until Ctrl-C. If it is lost, for example because no member can be reached, COMMAND gets SIGTERM.
+COMMAND, it lasts until Ctrl-C.
+
+COMMAND and all processes that it has started end before the release: they get SIGTERM, and SIGKILL after --grace. This
+happens when COMMAND's first process ends, when balsa gets SIGTERM or SIGHUP, and when it is lost, for example because no
+member can be reached. A daemon that begins its own session (setsid) runs on.
+After SIGKILL of balsa, others wait until --ttl is over. COMMAND's process group is killed too, except at a terminal:
+there COMMAND runs on, beside the next holder.
 
 Exit codes: that of COMMAND; 1 if the time of --wait was over first; ${EXIT_LOST} if it was lost.`;
 
 export function addHoldOptions(command: Command): Command {
 	return addConnectionOptions(command, TIMEOUT_MS)
 		.option("--ttl <seconds>", "how long others wait if this machine dies", integer(1, SECONDS_MAX), 10)
+		.option("--grace <ms>", "how long the command may take to end, before it gets SIGKILL", milliseconds, GRACE_MS)
 		.option("--wait <ms>", "give up after this time; without it, wait as long as it takes", milliseconds);
 }
 
@@ -56,11 +68,11 @@ class Signals {
 			found(signal);
 			this.hear(signal);
 		};
-		process.on("SIGINT", this.#listen).on("SIGTERM", this.#listen);
+		for (const signal of [...ENDING, ...TYPED]) process.on(signal, this.#listen);
 	}
 
 	ignore(): void {
-		process.off("SIGINT", this.#listen).off("SIGTERM", this.#listen);
+		for (const signal of [...ENDING, ...TYPED]) process.off(signal, this.#listen);
 	}
 }
 
@@ -71,20 +83,31 @@ function lost(what: string): CommandFailure {
 	);
 }
 
-/** Runs a command until it ends. @throws CommandFailure with its exit code, unless that is 0 */
-async function run(words: readonly string[], owned: Ownership, what: string, signals: Signals): Promise<void> {
-	const env = { ...process.env, BALSA_TOKEN: String(owned.token), BALSA_KEY: Buffer.from(owned.key).toString() };
-	const child = spawn(words[0], words.slice(1), { stdio: "inherit", env });
+/** Runs a command until all its processes have ended. @throws CommandFailure with its exit code, unless that is 0 */
+async function run(
+	words: readonly string[],
+	owned: Ownership,
+	what: string,
+	signals: Signals,
+	graceMs: number,
+): Promise<void> {
+	const job = new Job(words, { BALSA_TOKEN: String(owned.token), BALSA_KEY: Buffer.from(owned.key).toString() });
+	let ending: Promise<void> | undefined;
+	const end = (signal: NodeJS.Signals) => (ending ??= job.end(signal, graceMs));
 	let isLost = false;
 	void owned.ended.then(() => {
 		isLost = true;
-		child.kill("SIGTERM");
+		return end("SIGTERM");
 	});
-	// Ctrl-C reaches the command by itself, because the terminal tells all programs in the foreground.
-	signals.hear = (signal) => void (signal === "SIGTERM" && child.kill(signal));
-	const [code, signal] = (await once(child, "close").catch((error: Error) => {
+	signals.hear = (signal) => {
+		if (ENDING.includes(signal) && ending === undefined) void end(signal);
+		// A terminal tells all programs in the foreground by itself.
+		else if (ENDING.includes(signal) || !job.isAtTerminal) job.signal(signal);
+	};
+	const [code, signal] = await job.exited.catch((error: Error) => {
 		throw new CommandFailure(EXIT_NOT_FOUND, `the command does not start: ${error.message}`);
-	})) as [number | null, NodeJS.Signals | null];
+	});
+	await end("SIGTERM");
 	if (isLost) throw lost(what);
 	const exitCode = code ?? EXIT_SIGNAL + (signal === null ? 0 : constants.signals[signal]);
 	if (exitCode !== 0) throw new CommandFailure(exitCode, "");
@@ -115,11 +138,12 @@ export async function hold(
 	own: (client: BalsaClient, wait: LineOptions) => Promise<Ownership | undefined>,
 ): Promise<void> {
 	const signals = new Signals();
+	const log = logOf(output);
 	let delay = DONE;
 	const wait = {
 		onDelay: (reason: number) => {
 			if (delay === DONE && options.wait === undefined)
-				output.error(`balsa: note: ${reasonName(reason)}; still trying for ${what} (--wait limits that)`);
+				log.error(`balsa: note: ${reasonName(reason)}; still trying for ${what} (--wait limits that)`);
 			delay = reason;
 		},
 		seconds: options.ttl,
@@ -135,8 +159,8 @@ export async function hold(
 			throw refused(`TAKEN: another program has ${what}; try again, or wait longer (--wait)`);
 		}
 		try {
-			if (words.length > 0) return await run(words, owned, what, signals);
-			output.out(`${what}: token ${owned.token}, key ${Buffer.from(owned.key).toString()}\n`);
+			if (words.length > 0) return await run(words, owned, what, signals, options.grace);
+			log.out(`${what}: token ${owned.token}, key ${Buffer.from(owned.key).toString()}\n`);
 			const signal = await Promise.race([signals.first, owned.ended]);
 			if (signal === undefined) throw lost(what);
 		} finally {

@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { livingProcesses } from "../../../scripts/cli/process-table";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
 import { type Outcome, runCommand } from "./in-process";
 
@@ -95,6 +96,79 @@ describe("balsa lock and elect", () => {
 		assert.equal(code, 75);
 		assert.match(error, /^balsa: LOST: lock job was lost/);
 		assert.equal(readFileSync(file, "utf8"), "told\n");
+	});
+
+	/** A shell whose child ignores SIGTERM. @param end what the shell does once the child has written its id into the file */
+	function family(file: string, end: string, name = "job"): string[] {
+		const child = `sh -c 'trap "" TERM; echo $$ >${file}.new; mv ${file}.new ${file}; exec sleep 60'`;
+		const script = `${child} >/dev/null 2>&1 & until [ -e ${file} ]; do sleep 0.02; done; ${end}`;
+		return ["--grace", "100", name, "--", "sh", "-c", script];
+	}
+
+	function lives(file: string): boolean {
+		return livingProcesses().some(({ pid }) => pid === Number(readFileSync(file, "utf8")));
+	}
+
+	it("end what the command has left behind, and keep its exit code", async () => {
+		const file = join(cluster.folder, "left");
+		assert.equal((await run("lock", ...family(file, "exit 7"))).code, 7);
+		assert.equal(lives(file), false);
+	});
+
+	it("end all processes of the command when the lock is lost", async () => {
+		const file = join(cluster.folder, "lost");
+		const holding = run("lock", "--ttl", "3", ...family(file, "wait"));
+		await until(() => existsSync(file));
+		await run("delete", "--prefix", "job/");
+		assert.deepEqual([(await holding).code, lives(file)], [75, false]);
+	});
+
+	it("end all processes of the command on SIGTERM, before the next holder begins", async () => {
+		const file = join(cluster.folder, "ended");
+		const holder = start("lock", ...family(file, "wait"));
+		const ended = once(holder, "close");
+		await until(() => existsSync(file));
+		const next = run("lock", "job", "--", "sh", "-c", `! grep -qs ') [^Z]' /proc/$(cat ${file})/stat`);
+		holder.kill("SIGTERM");
+		assert.deepEqual([(await next).code, lives(file), await ended], [0, false, [128 + 15, null]]);
+	});
+
+	it("take the command's group along when they are killed without a terminal", async () => {
+		const file = join(cluster.folder, "killed");
+		const words = [COMMAND, "lock", ...to, ...family(file, "wait", "other")];
+		const holder = spawn(process.execPath, words, { stdio: "ignore", detached: true });
+		await until(() => existsSync(file));
+		holder.kill("SIGKILL");
+		await until(() => !lives(file));
+	});
+
+	// The `script` of macOS has other options.
+	(process.platform === "linux" ? it : it.skip)("leave the terminal and Ctrl-C to the command", async () => {
+		const file = join(cluster.folder, "typed");
+		const end = `trap 'exit 9' INT; read word </dev/tty; echo got $word; while :; do sleep 0.05; done`;
+		const words = [process.execPath, COMMAND, "lock", ...to, ...family(file, end)];
+		const line = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
+		const terminal = spawn("script", ["-qec", `exec ${line}`, "/dev/null"]);
+		let text = "";
+		terminal.stdout.on("data", (data) => (text += data));
+		const ended = once(terminal, "close");
+		await until(() => existsSync(file));
+		terminal.stdin.write("secret\n");
+		await until(() => text.includes("got secret"));
+		terminal.stdin.write("\x03");
+		assert.deepEqual([await ended, lives(file), await locks()], [[9, null], false, ""]);
+	});
+
+	(existsSync("/dev/full") ? it : it.skip)("hold on when their lines are lost", async () => {
+		const full = openSync("/dev/full", "w");
+		const holder = spawn(process.execPath, [COMMAND, "elect", ...to, "job", "me"], { stdio: ["ignore", full, full] });
+		closeSync(full);
+		const ended = once(holder, "close");
+		while (holder.exitCode === null && (await locks()) === "") await sleep(50);
+		assert.equal((await run("lock", "--wait", "300", "job", "--", "true")).code, 1);
+		holder.kill("SIGTERM");
+		// On a slow machine the signal may find it before it knows that it leads.
+		assert.ok([0, 128 + 15].includes((await ended)[0]));
 	});
 
 	it("wait for a cluster that is off, and say why", async () => {
