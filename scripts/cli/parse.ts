@@ -9,6 +9,8 @@ export interface MemberAddress {
 	/** A host name or an IPv4 address. */
 	readonly host: string;
 	readonly port: number;
+	/** True if the command line gave no id, so that `id` is only the position in the list. */
+	readonly isGuessed?: boolean;
 }
 
 /** @returns a parser for the option or argument `what`, which accepts whole numbers from `least` to `most` */
@@ -40,7 +42,7 @@ export function memberName(text: string): MemberName {
 }
 
 export function clusterId(text: string): ClusterId {
-	const id = parseClusterId(text);
+	const id = parseClusterId(text.trim());
 	if (id === undefined) throw new InvalidArgumentError("It must be 16 hexadecimal digits.");
 	return id;
 }
@@ -67,13 +69,17 @@ function address(text: string, id: number): MemberAddress {
 
 /** Parses `HOST:PORT`; the caller adds the id. */
 export function memberAddress(text: string): MemberAddress {
-	return address(text, 0);
+	return address(text.trim(), 0);
 }
 
-/** Parses `ID=HOST:PORT,…`. With `idsOptional`, members without an id are numbered 1, 2, 3 … by their position. */
+/**
+ * Parses `ID=HOST:PORT,…`, also with spaces or line ends between the members, and with a comma at the end.
+ * @param idsOptional members without an id are numbered 1, 2, 3 … by their position
+ */
 function addresses(text: string, idsOptional: boolean): MemberAddress[] {
 	const members: MemberAddress[] = [];
-	for (const part of text.split(",")) {
+	const list = text.replace(/\s+/g, " ").replace(/ ?([=,]) ?/g, "$1");
+	for (const part of list.trim().replace(/,$/, "").split(/[, ]/)) {
 		const match = /^(\d+)=(.*)$/.exec(part);
 		if (match === null && !idsOptional) throw new InvalidArgumentError(`"${part}" is not ID=HOST:PORT.`);
 		const id = match === null ? members.length + 1 : memberId(match[1]);
@@ -81,7 +87,7 @@ function addresses(text: string, idsOptional: boolean): MemberAddress[] {
 		const member = address(match === null ? part : match[2], id);
 		if (members.some(({ host, port }) => host === member.host && port === member.port))
 			throw new InvalidArgumentError(`${member.host}:${member.port} is there twice.`);
-		members.push(member);
+		members.push(match === null ? { ...member, isGuessed: true } : member);
 	}
 	if (members.length > 15) throw new InvalidArgumentError("A cluster has at most 15 members.");
 	return members;

@@ -14,10 +14,15 @@ import {
 describe("balsa: values of the command line", () => {
 	it("accepts members with ids, or numbers them by their position", () => {
 		assert.deepEqual(clusterAddresses("a.example:1,10.0.0.2:65535"), [
-			{ id: 1, host: "a.example", port: 1 },
-			{ id: 2, host: "10.0.0.2", port: 65535 },
+			{ id: 1, host: "a.example", port: 1, isGuessed: true },
+			{ id: 2, host: "10.0.0.2", port: 65535, isGuessed: true },
 		]);
 		assert.deepEqual(peerAddresses("7=localhost:7070"), [{ id: 7, host: "localhost", port: 7070 }]);
+	});
+
+	it("accepts members with spaces and line ends between them", () => {
+		for (const text of ["1=a:1, 2=b:2", " 1 = a:1 ,2=b:2,", "1=a:1 2=b:2", "1=a:1\r\n2=b:2\r\n"])
+			assert.deepEqual(clusterAddresses(text), clusterAddresses("1=a:1,2=b:2"));
 	});
 
 	for (const text of [
