@@ -1,60 +1,87 @@
 /** The command status: one line for each member. */
 import type { Command } from "commander";
-import { LEADER } from "../../core/raft/data/role";
 import { DONE, UNREACHABLE } from "../../core/reasons";
-import { BalsaClient, type StatusAnswer } from "../../platform/node/client";
+import { BalsaClient } from "../../platform/node/client";
 import { addConnectionOptions, type ConnectionOptions } from "./connection";
 import { failureOf, refused } from "./exit";
 import { levelNotes } from "./level-note";
 import type { Output } from "./output";
-import { leaderOf, pathNotes } from "./path-notes";
+import { pathNotes, takesNothing } from "./path-notes";
 import { memberJson, peerJson } from "./status-json";
-import { problemsOf } from "./status-problems";
+import { type Problem, problemsOf } from "./status-problems";
+import { type Survey, survey } from "./status-survey";
 import { STATUS_COLUMNS, table } from "./status-table";
-import { type Target, targetOf } from "./target";
+import { targetOf } from "./target";
 
 const TIMEOUT_MS = 1500;
-/** Time limit for a question to a node that does not run. */
-const SILENT_MS = 1000;
 
 interface StatusOptions extends ConnectionOptions {
 	json?: boolean;
 }
 
-/** A node that does not run answers only in cluster 0, so silent members are asked there for the reason. */
-async function askSilent(
-	target: Target,
-	answers: readonly StatusAnswer[],
-	timeoutMs: number,
-): Promise<readonly StatusAnswer[]> {
-	const silent = target.members.filter((_, i) => answers[i].status === undefined);
-	if (silent.length === 0) return answers;
-	const client = await BalsaClient.open({ clusterHigh: 0, clusterLow: 0, members: silent, timeoutMs });
-	const reasons = await client.statuses().finally(() => client.destroy());
-	return answers.map((answer, i) => {
-		const reason = reasons[silent.indexOf(target.members[i])];
-		// A running member is silent in cluster 0: a node that answers there has stopped.
-		return reason?.status === undefined ? answer : reason;
-	});
+/** @returns the problems for both text and JSON: those that the statuses show, and those that only a survey finds */
+function allProblems({ isFull, leader, peers, rows }: Survey): Problem[] {
+	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
+	const problems = problemsOf(asked, peers);
+	const add = (name: string, members: number[], text: string) =>
+		problems.push({ name, members, text, isOfCluster: false });
+	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);
+	const led = asked.find(({ id }) => id === leader)?.status;
+	if (isFull && led !== undefined)
+		add(
+			"NO_SPACE",
+			asked.filter(({ status }) => status !== undefined && status["witness"] !== 1).map(({ id }) => id),
+			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: delete keys (docs/store.md)`,
+		);
+	const silent = asked.filter(({ status }) => status === undefined).map(({ id }) => id);
+	if (silent.length > 0)
+		add(
+			"NO_ANSWER",
+			silent,
+			`check the power, the network and the key of member ${silent.join(" and ")} (docs/operate.md)`,
+		);
+	return problems;
 }
 
-/**
- * For members that follow a leader which the command line does not name. The client finds it as it would for a write.
- * @returns its id, or 0
- */
-async function findLeader(client: BalsaClient, target: Target, answers: readonly StatusAnswer[]): Promise<number> {
-	const isOther = (id: number) => id !== 0 && target.members.every((member) => member.id !== id);
-	if (!answers.some(({ status }) => isOther(status?.["leader"] ?? 0))) return 0;
-	const { member, reason } = await client.members();
-	return reason === DONE ? member : 0;
+function jsonOf({ leader, peers, rows }: Survey, problems: readonly Problem[]): string {
+	const members = rows.map(({ answer, member }) => ({
+		...memberJson(member, answer, problems),
+		...(member.id === leader ? { peers: peers.map(peerJson) } : {}),
+	}));
+	return JSON.stringify(members, null, 2);
 }
 
-/** Asks every member for its status, and then the leader for its peers. */
-async function ask(client: BalsaClient, target: Target, json = false) {
-	const answers = await client.statuses();
-	const leader = leaderOf(answers, (role) => role === LEADER) || (await findLeader(client, target, answers));
-	const peers = leader === 0 ? [] : (await client.peers(leader)).peers;
-	return { answers, leader, peers, advice: json ? [] : await levelNotes(client, peers) };
+function textOf({ leader, peers, rows }: Survey, problems: readonly Problem[], advice: readonly string[]): string {
+	const cells = rows.map(({ answer: { status }, member }) => [
+		String(member.id),
+		...(status === undefined ? ["no answer"] : STATUS_COLUMNS.map(([, text]) => text(status))),
+	]);
+	const served = peers.filter((peer) => !takesNothing(peer));
+	const lines = [
+		...table([["node", ...STATUS_COLUMNS.map(([head]) => head)], ...cells], 2),
+		...pathNotes(leader, served),
+		...advice,
+		...problems.map(({ name, text }) => `${name}: ${text}`),
+	];
+	if (rows.some(({ answer: { status } }) => status !== undefined && status["bootEpoch"] > 0 && status["keyId"] === 0))
+		lines.push("This cluster has no secret key: anyone in its network can change everything (docs/security.md)");
+	return lines.join("\n");
+}
+
+async function status(options: StatusOptions, output: Output): Promise<void> {
+	const target = await targetOf(options);
+	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
+	try {
+		const found = await survey(client, target, options.timeout);
+		const problems = allProblems(found);
+		const advice = options.json ? [] : await levelNotes(client, found.peers);
+		output.out(`${options.json ? jsonOf(found, problems) : textOf(found, problems, advice)}\n`);
+		if (found.rows.every(({ answer }) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
+		const worst = problems.find(({ isOfCluster }) => isOfCluster);
+		if (worst !== undefined) throw refused(`${worst.name}: ${worst.text}`);
+	} finally {
+		client.destroy();
+	}
 }
 
 export function addStatusCommand(balsa: Command, output: Output): void {
@@ -67,47 +94,14 @@ export function addStatusCommand(balsa: Command, output: Output): void {
 Columns: packets are received/sent, and programs are writes to the flash. The hash is that of the replicated state: it is
 equal on members that applied the same index. A witness keeps no state. "single copy" says that only the leader has all
 committed entries in its state, so nothing serves while it is away.
-A line below the table names a member that answers heartbeats but takes no entries: the path to it loses long datagrams.
+Members that --cluster does not name follow those that it names. They are asked at the addresses that members use.
+A line below the table names each problem, such as a silent member (NO_ANSWER) or a full store (NO_SPACE).
 A node whose flash is blank or damaged is no member. It says why, and answers nothing else.
 The exit code is 1 if no member answers, no member leads (NO_LEADER), two members lead one term (TWO_LEADERS), or members
-that applied the same index have different states (STATES_DIFFER). A line says which. In JSON, each member has its "problems".
+that applied the same index have different states (STATES_DIFFER). In JSON, each member has its "problems".
 
 Example:
   balsa status --json`,
 		)
-		.action(async (options: StatusOptions) => {
-			const target = await targetOf(options);
-			const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
-			const found = await ask(client, target, options.json).finally(() => client.destroy());
-			const { advice, answers: asked, leader, peers } = found;
-			const answers = await askSilent(target, asked, Math.min(SILENT_MS, options.timeout));
-			const problems = problemsOf(
-				target.members.map(({ id }, i) => ({ id, status: answers[i].status })),
-				peers,
-			);
-			if (options.json) {
-				const members = target.members.map((member, i) => ({
-					...memberJson(member, answers[i], problems),
-					...(member.id === leader ? { peers: peers.map(peerJson) } : {}),
-				}));
-				output.out(`${JSON.stringify(members, null, 2)}\n`);
-			} else {
-				const notes = problems.map(({ name, text }) => `${name}: ${text}`);
-				const silent = target.members.filter((_, i) => answers[i].status === undefined).map(({ id }) => id);
-				if (silent.length > 0)
-					notes.push(`NO_ANSWER: check the power and the network of member ${silent.join(" and ")} (docs/operate.md)`);
-				if (answers.some(({ status }) => status !== undefined && status["bootEpoch"] > 0 && status["keyId"] === 0))
-					notes.push("This cluster has no secret key: anyone in its network can change everything (docs/security.md)");
-				const rows = target.members.map(({ id }, i) => {
-					const { status } = answers[i];
-					const cells = status === undefined ? ["no answer"] : STATUS_COLUMNS.map(([, text]) => text(status));
-					return [String(id), ...cells];
-				});
-				const lines = table([["node", ...STATUS_COLUMNS.map(([head]) => head)], ...rows], 2);
-				output.out(`${[...lines, ...pathNotes(leader, peers), ...advice, ...notes].join("\n")}\n`);
-			}
-			if (answers.every((answer) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
-			const [worst] = problems.filter(({ isOfCluster }) => isOfCluster);
-			if (worst !== undefined) throw refused(`${worst.name}: ${worst.text}`);
-		});
+		.action((options: StatusOptions) => status(options, output));
 }

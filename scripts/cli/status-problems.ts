@@ -38,6 +38,15 @@ function runs({ status }: Heard): boolean {
 	return status.journal === READY && status.role !== UNFORMATTED_ROLE && status.memberRole !== ROLE_NONE;
 }
 
+/** A follower that has heard its leader so recently proves that it lives. That is three heartbeats by default. */
+export const HEARD_MS = 500;
+
+/** A follower still names a leader that has died. So if that member was asked and does not lead, the follower must hear it. */
+function knowsLeader({ status }: Heard, asked: readonly Asked[]): boolean {
+	const wasAsked = asked.some(({ id }) => id === status.leader);
+	return status.leader !== 0 && !(wasAsked && status.leaderAgeMs > HEARD_MS);
+}
+
 function together(heard: readonly Heard[]): string {
 	return heard.map(({ id }) => id).join(" and ");
 }
@@ -141,7 +150,7 @@ function noLeader(members: readonly Heard[], asked: number): Problem {
 		name: "NO_LEADER",
 		members: members.map(({ id }) => id),
 		isOfCluster: true,
-		text: `no member that answers leads or knows a leader (${members.length} of ${asked} answer). An election takes some seconds; if this lasts, bring back a majority of the voters. If it is gone for good: docs/recovery.md`,
+		text: `no member that answers leads or hears a leader (${members.length} of ${asked} answer). An election takes some seconds; if this lasts, bring back a majority of the voters. If it is gone for good: docs/recovery.md`,
 	};
 }
 
@@ -154,7 +163,7 @@ export function problemsOf(asked: readonly Asked[], peers: readonly Peer[] = [])
 	const members = heard.filter(runs);
 	const leaders = members.filter(({ status }) => status.role === LEADER);
 	const problems = shared(leaders, ({ term }) => term).map(twoLeaders);
-	const isLed = leaders.length > 0 || members.some(({ status }) => status.leader !== 0);
+	const isLed = leaders.length > 0 || members.some((member) => knowsLeader(member, asked));
 	if (members.length > 0 && !isLed) problems.push(noLeader(members, asked.length));
 	// A member in the middle of a long command has no hash.
 	const keepers = members.filter(({ status }) => status.witness !== 1 && status.stateHash > 0);

@@ -157,7 +157,7 @@ describe("balsa: the command", () => {
 		const members = JSON.parse(json.out);
 		assert.equal(members[0].role, "leader");
 		assert.equal(members[1].leader, 1);
-		assert.equal(members[2].error, "UNREACHABLE");
+		assert.deepEqual([members[2].error, members[2].problems], ["UNREACHABLE", ["NO_ANSWER"]]);
 	});
 
 	it("reports by name that no member answers, or that there is no leader", async () => {

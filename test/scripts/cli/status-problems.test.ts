@@ -38,6 +38,12 @@ describe("F7, F8: the problems of a cluster, found in the statuses of its member
 		assert.deepEqual(names({ id: 1, status: undefined }), [], "a silent member is reported under its own name");
 	});
 
+	it("include a missing leader if followers name one that is silent, unless they still hear it", () => {
+		const silent = { id: 1, status: undefined };
+		assert.deepEqual(names(silent, member(2, { leaderAgeMs: 1000 })), ["NO_LEADER"]);
+		assert.deepEqual(names(silent, member(2, { leaderAgeMs: 100 })), []);
+	});
+
 	it("include different states at the same applied index, among members that keep a state", () => {
 		assert.deepEqual(names(LED, member(2, { stateHash: 8 }), member(3)), ["STATES_DIFFER"]);
 		assert.deepEqual(names(LED, member(2, { stateHash: 8, appliedIndex: 8 })), []);
