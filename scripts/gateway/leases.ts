@@ -8,6 +8,8 @@ import { leaseOf } from "./keys";
 
 /** The cluster counts seconds in 32 bits. */
 const SECONDS_MAX = 0xffffffff;
+/** Keep-alives of one stream whose answers are not sent yet. Later ones wait at the client. */
+const UNDER_WAY_MAX = 64;
 
 interface LeaseRequest {
 	readonly ID: number;
@@ -58,12 +60,13 @@ function keepAlives(backend: Backend, call: ServerDuplexStream<LeaseRequest, obj
 	const finish = () => {
 		left--;
 		if (left === 0) call.end();
+		else call.resume();
 	};
 	call.on("data", ({ ID }: LeaseRequest) => {
-		left++;
+		if (++left > UNDER_WAY_MAX) call.pause();
 		keepAlive(backend, ID)
 			.then(
-				(answer) => void call.write(answer),
+				(answer) => new Promise((sent) => call.write(answer, sent)),
 				(error) => void call.emit("error", toFailure(error)),
 			)
 			.finally(finish);

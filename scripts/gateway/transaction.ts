@@ -10,13 +10,16 @@
  * No two operations change the same key; Balsa refuses such a transaction, and so does etcd.
  */
 import { status } from "@grpc/grpc-js";
-import { BAD_REQUEST } from "../../core/reasons";
+import { BAD_REQUEST, TOO_MANY_OPERATIONS } from "../../core/reasons";
 import type { Comparison, Operation, Pair } from "../../platform/node/client";
 import type { Backend } from "./backend";
-import { check, etcdFailure, unimplemented } from "./failure";
+import { check, etcdFailure, failureOf, unimplemented } from "./failure";
 import { contains, type Keys, keysOf, keyValueOf, leaseOf } from "./keys";
 import type { CompareRequest, KeysRequest, OperationRequest, TransactionRequest } from "./messages";
 import { range, readPast, requireKey, selected } from "./reads";
+
+/** etcd's limit for each list. The cluster has a lower one, but never sees the reads. */
+const OPERATIONS_MAX = 128;
 
 const RELATIONS = Object.freeze({ EQUAL: "=", NOT_EQUAL: "!=", LESS: "<", GREATER: ">" } as const);
 
@@ -118,6 +121,7 @@ async function readEarlier(
 /** Answers a Txn request. */
 export async function transact(backend: Backend, request: TransactionRequest, timeoutMs: number): Promise<object> {
 	const { compare, failure, success } = request;
+	if (Math.max(compare.length, success.length, failure.length) > OPERATIONS_MAX) throw failureOf(TOO_MANY_OPERATIONS);
 	const [thens, elses] = [success, failure].map((operations) => operations.flatMap(changesOf));
 	const earlier = await readEarlier(backend, [...success, ...failure], timeoutMs);
 	await backend.leaveFirstRevision(timeoutMs);

@@ -17,8 +17,6 @@ class WatchStream {
 	readonly #watches = new Map<number, OneWatch>();
 	#nextId = 0;
 	#isOpen = true;
-	/** Requests are answered in their order, because clients tell the answers to new watches apart by it. */
-	#last = Promise.resolve();
 	/** Resolves when the client can take more. */
 	#drained = Promise.resolve();
 
@@ -26,7 +24,12 @@ class WatchStream {
 		this.#backend = backend;
 		this.#call = call;
 		call.on("data", (request: WatchRequest) => {
-			this.#last = this.#last.then(() => this.#take(request)).catch((error) => this.#fail(error));
+			// Requests are answered in their order, because clients tell the answers to new watches apart by it. Later ones
+			// wait at the client, so a client that sends and does not read costs no memory.
+			call.pause();
+			this.#take(request)
+				.catch((error) => this.#fail(error))
+				.finally(() => this.#isOpen && call.resume());
 		});
 		call.on("cancelled", () => this.#close());
 		call.on("end", () => {

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
+import { Duplex } from "node:stream";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { watchService } from "../../../scripts/gateway/watches";
 import { EtcdClient } from "../../../scripts/verify/oracle/etcd-client";
 import { ServedCluster } from "./served-cluster";
 
@@ -56,6 +58,21 @@ describe("a stream of watches at the gateway", () => {
 		assert.deepEqual((await ask({ create_request: { key } })).watch_id, 1);
 		const ended = await ask({ cancel_request: { watch_id: 0 } });
 		assert.deepEqual([ended.watch_id, ended.canceled], [0, true]);
+	});
+
+	it("leaves its requests at the client while that reads no answers", async () => {
+		const call = new Duplex({ objectMode: true, highWaterMark: 1, read() {}, write() {} });
+		const backend = { now: async () => ({ revision: 1 }), header: () => ({}) };
+		(watchService(backend as never)["Watch"] as unknown as (call: Duplex) => void)(call);
+		for (let count = 0; count < 100; count++) call.push({ progress_request: {} });
+		await setImmediate();
+		assert.equal(call.readableLength, 98);
+	});
+
+	it("refuses a transaction with more reads than etcd takes", async () => {
+		const reads = (length: number) => ({ success: Array.from({ length }, () => ({ request_range: { key } })) });
+		await assert.rejects(client.call("KV.Txn", reads(129)), /etcdserver: too many operations in txn request/);
+		await client.call("KV.Txn", reads(128));
 	});
 
 	it("tells a progress that never passes an event", async () => {
