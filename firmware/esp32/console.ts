@@ -1,12 +1,12 @@
 /** The commands of a board's serial console. `Actions` does the work on the board. */
 import { between, type Slices } from "../../core/slices";
 import { parseAddress, parseEndpoint } from "./identity";
-import { words } from "./line";
+import { checkLiteral, type OwnCommands, words } from "./line";
 import { checkNetwork } from "./settings";
-import { messageOf } from "./text";
+import { inert, messageOf } from "./text";
 
 /** Each action may throw an Error, and the console shows its message. */
-export interface Actions {
+export interface Actions extends OwnCommands {
 	/** @returns lines with the board's state */
 	show(): string[];
 	setNetwork(ssid: string, password: string): void;
@@ -30,8 +30,6 @@ export interface Actions {
 	restart(): void;
 	/** Runs a command of an application. @returns false if it has none of that name */
 	runOwn?(command: string, words: string[], print: (line: string) => void): boolean;
-	/** @returns the lines of `help` for those */
-	ownHelp?(): string[];
 }
 
 const HELP: readonly string[] = Object.freeze([
@@ -70,13 +68,13 @@ export class Console {
 	constructor(actions: Actions, print: (line: string) => void, perform: Perform) {
 		this.perform = perform;
 		this.actions = actions;
-		this.print = print;
+		this.print = (line) => print(inert(line));
 	}
 
 	execute(line: string): void {
 		try {
 			const [command, ...rest] = words(line);
-			this.run(command, rest);
+			this.run(command, rest, line);
 		} catch (error) {
 			this.print(`refused: ${messageOf(error)}`);
 		}
@@ -90,7 +88,7 @@ export class Console {
 		}
 	}
 
-	private run(command: string, rest: string[]): void {
+	private run(command: string, rest: string[], typed: string): void {
 		switch (command) {
 			case "help":
 				for (const line of HELP) this.print(line);
@@ -100,6 +98,7 @@ export class Console {
 				for (const line of this.actions.show()) this.print(line);
 				return;
 			case "wifi":
+				checkLiteral(typed);
 				if (rest.length < 1 || rest.length > 2) throw new Error("wifi SSID [PASSWORD]");
 				checkNetwork(rest[0], rest[1] ?? "");
 				this.actions.setNetwork(rest[0], rest[1] ?? "");
@@ -139,9 +138,18 @@ export class Console {
 				this.actions.restart();
 				return;
 			default:
-				if (this.actions.runOwn?.(command, rest, this.print) !== true)
-					throw new Error(`no command ${command}, try help`);
+				if (this.actions.runOwn?.(command, rest, this.print) !== true) this.runMistyped(command, rest, typed);
 		}
+	}
+
+	/** A phone's keyboard begins with a capital. What follows the letters may be a secret, as in `key=…`. */
+	private runMistyped(command: string, rest: string[], typed: string): void {
+		const [letters] = /^(key|[a-z]*)/i.exec(command) ?? [""];
+		const name = letters.toLowerCase();
+		if (name === "" || !isBuiltIn(name))
+			throw new Error(`no command ${letters}${letters === command ? "" : "..."}, try help`);
+		if (letters !== command) throw new Error(`a space must follow ${name}, try help`);
+		this.run(name, rest, typed);
 	}
 
 	private recover(rest: string[]): void {

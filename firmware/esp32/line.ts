@@ -14,9 +14,24 @@ const CARRIAGE_RETURN = 13;
 const SPACE = 32;
 const DELETE = 127;
 
-/** @returns true if what follows this beginning of a line is a key or a password */
-function isSecret(text: string): boolean {
-	return /^\s*(key|wifi\s+(".*"|[^\s"]\S*))\s/.test(text);
+/** What has commands of its own: an application. */
+export interface OwnCommands {
+	/** @returns a line of `help` for each, which begins with its name */
+	ownHelp?(): string[];
+}
+
+/**
+ * A mistyped `key` or `wifi` has a secret too, so the echo shows only what is known to be none.
+ * @param line as far as it is typed
+ * @returns true if its last character may be shown
+ */
+function isPublic(line: string, own: OwnCommands): boolean {
+	const text = line.trimStart();
+	if (/^(@|key\s*|(?!key)[a-z]*\s*)$/i.test(text)) return true;
+	if (/^(help|show|ip|syslog|format|join|bind|recover|wipe|restart)\s/i.test(text)) return true;
+	if (/^wifi\s+("[^"]*"?|[^\s"]*)\s?$/i.test(text)) return true;
+	const start = text.slice(0, text.indexOf(" ") + 1 || text.length);
+	return own.ownHelp?.().some((help) => help.startsWith(start)) === true;
 }
 
 export class LineReader {
@@ -27,11 +42,13 @@ export class LineReader {
 	private lastByte = 0;
 	private readonly onLine: (line: string) => void;
 	private readonly echo: (text: string) => void;
+	private readonly own: OwnCommands;
 
 	/** @param onLine takes a line with one character for each byte, as `words` reads it */
-	constructor(onLine: (line: string) => void, echo: (text: string) => void) {
+	constructor(onLine: (line: string) => void, echo: (text: string) => void, own: OwnCommands = {}) {
 		this.onLine = onLine;
 		this.echo = echo;
+		this.own = own;
 	}
 
 	/** Takes a byte. A line ends with CR, LF or both. */
@@ -56,7 +73,7 @@ export class LineReader {
 		const character = String.fromCharCode(byte);
 		// One column for each character, so that backspace takes back the right one. A program needs no echo.
 		if (!isContinuation(byte) && !this.text.startsWith(CHECKED))
-			this.echo(isSecret(this.text) ? "*" : byte > DELETE ? "?" : character);
+			this.echo(!isPublic(this.text + character, this.own) ? "*" : byte > DELETE ? "?" : character);
 		this.text += character;
 	}
 
@@ -106,4 +123,20 @@ export function words(line: string): string[] {
 	}
 	if (isQuoted) throw new Error("a quote is not closed");
 	return found.map(decode);
+}
+
+/**
+ * A name or a password may have any character, so nothing else notices that a word was quoted or divided in another way.
+ * @param line as for `words`
+ * @throws Error if a word without "quotes" may not be meant as it stands. The message has nothing of the line
+ */
+export function checkLiteral(line: string): void {
+	const bare = decode(line)
+		.replace(/\\./g, "_")
+		.replace(/"[^"]*"/g, "_");
+	if (/\s['`\xb4\xab\xbb\u2018-\u201f\u2039\u203a].*['`\xb4\xab\xbb\u2018-\u201f\u2039\u203a](\s|$)/.test(bare))
+		throw new Error('only straight "double quotes" quote; put them around other quotes that belong to a word');
+	if (/[\xa0\xad\u2000-\u200b\u200e\u200f\u202a-\u202f\u2060\u3000\ufeff]/.test(bare))
+		throw new Error('the line has an invisible character or a special space; type it again, or use "quotes"');
+	if (/\s(ssid|password)=/i.test(bare)) throw new Error('leave out ssid= and password=, or use "quotes"');
 }

@@ -41,6 +41,14 @@ export function byteLength(text: string): number {
 	return length;
 }
 
+/** @returns the text with \xHH for the bytes of characters that would act on a terminal, except tabs and line ends */
+export function inert(text: string): string {
+	// biome-ignore lint/suspicious/noControlCharactersInRegex: it looks for them
+	return text.replace(/\r(?!\n)|[\0-\b\v\f\x0e-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, (found) =>
+		encodeURIComponent(found).toLowerCase().split("%").join("\\x"),
+	);
+}
+
 export function messageOf(error: unknown): string {
 	return error instanceof Error ? error.message : String(error);
 }

@@ -6,7 +6,7 @@ import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/esp32/line"
 import { cases } from "../../cases";
 
 /** Types at a console, and records what it prints and what it asks of the board. */
-function terminal() {
+function terminal(more: Partial<Actions> = {}) {
 	const asked: string[][] = [];
 	const printed: string[] = [];
 	let echoed = "";
@@ -44,6 +44,7 @@ function terminal() {
 			return "node 3.2";
 		},
 		restart: () => asked.push(["restart"]),
+		...more,
 	};
 	const console = new Console(
 		actions,
@@ -55,6 +56,7 @@ function terminal() {
 		(text) => {
 			echoed += text;
 		},
+		actions,
 	);
 	const type = (text: string) => {
 		for (const byte of Buffer.from(text, "latin1")) reader.push(byte);
@@ -91,6 +93,39 @@ describe("the serial console", () => {
 		type('key 2 5f3a\nwifi "my barn" secret12\n');
 		assert.deepEqual(asked[0], ["key", "2 5f3a"]);
 		assert.equal(echo(), 'key ******\r\nwifi "my barn" ********\r\n');
+	});
+
+	it("shows no secret of a mistyped line, neither in the echo nor in the refusal", () => {
+		const starts = ["Wifi barn ", "wfi barn ", "wifi: barn ", 'wifi "barn"', "wifi barn\xc2\xa0", "password ", "1 "];
+		for (const start of [...starts, "key=", "KEY ", "key:", "key", "kye ", "\xef\xbb\xbfkey ", "\x1b[200~key "]) {
+			const { type, echo, printed } = terminal();
+			type(`${start}fade0123\n`);
+			assert.doesNotMatch(echo() + printed.join(), /fade|0123/, start);
+		}
+	});
+
+	it("echoes all other commands, also those of an application", () => {
+		const { type, echo, printed } = terminal({ ownHelp: () => ["pump-2    a command of the application"] });
+		type("help\n");
+		for (const [name] of printed.map((line) => line.split(" ")).filter(([name]) => !/^(|key)$/.test(name))) {
+			type(`${name} 1\n`);
+			assert.ok(echo().endsWith(`\n${name} 1\r\n`), name);
+		}
+	});
+
+	it("takes a command with capitals, and quotes that belong to a word", () => {
+		const { type, asked } = terminal();
+		type(`Wifi Bob's 'tis-secret\nwifi "'barn'" "'password'"\n`);
+		assert.deepEqual(asked, [
+			["wifi", "Bob's", "'tis-secret"],
+			["wifi", "'barn'", "'password'"],
+		]);
+	});
+
+	it("prints the controls in a name as escapes", () => {
+		const { type, printed } = terminal({ show: () => ["network    \x1b[2J\x9b\u202eä\r"] });
+		type("show\n");
+		assert.deepEqual(printed, [String.raw`network    \x1b[2J\xc2\x9b\xe2\x80\xaeä\x0d`]);
 	});
 
 	it("takes UTF-8, escapes, and a key of 64 digits for the network", () => {
@@ -170,6 +205,13 @@ describe("the serial console", () => {
 		"wifi barn password\\x00",
 		"wifi b\xe4rn",
 		`wifi ${"\\xc3\\xa4".repeat(17)}`,
+		"wifi 'barn' 'password'",
+		"wifi 'my greenhouse'",
+		"wifi barn \xe2\x80\x9cpassword\xe2\x80\x9d",
+		"wifi barn\xc2\xa0password",
+		"wifi ssid=barn password=password",
+		"key=00",
+		"constructor",
 		"wipe",
 		"ip 10.0.0.2",
 		"ip 10.0.0.2 10.0.0.1 255.255.255.0",
