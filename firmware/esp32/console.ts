@@ -68,7 +68,7 @@ export class Console {
 	constructor(actions: Actions, print: (line: string) => void, perform: Perform) {
 		this.perform = perform;
 		this.actions = actions;
-		this.print = (line) => print(inert(line));
+		this.print = (line) => print(inert(String(line)));
 	}
 
 	execute(line: string): void {
