@@ -18,7 +18,7 @@ const SILENT_MS = 1000;
 /** Time limit for a member that the command line does not name, and that the leader has missed for long. */
 const MISSED_MS = 250;
 
-export interface Surveyed {
+interface Surveyed {
 	readonly member: Endpoint;
 	readonly answer: StatusAnswer;
 }
