@@ -185,6 +185,11 @@ export class Queries {
 		return 0;
 	}
 
+	/** True if the state may refuse a write for lack of room. */
+	get isFull(): boolean {
+		return false;
+	}
+
 	/** Writes what the status says of the state, besides its revision and hash. @param fields columns of core/wire/status.ts */
 	describe(_fields: Float64Array): void {}
 }

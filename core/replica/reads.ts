@@ -2,6 +2,7 @@
 import type { Limits } from "../limits";
 import type { Raft } from "../raft/raft";
 import { COMPACTED, DONE, KEY_NOT_FOUND } from "../reasons";
+import { pairBytes } from "../store/capacity";
 import type { Store } from "../store/store";
 import { COUNT_ONLY } from "../store/view";
 import {
@@ -62,6 +63,11 @@ export class Reads extends Queries {
 
 	override get compactRevision(): number {
 		return this.store.history.compacted;
+	}
+
+	override get isFull(): boolean {
+		const { keys, limits } = this.store;
+		return !keys.admits(pairBytes(limits.keyBytes, limits.valueBytes));
 	}
 
 	override describe(fields: Float64Array): void {

@@ -15,6 +15,7 @@ import {
 	METRIC_REQUESTS,
 	METRIC_RESET_REASON,
 	METRIC_RESPONSES,
+	METRIC_STORE_FULL,
 	METRIC_WATCHES,
 	PAGE_ROWS,
 	RING_EVENTS,
@@ -65,6 +66,7 @@ export function writeMetrics(status: StatusRow, responder: Responder): number {
 		at = writeThree(responder, at, METRIC_PROPOSALS_PENDING, 0, raft.proposals.count);
 		at = writeThree(responder, at, METRIC_WATCHES, 0, requests.reads.watches.count);
 		at = writeThree(responder, at, METRIC_COMPACT_REVISION, 0, requests.reads.compactRevision);
+		if (requests.reads.isFull) at = writeThree(responder, at, METRIC_STORE_FULL, 0, 1);
 		const cycles = eraseCycles(journal.log.ring, journal.snapshots, journal.hardState, source.treeWear);
 		at = writeThree(responder, at, METRIC_ERASE_CYCLES, 0, cycles);
 		for (let region = 0; region < REGIONS; region++)

@@ -40,6 +40,8 @@ export const METRIC_SNAPSHOT_MOMENT = 19;
 export const METRIC_HEAP_FREE_MIN = 20;
 export const METRIC_RESET_REASON = 21;
 export const METRIC_COLLECTION_TIME = 22;
+/** Only while the store has no room for a new key with the longest value: 1. */
+export const METRIC_STORE_FULL = 23;
 
 /** Upper bounds. */
 export const LATENCY_BUCKETS_MS: readonly number[] = Object.freeze([1, 2, 5, 10, 20, 50, 100, 500, Infinity]);

@@ -34,9 +34,13 @@ export class Serial {
 		this.board = board;
 		this.task = task;
 		this.improv = new Improv(board);
-		this.lines = new LineReader((line) => {
-			this.held = line;
-		}, consoleWrite);
+		this.lines = new LineReader(
+			(line) => {
+				this.held = line;
+			},
+			consoleWrite,
+			board,
+		);
 	}
 
 	/** Handles the bytes that have come. Without any, it allocates nothing. */

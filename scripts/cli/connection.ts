@@ -15,7 +15,7 @@ export function addConnectionOptions(command: Command, timeoutMs: number): Comma
 		.addOption(
 			new Option(
 				"--cluster <addresses>",
-				"members as [ID=]HOST:PORT,…; without ids they are numbered 1, 2, 3 … in order. `mdns` looks for ESP32 boards",
+				"members as [ID=]HOST:PORT,…; it finds missing ids up to 15 by asking. `mdns` looks for ESP32 boards",
 			)
 				.argParser((text) => (text === "mdns" ? text : clusterAddresses(text)))
 				.env("BALSA_CLUSTER"),

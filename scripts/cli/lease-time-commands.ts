@@ -9,7 +9,7 @@ import { addConnectionOptions, type ConnectionOptions, withClient } from "./conn
 import { example } from "./help";
 import { positive } from "./key-input";
 import { check } from "./key-output";
-import type { Output } from "./output";
+import { logOf, type Output } from "./output";
 import { hexOf, textOf } from "./parse";
 
 interface TimeOptions extends ConnectionOptions {
@@ -56,7 +56,7 @@ export function addLeaseTimeCommands(lease: Command, output: Output): void {
 		.option("--once", "give it its full time once, and end")
 		.addHelpText("after", example("lease keep-alive 17", "lease keep-alive 17 --once"))
 		.action(async (id: number, options: TimeOptions) => {
-			await withClient(options, (client) => keepAlive(client, id, options, output));
+			await withClient(options, (client) => keepAlive(client, id, options, options.once ? output : logOf(output)));
 		});
 	addOptions(lease.command("ttl").argument("<id>", "the lease", positive))
 		.description("Print how many seconds a lease still lives, and its keys.")

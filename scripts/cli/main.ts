@@ -19,7 +19,7 @@ import { addLockCommands } from "./lock-commands";
 import { addLogCommand } from "./log-command";
 import { addMemberCommands } from "./member-commands";
 import { addMigrateCommand } from "./migrate-command";
-import { type Output, PROCESS_OUTPUT } from "./output";
+import { logOf, type Output, PROCESS_OUTPUT } from "./output";
 import { addProvisionCommand } from "./provision";
 import { addReadCommands } from "./read-commands";
 import { addRecoverCommand } from "./recover";
@@ -91,7 +91,7 @@ export function program(output: Output, input: Input): Command {
 	addStatusCommand(balsa, output);
 	addLogCommand(balsa, output);
 	addTraceCommand(balsa, output);
-	addViewCommand(balsa, output);
+	addViewCommand(balsa, logOf(output));
 	addLeaderCommands(balsa, output);
 	addMemberCommands(balsa, output);
 	addNodeCommands(balsa, output);
@@ -102,8 +102,8 @@ export function program(output: Output, input: Input): Command {
 	addSecretCommands(balsa, output);
 	addUserCommands(balsa, output);
 	addUpdateCommand(balsa, output);
-	addServeCommand(balsa, output);
-	addGatewayCommand(balsa, output);
+	addServeCommand(balsa, logOf(output));
+	addGatewayCommand(balsa, logOf(output));
 	addFlashCommands(balsa, output);
 	addRecoverCommand(balsa, output);
 	addBackupCommands(balsa, output);

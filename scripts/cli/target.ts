@@ -9,6 +9,7 @@ import { type ClientSecret, readClientFile } from "../../platform/node/secret-fi
 import { keyOf } from "../cluster/cluster-key";
 import { CLUSTER_FOLDER, type ClusterState, isAlive, type MemberRecord, START, statePath } from "../cluster/state";
 import { refused, usage } from "./exit";
+import { identified } from "./identify";
 import type { MemberAddress } from "./parse";
 
 export interface Target extends ClusterId {
@@ -94,11 +95,11 @@ export async function targetOf(options: TargetOptions): Promise<Target> {
 	if (options.clusterId === undefined && local === undefined)
 		throw usage("--cluster needs --cluster-id, because every datagram names its cluster");
 	const { clusterHigh, clusterLow } = (options.clusterId ?? local) as ClusterId;
-	return {
+	return identified(options.cluster, {
 		...(local === undefined ? {} : keyOf(local)),
 		...keyFrom(options),
 		clusterHigh,
 		clusterLow,
 		members: await Promise.all(options.cluster.map(resolveMember)),
-	};
+	});
 }

@@ -53,7 +53,8 @@ function rightsOf(text: string): number {
 	let rights = 0;
 	for (const word of text.split(",")) {
 		const right = RIGHTS[word as keyof typeof RIGHTS];
-		if (right === undefined) throw new InvalidArgumentError("It must be read, write, or admin, separated by commas.");
+		if (typeof right !== "number")
+			throw new InvalidArgumentError("It must be read, write, or admin, separated by commas.");
 		rights |= right;
 	}
 	return rights;

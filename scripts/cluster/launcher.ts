@@ -6,6 +6,7 @@ import { Refusal } from "../../platform/node/refusal";
 import type { BoardProfile } from "../build/board-firmware";
 import { IS_INSTALLED, ROOT } from "../build/firmware/paths";
 import { must } from "../build/firmware/process";
+import { PROCESS_LOG } from "../cli/output";
 import type { Cluster } from "./cluster";
 import { ensureKey } from "./cluster-key";
 import { profileIn } from "./cluster-profile";
@@ -32,9 +33,13 @@ let cluster: Cluster | undefined;
 let timer: NodeJS.Timeout | undefined;
 let isEnding = false;
 
+function print(line: string): void {
+	PROCESS_LOG.out(`${line}\n`);
+}
+
 function say(line: string): void {
 	if (isTerminal) draw(line);
-	else console.log(line);
+	else print(line);
 }
 
 function showScreen(folder: string): void {
@@ -52,13 +57,13 @@ function showScreen(folder: string): void {
 }
 
 function showLines(folder: string): void {
-	for (const line of [...whatToType(leaderOf(watch.members)?.id ?? MEMBERS[0]), closingLine(folder)]) console.log(line);
+	for (const line of [...whatToType(leaderOf(watch.members)?.id ?? MEMBERS[0]), closingLine(folder)]) print(line);
 	let lastMs = performance.now();
 	timer = setInterval(() => {
 		watch.look();
 		if (performance.now() - lastMs < STATUS_LINE_MS) return;
 		lastMs = performance.now();
-		console.log(`${timeOfDay()}  ${statusLine(watch.members)}`);
+		print(`${timeOfDay()}  ${statusLine(watch.members)}`);
 	}, FRAME_MS);
 }
 
@@ -80,7 +85,7 @@ async function start(options: StartOptions): Promise<void> {
 	const { folder, key, processes } = options;
 	const shownFolder = IS_INSTALLED ? resolve(folder) : relative(process.cwd(), resolve(folder)) || ".";
 	const startMs = performance.now();
-	if (!isTerminal) watch.onEvent = (line) => console.log(line);
+	if (!isTerminal) watch.onEvent = (line) => print(line);
 	const unusable = new UnusableFlash();
 	const profile = profileIn(folder, options.profile);
 	const firmware = processes ? undefined : await build(options, profile);
@@ -113,7 +118,7 @@ async function start(options: StartOptions): Promise<void> {
 	);
 	if (isTerminal) showScreen(shownFolder);
 	else {
-		console.log(`Ready after ${((performance.now() - startMs) / 1000).toFixed(1)} s: ${summary(watch.members)}`);
+		print(`Ready after ${((performance.now() - startMs) / 1000).toFixed(1)} s: ${summary(watch.members)}`);
 		showLines(shownFolder);
 	}
 }
@@ -127,8 +132,8 @@ async function end(code: number, line: string): Promise<void> {
 	watch.onChange = () => {};
 	await cluster?.stop();
 	if (isTerminal) draw.done();
-	if (code === 0) console.log(line);
-	else console.error(line);
+	if (code === 0) print(line);
+	else PROCESS_LOG.error(line);
 	process.exit(code);
 }
 

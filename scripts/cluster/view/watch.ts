@@ -2,6 +2,7 @@
 import { UNREACHABLE } from "../../../core/reasons";
 import { refusal } from "../../../platform/node/answers";
 import { BalsaClient, type StatusAnswer } from "../../../platform/node/client";
+import { inert } from "../../cli/terminal-text";
 import type { Cluster } from "../cluster";
 import { keyOf } from "../cluster-key";
 import { pause } from "../expect";
@@ -111,7 +112,7 @@ export class Watch {
 		// An isolated member repeats its question again and again.
 		if (this.#lastTold.get(id) === text) return;
 		this.#lastTold.set(id, text);
-		const line = `${timeOfDay()}  ${text}`;
+		const line = `${timeOfDay()}  ${inert(text)}`;
 		this.events.push(line);
 		if (this.events.length > EVENTS_MAX) this.events.shift();
 		this.onEvent(line);
