@@ -21,7 +21,7 @@ import { addLogCommand } from "./log-command";
 import { addMemberCommands } from "./member-commands";
 import { addMigrateCommand } from "./migrate-command";
 import { addNewCommand } from "./new-command";
-import { type Output, PROCESS_OUTPUT } from "./output";
+import { logOf, type Output, PROCESS_OUTPUT } from "./output";
 import { addProvisionCommand } from "./provision";
 import { addReadCommands } from "./read-commands";
 import { addRecoverCommand } from "./recover";
@@ -95,7 +95,7 @@ export function program(output: Output, input: Input): Command {
 	addStatusCommand(balsa, output);
 	addLogCommand(balsa, output);
 	addTraceCommand(balsa, output);
-	addViewCommand(balsa, output);
+	addViewCommand(balsa, logOf(output));
 	addLeaderCommands(balsa, output);
 	addMemberCommands(balsa, output);
 	addNodeCommands(balsa, output);
@@ -107,8 +107,8 @@ export function program(output: Output, input: Input): Command {
 	addSecretCommands(balsa, output);
 	addUserCommands(balsa, output);
 	addUpdateCommand(balsa, output);
-	addServeCommand(balsa, output);
-	addGatewayCommand(balsa, output);
+	addServeCommand(balsa, logOf(output));
+	addGatewayCommand(balsa, logOf(output));
 	addFlashCommands(balsa, output);
 	addRecoverCommand(balsa, output);
 	addBackupCommands(balsa, output);

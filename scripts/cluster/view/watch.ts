@@ -2,6 +2,7 @@
 import { UNREACHABLE } from "../../../core/reasons";
 import { refusal } from "../../../platform/node/answers";
 import { BalsaClient, type StatusAnswer } from "../../../platform/node/client";
+import { inert } from "../../cli/terminal-text";
 import { applicationText } from "../application-lines";
 import type { Cluster } from "../cluster";
 import { keyOf } from "../cluster-key";
@@ -118,7 +119,7 @@ export class Watch {
 	}
 
 	#add(text: string): void {
-		const line = `${timeOfDay()}  ${text}`;
+		const line = `${timeOfDay()}  ${inert(text)}`;
 		this.events.push(line);
 		if (this.events.length > EVENTS_MAX) this.events.shift();
 		this.onEvent(line);
