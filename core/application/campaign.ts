@@ -9,14 +9,13 @@
  */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
-import { EXCLUDING } from "../client/recipes/line";
+import { EXCLUDING, isPlace } from "../client/recipes/line";
 import { keyOf, SORTABLE_BYTES, sortable } from "../client/recipes/names";
 import { TIMEOUT_MS } from "../client/timing";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import { rangeOf } from "./copy";
-import { textFrom } from "./data";
 import { guarded } from "./errors";
 import { Chore, Lease } from "./lease";
 import type { Activity, Runtime } from "./runtime";
@@ -101,14 +100,14 @@ export class Campaign extends Chore implements Activity, Leadership {
 	private look({ keys, revision, view }: Store): void {
 		const { key, name, place } = this;
 		this.lookedAt = revision;
-		if (!view.get(key, 0, key.length, 0) || view.found.createRevision !== place) return this.leave();
-		if (this.isFirst) return;
 		const { found } = view;
+		const isOwn = view.get(key, 0, key.length, 0) && found.createRevision === place && found.lease === this.keyLease;
+		if (!isOwn) return this.leave();
+		if (this.isFirst) return;
 		for (view.seek(rangeOf(keyOf(name, "/")), 0, NO_LEASE); view.next(); ) {
 			if (found.keyLength !== key.length || found.createRevision >= place) continue;
-			// A setting may be as long as a place, but does not end with the id of its lease.
-			const end = textFrom(keys.bytes, found.keyOffset + key.length - SORTABLE_BYTES, SORTABLE_BYTES);
-			if (end === sortable(found.lease)) return;
+			// Its name decides. Somebody may have overwritten it without its lease, and its board then puts it again.
+			if (isPlace(keys.bytes.subarray(found.keyOffset, found.keyOffset + key.length))) return;
 		}
 		this.isFirst = true;
 	}

@@ -183,7 +183,8 @@ export class Line {
 	}
 }
 
-function isPlace(key: Uint8Array): boolean {
+/** @param key of the length that the places of its line have */
+export function isPlace(key: Uint8Array): boolean {
 	const kind = key[key.length - OWN_BYTES];
 	return (kind === EXCLUDING_CODE || kind === SHARING_CODE) && endsSortable(key);
 }

@@ -136,6 +136,16 @@ describe("lead", () => {
 		assert.deepEqual([[...pumps.running], placesOf(first).length], [[second.id], 2]);
 	});
 
+	it("keeps its place when somebody overwrites its key, and the key gets its lease back", async () => {
+		const { first, leader, plant, pumps, second, leadership } = await line();
+		await plant.wait(leader.cluster.put(placesOf(leader)[0], "by hand"));
+		await plant.advance(1000);
+		assert.deepEqual([...pumps.running], [first.id]);
+		leadership.close();
+		await plant.advance(1000);
+		assert.deepEqual([...pumps.running], [second.id]);
+	});
+
 	it("does not start from a copy that is older than the answer about its lease", async () => {
 		const { first, handedOver, leader, plant, pumps } = await line();
 		// The first board's client gets through, but its node hears nothing new.
