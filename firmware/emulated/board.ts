@@ -62,7 +62,7 @@ export class EmulatedBoard implements Host {
 		this.isWoken = true;
 	}
 
-	/** scripts/build/firmware/program.ts has the same names. */
+	/** scripts/build/board-modules.ts has the same names. */
 	private modules(): object {
 		const board = this;
 		class BoardCluster extends Cluster {

@@ -5,8 +5,8 @@ import type { Secret } from "../../core/journal/secret";
 import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";
 import type { BalsaClient } from "../../platform/node/client";
-import { writeAll, writeWhole } from "../../platform/node/durable-file";
-import { makeSecretFile, readSecretFile } from "../../platform/node/secret-file";
+import { bytesWriter, writeWhole } from "../../platform/node/durable-file";
+import { makeSecretFile, readSecretFile, secretText } from "../../platform/node/secret-file";
 import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "./connection";
 import { type CommandFailure, explanationOf, failureOf, refused, usage } from "./exit";
 import { example } from "./help";
@@ -66,9 +66,8 @@ async function keysOf(client: BalsaClient, id: number): Promise<{ readonly curre
 
 /** Writes another id into a key's file. Each frame names its key by the id, so two live keys cannot share one. */
 function renumber(path: string, { bytes, id: old }: Secret, id: number, output: Output): Secret {
-	const line = Buffer.from(`${id} ${Buffer.from(bytes).toString("hex")}\n`);
 	try {
-		writeWhole(path, (file) => writeAll(file, line, 0, line.length, 0));
+		writeWhole(path, bytesWriter(secretText({ id, bytes })));
 	} catch (error) {
 		throw refused(
 			`CONFLICT: the cluster's key has id ${old} too, and ${path} cannot be changed: ${(error as Error).message}. Nothing was changed. Write "${id} " before the 64 digits in the file, and repeat the command`,

@@ -6,8 +6,9 @@ import { messageOf } from "../../firmware/esp32/text";
 import { NodeHost } from "../../platform/node/application";
 import type { BalsaMember, MemberOptions } from "../../platform/node/member";
 import { Refusal } from "../../platform/node/refusal";
+import { BOARD_EXPORTS } from "../build/board-modules";
 import { Pins } from "../testing/pins";
-import { BOARD_EXPORTS, compileProgram, type Program } from "../testing/program";
+import { compileProgram, type Program } from "../testing/program";
 import { Timers } from "../verify/esp32/timers";
 import type { Output } from "./output";
 

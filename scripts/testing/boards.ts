@@ -3,12 +3,13 @@ import { checkOptions, checkRange } from "../../core/application/data";
 import { DRIFT_PER_MILLE } from "../../core/configuration";
 import { PROFILE_A, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { Random } from "../../sim/random";
+import { BOARD_EXPORTS } from "../build/board-modules";
 import { TICK_MS } from "../verify/esp32/air";
 import { Chip } from "../verify/esp32/chip";
 import { type Bench, Board } from "./board";
 import type { ProfileName } from "./library";
 import { TestNetwork } from "./network";
-import { BOARD_EXPORTS, compileProgram, type Program } from "./program";
+import { compileProgram, type Program } from "./program";
 
 const SSID = "test";
 const WAIT_MS = 60_000;

@@ -7,30 +7,10 @@
  */
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { type BuildFailure, build, formatMessagesSync, type Plugin } from "esbuild";
+import { type BuildFailure, build, formatMessagesSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
+import { BOARD_EXPORTS, resolving } from "../board-modules";
 import { type Bundle, originsOf } from "./bundle";
-
-/** The modules of firmware/emulated/board.ts, with the names of their exports. */
-const PROVIDED: Readonly<Record<string, readonly string[]>> = Object.freeze({
-	balsa: ["default", "ClusterError"],
-	"mc/config": ["default"],
-	"pins/digital": ["default"],
-	timer: ["default"],
-});
-
-const PROVIDING: Plugin = {
-	name: "board",
-	setup(builder) {
-		const namespace = "board";
-		builder.onResolve({ filter: /./ }, ({ path }) => (Object.hasOwn(PROVIDED, path) ? { namespace, path } : undefined));
-		builder.onLoad({ filter: /./, namespace }, ({ path }) => ({
-			contents: PROVIDED[path]
-				.map((name, at) => `const v${at} = $provided["${path}"].${name}; export { v${at} as ${name} };`)
-				.join("\n"),
-		}));
-	},
-};
 
 function refusalOf(file: string, { errors }: BuildFailure): Refusal {
 	// esbuild's notes advise options of its own.
@@ -39,7 +19,7 @@ function refusalOf(file: string, { errors }: BuildFailure): Refusal {
 		{ kind: "error" },
 	).map((text) => text.replace(/^.*\[ERROR\] /, "").trimEnd());
 	const advice = errors.some(({ text }) => text.startsWith("Could not resolve"))
-		? `An emulated board has the modules ${Object.keys(PROVIDED).join(", ")}, and your own files. Import only those`
+		? `An emulated board has the modules ${Object.keys(BOARD_EXPORTS).join(", ")}, and your own files. Import only those`
 		: "Correct the program";
 	return new Refusal("BAD_PROGRAM", `${file} does not compile.\n${told.join("\n")}\n${advice}, and repeat the command`);
 }
@@ -56,8 +36,6 @@ export async function bundleProgram(file: string): Promise<Pick<Bundle, "code" |
 	const { outputFiles } = await build({
 		stdin: { contents, resolveDir: folder, sourcefile: "boot" },
 		absWorkingDir: folder,
-		// A manifest of Moddable names a module by its file, without "./".
-		nodePaths: [folder],
 		banner: { js: "export default async function ($provided, trace) {" },
 		footer: { js: "}" },
 		bundle: true,
@@ -70,7 +48,7 @@ export async function bundleProgram(file: string): Promise<Pick<Bundle, "code" |
 		write: false,
 		outfile: "program.js",
 		logLevel: "silent",
-		plugins: [PROVIDING],
+		...resolving(path, BOARD_EXPORTS),
 	}).catch((error: BuildFailure) => {
 		throw error.errors === undefined ? error : refusalOf(file, error);
 	});

@@ -60,6 +60,7 @@ const WITH_RELEASES = "release/mixed";
 /** They begin first, so that none of them runs alone at the end. */
 const LONGEST_WITH_BOARDS = [
 	"boards/install",
+	"boards/application",
 	"boards/bounds",
 	"boards/aged",
 	"boards/errors",
