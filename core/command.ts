@@ -20,11 +20,12 @@
  * `session` is the log index of the session's REGISTER entry (Raft thesis §6.3), and `lease` that of its GRANT.
  *
  * Before a command of a session may stand its position in the client's window, as an integer from 1 to 15 in one byte: so
- * many commands before it may still be open (decision 27).
+ * many commands before it may still be open (decision 27). Or an opening stands there (core/opening.ts).
  */
 import { assert } from "./assert";
 import { writeStringHeader } from "./byte-string";
 import { copy, readRecord, SHAPE_BYTES, writeArray } from "./bytes";
+import { OPENING, OPENING_BYTES } from "./opening";
 
 /** Opens a session. A repeated command with the same nonce of 64 random bits opens no second one. */
 export const REGISTER = 1;
@@ -116,11 +117,21 @@ export class CommandReader {
 	 * @returns its operation, or 0 if the bytes are not a command in deterministic CBOR; `row` is then undefined
 	 */
 	read(bytes: Uint8Array, offset: number, length: number): number {
+		if (length >= OPENING_BYTES && bytes[offset] === OPENING) return this.readOpened(bytes, offset, offset + length);
 		const hasPosition = length > 0 && bytes[offset] > 0 && bytes[offset] < WINDOW;
 		const start = hasPosition ? offset + 1 : offset;
 		const operation = readRecord(bytes, start, offset + length, this.view, KEY_OFFSET, this.shapes);
 		if (operation < 0 || (hasPosition && (operation === REGISTER || operation >= EXPIRE))) return 0;
 		return operation;
+	}
+
+	/** An opening without a command counts as a REGISTER. */
+	private readOpened(bytes: Uint8Array, offset: number, end: number): number {
+		const start = offset + OPENING_BYTES;
+		this.row[0] = REGISTER;
+		if (start === end) return REGISTER;
+		const operation = readRecord(bytes, start, end, this.view, KEY_OFFSET, this.shapes);
+		return operation <= REGISTER || operation === CLOSE || operation >= EXPIRE ? 0 : operation;
 	}
 }
 

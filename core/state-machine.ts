@@ -125,6 +125,8 @@ export interface SlicedMachine extends StateMachine {
 	readonly work?: Work;
 	/** Not null if `apply` or `resume` has spent the turn's work before the end of the command. */
 	readonly unfinished?: Reply | null;
+	/** Takes the level of the encoded configuration in the snapshot that is being loaded. */
+	followLevel?(bytes: Uint8Array, offset: number, length: number): void;
 	/** Goes on with that command. The parameters are those of `apply`. */
 	resume?(bytes: Uint8Array, offset: number, length: number): Reply;
 	/**

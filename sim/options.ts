@@ -6,6 +6,7 @@
 
 import { SNAPSHOT_HEADER_BYTES, sectorRoomBytes, snapshotBytesMax } from "../core/journal/layout";
 import { WINDOWS_MIN } from "../core/journal/slot-moves";
+import { OPENINGS_LEVEL } from "../core/level";
 import { type Limits, PROFILE_S } from "../core/limits";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../core/raft/data/levels";
 import { STORAGE_RESERVE_BYTES } from "../core/raft/data/proposals";
@@ -241,13 +242,15 @@ function slotSectors(limits: Limits, sectorBytes: number): number {
 	return Math.ceil((SNAPSHOT_HEADER_BYTES + snapshotBytesMax(limits)) / sectorBytes);
 }
 
-/** A quarter of the clusters begins at the level at which slots move. Their log is just large enough for that. */
+/** A quarter of the clusters begins at a level at which slots move. Their log is just large enough for that. */
 function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes: number) {
 	const random = new Random(seed ^ 0x1f83d9af);
 	if (!random.chance(250)) return { level: FIRST_LEVEL, turnsRings: false };
 	const slot = slotSectors(limits, sectorBytes);
 	const bytes = (FIXED_SECTORS + (2 + WINDOWS_MIN) * slot + random.below(3 * slot)) * sectorBytes;
-	return { level: MOVING_SLOTS_LEVEL, turnsRings: random.chance(800), flashBytes: Math.max(flashBytes, bytes) };
+	const turnsRings = random.chance(800);
+	const level = random.chance(500) ? OPENINGS_LEVEL : MOVING_SLOTS_LEVEL;
+	return { level, turnsRings, flashBytes: Math.max(flashBytes, bytes) };
 }
 
 /** Draws a log on flash of a few sectors, which is full most of the time, or of many. */

@@ -4,6 +4,8 @@
  */
 
 const SEQUENCE_MAX = 0xffffffff;
+/** After so long without a write, the session may be gone. It is half of what the leader waits (core/replica/registrations.ts). */
+const TRUSTED_MS = 250;
 
 export class Session {
 	/** Log index of the registration, 0 if there is no session. */
@@ -15,20 +17,53 @@ export class Session {
 	 * lost, the client repeats it with the same nonce and gets the same session. The next session needs another nonce.
 	 */
 	nonceLow: number;
+	/** The index of the leader's offer while a write opens the session (core/opening.ts); else 0. */
+	offer = 0;
+	/** False once a write of the session has ended with an unknown outcome. */
+	isCertain = true;
+	/** When the last write ended, if the cluster takes openings; else Infinity. */
+	private usedMs = Infinity;
 
 	constructor(nonceLow: number) {
 		this.nonceLow = nonceLow;
 	}
 
-	opened(id: number): void {
+	/** @param takesOpenings true if the cluster is at level 3 or above */
+	opened(id: number, takesOpenings = false): void {
 		this.id = id;
+		this.usedMs = takesOpenings ? 0 : Infinity;
+	}
+
+	/** Notes that a write has ended, or a registration. */
+	used(nowMs: number): void {
+		this.offer = 0;
+		if (this.usedMs !== Infinity) this.usedMs = nowMs;
+	}
+
+	/**
+	 * Forgets the id of a session that may have been evicted: a write in it would end with an unknown outcome. The next write
+	 * finds the session by its nonce, or opens it again. Sequence numbers go on, so late copies of earlier writes stay out.
+	 */
+	doubt(nowMs: number): void {
+		if (nowMs - this.usedMs >= TRUSTED_MS) this.id = 0;
+	}
+
+	/** @returns true if a CLOSE is not worth an entry: the session of a single write soon makes room by itself */
+	isFleeting(): boolean {
+		return this.sequence === 1 && this.isCertain && this.usedMs !== Infinity;
 	}
 
 	/** The session was closed, has expired or is abandoned. The next write registers a new one. */
 	gone(): void {
 		this.id = 0;
 		this.sequence = 0;
+		this.isCertain = true;
 		this.nonceLow = (this.nonceLow + 1) % 0x100000000;
+	}
+
+	/** @returns true if a write with an unknown outcome may have opened the session. Only a CLOSE keeps a late copy out */
+	mayBeOpen(): boolean {
+		return this.sequence > 0 && !this.isCertain;
 	}
 
 	/** @returns true if there is a session */

@@ -54,7 +54,7 @@ export function aligned(bytes: number): number {
 
 /** @returns an upper bound for the bytes of a snapshot of a state within `limits` */
 export function snapshotBytesMax(limits: Limits): number {
-	// A session takes 74 bytes at most. The rest is for the replies in windows, 58 bytes each.
+	// A session takes 78 bytes at most. The rest is for the replies in windows, 58 bytes each.
 	const sessions = limits.sessions * 120;
 	const history = limits.historyBytes + limits.historyEvents * 10;
 	// In place of the keys, a node with a tree has their manifest, and nothing else makes up for long numbers of events.

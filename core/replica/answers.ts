@@ -1,10 +1,11 @@
 /** Opens the calls of clients, and answers each exactly once. A repeated request joins the call that it repeats. */
+import { NO_ROOM } from "../bytes";
 import { NOBODY } from "../configuration";
 import type { Limits } from "../limits";
 import type { Network } from "../ports";
 import { NO_CALL } from "../raft/data/proposals";
 import type { Raft } from "../raft/raft";
-import { NO_LEADER, NOT_LEADER, STATE_DIFFERS } from "../reasons";
+import { DONE, FORBIDDEN, NO_LEADER, NOT_LEADER, STATE_DIFFERS } from "../reasons";
 import type { StateMachine } from "../state-machine";
 import {
 	type ClientMessage,
@@ -29,7 +30,24 @@ import { Calls } from "./calls";
 import { leaderAgeMs } from "./node-reads";
 import type { Responder } from "./responder";
 
+/** What the parts of a node ask about users. admission.ts explains it. */
+interface Users {
+	readonly caller: number;
+	readonly owner: number;
+	readonly isGuest: boolean;
+	readonly guestSession: number;
+	awaitIndex(index: number): void;
+	confirmed(call: number): void;
+	fitRead(): void;
+	mayUseLease(call: number): boolean;
+	addresses(caller: number): boolean;
+	screen(bytes: Uint8Array): number;
+	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean): number;
+}
+
 export class Answers {
+	/** null unless the cluster has a key and replicates the store. */
+	admission: Users | null = null;
 	readonly calls: Calls;
 	readonly responder: Responder;
 	/** The request that the responder has decoded. */
@@ -52,6 +70,10 @@ export class Answers {
 		const fields = this.request.fields;
 		const call = this.calls.find(fields[NONCE_HIGH], fields[NONCE_LOW], fields[REQUEST_NUMBER]);
 		if (call === NO_CALL) return false;
+		if (this.admission !== null && this.admission.caller !== this.calls.callers[call]) {
+			this.refuse(FORBIDDEN);
+			return true;
+		}
 		// Mark: a request repeats one that is in progress
 		this.calls.addresses[call] = this.network.sourceAddress;
 		this.calls.ports[call] = this.network.sourcePort;
@@ -64,7 +86,7 @@ export class Answers {
 	open(isRead: boolean): number {
 		const fields = this.request.fields;
 		const { sourceAddress, sourcePort } = this.network;
-		return this.calls.open(
+		const call = this.calls.open(
 			isRead,
 			fields[REQUEST_OPERATION],
 			fields[NONCE_HIGH],
@@ -73,6 +95,8 @@ export class Answers {
 			sourceAddress,
 			sourcePort,
 		);
+		if (this.admission !== null) this.calls.callers[call] = this.admission.caller;
+		return call;
 	}
 
 	/** @returns the reason why this node does not serve as the leader */
@@ -96,6 +120,14 @@ export class Answers {
 		const { responder } = this;
 		this.echo(reason);
 		responder.reply(this.network.sourceAddress, this.network.sourcePort, responder.page, 0, length);
+	}
+
+	/** Answers the request at once with DONE and a number in one column. */
+	replyNumber(column: number, number: number): void {
+		const { responder } = this;
+		this.echo(DONE);
+		responder.response.fields[column] = number;
+		responder.reply(this.network.sourceAddress, this.network.sourcePort, responder.page, 0, 0);
 	}
 
 	private echo(reason: number): void {
@@ -128,8 +160,11 @@ export class Answers {
 
 	/** Sends the response of a call and closes it. */
 	end(call: number, bytes: Uint8Array, offset: number, length: number): void {
-		const { calls } = this;
-		this.responder.reply(calls.addresses[call], calls.ports[call], bytes, offset, length);
+		const { admission, calls, responder } = this;
+		// First the bytes: to look for the user may overwrite them.
+		const end = responder.encode(bytes, offset, length);
+		if (admission === null || (end !== NO_ROOM && admission.addresses(calls.callers[call])))
+			responder.send(calls.addresses[call], calls.ports[call], end);
 		calls.close(call);
 	}
 }

@@ -15,6 +15,8 @@ export const ORIGIN_CLIENT = 1;
 const ORIGIN_LOCAL = 2;
 /** The leader itself ends a lease or notes its remaining time (lease-clock.ts). */
 export const ORIGIN_LEADER = 3;
+/** The leader itself ends a session (registrations.ts). Nobody waits for that. */
+export const ORIGIN_SILENT = 4;
 
 const FREE = 0;
 
@@ -25,6 +27,8 @@ export class Calls {
 	readonly nonceLow: Uint32Array;
 	readonly requests: Uint32Array;
 	readonly addresses: Uint32Array;
+	/** Who has asked, in a cluster with a key (admission.ts). */
+	readonly callers: Uint32Array;
 	readonly ports: Uint16Array;
 	readonly limits: Uint16Array;
 	/** By call, for a read: most bytes of its page, 0 for as many as fit. */
@@ -55,11 +59,12 @@ export class Calls {
 		const keeping = reads + watches;
 		// Number 0 is no call.
 		const capacity = writes + keeping + 1;
-		const columns = new Columns(capacity, 28);
+		const columns = new Columns(capacity, 32);
 		this.nonceHigh = columns.uint32();
 		this.nonceLow = columns.uint32();
 		this.requests = columns.uint32();
 		this.addresses = columns.uint32();
+		this.callers = columns.uint32();
 		this.chains = columns.uint16(2);
 		this.ports = columns.uint16();
 		this.limits = columns.uint16();
@@ -99,7 +104,7 @@ export class Calls {
 	}
 
 	/**
-	 * @param origin ORIGIN_LOCAL or ORIGIN_LEADER
+	 * @param origin any but ORIGIN_CLIENT
 	 * @returns a call of this node, or NO_CALL when all are under way
 	 */
 	openLocal(operation: number, origin = ORIGIN_LOCAL): number {

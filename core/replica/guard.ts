@@ -21,9 +21,10 @@ import {
 	VALUE_OFFSET,
 } from "../command";
 import { COMPARISON_INTEGERS, HEADER_INTEGERS, OPERATION_INTEGERS, TRANSACTION_DELETE } from "../program";
-import { FORBIDDEN } from "../reasons";
 import { NO_LEASE } from "../store/leases";
+import type { Range } from "../store/range";
 import type { Store } from "../store/store";
+import { isUserKey, mayReachUsers, USERS_BEGIN } from "../user-keys";
 import {
 	type ClientMessage,
 	OPERATION_FOLLOWER_GET,
@@ -46,18 +47,21 @@ import {
 	READ_REQUEST_REVISION,
 	REQUEST_OPERATION,
 } from "../wire/client-messages";
-import { TAG_BYTES } from "../wire/frame";
 import type { Answers } from "./answers";
-import { MAY_ADMINISTER, MAY_READ, MAY_WRITE, PREFIX_AT, PREFIX_LENGTH_AT, SALT_AT, USERS_BEGIN } from "./users";
+import { MAY_ADMINISTER, MAY_READ, MAY_WRITE, PREFIX_AT, PREFIX_LENGTH_AT, SALT_AT } from "./users";
 
 /** In place of the length of an end: the range has none. */
 const OPEN = -1;
 /** To read more keys of a lease from flash costs more than to search again behind a prefix. */
 const FEW_KEYS = 4;
+/** The ids of users are below this. */
+export const USERS = 0x10000;
 
 export class Guard {
 	/** Of the store's keys. The salt that `find` returned an offset of stands there, and the client's prefix. */
 	readonly bytes: Uint8Array;
+	/** The client that `find` has found, u32: its id, and above it 16 bits that change with its record. */
+	caller = 0;
 	private rights = 0;
 	private prefixAt = 0;
 	private prefixLength = 0;
@@ -85,21 +89,40 @@ export class Guard {
 		const value = found.pairOffset + found.pairLength - length;
 		if (length < PREFIX_AT || length < PREFIX_AT + bytes[value + PREFIX_LENGTH_AT]) return -1;
 		this.rights = bytes[value];
-		this.prefixLength = bytes[value + PREFIX_LENGTH_AT];
+		this.caller = ((found.modRevision ^ (bytes[value + SALT_AT] << 8)) & (USERS - 1)) * USERS + user;
+		this.prefixLength = this.isAdministrator ? 0 : bytes[value + PREFIX_LENGTH_AT];
 		this.prefixAt = value + PREFIX_AT;
 		return value + SALT_AT;
 	}
 
-	/** Refuses the request in the plain frame `bytes[0, length)` if the client may not make it. @returns false then */
-	admits(bytes: Uint8Array, length: number, user: number): boolean {
-		const { answers } = this;
-		// The node is loading a snapshot, so it may lack the keys by which the request is judged.
-		if (this.store.appliedIndex === 0) return false;
-		// The network has just found the client, but a key may have been derived since.
-		if (this.find(user) < 0 || !answers.responder.receive(bytes, length - TAG_BYTES)) return false;
-		if (this.allows(answers.request, bytes)) return true;
-		answers.refuse(FORBIDDEN);
-		return false;
+	/** As `find`. @returns false unless the client's record is still the one that gave this `caller` */
+	finds(caller: number): boolean {
+		return this.find(caller % USERS) >= 0 && this.caller === caller;
+	}
+
+	get isAdministrator(): boolean {
+		return (this.rights & MAY_ADMINISTER) !== 0;
+	}
+
+	get hasPrefix(): boolean {
+		return this.prefixLength > 0;
+	}
+
+	/** @returns true if a record could lie in a range that has an end */
+	coversUsers(range: Range): boolean {
+		const { key } = this;
+		key[2] = key[3] = 0;
+		return mayReachUsers(range.bytes, range.offset, range.length) && range.reaches(key, 0, key.length);
+	}
+
+	/** @returns true if the store has a record. It uses the store's range */
+	hasUsers(): boolean {
+		const { key } = this;
+		const { range, view } = this.store;
+		range.set(key, 0, USERS_BEGIN.length, 0, 0);
+		range.setOpen();
+		view.seek(range, 0, NO_LEASE);
+		return view.next() && mayReachUsers(this.bytes, view.found.keyOffset, view.found.keyLength);
 	}
 
 	/**
@@ -108,7 +131,7 @@ export class Guard {
 	 */
 	allows(request: ClientMessage, bytes: Uint8Array): boolean {
 		const { rights } = this;
-		if ((rights & MAY_ADMINISTER) !== 0) return true;
+		if (this.isAdministrator) return true;
 		this.request = bytes;
 		const operation = request.fields[REQUEST_OPERATION];
 		// A client finds the leader with it.
@@ -158,8 +181,10 @@ export class Guard {
 			case CLOSE:
 			case GRANT:
 				return true;
-			case PUT:
 			case PUT_LEASED:
+				// With a foreign key in its lease, a holder could no longer keep the lease alive.
+				return this.mayChange(row[KEY_OFFSET], row[KEY_LENGTH], 0, 0) && this.ownsLease(row[NUMBER]);
+			case PUT:
 			case COMPARE_AND_PUT:
 			case DELETE:
 				return this.mayChange(row[KEY_OFFSET], row[KEY_LENGTH], 0, 0);
@@ -186,16 +211,22 @@ export class Guard {
 		if (at < 0) return false;
 		const comparisons = fields[0];
 		const operations = fields[1] + fields[2];
+		// The store refuses a longer program, but only after the guard has searched each of its leases.
+		if (comparisons + operations > store.limits.operations) return true;
 		if (comparisons > 0 && (rights & MAY_READ) === 0) return false;
 		for (let item = 0; item < comparisons; item++) {
 			at = readArray(bytes, at, limit, row, 0, COMPARISON_INTEGERS, 3, widths, 3);
 			if (at < 0 || !this.isWithin(fields[3], fields[4], fields[5], this.endLength(fields[5], fields[6]))) return false;
 		}
+		let lease = 0;
 		for (let item = 0; item < operations; item++) {
 			at = readArray(bytes, at, limit, row, 0, OPERATION_INTEGERS, 2, widths, 6);
 			if (at < 0) return false;
 			const endLength = fields[0] === TRANSACTION_DELETE ? this.endLength(fields[4], fields[5]) : 0;
 			if (!this.mayChange(fields[2], fields[3], fields[4], endLength)) return false;
+			if (fields[0] === TRANSACTION_DELETE || fields[1] === 0 || fields[1] === lease) continue;
+			lease = fields[1];
+			if (!this.ownsLease(lease)) return false;
 		}
 		return true;
 	}
@@ -224,30 +255,15 @@ export class Guard {
 		return endLength <= last || above <= 0 || (above === 1 && endLength === last + 1);
 	}
 
-	/** @returns true if the range is the client's, and has no place for a client's own rights */
+	/** @returns true if the range is the client's, and not a client's own record. A longer range passes over the records */
 	private mayChange(offset: number, length: number, end: number, endLength: number): boolean {
-		if (!this.isWithin(offset, length, end, endLength)) return false;
-		if (this.orderOf(offset, length) > 0) return true;
-		if (endLength === 0) return this.orderOf(offset, length) < 0;
-		return endLength !== OPEN && (this.orderOf(end, endLength) < 0 || this.isUsersBegin(end, endLength));
-	}
-
-	/** @returns whether a key stands before (-1) those of clients' rights, among them (0), or behind them (1) */
-	private orderOf(offset: number, length: number): number {
-		const { request } = this;
-		const [first, second] = USERS_BEGIN;
-		if (length === 0 || request[offset] !== first) return length === 0 ? -1 : 1;
-		if (length === 1) return -1;
-		return Math.sign(request[offset + 1] - second);
-	}
-
-	/** @returns true for the first key that could belong to clients' rights: a range that ends there has none of them */
-	private isUsersBegin(offset: number, length: number): boolean {
-		return length === USERS_BEGIN.length && this.orderOf(offset, length) === 0;
+		return (
+			this.isWithin(offset, length, end, endLength) && (endLength !== 0 || !isUserKey(this.request, offset, length))
+		);
 	}
 
 	/** @returns true if no key of the lease is outside the client's prefix */
-	private ownsLease(id: number): boolean {
+	ownsLease(id: number): boolean {
 		const { bytes, prefixAt, prefixLength } = this;
 		const { everyKey, leases, view } = this.store;
 		const lease = leases.find(id);

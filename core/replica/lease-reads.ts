@@ -6,7 +6,7 @@ import { writeIntegers } from "../bytes";
 import type { Limits } from "../limits";
 import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
-import { BUSY, DONE, LEASE_NOT_FOUND, NOT_LEADER } from "../reasons";
+import { BUSY, DONE, FORBIDDEN, LEASE_NOT_FOUND, NOT_LEADER } from "../reasons";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import {
@@ -101,6 +101,7 @@ export class LeaseReads {
 		// The call may have waited, and only the leader knows the time.
 		if (this.raft.role !== LEADER) this.server.answer(call, NOT_LEADER);
 		else if (lease === NO_LEASE) this.server.answer(call, LEASE_NOT_FOUND);
+		else if (!scan.isPaused && answers.admission?.mayUseLease(call) === false) this.server.answer(call, FORBIDDEN);
 		else {
 			const isMore = this.writeKeys(call, lease, scan);
 			if (scan.isPaused) return false;

@@ -9,6 +9,7 @@ import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
 import { BAD_REQUEST, BUSY, DONE, KEY_TOO_LARGE, NOT_LEADER, WATCH_LIMIT } from "../reasons";
 import type { StateMachine } from "../state-machine";
+import { WITHOUT_USERS } from "../user-keys";
 import {
 	isLeaderRead,
 	isNodeRead,
@@ -88,6 +89,7 @@ export class Queries {
 	/** Handles the READ_REQUEST that the responder has decoded. */
 	receive(bytes: Uint8Array): void {
 		const { answers, raft } = this;
+		answers.admission?.fitRead();
 		const { fields, length, secondLength } = answers.request;
 		const operation = fields[REQUEST_OPERATION];
 		if (!this.hasOperation(operation)) return answers.refuse(BAD_REQUEST);
@@ -123,7 +125,8 @@ export class Queries {
 		calls.limits[call] = request.fields[REQUEST_LIMIT];
 		calls.pageBytes[call] = request.fields[REQUEST_BYTES];
 		calls.revisions[call] = request.fields[READ_REQUEST_REVISION];
-		calls.flags[call] = request.fields[READ_REQUEST_FLAGS];
+		// Without a key there are no users, and a program may use their keys.
+		calls.flags[call] = request.fields[READ_REQUEST_FLAGS] & (this.answers.admission === null ? ~WITHOUT_USERS : -1);
 		return call;
 	}
 

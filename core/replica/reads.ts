@@ -4,6 +4,7 @@ import type { Raft } from "../raft/raft";
 import { COMPACTED, DONE, KEY_NOT_FOUND } from "../reasons";
 import type { Store } from "../store/store";
 import { COUNT_ONLY } from "../store/view";
+import { isUserKey, WITHOUT_USERS } from "../user-keys";
 import {
 	isLeaderRead,
 	isNodeRead,
@@ -108,7 +109,8 @@ export class Reads extends Queries {
 		const fields = responder.response.fields;
 		const { found } = store.view;
 		const { bytes, firstLengths, offsets } = calls.strings;
-		const isThere = store.view.get(bytes, offsets[call], firstLengths[call], calls.revisions[call]);
+		const isHidden = (calls.flags[call] & WITHOUT_USERS) !== 0 && isUserKey(bytes, offsets[call], firstLengths[call]);
+		const isThere = !isHidden && store.view.get(bytes, offsets[call], firstLengths[call], calls.revisions[call]);
 		answers.begin(call, isThere ? DONE : KEY_NOT_FOUND, store.revision, READ_RESPONSE);
 		if (!isThere) return answers.end(call, responder.page, 0, 0);
 		fields[RESPONSE_CREATE_REVISION] = found.createRevision;
@@ -148,6 +150,7 @@ export class Reads extends Queries {
 		const from = offsets[call];
 		range.set(bytes, from, firstLengths[call], from + firstLengths[call], secondLengths[call]);
 		if (range.endLength === 0) range.setOpen();
+		if ((calls.flags[call] & WITHOUT_USERS) !== 0) range.hideUsers();
 		// To count all keys on flash would hold up the writes for seconds.
 		const most = (calls.flags[call] & COUNT_ONLY) !== 0 ? this.store.commandKeys : pairs;
 		const { bookmark, end, page } = scan;

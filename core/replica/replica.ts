@@ -25,9 +25,9 @@ import { ACCEPTED, DROP_RECEIVER, DROP_TAG } from "../wire/drops";
 import { Frame } from "../wire/frame";
 import { STATUS_START_PERCENT } from "../wire/status";
 import { BYTES_PER_WORK_SHIFT, WORK_DATAGRAM } from "../work";
+import { Admission } from "./admission";
 import { Bystander } from "./bystander";
 import { checkLogRoom } from "./format";
-import { Guard } from "./guard";
 import { KeyOrders } from "./key-orders";
 import { Member } from "./member";
 import type { Application, NodePorts } from "./node-ports";
@@ -167,9 +167,11 @@ export class Replica {
 		this.member.requests.keyOrders = new KeyOrders(journal.medium, sealed);
 		this.member.requests.firmware = ports.firmware ?? null;
 		if (!(state instanceof Store)) return;
-		const guard = new Guard(state, this.member.requests.answers);
-		sealed.keys.directory = guard;
-		sealed.judge = guard;
+		const { answers } = this.member.requests;
+		const admission = new Admission(this.member.raft, state, answers, sealed.visitors);
+		answers.admission = admission;
+		sealed.keys.directory = admission.guard;
+		sealed.judge = admission;
 	}
 
 	/** @returns the state before the first command, for the snapshot to fill; null if its part of the flash is damaged */

@@ -6,6 +6,7 @@
 import { type Configuration, NOBODY } from "../configuration";
 import { ENTRY_COMMAND } from "../entry";
 import type { Limits } from "../limits";
+import { OPENING_BYTES } from "../opening";
 import type { Firmware } from "../ports";
 import { NO_CALL } from "../raft/data/proposals";
 import { LEADER } from "../raft/data/role";
@@ -19,6 +20,7 @@ import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
 import {
+	isOfOneNode,
 	KEYS_REMOVE,
 	MEMBERS_OF_ANY,
 	OPERATION_CHANGE,
@@ -36,6 +38,7 @@ import {
 	RESPONSE,
 	RESPONSE_CREATE_REVISION,
 	RESPONSE_MOD_REVISION,
+	RESPONSE_MORE,
 	RESPONSE_SESSION,
 	RESPONSE_VERSION,
 	requestId,
@@ -44,13 +47,14 @@ import {
 import { METRIC_PROPOSALS_FAILED } from "../wire/records";
 import type { Work } from "../work";
 import { Answers } from "./answers";
-import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER } from "./calls";
+import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls";
 import { answerFirmwareOrder } from "./firmware-orders";
 import type { KeyOrders } from "./key-orders";
 import { Members } from "./members";
 import type { Application, NodePorts } from "./node-ports";
 import { Queries } from "./queries";
 import { Reads } from "./reads";
+import { OFFERED, REWRITTEN, Registrations } from "./registrations";
 import { PAGE_BYTES, type Responder } from "./responder";
 
 export class Requests {
@@ -69,6 +73,9 @@ export class Requests {
 	private readonly machine: StateMachine;
 	private readonly responder: Responder;
 	readonly members: Members;
+	/** Both are null for another state machine than the store. */
+	private readonly store: Store | null;
+	private readonly registrations: Registrations | null;
 
 	constructor(raft: Raft, machine: StateMachine, ports: NodePorts, responder: Responder, limits: Limits, work: Work) {
 		this.answers = new Answers(raft, machine, ports.network, responder, limits);
@@ -82,6 +89,8 @@ export class Requests {
 				? new Reads(raft, machine, this.answers, ports, limits)
 				: new Queries(raft, machine, this.answers, limits, work);
 		this.reads.owner = this;
+		this.store = machine instanceof Store ? machine : null;
+		this.registrations = machine instanceof Store ? new Registrations(raft, machine, this.answers) : null;
 	}
 
 	/** Handles the request that the responder has decoded. It is not a question about the status. */
@@ -144,7 +153,9 @@ export class Requests {
 	 * @returns the call, whose end `application.answered` tells; or a negative number: the reason of the refusal, negated
 	 */
 	propose(bytes: Uint8Array, offset: number, length: number): number {
-		const checked = this.machine.check(bytes, offset, length);
+		const { admission } = this.answers;
+		let checked = this.machine.check(bytes, offset, length);
+		if (checked === DONE && admission !== null) checked = admission.screenKeys(bytes, 0, false);
 		if (checked !== DONE) return -checked;
 		if (this.isWorn && this.sparesFlash(bytes, offset, length)) return -FLASH_WORN;
 		const call = this.calls.openLocal(OPERATION_WRITE);
@@ -176,20 +187,29 @@ export class Requests {
 	}
 
 	private write(bytes: Uint8Array): void {
-		const { answers } = this;
-		const { request } = answers;
+		const { answers, registrations } = this;
+		const { length, offset } = answers.request;
 		if (this.raft.role !== LEADER) return this.refuseWrite(answers.whyNotLeader());
 		if (answers.joins()) return;
-		const checked = this.machine.check(bytes, request.offset, request.length);
-		if (checked !== DONE) return this.refuseWrite(checked);
-		if (this.isWorn && this.sparesFlash(bytes, request.offset, request.length)) return this.refuseWrite(FLASH_WORN);
+		let checked = this.machine.check(bytes, offset, length);
+		if (checked === DONE && this.isWorn && this.sparesFlash(bytes, offset, length)) checked = FLASH_WORN;
+		if (checked === DONE && answers.admission !== null) checked = answers.admission.screen(bytes);
+		if (checked === DONE && registrations !== null) checked = registrations.admit(bytes);
+		if (checked === DONE) this.append(bytes, offset, length);
+		else if (checked === REWRITTEN) this.append(this.responder.page, 0, OPENING_BYTES);
+		else if (checked !== OFFERED) this.refuseWrite(checked);
+	}
+
+	/** Proposes a command for the request. */
+	private append(bytes: Uint8Array, offset: number, length: number): void {
+		const { answers } = this;
 		const call = answers.open(false);
 		if (call === NO_CALL) {
 			// Mark: there is no room for a write
 			return this.refuseWrite(BUSY);
 		}
 		this.responder.recorder?.arrived(call, this.raft.nowMs);
-		const reason = this.raft.propose(ENTRY_COMMAND, bytes, request.offset, request.length, call);
+		const reason = this.raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
 		if (reason === DONE) return;
 		this.calls.close(call);
 		this.refuseWrite(reason);
@@ -221,6 +241,12 @@ export class Requests {
 		this.answers.refuse(followDrainOrder(this.raft, this.responder.request.fields[REQUEST_LIMIT]));
 	}
 
+	/** Ends the reads that wait, because a snapshot replaces the state. @param index of the last entry of that state */
+	forgetState(index: number): void {
+		this.reads.queue.clear();
+		this.answers.admission?.awaitIndex(index);
+	}
+
 	// Answers.
 
 	/** Answers a write whose entry was applied. */
@@ -231,19 +257,25 @@ export class Requests {
 		this.responder.recorder?.answered(call, index, modRevision, requestId(nonceLow[call], requests[call]));
 		const fields = this.responder.response.fields;
 		this.answers.begin(call, reply.reason, reply.revision, RESPONSE);
-		fields[RESPONSE_SESSION] = reply.session;
+		if (reply.session !== 0 || index === this.store?.openedIndex) this.tellSession(reply);
 		fields[RESPONSE_CREATE_REVISION] = reply.createRevision;
 		fields[RESPONSE_MOD_REVISION] = reply.modRevision;
 		fields[RESPONSE_VERSION] = reply.version;
 		this.answers.end(call, this.responder.page, 0, 0);
 	}
 
+	private tellSession(reply: Reply): void {
+		const { fields } = this.responder.response;
+		fields[RESPONSE_SESSION] = reply.session || (this.store?.openedSession ?? 0);
+		fields[RESPONSE_MORE] = this.store?.hasOpenings === true ? 1 : 0;
+	}
+
 	/** Ends a call of this node: of its application, or of the leader itself. */
 	endOwn(call: number, reason: number, revision: number): void {
-		const isOfLeader = this.calls.origins[call] === ORIGIN_LEADER;
+		const origin = this.calls.origins[call];
 		this.calls.close(call);
-		if (isOfLeader) this.reads.entryEnded(call);
-		else this.application?.answered(call, reason, revision);
+		if (origin === ORIGIN_LEADER) this.reads.entryEnded(call);
+		else if (origin !== ORIGIN_SILENT) this.application?.answered(call, reason, revision);
 	}
 
 	/** Ends a call that consensus has completed: serves a read, or sends the reason. */
@@ -257,6 +289,10 @@ export class Requests {
 		if (isOwn && isRead && reason === DONE) return this.reads.queue.add(call);
 		if (isOwn) return this.endOwn(call, reason, isRead || isChange ? this.machine.revision : 0);
 		if (isRead) return this.reads.complete(call, reason);
+		if (reason === DONE && isOfOneNode(operation)) {
+			answers.admission?.confirmed(call);
+			return this.complete(call, BUSY);
+		}
 		if (operation === OPERATION_WRITE || operation === OPERATION_REGISTER)
 			responder.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
 		answers.begin(call, reason === NOT_LEADER ? answers.whyNotLeader() : reason, this.machine.revision, RESPONSE);

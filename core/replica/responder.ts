@@ -65,7 +65,16 @@ export class Responder {
 
 	/** Sends `response` with a byte string. */
 	reply(address: number, port: number, bytes: Uint8Array, offset: number, length: number): void {
-		const end = this.codec.encodeResponse(this.buffer, this.response, bytes, offset, length);
+		this.send(address, port, this.encode(bytes, offset, length));
+	}
+
+	/** The first half of `reply`. @returns the offset after the response, or NO_ROOM */
+	encode(bytes: Uint8Array, offset: number, length: number): number {
+		return this.codec.encodeResponse(this.buffer, this.response, bytes, offset, length);
+	}
+
+	/** The second half of `reply`. */
+	send(address: number, port: number, end: number): void {
 		if (end === NO_ROOM) return;
 		this.responses++;
 		this.frame.begin(this.buffer, NOBODY);

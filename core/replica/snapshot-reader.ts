@@ -1,7 +1,7 @@
 /** Reads a snapshot (snapshot-head.ts) into a state machine. */
 import { copy, crc32c, readArray } from "../bytes";
 import { type Limits, limitsFingerprint } from "../limits";
-import { STATE_INTEGERS, type StateMachine } from "../state-machine";
+import { type SlicedMachine, STATE_INTEGERS } from "../state-machine";
 import {
 	CONFIGURATION_BYTES_MAX,
 	HEADER_BITS,
@@ -38,7 +38,7 @@ export class SnapshotReader {
 	/** True once the whole stream was read. */
 	done = false;
 
-	private readonly machine: StateMachine;
+	private readonly machine: SlicedMachine;
 	private readonly limits: number;
 	private isLoading = false;
 	private readonly numbers = new Float64Array(HEADER_INTEGERS + 2);
@@ -50,7 +50,7 @@ export class SnapshotReader {
 	private hasState = false;
 
 	/** @param isWitness true for a witness, which accepts only streams without state */
-	constructor(machine: StateMachine, limits: Limits, isWitness = false) {
+	constructor(machine: SlicedMachine, limits: Limits, isWitness = false) {
 		this.machine = machine;
 		this.limits = limitsFingerprint(limits);
 		this.isWitness = isWitness;
@@ -114,6 +114,7 @@ export class SnapshotReader {
 			for (let integer = 0; integer < STATE_INTEGERS; integer++) if (state[integer] !== 0) return -1;
 		}
 		copy(this.configuration, 0, bytes, configuration, this.configurationLength);
+		if (this.isLoading) this.machine.followLevel?.(bytes, configuration, this.configurationLength);
 		return after;
 	}
 }

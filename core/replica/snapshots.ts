@@ -8,6 +8,7 @@ import { copy, crc32c } from "../bytes";
 import { Configuration, NOBODY } from "../configuration";
 import { ENTRY_HEADER_BYTES } from "../entry";
 import type { Journal } from "../journal/journal";
+import { hasLevel } from "../level";
 import type { Limits } from "../limits";
 import { MOVING_SLOTS_LEVEL } from "../raft/data/levels";
 import type { Message } from "../raft/data/messages";
@@ -17,7 +18,7 @@ import { ignore } from "../raft/rules/credibility";
 import { holdsSnapshot } from "../raft/rules/pace";
 import { isReceivingSnapshot } from "../raft/rules/snapshot";
 import type { StateMachine } from "../state-machine";
-import { ConfigurationCodec, hasLevel } from "../wire/configuration";
+import { ConfigurationCodec } from "../wire/configuration";
 import { REPLAY_TURNS_MAX, WORK_SNAPSHOT_BYTE, type Work } from "../work";
 import type { Applier } from "./applier";
 import { readArrived, understood } from "./incoming-check";
@@ -44,7 +45,7 @@ export interface SnapshotParts {
 	readonly writer: Writer;
 	readonly applier: Applier;
 	readonly work: Work;
-	readonly requests: { readonly reads: { readonly queue: { clear(): void } } };
+	readonly requests: { forgetState(index: number): void };
 	/** The fingerprint of the cluster's first configuration, and whether this node's state may be wrong. */
 	readonly hello: { readonly first: number; readonly states: { isInDoubt(): boolean } };
 }
@@ -103,7 +104,6 @@ export class Snapshots {
 		this.encode(configuration);
 	}
 
-	/** As `SnapshotProgress.takeConfiguration`. */
 	takeConfiguration(bytes: Uint8Array, offset: number, length: number): void {
 		assert(length <= this.configuration.length, "the configuration has too many members");
 		copy(this.configuration, 0, bytes, offset, length);
@@ -281,9 +281,9 @@ export class Snapshots {
 			const configuration = new Configuration(this.limits.members);
 			readConfiguration(reader, configuration);
 			this.encode(configuration);
+			requests.forgetState(raft.appliedIndex);
 			raft.appliedIndex = journal.snapshotIndex;
 			this.loader = new StateLoader(journal, reader, work, true);
-			requests.reads.queue.clear();
 			return this.load();
 		}
 		applier.resume();
@@ -385,7 +385,7 @@ export class Snapshots {
 		}
 		if (!this.journal.finishSnapshot(size, hash)) return raft.snapshotRefused();
 		this.loader = new StateLoader(this.journal, reader, work, true);
-		requests.reads.queue.clear();
+		requests.forgetState(raft.appliedIndex);
 		this.load();
 		this.encode(configuration);
 		// The marked state is gone.

@@ -11,7 +11,7 @@
  *   head 10 | id 1 | incarnation 2 | boot 4 | random 1 | counter 4 | …       of a node: no other boot has this nonce
  *
  * A node issues each ticket once, so two clients that share a key never use the same nonce. A client that has no ticket
- * uses random bits in its place. Each direction has a key of its own. The cipher takes 13 bytes, so its nonce begins with
+ * uses a nonce of 96 random bits, and its FIRST_TICKET repeats them all. Each direction has a key of its own. The cipher takes 13 bytes, so its nonce begins with
  * the last byte of the head, which is that of the node's incarnation.
  */
 import { type Cipher, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
@@ -25,6 +25,14 @@ const NONCE_AT = BODY_OFFSET - 1;
 const TEXT_AT = BODY_OFFSET + CLIENT_NONCE_BYTES;
 /** First byte of a frame that brings a ticket. Its text is the end of the client's nonce, then the ticket. */
 export const TICKET = 0x15;
+/** The same for a client that has no ticket. Its text is the whole nonce, then the ticket's number. */
+export const FIRST_TICKET = 0x19;
+/** A client asks for that with this incarnation of the node. An older node answers with a TICKET. */
+export const NO_TICKET = 0xffff;
+/** A ticket is the node's id, the last two bytes of its boot, and a number of so many bytes. */
+export const TICKET_NUMBER_BYTES = 5;
+/** Where those two bytes stand in the frame of a node. */
+export const BOOT_AT = BODY_OFFSET + 5;
 /** Bytes of a client's nonce that the answer repeats: they follow this offset in the nonce. */
 export const ECHO_AT = 4;
 export const ECHO_BYTES = CLIENT_NONCE_BYTES - ECHO_AT;

@@ -4,14 +4,19 @@ import { DATAGRAM_BYTES } from "../limits";
 import type { Cipher, Entropy } from "../ports";
 import { BODY_OFFSET, RECEIVER_AT, SENDER_AT } from "../wire/frame";
 import {
+	BOOT_AT,
+	CLIENT_NONCE_BYTES,
 	COUNTER_MAX,
 	ECHO_AT,
 	ECHO_BYTES,
+	FIRST_TICKET,
+	NO_TICKET,
 	openText,
 	restoreHead,
 	sealText,
 	TICKET,
 	TICKET_BYTES,
+	TICKET_NUMBER_BYTES,
 	TO_CLIENT,
 	TO_NODE,
 	writeUint32,
@@ -42,8 +47,8 @@ export class ClientSeal {
 	private readonly ids = new Uint8Array(TICKETS);
 	private readonly incarnations = new Uint8Array(2 * TICKETS);
 	private readonly tickets = new Uint8Array(TICKETS * TICKET_BYTES);
-	/** By place: the end of the nonce of the last datagram to the node; and that datagram, as the client wrote it. */
-	private readonly echoes = new Uint8Array(TICKETS * ECHO_BYTES);
+	/** By place: the nonce of the last datagram to the node; and that datagram, as the client wrote it. */
+	private readonly echoes = new Uint8Array(TICKETS * CLIENT_NONCE_BYTES);
 	private readonly last: (Uint8Array | null)[] = [];
 	private readonly lastLengths = new Uint16Array(TICKETS);
 	private readonly keptBytes: number;
@@ -69,7 +74,7 @@ export class ClientSeal {
 		target[SENDER_AT + 1] = key.user >>> 8;
 		target[SENDER_AT + 2] = key.user;
 		this.writeNonce(target);
-		copy(echoes, place * ECHO_BYTES, target, BODY_OFFSET + ECHO_AT, ECHO_BYTES);
+		copy(echoes, place * CLIENT_NONCE_BYTES, target, BODY_OFFSET, CLIENT_NONCE_BYTES);
 		return sealText(cipher, key.bytes, TO_NODE, target, buffer, length);
 	}
 
@@ -106,11 +111,15 @@ export class ClientSeal {
 		if (id !== 0 && ids[place] === id) {
 			copy(target, RECEIVER_AT + 1, incarnations, 2 * place, 2);
 			copy(target, BODY_OFFSET, tickets, place * TICKET_BYTES, TICKET_BYTES);
-		} else {
-			writeUint32(target, BODY_OFFSET, entropy.random32());
-			writeUint32(target, BODY_OFFSET + 4, entropy.random32());
+			writeUint32(target, COUNTER_AT, this.counter);
+			return;
 		}
-		writeUint32(target, COUNTER_AT, this.counter);
+		target[RECEIVER_AT + 1] = NO_TICKET >>> 8;
+		target[RECEIVER_AT + 2] = NO_TICKET;
+		writeUint32(target, BODY_OFFSET, entropy.random32());
+		writeUint32(target, BODY_OFFSET + 4, entropy.random32());
+		// With the counter, even a client whose random bits repeat uses no nonce twice.
+		writeUint32(target, COUNTER_AT, entropy.random32() ^ this.counter);
 	}
 
 	/**
@@ -119,7 +128,10 @@ export class ClientSeal {
 	 */
 	open(buffer: Uint8Array, length: number): number {
 		const { cipher, echoes, ids, incarnations, key, tickets } = this;
-		const isTicket = buffer[0] === TICKET;
+		const isFirst = buffer[0] === FIRST_TICKET;
+		const isTicket = isFirst || buffer[0] === TICKET;
+		// The text will replace the node's nonce.
+		const boot = buffer[BOOT_AT] * 256 + buffer[BOOT_AT + 1];
 		if ((!isTicket && buffer[0] !== SEALED) || buffer[1] !== key.id) return 0;
 		const end = openText(cipher, key.bytes, TO_CLIENT, buffer, length);
 		if (end === 0) return 0;
@@ -130,10 +142,16 @@ export class ClientSeal {
 		// An answer to an earlier datagram is late, or a copy.
 		const id = buffer[SENDER_AT];
 		const place = id & (TICKETS - 1);
-		if (!cipher.equals(buffer, BODY_OFFSET, echoes, place * ECHO_BYTES, ECHO_BYTES)) return 0;
+		const echoBytes = isFirst ? CLIENT_NONCE_BYTES : ECHO_BYTES;
+		const echo = place * CLIENT_NONCE_BYTES + (isFirst ? 0 : ECHO_AT);
+		if (!cipher.equals(buffer, BODY_OFFSET, echoes, echo, echoBytes)) return 0;
 		ids[place] = id;
 		copy(incarnations, 2 * place, buffer, SENDER_AT + 1, 2);
-		copy(tickets, place * TICKET_BYTES, buffer, BODY_OFFSET + ECHO_BYTES, TICKET_BYTES);
+		const at = place * TICKET_BYTES;
+		tickets[at] = id;
+		tickets[at + 1] = boot >>> 8;
+		tickets[at + 2] = boot;
+		copy(tickets, at + TICKET_BYTES - TICKET_NUMBER_BYTES, buffer, end - TICKET_NUMBER_BYTES, TICKET_NUMBER_BYTES);
 		return WANTS_AGAIN;
 	}
 }

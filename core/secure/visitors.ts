@@ -11,6 +11,8 @@ import {
 	CLIENT_NONCE_BYTES,
 	ECHO_AT,
 	ECHO_BYTES,
+	FIRST_TICKET,
+	NO_TICKET,
 	openText,
 	readUint32,
 	restoreHead,
@@ -18,6 +20,7 @@ import {
 	TICKET,
 	TICKET_BYTES,
 	TICKET_FRAME_BYTES,
+	TICKET_NUMBER_BYTES,
 	TO_CLIENT,
 	TO_NODE,
 	writeUint32,
@@ -38,12 +41,17 @@ const PORTS = 0x10000;
 /** Numbers between the first tickets of two boots, unless chance puts them closer. Half of all numbers lie behind the last. */
 const TICKETS_OF_A_BOOT = 128;
 
+/** The answer is for the client of the last frame. */
+const ANYONE = -1;
+
 /** Returned by `receive`, besides the reasons of core/wire/drops.ts: the frame had no valid ticket. */
 export const GOT_TICKET = -1000;
 
 export class Visitors {
 	/** The client of the last frame; 0 if it has the cluster's key. */
 	user = 0;
+	/** The user whom the next answer is for, or ANYONE. Another user may have taken the endpoint since the request came. */
+	recipient = ANYONE;
 	private readonly keys: Keys;
 	private readonly self: Self;
 	/** Of the last frame to a client. Its last bytes count up. */
@@ -97,9 +105,9 @@ export class Visitors {
 		const row = buffer[NUMBER_AT + 4] & (rows - 1);
 		const boot = buffer[BODY_OFFSET + 1] * 256 + buffer[BODY_OFFSET + 2];
 		if (buffer[BODY_OFFSET] !== self.id || boot !== (self.bootEpoch & 0xffff))
-			return this.sendTicket(key, user, buffer, network, scratch);
+			return this.sendTicket(key, user, buffer, length, network, scratch);
 		if (number < places[row] || number > this.issued || !this.isForIncarnation(buffer))
-			return this.sendTicket(key, user, buffer, network, scratch);
+			return this.sendTicket(key, user, buffer, length, network, scratch);
 		const counter = readUint32(buffer, COUNTER_AT);
 		const recent = rows + row;
 		const isKnown = number === places[row];
@@ -137,19 +145,31 @@ export class Visitors {
 	}
 
 	/** Answers a frame that needs a ticket. The answer is never longer than the frame. */
-	private sendTicket(key: Uint8Array, user: number, buffer: Uint8Array, network: Network, target: Uint8Array): number {
+	private sendTicket(
+		key: Uint8Array,
+		user: number,
+		buffer: Uint8Array,
+		length: number,
+		network: Network,
+		target: Uint8Array,
+	): number {
 		const { keys, self } = this;
 		const number = ++this.issued;
-		// The text of the answer replaces that of the question.
-		copy(buffer, BODY_OFFSET, buffer, BODY_OFFSET + ECHO_AT, ECHO_BYTES);
-		const at = BODY_OFFSET + ECHO_BYTES;
-		buffer[at] = self.id;
-		buffer[at + 1] = self.bootEpoch >>> 8;
-		buffer[at + 2] = self.bootEpoch;
-		buffer[at + 3] = number / HIGH;
-		writeUint32(buffer, at + 4, number);
-		this.writeHead(target, TICKET, buffer[1], user);
-		const bytes = sealText(keys.cipher, key, TO_CLIENT, target, buffer, at + TICKET_BYTES);
+		const asksFirst = buffer[RECEIVER_AT + 1] * 256 + buffer[RECEIVER_AT + 2] === NO_TICKET;
+		const isFirst = asksFirst && length > TICKET_FRAME_BYTES && self.incarnation !== NO_TICKET;
+		// The text of the answer replaces that of the question. That of a first ticket begins with the whole nonce.
+		let at = BODY_OFFSET + CLIENT_NONCE_BYTES;
+		if (!isFirst) {
+			copy(buffer, BODY_OFFSET, buffer, BODY_OFFSET + ECHO_AT, ECHO_BYTES);
+			at = BODY_OFFSET + ECHO_BYTES;
+			buffer[at++] = self.id;
+			buffer[at++] = self.bootEpoch >>> 8;
+			buffer[at++] = self.bootEpoch;
+		}
+		buffer[at] = number / HIGH;
+		writeUint32(buffer, at + 1, number);
+		this.writeHead(target, isFirst ? FIRST_TICKET : TICKET, buffer[1], user);
+		const bytes = sealText(keys.cipher, key, TO_CLIENT, target, buffer, at + TICKET_NUMBER_BYTES);
 		if (bytes > 0) network.send(network.sourceAddress, network.sourcePort, target, bytes);
 		return GOT_TICKET;
 	}
@@ -159,10 +179,12 @@ export class Visitors {
 	 * @returns its bytes in `target`; 0 if the node no longer knows the client, which then asks again
 	 */
 	seal(target: Uint8Array, address: number, port: number, buffer: Uint8Array, length: number): number {
-		const { frames, keys, rows } = this;
+		const { frames, keys, recipient, rows } = this;
+		this.recipient = ANYONE;
 		const place = this.places.indexOf(address * PORTS + port, rows);
 		if (place < 0) return 0;
 		const client = frames[rows + place];
+		if (recipient !== ANYONE && recipient !== client >>> 8) return 0;
 		const key = keys.ofClient(client & 0xff, client >>> 8);
 		if (key === null) return 0;
 		this.writeHead(target, SEALED, client, client >>> 8);

@@ -1,11 +1,12 @@
 /** What a store holds. `store.ts` changes it by commands, and snapshots write and read it. */
 import { hash } from "../bytes";
+import { hasLevel, OPENINGS_LEVEL } from "../level";
 import type { Limits } from "../limits";
-import { LEASE_NOT_FOUND, NO_SPACE } from "../reasons";
+import { COMPACTED, DONE, FUTURE_REVISION, LEASE_NOT_FOUND, NO_SPACE } from "../reasons";
 import type { Reply } from "../reply";
 import { WORK_LOOK, type Work } from "../work";
 import { History } from "./history";
-import { Keys } from "./keys";
+import { Keys, NONE } from "./keys";
 import { Leases, NO_LEASE } from "./leases";
 import { everyKey, Range } from "./range";
 import { Sessions } from "./sessions";
@@ -52,8 +53,19 @@ export class Contents {
 		this.commandKeys = limits.commandKeys ?? 0;
 	}
 
+	/** True from level 3 on. */
+	get hasOpenings(): boolean {
+		return this.sessions.hasOpenings;
+	}
+
+	/** As `SlicedMachine.followLevel`. */
+	followLevel(bytes: Uint8Array, offset: number, length: number): void {
+		this.sessions.hasOpenings = length > 1 && hasLevel(bytes, offset, OPENINGS_LEVEL);
+	}
+
 	/** Removes everything. */
 	clear(): void {
+		this.sessions.hasOpenings = false;
 		this.appliedIndex = 0;
 		this.revision = 0;
 		this.keys.clear();
@@ -68,6 +80,23 @@ export class Contents {
 		if (lease !== NO_LEASE && (commandKeys === 0 || this.view.keysOfLease(lease) < commandKeys)) return true;
 		reply.set(lease === NO_LEASE ? LEASE_NOT_FOUND : NO_SPACE, this.revision);
 		return false;
+	}
+
+	/** Forgets the history up to a revision, which can still be read. */
+	protected compact(revision: number): number {
+		if (revision > this.revision) return FUTURE_REVISION;
+		if (revision <= this.history.compacted) return COMPACTED;
+		this.history.forget(revision);
+		return DONE;
+	}
+
+	/** Describes a key in `reply`; all 0 if there is no such key. */
+	protected describe(reply: Reply, reason: number, slot: number): void {
+		reply.set(reason, this.revision);
+		if (slot === NONE) return;
+		reply.createRevision = this.keys.createRevisions[slot];
+		reply.modRevision = this.keys.modRevisions[slot];
+		reply.version = this.keys.versions[slot];
 	}
 
 	/**

@@ -200,7 +200,7 @@ export class History {
 		let removed = 0;
 		for (let end = range.end(keys, place); place < end; ) {
 			const slot = keys.sorted[place];
-			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease)) {
+			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease) || range.hides(keys, slot)) {
 				keys.work.left -= WORK_LOOK >> 1;
 				place++;
 				continue;

@@ -4,8 +4,9 @@
  *
  *   COUNTING    the keys in its ranges, if the cluster limits them       nothing has changed yet
  *   COMPARING   a transaction chooses its list                           nothing has changed yet
- *   ADMITTING   each operation of that list must find room               nothing has changed yet
+ *   ADMITTING   that list must find room                                 nothing has changed yet
  *   CHANGING    all keys change in one revision
+ *   GROWING     the puts that had to wait for the room that later operations make
  *
  * Between two turns it keeps only numbers and a key. The caller reads the command again, and changes nothing else.
  */
@@ -35,11 +36,16 @@ const COUNTING = 0;
 const COMPARING = 1;
 const ADMITTING = 2;
 const CHANGING = 3;
-const ENDED = 4;
+const GROWING = 4;
+const ENDED = 5;
 
 export class LongCommand {
 	/** After `count`: the keys in the command's ranges. It stops counting above the limit. */
 	keys = 0;
+	/** True if comparisons and deletions pass over the records of users. Set it before `apply`. */
+	sparesUsers = false;
+	/** True if the list has no room in its own order. Below level 3 the store refuses it then. */
+	private isTight = false;
 	/** Index of the entry at hand; 0 for none. */
 	private index = 0;
 	private stage = ENDED;
@@ -116,6 +122,7 @@ export class LongCommand {
 		this.index = index;
 		this.keys = 0;
 		this.holds = true;
+		this.isTight = false;
 		this.reason = DONE;
 		this.bookmark.isSet = false;
 		if (reason !== DONE) this.refuse(reason);
@@ -139,7 +146,7 @@ export class LongCommand {
 		this.stage = stage;
 		this.item = item;
 		this.end = end;
-		this.tally = stage === ADMITTING ? keys.count : 0;
+		if (stage !== GROWING) this.tally = stage === ADMITTING ? keys.count : 0;
 		this.used = keys.used;
 	}
 
@@ -153,7 +160,7 @@ export class LongCommand {
 		const { item, stage } = this;
 		// Puts are the usual operations, and have loops of their own.
 		if (operation === TRANSACTION && stage === ADMITTING) this.admitPuts(bytes);
-		else if (operation === TRANSACTION && stage === CHANGING && reply !== null) this.changePuts(bytes, reply);
+		else if (operation === TRANSACTION && stage >= CHANGING && reply !== null) this.changePuts(bytes, reply);
 		if (this.item === item && item < this.end && this.stage < ENDED) this.passRange(operation, bytes);
 		if (this.item >= this.end && this.stage < ENDED) this.advance(operation);
 	}
@@ -162,10 +169,12 @@ export class LongCommand {
 		const { stage } = this;
 		this.store.work.left -= WORK_ITEM;
 		const isRange = this.locate(operation, bytes);
+		// Members count before they know the session, so all count the records too.
+		if (this.sparesUsers && stage !== COUNTING && operation <= TRANSACTION) this.store.range.hideUsers();
 		if (stage === COUNTING) this.countRange(isRange);
 		else if (stage === COMPARING) this.compare();
 		else if (stage === ADMITTING) this.admitDeletion();
-		else this.remove(operation);
+		else if (stage === CHANGING) this.remove(operation);
 		if (!this.bookmark.isSet) this.item++;
 	}
 
@@ -173,10 +182,16 @@ export class LongCommand {
 	private advance(operation: number): void {
 		const { comparisons, elses, thens } = this.transaction;
 		const first = comparisons + (this.holds ? 0 : thens);
-		if (this.stage === CHANGING) this.stage = ENDED;
+		if (this.stage === (this.isTight ? GROWING : CHANGING)) this.stage = ENDED;
+		else if (this.isTight && this.stage === ADMITTING && this.lacksRoom()) this.refuse(NO_SPACE);
 		else if (operation !== TRANSACTION) this.enter(CHANGING, 0, 1);
 		else if (this.stage === COUNTING) this.enter(COMPARING, 0, comparisons);
 		else this.enter(this.stage + 1, first, first + (this.holds ? thens : elses));
+	}
+
+	private lacksRoom(): boolean {
+		const { capacity, countMax } = this.store.keys;
+		return this.used > capacity || this.tally > countMax;
 	}
 
 	/** Sets the store's range to the keys of the item at hand. @returns false if it is a single key of a transaction */
@@ -216,7 +231,7 @@ export class LongCommand {
 		for (view.seek(range, 0, NO_LEASE, this.bookmark); view.next(); this.tally--) this.used -= view.found.pairLength;
 	}
 
-	/** Refuses the transaction unless each of the next puts finds room after those before it, and its lease exists. */
+	/** Adds up the room that the next puts need, and refuses the transaction if a lease does not exist. */
 	private admitPuts(bytes: Uint8Array): void {
 		const { end, transaction } = this;
 		const { fields } = transaction;
@@ -231,7 +246,10 @@ export class LongCommand {
 			const before = view.pairLengthOf(bytes, key, keyLength);
 			this.used += after - key + stringHeaderBytes(keyLength) - before;
 			if (before === 0) this.tally++;
-			if (this.used > capacity || this.tally > countMax) return this.refuse(NO_SPACE);
+			if (this.used > capacity || this.tally > countMax) {
+				if (!this.store.hasOpenings) return this.refuse(NO_SPACE);
+				this.isTight = true;
+			}
 			this.item++;
 			work.left -= WORK_LOOK;
 			if (work.left <= 0) return;
@@ -255,12 +273,21 @@ export class LongCommand {
 			if (fields[KIND] !== TRANSACTION_PUT) return;
 			const lease = fields[LEASE_ID] === 0 ? NO_LEASE : leases.find(fields[LEASE_ID]);
 			const pair = fields[KEY] - stringHeaderBytes(fields[KEY + 1]);
-			history.put(revision + 1, lease, bytes, pair, after - pair, reply);
-			this.tally++;
+			if (!this.isTight || this.isDue(bytes, after - pair)) {
+				history.put(revision + 1, lease, bytes, pair, after - pair, reply);
+				this.tally++;
+			}
 			this.item++;
 			work.left -= WORK_ITEM;
 			if (work.left <= 0) return;
 		}
+	}
+
+	/** @returns true if the put that was read, of `length` bytes, belongs to this stage. After it, its key has that length */
+	private isDue(bytes: Uint8Array, length: number): boolean {
+		const { fields } = this.transaction;
+		const grows = length > this.store.view.pairLengthOf(bytes, fields[KEY], fields[KEY + 1]);
+		return grows === (this.stage === GROWING);
 	}
 
 	private remove(operation: number): void {

@@ -3,6 +3,7 @@
  * byte means all keys from that one on. Any other end is the key before which the range ends.
  */
 import { compare } from "../bytes";
+import { isUserKey, mayReachUsers } from "../user-keys";
 import { type Keys, NONE } from "./keys";
 
 /** In `endLength`: the range ends after the last key. */
@@ -16,6 +17,8 @@ export class Range {
 	endBytes: Uint8Array;
 	endOffset = 0;
 	endLength = 0;
+	/** True if the records of users are not in the range. */
+	hidesUsers = false;
 
 	/** @param bytes any bytes: until `set`, the range begins before all keys */
 	constructor(bytes: Uint8Array) {
@@ -31,6 +34,17 @@ export class Range {
 		this.endBytes = bytes;
 		this.endOffset = endOffset;
 		this.endLength = endLength;
+		this.hidesUsers = false;
+	}
+
+	/** Takes the records of users out of the range, until the next `set`. */
+	hideUsers(): void {
+		this.hidesUsers = mayReachUsers(this.bytes, this.offset, this.length);
+	}
+
+	/** @returns true if the key of a slot is left out */
+	hides(keys: Keys, slot: number): boolean {
+		return this.hidesUsers && isUserKey(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
 	}
 
 	/** Makes the range end after the last key. */
@@ -58,6 +72,7 @@ export class Range {
 	/** @returns true if the key of a slot, live or deleted, is in the range */
 	has(keys: Keys, slot: number): boolean {
 		const { endBytes, endLength, endOffset } = this;
+		if (this.hidesUsers && this.hides(keys, slot)) return false;
 		const key = keys.keyOffset(slot);
 		const length = keys.keyLength(slot);
 		const order = compare(keys.bytes, key, length, this.bytes, this.offset, this.length);

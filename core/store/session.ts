@@ -1,5 +1,6 @@
 /** One session of a client, and its row in a snapshot. */
 import { assert } from "../assert";
+import { OWNER_UNIT } from "../opening";
 import { Reply } from "../reply";
 
 /** From this sequence number on, a session belongs to a client that keeps working, not to one that writes once. */
@@ -10,6 +11,7 @@ export const FREE = -1;
 export class Session {
 	/** Log index of the registration, or FREE. */
 	id = FREE;
+	/** The high half of the nonce, and above it the owner (core/opening.ts). */
 	nonceHigh = 0;
 	nonceLow = 0;
 	/** Number of the last command, 0 before the first. Clients count from 1. */
@@ -22,6 +24,11 @@ export class Session {
 	readonly reply = new Reply();
 	/** Replies to the commands before it that a window keeps (windows.ts). */
 	kept = 0;
+
+	/** True for a session that was opened in a cluster with a key, from level 3 on. */
+	get hasOwner(): boolean {
+		return this.nonceHigh >= OWNER_UNIT;
+	}
 
 	/** @returns the session's rank for eviction: 0 if it never wrote, 1 if it wrote once, 2 if more often */
 	standing(): number {

@@ -14,8 +14,10 @@
  * The reason: a command-line client registers, writes once and closes. If it dies half-way, or if a
  * repeated registration arrives after the close, a session stays behind that wrote once or
  * never. Such sessions evict one another, however many there are. They never evict the session of a
- * board that wrote yesterday and has been idle since. Each refusal is itself an entry of the log,
- * so protection runs out, and no client is locked out forever.
+ * board that wrote yesterday and has been idle since.
+ *
+ * An idle log has no entries by which a protection could run out. So the leader also judges by its clock when the `spare`
+ * session may go (core/replica/registrations.ts). An opening evicts that one, and is never refused for lack of room.
  */
 import { assert } from "../assert";
 import { hash } from "../bytes";
@@ -27,12 +29,20 @@ import { Windows } from "./windows";
 
 /** Lines of the cache of sessions. */
 export const LINES = 32;
+/** Sessions that wrote at most once may take one in so many places from idle sessions that wrote more often. */
+const NEWCOMERS_SHARE = 4;
 
 export class Sessions {
 	/** A cache to look at before `find`: a session by its id modulo LINES. The caller must check that the id matches. */
 	readonly lines: Session[] = [];
 	/** Open sessions. */
 	count = 0;
+	/** Sessions opened since boot. It is no part of the state. */
+	opened = 0;
+	/** The highest `lastIndex` of all sessions that have ended, from level 3 on; 0 for none. */
+	forgottenIndex = 0;
+	/** True from level 3 on. */
+	hasOpenings = false;
 	/** The first `count` sessions are open, in ascending order of their ids. The rest are free. */
 	readonly table: Session[] = [];
 	private readonly windows: Windows;
@@ -50,6 +60,7 @@ export class Sessions {
 
 	clear(): void {
 		while (this.count > 0) this.removeAt(this.count - 1);
+		this.forgottenIndex = 0;
 	}
 
 	/** @returns the open session with that id, or undefined; the cache then holds it */
@@ -76,12 +87,10 @@ export class Sessions {
 	 * @returns undefined if the table is full and no session may be evicted
 	 */
 	register(index: number, nonceHigh: number, nonceLow: number): Session | undefined {
-		for (let at = 0; at < this.count; at++) {
-			const session = this.table[at];
-			if (session.nonceLow === nonceLow && session.nonceHigh === nonceHigh) {
-				// Mark: a registration is repeated
-				return session;
-			}
+		const known = this.withNonce(nonceHigh, nonceLow);
+		if (known !== undefined) {
+			// Mark: a registration is repeated
+			return known;
 		}
 		if (this.count === this.table.length) {
 			const victim = this.victim(index);
@@ -89,7 +98,32 @@ export class Sessions {
 			// Mark: a new session evicts an old one
 			this.removeAt(victim);
 		}
+		return this.begin(index, nonceHigh, nonceLow);
+	}
+
+	/**
+	 * Finds or opens the session of an opening.
+	 * @param since an index that was committed before the client first sent the command
+	 * @returns undefined if a session that has ended may have applied the command
+	 */
+	open(index: number, nonceHigh: number, nonceLow: number, since: number): Session | undefined {
+		const known = this.withNonce(nonceHigh, nonceLow);
+		if (known !== undefined || since < this.forgottenIndex) return known;
+		if (this.count === this.table.length) this.close(this.spare());
+		return this.begin(index, nonceHigh, nonceLow);
+	}
+
+	withNonce(nonceHigh: number, nonceLow: number): Session | undefined {
+		for (let at = 0; at < this.count; at++) {
+			const session = this.table[at];
+			if (session.nonceLow === nonceLow && session.nonceHigh === nonceHigh) return session;
+		}
+		return undefined;
+	}
+
+	private begin(index: number, nonceHigh: number, nonceLow: number): Session {
 		const session = this.append(index);
+		this.opened++;
 		session.nonceHigh = nonceHigh;
 		session.nonceLow = nonceLow;
 		session.sequence = 0;
@@ -139,9 +173,9 @@ export class Sessions {
 		return sequence > 0 && request === then.request ? then.reply : refusal;
 	}
 
-	/** Rows of a snapshot: one for each session, and behind it one for each reply that its window keeps. */
+	/** Rows of a snapshot: `forgottenIndex` if it is not 0, each session, and behind it each reply that its window keeps. */
 	get rows(): number {
-		let rows = this.count;
+		let rows = this.forgottenIndex > 0 ? this.count + 1 : this.count;
 		for (let at = 0; at < this.count; at++) rows += this.table[at].kept;
 		return rows;
 	}
@@ -149,9 +183,19 @@ export class Sessions {
 	/** @returns what the row with this number shows, valid until the next call */
 	ofRow(row: number): Session {
 		let at = 0;
-		let age = row;
+		let age = this.forgottenIndex > 0 ? row - 1 : row;
+		if (age < 0) return this.forgotten();
 		while (age > this.table[at].kept) age -= this.table[at++].kept + 1;
 		return this.windows.recall(this.table[at], age);
+	}
+
+	/** @returns `forgottenIndex` as the last index of a session with id 0, valid until the next call */
+	private forgotten(): Session {
+		const { earlier } = this.windows;
+		earlier.id = earlier.sequence = earlier.request = 0;
+		earlier.lastIndex = this.forgottenIndex;
+		earlier.reply.set(0, 0);
+		return earlier;
 	}
 
 	/** Takes the row of a kept reply of the last session, from a snapshot that was checked. */
@@ -170,8 +214,35 @@ export class Sessions {
 		this.removeAt(at);
 	}
 
+	/** @returns the session that a newcomer may replace once it is idle. The table must not be empty */
+	spare(): Session {
+		const standing = this.spareStanding();
+		let spare = -1;
+		for (let at = 0; at < this.count; at++) {
+			const session = this.table[at];
+			if (session.standing() <= standing && (spare < 0 || session.lastIndex < this.table[spare].lastIndex)) spare = at;
+		}
+		return this.table[spare];
+	}
+
+	/** @returns how many sessions that could be the `spare` one have had no command after an index */
+	spares(idleIndex: number): number {
+		const standing = this.spareStanding();
+		let spares = 0;
+		for (let at = 0; at < this.count; at++)
+			if (this.table[at].lastIndex <= idleIndex && this.table[at].standing() <= standing) spares++;
+		return spares;
+	}
+
+	/** @returns the highest standing of a spare session */
+	private spareStanding(): number {
+		let newcomers = 0;
+		for (let at = 0; at < this.count; at++) if (this.table[at].sequence < ESTABLISHED) newcomers++;
+		return newcomers * NEWCOMERS_SHARE < this.count ? ESTABLISHED : ESTABLISHED - 1;
+	}
+
 	/** @returns the place of the session to evict, by the rule at the top of this file; -1 if there is none */
-	private victim(index: number): number {
+	victim(index: number): number {
 		let least = ESTABLISHED;
 		for (let at = 0; at < this.count; at++) least = Math.min(least, this.table[at].standing());
 		let victim = -1;
@@ -191,6 +262,7 @@ export class Sessions {
 
 	private removeAt(place: number): void {
 		const gone = this.table[place];
+		if (this.hasOpenings && gone.lastIndex > this.forgottenIndex) this.forgottenIndex = gone.lastIndex;
 		this.count -= 1;
 		for (let at = place; at < this.count; at++) this.table[at] = this.table[at + 1];
 		this.table[this.count] = gone;
@@ -205,7 +277,7 @@ export class Sessions {
 	 * @returns a hash of 32 bits
 	 */
 	hash(seed: number): number {
-		let result = seed;
+		let result = (seed + this.forgottenIndex) % 0x100000000;
 		for (let at = 0; at < this.count; at++) {
 			for (let age = 0; age <= this.table[at].kept; age++) {
 				writeRow(this.row, this.windows.recall(this.table[at], age));

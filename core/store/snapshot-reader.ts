@@ -11,7 +11,7 @@ import { ITEM_INTEGERS } from "./view";
 import { KEPT_MAX, windowCount } from "./windows";
 
 /** Bits of the integers of a session, a lease and an event. Those of a key are an event's without the first. */
-const SESSION_BITS: readonly number[] = Object.freeze([48, 32, 32, 32, 32, 48, 16, 48, 48, 48, 32]);
+const SESSION_BITS: readonly number[] = Object.freeze([48, 48, 32, 32, 32, 48, 16, 48, 48, 48, 32]);
 const LEASE_BITS: readonly number[] = Object.freeze([48, 32, 32]);
 const EVENT_BITS: readonly number[] = Object.freeze([48, 48, 48, 32, 48]);
 const SESSION = 0;
@@ -125,12 +125,22 @@ export class StoreReader {
 		const [id, lastIndex] = [numbers[0], numbers[5]];
 		const { lastId } = this;
 		this.lastId = this.item + 1 === this.leases ? 0 : id;
-		if (id === lastId && this.item > 0) return this.takeKeptReply() ? after : -1;
+		if (id === 0) return this.item === 0 && this.takeForgotten(lastIndex) ? after : -1;
+		if (id === lastId) return this.takeKeptReply() ? after : -1;
 		if (id <= lastId || lastIndex < id || lastIndex > this.index || ++this.sessions > this.limits.sessions) return -1;
 		this.kept = 0;
 		this.lastSequence = numbers[3];
 		if (this.isLoading) readRow(row, this.store.sessions.append(id));
 		return after;
+	}
+
+	/** @returns false if the row has anything but an index */
+	private takeForgotten(index: number): boolean {
+		let sum = 0;
+		for (let column = 0; column < ROW_INTEGERS; column++) sum += this.numbers[column];
+		if (index === 0 || index > this.index || sum !== index) return false;
+		if (this.isLoading) this.store.sessions.forgottenIndex = index;
+		return true;
 	}
 
 	/** @returns false if the row cannot be an earlier reply of the last session */

@@ -3,7 +3,8 @@
  * deterministic CBOR:
  *
  *   [… revision, compacted, sessions, leases, events, keys, …]
- *   sessions times, in ascending order of id:
+ *   sessions times, in ascending order of id. From level 3 on, the first may be what is left of those that have ended:
+ *   [0, 0, 0, 0, 0, their highest lastIndex, 0, 0, 0, 0, 0]
  *   [id, nonceHigh, nonceLow, sequence, request, lastIndex,
  *       reason, revision, createRevision, modRevision, version]      (the last reply)
  *     or, behind its session and with the sequence number one lower each time, a reply that a window keeps:

@@ -41,16 +41,16 @@ import {
 } from "../command";
 import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../entry";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
+import { OPENING, OPENING_BYTES, openingHigh, openingLow } from "../opening";
 import {
 	BAD_REQUEST,
-	COMPACTED,
 	CONFLICT,
 	DONE,
-	FUTURE_REVISION,
 	KEY_NOT_FOUND,
 	KEY_TOO_LARGE,
 	LEASE_LIMIT,
 	NO_SPACE,
+	NOT_READY,
 	OUT_OF_ORDER,
 	SESSION_EXPIRED,
 	SESSION_LIMIT,
@@ -89,6 +89,9 @@ export class Store extends Contents implements StateMachine {
 	protected readonly long: LongCommand;
 	/** The reply to a command that is half applied; else null. */
 	unfinished: Reply | null = null;
+	/** The last entry with an opening and a command, and its session: the client learns the id with the reply. */
+	openedIndex = 0;
+	openedSession = 0;
 	protected stateReader: StoreReader;
 	readonly kind = 0;
 
@@ -119,6 +122,7 @@ export class Store extends Contents implements StateMachine {
 		let operation = readRecord(bytes, offset, offset + length, this.commandView, KEY_OFFSET, this.commandShapes);
 		if (operation < 0) {
 			operation = this.reader.read(bytes, offset, length);
+			if (operation > 0 && bytes[offset] === OPENING && !this.hasOpenings) return NOT_READY;
 			// Without its position the command may fit, so this attempt must not be refused for good.
 			if (operation > 0 && length > this.limits.commandBytes) return OUT_OF_ORDER;
 		}
@@ -146,14 +150,14 @@ export class Store extends Contents implements StateMachine {
 		this.appliedIndex = index;
 		if (type !== ENTRY_COMMAND) {
 			assert(type === ENTRY_NO_OP || type === ENTRY_CONFIGURATION, "a committed entry of an unknown type");
+			if (type === ENTRY_CONFIGURATION) this.followLevel(bytes, offset, length);
 			return this.refuse(DONE);
 		}
 		const end = offset + length;
 		// The same as `CommandReader.read`, without the cost of its call.
 		const start = bytes[offset] < WINDOW ? offset + 1 : offset;
 		const operation = readRecord(bytes, start, end, this.commandView, KEY_OFFSET, this.commandShapes);
-		assert(operation >= 0, "a committed command is not understood");
-		if (operation === REGISTER) return this.register(index);
+		if (operation <= REGISTER) return operation === REGISTER ? this.register(index) : this.open(bytes, offset, end);
 
 		// Raft thesis §6.3: the session's next command is applied, its last command gets the stored reply.
 		const row = this.command;
@@ -196,8 +200,9 @@ export class Store extends Contents implements StateMachine {
 		this.unfinished = this.long.apply(reply, operation, bytes) ? null : reply;
 	}
 
-	private refuse(reason: number): Reply {
+	private refuse(reason: number, session = 0): Reply {
 		this.answer.set(reason, this.revision);
+		this.answer.session = session;
 		return this.answer;
 	}
 
@@ -207,9 +212,30 @@ export class Store extends Contents implements StateMachine {
 			// Mark: no session can be evicted for a new one
 			return this.refuse(SESSION_LIMIT);
 		}
-		const reply = this.refuse(DONE);
-		reply.session = session.id;
-		return reply;
+		return this.refuse(DONE, session.id);
+	}
+
+	/** Applies an opening (core/opening.ts), and then the command behind it as `apply` does. */
+	private open(bytes: Uint8Array, offset: number, end: number): Reply {
+		const { appliedIndex: index, command: row, sessions } = this;
+		const operation = this.reader.read(bytes, offset, end - offset);
+		assert(operation > 0 && bytes[offset] === OPENING && this.hasOpenings, "a committed command is not understood");
+		const since = operation === REGISTER ? index : row[SESSION];
+		const session = sessions.open(index, openingHigh(bytes, offset), openingLow(bytes, offset), since);
+		if (session === undefined) return this.refuse(SESSION_EXPIRED);
+		if (operation === REGISTER) return this.refuse(DONE, session.id);
+		const start = offset + OPENING_BYTES;
+		const request = crc32c(0, bytes, start, end - start);
+		this.openedSession = session.id;
+		this.openedIndex = index;
+		if (row[SEQUENCE] <= session.sequence) return sessions.repeat(session, row[SEQUENCE], request, this.refuse(DONE));
+		session.kept = 0;
+		session.sequence = row[SEQUENCE];
+		session.request = request;
+		session.lastIndex = index;
+		row[SESSION] = session.id;
+		this.execute(session.reply, operation, bytes, end);
+		return session.reply;
 	}
 
 	/** @param end offset after the command, which is also where its pair ends if it has one */
@@ -278,6 +304,7 @@ export class Store extends Contents implements StateMachine {
 	protected executeOther(reply: Reply, operation: number, bytes: Uint8Array): void {
 		const row = this.command;
 		reply.set(DONE, this.revision);
+		this.long.sparesUsers = this.sessions.find(row[SESSION])?.hasOwner === true;
 		switch (operation) {
 			case DELETE_RANGE:
 				reply.reason = this.checkSizes(operation);
@@ -298,14 +325,6 @@ export class Store extends Contents implements StateMachine {
 		}
 	}
 
-	/** Forgets the history up to a revision, which can still be read. */
-	private compact(revision: number): number {
-		if (revision > this.revision) return FUTURE_REVISION;
-		if (revision <= this.history.compacted) return COMPACTED;
-		this.history.forget(revision);
-		return DONE;
-	}
-
 	/**
 	 * Applies the leader's entry that ends a lease or notes its remaining time. The lease may be gone: a client has revoked
 	 * it, or an older leader has ended it.
@@ -322,15 +341,6 @@ export class Store extends Contents implements StateMachine {
 		if (keyLength === 0) return BAD_REQUEST;
 		if (keyLength > this.limits.keyBytes) return KEY_TOO_LARGE;
 		return operation !== DELETE && this.command[VALUE_LENGTH] > this.limits.valueBytes ? VALUE_TOO_LARGE : DONE;
-	}
-
-	/** Describes a key in `reply`; all 0 if there is no such key. */
-	private describe(reply: Reply, reason: number, slot: number): void {
-		reply.set(reason, this.revision);
-		if (slot === NONE) return;
-		reply.createRevision = this.keys.createRevisions[slot];
-		reply.modRevision = this.keys.modRevisions[slot];
-		reply.version = this.keys.versions[slot];
 	}
 
 	private remove(reply: Reply, slot: number): void {

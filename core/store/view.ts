@@ -62,6 +62,8 @@ export class View {
 	protected firstEvent = NONE;
 	private lease = NO_LEASE;
 	protected bookmark: Bookmark | null = null;
+	/** The range, if it leaves keys out. */
+	protected hiding: Range | null = null;
 	private start = 0;
 	private readonly numbers = new Float64Array(ITEM_INTEGERS);
 	private readonly row = new DataView(this.numbers.buffer);
@@ -125,6 +127,7 @@ export class View {
 		const { keys } = this;
 		bookmark?.resume(range);
 		this.bookmark = bookmark;
+		this.hiding = range.hidesUsers ? range : null;
 		this.place = range.start(keys);
 		this.start = this.place;
 		this.end = range.end(keys, this.place);
@@ -145,6 +148,7 @@ export class View {
 			}
 			work.left -= WORK_LOOK;
 			this.place++;
+			if (this.hiding?.hides(keys, slot)) continue;
 			if ((lease === NO_LEASE || keys.leases[slot] === lease) && this.look(slot, this.firstEvent, this.revision))
 				return true;
 		}

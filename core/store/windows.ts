@@ -82,6 +82,7 @@ export class Windows {
 		const { earlier, rows } = this;
 		const { reply } = earlier;
 		earlier.id = session.id;
+		earlier.lastIndex = 0;
 		earlier.sequence = session.sequence - age;
 		const at = (this.owners.indexOf(session) * KEPT_MAX + (earlier.sequence % KEPT_MAX)) * COLUMNS;
 		earlier.request = rows[at];

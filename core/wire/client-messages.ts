@@ -92,7 +92,10 @@ export const REQUEST_LIMIT = 5;
 export const REQUEST_BYTES = 6;
 export const REQUEST_COLUMNS = 7;
 
-/** Opens a session. The first string is the command. */
+/**
+ * Opens a session. The first string is the command. From level 3 on, the limit may be the bytes of the client's next
+ * command. Then the leader may answer with an offer, and the client sends that command with an opening (core/opening.ts).
+ */
 export const OPERATION_REGISTER = 1;
 /** Applies a command. The first string is the command, which the leader copies verbatim into the entry. */
 export const OPERATION_WRITE = 2;
@@ -176,7 +179,7 @@ export const RESPONSE_LEADER = 5;
 export const RESPONSE_TERM = 6;
 /** Revision of the store to which the answer belongs. */
 export const RESPONSE_REVISION = 7;
-/** REGISTER: id of the session. Else 0. */
+/** REGISTER, and a command behind an opening: id of the session. Else 0. */
 export const RESPONSE_SESSION = 8;
 /**
  * Of the key. GRANT: the id of the lease. The modification revision for a WATCH: that of the node's store; for a
@@ -184,9 +187,14 @@ export const RESPONSE_SESSION = 8;
  */
 export const RESPONSE_CREATE_REVISION = 9;
 export const RESPONSE_MOD_REVISION = 10;
+/** REGISTER without a session: the index that the command behind an opening has in place of its session. */
+export const RESPONSE_OFFER = RESPONSE_CREATE_REVISION;
 /** Of the key. A write of several keys: the number of deleted ones. A TRANSACTION: 1 if its comparisons held. */
 export const RESPONSE_VERSION = 11;
-/** RANGE: 1 if the page does not hold all pairs. The next page begins at the last key followed by a zero byte. */
+/**
+ * RANGE: 1 if the page does not hold all pairs. The next page begins at the last key followed by a zero byte.
+ * With a session: 1 from level 3 on.
+ */
 export const RESPONSE_MORE = 12;
 export const RESPONSE_COLUMNS = 13;
 

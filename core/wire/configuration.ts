@@ -36,11 +36,6 @@ export function configurationBytesMax(members: number): number {
 	return 2 + (NUMBERS + MORE_NUMBERS) * 5 + members * (1 + 2 + 3 + 1 + 5 + 3 + 1 + 1) + 9;
 }
 
-/** @param level below 24, so that CBOR has it in one byte @returns true if an encoded configuration has at least that level */
-export function hasLevel(bytes: Uint8Array, offset: number, level: number): boolean {
-	return bytes[offset + 1] >= level;
-}
-
 export class ConfigurationCodec {
 	readonly #fields = new Float64Array(NUMBERS + MORE_NUMBERS);
 	readonly #row = new DataView(this.#fields.buffer);

@@ -10,15 +10,14 @@ import {
 	PREFIX_LENGTH_AT,
 	SALT_AT,
 	SALT_BYTES,
-	USERS_BEGIN,
-	USERS_END,
 } from "../../core/replica/users";
 import { keyOfUser } from "../../core/secure/keys";
+import { USERS_BEGIN, USERS_END } from "../../core/user-keys";
 import { NODE_CIPHER } from "../../platform/node/cipher";
 import type { BalsaClient } from "../../platform/node/client";
 import { writeSecretFile } from "../../platform/node/secret-file";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "./connection";
-import { failureOf, refused } from "./exit";
+import { failureOf, refused, usage } from "./exit";
 import { example } from "./help";
 import { escaped } from "./key-output";
 import type { Output } from "./output";
@@ -52,7 +51,7 @@ const RIGHTS = { read: MAY_READ, write: MAY_WRITE, admin: MAY_ADMINISTER };
 function rightsOf(text: string): number {
 	let rights = 0;
 	for (const word of text.split(",")) {
-		const right = RIGHTS[word as keyof typeof RIGHTS];
+		const right = Object.hasOwn(RIGHTS, word) ? RIGHTS[word as keyof typeof RIGHTS] : undefined;
 		if (right === undefined) throw new InvalidArgumentError("It must be read, write, or admin, separated by commas.");
 		rights |= right;
 	}
@@ -84,7 +83,8 @@ async function usersOf(client: BalsaClient, timeout: number): Promise<User[]> {
 			id: key[2] * 256 + key[3],
 			name: bytes.toString("utf8", end),
 			rights: bytes[0],
-			prefix: bytes.subarray(PREFIX_AT, end),
+			// An older version stored a prefix for an administrator, which never held.
+			prefix: bytes.subarray(PREFIX_AT, (bytes[0] & MAY_ADMINISTER) === 0 ? end : PREFIX_AT),
 			salt: bytes.subarray(SALT_AT, SALT_AT + SALT_BYTES),
 			revision: modRevision,
 		};
@@ -139,6 +139,8 @@ export function addUserCommands(balsa: Command, output: Output): void {
 			example("user add door door.key --rights read,write --prefix door/ --secret-file cluster.key"),
 		)
 		.action(async (name: string, path: string, options: AddOptions) => {
+			if ((options.rights & MAY_ADMINISTER) !== 0 && options.prefix !== "")
+				throw usage("an administrator may use all keys: leave out --prefix, or give --rights read,write");
 			await withClient(options, (client) => add(client, name, path, options));
 			output.out(`${path}: "${name}" may ${rightsText(options.rights)}\n`);
 		});

@@ -9,6 +9,7 @@ import type { Limits } from "../../limits";
 import { type Cursor, keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
 import { PRESENT } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
+import { isUserKey } from "../../user-keys";
 import { WORK_TREE_PUT } from "../../work";
 import type { Bookmark } from "../bookmark";
 import { pairBytes } from "../capacity";
@@ -138,6 +139,7 @@ export class LsmKeys extends Keys {
 		if (this.left === 0) return false;
 		if (range.endLength === 0) {
 			this.left = 0;
+			if (range.hidesUsers && isUserKey(range.bytes, range.offset, range.length)) return false;
 			return this.fetch(range.bytes, range.offset, range.length);
 		}
 		const { merge, work } = tree;
@@ -160,6 +162,7 @@ export class LsmKeys extends Keys {
 				continue;
 			}
 			if (this.leading !== NOT_LEADING) this.noteGap(top, GAP_TOMBSTONES_MIN);
+			if (range.hidesUsers && isUserKey(top.bytes, top.key, top.keyLength)) continue;
 			if (this.leaseId !== 0 && (top.lease !== this.leaseId || tree.isHidden(top))) continue;
 			this.take(top, this.pairBytesMax);
 			this.left--;

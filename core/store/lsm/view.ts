@@ -49,7 +49,7 @@ export class LsmView extends View {
 		if (!this.isPending) this.isPending = records.next();
 		for (; this.place < this.end; this.place++) {
 			const slot = records.sorted[this.place];
-			if (records.modRevisions[slot] <= this.revision) continue;
+			if (records.modRevisions[slot] <= this.revision || this.hiding?.hides(records, slot) === true) continue;
 			const order = this.isPending || records.isPaused ? this.orderOf(slot) : -1;
 			// The keys from a pause on belong to the next turn.
 			if (order > 0 || (order === 0 && records.isPaused)) break;

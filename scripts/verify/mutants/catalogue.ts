@@ -36,6 +36,7 @@ import { TRANSACTION_MUTANTS } from "./transactions";
 import { TREE_MUTANTS } from "./trees";
 import { TRUST_MUTANTS } from "./trust";
 import { UPDATE_MUTANTS } from "./updates";
+import { USER_MUTANTS } from "./users";
 import { WATCH_MUTANTS } from "./watches";
 import { WINDOW_MUTANTS } from "./windows";
 import { WITNESS_MUTANTS } from "./witness";
@@ -88,6 +89,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...TREE_MUTANTS,
 	...WORK_MUTANTS,
 	...MOVE_MUTANTS,
+	...USER_MUTANTS,
 	...APPLICATION_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 

@@ -7,8 +7,9 @@ import { PROFILE_S } from "../../../core/limits";
 import { EQUAL, TARGET_VERSION, TRANSACTION_DELETE, TRANSACTION_PUT } from "../../../core/program";
 import type { Answers } from "../../../core/replica/answers";
 import { Guard } from "../../../core/replica/guard";
-import { MAY_ADMINISTER, MAY_READ, MAY_WRITE, USERS_BEGIN } from "../../../core/replica/users";
+import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/users";
 import { Store } from "../../../core/store/store";
+import { USERS_BEGIN } from "../../../core/user-keys";
 import * as messages from "../../../core/wire/client-messages";
 import { encode } from "../cbor-x";
 import { onFlash, storeOf } from "../store/machine";
@@ -196,15 +197,17 @@ describe("rights of clients", () => {
 		PUT_LEASED: [
 			[room.allowedCommand(6, "door/1", "x"), WRITERS],
 			[room.allowedCommand(6, "w", "x"), ALL_KEYS],
+			[room.allowedCommand(6, "door/1", "x", lease), WRITERS],
+			[room.allowedCommand(6, "door/1", "x", foreign), ALL_KEYS],
 		],
 		DELETE_RANGE: [
 			[room.allowedCommand(7, "door/1", "door0"), WRITERS],
 			[room.allowedCommand(7, "door/1"), WRITERS],
 			[room.allowedCommand(7, "door/1", "e"), ALL_KEYS],
 			[room.allowedCommand(7, "door/1", "\0"), ALL_KEYS],
-			// The rights of clients are keys too.
-			[room.allowedCommand(7, "\0", "\0"), [ADMINISTRATOR]],
-			[room.allowedCommand(7, "\0", "\0u\0"), [ADMINISTRATOR]],
+			// A range passes over the records of users.
+			[room.allowedCommand(7, "\0", "\0"), ALL_KEYS],
+			[room.allowedCommand(7, "\0u\0\x01"), [ADMINISTRATOR]],
 		],
 		TRANSACTION: [],
 		COMPACT: [[room.allowedCommand(9), [ADMINISTRATOR]]],
@@ -241,6 +244,8 @@ describe("rights of clients", () => {
 		assert.deepEqual(allowed([compare("door/1")], put("door/1")), [ADMINISTRATOR, BOTH, OWNER]);
 		assert.deepEqual(allowed([compare("window")], put("door/1")), ALL_KEYS);
 		assert.deepEqual(allowed([], [TRANSACTION_DELETE, 0, text("door/"), Uint8Array.of(0)]), ALL_KEYS);
+		assert.deepEqual(allowed([], [TRANSACTION_PUT, lease, door, none]), WRITERS);
+		assert.deepEqual(allowed([], put("door/2"), [TRANSACTION_PUT, foreign, door, none]), ALL_KEYS);
 		assert.deepEqual(allowed([], put("\0u\0\x01")), [ADMINISTRATOR]);
 	});
 

@@ -1,8 +1,10 @@
 /** Frames between a node and clients that have a key: each counts once. */
 import assert from "node:assert/strict";
+import fc from "fast-check";
 import { type ClientKey, ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
 import { clientKey, keyOfUser } from "../../../core/secure/keys";
 import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { cases } from "../../cases";
 import { CLUSTER_HIGH, CLUSTER_LOW, End, KEY_ID, plain, SECRET } from "./sealed-ends";
 
 /** Longer than a ticket, as every request. */
@@ -13,14 +15,14 @@ class Visitor {
 	readonly address: number;
 	readonly seal: ClientSeal;
 
-	constructor(address: number, secret = SECRET, key?: ClientKey) {
+	constructor(address: number, secret = SECRET, key?: ClientKey, random32 = () => 5) {
 		this.address = address;
 		const bytes = clientKey(
 			NODE_CIPHER,
 			{ clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW },
 			{ id: KEY_ID, bytes: secret },
 		);
-		this.seal = new ClientSeal(NODE_CIPHER, { random32: () => 5 }, key ?? { id: KEY_ID, user: 0, bytes });
+		this.seal = new ClientSeal(NODE_CIPHER, { random32 }, key ?? { id: KEY_ID, user: 0, bytes });
 	}
 
 	/** @returns the sealed datagram */
@@ -154,6 +156,63 @@ describe("sealed frames of clients", () => {
 		assert.equal(other.seal.open(ticket.slice(), ticket.length), 0);
 		one.write(node, QUESTION);
 		assert.equal(one.seal.open(ticket.slice(), ticket.length), 0);
+	});
+
+	it("a first ticket is for the client whose 96 random bits it repeats", () => {
+		const drawing = (...words: number[]) => new Visitor(50, SECRET, undefined, () => words.shift() ?? 0);
+		const node = new End(2);
+		node.hear(50, drawing(1, 2, 3).write(node, QUESTION));
+		const [ticket] = node.take();
+		const takes = (...words: number[]) => {
+			const client = drawing(...words);
+			client.write(node, QUESTION);
+			return client.seal.open(ticket.slice(), ticket.length) === WANTS_AGAIN;
+		};
+		assert.deepEqual([takes(1, 2, 3), takes(9, 2, 3), takes(1, 9, 3), takes(1, 2, 9)], [true, false, false, false]);
+	});
+
+	it("takes a frame exactly when a plain model does, whatever is late, lost or repeated", () => {
+		const ROWS = 16;
+		const step = fc.tuple(
+			fc.constantFrom("join", "write", "write", "deliver", "deliver", "deliver"),
+			fc.nat(),
+			fc.nat(40),
+		);
+		const run = (steps: (readonly [string, number, number])[]) => {
+			const node = new End(2);
+			/** A client, with the number of its ticket, its frames, and those that the node has taken. */
+			const clients: { visitor: Visitor; ticket: number; frames: Uint8Array[]; taken: Set<number> }[] = [];
+			const rows = new Array<number>(ROWS).fill(-1);
+			let issued = 0;
+			const join = () => {
+				const visitor = new Visitor(100 + clients.length);
+				node.hear(visitor.address, visitor.write(node, QUESTION));
+				const [ticket] = node.take();
+				assert.equal(visitor.seal.open(ticket, ticket.length), WANTS_AGAIN);
+				clients.push({ visitor, ticket: issued++, frames: [], taken: new Set() });
+			};
+			join();
+			for (const [kind, which, count] of steps) {
+				const { frames, taken, ticket, visitor } = clients[which % clients.length];
+				if (kind === "join") for (let at = 0; at <= count % 8; at++) join();
+				else if (kind === "write" || frames.length === 0)
+					for (let at = 0; at <= count; at++) frames.push(visitor.write(node, QUESTION));
+				else {
+					const frame = Math.max(0, frames.length - 1 - count);
+					const isKnown = rows[ticket % ROWS] <= ticket;
+					const isFresh = isKnown && !taken.has(frame) && frame > Math.max(...taken) - 32;
+					assert.equal(node.hear(visitor.address, frames[frame].slice()), isFresh ? QUESTION : "");
+					assert.equal(node.take().length, isKnown ? 0 : 1, "only a forgotten client gets a ticket");
+					if (!isKnown) issued++;
+					if (!isFresh) continue;
+					taken.add(frame);
+					rows[ticket % ROWS] = ticket;
+				}
+			}
+		};
+		// Most steps concern a few clients, so that their windows move far.
+		const few = step.map(([kind, which, count]) => [kind, which % 3 === 0 ? which : 16 * (which % 2), count] as const);
+		fc.assert(fc.property(fc.array(few, { minLength: 80, maxLength: 120 }), run), { numRuns: cases(100) });
 	});
 
 	it("a client's own key works until its salt changes or it is removed", () => {

@@ -17,6 +17,11 @@ describe("the note about the level", () => {
 		assert.match((await notesAt(1, 2, 2, 3)).join(), /lasts longer.*balsa member set --level 2/);
 	});
 
+	it("names the highest level that all speak", async () => {
+		assert.match((await notesAt(1, 3, 3, 4)).join(), /lasts longer and .* one entry.*--level 3/);
+		assert.match((await notesAt(2, 3, 3, 3)).join(), /at which a client that writes once.*--level 3/);
+	});
+
 	it("is left out while a member has not reported it, without a leader, and after the raise", async () => {
 		assert.deepEqual([await notesAt(1, 2, 0, 2), await notesAt(1), await notesAt(2, 2, 2, 2)], [[], [], []]);
 	});

@@ -1,0 +1,33 @@
+/**
+ * The keys under which a cluster with a key keeps the records of its users (core/replica/users.ts). They travel in entries
+ * and snapshots as all keys do. But ranges, watches and deletions pass over them (decision 39).
+ */
+
+const USER_KEY_BYTES = 4;
+const LETTER_U = 0x75;
+
+/** First bytes of the keys. The user's id follows in two bytes. */
+export const USERS_BEGIN: readonly number[] = Object.freeze([0, LETTER_U]);
+/** The key after the last record. A range with exactly this end asks for the records. */
+export const USERS_END: readonly number[] = Object.freeze([0, LETTER_U, 0xff, 0xff, 0]);
+
+/**
+ * A flag of every read and watch: leave out the records. They are no secret. It is not the default on the wire, because
+ * the backup of an older client finds them among all keys.
+ */
+export const WITHOUT_USERS = 16;
+
+export function isUserKey(bytes: Uint8Array, offset: number, length: number): boolean {
+	return length === USER_KEY_BYTES && bytes[offset] === 0 && bytes[offset + 1] === LETTER_U;
+}
+
+/** @returns false if a range with this first key begins behind all records */
+export function mayReachUsers(bytes: Uint8Array, offset: number, length: number): boolean {
+	return length === 0 || (bytes[offset] === 0 && (length === 1 || bytes[offset + 1] <= LETTER_U));
+}
+
+export function isUsersEnd(bytes: Uint8Array, offset: number, length: number): boolean {
+	let equal = 0;
+	while (equal < length && bytes[offset + equal] === USERS_END[equal]) equal++;
+	return equal === length && length === USERS_END.length;
+}

@@ -1,0 +1,34 @@
+/** Long runs of the simulator with users, and with clients that vanish (docs/simulator.md). */
+import { Command } from "commander";
+import { OPENINGS_LEVEL } from "../../core/level";
+import { FIRST_LEVEL } from "../../core/raft/data/levels";
+import { NODE_CIPHER } from "../../platform/node/cipher";
+import { runCrowd } from "../../sim/rights/crowd";
+import { tryRights } from "../../sim/rights/trial";
+import { integer } from "../cli/parse";
+
+const COUNT = integer(0, 1e9);
+const { clients, from, seeds } = new Command("rights")
+	.option("--from <seed>", "the first seed", COUNT, 1)
+	.option("--seeds <n>", "seeds with several users", COUNT, 200)
+	.option("--clients <n>", "clients that write once and vanish, in each of four clusters", COUNT, 0)
+	.parse()
+	.opts<{ clients: number; from: number; seeds: number }>();
+
+const totals: { [name: string]: number } = {};
+for (let seed = from; seed < from + seeds; seed++) {
+	try {
+		for (const [name, count] of Object.entries(tryRights(seed, NODE_CIPHER)))
+			totals[name] = (totals[name] ?? 0) + count;
+	} catch (error) {
+		console.log(`seed ${seed}: ${error instanceof Error ? error.message : error}`);
+		process.exitCode = 1;
+	}
+}
+if (seeds > 0) console.log(`${seeds} seeds: ${JSON.stringify(totals)}`);
+
+const BUSY = { atOnce: 8, residents: 4, pauseMs: 200, network: { duplicatePermille: 20, lossPermille: 2 } };
+for (const level of clients === 0 ? [] : [OPENINGS_LEVEL, FIRST_LEVEL]) {
+	console.log(`level ${level}, idle: ${JSON.stringify(runCrowd({ clients, level }))}`);
+	console.log(`level ${level}, busy: ${JSON.stringify(runCrowd({ clients, level, ...BUSY }))}`);
+}

@@ -1,0 +1,126 @@
+/** Clients that come and go, at whole members (decision 40). */
+import assert from "node:assert/strict";
+import { OPENINGS_LEVEL } from "../../../core/level";
+import { PROFILE_S } from "../../../core/limits";
+import { FIRST_LEVEL } from "../../../core/raft/data/levels";
+import { DONE, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/reasons";
+import { type CrowdOptions, runCrowd } from "../../../sim/rights/crowd";
+import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
+import { put } from "../../../sim/rights/verbs";
+import { World } from "../../../sim/world";
+import { cases } from "../../cases";
+import { leaderOf, OPTIONS, started } from "./asked-world";
+
+function worldAt(level: number): World {
+	return started(new World({ ...OPTIONS, nodes: 3, limits: PROFILE_S, level }));
+}
+
+function ask(world: World, guest: Guest, verb: Verb): number {
+	let reason = -1;
+	guest.call(verb, (call) => (reason = call.reason));
+	world.runUntil(() => reason >= 0, world.nowMs + 20_000);
+	return reason;
+}
+
+for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
+	describe(`clients that vanish, at level ${level}`, () => {
+		const clients = cases(1000);
+		const crowds: { readonly [title: string]: Partial<CrowdOptions> } = {
+			"after one write": {},
+			"after three writes": { writes: 3 },
+			"beside clients that keep writing": { atOnce: 8, residents: 4, pauseMs: 100 },
+			"beside clients that write seldom": { residents: 4, pauseMs: 1500 },
+			"when more come at once than there are sessions": { atOnce: 40 },
+		};
+		for (const [title, crowd] of Object.entries(crowds))
+			it(`lock nobody out ${title}`, () => {
+				const { applied, done, refused, unknown } = runCrowd({ clients, level, ...crowd });
+				const writes = clients * (crowd.writes ?? 1);
+				assert.deepEqual(
+					{ applied, done, refused, unknown },
+					{ applied: writes, done: writes, refused: 0, unknown: 0 },
+				);
+			});
+
+		it("have no write applied twice, however late its copies come", () => {
+			const network = { duplicatePermille: 100, replayPermille: 200, replayMsMax: 8000, lossPermille: 20 };
+			const { applied, done, unknown } = runCrowd({ clients, level, atOnce: 3, network, limits: PROFILE_S });
+			assert.ok(done > clients / 2 && applied <= done + unknown, `${applied} of ${done} and ${unknown}`);
+		});
+
+		it("but clients that keep writing keep their sessions, and one more gets SESSION_LIMIT", () => {
+			const world = worldAt(level);
+			const write = (guest: Guest) =>
+				guest.call(put("key", "x"), ({ reason }) => {
+					assert.equal(reason, DONE);
+					world.after(50, () => write(guest));
+				});
+			for (let at = 0; at < PROFILE_S.sessions; at++) write(new Guest(world, at, OWNER));
+			world.run(world.nowMs + 2000);
+			assert.equal(ask(world, new Guest(world, PROFILE_S.sessions, OWNER), put("key", "y")), SESSION_LIMIT);
+		});
+	});
+
+describe("a write that opens its session", () => {
+	it("takes one entry, also with the client's close, and also when the table is full", () => {
+		const world = worldAt(OPENINGS_LEVEL);
+		const { log } = leaderOf(world).replica?.member?.raft ?? assert.fail();
+		const first = log.lastIndex;
+		for (let at = 0; at < 20; at++) {
+			const guest = new Guest(world, 0, OWNER);
+			assert.equal(ask(world, guest, put("key", "x")), DONE);
+			assert.equal(
+				ask(world, guest, (client, call) => client.close(call)),
+				DONE,
+			);
+		}
+		assert.equal(log.lastIndex, first + 20);
+	});
+
+	it("lets an idle client go on whose session others have taken", () => {
+		const world = worldAt(OPENINGS_LEVEL);
+		const idle = new Guest(world, 1, OWNER);
+		const { sessions } = leaderOf(world).replica?.member?.store ?? assert.fail();
+		for (let round = 0; round < 2; round++) {
+			assert.equal(ask(world, idle, put("key", "x")), DONE);
+			for (let at = 0; at < 20; at++) {
+				const guest = new Guest(world, 0, OWNER);
+				for (const value of ["a", "b"]) assert.equal(ask(world, guest, put("other", value)), DONE);
+			}
+			assert.equal(sessions.find(idle.client.attempts.session.id), undefined);
+		}
+		assert.equal(ask(world, idle, put("key", "x")), DONE);
+	});
+
+	it("is not applied after its client has given it up and closed the session", () => {
+		const world = worldAt(OPENINGS_LEVEL);
+		const guest = new Guest(world, 0, OWNER);
+		const leader = leaderOf(world);
+		const copies: Uint8Array[] = [];
+		world.links.loses = (bytes) => Buffer.from(bytes).includes("a late value") && copies.push(bytes) > 0;
+		assert.equal(ask(world, guest, put("key", "a late value")), OUTCOME_UNKNOWN);
+		world.links.loses = null;
+		assert.equal(
+			ask(world, guest, (client, call) => client.close(call)),
+			DONE,
+		);
+		const { log } = leader.replica?.member?.raft ?? assert.fail();
+		const { lastIndex } = log;
+		for (const bytes of copies) leader.network.arrive({ fromAddress: 1, fromPort: 1, bytes });
+		world.run(world.nowMs + 1000);
+		assert.deepEqual([log.lastIndex, leader.replica?.member?.store.revision], [lastIndex + 1, 0]);
+	});
+
+	it("is applied once if its leader dies, before or after the entry is committed", () => {
+		for (let delayMs = 2; delayMs <= 12; delayMs += 2) {
+			const world = worldAt(OPENINGS_LEVEL);
+			const leader = leaderOf(world);
+			const guest = new Guest(world, 0, OWNER);
+			guest.client.leader.seen(leader.id - 1, 1);
+			world.after(delayMs, () => world.crash(leader));
+			assert.equal(ask(world, guest, put("key", "x")), DONE);
+			world.run(world.nowMs + 5000);
+			assert.equal(leaderOf(world).replica?.member?.store.revision, 1);
+		}
+	});
+});

@@ -1,0 +1,190 @@
+/** Whole members with a key, and users with rights of their own (decision 39). */
+import assert from "node:assert/strict";
+import type { Call } from "../../../core/client/call";
+import { changeKeys } from "../../../core/client/node-calls";
+import { grant, revoke } from "../../../core/client/store-calls";
+import { OPENINGS_LEVEL } from "../../../core/level";
+import { PROFILE_S } from "../../../core/limits";
+import { FIRST_LEVEL } from "../../../core/raft/data/levels";
+import { BAD_REQUEST, DONE, FORBIDDEN, isRefusal, KEY_NOT_FOUND, LEVEL_NOT_SPOKEN } from "../../../core/reasons";
+import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/users";
+import { USERS_BEGIN, USERS_END } from "../../../core/user-keys";
+import * as messages from "../../../core/wire/client-messages";
+import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { CALM } from "../../../sim/links";
+import { isolate, stopAll } from "../../../sim/rights/accidents";
+import { Guest, OWNER, recordKey, recordOf, type User, userWith, type Verb } from "../../../sim/rights/guest";
+import { tryRights } from "../../../sim/rights/trial";
+import { ALL, change, enter, put, read, remove, removeRange } from "../../../sim/rights/verbs";
+import { World } from "../../../sim/world";
+import { cases } from "../../cases";
+import { followerOf, leaderOf, started } from "./asked-world";
+
+const LIMITS = { ...PROFILE_S, logEntries: 32, snapshotEvery: 32 };
+const DOOR = userWith(1, MAY_READ | MAY_WRITE, "door/", 1);
+const KEEPER = userWith(2, MAY_ADMINISTER, "", 2);
+const ANYWHERE = userWith(3, MAY_READ | MAY_WRITE, "", 3);
+const NEW_KEY = Uint8Array.of(9, ...new Uint8Array(32));
+const RECORDS = [String.fromCharCode(...USERS_BEGIN), String.fromCharCode(...USERS_END)] as const;
+
+class House {
+	readonly world: World;
+	readonly owner: Guest;
+	private endpoints = 0;
+
+	constructor(level: number, hasKey = true) {
+		const options = { seed: 1, nodes: 3, limits: LIMITS, flashBytes: 128 * 1024, network: CALM, level };
+		this.world = started(new World(hasKey ? { ...options, cipher: NODE_CIPHER } : options));
+		this.owner = this.guest(OWNER);
+		for (const user of [DOOR, KEEPER, ANYWHERE]) this.done(this.owner, enter(user));
+		this.world.run(this.world.nowMs + 500);
+	}
+
+	guest(user: User, endpoint = this.endpoints++): Guest {
+		const guest = new Guest(this.world, endpoint, user);
+		guest.client.leader.seen(this.world.nodes.indexOf(leaderOf(this.world)), 1);
+		return guest;
+	}
+
+	ask(guest: Guest, verb: Verb): Call {
+		const answers: Call[] = [];
+		assert.ok(guest.call(verb, (call) => answers.push({ ...call } as Call)));
+		assert.ok(this.world.runUntil(() => answers.length > 0, this.world.nowMs + 20_000));
+		return answers[0];
+	}
+
+	done(guest: Guest, verb: Verb): Call {
+		const call = this.ask(guest, verb);
+		assert.equal(call.reason, DONE);
+		return call;
+	}
+
+	/** @returns how many keys a client finds in a range */
+	count(guest: Guest, from: string, to: string): number {
+		return this.done(guest, read(messages.OPERATION_RANGE, 0, from, to)).version;
+	}
+}
+
+for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
+	describe(`users at level ${level}`, () => {
+		it("a member that starts alone from a snapshot obeys no key that its log removes", () => {
+			const house = new House(level);
+			const { owner, world } = house;
+			for (let at = 0; at < 40; at++) house.done(owner, put("safe/1", `${at}`));
+			const keeper = house.guest(KEEPER);
+			house.done(owner, remove(recordKey(KEEPER)));
+			stopAll(world);
+			world.boot(world.nodes[0]);
+			assert.ok(world.nodes[0].replica?.status.sealed?.keys.ofClient(7, KEEPER.id), "the snapshot has the user");
+			assert.ok(isRefusal(house.ask(keeper, read(messages.OPERATION_LOCAL_GET, 0, "safe/1")).reason));
+			assert.ok(isRefusal(house.ask(keeper, (client, call) => changeKeys(client, call, 1, 1, NEW_KEY)).reason));
+			assert.ok(isRefusal(house.ask(keeper, (client, call) => client.status(call, 1)).reason));
+			house.done(owner, read(messages.OPERATION_LOCAL_GET, 0, "safe/1"));
+		});
+
+		it("a member obeys an administrator's order, but not while it is cut off", () => {
+			const house = new House(level);
+			const node = followerOf(house.world);
+			const keeper = house.guest(KEEPER);
+			const order = (step: number, bytes: Uint8Array) =>
+				house.ask(keeper, (client, call) => changeKeys(client, call, node.id, step, bytes)).reason;
+			assert.equal(order(messages.KEYS_ADD, NEW_KEY), DONE);
+			isolate(house.world, node, true);
+			house.done(house.owner, remove(recordKey(KEEPER)));
+			assert.ok(isRefusal(order(messages.KEYS_USE, NEW_KEY.subarray(0, 1))));
+			assert.equal(node.replica?.status.sealed?.keys.ids[0], 7);
+		});
+
+		it("the next client at an endpoint gets no answer that was meant for another user", () => {
+			const house = new House(level);
+			const { revision } = house.done(house.owner, put("safe/1", "old"));
+			const watcher = house.guest(OWNER, 9);
+			watcher.call(read(messages.OPERATION_WATCH, 0, "safe/1", "", revision + 1), () => undefined);
+			house.world.run(house.world.nowMs + 100);
+			watcher.vanish();
+			const next = house.guest(DOOR, 9);
+			const frames: string[] = [];
+			next.listener = { sends: () => undefined, reads: (_guest, frame) => frames.push(frame) };
+			house.done(next, (client, call) => client.status(call, 1));
+			house.done(house.owner, put("safe/1", "secret"));
+			house.world.run(house.world.nowMs + 500);
+			assert.equal(frames.length, 1);
+		});
+
+		it("a user cannot write in the session of another client", () => {
+			const house = new House(level);
+			const door = house.guest(DOOR);
+			house.done(house.owner, put("safe/1", "first"));
+			const { id, sequence } = house.owner.client.attempts.session;
+			Object.assign(door.client.attempts.session, { id, sequence: sequence + 5 });
+			assert.equal(house.ask(door, put("door/1", "x")).reason, FORBIDDEN);
+			assert.equal(house.ask(door, (client, call) => client.close(call)).reason, FORBIDDEN);
+			assert.equal(house.done(house.owner, put("safe/1", "second")).version, 2);
+		});
+
+		it("the owner removes a user that keeps all sessions busy, and asks for more", () => {
+			const house = new House(level);
+			const { world } = house;
+			const write = (guest: Guest) => guest.call(put("door/1", "x"), () => world.after(150, () => write(guest)));
+			for (let at = 0; at < LIMITS.sessions + 4; at++) write(house.guest(DOOR));
+			world.run(world.nowMs + 5000);
+			assert.equal(
+				leaderOf(world).replica?.member?.store.sessions.find(house.owner.client.attempts.session.id),
+				undefined,
+			);
+			house.done(house.guest(OWNER), remove(recordKey(DOOR)));
+		});
+
+		it("a user does not end a lease while the log has a put that attaches a foreign key to it", () => {
+			const house = new House(level);
+			const door = house.guest(DOOR);
+			for (const attach of [put, (key: string, value: string, lease: number) => change({ key, value, lease })]) {
+				const { lease } = house.done(door, (client, call) => grant(client, call, 600));
+				house.done(house.owner, put("safe/1", "x"));
+				const { raft } = leaderOf(house.world).replica?.member ?? assert.fail();
+				house.owner.call(attach("safe/1", "leased", lease), () => undefined);
+				house.world.runUntil(() => raft.log.lastIndex > raft.appliedIndex, Infinity);
+				assert.equal(house.ask(door, (client, call) => revoke(client, call, lease)).reason, FORBIDDEN);
+				assert.equal(house.count(house.owner, "safe/", "safe0"), 1);
+			}
+		});
+
+		it("ranges, watches and deletions pass over the records", () => {
+			const house = new House(level);
+			const { owner } = house;
+			const anywhere = house.guest(ANYWHERE);
+			house.done(owner, put("\0a", "before the records"));
+			house.done(owner, put("door/1", "behind them"));
+			assert.deepEqual([house.count(owner, "", ""), house.count(anywhere, ALL, ALL)], [2, 2]);
+			assert.equal(house.done(owner, read(messages.OPERATION_WATCH, 0, ALL, ALL, 1)).version, 2);
+			assert.equal(house.ask(owner, read(messages.OPERATION_GET, 0, recordKey(DOOR))).reason, KEY_NOT_FOUND);
+			for (const guest of [owner, anywhere])
+				for (const verb of [removeRange(ALL, ALL), change([ALL, ALL])])
+					assert.equal(house.ask(guest, verb).reason, level === FIRST_LEVEL ? LEVEL_NOT_SPOKEN : DONE);
+			assert.equal(house.count(owner, ALL, ALL), level === FIRST_LEVEL ? 2 : 0);
+			assert.deepEqual([house.count(owner, ...RECORDS), house.count(anywhere, ...RECORDS)], [3, 3], "a backup asks so");
+		});
+
+		it("only the commands of `balsa user` change a record, and none gives an administrator a prefix", () => {
+			const house = new House(level);
+			const [key, value] = [recordKey(DOOR), recordOf(KEEPER)];
+			for (const verb of [put(key, value), change({ key, value }), change([key, ""]), removeRange(key, "")])
+				assert.equal(house.ask(house.owner, verb).reason, FORBIDDEN);
+			assert.equal(house.ask(house.owner, enter(userWith(4, MAY_ADMINISTER, "door/", 4))).reason, BAD_REQUEST);
+		});
+
+		it("without a key, the keys of records are keys like all others", () => {
+			const house = new House(level, false);
+			house.done(house.owner, put(recordKey(DOOR), "mine"));
+			assert.equal(house.count(house.owner, ALL, ALL), 3);
+			assert.equal(house.done(house.owner, removeRange(ALL, ALL)).version, 3);
+		});
+	});
+
+describe("users in the simulator", () => {
+	it("learn and change nothing outside their rights", () => {
+		let obeyed = 0;
+		for (let seed = 1; seed <= cases(60); seed++) obeyed += tryRights(seed, NODE_CIPHER).obeyed;
+		assert.ok(obeyed > 50, `only ${obeyed} calls got through`);
+	});
+});
