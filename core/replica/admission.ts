@@ -68,6 +68,8 @@ export class Admission {
 	private settledIndex: number;
 	/** Pairs: the index of the last entry that attaches a key to a lease, and its user. */
 	private readonly attached = new Float64Array(2 * LEASE_NOTES);
+	/** By call, for a read or a watch: `Guard.caller` of its user; 0 for the cluster's key. */
+	private readonly readers: Uint32Array;
 	/** The order that the leader has confirmed, and until when its repetition is obeyed. */
 	private confirmedId = 0;
 	private confirmedUntilMs = 0;
@@ -82,15 +84,11 @@ export class Admission {
 		this.store = store;
 		this.answers = answers;
 		this.visitors = visitors;
+		this.readers = new Uint32Array(answers.calls.flags.length);
 		this.settledIndex = raft.log.lastIndex;
 	}
 
 	// The client whose request is at hand.
-
-	/** As `Guard.caller`; 0 for the cluster's key. */
-	get caller(): number {
-		return this.visitors.user === 0 ? 0 : this.guard.caller;
-	}
 
 	get owner(): number {
 		return this.visitors.user || CLUSTER_OWNER;
@@ -180,14 +178,32 @@ export class Admission {
 
 	/** @returns false if the lease of a call has got a key since its arrival that the user has no right to */
 	mayUseLease(call: number): boolean {
-		const { callers, revisions } = this.answers.calls;
-		return callers[call] === 0 || (this.guard.finds(callers[call]) && this.guard.ownsLease(revisions[call]));
+		const { guard, readers } = this;
+		return readers[call] === 0 || (guard.finds(readers[call]) && guard.ownsLease(this.answers.calls.revisions[call]));
 	}
 
-	/** Lets the next answer leave only if it is sealed for this caller. @returns false if the caller's rights have changed */
-	addresses(caller: number): boolean {
-		if (caller !== 0 && !this.guard.finds(caller)) return false;
-		this.visitors.recipient = caller % USERS;
+	// The user of a call. A write is answered before any later change of its user, so it needs only the id.
+
+	/** Notes that a call belongs to the sender of the request at hand. */
+	opened(call: number): void {
+		const { user } = this.visitors;
+		if (call < this.readers.length) this.readers[call] = user === 0 ? 0 : this.guard.caller;
+		else this.answers.calls.limits[call] = user;
+	}
+
+	isOfSender(call: number): boolean {
+		return this.userOf(call) === this.visitors.user;
+	}
+
+	private userOf(call: number): number {
+		return call < this.readers.length ? this.readers[call] % USERS : this.answers.calls.limits[call];
+	}
+
+	/** Lets the next answer leave only if it is sealed for the user of a call. @returns false if its rights have changed */
+	addresses(call: number): boolean {
+		const user = this.userOf(call);
+		if (user !== 0 && call < this.readers.length && !this.guard.finds(this.readers[call])) return false;
+		this.visitors.recipient = user;
 		return true;
 	}
 

@@ -32,7 +32,6 @@ import type { Responder } from "./responder";
 
 /** What the parts of a node ask about users. admission.ts explains it. */
 interface Users {
-	readonly caller: number;
 	readonly owner: number;
 	readonly isGuest: boolean;
 	readonly guestSession: number;
@@ -40,7 +39,9 @@ interface Users {
 	confirmed(call: number): void;
 	fitRead(): void;
 	mayUseLease(call: number): boolean;
-	addresses(caller: number): boolean;
+	opened(call: number): void;
+	isOfSender(call: number): boolean;
+	addresses(call: number): boolean;
 	screen(bytes: Uint8Array): number;
 	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean): number;
 }
@@ -70,7 +71,7 @@ export class Answers {
 		const fields = this.request.fields;
 		const call = this.calls.find(fields[NONCE_HIGH], fields[NONCE_LOW], fields[REQUEST_NUMBER]);
 		if (call === NO_CALL) return false;
-		if (this.admission !== null && this.admission.caller !== this.calls.callers[call]) {
+		if (this.admission?.isOfSender(call) === false) {
 			this.refuse(FORBIDDEN);
 			return true;
 		}
@@ -95,7 +96,7 @@ export class Answers {
 			sourceAddress,
 			sourcePort,
 		);
-		if (this.admission !== null) this.calls.callers[call] = this.admission.caller;
+		this.admission?.opened(call);
 		return call;
 	}
 
@@ -163,7 +164,7 @@ export class Answers {
 		const { admission, calls, responder } = this;
 		// First the bytes: to look for the user may overwrite them.
 		const end = responder.encode(bytes, offset, length);
-		if (admission === null || (end !== NO_ROOM && admission.addresses(calls.callers[call])))
+		if (admission === null || (end !== NO_ROOM && admission.addresses(call)))
 			responder.send(calls.addresses[call], calls.ports[call], end);
 		calls.close(call);
 	}

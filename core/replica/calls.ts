@@ -27,9 +27,8 @@ export class Calls {
 	readonly nonceLow: Uint32Array;
 	readonly requests: Uint32Array;
 	readonly addresses: Uint32Array;
-	/** Who has asked, in a cluster with a key (admission.ts). */
-	readonly callers: Uint32Array;
 	readonly ports: Uint16Array;
+	/** By call, for a read: its limit. For any other call of a client: its user (admission.ts). */
 	readonly limits: Uint16Array;
 	/** By call, for a read: most bytes of its page, 0 for as many as fit. */
 	readonly pageBytes: Uint16Array;
@@ -59,12 +58,11 @@ export class Calls {
 		const keeping = reads + watches;
 		// Number 0 is no call.
 		const capacity = writes + keeping + 1;
-		const columns = new Columns(capacity, 32);
+		const columns = new Columns(capacity, 28);
 		this.nonceHigh = columns.uint32();
 		this.nonceLow = columns.uint32();
 		this.requests = columns.uint32();
 		this.addresses = columns.uint32();
-		this.callers = columns.uint32();
 		this.chains = columns.uint16(2);
 		this.ports = columns.uint16();
 		this.limits = columns.uint16();

@@ -114,12 +114,17 @@ export class ClientSeal {
 			writeUint32(target, COUNTER_AT, this.counter);
 			return;
 		}
+		const first = entropy.random32();
+		const second = entropy.random32();
+		const third = entropy.random32();
+		// A source that is stuck has no bits to bind a ticket to. Then only the counter keeps the nonces apart.
+		const isStuck = first === second && second === third;
+		writeUint32(target, BODY_OFFSET, first);
+		writeUint32(target, BODY_OFFSET + 4, second);
+		writeUint32(target, COUNTER_AT, isStuck ? this.counter : third ^ this.counter);
+		if (isStuck) return;
 		target[RECEIVER_AT + 1] = NO_TICKET >>> 8;
 		target[RECEIVER_AT + 2] = NO_TICKET;
-		writeUint32(target, BODY_OFFSET, entropy.random32());
-		writeUint32(target, BODY_OFFSET + 4, entropy.random32());
-		// With the counter, even a client whose random bits repeat uses no nonce twice.
-		writeUint32(target, COUNTER_AT, entropy.random32() ^ this.counter);
 	}
 
 	/**

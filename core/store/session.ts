@@ -8,7 +8,8 @@ export const ESTABLISHED = 2;
 /** The id of a free session. */
 export const FREE = -1;
 
-export class Session {
+/** It has the fields of its last reply itself: an object less saves a board two slots a session. */
+export class Session extends Reply {
 	/** Log index of the registration, or FREE. */
 	id = FREE;
 	/** The high half of the nonce, and above it the owner (core/opening.ts). */
@@ -20,10 +21,13 @@ export class Session {
 	request = 0;
 	/** Log index of the last entry that used the session. */
 	lastIndex = 0;
-	/** Reply to the last command. */
-	readonly reply = new Reply();
-	/** Replies to the commands before it that a window keeps (windows.ts). */
+	/** Replies to the commands before the last one that a window keeps (windows.ts). */
 	kept = 0;
+
+	/** Reply to the last command. */
+	get reply(): Reply {
+		return this;
+	}
 
 	/** True for a session that was opened in a cluster with a key, from level 3 on. */
 	get hasOwner(): boolean {

@@ -28,7 +28,7 @@ import { ESTABLISHED, FREE, ROW_BYTES, readRow, Session, writeRow } from "./sess
 import { Windows } from "./windows";
 
 /** Lines of the cache of sessions. */
-export const LINES = 32;
+export const LINES = 16;
 /** Sessions that wrote at most once may take one in so many places from idle sessions that wrote more often. */
 const NEWCOMERS_SHARE = 4;
 

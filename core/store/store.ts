@@ -162,11 +162,12 @@ export class Store extends Contents implements StateMachine {
 		// Raft thesis §6.3: the session's next command is applied, its last command gets the stored reply.
 		const row = this.command;
 		const id = row[SESSION];
+		// A lease may have the id of a session, if the entry of its grant had an opening.
+		if (operation >= EXPIRE) return this.applyOfLeader(operation, id, bytes);
 		let session: Session | undefined = this.sessions.lines[id % LINES];
 		if (session.id !== id) session = this.sessions.find(id);
 		// A command of an unknown session is never applied: the session's history is lost, so the command might run twice.
 		if (session === undefined) {
-			if (operation >= EXPIRE) return this.applyOfLeader(operation, id, bytes);
 			// Mark: a command arrives from a session that no longer exists
 			return this.refuse(operation === CLOSE ? DONE : SESSION_EXPIRED);
 		}
@@ -182,9 +183,8 @@ export class Store extends Contents implements StateMachine {
 		session.sequence = sequence;
 		session.request = request;
 		session.lastIndex = index;
-		const reply = session.reply;
-		this.execute(reply, operation, bytes, end);
-		return reply;
+		this.execute(session, operation, bytes, end);
+		return session;
 	}
 
 	/** Goes on with the command that is `unfinished`. The parameters are those of `apply`. */
@@ -234,8 +234,8 @@ export class Store extends Contents implements StateMachine {
 		session.request = request;
 		session.lastIndex = index;
 		row[SESSION] = session.id;
-		this.execute(session.reply, operation, bytes, end);
-		return session.reply;
+		this.execute(session, operation, bytes, end);
+		return session;
 	}
 
 	/** @param end offset after the command, which is also where its pair ends if it has one */

@@ -46,14 +46,13 @@ export class Windows {
 		let window = owners[0] === session ? 0 : owners.indexOf(session);
 		if (window < 0) window = this.take(session, index);
 		if (window < 0) return false;
-		const { reply } = from;
 		const at = (window * KEPT_MAX + (from.sequence % KEPT_MAX)) * COLUMNS;
 		rows[at] = from.request;
-		rows[at + 1] = reply.reason;
-		rows[at + 2] = reply.revision;
-		rows[at + 3] = reply.createRevision;
-		rows[at + 4] = reply.modRevision;
-		rows[at + 5] = reply.version;
+		rows[at + 1] = from.reason;
+		rows[at + 2] = from.revision;
+		rows[at + 3] = from.createRevision;
+		rows[at + 4] = from.modRevision;
+		rows[at + 5] = from.version;
 		return true;
 	}
 

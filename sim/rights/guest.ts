@@ -53,7 +53,7 @@ export function recordOf({ prefix, rights, salt }: User): string {
 /** Is told what a client sends and can read. */
 export interface Listener {
 	sends(guest: Guest, call: Call): void;
-	/** @param frame any plain frame that the client's key opens, whoever has asked for it */
+	/** @param frame any plain frame that the client's key opens, also one that another client has asked for */
 	reads(guest: Guest, frame: string): void;
 }
 

@@ -49,9 +49,9 @@ export class Oracle implements Listener {
 	serial = 1;
 	/** By key of a user whose end was acknowledged: the number of the next value then. */
 	readonly ended = new Map<User, number>();
-	/** Who has opened a session. */
+	/** By session: the user that has opened it. */
 	readonly owners = new Map<number, User>();
-	/** Who has sent a command. */
+	/** By command: the users that have sent it. */
 	private readonly authors = new Map<string, User[]>();
 	private readonly written = new Set<string>();
 	private judgedIndex = 0;
@@ -91,7 +91,7 @@ export class Oracle implements Listener {
 		};
 	}
 
-	/** @returns who has sent the command that was read. Two clients may have sent the same one */
+	/** @returns the users that have sent the command that was read. Two clients may have sent the same one */
 	private authorsOf(operation: number, bytes: Uint8Array): readonly User[] {
 		const { row } = this.reader;
 		const key = STRINGS[operation] === 0 ? "" : textOf(bytes, row[KEY_OFFSET], row[KEY_LENGTH]);

@@ -260,7 +260,7 @@ class Trial {
 	private judge(guest: Guest, call: Call, isEnded: boolean, startMs: number): void {
 		const { operation, reason } = call;
 		if (reason !== DONE && reason !== KEY_NOT_FOUND && reason !== CONFLICT) return;
-		this.noteSession(guest);
+		if (call.command !== 0) this.noteSession(guest);
 		this.revision = Math.max(this.revision, call.revision);
 		if (call.command === GRANT) this.leases = [call.lease, ...this.leases].slice(0, 2);
 		if (guest.user === OWNER) return;

@@ -89,9 +89,9 @@ export const LEVEL_MUTANTS: readonly Mutant[] = [
 		why: "replicas of two builds differ from there on, unnoticed",
 		edits: [
 			{
-				in: "Store.apply",
-				find: 'assert(operation >= 0, "a committed command is not understood");',
-				replace: "if (operation < 0) return this.refuse(BAD_REQUEST);",
+				in: "Store.open",
+				find: 'assert(operation > 0 && bytes[offset] === OPENING && this.hasOpenings, "a committed command is not understood");',
+				replace: "if (operation === 0) return this.refuse(BAD_REQUEST);",
 			},
 		],
 	},

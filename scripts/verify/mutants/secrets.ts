@@ -206,8 +206,8 @@ export const SECRET_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "ClientSeal.open",
-				find: "!cipher.equals(buffer, BODY_OFFSET, echoes, place * ECHO_BYTES, ECHO_BYTES)",
-				replace: "place < 0",
+				find: "!cipher.equals(buffer, BODY_OFFSET, echoes, echo, echoBytes)",
+				replace: "false",
 			},
 		],
 	},
@@ -279,7 +279,7 @@ export const SECRET_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Guard.mayChange",
-				find: "this.orderOf(offset, length) > 0",
+				find: "!isUserKey(this.request, offset, length)",
 				replace: "true",
 			},
 		],

@@ -80,7 +80,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		name: "a compaction may name an earlier revision than the last one",
 		oracle: "S4",
 		why: "the client is told that the earlier revision can be read",
-		edits: [{ in: "Store.compact", find: "if (revision <= this.history.compacted) return COMPACTED;", replace: "" }],
+		edits: [{ in: "Contents.compact", find: "if (revision <= this.history.compacted) return COMPACTED;", replace: "" }],
 	},
 	{
 		id: "141",

@@ -184,8 +184,9 @@ describe("sealed frames of clients", () => {
 			const clients: { visitor: Visitor; ticket: number; frames: Uint8Array[]; taken: Set<number> }[] = [];
 			const rows = new Array<number>(ROWS).fill(-1);
 			let issued = 0;
+			let bits = 0;
 			const join = () => {
-				const visitor = new Visitor(100 + clients.length);
+				const visitor = new Visitor(100 + clients.length, SECRET, undefined, issued % 2 === 0 ? () => 5 : () => ++bits);
 				node.hear(visitor.address, visitor.write(node, QUESTION));
 				const [ticket] = node.take();
 				assert.equal(visitor.seal.open(ticket, ticket.length), WANTS_AGAIN);

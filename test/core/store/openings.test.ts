@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Command, DELETE_RANGE, PUT, TRANSACTION } from "../../../core/command";
+import { type Command, DELETE_RANGE, EXPIRE, GRANT, PUT, TRANSACTION } from "../../../core/command";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { ENTRY_CONFIGURATION } from "../../../core/entry";
 import { OPENINGS_LEVEL } from "../../../core/level";
@@ -56,6 +56,13 @@ for (const [engine, limits] of Object.entries({ arena: ARENA, tree: onFlash(AREN
 				assert.equal(machine.apply(first(nonce, machine.store.appliedIndex)).reason, DONE);
 			}
 			assert.equal(machine.store.revision, 12);
+		});
+
+		it("ends a lease that has the id of the session which its grant has opened", () => {
+			const machine = machineAt();
+			machine.apply(opening(0, 1, { operation: GRANT, session: 1, sequence: 1, number: 60 }));
+			machine.apply(encode({ operation: EXPIRE, session: 2 }));
+			assert.deepEqual([machine.store.leases.count, machine.put(2, 2, "a", "1").reason], [0, DONE]);
 		});
 
 		it("gives two owners with one nonce a session each", () => {
