@@ -34,7 +34,7 @@ import type { Responder } from "./responder";
 interface Users {
 	readonly owner: number;
 	readonly isGuest: boolean;
-	readonly guestSession: number;
+	guestSession: number;
 	awaitIndex(index: number): void;
 	confirmed(call: number): void;
 	fitRead(): void;

@@ -21,7 +21,14 @@ import { NO_CALL } from "../raft/data/proposals";
 import type { Raft } from "../raft/raft";
 import { BUSY, DONE, SESSION_LIMIT } from "../reasons";
 import type { Store } from "../store/store";
-import { OPERATION_WRITE, REQUEST_LIMIT, RESPONSE_OFFER } from "../wire/client-messages";
+import {
+	OPERATION_REGISTER,
+	OPERATION_WRITE,
+	REQUEST_LIMIT,
+	REQUEST_OPERATION,
+	RESPONSE,
+	RESPONSE_OFFER,
+} from "../wire/client-messages";
 import type { Answers } from "./answers";
 import { ORIGIN_SILENT } from "./calls";
 
@@ -33,7 +40,7 @@ const NOTES = IDLE_MS / NOTE_MS + 1;
 /** After an administrator has found no place, other users get none for so long. */
 const PRECEDENCE_MS = 3000;
 
-/** Results of `admit` besides the reasons: the client has its answer; and the entry is the opening in the responder's page. */
+/** Results of `admit` besides the reasons: the client gets an offer; and the entry is the opening in the responder's page. */
 export const OFFERED = -1;
 export const REWRITTEN = -2;
 
@@ -51,6 +58,8 @@ export class Registrations {
 	/** Offers whose opening has not come yet; and the index in the last one. */
 	private offers = 0;
 	private offeredIndex = 0;
+	/** The index of the last CLOSE. */
+	private closeIndex = 0;
 	private precedenceUntilMs = 0;
 	private readonly raft: Raft;
 	private readonly store: Store;
@@ -99,7 +108,10 @@ export class Registrations {
 
 	private admitOpening(bytes: Uint8Array, offset: number): number {
 		setOwner(bytes, offset, this.owner);
-		if (this.store.sessions.withNonce(openingHigh(bytes, offset), openingLow(bytes, offset)) !== undefined) return DONE;
+		const known = this.store.sessions.withNonce(openingHigh(bytes, offset), openingLow(bytes, offset));
+		const { admission } = this.answers;
+		if (known !== undefined && admission?.isGuest) admission.guestSession = known.id;
+		if (known !== undefined) return DONE;
 		if (this.offers === 0) return this.promise();
 		this.offers--;
 		return DONE;
@@ -107,7 +119,9 @@ export class Registrations {
 
 	/** The end of a session that has written since an offer would make the store refuse its opening. */
 	private admitClose(id: number): number {
-		return this.offers > 0 && (this.store.sessions.find(id)?.lastIndex ?? 0) > this.offeredIndex ? BUSY : DONE;
+		if (this.offers > 0 && (this.store.sessions.find(id)?.lastIndex ?? 0) > this.offeredIndex) return BUSY;
+		this.closeIndex = this.raft.log.lastIndex + 1;
+		return DONE;
 	}
 
 	private register(nonceHigh: number, nonceLow: number): number {
@@ -115,17 +129,50 @@ export class Registrations {
 		const isKnown = store.sessions.withNonce(owner * OWNER_UNIT + nonceHigh, nonceLow) !== undefined;
 		const reason = isKnown ? DONE : this.promise();
 		if (reason !== DONE || !store.hasOpenings) return reason;
-		const commandBytes = answers.request.fields[REQUEST_LIMIT];
-		const fits = commandBytes > 0 && OPENING_BYTES + commandBytes <= store.limits.commandBytes;
-		// Only a leader that has applied an entry of its term has an index that is new enough.
-		if (!fits || raft.appliedIndex < raft.termStartIndex) {
-			writeOpening(answers.responder.page, nonceHigh, nonceLow);
-			setOwner(answers.responder.page, 0, owner);
-			return REWRITTEN;
+		if (this.mayOffer(isKnown) && (isKnown || this.confirm())) {
+			if (isKnown) answers.replyNumber(RESPONSE_OFFER, raft.commitIndex);
+			return OFFERED;
 		}
-		if (!isKnown && this.offers++ === 0) this.offeredIndex = raft.commitIndex;
-		answers.replyNumber(RESPONSE_OFFER, raft.commitIndex);
-		return OFFERED;
+		writeOpening(answers.responder.page, nonceHigh, nonceLow);
+		setOwner(answers.responder.page, 0, owner);
+		return REWRITTEN;
+	}
+
+	/** @returns true if the client wants an offer, and the leader could take its command now */
+	private mayOffer(isKnown: boolean): boolean {
+		const { commitIndex, log, proposals, termStartIndex } = this.raft;
+		const commandBytes = this.answers.request.fields[REQUEST_LIMIT];
+		const isRegistration = this.answers.request.fields[REQUEST_OPERATION] === OPERATION_REGISTER;
+		if (!isRegistration || commandBytes === 0 || OPENING_BYTES + commandBytes > this.store.limits.commandBytes)
+			return false;
+		if (!isKnown && (proposals.count >= proposals.limit || log.lastIndex >= proposals.lastAdmitted)) return false;
+		// The store would refuse an index from before a CLOSE, and the entries of an earlier term may have one.
+		return commitIndex >= Math.max(termStartIndex, isKnown ? 0 : this.closeIndex);
+	}
+
+	/**
+	 * Lets a quorum confirm the leader before `offer`. So a new client of a cluster without a quorum sends no write, and
+	 * knows that none was made.
+	 * @returns false if there is no room for that
+	 */
+	private confirm(): boolean {
+		const { answers, raft } = this;
+		const call = answers.open(false);
+		if (call === NO_CALL) return false;
+		if (raft.read(call) !== DONE) {
+			answers.calls.close(call);
+			return false;
+		}
+		if (this.offers++ === 0) this.offeredIndex = raft.commitIndex;
+		return true;
+	}
+
+	/** Answers a registration that a quorum has confirmed. */
+	offer(call: number): void {
+		const { answers, raft, store } = this;
+		answers.begin(call, DONE, store.revision, RESPONSE);
+		answers.responder.response.fields[RESPONSE_OFFER] = raft.commitIndex;
+		answers.end(call, answers.responder.page, 0, 0);
 	}
 
 	/** Keeps a place for a new session. @returns DONE, or the reason why there is none */
@@ -179,7 +226,8 @@ export class Registrations {
 		fields[2] = U32_MAX;
 		const length = writeArray(responder.page, 0, responder.page.length, row, 0, 3, 0, 0);
 		const reason = this.raft.propose(ENTRY_COMMAND, responder.page, 0, length, call);
-		if (reason !== DONE) calls.close(call);
+		if (reason === DONE) this.closeIndex = this.raft.log.lastIndex;
+		else calls.close(call);
 		return reason;
 	}
 }

@@ -289,6 +289,7 @@ export class Requests {
 		if (isOwn && isRead && reason === DONE) return this.reads.queue.add(call);
 		if (isOwn) return this.endOwn(call, reason, isRead || isChange ? this.machine.revision : 0);
 		if (isRead) return this.reads.complete(call, reason);
+		if (reason === DONE && operation === OPERATION_REGISTER) return this.registrations?.offer(call);
 		if (reason === DONE && isOfOneNode(operation)) {
 			answers.admission?.confirmed(call);
 			return this.complete(call, BUSY);

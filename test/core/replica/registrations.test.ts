@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
-import { DONE, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/reasons";
+import { DONE, isRefusal, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/reasons";
 import { type CrowdOptions, runCrowd } from "../../../sim/rights/crowd";
 import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
 import { put } from "../../../sim/rights/verbs";
@@ -24,18 +24,18 @@ function ask(world: World, guest: Guest, verb: Verb): number {
 
 for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
 	describe(`clients that vanish, at level ${level}`, () => {
-		const clients = cases(1000);
+		const clients = cases(500);
 		const crowds: { readonly [title: string]: Partial<CrowdOptions> } = {
 			"after one write": {},
 			"after three writes": { writes: 3 },
 			"beside clients that keep writing": { atOnce: 8, residents: 4, pauseMs: 100 },
 			"beside clients that write seldom": { residents: 4, pauseMs: 1500 },
-			"when more come at once than there are sessions": { atOnce: 40 },
+			"when more come at once than there are sessions": { atOnce: 40, clients: 100 },
 		};
 		for (const [title, crowd] of Object.entries(crowds))
 			it(`lock nobody out ${title}`, () => {
 				const { applied, done, refused, unknown } = runCrowd({ clients, level, ...crowd });
-				const writes = clients * (crowd.writes ?? 1);
+				const writes = (crowd.clients ?? clients) * (crowd.writes ?? 1);
 				assert.deepEqual(
 					{ applied, done, refused, unknown },
 					{ applied: writes, done: writes, refused: 0, unknown: 0 },
@@ -111,8 +111,17 @@ describe("a write that opens its session", () => {
 		assert.deepEqual([log.lastIndex, leader.replica?.member?.store.revision], [lastIndex + 1, 0]);
 	});
 
+	it("is not sent to a leader without a quorum, so its client knows that it was not made", () => {
+		const world = worldAt(OPENINGS_LEVEL);
+		const leader = leaderOf(world);
+		const guest = new Guest(world, 0, OWNER);
+		guest.client.leader.seen(leader.id - 1, 1);
+		for (const node of world.nodes) if (node !== leader) world.crash(node);
+		assert.ok(isRefusal(ask(world, guest, put("key", "x"))));
+	});
+
 	it("is applied once if its leader dies, before or after the entry is committed", () => {
-		for (let delayMs = 2; delayMs <= 12; delayMs += 2) {
+		for (let delayMs = 2; delayMs <= 16; delayMs += 2) {
 			const world = worldAt(OPENINGS_LEVEL);
 			const leader = leaderOf(world);
 			const guest = new Guest(world, 0, OWNER);

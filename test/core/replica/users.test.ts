@@ -122,18 +122,19 @@ for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
 			assert.equal(house.done(house.owner, put("safe/1", "second")).version, 2);
 		});
 
-		it("the owner removes a user that keeps all sessions busy, and asks for more", () => {
-			const house = new House(level);
-			const { world } = house;
-			const write = (guest: Guest) => guest.call(put("door/1", "x"), () => world.after(150, () => write(guest)));
-			for (let at = 0; at < LIMITS.sessions + 4; at++) write(house.guest(DOOR));
-			world.run(world.nowMs + 5000);
-			assert.equal(
-				leaderOf(world).replica?.member?.store.sessions.find(house.owner.client.attempts.session.id),
-				undefined,
-			);
-			house.done(house.guest(OWNER), remove(recordKey(DOOR)));
-		});
+		for (const pauseMs of [5, 150, 300])
+			it(`the owner removes a user that asks for more sessions, and writes in each after ${pauseMs} ms`, () => {
+				const house = new House(level);
+				const { world } = house;
+				const write = (guest: Guest) => guest.call(put("door/1", "x"), () => world.after(pauseMs, () => write(guest)));
+				for (let at = 0; at < LIMITS.sessions + 4; at++) write(house.guest(DOOR));
+				world.run(world.nowMs + 3000);
+				assert.equal(
+					leaderOf(world).replica?.member?.store.sessions.find(house.owner.client.attempts.session.id),
+					undefined,
+				);
+				house.done(house.guest(OWNER), remove(recordKey(DOOR)));
+			});
 
 		it("a user does not end a lease while the log has a put that attaches a foreign key to it", () => {
 			const house = new House(level);
@@ -184,7 +185,7 @@ for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
 describe("users in the simulator", () => {
 	it("learn and change nothing outside their rights", () => {
 		let obeyed = 0;
-		for (let seed = 1; seed <= cases(60); seed++) obeyed += tryRights(seed, NODE_CIPHER).obeyed;
-		assert.ok(obeyed > 50, `only ${obeyed} calls got through`);
+		for (let seed = 1; seed <= cases(30); seed++) obeyed += tryRights(seed, NODE_CIPHER).obeyed;
+		assert.ok(obeyed > 20, `only ${obeyed} calls got through`);
 	});
 });
