@@ -55,7 +55,7 @@ export class Registrations {
 	/** What `Sessions.opened` will be when all admitted clients have their sessions; and when the last one was admitted. */
 	private promised = 0;
 	private promisedMs = 0;
-	/** Offers whose opening has not come yet; and the index in the last one. */
+	/** Offers whose opening has not come yet; and the commit index at the first of them. */
 	private offers = 0;
 	private offeredIndex = 0;
 	/** The index of the last CLOSE. */

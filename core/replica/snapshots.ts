@@ -33,7 +33,6 @@ import type { Writer } from "./writer";
 
 /** Slices of an own snapshot in one turn, if its work lasts. */
 const SLICES_PER_TURN = 3;
-
 /** No snapshot is being received. */
 const NOTHING = -1;
 
@@ -104,6 +103,7 @@ export class Snapshots {
 		this.encode(configuration);
 	}
 
+	/** As `SnapshotProgress.takeConfiguration`. */
 	takeConfiguration(bytes: Uint8Array, offset: number, length: number): void {
 		assert(length <= this.configuration.length, "the configuration has too many members");
 		copy(this.configuration, 0, bytes, offset, length);
