@@ -46,5 +46,6 @@ export function rangeOf(prefix: Uint8Array): Range {
 	range.length = prefix.length;
 	range.endBytes = new Uint8Array(prefix.length + 1);
 	range.endLength = prefixEnd(range.endBytes, prefix, 0, prefix.length);
+	range.hideUsers();
 	return range;
 }

@@ -4,12 +4,12 @@
  */
 import { assert } from "../assert";
 import { CLOSE, REGISTER, WINDOW } from "../command";
-import { BUSY, DONE, UNREACHABLE } from "../reasons";
+import { BUSY, DONE, OUTCOME_UNKNOWN, UNREACHABLE } from "../reasons";
 import { OPERATION_REGISTER, OPERATION_WRITE } from "../wire/client-messages";
 import { Call, DUE, FREE, HELD, QUEUED, RESTING } from "./call";
 import type { Endpoints } from "./endpoints";
 import { Leader } from "./leader";
-import type { ClientLimits } from "./limits";
+import { type ClientLimits, COMMAND_OVERHEAD_BYTES } from "./limits";
 import { Paths } from "./paths";
 import { Session } from "./session";
 import { Jitter, RETRY_MS_MIN } from "./timing";
@@ -148,14 +148,18 @@ export class Attempts {
 	private beginWrite(call: Call): void {
 		const session = this.session;
 		if (session.isSpent()) session.gone();
+		const isWrite = call.command !== CLOSE && call.command !== REGISTER;
+		if (isWrite) session.doubt(this.nowMs);
+		else if (call.command === CLOSE && session.isFleeting()) session.gone();
 		const isOpen = session.isOpen();
 		if (this.nowMs >= call.deadlineMs) call.finish(call.reason);
-		else if (isOpen ? call.command === REGISTER : call.command === CLOSE) {
+		else if (isOpen ? call.command === REGISTER : call.command === CLOSE && !session.mayBeOpen()) {
 			call.session = session.id;
 			call.finish(DONE);
 		} else if (isOpen) this.beginCommand(call, this.leader.first());
 		else {
 			call.operation = OPERATION_REGISTER;
+			call.limit = isWrite ? COMMAND_OVERHEAD_BYTES + call.firstLength + call.secondLength : 0;
 			this.begin(call, this.leader.first());
 		}
 	}
@@ -163,7 +167,8 @@ export class Attempts {
 	/** Sends the call's command in the open session to the member at `place`. */
 	beginCommand(call: Call, place: number): void {
 		call.operation = OPERATION_WRITE;
-		call.session = this.session.id;
+		call.limit = 0;
+		call.session = this.session.offer || this.session.id;
 		call.sequence = this.session.nextSequence();
 		this.begin(call, place);
 	}
@@ -202,6 +207,8 @@ export class Attempts {
 	answer(call: Call, reason: number): void {
 		call.finish(reason);
 		if (call.command === 0) return;
+		if (call === this.line[0]) this.session.used(this.nowMs);
+		if (reason === OUTCOME_UNKNOWN) this.session.isCertain = false;
 		if (this.width < this.window) this.width++;
 		this.leave(call);
 		this.sendWrites();

@@ -2,8 +2,11 @@
 import { assert } from "../assert";
 import { Command, REGISTER } from "../command";
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../limits";
+import { OPENING_BYTES, writeOpening } from "../opening";
+import { isUsersEnd, mayReachUsers, WITHOUT_USERS } from "../user-keys";
 import {
 	ClientMessage,
+	isOfLeases,
 	NONCE_HIGH,
 	NONCE_LOW,
 	OPERATION_REGISTER,
@@ -24,6 +27,12 @@ import { CLIENT_ID, Frame } from "../wire/frame";
 import type { Call } from "./call";
 import { COMMAND_OVERHEAD_BYTES } from "./limits";
 import type { Session } from "./session";
+
+/** A read sees the records of users only if it asks for exactly those. */
+function flagsOf({ bytes, firstLength, flags, operation, secondLength }: Call): number {
+	const mayReach = !isOfLeases(operation) && mayReachUsers(bytes, 0, firstLength);
+	return mayReach && !isUsersEnd(bytes, firstLength, secondLength) ? flags | WITHOUT_USERS : flags;
+}
 
 export class Datagrams {
 	/** The datagram to send. `write` returns its length. */
@@ -72,7 +81,7 @@ export class Datagrams {
 		request.fields[REQUEST_BYTES] = pageBytes;
 		request.fields[READ_REQUEST_NOT_BEFORE] = call.notBefore;
 		request.fields[READ_REQUEST_REVISION] = call.atRevision;
-		request.fields[READ_REQUEST_FLAGS] = call.flags;
+		request.fields[READ_REQUEST_FLAGS] = call.command === 0 ? flagsOf(call) : 0;
 		// A command for another state machine than the store is in the call as it is (commands.ts).
 		const isCommand = call.command !== 0;
 		const first = isCommand ? this.commandBytes : call.bytes;
@@ -125,7 +134,11 @@ export class Datagrams {
 		command.valueOffset = call.firstLength;
 		command.valueLength = call.secondLength;
 		this.commandBytes[0] = position;
-		const start = position === 0 ? 0 : 1;
+		let start = position === 0 ? 0 : 1;
+		if (session.offer !== 0) {
+			writeOpening(this.commandBytes, this.nonceHigh, session.nonceLow);
+			start = OPENING_BYTES;
+		}
 		const length = command.write(this.commandBytes, start, this.commandBytes.length, call.bytes, call.bytes);
 		assert(length >= 0, "a command does not fit its buffer");
 		return length;

@@ -1,7 +1,7 @@
 /** Every capacity of a client. Its constructor allocates all memory. */
 import { DATAGRAM_BYTES } from "../limits";
 
-/** The most bytes that a command's array head, integers and string headers take. */
+/** The most bytes that a command's opening, array head, integers and string headers take. */
 export const COMMAND_OVERHEAD_BYTES = 48;
 
 export interface ClientLimits {

@@ -37,6 +37,8 @@ import {
 	OPERATION_WATCH,
 	OPERATION_WRITE,
 	RESPONSE_LEADER,
+	RESPONSE_MORE,
+	RESPONSE_OFFER,
 	RESPONSE_REASON,
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
@@ -45,7 +47,7 @@ import type { Attempts } from "./attempts";
 import { type Call, WAITING } from "./call";
 import { NO_ENDPOINT } from "./endpoints";
 import { endReason } from "./paths";
-import { HOPS_MAX, NO_LEADER_REST_MS, RETRY_MS_MAX, TRANSFERRING_REST_MS } from "./timing";
+import { HOPS_MAX, NO_LEADER_REST_MS, RETRY_MS_MAX, SESSION_REST_MS, TRANSFERRING_REST_MS } from "./timing";
 
 /** In `expected` of a transfer: the asked member did not answer and may have handed over. */
 const SILENT = 1;
@@ -113,7 +115,9 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 		case NOT_READY:
 			// Mark: a client gets the answer that the leader is busy or its log is full
 			call.reason = reason;
-			backOff(attempts, call, place);
+			// With ever longer pauses, each later client would get a free session first.
+			if (reason === BUSY && call.operation === OPERATION_REGISTER) attempts.rest(call, place, SESSION_REST_MS);
+			else backOff(attempts, call, place);
 			return;
 		default:
 			// RECOVERING, UNFORMATTED: this member cannot help now. OUTCOME_UNKNOWN: it lost leadership
@@ -189,9 +193,12 @@ export function onStatus(attempts: Attempts, call: Call, response: ClientMessage
 function onFinal(attempts: Attempts, call: Call, response: ClientMessage, place: number): void {
 	const reason = response.fields[RESPONSE_REASON];
 	if (reason === DONE && !isOfOneNode(call.operation)) attempts.leader.seen(place, response.fields[RESPONSE_TERM]);
-	if (call.operation === OPERATION_REGISTER && reason === DONE) {
-		attempts.session.opened(response.fields[RESPONSE_SESSION]);
-		if (call.command !== REGISTER) {
+	const { session } = attempts;
+	const isRegistered = call.operation === OPERATION_REGISTER && reason === DONE;
+	if (isRegistered || (call.command !== 0 && session.offer !== 0)) {
+		session.opened(response.fields[RESPONSE_SESSION], response.fields[RESPONSE_MORE] === 1);
+		session.offer = isRegistered && !session.isOpen() ? response.fields[RESPONSE_OFFER] : 0;
+		if (isRegistered && call.command !== REGISTER) {
 			attempts.beginCommand(call, place);
 			attempts.sendWrites();
 			return;

@@ -10,6 +10,8 @@ export const RETRY_MS_MAX = 4000;
 export const NO_LEADER_REST_MS = 400;
 /** Pause after TRANSFERRING. A transfer takes two exchanges of messages, and the old leader soon knows the next one. */
 export const TRANSFERRING_REST_MS = 50;
+/** Pause of a client that waits for a place among the sessions. */
+export const SESSION_REST_MS = 125;
 /** Leader hints that the client follows before it pauses: two members may name each other. */
 export const HOPS_MAX = 3;
 /** How long a call may take with all its attempts, unless the caller sets another time. */

@@ -23,6 +23,7 @@ import { BAD_REQUEST, COMPACTED, DONE, NO_STATE } from "../reasons";
 import { Changes } from "../store/changes";
 import { Range } from "../store/range";
 import type { Store } from "../store/store";
+import { WITHOUT_USERS } from "../user-keys";
 import { READ_RESPONSE, READ_RESPONSE_COUNT, RESPONSE_MOD_REVISION, RESPONSE_MORE } from "../wire/client-messages";
 import { METRIC_SLOW_WATCHES } from "../wire/records";
 import { WATCHING, WORK_DATAGRAM } from "../work";
@@ -161,5 +162,6 @@ export class Watches {
 		const from = strings.offsets[call];
 		const length = strings.firstLengths[call];
 		this.range.set(strings.bytes, from, length, from + length, strings.secondLengths[call]);
+		if ((this.answers.calls.flags[call] & WITHOUT_USERS) !== 0) this.range.hideUsers();
 	}
 }

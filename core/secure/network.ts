@@ -105,7 +105,7 @@ export class SealedNetwork implements Network {
 	readonly keys: Keys;
 	private readonly self: Self;
 	private readonly room: Scratch;
-	private readonly visitors: Visitors;
+	readonly visitors: Visitors;
 	/** Judges the requests of clients with rights of their own. Without it, the node drops them. */
 	judge: Judge | null = null;
 	/** Datagrams that this network has dropped since boot, by `-reason` of core/wire/drops.ts. */

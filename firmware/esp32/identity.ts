@@ -5,6 +5,7 @@
 
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
+import { BUILD } from "../../core/raft/data/levels";
 import { mixedLoopback, unusableMembers } from "../../core/replica/usable";
 
 /** UDP port of a member without a port of its own. The emulated boards use it too. */
@@ -165,6 +166,7 @@ export function ownMember(identity: BoardIdentity): Member {
  */
 export function initialConfiguration(identity: BoardIdentity, membersMax: number): Configuration {
 	const configuration = new Configuration(identity.members.length);
+	configuration.level = BUILD.highest;
 	for (const { id, incarnation, address, port } of identity.members)
 		configuration.add(id, incarnation, ROLE_VOTER, address, port);
 	const problem = unusableMembers(configuration, membersMax);

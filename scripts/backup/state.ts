@@ -1,6 +1,8 @@
 /** Reads the whole store of a running cluster as it was at one revision. */
+import { isDeepStrictEqual } from "node:util";
 import { COMPACTED, DONE } from "../../core/reasons";
-import { type BalsaClient, WatchFailure } from "../../platform/node/client";
+import { isUserKey, USERS_BEGIN, USERS_END } from "../../core/user-keys";
+import { type BalsaClient, type Pair, WatchFailure } from "../../platform/node/client";
 import { addressName } from "../../platform/node/network";
 import type { StoreState } from "../../platform/node/restored-image";
 import { failureOf, refused } from "../cli/exit";
@@ -76,6 +78,13 @@ async function readLeases(client: BalsaClient, timeoutMs: number): Promise<Reado
 	return new Map(leases.map(({ lease, seconds }) => [lease, seconds]));
 }
 
+/** @returns the records of the users, which other ranges and watches leave out */
+async function readUsers(client: BalsaClient, timeoutMs: number): Promise<readonly Pair[]> {
+	const { pairs, reason } = await client.range(Uint8Array.from(USERS_BEGIN), Uint8Array.from(USERS_END), {}, timeoutMs);
+	if (reason !== DONE) throw failureOf(reason);
+	return pairs.filter(({ key }) => isUserKey(key, 0, key.length));
+}
+
 /**
  * Begins again while others write so fast that the history does not reach from one answer to the next.
  * @param timeoutMs how long to try, and how long to wait for each answer
@@ -85,18 +94,21 @@ async function readState(client: BalsaClient, progress: Progress, timeoutMs: num
 	const endMs = performance.now() + timeoutMs;
 	while (performance.now() < endMs) {
 		const before = await readLeases(client, timeoutMs);
+		const users = await readUsers(client, timeoutMs);
 		const found = await readPairs(client, progress, timeoutMs);
-		if (found === undefined) {
+		if (found === undefined || !isDeepStrictEqual(users, await readUsers(client, timeoutMs))) {
 			progress.clear();
 			continue;
 		}
 		const after = await readLeases(client, timeoutMs);
+		const others = found.pairs.filter(({ key }) => !isUserKey(key, 0, key.length));
+		const pairs = [...users, ...others].sort((one, other) => Buffer.compare(one.key, other.key));
 		// Only leases of that revision: together with later ones, they may be more than a cluster can have.
 		const seconds = new Map(Array.from(before).filter(([lease]) => after.has(lease)));
-		for (const { lease } of found.pairs)
+		for (const { lease } of pairs)
 			if (lease > 0) seconds.set(lease, after.get(lease) ?? before.get(lease) ?? ENDED_SECONDS);
 		const sorted = [...seconds].sort(([one], [other]) => one - other);
-		return { ...found, leases: sorted.map(([lease, time]) => ({ lease, seconds: time })) };
+		return { ...found, pairs, leases: sorted.map(([lease, time]) => ({ lease, seconds: time })) };
 	}
 	throw refused(
 		"HISTORY_TOO_SHORT: others write so fast that changes are forgotten before they are read; nothing was written. Try again when the cluster has less to do, or try for longer (--timeout)",

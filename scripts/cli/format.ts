@@ -4,6 +4,7 @@ import { type Command, Option } from "commander";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import { STAYS_DOWN } from "../../core/journal/superblock";
+import { BUILD } from "../../core/raft/data/levels";
 import { fingerprintText, firstFingerprint, joiningConfiguration } from "../../core/replica/format";
 import { mixedLoopback, unusableMembers } from "../../core/replica/usable";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../platform/node/cluster-id";
@@ -30,6 +31,8 @@ interface FormatOptions {
 	readonly join?: boolean;
 	/** The node is a witness: it keeps no state in this incarnation. */
 	readonly witness?: boolean;
+	/** The level of a new cluster. */
+	readonly level: number;
 	/** Name of a profile. */
 	readonly profile: string;
 	readonly data: string;
@@ -76,6 +79,7 @@ async function configurationOf(options: FormatOptions, identity: Identity): Prom
 	if (options.join) return joiningConfiguration(identity, options.witness);
 	const { members } = profileNamed(options.profile).limits;
 	const configuration = new Configuration(members);
+	configuration.level = options.level;
 	for (const peer of [...(options.peers ?? [])].sort((a, b) => a.id - b.id)) {
 		const { address } = await resolveMember(peer);
 		configuration.add(peer.id, 1, ROLE_VOTER, addressNumber(address), peer.port);
@@ -138,6 +142,12 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 		.option(
 			"--stays-down",
 			"after damage to its flash, the member waits for a person, and does not return by itself in its next incarnation",
+		)
+		.option(
+			"--level <n>",
+			"the level of a new cluster; 1 if an earlier version has formatted the other members",
+			integer(BUILD.lowest, BUILD.highest),
+			BUILD.highest,
 		)
 		.option("--force", "replace an existing node; its data and its promises are deleted")
 		.addHelpText(

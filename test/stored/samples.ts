@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { Cipher } from "../../core/ports";
 import { DONE } from "../../core/reasons";
 import { Keys, keyOfUser } from "../../core/secure/keys";
+import { USERS_BEGIN, USERS_END } from "../../core/user-keys";
 import { Crashes } from "../../firmware/esp32/crashes";
 import { PREPARED, PREPARING, Settings } from "../../firmware/esp32/settings";
 import { NODE_CIPHER } from "../../platform/node/cipher";
@@ -57,11 +58,12 @@ export class LoneMember {
 		const client = await BalsaClient.open({ clusterHigh, clusterLow, members, key: readClientFile(keyFile) });
 		try {
 			const range = await client.range("", "", { revision });
+			const users = await client.range(Uint8Array.from(USERS_BEGIN), Uint8Array.from(USERS_END), { revision });
 			const { leases, reason } = await client.leases();
-			assert.deepEqual([range.reason, reason], [DONE, DONE]);
+			assert.deepEqual([range.reason, users.reason, reason], [DONE, DONE, DONE]);
 			return {
 				revision: range.revision,
-				keys: range.pairs.map((one) => [
+				keys: [...users.pairs, ...range.pairs].map((one) => [
 					hex(one.key),
 					hex(one.value),
 					one.createRevision,

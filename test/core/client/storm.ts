@@ -52,7 +52,7 @@ const REFUSALS: readonly number[] = Object.freeze([
 
 /** The result of `Storm.run(STEPS)` on every engine. */
 export const STEPS = 4000;
-export const STORM_DIGEST = 4196567343;
+export const STORM_DIGEST = 429154853;
 export const STORM_ANSWERS = 749;
 
 export class Storm {

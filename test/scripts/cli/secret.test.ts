@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSecretFile } from "../../../platform/node/secret-file";
+import { readBackup } from "../../../scripts/backup/file";
 import { HostCluster } from "./host-cluster";
 import { runCommand } from "./in-process";
 
@@ -69,6 +70,15 @@ describe("a cluster with a key", () => {
 		])
 			assert.match((await as(name, ...words)).error, /^balsa: FORBIDDEN: /, words.join(" "));
 		assert.equal((await cluster.balsa("user", "list", ...admin)).out, "door\tread,write\tdoor/\nviewer\tread\t\n");
+		assert.equal((await cluster.balsa("backup", file("backup"), ...admin)).error, "");
+		const { pairs } = readBackup(readFileSync(file("backup")), "backup");
+		assert.equal(pairs.filter(({ key }) => key[0] === 0).length, 2, "a backup has the users");
+		assert.equal((await cluster.balsa("member", "set", "--level", "3", ...admin)).error, "");
+		assert.equal((await cluster.balsa("delete", "--prefix", "", ...admin)).error, "");
+		assert.equal((await as("door", "put", "door/1", "open")).error, "");
+		assert.equal((await as("viewer", "get", "--prefix", "")).out, "door/1\topen\n");
+		const prefixed = await cluster.balsa("user", "add", "x", file("x"), "--rights", "admin", "--prefix", "d", ...admin);
+		assert.deepEqual([prefixed.code, /leave out --prefix/.test(prefixed.error)], [2, true]);
 		const next = await cluster.balsa("user", "rotate", "door", file("next"), ...admin);
 		assert.equal(next.error, "");
 		assert.notEqual((await as("door", "get", "door/1", "--timeout", "700")).code, 0);
