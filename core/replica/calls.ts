@@ -15,6 +15,8 @@ export const ORIGIN_CLIENT = 1;
 const ORIGIN_LOCAL = 2;
 /** The leader itself ends a lease or notes its remaining time (lease-clock.ts). */
 export const ORIGIN_LEADER = 3;
+/** The leader itself ends a session (registrations.ts). Nobody waits for that. */
+export const ORIGIN_SILENT = 4;
 
 const FREE = 0;
 
@@ -26,6 +28,7 @@ export class Calls {
 	readonly requests: Uint32Array;
 	readonly addresses: Uint32Array;
 	readonly ports: Uint16Array;
+	/** By call, for a read: its limit. For any other call of a client: its user (admission.ts). */
 	readonly limits: Uint16Array;
 	/** By call, for a read: most bytes of its page, 0 for as many as fit. */
 	readonly pageBytes: Uint16Array;
@@ -99,7 +102,7 @@ export class Calls {
 	}
 
 	/**
-	 * @param origin ORIGIN_LOCAL or ORIGIN_LEADER
+	 * @param origin any but ORIGIN_CLIENT
 	 * @returns a call of this node, or NO_CALL when all are under way
 	 */
 	openLocal(operation: number, origin = ORIGIN_LOCAL): number {

@@ -1,5 +1,6 @@
 /** One session of a client, and its row in a snapshot. */
 import { assert } from "../assert";
+import { OWNER_UNIT } from "../opening";
 import { Reply } from "../reply";
 
 /** From this sequence number on, a session belongs to a client that keeps working, not to one that writes once. */
@@ -7,9 +8,11 @@ export const ESTABLISHED = 2;
 /** The id of a free session. */
 export const FREE = -1;
 
-export class Session {
+/** It has the fields of its last reply itself: an object less saves a board two slots a session. */
+export class Session extends Reply {
 	/** Log index of the registration, or FREE. */
 	id = FREE;
+	/** The high half of the nonce, and above it the owner (core/opening.ts). */
 	nonceHigh = 0;
 	nonceLow = 0;
 	/** Number of the last command, 0 before the first. Clients count from 1. */
@@ -18,10 +21,18 @@ export class Session {
 	request = 0;
 	/** Log index of the last entry that used the session. */
 	lastIndex = 0;
-	/** Reply to the last command. */
-	readonly reply = new Reply();
-	/** Replies to the commands before it that a window keeps (windows.ts). */
+	/** Replies to the commands before the last one that a window keeps (windows.ts). */
 	kept = 0;
+
+	/** Reply to the last command. */
+	get reply(): Reply {
+		return this;
+	}
+
+	/** True for a session that was opened in a cluster with a key, from level 3 on. */
+	get hasOwner(): boolean {
+		return this.nonceHigh >= OWNER_UNIT;
+	}
 
 	/** @returns the session's rank for eviction: 0 if it never wrote, 1 if it wrote once, 2 if more often */
 	standing(): number {
