@@ -74,14 +74,12 @@ export class Admission {
 	private confirmedId = 0;
 	private confirmedUntilMs = 0;
 	private readonly raft: Raft;
-	private readonly store: Store;
 	private readonly answers: Answers;
 	private readonly visitors: Visitors;
 
 	constructor(raft: Raft, store: Store, answers: Answers, visitors: Visitors) {
 		this.guard = new Guard(store, answers);
 		this.raft = raft;
-		this.store = store;
 		this.answers = answers;
 		this.visitors = visitors;
 		this.readers = new Uint32Array(answers.calls.flags.length);
@@ -103,7 +101,7 @@ export class Admission {
 	admits(bytes: Uint8Array, length: number, user: number): boolean {
 		const { answers, guard, raft } = this;
 		// The node is loading a snapshot, so it may lack the keys by which the request is judged.
-		if (this.store.appliedIndex === 0) return false;
+		if (this.guard.store.appliedIndex === 0) return false;
 		// The network has just found the client, but a key may have been derived since.
 		if (guard.find(user) < 0 || !answers.responder.receive(bytes, length - TAG_BYTES)) return false;
 		const operation = answers.request.fields[REQUEST_OPERATION];
@@ -211,7 +209,7 @@ export class Admission {
 
 	/** @returns DONE if the request's command may enter the log now, else the reason */
 	screen(bytes: Uint8Array): number {
-		const { store } = this;
+		const { store } = this.guard;
 		const { row } = store.reader;
 		if (row[0] === REGISTER) return DONE;
 		if (bytes[this.answers.request.offset] === OPENING) return this.screenKeys(bytes, this.visitors.user, true);
@@ -237,7 +235,7 @@ export class Admission {
 	 * @param sparesUsers true if the store will pass over the users' records
 	 */
 	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean): number {
-		const { range, reader } = this.store;
+		const { range, reader } = this.guard.store;
 		const { row } = reader;
 		const operation = row[0];
 		if (operation === TRANSACTION) return this.screenProgram(bytes, user, sparesUsers);
@@ -257,7 +255,7 @@ export class Admission {
 	}
 
 	private screenProgram(bytes: Uint8Array, user: number, sparesUsers: boolean): number {
-		const { range, transaction } = this.store;
+		const { range, transaction } = this.guard.store;
 		const { fields, items } = transaction;
 		let reason = DONE;
 		for (let item = transaction.comparisons; item < items && reason === DONE; item++) {
@@ -270,8 +268,8 @@ export class Admission {
 
 	/** Refuses to delete the store's `range` if that would delete users too. */
 	private screenRange(): number {
-		if (!this.guard.coversUsers(this.store.range)) return DONE;
-		if (!this.isSettled() || this.store.appliedIndex === 0) return NOT_READY;
+		if (!this.guard.coversUsers(this.guard.store.range)) return DONE;
+		if (!this.isSettled() || this.guard.store.appliedIndex === 0) return NOT_READY;
 		return this.guard.hasUsers() ? LEVEL_NOT_SPOKEN : DONE;
 	}
 

@@ -65,7 +65,7 @@ export class Guard {
 	private rights = 0;
 	private prefixAt = 0;
 	private prefixLength = 0;
-	private readonly store: Store;
+	readonly store: Store;
 	private readonly answers: Answers;
 	private readonly key = new Uint8Array([...USERS_BEGIN, 0, 0]);
 	/** The request's bytes. */

@@ -1,5 +1,14 @@
 /** The output of all commands that read and write keys. */
-import { COMPACTED, CONFLICT, DONE, FLASH_WORN, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
+import {
+	COMPACTED,
+	CONFLICT,
+	DONE,
+	FLASH_WORN,
+	KEY_NOT_FOUND,
+	LEVEL_NOT_SPOKEN,
+	OUTCOME_UNKNOWN,
+	reasonName,
+} from "../../core/reasons";
 import { AGE_UNKNOWN } from "../../core/wire/client-messages";
 import type { Answer, CountAnswer, Pair, RangeAnswer } from "../../platform/node/client";
 import type { Operation, TransactionAnswer } from "../../platform/node/transaction";
@@ -23,6 +32,9 @@ interface RangePrintOptions extends PrintOptions {
 const TOO_LONG =
 	"no answer in time, although a member answers shorter datagrams: the path to it may lose what is longer than its MTU (docs/esp32.md); read the key to find out";
 
+const DELETES_USERS =
+	"below level 3 this would delete the users too, so nothing was deleted. Name a prefix, or raise the level (docs/update.md)";
+
 /** @throws CommandFailure for a call whose reason is not DONE */
 export function check(answer: Answer): void {
 	if (answer.reason === CONFLICT && answer.modRevision > 0)
@@ -36,6 +48,7 @@ export function check(answer: Answer): void {
 	if (answer.reason === OUTCOME_UNKNOWN && answer.isTooLong) throw failureOf(answer.reason, TOO_LONG);
 	if (answer.reason === OUTCOME_UNKNOWN && answer.lastRefusal === FLASH_WORN)
 		throw failureOf(answer.reason, `the last attempt met ${failureOf(FLASH_WORN).message}`);
+	if (answer.reason === LEVEL_NOT_SPOKEN) throw failureOf(answer.reason, DELETES_USERS);
 	if (answer.reason !== DONE) throw failureOf(answer.reason);
 }
 
