@@ -47,8 +47,8 @@ export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chun
  */
 export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_584, chunkBytes: 98_304, foundRows: 256 };
 
-/** The same memory for a node of profile F, which has more objects than profile M and no arena. */
-export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_352, chunkBytes: 83_968 };
+/** The same memory for a node of profile F, which has more objects than profile M, no arena, and deeper calls. */
+export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_352, chunkBytes: 83_968, stackSlots: 576 };
 
 /** The pools in a manifest of Moddable. */
 interface Creation {

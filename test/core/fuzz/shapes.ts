@@ -21,6 +21,15 @@ import {
 import { Configuration } from "../../../core/configuration";
 import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
 import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits";
+import {
+	OPENING,
+	OPENING_BYTES,
+	OWNER_UNIT,
+	openingHigh,
+	openingLow,
+	setOwner,
+	writeOpening,
+} from "../../../core/opening";
 import { Log, MALFORMED } from "../../../core/raft/data/log";
 import { Message } from "../../../core/raft/data/messages";
 import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot-head";
@@ -80,7 +89,7 @@ export function configurations(random: Random): Shape {
 export function commands(random: Random): Shape {
 	const reader = new CommandReader();
 	const command = new Command();
-	let position = 0;
+	let start = 0;
 	const good: Uint8Array[] = [];
 	for (let count = 0; count < 60; count++) {
 		command.operation = REGISTER + (count % CLOSE);
@@ -96,12 +105,15 @@ export function commands(random: Random): Shape {
 		command.valueLength = value.length;
 		const target = new Uint8Array(1024);
 		good.push(target.slice(0, command.write(target, 0, target.length, key, value)));
+		if (count % 5 !== 0 || command.operation === CLOSE) continue;
+		writeOpening(target, command.nonceHigh, command.nonceLow);
+		good.push(target.slice(0, writeOpened(command, target, key, value)));
 	}
 	return {
 		good,
 		read: (bytes, offset, length) => {
 			command.operation = reader.read(bytes, offset, length);
-			position = command.operation !== 0 && bytes[offset] < WINDOW ? bytes[offset] : 0;
+			start = offset;
 			return command.operation !== 0;
 		},
 		writeAgain: (bytes, target) => {
@@ -115,10 +127,22 @@ export function commands(random: Random): Shape {
 			command.keyLength = row[KEY_LENGTH];
 			command.valueOffset = row[VALUE_OFFSET];
 			command.valueLength = row[VALUE_LENGTH];
-			target[0] = position;
-			return command.write(target, position === 0 ? 0 : 1, target.length, bytes, bytes);
+			if (bytes[start] === OPENING) {
+				const high = openingHigh(bytes, start);
+				writeOpening(target, high % OWNER_UNIT, openingLow(bytes, start));
+				setOwner(target, 0, Math.floor(high / OWNER_UNIT));
+				return writeOpened(command, target, bytes, bytes);
+			}
+			target[0] = bytes[start];
+			return command.write(target, bytes[start] < WINDOW ? 1 : 0, target.length, bytes, bytes);
 		},
 	};
+}
+
+/** Writes a command behind an opening, which alone stands for a REGISTER. @returns the offset after both */
+function writeOpened(command: Command, target: Uint8Array, key: Uint8Array, value: Uint8Array): number {
+	if (command.operation === REGISTER) return OPENING_BYTES;
+	return command.write(target, OPENING_BYTES, target.length, key, value);
 }
 
 /** Pages of a RANGE. */

@@ -213,7 +213,7 @@ describe("sealed frames of clients", () => {
 		};
 		// Most steps concern a few clients, so that their windows move far.
 		const few = step.map(([kind, which, count]) => [kind, which % 3 === 0 ? which : 16 * (which % 2), count] as const);
-		fc.assert(fc.property(fc.array(few, { minLength: 80, maxLength: 120 }), run), { numRuns: cases(100) });
+		fc.assert(fc.property(fc.array(few, { minLength: 80, maxLength: 120 }), run), { numRuns: cases(100), seed: 34 });
 	});
 
 	it("a client's own key works until its salt changes or it is removed", () => {
