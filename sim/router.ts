@@ -20,8 +20,10 @@ export class Router {
 	deals = 0;
 	private readonly random: Random;
 	private readonly boards = new Map<number, SimulatedNode>();
-	/** Addresses that some board has or had. */
+	/** Addresses that some board has or had, or from which the attacker has carried a datagram to a board. */
 	private readonly used = new Set<number>();
+	/** The datagrams that went to one of nobody's addresses, and to which. */
+	private readonly lost = new Map<string, number>();
 	private nextNew = NEW_ADDRESSES;
 
 	constructor(random: Random) {
@@ -43,7 +45,18 @@ export class Router {
 		return [node.address, node.home, NOBODYS_ADDRESS + random.below(2)][random.below(3)];
 	}
 
-	/** @returns true if a board has ever had this address, so that it could answer there */
+	/** Notes where a datagram goes. */
+	route(address: number, bytes: Uint8Array): void {
+		if (address === NOBODYS_ADDRESS || address === NOBODYS_ADDRESS + 1) this.lost.set(bytes.join(), address);
+	}
+
+	/** Notes that the attacker hands a datagram to a board. So a question to nobody's address can get its answer. */
+	relay(bytes: Uint8Array): void {
+		const address = this.lost.size === 0 ? undefined : this.lost.get(bytes.join());
+		if (address !== undefined) this.used.add(address);
+	}
+
+	/** @returns true if a board could ever answer at this address */
 	isUsed(address: number): boolean {
 		return this.used.has(address);
 	}

@@ -364,6 +364,7 @@ export class World {
 		if (sender !== undefined) this.watcher?.sent(sender, bytes, bytes.length);
 		const busyMs = sender === undefined ? 0 : sender.flash.busyMs;
 		const receiver = this.router.boardAt(address);
+		if (receiver === undefined) this.router.route(address, bytes);
 		let flightMs: number | null = null;
 		this.links.carry(
 			sender?.home ?? fromAddress,

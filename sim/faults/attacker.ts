@@ -107,8 +107,9 @@ export class Attacker {
 		const node = named === undefined || random.chance(100) ? nodes[random.below(nodes.length)] : named;
 		if (node.replica === null || bytes.length === 0) return;
 		this.attacks++;
-		// The source is that of a board. An attacker who relays both a question and its answer can also make a node believe in
-		// an address of his own, until no answer comes from there (docs/security.md).
+		// A relayed question, and a copy of its answer from the address that was asked, make a node believe in that address
+		// until no answer comes from there (docs/security.md).
+		world.router.relay(bytes);
 		const source = nodes[random.below(nodes.length)];
 		const fromAddress = random.chance(500) ? source.address : source.home;
 		node.network.arrive({ fromAddress, fromPort: PORT, bytes });
