@@ -17,10 +17,12 @@ export function footprint(root: object): number {
 			total += thing.byteLength;
 			continue;
 		}
+		// A frozen object is a module's constant: it was there before the node named it, and cannot grow.
+		const isConstant = Object.isFrozen(thing);
 		for (const key in thing) {
 			if (PORTS.includes(key)) continue;
 			const value = (thing as { readonly [key: string]: unknown })[key];
-			total++;
+			if (!isConstant) total++;
 			if (typeof value !== "object" || value === null || seen.has(value)) continue;
 			seen.add(value);
 			open.push(value);
