@@ -17,15 +17,15 @@ import {
 	NOT_CANONICAL,
 	putHead,
 	UNSIGNED_INTEGER,
-} from "./cbor";
+} from "./twin/cbor";
 
-export { NO_ROOM, NOT_CANONICAL, OUT_OF_RANGE } from "./cbor";
+export { NO_ROOM, NOT_CANONICAL, OUT_OF_RANGE } from "./twin/cbor";
 
-import { crcUpdate } from "./crc32c";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength, entryTerm } from "./entry";
-import { check, compare, copy } from "./ranges";
+import { crcUpdate } from "./twin/crc32c";
+import { check, compare, copy } from "./twin/ranges";
 
-export { compare, copy, exchange, fill, isFilled } from "./ranges";
+export { compare, copy, exchange, fill, isFilled } from "./twin/ranges";
 
 /**
  * Finds a key in a sorted index. What it finds are pairs that begin with their key, as a CBOR byte string of at most

@@ -26,7 +26,7 @@ export interface Network {
 	/**
 	 * Tells the driver which frames the node listens to. The driver may then drop all others before it wakes the node,
 	 * and deliver frames of members and clients before those of unknown peers. The node checks every frame itself, so a
-	 * driver may omit this. platform/node/gate.ts is the rule for drivers that have it.
+	 * driver may omit this. platform/node/drivers/gate.ts is the rule for drivers that have it.
 	 * @param heads the first bytes of frames of clients and members, `BODY_OFFSET` bytes each, the client's
 	 * first; the driver keeps a copy
 	 * @param seed of the tags of clients' frames, and of nodes' frames that carry a HELLO
@@ -35,7 +35,7 @@ export interface Network {
 	hear?(heads: Uint8Array, seed: number, memberSeed: number): void;
 	/**
 	 * Tells the driver that the last datagram may come from someone without the key: it was forged, or it could be a copy.
-	 * The driver may then throttle its source. platform/node/throttle.ts is the rule for drivers that have it.
+	 * The driver may then throttle its source. platform/node/drivers/throttle.ts is the rule for drivers that have it.
 	 */
 	unproven?(): void;
 	/** @returns datagrams that the driver dropped since boot for these two. @param reason of core/wire/drops.ts */
@@ -185,14 +185,14 @@ export const GAUGE_CHUNK_BYTES_ALLOCATED = 3;
 export const GAUGE_COLLECTIONS = 4;
 /** The fewest free bytes since boot: of the chip's heap on an ESP32, and after a collection on the emulated board. */
 export const GAUGE_HEAP_FREE_MIN = 5;
-/** Why the board started: a number of core/resets.ts. */
+/** Why the board started: a number of core/text/resets.ts. */
 export const GAUGE_RESET_REASON = 6;
 /** The time of all garbage collections since boot. */
 export const GAUGE_COLLECTION_MICROSECONDS = 7;
 
 /**
  * Two slots for firmware images: one runs, and the other receives an update (docs/update.md). The driver keeps all state
- * of an update. A number of 32 bits names an image. core/replica/firmware-orders.ts decides when each call is allowed.
+ * of an update. A number of 32 bits names an image. core/replica/admin/firmware-orders.ts decides when each call is allowed.
  */
 export interface Firmware {
 	/** @param which a FIRMWARE number @returns an unsigned 32-bit number */

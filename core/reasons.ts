@@ -28,7 +28,7 @@ export const LEASE_NOT_FOUND = 116;
 export const LEASE_LIMIT = 119;
 /** A transaction has more comparisons and operations than the cluster's limits allow. */
 export const TOO_MANY_OPERATIONS = 121;
-/** The client's key has no right to do this (core/replica/guard.ts). */
+/** The client's key has no right to do this (core/replica/kv/access.ts). */
 export const FORBIDDEN = 122;
 /** The node has no identity: it was never formatted. */
 export const UNFORMATTED = 111;

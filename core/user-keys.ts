@@ -1,5 +1,5 @@
 /**
- * The keys under which a cluster with a key keeps the records of its users (core/replica/users.ts). They travel in entries
+ * The keys under which a cluster with a key keeps the records of its users (core/replica/kv/users.ts). They travel in entries
  * and snapshots as all keys do. But ranges, watches and deletions pass over them (decision 39).
  */
 

@@ -1,5 +1,5 @@
 /** One node over the drivers of the emulated board. */
-import { Medium } from "../core/journal/medium";
+import { Medium } from "../core/journal/medium/medium";
 import { isOfAnotherVersion, STARTING, statusName, UNKNOWN_FORMAT } from "../core/journal/status";
 import { SUPERBLOCK_BYTES, Superblock } from "../core/journal/superblock";
 import { PROFILE_M } from "../core/limits";
@@ -14,7 +14,7 @@ import { BoardEntropy } from "../platform/qemu/entropy";
 import { BoardFlash } from "../platform/qemu/flash";
 import { BoardGauges } from "../platform/qemu/gauges";
 import { BoardNetwork } from "../platform/qemu/network";
-import { ConsoleTrace } from "./events";
+import { ConsoleTrace } from "./shared/events";
 
 /** UDP port of every board. The switch maps it to a port of the host. */
 const PORT = 7000;

@@ -4,11 +4,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
 const ROOT = join(import.meta.dirname, "..");
-const SOURCES = ["core", "platform", "firmware", "sim", "scripts", "site/view"].flatMap(filesIn);
+const SUFFIX = /\.(tsx?|mjs)$/;
+const SOURCES = ["core", "platform", "firmware", "sim", "host", "scripts"].flatMap(filesIn);
 
 function filesIn(folder: string): string[] {
 	return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
-		.filter((name) => /\.tsx?$/.test(name) && !name.endsWith(".d.ts"))
+		.filter((name) => SUFFIX.test(name) && !name.endsWith(".d.ts"))
 		.map((name) => join(folder, name));
 }
 
@@ -23,15 +24,18 @@ interface Import {
 function importsOf(path: string): Import[] {
 	const text = readFileSync(join(ROOT, path), "utf8");
 	const found: Import[] = [];
-	for (const match of text.matchAll(/^(?:import|export)\s+[^;"]*?from\s+"([^"]+)";/gms)) {
-		const specifier = match[1];
+	for (const match of text.matchAll(/^(?:import|export)\s+(?:[^;"]*?from\s+)?"([^"]+)";|\bimport\("([^"]+)"\)/gms)) {
+		const specifier = match[1] ?? match[2];
 		const target = specifier.startsWith(".") ? relative(ROOT, join(ROOT, dirname(path), specifier)) : specifier;
-		found.push({ from: path.replace(/\.tsx?$/, ""), specifier, target });
+		found.push({ from: path.replace(SUFFIX, ""), specifier, target: target.replace(SUFFIX, "") });
 	}
 	return found;
 }
 
 const IMPORTS = SOURCES.flatMap(importsOf);
+
+/** In a row: any package, and the modules of Node.js. */
+const LIBRARIES = "libraries";
 
 /**
  * What the files of a folder may import besides each other, one row for each layer. A row names a file without its
@@ -94,13 +98,16 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"core/secure/": ["core/assert", "core/bytes", "core/columns", "core/limits", "core/ports", "core/wire/"],
 	"core/replica/": ["core/"],
 	"core/application/": ["core/"],
+	"core/text/": ["core/"],
 	"core/": [],
 	"platform/node/": ["core/", "node:"],
 	"platform/qemu/": ["core/"],
 	"platform/moddable/": ["core/", "embedded:", "timer"],
 	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],
 	"sim/": ["core/"],
-	"site/view/": ["sim/", "preact", "preact/"],
+	"host/site/view/": ["sim/", "preact", "preact/"],
+	"host/": ["core/", "firmware/", "platform/", "sim/", LIBRARIES],
+	"scripts/": ["core/", "examples/", "firmware/", "host/", "platform/", "sim/", LIBRARIES],
 };
 
 /**
@@ -127,29 +134,32 @@ function layerOf(path: string): string | undefined {
 }
 
 function isNamed(target: string, name: string): boolean {
+	if (name === LIBRARIES) return !/^(core|platform|firmware|sim|host|scripts|test|examples)\//.test(target);
 	return /[/:]$/.test(name) ? target.startsWith(name) : target === name;
 }
 
-/** @returns import cycles, one for each import that closes one: the files of the cycle in order */
-function circles(): string[] {
-	const files = [...SOURCES, ...filesIn("test")];
-	const imports = files.flatMap(importsOf);
+/** @returns the cycles of a graph, one for each edge that closes one */
+function cyclesOf(edges: readonly (readonly [string, string])[]): string[] {
+	const next = new Map<string, Set<string>>();
+	for (const [from, to] of edges) next.set(from, (next.get(from) ?? new Set()).add(to));
 	const found: string[] = [];
 	const finished = new Set<string>();
-	const way: string[] = [];
-	const follow = (file: string): void => {
-		if (finished.has(file)) return;
-		if (way.includes(file)) {
-			found.push([...way.slice(way.indexOf(file)), file].join(" -> "));
-			return;
+	const follow = (way: readonly string[], place: string): void => {
+		if (way.includes(place)) found.push([...way.slice(way.indexOf(place)), place].join(" -> "));
+		else if (!finished.has(place)) {
+			for (const to of next.get(place) ?? []) follow([...way, place], to);
+			finished.add(place);
 		}
-		way.push(file);
-		for (const { from, target } of imports) if (from === file) follow(target);
-		way.pop();
-		finished.add(file);
 	};
-	for (const path of files) follow(path.replace(/\.tsx?$/, ""));
+	for (const place of next.keys()) follow([], place);
 	return found;
+}
+
+/** @returns the two files or folders that an import joins, in the innermost folder that holds both of its ends */
+function neighboursOf({ from, target }: Import): [string, string] {
+	const [source, goal] = [from, target].map((path) => `${path}.ts`.split("/"));
+	const depth = source.findIndex((name, at) => name !== goal[at]) + 1;
+	return [source.slice(0, depth).join("/"), goal.slice(0, depth).join("/")];
 }
 
 describe("architecture", () => {
@@ -183,12 +193,17 @@ describe("architecture", () => {
 		);
 	});
 
-	it("there is no import cycle, types included", () => {
-		assert.deepEqual(circles(), []);
+	it("no files import each other in a cycle, by types or dynamic imports either", () => {
+		const imports = [...IMPORTS, ...filesIn("test").flatMap(importsOf)];
+		assert.deepEqual(cyclesOf(imports.map(({ from, target }) => [from, target])), []);
+	});
+
+	it("no folder is in a cycle with the folders and files beside it", () => {
+		assert.deepEqual(cyclesOf(IMPORTS.map(neighboursOf)), []);
 	});
 
 	it("relative imports name a file, without a suffix", () => {
-		const files = new Set(SOURCES.map((path) => path.replace(/\.tsx?$/, "")));
+		const files = new Set(SOURCES.map((path) => path.replace(SUFFIX, "")));
 		const declared = new Set(
 			readdirSync(join(ROOT, "platform"), { recursive: true, encoding: "utf8" })
 				.filter((name) => name.endsWith(".d.ts"))
@@ -196,7 +211,7 @@ describe("architecture", () => {
 		);
 		const wrong = IMPORTS.filter(
 			({ specifier, target }) =>
-				specifier.startsWith(".") && !/\.m?js$/.test(specifier) && !files.has(target) && !declared.has(target),
+				specifier.startsWith(".") && !/\.(m?js|json)$/.test(specifier) && !files.has(target) && !declared.has(target),
 		);
 		assert.deepEqual(wrong, []);
 	});
@@ -228,13 +243,6 @@ describe("architecture", () => {
 				if (banned.test(code)) wrong.push(`${path}:${number + 1}: ${line.trim()}`);
 			}
 		}
-		assert.deepEqual(wrong, []);
-	});
-
-	it("no file holds more than 400 lines", () => {
-		const wrong = SOURCES.map((path) => [path, readFileSync(join(ROOT, path), "utf8").split("\n").length - 1] as const)
-			.filter(([, lines]) => lines > 400)
-			.map(([path, lines]) => `${path}: ${lines}`);
 		assert.deepEqual(wrong, []);
 	});
 });

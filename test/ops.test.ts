@@ -13,10 +13,10 @@ import { NetworkPolicy } from "kubernetes-models/networking.k8s.io/v1/NetworkPol
 import { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { Service } from "kubernetes-models/v1/Service";
 import { parse, parseAllDocuments } from "yaml";
-import { PROCESS_INPUT } from "../scripts/cli/input";
-import { program } from "../scripts/cli/main";
+import { program } from "../host/cli/main";
+import { PROCESS_INPUT } from "../host/terminal/input";
 import { ROOT } from "./docs/references";
-import { ServedCluster } from "./scripts/gateway/served-cluster";
+import { ServedCluster } from "./host/gateway/served-cluster";
 
 const UNPACKED = join(ROOT, "build/prometheus/usr/bin/promtool");
 const PROMTOOL = existsSync(UNPACKED) ? UNPACKED : "promtool";

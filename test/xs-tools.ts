@@ -4,7 +4,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { XS } from "../scripts/build/firmware/paths";
+import { XS } from "../host/paths";
 
 const TOOLS = ["qemu-system-arm", "arm-none-eabi-gcc", "gcc"];
 

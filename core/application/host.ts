@@ -1,6 +1,6 @@
 /**
  * What a platform gives to an application that runs beside a node. firmware/application/board.ts is the host on an ESP32,
- * and platform/node/application.ts on Node.js.
+ * and platform/node/member/application.ts on Node.js.
  */
 import type { Limits } from "../limits";
 import type { Clock, Entropy, Firmware } from "../ports";

@@ -1,5 +1,5 @@
 /**
- * Calls that administer the members: the leader's members page (core/replica/members.ts),
+ * Calls that administer the members: the leader's members page (core/replica/admin/members.ts),
  * and a change of the configuration. As for the client's verbs, DONE means that an answer follows, and any other
  * reason that none does.
  */

@@ -81,7 +81,7 @@ export function drain(client: Client, call: number, member: number, order: numbe
 }
 
 /**
- * Changes the cluster's keys on the member with that id (core/replica/key-orders.ts).
+ * Changes the cluster's keys on the member with that id (core/replica/admin/key-orders.ts).
  * @param step KEYS_ADD, KEYS_USE or KEYS_REMOVE
  * @param bytes the key's id, and for KEYS_ADD the key
  */

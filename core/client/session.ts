@@ -4,7 +4,7 @@
  */
 
 const SEQUENCE_MAX = 0xffffffff;
-/** After so long without a write, the session may be gone. It is half of what the leader waits (core/replica/registrations.ts). */
+/** After so long without a write, the session may be gone. It is half of what the leader waits (core/replica/kv/registrations.ts). */
 const TRUSTED_MS = 250;
 
 export class Session {

@@ -10,7 +10,7 @@ export const RETRY_MS_MAX = 4000;
 export const NO_LEADER_REST_MS = 400;
 /** Pause after TRANSFERRING. A transfer takes two exchanges of messages, and the old leader soon knows the next one. */
 export const TRANSFERRING_REST_MS = 50;
-/** The wait of a watch that wants its answer at once. Before its first answer it has none (core/replica/watches.ts). */
+/** The wait of a watch that wants its answer at once. Before its first answer it has none (core/replica/kv/watches.ts). */
 export const WAIT_MS_MIN = 1;
 /** Pause of a client that waits for a place among the sessions. */
 export const SESSION_REST_MS = 125;

@@ -30,8 +30,8 @@
  */
 import { assert } from "../assert";
 import { crc32c, fill } from "../bytes";
-import { FORMAT_MOVED, FORMAT_VERSION, type Layout } from "./layout";
-import { BLANK, type Medium, REGION_HARD_STATE } from "./medium";
+import { FORMAT_MOVED, FORMAT_VERSION, type Layout } from "./medium/layout";
+import { BLANK, type Medium, REGION_HARD_STATE } from "./medium/medium";
 import { HARD_STATE_DAMAGED, READY, UNKNOWN_FORMAT } from "./status";
 
 export const SLOT_BYTES = 64;

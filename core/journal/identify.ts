@@ -2,9 +2,9 @@
  * Reads which entries a record has. Header and trailer both say it, so the node knows it although one of them has
  * rotted.
  */
-import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./layout";
-import type { Medium } from "./medium";
-import { isTrailer, placeSeed, type RecordHeader } from "./record";
+import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./medium/layout";
+import type { Medium } from "./medium/medium";
+import { isTrailer, placeSeed, type RecordHeader } from "./medium/record";
 
 const U32 = 0x100000000;
 

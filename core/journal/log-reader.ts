@@ -8,12 +8,12 @@ import { copy, crc32c } from "../bytes";
 import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry";
 import { NO_REPAIR } from "./faulty-entries";
 import { identify } from "./identify";
-import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "./layout";
 import type { Log } from "./log";
-import type { Medium } from "./medium";
+import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "./medium/layout";
+import type { Medium } from "./medium/medium";
+import { placeSeed, RECORD_PACKED, RECORD_REPAIR, RecordHeader, recordBytes } from "./medium/record";
+import { NO_SECTOR } from "./medium/ring";
 import { copyPlain, skipPlain } from "./plain-records";
-import { placeSeed, RECORD_PACKED, RECORD_REPAIR, RecordHeader, recordBytes } from "./record";
-import { NO_SECTOR } from "./ring";
 
 const DAMAGED = "a record of the log is damaged";
 /** In place of an offset: the entry has rotted. */

@@ -17,8 +17,8 @@ import {
 	SECTOR_HEADER_BYTES,
 	sectorRoomBytes,
 	TRAILER_BYTES,
-} from "./layout";
-import { BLANK, type Medium } from "./medium";
+} from "./medium/layout";
+import { BLANK, type Medium } from "./medium/medium";
 import {
 	NO_TERM,
 	placeSeed,
@@ -29,9 +29,9 @@ import {
 	RECORD_RESTART,
 	RECORD_TRUNCATION,
 	writeTrailer,
-} from "./record";
-import { Ring } from "./ring";
-import { type SectorHeader, sectorSeed, writeSectorHeader } from "./sector";
+} from "./medium/record";
+import { Ring } from "./medium/ring";
+import { type SectorHeader, sectorSeed, writeSectorHeader } from "./medium/sector";
 
 const U32 = 0x100000000;
 const OVERHEAD_BYTES = RECORD_HEADER_BYTES + TRAILER_BYTES;

@@ -3,8 +3,8 @@
  * notes it while it reads each record, so that nobody reads the whole log again.
  */
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryTerm } from "../entry";
-import { RECORD_HEADER_BYTES } from "./layout";
-import { RECORD_PACKED, type RecordHeader } from "./record";
+import { RECORD_HEADER_BYTES } from "./medium/layout";
+import { RECORD_PACKED, type RecordHeader } from "./medium/record";
 
 export class Outline {
 	/** By run of entries of one term: its term, and its last entry. */

@@ -5,10 +5,10 @@
  */
 import { CRC32C_RESIDUE, copy, crc32c } from "../bytes";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES } from "../entry";
-import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./layout";
 import type { Log } from "./log";
-import type { Medium } from "./medium";
-import { RECORD_ENTRIES, RECORD_MAGIC } from "./record";
+import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./medium/layout";
+import type { Medium } from "./medium/medium";
+import { RECORD_ENTRIES, RECORD_MAGIC } from "./medium/record";
 
 /** The first two bytes of a plain record. */
 const PLAIN = RECORD_MAGIC + RECORD_ENTRIES * 0x100;

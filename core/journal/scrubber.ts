@@ -11,11 +11,11 @@
  */
 import { crc32c } from "../bytes";
 import { identify } from "./identify";
-import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "./layout";
 import type { Log } from "./log";
-import type { Medium } from "./medium";
-import { RECORD_PACKED, RecordHeader, recordBytes } from "./record";
-import { linkOf, NO_LINK } from "./sector";
+import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "./medium/layout";
+import type { Medium } from "./medium/medium";
+import { RECORD_PACKED, RecordHeader, recordBytes } from "./medium/record";
+import { linkOf, NO_LINK } from "./medium/sector";
 import type { SnapshotSlots } from "./snapshot-slots";
 
 /** The results of `step`. */

@@ -22,8 +22,8 @@
  */
 import { CRC32C_RESIDUE, crc32c, isFilled } from "../bytes";
 import type { Flash } from "../ports";
-import { PROGRAM_UNIT } from "./layout";
-import { type Medium, REGION_FORMAT } from "./medium";
+import { PROGRAM_UNIT } from "./medium/layout";
+import { type Medium, REGION_FORMAT } from "./medium/medium";
 
 export const SECRET_BYTES = 32;
 /** Where the records begin in their sector. */

@@ -11,8 +11,8 @@
  * move waits for that. So a boot knows the only gap, and no slot finds an old header at its new place.
  */
 import { type HardState, LEAD_ERASES, SLOT_BYTES } from "./hard-state";
-import type { Layout } from "./layout";
-import type { Ring } from "./ring";
+import type { Layout } from "./medium/layout";
+import type { Ring } from "./medium/ring";
 import type { SnapshotSlots } from "./snapshot-slots";
 
 /** Two windows are those of a move, one has the other slot, and the log needs the rest. */

@@ -11,8 +11,8 @@
  */
 import { assert } from "../assert";
 import { copy, crc32c, fill, isFilled } from "../bytes";
-import { aligned, FORMAT_VERSION, type Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "./layout";
-import { BLANK, type Medium, REGION_SNAPSHOT } from "./medium";
+import { aligned, FORMAT_VERSION, type Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "./medium/layout";
+import { BLANK, type Medium, REGION_SNAPSHOT } from "./medium/medium";
 import { Slot } from "./slot";
 import { READY, SNAPSHOT_DAMAGED, UNKNOWN_FORMAT } from "./status";
 

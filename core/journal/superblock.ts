@@ -11,8 +11,8 @@
 import { crc32c } from "../bytes";
 import { HardState } from "./hard-state";
 import { type Identity, identitySeed } from "./identity";
-import { FORMAT_VERSION, HARD_STATES, PROGRAM_UNIT } from "./layout";
-import { type Medium, REGION_FORMAT } from "./medium";
+import { FORMAT_VERSION, HARD_STATES, PROGRAM_UNIT } from "./medium/layout";
+import { type Medium, REGION_FORMAT } from "./medium/medium";
 import { laterKeys, readSecrets, type Secrets, settleSecrets, writeSecrets } from "./secret";
 import { READY, SUPERBLOCK_DAMAGED, UNFORMATTED, UNKNOWN_FORMAT } from "./status";
 

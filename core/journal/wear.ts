@@ -3,8 +3,8 @@
  * Sectors of the log, snapshots and writes of the hard state are numbered since the format, so nothing else is counted.
  */
 import { type HardState, LEAD_ERASES, SLOT_BYTES } from "./hard-state";
-import type { Layout } from "./layout";
-import type { Ring } from "./ring";
+import type { Layout } from "./medium/layout";
+import type { Ring } from "./medium/ring";
 import type { SnapshotSlots } from "./snapshot-slots";
 
 /** Erases that each sector bears, as data sheets of NOR flash promise. */

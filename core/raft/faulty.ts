@@ -1,7 +1,7 @@
 /**
  * Entries that have rotted on this node's flash. The node still knows their indexes and terms, so its log is complete
  * for every comparison: votes, the consistency check, conflicts. Only their content is missing. Until it is repaired
- * (core/replica/repair.ts), the node
+ * (core/replica/effects/repair.ts), the node
  *
  *   votes, follows, and appends new entries      its log says truthfully which entries it had acknowledged
  *   does not stand for election                  a leader must be able to send and apply every entry of its log

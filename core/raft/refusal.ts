@@ -7,7 +7,7 @@
  * stands back: it neither leads nor serves. A leader that a majority answers knows that a majority agrees, and so does
  * a node that hears a leader.
  *
- * A node whose state differs from that of most members (core/replica/states.ts) stands back too, but still follows and
+ * A node whose state differs from that of most members (core/replica/peers/state-comparison.ts) stands back too, but still follows and
  * votes.
  */
 

@@ -3,7 +3,7 @@
  * it may have forgotten a promise, it also tries to return (amnesia.ts).
  */
 import { slotsFor } from "../configuration";
-import { Medium } from "../journal/medium";
+import { Medium } from "../journal/medium/medium";
 import { READY, STARTING } from "../journal/status";
 import { SUPERBLOCK_BYTES, Superblock } from "../journal/superblock";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
@@ -11,13 +11,13 @@ import type { Flash } from "../ports";
 import { Codec } from "../wire/codec";
 import { ACCEPTED, DROP_RECEIVER } from "../wire/drops";
 import { CLIENT_ID, Frame, RECEIVER_AT, SENDER_AT } from "../wire/frame";
-import { type Amnesia, findAmnesia } from "./amnesia";
+import { type Amnesia, findAmnesia } from "./boot/amnesia";
+import { waitingPorts } from "./boot/sealed-ports";
+import { Responder } from "./calls/responder";
 import type { NodePorts } from "./node-ports";
 import type { Recorder } from "./recorder";
-import { Responder } from "./responder";
-import { waitingPorts } from "./sealed-ports";
-import { StatusAnswers } from "./status-answers";
-import { StatusRow } from "./status-row";
+import { StatusAnswers } from "./status/status-answers";
+import { StatusRow } from "./status/status-row";
 
 const DATAGRAMS_PER_TURN = 16;
 

@@ -7,9 +7,9 @@
 import { assert } from "../assert";
 import { crc32c } from "../bytes";
 import { Configuration, NOBODY, ROLE_LEARNER, ROLE_WITNESS_LEARNER } from "../configuration";
-import { formatting } from "../journal/format";
+import { formatting } from "../journal/boot/format";
 import type { Identity } from "../journal/identity";
-import { planLayout, sectorRoomBytes } from "../journal/layout";
+import { planLayout, sectorRoomBytes } from "../journal/medium/layout";
 import type { Secrets } from "../journal/secret";
 import { checkLimits, type Limits } from "../limits";
 import type { Flash } from "../ports";
@@ -17,8 +17,8 @@ import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
 import { atOnce, between, type Slices } from "../slices";
 import { Store } from "../store/store";
 import { ConfigurationCodec } from "../wire/configuration";
-import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "./snapshot-head";
-import { SnapshotWriter } from "./snapshot-writer";
+import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "./snapshot/head";
+import { SnapshotWriter } from "./snapshot/writer";
 
 /** Sectors of the log that may stay in use after a snapshot: that of its last entry, the next one, and the head. */
 const SECTORS_IN_USE = 3;

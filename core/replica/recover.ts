@@ -9,12 +9,12 @@
 import { assert } from "../assert";
 import { Configuration, NOBODY, ROLE_VOTER } from "../configuration";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../entry";
-import { Formatter } from "../journal/format";
+import { Formatter } from "../journal/boot/format";
+import { openingJournal } from "../journal/boot/open";
+import { salvageJournal } from "../journal/boot/salvage";
 import type { Identity } from "../journal/identity";
 import type { Journal } from "../journal/journal";
 import type { EntryVisitor } from "../journal/log-reader";
-import { openingJournal } from "../journal/open";
-import { salvageJournal } from "../journal/salvage";
 import { READY, RECORD_DAMAGED } from "../journal/status";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
 import type { Flash } from "../ports";
@@ -24,15 +24,15 @@ import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
 import { ConfigurationCodec } from "../wire/configuration";
 import { firstFingerprint } from "./format";
-import { CONFIGURATION_BYTES_MAX } from "./snapshot-head";
-import { loadingSnapshot } from "./snapshot-load";
-import { SnapshotWriter } from "./snapshot-writer";
-import { judgeJournal } from "./spoken";
+import { CONFIGURATION_BYTES_MAX } from "./snapshot/head";
+import { judgeJournal } from "./snapshot/level-check";
+import { loadingSnapshot } from "./snapshot/load";
+import { SnapshotWriter } from "./snapshot/writer";
 
 /**
  * How far revisions and indexes jump. Clients may have seen revisions of writes that the survivor missed. A billion
  * covers 115 days at a hundred writes a second. There is room for 281,000 recoveries in 48 bits. A board has no
- * calendar; a host takes the revision from its clock instead (platform/node/first-revision.ts).
+ * calendar; a host takes the revision from its clock instead (platform/node/member/first-revision.ts).
  */
 export const RECOVERY_STEP = 1_000_000_000;
 /** A transaction may take a million instructions. */

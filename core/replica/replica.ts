@@ -7,10 +7,10 @@
 import { assert } from "../assert";
 import { Configuration, NOBODY, slotsFor } from "../configuration";
 import { EVENT_RETURNS } from "../events";
+import { openingJournal } from "../journal/boot/open";
+import { completeFormat, isOfAnother, noteOldImage } from "../journal/boot/remains";
 import type { Identity } from "../journal/identity";
 import type { Journal } from "../journal/journal";
-import { openingJournal } from "../journal/open";
-import { completeFormat, isOfAnother, noteOldImage } from "../journal/remains";
 import { FOREIGN_IDENTITY, OLD_IMAGE, READY, SNAPSHOT_DAMAGED, STARTING, SUPERBLOCK_DAMAGED } from "../journal/status";
 import { checkLimits, DATAGRAM_BYTES, type Limits } from "../limits";
 import { BUILD, type Build } from "../raft/data/levels";
@@ -25,17 +25,17 @@ import { ACCEPTED, DROP_RECEIVER, DROP_TAG } from "../wire/drops";
 import { Frame } from "../wire/frame";
 import { STATUS_START_PERCENT } from "../wire/status";
 import { BYTES_PER_WORK_SHIFT, WORK_DATAGRAM } from "../work";
-import { Admission } from "./admission";
+import { KeyOrders } from "./admin/key-orders";
+import { sealedNetwork } from "./boot/sealed-ports";
 import { Bystander } from "./bystander";
 import { checkLogRoom } from "./format";
-import { KeyOrders } from "./key-orders";
+import { Admission } from "./kv/admission";
 import { Member } from "./member";
 import type { Application, NodePorts } from "./node-ports";
 import { Recorder } from "./recorder";
-import { sealedNetwork } from "./sealed-ports";
-import { loadingSnapshot } from "./snapshot-load";
-import { judgeJournal } from "./spoken";
-import { StatusRow } from "./status-row";
+import { judgeJournal } from "./snapshot/level-check";
+import { loadingSnapshot } from "./snapshot/load";
+import { StatusRow } from "./status/status-row";
 
 /** Most datagrams that a turn handles before it checks the timers and moves effects. */
 const DATAGRAMS_PER_TURN = 64;

@@ -46,16 +46,16 @@ import {
 } from "../wire/client-messages";
 import { METRIC_PROPOSALS_FAILED } from "../wire/records";
 import type { Work } from "../work";
-import { Answers } from "./answers";
-import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls";
-import { answerFirmwareOrder } from "./firmware-orders";
-import type { KeyOrders } from "./key-orders";
-import { Members } from "./members";
+import { answerFirmwareOrder } from "./admin/firmware-orders";
+import type { KeyOrders } from "./admin/key-orders";
+import { Members } from "./admin/members";
+import { Answers } from "./calls/answers";
+import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
+import { Queries } from "./calls/queries";
+import { PAGE_BYTES, type Responder } from "./calls/responder";
+import { Reads } from "./kv/reads";
+import { OFFERED, REWRITTEN, Registrations } from "./kv/registrations";
 import type { Application, NodePorts } from "./node-ports";
-import { Queries } from "./queries";
-import { Reads } from "./reads";
-import { OFFERED, REWRITTEN, Registrations } from "./registrations";
-import { PAGE_BYTES, type Responder } from "./responder";
 
 export class Requests {
 	readonly calls: Calls;

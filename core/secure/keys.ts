@@ -4,7 +4,7 @@
  *
  *   secret, 32 bytes ──HKDF──▶ group key: HELLO and handshakes between members
  *                    ├─HKDF──▶ client key: frames of clients, a half for each direction. It tells nothing of the secret
- *                    ├─HKDF──▶ key of a client with rights of its own, with its salt (core/replica/users.ts)
+ *                    ├─HKDF──▶ key of a client with rights of its own, with its salt (core/replica/kv/users.ts)
  *                    └─HKDF──▶ keys of a session, with the nonces of both members (sessions.ts)
  *
  * The cluster's id is part of each derivation. So a secret that two clusters share gives them different keys.

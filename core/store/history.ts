@@ -30,7 +30,7 @@ export const EVENT_VERSION = 3;
 export const EVENT_LEASE = 4;
 export const EVENT_INTEGERS = 5;
 
-/** Hears what the history loses, and so knows which watches miss nothing (core/replica/watches.ts). */
+/** Hears what the history loses, and so knows which watches miss nothing (core/replica/kv/watches.ts). */
 export interface HistoryReader {
 	/** The events up to a revision are about to be forgotten. */
 	forgets(revision: number): void;

@@ -1,6 +1,6 @@
 /**
  * Leases: a key that is attached to one is deleted with it. The log decides when a lease begins and ends. Only the
- * leader counts its seconds (core/replica/lease-clock.ts), because replicas have no common clock.
+ * leader counts its seconds (core/replica/kv/lease-clock.ts), because replicas have no common clock.
  */
 import { hash } from "../bytes";
 import type { Limits } from "../limits";

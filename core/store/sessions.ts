@@ -17,7 +17,7 @@
  * board that wrote yesterday and has been idle since.
  *
  * An idle log has no entries by which a protection could run out. So the leader also judges by its clock when the `spare`
- * session may go (core/replica/registrations.ts). An opening evicts that one, and is never refused for lack of room.
+ * session may go (core/replica/kv/registrations.ts). An opening evicts that one, and is never refused for lack of room.
  */
 import { assert } from "../assert";
 import { hash } from "../bytes";

@@ -1,5 +1,5 @@
 /**
- * The store in a snapshot (core/replica/snapshot-head.ts). Its integers in the head, and then its items, each an array in
+ * The store in a snapshot (core/replica/snapshot/head.ts). Its integers in the head, and then its items, each an array in
  * deterministic CBOR:
  *
  *   [… revision, compacted, sessions, leases, events, keys, …]

@@ -6,7 +6,7 @@ import { WINDOW } from "../command";
 import type { Limits } from "../limits";
 import { Session } from "./session";
 
-/** A snapshot's room for so many sessions holds one window too (core/journal/layout.ts). */
+/** A snapshot's room for so many sessions holds one window too (core/journal/medium/layout.ts). */
 const SESSIONS_PER_WINDOW = 20;
 /** A window is protected so many times as long as a session: without one, another session is only slower. */
 const PROTECTIONS = 32;

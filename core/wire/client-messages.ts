@@ -105,7 +105,7 @@ export const OPERATION_GET = 3;
 export const OPERATION_RANGE = 4;
 /** Status of the node that receives it. Any node answers at any time. */
 export const OPERATION_STATUS = 5;
-/** The members page (core/replica/members.ts). The leader answers; with MEMBERS_OF_ANY as the limit, any node does. */
+/** The members page (core/replica/admin/members.ts). The leader answers; with MEMBERS_OF_ANY as the limit, any node does. */
 export const OPERATION_MEMBERS = 6;
 export const MEMBERS_OF_ANY = 1;
 /**
@@ -132,7 +132,7 @@ export const OPERATION_PEERS = 22;
 export const OPERATION_METRICS = 27;
 export const OPERATION_RECORDS = 28;
 /**
- * Changes the keys of the node that receives it (core/replica/key-orders.ts). The limit is the step. The first string
+ * Changes the keys of the node that receives it (core/replica/admin/key-orders.ts). The limit is the step. The first string
  * has the key's id, and for KEYS_ADD the key.
  */
 export const OPERATION_KEYS = 23;
@@ -140,7 +140,7 @@ export const KEYS_ADD = 1;
 export const KEYS_USE = 2;
 export const KEYS_REMOVE = 3;
 /**
- * One step of an update of the node that receives it (core/replica/firmware-orders.ts). The limit is the step. The first
+ * One step of an update of the node that receives it (core/replica/admin/firmware-orders.ts). The limit is the step. The first
  * string has two integers: an image, and its length (BEGIN), the offset of the second string in it (WRITE), or 0. The
  * answer's string has the FIRMWARE numbers of core/ports.ts after the step.
  */
@@ -161,10 +161,10 @@ export const OPERATION_KEEP_ALIVE = 30;
  * The page begins at the first string.
  */
 export const OPERATION_LEASE = 31;
-/** READ_REQUEST, linearizable: a page of the leases whose ids are above the revision (core/replica/lease-reads.ts). */
+/** READ_REQUEST, linearizable: a page of the leases whose ids are above the revision (core/replica/kv/lease-reads.ts). */
 export const OPERATION_LEASES = 32;
 /**
- * READ_REQUEST, to any node: events from a revision on, as soon as there are some (core/replica/watches.ts). The second
+ * READ_REQUEST, to any node: events from a revision on, as soon as there are some (core/replica/kv/watches.ts). The second
  * string is empty for the one key, a zero byte for all keys from it on, and else the key before which the range ends.
  */
 export const OPERATION_WATCH = 33;

@@ -29,7 +29,7 @@ export const METRIC_WATCHES = 13;
 export const METRIC_SLOW_WATCHES = 14;
 /** Leases whose end this node has proposed as the leader. */
 export const METRIC_LEASES_EXPIRED = 15;
-/** Erases by REGION of core/journal/medium.ts; and those of the most worn sector since the format. */
+/** Erases by REGION of core/journal/medium/medium.ts; and those of the most worn sector since the format. */
 export const METRIC_ERASES = 16;
 export const METRIC_ERASE_CYCLES = 17;
 /** The longest turn that has written or applied something. */

@@ -1,4 +1,4 @@
-/** In place of core/crc32c.ts, whose tables take 8 KB. This one takes four bits at once. */
+/** In place of core/twin/crc32c.ts, whose tables take 8 KB. This one takes four bits at once. */
 const TABLE = new Int32Array(16);
 for (let bits = 0; bits < 16; bits++) {
 	let crc = bits;

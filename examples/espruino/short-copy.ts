@@ -1,4 +1,4 @@
-/** In place of core/short-copy.ts, whose recursion needs more stack than a small board may have. */
+/** In place of core/twin/short-copy.ts, whose recursion needs more stack than a small board may have. */
 export const SHORT_BYTES_MAX = 64;
 
 export function copyShort(target: Uint8Array, to: number, source: Uint8Array, from: number, count: number): void {

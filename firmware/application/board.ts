@@ -3,7 +3,7 @@ import Timer from "timer";
 import type { Host } from "../../core/application/host";
 import type { ClusterOptions } from "../../core/application/options";
 import { Runtime } from "../../core/application/runtime";
-import { snapshotSectors } from "../../core/journal/layout";
+import { snapshotSectors } from "../../core/journal/medium/layout";
 import { READY } from "../../core/journal/status";
 import { Superblock } from "../../core/journal/superblock";
 import type { Limits } from "../../core/limits";

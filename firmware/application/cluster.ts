@@ -4,7 +4,7 @@ import { type ClusterOptions, checkClusterOptions } from "../../core/application
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
 import { limitTrial } from "../../platform/native/update";
-import { isBuiltIn } from "../esp32/console";
+import { isBuiltIn } from "../esp32/serial/console";
 import { ApplicationBoard } from "./board";
 
 /** Modules are frozen into flash, so this is a global. */

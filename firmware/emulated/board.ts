@@ -1,4 +1,4 @@
-/** The emulated board as the host of an application. scripts/cluster/application-lines.ts reads what it prints. */
+/** The emulated board as the host of an application. host/cluster/application-lines.ts reads what it prints. */
 import { Cluster } from "../../core/application/cluster";
 import { ClusterError } from "../../core/application/errors";
 import type { Host } from "../../core/application/host";
@@ -17,8 +17,8 @@ import { BoardClock } from "../../platform/qemu/clock";
 import { BoardEntropy } from "../../platform/qemu/entropy";
 import { firmwareBeside } from "../application/firmware";
 import { messageOf } from "../esp32/text";
-import { ConsoleTrace } from "../events";
 import { announce, portsOf } from "../qemu-node";
+import { ConsoleTrace } from "../shared/events";
 
 /** A program may wait for something before it makes its `Cluster`. After this time the console says what is missing. */
 const CLUSTER_MS = 3000;
@@ -62,7 +62,7 @@ export class EmulatedBoard implements Host {
 		this.isWoken = true;
 	}
 
-	/** scripts/build/board-modules.ts has the same names. */
+	/** host/build/board-modules.ts has the same names. */
 	private modules(): object {
 		const board = this;
 		class BoardCluster extends Cluster {

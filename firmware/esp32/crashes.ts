@@ -2,7 +2,7 @@
  * Counts crashes across restarts. A fault that comes back at each start would restart a board twenty times a minute: each
  * boot writes to its flash, the others see a voter come and go, and nobody gets to type on the console.
  */
-import { RESETS } from "../../core/resets";
+import { RESETS } from "../../core/text/resets";
 import { isLater, type TextStore } from "./settings";
 
 /** After so many crashes in a row, the board waits CALM_MS before it starts radio and node. */

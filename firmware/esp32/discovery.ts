@@ -6,7 +6,7 @@
  * address, and believes the member's own answer (docs/decisions/0015-addresses.md).
  */
 import { NOBODY } from "../../core/configuration";
-import { endpointOf } from "../../core/replica/addresses";
+import { endpointOf } from "../../core/replica/effects/addresses";
 import type { Member } from "../../core/replica/member";
 import {
 	multicastAddress,

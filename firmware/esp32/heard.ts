@@ -3,7 +3,7 @@ import { NOBODY } from "../../core/configuration";
 import { STARTING } from "../../core/journal/status";
 import { NO_PEER } from "../../core/raft/data/peer-kind";
 import { LEADER } from "../../core/raft/data/role";
-import { leaderAgeMs } from "../../core/replica/node-reads";
+import { leaderAgeMs } from "../../core/replica/calls/node-reads";
 import type { Replica } from "../../core/replica/replica";
 
 /** @returns a line for the console */

@@ -6,7 +6,7 @@
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import { BUILD } from "../../core/raft/data/levels";
-import { mixedLoopback, unusableMembers } from "../../core/replica/usable";
+import { mixedLoopback, unusableMembers } from "../../core/text/address-check";
 
 /** UDP port of a member without a port of its own. The emulated boards use it too. */
 export const DEFAULT_PORT = 7000;

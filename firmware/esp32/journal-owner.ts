@@ -1,6 +1,6 @@
 /** Finds which node a journal belongs to, without opening it: opening would write the next boot epoch. */
 import type { Identity } from "../../core/journal/identity";
-import { Medium } from "../../core/journal/medium";
+import { Medium } from "../../core/journal/medium/medium";
 import { isOfAnotherVersion, READY, statusName, UNFORMATTED, UNKNOWN_FORMAT } from "../../core/journal/status";
 import { SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
 import type { Flash } from "../../core/ports";

@@ -1,6 +1,6 @@
 /** The cluster's key, as a person gives it to a board: on the console, or in the build. */
 import { crc32c } from "../../core/bytes";
-import { Medium } from "../../core/journal/medium";
+import { Medium } from "../../core/journal/medium/medium";
 import { changeSecrets, keyFileVersion, readSecrets, SECRET_BYTES, type Secret } from "../../core/journal/secret";
 import type { Flash } from "../../core/ports";
 import { journalOwner } from "./journal-owner";

@@ -1,5 +1,5 @@
 /*
- * The native twin of platform/node/gate.ts, which has the documentation: how a driver filters datagrams before it wakes
+ * The native twin of platform/node/drivers/gate.ts, which has the documentation: how a driver filters datagrams before it wakes
  * the node. The same tests run on both.
  */
 #ifndef BALSA_GATE_H

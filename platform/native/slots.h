@@ -13,7 +13,7 @@
 
 /* Bytes of the longest image; 0 if there is no second slot. */
 uint32_t slotsBytes(void);
-/* The number that names the running image. scripts/update/image.ts finds the same one in its file. */
+/* The number that names the running image. host/admin/update/image.ts finds the same one in its file. */
 uint32_t slotsRunningImage(void);
 bool slotsIsOnTrial(void);
 bool slotsBegin(void);

@@ -1,5 +1,5 @@
 /*
- * The native twin of platform/node/throttle.ts, which has the documentation: a token bucket for each source address.
+ * The native twin of platform/node/drivers/throttle.ts, which has the documentation: a token bucket for each source address.
  *
  * `throttleAdmits` runs in an interrupt or on the IP stack's thread, and writes only `passedMs`. All else runs on the
  * script's thread. Each word is read and written as a whole.

@@ -1,6 +1,6 @@
 /**
  * The drivers of the emulated board, as XS sees them (board.js binds them to C). None of them allocates. The host program
- * of `scripts/build/firmware` has them too, with flash in memory and without a network.
+ * of `host/build/toolchain` has them too, with flash in memory and without a network.
  */
 
 /** Numbers for `counter`. */

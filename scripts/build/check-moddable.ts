@@ -5,10 +5,8 @@
  */
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { npmCommand } from "../cli/npm-command";
-import { ROOT } from "./firmware/paths";
-import type { Build } from "./moddable/build";
-import { configure, preload, withSdk } from "./moddable/build";
+import type { Build } from "../../host/build/moddable/build";
+import { configure, preload, withSdk } from "../../host/build/moddable/build";
 import {
 	creationOf,
 	findDevice,
@@ -18,11 +16,13 @@ import {
 	findRainbow,
 	ownModules,
 	ownWarnings,
-} from "./moddable/findings";
-import { writePreload } from "./moddable/preload";
-import { compileForRiscv } from "./moddable/riscv";
-import { writeSettings } from "./moddable/sdkconfig";
-import { writeFirmware } from "./moddable/translated";
+} from "../../host/build/moddable/findings";
+import { writePreload } from "../../host/build/moddable/preload";
+import { compileForRiscv } from "../../host/build/moddable/riscv";
+import { writeSettings } from "../../host/build/moddable/sdkconfig";
+import { writeFirmware } from "../../host/build/moddable/translated";
+import { ROOT } from "../../host/paths";
+import { npmCommand } from "../../host/terminal/npm-command";
 
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");

@@ -1,8 +1,8 @@
 /** `npm run build:translated`: writes the firmware of an ESP32 with its hot functions as C, for the SDK to build. */
 import { join, relative } from "node:path";
-import { npmCommand } from "../cli/npm-command";
-import { BUILD } from "./firmware/paths";
-import { writeFirmware } from "./moddable/translated";
+import { writeFirmware } from "../../host/build/moddable/translated";
+import { BUILD } from "../../host/paths";
+import { npmCommand } from "../../host/terminal/npm-command";
 
 npmCommand(
 	"build:translated",

@@ -3,12 +3,12 @@
  * with 3 without the SDKs.
  */
 import { basename, join } from "node:path";
-import { BUILD, ROOT } from "./firmware/paths";
-import { EXIT_NO_SDK, findEspIdf, findSdk, withSdk } from "./moddable/build";
-import { buildImage } from "./moddable/firmware";
-import { manifestOf, type Variant } from "./moddable/sdkconfig";
-import { targetCommand, valuesArgument } from "./moddable/target-command";
-import { writeFirmware } from "./moddable/translated";
+import { EXIT_NO_SDK, findEspIdf, findSdk, withSdk } from "../../host/build/moddable/build";
+import { buildImage } from "../../host/build/moddable/firmware";
+import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";
+import { targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
+import { writeFirmware } from "../../host/build/moddable/translated";
+import { BUILD, ROOT } from "../../host/paths";
 
 const NO_IDF = "NO_SDK: $IDF_PATH does not name ESP-IDF. Run its export.sh; docs/esp32.md says how to get it.";
 

@@ -3,9 +3,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { type PluginObj, transformSync } from "@babel/core";
 import { build, type Plugin, transform } from "esbuild";
-import { isProgram, npmCommand } from "../cli/npm-command";
-import { BUILD, ROOT } from "./firmware/paths";
-import { inlineConstants } from "./firmware/rewrite";
+import { inlineConstants } from "../../host/build/toolchain/rewrite";
+import { BUILD, ROOT } from "../../host/paths";
+import { isProgram, npmCommand } from "../../host/terminal/npm-command";
 
 const FOLDER = join(ROOT, "examples/espruino");
 const ENTRY = 'import { connect } from "./balsa"; EXPORTS.connect = connect;';

@@ -1,8 +1,8 @@
-/** Builds the page that flashes an ESP32 (site/flash). A browser opens it from a web server, or as a file. */
+/** Builds the page that flashes an ESP32 (host/site/flash). A browser opens it from a web server, or as a file. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { BUILD, ROOT } from "./firmware/paths";
+import { BUILD, ROOT } from "../../host/paths";
 
 const FOLDER = join(BUILD, "site", "flash");
 
@@ -17,7 +17,7 @@ function licenceOf(folder: string): string {
 export async function buildFlashPage(): Promise<string> {
 	const { metafile } = await build({
 		absWorkingDir: ROOT,
-		entryPoints: ["site/flash/index.html", "site/flash/main.ts"],
+		entryPoints: ["host/site/flash/index.html", "host/site/flash/main.ts"],
 		outdir: FOLDER,
 		bundle: true,
 		minify: true,

@@ -1,7 +1,7 @@
 /** `npm run sdkconfig`: merges the ESP-IDF settings of a target with Balsa's, and prints the command that builds with them. */
-import { withSdk } from "./moddable/build";
-import { manifestOf, mcconfigLine, type Variant, writeSettings } from "./moddable/sdkconfig";
-import { targetCommand } from "./moddable/target-command";
+import { withSdk } from "../../host/build/moddable/build";
+import { manifestOf, mcconfigLine, type Variant, writeSettings } from "../../host/build/moddable/sdkconfig";
+import { targetCommand } from "../../host/build/moddable/target-command";
 
 const command = targetCommand(
 	"sdkconfig",

@@ -5,7 +5,12 @@
 
 import { InvalidArgumentError } from "commander";
 import { PROFILE_F_PARTITION_BYTES } from "../../core/limits";
-import { NODE_CIPHER } from "../../platform/node/cipher";
+import { buildBoard } from "../../host/build/emulated/build";
+import { EmulatedBoard } from "../../host/build/emulated/emulator";
+import { EXTERNAL_MEMORY, WIDE_MEMORY } from "../../host/build/toolchain/memory";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { WORST_CASES } from "../../sim/bench/aging";
 import { BOOTS, measureBoot, measureScrubbing } from "../../sim/bench/boot";
 import { CIPHER_LINES, measureCipher } from "../../sim/bench/cipher";
@@ -18,11 +23,6 @@ import { StoreBench } from "../../sim/bench/store";
 import { measureCatchUp, TURN_LINES } from "../../sim/bench/turns";
 import { measureWaits } from "../../sim/bench/waits";
 import { measureWear, WEAR_LOADS } from "../../sim/bench/wear";
-import { buildBoard } from "../build/firmware/build";
-import { EmulatedBoard } from "../build/firmware/emulator";
-import { EXTERNAL_MEMORY, WIDE_MEMORY } from "../build/firmware/memory";
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
 import { buildBounds, countBounds } from "./bounds";
 import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
@@ -135,7 +135,7 @@ async function onBoard(
 ): Promise<void> {
 	const report = (line: string) => console.error(line);
 	const { path } = await buildBoard({
-		entry: `scripts/measure/${name}.firmware.ts`,
+		entry: `scripts/measure/firmware/${name}.firmware.ts`,
 		name,
 		memory: ["keys", "store", "turns"].includes(name) ? EXTERNAL_MEMORY : WIDE_MEMORY,
 		...ENGINES[engine],
@@ -163,7 +163,7 @@ async function boundsBoard(): Promise<void> {
 
 async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length);
-	const { places, total } = await sample("scripts/measure/entries.firmware.ts", interpreter ? "none" : "hot");
+	const { places, total } = await sample("scripts/measure/firmware/entries.firmware.ts", interpreter ? "none" : "hot");
 	const harness = [...places].reduce((sum, [place, samples]) => (place.startsWith("sim/") ? sum + samples : sum), 0);
 	const percent = Math.round((1000 * harness) / total) / 10;
 	console.log(JSON.stringify({ bench: "harness", runtime: "xs-board", shape: "depth1", percent }));

@@ -2,19 +2,19 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NODE_CIPHER } from "../../platform/node/cipher";
+import { buildBoard } from "../../host/build/emulated/build";
+import { EmulatedBoard } from "../../host/build/emulated/emulator";
+import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
+import { writeFlash } from "../../host/cluster/flash-file";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { type WorstCase, worstFlashes } from "../../sim/bench/aging";
 import type { Bounds } from "../../sim/bench/bounds";
-import { buildBoard } from "../build/firmware/build";
-import { EmulatedBoard } from "../build/firmware/emulator";
-import { WIDE_MEMORY } from "../build/firmware/memory";
-import { writeFlash } from "../cluster/flash-file";
 
 const BOARD_TIMEOUT_MS = 900_000;
 
 /** @returns the ELF file for `countBounds` */
 export async function buildBounds(): Promise<string> {
-	const entry = "scripts/measure/bounds.firmware.ts";
+	const entry = "scripts/measure/firmware/bounds.firmware.ts";
 	return (await buildBoard({ entry, name: "bounds", memory: WIDE_MEMORY, interpreter: "plain-run" })).path;
 }
 

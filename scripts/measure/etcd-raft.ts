@@ -1,16 +1,16 @@
 /** `npm run bench -- --etcd-raft`: the loop of five nodes in memory, in turns with the same loop over etcd/raft. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { BUILD, ROOT } from "../../host/paths";
+import { must } from "../../host/system/process";
 import { type Meter, measure, PAYLOAD_BYTES, SHAPES } from "../../sim/bench/run";
-import { BUILD, ROOT } from "../build/firmware/paths";
-import { must } from "../build/firmware/process";
 
 const GO = join(BUILD, "go");
 
 /** Fetches Debian's Go and its sources of etcd, if they are not in build/ yet. @returns the path of the compiled loop */
 async function compileLoop(): Promise<string> {
 	const onOutput = (text: string) => process.stderr.write(text);
-	await must(process.execPath, [join(ROOT, "scripts/build/setup/programs.mjs"), "go"], { onOutput });
+	await must(process.execPath, [join(ROOT, "host/build/setup/programs.mjs"), "go"], { onOutput });
 	if (!existsSync(GO)) throw new Error("Go could not be fetched, so etcd/raft cannot be compiled");
 	const GOROOT = join(GO, "usr/lib/go-1.19");
 	const GOPATH = join(GO, "usr/share/gocode");

@@ -3,16 +3,17 @@
  * it must drop. Slices of time with and without the flood alternate, so that both are measured on the same machine in
  * the same run. The exit code is 0 only if each kind of flood leaves clients enough.
  */
-import { isProgram, npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { expect, pause } from "../cluster/expect";
-import { MEMBERS } from "../cluster/local-cluster";
-import { type Boards, type Statuses, withBoards } from "../verify/boards/boards";
-import { runProgram, type Say } from "../verify/boards/program";
-import { Writers } from "../verify/boards/writers";
-import { Flooder } from "./boards/flooder";
-import { FLOOD_KINDS, type FloodKind, junkFor } from "./boards/junk";
-import { type Recorded, recordDatagrams } from "./boards/recorded";
+
+import { expect, pause } from "../../host/cluster/expect";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { type Boards, type Statuses, withBoards } from "../harness/boards/boards";
+import { Flooder } from "../harness/boards/flooder";
+import { FLOOD_KINDS, type FloodKind, junkFor } from "../harness/boards/junk";
+import { runProgram, type Say } from "../harness/boards/program";
+import { type Recorded, recordDatagrams } from "../harness/boards/recorded";
+import { Writers } from "../harness/boards/writers";
 
 interface FloodOptions {
 	readonly kind?: readonly FloodKind[];

@@ -12,16 +12,16 @@ import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { SECRET_BYTES } from "../../core/journal/secret";
 import { type Limits, PROFILE_S } from "../../core/limits";
 import { LsmReplica } from "../../core/replica/lsm/replica";
-import { formattedImage, ImageFlash } from "../../platform/node/image";
-import { PROFILES, profileNamed } from "../../platform/node/profile";
-import type { BoardProfile } from "../build/board-firmware";
-import { boardProfileOption } from "../build/board-options";
-import { buildBoard } from "../build/firmware/build";
-import { EmulatedBoard } from "../build/firmware/emulator";
-import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "../build/firmware/memory";
-import { npmCommand } from "../cli/npm-command";
-import { ensureFlash } from "../cluster/flash-file";
-import { MEMBER_PORT } from "../cluster/switch/addresses";
+import type { BoardProfile } from "../../host/build/board-firmware";
+import { boardProfileOption } from "../../host/build/board-options";
+import { buildBoard } from "../../host/build/emulated/build";
+import { EmulatedBoard } from "../../host/build/emulated/emulator";
+import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "../../host/build/toolchain/memory";
+import { ensureFlash } from "../../host/cluster/flash-file";
+import { MEMBER_PORT } from "../../host/cluster/switch/addresses";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { formattedImage, ImageFlash } from "../../platform/node/member/image";
+import { PROFILES, profileNamed } from "../../platform/node/member/profile";
 import { measureEsp32 } from "./esp32/budget";
 import { measurePump } from "./esp32/pump";
 
@@ -85,7 +85,7 @@ async function onBoard(sealed: boolean, profile: BoardProfile): Promise<void> {
 	const hasTree = profile === "F";
 	const memory = hasTree ? TREE_MEMORY : sealed ? KEYED_MEMORY : BOARD_MEMORY;
 	const name = hasTree ? "footprint-lsm" : "footprint";
-	const { path } = await buildBoard({ entry: `scripts/measure/${name}.firmware.ts`, name, memory });
+	const { path } = await buildBoard({ entry: `scripts/measure/firmware/${name}.firmware.ts`, name, memory });
 	const folder = mkdtempSync(join(tmpdir(), "balsa-footprint-"));
 	const flash = join(folder, "flash");
 	try {

@@ -6,17 +6,17 @@ import { once } from "node:events";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { PROFILE_M } from "../../core/limits";
-import { ROOT } from "../build/firmware/paths";
-import { spawnTied } from "../build/firmware/tied";
-import { check } from "../cli/key-output";
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { expect, pause } from "../cluster/expect";
-import { statePath } from "../cluster/state";
-import { type Boards, withBoards } from "../verify/boards/boards";
-import { runProgram, type Say } from "../verify/boards/program";
-import { compare, type KeyRecord } from "../verify/boards/writer";
-import { EtcdClient } from "../verify/oracle/etcd-client";
+import { expect, pause } from "../../host/cluster/expect";
+import { statePath } from "../../host/cluster/state";
+import { ROOT } from "../../host/paths";
+import { spawnTied } from "../../host/system/tied";
+import { check } from "../../host/terminal/key-output";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { type Boards, withBoards } from "../harness/boards/boards";
+import { runProgram, type Say } from "../harness/boards/program";
+import { compare, type KeyRecord } from "../harness/boards/writer";
+import { EtcdClient } from "../harness/etcd-client";
 
 interface Options {
 	readonly clients: number;
@@ -42,7 +42,7 @@ const GROWTH_MAX = 1.1;
 async function startGateway(boards: Boards) {
 	const words = [
 		...["--expose-gc", "--import", join(import.meta.dirname, "live-memory.mjs")],
-		join(ROOT, "scripts/cli/balsa.mjs"),
+		join(ROOT, "host/cli/balsa.mjs"),
 		"gateway",
 		"--listen",
 		"127.0.0.1:0",

@@ -4,10 +4,10 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../build/firmware/paths";
-import { HOT_FUNCTIONS, hotFunctions } from "../build/translator/hot-functions";
-import { translateProgram } from "../build/translator/program";
-import { npmCommand } from "../cli/npm-command";
+import { HOT_FUNCTIONS, hotFunctions } from "../../host/build/translator/hot-functions";
+import { translateProgram } from "../../host/build/translator/program";
+import { ROOT } from "../../host/paths";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { sample } from "./samples";
 
 /** Instructions of bytecode. Each becomes some 11 bytes of flash. */
@@ -18,7 +18,7 @@ const HEAD = "# By profile. `npm run hot-functions` writes the rest of this file
 
 npmCommand("hot-functions", `Profiles a cluster on the emulated board, and writes ${HOT_FUNCTIONS}.`).parse();
 console.log("The profile takes about a minute …");
-const { code, functions, output, program, total } = await sample("scripts/measure/hot.firmware.ts");
+const { code, functions, output, program, total } = await sample("scripts/measure/firmware/hot.firmware.ts");
 if (code !== 0) throw new Error(`the board ended with ${code}:\n${output}`);
 
 const path = join(ROOT, HOT_FUNCTIONS);

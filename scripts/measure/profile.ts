@@ -8,7 +8,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../build/firmware/paths";
+import { ROOT } from "../../host/paths";
 import { sample } from "./samples";
 
 /** The first line of a function, method or constructor in Biome's format. */

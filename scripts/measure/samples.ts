@@ -1,8 +1,8 @@
 /** Runs a firmware on the emulated board until it exits, and samples every 97,000 instructions which line runs. */
-import { buildBoard, type Choice } from "../build/firmware/build";
-import { EmulatedBoard } from "../build/firmware/emulator";
-import { WIDE_MEMORY } from "../build/firmware/memory";
-import type { BytecodeFunction, Program } from "../build/translator/listing";
+import { buildBoard, type Choice } from "../../host/build/emulated/build";
+import { EmulatedBoard } from "../../host/build/emulated/emulator";
+import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
+import type { BytecodeFunction, Program } from "../../host/build/translator/listing";
 
 const TIMEOUT_MS = 600_000;
 

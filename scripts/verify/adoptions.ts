@@ -1,8 +1,8 @@
 /** `npm run adoptions`: many runs of `balsa adopt` under faults (esp32/set-up.ts). */
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { buildPtyTool } from "./esp32/cable";
-import { setUp } from "./esp32/set-up";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { buildPtyTool } from "../harness/esp32/cable";
+import { setUp } from "../harness/esp32/set-up";
 
 const { count, first, jobs } = npmCommand(
 	"adoptions",

@@ -11,17 +11,17 @@ import { TICKET } from "../../core/secure/client-frames";
 import { AUTHENTICATED } from "../../core/secure/handshake";
 import { Codec } from "../../core/wire/codec";
 import { Frame } from "../../core/wire/frame";
+import { dropsOf } from "../../host/admin/drops";
+import { expect, pause } from "../../host/cluster/expect";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
-import { dropsOf } from "../cli/drops";
-import { isProgram, npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { expect, pause } from "../cluster/expect";
-import { MEMBERS } from "../cluster/local-cluster";
-import { Flooder } from "../measure/boards/flooder";
-import { type Recorded, recordDatagrams } from "../measure/boards/recorded";
-import { type Boards, withBoards } from "./boards/boards";
-import { runProgram, type Say } from "./boards/program";
-import { Writers } from "./boards/writers";
+import { type Boards, withBoards } from "../harness/boards/boards";
+import { Flooder } from "../harness/boards/flooder";
+import { runProgram, type Say } from "../harness/boards/program";
+import { type Recorded, recordDatagrams } from "../harness/boards/recorded";
+import { Writers } from "../harness/boards/writers";
 
 interface AttackOptions {
 	/** Datagrams of each kind to each board, in each round. */

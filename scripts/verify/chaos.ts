@@ -3,16 +3,17 @@
  * once. Further rounds damage the flash of a dead board. Every acknowledged write must be there afterwards, and each
  * write exactly once.
  */
+
+import { expect, pause, waitFor } from "../../host/cluster/expect";
+import { writeTornByte } from "../../host/cluster/flash-file";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
-import { isProgram, npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { expect, pause, waitFor } from "../cluster/expect";
-import { writeTornByte } from "../cluster/flash-file";
-import { MEMBERS } from "../cluster/local-cluster";
-import { type Boards, withBoards } from "./boards/boards";
-import { FlashDamage } from "./boards/flash-damage";
-import { runProgram, type Say, seconds } from "./boards/program";
-import { Writers } from "./boards/writers";
+import { type Boards, withBoards } from "../harness/boards/boards";
+import { FlashDamage } from "../harness/boards/flash-damage";
+import { runProgram, type Say, seconds } from "../harness/boards/program";
+import { Writers } from "../harness/boards/writers";
 
 interface Options {
 	/** Number of kills, each with a restart. */

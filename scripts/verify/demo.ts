@@ -5,15 +5,15 @@
  */
 import { LEADER } from "../../core/raft/data/role";
 import { DONE, KEY_NOT_FOUND, reasonName } from "../../core/reasons";
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { expect } from "../cluster/expect";
-import { ERASE_MS_MAX } from "../cluster/flash-file";
-import { MEMBERS } from "../cluster/local-cluster";
-import { type Boards, describe, ELECTION_MS_MAX, withBoards } from "./boards/boards";
-import { HostProcess } from "./boards/host-process";
-import { plural, runProgram, seconds } from "./boards/program";
-import { Writers } from "./boards/writers";
+import { expect } from "../../host/cluster/expect";
+import { ERASE_MS_MAX } from "../../host/cluster/flash-file";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { type Boards, describe, ELECTION_MS_MAX, withBoards } from "../harness/boards/boards";
+import { HostProcess } from "../harness/boards/host-process";
+import { plural, runProgram, seconds } from "../harness/boards/program";
+import { Writers } from "../harness/boards/writers";
 
 const WRITES = 1000;
 const WRITES_SMALL = 100;

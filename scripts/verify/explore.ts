@@ -3,12 +3,12 @@
  * invariants in each. Exit code 0 if they hold, 1 for a violation, 3 if the search stopped before its end.
  */
 import { Option } from "commander";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
 import { type Bounds, DEFAULT_BOUNDS, SCOPES, SPENDABLE, SPENT_MAX } from "../../sim/explore/bounds";
 import { explore, type Result } from "../../sim/explore/explore";
 import { HUNT_BOUNDS, Hunt } from "../../sim/explore/hunt";
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { Stopwatch } from "./stopwatch";
+import { Stopwatch } from "../harness/stopwatch";
 
 const NAMES = ["nodes", "terms", ...SPENDABLE, "messages", "states"] as const satisfies readonly (keyof Bounds)[];
 

@@ -2,10 +2,11 @@
  * `npm run histories`: judges small random histories with the linearizability checker and with its brute-force twin.
  * Exit code 0 only if they agree on every history.
  */
+
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
 import { compare } from "../../sim/history/agreement";
 import { toJsonLine } from "../../sim/history/history";
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
 
 interface Options {
 	count: number;

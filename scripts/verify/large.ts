@@ -5,15 +5,15 @@
 import { PROFILE_F } from "../../core/limits";
 import { DONE, reasonName } from "../../core/reasons";
 import { METRIC_LONGEST_TURN } from "../../core/wire/records";
-import type { BalsaClient } from "../../platform/node/client";
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { expect, waitFor } from "../cluster/expect";
-import { ERASE_MS_MAX } from "../cluster/flash-file";
-import { MEMBERS } from "../cluster/local-cluster";
-import { type Boards, withBoards } from "./boards/boards";
-import { balsa } from "./boards/command";
-import { runProgram, type Say, seconds } from "./boards/program";
+import { expect, waitFor } from "../../host/cluster/expect";
+import { ERASE_MS_MAX } from "../../host/cluster/flash-file";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import type { BalsaClient } from "../../platform/node/client/client";
+import { type Boards, withBoards } from "../harness/boards/boards";
+import { balsa } from "../harness/boards/command";
+import { runProgram, type Say, seconds } from "../harness/boards/program";
 
 interface LargeOptions {
 	readonly keys: number;

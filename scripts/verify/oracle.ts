@@ -2,12 +2,13 @@
  * `npm run oracle` gives a real etcd, `core/store` and the model of both the same random commands. It ends with exit code
  * 0 if all answers were equal. Otherwise it prints the command that shows a difference and ends with 1.
  */
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { endingCode, onEnding } from "../cluster/ending";
+
+import { endingCode, onEnding } from "../../host/system/ending";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { EtcdClient } from "../harness/etcd-client";
+import { EtcdProgram, findEtcd } from "../harness/etcd-program";
 import { compareSides, type Side, theStore } from "./oracle/compare";
-import { EtcdClient } from "./oracle/etcd-client";
-import { EtcdProgram, findEtcd } from "./oracle/etcd-program";
 import { EtcdSubject } from "./oracle/etcd-subject";
 import { writeRecorded } from "./oracle/recorded";
 

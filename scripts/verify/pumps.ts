@@ -2,9 +2,9 @@
  * `npm run pumps`: runs examples/pump on five simulated boards with a key, under random faults. There must never be two pumps,
  * and there must be one within the lease and three election timeouts after a majority can talk again.
  */
-import { npmCommand } from "../cli/npm-command";
-import { Boards } from "../testing/boards";
-import { RuleBroken, tryFaults } from "../testing/faults";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { Boards } from "../../host/testing/boards";
+import { RuleBroken, tryFaults } from "../../host/testing/faults";
 
 const PIN = 4;
 const HOUR_MS = 3_600_000;

@@ -3,10 +3,11 @@
  * Each range of retries is a run of its own with its own seed, so that any part can be repeated. Exit code 1 names the
  * seed that failed.
  */
-import { type Retries, runRetries } from "../../sim/retries";
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { Stopwatch } from "./stopwatch";
+
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { type Retries, runRetries } from "../../sim/run/retries";
+import { Stopwatch } from "../harness/stopwatch";
 
 const RANGE = 10_000;
 

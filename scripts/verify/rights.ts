@@ -2,10 +2,10 @@
 import { Command } from "commander";
 import { OPENINGS_LEVEL } from "../../core/level";
 import { FIRST_LEVEL } from "../../core/raft/data/levels";
-import { NODE_CIPHER } from "../../platform/node/cipher";
+import { integer } from "../../host/terminal/parse";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { runCrowd } from "../../sim/rights/crowd";
 import { tryRights } from "../../sim/rights/trial";
-import { integer } from "../cli/parse";
 
 const COUNT = integer(0, 1e9);
 const { clients, from, seeds } = new Command("rights")

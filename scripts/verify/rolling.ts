@@ -4,17 +4,18 @@
  * acknowledged write may be lost, no client may see an error, and no hand-over may interrupt the service for longer
  * than an election.
  */
-import { isProgram, npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { expect, pause, waitFor } from "../cluster/expect";
-import { MEMBERS } from "../cluster/local-cluster";
-import { type Boards, ELECTION_MS_MAX, ELECTION_TIMEOUT_MS, type Statuses, withBoards } from "./boards/boards";
-import { balsa, type CommandReport } from "./boards/command";
-import { HostProcess } from "./boards/host-process";
-import { runProgram, type Say, seconds } from "./boards/program";
-import { type Interruptions, interruptionsOf, Service } from "./boards/service";
-import type { Writer } from "./boards/writer";
-import { Writers } from "./boards/writers";
+
+import { expect, pause, waitFor } from "../../host/cluster/expect";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { type Boards, ELECTION_MS_MAX, ELECTION_TIMEOUT_MS, type Statuses, withBoards } from "../harness/boards/boards";
+import { balsa, type CommandReport } from "../harness/boards/command";
+import { HostProcess } from "../harness/boards/host-process";
+import { runProgram, type Say, seconds } from "../harness/boards/program";
+import { type Interruptions, interruptionsOf, Service } from "../harness/boards/service";
+import type { Writer } from "../harness/boards/writer";
+import { Writers } from "../harness/boards/writers";
 
 interface RollingOptions {
 	/** Number of boards that are replaced by fresh ones, one after the other. */

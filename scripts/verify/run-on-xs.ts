@@ -4,11 +4,11 @@
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { buildBoard, buildHost, type Choice } from "../build/firmware/build";
-import { EmulatedBoard } from "../build/firmware/emulator";
-import { WIDE_MEMORY } from "../build/firmware/memory";
-import { BUILD, ROOT } from "../build/firmware/paths";
-import { run } from "../build/firmware/process";
+import { buildBoard, buildHost, type Choice } from "../../host/build/emulated/build";
+import { EmulatedBoard } from "../../host/build/emulated/emulator";
+import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
+import { BUILD, ROOT } from "../../host/paths";
+import { run } from "../../host/system/process";
 
 export type XsTarget = "host" | "board";
 

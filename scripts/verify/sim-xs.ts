@@ -4,9 +4,9 @@
  */
 import { availableParallelism } from "node:os";
 import { Option } from "commander";
-import { EXIT_NO_SDK, findSdk, NO_SDK } from "../build/moddable/build";
-import { npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
+import { EXIT_NO_SDK, findSdk, NO_SDK } from "../../host/build/moddable/build";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
 import type { XsTarget } from "./run-on-xs";
 import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, fitsBoard } from "./sim-xs/compare";
 import { findDifference } from "./sim-xs/difference";

@@ -9,8 +9,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { ROOT } from "../build/firmware/paths";
-import { hotFunctions } from "../build/translator/hot-functions";
+import { hotFunctions } from "../../host/build/translator/hot-functions";
+import { ROOT } from "../../host/paths";
 import { runOnXs, type XsTarget } from "./run-on-xs";
 
 const FOLDER = "test/xs";

@@ -1,7 +1,7 @@
 /** `npm test`: runs the checks of the project. It prints one line for each, and a last line with the number of tests. */
 import { Option } from "commander";
-import { npmCommand } from "../cli/npm-command";
-import { endingCode, onEnding } from "../cluster/ending";
+import { endingCode, onEnding } from "../../host/system/ending";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { runSteps, stepsOf } from "./test/schedule";
 import { ALL, QUICK } from "./test/steps";
 

@@ -5,19 +5,19 @@
 import { randomInt } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { buildBoard } from "../../host/build/emulated/build";
+import { KEYED_MEMORY } from "../../host/build/toolchain/memory";
+import { main } from "../../host/cli/main";
+import { expect, pause } from "../../host/cluster/expect";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { statePath } from "../../host/cluster/state";
+import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
-import { buildBoard } from "../build/firmware/build";
-import { KEYED_MEMORY } from "../build/firmware/memory";
-import { main } from "../cli/main";
-import { isProgram, npmCommand } from "../cli/npm-command";
-import { integer } from "../cli/parse";
-import { expect, pause } from "../cluster/expect";
-import { MEMBERS } from "../cluster/local-cluster";
-import { statePath } from "../cluster/state";
-import { type Boards, withBoards } from "./boards/boards";
-import { balsa } from "./boards/command";
-import { plural, runProgram, type Say, seconds } from "./boards/program";
-import { Writers } from "./boards/writers";
+import { type Boards, withBoards } from "../harness/boards/boards";
+import { balsa } from "../harness/boards/command";
+import { plural, runProgram, type Say, seconds } from "../harness/boards/program";
+import { Writers } from "../harness/boards/writers";
 
 interface Options {
 	readonly rounds: number;

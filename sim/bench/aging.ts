@@ -9,8 +9,8 @@ import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "..
 import type { Cipher } from "../../core/ports";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { formatNode } from "../../core/replica/format";
-import { MemoryFlash } from "../memory-flash";
-import { SECRET } from "../sealing";
+import { MemoryFlash } from "../flash/memory-flash";
+import { SECRET } from "../world/sealing";
 import { CLUSTER, fullValue, KEY_BYTES, keyOf, Rig, scatteredKey } from "./rig";
 
 const SECTOR_BYTES = 4096;

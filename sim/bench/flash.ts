@@ -3,13 +3,13 @@
  * figures depend on the format alone, so they are the same on every runtime.
  */
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../core/entry";
-import { format } from "../../core/journal/format";
+import { format } from "../../core/journal/boot/format";
+import { openJournal } from "../../core/journal/boot/open";
 import type { Journal } from "../../core/journal/journal";
-import { planLayout } from "../../core/journal/layout";
-import { REGION_LOG } from "../../core/journal/medium";
-import { openJournal } from "../../core/journal/open";
+import { planLayout } from "../../core/journal/medium/layout";
+import { REGION_LOG } from "../../core/journal/medium/medium";
 import { PROFILE_M } from "../../core/limits";
-import { MemoryFlash } from "../memory-flash";
+import { MemoryFlash } from "../flash/memory-flash";
 
 const FLASH_BYTES = 1024 * 1024;
 const SECTOR_BYTES = 4096;

@@ -11,7 +11,7 @@ import { BLOCK_BYTES } from "../../core/lsm/tables";
 import { Tree } from "../../core/lsm/tree";
 import { DONE } from "../../core/reasons";
 import { LsmStore } from "../../core/store/lsm/store";
-import { MemoryFlash } from "../memory-flash";
+import { MemoryFlash } from "../flash/memory-flash";
 import { Random } from "../random";
 import type { Meter } from "./run";
 

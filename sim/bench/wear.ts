@@ -12,7 +12,7 @@ import { formatNode } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
 import type { Member } from "../../core/replica/member";
 import type { NodePorts } from "../../core/replica/node-ports";
-import { MemoryFlash } from "../memory-flash";
+import { MemoryFlash } from "../flash/memory-flash";
 import { Random } from "../random";
 
 const SECTOR_BYTES = 4096;

@@ -1,10 +1,10 @@
 /** The router assigns other addresses, as it does after a power cut that made it forget its leases. */
 import type { Configuration } from "../../core/configuration";
-import { hasMember } from "../electorate";
-import type { SimulatedNode } from "../node";
-import type { Options } from "../options";
-import type { World } from "../world";
-import type { FaultName } from "./names";
+import type { FaultName } from "../options/names";
+import type { Options } from "../options/options";
+import { hasMember } from "../world/electorate";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
 
 /** Faults of the router. */
 export type AddressFault = "address swap" | "address rotation" | "new address" | "new addresses";

@@ -3,11 +3,11 @@
  * rare in production and becomes common here.
  */
 
-import type { SimulatedNode } from "../node";
-import type { Options } from "../options";
-import { cutsErase } from "../simulated-flash";
-import type { World } from "../world";
-import type { FaultName } from "./names";
+import { cutsErase } from "../flash/simulated-flash";
+import type { FaultName } from "../options/names";
+import type { Options } from "../options/options";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
 import { STATES, type StateName, visitStates } from "./states";
 
 /** States that few runs reach. */

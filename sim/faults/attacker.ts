@@ -8,9 +8,9 @@
 import type { Cipher } from "../../core/ports";
 import { SEAL_TAG_BYTES } from "../../core/ports";
 import { TO_CLIENT } from "../../core/secure/client-frames";
-import type { Options } from "../options";
-import { PORT, type World } from "../world";
-import type { WorldOptions } from "../world-options";
+import type { Options } from "../options/options";
+import type { WorldOptions } from "../options/world-options";
+import { PORT, type World } from "../world/world";
 
 /** The options of a run, and what seals the frames if the cluster has a key. */
 export type SealedOptions = Options & Pick<WorldOptions, "cipher">;

@@ -1,7 +1,8 @@
 /** Clocks that change their rate or jump, and election timers that fire too early. */
-import type { SimulatedNode } from "../node";
-import type { Options } from "../options";
-import type { World } from "../world";
+
+import type { Options } from "../options/options";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
 
 /** Faults of clocks. */
 type ClockFault = "clock rate" | "clock jump" | "impatience";

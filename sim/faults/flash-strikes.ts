@@ -1,12 +1,12 @@
 /** Damage to a node's flash from outside, except for power cuts in the middle of an operation. */
-import { type Layout, planLayout } from "../../core/journal/layout";
+import { type Layout, planLayout } from "../../core/journal/medium/layout";
 import type { Limits } from "../../core/limits";
 import { drain } from "../../core/raft/hand-over";
-import type { SimulatedNode } from "../node";
-import type { Options } from "../options";
-import { mayForget } from "../returns";
-import type { SilentFault } from "../simulated-flash";
-import type { World } from "../world";
+import type { SilentFault } from "../flash/simulated-flash";
+import type { Options } from "../options/options";
+import type { SimulatedNode } from "../world/node";
+import { mayForget } from "../world/returns";
+import type { World } from "../world/world";
 import { drawTableByte } from "./table-strikes";
 
 const HARD_STATE_SECTORS = 2;

@@ -21,10 +21,10 @@ import {
 } from "../../core/raft/data/messages";
 import { Codec } from "../../core/wire/codec";
 import { Frame } from "../../core/wire/frame";
-import type { SimulatedNode } from "../node";
-import type { World } from "../world";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT } from "../world";
-import type { FaultName } from "./names";
+import type { FaultName } from "../options/names";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT } from "../world/world";
 
 const TERMS: readonly number[] = Object.freeze([0x1000000, 0x7fffffff, 0x80000000, 0xfffffffe, 0xffffffff]);
 const INDEXES: readonly number[] = Object.freeze([0x10000000000, 0x800000000000, 0xfffffffffffe, 0xffffffffffff]);

@@ -1,10 +1,10 @@
 /** Causes the faults of the palette in a simulated world. */
-import { RECORD_HEADER_BYTES } from "../../core/journal/layout";
-import type { SimulatedNode } from "../node";
-import type { Options } from "../options";
-import type { World } from "../world";
-import { FORGETTING_FAULTS } from "./names";
-import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault } from "./palette";
+import { RECORD_HEADER_BYTES } from "../../core/journal/medium/layout";
+import { FORGETTING_FAULTS } from "../options/names";
+import type { Options } from "../options/options";
+import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault } from "../options/palette";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
 import { RotStrikes } from "./rot-strikes";
 
 /** A skewed clock runs twice as fast. */

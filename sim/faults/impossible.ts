@@ -2,7 +2,7 @@
  * Faults that cannot strike a node in a certain state, each with its reason: only these cells of the table may be
  * empty.
  */
-import { type FaultName, MESSAGE_FAULTS } from "./names";
+import { type FaultName, MESSAGE_FAULTS } from "../options/names";
 import { STATES, type StateName } from "./states";
 
 export interface Impossible {

@@ -1,8 +1,8 @@
 /** Faults of the network's links, as they strike a node; each ends by itself after a while. */
 import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
-import type { SimulatedNode } from "../node";
-import { pathBytesMin } from "../path-bytes";
-import type { World } from "../world";
+import type { SimulatedNode } from "../world/node";
+import { pathBytesMin } from "../world/path-bytes";
+import type { World } from "../world/world";
 
 /** The size of the shortest frame. */
 const PATH_BYTES_LEAST = 20;

@@ -4,9 +4,9 @@
  */
 import type { Store } from "../../core/store/store";
 import type { Answer, Pair } from "../history/history";
-import type { SimulatedNode } from "../node";
-import type { World } from "../world";
-import type { FaultName } from "./names";
+import type { FaultName } from "../options/names";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
 
 const BIT = 0x80;
 /** The bit in the first of a byte's two digits. */

@@ -1,10 +1,12 @@
 /** Causes the faults, at random moments and in ambush, and counts them by the state of the struck node. */
-import type { MessageFault } from "../links";
-import type { SimulatedNode } from "../node";
-import type { Options } from "../options";
-import { forget, mayForget } from "../returns";
-import { cutsErase, cutsProgram, isTear, TORN_FAULTS, type TornFault } from "../simulated-flash";
-import type { World } from "../world";
+
+import { cutsErase, cutsProgram, isTear, TORN_FAULTS, type TornFault } from "../flash/simulated-flash";
+import type { MessageFault } from "../options/links";
+import { type FaultName, IMPAIRING_FAULTS, isMessageFault } from "../options/names";
+import type { Options } from "../options/options";
+import type { SimulatedNode } from "../world/node";
+import { forget, mayForget } from "../world/returns";
+import type { World } from "../world/world";
 import { AddressStrikes } from "./address-strikes";
 import { Ambushes } from "./ambush";
 import { ClockStrikes } from "./clock-strikes";
@@ -15,7 +17,6 @@ import { planStrikes } from "./hand-strikes";
 import { LinkStrikes } from "./link-strikes";
 import { Matrix } from "./matrix";
 import { MemoryStrikes } from "./memory-strikes";
-import { type FaultName, IMPAIRING_FAULTS, isMessageFault } from "./names";
 import { OddBoards } from "./odd-boards";
 import { OldImages } from "./old-images";
 import { RotStrikes } from "./rot-strikes";

@@ -9,11 +9,11 @@ import { Configuration, PRIORITY_MAX, ROLE_NONE } from "../../core/configuration
 import type { Limits } from "../../core/limits";
 import { LEADER } from "../../core/raft/data/role";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../../core/reasons";
-import type { SimulatedNode } from "../node";
-import type { Options } from "../options";
+import type { Oddity } from "../options/names";
+import type { Options } from "../options/options";
 import type { Random } from "../random";
-import { BASE_ADDRESS, PORT, type World } from "../world";
-import type { Oddity } from "./names";
+import type { SimulatedNode } from "../world/node";
+import { BASE_ADDRESS, PORT, type World } from "../world/world";
 
 const REASONS: { readonly [oddity in Oddity]: number } = Object.freeze({
 	"other limits": OTHER_LIMITS,

@@ -1,14 +1,14 @@
 /**
  * A node's flash is replaced by an old image of itself, as from a backup. The node lacks votes and entries that came
- * later, and other members know it (core/replica/boots.ts).
+ * later, and other members know it (core/replica/peers/boots.ts).
  *
  * A restore that no member can contradict is outside of the fault model. So the fault strikes only if all other members
  * run and know a later boot. If one of them loses its power before the node has noticed, the node loses its hard state
  * too, and has forgotten its promises for sure.
  */
 import { OLD_IMAGE } from "../../core/journal/status";
-import type { SimulatedNode } from "../node";
-import type { World } from "../world";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
 import type { FlashStrikes } from "./flash-strikes";
 
 /** A boot's name is its epoch times this, and a random number. */

@@ -7,8 +7,13 @@
 import { crc32c } from "../../core/bytes";
 import { identify } from "../../core/journal/identify";
 import type { Journal } from "../../core/journal/journal";
-import { PROGRAM_UNIT, RECORD_HEADER_BYTES, SNAPSHOT_HEADER_BYTES, TRAILER_BYTES } from "../../core/journal/layout";
-import { Medium } from "../../core/journal/medium";
+import {
+	PROGRAM_UNIT,
+	RECORD_HEADER_BYTES,
+	SNAPSHOT_HEADER_BYTES,
+	TRAILER_BYTES,
+} from "../../core/journal/medium/layout";
+import { Medium } from "../../core/journal/medium/medium";
 import {
 	isTrailer,
 	placeSeed,
@@ -17,13 +22,13 @@ import {
 	RECORD_RESTART,
 	RecordHeader,
 	recordBytes,
-} from "../../core/journal/record";
-import { SparedFlash } from "../../core/journal/spared-flash";
+} from "../../core/journal/medium/record";
+import { SparedFlash } from "../../core/journal/medium/spared-flash";
 import type { Flash } from "../../core/ports";
 import type { Member } from "../../core/replica/member";
-import type { MemoryFlash } from "../memory-flash";
-import type { SimulatedNode } from "../node";
-import type { World } from "../world";
+import type { MemoryFlash } from "../flash/memory-flash";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
 import { drawTableByte } from "./table-strikes";
 
 /** Largest number of cells that rot at once, in one byte. */

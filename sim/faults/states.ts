@@ -7,7 +7,7 @@ import { STORAGE_RESERVE_BYTES } from "../../core/raft/data/proposals";
 import { CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role";
 import type { Raft } from "../../core/raft/raft";
 import { isReceivingSnapshot } from "../../core/raft/rules/snapshot";
-import type { SimulatedNode } from "../node";
+import type { SimulatedNode } from "../world/node";
 
 /** A node may be in several at once. */
 export const STATES = Object.freeze([

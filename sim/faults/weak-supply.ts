@@ -3,8 +3,8 @@
  * again. The entries that such a leader has written are never committed, and must not use up the log (decision 20).
  */
 import { LEADER } from "../../core/raft/data/role";
-import type { SimulatedNode } from "../node";
-import type { World } from "../world";
+import type { SimulatedNode } from "../world/node";
+import type { World } from "../world/world";
 
 /** Per mille of the occasions that are used: nothing else happens meanwhile. */
 const STRIKES_PERMILLE = 60;

@@ -1,10 +1,10 @@
 /** What happens to the members in the rights trial. */
-import { Formatter } from "../../core/journal/format";
-import { planLayout } from "../../core/journal/layout";
+import { Formatter } from "../../core/journal/boot/format";
+import { planLayout } from "../../core/journal/medium/layout";
 import { leaveCluster, RECOVERY_STEP, readSurvivor, writingFirstState } from "../../core/replica/recover";
 import { atOnce } from "../../core/slices";
-import { SECRET } from "../sealing";
-import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, type World } from "../world";
+import { SECRET } from "../world/sealing";
+import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, type World } from "../world/world";
 
 export function stopAll(world: World): void {
 	for (const node of world.nodes) if (node.replica !== null) world.crash(node);

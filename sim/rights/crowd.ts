@@ -1,8 +1,8 @@
 /** Clients that write and vanish, one after the other at each of a few endpoints (docs/simulator.md). */
 import { type Limits, PROFILE_M } from "../../core/limits";
 import { DONE, isRefusal, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
-import { CALM, type NetworkFaults } from "../links";
-import { World } from "../world";
+import { CALM, type NetworkFaults } from "../options/links";
+import { World } from "../world/world";
 import { startAll } from "./accidents";
 import { Guest, OWNER } from "./guest";
 import { put } from "./verbs";

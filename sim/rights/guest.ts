@@ -4,14 +4,14 @@ import { Client } from "../../core/client/client";
 import { DATAGRAM_BYTES } from "../../core/limits";
 import type { Network } from "../../core/ports";
 import { DONE } from "../../core/reasons";
-import { MAY_ADMINISTER, SALT_BYTES } from "../../core/replica/users";
+import { MAY_ADMINISTER, SALT_BYTES } from "../../core/replica/kv/users";
 import { ClientNetwork } from "../../core/secure/client-network";
 import { ClientSeal } from "../../core/secure/client-seal";
 import { clientKey, keyOfUser } from "../../core/secure/keys";
 import { USERS_BEGIN } from "../../core/user-keys";
-import { clientAddress } from "../client-end";
-import { SECRET } from "../sealing";
-import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type World } from "../world";
+import { clientAddress } from "../world/client-end";
+import { SECRET } from "../world/sealing";
+import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type World } from "../world/world";
 
 const LIMITS = Object.freeze({ members: 7, writes: 4, reads: 4, requestBytes: 256, window: 2 });
 const CLUSTER = Object.freeze({ clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW });

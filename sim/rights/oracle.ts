@@ -17,7 +17,7 @@ import {
 } from "../../core/command";
 import { ENTRY_COMMAND } from "../../core/entry";
 import { OPENING } from "../../core/opening";
-import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../core/replica/users";
+import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../core/replica/kv/users";
 import { NO_LEASE } from "../../core/store/leases";
 import type { Store } from "../../core/store/store";
 import { OPERATION_WRITE } from "../../core/wire/client-messages";

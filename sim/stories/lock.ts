@@ -7,7 +7,7 @@ import { grant, transact } from "../../core/client/store-calls";
 import { TransactionBuilder } from "../../core/client/transaction-builder";
 import { EQUAL, TARGET_CREATE_REVISION } from "../../core/program";
 import { DONE } from "../../core/reasons";
-import { ClientEnd } from "../client-end";
+import { ClientEnd } from "../world/client-end";
 import type { Stage } from "./stage";
 
 const PROGRAM_BYTES = 128;

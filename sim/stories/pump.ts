@@ -5,9 +5,9 @@ import { Runtime } from "../../core/application/runtime";
 import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
 import type { Clock, Entropy, Network } from "../../core/ports";
 import type { Replica } from "../../core/replica/replica";
-import { clientAddress } from "../client-end";
-import type { SimulatedNetwork } from "../network";
-import { PORT, type SimulatedNode } from "../world";
+import { clientAddress } from "../world/client-end";
+import type { SimulatedNetwork } from "../world/network";
+import { PORT, type SimulatedNode } from "../world/world";
 import type { Stage } from "./stage";
 
 const TURN_MS = 20;

@@ -1,11 +1,11 @@
 /** The script of each story, and the cluster that it needs. */
 import { PROFILE_A } from "../../core/limits";
+import type { Story } from "../stream/titles";
 import { membership, powerCut, replacement, rot } from "./boards";
 import { election, figure7, figure8, lostAppend, partition } from "./consensus";
 import { lock } from "./lock";
 import { pump } from "./pump";
 import type { Script } from "./stage";
-import type { Story } from "./titles";
 
 export const SCRIPTS: { readonly [story in Story]: Script } = Object.freeze({
 	pump: { nodes: 5, limits: PROFILE_A, play: pump },

@@ -9,17 +9,17 @@ import { type Limits, PROFILE_S } from "../../core/limits";
 import { LEADER } from "../../core/raft/data/role";
 import type { Raft } from "../../core/raft/raft";
 import { RECEIVER_AT } from "../../core/wire/frame";
-import type { SimulatedClient } from "../client";
 import { strike } from "../faults/hand-strikes";
-import type { PaletteFault } from "../faults/palette";
 import { hexOf } from "../history/history";
-import { CALM } from "../links";
-import { drawOptions, type Options } from "../options";
-import type { Run } from "../run";
+import { CALM } from "../options/links";
+import { drawOptions, type Options } from "../options/options";
+import type { PaletteFault } from "../options/palette";
+import type { Run } from "../run/run";
 import { Dissector } from "../stream/dissector";
 import { PLAYGROUND } from "../stream/link";
 import type { DatagramKind, Emit } from "../stream/stream";
-import { PORT, type World } from "../world";
+import type { SimulatedClient } from "../world/client";
+import { PORT, type World } from "../world/world";
 
 export interface Script {
 	readonly nodes: number;

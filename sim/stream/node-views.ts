@@ -1,9 +1,9 @@
 /** The views of a simulated node, read from its memory. */
 import { isForgetful } from "../../core/journal/status";
 import { LEADER } from "../../core/raft/data/role";
-import { LeaseClock } from "../../core/replica/lease-clock";
+import { LeaseClock } from "../../core/replica/kv/lease-clock";
 import type { Member } from "../../core/replica/member";
-import type { SimulatedNode } from "../node";
+import type { SimulatedNode } from "../world/node";
 import { DARK, type KeyView, type NodeView } from "./stream";
 import { roleOf, runsOf, textOf } from "./views";
 

@@ -1,10 +1,10 @@
 /** Turns a run of the simulator into the stream. */
 import { APPEND_REQUEST, APPEND_RESPONSE, APPEND_RESPONSE_ROUND, APPEND_ROUND } from "../../core/raft/data/messages";
-import { isFaultName } from "../faults/names";
 import type { Operation } from "../history/history";
-import type { SimulatedNode } from "../node";
-import type { Onlooker } from "../onlooker";
-import type { Run } from "../run";
+import { isFaultName } from "../options/names";
+import type { Run } from "../run/run";
+import type { SimulatedNode } from "../world/node";
+import type { Onlooker } from "../world/onlooker";
 import { Dissector } from "./dissector";
 import { keyViews, nodeView } from "./node-views";
 import { type Emit, type FlashView, type NodeView, type StreamEvent, trackOf } from "./stream";

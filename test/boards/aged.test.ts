@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import { DONE, reasonName } from "../../core/reasons";
-import type { BalsaClient } from "../../platform/node/client";
-import { PARTITION_BYTES } from "../../platform/node/flash";
-import { type BoardProfile, buildFirmware, buildProgress } from "../../scripts/build/board-firmware";
-import { MEMBERS } from "../../scripts/cluster/local-cluster";
-import { Aging } from "../../scripts/verify/boards/aging";
-import { Boards } from "../../scripts/verify/boards/boards";
+import { type BoardProfile, buildFirmware, buildProgress } from "../../host/build/board-firmware";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import type { BalsaClient } from "../../platform/node/client/client";
+import { PARTITION_BYTES } from "../../platform/node/drivers/flash";
+import { Aging } from "../../scripts/harness/boards/aging";
+import { Boards } from "../../scripts/harness/boards/boards";
 
 /** Five boots and an election on a busy host. */
 const PATIENCE_MS = 60_000;

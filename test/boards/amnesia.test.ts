@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LOG_SECTOR, SUPERBLOCK_SECTORS } from "../../core/journal/layout";
-import { SECTOR_BYTES } from "../../platform/node/flash";
-import { waitFor } from "../../scripts/cluster/expect";
-import { startLocalCluster } from "../../scripts/cluster/local-cluster";
-import { firmware } from "../../scripts/verify/boards/boards";
+import { LOG_SECTOR, SUPERBLOCK_SECTORS } from "../../core/journal/medium/layout";
+import { waitFor } from "../../host/cluster/expect";
+import { startLocalCluster } from "../../host/cluster/local-cluster";
+import { SECTOR_BYTES } from "../../platform/node/drivers/flash";
+import { firmware } from "../../scripts/harness/boards/boards";
 
 const PATIENCE_MS = 120_000;
 

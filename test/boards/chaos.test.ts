@@ -1,6 +1,6 @@
 /** A few power cuts under load; `npm run chaos` makes fifty or more. */
 import assert from "node:assert/strict";
-import { withBoards } from "../../scripts/verify/boards/boards";
+import { withBoards } from "../../scripts/harness/boards/boards";
 import { chaos } from "../../scripts/verify/chaos";
 
 const ROUNDS = 6;

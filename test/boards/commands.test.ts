@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Place, placesOf } from "../../scripts/cli/completion";
-import { PROCESS_INPUT } from "../../scripts/cli/input";
-import { program } from "../../scripts/cli/main";
-import { PROCESS_OUTPUT } from "../../scripts/cli/output";
-import { Boards } from "../../scripts/verify/boards/boards";
+import { type Place, placesOf } from "../../host/cli/completion";
+import { program } from "../../host/cli/main";
+import { PROCESS_INPUT } from "../../host/terminal/input";
+import { PROCESS_OUTPUT } from "../../host/terminal/output";
+import { Boards } from "../../scripts/harness/boards/boards";
 import { chaptersOf, Terminal } from "./transcript";
 
 const CHAPTERS = chaptersOf(readFileSync(join(import.meta.dirname, "commands.txt"), "utf8"));

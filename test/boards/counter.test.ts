@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DONE } from "../../core/reasons";
 import { COMMAND_BYTES } from "../../examples/counter";
-import { BalsaClient } from "../../platform/node/client";
-import { buildBoard } from "../../scripts/build/firmware/build";
-import type { Cluster } from "../../scripts/cluster/cluster";
-import { waitFor } from "../../scripts/cluster/expect";
-import { startLocalCluster } from "../../scripts/cluster/local-cluster";
+import { buildBoard } from "../../host/build/emulated/build";
+import type { Cluster } from "../../host/cluster/cluster";
+import { waitFor } from "../../host/cluster/expect";
+import { startLocalCluster } from "../../host/cluster/local-cluster";
+import { BalsaClient } from "../../platform/node/client/client";
 
 const MEMBERS = [1, 2, 3];
 const LEVEL_MS = 30_000;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import { ROOT } from "../../scripts/build/firmware/paths";
+import { ROOT } from "../../host/paths";
 import { membersIn, Program } from "./program";
 
 /** @returns the name of a process's program, or "" when the process has ended since it was listed */

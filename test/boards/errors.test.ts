@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROFILE_M } from "../../core/limits";
 import * as reasons from "../../core/reasons";
-import type { BalsaClient } from "../../platform/node/client";
-import { explanationOf } from "../../scripts/cli/exit";
-import { Boards } from "../../scripts/verify/boards/boards";
+import { explanationOf } from "../../host/terminal/exit";
+import type { BalsaClient } from "../../platform/node/client/client";
+import { Boards } from "../../scripts/harness/boards/boards";
 import { chaptersOf, Terminal } from "./transcript";
 
 const CHAPTERS = chaptersOf(readFileSync(join(import.meta.dirname, "errors.txt"), "utf8"));

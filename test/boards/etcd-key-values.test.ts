@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describeEtcdctl, etcdctl } from "../scripts/gateway/etcdctl";
+import { describeEtcdctl, etcdctl } from "../host/gateway/etcdctl";
 import { Both } from "./both";
 
 /** Words of etcdctl, and its input after a "|". LEASE is the lease that was granted last. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { describeEtcdctl } from "../scripts/gateway/etcdctl";
-import { Running } from "../scripts/gateway/running";
+import { describeEtcdctl } from "../host/gateway/etcdctl";
+import { Running } from "../host/gateway/running";
 import { Both } from "./both";
 
 describeEtcdctl("etcdctl prints the same for the gateway as for etcd", () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Etcd3 } from "etcd3";
-import { describeEtcdctl } from "../scripts/gateway/etcdctl";
+import { describeEtcdctl } from "../host/gateway/etcdctl";
 import { Both } from "./both";
 
 /** Does what the examples of the package do. @returns what they find */

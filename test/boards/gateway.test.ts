@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { MEMBERS } from "../../scripts/cluster/local-cluster";
-import type { Gateway } from "../../scripts/gateway/gateway";
-import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/verify/boards/boards";
-import { balsa } from "../../scripts/verify/boards/command";
-import { openGateway } from "../../scripts/verify/boards/gateway";
-import { describeEtcdctl, etcdctl } from "../scripts/gateway/etcdctl";
-import { Running } from "../scripts/gateway/running";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import type { Gateway } from "../../host/gateway/gateway";
+import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/harness/boards/boards";
+import { balsa } from "../../scripts/harness/boards/command";
+import { openGateway } from "../../scripts/harness/boards/gateway";
+import { describeEtcdctl, etcdctl } from "../host/gateway/etcdctl";
+import { Running } from "../host/gateway/running";
 
 const LEADER_MS = 10 * ELECTION_TIMEOUT_MS;
 

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { BUILD, ROOT, VERSION } from "../../scripts/build/firmware/paths";
+import { BUILD, ROOT, VERSION } from "../../host/paths";
 import { pathWithoutLinux } from "../other-system";
 import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";

@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PROFILE_S } from "../../core/limits";
-import { buildBoard } from "../../scripts/build/firmware/build";
-import { CLIENT_MEMORY } from "../../scripts/build/firmware/memory";
-import type { Cluster } from "../../scripts/cluster/cluster";
-import { waitFor } from "../../scripts/cluster/expect";
-import { startLocalCluster } from "../../scripts/cluster/local-cluster";
+import { buildBoard } from "../../host/build/emulated/build";
+import { CLIENT_MEMORY } from "../../host/build/toolchain/memory";
+import type { Cluster } from "../../host/cluster/cluster";
+import { waitFor } from "../../host/cluster/expect";
+import { startLocalCluster } from "../../host/cluster/local-cluster";
 
 const LIMIT_MS = 180_000;
 

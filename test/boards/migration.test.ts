@@ -6,14 +6,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { appendCrc32c } from "../../core/bytes";
 import { clusterSeed, TAG_BYTES } from "../../core/wire/frame";
-import { BalsaClient } from "../../platform/node/client";
-import type { Cluster } from "../../scripts/cluster/cluster";
-import { waitFor } from "../../scripts/cluster/expect";
-import { startLocalCluster } from "../../scripts/cluster/local-cluster";
-import { firmware } from "../../scripts/verify/boards/boards";
+import type { Cluster } from "../../host/cluster/cluster";
+import { waitFor } from "../../host/cluster/expect";
+import { startLocalCluster } from "../../host/cluster/local-cluster";
+import { BalsaClient } from "../../platform/node/client/client";
+import { firmware } from "../../scripts/harness/boards/boards";
+import { runCommand } from "../host/cli/in-process";
 import { assertGoesOn, unpack } from "../migration/old-clusters";
 import { OLD_DATAGRAMS } from "../migration/old-datagrams";
-import { runCommand } from "../scripts/cli/in-process";
 
 describe("five boards of de8e51d", () => {
 	const folder = mkdtempSync(join(tmpdir(), "bm-"));

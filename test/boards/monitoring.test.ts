@@ -3,19 +3,19 @@ import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { join } from "node:path";
 import { PROFILE_M } from "../../core/limits";
-import { BOARD_MEMORY, SLOT_BYTES } from "../../scripts/build/firmware/memory";
-import { pause, waitFor } from "../../scripts/cluster/expect";
-import { execute } from "../../scripts/cluster/machine-protocol";
-import type { Gateway } from "../../scripts/gateway/gateway";
-import { Boards } from "../../scripts/verify/boards/boards";
-import { balsa } from "../../scripts/verify/boards/command";
-import { openGateway } from "../../scripts/verify/boards/gateway";
-import { Watchers } from "../../scripts/verify/boards/watchers";
-import { Writers } from "../../scripts/verify/boards/writers";
+import { BOARD_MEMORY, SLOT_BYTES } from "../../host/build/toolchain/memory";
+import { pause, waitFor } from "../../host/cluster/expect";
+import { execute } from "../../host/cluster/machine-protocol";
+import type { Gateway } from "../../host/gateway/gateway";
+import { Boards } from "../../scripts/harness/boards/boards";
+import { balsa } from "../../scripts/harness/boards/command";
+import { openGateway } from "../../scripts/harness/boards/gateway";
+import { Watchers } from "../../scripts/harness/boards/watchers";
+import { Writers } from "../../scripts/harness/boards/writers";
 import { ALERTS, startPrometheus } from "./prometheus";
 
 const LIMIT_MS = 120_000;
-/** Five equal boards cannot change these metrics in some minutes. test/scripts/gateway/rare-metrics.test.ts does. */
+/** Five equal boards cannot change these metrics in some minutes. test/host/gateway/rare-metrics.test.ts does. */
 const ELSEWHERE = ["flash_life_seconds", "messages_not_believed_total", "quiet", "refusal_reason", "single_copy"];
 const HEAP_BYTES = BOARD_MEMORY.slots * SLOT_BYTES + BOARD_MEMORY.chunkBytes;
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../scripts/build/firmware/paths";
-import { Boards } from "../../scripts/verify/boards/boards";
+import { ROOT } from "../../host/paths";
+import { Boards } from "../../scripts/harness/boards/boards";
 import { type Chapter, chaptersOf, Terminal } from "./transcript";
 
 /** @returns a chapter for each section of the page that shows a terminal */

@@ -4,12 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { PROFILE_M } from "../../core/limits";
-import { MEMBERS } from "../../scripts/cluster/local-cluster";
-import { Flooder } from "../../scripts/measure/boards/flooder";
-import { recordDatagrams } from "../../scripts/measure/boards/recorded";
-import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/verify/boards/boards";
-import { balsa } from "../../scripts/verify/boards/command";
-import { Writers } from "../../scripts/verify/boards/writers";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/harness/boards/boards";
+import { balsa } from "../../scripts/harness/boards/command";
+import { Flooder } from "../../scripts/harness/boards/flooder";
+import { recordDatagrams } from "../../scripts/harness/boards/recorded";
+import { Writers } from "../../scripts/harness/boards/writers";
 
 /** The cluster must have a leader again within this time in every test. */
 const LEADER_MS = 10 * ELECTION_TIMEOUT_MS;

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ROOT } from "../../scripts/build/firmware/paths";
-import { statePath } from "../../scripts/cluster/state";
+import { statePath } from "../../host/cluster/state";
+import { ROOT } from "../../host/paths";
 import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";
 
@@ -32,7 +32,7 @@ describe("README.md", () => {
 	}
 
 	before(async () => {
-		const words = ["scripts/cluster/start.ts", "--folder", folder, ...START.split(/ +/).slice(3, 5)];
+		const words = ["scripts/start/start.ts", "--folder", folder, ...START.split(/ +/).slice(3, 5)];
 		start = new Program(process.execPath, ["--import", "tsx", ...words]);
 		programs.push(start);
 		await start.until(/^Ready after/m);

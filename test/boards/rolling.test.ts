@@ -3,7 +3,7 @@
  * run rolling` does more rounds.
  */
 import assert from "node:assert/strict";
-import { withBoards } from "../../scripts/verify/boards/boards";
+import { withBoards } from "../../scripts/harness/boards/boards";
 import { rolling } from "../../scripts/verify/rolling";
 
 describe("boards", () => {

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { waitFor } from "../../scripts/cluster/expect";
-import { type Boards, withBoards } from "../../scripts/verify/boards/boards";
-import { balsa } from "../../scripts/verify/boards/command";
-import { Writers } from "../../scripts/verify/boards/writers";
-import { runCommand } from "../scripts/cli/in-process";
+import { waitFor } from "../../host/cluster/expect";
+import { type Boards, withBoards } from "../../scripts/harness/boards/boards";
+import { balsa } from "../../scripts/harness/boards/command";
+import { Writers } from "../../scripts/harness/boards/writers";
+import { runCommand } from "../host/cli/in-process";
 
 /** Runs a command while clients with the present key write. They must meet no error, and lose nothing. */
 async function underLoad(boards: Boards, name: string, ...words: string[]): Promise<void> {

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readState, statePath } from "../../scripts/cluster/state";
+import { readState, statePath } from "../../host/cluster/state";
 import { membersIn, Program } from "./program";
 
-const START = ["--import", "tsx", "scripts/cluster/start.ts"];
+const START = ["--import", "tsx", "scripts/start/start.ts"];
 const READY = /^Ready after/m;
 
 describe("npm start", () => {
@@ -51,7 +51,7 @@ describe("npm start", () => {
 
 	it("keeps profile F with its key through a power cut of all boards, and refuses another profile", async () => {
 		const balsa = async (...words: string[]) => {
-			const program = run(process.execPath, ["scripts/cli/balsa.mjs", ...words], { BALSA_STATE: statePath(folder) });
+			const program = run(process.execPath, ["host/cli/balsa.mjs", ...words], { BALSA_STATE: statePath(folder) });
 			await program.ended();
 			return program.output;
 		};
@@ -89,7 +89,7 @@ describe("npm start", () => {
 
 	it("shows commands typed in another terminal, and keeps their effect for the next start", async () => {
 		const balsa = async (...words: string[]) => {
-			const program = run(process.execPath, ["scripts/cli/balsa.mjs", ...words], { BALSA_STATE: statePath(folder) });
+			const program = run(process.execPath, ["host/cli/balsa.mjs", ...words], { BALSA_STATE: statePath(folder) });
 			assert.equal(await program.ended(), 0, program.output);
 			return program.output;
 		};

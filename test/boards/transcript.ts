@@ -8,11 +8,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { clusterIdText } from "../../platform/node/cluster-id";
-import { ROOT } from "../../scripts/build/firmware/paths";
-import { statePath } from "../../scripts/cluster/state";
-import type { Boards } from "../../scripts/verify/boards/boards";
-import { freePort } from "../../scripts/verify/boards/host-process";
+import { statePath } from "../../host/cluster/state";
+import { ROOT } from "../../host/paths";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id";
+import type { Boards } from "../../scripts/harness/boards/boards";
+import { freePort } from "../../scripts/harness/boards/host-process";
 
 interface Typed {
 	readonly command: string;
@@ -54,7 +54,7 @@ export class Terminal {
 		this.folder = join(boards.folder, "terminal");
 		const tools = join(this.folder, "bin");
 		mkdirSync(tools, { recursive: true });
-		writeFileSync(join(tools, "balsa"), `#!/bin/sh\nexec "${process.execPath}" "${ROOT}/scripts/cli/balsa.mjs" "$@"\n`);
+		writeFileSync(join(tools, "balsa"), `#!/bin/sh\nexec "${process.execPath}" "${ROOT}/host/cli/balsa.mjs" "$@"\n`);
 		chmodSync(join(tools, "balsa"), 0o755);
 		const state = boards.cluster.state();
 		this.#environment = {

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { MEMBERS } from "../../scripts/cluster/local-cluster";
-import { Boards } from "../../scripts/verify/boards/boards";
-import { balsa } from "../../scripts/verify/boards/command";
-import { Writers } from "../../scripts/verify/boards/writers";
+import { MEMBERS } from "../../host/cluster/local-cluster";
+import { Boards } from "../../scripts/harness/boards/boards";
+import { balsa } from "../../scripts/harness/boards/command";
+import { Writers } from "../../scripts/harness/boards/writers";
 import { Updates } from "../../scripts/verify/updates";
-import { esp32Image } from "../scripts/update/esp32-image";
+import { esp32Image } from "../host/update/esp32-image";
 
 describe("an update of five boards", () => {
 	let boards: Boards;

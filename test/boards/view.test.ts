@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { DONE } from "../../core/reasons";
-import type { BalsaClient } from "../../platform/node/client";
-import { waitFor } from "../../scripts/cluster/expect";
-import { statePath } from "../../scripts/cluster/state";
-import { Boards } from "../../scripts/verify/boards/boards";
-import { drawn, launch, newPage, visit } from "../../scripts/view/browser";
-import { button, describeInBrowser, see, seeAllPanes } from "../site/panes";
+import { waitFor } from "../../host/cluster/expect";
+import { statePath } from "../../host/cluster/state";
+import type { BalsaClient } from "../../platform/node/client/client";
+import { Boards } from "../../scripts/harness/boards/boards";
+import { drawn, launch, newPage, visit } from "../../scripts/harness/browser";
+import { button, describeInBrowser, see, seeAllPanes } from "../host/site/panes";
 import { Program } from "./program";
 
 const WAIT_MS = 60_000;
@@ -22,7 +22,7 @@ describeInBrowser("balsa view with five boards", () => {
 
 	function balsa(...words: string[]): Program {
 		programs.unshift(
-			new Program(process.execPath, ["scripts/cli/balsa.mjs", ...words], { BALSA_STATE: statePath(boards.folder) }),
+			new Program(process.execPath, ["host/cli/balsa.mjs", ...words], { BALSA_STATE: statePath(boards.folder) }),
 		);
 		return programs[0];
 	}

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../core/entry";
 import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
 import { DONE } from "../../core/reasons";
-import { HEADER_BYTES_MAX } from "../../core/replica/snapshot-head";
-import { SnapshotReader } from "../../core/replica/snapshot-reader";
-import { SnapshotWriter } from "../../core/replica/snapshot-writer";
+import { HEADER_BYTES_MAX } from "../../core/replica/snapshot/head";
+import { SnapshotReader } from "../../core/replica/snapshot/reader";
+import { SnapshotWriter } from "../../core/replica/snapshot/writer";
 import type { StateMachine } from "../../core/state-machine";
 import { Random } from "../../sim/random";
 

@@ -1,11 +1,11 @@
 /** Reads a flash with the numbers of docs/flash-format.md alone, and compares the result with the journal's readers. */
 import assert from "node:assert/strict";
 import { crc32c } from "../../core/bytes";
-import * as types from "../../core/journal/record";
+import * as types from "../../core/journal/medium/record";
 import { PROFILE_M } from "../../core/limits";
-import { ImageFlash } from "../../platform/node/image";
-import { reportOf } from "../../scripts/cli/flash/report";
-import { livedFlash, movedFlash } from "../scripts/cli/flash-image";
+import { reportOf } from "../../host/cli/node/flash/report";
+import { ImageFlash } from "../../platform/node/member/image";
+import { livedFlash, movedFlash } from "../host/cli/flash-image";
 import { page, rowsOf } from "./references";
 
 const PAGE = page("flash-format.md");

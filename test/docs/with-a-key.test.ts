@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BalsaMember } from "../../platform/node/member";
-import { CLUSTER_ID, HostCluster } from "../scripts/cli/host-cluster";
-import { runCommand } from "../scripts/cli/in-process";
+import { BalsaMember } from "../../platform/node/member/member";
+import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster";
+import { runCommand } from "../host/cli/in-process";
 import { ROOT } from "./references";
 
 const PATH = /^(\.\/\w+|a|b|new|[\w/-]+\.(key|balsa|flash))$/;

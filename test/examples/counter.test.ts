@@ -7,9 +7,9 @@ import { BAD_REQUEST, DONE, OTHER_LIMITS } from "../../core/reasons";
 import { finishRecovery, prepareRecovery, readSurvivor } from "../../core/replica/recover";
 import { Store } from "../../core/store/store";
 import { COMMAND_BYTES, Counter } from "../../examples/counter";
-import { CALM } from "../../sim/links";
+import { CALM } from "../../sim/options/links";
 import { Random } from "../../sim/random";
-import { type SimulatedNode, World } from "../../sim/world";
+import { type SimulatedNode, World } from "../../sim/world/world";
 import { type SimulatedAnswer, SimulatedClient } from "../core/client/simulated-client";
 
 const LOSSY = { ...CALM, lossPermille: 30, duplicatePermille: 30 };

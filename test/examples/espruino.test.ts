@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { parse } from "acorn";
 import { Lock } from "../../core/client/recipes/lock";
 import { DONE } from "../../core/reasons";
-import type { BalsaClient } from "../../platform/node/client";
+import { pause, waitFor } from "../../host/cluster/expect";
+import { spawnTied } from "../../host/system/tied";
+import type { BalsaClient } from "../../platform/node/client/client";
 import { espruinoModule } from "../../scripts/build/espruino";
-import { spawnTied } from "../../scripts/build/firmware/tied";
-import { pause, waitFor } from "../../scripts/cluster/expect";
-import { CLUSTER_ID, HostCluster } from "../scripts/cli/host-cluster";
+import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster";
 
 const { ESPRUINO } = process.env;
 const ENGINES = {

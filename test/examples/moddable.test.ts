@@ -1,10 +1,10 @@
 /** The examples for the library, on simulated ESP32 boards that were prepared as their comments say. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { Pins } from "../../scripts/testing/pins";
-import { TICK_MS } from "../../scripts/verify/esp32/air";
-import type { Chip } from "../../scripts/verify/esp32/chip";
-import { compileFirmware } from "../../scripts/verify/esp32/firmware";
+import { TICK_MS } from "../../host/testing/esp32/air";
+import type { Chip } from "../../host/testing/esp32/chip";
+import { compileFirmware } from "../../host/testing/esp32/firmware";
+import { Pins } from "../../host/testing/pins";
 import { Bench, CLUSTER } from "../firmware/esp32/bench";
 
 const MEMBERS = "1=192.168.1.11 2=192.168.1.12 3=192.168.1.13";

@@ -1,7 +1,7 @@
 /** What an ESP32's console says about the flash of another release. */
 import assert from "node:assert/strict";
 import { journalOwner } from "../../firmware/esp32/journal-owner";
-import { ImageFlash } from "../../platform/node/image";
+import { ImageFlash } from "../../platform/node/member/image";
 import { golden } from "./old-clusters";
 
 describe("a board with the flash of another release", () => {

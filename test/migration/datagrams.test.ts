@@ -6,12 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DROP_OLD_RELEASE } from "../../core/wire/drops";
 import { CLIENT_ID, isOfOldRelease, SENDER_AT } from "../../core/wire/frame";
-import { BalsaMember } from "../../platform/node/member";
-import { makeSecretFile } from "../../platform/node/secret-file";
-import { dropsOf } from "../../scripts/cli/drops";
-import { waitFor } from "../../scripts/cluster/expect";
-import { runCommand } from "../scripts/cli/in-process";
-import { freePorts } from "../scripts/cli/processes";
+import { dropsOf } from "../../host/admin/drops";
+import { waitFor } from "../../host/cluster/expect";
+import { makeSecretFile } from "../../platform/node/files/secret-file";
+import { BalsaMember } from "../../platform/node/member/member";
+import { runCommand } from "../host/cli/in-process";
+import { freePorts } from "../host/cli/processes";
 import { OLD_DATAGRAMS, oldReceiver } from "./old-datagrams";
 
 describe("datagrams of de8e51d", () => {

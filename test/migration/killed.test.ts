@@ -4,7 +4,7 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { runCommand } from "../scripts/cli/in-process";
+import { runCommand } from "../host/cli/in-process";
 import { golden } from "./old-clusters";
 
 /** By path: a file's bytes, or null for a folder. */

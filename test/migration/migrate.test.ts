@@ -14,14 +14,14 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32c } from "../../core/bytes";
-import { BalsaClient } from "../../platform/node/client";
-import { parseClusterId } from "../../platform/node/cluster-id";
-import { BalsaMember } from "../../platform/node/member";
-import { makeSecretFile, readSecretFile } from "../../platform/node/secret-file";
-import { profileIn } from "../../scripts/cluster/cluster-profile";
-import { waitFor } from "../../scripts/cluster/expect";
-import { runCommand } from "../scripts/cli/in-process";
-import { freePorts } from "../scripts/cli/processes";
+import { waitFor } from "../../host/cluster/expect";
+import { profileIn } from "../../host/launcher/cluster-profile";
+import { BalsaClient } from "../../platform/node/client/client";
+import { parseClusterId } from "../../platform/node/drivers/cluster-id";
+import { makeSecretFile, readSecretFile } from "../../platform/node/files/secret-file";
+import { BalsaMember } from "../../platform/node/member/member";
+import { runCommand } from "../host/cli/in-process";
+import { freePorts } from "../host/cli/processes";
 import { answersOf, assertGoesOn, golden, type OldCluster, unpack } from "./old-clusters";
 
 describe("balsa migrate", () => {

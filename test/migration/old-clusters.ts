@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { DONE } from "../../core/reasons";
-import type { BalsaClient, Pair } from "../../platform/node/client";
+import type { BalsaClient, Pair } from "../../platform/node/client/client";
 
 export const GOLDEN = join(import.meta.dirname, "de8e51d");
 

@@ -1,11 +1,11 @@
 /** Reads flash files of commit de8e51d, whole, torn and damaged, and chooses among them. */
 import assert from "node:assert/strict";
 import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration";
-import { incarnationName } from "../../platform/node/membership";
-import { type Elector, missingVotes, winnerOf } from "../../scripts/migration/election";
-import { settled } from "../../scripts/migration/new-cluster";
-import { readOldMember } from "../../scripts/migration/old-member";
-import { stateOf } from "../../scripts/migration/old-store";
+import { type Elector, missingVotes, winnerOf } from "../../host/migration/election";
+import { settled } from "../../host/migration/new-cluster";
+import { readOldMember } from "../../host/migration/old-member";
+import { stateOf } from "../../host/migration/old-store";
+import { incarnationName } from "../../platform/node/client/membership";
 import { answersOf, comparable, golden } from "./old-clusters";
 
 const SECTOR = 4096;

@@ -4,9 +4,9 @@
  */
 import { compare, isFilled } from "../../core/bytes";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../core/entry";
-import { format } from "../../core/journal/format";
+import { format } from "../../core/journal/boot/format";
+import { openJournal } from "../../core/journal/boot/open";
 import type { Journal } from "../../core/journal/journal";
-import { openJournal } from "../../core/journal/open";
 import { PROFILE_M } from "../../core/limits";
 import type { Flash } from "../../core/ports";
 import { equal } from "../core/bytes-cases";

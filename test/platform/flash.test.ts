@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SparedFlash } from "../../core/journal/spared-flash";
-import { NodeFlash, PARTITION_BYTES } from "../../platform/node/flash";
-import { SimulatedFlash } from "../../sim/simulated-flash";
+import { SparedFlash } from "../../core/journal/medium/spared-flash";
+import { NodeFlash, PARTITION_BYTES } from "../../platform/node/drivers/flash";
+import { SimulatedFlash } from "../../sim/flash/simulated-flash";
 import { FLASH_CASES } from "./flash-cases";
 
 const SECTOR_BYTES = 4096;

@@ -1,9 +1,9 @@
 /** The `balsa` command of today's code, and that of a release from the repository's history. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, renameSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { main } from "../../scripts/cli/main";
+import type { main } from "../../host/cli/main";
 
 const ROOT = join(import.meta.dirname, "../..");
 const FOLDER = join(ROOT, "build", "releases");
@@ -17,8 +17,9 @@ export interface Build {
 
 /** @param root of the sources, which bundle themselves with today's node_modules */
 async function buildIn(root: string): Promise<Build> {
-	const { loadCommand } = await import(pathToFileURL(join(root, "scripts/cli/bundle.mjs")).href);
-	return { path: join(root, "scripts/cli/balsa.mjs"), main: (await loadCommand()).main };
+	const path = realpathSync(join(root, "balsa"));
+	const { loadCommand } = await import(new URL("bundle.mjs", pathToFileURL(path)).href);
+	return { path, main: (await loadCommand()).main };
 }
 
 export function todaysBuild(): Promise<Build> {

@@ -7,10 +7,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Status } from "../../platform/node/client";
-import { FakeInput } from "../scripts/cli/fake-input";
-import type { Outcome } from "../scripts/cli/in-process";
-import { freePorts } from "../scripts/cli/processes";
+import type { Status } from "../../platform/node/client/client";
+import { FakeInput } from "../host/cli/fake-input";
+import type { Outcome } from "../host/cli/in-process";
+import { freePorts } from "../host/cli/processes";
 import type { Build } from "./builds";
 
 export const IDS = [1, 2, 3];

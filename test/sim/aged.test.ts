@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { PRESENT } from "../../core/lsm/runs";
 import { LsmStore } from "../../core/store/lsm/store";
 import type { Store } from "../../core/store/store";
-import { commandOf } from "../../sim/command";
-import { drawOptions, type Overrides } from "../../sim/options";
-import { Run, simulate } from "../../sim/run";
+import { commandOf } from "../../sim/options/command";
+import { drawOptions, type Overrides } from "../../sim/options/options";
+import { Run, simulate } from "../../sim/run/run";
 import { linkText, parseLink } from "../../sim/stream/link";
 
 /** @returns the members of a run as they start from the flash that the past has left */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { PROFILE_M } from "../../core/limits";
-import { CALM } from "../../sim/links";
-import { World } from "../../sim/world";
+import { CALM } from "../../sim/options/links";
+import { World } from "../../sim/world/world";
 
 const LONGEST_TIMEOUT_MS = 2400;
 

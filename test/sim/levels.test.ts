@@ -1,11 +1,11 @@
 /** Boards are updated one after another under all faults, in the seeds that have updates. */
 import assert from "node:assert/strict";
 import { BUILD } from "../../core/raft/data/levels";
-import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/builds";
-import { drawOptions } from "../../sim/options";
-import { simulate } from "../../sim/run";
-import { NO_SERVICES } from "../../sim/services";
-import { Updater } from "../../sim/updater";
+import { Updater } from "../../sim/actors/updater";
+import { drawOptions } from "../../sim/options/options";
+import { simulate } from "../../sim/run/run";
+import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/world/builds";
+import { NO_SERVICES } from "../../sim/world/services";
 import { buildWorld } from "./updated-world";
 
 const RUNS = 40;

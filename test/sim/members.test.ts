@@ -1,9 +1,9 @@
 /** Whole replicas whose members join and leave under faults, with all invariants; the seeds are the simulator's own. */
 import assert from "node:assert/strict";
 import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration";
-import { isMajority } from "../../sim/electorate";
-import { drawOptions } from "../../sim/options";
-import { simulate } from "../../sim/run";
+import { drawOptions } from "../../sim/options/options";
+import { simulate } from "../../sim/run/run";
+import { isMajority } from "../../sim/world/electorate";
 
 const SEEDS = 80;
 

@@ -15,7 +15,7 @@ import { ConfigurationCodec } from "../../core/wire/configuration";
 import { PAIR_OVERHEAD_BYTES } from "../../core/wire/page";
 import { LAYOUTS } from "../../core/wire/schema";
 import { PEER_COLUMNS, STATUS_COLUMNS } from "../../core/wire/status";
-import { administrationBytesMin, pathBytesMin } from "../../sim/path-bytes";
+import { administrationBytesMin, pathBytesMin } from "../../sim/world/path-bytes";
 import { writeBody } from "../core/wire/samples";
 
 const HEADERS_OF_IPV4_AND_UDP = 28;

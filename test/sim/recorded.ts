@@ -1,6 +1,6 @@
+import { Timeline } from "../../host/site/view/timeline";
+import { record } from "../../sim/stories/record";
 import type { Simulated } from "../../sim/stream/link";
-import { record } from "../../sim/stream/record";
-import { Timeline } from "../../site/view/timeline";
 
 /** @returns the whole stream of a seed or story, as the page keeps it */
 export function recorded(source: Simulated): Timeline {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { runRetries } from "../../sim/retries";
-import type { World } from "../../sim/world";
+import { runRetries } from "../../sim/run/retries";
+import type { World } from "../../sim/world/world";
 
 describe("writes that clients repeat on a bad network", () => {
 	it("are applied at most once, and once if they are acknowledged (npm run retries has a million)", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { Matrix } from "../../sim/faults/matrix";
-import { FAULTS } from "../../sim/faults/names";
-import { drawOptions } from "../../sim/options";
-import { simulate } from "../../sim/run";
+import { FAULTS } from "../../sim/options/names";
+import { drawOptions } from "../../sim/options/options";
+import { simulate } from "../../sim/run/run";
 
 describe("runs of the simulator", () => {
 	it("hold all invariants for 30 seeds in which some members keep their keys on flash", () => {

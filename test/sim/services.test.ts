@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import type { Call } from "../../core/client/call";
 import { EVENT_LEADER } from "../../core/events";
 import { DONE } from "../../core/reasons";
-import type { NodeQuestion } from "../../sim/client";
+import { Leases } from "../../sim/checks/leases";
+import { Ledger } from "../../sim/checks/ledger";
+import { LocalReads } from "../../sim/checks/local-reads";
 import type { Operation } from "../../sim/history/history";
-import { Leases } from "../../sim/leases";
-import { Ledger } from "../../sim/ledger";
-import { CALM } from "../../sim/links";
-import { LocalReads } from "../../sim/local-reads";
-import { drawOptions, type Overrides } from "../../sim/options";
-import { simulate } from "../../sim/run";
-import { NO_SERVICES, type Services } from "../../sim/services";
-import { World } from "../../sim/world";
+import { CALM } from "../../sim/options/links";
+import { drawOptions, type Overrides } from "../../sim/options/options";
+import { simulate } from "../../sim/run/run";
+import type { NodeQuestion } from "../../sim/world/client";
+import { NO_SERVICES, type Services } from "../../sim/world/services";
+import { World } from "../../sim/world/world";
 
 function sumOf(seeds: number, overrides: Overrides): Services {
 	const sum: Services = { ...NO_SERVICES };

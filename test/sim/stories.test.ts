@@ -1,8 +1,8 @@
 /** The stories of the page. Each checks its own words (sim/stories/stage.ts). */
 import assert from "node:assert/strict";
-import { Run } from "../../sim/run";
+import { Run } from "../../sim/run/run";
 import { Stage, stageOptions } from "../../sim/stories/stage";
-import { type Story, TITLES } from "../../sim/stories/titles";
+import { type Story, TITLES } from "../../sim/stream/titles";
 import { recorded } from "./recorded";
 
 describe("the story", () => {

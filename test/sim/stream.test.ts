@@ -1,14 +1,14 @@
 /** The stream of a run, the faults of the palette in it, and links to it. */
 import assert from "node:assert/strict";
+import { Timeline } from "../../host/site/view/timeline";
 import { parse } from "../../scripts/verify/sim/command-line";
-import { commandOf } from "../../sim/command";
-import type { PaletteFault } from "../../sim/faults/palette";
-import { drawOptions, type Overrides } from "../../sim/options";
-import { Run } from "../../sim/run";
+import { commandOf } from "../../sim/options/command";
+import { drawOptions, type Overrides } from "../../sim/options/options";
+import type { PaletteFault } from "../../sim/options/palette";
+import { Run } from "../../sim/run/run";
+import { recordRun } from "../../sim/stories/record";
 import { linkText, PLAYGROUND, parseLink } from "../../sim/stream/link";
-import { recordRun } from "../../sim/stream/record";
 import { textOf } from "../../sim/stream/views";
-import { Timeline } from "../../site/view/timeline";
 import { recorded } from "./recorded";
 
 const [STRIKE_MS, END_MS] = [5000, 7999];

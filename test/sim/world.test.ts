@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { Command, PUT, REGISTER } from "../../core/command";
 import { PROFILE_M } from "../../core/limits";
-import { CALM } from "../../sim/links";
-import { World } from "../../sim/world";
+import { CALM } from "../../sim/options/links";
+import { World } from "../../sim/world/world";
 
 function world(seed: number): World {
 	const made = new World({

@@ -29,7 +29,7 @@ export class Golden {
 
 	/** @returns a larger image, of those that served-images.test.ts serves */
 	served(kind: string): Buffer {
-		return gunzipSync(readFileSync(join(import.meta.dirname, "../scripts/cli/flash-images", this.name, `${kind}.gz`)));
+		return gunzipSync(readFileSync(join(import.meta.dirname, "../host/cli/flash-images", this.name, `${kind}.gz`)));
 	}
 
 	json<Value>(file: string): Value {

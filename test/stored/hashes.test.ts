@@ -8,7 +8,7 @@ import { Golden } from "./golden";
 const ROOT = join(import.meta.dirname, "../..");
 const LIST = "test/stored/SHA256SUMS";
 const FOLDERS = [
-	"test/scripts/cli/flash-images",
+	"test/host/cli/flash-images",
 	"test/stored/backups",
 	...Golden.all().map(({ name }) => `test/stored/${name}`),
 ];

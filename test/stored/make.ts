@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { Bench } from "../firmware/esp32/bench";
-import { runCommand } from "../scripts/cli/in-process";
+import { runCommand } from "../host/cli/in-process";
 import { CLUSTER_ID, derivations, LoneMember, PEERS, settingsByState } from "./samples";
 
 const [folder] = process.argv.slice(2);

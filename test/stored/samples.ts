@@ -6,12 +6,12 @@ import { Keys, keyOfUser } from "../../core/secure/keys";
 import { USERS_BEGIN, USERS_END } from "../../core/user-keys";
 import { Crashes } from "../../firmware/esp32/crashes";
 import { PREPARED, PREPARING, Settings } from "../../firmware/esp32/settings";
-import { NODE_CIPHER } from "../../platform/node/cipher";
-import { BalsaClient } from "../../platform/node/client";
-import { BalsaMember } from "../../platform/node/member";
-import { readClientFile } from "../../platform/node/secret-file";
+import { BalsaClient } from "../../platform/node/client/client";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
+import { readClientFile } from "../../platform/node/files/secret-file";
+import { BalsaMember } from "../../platform/node/member/member";
 import { End, exchange } from "../core/secure/sealed-ends";
-import { type Outcome, runCommand } from "../scripts/cli/in-process";
+import { type Outcome, runCommand } from "../host/cli/in-process";
 
 const CLUSTER = Object.freeze({ clusterHigh: 0x8f0c9a3b, clusterLow: 0x5d17e642 });
 export const CLUSTER_ID = "8f0c9a3b5d17e642";

@@ -3,8 +3,8 @@ import { Counter } from "../../core/client/recipes/counter";
 import { Election } from "../../core/client/recipes/election";
 import { Lock } from "../../core/client/recipes/lock";
 import { PROFILE_S } from "../../core/limits";
-import { CALM } from "../../sim/links";
-import { World } from "../../sim/world";
+import { CALM } from "../../sim/options/links";
+import { World } from "../../sim/world/world";
 import { Program } from "../core/client/recipes/program";
 import { describe, equal, itWaits, ok } from "./harness";
 

@@ -22,12 +22,12 @@ export const SNAPSHOT_RESPONSE = 8;
 /** Leadership transfer (thesis §3.10): the leader tells one member to stand for election at once. */
 export const TIMEOUT_NOW = 9;
 /**
- * A node asks another one for entries that have rotted on its flash, below consensus (core/replica/repair.ts). Only a
+ * A node asks another one for entries that have rotted on its flash, below consensus (core/replica/effects/repair.ts). Only a
  * node that has them answers.
  */
 export const FETCH_REQUEST = 10;
 export const FETCH_RESPONSE = 11;
-/** Two nodes tell each other their identity, address and limits, below consensus (core/replica/hello.ts). */
+/** Two nodes tell each other their identity, address and limits, below consensus (core/replica/peers/hello.ts). */
 export const HELLO = 12;
 /** RequestVote of a candidate that the leader told to stand for election: voters that hear that leader may grant it. */
 export const TRANSFER_VOTE_REQUEST = 13;
@@ -137,7 +137,7 @@ export const HELLO_LAST_INDEX = 5;
 export const HELLO_LIMITS = 6;
 /** Fingerprint of the configuration that the cluster began with. */
 export const HELLO_FIRST = 7;
-/** The hash that the sender's state had after this entry (core/replica/states.ts); 0 if it has taken none. */
+/** The hash that the sender's state had after this entry (core/replica/peers/state-comparison.ts); 0 if it has taken none. */
 export const HELLO_STATE_INDEX = 8;
 export const HELLO_STATE = 9;
 /** The latest boot of the receiver that the sender has heard of; 0 for none. */

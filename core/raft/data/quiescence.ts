@@ -16,8 +16,8 @@ export class Quiescence {
 	 */
 	askedRound = 0;
 	resting = 0;
-	/** Watches that wait at this node. The replica sets it (core/replica/watches.ts). */
+	/** Watches that wait at this node. The replica sets it (core/replica/kv/watches.ts). */
 	watches = 0;
-	/** A learner is to take the place of its earlier incarnation. The replica sets it (core/replica/members.ts). */
+	/** A learner is to take the place of its earlier incarnation. The replica sets it (core/replica/admin/members.ts). */
 	hasSuccessor = false;
 }

@@ -10,9 +10,9 @@ import { NO_PEER, WITNESS_PEER } from "../data/peer-kind";
 import { SNAPSHOT } from "../data/progress";
 import { LEADER } from "../data/role";
 import { ignore } from "../rules/credibility";
-import { help } from "../rules/helper";
 import { chunkLength, notePath } from "../rules/paths";
 import { sendChunk, sendState, startSnapshot } from "../rules/snapshot";
+import { help } from "../rules/snapshot-source";
 import type { RaftState } from "../state";
 
 /** The peer says which byte it wants. A late response sends no chunk: the next heartbeat does. */

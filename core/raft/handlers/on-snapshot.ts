@@ -20,10 +20,10 @@ import { FOLLOWER } from "../data/role";
 import type { IncomingSnapshot } from "../data/snapshots";
 import { hearLeader } from "../roles";
 import { releaseFollowerReads } from "../rules/follower-reads";
-import { askHelper, hasHelper, hearHelper, isOffered, takeOffer } from "../rules/helper";
 import { replaceConfiguration } from "../rules/membership";
 import { acknowledgeAppend, requestChunk } from "../rules/send";
 import { isReceivingSnapshot } from "../rules/snapshot";
+import { askHelper, hasHelper, hearHelper, isOffered, takeOffer } from "../rules/snapshot-source";
 import { hearsLeader } from "../rules/timers";
 import type { RaftState } from "../state";
 

@@ -5,7 +5,7 @@
  *   our term, or the log's    ──┬── believed ──┬── too far: dropped, and the sender is asked
  *                               0         FAR_TERMS
  *
- * The replica asks with a HELLO that carries a random number (core/replica/hello.ts). Only a response with that number
+ * The replica asks with a HELLO that carries a random number (core/replica/peers/hello.ts). Only a response with that number
  * confirms the sender's term and last index, and moves the bound for that sender. So a node that was away for very long
  * comes back after one question. And no single datagram brings a cluster to the end of its terms or indices.
  */

@@ -20,7 +20,7 @@
  *   QUIET_RESPONSE         nothing                       a follower whose term is not durable does not quiesce
  *   LEVELS                 the term                      it says the node's term
  *
- * HELLO is below consensus (core/replica/hello.ts).
+ * HELLO is below consensus (core/replica/peers/hello.ts).
  */
 import {
 	APPEND_ACCEPTED,

@@ -11,8 +11,8 @@ import { beginLastItem, endLastItem, type KeySink } from "../../store/lsm/snapsh
 import type { LsmStore } from "../../store/lsm/store";
 import { Totals } from "../../store/lsm/totals";
 import { storeItemBytes } from "../../store/snapshot";
-import { HEADER_BYTES_MAX } from "../snapshot-head";
-import { SnapshotReader } from "../snapshot-reader";
+import { HEADER_BYTES_MAX } from "../snapshot/head";
+import { SnapshotReader } from "../snapshot/reader";
 
 export class Intake implements KeySink {
 	/** Bytes that went to the slot, and their CRC-32C. */

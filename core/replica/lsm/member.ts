@@ -3,7 +3,7 @@
  * step in a turn. So no entry waits for flash within a turn, and heartbeats leave between any two steps.
  */
 import { assert } from "../../assert";
-import { REGIONS } from "../../journal/medium";
+import { REGIONS } from "../../journal/medium/medium";
 import type { TreeWear } from "../../journal/wear";
 import { PRESENT } from "../../lsm/runs";
 import { DAMAGED, TABLE_DAMAGED } from "../../lsm/tables";
@@ -11,9 +11,9 @@ import { COLUMNS_MAX, SNAPSHOT_HASH, SNAPSHOT_OFFSET } from "../../raft/data/mes
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import type { LsmStore } from "../../store/lsm/store";
 import { APPLYING, MERGING } from "../../work";
-import { Applier } from "../applier";
+import { Applier } from "../effects/applier";
+import { Sender } from "../effects/sender";
 import { Member, type Parts } from "../member";
-import { Sender } from "../sender";
 import { LsmSnapshots } from "./snapshots";
 
 /** Entries applied in one call at most: each of them may read flash. */

@@ -3,7 +3,7 @@
  * `Replica`. A bundle that uses only that class has none of this code.
  */
 import type { Journal } from "../../journal/journal";
-import { Layout } from "../../journal/layout";
+import { Layout } from "../../journal/medium/layout";
 import { DATAGRAM_BYTES, type Limits } from "../../limits";
 import { openingRuns } from "../../lsm/manifest";
 import { SNAPSHOTS } from "../../lsm/runs";

@@ -13,7 +13,7 @@ import { holdsSnapshot } from "../../raft/rules/pace";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import { LsmStore } from "../../store/lsm/store";
 import { TREE_REPLAY_TURNS_MAX } from "../../work";
-import { type SnapshotParts, Snapshots } from "../snapshots";
+import { type SnapshotParts, Snapshots } from "../effects/snapshots";
 import { Intake } from "./intake";
 import { SnapshotStream } from "./stream";
 

@@ -9,7 +9,7 @@
  */
 import { copy, crc32c } from "../../bytes";
 import type { Journal } from "../../journal/journal";
-import { SNAPSHOT_HEADER_BYTES } from "../../journal/layout";
+import { SNAPSHOT_HEADER_BYTES } from "../../journal/medium/layout";
 import { SNAPSHOTS } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
 import { findLastItem, keysBytesOf } from "../../store/lsm/snapshot";

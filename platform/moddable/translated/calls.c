@@ -74,7 +74,7 @@ static TranslatedOutcome callEngine(txSlot* frame, int argumentCount)
 	return TRANSLATED_RETURNED;
 }
 
-/* The letters are MARKS of scripts/build/translator/frame.ts. */
+/* The letters are MARKS of host/build/translator/frame.ts. */
 static void clearUnwritten(txSlot* firstLocal, const SafePoint* point)
 {
 	for (int i = 0; i < point->slots; i++)

@@ -2,7 +2,7 @@
  * All that the translator's output refers to in an engine that we cannot change. There a translated function is a native.
  * Decision 33 has the design.
  *
- * The native has a property `translation`, a frozen array that the build makes (scripts/build/translator/natives): the
+ * The native has a property `translation`, a frozen array that the build makes (host/build/natives): the
  * function's row, its continuation, and the constants of its module that it reads.
  */
 #ifndef BALSA_CODE_H

@@ -1,4 +1,4 @@
-/* A translated function, and the description of its frame. scripts/build/translator/frame.ts draws the frame. */
+/* A translated function, and the description of its frame. host/build/translator/frame.ts draws the frame. */
 #ifndef BALSA_SAFE_POINT_H
 #define BALSA_SAFE_POINT_H
 
@@ -16,7 +16,7 @@ typedef TranslatedOutcome TranslatedFunction(txSlot* frame);
 
 /* What a frame holds at an instruction where translated code exits or calls. */
 typedef struct {
-	/* A letter for each local and operand: MARKS in scripts/build/translator/frame.ts. */
+	/* A letter for each local and operand: MARKS in host/build/translator/frame.ts. */
 	const char* layout;
 	uint32_t offset;
 	uint8_t parameters;

@@ -1,4 +1,4 @@
-/** The user's program. scripts/build/firmware/program.ts makes this module of its files. */
+/** The user's program. host/build/emulated/program.ts makes this module of its files. */
 
 /**
  * Evaluates the program, and calls its default export as Moddable does.

@@ -27,7 +27,7 @@ uint32_t boardRandom32(void);
 unsigned boardStackPeak(void);
 /* Bytes taken from the C heap. */
 unsigned boardHeapUsed(void);
-/* Why the board started, a number of core/resets.ts. */
+/* Why the board started, a number of core/text/resets.ts. */
 unsigned boardResetReason(void);
 
 /* Flash with the rules of NOR. Each function returns NULL, or a text that says why it did nothing. */

@@ -7,7 +7,7 @@
 /* The slots are 1 and 2. The factory image is the ELF file, which the emulator loads at each reset. */
 enum { FACTORY = 0 };
 
-/* An image as scripts/update/image.ts makes it. The CRC-32C of its content names it. */
+/* An image as host/admin/update/image.ts makes it. The CRC-32C of its content names it. */
 typedef struct {
 	uint32_t magic, codeBytes, preloadBytes;
 	/* The code, and then the read-only heap (link.ld). */

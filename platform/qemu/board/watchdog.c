@@ -18,7 +18,7 @@ enum { EXPIRIES_MAX = 3 };
 
 static volatile unsigned expiries;
 
-/* The last word of RAM is in no section, so it outlives a restart. It has the reason of the next one (core/resets.ts). */
+/* The last word of RAM is in no section, so it outlives a restart. It has the reason of the next one (core/text/resets.ts). */
 enum { NEXT_RESET = 0x203ffffc, POWER_ON = 1, SOFTWARE = 3, STUCK = 7 };
 static unsigned resetReason;
 

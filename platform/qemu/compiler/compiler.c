@@ -11,7 +11,7 @@
  * The compiler compares the two streams, and writes a line "MODULE OFFSET LINE" to OUTPUT.lines for each place in the lean
  * code where the source line changes. Only the lean code goes to the board.
  *
- * OUTPUT.listing has the linked instructions of the first module, before they are fused, for scripts/build/translator.
+ * OUTPUT.listing has the linked instructions of the first module, before they are fused, for host/build/translator.
  */
 #include "bytecode.h"
 

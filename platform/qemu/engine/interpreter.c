@@ -10,7 +10,7 @@
  * 2. It finds properties without a search (properties.h), and elements of typed arrays without their accessor
  *    (elements.h).
  * 3. It reads the next instruction where that is needed, handles the common case of some instructions first, and has a
- *    constant for the end of the stack. scripts/build/firmware/interpreter.ts makes these edits of the source.
+ *    constant for the end of the stack. host/build/toolchain/interpreter.ts makes these edits of the source.
  * 4. It executes frequent sequences of instructions at once (fusions.h).
  * 5. It tests the stack's bound at calls and at rarer instructions, not at each push (43,000 less).
  *

@@ -1,5 +1,5 @@
 /*
- * The engine's memory: fixed pools that never grow. The build sets their sizes (scripts/build/firmware/memory.ts), and
+ * The engine's memory: fixed pools that never grow. The build sets their sizes (host/build/toolchain/memory.ts), and
  * checks that they fit an ESP32.
  */
 #include "engine.h"

@@ -1,5 +1,5 @@
 /*
- * Functions that scripts/build/translator has compiled from bytecode to C, and how the engine meets them. Decision 33 has
+ * Functions that host/build/translator has compiled from bytecode to C, and how the engine meets them. Decision 33 has
  * the design.
  *
  * Translated code keeps its values in the slots where the interpreter would have them, but it leaves the rest of its frame

@@ -5,7 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { loadCommand } from "../../cli/bundle.mjs";
+import { loadCommand } from "../../../host/cli/bundle.mjs";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const FOLDER = join(ROOT, "build", "package");
@@ -21,4 +21,4 @@ for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).fi
 	writeFileSync(path, text.replace(/(\b(?:from|import)\s*\(?\s*"\.[^"]*)"/g, '$1.js"'));
 }
 await loadCommand();
-await import("../site.mjs");
+await import("../../../host/build/site.mjs");

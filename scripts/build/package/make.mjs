@@ -9,7 +9,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { NOT_BUNDLED } from "../../cli/bundle.mjs";
+import { NOT_BUNDLED } from "../../../host/cli/bundle.mjs";
 
 const ROOT = join(import.meta.dirname, "../../..");
 

@@ -1,7 +1,7 @@
 /** etcd for the benchmark: processes on loopback with its defaults, so with synchronous writes. Clients ask the leader. */
-import { waitFor } from "../../cluster/expect";
-import { EtcdClient } from "../../verify/oracle/etcd-client";
-import { EtcdProgram, findEtcd } from "../../verify/oracle/etcd-program";
+import { waitFor } from "../../../host/cluster/expect";
+import { EtcdClient } from "../../harness/etcd-client";
+import { EtcdProgram, findEtcd } from "../../harness/etcd-program";
 import type { Caller, Subject } from "./subject";
 
 const ELECTION_MS = 30_000;

@@ -3,14 +3,14 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import { profileNamed } from "../../../platform/node/profile";
-import type { BoardProfile } from "../../build/board-firmware";
-import { buildBoard } from "../../build/firmware/build";
-import { EmulatedBoard } from "../../build/firmware/emulator";
-import { KEYED_MEMORY } from "../../build/firmware/memory";
-import { ROOT } from "../../build/firmware/paths";
-import { TRANSLATED_STACKS } from "../../build/moddable/translated";
-import { writeFlash } from "../../cluster/flash-file";
+import type { BoardProfile } from "../../../host/build/board-firmware";
+import { buildBoard } from "../../../host/build/emulated/build";
+import { EmulatedBoard } from "../../../host/build/emulated/emulator";
+import { TRANSLATED_STACKS } from "../../../host/build/moddable/translated";
+import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
+import { writeFlash } from "../../../host/cluster/flash-file";
+import { ROOT } from "../../../host/paths";
+import { profileNamed } from "../../../platform/node/member/profile";
 
 const TIMEOUT_MS = 300_000;
 /** By profile: its manifest, the program, and what the console must show. */

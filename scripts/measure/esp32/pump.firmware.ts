@@ -10,7 +10,7 @@ import {
 	SLOTS_ALLOCATED,
 	stopWatchdog,
 } from "../../../platform/qemu/board";
-import { report } from "../footprint.firmware";
+import { report } from "../firmware/footprint.firmware";
 import { CLUSTER, run } from "./budget.firmware";
 import { state } from "./stand-ins";
 

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
 import { SECRET_BYTES } from "../../../core/journal/secret";
-import { formattedImage } from "../../../platform/node/image";
-import { profileNamed } from "../../../platform/node/profile";
-import { buildBoard } from "../../build/firmware/build";
-import { KEYED_MEMORY, SLOT_BYTES } from "../../build/firmware/memory";
-import { ROOT } from "../../build/firmware/paths";
+import { buildBoard } from "../../../host/build/emulated/build";
+import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory";
+import { ROOT } from "../../../host/paths";
+import { formattedImage } from "../../../platform/node/member/image";
+import { profileNamed } from "../../../platform/node/member/profile";
 import { runOnBoard, STAND_INS } from "./budget";
 
 const FREE_BYTES_MIN = 24 * 1024;

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
-import { run, type ToolOptions, type ToolResult } from "../../build/firmware/process";
+import { run, type ToolOptions, type ToolResult } from "../../../host/system/process";
 import { mutate } from "./edit";
 import { type Mutant, ROOT } from "./mutant";
 

@@ -6,7 +6,7 @@ import type { Answer, Command, Subject } from "../../../sim/store/commands";
 import { isForBalsaOnly } from "../../../sim/store/differences";
 import { type Dialect, StoreModel } from "../../../sim/store/model";
 import { RandomCommands } from "../../../sim/store/random-commands";
-import { Stopwatch } from "../stopwatch";
+import { Stopwatch } from "../../harness/stopwatch";
 
 /** A failure shows so many commands: the one that failed and those before it. */
 const SHOWN = 5;

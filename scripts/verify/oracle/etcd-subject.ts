@@ -9,7 +9,7 @@ import type {
 	Subject,
 	Transaction,
 } from "../../../sim/store/commands";
-import { type EtcdClient, EtcdRefusal } from "./etcd-client";
+import { type EtcdClient, EtcdRefusal } from "../../harness/etcd-client";
 import { bytesOf, fromBounds, type KeyValue, toPair } from "./etcd-pairs";
 import { EtcdWatches } from "./etcd-watches";
 

@@ -1,5 +1,5 @@
 /** Compares whole runs inside XS with the same runs on Node.js. */
-import type { EngineMemory } from "../../build/firmware/memory";
+import type { EngineMemory } from "../../../host/build/toolchain/memory";
 import type { XsTarget } from "../run-on-xs";
 import {
 	BOARD_CALLS_MAX,

@@ -1,11 +1,11 @@
 /** The engines that can run a simulation: this process, and XS on this machine or on the emulated board. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { type BuildOptions, buildBoard, buildHost } from "../../build/firmware/build";
-import { boardParameters } from "../../build/firmware/emulator";
-import { type EngineMemory, WIDE_MEMORY } from "../../build/firmware/memory";
-import { BUILD, ROOT } from "../../build/firmware/paths";
-import { run } from "../../build/firmware/process";
+import { type BuildOptions, buildBoard, buildHost } from "../../../host/build/emulated/build";
+import { boardParameters } from "../../../host/build/emulated/emulator";
+import { type EngineMemory, WIDE_MEMORY } from "../../../host/build/toolchain/memory";
+import { BUILD, ROOT } from "../../../host/paths";
+import { run } from "../../../host/system/process";
 import type { XsTarget } from "../run-on-xs";
 import { METER, type Meter, perform, type Request } from "./program";
 

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { build, type Plugin } from "esbuild";
-import { ROOT } from "../../build/firmware/paths";
+import { ROOT } from "../../../host/paths";
 import { countMarks, type Mark, readMarks } from "./marks";
 
 export interface Bundle {

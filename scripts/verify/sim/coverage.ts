@@ -5,8 +5,8 @@
  */
 
 import { IMPOSSIBLE, whyImpossible } from "../../../sim/faults/impossible";
-import { FAULTS } from "../../../sim/faults/names";
 import { STATES } from "../../../sim/faults/states";
+import { FAULTS } from "../../../sim/options/names";
 import type { Mark } from "./marks";
 import type { Totals } from "./totals";
 

@@ -5,7 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { ROOT } from "../../build/firmware/paths";
+import { ROOT } from "../../../host/paths";
 import type { Outcome } from "./sweep";
 import { addSums, NO_SUMS, type Sums } from "./totals";
 

@@ -1,6 +1,6 @@
 /** The command `npm run sim`, from its arguments to its exit code. */
 import { writeFileSync } from "node:fs";
-import { commandOf } from "../../../sim/command";
+import { commandOf } from "../../../sim/options/command";
 import type { Bundle } from "./bundle";
 import { parse, type Request } from "./command-line";
 import { coverage } from "./coverage";
@@ -19,7 +19,7 @@ export async function main(argv: readonly string[], bundled: () => Promise<Bundl
 	const request = parse(argv);
 	if (request.evidenceTable) return printEvidence(request.evidenceFile);
 	if (request.open) {
-		const { openSeed } = await import("../../view/open");
+		const { openSeed } = await import("../../../host/view/open");
 		await openSeed(request.from, request.overrides);
 		return 0;
 	}

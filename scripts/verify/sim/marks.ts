@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../build/firmware/paths";
+import { ROOT } from "../../../host/paths";
 
 const MARK = /^(\s*)\/\/ Mark: (.*\S)\s*$/;
 const HITS = join(ROOT, "scripts/verify/sim/hits");

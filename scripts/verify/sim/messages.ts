@@ -1,5 +1,5 @@
 /** Messages between the command and the processes that run seeds. */
-import type { Overrides } from "../../../sim/options";
+import type { Overrides } from "../../../sim/options/options";
 import type { TotalsData } from "./totals";
 
 /** A job: some seeds to run, one after the other. */

@@ -1,7 +1,7 @@
 /** Prints progress, totals and failures. */
 
-import { commandOf } from "../../../sim/command";
-import { drawOptions, type Overrides } from "../../../sim/options";
+import { commandOf } from "../../../sim/options/command";
+import { drawOptions, type Overrides } from "../../../sim/options/options";
 import type { Failure } from "./messages";
 import { TIMED_OUT } from "./pool";
 import type { Sums, Totals } from "./totals";

@@ -3,8 +3,8 @@
  * Such a change also changes the random numbers, so some neighbouring seeds are tried too: a failure that needed luck
  * may show again in one of them.
  */
-import type { FaultName } from "../../../sim/faults/names";
-import { drawOptions, type Overrides } from "../../../sim/options";
+import type { FaultName } from "../../../sim/options/names";
+import { drawOptions, type Overrides } from "../../../sim/options/options";
 import type { Failure } from "./messages";
 import type { Sweep } from "./sweep";
 

@@ -2,7 +2,7 @@
  * Distributes many seeds over all processes, in small ranges and in order. The result does not depend on the number of
  * processes: a failure counts only once all seeds before it are known.
  */
-import type { Overrides } from "../../../sim/options";
+import type { Overrides } from "../../../sim/options/options";
 import type { Done, Failure } from "./messages";
 import type { Pool } from "./pool";
 import { Totals } from "./totals";

@@ -1,10 +1,10 @@
 /** The sums of many runs. */
 
 import { Matrix, ROWS } from "../../../sim/faults/matrix";
-import type { FaultName } from "../../../sim/faults/names";
-import type { Report } from "../../../sim/report";
-import { NO_SERVICES, type Services } from "../../../sim/services";
-import { hashOfRuns } from "../../../sim/trace";
+import type { FaultName } from "../../../sim/options/names";
+import type { Report } from "../../../sim/run/report";
+import { hashOfRuns } from "../../../sim/run/trace";
+import { NO_SERVICES, type Services } from "../../../sim/world/services";
 
 export interface Sums extends Services {
 	seeds: number;

@@ -1,9 +1,9 @@
 /** A process that runs seeds for the command, bundled with the simulator (`pool.ts`). */
 
-import { NODE_CIPHER } from "../../../platform/node/cipher";
-import type { Overrides } from "../../../sim/options";
-import { drawOptions } from "../../../sim/options";
-import { simulate, Violation } from "../../../sim/run";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import type { Overrides } from "../../../sim/options/options";
+import { drawOptions } from "../../../sim/options/options";
+import { simulate, Violation } from "../../../sim/run/run";
 import { clearHits, takeHits } from "./hits";
 import type { Done, Failure, Job, Said } from "./messages";
 import { propertyOf } from "./property";

@@ -9,9 +9,9 @@ import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { beside } from "../../build/beside.mjs";
-import { BUILD, ROOT } from "../../build/firmware/paths";
-import { FOR_NODE } from "../../build/for-node.mjs";
+import { beside } from "../../../host/build/beside.mjs";
+import { FOR_NODE } from "../../../host/build/for-node.mjs";
+import { BUILD, ROOT } from "../../../host/paths";
 
 const folder = join(BUILD, "bundles");
 const outfile = join(folder, `${process.pid}.mjs`);
@@ -26,7 +26,7 @@ await build({
 	stdin,
 	outfile,
 	// The examples import the package by its name.
-	alias: { "balsa/core": join(ROOT, "exports/core.ts") },
+	alias: { "balsa/core": join(ROOT, "host/exports/core.ts") },
 	packages: "external",
 	plugins: [beside(folder)],
 });

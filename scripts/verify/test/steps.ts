@@ -1,7 +1,7 @@
 /** The checks of `npm test` and of `npm test -- --all`, and which of them run at the same time. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../build/firmware/paths";
+import { ROOT } from "../../../host/paths";
 
 export interface Step {
 	/** For `--only` and `--from`. */
@@ -78,24 +78,29 @@ const ONLY_WITH_ALL = [
 	"package",
 	"platform/moddable/",
 	"platform/qemu/",
-	"scripts/build/esp32",
-	"scripts/build/translator/",
-	"scripts/cluster/cluster",
-	"scripts/gateway/",
+	"host/build/esp32",
+	"host/build/translator/",
+	"host/cluster/cluster",
+	"host/gateway/",
 	"scripts/verify/run-on-xs",
 	"scripts/verify/sim/command",
 	"scripts/verify/sim-xs/runs",
 	...["aged", "election", "explore/", "levels", "members", "retries", "run", "services"].map((name) => `sim/${name}`),
-	"site/",
+	"host/site/",
 ];
 
 const STATIC: Lane = [
 	step("types", "all but the page", tool("tsc", "--noEmit")),
-	step("page-types", "the page", tool("tsc", "-p", "site/view")),
+	step("page-types", "the page", tool("tsc", "-p", "host/site/view")),
 	step("lint", "lint and format", tool("biome", "check", ".")),
 	step("unused", "no unused exports, files or dependencies", tool("knip", "--no-progress")),
 ];
-const FIRMWARE = step("firmware", "for the emulated board", script("build/board-firmware"));
+const FIRMWARE = step("firmware", "for the emulated board", [
+	"node",
+	"--import",
+	"tsx",
+	"host/build/board-firmware.ts",
+]);
 const FOOTPRINT_ESP32 = step(
 	"footprint-esp32",
 	"the whole firmware of an ESP32 fits its memory",
@@ -133,8 +138,8 @@ export const QUICK: readonly Phase[] = [
 ];
 
 const TOOLS: Lane = [
-	step("browser", "Chromium, for the page", ["node", "scripts/build/setup.mjs", "--browser"]),
-	step("riscv", "a compiler for RISC-V", ["node", "scripts/build/setup/programs.mjs", "riscv"]),
+	step("browser", "Chromium, for the page", ["node", "host/build/setup.mjs", "--browser"]),
+	step("riscv", "a compiler for RISC-V", ["node", "host/build/setup/programs.mjs", "riscv"]),
 	...(process.env["MODDABLE"] ? [WITH_SDK] : []),
 ];
 

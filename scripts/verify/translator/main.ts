@@ -4,15 +4,15 @@
  */
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BUILD, ROOT } from "../../build/firmware/paths";
-import { run } from "../../build/firmware/process";
-import { npmCommand } from "../../cli/npm-command";
+import { BUILD, ROOT } from "../../../host/paths";
+import { run } from "../../../host/system/process";
+import { npmCommand } from "../../../host/terminal/npm-command";
 import { TRANSLATOR_MUTANTS, type TranslatorMutant } from "./mutants";
 
 /** Always the same folder, so that the engine is compiled only once. */
 const COPY = join(BUILD, "translator-mutants");
-const TESTS = "test/scripts/build/translator";
-const COPIED = ["core", "platform", "scripts", "sim", "test", "package.json", "tsconfig.json", ".mocharc.json"];
+const TESTS = "test/host/build/translator";
+const COPIED = ["core", "host", "platform", "scripts", "sim", "test", "package.json", "tsconfig.json", ".mocharc.json"];
 
 function copySources(): void {
 	mkdirSync(join(COPY, "build"), { recursive: true });

@@ -15,10 +15,10 @@ const inFolder =
 		from,
 		to,
 	});
-const translator = inFolder("scripts/build/translator");
+const translator = inFolder("host/build/translator");
 const shared = inFolder("platform/native/translated");
 const runtime = inFolder("platform/qemu/translated");
-const natives = inFolder("scripts/build/translator/natives");
+const natives = inFolder("host/build/natives");
 const nativesRuntime = inFolder("platform/moddable/translated");
 
 const SAFE_POINTS = [

@@ -1,7 +1,7 @@
 /** `Cluster.lead`: at most one board leads, and one does whenever it can. */
 import assert from "node:assert/strict";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { noteOldImage } from "../../../core/journal/remains";
+import { noteOldImage } from "../../../core/journal/boot/remains";
 import { SECRET_BYTES } from "../../../core/journal/secret";
 import { PROFILE_A } from "../../../core/limits";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages";

@@ -11,8 +11,8 @@ import { formatNode, joiningConfiguration } from "../../../core/replica/format";
 import type { Member } from "../../../core/replica/member";
 import { Replica } from "../../../core/replica/replica";
 import type { StateMachine } from "../../../core/state-machine";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
-import { MemoryFlash } from "../../../sim/memory-flash";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { Random } from "../../../sim/random";
 
 export const PORT = 7000;

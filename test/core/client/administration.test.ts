@@ -14,8 +14,8 @@ import {
 	OUTCOME_UNKNOWN,
 	UNREACHABLE,
 } from "../../../core/reasons";
-import { CALM } from "../../../sim/links";
-import { PORT, type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { PORT, type SimulatedNode, World } from "../../../sim/world/world";
 import { configurationTextOf } from "../raft/configurations";
 import { type SimulatedAnswer, SimulatedClient } from "./simulated-client";
 

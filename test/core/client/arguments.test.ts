@@ -20,7 +20,7 @@ import { PUT } from "../../../core/command";
 import { BAD_REQUEST, DONE } from "../../../core/reasons";
 import { OPERATION_RANGE, OPERATION_STATUS } from "../../../core/wire/client-messages";
 import { Random } from "../../../sim/random";
-import { World } from "../../../sim/world";
+import { World } from "../../../sim/world/world";
 import { cases } from "../../cases";
 import { Plant } from "../application/plant";
 import { ask, OPTIONS, started } from "../replica/asked-world";

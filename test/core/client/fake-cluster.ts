@@ -216,7 +216,7 @@ export class FakeCluster {
 		this.changes.push({ at: this.now, key, value });
 	}
 
-	/** Reads as core/replica/reads.ts does. */
+	/** Reads as core/replica/kv/reads.ts does. */
 	#read(request: Request): Reply {
 		const { keys, history, revision, view } = this.store;
 		const { first, second } = request;

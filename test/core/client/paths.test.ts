@@ -7,8 +7,8 @@ import { LINEARIZABLE, rangeFrom } from "../../../core/client/node-calls";
 import { PROFILE_M } from "../../../core/limits";
 import { DONE, OUTCOME_UNKNOWN, TOO_LONG_FOR_PATH, UNREACHABLE } from "../../../core/reasons";
 import { PAGE_PAIR, PageReader } from "../../../core/wire/page";
-import { CALM } from "../../../sim/links";
-import { BASE_ADDRESS, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { BASE_ADDRESS, World } from "../../../sim/world/world";
 import { ask, askNode, followerOf, started } from "../replica/asked-world";
 import { type SimulatedAnswer, SimulatedClient } from "./simulated-client";
 

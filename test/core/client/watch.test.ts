@@ -1,12 +1,12 @@
-/** The watch of core/client at whole replicas. The simulator has it under all faults (sim/watches.ts). */
+/** The watch of core/client at whole replicas. The simulator has it under all faults (sim/actors/watches.ts). */
 import assert from "node:assert/strict";
 import { Watch } from "../../../core/client/watch";
 import { COMPACT, DELETE_RANGE } from "../../../core/command";
 import { COMPACTED, DONE, KEY_TOO_LARGE } from "../../../core/reasons";
 import { WITH_BEFORE } from "../../../core/watch-flags";
-import { ClientEnd } from "../../../sim/client-end";
-import { CALM } from "../../../sim/links";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { ClientEnd } from "../../../sim/world/client-end";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { ask, cut, leaderOf, OPTIONS, started } from "../replica/asked-world";
 import { bytesOf, encode } from "../store/machine";
 import { SimulatedClient } from "./simulated-client";

@@ -1,8 +1,8 @@
 import { strict as assert } from "node:assert";
 import { PROFILE_M } from "../../../core/limits";
 import { CONFLICT, DONE, isRefusal, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { CALM, type NetworkFaults } from "../../../sim/links";
-import { World } from "../../../sim/world";
+import { CALM, type NetworkFaults } from "../../../sim/options/links";
+import { World } from "../../../sim/world/world";
 import { type SimulatedAnswer, SimulatedClient } from "./simulated-client";
 
 function world(seed: number, network: NetworkFaults): World {

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { WINDOW } from "../../../core/command";
 import { PROFILE_M } from "../../../core/limits";
 import { DONE, KEY_TOO_LARGE, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { ClientEnd } from "../../../sim/client-end";
-import { CALM } from "../../../sim/links";
-import { World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { ClientEnd } from "../../../sim/world/client-end";
+import { World } from "../../../sim/world/world";
 
 function cluster(limits = PROFILE_M): World {
 	const network = { ...CALM, delayMsMin: 5, delayMsMax: 5 };

@@ -4,11 +4,11 @@
  * with the same content.
  */
 import { crc32c } from "../../../core/bytes";
+import { openJournal } from "../../../core/journal/boot/open";
 import type { Journal } from "../../../core/journal/journal";
 import { ROTTEN } from "../../../core/journal/log-reader";
-import { openJournal } from "../../../core/journal/open";
 import { READY } from "../../../core/journal/status";
-import type { MemoryFlash } from "../../../sim/memory-flash";
+import type { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { JournalLife, LIMITS } from "../journal/life";
 import type { Random } from "./mutation";
 import type { ShapeOutcome } from "./shape";

@@ -8,7 +8,7 @@ import { DATAGRAM_BYTES } from "../../../core/limits";
 import { TICKET } from "../../../core/secure/client-frames";
 import { ClientSeal } from "../../../core/secure/client-seal";
 import { clientKey } from "../../../core/secure/keys";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { CLUSTER_HIGH, CLUSTER_LOW, End, exchange, KEY_ID, plain, SECRET } from "../secure/sealed-ends";
 import { INSERTED_MAX, MUTATIONS_MAX, mutate, Random } from "./mutation";
 import type { ShapeOutcome } from "./shape";

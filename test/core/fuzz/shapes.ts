@@ -32,9 +32,9 @@ import {
 } from "../../../core/opening";
 import { Log, MALFORMED } from "../../../core/raft/data/log";
 import { Message } from "../../../core/raft/data/messages";
-import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot-head";
-import { SnapshotReader } from "../../../core/replica/snapshot-reader";
-import { SnapshotWriter } from "../../../core/replica/snapshot-writer";
+import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot/head";
+import { SnapshotReader } from "../../../core/replica/snapshot/reader";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
 import { ConfigurationCodec, configurationBytesMax } from "../../../core/wire/configuration";
 import { PAGE_END, PAGE_PAIR, PageReader } from "../../../core/wire/page";
 import { Machine, SMALL } from "../store/machine";

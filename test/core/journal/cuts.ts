@@ -9,9 +9,9 @@
  * operation 3 of the boot, which changed some of its bits.
  */
 import assert from "node:assert/strict";
-import { PowerCut } from "../../../sim/memory-flash";
+import { PowerCut } from "../../../sim/flash/memory-flash";
+import type { SimulatedFlash, TornFault } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import type { SimulatedFlash, TornFault } from "../../../sim/simulated-flash";
 import { type Model, opened, same } from "./model";
 import { goOn, judge, live, type Operation, WatchedFlash } from "./steps";
 

@@ -1,6 +1,6 @@
 /** A journal on a disk, whose blocks are written as a whole or not at all (decision 31). */
 import assert from "node:assert/strict";
-import { PowerCut } from "../../../sim/memory-flash";
+import { PowerCut } from "../../../sim/flash/memory-flash";
 import { append, entry, formatted, opened } from "./model";
 
 const BLOCK = 256;

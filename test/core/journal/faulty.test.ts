@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import type { Journal } from "../../../core/journal/journal";
-import { RECORD_PACKED } from "../../../core/journal/record";
+import { RECORD_PACKED } from "../../../core/journal/medium/record";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { type MemoryFlash, PowerCut } from "../../../sim/memory-flash";
+import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash";
 import { Random } from "../../../sim/random";
 import { append, entry, formatted, Model, opened, RESERVE_BYTES, same, stream, writeSnapshot } from "./model";
 

@@ -1,16 +1,16 @@
 /** Faults of docs/flash-faults.md in which a flash loses or invents content, each with its outcome. */
 import assert from "node:assert/strict";
 import { crc32c } from "../../../core/bytes";
-import { format } from "../../../core/journal/format";
+import { format } from "../../../core/journal/boot/format";
+import { openJournal } from "../../../core/journal/boot/open";
 import type { Journal } from "../../../core/journal/journal";
-import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/layout";
-import { openJournal } from "../../../core/journal/open";
+import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { changeSecrets, readSecrets, SECRET_BYTES } from "../../../core/journal/secret";
 import { statusName } from "../../../core/journal/status";
 import { type FlashRecord, recordsOf } from "../../../sim/faults/rot-strikes";
-import { type MemoryFlash, PowerCut } from "../../../sim/memory-flash";
+import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
 import {
 	append,
 	entry,

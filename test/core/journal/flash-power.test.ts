@@ -1,15 +1,15 @@
 /** Faults of docs/flash-faults.md that a power cut causes, each with its outcome. `npm run power-cuts` mixes them all. */
 import assert from "node:assert/strict";
-import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/layout";
+import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import {
 	RECORD_ENTRIES,
 	RECORD_MAGIC,
 	RECORD_RESTART,
 	RECORD_TRUNCATION,
 	TRAILER_MAGIC,
-} from "../../../core/journal/record";
+} from "../../../core/journal/medium/record";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
 import { CUTS, type Cut, cutAt, interrupt } from "./cuts";
 import { append, entry, formatted, LIMITS, type Model, opened } from "./model";
 import { judge, live, type Operation } from "./steps";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { entryLength, entryTerm } from "../../../core/entry";
-import { format } from "../../../core/journal/format";
-import { planLayout, snapshotBytesMax } from "../../../core/journal/layout";
+import { format } from "../../../core/journal/boot/format";
+import { planLayout, snapshotBytesMax } from "../../../core/journal/medium/layout";
 import { PROFILE_M } from "../../../core/limits";
-import { MemoryFlash } from "../../../sim/memory-flash";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { cases } from "../../cases";
 import { DIGEST_OF_LIFE, JournalLife } from "./life";
 import {

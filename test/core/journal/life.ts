@@ -5,11 +5,11 @@
  */
 import { crc32c } from "../../../core/bytes";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
-import { format } from "../../../core/journal/format";
+import { format } from "../../../core/journal/boot/format";
+import { openJournal } from "../../../core/journal/boot/open";
 import type { Journal } from "../../../core/journal/journal";
-import { openJournal } from "../../../core/journal/open";
 import { type Limits, PROFILE_S } from "../../../core/limits";
-import { MemoryFlash } from "../../../sim/memory-flash";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
 
 export const LIMITS: Limits = {
 	...PROFILE_S,

@@ -8,11 +8,11 @@ import {
 	entryType,
 	writeEntryHeader,
 } from "../../../core/entry";
-import { format } from "../../../core/journal/format";
+import { format } from "../../../core/journal/boot/format";
 import type { Identity } from "../../../core/journal/identity";
 import type { Journal } from "../../../core/journal/journal";
 import type { Flash } from "../../../core/ports";
-import { MemoryFlash } from "../../../sim/memory-flash";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { LIMITS } from "./life";
 import { readyJournal } from "./ready";
 

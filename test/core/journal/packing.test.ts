@@ -3,14 +3,14 @@
  * room for an entry as long as the entries themselves fit. The lives of cuts.ts cut each operation of a packing.
  */
 import assert from "node:assert/strict";
+import { beginPacking } from "../../../core/journal/boot/packing";
 import type { Journal } from "../../../core/journal/journal";
-import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/layout";
-import { beginPacking } from "../../../core/journal/packing";
+import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { atOnce } from "../../../core/slices";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { PowerCut } from "../../../sim/memory-flash";
+import { PowerCut } from "../../../sim/flash/memory-flash";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
 import { append, entry, formatted, LIMITS, Model, opened, SECTOR } from "./model";
 
 /** Appends an entry, sometimes in place of the last ones, as a new leader does. */

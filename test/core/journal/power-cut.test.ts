@@ -1,10 +1,10 @@
 /** The power fails at every program and erase, and the journal keeps its promises (cuts.ts). */
 import assert from "node:assert/strict";
-import { format } from "../../../core/journal/format";
-import { openJournal } from "../../../core/journal/open";
+import { format } from "../../../core/journal/boot/format";
+import { openJournal } from "../../../core/journal/boot/open";
 import { READY, statusName } from "../../../core/journal/status";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
 import { cases, IS_QUICK } from "../../cases";
 import { CUTS, CutFailure, CutSums, caseNamed, cutAt, cutLife, nameOf } from "./cuts";
 import { FIRST_STREAM, formatted, IDENTITY, LIMITS, Model, opened, SECTOR, SECTORS } from "./model";

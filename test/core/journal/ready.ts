@@ -1,8 +1,8 @@
 /** Opens journals for tests. */
 import assert from "node:assert/strict";
+import { openJournal } from "../../../core/journal/boot/open";
 import type { Identity } from "../../../core/journal/identity";
 import type { Journal } from "../../../core/journal/journal";
-import { openJournal } from "../../../core/journal/open";
 import { READY, statusName } from "../../../core/journal/status";
 import type { Limits } from "../../../core/limits";
 import type { Flash } from "../../../core/ports";

@@ -5,13 +5,13 @@
 import assert from "node:assert/strict";
 import { crc32c } from "../../../core/bytes";
 import { entryTerm } from "../../../core/entry";
-import { format } from "../../../core/journal/format";
+import { format } from "../../../core/journal/boot/format";
 import { identitySeed } from "../../../core/journal/identity";
 import type { Journal } from "../../../core/journal/journal";
-import { FORMAT_MOVED, planLayout } from "../../../core/journal/layout";
-import { sectorSeed } from "../../../core/journal/sector";
+import { FORMAT_MOVED, planLayout } from "../../../core/journal/medium/layout";
+import { sectorSeed } from "../../../core/journal/medium/sector";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { MemoryFlash } from "../../../sim/memory-flash";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import {
 	append,
 	entry,

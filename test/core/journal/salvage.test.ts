@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { planLayout } from "../../../core/journal/layout";
-import { salvageJournal } from "../../../core/journal/salvage";
+import { salvageJournal } from "../../../core/journal/boot/salvage";
+import { planLayout } from "../../../core/journal/medium/layout";
 import { SNAPSHOT_DAMAGED } from "../../../core/journal/status";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
 import { append, entry, formatted, joined, LIMITS, opened, SECTOR, same, stream, writeSnapshot } from "./model";

@@ -1,17 +1,17 @@
 /** The records of the cluster's keys never run out, and no power cut brings back an earlier key. */
 import assert from "node:assert/strict";
 import { crc32c } from "../../../core/bytes";
-import { Medium } from "../../../core/journal/medium";
-import { openJournal } from "../../../core/journal/open";
-import { completeFormat, isOldImage, noteOldImage } from "../../../core/journal/remains";
+import { openJournal } from "../../../core/journal/boot/open";
+import { completeFormat, isOldImage, noteOldImage } from "../../../core/journal/boot/remains";
+import { Medium } from "../../../core/journal/medium/medium";
 import { changeSecrets, readSecrets, SECRET_PLACE, type Secrets, settleSecrets } from "../../../core/journal/secret";
 import { SUPERBLOCK_DAMAGED, statusName } from "../../../core/journal/status";
 import { RETURNED } from "../../../core/journal/superblock";
 import { PROFILE_S } from "../../../core/limits";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format";
-import { PowerCut } from "../../../sim/memory-flash";
+import { PowerCut } from "../../../sim/flash/memory-flash";
+import { cutsErase, SimulatedFlash, TORN_FAULTS, type TornFault } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { cutsErase, SimulatedFlash, TORN_FAULTS, type TornFault } from "../../../sim/simulated-flash";
 import { cases, IS_QUICK } from "../../cases";
 
 const SECTOR = 4096;

@@ -1,13 +1,13 @@
 /** Snapshot slots move through the ring, and the journal keeps its promises. `npm run power-cuts` cuts each operation. */
 import assert from "node:assert/strict";
-import { format } from "../../../core/journal/format";
+import { format } from "../../../core/journal/boot/format";
+import { openJournal } from "../../../core/journal/boot/open";
+import { salvageJournal } from "../../../core/journal/boot/salvage";
 import type { Journal } from "../../../core/journal/journal";
-import { openJournal } from "../../../core/journal/open";
-import { salvageJournal } from "../../../core/journal/salvage";
 import { gapEnd, movesMax } from "../../../core/journal/slot-moves";
 import { isForgetful } from "../../../core/journal/status";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
 import {
 	append,
 	entry,

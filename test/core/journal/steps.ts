@@ -1,11 +1,11 @@
 /** The life of a journal, step by step, and what its flash may hold at each moment: for tests that cut the power. */
 import assert from "node:assert/strict";
-import { format } from "../../../core/journal/format";
+import { format } from "../../../core/journal/boot/format";
 import type { Journal } from "../../../core/journal/journal";
-import { sectorRoomBytes } from "../../../core/journal/layout";
-import type { MemoryFlash } from "../../../sim/memory-flash";
+import { sectorRoomBytes } from "../../../core/journal/medium/layout";
+import type { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
 import { append, entry, FIRST_STREAM, IDENTITY, LIMITS, Model, opened, stream, writeSnapshot } from "./model";
 
 /** The longest entry, with its header. */

@@ -4,12 +4,12 @@
  * journal programs no sector whose erase was interrupted.
  */
 import assert from "node:assert/strict";
-import { type Layout, planLayout } from "../../../core/journal/layout";
-import { REGION_HARD_STATE, REGION_LOG } from "../../../core/journal/medium";
+import { type Layout, planLayout } from "../../../core/journal/medium/layout";
+import { REGION_HARD_STATE, REGION_LOG } from "../../../core/journal/medium/medium";
 import { SUPERBLOCK_BYTES } from "../../../core/journal/superblock";
-import { type MemoryFlash, PowerCut } from "../../../sim/memory-flash";
+import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
 import { type Cut, cutAt } from "./cuts";
 import { append, entry, FIRST_STREAM, formatted, LIMITS, opened } from "./model";
 import { statusOn } from "./ready";

@@ -4,7 +4,7 @@ import { type Limits, PROFILE_S } from "../../../core/limits";
 import { type Cursor, RECORD_HEAD_BYTES_MAX } from "../../../core/lsm/cursor";
 import { PRESENT } from "../../../core/lsm/runs";
 import { Tree } from "../../../core/lsm/tree";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 
 export const SECTOR_BYTES = 1024;
 export const LIMITS: Limits = Object.freeze({

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { manifestBytesMax, openRuns, readManifest, writeManifest } from "../../../core/lsm/manifest";
 import { LAST_LEVEL, PRESENT, SNAPSHOTS } from "../../../core/lsm/runs";
 import { measureFilter } from "../../../sim/bench/filter";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
 import { LIMITS, SECTOR_BYTES, Shelf } from "./shelf";
 
 const KEYS = 700;

@@ -343,7 +343,7 @@ export class Cluster {
 		}
 		const bytes = Uint8Array.from(member.incomingSnapshot);
 		if ((bytes[0] === WITHHELD.charCodeAt(0)) !== member.isWitness) {
-			// The first byte tells what it is, as in core/replica/snapshots.ts.
+			// The first byte tells what it is, as in core/replica/effects/snapshots.ts.
 			raft.snapshotRefused();
 			return;
 		}

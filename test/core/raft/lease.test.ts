@@ -6,7 +6,7 @@ import { LEADER } from "../../../core/raft/data/role";
 import { heldSinceMs, holdsLease } from "../../../core/raft/rules/lease";
 import { hearsLeader, paused } from "../../../core/raft/rules/timers";
 import { DONE } from "../../../core/reasons";
-import { leaderAgeMs } from "../../../core/replica/node-reads";
+import { leaderAgeMs } from "../../../core/replica/calls/node-reads";
 import { AGE_UNKNOWN } from "../../../core/wire/client-messages";
 import { cases } from "../../cases";
 import { World } from "./world";

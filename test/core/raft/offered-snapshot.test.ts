@@ -1,8 +1,8 @@
 /** A node that has lost an entry and hears no leader takes the snapshot of another member. */
 import assert from "node:assert/strict";
 import { noteFaulty } from "../../../core/raft/faulty";
-import { askAgain, offerSnapshot } from "../../../core/raft/rules/helper";
 import { sendSnapshotChunk } from "../../../core/raft/rules/send";
+import { askAgain, offerSnapshot } from "../../../core/raft/rules/snapshot-source";
 import { DONE } from "../../../core/reasons";
 import type { Member } from "./member";
 import { World } from "./world";

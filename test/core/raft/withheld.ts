@@ -1,4 +1,4 @@
-/** What a witness stores and receives in a test's cluster: the naive twin of core/replica/withheld.ts. */
+/** What a witness stores and receives in a test's cluster: the naive twin of core/replica/effects/withheld.ts. */
 import {
 	ENTRY_COMMAND,
 	ENTRY_HEADER_BYTES,

@@ -8,8 +8,8 @@ import { QUIET_RESPONSE } from "../../../core/raft/data/messages";
 import { firstFingerprint } from "../../../core/replica/format";
 import { Codec } from "../../../core/wire/codec";
 import { Frame } from "../../../core/wire/frame";
-import { CALM } from "../../../sim/links";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
 
 const TEN_ELECTION_TIMEOUTS_MS = 24_000;
 /** An address that no board ever had. */

@@ -4,19 +4,19 @@
  */
 import assert from "node:assert/strict";
 import { Configuration, NOBODY, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration";
-import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/layout";
+import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { readSecrets } from "../../../core/journal/secret";
 import { HARD_STATE_DAMAGED, READY, SNAPSHOT_DAMAGED } from "../../../core/journal/status";
 import { STAYS_DOWN } from "../../../core/journal/superblock";
 import { PROFILE_M, PROFILE_S } from "../../../core/limits";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format";
 import { AMNESIA_ROLE } from "../../../core/wire/status";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
-import { CALM } from "../../../sim/links";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { TORN_FAULTS } from "../../../sim/flash/simulated-flash";
+import { CALM } from "../../../sim/options/links";
+import type { WorldOptions } from "../../../sim/options/world-options";
 import { Random } from "../../../sim/random";
-import { TORN_FAULTS } from "../../../sim/simulated-flash";
-import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World } from "../../../sim/world";
-import type { WorldOptions } from "../../../sim/world-options";
+import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World } from "../../../sim/world/world";
 
 const WAIT_MS = 60_000;
 

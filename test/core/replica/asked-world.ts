@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import type { Client } from "../../../core/client/client";
 import { getFrom } from "../../../core/client/node-calls";
 import { PROFILE_M } from "../../../core/limits";
-import { CALM } from "../../../sim/links";
-import type { SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import type { SimulatedNode, World } from "../../../sim/world/world";
 import type { SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
 
 export const OPTIONS = { seed: 1, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM };

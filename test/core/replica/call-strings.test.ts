@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { CallStrings } from "../../../core/replica/call-strings";
+import { CallStrings } from "../../../core/replica/calls/call-strings";
 import { Random } from "../../../sim/random";
 
 const READS = 6;

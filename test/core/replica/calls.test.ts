@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { NO_CALL } from "../../../core/raft/data/proposals";
-import { Calls } from "../../../core/replica/calls";
+import { Calls } from "../../../core/replica/calls/calls";
 import { OPERATION_GET, OPERATION_WRITE } from "../../../core/wire/client-messages";
 import { Random } from "../../../sim/random";
 

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { EVENT_DIFFERS, EVENT_REBUILT } from "../../../core/events";
 import { DONE, STATE_DIFFERS } from "../../../core/reasons";
 import type { Member } from "../../../core/replica/member";
-import { PeerRow } from "../../../core/replica/peer-row";
+import { PeerRow } from "../../../core/replica/status/peer-row";
 import { HELLO_FLAG } from "../../../core/wire/frame";
 import { PEER_DIFFERENCE, PEER_ID } from "../../../core/wire/status";
 import { flipValue } from "../../../sim/faults/memory-strikes";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { SimulatedClient } from "../client/simulated-client";
 import { ask, OPTIONS, started } from "./asked-world";
 

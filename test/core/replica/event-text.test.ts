@@ -5,7 +5,7 @@ import { APPEND_REQUEST } from "../../../core/raft/data/messages";
 import { CANDIDATE, FOLLOWER, LEADER, STEP_DOWN_QUORUM } from "../../../core/raft/data/role";
 import { COMMITTED_ENTRY, SECOND_LEADER } from "../../../core/raft/rules/credibility";
 import { STATE_DIFFERS, TRANSFER_TIMEOUT } from "../../../core/reasons";
-import { eventText } from "../../../core/replica/event-text";
+import { eventText } from "../../../core/text/event-text";
 
 const IDS = [1, 2, 4];
 

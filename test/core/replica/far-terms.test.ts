@@ -9,8 +9,8 @@ import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages";
 import { firstFingerprint } from "../../../core/replica/format";
 import { Codec } from "../../../core/wire/codec";
 import { BODY_OFFSET, Frame } from "../../../core/wire/frame";
-import { CALM } from "../../../sim/links";
-import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
 import { readyJournal } from "../journal/ready";
 
 const TERM = 5_000_000;

@@ -17,9 +17,9 @@ import {
 	UPDATE_REJECT,
 	UPDATE_WRITE,
 } from "../../../core/wire/client-messages";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
-import { NodeEntropy } from "../../../platform/node/entropy";
-import { formattedImage, ImageFlash } from "../../../platform/node/image";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { NodeEntropy } from "../../../platform/node/drivers/entropy";
+import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
 import { encode } from "../cbor-x";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { crc32c } from "../../../core/bytes";
 import { EVENT_DIFFERS } from "../../../core/events";
-import { RECORD_HEADER_BYTES } from "../../../core/journal/layout";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { OLD_IMAGE } from "../../../core/journal/status";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
 import { followerOf, leaderOf } from "./asked-world";

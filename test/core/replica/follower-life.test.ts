@@ -15,7 +15,7 @@ import {
 	APPEND_RESPONSE_STATUS,
 	TERM,
 } from "../../../core/raft/data/messages";
-import { NEVER, type Tear } from "../../../sim/memory-flash";
+import { NEVER, type Tear } from "../../../sim/flash/memory-flash";
 import { Random } from "../../../sim/random";
 import { cases } from "../../cases";
 import { History, type Snapshot } from "./history";

@@ -19,9 +19,9 @@ import {
 import { firstFingerprint } from "../../../core/replica/format";
 import { Codec } from "../../../core/wire/codec";
 import { BODY_OFFSET, Frame, HELLO_FLAG, TAG_BYTES } from "../../../core/wire/frame";
-import { CALM } from "../../../sim/links";
-import type { SimulatedNetwork } from "../../../sim/network";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import type { SimulatedNetwork } from "../../../sim/world/network";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
 
 /** An address that no board has. */
 const ELSEWHERE = BASE_ADDRESS + 200;

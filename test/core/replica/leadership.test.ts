@@ -5,7 +5,7 @@ import { STEP_DOWN_TRANSFER } from "../../../core/raft/data/role";
 import { nextDrainOrder } from "../../../core/raft/hand-over";
 import { CONFLICT, DONE, NOT_A_VOTER } from "../../../core/reasons";
 import { STATUS_DRAIN_ORDER, STATUS_DRAINING, STATUS_STEP_DOWN, STATUS_TRANSFER } from "../../../core/wire/status";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
 import { ask, askNode, followerOf, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
 

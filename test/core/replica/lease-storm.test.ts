@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { DRIFT_PER_MILLE, NOBODY } from "../../../core/configuration";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { Holders } from "../../../sim/holders";
+import { Holders } from "../../../sim/actors/holders";
 import { Random } from "../../../sim/random";
-import { NO_SERVICES } from "../../../sim/services";
-import { type SimulatedNode, type Watcher, World } from "../../../sim/world";
+import { NO_SERVICES } from "../../../sim/world/services";
+import { type SimulatedNode, type Watcher, World } from "../../../sim/world/world";
 import { cut, OPTIONS, started } from "./asked-world";
 
 const MINUTES = 6;

@@ -1,7 +1,7 @@
 /** A simulated world of whole replicas in which one session grants leases and attaches keys to them. */
 import assert from "node:assert/strict";
 import { type Command, GRANT, PUT_LEASED, REGISTER, REVOKE } from "../../../core/command";
-import type { World } from "../../../sim/world";
+import type { World } from "../../../sim/world/world";
 import { encode } from "../store/machine";
 import { leaderOf } from "./asked-world";
 

@@ -9,13 +9,13 @@ import { LEVEL_NOT_SPOKEN as LEVEL_STATUS, READY, statusName } from "../../../co
 import { type Limits, PROFILE_S } from "../../../core/limits";
 import { APPEND_RESPONSE } from "../../../core/raft/data/messages";
 import { DONE, LEVEL_LOWERED, LEVEL_NOT_SPOKEN } from "../../../core/reasons";
-import { PeerRow } from "../../../core/replica/peer-row";
+import { PeerRow } from "../../../core/replica/status/peer-row";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { DROP_CBOR, DROP_KIND } from "../../../core/wire/drops";
 import { PEER_ID, PEER_LEVEL } from "../../../core/wire/status";
-import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "../../../sim/builds";
-import { CALM } from "../../../sim/links";
-import { PORT, type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "../../../sim/world/builds";
+import { PORT, type SimulatedNode, World } from "../../../sim/world/world";
 import { readyJournal } from "../journal/ready";
 import { entry, LoneFollower, noOp } from "./lone-follower";
 

@@ -25,8 +25,8 @@ import { Replica } from "../../../core/replica/replica";
 import { Codec } from "../../../core/wire/codec";
 import { ACCEPTED } from "../../../core/wire/drops";
 import { BODY_OFFSET, Frame } from "../../../core/wire/frame";
-import { MemoryFlash } from "../../../sim/memory-flash";
-import { SimulatedNetwork } from "../../../sim/network";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { SimulatedNetwork } from "../../../sim/world/network";
 
 /** A row that the follower sent. */
 export interface Answer {

@@ -8,10 +8,10 @@ import { LsmSnapshots } from "../../../core/replica/lsm/snapshots";
 import type { Member } from "../../../core/replica/member";
 import { capacityBytes } from "../../../core/store/capacity";
 import { LsmStore } from "../../../core/store/lsm/store";
-import { CALM } from "../../../sim/links";
+import { cutsErase, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
+import { CALM } from "../../../sim/options/links";
 import { Random } from "../../../sim/random";
-import { cutsErase, TORN_FAULTS } from "../../../sim/simulated-flash";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { Machine } from "../store/machine";
 
 const SECTOR_BYTES = 1024;

@@ -8,7 +8,7 @@ import { heldSinceMs } from "../../../core/raft/rules/lease";
 import { DONE, KEY_NOT_FOUND, REVISION_NOT_REACHED, UNREACHABLE } from "../../../core/reasons";
 import { AGE_UNKNOWN } from "../../../core/wire/client-messages";
 import { STATUS_LEADER_AGE_MS } from "../../../core/wire/status";
-import { World } from "../../../sim/world";
+import { World } from "../../../sim/world/world";
 import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
 import { ask, askNode, cut, followerOf, get, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
 

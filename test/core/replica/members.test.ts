@@ -10,7 +10,7 @@ import { NO_CALL } from "../../../core/raft/data/proposals";
 import { transferLeadership } from "../../../core/raft/rules/transfer";
 import { CHANGE_UNDER_WAY, CONFLICT, DONE, NOT_CAUGHT_UP, NOT_LEADER } from "../../../core/reasons";
 import type { Replica } from "../../../core/replica/replica";
-import { loadSnapshot } from "../../../core/replica/snapshot-load";
+import { loadSnapshot } from "../../../core/replica/snapshot/load";
 import { Store } from "../../../core/store/store";
 import {
 	ClientMessage,
@@ -26,8 +26,8 @@ import { Codec } from "../../../core/wire/codec";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { BODY_OFFSET, CLIENT_ID, Frame } from "../../../core/wire/frame";
 import { STATUS_MEMBER_ROLE } from "../../../core/wire/status";
-import { CALM } from "../../../sim/links";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
 import { configurationTextOf } from "../raft/configurations";
 import { hearVoters } from "../raft/heard";
 

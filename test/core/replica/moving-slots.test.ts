@@ -8,7 +8,7 @@ import { MOVING_SLOTS_LEVEL } from "../../../core/raft/data/levels";
 import { finishRecovery, prepareRecovery, readSurvivor, type Survivor } from "../../../core/replica/recover";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { WearingNode } from "../../../sim/bench/wear";
-import type { MemoryFlash } from "../../../sim/memory-flash";
+import type { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { entry, LoneFollower, noOp } from "./lone-follower";
 
 const LIMITS = { ...PROFILE_S, snapshotEvery: 100 };

@@ -8,10 +8,10 @@ import { PROFILE_M } from "../../../core/limits";
 import { ENTRIES_BYTES_MAX } from "../../../core/raft/data/paths";
 import { SNAPSHOT } from "../../../core/raft/data/progress";
 import { DONE } from "../../../core/reasons";
-import { PeerRow } from "../../../core/replica/peer-row";
+import { PeerRow } from "../../../core/replica/status/peer-row";
 import { PEER_BYTES, PEER_ID, PEER_SILENT_MS, PEER_UNANSWERED } from "../../../core/wire/status";
-import { CALM } from "../../../sim/links";
-import { PORT, type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { PORT, type SimulatedNode, World } from "../../../sim/world/world";
 import { SimulatedClient } from "../client/simulated-client";
 
 /** Small enough that the log on flash holds less than a thousand entries. */

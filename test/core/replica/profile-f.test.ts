@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
 import { TimedCluster } from "../../../sim/bench/turns";
-import { CALM } from "../../../sim/links";
-import { World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { World } from "../../../sim/world/world";
 
 /** Bytes of the records of a full store. */
 const STATE_BYTES = 500_000;

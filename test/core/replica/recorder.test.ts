@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { decodeSequence } from "cbor2";
 import { askNode as question } from "../../../core/client/node-calls";
 import * as EVENTS from "../../../core/events";
-import { eventText } from "../../../core/replica/event-text";
 import { SLOT_COLUMNS } from "../../../core/replica/recorder";
+import { eventText } from "../../../core/text/event-text";
 import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
 import {
 	METRIC_COMMITS,
@@ -16,8 +16,8 @@ import {
 	ROW_COLUMNS,
 	WRITE_ROWS,
 } from "../../../core/wire/records";
-import { rowsOf } from "../../../platform/node/answers";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { rowsOf } from "../../../platform/node/client/answers";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { SimulatedClient } from "../client/simulated-client";
 import { ask, askNode, followerOf, leaderOf, OPTIONS, started } from "./asked-world";
 import { memberOf } from "./compared";

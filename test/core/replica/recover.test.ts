@@ -15,9 +15,9 @@ import {
 	type Survivor,
 } from "../../../core/replica/recover";
 import { Replica } from "../../../core/replica/replica";
-import { CALM } from "../../../sim/links";
-import { MemoryFlash } from "../../../sim/memory-flash";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { CALM } from "../../../sim/options/links";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 
 const SIZE = 1024 * 1024;
 const NEW = { clusterHigh: 7, clusterLow: 9, id: 1, incarnation: 2 };

@@ -7,7 +7,7 @@ import { DONE, isRefusal, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/r
 import { type CrowdOptions, runCrowd } from "../../../sim/rights/crowd";
 import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
 import { put } from "../../../sim/rights/verbs";
-import { World } from "../../../sim/world";
+import { World } from "../../../sim/world/world";
 import { cases } from "../../cases";
 import { leaderOf, OPTIONS, started } from "./asked-world";
 

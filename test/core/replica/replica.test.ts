@@ -6,11 +6,11 @@ import { PROFILE_M } from "../../../core/limits";
 import { BUSY, DONE, LOG_FULL, NO_SPACE, UNFORMATTED as NOT_FORMATTED, OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { Replica } from "../../../core/replica/replica";
 import { UNFORMATTED_ROLE } from "../../../core/wire/status";
-import { CALM } from "../../../sim/links";
-import { MemoryFlash } from "../../../sim/memory-flash";
-import { SimulatedNetwork } from "../../../sim/network";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { CALM } from "../../../sim/options/links";
 import { Random } from "../../../sim/random";
-import { BASE_ADDRESS, PORT, type SimulatedNode, World } from "../../../sim/world";
+import { SimulatedNetwork } from "../../../sim/world/network";
+import { BASE_ADDRESS, PORT, type SimulatedNode, World } from "../../../sim/world/world";
 
 function cluster(nodes: number, limits = PROFILE_M): World {
 	const world = new World({ seed: 1, nodes, limits, flashBytes: 512 * 1024, network: CALM });

@@ -17,7 +17,7 @@ import {
 	STATUS_QUIET,
 	STATUS_TERM,
 } from "../../../core/wire/status";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { SimulatedClient } from "../client/simulated-client";
 import { ask, askNode, followerOf, get, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
 

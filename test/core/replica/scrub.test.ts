@@ -1,10 +1,10 @@
 /** Rot that nobody reads is found in idle moments, and repaired while there is another copy. */
 import assert from "node:assert/strict";
 import { ENTRY_HEADER_BYTES } from "../../../core/entry";
-import { RECORD_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/layout";
+import { RECORD_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { SNAPSHOT_NEEDED } from "../../../core/journal/scrubber";
 import { type FlashRecord, recordsOf } from "../../../sim/faults/rot-strikes";
-import type { SimulatedNode } from "../../../sim/world";
+import type { SimulatedNode } from "../../../sim/world/world";
 import { followerOf } from "./asked-world";
 import { Compared, hashOf, memberOf } from "./compared";
 

@@ -10,7 +10,7 @@ import { BoardDriver } from "../../../core/replica/board-driver";
 import { Replica } from "../../../core/replica/replica";
 import { learnMembers, OWN_NODE, SharedNetwork } from "../../../core/replica/shared-network";
 import { Frame, HELLO_FLAG } from "../../../core/wire/frame";
-import { formattedImage, ImageFlash } from "../../../platform/node/image";
+import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 3, incarnation: 1 };
 const PORT = 7000;

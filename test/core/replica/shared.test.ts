@@ -10,14 +10,14 @@ import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages";
 import { LEADER } from "../../../core/raft/data/role";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../../../core/reasons";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format";
-import { PeerRow } from "../../../core/replica/peer-row";
 import { Replica } from "../../../core/replica/replica";
+import { PeerRow } from "../../../core/replica/status/peer-row";
 import { Codec } from "../../../core/wire/codec";
 import { DROP_KIND } from "../../../core/wire/drops";
 import { Frame, HELLO_FLAG } from "../../../core/wire/frame";
 import { PEER_DIFFERENCE, PEER_ID, STATUS_REFUSAL } from "../../../core/wire/status";
-import { CALM } from "../../../sim/links";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
 import { statusOn } from "../journal/ready";
 
 const OTHER: Limits = { ...PROFILE_M, keys: 128 };

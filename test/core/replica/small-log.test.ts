@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { sectorRoomBytes, snapshotBytesMax } from "../../../core/journal/layout";
+import { sectorRoomBytes, snapshotBytesMax } from "../../../core/journal/medium/layout";
 import { PROFILE_S } from "../../../core/limits";
 import { STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals";
 
 import { DONE } from "../../../core/reasons";
-import { CALM } from "../../../sim/links";
-import { World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { World } from "../../../sim/world/world";
 import { SimulatedClient } from "../client/simulated-client";
 
 /** So small that a log refuses proposals long before a third of its sectors is used. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength } from "../../../core/entry";
-import { RECORD_WASTE_BYTES } from "../../../core/journal/layout";
+import { RECORD_WASTE_BYTES } from "../../../core/journal/medium/layout";
 import { PROFILE_S } from "../../../core/limits";
 import { APPEND_FULL, APPEND_RESPONSE, APPEND_RESPONSE_STATUS } from "../../../core/raft/data/messages";
 import { RECORD_BYTES } from "../../../core/raft/data/proposals";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { REGION_SNAPSHOT } from "../../../core/journal/medium";
+import { REGION_SNAPSHOT } from "../../../core/journal/medium/medium";
 import { PROFILE_S } from "../../../core/limits";
 import {
 	APPEND_FULL,

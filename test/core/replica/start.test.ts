@@ -7,14 +7,14 @@ import { DATAGRAM_BYTES, PROFILE_F, PROFILE_M } from "../../../core/limits";
 import { LsmReplica } from "../../../core/replica/lsm/replica";
 import { OPERATION_STATUS } from "../../../core/wire/client-messages";
 import { roleName } from "../../../core/wire/status";
-import { statusOf } from "../../../platform/node/answers";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { statusOf } from "../../../platform/node/client/answers";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { worstFlashes } from "../../../sim/bench/aging";
 import { BenchNetwork } from "../../../sim/bench/cluster";
 import { CLUSTER } from "../../../sim/bench/rig";
 import { WearingNode } from "../../../sim/bench/wear";
-import { MemoryFlash } from "../../../sim/memory-flash";
-import { clientNetwork } from "../../../sim/sealing";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { clientNetwork } from "../../../sim/world/sealing";
 
 for (const load of ["single writes", "a lease with 256 keys"] as const)
 	describe(`a node of profile M that starts in slices, ${load === "single writes" ? "with" : "without"} a key`, () => {

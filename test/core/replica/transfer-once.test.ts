@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { transfer } from "../../../core/client/node-calls";
 import { PROFILE_M } from "../../../core/limits";
 import { reasonName } from "../../../core/reasons";
-import { CALM } from "../../../sim/links";
-import { BASE_ADDRESS, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { BASE_ADDRESS, World } from "../../../sim/world/world";
 import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
 
 describe("a transfer to any", () => {

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import type { Client } from "../../../core/client/client";
 import { LOCAL, rangeFrom } from "../../../core/client/node-calls";
 import { deleteRange } from "../../../core/client/store-calls";
-import { RECORD_HEADER_BYTES } from "../../../core/journal/layout";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
 import { DONE } from "../../../core/reasons";
 import { STATUS_APPLIED_INDEX, STATUS_STATE_HASH } from "../../../core/wire/status";
 import { keyOf } from "../../../sim/bench/rig";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { CALM } from "../../../sim/links";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { SimulatedClient } from "../client/simulated-client";
 import { ask, askNode, followerOf, leaderOf, started, statusOf } from "./asked-world";
 

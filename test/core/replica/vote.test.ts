@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { PROFILE_M } from "../../../core/limits";
-import { CALM } from "../../../sim/links";
-import { World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { World } from "../../../sim/world/world";
 import { readyJournal } from "../journal/ready";
 
 /** @returns the node that got node 1's vote of term 3, as node 1 sees it after a restart */

@@ -7,7 +7,7 @@ import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "..
 import { OPERATION_WATCH } from "../../../core/wire/client-messages";
 import { EventReader } from "../../../core/wire/events";
 import { PAGE_END, PAGE_PAIR } from "../../../core/wire/page";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
 import { bytesOf, encode } from "../store/machine";
 import { ask, cut, followerOf, leaderOf, OPTIONS, started } from "./asked-world";

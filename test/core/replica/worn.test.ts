@@ -4,7 +4,7 @@ import { COMPACT } from "../../../core/command";
 import { drain } from "../../../core/raft/hand-over";
 import { DONE, FLASH_WORN } from "../../../core/reasons";
 import { STATUS_FLASH_DAYS, WORN_OUT } from "../../../core/wire/status";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { SimulatedClient } from "../client/simulated-client";
 import { ask, askNode, followerOf, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
 import { memberOf } from "./compared";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { type ClientKey, ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
 import { clientKey, keyOfUser } from "../../../core/secure/keys";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { cases } from "../../cases";
 import { CLUSTER_HIGH, CLUSTER_LOW, End, KEY_ID, plain, SECRET } from "./sealed-ends";
 

@@ -6,10 +6,10 @@ import { NO_CALL } from "../../../core/raft/data/proposals";
 import { transferLeadership } from "../../../core/raft/rules/transfer";
 import { DONE } from "../../../core/reasons";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
-import { ClientEnd } from "../../../sim/client-end";
-import { SECRET } from "../../../sim/sealing";
-import { type SimulatedNode, World } from "../../../sim/world";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { ClientEnd } from "../../../sim/world/client-end";
+import { SECRET } from "../../../sim/world/sealing";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { leaderOf, OPTIONS, started } from "../replica/asked-world";
 
 const NEXT_ID = 8;

@@ -5,7 +5,7 @@ import { ClientNetwork } from "../../../core/secure/client-network";
 import { ClientSeal } from "../../../core/secure/client-seal";
 import { clientKey, Keys, keyOfUser } from "../../../core/secure/keys";
 import { DROP_KEY, DROP_TAG } from "../../../core/wire/drops";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { CLUSTER_HIGH, CLUSTER_LOW, Driver, End, exchange, KEY_ID, plain, SECRET } from "./sealed-ends";
 
 const CLUSTER = { clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW };

@@ -1,15 +1,15 @@
 /** Rotation of the cluster's key: on a node's flash, between two nodes, and in a cluster that serves. */
 import assert from "node:assert/strict";
-import { Medium } from "../../../core/journal/medium";
+import { Medium } from "../../../core/journal/medium/medium";
 import { changeSecrets, readSecrets, settleSecrets } from "../../../core/journal/secret";
 import { PROFILE_S } from "../../../core/limits";
 import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons";
+import { KeyOrders, secretsAfter } from "../../../core/replica/admin/key-orders";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format";
-import { KeyOrders, secretsAfter } from "../../../core/replica/key-orders";
 import { OUTGOING } from "../../../core/secure/sessions";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages";
+import { SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash, TORN_FAULTS } from "../../../sim/simulated-flash";
 import { End, exchange, KEY_ID, SECRET } from "./sealed-ends";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };

@@ -4,7 +4,7 @@ import type { Cipher, Network } from "../../../core/ports";
 import { HmacSeal } from "../../../core/secure/hmac-seal";
 import { Keys } from "../../../core/secure/keys";
 import { SealedNetwork } from "../../../core/secure/network";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 
 export const CLUSTER_HIGH = 0x01020304;
 export const CLUSTER_LOW = 0x05060708;

@@ -5,13 +5,13 @@ import { PROFILE_S } from "../../../core/limits";
 import { openRuns } from "../../../core/lsm/manifest";
 import { PRESENT } from "../../../core/lsm/runs";
 import { Tree, treeSectorsMin } from "../../../core/lsm/tree";
-import { SnapshotReader } from "../../../core/replica/snapshot-reader";
-import { SnapshotWriter } from "../../../core/replica/snapshot-writer";
+import { SnapshotReader } from "../../../core/replica/snapshot/reader";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
 import type { Reply } from "../../../core/reply";
 import { LsmStore } from "../../../core/store/lsm/store";
 import { Range } from "../../../core/store/range";
 import { Store } from "../../../core/store/store";
-import { MemoryFlash } from "../../../sim/memory-flash";
+import { MemoryFlash } from "../../../sim/flash/memory-flash";
 
 export const SMALL: Limits = Object.freeze({
 	...PROFILE_S,

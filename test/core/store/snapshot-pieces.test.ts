@@ -7,8 +7,8 @@ import { storeItemBytes } from "../../../core/store/snapshot";
 import { Random } from "../../../sim/random";
 import { BalsaSubject } from "../../../sim/store/balsa-subject";
 import { StoreModel } from "../../../sim/store/model";
-import { writeInPieces } from "../../../sim/store/pieces";
 import { RandomCommands } from "../../../sim/store/random-commands";
+import { writeInPieces } from "../../../sim/world/pieces";
 import { encode, Machine } from "./machine";
 
 /** Its history holds some transactions, but not all keys with long values. */

@@ -4,9 +4,9 @@ import fc from "fast-check";
 import { crc32c } from "../../../core/bytes";
 import { limitsFingerprint, PROFILE_M } from "../../../core/limits";
 import { DONE } from "../../../core/reasons";
-import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot-head";
-import { SnapshotReader } from "../../../core/replica/snapshot-reader";
-import { SnapshotWriter } from "../../../core/replica/snapshot-writer";
+import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot/head";
+import { SnapshotReader } from "../../../core/replica/snapshot/reader";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
 import { cases } from "../../cases";
 import { bytesOf, Machine, readAll, SMALL } from "./machine";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkedLine, checkedWords } from "../../../firmware/esp32/checked-line";
+import { checkedLine, checkedWords } from "../../../firmware/esp32/serial/checked-line";
 import { Bench, CLUSTER, KEY } from "./bench";
 
 const OTHER = "0123456789abcdef";

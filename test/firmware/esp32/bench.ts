@@ -1,8 +1,9 @@
 /** Simulated ESP32 boards whose time the test drives, and whose consoles it types at. */
-import { addressNumber } from "../../../platform/node/network";
-import type { BoardProfile } from "../../../scripts/build/board-firmware";
-import { Air, type Datagram } from "../../../scripts/verify/esp32/air";
-import { Chip } from "../../../scripts/verify/esp32/chip";
+
+import type { BoardProfile } from "../../../host/build/board-firmware";
+import { Air, type Datagram } from "../../../host/testing/esp32/air";
+import { Chip } from "../../../host/testing/esp32/chip";
+import { addressNumber } from "../../../platform/node/drivers/network";
 
 export const CLUSTER = "5d1c0a7be2f94c36";
 export const KEY = "ab".repeat(32);

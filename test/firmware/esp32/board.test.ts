@@ -1,6 +1,6 @@
 /** The whole firmware of an ESP32, on simulated chips. */
 import assert from "node:assert/strict";
-import type { Chip } from "../../../scripts/verify/esp32/chip";
+import type { Chip } from "../../../host/testing/esp32/chip";
 import { Bench, CLUSTER, COMPUTER, KEY } from "./bench";
 
 const LED = 2;

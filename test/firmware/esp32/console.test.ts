@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { atOnce } from "../../../core/slices";
-import { type Actions, Console } from "../../../firmware/esp32/console";
-import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/esp32/line";
+import { type Actions, Console } from "../../../firmware/esp32/serial/console";
+import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/esp32/serial/line";
 import { cases } from "../../cases";
 
 /** Types at a console, and records what it prints and what it asks of the board. */

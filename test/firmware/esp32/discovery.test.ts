@@ -1,7 +1,7 @@
 /** The mDNS of a board, judged by the codec of dns-packet. */
 import assert from "node:assert/strict";
 import { decode, encode } from "dns-packet";
-import { MDNS_GROUP, MDNS_PORT } from "../../../scripts/verify/esp32/radio";
+import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio";
 import { Random } from "../../../sim/random";
 import { Bench, CLUSTER, COMPUTER } from "./bench";
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { PROFILE_M } from "../../../core/limits";
 import { heardLine } from "../../../firmware/esp32/heard";
-import { CALM } from "../../../sim/links";
-import { World } from "../../../sim/world";
+import { CALM } from "../../../sim/options/links";
+import { World } from "../../../sim/world/world";
 
 describe("the line about the members that a board hears", () => {
 	const world = new World({ seed: 2, nodes: 3, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM });

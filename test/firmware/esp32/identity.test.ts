@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { PROFILE_M } from "../../../core/limits";
 import { joiningConfiguration } from "../../../core/replica/format";
-import { dottedAddress } from "../../../core/replica/usable";
+import { dottedAddress } from "../../../core/text/address-check";
 import {
 	BadIdentity,
 	DEFAULT_PORT,

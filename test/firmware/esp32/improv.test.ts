@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { runInNewContext } from "node:vm";
 import { buildSync } from "esbuild";
 import type { ImprovSerial } from "improv-wifi-serial-sdk/dist/serial";
+import { SerialPort } from "../../../host/cli/boards/adopt/serial-port";
 import { version } from "../../../package.json";
-import { SerialPort } from "../../../scripts/cli/adopt/serial-port";
-import { Desk } from "../../../scripts/verify/esp32/desk";
+import { Desk } from "../../../scripts/harness/esp32/desk";
 import { describeXs } from "../../xs-tools";
 import { Bench } from "./bench";
 

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { readSecrets } from "../../../core/journal/secret";
 import { PROFILE_S } from "../../../core/limits";
 import { keysLine, parseKey, writeKey } from "../../../firmware/esp32/key";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
-import { CALM } from "../../../sim/links";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
-import { World } from "../../../sim/world";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
+import { CALM } from "../../../sim/options/links";
+import { World } from "../../../sim/world/world";
 
 const DIGITS = "0123456789abcdef".repeat(4);
 

@@ -1,7 +1,7 @@
 /** The ESP32's firmware of profile F, on simulated chips. */
 import assert from "node:assert/strict";
 import { PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
-import { profileOf } from "../../../platform/node/profile";
+import { profileOf } from "../../../platform/node/member/profile";
 import { Bench, CLUSTER } from "./bench";
 
 const benchOf = (count: number) => new Bench(count, {}, "F", PROFILE_F_PARTITION_BYTES);

@@ -11,11 +11,11 @@ import { atOnce } from "../../../core/slices";
 import { journalOwner } from "../../../firmware/esp32/journal-owner";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "../../../firmware/esp32/recovery";
 import { ADMITTED, admissionName, Settings, type TextStore } from "../../../firmware/esp32/settings";
-import { CALM } from "../../../sim/links";
-import { type MemoryFlash, NEVER, PowerCut } from "../../../sim/memory-flash";
+import { type MemoryFlash, NEVER, PowerCut } from "../../../sim/flash/memory-flash";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
+import { CALM } from "../../../sim/options/links";
 import { Random } from "../../../sim/random";
-import { SimulatedFlash } from "../../../sim/simulated-flash";
-import { World } from "../../../sim/world";
+import { World } from "../../../sim/world/world";
 import { CUTS, cutAt } from "../../core/journal/cuts";
 import { LoneFollower, put, register } from "../../core/replica/lone-follower";
 

@@ -7,9 +7,9 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { ROOT } from "../../../scripts/build/firmware/paths";
-import { chipOf } from "../../../scripts/build/moddable/chips";
-import { RISCV_COMPILER, RISCV_FLAGS } from "../../../scripts/build/moddable/riscv";
+import { chipOf } from "../../../host/build/moddable/chips";
+import { RISCV_COMPILER, RISCV_FLAGS } from "../../../host/build/moddable/riscv";
+import { ROOT } from "../../../host/paths";
 import { describeXs } from "../../xs-tools";
 import { espHeaders } from "./esp-headers";
 

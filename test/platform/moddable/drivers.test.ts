@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { buildHost } from "../../../scripts/build/firmware/build";
-import { HOST_COMPILER } from "../../../scripts/build/firmware/engine";
-import { compileObjects } from "../../../scripts/build/firmware/objects";
-import { BUILD, LWIP, ROOT } from "../../../scripts/build/firmware/paths";
-import { must } from "../../../scripts/build/firmware/process";
+import { buildHost } from "../../../host/build/emulated/build";
+import { HOST_COMPILER } from "../../../host/build/toolchain/engine";
+import { compileObjects } from "../../../host/build/toolchain/objects";
+import { BUILD, LWIP, ROOT } from "../../../host/paths";
+import { must } from "../../../host/system/process";
 import { describeXs } from "../../xs-tools";
 import { espHeaders } from "./esp-headers";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { ACCEPTED, DROP_OLD_RELEASE, DROP_RECEIVER, DROP_SENDER, DROP_TAG } from "../../../core/wire/drops";
 import { CLIENT_ID, Frame, HELLO_FLAG, SENDER_AT } from "../../../core/wire/frame";
-import { CROWD, Gate, KNOWN, STRANGER, STRANGER_MS, STRANGERS_BURST } from "../../../platform/node/gate";
+import { CROWD, Gate, KNOWN, STRANGER, STRANGER_MS, STRANGERS_BURST } from "../../../platform/node/drivers/gate";
 import { Random } from "../../../sim/random";
 import { OLD_DATAGRAMS, oldReceiver } from "../../migration/old-datagrams";
 import { describeXs } from "../../xs-tools";

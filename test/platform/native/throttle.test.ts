@@ -1,6 +1,6 @@
 /** The drivers' token buckets: they stop a flood and nobody else, and C and TypeScript agree on every datagram. */
 import assert from "node:assert/strict";
-import { PROOF_MS, Throttle, TOKEN_MS, TOKENS } from "../../../platform/node/throttle";
+import { PROOF_MS, Throttle, TOKEN_MS, TOKENS } from "../../../platform/node/drivers/throttle";
 import { Random } from "../../../sim/random";
 import { describeXs } from "../../xs-tools";
 import { cProgram } from "../c-program";

@@ -3,11 +3,11 @@ import { createSocket } from "node:dgram";
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { planLayout } from "../../../core/journal/layout";
+import { planLayout } from "../../../core/journal/medium/layout";
 import { PROFILE_M } from "../../../core/limits";
-import { ImageFlash } from "../../../platform/node/image";
-import { BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member";
-import { runCommand } from "../../scripts/cli/in-process";
+import { ImageFlash } from "../../../platform/node/member/image";
+import { BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member";
+import { runCommand } from "../../host/cli/in-process";
 
 const CLUSTER_ID = "0ba15a0011223344";
 

@@ -5,13 +5,13 @@ import { SERIALIZABLE } from "../../../core/client/optimistic";
 import { Configuration } from "../../../core/configuration";
 import { BAD_REQUEST, DONE, UNREACHABLE } from "../../../core/reasons";
 import { KEYS_ADD, UPDATE_LOOK } from "../../../core/wire/client-messages";
-import { type Answer, BalsaClient, type ClientOptions } from "../../../platform/node/client";
-import { endpointOf } from "../../../platform/node/names";
-import { RecipeDriver } from "../../../platform/node/recipe-driver";
+import { type Answer, BalsaClient, type ClientOptions } from "../../../platform/node/client/client";
+import { RecipeDriver } from "../../../platform/node/client/recipe-driver";
+import { endpointOf } from "../../../platform/node/drivers/names";
 import { Random } from "../../../sim/random";
 import { cases } from "../../cases";
 import { invoke, methodsOf, ODD, oddArguments, pathsOf, replaced, type Sample } from "../../core/client/odd";
-import { HostCluster } from "../../scripts/cli/host-cluster";
+import { HostCluster } from "../../host/cli/host-cluster";
 
 const timeoutMs = 60_000;
 const [key, value, from, to, member] = ["k", "v", "a", "z", 1];

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Client } from "../../../core/client/client";
 import { RETRY_MS_MIN } from "../../../core/client/timing";
-import { Burst } from "../../../platform/node/burst";
-import { LIMITS } from "../../../platform/node/connection";
+import { Burst } from "../../../platform/node/client/burst";
+import { LIMITS } from "../../../platform/node/client/connection";
 import { CLUSTER_HIGH, CLUSTER_LOW, FakeCluster } from "../../core/client/fake-cluster";
 
 const KEY = Uint8Array.of(1);

@@ -1,4 +1,4 @@
-import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { cipherCases } from "../cipher-cases";
 
 describe("Cipher on Node.js", () => {

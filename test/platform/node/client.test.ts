@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { WINDOW } from "../../../core/command";
 import { BUSY, DONE, NOT_LEADER, OUTCOME_UNKNOWN, UNREACHABLE } from "../../../core/reasons";
 import { OPERATION_GET, OPERATION_MEMBERS, OPERATION_RANGE, OPERATION_WRITE } from "../../../core/wire/client-messages";
-import { BalsaClient } from "../../../platform/node/client";
+import { BalsaClient } from "../../../platform/node/client/client";
 import { CLUSTER_HIGH, CLUSTER_LOW, SILENT } from "../../core/client/fake-cluster";
 import { UdpCluster } from "./udp-cluster";
 

@@ -11,10 +11,10 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { bytesWriter, inFolder, makeFolder, writeFiles, writeWhole } from "../../../platform/node/durable-file";
-import { NodeFlash } from "../../../platform/node/flash";
-import { openLocked } from "../../../platform/node/locked-file";
-import { writeFlash } from "../../../scripts/cluster/flash-file";
+import { writeFlash } from "../../../host/cluster/flash-file";
+import { NodeFlash } from "../../../platform/node/drivers/flash";
+import { bytesWriter, inFolder, makeFolder, writeFiles, writeWhole } from "../../../platform/node/files/durable-file";
+import { openLocked } from "../../../platform/node/files/locked-file";
 import { watchFiles } from "./watched-files";
 
 describe("F9: a new file is on disk when the call returns", () => {

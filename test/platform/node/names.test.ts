@@ -4,11 +4,11 @@ import dns from "node:dns/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { mock } from "node:test";
 import { DONE } from "../../../core/reasons";
-import { BalsaClient } from "../../../platform/node/client";
-import { BalsaMember } from "../../../platform/node/member";
-import { Names, resolveAll } from "../../../platform/node/names";
-import { CLUSTER_ID, HostCluster } from "../../scripts/cli/host-cluster";
-import { runCommand } from "../../scripts/cli/in-process";
+import { BalsaClient } from "../../../platform/node/client/client";
+import { Names, resolveAll } from "../../../platform/node/drivers/names";
+import { BalsaMember } from "../../../platform/node/member/member";
+import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
+import { runCommand } from "../../host/cli/in-process";
 
 const ID = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344 };
 const GONE = /NO_ADDRESS: the host name "m3.test" has no IPv4 address/;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
-import { addressName, addressNumber, NodeNetwork } from "../../../platform/node/network";
+import { addressName, addressNumber, NodeNetwork } from "../../../platform/node/drivers/network";
 
 const LOCALHOST = 0x7f000001;
 

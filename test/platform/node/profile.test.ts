@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PROFILE_L, PROFILE_M } from "../../../core/limits";
-import { BalsaMember, flashPath } from "../../../platform/node/member";
-import { runCommand } from "../../scripts/cli/in-process";
+import { BalsaMember, flashPath } from "../../../platform/node/member/member";
+import { runCommand } from "../../host/cli/in-process";
 
 const CLUSTER_ID = "0ba15a0011223344";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { makeSecretFile, readClientFile } from "../../../platform/node/secret-file";
+import { makeSecretFile, readClientFile } from "../../../platform/node/files/secret-file";
 import { Scratch } from "../../stored/golden";
 import { watchFiles } from "./watched-files";
 

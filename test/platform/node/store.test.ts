@@ -11,9 +11,9 @@ import {
 	REQUEST_TOO_LARGE,
 } from "../../../core/reasons";
 import { OPERATION_RANGE } from "../../../core/wire/client-messages";
-import type { RangeAnswer } from "../../../platform/node/answers";
-import { BalsaClient } from "../../../platform/node/client";
-import { withPrefix } from "../../../platform/node/data";
+import type { RangeAnswer } from "../../../platform/node/client/answers";
+import { BalsaClient } from "../../../platform/node/client/client";
+import { withPrefix } from "../../../platform/node/client/data";
 import { CLUSTER_HIGH, CLUSTER_LOW } from "../../core/client/fake-cluster";
 import { UdpCluster } from "./udp-cluster";
 

@@ -1,6 +1,6 @@
 /** A process that appends to a journal file as fast as it can, and prints each index once it is durable. */
 import { writeSync } from "node:fs";
-import { NodeFlash } from "../../../platform/node/flash";
+import { NodeFlash } from "../../../platform/node/drivers/flash";
 import { append, entry, opened, writeSnapshot } from "../../core/journal/model";
 
 const flash = new NodeFlash(process.argv[2], { size: 64 * 1024, sectorSize: 1024 });

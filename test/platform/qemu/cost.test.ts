@@ -1,7 +1,7 @@
 /** The board as a measuring instrument: it counts instructions, and every run gives the same numbers. */
 import assert from "node:assert/strict";
-import { buildBoard } from "../../../scripts/build/firmware/build";
-import { EmulatedBoard } from "../../../scripts/build/firmware/emulator";
+import { buildBoard } from "../../../host/build/emulated/build";
+import { EmulatedBoard } from "../../../host/build/emulated/emulator";
 import { describeXs } from "../../xs-tools";
 
 const SOON_MS = 60_000;

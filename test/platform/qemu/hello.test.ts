@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { closeSync, ftruncateSync, mkdtempSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildBoard } from "../../../scripts/build/firmware/build";
-import { EmulatedBoard } from "../../../scripts/build/firmware/emulator";
+import { buildBoard } from "../../../host/build/emulated/build";
+import { EmulatedBoard } from "../../../host/build/emulated/emulator";
 import {
 	BOARD_MEMORY,
 	FOUND_ROW_BYTES,
 	FOUND_ROWS,
 	POOLS_BYTES_MAX,
 	SLOT_BYTES,
-} from "../../../scripts/build/firmware/memory";
+} from "../../../host/build/toolchain/memory";
 import { describeXs } from "../../xs-tools";
 import { Peer } from "./peer";
 import { ECHO, ERASE, EXIT, FREEZE, HANG, MEASURE, OVERFLOW, RAISE, READ, RECURSE, THROW } from "./probe";

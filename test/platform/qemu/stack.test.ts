@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildHost } from "../../../scripts/build/firmware/build";
-import { BUILD } from "../../../scripts/build/firmware/paths";
-import { run } from "../../../scripts/build/firmware/process";
+import { buildHost } from "../../../host/build/emulated/build";
+import { BUILD } from "../../../host/paths";
+import { run } from "../../../host/system/process";
 import { describeXs } from "../../xs-tools";
 
 /** An expression that has so many values on the stack before it adds them. */

@@ -3,10 +3,10 @@ import { execSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command, Option } from "commander";
-import { type Actions, Console } from "../../../firmware/esp32/console";
-import { PROCESS_INPUT } from "../../../scripts/cli/input";
-import { program } from "../../../scripts/cli/main";
-import { PROCESS_OUTPUT } from "../../../scripts/cli/output";
+import { type Actions, Console } from "../../../firmware/esp32/serial/console";
+import { program } from "../../../host/cli/main";
+import { PROCESS_INPUT } from "../../../host/terminal/input";
+import { PROCESS_OUTPUT } from "../../../host/terminal/output";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
@@ -76,7 +76,7 @@ function scriptLines(): string[] {
 
 /** @returns the variables that the code names. A name in the middle of a text is only help */
 function variableLines(): string[] {
-	const folder = join(ROOT, "scripts/cli");
+	const folder = join(ROOT, "host");
 	return readdirSync(folder, { recursive: true, encoding: "utf8" })
 		.filter((name) => name.endsWith(".ts"))
 		.flatMap((name) => readFileSync(join(folder, name), "utf8").match(/(?<=")BALSA_\w+(?=")|BALSA_\w+(?=: )/g) ?? [])

@@ -69,7 +69,7 @@ function publicModules(): Modules {
 function sources(names: readonly string[]): Map<string, string> {
 	const entries = Object.entries(JSON.parse(read("package.json")).exports).map(([entry, target]) => [
 		`balsa${entry.slice(1)}`,
-		/exports\/[\w-]+/.exec(JSON.stringify(target))?.[0],
+		/host\/exports\/[\w-]+/.exec(JSON.stringify(target))?.[0],
 	]);
 	const modules = [...names].sort().map((name) => [name, name]);
 	const found = new Map<string, string>();

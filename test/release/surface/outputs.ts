@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { eventName } from "../../../scripts/cli/events";
-import { failureOf } from "../../../scripts/cli/exit";
-import { main } from "../../../scripts/cli/main";
-import { CLUSTER_ID, type HostCluster } from "../../scripts/cli/host-cluster";
+import { eventName } from "../../../host/admin/events";
+import { main } from "../../../host/cli/main";
+import { failureOf } from "../../../host/terminal/exit";
+import { CLUSTER_ID, type HostCluster } from "../../host/cli/host-cluster";
 
 /** The files that the commands read. In a command, ./ is their folder. */
 const FILES = {

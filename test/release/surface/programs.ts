@@ -1,10 +1,10 @@
 /** The lines of the public surface that come from programs that run. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseClusterId } from "../../../platform/node/cluster-id";
-import { PROFILES } from "../../../platform/node/profile";
-import { readClientFile } from "../../../platform/node/secret-file";
-import { CLUSTER_ID, HostCluster } from "../../scripts/cli/host-cluster";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
+import { readClientFile } from "../../../platform/node/files/secret-file";
+import { PROFILES } from "../../../platform/node/member/profile";
+import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
 import { commandLines } from "./commands";
 import { outputLines } from "./outputs";
 import { gatewayLines, viewLines } from "./routes";

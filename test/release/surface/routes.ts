@@ -3,11 +3,11 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Client, credentials } from "@grpc/grpc-js";
 import { loadSync, type MethodDefinition } from "@grpc/proto-loader";
-import type { ClientOptions } from "../../../platform/node/client";
-import { Gateway } from "../../../scripts/gateway/gateway";
-import { ViewServer } from "../../../scripts/view/server";
+import { Gateway } from "../../../host/gateway/gateway";
+import { ViewServer } from "../../../host/view/server";
+import type { ClientOptions } from "../../../platform/node/client/client";
 
-const GATEWAY = join(import.meta.dirname, "../../../scripts/gateway");
+const GATEWAY = join(import.meta.dirname, "../../../host/gateway");
 const PROBES = ["/health", "/health/1", "/health/9", "/metrics", "/ready", "/ready/1"];
 const VIEW_ROUTES = ["GET /", "GET /events", "POST /strike"];
 

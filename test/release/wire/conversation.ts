@@ -19,8 +19,8 @@ import { WITH_BEFORE } from "../../../core/watch-flags";
 import * as wire from "../../../core/wire/client-messages";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { RING_WRITES } from "../../../core/wire/records";
-import { formattedImage, ImageFlash } from "../../../platform/node/image";
-import { PROFILES } from "../../../platform/node/profile";
+import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
+import { PROFILES } from "../../../platform/node/member/profile";
 import { Driver } from "../../core/secure/sealed-ends";
 
 const IDENTITY = { clusterHigh: 0x01234567, clusterLow: 0x89abcdef, id: 1, incarnation: 1 };

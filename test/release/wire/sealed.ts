@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
 import { clientKey } from "../../../core/secure/keys";
-import { NODE_CIPHER } from "../../../platform/node/cipher";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { CLUSTER_HIGH, CLUSTER_LOW, End, exchange, KEY_ID, plain, SECRET } from "../../core/secure/sealed-ends";
 
 const CLIENT_ADDRESS = 50;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { BUILD, ROOT } from "../../../scripts/build/firmware/paths";
+import { BUILD, ROOT } from "../../../host/paths";
 import { runOnXs } from "../../../scripts/verify/run-on-xs";
 import { describeXs } from "../../xs-tools";
 

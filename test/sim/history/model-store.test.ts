@@ -4,10 +4,10 @@ import { Call } from "../../../core/client/call";
 import { COMPARE_AND_PUT, DELETE, DELETE_RANGE, PUT, TRANSACTION } from "../../../core/command";
 import { PROFILE_S } from "../../../core/limits";
 import { DONE, KEY_NOT_FOUND, reasonName } from "../../../core/reasons";
-import { programOf } from "../../../sim/client";
 import { type Answer, History, type Question } from "../../../sim/history/history";
 import { ModelStore } from "../../../sim/history/model-store";
 import { Random } from "../../../sim/random";
+import { programOf } from "../../../sim/world/client";
 import { encode, Machine, writeRange } from "../../core/store/machine";
 
 const KEYS = ["61", "6162", "62", "ff"];

@@ -6,7 +6,7 @@ import { transact } from "../../../../core/client/store-calls";
 import { TransactionBuilder } from "../../../../core/client/transaction-builder";
 import { EQUAL, TARGET_CREATE_REVISION } from "../../../../core/program";
 import { DONE } from "../../../../core/reasons";
-import { CALM } from "../../../../sim/links";
+import { CALM } from "../../../../sim/options/links";
 import { Random } from "../../../../sim/random";
 import { bytesOf } from "../../store/machine";
 import type { Program } from "./program";

@@ -3,8 +3,8 @@ import { Client } from "../../../../core/client/client";
 import type { ClientLimits } from "../../../../core/client/limits";
 import { CallPromises } from "../../../../core/client/recipes/call-promises";
 import { DATAGRAM_BYTES } from "../../../../core/limits";
-import type { SimulatedNetwork } from "../../../../sim/network";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type World } from "../../../../sim/world";
+import type { SimulatedNetwork } from "../../../../sim/world/network";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type World } from "../../../../sim/world/world";
 
 const LIMITS: ClientLimits = Object.freeze({ members: 7, writes: 8, reads: 8, requestBytes: 640 });
 

@@ -1,8 +1,8 @@
 /** Programs that use recipes in the simulated world of whole replicas. */
 import assert from "node:assert/strict";
 import { DONE } from "../../../../core/reasons";
-import { World } from "../../../../sim/world";
-import type { WorldOptions } from "../../../../sim/world-options";
+import type { WorldOptions } from "../../../../sim/options/world-options";
+import { World } from "../../../../sim/world/world";
 import { OPTIONS, started } from "../../replica/asked-world";
 import { Program } from "./program";
 

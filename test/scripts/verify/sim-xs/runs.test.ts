@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { ROOT } from "../../../../scripts/build/firmware/paths";
+import { ROOT } from "../../../../host/paths";
 import {
 	type Comparison,
 	compareRuns,

@@ -10,7 +10,7 @@ import { bundleSimulator } from "../../../../scripts/verify/sim/bundle";
 import { parse } from "../../../../scripts/verify/sim/command-line";
 import { main } from "../../../../scripts/verify/sim/main";
 import { propertyOf } from "../../../../scripts/verify/sim/property";
-import { commandOf } from "../../../../sim/command";
+import { commandOf } from "../../../../sim/options/command";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const SOURCES = readSources("core", "sim");

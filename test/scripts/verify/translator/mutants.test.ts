@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../../scripts/build/firmware/paths";
+import { ROOT } from "../../../../host/paths";
 import { TRANSLATOR_MUTANTS } from "../../../../scripts/verify/translator/mutants";
 
 describe("a mutant of the translator", () => {

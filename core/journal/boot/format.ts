@@ -1,0 +1,150 @@
+/**
+ * Gives a flash its identity and an empty journal. A person or the cluster's launcher formats a flash. A board formats
+ * itself only in its next incarnation, and only when the cluster has committed that (remains.ts, pitfall 67).
+ */
+import { assert } from "../../assert";
+import type { Limits } from "../../limits";
+import type { Flash } from "../../ports";
+import { atOnce, between, type Slices } from "../../slices";
+import { HardState, NOT_FOUND } from "../hard-state";
+import { type Identity, identitySeed } from "../identity";
+import { Log } from "../log";
+import { Layout, planLayout, recordBytesMax, SUPERBLOCK_SECTORS } from "../medium/layout";
+import { Medium, REGION_FORMAT } from "../medium/medium";
+import { readSecrets, type Secrets } from "../secret";
+import { movesMax } from "../slot-moves";
+import { SnapshotSlots } from "../snapshot-slots";
+import { READY } from "../status";
+import { RETURNED, Superblock } from "../superblock";
+
+const BLANKS_PER_SLICE = 64;
+
+/**
+ * Writes the first journal of a node. Each step erases the sectors that it writes to, so it can be repeated from its
+ * beginning.
+ */
+export class Formatter {
+	readonly snapshots: SnapshotSlots;
+	private readonly identity: Identity;
+	private readonly layout: Layout;
+	private readonly limits: Limits;
+	private readonly medium: Medium;
+
+	/** @param snapshotSectors sectors of one snapshot slot, from `planLayout` or from the flash's superblock */
+	constructor(flash: Flash, limits: Limits, identity: Identity, snapshotSectors: number) {
+		assert(identity.id >= 1 && identity.id <= 255, "a node's id is 1 to 255");
+		assert(identity.incarnation >= 1 && identity.incarnation <= 65535, "an incarnation is 1 to 65535");
+		this.identity = identity;
+		this.limits = limits;
+		this.layout = new Layout(flash, snapshotSectors, limits.treeSectors);
+		this.medium = new Medium(flash, recordBytesMax(limits, flash.sectorSize));
+		this.medium.seed = identitySeed(identity);
+		this.snapshots = new SnapshotSlots(this.medium, this.layout);
+	}
+
+	/** Erases every sector that does not read as blank. @param first sector from which on it erases */
+	*erase(first: number): Slices<void> {
+		const { flash } = this.medium;
+		for (let place = first * flash.sectorSize; place < flash.size; place += flash.sectorSize) {
+			// Each region erases its sectors again before it writes to them, and a spare replaces a worn one.
+			const isBlank = this.medium.isBlank(place, flash.sectorSize);
+			if (!isBlank) this.medium.tryErase(place, REGION_FORMAT);
+			if (!isBlank || (place / flash.sectorSize + 1) % BLANKS_PER_SLICE === 0) yield place / flash.size;
+		}
+	}
+
+	/** Adds bytes to the snapshot under way. */
+	writeSnapshot(bytes: Uint8Array, length: number): void {
+		let at = 0;
+		do {
+			this.snapshots.prepare();
+			at += this.snapshots.write(bytes, at, length - at);
+		} while (at < length);
+	}
+
+	/** @returns true when the node has booted since `finish`: it may have votes and entries, which must not be lost */
+	hasLived(): boolean {
+		const hardState = new HardState(this.medium, this.layout);
+		hardState.recover();
+		return hardState.bootEpoch > 0;
+	}
+
+	/** @returns true when the flash holds a whole first snapshot of this identity, from an earlier boot */
+	findSnapshot(): boolean {
+		const { layout } = this;
+		// It stands where the flash's earlier node had a slot.
+		for (layout.moves = 0; layout.moves <= movesMax(layout); layout.moves++)
+			if (this.snapshots.recover(NOT_FOUND, NOT_FOUND) === READY) return true;
+		return false;
+	}
+
+	/** Writes hard state of term 0. It can note a worn sector from then on. Call it before `finish`. */
+	createHardState(): void {
+		const hardState = new HardState(this.medium, this.layout);
+		hardState.moves = this.layout.moves;
+		hardState.create();
+		this.medium.useSpare(hardState);
+	}
+
+	/**
+	 * Writes an empty log and, last, the superblocks: from then on the flash belongs to this node.
+	 * @param isWitness true for a node that keeps no state
+	 * @param flags of the superblock
+	 * @param secrets the cluster's keys; by default those that the flash has
+	 */
+	finish(isWitness: boolean, flags = 0, secrets: Secrets = readSecrets(this.medium.flash)): void {
+		const { identity, layout, medium } = this;
+		new Log(medium, layout, this.limits).create();
+		const superblock = new Superblock();
+		superblock.clusterHigh = identity.clusterHigh;
+		superblock.clusterLow = identity.clusterLow;
+		superblock.id = identity.id;
+		superblock.incarnation = identity.incarnation;
+		superblock.snapshotSectors = layout.snapshotSectors;
+		superblock.treeSectors = layout.snapshots - layout.tree;
+		superblock.size = medium.flash.size;
+		superblock.sectorSize = medium.sectorSize;
+		superblock.isWitness = isWitness;
+		superblock.flags = flags;
+		superblock.save(medium, secrets);
+	}
+}
+
+/**
+ * Erases and formats the flash. The superblocks are written last, so after a power cut there is no half-formatted node.
+ * @param stream the first snapshot, which holds the initial configuration
+ * @param hash names the state in that snapshot
+ * @param isWitness true for a node that keeps no state
+ * @param flags of the superblock. With RETURNED the flash keeps the superblocks of the old incarnation until the rest is
+ * complete: after a power cut the node must still know who it is
+ * @param secrets the cluster's keys; empty if it has none
+ */
+export function* formatting(
+	flash: Flash,
+	limits: Limits,
+	identity: Identity,
+	stream: Uint8Array,
+	hash: number,
+	isWitness = false,
+	flags = 0,
+	secrets: Secrets = [],
+): Slices<void> {
+	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
+	// A sector that reads as blank may be half erased by an earlier format that was cut off. So the steps below erase the
+	// sectors that they write to, and later boots erase the others before they use them.
+	yield* between(0, 1, formatter.erase((flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS));
+	formatter.createHardState();
+	yield 1;
+	// The medium stops the node after a few failures.
+	do {
+		formatter.snapshots.begin(0, 0);
+		formatter.writeSnapshot(stream, stream.length);
+	} while (!formatter.snapshots.finish(stream.length, hash));
+	yield 1;
+	formatter.finish(isWitness, flags, secrets);
+}
+
+/** As `formatting`, without a pause. */
+export function format(...parameters: Parameters<typeof formatting>): void {
+	atOnce(formatting(...parameters));
+}

@@ -1,0 +1,129 @@
+/**
+ * Packs the last sectors of a log that has no free sector. Each boot that writes opens a sector. Boots that soon lose
+ * power leave sectors that are nearly empty, and only a snapshot frees those. But a snapshot needs a committed entry,
+ * and a leader cannot commit one without room for its first entry.
+ *
+ *   before   | 7: entries | 8: one entry | 9: one entry | 10: one entry |
+ *   after    | 7: entries | 8: three entries, and room  | free | free   |
+ *
+ * 1. The boot that finds the log full writes the new sector 8 to a spare sector, and a note to the hard state. From then
+ *    on the old sectors 8 to 10 do not count.
+ * 2. It erases them and copies the new sector into its place. After a power cut the next boot does this step again.
+ * 3. It counts itself in the hard state. The same write removes the note.
+ *
+ * This boot has erased and written all of the new sector, so the log continues there. That is why even one sector is
+ * worth packing.
+ */
+import { ENTRY_HEADER_BYTES, entryLength } from "../../entry";
+import type { Limits } from "../../limits";
+import type { Slices } from "../../slices";
+import { type HardState, NOT_FOUND } from "../hard-state";
+import type { Journal } from "../journal";
+import { Log } from "../log";
+import { type Layout, RECORD_WASTE_BYTES, recordBytesMax, SECTOR_HEADER_BYTES } from "../medium/layout";
+import { type Medium, REGION_LOG } from "../medium/medium";
+import { RECORD_PACKED } from "../medium/record";
+import { NO_SECTOR } from "../medium/ring";
+import { SectorHeader } from "../medium/sector";
+
+/** A packed sector must leave room for a few first entries of leaders. */
+const ROOM_BYTES = 4 * RECORD_WASTE_BYTES;
+/** Bytes that are copied at once. */
+const PAGE_BYTES = 256;
+
+/**
+ * Computes how large a packed sector can be. Two successive records never fit into one, or they would be one record.
+ * @param length bytes of the entries
+ * @returns an upper bound, in bytes
+ */
+function packedBytesMax(length: number, limits: Limits, sectorSize: number): number {
+	const records = 2 * Math.floor(length / (recordBytesMax(limits, sectorSize) - RECORD_WASTE_BYTES)) + 1;
+	return SECTOR_HEADER_BYTES + length + records * RECORD_WASTE_BYTES;
+}
+
+/**
+ * Looks for repairs of earlier entries in the sectors from `sector` on, and copies them to `packed` if there is one.
+ * @param bytes a buffer as large as a sector
+ * @returns bytes that they need at most
+ */
+function copyRepairs(journal: Journal, sector: number, bytes: Uint8Array, packed: Log | null): number {
+	const { faulty, ring } = journal.log;
+	let needed = 0;
+	for (let row = 0; row < faulty.repairs; row++) {
+		const first = faulty.repairFirst[row];
+		const end = Math.min(faulty.repairLast[row] + 1, ring.lowOf(sector));
+		if (faulty.sector[row] < sector || first >= end) continue;
+		journal.read(first, bytes, 0, bytes.length);
+		let length = 0;
+		// The repair may have rotted too. Then the next boot finds that its entries are missing.
+		for (let index = first; index < Math.min(end, first + journal.readCount); index++)
+			length += ENTRY_HEADER_BYTES + entryLength(bytes, length);
+		if (length > 0) packed?.repair(first, bytes, 0, length);
+		needed += length + RECORD_WASTE_BYTES;
+	}
+	return needed;
+}
+
+/**
+ * Does the first step for as many of the last sectors as fit into one.
+ * @returns false if even the last sector alone leaves too little room; then nothing was written
+ */
+export function* beginPacking(journal: Journal, layout: Layout, limits: Limits): Slices<boolean> {
+	const { hardState, log, medium } = journal;
+	const { ring } = log;
+	const bytes = new Uint8Array(medium.sectorSize);
+	const packed = new Log(medium, layout, limits);
+	let sector = NO_SECTOR;
+	// The oldest sector stays, because the log begins in it, perhaps in the middle.
+	for (let next = ring.headSequence; next > ring.tailSequence; next--) {
+		yield 0;
+		const length = journal.read(ring.lowOf(next), bytes, 0, bytes.length);
+		const isWhole = ring.lowOf(next) + journal.readCount > log.lastIndex;
+		const repairs = copyRepairs(journal, next, bytes, null);
+		if (!isWhole || packedBytesMax(length, limits, medium.sectorSize) + repairs + ROOM_BYTES > medium.sectorSize) break;
+		if (length + repairs > 0) sector = next;
+	}
+	if (sector === NO_SECTOR) return false;
+
+	yield 0;
+	const header = new SectorHeader();
+	const place = layout.spare * medium.sectorSize;
+	medium.load(ring.placeOf(sector), SECTOR_HEADER_BYTES);
+	// The cells may read as something else than at the replay. Nothing is written yet, and the next boot tries again.
+	if (!header.read(medium.scratch, medium.scratchView, medium.seed)) return false;
+	const headerBytes = medium.scratch.slice(0, SECTOR_HEADER_BYTES);
+	medium.erase(place, REGION_LOG);
+	medium.beginSector(place, headerBytes, SECTOR_HEADER_BYTES);
+	packed.beginCopy(header, place);
+	const first = ring.lowOf(sector);
+	const length = journal.read(first, bytes, 0, bytes.length);
+	packed.appendInPieces(first, journal.readCount, bytes, 0, length, RECORD_PACKED);
+	copyRepairs(journal, sector, bytes, packed);
+	hardState.notePacked(sector, packed.headOffset);
+	return true;
+}
+
+/**
+ * Does the second step if the hard state has the note. The caller then replays the log and counts the boot.
+ * @returns true if it did the step; then this boot has written all of the log's last sector
+ */
+export function* finishPacking(medium: Medium, layout: Layout, hardState: HardState): Slices<boolean> {
+	const { logSector, packedEnd, packedSector } = hardState;
+	if (packedSector === NOT_FOUND) return false;
+	hardState.settle();
+	const size = medium.sectorSize;
+	const place = layout.placeInLog(packedSector);
+	for (let sequence = logSector; sequence >= packedSector; sequence--) {
+		medium.erase(layout.placeInLog(sequence), REGION_LOG);
+		yield 0;
+	}
+	const page = new Uint8Array(PAGE_BYTES);
+	for (let at = 0; at < packedEnd; at += PAGE_BYTES) {
+		const length = Math.min(PAGE_BYTES, packedEnd - at);
+		medium.flash.read(layout.spare * size + at, page, 0, length);
+		if (at === 0) medium.beginSector(place, page, length);
+		else if (!medium.write(place + at, page, 0, length)) medium.failReadBack();
+	}
+	hardState.setLogEnd(NOT_FOUND, NOT_FOUND, NOT_FOUND);
+	return true;
+}

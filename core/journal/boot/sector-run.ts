@@ -1,0 +1,101 @@
+/** Finds the sectors of the log by their headers: the longest run of successive numbers that ends with the highest. */
+import type { Slices } from "../../slices";
+import type { HardState } from "../hard-state";
+import type { Log } from "../log";
+import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "../medium/layout";
+import type { Medium } from "../medium/medium";
+import { SectorHeader } from "../medium/sector";
+import { gapEnd } from "../slot-moves";
+import { LOG_GAP, READY, SECTOR_DAMAGED, UNKNOWN_FORMAT } from "../status";
+import { hasFirstRecord } from "./lost-header";
+
+const HEADERS_PER_SLICE = 128;
+
+export class SectorRun {
+	/** Numbers of the first and the last sector. The first ones may be free, and only wait to be erased. */
+	tail = 0;
+	head = 0;
+	/** The header that was read last. */
+	readonly sector = new SectorHeader();
+	private readonly medium: Medium;
+	private readonly log: Log;
+	private readonly hardState: HardState;
+
+	constructor(medium: Medium, log: Log, hardState: HardState) {
+		this.hardState = hardState;
+		this.medium = medium;
+		this.log = log;
+	}
+
+	/** @returns READY, or the number in `status.ts` of what is wrong */
+	*find(): Slices<number> {
+		const { sectors } = this.log.ring;
+		const found = new Uint32Array(sectors);
+		let head = 0;
+		for (let at = 0; at < sectors; at++) {
+			if ((at + 1) % HEADERS_PER_SLICE === 0) yield at / sectors;
+			if (!this.load(at)) continue;
+			if (this.sector.format !== FORMAT_VERSION) return UNKNOWN_FORMAT;
+			if (this.sector.sequence % sectors !== at) continue;
+			found[at] = this.sector.sequence;
+			if (found[at] > head) head = found[at];
+		}
+		if (head === 0) return SECTOR_DAMAGED;
+		let tail = head;
+		while (head - tail + 1 < sectors && this.isThere(head + 1, found)) head++;
+		while (tail > 1 && head - tail + 1 < sectors && this.isThere(tail - 1, found)) tail--;
+		this.tail = tail;
+		this.head = head;
+		return head < this.hardState.headInGap || this.hasStray(found) ? LOG_GAP : READY;
+	}
+
+	/**
+	 * Sectors are opened and freed in order: a whole sector outside the run means that one between them is lost. Only the
+	 * gap of a slot's move may part the free sectors, and hold anything (slot-moves.ts).
+	 */
+	private hasStray(found: Uint32Array): boolean {
+		const { hardState, head } = this;
+		const { layout, sectors } = this.log.ring;
+		const end = gapEnd(layout, hardState);
+		let isInRow = true;
+		for (let next = this.tail - 1 + sectors; next > head; next--) {
+			if (next >= hardState.gapStart && next < end) continue;
+			isInRow = isInRow && next > sectors && this.isThere(next - sectors, found);
+			if (!isInRow && found[next % sectors] !== 0) return true;
+		}
+		return false;
+	}
+
+	/** @param found by place in the ring: the number of the sector there, or 0 if its header is not whole */
+	private isThere(sequence: number, found: Uint32Array): boolean {
+		const there = found[sequence % found.length];
+		return there === sequence || (there === 0 && this.isHeadless(sequence));
+	}
+
+	/** @returns true if the sector with this number has a record: then its header has rotted */
+	isHeadless(sequence: number): boolean {
+		return hasFirstRecord(this.medium, this.log, sequence);
+	}
+
+	private load(at: number): boolean {
+		const { medium } = this;
+		medium.load(this.log.ring.placeOf(at), SECTOR_HEADER_BYTES);
+		return this.sector.read(medium.scratch, medium.scratchView, medium.seed);
+	}
+
+	/** Reads a header to `sector`. @returns false if it is not whole, or of another round of the ring */
+	read(sequence: number): boolean {
+		return this.load(sequence) && this.sector.sequence === sequence;
+	}
+
+	/**
+	 * Finds where a replay may begin that needs the entries from `index` on. The log ended before that entry when the
+	 * sector was opened, so all of them were written there or later.
+	 * @returns the last such sector up to `last`, or the tail
+	 */
+	before(index: number, last: number): number {
+		let sequence = last;
+		while (sequence > this.tail && !(this.read(sequence) && this.sector.firstIndex <= index)) sequence--;
+		return Math.max(sequence, this.tail);
+	}
+}

@@ -1,0 +1,80 @@
+/**
+ * The leader tells a client the members, and takes a change of them. The client sends back the page that it got, with
+ * its changes. The index in the page says which configuration the client has seen, so a change is a compare-and-set.
+ *
+ *   configuration, commit index, last index, match index of each member in its order   (a CBOR sequence)
+ */
+import { NO_ROOM, writeIntegers } from "../../bytes";
+import { Configuration, isVoting, isWitness, NOBODY, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../configuration";
+import type { Limits } from "../../limits";
+import { NO_CALL } from "../../raft/data/proposals";
+import type { Raft } from "../../raft/raft";
+import { changeConfiguration } from "../../raft/rules/change";
+import { BAD_REQUEST } from "../../reasons";
+import { ConfigurationCodec } from "../../wire/configuration";
+
+/** Numbers before the match indexes: the commit index and the last index. */
+const INDICES = 2;
+
+export class Members {
+	private readonly raft: Raft;
+	private readonly codec = new ConfigurationCodec();
+	private readonly asked: Configuration;
+	private readonly fields: Float64Array;
+	private readonly row: DataView;
+
+	constructor(raft: Raft, limits: Limits) {
+		this.raft = raft;
+		// Room for one member too many, so that the change is refused as MEMBER_LIMIT.
+		this.asked = new Configuration(limits.members + 1);
+		this.fields = new Float64Array(INDICES + limits.members);
+		this.row = new DataView(this.fields.buffer);
+	}
+
+	/** Writes the page at the start of `target`. @returns its bytes, 0 when it does not fit */
+	write(target: Uint8Array, limit: number): number {
+		const { fields, raft } = this;
+		const { configuration, log, progress } = raft;
+		const at = this.codec.write(target, 0, limit, configuration);
+		if (at === NO_ROOM) return 0;
+		let columns = 0;
+		fields[columns++] = raft.commitIndex;
+		fields[columns++] = log.lastIndex;
+		for (let slot = configuration.slotAfter(NOBODY); slot !== NOBODY; slot = configuration.slotAfter(slot))
+			fields[columns++] = slot === raft.self ? raft.persistence.durableIndex : progress.match[slot];
+		const end = writeIntegers(target, at, limit, this.row, 0, columns);
+		return end === NO_ROOM ? 0 : end;
+	}
+
+	/**
+	 * Lets the later incarnation of a node take the place of the earlier one, with its vote, in one change. The earlier one
+	 * has forgotten what it promised, or an operator replaces it. Consensus refuses the change until the learner has caught
+	 * up. What is left to do stands in the configuration, so the next leader continues.
+	 */
+	succeed(): void {
+		const { asked, raft } = this;
+		const { configuration } = raft;
+		const later = configuration.successor();
+		raft.quiescence.hasSuccessor = later !== NOBODY;
+		if (later === NOBODY || configuration.isJoint()) return;
+		const earlier = configuration.predecessorOf(later);
+		asked.clear();
+		for (let slot = configuration.slotAfter(NOBODY); slot !== NOBODY; slot = configuration.slotAfter(slot)) {
+			if (slot === earlier) continue;
+			const { addresses, ids, incarnations, ports, priorities, roles } = configuration;
+			let role = roles[slot];
+			if (slot === later && isVoting(roles[earlier])) role = isWitness(role) ? ROLE_WITNESS : ROLE_VOTER;
+			asked.add(ids[slot], incarnations[slot], role, addresses[slot], ports[slot], ROLE_NONE, priorities[slot]);
+		}
+		asked.copyNumbers(configuration);
+		// Mark: a leader gives a member the place of its earlier incarnation
+		changeConfiguration(raft, asked, configuration.index, NO_CALL);
+	}
+
+	/** Begins a change to the configuration in `bytes[offset, +length)`. @returns DONE, or the reason why it is refused */
+	change(bytes: Uint8Array, offset: number, length: number, call: number): number {
+		const { asked } = this;
+		if (!this.codec.read(bytes, offset, length, asked)) return BAD_REQUEST;
+		return changeConfiguration(this.raft, asked, asked.index, call);
+	}
+}

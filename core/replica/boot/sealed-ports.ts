@@ -1,0 +1,41 @@
+/** Puts the network that seals frames between a node and its driver, if the flash has the cluster's key. */
+import { assert } from "../../assert";
+import type { Identity } from "../../journal/identity";
+import type { Journal } from "../../journal/journal";
+import { readSecrets, settleSecrets } from "../../journal/secret";
+import { DATAGRAM_BYTES, type Limits } from "../../limits";
+import { HmacSeal } from "../../secure/hmac-seal";
+import { Keys } from "../../secure/keys";
+import { SealedNetwork } from "../../secure/network";
+import { WaitingNetwork } from "../../secure/waiting-network";
+import type { NodePorts } from "../node-ports";
+
+/** @returns the keys of the flash; null if it has none */
+function keysOf({ cipher, flash }: NodePorts, identity: Identity): Keys | null {
+	const secrets = readSecrets(flash);
+	if (secrets.length === 0) return null;
+	assert(cipher !== undefined, "the flash has a key, and this build has no cryptography");
+	const keys = new Keys(cipher, identity);
+	keys.set(secrets);
+	return keys;
+}
+
+/** @returns the network of a node that hears and sends only sealed frames; null if the flash has no key */
+export function sealedNetwork(ports: NodePorts, journal: Journal, limits: Limits): SealedNetwork | null {
+	const keys = keysOf(ports, journal);
+	if (keys === null) return null;
+	const { entropy, network } = ports;
+	const { medium } = journal;
+	settleSecrets(medium);
+	const room = medium.scratch.length < DATAGRAM_BYTES ? { scratch: new Uint8Array(DATAGRAM_BYTES), cached: 0 } : medium;
+	const sealed = new SealedNetwork(network, entropy, keys, journal, limits, room);
+	if (ports.integrityOnly) sealed.cipher = new HmacSeal(keys.cipher);
+	return sealed;
+}
+
+/** @returns the ports of a node that may have forgotten a promise, with such a network if the flash has a key */
+export function waitingPorts(ports: NodePorts, identity: Identity): NodePorts {
+	const keys = keysOf(ports, identity);
+	if (keys === null) return ports;
+	return { ...ports, network: new WaitingNetwork(ports.network, ports.entropy, keys, identity) };
+}

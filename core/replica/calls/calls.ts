@@ -1,0 +1,171 @@
+/**
+ * The calls that are under way at this node: which client asked, and where the response goes. A call is a number from 1
+ * on, or NO_CALL. The consensus core carries the number and gives it back exactly once.
+ */
+
+import { assert } from "../../assert";
+import { Columns } from "../../columns";
+import { NO_CALL } from "../../raft/data/proposals";
+import { OPERATION_WATCH } from "../../wire/client-messages";
+import { CallStrings } from "./call-strings";
+
+/** The call came from a client, in a datagram. */
+export const ORIGIN_CLIENT = 1;
+/** The call came from the application on this node. `Application.answered` tells its end. */
+const ORIGIN_LOCAL = 2;
+/** The leader itself ends a lease or notes its remaining time (lease-clock.ts). */
+export const ORIGIN_LEADER = 3;
+/** The leader itself ends a session (registrations.ts). Nobody waits for that. */
+export const ORIGIN_SILENT = 4;
+
+const FREE = 0;
+
+export class Calls {
+	readonly origins: Uint8Array;
+	readonly operations: Uint8Array;
+	readonly nonceHigh: Uint32Array;
+	readonly nonceLow: Uint32Array;
+	readonly requests: Uint32Array;
+	readonly addresses: Uint32Array;
+	readonly ports: Uint16Array;
+	/** By call, for a read: its limit. For any other call of a client: its user (admission.ts). */
+	readonly limits: Uint16Array;
+	/** By call, for a read: most bytes of its page, 0 for as many as fit. */
+	readonly pageBytes: Uint16Array;
+	/** By call, for a read: the revision at which the state is read, 0 for the latest; and flags (core/store/view.ts). */
+	readonly revisions: Float64Array;
+	readonly flags: Uint8Array;
+	/** The two byte strings of each read and watch, kept until the node can serve it. */
+	readonly strings: CallStrings;
+	/**
+	 * A hash table of the clients' calls, which finds a repeated request. A chain begins at 2 × bucket + 1, and goes on
+	 * at 2 × call. `indexOf` would not do: on XS it takes some 500 instructions for each element.
+	 */
+	private readonly chains: Uint16Array;
+	/** Free calls: first those for reads, then those for watches, which both keep keys, and then those for writes. */
+	private readonly free: Uint16Array;
+	private readonly reads: number;
+	private readonly keeping: number;
+	private freeReads: number;
+	private freeWatches: number;
+	private freeWrites: number;
+
+	/**
+	 * @param writes most writes under way at once; `reads` and `watches` are the same for reads and watches
+	 * @param keyBytes most bytes of a key; the start of a range's next page is one byte longer
+	 */
+	constructor(writes: number, reads: number, watches: number, keyBytes: number) {
+		const keeping = reads + watches;
+		// Number 0 is no call.
+		const capacity = writes + keeping + 1;
+		const columns = new Columns(capacity, 28);
+		this.nonceHigh = columns.uint32();
+		this.nonceLow = columns.uint32();
+		this.requests = columns.uint32();
+		this.addresses = columns.uint32();
+		this.chains = columns.uint16(2);
+		this.ports = columns.uint16();
+		this.limits = columns.uint16();
+		this.pageBytes = columns.uint16();
+		this.origins = columns.uint8();
+		this.operations = columns.uint8();
+		columns.end();
+		this.strings = new CallStrings(reads, watches, keyBytes + 1);
+		this.revisions = new Float64Array(keeping + 1);
+		this.flags = new Uint8Array(keeping + 1);
+		this.free = new Uint16Array(writes + keeping);
+		for (let i = 0; i < this.free.length; i++) this.free[i] = i + 1;
+		this.reads = reads;
+		this.keeping = keeping;
+		this.freeReads = reads;
+		this.freeWatches = watches;
+		this.freeWrites = writes;
+	}
+
+	/** Number of calls under way. */
+	get count(): number {
+		return this.free.length - this.freeReads - this.freeWatches - this.freeWrites;
+	}
+
+	/** @returns the call that a repeated datagram belongs to, or NO_CALL */
+	find(nonceHigh: number, nonceLow: number, request: number): number {
+		const { chains } = this;
+		for (let call = chains[this.chainOf(nonceLow, request)]; call !== NO_CALL; call = chains[2 * call])
+			if (this.requests[call] === request && this.nonceLow[call] === nonceLow && this.nonceHigh[call] === nonceHigh)
+				return call;
+		return NO_CALL;
+	}
+
+	/** @returns where the chain of a request begins in `chains` */
+	private chainOf(nonceLow: number, request: number): number {
+		return 2 * (((nonceLow ^ request) & 0xffff) % (this.keeping + 1)) + 1;
+	}
+
+	/**
+	 * @param origin any but ORIGIN_CLIENT
+	 * @returns a call of this node, or NO_CALL when all are under way
+	 */
+	openLocal(operation: number, origin = ORIGIN_LOCAL): number {
+		const call = this.take(false);
+		if (call === NO_CALL) return NO_CALL;
+		this.origins[call] = origin;
+		this.operations[call] = operation;
+		return call;
+	}
+
+	/** @returns a free call of its kind, or NO_CALL */
+	private take(isRead: boolean): number {
+		if (isRead) return this.freeReads === 0 ? NO_CALL : this.free[--this.freeReads];
+		return this.freeWrites === 0 ? NO_CALL : this.free[this.keeping + --this.freeWrites];
+	}
+
+	private takeWatch(): number {
+		return this.freeWatches === 0 ? NO_CALL : this.free[this.reads + --this.freeWatches];
+	}
+
+	/** @returns a call of a client, or NO_CALL when all of its kind are under way */
+	open(
+		isRead: boolean,
+		operation: number,
+		nonceHigh: number,
+		nonceLow: number,
+		request: number,
+		address: number,
+		port: number,
+	): number {
+		const call = operation === OPERATION_WATCH ? this.takeWatch() : this.take(isRead);
+		if (call === NO_CALL) return NO_CALL;
+		this.origins[call] = ORIGIN_CLIENT;
+		this.operations[call] = operation;
+		this.nonceHigh[call] = nonceHigh;
+		this.nonceLow[call] = nonceLow;
+		this.requests[call] = request;
+		this.addresses[call] = address;
+		this.ports[call] = port;
+		const chain = this.chainOf(nonceLow, request);
+		this.chains[2 * call] = this.chains[chain];
+		this.chains[chain] = call;
+		return call;
+	}
+
+	/** Ends a call: its number is free again. */
+	close(call: number): void {
+		const { origins } = this;
+		const origin = origins[call];
+		assert(origin !== FREE, "a call was answered twice");
+		if (origin === ORIGIN_CLIENT) {
+			const { chains } = this;
+			let at = this.chainOf(this.nonceLow[call], this.requests[call]);
+			for (; chains[at] !== call; at = 2 * chains[at]) assert(chains[at] !== NO_CALL, "a call is not in its chain");
+			chains[at] = chains[2 * call];
+		}
+		origins[call] = FREE;
+		if (call > this.keeping) {
+			this.free[this.keeping + this.freeWrites++] = call;
+			return;
+		}
+		this.strings.forget(call);
+		if (call <= this.reads) this.free[this.freeReads++] = call;
+		else this.free[this.reads + this.freeWatches++] = call;
+	}
+}

@@ -1,0 +1,100 @@
+/**
+ * Reads that this node serves from its own state, whether it leads or not (READ_REQUEST). For a linearizable read, it
+ * asks the leader up to which index it must have applied. A local read may be of any age, and the response says how old
+ * it is.
+ *
+ * Both may name a revision that the state must have reached. Such a read waits for it at most the longest election
+ * timeout, and then ends as REVISION_NOT_REACHED.
+ */
+
+import { assert } from "../../assert";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
+import { heldSinceMs } from "../../raft/rules/lease";
+import { DONE, NO_STATE, REVISION_NOT_REACHED } from "../../reasons";
+import type { StateMachine } from "../../state-machine";
+import { AGE_UNKNOWN, OPERATION_FOLLOWER_GET, OPERATION_FOLLOWER_RANGE } from "../../wire/client-messages";
+
+/**
+ * Says how old this node's state may be.
+ * @returns milliseconds since the node heard a leader; at a leader, since it opened the latest round that a quorum has
+ * answered. AGE_UNKNOWN without such a time, and at a leader whose state may lack entries that were committed long ago:
+ * before it has committed an entry of its term, and while it has not applied all committed entries
+ */
+export function leaderAgeMs(raft: Raft): number {
+	const isBehind = raft.commitIndex < raft.termStartIndex || raft.appliedIndex < raft.commitIndex;
+	if (raft.role === LEADER && isBehind) return AGE_UNKNOWN;
+	const heardMs = raft.role === LEADER ? heldSinceMs(raft) : raft.leaderHeardMs;
+	if (heardMs === -Infinity || (raft.role !== LEADER && raft.answeredTerm === 0)) return AGE_UNKNOWN;
+	return Math.floor(raft.nowMs - heardMs);
+}
+
+/** Ends calls: with a result, or with the reason why there is none. */
+export interface Server {
+	serve(call: number): void;
+	answer(call: number, reason: number): void;
+}
+
+export class NodeReads {
+	/** Calls that wait for a revision: `waiting[0, count)`, in any order. */
+	count = 0;
+	private readonly waiting: Uint16Array;
+	/** By call: the revision that the state must have, and until when the call waits for it. */
+	private readonly revisions: Float64Array;
+	private readonly deadlinesMs: Float64Array;
+	private readonly raft: Raft;
+	private readonly machine: StateMachine;
+	private readonly server: Server;
+
+	/** @param capacity the highest number of a call */
+	constructor(raft: Raft, machine: StateMachine, server: Server, capacity: number) {
+		this.raft = raft;
+		this.machine = machine;
+		this.server = server;
+		this.waiting = new Uint16Array(capacity);
+		this.revisions = new Float64Array(capacity + 1);
+		this.deadlinesMs = new Float64Array(capacity + 1);
+	}
+
+	/** Begins a read. Its keys are in `Calls.bytes`. @returns DONE, or the reason why it is refused */
+	begin(call: number, operation: number, revision: number): number {
+		if (this.raft.isWitness) return NO_STATE;
+		const { reason } = this.raft.slots.refusal;
+		if (reason !== 0) return reason;
+		this.revisions[call] = revision;
+		this.deadlinesMs[call] = this.raft.nowMs + this.raft.configuration.electionMsMax;
+		if (operation === OPERATION_FOLLOWER_GET || operation === OPERATION_FOLLOWER_RANGE) return this.raft.readHere(call);
+		this.serve(call);
+		return DONE;
+	}
+
+	/** Serves a read whose state is new enough, or lets it wait for its revision. */
+	serve(call: number): void {
+		if (this.machine.revision >= this.revisions[call]) {
+			this.server.serve(call);
+			return;
+		}
+		assert(this.count < this.waiting.length, "more calls wait than there are");
+		this.waiting[this.count++] = call;
+	}
+
+	/** Serves or refuses waiting reads, after entries were applied or time has passed. */
+	check(): void {
+		const { reason } = this.raft.slots.refusal;
+		for (let i = this.count - 1; i >= 0; i--) {
+			const call = this.waiting[i];
+			const isReached = reason === 0 && this.machine.revision >= this.revisions[call];
+			if (!isReached && reason === 0 && this.raft.nowMs < this.deadlinesMs[call]) continue;
+			this.waiting[i] = this.waiting[--this.count];
+			if (isReached) this.server.serve(call);
+			else this.server.answer(call, reason || REVISION_NOT_REACHED);
+		}
+	}
+
+	/** @returns the time at which `check` must be called at the latest; Infinity when no read waits */
+	nextDeadlineMs(): number {
+		let next = Infinity;
+		for (let i = 0; i < this.count; i++) next = Math.min(next, this.deadlinesMs[this.waiting[i]]);
+		return next;
+	}
+}

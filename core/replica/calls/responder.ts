@@ -1,0 +1,83 @@
+/** The node's end of the client protocol: decodes a request, and encodes and sends a response. */
+
+import { NO_ROOM } from "../../bytes";
+import { NOBODY } from "../../configuration";
+import { DATAGRAM_BYTES } from "../../limits";
+import type { Network } from "../../ports";
+import { ClientMessage, NONCE_HIGH, NONCE_LOW, REQUEST_NUMBER } from "../../wire/client-messages";
+import type { Codec } from "../../wire/codec";
+import { type Frame, TAG_BYTES } from "../../wire/frame";
+import type { Recorder } from "../recorder";
+
+/** Most bytes of a response besides its byte string, frame included. */
+const RESPONSE_OVERHEAD_BYTES = 112;
+/** Most bytes of the page or status in a response. */
+export const PAGE_BYTES = DATAGRAM_BYTES - RESPONSE_OVERHEAD_BYTES;
+
+export class Responder {
+	/** The last request, and the next response. */
+	readonly request = new ClientMessage();
+	readonly response = new ClientMessage();
+	/**
+	 * Room for a page or a status whose length is not known yet. It is the end of the buffer for datagrams, so it must be
+	 * sent before anything else.
+	 */
+	readonly page: Uint8Array;
+	/** Requests received and responses sent since boot. */
+	requests = 0;
+	responses = 0;
+	/** For all parts of the node that serve clients; null if the node keeps no records. */
+	readonly recorder: Recorder | null;
+	private readonly network: Network;
+	private readonly frame: Frame;
+	private readonly codec: Codec;
+	private readonly buffer: Uint8Array;
+
+	/** @param buffer has DATAGRAM_BYTES, and the node's other senders use it too */
+	constructor(network: Network, frame: Frame, codec: Codec, buffer: Uint8Array, recorder: Recorder | null) {
+		this.recorder = recorder;
+		this.network = network;
+		this.frame = frame;
+		this.codec = codec;
+		this.buffer = buffer;
+		this.page = buffer.subarray(RESPONSE_OVERHEAD_BYTES);
+	}
+
+	/**
+	 * Decodes a client's datagram, whose frame is valid, into `request`.
+	 * @param end the offset after its body
+	 * @returns false when it is not a request: then it is dropped and counted
+	 */
+	receive(bytes: Uint8Array, end: number): boolean {
+		const kind = this.codec.decodeRequest(bytes, end, this.request);
+		if (kind < 0) this.frame.refuse(bytes, end + TAG_BYTES, kind);
+		else this.requests++;
+		return kind >= 0;
+	}
+
+	/** Addresses the response to the call of `request`. */
+	echo(request: ClientMessage): void {
+		const fields = this.response.fields;
+		fields[NONCE_HIGH] = request.fields[NONCE_HIGH];
+		fields[NONCE_LOW] = request.fields[NONCE_LOW];
+		fields[REQUEST_NUMBER] = request.fields[REQUEST_NUMBER];
+	}
+
+	/** Sends `response` with a byte string. */
+	reply(address: number, port: number, bytes: Uint8Array, offset: number, length: number): void {
+		this.send(address, port, this.encode(bytes, offset, length));
+	}
+
+	/** The first half of `reply`. @returns the offset after the response, or NO_ROOM */
+	encode(bytes: Uint8Array, offset: number, length: number): number {
+		return this.codec.encodeResponse(this.buffer, this.response, bytes, offset, length);
+	}
+
+	/** The second half of `reply`. */
+	send(address: number, port: number, end: number): void {
+		if (end === NO_ROOM) return;
+		this.responses++;
+		this.frame.begin(this.buffer, NOBODY);
+		this.network.send(address, port, this.buffer, this.frame.seal(this.buffer, end));
+	}
+}

@@ -1,0 +1,132 @@
+/**
+ * The addresses of members. The configuration has the address that each member had when it was added: its home. A
+ * router may give boards other addresses later. So the node learns addresses, but only from answers to its own questions
+ * (hello.ts).
+ *
+ * If a member is silent at a learned address, the node sends to its home again. It remembers the learned address too, so
+ * that it can ask at both.
+ */
+import { Columns } from "../../columns";
+import { EVENT_ADDRESS } from "../../events";
+import type { Trace } from "../../ports";
+import type { Raft } from "../../raft/raft";
+
+/** Number of ports: an endpoint is `address * PORTS + port`. */
+const PORTS = 0x10000;
+
+/** @returns address and port as one number, 0 for none */
+export function endpointOf(address: number, port: number): number {
+	return address * PORTS + port;
+}
+
+export class Addresses {
+	/** By slot: the address and port to which the node sends now; address 0 is unknown. */
+	readonly addresses: Float64Array;
+	readonly ports: Float64Array;
+	/** By slot: the endpoint that the configuration or the application gives; 0 for unknown. */
+	readonly homes: Float64Array;
+	/** By slot: the last endpoint that was learned, 0 for none. */
+	readonly learned: Float64Array;
+	/** By slot: when the node last followed a rumour about the member's address (hello.ts). */
+	readonly followedMs: Float64Array;
+	/** By slot: when the member last answered a question. */
+	readonly answeredMs: Float64Array;
+	/** By slot: since when the member has not answered the questions of a search; Infinity while there are none. */
+	readonly unansweredMs: Float64Array;
+	/** How often the node has changed the address that it sends to, since boot. */
+	moves = 0;
+	private readonly raft: Raft;
+	private readonly trace: Trace;
+	/** By slot: the node whose address this is, and the configuration's endpoint for it. */
+	private readonly ids: Uint8Array;
+	private readonly incarnations: Uint16Array;
+	private readonly hints: Float64Array;
+
+	constructor(raft: Raft, slots: number, trace: Trace) {
+		this.raft = raft;
+		this.trace = trace;
+		const columns = new Columns(slots, 67);
+		this.addresses = columns.float64();
+		this.ports = columns.float64();
+		this.homes = columns.float64();
+		this.learned = columns.float64();
+		this.followedMs = columns.float64().fill(-Infinity);
+		this.answeredMs = columns.float64().fill(-Infinity);
+		this.unansweredMs = columns.float64().fill(Infinity);
+		this.hints = columns.float64();
+		this.incarnations = columns.uint16();
+		this.ids = columns.uint8();
+		columns.end();
+	}
+
+	/** Takes the configuration's addresses of nodes that are new in their slot, and of those whose address there has changed. */
+	refresh(): void {
+		const { configuration, slots, previous } = this.raft;
+		for (let slot = 0; slot < this.ids.length; slot++) {
+			let from = configuration;
+			let isThere = slot < configuration.count && configuration.ids[slot] !== 0;
+			if (!isThere) {
+				// A leader that restarted after a removal must still reach the removed member to tell it.
+				from = previous;
+				isThere = slot < previous.count && previous.ids[slot] !== 0;
+			}
+			const address = isThere ? from.addresses[slot] : 0;
+			const port = isThere ? from.ports[slot] : 0;
+			const hint = endpointOf(address, port);
+			const isSame = this.ids[slot] === slots.ids[slot] && this.incarnations[slot] === slots.incarnations[slot];
+			// The leader must still tell a removed member, at its last address.
+			if (isSame && (!isThere || hint === this.hints[slot])) continue;
+			if (!isSame) this.followedMs[slot] = this.answeredMs[slot] = -Infinity;
+			this.unansweredMs[slot] = Infinity;
+			this.ids[slot] = slots.ids[slot];
+			this.incarnations[slot] = slots.incarnations[slot];
+			this.hints[slot] = hint;
+			this.learned[slot] = 0;
+			this.setHome(slot, address, port);
+		}
+	}
+
+	/** Sets the member's home and sends there from now on, whatever the configuration says. */
+	setHome(slot: number, address: number, port: number): void {
+		this.homes[slot] = endpointOf(address, port);
+		this.addresses[slot] = address;
+		this.ports[slot] = port;
+	}
+
+	/** @returns the endpoint to which the node sends to the member in `slot` */
+	endpoint(slot: number): number {
+		return endpointOf(this.addresses[slot], this.ports[slot]);
+	}
+
+	/** Notes that the member in `slot` has answered a question from this address. */
+	learn(slot: number, address: number, port: number): void {
+		this.answeredMs[slot] = this.raft.nowMs;
+		this.unansweredMs[slot] = Infinity;
+		this.learned[slot] = endpointOf(address, port);
+		this.move(slot, address, port);
+	}
+
+	/** @returns how many members have answered this node within the last milliseconds */
+	answeredWithin(milliseconds: number): number {
+		const sinceMs = this.raft.nowMs - milliseconds;
+		let count = 0;
+		for (let slot = 0; slot < this.answeredMs.length; slot++) if (this.answeredMs[slot] >= sinceMs) count++;
+		return count;
+	}
+
+	/** Sends to the member's home again, because the member is silent at its current address. */
+	fallBack(slot: number): void {
+		const home = this.homes[slot];
+		if (home === 0 || home === this.endpoint(slot)) return;
+		// Mark: a node replaces a learned address that fell silent by the configured one
+		this.move(slot, Math.floor(home / PORTS), home % PORTS);
+	}
+
+	private move(slot: number, address: number, port: number): void {
+		if (this.addresses[slot] === address && this.ports[slot] === port) return;
+		this.addresses[slot] = address;
+		this.ports[slot] = port;
+		this.moves++;
+		this.trace.event(EVENT_ADDRESS, slot, address, port);
+	}
+}

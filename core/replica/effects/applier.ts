@@ -1,0 +1,264 @@
+/**
+ * Applies committed entries to the state machine, in order, and hands the results to the clients that wait for them.
+ */
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry";
+import type { Journal } from "../../journal/journal";
+import { ROTTEN } from "../../journal/log-reader";
+import { NO_CALL } from "../../raft/data/proposals";
+import type { Raft } from "../../raft/raft";
+import type { SlicedMachine } from "../../state-machine";
+import { APPLYING, SNAPSHOTTING, WORK_ENTRY, WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work";
+import type { Requests } from "../requests";
+import type { Repairer } from "./sender";
+
+/** Entries applied at once at most, however large the budget is: the history must still have their events for the watches. */
+const ENTRIES_PER_TURN = 128;
+
+/** What the applier needs of the node's snapshots (snapshots.ts). */
+export interface SnapshotProgress {
+	/** True while a snapshot of the state is written. Then only entries are applied that the state machine admits. */
+	readonly writing: boolean;
+	/** Not null while the state is replaced by a snapshot. */
+	readonly loader: object | null;
+	/** Takes the configuration that is being applied: the payload `bytes[offset, +length)` of its entry. */
+	takeConfiguration(bytes: Uint8Array, offset: number, length: number): void;
+}
+
+export class Applier {
+	/** Entries applied since boot. */
+	entriesApplied = 0;
+	/** The work of those since the last snapshot: a boot would do it again. */
+	replayWork = 0;
+	/** True while `apply` must be careful: a snapshot or a command is under way, or the state must be marked. */
+	paused = false;
+	protected readonly work: Work;
+	protected readonly raft: Raft;
+	private readonly journal: Journal;
+	protected readonly machine: SlicedMachine;
+	private readonly requests: Requests;
+	protected readonly snapshots: SnapshotProgress;
+	/** The last entry of the log at the boot. */
+	private readonly bootIndex: number;
+	/** The node's inbox, which is free between datagrams. It takes entries from flash, and snapshots use it too. */
+	readonly scratch: Uint8Array;
+	/** An entry in it, where that stands, and the index after its last entry. */
+	private scratchIndex = 0;
+	private scratchEnd = 0;
+	private scratchAt = 0;
+	/** True if the entry of a command that is half applied has rotted. Only a rebuild makes the state whole then. */
+	hasLostCommand = false;
+	/** The entry after which members compare their states (states.ts), 0 for none; and the state's hash then, 0 until it is taken. */
+	markIndex = 0;
+	markHash = 0;
+	/** True while that hash is half computed. */
+	isHashing = false;
+	/** Set before the node starts. */
+	repair!: Repairer;
+
+	constructor(
+		raft: Raft,
+		journal: Journal,
+		machine: SlicedMachine,
+		requests: Requests,
+		snapshots: SnapshotProgress,
+		inbox: Uint8Array,
+		work: Work,
+	) {
+		this.work = work;
+		this.scratch = inbox;
+		this.raft = raft;
+		this.journal = journal;
+		this.bootIndex = journal.lastIndex;
+		this.machine = machine;
+		this.requests = requests;
+		this.snapshots = snapshots;
+	}
+
+	/** Applies the entries that are committed and durable, as far as the turn allows. @returns true if it applied any */
+	apply(): boolean {
+		const { work } = this;
+		const { left } = work;
+		if (left <= 0 || work.first !== APPLYING || work.isReading) return false;
+		// Other parts of the node have used the buffer since.
+		this.scratchEnd = 0;
+		const hasApplied = this.paused ? this.applyCarefully() : this.applyEntries(ENTRIES_PER_TURN);
+		this.replayWork += left - work.left;
+		return hasApplied;
+	}
+
+	/** Applies the next entry, and more up to `most` while the turn's work lasts. @returns true if it applied any */
+	protected applyEntries(most: number): boolean {
+		const { machine, raft, work } = this;
+		const { log, proposals } = raft;
+		const first = raft.appliedIndex + 1;
+		const last = raft.applicableIndex();
+		let end = last - first < most ? last : first + most - 1;
+		const { capacity, starts } = log;
+		let slot = first % capacity;
+		for (let index = first; index <= end; index++) {
+			let bytes = log.bytes;
+			let at = 0;
+			if (index >= log.firstCached) at = starts[slot];
+			else {
+				at = this.locateStored(index);
+				if (at === ROTTEN) {
+					end = index - 1;
+					break;
+				}
+				bytes = this.scratch;
+			}
+			if (++slot === capacity) slot = 0;
+			const type = entryType(bytes, at);
+			const length = entryLength(bytes, at);
+			if (type === ENTRY_CONFIGURATION) this.snapshots.takeConfiguration(bytes, at + ENTRY_HEADER_BYTES, length);
+			const reply = machine.apply(index, type, bytes, at + ENTRY_HEADER_BYTES, length);
+			work.left -= WORK_ENTRY;
+			if (work.left <= 0) {
+				end = machine.unfinished ? index - 1 : index;
+				this.resume();
+				if (end < index) break;
+			}
+			if (proposals.count === 0) continue;
+			const call = raft.callAt(index);
+			if (call !== NO_CALL) this.requests.answerWrite(call, reply, index);
+		}
+		if (end < first) return false;
+		this.entriesApplied += end - first + 1;
+		raft.applied(end);
+		return true;
+	}
+
+	/** Goes on with the command that is half applied. @returns true if it has ended */
+	private finishCommand(): boolean {
+		const { machine, raft } = this;
+		const { log } = raft;
+		const index = raft.appliedIndex + 1;
+		const isCached = index >= log.firstCached;
+		const at = isCached ? log.startOf(index) : this.locateStored(index);
+		this.hasLostCommand = at === ROTTEN;
+		if (at === ROTTEN) return false;
+		const bytes = isCached ? log.bytes : this.scratch;
+		// Mark: a command goes on in a later turn
+		const reply = machine.resume?.(bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
+		if (reply === undefined || machine.unfinished) return false;
+		this.resume();
+		// The other parts have waited for a whole state. They come before the next entry, which may be as long.
+		this.work.first = SNAPSHOTTING;
+		const call = raft.proposals.count === 0 ? NO_CALL : raft.callAt(index);
+		if (call !== NO_CALL) this.requests.answerWrite(call, reply, index);
+		this.entriesApplied++;
+		raft.applied(index);
+		return true;
+	}
+
+	/** True when the next turn can apply more entries. */
+	get isBehind(): boolean {
+		return this.raft.appliedIndex < this.raft.applicableIndex();
+	}
+
+	/** True until the log that the boot found is applied. Work that can wait does not delay that. */
+	get isReplaying(): boolean {
+		const { appliedIndex, log } = this.raft;
+		return appliedIndex < this.bootIndex && appliedIndex < log.lastIndex;
+	}
+
+	/** Orders the hash of the state after an entry: the one applied last, or a later one. 0 orders none. */
+	mark(index: number): void {
+		this.markIndex = index;
+		this.markHash = 0;
+		this.isHashing = false;
+		this.resume();
+	}
+
+	/** Looks again whether `apply` must be careful. */
+	resume(): void {
+		const { machine, snapshots, work } = this;
+		work.isMidway = snapshots.loader !== null || Boolean(machine.unfinished);
+		this.paused = work.isMidway || snapshots.writing || this.awaitsMark;
+	}
+
+	private get awaitsMark(): boolean {
+		return this.markIndex > 0 && this.markHash === 0;
+	}
+
+	/** Takes the hash if the marked entry is the one applied last. If it is an earlier one, its state is gone. */
+	takeMark(): void {
+		const { machine, markIndex } = this;
+		const { appliedIndex } = this.raft;
+		if (this.markHash !== 0 || markIndex > appliedIndex || this.snapshots.loader !== null) return;
+		if (markIndex === appliedIndex && !machine.unfinished) {
+			const hash = machine.hashSlice?.(!this.isHashing) ?? machine.stateHash();
+			this.isHashing = hash < 0;
+			if (hash >= 0) this.markHash = hash || 1;
+		} else this.markIndex = 0;
+		this.resume();
+	}
+
+	/** As `apply`, but stops at the marked entry, and at one that must wait for the snapshot that is being written. */
+	protected applyCarefully(): boolean {
+		const { machine, snapshots, work } = this;
+		if (snapshots.loader !== null) return false;
+		if (machine.unfinished) return this.finishCommand();
+		this.takeMark();
+		// To ask about an entry costs as much as to apply it.
+		let most = Math.min(Math.ceil(work.left / (2 * WORK_ENTRY)), ENTRIES_PER_TURN);
+		if (this.awaitsMark) most = Math.min(this.markIndex - this.raft.appliedIndex, most);
+		if (most > 0) most = this.allowed(most);
+		return most > 0 && this.applyEntries(most);
+	}
+
+	/** @returns how many of the next entries, `most` at most, may be applied now */
+	protected allowed(most: number): number {
+		return this.snapshots.writing ? this.admitted(most) : most;
+	}
+
+	/** @returns how many of the next entries, `most` at most, the state machine admits */
+	protected admitted(most: number): number {
+		const { machine } = this;
+		const { appliedIndex, log } = this.raft;
+		const last = Math.min(appliedIndex + most, this.raft.applicableIndex());
+		let index = appliedIndex;
+		while (index < last && (index === appliedIndex || this.work.left > 0)) {
+			this.work.left -= WORK_ENTRY;
+			const isCached = index + 1 >= log.firstCached;
+			const at = isCached ? log.startOf(index + 1) : this.locateStored(index + 1);
+			if (at === ROTTEN) break;
+			const bytes = isCached ? log.bytes : this.scratch;
+			if (!machine.admits?.(entryType(bytes, at), bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at))) {
+				// Mark: an entry waits for a snapshot that is being written
+				break;
+			}
+			// Mark: an entry is applied while a snapshot is being written
+			index++;
+		}
+		return index - appliedIndex;
+	}
+
+	/**
+	 * Reads an entry that is no longer in RAM, and those behind it as far as the buffer holds them.
+	 * @returns its offset in the scratch buffer, or ROTTEN
+	 */
+	protected locateStored(index: number): number {
+		const { journal, scratch } = this;
+		if (index < this.scratchIndex || index >= this.scratchEnd) {
+			// Mark: entries are applied from flash
+			const bytes = journal.read(index, scratch, 0, this.readBytes) || journal.read(index, scratch, 0, scratch.length);
+			this.work.left -= WORK_STORED_SEARCH + journal.readCount * WORK_STORED_ENTRY;
+			this.scratchIndex = index;
+			this.scratchEnd = index + journal.readCount;
+			this.scratchAt = 0;
+			if (bytes === 0) {
+				this.repair.lost(index);
+				return ROTTEN;
+			}
+		}
+		for (; this.scratchIndex < index; this.scratchIndex++)
+			this.scratchAt += ENTRY_HEADER_BYTES + entryLength(scratch, this.scratchAt);
+		return this.scratchAt;
+	}
+
+	/** Bytes of entries that are worth reading at once: those that a turn does not apply are read again. */
+	protected get readBytes(): number {
+		return this.scratch.length;
+	}
+}

@@ -1,0 +1,283 @@
+/**
+ * Repairs entries that have rotted on this node's flash. It asks one member after the other for them:
+ *
+ *   node 1, whose entry 7 of term 3 has rotted        node 2
+ *     FETCH_REQUEST  7, of term 3        ─────────▶   has an entry 7 of term 3
+ *                                        ◀─────────   FETCH_RESPONSE  7 8 9
+ *     writes copies of 7, 8 and 9
+ *
+ * An entry of one index and term is the same in every log, committed or not (Raft §5.3, log matching). So any member may
+ * answer, and no leader is needed: a cluster whose nodes all have rotten entries repairs itself, and then elects one.
+ * Questions and answers move no term, vote or match index.
+ *
+ * If no member has an entry, a snapshot covers it: the leader's, or this node's own if it had applied the entry before.
+ * If the node hears no leader, it takes the snapshot of any member (core/raft/rules/snapshot-source.ts).
+ */
+import { copy, NO_ROOM } from "../../bytes";
+import { Configuration, NOBODY } from "../../configuration";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength, entryTerm } from "../../entry";
+import type { Journal } from "../../journal/journal";
+import { type EntryVisitor, ROTTEN } from "../../journal/log-reader";
+import { APPEND_OVERHEAD_BYTES, type Limits } from "../../limits";
+import {
+	FETCH_BYTES,
+	FETCH_ENTRY_TERM,
+	FETCH_INDEX,
+	FETCH_REQUEST,
+	FETCH_REQUEST_COLUMNS,
+	FETCH_RESPONSE,
+	KIND,
+	type Message,
+	TERM,
+} from "../../raft/data/messages";
+import { CHUNK_BYTES_MIN, ENTRIES_BYTES_MAX } from "../../raft/data/paths";
+import { LEADER } from "../../raft/data/role";
+import { noteFaulty } from "../../raft/faulty";
+import type { Raft } from "../../raft/raft";
+import { replaceConfiguration, takeConfiguration } from "../../raft/rules/membership";
+import { requestChunk } from "../../raft/rules/send";
+import { isReceivingSnapshot } from "../../raft/rules/snapshot";
+import { askAgain, offerSnapshot } from "../../raft/rules/snapshot-source";
+import { hearsLeader } from "../../raft/rules/timers";
+import type { Codec } from "../../wire/codec";
+import { ConfigurationCodec } from "../../wire/configuration";
+import { HEADER_BYTES_MAX, SnapshotHead } from "../snapshot/head";
+import type { Sender } from "./sender";
+import type { Snapshots } from "./snapshots";
+
+export class Repair {
+	/** When `check` is due, in milliseconds since boot; Infinity while all entries are whole. */
+	dueMs = Infinity;
+	/** Entries that were repaired since boot. */
+	repaired = 0;
+	private readonly raft: Raft;
+	private readonly journal: Journal;
+	private readonly sender: Sender;
+	private readonly snapshots: Snapshots;
+	private readonly codec: Codec;
+	private readonly limits: Limits;
+	private readonly buffer: Uint8Array;
+	private readonly fields = new Float64Array(FETCH_REQUEST_COLUMNS);
+	private readonly row = new DataView(this.fields.buffer);
+	/** Slot of the member that was asked last. */
+	private asked = NOBODY;
+	/** Most bytes of entries in an answer: a longer datagram may not get through. 0 asks for a snapshot instead. */
+	private bytes = ENTRIES_BYTES_MAX;
+	/** True if this boot could not read all entries, so that it may have missed a configuration. */
+	private missesConfigurations = false;
+
+	/** @param buffer of DATAGRAM_BYTES, shared with the other senders of the node */
+	constructor(
+		raft: Raft,
+		journal: Journal,
+		sender: Sender,
+		snapshots: Snapshots,
+		codec: Codec,
+		limits: Limits,
+		buffer: Uint8Array,
+	) {
+		this.raft = raft;
+		this.journal = journal;
+		this.sender = sender;
+		this.snapshots = snapshots;
+		this.codec = codec;
+		this.limits = limits;
+		this.buffer = buffer;
+	}
+
+	/** Notes what the start has found. */
+	start(): void {
+		this.refresh();
+		this.missesConfigurations = this.raft.faultyIndex !== Infinity;
+	}
+
+	/** Notes an entry that could not be read when it was to be sent or applied. */
+	lost(index: number): void {
+		const { raft } = this;
+		// The snapshot covers it, so a peer that needs it gets the snapshot.
+		if (index <= raft.snapshot.index) raft.compacted(index);
+		else this.refresh();
+	}
+
+	/** Looks again for the first entry that has rotted: some may have been repaired, replaced or covered by a snapshot. */
+	refresh(): void {
+		const { journal, raft } = this;
+		const index = journal.firstFaulty();
+		// The journal still has entries that the log has lost to a leader's, until these are written.
+		if (index <= raft.persistence.durableIndex) {
+			noteFaulty(raft, index);
+			if (this.dueMs === Infinity) this.dueMs = raft.nowMs;
+		} else if (!this.missesConfigurations || this.readConfigurations()) {
+			noteFaulty(raft, Infinity);
+			this.dueMs = Infinity;
+		}
+	}
+
+	/** Asks the next member. Call it when `dueMs` has come. */
+	check(): void {
+		this.refresh();
+		const { raft } = this;
+		if (this.dueMs === Infinity) return;
+		this.dueMs = raft.nowMs + raft.configuration.heartbeatMs;
+		if (raft.faultyIndex === Infinity || raft.faultyIndex > raft.persistence.durableIndex) return;
+		if (askAgain(raft)) return;
+		const slot = this.nextMember();
+		if (slot === NOBODY) {
+			this.askForSnapshot();
+			return;
+		}
+		this.asked = slot;
+		this.ask(slot);
+	}
+
+	/** @returns the slot of the next member to ask; NOBODY after all were asked in vain, so that they are asked again next */
+	private nextMember(): number {
+		const { configuration, self } = this.raft;
+		for (let slot = this.asked + 1; slot < configuration.count; slot++) {
+			// A witness has no commands.
+			if (slot !== self && configuration.ids[slot] !== 0 && !configuration.isWitnessAt(slot)) return slot;
+		}
+		this.asked = NOBODY;
+		return NOBODY;
+	}
+
+	private ask(slot: number): void {
+		const { fields, raft } = this;
+		fields[KIND] = FETCH_REQUEST;
+		fields[TERM] = this.journal.term;
+		fields[FETCH_INDEX] = raft.faultyIndex;
+		fields[FETCH_ENTRY_TERM] = raft.log.termAt(raft.faultyIndex);
+		fields[FETCH_BYTES] = this.bytes;
+		const end = this.codec.encode(this.buffer, FETCH_REQUEST, this.row, 0, 0);
+		if (end !== NO_ROOM) this.sender.sendTo(slot, end);
+	}
+
+	/** All members were asked in vain: a snapshot may cover the entry, or shorter answers may get through. */
+	private askForSnapshot(): void {
+		const { raft } = this;
+		if (this.bytes > CHUNK_BYTES_MIN) this.bytes = Math.floor(this.bytes / 2);
+		else this.bytes = this.bytes > 0 && !hearsLeader(raft) ? 0 : ENTRIES_BYTES_MAX;
+		if (raft.faultyIndex <= raft.appliedIndex) this.snapshots.take();
+		else if (raft.role !== LEADER && raft.leader !== NOBODY && !isReceivingSnapshot(raft))
+			requestChunk(raft, raft.leader, raft.answeredRound, 0, 0);
+	}
+
+	/** Handles a FETCH_REQUEST or FETCH_RESPONSE of the member in `slot`. */
+	receive(message: Message, slot: number): void {
+		if (message.kind === FETCH_REQUEST) this.answer(message, slot);
+		else this.take(message);
+	}
+
+	/** Sends the entries that a member has lost, if this node has them, or a snapshot if the member asks for that. */
+	private answer(message: Message, slot: number): void {
+		const { buffer, fields, journal, raft } = this;
+		const index = message.fields[FETCH_INDEX];
+		if (message.fields[FETCH_BYTES] === 0) {
+			offerSnapshot(raft, slot, index);
+			return;
+		}
+		const term = message.fields[FETCH_ENTRY_TERM];
+		if (raft.isWitness || index < journal.firstIndex || index > raft.persistence.durableIndex) return;
+		if (journal.termAt(index) !== term) return;
+		const limit = APPEND_OVERHEAD_BYTES + Math.min(message.fields[FETCH_BYTES], ENTRIES_BYTES_MAX);
+		let length = journal.read(index, buffer, APPEND_OVERHEAD_BYTES, limit);
+		if (length === 0) length = journal.read(index, buffer, APPEND_OVERHEAD_BYTES, buffer.length);
+		if (length === 0) {
+			this.lost(index);
+			return;
+		}
+		fields[KIND] = FETCH_RESPONSE;
+		fields[TERM] = journal.term;
+		fields[FETCH_INDEX] = index;
+		fields[FETCH_ENTRY_TERM] = term;
+		const at = this.codec.encode(buffer, FETCH_RESPONSE, this.row, 0, length);
+		if (at === NO_ROOM) return;
+		copy(buffer, at, buffer, APPEND_OVERHEAD_BYTES, length);
+		this.sender.sendTo(slot, at + length);
+	}
+
+	/** Writes copies of entries that this node has lost. */
+	private take(message: Message): void {
+		const { journal, raft } = this;
+		const { bytes, fields, offset } = message;
+		const index = fields[FETCH_INDEX];
+		// A late answer, or one that nobody asked for.
+		if (index !== raft.faultyIndex || index > raft.persistence.durableIndex) return;
+		let end = this.endOfSame(message, index);
+		if (raft.isWitness) end = this.sender.withheld.withholdEntries(bytes, offset, end, end) + offset;
+		let at = offset;
+		while (at < end) {
+			const written = journal.repair(index + this.countIn(bytes, offset, at), bytes, at, end);
+			if (written === 0) break;
+			at += written;
+		}
+		if (at === offset) return;
+		this.repaired += this.countIn(bytes, offset, at);
+		raft.storageBytes = journal.roomBytes;
+		this.refresh();
+		// Ask the same member for the next ones.
+		if (this.dueMs === Infinity) return;
+		this.dueMs = raft.nowMs + raft.configuration.heartbeatMs;
+		if (this.asked !== NOBODY && raft.faultyIndex !== Infinity) this.ask(this.asked);
+	}
+
+	/**
+	 * @returns the offset after the last entry of the message that is the one that this node has lost: of the same index
+	 * and term, and not beyond the entries that are missing
+	 */
+	private endOfSame(message: Message, first: number): number {
+		const { journal, raft } = this;
+		const { bytes, offset } = message;
+		const end = offset + message.length;
+		const last = Math.min(journal.log.faulty.lastFrom(first), raft.persistence.durableIndex);
+		let at = offset;
+		for (let index = first; index <= last && at + ENTRY_HEADER_BYTES <= end; index++) {
+			const next = at + ENTRY_HEADER_BYTES + entryLength(bytes, at);
+			if (next > end || entryTerm(bytes, at) !== raft.log.termAt(index)) break;
+			if (bytes[at] === ENTRY_WITHHELD || next - at > ENTRY_HEADER_BYTES + this.limits.commandBytes) break;
+			at = next;
+		}
+		return at;
+	}
+
+	private countIn(bytes: Uint8Array, offset: number, end: number): number {
+		let count = 0;
+		for (let at = offset; at < end; at += ENTRY_HEADER_BYTES + entryLength(bytes, at)) count++;
+		return count;
+	}
+
+	/**
+	 * Brings the latest configuration of the log into force, as a start does: one may have been among the entries that
+	 * could not be read then.
+	 * @returns false while the log is not written
+	 */
+	private readConfigurations(): boolean {
+		const { journal, limits, raft } = this;
+		if (!raft.persistence.isWritten(raft.log) || raft.persistence.durableIndex < raft.log.lastIndex) return false;
+		const window = new Uint8Array(HEADER_BYTES_MAX);
+		const length = journal.readSnapshot(0, window, 0, Math.min(window.length, journal.snapshotSize));
+		const head = new SnapshotHead();
+		const configuration = new Configuration(limits.members);
+		const codec = new ConfigurationCodec();
+		if (!head.read(window, 0, length)) return false;
+		if (!codec.read(window, head.configurationOffset, head.configurationLength, configuration)) return false;
+		// To read the whole log would take seconds. Consensus knows the latest two of those that came since the start.
+		const known = [raft.previous.index, raft.configuration.index];
+		const last = Math.min(raft.log.lastIndex, journal.lastIndex);
+		const take: EntryVisitor = (index, bytes, at) => {
+			if (at === ROTTEN || bytes[at] !== ENTRY_CONFIGURATION) return;
+			takeConfiguration(raft, index, bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
+		};
+		replaceConfiguration(raft, configuration, raft.snapshot.index, false);
+		let from = journal.snapshotIndex + 1;
+		for (const index of known) {
+			if (index < from || index > last) continue;
+			journal.visitConfigurations(from, index - 1, take);
+			journal.reader.visitEntries(index, index, take);
+			from = index + 1;
+		}
+		journal.visitConfigurations(from, last, take);
+		this.missesConfigurations = false;
+		return true;
+	}
+}

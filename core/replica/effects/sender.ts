@@ -1,0 +1,216 @@
+/**
+ * Turns the messages of consensus into datagrams. Each is a row of integers and a range of bytes in a frame. Entries
+ * come from the log in RAM, older ones from flash.
+ */
+import { copy, NO_ROOM } from "../../bytes";
+import { ENTRY_HEADER_BYTES, entryLength } from "../../entry";
+import type { Journal } from "../../journal/journal";
+import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../limits";
+import type { Network } from "../../ports";
+import {
+	APPEND_LAST_INDEX,
+	APPEND_PREVIOUS_INDEX,
+	APPEND_REQUEST,
+	COLUMNS_MAX,
+	SNAPSHOT_OFFSET,
+	SNAPSHOT_REQUEST,
+} from "../../raft/data/messages";
+import { NO_SEND } from "../../raft/data/outbox";
+import { WITNESS_PEER } from "../../raft/data/peer-kind";
+import type { Raft } from "../../raft/raft";
+import type { Codec } from "../../wire/codec";
+import type { Frame } from "../../wire/frame";
+import { WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work";
+import { HEADER_BYTES_MAX } from "../snapshot/head";
+import type { Addresses } from "./addresses";
+import { Withheld } from "./withheld";
+
+/** Offset in the buffer at which entries from flash are staged, until the length of the message's head is known. */
+const STAGING_OFFSET = APPEND_OVERHEAD_BYTES - 16;
+/** End of the room for staged entries. */
+const STAGING_LIMIT = DATAGRAM_BYTES - (APPEND_OVERHEAD_BYTES - STAGING_OFFSET);
+/** Offset in the buffer at which the snapshot for a witness is staged. Every chunk of it ends before that. */
+const WITHHELD_OFFSET = DATAGRAM_BYTES - HEADER_BYTES_MAX;
+
+/** Is told when an entry that is needed has rotted on flash. */
+export interface Repairer {
+	lost(index: number): void;
+}
+
+export class Sender {
+	/** Set before the node starts. */
+	repair!: Repairer;
+	work!: Work;
+	/** Messages sent to members since boot. */
+	messages = 0;
+	readonly withheld: Withheld;
+	private readonly addresses: Addresses;
+	protected readonly raft: Raft;
+	private readonly journal: Journal;
+	private readonly network: Network;
+	private readonly frame: Frame;
+	private readonly codec: Codec;
+	protected readonly buffer: Uint8Array;
+
+	/** @param buffer has DATAGRAM_BYTES, and the node's other senders use it too */
+	constructor(
+		raft: Raft,
+		journal: Journal,
+		network: Network,
+		frame: Frame,
+		codec: Codec,
+		buffer: Uint8Array,
+		addresses: Addresses,
+	) {
+		this.raft = raft;
+		this.journal = journal;
+		this.network = network;
+		this.frame = frame;
+		this.codec = codec;
+		this.buffer = buffer;
+		this.withheld = new Withheld(journal);
+		this.addresses = addresses;
+	}
+
+	/**
+	 * Sends the messages that need not wait for a write. Peers with equal progress get the same entries. Their body is
+	 * encoded for the first of them, and reused from the buffer for the others.
+	 */
+	send(): void {
+		const { addresses, buffer, network, raft } = this;
+		const { hasWitnesses, outbox, persistence, progress } = raft;
+		let append = NO_SEND;
+		let end = 0;
+		while (outbox.count > 0) {
+			const ringSlot = outbox.take(persistence.durableSequence);
+			if (ringSlot === NO_SEND) return;
+			const kind = outbox.kind[ringSlot];
+			if (kind === APPEND_REQUEST) {
+				const isSame =
+					append !== NO_SEND &&
+					(!hasWitnesses || this.areOfOneKind(append, ringSlot)) &&
+					outbox.isSameAppend(append, ringSlot) &&
+					(!progress.hasPaths || this.areOfOneSize(append, ringSlot));
+				if (!isSame) end = this.writeAppend(ringSlot);
+				append = ringSlot;
+			} else {
+				append = NO_SEND;
+				if (kind === SNAPSHOT_REQUEST) end = this.writeChunk(ringSlot);
+				else end = this.codec.encode(buffer, kind, outbox.row, ringSlot * COLUMNS_MAX, 0);
+			}
+			if (end === NO_ROOM) continue;
+			const slot = outbox.receiver[ringSlot];
+			const length = this.frame.wrap(buffer, slot, end);
+			this.messages++;
+			network.send(addresses.addresses[slot], addresses.ports[slot], buffer, length);
+		}
+	}
+
+	/** Sends a message of another part of the node to a member. @param end offset after its body in the buffer */
+	sendTo(slot: number, end: number): void {
+		const { addresses, buffer, frame, network } = this;
+		const length = frame.wrap(buffer, slot, end);
+		this.messages++;
+		network.send(addresses.addresses[slot], addresses.ports[slot], buffer, length);
+	}
+
+	/** Compares the receivers of two messages: a witness gets other bytes than a member with state. */
+	private areOfOneKind(one: number, other: number): boolean {
+		const { outbox, peerKind } = this.raft;
+		return peerKind[outbox.receiver[one]] === peerKind[outbox.receiver[other]];
+	}
+
+	/** Compares the paths to the receivers of two messages: each path has a limit for entries that are read from flash. */
+	private areOfOneSize(one: number, other: number): boolean {
+		const { outbox, progress } = this.raft;
+		return progress.paths.bytes[outbox.receiver[one]] === progress.paths.bytes[outbox.receiver[other]];
+	}
+
+	private writeAppend(slot: number): number {
+		const { raft } = this;
+		const outbox = raft.outbox;
+		const row = slot * COLUMNS_MAX;
+		const first = outbox.fields[row + APPEND_PREVIOUS_INDEX] + 1;
+		const last = outbox.fields[row + APPEND_LAST_INDEX];
+		const log = raft.log;
+		if (raft.hasWitnesses && first <= last && raft.peerKind[outbox.receiver[slot]] === WITNESS_PEER)
+			return this.writeWithheld(slot, first, last);
+		if (first <= last && first < log.firstCached) return this.writeStored(slot, first, last);
+		const length = first > last ? 0 : log.rangeBytes(first, last);
+		const at = this.codec.encode(this.buffer, APPEND_REQUEST, outbox.row, row, length);
+		if (at === NO_ROOM || length === 0) return at;
+		return at + log.copyRange(first, last, this.buffer, at);
+	}
+
+	/** Writes an append for a witness: entries from RAM or flash, without the commands. */
+	private writeWithheld(slot: number, first: number, last: number): number {
+		const { buffer } = this;
+		const { log, outbox } = this.raft;
+		let read = 0;
+		if (first < log.firstCached) read = this.readStored(slot, first, last);
+		else read = log.copyRange(first, last, buffer, STAGING_OFFSET);
+		if (read === 0) return NO_ROOM;
+		const length = this.withheld.withholdEntries(buffer, STAGING_OFFSET, STAGING_OFFSET + read, last - first + 1);
+		const at = this.codec.encode(buffer, APPEND_REQUEST, outbox.row, slot * COLUMNS_MAX, length);
+		copy(buffer, at, buffer, STAGING_OFFSET, length);
+		return at + length;
+	}
+
+	/**
+	 * Reads entries that are no longer in RAM to the staging area.
+	 * @returns bytes of the whole entries that fit a datagram to the receiver, or of the first entry if none does; 0 if the
+	 * first has rotted
+	 */
+	private readStored(slot: number, first: number, last: number): number {
+		const { buffer } = this;
+		const { outbox, progress } = this.raft;
+		const read = this.journal.read(first, buffer, STAGING_OFFSET, STAGING_LIMIT);
+		this.work.left -= WORK_STORED_SEARCH + this.journal.readCount * 2 * WORK_STORED_ENTRY;
+		if (read === 0) this.repair.lost(first);
+		const limit = progress.paths.bytes[outbox.receiver[slot]];
+		let length = 0;
+		for (let index = first; index <= last && length < read; index++) {
+			const end = length + ENTRY_HEADER_BYTES + entryLength(buffer, STAGING_OFFSET + length);
+			if (end > limit && length > 0) break;
+			length = end;
+		}
+		return length;
+	}
+
+	private writeStored(slot: number, first: number, last: number): number {
+		const buffer = this.buffer;
+		const length = this.readStored(slot, first, last);
+		if (length === 0) return NO_ROOM;
+		const outbox = this.raft.outbox;
+		const at = this.codec.encode(buffer, APPEND_REQUEST, outbox.row, slot * COLUMNS_MAX, length);
+		copy(buffer, at, buffer, STAGING_OFFSET, length);
+		return at + length;
+	}
+
+	private writeChunk(slot: number): number {
+		// The next snapshot replaces one that has rotted.
+		if (!this.journal.snapshots.isWhole) return NO_ROOM;
+		const outbox = this.raft.outbox;
+		const length = outbox.chunkLength[slot];
+		const row = slot * COLUMNS_MAX;
+		const at = this.codec.encode(this.buffer, SNAPSHOT_REQUEST, outbox.row, row, length);
+		if (at === NO_ROOM) return NO_ROOM;
+		if (this.raft.peerKind[outbox.receiver[slot]] === WITNESS_PEER) {
+			this.withheld.readSnapshot(this.buffer, WITHHELD_OFFSET);
+			copy(this.buffer, at, this.buffer, WITHHELD_OFFSET + outbox.fields[row + SNAPSHOT_OFFSET], length);
+			return at + length;
+		}
+		const read = this.readChunk(slot, at, length);
+		if (read === length || read < 0) return read < 0 ? NO_ROOM : at + length;
+		// Mark: a chunk is shorter than planned, because the turn's work is spent
+		const start = this.codec.encode(this.buffer, SNAPSHOT_REQUEST, outbox.row, row, read);
+		copy(this.buffer, start, this.buffer, at, read);
+		return start + read;
+	}
+
+	/** Reads the chunk that a message of the outbox names to `buffer[at, +length)`. @returns how much of it, or -1 */
+	protected readChunk(slot: number, at: number, length: number): number {
+		const offset = this.raft.outbox.fields[slot * COLUMNS_MAX + SNAPSHOT_OFFSET];
+		return this.journal.readSnapshot(offset, this.buffer, at, length) === length ? length : -1;
+	}
+}

@@ -1,0 +1,291 @@
+/**
+ * Decides when a node may judge a user's request, and keeps the verdict true until the answer (decision 39). The guard
+ * (guard.ts) says what a state allows. Here the node makes sure that it asks the right state:
+ *
+ *   a write    waits until the log has no entry that could change the verdict
+ *   a read     is confirmed by the leader, and answered only if the user's record is still the same
+ *   an order   to this node waits for such a confirmation too
+ */
+import {
+	COMPARE_AND_PUT,
+	DELETE,
+	DELETE_RANGE,
+	KEY_LENGTH,
+	KEY_OFFSET,
+	NUMBER,
+	PUT_LEASED,
+	REGISTER,
+	REVOKE,
+	SESSION,
+	STRINGS,
+	TRANSACTION,
+	VALUE_LENGTH,
+	VALUE_OFFSET,
+} from "../../command";
+import { NOBODY } from "../../configuration";
+import { CLUSTER_OWNER, OPENING, OWNER_UNIT } from "../../opening";
+import { TRANSACTION_PUT } from "../../program";
+import { NO_CALL } from "../../raft/data/proposals";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
+import { BAD_REQUEST, BUSY, DONE, FORBIDDEN, LEVEL_NOT_SPOKEN, NOT_READY } from "../../reasons";
+import type { Visitors } from "../../secure/visitors";
+import type { Store } from "../../store/store";
+import { KEY, KIND, LEASE_ID } from "../../store/transaction";
+import { isUserKey } from "../../user-keys";
+import {
+	isAboutNode,
+	NONCE_HIGH,
+	NONCE_LOW,
+	OPERATION_DRAIN,
+	OPERATION_FOLLOWER_GET,
+	OPERATION_FOLLOWER_RANGE,
+	OPERATION_KEYS,
+	OPERATION_LOCAL_GET,
+	OPERATION_LOCAL_RANGE,
+	OPERATION_UPDATE,
+	OPERATION_WATCH,
+	REQUEST_LIMIT,
+	REQUEST_NUMBER,
+	REQUEST_OPERATION,
+	requestId,
+	UPDATE_LOOK,
+	UPDATE_WRITE,
+} from "../../wire/client-messages";
+import { TAG_BYTES } from "../../wire/frame";
+import type { Answers } from "../calls/answers";
+import { Guard, USERS } from "./access";
+import { isSoundRecord } from "./users";
+
+/** Leases share so many notes of who has attached a key last, by their ids. */
+const LEASE_NOTES = 8;
+
+export class Admission {
+	readonly guard: Guard;
+	/** The session in which a user without the right to administer has written last. */
+	guestSession = 0;
+	/** The node judges no user before it has applied this entry. */
+	private settledIndex: number;
+	/** Pairs: the index of the last entry that attaches a key to a lease, and its user. */
+	private readonly attached = new Float64Array(2 * LEASE_NOTES);
+	/** By call, for a read or a watch: `Guard.caller` of its user; 0 for the cluster's key. */
+	private readonly readers: Uint32Array;
+	/** The order that the leader has confirmed, and until when its repetition is obeyed. */
+	private confirmedId = 0;
+	private confirmedUntilMs = 0;
+	private readonly raft: Raft;
+	private readonly answers: Answers;
+	private readonly visitors: Visitors;
+
+	constructor(raft: Raft, store: Store, answers: Answers, visitors: Visitors) {
+		this.guard = new Guard(store, answers);
+		this.raft = raft;
+		this.answers = answers;
+		this.visitors = visitors;
+		this.readers = new Uint32Array(answers.calls.flags.length);
+		this.settledIndex = raft.log.lastIndex;
+	}
+
+	// The client whose request is at hand.
+
+	get owner(): number {
+		return this.visitors.user || CLUSTER_OWNER;
+	}
+
+	/** True for a user without the right to administer. */
+	get isGuest(): boolean {
+		return this.visitors.user !== 0 && !this.guard.isAdministrator;
+	}
+
+	/** Refuses the request in the plain frame `bytes[0, length)` if the user may not make it now. @returns false then */
+	admits(bytes: Uint8Array, length: number, user: number): boolean {
+		const { answers, guard, raft } = this;
+		// The node is loading a snapshot, so it may lack the keys by which the request is judged.
+		if (this.guard.store.appliedIndex === 0) return false;
+		// The network has just found the client, but a key may have been derived since.
+		if (guard.find(user) < 0 || !answers.responder.receive(bytes, length - TAG_BYTES)) return false;
+		const operation = answers.request.fields[REQUEST_OPERATION];
+		if (!this.isSettled() || (operation === OPERATION_WATCH && raft.leader === NOBODY)) {
+			// Mark: a user asks a node that does not know the present rights
+			if (!isAboutNode(operation)) answers.refuse(raft.role === LEADER ? NOT_READY : answers.whyNotLeader());
+		} else if (!guard.allows(answers.request, bytes)) answers.refuse(FORBIDDEN);
+		else return !this.isOrder(operation) || this.confirmOrder();
+		return false;
+	}
+
+	/** Judges no user until the node has applied an entry again, because its state goes back. */
+	awaitIndex(index: number): void {
+		if (index > this.settledIndex) this.settledIndex = index;
+	}
+
+	/** @returns true if the node has had a leader since its boot, and knows of no entry that may still change a user */
+	private isSettled(): boolean {
+		const { raft } = this;
+		if (raft.role === LEADER) this.awaitIndex(raft.termStartIndex);
+		return (raft.termStartIndex > 0 || raft.answeredTerm > 0) && this.hasApplied(this.settledIndex);
+	}
+
+	/** @param index of an entry that was in the log, or was about to be */
+	private hasApplied(index: number): boolean {
+		const { appliedIndex, log } = this.raft;
+		return appliedIndex >= index || appliedIndex >= log.lastIndex;
+	}
+
+	// Orders, which a node obeys without the log.
+
+	/** The bytes of an image have no effect before the order to install it. */
+	private isOrder(operation: number): boolean {
+		const step = this.answers.request.fields[REQUEST_LIMIT];
+		if (operation === OPERATION_UPDATE) return step !== UPDATE_LOOK && step !== UPDATE_WRITE;
+		return operation === OPERATION_KEYS || operation === OPERATION_DRAIN;
+	}
+
+	/** @returns true if the leader has confirmed this node's state since the order first came; else it asks the leader */
+	private confirmOrder(): boolean {
+		const { answers, raft } = this;
+		const { fields } = answers.request;
+		if (requestId(fields[NONCE_LOW], fields[REQUEST_NUMBER]) === this.confirmedId) {
+			this.confirmedId = 0;
+			if (raft.nowMs < this.confirmedUntilMs) return true;
+		}
+		if (answers.joins()) return false;
+		const call = answers.open(true);
+		const reason = call === NO_CALL ? BUSY : raft.readHere(call);
+		if (reason === DONE) return false;
+		if (call !== NO_CALL) answers.calls.close(call);
+		answers.refuse(reason);
+		return false;
+	}
+
+	/** Notes that the leader has confirmed the state for an order. The client repeats the order. */
+	confirmed(call: number): void {
+		const { nonceLow, requests } = this.answers.calls;
+		this.confirmedId = requestId(nonceLow[call], requests[call]);
+		this.confirmedUntilMs = this.raft.nowMs + 2 * this.raft.configuration.electionMsMax;
+	}
+
+	// Reads.
+
+	/** Makes a user's local read a confirmed one: a node that is cut off cannot know that the user was removed. */
+	fitRead(): void {
+		if (this.visitors.user === 0) return;
+		const { fields } = this.answers.request;
+		if (fields[REQUEST_OPERATION] === OPERATION_LOCAL_GET) fields[REQUEST_OPERATION] = OPERATION_FOLLOWER_GET;
+		if (fields[REQUEST_OPERATION] === OPERATION_LOCAL_RANGE) fields[REQUEST_OPERATION] = OPERATION_FOLLOWER_RANGE;
+	}
+
+	/** @returns false if the lease of a call has got a key since its arrival that the user has no right to */
+	mayUseLease(call: number): boolean {
+		const { guard, readers } = this;
+		return readers[call] === 0 || (guard.finds(readers[call]) && guard.ownsLease(this.answers.calls.revisions[call]));
+	}
+
+	// The user of a call. A write is answered before any later change of its user, so it needs only the id.
+
+	/** Notes that a call belongs to the sender of the request at hand. */
+	opened(call: number): void {
+		const { user } = this.visitors;
+		if (call < this.readers.length) this.readers[call] = user === 0 ? 0 : this.guard.caller;
+		else this.answers.calls.limits[call] = user;
+	}
+
+	isOfSender(call: number): boolean {
+		return this.userOf(call) === this.visitors.user;
+	}
+
+	private userOf(call: number): number {
+		return call < this.readers.length ? this.readers[call] % USERS : this.answers.calls.limits[call];
+	}
+
+	/** Lets the next answer leave only if it is sealed for the user of a call. @returns false if its rights have changed */
+	addresses(call: number): boolean {
+		const user = this.userOf(call);
+		if (user !== 0 && call < this.readers.length && !this.guard.finds(this.readers[call])) return false;
+		this.visitors.recipient = user;
+		return true;
+	}
+
+	// Writes, at the leader. The store has just checked the command.
+
+	/** @returns DONE if the request's command may enter the log now, else the reason */
+	screen(bytes: Uint8Array): number {
+		const { store } = this.guard;
+		const { row } = store.reader;
+		if (row[0] === REGISTER) return DONE;
+		if (bytes[this.answers.request.offset] === OPENING) return this.screenKeys(bytes, this.visitors.user, true);
+		// The store refuses a command of an unknown session, unless the entry that opens it is still in the log.
+		const session = this.isGuest || row[0] >= DELETE_RANGE ? store.sessions.find(row[SESSION]) : undefined;
+		const mayOpen = row[SESSION] > store.appliedIndex && !this.hasApplied(row[SESSION]);
+		if (this.isGuest) {
+			if (session !== undefined && !this.isOwn(session.nonceHigh)) return FORBIDDEN;
+			if (mayOpen) return BUSY;
+			if (session !== undefined) this.guestSession = session.id;
+		}
+		return this.screenKeys(bytes, this.visitors.user, session === undefined ? !mayOpen : session.hasOwner);
+	}
+
+	/** A session from below level 3 has no owner. Only its client knows its nonce. */
+	private isOwn(nonceHigh: number): boolean {
+		const owner = (nonceHigh - this.answers.request.fields[NONCE_HIGH]) / OWNER_UNIT;
+		return owner === 0 || owner === this.owner;
+	}
+
+	/**
+	 * As `screen`, for the keys and leases of a command. It notes what later commands must wait for.
+	 * @param sparesUsers true if the store will pass over the users' records
+	 */
+	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean): number {
+		const { range, reader } = this.guard.store;
+		const { row } = reader;
+		const operation = row[0];
+		if (operation === TRANSACTION) return this.screenProgram(bytes, user, sparesUsers);
+		if (operation === REVOKE) return this.isLeaseSettled(row[NUMBER], user) ? DONE : BUSY;
+		if (STRINGS[operation] === 0) return DONE;
+		if (operation === DELETE_RANGE && row[VALUE_LENGTH] > 0) {
+			range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
+			return sparesUsers ? DONE : this.screenRange();
+		}
+		if (!isUserKey(bytes, row[KEY_OFFSET], row[KEY_LENGTH]))
+			return operation === PUT_LEASED ? this.attach(row[NUMBER], user) : DONE;
+		// `balsa user` writes a record with these two commands, and the gateway has neither.
+		if (operation !== DELETE && operation !== COMPARE_AND_PUT) return FORBIDDEN;
+		if (operation !== DELETE && !isSoundRecord(bytes, row[VALUE_OFFSET], row[VALUE_LENGTH])) return BAD_REQUEST;
+		this.awaitIndex(this.raft.log.lastIndex + 1);
+		return DONE;
+	}
+
+	private screenProgram(bytes: Uint8Array, user: number, sparesUsers: boolean): number {
+		const { range, transaction } = this.guard.store;
+		const { fields, items } = transaction;
+		let reason = DONE;
+		for (let item = transaction.comparisons; item < items && reason === DONE; item++) {
+			if (transaction.locate(item, range)) reason = sparesUsers ? DONE : this.screenRange();
+			else if (isUserKey(bytes, fields[KEY], fields[KEY + 1])) reason = FORBIDDEN;
+			else if (fields[KIND] === TRANSACTION_PUT && fields[LEASE_ID] !== 0) reason = this.attach(fields[LEASE_ID], user);
+		}
+		return reason;
+	}
+
+	/** Refuses to delete the store's `range` if that would delete users too. */
+	private screenRange(): number {
+		if (!this.guard.coversUsers(this.guard.store.range)) return DONE;
+		if (!this.isSettled() || this.guard.store.appliedIndex === 0) return NOT_READY;
+		return this.guard.hasUsers() ? LEVEL_NOT_SPOKEN : DONE;
+	}
+
+	/** Notes that the next entry attaches a key to a lease. @returns DONE, or BUSY if it must wait */
+	private attach(lease: number, user: number): number {
+		if (!this.isLeaseSettled(lease, user)) return BUSY;
+		const at = 2 * (lease % LEASE_NOTES);
+		this.attached[at] = this.raft.log.lastIndex + 1;
+		this.attached[at + 1] = user;
+		return DONE;
+	}
+
+	/** @returns false if the user has a prefix, and an entry in the log may give the lease another user's key */
+	private isLeaseSettled(lease: number, user: number): boolean {
+		const at = 2 * (lease % LEASE_NOTES);
+		if (user === 0 || !this.guard.hasPrefix) return true;
+		return this.attached[at + 1] === user || this.hasApplied(this.attached[at]);
+	}
+}

@@ -1,0 +1,227 @@
+/**
+ * Counts the time of leases at the leader, and ends those whose time is over. Replicas have no common clock, so the log
+ * decides that a lease ends: the leader proposes an EXPIRE entry with the lease's id. The deadlines are only in its RAM.
+ *
+ *   GRANT applied        the lease gets its full time
+ *   KEEP_ALIVE           a quorum confirms that the node still leads → full time again → the answer leaves
+ *   deadline passed      EXPIRE is proposed. From now on no keep-alive is accepted. It waits for the entry
+ *   EXPIRE applied       the lease and its keys are gone on every replica → LEASE_NOT_FOUND
+ *   new leader           has applied an entry of its term → each lease gets its full time, or what a CHECKPOINT says
+ *
+ * The promise: no lease ends before its last acknowledged time to live is over. The holder counts from the moment at
+ * which it sent the request, by a clock that errs by at most `driftPerMille`. A lease may live longer.
+ *
+ * An EXPIRE of an older leader cannot break the promise. It may come late, and a leader that was stopped for minutes may
+ * even propose it late. But a leader accepts a keep-alive only after it has applied an entry of its own term:
+ *
+ *   the new leader's log    … EXPIRE 7 (term 4) … no-op (term 5) │ keep-alives are accepted from here on
+ *
+ * Either the older leader's EXPIRE stands before that entry: then it is applied, and the lease is gone before anybody
+ * can keep it alive. Or it does not stand there: then it is never committed, because terms only ascend in a log (Raft
+ * §5.4.3). Its id cannot mean another lease either, because the log index of a GRANT names only one.
+ *
+ * With a long time to live, leaders that change now and then would keep a lease forever. So the leader notes in the log
+ * how long such a lease still lives, and the next leader continues from there. Each leader notes it again (etcd #17132).
+ * The first note comes after half of the time, so a holder that is alive causes none. If there is a note, a keep-alive
+ * must first remove it from the log: else the next leader would end the lease too early.
+ */
+
+import { assert } from "../../assert";
+import { writeArray } from "../../bytes";
+import { CHECKPOINT, EXPIRE } from "../../command";
+import { ENTRY_COMMAND } from "../../entry";
+import type { Limits } from "../../limits";
+import { NO_CALL } from "../../raft/data/proposals";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
+import { admitOne } from "../../raft/rules/pace";
+import { BUSY, DONE, LEASE_NOT_FOUND, NOT_LEADER } from "../../reasons";
+import { type Leases, NO_LEASE } from "../../store/leases";
+import { OPERATION_WRITE } from "../../wire/client-messages";
+import { METRIC_LEASES_EXPIRED } from "../../wire/records";
+import { type Calls, ORIGIN_LEADER } from "../calls/calls";
+import type { Responder } from "../calls/responder";
+import type { NodePorts } from "../node-ports";
+
+/** Entries of the leader about leases that are under way at once. Clients need the rest of the log. */
+const ENTRIES_MAX = 4;
+/** Only the remaining time of leases that live longer than this is noted in the log. */
+const NOTED_SECONDS_MIN = 300;
+/** Returned by `keepAlive` when the request must wait until an entry about the lease is applied. */
+export const WAITS = -1;
+
+export class LeaseClock {
+	/**
+	 * When the leader must end a lease or note its time, in milliseconds since boot; Infinity for never. And when `check`
+	 * must be called next: new leases and a new term are noticed within a heartbeat, so that other turns cost little.
+	 */
+	dueMs = Infinity;
+	nextMs = 0;
+	/** The term in which this node counts as the leader, 0 for none. */
+	private term = 0;
+	/** By place in the store's table, two numbers: the lease that is counted there, and when its time is over. */
+	private readonly times: Float64Array;
+	/** `Leases.changes` when `check` looked at all leases last. */
+	private changes = 0;
+	/** Entries under way: the lease of each, 0 for none. `Calls.limits` has the place of a call's entry. */
+	private readonly entryIds = new Float64Array(ENTRIES_MAX);
+	/** Its next response is not begun yet when an entry is encoded there. */
+	private readonly responder: Responder;
+	private readonly raft: Raft;
+	private readonly leases: Leases;
+	private readonly calls: Calls;
+	private readonly ports: NodePorts;
+
+	/** @param ports the clock is read when a lease gets its time: a turn may take long, and `raft.nowMs` is the time of its start */
+	constructor(raft: Raft, leases: Leases, calls: Calls, ports: NodePorts, responder: Responder, limits: Limits) {
+		this.raft = raft;
+		this.leases = leases;
+		this.calls = calls;
+		this.ports = ports;
+		this.responder = responder;
+		this.times = new Float64Array(2 * (limits.leases + 1));
+	}
+
+	/** Gives new leases their time, and ends leases whose time is over. */
+	check(): void {
+		const { leases, raft } = this;
+		if (leases.count === 0) this.dueMs = Infinity;
+		else if (this.isCounting() && (raft.nowMs >= this.dueMs || leases.changes !== this.changes)) this.checkAll();
+		this.nextMs = Math.min(this.dueMs, raft.nowMs + raft.configuration.heartbeatMs);
+	}
+
+	private checkAll(): void {
+		const { leases, raft } = this;
+		this.changes = leases.changes;
+		this.dueMs = Infinity;
+		for (let place = 1; place < leases.ids.length; place++) {
+			const id = leases.ids[place];
+			if (id === 0) continue;
+			if (this.times[2 * place] !== id) this.restart(place);
+			if (this.isEntryUnderWay(id)) continue;
+			let dueMs = this.times[2 * place + 1] - this.noteMs(place);
+			if (dueMs <= raft.nowMs) {
+				const leftMs = this.times[2 * place + 1] - raft.nowMs;
+				const reason =
+					leftMs <= 0 ? this.propose(EXPIRE, id, 0) : this.propose(CHECKPOINT, id, Math.ceil(leftMs / 1000));
+				if (reason === DONE) continue;
+				// Mark: the leader finds no room for an entry about a lease
+				dueMs = raft.nowMs + raft.configuration.heartbeatMs;
+			}
+			if (dueMs < this.dueMs) this.dueMs = dueMs;
+		}
+	}
+
+	/**
+	 * Gives a lease its full time again. A quorum must have confirmed after the request came that this node still leads.
+	 * @returns DONE; WAITS: call again when `entryEnded` was called; LEASE_NOT_FOUND; or why it must be tried again later
+	 */
+	keepAlive(id: number): number {
+		if (!this.isCounting()) return NOT_LEADER;
+		const place = this.leases.find(id);
+		if (place === NO_LEASE) return LEASE_NOT_FOUND;
+		if (this.isEntryUnderWay(id)) return WAITS;
+		if (this.leases.remaining[place] > 0) {
+			const reason = this.propose(CHECKPOINT, id, 0);
+			return reason === DONE ? WAITS : reason;
+		}
+		this.restart(place);
+		return DONE;
+	}
+
+	/** @returns milliseconds until the leader ends the lease, 0 if it is about to; at most a bit more than its full time */
+	remainingMs(place: number): number {
+		if (!this.isCounting() || this.times[2 * place] !== this.leases.ids[place]) this.restart(place);
+		return Math.floor(Math.max(0, this.times[2 * place + 1] - this.raft.nowMs));
+	}
+
+	/** Notes that an entry of the leader was applied, or that the node lost leadership first. */
+	entryEnded(call: number): void {
+		const entry = this.calls.limits[call];
+		assert(this.entryIds[entry] !== 0, "an entry about a lease ends twice");
+		this.entryIds[entry] = 0;
+		this.hurry(0);
+	}
+
+	/**
+	 * @returns true if this node leads and has applied an entry of its term. If that is new, all leases get their full time
+	 * again
+	 */
+	private isCounting(): boolean {
+		const { raft } = this;
+		if (raft.role !== LEADER || raft.appliedIndex < raft.termStartIndex) {
+			this.term = 0;
+			this.dueMs = Infinity;
+			return false;
+		}
+		if (this.term === raft.term) return true;
+		this.term = raft.term;
+		this.times.fill(0);
+		this.hurry(0);
+		return true;
+	}
+
+	/** Lets `check` look at all leases no later than at `dueMs`. */
+	private hurry(dueMs: number): void {
+		if (dueMs < this.dueMs) this.dueMs = dueMs;
+		if (dueMs < this.nextMs) this.nextMs = dueMs;
+	}
+
+	private isEntryUnderWay(id: number): boolean {
+		return this.entryIds.indexOf(id) >= 0;
+	}
+
+	/** Gives the lease at `place` its full time from now on, or what an earlier leader has left of it. */
+	private restart(place: number): void {
+		const { ids, remaining, seconds } = this.leases;
+		this.times[2 * place] = ids[place];
+		this.times[2 * place + 1] = this.ports.clock.milliseconds() + this.lengthMs(remaining[place] || seconds[place]);
+		this.hurry(this.times[2 * place + 1] - this.noteMs(place));
+	}
+
+	/** @returns how many milliseconds before its end the remaining time of a lease is noted next; 0 for never */
+	private noteMs(place: number): number {
+		const seconds = this.leases.seconds[place];
+		if (seconds <= NOTED_SECONDS_MIN) return 0;
+		const noted = this.leases.remaining[place] || seconds;
+		return Math.max(0, Math.min(seconds / 2, noted - seconds / 4)) * 1000;
+	}
+
+	/**
+	 * Computes how long this clock must count until `seconds` are over by any other clock: this one may be too fast, the
+	 * other one too slow, and both show whole milliseconds. It is never less than two elections take, so that a holder can
+	 * find the next leader in time.
+	 */
+	private lengthMs(seconds: number): number {
+		const { driftPerMille, electionMsMax } = this.raft.configuration;
+		const ms = Math.ceil((seconds * 1000 * (1000 + driftPerMille)) / (1000 - driftPerMille)) + 2;
+		return Math.max(ms, 2 * electionMsMax);
+	}
+
+	/**
+	 * Proposes an entry about a lease.
+	 * @param operation EXPIRE; or CHECKPOINT with the remaining seconds
+	 * @returns DONE, or the reason why it must be tried again later
+	 */
+	private propose(operation: number, id: number, seconds: number): number {
+		const entry = this.entryIds.indexOf(0);
+		const call = entry < 0 ? NO_CALL : this.calls.openLocal(OPERATION_WRITE, ORIGIN_LEADER);
+		if (call === NO_CALL) return BUSY;
+		const { page, response } = this.responder;
+		const { row } = response;
+		row.setFloat64(0, operation, true);
+		row.setFloat64(8, id, true);
+		row.setFloat64(16, seconds, true);
+		const length = writeArray(page, 0, page.length, row, 0, operation === EXPIRE ? 2 : 3, 0, 0);
+		admitOne(this.raft);
+		const reason = this.raft.propose(ENTRY_COMMAND, page, 0, length, call);
+		if (reason !== DONE) {
+			this.calls.close(call);
+			return reason;
+		}
+		if (operation === EXPIRE) this.responder.recorder?.add(METRIC_LEASES_EXPIRED, 0, 1);
+		this.entryIds[entry] = id;
+		this.calls.limits[call] = entry;
+		return DONE;
+	}
+}

@@ -1,0 +1,233 @@
+/**
+ * Finds a new client a place among the sessions, at the leader (decision 40). The store counts a session's age in entries,
+ * and an idle log has none. So the leader also looks at its clock, and lets a client wait until a session is idle.
+ *
+ * The clock decides only when a session may go. The log alone makes sure that no command is applied twice.
+ */
+import { writeArray } from "../../bytes";
+import { CLOSE, NONCE_HIGH, NONCE_LOW, REGISTER, SESSION, U32_MAX } from "../../command";
+import { ENTRY_COMMAND } from "../../entry";
+import {
+	NO_OWNER,
+	OPENING,
+	OPENING_BYTES,
+	OWNER_UNIT,
+	openingHigh,
+	openingLow,
+	setOwner,
+	writeOpening,
+} from "../../opening";
+import { NO_CALL } from "../../raft/data/proposals";
+import type { Raft } from "../../raft/raft";
+import { BUSY, DONE, SESSION_LIMIT } from "../../reasons";
+import type { Store } from "../../store/store";
+import {
+	OPERATION_REGISTER,
+	OPERATION_WRITE,
+	REQUEST_LIMIT,
+	REQUEST_OPERATION,
+	RESPONSE,
+	RESPONSE_OFFER,
+} from "../../wire/client-messages";
+import type { Answers } from "../calls/answers";
+import { ORIGIN_SILENT } from "../calls/calls";
+
+/** A session is idle after so long without a command. Its client has then repeated a request whose answer was lost. */
+const IDLE_MS = 500;
+/** The leader notes its applied index once in so long, and keeps enough notes to look back by IDLE_MS. */
+const NOTE_MS = 125;
+const NOTES = IDLE_MS / NOTE_MS + 1;
+/** After an administrator has found no place, other users get none for so long. */
+const PRECEDENCE_MS = 3000;
+
+/** Results of `admit` besides the reasons: the client gets an offer; and the entry is the opening in the responder's page. */
+export const OFFERED = -1;
+export const REWRITTEN = -2;
+
+export class Registrations {
+	/** The term in which the numbers below were collected. */
+	private term = 0;
+	/** Pairs of a time and the applied index then; and the highest such index that is older than IDLE_MS. */
+	private readonly notes = new Float64Array(2 * NOTES);
+	private idleIndex = 0;
+	/** Clients of the leader before may still be searching for this one, so their sessions are not idle until then. */
+	private patientUntilMs = 0;
+	/** What `Sessions.opened` will be when all admitted clients have their sessions; and when the last one was admitted. */
+	private promised = 0;
+	private promisedMs = 0;
+	/** Offers whose opening has not come yet; and the commit index at the first of them. */
+	private offers = 0;
+	private offeredIndex = 0;
+	/** The index of the last CLOSE. */
+	private closeIndex = 0;
+	private precedenceUntilMs = 0;
+	private readonly raft: Raft;
+	private readonly store: Store;
+	private readonly answers: Answers;
+
+	constructor(raft: Raft, store: Store, answers: Answers) {
+		this.raft = raft;
+		this.store = store;
+		this.answers = answers;
+	}
+
+	/**
+	 * Decides about the request's command, which the store has just checked.
+	 * @returns DONE to propose it; OFFERED; REWRITTEN; or the reason of a refusal
+	 */
+	admit(bytes: Uint8Array): number {
+		const { row } = this.store.reader;
+		const { offset } = this.answers.request;
+		if (row[0] !== REGISTER && row[0] !== CLOSE && bytes[offset] !== OPENING) return DONE;
+		this.look();
+		if (bytes[offset] === OPENING) return this.admitOpening(bytes, offset);
+		return row[0] === REGISTER ? this.register(row[NONCE_HIGH], row[NONCE_LOW]) : this.admitClose(row[SESSION]);
+	}
+
+	/** Brings the notes up to date, and forgets the promises to clients that did not come. */
+	private look(): void {
+		const { notes, store } = this;
+		const { configuration, nowMs, term } = this.raft;
+		if (term !== this.term) {
+			this.term = term;
+			this.patientUntilMs = nowMs + configuration.electionMsMax;
+		}
+		for (let at = 0; at < notes.length; at += 2)
+			if (nowMs - notes[at] >= IDLE_MS && notes[at + 1] > this.idleIndex) this.idleIndex = notes[at + 1];
+		const at = 2 * (Math.floor(nowMs / NOTE_MS) % NOTES);
+		notes[at] = nowMs;
+		notes[at + 1] = store.appliedIndex;
+		if (nowMs - this.promisedMs < IDLE_MS && this.promised > store.sessions.opened) return;
+		this.promised = store.sessions.opened;
+		this.offers = 0;
+	}
+
+	private get owner(): number {
+		return this.store.hasOpenings ? (this.answers.admission?.owner ?? NO_OWNER) : NO_OWNER;
+	}
+
+	private admitOpening(bytes: Uint8Array, offset: number): number {
+		setOwner(bytes, offset, this.owner);
+		const known = this.store.sessions.withNonce(openingHigh(bytes, offset), openingLow(bytes, offset));
+		const { admission } = this.answers;
+		if (known !== undefined && admission?.isGuest) admission.guestSession = known.id;
+		if (known !== undefined) return DONE;
+		if (this.offers === 0) return this.promise();
+		this.offers--;
+		return DONE;
+	}
+
+	/** The end of a session that has written since an offer would make the store refuse its opening. */
+	private admitClose(id: number): number {
+		if (this.offers > 0 && (this.store.sessions.find(id)?.lastIndex ?? 0) > this.offeredIndex) return BUSY;
+		this.closeIndex = this.raft.log.lastIndex + 1;
+		return DONE;
+	}
+
+	private register(nonceHigh: number, nonceLow: number): number {
+		const { answers, owner, raft, store } = this;
+		const isKnown = store.sessions.withNonce(owner * OWNER_UNIT + nonceHigh, nonceLow) !== undefined;
+		const reason = isKnown ? DONE : this.promise();
+		if (reason !== DONE || !store.hasOpenings) return reason;
+		if (this.mayOffer(isKnown) && (isKnown || this.confirm())) {
+			if (isKnown) answers.replyNumber(RESPONSE_OFFER, raft.commitIndex);
+			return OFFERED;
+		}
+		writeOpening(answers.responder.page, nonceHigh, nonceLow);
+		setOwner(answers.responder.page, 0, owner);
+		return REWRITTEN;
+	}
+
+	/** @returns true if the client wants an offer, and the leader could take its command now */
+	private mayOffer(isKnown: boolean): boolean {
+		const { commitIndex, log, proposals, termStartIndex } = this.raft;
+		const commandBytes = this.answers.request.fields[REQUEST_LIMIT];
+		const isRegistration = this.answers.request.fields[REQUEST_OPERATION] === OPERATION_REGISTER;
+		if (!isRegistration || commandBytes === 0 || OPENING_BYTES + commandBytes > this.store.limits.commandBytes)
+			return false;
+		if (!isKnown && (proposals.count >= proposals.limit || log.lastIndex >= proposals.lastAdmitted)) return false;
+		// The store would refuse an index from before a CLOSE, and the entries of an earlier term may have one.
+		return commitIndex >= Math.max(termStartIndex, isKnown ? 0 : this.closeIndex);
+	}
+
+	/**
+	 * Lets a quorum confirm the leader before `offer`. So a new client of a cluster without a quorum sends no write, and
+	 * knows that none was made.
+	 * @returns false if there is no room for that
+	 */
+	private confirm(): boolean {
+		const { answers, raft } = this;
+		const call = answers.open(false);
+		if (call === NO_CALL) return false;
+		if (raft.read(call) !== DONE) {
+			answers.calls.close(call);
+			return false;
+		}
+		if (this.offers++ === 0) this.offeredIndex = raft.commitIndex;
+		return true;
+	}
+
+	/** Answers a registration that a quorum has confirmed. */
+	offer(call: number): void {
+		const { answers, raft, store } = this;
+		answers.begin(call, DONE, store.revision, RESPONSE);
+		answers.responder.response.fields[RESPONSE_OFFER] = raft.commitIndex;
+		answers.end(call, answers.responder.page, 0, 0);
+	}
+
+	/** Keeps a place for a new session. @returns DONE, or the reason why there is none */
+	private promise(): number {
+		const { admission } = this.answers;
+		const { nowMs } = this.raft;
+		const isGuest = admission?.isGuest === true;
+		if (isGuest && nowMs < this.precedenceUntilMs) return BUSY;
+		let reason = this.findPlace();
+		if (reason === SESSION_LIMIT && admission !== null && !isGuest) reason = this.displace(admission.guestSession);
+		if (!isGuest) this.precedenceUntilMs = reason === BUSY ? nowMs + PRECEDENCE_MS : 0;
+		if (reason !== DONE) return reason;
+		this.promised++;
+		this.promisedMs = nowMs;
+		return DONE;
+	}
+
+	/** @returns DONE; BUSY if a place may be free soon; SESSION_LIMIT if all sessions belong to clients that keep writing */
+	private findPlace(): number {
+		const { raft, store } = this;
+		const { count, opened, table } = store.sessions;
+		const waiting = this.promised - opened;
+		const lacking = count + waiting + 1 - table.length;
+		if (lacking <= 0) return DONE;
+		const isPatient = raft.nowMs < this.patientUntilMs;
+		const idleIndex = Math.max(isPatient ? 0 : this.idleIndex, raft.log.lastIndex - store.limits.sessionProtection);
+		if (store.sessions.spares(idleIndex) < lacking) {
+			// Mark: a new client finds no idle session
+			return waiting === 0 && !isPatient && table[count - 1].id <= this.idleIndex ? SESSION_LIMIT : BUSY;
+		}
+		// An opening makes room itself. A REGISTER does so only if a session is old by entries, and two may count on the same.
+		if (store.hasOpenings) return DONE;
+		if (waiting > 0) return BUSY;
+		return store.sessions.victim(raft.log.lastIndex + 1) >= 0 ? DONE : this.close(store.sessions.spare().id);
+	}
+
+	/** Ends the session of another user for an administrator, who must be able to remove that user. */
+	private displace(id: number): number {
+		return this.store.sessions.find(id) === undefined ? SESSION_LIMIT : this.close(id);
+	}
+
+	/** Proposes the end of a session, as its client would. */
+	private close(id: number): number {
+		const { calls, responder } = this.answers;
+		const call = calls.openLocal(OPERATION_WRITE, ORIGIN_SILENT);
+		if (call === NO_CALL) return BUSY;
+		// The response is begun only later.
+		const { fields, row } = responder.response;
+		fields[0] = CLOSE;
+		fields[1] = id;
+		fields[2] = U32_MAX;
+		const length = writeArray(responder.page, 0, responder.page.length, row, 0, 3, 0, 0);
+		const reason = this.raft.propose(ENTRY_COMMAND, responder.page, 0, length, call);
+		if (reason === DONE) this.closeIndex = this.raft.log.lastIndex;
+		else calls.close(call);
+		return reason;
+	}
+}

@@ -1,0 +1,66 @@
+/**
+ * Members tell each other the latest boot that they know of one another. A node whose flash was restored from an old
+ * image boots with a number that it has had before, and lacks votes and entries of later boots:
+ *
+ *   node 2, boot 5, from an old image           node 1, which has known boot 7 of node 2
+ *     HELLO: is 1 there? This is boot 5   ─────▶
+ *                                         ◀─────  HELLO: I know your boot 7
+ *     notes on its flash that it is an old image
+ *
+ * An image of the node's last boot has no old number. Then the leader may know that the node has acknowledged more
+ * entries than it has.
+ *
+ * The same happens if two boards have a copy of the same flash. The node does not vote before a member has answered, so
+ * it cannot break a promise that a candidate or voter knows of. A restore that no member can contradict stays unnoticed.
+ */
+import { bootName, isOldBoot } from "../../raft/data/claims";
+import { HELLO_BOOT, HELLO_KNOWN_BOOT, HELLO_KNOWN_INDEX, TERM } from "../../raft/data/messages";
+import { NO_PEER } from "../../raft/data/peer-kind";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
+
+export class Boots {
+	/** Name of this boot, for HELLO (core/raft/data/claims.ts). */
+	readonly name: number;
+	/** True if another member knows a later boot of this node, or a longer log. */
+	isRestored = false;
+	private readonly raft: Raft;
+
+	constructor(raft: Raft, epoch: number, random: number) {
+		this.raft = raft;
+		this.name = bootName(epoch, random);
+	}
+
+	/** @returns the latest known boot of the member in `slot`; 0 for none */
+	knownOf(slot: number): number {
+		return slot < 0 ? 0 : this.raft.slots.claims.bootOf(slot);
+	}
+
+	/** @returns the last entry that the member in `slot` has acknowledged, if this node leads; else 0 */
+	acknowledgedBy(slot: number): number {
+		const { raft } = this;
+		return slot >= 0 && raft.role === LEADER && raft.peerKind[slot] !== NO_PEER ? raft.progress.match[slot] : 0;
+	}
+
+	/**
+	 * Compares boots with the member in `slot`, which has answered a new question.
+	 * @param answer the columns of its HELLO
+	 * @returns false if the member or this node runs from an old image
+	 */
+	isLatest(slot: number, answer: Float64Array): boolean {
+		const { log, slots, term } = this.raft;
+		const { claims } = slots;
+		const boot = answer[HELLO_BOOT];
+		const known = answer[HELLO_KNOWN_BOOT];
+		// Only the leader of a later term can take acknowledged entries from a log.
+		const lacksEntries = answer[TERM] >= term && answer[HELLO_KNOWN_INDEX] > log.lastIndex;
+		if (lacksEntries || (known !== 0 && isOldBoot(this.name, known))) {
+			// The turn ends this node's incarnation soon. Until then it must not vote.
+			this.isRestored = true;
+			claims.forgetBoots();
+		}
+		if (this.isRestored || isOldBoot(boot, claims.bootOf(slot))) return false;
+		claims.confirmBoot(slot, boot);
+		return true;
+	}
+}

@@ -1,0 +1,289 @@
+/**
+ * Members compare their states. Nothing else reveals a wrong state, which a flipped bit in memory, a forged datagram or
+ * a bug in one build can cause. HELLO (hello.ts) carries the hashes:
+ *
+ *   leader    marks its state after the last entry of its log, and asks all members:   812, hash 9c…
+ *   member    marks its own state when it has applied entry 812, and answers:          812, hash 9c…
+ *
+ * A question only says which entry to compare. A member that hears another hash than its own asks all others, and judges
+ * its own state by their answers to these new questions (docs/decisions/0021-states-are-compared.md):
+ *
+ *   most have another state                                    the node rebuilds its state from its snapshot and log
+ *   then it still differs from more than half of the voters    the node serves no client, and takes the leader's state
+ *   then it still differs, one against one                     the node serves on: nobody can tell which state is right
+ *   most have this node's state, but one differs for long      the node rebuilds too: most may have the same wrong state
+ */
+import { NOBODY } from "../../configuration";
+import { EVENT_REBUILT } from "../../events";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
+import { noteStates } from "../../raft/refusal";
+import { askForState } from "../../raft/rules/snapshot";
+import type { Applier } from "../effects/applier";
+import type { Snapshots } from "../effects/snapshots";
+
+/** Time from one comparison of a leader to the next, in longest election timeouts. A board hashes a full state in some milliseconds. */
+const PERIOD_TIMEOUTS = 4;
+/** How often a silent member is asked, once in each shortest election timeout. Then the node judges the answers. */
+const QUESTIONS = 2;
+/** The fewest periods between two rebuilds of the state while states differ. */
+const REBUILD_PERIODS = 4;
+
+export class States {
+	private readonly raft: Raft;
+	private readonly applier: Applier;
+	private readonly snapshots: Snapshots;
+	/** By slot: the hash that the member answered for the marked entry, 0 for none. */
+	private readonly hashes: Uint32Array;
+	/** Calls of `upkeep` until the node judges the answers. All but the last ask again. 0 while nothing is compared. */
+	private stepsLeft = 0;
+	/** True when the node has judged its state after the marked entry. It does so once, or members would ask without end. */
+	private isJudged = false;
+	/** True from a rebuild until the node has applied the marked entry again. Then call `judgeRebuilt`. */
+	isRebuilding = false;
+	/** When this node found that states differ; Infinity while they agree. */
+	private differsMs = Infinity;
+	/** How many snapshots of others this node had installed when it judged its state last. */
+	private installed = 0;
+	/** How many voters had this node's state when it judged its state last. */
+	private agreeing = 0;
+	/** How often it has refused to serve since states began to differ, and how many it had installed the second time. */
+	private refusals = 0;
+	private installedBefore = 0;
+	/** When this node rebuilt its state last. */
+	private rebuiltMs = -Infinity;
+	/** At a leader: when it compares states next. */
+	private dueMs = -Infinity;
+	/** When this node marked its state last. */
+	private markedMs = -Infinity;
+
+	constructor(raft: Raft, applier: Applier, snapshots: Snapshots, slots: number) {
+		this.raft = raft;
+		this.applier = applier;
+		this.snapshots = snapshots;
+		this.hashes = new Uint32Array(slots);
+	}
+
+	/** The marked entry, for HELLO; 0 for none. */
+	get index(): number {
+		return this.applier.markIndex;
+	}
+
+	/** Hash of this node's state after that entry, for HELLO; 0 until the node has applied it. */
+	get hash(): number {
+		return this.applier.markHash;
+	}
+
+	/**
+	 * Handles a member's question. It carries the hash of the member's state after an entry, or 0 while that is not known.
+	 * @returns true if `upkeep` must run now, to ask all members
+	 */
+	asked(slot: number, index: number, hash: number): boolean {
+		const { applier, raft } = this;
+		if (index === 0 || raft.isWitness || raft.isBlank) return false;
+		// A hash takes time, and an attacker could replay questions.
+		const isSoon = raft.nowMs - this.markedMs < raft.configuration.electionMsMax;
+		if (slot === raft.leader && index >= raft.appliedIndex && !isSoon) this.mark(index);
+		if (index !== applier.markIndex) return false;
+		applier.takeMark();
+		if (hash === 0 || applier.markHash === 0 || this.stepsLeft > 0 || this.isJudged) return false;
+		if (hash === applier.markHash && this.differsMs === Infinity) return false;
+		this.begin();
+		return true;
+	}
+
+	/**
+	 * Handles a member's answer to a new question.
+	 * @returns true if all members have answered, so that `upkeep` can judge now
+	 */
+	answered(slot: number, index: number, hash: number): boolean {
+		if (this.stepsLeft === 0 || hash === 0 || index !== this.applier.markIndex) return false;
+		this.hashes[slot] = hash;
+		return this.isComplete();
+	}
+
+	/**
+	 * Compares states when it is time. Call it once in the shortest election timeout, when no read is about to be served.
+	 * @returns true if the caller must ask the members that `lacks` names
+	 */
+	upkeep(): boolean {
+		const { applier, raft } = this;
+		if (raft.isWitness || raft.isBlank) return false;
+		if (raft.incoming.replacesState) {
+			// The mistake may be in this node's log. Then only a snapshot helps that covers the marked entry. Two builds may
+			// differ forever, so the node takes in only one such snapshot.
+			const isOfLog = this.refusals > 1 && this.snapshots.installed === this.installedBefore;
+			askForState(raft, isOfLog ? applier.markIndex : 0);
+		}
+		if (raft.slots.refusal.ofState !== 0) this.endVainRefusal();
+		if (raft.role === LEADER) this.lead();
+		if (this.stepsLeft === 0) return false;
+		const isMarked = applier.markHash !== 0;
+		if (this.stepsLeft > 1 && !(isMarked && this.isComplete())) {
+			this.stepsLeft--;
+			return true;
+		}
+		if (isMarked) {
+			this.stepsLeft = 0;
+			this.judge();
+		}
+		return false;
+	}
+
+	/** @returns true if a member has answered another hash and the node has not judged the answers yet */
+	isInDoubt(): boolean {
+		const { markHash } = this.applier;
+		if (this.stepsLeft === 0 || markHash === 0) return false;
+		for (let slot = 0; slot < this.hashes.length; slot++)
+			if (this.hashes[slot] !== 0 && this.hashes[slot] !== markHash) return true;
+		return false;
+	}
+
+	/** @returns true if the member in `slot` keeps a state and has not answered its hash */
+	lacks(slot: number): boolean {
+		return this.hashes[slot] === 0 && !this.raft.configuration.isWitnessAt(slot);
+	}
+
+	/**
+	 * Lets a node that serves no client stand for election again when no node has led for a whole period. The other members
+	 * may be gone, or may lack entries that only this node's log has. If it leads, it compares states again when the others
+	 * have its log.
+	 */
+	private endVainRefusal(): void {
+		const { raft } = this;
+		// A node that led until it was found to differ has heard no leader for long. It compared states a period before `dueMs`.
+		if (raft.nowMs < this.dueMs || raft.nowMs - raft.leaderHeardMs < this.periodMs) return;
+		raft.incoming.replacesState = false;
+		noteStates(raft, raft.slots.refusal.otherStates, 0, false);
+	}
+
+	private lead(): void {
+		const { applier, raft, snapshots } = this;
+		const { snapshot } = raft;
+		const isWanted = snapshot.wantedIndex > snapshot.index && snapshot.wantedIndex <= raft.appliedIndex;
+		snapshot.wantedIndex = 0;
+		// The member that asks may be right, and this node's memory wrong. So the snapshot must be of a rebuilt state.
+		if (isWanted && (this.isRebuilt || !this.rebuild())) snapshots.take();
+		if (raft.nowMs < this.dueMs) return;
+		this.dueMs = raft.nowMs + this.periodMs;
+		// Compare after the last entry of the log, which other members can still mark before they apply it.
+		this.mark(raft.log.lastIndex);
+		applier.takeMark();
+		this.begin();
+	}
+
+	private get periodMs(): number {
+		return PERIOD_TIMEOUTS * this.raft.configuration.electionMsMax;
+	}
+
+	private mark(index: number): void {
+		this.markedMs = this.raft.nowMs;
+		if (index !== this.applier.markIndex) {
+			this.stepsLeft = 0;
+			this.isRebuilding = false;
+		}
+		this.isJudged = false;
+		this.applier.mark(index);
+	}
+
+	private begin(): void {
+		this.hashes.fill(0);
+		this.stepsLeft = QUESTIONS + 1;
+	}
+
+	private isComplete(): boolean {
+		for (let slot = 0; slot < this.raft.configuration.count; slot++)
+			if (this.mayJudge(slot) && this.hashes[slot] === 0) return false;
+		return true;
+	}
+
+	/** True for another member that votes and keeps the state. */
+	private mayJudge(slot: number): boolean {
+		const { configuration, self } = this.raft;
+		return slot !== self && configuration.isVoter(slot) && !configuration.isWitnessAt(slot);
+	}
+
+	/** Judges this node's state by the answers. */
+	private judge(): void {
+		const { applier, hashes, raft } = this;
+		this.isJudged = true;
+		// Voters with a state, this node included; how many have its state, and how many the most common other one.
+		let keepers = 1;
+		let agreeing = 1;
+		let against = 0;
+		let commonest = 0;
+		let others = 0;
+		for (let slot = 0; slot < raft.configuration.count; slot++) {
+			const hash = hashes[slot];
+			const differs = hash !== 0 && hash !== applier.markHash;
+			if (differs) others |= 1 << slot;
+			if (!this.mayJudge(slot)) continue;
+			keepers++;
+			if (hash === applier.markHash) agreeing++;
+			if (!differs) continue;
+			const sharing = this.countOf(hash);
+			if (sharing <= against) continue;
+			against = sharing;
+			commonest = hash;
+		}
+		if (agreeing + against === 1) return;
+		this.differsMs = others === 0 ? Infinity : Math.min(this.differsMs, raft.nowMs);
+		if (others === 0) this.refusals = 0;
+		if (this.mustRebuild(agreeing > against) && this.rebuild()) return;
+		// Fewer answers than last time do not make a state right, unless it was taken in from another member since, or another
+		// member has come to it.
+		const isSame = this.snapshots.installed === this.installed && agreeing <= this.agreeing;
+		const wasOdd = raft.slots.refusal.ofState !== 0 && isSame;
+		this.installed = this.snapshots.installed;
+		this.agreeing = agreeing;
+		const isOdd = 2 * against > keepers || (wasOdd && agreeing <= against && !this.isComplete());
+		if (isOdd && ++this.refusals === 2) this.installedBefore = this.snapshots.installed;
+		raft.incoming.replacesState = isOdd && raft.leader !== NOBODY && hashes[raft.leader] === commonest;
+		noteStates(raft, others, agreeing - 1, isOdd);
+	}
+
+	/** True if the node has rebuilt its state since states began to differ. */
+	private get isRebuilt(): boolean {
+		return this.rebuiltMs >= this.differsMs;
+	}
+
+	/**
+	 * Says whether this node must rebuild its state.
+	 * @param isOfMost true if most members have the same state. Then the others rebuild first, until the next comparison
+	 */
+	private mustRebuild(isOfMost: boolean): boolean {
+		const { differsMs, periodMs, rebuiltMs } = this;
+		const { nowMs } = this.raft;
+		if (!this.isRebuilt) return !isOfMost || nowMs - differsMs > periodMs / 2;
+		// Memory may change again. But two builds may differ forever, so the time between two rebuilds doubles.
+		return nowMs - rebuiltMs > Math.max(REBUILD_PERIODS * periodMs, rebuiltMs - differsMs);
+	}
+
+	private countOf(hash: number): number {
+		let members = 0;
+		for (let slot = 0; slot < this.hashes.length; slot++)
+			if (this.hashes[slot] === hash && this.mayJudge(slot)) members++;
+		return members;
+	}
+
+	/** Rebuilds the state. @returns false when the snapshot is newer than the difference, or damaged: then the flash is wrong too */
+	private rebuild(): boolean {
+		const { applier, raft, snapshots } = this;
+		const { markIndex } = applier;
+		if (raft.snapshot.index > markIndex || !snapshots.rebuild()) return false;
+		raft.trace.event(EVENT_REBUILT, markIndex, raft.snapshot.index, 0);
+		applier.mark(markIndex);
+		this.rebuiltMs = raft.nowMs;
+		this.isRebuilding = true;
+		return true;
+	}
+
+	/** Judges the rebuilt state by the last answers, if the node has applied the marked entry again. */
+	judgeRebuilt(): void {
+		const { applier } = this;
+		applier.takeMark();
+		if (applier.markIndex > 0 && applier.markHash === 0) return;
+		this.isRebuilding = false;
+		if (applier.markIndex > 0) this.judge();
+	}
+}

@@ -1,0 +1,62 @@
+/** Fills a state machine from the newest snapshot of a journal. */
+import { assert } from "../../assert";
+import type { Configuration } from "../../configuration";
+import type { Journal } from "../../journal/journal";
+import type { Limits } from "../../limits";
+import { atOnce, between, type Slices } from "../../slices";
+import type { StateMachine } from "../../state-machine";
+import { ConfigurationCodec } from "../../wire/configuration";
+import { SnapshotReader } from "./reader";
+
+const NOT_UNDERSTOOD = "the snapshot's content is not understood";
+
+/**
+ * Loads the journal's newest snapshot. It reads the snapshot once to verify it, and a second time to fill the
+ * state machine.
+ * @param window a buffer of DATAGRAM_BYTES
+ * @returns the fingerprint of the configuration that the cluster began with
+ */
+export function* loadingSnapshot(
+	journal: Journal,
+	machine: StateMachine,
+	limits: Limits,
+	configuration: Configuration,
+	window: Uint8Array,
+): Slices<number> {
+	const reader = new SnapshotReader(machine, limits, journal.isWitness);
+	yield* between(0, 0.4, readingAll(journal, reader, window, false));
+	assert(reader.index === journal.snapshotIndex, "the snapshot's content is of another index");
+	yield* between(0.4, 1, readingAll(journal, reader, window, true));
+	readConfiguration(reader, configuration);
+	assert(configuration.index <= journal.snapshotIndex, "a snapshot holds a configuration of a later index");
+	return reader.first;
+}
+
+/** As `loadingSnapshot`, without a pause. */
+export function loadSnapshot(...parameters: Parameters<typeof loadingSnapshot>): number {
+	return atOnce(loadingSnapshot(...parameters));
+}
+
+function* readingAll(journal: Journal, reader: SnapshotReader, window: Uint8Array, load: boolean): Slices<void> {
+	reader.begin(load);
+	while (!reader.done) {
+		yield reader.position / journal.snapshotSize;
+		assert(readWindow(journal, reader, window), NOT_UNDERSTOOD);
+	}
+	assert(reader.hash === journal.snapshotHash, "the snapshot's content has another hash than its name");
+}
+
+/** Decodes the configuration of the snapshot that a reader has read. */
+export function readConfiguration(reader: SnapshotReader, configuration: Configuration): void {
+	const read = new ConfigurationCodec().read(reader.configuration, 0, reader.configurationLength, configuration);
+	// A node that waits to be added has a configuration with only itself.
+	const isUnderstood = read && (configuration.isSound() || configuration.isBlank());
+	assert(isUnderstood, "the snapshot's configuration is not understood");
+}
+
+/** Gives a reader the next bytes of the journal's newest snapshot. @returns false if they are not valid */
+export function readWindow(journal: Journal, reader: SnapshotReader, window: Uint8Array): boolean {
+	const at = reader.position;
+	const length = journal.readSnapshot(at, window, 0, Math.min(window.length, journal.snapshotSize - at));
+	return reader.take(window, 0, length, at + length === journal.snapshotSize) > 0;
+}

@@ -1,0 +1,64 @@
+/**
+ * Answers questions about the node itself: its status, its records, and what it knows of its peers. A node that does not
+ * run answers only these. They do not wake a quiesced group.
+ */
+
+import { NO_ROOM, writeIntegers } from "../../bytes";
+import type { Network } from "../../ports";
+import {
+	isAboutNode,
+	OPERATION_METRICS,
+	OPERATION_RECORDS,
+	OPERATION_STATUS,
+	REQUEST,
+	REQUEST_LIMIT,
+	REQUEST_OPERATION,
+	STATUS_RESPONSE,
+} from "../../wire/client-messages";
+import { PAGE_BYTES, type Responder } from "../calls/responder";
+import { PeerRow } from "./peer-row";
+import { writeMetrics, writeRecords } from "./record-pages";
+import type { StatusRow } from "./status-row";
+
+export class StatusAnswers {
+	private readonly status: StatusRow;
+	private readonly responder: Responder;
+	private readonly network: Network;
+	private readonly peers: PeerRow;
+
+	constructor(status: StatusRow, responder: Responder, network: Network) {
+		this.status = status;
+		this.responder = responder;
+		this.network = network;
+		// The request's row is free once the request is echoed.
+		this.peers = new PeerRow(responder.request);
+	}
+
+	/** Answers the decoded request if it asks about the node. @returns false for any other request */
+	answer(): boolean {
+		const { fields } = this.responder.request;
+		const operation = fields[REQUEST_OPERATION];
+		if (!isAboutNode(operation)) return false;
+		if (fields[0] === REQUEST) this.send(operation);
+		return true;
+	}
+
+	private send(operation: number): void {
+		const { network, peers, responder, status } = this;
+		const { page } = responder;
+		responder.echo(responder.request);
+		responder.response.fields[0] = STATUS_RESPONSE;
+		let end = 0;
+		if (operation === OPERATION_STATUS) {
+			status.fill();
+			end = writeIntegers(page, 0, PAGE_BYTES, status.row, 0, status.count);
+		} else if (operation === OPERATION_METRICS) {
+			end = writeMetrics(status, responder);
+		} else if (operation === OPERATION_RECORDS) {
+			end = writeRecords(status, responder, responder.request.fields[REQUEST_LIMIT]);
+		} else if (status.source !== null) {
+			end = peers.write(status.source.raft, status.sealed, page, PAGE_BYTES);
+		}
+		if (end !== NO_ROOM) responder.reply(network.sourceAddress, network.sourcePort, page, 0, end);
+	}
+}

@@ -1,5 +1,0 @@
-/** `balsa/client`: the client for applications on Node.js. */
-export { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../core/client/optimistic";
-export * from "../core/reasons";
-export * from "../platform/node/client";
-export * from "./recipes";

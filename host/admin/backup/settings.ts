@@ -1,0 +1,31 @@
+/** Reads what made a cluster, apart from its keys: a backup carries it to the new one. */
+import { limitsFingerprint } from "../../../core/limits";
+import { METRIC_LIMITS } from "../../../core/wire/records";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import { addressName } from "../../../platform/node/drivers/network";
+import { PROFILES } from "../../../platform/node/member/profile";
+import { failureOf, refused } from "../../terminal/exit";
+import { type Settings, SHARED_NUMBERS } from "./file";
+
+/** @throws CommandFailure if the cluster does not answer */
+export async function readSettings(client: BalsaClient, timeoutMs: number): Promise<Settings> {
+	const { leader, membership, reason } = await client.members(timeoutMs);
+	if (membership === undefined) throw failureOf(reason);
+	const { status } = await client.status(leader, timeoutMs);
+	if (status === undefined)
+		throw refused(`UNREACHABLE: member ${leader} has stopped answering; the backup is not complete. Try again`);
+	// A path that loses long datagrams may lose this one. A restore then says that it lacks the profile.
+	const metrics = await client.metrics(leader, timeoutMs);
+	const limits = metrics?.samples.find(([metric]) => metric === METRIC_LIMITS)?.[2];
+	const profile = PROFILES.find((one) => limitsFingerprint(one.limits) === limits);
+	const { configuration, rows } = membership;
+	return {
+		configuration: Object.fromEntries(
+			SHARED_NUMBERS.map((name) => [name, configuration[name]]),
+		) as Settings["configuration"],
+		members: rows.map(({ address, id, port }) => `${id}=${addressName(address)}:${port}`),
+		priorities: Object.fromEntries(rows.flatMap(({ id, priority = 0 }) => (priority > 0 ? [[id, priority]] : []))),
+		hasKey: status["keyId"] !== 0,
+		...(profile === undefined ? {} : { profile: profile.name }),
+	};
+}

@@ -1,0 +1,21 @@
+/** The records of clients with keys of their own (core/replica/kv/users.ts). A backup has them among its keys. */
+import { DONE } from "../../../core/reasons";
+import { isUserKey, USERS_BEGIN, USERS_END } from "../../../core/user-keys";
+import type { BalsaClient, Pair } from "../../../platform/node/client/client";
+import { failureOf } from "../../terminal/exit";
+
+export function isUser({ key }: Pair): boolean {
+	return isUserKey(key, 0, key.length);
+}
+
+/** Other ranges and watches do not show them. */
+export async function readUsers(client: BalsaClient, timeoutMs: number): Promise<readonly Pair[]> {
+	const { pairs, reason } = await client.range(Uint8Array.from(USERS_BEGIN), Uint8Array.from(USERS_END), {}, timeoutMs);
+	if (reason !== DONE) throw failureOf(reason);
+	return pairs.filter(isUser);
+}
+
+/** @returns the pairs with these users in place of their own, in the order of their keys */
+export function withUsers(pairs: readonly Pair[], users: readonly Pair[]): Pair[] {
+	return [...pairs.filter((pair) => !isUser(pair)), ...users].sort((one, other) => Buffer.compare(one.key, other.key));
+}

@@ -1,0 +1,52 @@
+/**
+ * The content of `balsa status --json` for a member: the numbers that the node sends, with a name next to each code.
+ */
+import { statusName } from "../../core/journal/status";
+import { PROBE, REPLICATE, SNAPSHOT } from "../../core/raft/data/progress";
+import { reasonName } from "../../core/reasons";
+import { stepDownText } from "../../core/text/event-text";
+import { roleName } from "../../core/wire/status";
+import type { Peer, Status, StatusAnswer } from "../../platform/node/client/client";
+import { memberRoleName } from "../../platform/node/client/membership";
+import type { Endpoint } from "../../platform/node/drivers/network";
+import type { Problem } from "./status-problems";
+
+const PEER_STATES: { readonly [state: number]: string } = Object.freeze({
+	[PROBE]: "probe",
+	[REPLICATE]: "replicate",
+	[SNAPSHOT]: "snapshot",
+});
+
+/** @returns the name of a code; null if the code is 0 or an older node does not send it */
+function nameOf(code: number | undefined, name: (code: number) => string): string | null {
+	return code === undefined || code === 0 ? null : name(code);
+}
+
+function namesOf({ journal, memberRole, refusal, role, stepDownReason }: Status): object {
+	return {
+		role: roleName(role),
+		journalStatus: statusName(journal),
+		memberRoleName: nameOf(memberRole, memberRoleName),
+		refusalName: nameOf(refusal, reasonName),
+		stepDownText: nameOf(stepDownReason, stepDownText),
+	};
+}
+
+/** @param problems problems of the cluster; the member gets the names of its own ones */
+export function memberJson(member: Endpoint, answer: StatusAnswer, problems: readonly Problem[]): object {
+	const where = { id: member.id, address: `${member.address}:${member.port}` };
+	const names = problems.filter(({ members }) => members.includes(member.id)).map(({ name }) => name);
+	const { reason, status } = answer;
+	if (status === undefined) return { ...where, error: reasonName(reason), problems: names };
+	return { ...where, ...status, ...namesOf(status), problems: names };
+}
+
+/** @param peer a row of the leader's table of peers */
+export function peerJson(peer: Peer): object {
+	return {
+		...peer,
+		roleName: nameOf(peer["role"], memberRoleName),
+		stateName: PEER_STATES[peer["state"]] ?? null,
+		differenceName: nameOf(peer["difference"], reasonName),
+	};
+}

@@ -1,0 +1,182 @@
+/** Finds the problems of a cluster in its members' statuses: each has a name, the affected members, and what to do. */
+import { ROLE_NONE } from "../../core/configuration";
+import { READY, STARTING, statusName, UNKNOWN_FORMAT } from "../../core/journal/status";
+import { LEADER } from "../../core/raft/data/role";
+import { OTHER_KEY, reasonName } from "../../core/reasons";
+import { AMNESIA_ROLE, UNFORMATTED_ROLE, WORN_OUT } from "../../core/wire/status";
+import type { Peer, Status } from "../../platform/node/client/client";
+import { hex32 } from "../../platform/node/drivers/cluster-id";
+import { adviceOf, NEWER_OR_OLD } from "../../platform/node/member/status-words";
+import { explanationOf } from "../terminal/exit";
+import { oldKeyProblems } from "./key-problems";
+
+export interface Problem {
+	readonly name: string;
+	readonly members: readonly number[];
+	/** What happened, and what to do next. */
+	readonly text: string;
+	/** True if it concerns the whole cluster, not a single node. */
+	readonly isOfCluster: boolean;
+}
+
+/** A member that was asked, and its status. */
+export interface Asked {
+	readonly id: number;
+	readonly status: Status | undefined;
+}
+
+interface Heard {
+	readonly id: number;
+	readonly status: Status;
+}
+
+function hasAnswered(asked: Asked): asked is Heard {
+	return asked.status !== undefined;
+}
+
+/** True for a node that runs as a member. Older nodes do not report their role in the configuration. */
+function runs({ status }: Heard): boolean {
+	return status.journal === READY && status.role !== UNFORMATTED_ROLE && status.memberRole !== ROLE_NONE;
+}
+
+/** A follower that has heard its leader so recently proves that it lives. That is three heartbeats by default. */
+export const HEARD_MS = 500;
+
+/** A follower still names a leader that has died. So if that member was asked and does not lead, the follower must hear it. */
+function knowsLeader({ status }: Heard, asked: readonly Asked[]): boolean {
+	const wasAsked = asked.some(({ id }) => id === status.leader);
+	return status.leader !== 0 && !(wasAsked && status.leaderAgeMs > HEARD_MS);
+}
+
+function together(heard: readonly Heard[]): string {
+	return heard.map(({ id }) => id).join(" and ");
+}
+
+/** Groups members by a number of their status; returns groups of two or more. */
+function shared(heard: readonly Heard[], key: (status: Status) => number): Heard[][] {
+	const groups = new Map<number, Heard[]>();
+	for (const one of heard) groups.set(key(one.status), [...(groups.get(key(one.status)) ?? []), one]);
+	return [...groups.values()].filter((group) => group.length > 1);
+}
+
+function forgetful(id: number, { incarnation, journal, refusal }: Status): Problem {
+	const refused = refusal > 0 ? ` The leader refused it: ${reasonName(refusal)}.` : "";
+	return {
+		name: "AMNESIA",
+		members: [id],
+		isOfCluster: false,
+		text: `member ${id} may have forgotten a vote or an entry (${statusName(journal)}), so it does not vote. While a majority of the others runs, it returns by itself as ${id}.${incarnation + 1}.${refused} Without such a majority it waits for \`balsa recover\`. If it stays like this: docs/troubleshooting.md`,
+	};
+}
+
+function stopped({ id, status }: Heard): Problem {
+	if (status.role === AMNESIA_ROLE) return forgetful(id, status);
+	const name = statusName(status.journal);
+	const state = status.journal === STARTING ? `is starting (${status.startPercent} %)` : "does not run";
+	const advice = status.journal === UNKNOWN_FORMAT ? NEWER_OR_OLD : adviceOf(status.journal);
+	return { name, members: [id], isOfCluster: false, text: `member ${id} ${state}: ${advice}` };
+}
+
+function hearOldRelease(group: readonly Heard[]): Problem {
+	const counts = group.map(({ id, status }) => `member ${id}: ${status.droppedOldRelease}`).join(", ");
+	return {
+		name: "OLD_RELEASE",
+		members: group.map(({ id }) => id),
+		isOfCluster: false,
+		text: `datagrams of commit de8e51d were dropped since boot (${counts}). A client or a member that runs that release gets no answer: update it (docs/migration.md)`,
+	};
+}
+
+function twoLeaders(group: readonly Heard[]): Problem {
+	return {
+		name: "TWO_LEADERS",
+		members: group.map(({ id }) => id),
+		isOfCluster: true,
+		text: `members ${together(group)} both lead term ${group[0].status.term}: they were formatted with different members, or two nodes run from one flash. Stop one of them; compare the --peers that each was formatted with (docs/troubleshooting.md)`,
+	};
+}
+
+function statesDiffer(group: readonly Heard[]): Problem {
+	const hashes = group.map(({ id, status }) => `${id}: ${hex32(status.stateHash)}`).join(", ");
+	return {
+		name: "STATES_DIFFER",
+		members: group.map(({ id }) => id),
+		isOfCluster: true,
+		text: `members ${together(group)} have applied the same ${group[0].status.appliedIndex} entries and hold different states (${hashes}). The member that differs repairs its state by itself; if this lasts for a minute, run the same version on all, and replace the members that differ from the majority (\`balsa member replace\`, docs/operate.md)`,
+	};
+}
+
+/** A node that differs from the others stands back, even if the cluster has a leader and serves. */
+function standsBack({ id, status }: Heard): Problem {
+	const name = reasonName(status.refusal);
+	return {
+		name,
+		members: [id],
+		isOfCluster: true,
+		text: `member ${id} serves nobody: ${explanationOf(status.refusal)} (docs/troubleshooting.md)`,
+	};
+}
+
+/** The node follows and votes meanwhile, so this matters only if it lasts. */
+function repairs({ id, status }: Heard): Problem {
+	return {
+		name: "LOG_REPAIR",
+		members: [id],
+		isOfCluster: false,
+		text: `member ${id} repairs its log: entry ${status.faultyIndex} has rotted on its flash, and it asks the other members for it. This takes less than a second; if it lasts, no member that runs has the entry: bring back those that are away (docs/troubleshooting.md)`,
+	};
+}
+
+function isWorn({ id }: Heard): Problem {
+	return {
+		name: "FLASH_WORN",
+		members: [id],
+		isOfCluster: false,
+		text: `the flash of member ${id} is worn out. The member avoids leading once a sector has failed, and stops when a second one fails: replace the board (docs/operate.md)`,
+	};
+}
+
+/** The others drop what the member sends, so for them it is silent. */
+function hasOtherKey({ id }: Peer): Problem {
+	return {
+		name: reasonName(OTHER_KEY),
+		members: [id],
+		isOfCluster: false,
+		text: `member ${id} has a key that this cluster does not use (any more), so no other member hears it: stop it, run \`balsa provision\` on its flash with the present key, and start it (docs/security.md)`,
+	};
+}
+
+function noLeader(members: readonly Heard[], asked: number): Problem {
+	return {
+		name: "NO_LEADER",
+		members: members.map(({ id }) => id),
+		isOfCluster: true,
+		text: `no member that answers leads or hears a leader (${members.length} of ${asked} answer). An election takes some seconds; if this lasts, bring back a majority of the voters. If it is gone for good: docs/recovery.md`,
+	};
+}
+
+/**
+ * @param peers what the leader says of the members, if it was asked
+ * @returns the problems, those of the whole cluster first
+ */
+export function problemsOf(asked: readonly Asked[], peers: readonly Peer[] = []): Problem[] {
+	const heard = asked.filter(hasAnswered);
+	const members = heard.filter(runs);
+	const leaders = members.filter(({ status }) => status.role === LEADER);
+	const problems = shared(leaders, ({ term }) => term).map(twoLeaders);
+	const isLed = leaders.length > 0 || members.some((member) => knowsLeader(member, asked));
+	if (members.length > 0 && !isLed) problems.push(noLeader(members, asked.length));
+	// A member in the middle of a long command has no hash.
+	const keepers = members.filter(({ status }) => status.witness !== 1 && status.stateHash > 0);
+	for (const group of shared(keepers, ({ appliedIndex }) => appliedIndex)) {
+		if (new Set(group.map(({ status }) => status.stateHash)).size > 1) problems.push(statesDiffer(group));
+	}
+	problems.push(...members.filter(({ status }) => status.refusal > 0).map(standsBack));
+	problems.push(...members.filter(({ status }) => status.faultyIndex > 0).map(repairs));
+	problems.push(...members.filter(({ status }) => status.flashDays === WORN_OUT).map(isWorn));
+	const hearing = heard.filter(({ status }) => status.droppedOldRelease > 0);
+	if (hearing.length > 0) problems.push(hearOldRelease(hearing));
+	problems.push(...peers.filter(({ difference }) => difference === OTHER_KEY).map(hasOtherKey));
+	problems.push(...oldKeyProblems(heard, peers));
+	return [...problems, ...heard.filter(({ status }) => status.journal > READY).map(stopped)];
+}

@@ -1,0 +1,111 @@
+/** Asks all members of a cluster for their statuses, also those that the command line does not name. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { membersOfAny } from "../../core/client/administration";
+import { READY } from "../../core/journal/status";
+import { LEADER } from "../../core/raft/data/role";
+import { DONE } from "../../core/reasons";
+import { METRIC_STORE_FULL } from "../../core/wire/records";
+import { membersOf } from "../../platform/node/client/answers";
+import { BalsaClient, type Peer, type StatusAnswer } from "../../platform/node/client/client";
+import { Connection } from "../../platform/node/client/connection";
+import { addressName, type Endpoint } from "../../platform/node/drivers/network";
+import type { Target } from "../connect/target";
+import { leaderOf } from "./path-notes";
+import { HEARD_MS } from "./status-problems";
+
+/** Time limit for a question to a node that does not run. */
+const SILENT_MS = 1000;
+/** Time limit for a member that the command line does not name, and that the leader has missed for long. */
+const MISSED_MS = 250;
+
+interface Surveyed {
+	readonly member: Endpoint;
+	readonly answer: StatusAnswer;
+}
+
+export interface Survey {
+	/** The members of the command line in its order, and then the others. */
+	readonly rows: readonly Surveyed[];
+	/** 0 if no member that answers leads. */
+	readonly leader: number;
+	/** What the leader says of the members. */
+	readonly peers: readonly Peer[];
+	readonly isFull: boolean;
+}
+
+function leaderAmong(rows: readonly Surveyed[]): number {
+	const answers = rows.map(({ answer }) => answer);
+	return leaderOf(answers, (role) => role === LEADER);
+}
+
+function runs({ answer }: Surveyed): boolean {
+	return answer.status?.["journal"] === READY;
+}
+
+/** A node that does not run answers only in cluster 0, so a silent member is asked there for the reason. */
+async function ask(client: BalsaClient, member: Endpoint, timeoutMs: number): Promise<Surveyed> {
+	const answer = await client.status(member.id, timeoutMs);
+	if (answer.status !== undefined) return { member, answer };
+	const stranger = await BalsaClient.open({ clusterHigh: 0, clusterLow: 0, members: [member] });
+	const reason = await stranger.status(member.id, Math.min(SILENT_MS, timeoutMs)).finally(() => stranger.destroy());
+	return { member, answer: reason.status === undefined ? answer : reason };
+}
+
+/** @returns the members as this one knows them, whether it leads or not */
+async function membersAt(target: Target, member: Endpoint, timeoutMs: number): Promise<Endpoint[]> {
+	const connection = await Connection.open({ ...target, members: [member] });
+	const { membership } = await connection.call(timeoutMs, membersOfAny, membersOf).finally(() => connection.destroy());
+	const latest = new Map(membership?.rows.map((row) => [row.id, row]));
+	return Array.from(
+		latest.values(),
+		({ address, id, port }) => target.locate?.(id) ?? { id, address: addressName(address), port },
+	);
+}
+
+/** Asks the members that are not among `rows` yet. */
+async function askOthers(
+	client: BalsaClient,
+	target: Target,
+	rows: readonly Surveyed[],
+	timeoutMs: number,
+): Promise<Surveyed[]> {
+	const leader = leaderAmong(rows);
+	const source = rows.find(({ member }) => member.id === leader) ?? rows.find(runs);
+	if (source === undefined) return [];
+	const isOther = (id: number) => rows.every(({ member }) => member.id !== id);
+	const { peers } = await client.peers(source.member.id);
+	// The question for the addresses would wake a cluster that rests.
+	if (!peers.some(({ id }) => isOther(id))) return [];
+	const others = (await membersAt(target, source.member, timeoutMs)).filter(({ id }) => isOther(id));
+	const isBeating = leader !== 0 && source.answer.status?.["quiet"] !== 1;
+	return Promise.all(
+		others.map((member) => {
+			const isMissed = isBeating && peers.every(({ id, silentMs }) => id !== member.id || silentMs > timeoutMs);
+			client.learn(member);
+			return ask(client, member, isMissed ? Math.min(MISSED_MS, timeoutMs) : timeoutMs);
+		}),
+	);
+}
+
+/** Followers name their leader for a while after its death. A later answer shows whether they still hear it. */
+async function askAgain(client: BalsaClient, rows: readonly Surveyed[], sinceMs: number): Promise<Surveyed[]> {
+	await sleep(Math.max(0, sinceMs + 2 * HEARD_MS - performance.now()));
+	return Promise.all(
+		rows.map(async (row) => {
+			const answer = runs(row) ? await client.status(row.member.id) : row.answer;
+			return answer.reason === DONE ? { ...row, answer } : row;
+		}),
+	);
+}
+
+export async function survey(client: BalsaClient, target: Target, timeoutMs: number): Promise<Survey> {
+	const startMs = performance.now();
+	let rows = await Promise.all(target.members.map((member) => ask(client, member, timeoutMs)));
+	rows.push(...(await askOthers(client, target, rows, timeoutMs)));
+	if (leaderAmong(rows) === 0 && rows.some((row) => runs(row) && row.answer.status?.["leader"] !== 0))
+		rows = await askAgain(client, rows, startMs);
+	const leader = leaderAmong(rows);
+	if (leader === 0) return { rows, leader, peers: [], isFull: false };
+	const [{ peers }, metrics] = await Promise.all([client.peers(leader), client.metrics(leader)]);
+	return { rows, leader, peers, isFull: metrics?.samples.some(([metric]) => metric === METRIC_STORE_FULL) === true };
+}

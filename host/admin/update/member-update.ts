@@ -1,0 +1,231 @@
+/**
+ * Updates one member: drain, send, install, wait until it has caught up, confirm (docs/update.md). Each step starts from
+ * what the member reports, so a second command continues where the first one stopped.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import { isVoting, ROLE_VOTER } from "../../../core/configuration";
+import { PHASE_CONFIRMED, PHASE_ON_TRIAL, PHASE_RESTARTING } from "../../../core/ports";
+import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons";
+import {
+	UPDATE_BEGIN,
+	UPDATE_CONFIRM,
+	UPDATE_INSTALL,
+	UPDATE_LOOK,
+	UPDATE_REJECT,
+	UPDATE_WRITE,
+} from "../../../core/wire/client-messages";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import type { FirmwareAnswer, FirmwareOrder, Slots } from "../../../platform/node/client/firmware";
+import type { Membership } from "../../../platform/node/client/membership";
+import { CommandFailure, EXIT_UNKNOWN, failureOf, refused } from "../../terminal/exit";
+import { type Image, imageName } from "./image";
+
+export interface UpdateOptions {
+	/** Time limit of each wait. */
+	readonly timeoutMs: number;
+	/** How long a member that has caught up stays on trial, so that its application can declare the image unhealthy. */
+	readonly trialMs: number;
+	/** Called with each stage, as text for people. */
+	readonly stage: (text: string) => void;
+}
+
+const CHUNK_BYTES = 1024;
+/** Bytes under way at once: one sector, so that the board can end its turn between two erases. */
+const WINDOW_BYTES = 4096;
+/** How often the image may begin. A member that restarts has forgotten how much it had. */
+const BEGINNINGS_MAX = 3;
+const PROGRESS_PERCENT = 20;
+/** Time limit of one question, and the pause between two. */
+const ASK_MS = 1000;
+const LOOK_MS = 100;
+/** A board ends its trial by itself a minute after its boot (platform/native/slots.h). The order to confirm must come first. */
+export const TRIAL_SECONDS_MAX = 45;
+
+export class MemberUpdate {
+	readonly #client: BalsaClient;
+	readonly #id: number;
+	readonly #image: Image;
+	readonly #options: UpdateOptions;
+
+	constructor(client: BalsaClient, id: number, image: Image, options: UpdateOptions) {
+		this.#client = client;
+		this.#id = id;
+		this.#image = image;
+		this.#options = options;
+	}
+
+	/** Returns when the member runs the image and keeps it. @throws CommandFailure with a named reason */
+	async run(): Promise<Slots> {
+		let slots = await this.#booted();
+		if (slots.running === this.#image.id && slots.phase === PHASE_CONFIRMED) return slots;
+		if (slots.running !== this.#image.id) {
+			if (slots.phase === PHASE_ON_TRIAL) await this.#reject(slots.running);
+			await this.#install();
+			slots = await this.#booted();
+		}
+		if (slots.running === this.#image.id) slots = await this.#judge();
+		if (slots.running !== this.#image.id)
+			throw refused(
+				`ROLLED_BACK: member ${this.#id} did not catch up with the new image or found it unhealthy, and runs ${imageName(slots.running)} again. Its console says why. If it only lost its power, repeat the command`,
+			);
+		return slots;
+	}
+
+	async #install(): Promise<void> {
+		const wasDraining = (await this.#client.status(this.#id)).status?.["draining"] === 1;
+		try {
+			for (let beginnings = 1; !(await this.#send()); beginnings++)
+				if (beginnings === BEGINNINGS_MAX)
+					throw failureOf(
+						CONFLICT,
+						`member ${this.#id} restarts again and again, or another update is under way. See \`balsa log\`, then repeat the command`,
+					);
+			await this.#awaitQuorum();
+			this.#options.stage("verifies and restarts");
+			// Without an answer the member may have restarted. The next question tells.
+			if ((await this.#order({ step: UPDATE_INSTALL })).reason === BAD_REQUEST)
+				throw refused(
+					`BAD_IMAGE: member ${this.#id} found the image damaged or made for another chip, and keeps its own. Build the image again`,
+				);
+		} catch (error) {
+			if (!wasDraining) await this.#client.drain(this.#id, false, ASK_MS);
+			throw error;
+		}
+	}
+
+	/** Erases stall a board, so it must not lead while it receives. */
+	async #drain(): Promise<void> {
+		this.#options.stage("drains");
+		const hasHandedOver = await this.#untilPage(async ({ leader, rows }) => {
+			if (!rows.some(({ id, role }) => id !== this.#id && role === ROLE_VOTER)) return true;
+			return (await this.#client.drain(this.#id, true, ASK_MS)).reason === DONE && leader !== this.#id;
+		});
+		if (!hasHandedOver)
+			throw refused(`NO_TARGET: no other member than ${this.#id} leads. See \`balsa status\`, then repeat the command`);
+	}
+
+	/** @returns false if the member has forgotten the image meanwhile */
+	async #send(): Promise<boolean> {
+		await this.#drain();
+		const { bytes } = this.#image;
+		let answers = [await this.#order({ step: UPDATE_BEGIN, number: bytes.length })];
+		let nextPercent = 0;
+		for (;;) {
+			const failed = answers.find(({ reason }) => reason !== DONE);
+			if (failed?.reason === CONFLICT) return false;
+			if (failed !== undefined) throw this.#failure(failed.reason);
+			const received = Math.max(...answers.map(({ slots }) => slots?.receivedBytes ?? 0));
+			if (received === bytes.length) return true;
+			const percent = Math.floor((100 * received) / bytes.length);
+			if (percent >= nextPercent) {
+				this.#options.stage(`receives, ${percent} %`);
+				nextPercent = percent + PROGRESS_PERCENT;
+			}
+			const writes = [];
+			for (let at = received; at < Math.min(bytes.length, received + WINDOW_BYTES); at += CHUNK_BYTES)
+				writes.push(this.#order({ step: UPDATE_WRITE, number: at, chunk: bytes.subarray(at, at + CHUNK_BYTES) }));
+			answers = await Promise.all(writes);
+		}
+	}
+
+	/** The others must serve alone, perhaps for a whole trial. One or two voters never can, and pause for the restart. */
+	async #awaitQuorum(): Promise<void> {
+		const canSpare = await this.#untilPage(async (page) => {
+			const voters = page.rows.filter(({ role }) => isVoting(role));
+			const others = voters.filter(({ id }) => id !== this.#id);
+			const caughtUp = await Promise.all(others.map(({ id }) => this.#hasCaughtUp(id, page)));
+			const needed = Math.min(others.length, Math.floor(voters.length / 2) + 1);
+			return page.isSettled() && caughtUp.filter(Boolean).length >= needed;
+		});
+		if (!canSpare)
+			throw refused(
+				`QUORUM_AT_RISK: too few voters would serve while member ${this.#id} restarts, so it keeps its image. Start the members that \`balsa status\` misses, then repeat the command`,
+			);
+	}
+
+	/** Confirms the image on trial if the member catches up with it and keeps it for the trial, and else rejects it. */
+	async #judge(): Promise<Slots> {
+		const latestMs = performance.now() + 1000 * TRIAL_SECONDS_MAX;
+		this.#options.stage("catches up");
+		const isWell = await this.#untilPage((page) => this.#hasCaughtUp(this.#id, page));
+		if (!isWell) await this.#reject(this.#image.id);
+		else if (await this.#keepsImage(Math.min(this.#options.trialMs, latestMs - performance.now()))) {
+			const { reason } = await this.#order({ step: UPDATE_CONFIRM });
+			if (reason === NO_SPACE) throw this.#failure(reason);
+		}
+		const slots = await this.#booted();
+		if (slots.phase !== PHASE_CONFIRMED) throw this.#notBack();
+		return slots;
+	}
+
+	/** @returns false as soon as the member has returned to its old image */
+	async #keepsImage(trialMs: number): Promise<boolean> {
+		if (trialMs > 0) this.#options.stage(`is on trial for ${Math.ceil(trialMs / 1000)} s`);
+		for (const endMs = performance.now() + trialMs; performance.now() < endMs; await pause(LOOK_MS))
+			if ((await this.#booted()).running !== this.#image.id) return false;
+		return true;
+	}
+
+	async #reject(image: number): Promise<void> {
+		this.#options.stage("returns to its old image");
+		await this.#order({ step: UPDATE_REJECT, image });
+		await this.#booted();
+	}
+
+	/** True if the member follows the leader of the page, and soon applies what that leader had committed. */
+	async #hasCaughtUp(id: number, page: Membership): Promise<boolean> {
+		// Under load, a follower is always a little behind.
+		for (const waitMs of [0, LOOK_MS, ASK_MS]) {
+			await pause(waitMs);
+			const { status } = await this.#client.status(id, ASK_MS);
+			if (status?.leader !== page.leader || status["refusal"] !== 0) return false;
+			if (status.appliedIndex >= page.commitIndex) return true;
+		}
+		return false;
+	}
+
+	/** Waits until the member answers and no restart is due. */
+	async #booted(): Promise<Slots> {
+		const slots = await this.#until(async () => {
+			const { slots } = await this.#client.update(this.#id, { step: UPDATE_LOOK }, ASK_MS);
+			return slots?.phase !== PHASE_RESTARTING && slots;
+		});
+		if (slots === undefined) throw this.#notBack();
+		return slots;
+	}
+
+	#untilPage(holds: (page: Membership) => Promise<boolean>): Promise<true | undefined> {
+		return this.#until(async () => {
+			const { membership } = await this.#client.members(ASK_MS);
+			return membership !== undefined && (await holds(membership));
+		});
+	}
+
+	/** Asks until there is a result. @returns undefined when the time is over */
+	async #until<Result>(ask: () => Promise<Result | false | undefined>): Promise<Result | undefined> {
+		for (const endMs = performance.now() + this.#options.timeoutMs; performance.now() < endMs; await pause(LOOK_MS)) {
+			const result = await ask();
+			if (result) return result;
+		}
+		return undefined;
+	}
+
+	#order(order: FirmwareOrder): Promise<FirmwareAnswer> {
+		return this.#client.update(this.#id, { image: this.#image.id, ...order }, this.#options.timeoutMs);
+	}
+
+	#failure(reason: number): CommandFailure {
+		const why =
+			reason === NO_SPACE
+				? "its flash fails, or the image is for another kind of board"
+				: "see `balsa status`, then repeat the command";
+		return failureOf(reason, `member ${this.#id} did not take the image, and keeps its own: ${why}`);
+	}
+
+	#notBack(): CommandFailure {
+		return new CommandFailure(
+			EXIT_UNKNOWN,
+			`NOT_BACK: member ${this.#id} does not answer. Unless the new image was confirmed, the board returns to its old one within a minute, or at its next boot. \`balsa update FIRMWARE --check\` then shows which one runs`,
+		);
+	}
+}

@@ -1,0 +1,56 @@
+/** Builds the firmware of an emulated board with a user's program. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { QEMU, ROOT } from "../paths";
+import type { LocalProfile } from "./board-options";
+import { type BuildOptions, buildBoard } from "./emulated/build";
+import { keptImage } from "./emulated/kept-image";
+import { bundleProgram } from "./emulated/program";
+import type { NativeModule } from "./toolchain/bundle";
+import { inFolder } from "./toolchain/bytecode";
+import type { Report } from "./toolchain/engine";
+import { applicationMemory } from "./toolchain/memory";
+
+const FOLDER = join(QEMU, "application");
+const NATIVES: NativeModule = {
+	name: "natives",
+	javascript: join(FOLDER, "natives.js"),
+	sources: [join(FOLDER, "natives.c")],
+	replaces: [join(FOLDER, "natives")],
+};
+
+interface ApplicationOptions {
+	/** The main file of the program. */
+	readonly program: string;
+	readonly profile: LocalProfile;
+	/** No function is translated to C. */
+	readonly isInterpreted?: boolean | undefined;
+}
+
+/**
+ * Builds only if something has changed.
+ * @param path of the ELF file, with the suffix .elf
+ * @throws Refusal NO_PROGRAM, BAD_PROGRAM
+ */
+export async function buildApplication(path: string, options: ApplicationOptions, report: Report): Promise<void> {
+	const { isInterpreted, profile, program } = options;
+	const { code, origin } = await bundleProgram(program);
+	const manifest = `manifest-application${profile === "A" ? "" : `-${profile.toLowerCase()}`}.json`;
+	const build: BuildOptions = {
+		entry: `firmware/emulated/profile-${profile.toLowerCase()}.ts`,
+		name: basename(path, ".elf"),
+		folder: dirname(path),
+		memory: applicationMemory(JSON.parse(readFileSync(join(ROOT, manifest), "utf8")).creation),
+		translates: isInterpreted ? "none" : "hot",
+	};
+	// A new comment changes no code, but the lines that a stack names.
+	const lines = code.split("\n").map((_, at) => origin(at + 1));
+	await keptImage(path, { build, code, lines }, () =>
+		inFolder(async (folder) => {
+			const javascript = join(folder, "program.js");
+			writeFileSync(javascript, code);
+			const own = { name: "program", javascript, origin, sources: [], replaces: [join(FOLDER, "program")] };
+			return `bytecode ${(await buildBoard({ ...build, modules: [NATIVES, own], report })).bytecodeBytes}`;
+		}),
+	);
+}

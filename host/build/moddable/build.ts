@@ -1,0 +1,160 @@
+/** Runs the SDK's command-line tools: mcconfig, and the part of its makefile that works without ESP-IDF. */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpus, tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { ROOT } from "../../paths";
+
+/** Thrown when a tool is missing or fails; the message has the end of its output. */
+export class BuildFailed extends Error {
+	constructor(message: string) {
+		super(message);
+		this.name = "BuildFailed";
+	}
+}
+
+export interface Build {
+	readonly makefile: string;
+	/** ESP-IDF's configuration, merged from the SDK's and ours. */
+	readonly sdkconfig: string;
+	/** The linker's output: bytecode and preloaded slots as C. */
+	readonly linked: string;
+	/** Folder of the compiled modules, <name>.xsb. */
+	readonly bytecode: string;
+	readonly environment: NodeJS.ProcessEnv;
+}
+
+const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
+const TAIL_LINES = 60;
+export const EXIT_NO_SDK = 3;
+export const NO_SDK = "NO_SDK: $MODDABLE does not name a Moddable SDK. docs/esp32.md says how to get one.";
+const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
+
+/** @returns the last lines of a tool's output */
+export function tailOf(output: string): string {
+	return output.trimEnd().split("\n").slice(-TAIL_LINES).join("\n");
+}
+
+export function run(command: string, options: readonly string[], environment: NodeJS.ProcessEnv, cwd: string): string {
+	const result = spawnSync(command, options, { env: environment, cwd, encoding: "utf8", maxBuffer: OUTPUT_BYTES_MAX });
+	if (result.error !== undefined) throw new BuildFailed(`${command} cannot be run: ${result.error.message}`);
+	const output = `${result.stdout}${result.stderr}`;
+	// Values for the firmware may be passwords and keys.
+	const words = options.filter((option) => !/^\w+=/.test(option)).join(" ");
+	if (result.status !== 0) throw new BuildFailed(`${command} ${words} ended with ${result.status}\n${tailOf(output)}`);
+	return output;
+}
+
+/** @returns the folder of the SDK's host tools */
+function toolsOf(sdk: string): string {
+	const host = process.platform === "darwin" ? "mac" : "lin";
+	for (const kind of ["release", "debug"]) {
+		const folder = join(sdk, "build/bin", host, kind);
+		if (existsSync(join(folder, "mcconfig")) && existsSync(join(folder, "xsl"))) return folder;
+	}
+	throw new BuildFailed(`the SDK's tools were not built: no mcconfig and xsl under ${join(sdk, "build/bin", host)}`);
+}
+
+export function environmentOf(sdk: string, inherited = process.env): NodeJS.ProcessEnv {
+	const path = [toolsOf(sdk), join(ROOT, "node_modules/.bin"), inherited["PATH"] ?? ""].join(delimiter);
+	return { ...inherited, PATH: path, MODDABLE: sdk };
+}
+
+/** The makefile first asks git for the version of ESP-IDF; an empty repository is enough. */
+function standInForEspIdf(scratch: string, environment: NodeJS.ProcessEnv): string {
+	const folder = join(scratch, "esp-idf");
+	if (existsSync(folder)) return folder;
+	mkdirSync(folder);
+	const who = ["-c", "user.name=check", "-c", "user.email=check@localhost"];
+	run("git", ["init", "--quiet"], environment, folder);
+	run("git", [...who, "commit", "--quiet", "--allow-empty", "-m", "stand-in"], environment, folder);
+	run("git", [...who, "tag", "v6.0"], environment, folder);
+	return folder;
+}
+
+/** @param output the folder that mcconfig was given @returns the folder of an application's makefile */
+export function workFolder(output: string, target: string, name: string): string {
+	const [platform, board = ""] = target.split("/");
+	return join(output, "tmp", platform, board, "release", name);
+}
+
+/**
+ * Resolves the manifest for a target of the SDK and writes its makefile.
+ * @param name the application's name in the manifest
+ * @param sdkconfig folder with settings of ESP-IDF in place of the library's
+ */
+export function configure(
+	sdk: string,
+	scratch: string,
+	manifest: string,
+	name: string,
+	target: string,
+	sdkconfig?: string,
+): Build {
+	const environment: NodeJS.ProcessEnv = { ...environmentOf(sdk), SDKCONFIGPATH: sdkconfig };
+	environment["IDF_PATH"] = standInForEspIdf(scratch, environment);
+	const output = join(scratch, name, target.replaceAll("/", "-"));
+	mkdirSync(output, { recursive: true });
+	run("mcconfig", ["-p", target, "-o", output, manifest], environment, scratch);
+	const folder = workFolder(output, target, name);
+	const project = readdirSync(folder).find((name) => name.startsWith("xsProj-"));
+	if (project === undefined) throw new BuildFailed(`mcconfig made no project for ${target}`);
+	return {
+		makefile: join(folder, "makefile"),
+		sdkconfig: join(folder, project, "sdkconfig.mc"),
+		linked: join(folder, "mc.xs.c"),
+		bytecode: join(folder, "modules"),
+		environment,
+	};
+}
+
+/** Checks types, compiles to bytecode and preloads the modules. It compiles no C. @returns the tools' output */
+export function preload(build: Build): string {
+	const header = join(build.sdkconfig, "../build/config");
+	mkdirSync(header, { recursive: true });
+	// ESP-IDF's own configuration step would write this file; the script's part of the build only waits for it.
+	writeFileSync(join(header, "sdkconfig.h"), "");
+	return run("make", [JOBS, "-f", build.makefile, build.linked], build.environment, join(build.makefile, ".."));
+}
+
+/** Builds an application as a program for Linux, which needs the headers of GLib. @returns its path */
+export function makeForHost(sdk: string, manifest: string, name: string, output: string): string {
+	const environment = environmentOf(sdk);
+	run("mcconfig", ["-p", "x-cli-lin", "-o", output, manifest], environment, output);
+	run("make", [JOBS, "-f", join(output, "tmp/lin/release", name, "makefile")], environment, output);
+	return join(output, "bin/lin/release", name);
+}
+
+/** @returns the folder of the SDK that $MODDABLE names, or undefined */
+export function findSdk(): string | undefined {
+	const sdk = process.env["MODDABLE"] ?? "";
+	return sdk !== "" && existsSync(join(sdk, "xs/includes/xsmc.h")) ? sdk : undefined;
+}
+
+/** @returns the folder of ESP-IDF that $IDF_PATH names, or undefined */
+export function findEspIdf(): string | undefined {
+	const folder = process.env["IDF_PATH"] ?? "";
+	return folder !== "" && existsSync(join(folder, "tools/idf.py")) ? folder : undefined;
+}
+
+/**
+ * Does some work with the SDK that $MODDABLE names, and with a folder that is removed afterwards.
+ * @returns an exit code: that of `work`, 1 if a tool fails, or 3 without an SDK
+ */
+export async function withSdk(work: (sdk: string, scratch: string) => number | Promise<number>): Promise<number> {
+	const sdk = findSdk();
+	if (sdk === undefined) {
+		console.error(NO_SDK);
+		return EXIT_NO_SDK;
+	}
+	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));
+	try {
+		return await work(sdk, scratch);
+	} catch (error) {
+		if (!(error instanceof BuildFailed)) throw error;
+		console.error(error.message);
+		return 1;
+	} finally {
+		rmSync(scratch, { recursive: true, force: true });
+	}
+}

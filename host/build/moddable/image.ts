@@ -1,0 +1,74 @@
+/** Judges what ESP-IDF has built by the files themselves (its manual, "App Image Format" and "Partition Tables"). */
+import { createHash } from "node:crypto";
+import { imageName, imageOf } from "../../admin/update/image";
+import { BuildFailed } from "./build";
+import { chipOf } from "./chips";
+
+const IMAGE = { chipAt: 12, elfHashAt: 0xb0, hashBytes: 32 };
+const PARTITION = { bytes: 32, magic: 0x50aa, typeAt: 2, application: 0, sizeAt: 8 };
+/** System V ABI, chapter 4: the file header and a section header, of 32 bits. */
+const ELF = { sectionsAt: 32, countAt: 48, namesAt: 50, sectionBytes: 40, addressAt: 12, offsetAt: 16, sizeAt: 20 };
+
+export interface Built {
+	readonly image: Buffer;
+	readonly elf: Buffer;
+	readonly partitionTable: Buffer;
+}
+
+function sha256(bytes: Buffer): Buffer {
+	return createHash("sha256").update(bytes).digest();
+}
+
+/** @returns bytes of the smallest partition for an application; 0 if there is none */
+function slotBytes(table: Buffer): number {
+	const sizes: number[] = [];
+	for (let at = 0; at + PARTITION.bytes <= table.length; at += PARTITION.bytes)
+		if (table.readUInt16LE(at) === PARTITION.magic && table[at + PARTITION.typeAt] === PARTITION.application)
+			sizes.push(table.readUInt32LE(at + PARTITION.sizeAt));
+	return sizes.length === 0 ? 0 : Math.min(...sizes);
+}
+
+function sectionsOf(elf: Buffer): { name: string; address: number; size: number }[] {
+	const field = (section: number, at: number) =>
+		elf.readUInt32LE(elf.readUInt32LE(ELF.sectionsAt) + section * ELF.sectionBytes + at);
+	const names = field(elf.readUInt16LE(ELF.namesAt), ELF.offsetAt);
+	return Array.from({ length: elf.readUInt16LE(ELF.countAt) }, (_, section) => {
+		const nameAt = names + field(section, 0);
+		const name = elf.toString("latin1", nameAt, elf.indexOf(0, nameAt));
+		return { name, address: field(section, ELF.addressAt), size: field(section, ELF.sizeAt) };
+	});
+}
+
+/** @returns the image's number @throws BuildFailed unless the image is whole, of this ELF file and this chip, and fits */
+function checkImage(chip: string, { elf, image, partitionTable }: Built): number {
+	const id = imageOf(image)?.id;
+	const isWhole = sha256(image.subarray(0, -IMAGE.hashBytes)).equals(image.subarray(-IMAGE.hashBytes));
+	if (id === undefined || !isWhole) throw new BuildFailed("BAD_IMAGE: the image is damaged or incomplete.");
+	if (image.readUInt16LE(IMAGE.chipAt) !== chipOf(chip).id)
+		throw new BuildFailed(`BAD_IMAGE: the image is not for an ${chip}.`);
+	if (!sha256(elf).equals(image.subarray(IMAGE.elfHashAt, IMAGE.elfHashAt + IMAGE.hashBytes)))
+		throw new BuildFailed("BAD_IMAGE: the image was not made of the ELF file beside it.");
+	const room = slotBytes(partitionTable);
+	// ESP-IDF notices this only after it has written the image.
+	if (image.length > room)
+		throw new BuildFailed(`BAD_IMAGE: the image has ${image.length} bytes, and its partition only ${room}.`);
+	return id;
+}
+
+/** @returns lines about flash and RAM @throws BuildFailed for an image that a board would not start */
+export function judgeImage(chip: string, built: Built): string[] {
+	const id = checkImage(chip, built);
+	const sections = sectionsOf(built.elf);
+	const [code, data, bss] = [/^\.iram0\./, /^\.(dram0\.data|noinit)$/, /^\.dram0\.bss$/].map((names) =>
+		sections.reduce((sum, { name, size }) => sum + (names.test(name) ? size : 0), 0),
+	);
+	const lines = [
+		`image       ${built.image.length} of ${slotBytes(built.partitionTable)} bytes, number ${imageName(id)}`,
+		`static RAM  ${code + data + bss} bytes: code ${code}, data ${data}, bss ${bss}`,
+	];
+	const heapStart = sections.find(({ name }) => name === ".dram0.heap_start")?.address;
+	const { heapEnd } = chipOf(chip);
+	if (heapStart !== undefined && heapEnd !== undefined)
+		lines.push(`heap        ${heapEnd - heapStart} bytes, for XS, Wi-Fi and all tasks`);
+	return lines;
+}

@@ -1,0 +1,58 @@
+/** Compiles translated natives for an ESP32-C3, with the SDK's headers for that chip and without ESP-IDF. */
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { BUILD } from "../../paths";
+import { type Build, BuildFailed, run } from "./build";
+import { RUNTIME_FOLDERS } from "./translated";
+
+/** The path of the compiler, or undefined. `npm test -- --all` unpacks it, unless it is installed. */
+export const RISCV_COMPILER = [join(BUILD, "riscv/usr/bin"), ""]
+	.map((folder) => join(folder, "riscv64-unknown-elf-gcc"))
+	.find((path) => spawnSync(path, ["--version"]).status === 0);
+/** As the SDK compiles for each chip of RISC-V. The headers of the C library are Debian's, of newlib. */
+export const RISCV_FLAGS = "-march=rv32imc -mabi=ilp32 -Os -isystem /usr/include/newlib".split(" ");
+
+/** What the engine's headers need of ESP-IDF's. Translated code uses nothing of them. */
+const HEADERS = Object.freeze({
+	"lwip/netdb.h": "",
+	"lwip/inet.h": "",
+	"freertos/FreeRTOS.h": "typedef struct portMUX_TYPE portMUX_TYPE;",
+	"freertos/task.h": "",
+	"esp_partition.h": "typedef struct esp_partition_t esp_partition_t;",
+});
+
+/**
+ * @param application the folder that `writeApplication` has written
+ * @param build its build, after the linker has written mc.xs.h
+ * @returns bytes of code and constants
+ */
+export function compileForRiscv(sdk: string, application: string, build: Build): number {
+	if (RISCV_COMPILER === undefined)
+		throw new BuildFailed("There is no compiler for RISC-V. Run `npm test -- --only riscv`, which fetches one.");
+	const folder = join(application, "riscv");
+	for (const [name, text] of Object.entries(HEADERS)) {
+		mkdirSync(dirname(join(folder, name)), { recursive: true });
+		writeFileSync(join(folder, name), text);
+	}
+	const engine = ["includes", "sources", "platforms/esp", "platforms/mc"].map((part) => join(sdk, "xs", part));
+	const includes = [folder, dirname(build.linked), ...engine].flatMap((path) => ["-isystem", path]);
+	const flags = [
+		...RISCV_FLAGS,
+		"-D__ets__",
+		"-DESP32=4",
+		"-DESP_PLATFORM",
+		"-Wall",
+		"-Wextra",
+		"-Werror",
+		...includes,
+	];
+	const sources = RUNTIME_FOLDERS.map((part) => join(application, part)).flatMap((part) =>
+		readdirSync(part)
+			.filter((name) => name.endsWith(".c"))
+			.map((name) => join(part, name)),
+	);
+	run(RISCV_COMPILER, [...flags, "-c", ...sources], build.environment, folder);
+	const objects = readdirSync(folder).filter((name) => name.endsWith(".o"));
+	return Number(/(\d+).*\(TOTALS\)/.exec(run("size", ["--totals", ...objects], build.environment, folder))?.[1]);
+}

@@ -1,0 +1,118 @@
+/**
+ * ESP-IDF's configuration for one target of the SDK. mcconfig takes a single folder of such settings, so either the
+ * target's or Balsa's would be lost. This file merges them, and adds what depends on the chip.
+ */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { BUILD, ROOT } from "../../paths";
+import type { BoardProfile } from "../board-firmware";
+import { configure } from "./build";
+import { chipOf } from "./chips";
+
+const FILE = "sdkconfig.defaults";
+const OWN = join(ROOT, "platform/moddable/sdkconfig", FILE);
+/** Settings of which only one can be on. */
+const CHOICES = [
+	/^CONFIG_ESPTOOLPY_FLASHSIZE_\d+MB$/,
+	/^CONFIG_ESP_BROWNOUT_DET_LVL_SEL_/,
+	/^CONFIG_ESP_CONSOLE_(NONE|UART_DEFAULT|UART_CUSTOM|USB_CDC|USB_SERIAL_JTAG)$/,
+];
+
+export interface Target {
+	readonly chip: string;
+	/** True if the board's connector leads to the chip's own USB port, and not to a UART. */
+	readonly hasUsb: boolean;
+	/** The target's own settings. */
+	readonly sdkconfig: string;
+}
+
+export interface Variant {
+	readonly profile: BoardProfile;
+	/** Megabytes. */
+	readonly flash?: string;
+}
+
+interface Settings {
+	readonly chip: string;
+	/** For the environment of mcconfig. */
+	readonly variables: { readonly SDKCONFIGPATH: string; readonly [name: string]: string };
+}
+
+/** @returns the target's settings, with Balsa's over them @throws BuildFailed for a chip whose levels are not known here */
+export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target, flashMegabytes?: number): string {
+	const { brownOutLevel, settings = [] } = chipOf(chip);
+	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings];
+	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
+	if (flashMegabytes !== undefined)
+		// The first line turns off the default of the SDK.
+		ofChip.push("CONFIG_ESPTOOLPY_FLASHSIZE_4MB=n", `CONFIG_ESPTOOLPY_FLASHSIZE_${flashMegabytes}MB=y`);
+	const values = new Map<string, string>();
+	for (const [, name, value] of [sdkconfig, readFileSync(OWN, "utf8"), ...ofChip]
+		.join("\n")
+		.matchAll(/^(CONFIG_\w+)=(.*)$/gm)) {
+		const choice = value === "y" ? CHOICES.find((pattern) => pattern.test(name)) : undefined;
+		for (const other of values.keys()) if (choice?.test(other)) values.set(other, "n");
+		values.set(name, value);
+	}
+	return Array.from(values, ([name, value]) => `${name}=${value}\n`).join("");
+}
+
+/** Asks mcconfig about a target, with an application that sets nothing. */
+function describeTarget(sdk: string, scratch: string, name: string): Target {
+	const manifest = join(scratch, "manifest.json");
+	writeFileSync(
+		manifest,
+		JSON.stringify({ build: { NAME: "empty" }, include: "$(MODDABLE)/examples/manifest_base.json" }),
+	);
+	const makefile = readFileSync(configure(sdk, scratch, manifest, "empty", name).makefile, "utf8");
+	const setting = (variable: string) =>
+		new RegExp(`^${variable} = (.*)$`, "m").exec(makefile)?.[1].replaceAll("\\ ", " ");
+	const folder = setting("SDKCONFIGPATH") ?? "";
+	// A target without settings names those of the SDK, which mcconfig takes anyway.
+	const files = basename(folder).startsWith("xsProj-")
+		? []
+		: [FILE, `${FILE}.release`].map((file) => join(folder, file));
+	return {
+		chip: setting("ESP32_SUBCLASS") ?? "esp32",
+		hasUsb: (setting("USE_USB") ?? "0") !== "0",
+		sdkconfig: files
+			.filter(existsSync)
+			.map((file) => readFileSync(file, "utf8"))
+			.join("\n"),
+	};
+}
+
+/** Writes the merged settings of a target into a folder. @returns all that mcconfig needs to build with them */
+export function writeSettings(
+	sdk: string,
+	scratch: string,
+	name: string,
+	variant: Variant,
+	folder = join(BUILD, "sdkconfig", basename(name)),
+): Settings {
+	const target = describeTarget(sdk, scratch, name);
+	const hasTree = variant.profile === "F";
+	const flash = variant.flash ?? (hasTree ? "8" : undefined);
+	const text = mergeSdkconfig(target, flash === undefined ? undefined : Number(flash));
+	mkdirSync(folder, { recursive: true });
+	writeFileSync(join(folder, FILE), text);
+	const partitions = join(ROOT, "platform/moddable", hasTree ? "partitions-f.csv" : "partitions-ota.csv");
+	const { compilerFlags } = chipOf(target.chip);
+	const variables = {
+		...(flash !== undefined && { PARTITIONS_FILE: partitions }),
+		...(compilerFlags !== undefined && { C_FLAGS_SUBPLATFORM: compilerFlags }),
+		SDKCONFIGPATH: folder,
+	};
+	return { chip: target.chip, variables };
+}
+
+/** @returns the line for a shell that builds with these settings */
+export function mcconfigLine({ variables }: Settings, target: string, manifest: string): string {
+	const assignments = Object.entries(variables).map(([name, value]) => `${name}="${value}"`);
+	return `${assignments.join(" ")} mcconfig -m -p ${target} ./${manifest}`;
+}
+
+/** @returns the file name of the manifest of Balsa's own firmware */
+export function manifestOf({ profile }: Variant): string {
+	return profile === "F" ? "manifest-profile-f.json" : "manifest.json";
+}

@@ -1,0 +1,86 @@
+/**
+ * Installs everything that Balsa needs on a fresh machine; a second run changes nothing.
+ * Needs only Node.js, because it runs before the node modules exist.
+ */
+import { spawnSync } from "node:child_process";
+import { constants, mkdirSync, openSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { setUpModules } from "./setup/modules.mjs";
+import { setUpPackages } from "./setup/packages.mjs";
+import { setUpPrograms } from "./setup/programs.mjs";
+import { EXIT_ACTION_NEEDED, SetupFailure, say } from "./setup/run.mjs";
+import { setUpSources } from "./setup/vendor.mjs";
+
+const HELP = `usage: node host/build/setup.mjs [--help | --boards | --modules | --browser | --cache DIR]
+
+Installs what Balsa needs and is not there yet:
+  Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
+                    for tests: libmbedtls-dev openssl
+                    (as root or with a sudo that asks nothing; else, or without apt, the lines to type are printed)
+  node modules      as package-lock.json names them (node_modules/); for tests: its devDependencies
+  XS, lwIP, mbedTLS C sources, pinned by hash (build/vendor/)
+  other programs    for tests: Debian's etcd, Prometheus, and the checkers of ops/ (unpacked in build/)
+--boards leaves out all that is for tests. --modules installs only the node modules.
+--browser also installs chromium, for the tests of the page.
+--cache is --boards for an installed package: it leaves out the node modules, and writes to DIR in place of build/.
+Nothing else of the system is touched. To remove all but the Debian packages, delete node_modules/ and build/.
+Behind a proxy, set http_proxy and https_proxy.
+
+exit code: 0 done, 1 failed, 2 you have to do something first (the message says what)`;
+
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+
+/** Of <fcntl.h> on macOS: open(2) waits for the file's lock. */
+const O_EXLOCK = 0x20;
+
+function checkNodeVersion() {
+	const [major, minor] = process.versions.node.split(".").map(Number);
+	if (major > 20 || (major === 20 && minor >= 19)) return;
+	throw new SetupFailure(`Node.js 20.19 or newer is needed; this is ${process.versions.node}`, EXIT_ACTION_NEEDED);
+}
+
+/**
+ * Waits until no other set-up runs in this folder. The kernel releases the lock when this process ends. A system that has
+ * no way to lock goes on without.
+ */
+function takeLock(folder) {
+	mkdirSync(folder, { recursive: true });
+	const flags = constants.O_WRONLY | constants.O_CREAT | (process.platform === "darwin" ? O_EXLOCK : 0);
+	const file = openSync(join(folder, "lock"), flags);
+	const flock = (...options) => spawnSync("flock", [...options, "3"], { stdio: ["ignore", "ignore", "inherit", file] });
+	const { error, status } = flock("-n");
+	if (error !== undefined || status === 0) return;
+	say("another set-up runs here; waiting for it");
+	flock();
+}
+
+function setUpCache(folder) {
+	checkNodeVersion();
+	takeLock(join(folder, "setup"));
+	setUpPackages(false, false);
+	setUpSources(folder);
+}
+
+function setUp(mode) {
+	const isForTests = mode !== "--boards";
+	checkNodeVersion();
+	takeLock(join(ROOT, "build", "setup"));
+	if (mode !== "--modules") setUpPackages(isForTests, mode === "--browser");
+	setUpModules(ROOT, isForTests);
+	if (mode === "--modules") return;
+	setUpSources(join(ROOT, "build"));
+	if (isForTests) setUpPrograms(join(ROOT, "build"));
+}
+
+const [argument, folder] = process.argv.slice(2);
+try {
+	if (argument === "--help") console.log(HELP);
+	else if (argument === "--cache" && folder !== undefined) setUpCache(resolve(folder));
+	else if ([undefined, "--boards", "--modules", "--browser"].includes(argument)) setUp(argument);
+	else throw new SetupFailure(`unknown argument ${argument}; see --help`, EXIT_ACTION_NEEDED);
+} catch (error) {
+	if (!(error instanceof SetupFailure)) throw error;
+	say(error.message);
+	process.exitCode = error.exitCode;
+}

@@ -1,0 +1,121 @@
+/** Bundles TypeScript to one ES module for the bytecode compiler. Modules with native functions stay separate. */
+import { existsSync } from "node:fs";
+import { SourceMap, type SourceMapPayload } from "node:module";
+import { join, relative, resolve } from "node:path";
+import { build, type Plugin } from "esbuild";
+import { ROOT } from "../../paths";
+import { inlineFormulas } from "./formulas";
+import { inlineConstants, openCalls } from "./rewrite";
+
+/** A JavaScript module whose functions are written in C; it is not bundled. */
+export interface NativeModule {
+	name: string;
+	/** Its JavaScript source, with `@ "symbol"` declarations. */
+	javascript: string;
+	/** Its C files, in addition to the board's own. */
+	sources: readonly string[];
+	/** Imports of these paths, without suffix, refer to this module. */
+	replaces: readonly string[];
+	/** If its source is a bundle itself: where its lines come from. */
+	origin?: Bundle["origin"];
+}
+
+export const NATIVE_MODULES: readonly NativeModule[] = [
+	{
+		name: "board",
+		javascript: join(ROOT, "platform/qemu/board.js"),
+		sources: [],
+		replaces: [join(ROOT, "platform/qemu/board")],
+	},
+	{
+		name: "bytes",
+		javascript: join(ROOT, "platform/native/bytes.js"),
+		sources: [join(ROOT, "platform/native/bytes.c"), join(ROOT, "platform/native/cbor.c")],
+		replaces: [join(ROOT, "core/bytes"), join(ROOT, "platform/native/bytes")],
+	},
+	{
+		name: "crypto",
+		javascript: join(ROOT, "platform/native/crypto.js"),
+		sources: [join(ROOT, "platform/native/crypto.c")],
+		replaces: [join(ROOT, "platform/native/crypto")],
+	},
+	{
+		name: "update",
+		javascript: join(ROOT, "platform/native/update.js"),
+		sources: [join(ROOT, "platform/native/update.c")],
+		replaces: [join(ROOT, "platform/native/update")],
+	},
+];
+
+function nativeModules(modules: readonly NativeModule[], used: Set<string>): Plugin {
+	return {
+		name: "native-modules",
+		setup(builder) {
+			builder.onResolve({ filter: /^\.{1,2}\// }, ({ path, resolveDir }) => {
+				const target = resolve(resolveDir, path).replace(/\.(d\.)?[jt]s$/, "");
+				const found = modules.find(({ replaces }) => replaces.includes(target));
+				if (found === undefined || !existsSync(found.javascript)) return undefined;
+				used.add(found.name);
+				return { path: found.name, external: true };
+			});
+		},
+	};
+}
+
+export interface Bundle {
+	/** The module "main". */
+	code: string;
+	/** Names of the native modules that the bundle imports. */
+	natives: string[];
+	/** Origin of a line (from 1) of `code`: a path from the repository's root and a line from 1. */
+	origin(line: number): { file: string; line: number } | undefined;
+}
+
+/**
+ * @param entry path of a TypeScript file
+ * @param preload true if the bundle goes to the read-only heap. Variables at the top level that esbuild turned into
+ * `var` then become constants again. They need no memory for changes, and a change throws
+ * @param isPlain true to leave out the transformations of formulas.ts and rewrite.ts
+ */
+export async function bundle(
+	entry: string,
+	preload: boolean,
+	modules = NATIVE_MODULES,
+	plugins: readonly Plugin[] = [],
+	isPlain = false,
+): Promise<Bundle> {
+	const used = new Set<string>();
+	const result = await build({
+		entryPoints: [entry],
+		absWorkingDir: ROOT,
+		bundle: true,
+		format: "esm",
+		target: "es2022",
+		platform: "neutral",
+		charset: "utf8",
+		sourcemap: "external",
+		write: false,
+		outfile: "main.js",
+		logLevel: "silent",
+		plugins: [...plugins, nativeModules(modules, used)],
+	});
+	const output = (suffix: string) => result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
+	const inlined = isPlain
+		? { code: output("main.js"), map: output(".map") }
+		: await inlineConstants(openCalls(inlineFormulas(output("main.js"))), output(".map"));
+	const declared = inlined.code;
+	const code = preload ? declared.replace(/^var (\S+ = )/gm, "const $1") : declared;
+	return { code, natives: [...used], origin: originsOf(declared, inlined.map, ROOT) };
+}
+
+/** @param sourceMap of the code @param folder where the paths of the map and of the result begin */
+export function originsOf(code: string, sourceMap: string, folder: string): Bundle["origin"] {
+	const map = new SourceMap(JSON.parse(sourceMap) as SourceMapPayload);
+	const lines = code.split("\n");
+	return (line) => {
+		const text = lines[line - 1] ?? "";
+		const entry = map.findEntry(line - 1, Math.max(0, text.search(/\S/)));
+		if (!("originalSource" in entry)) return undefined;
+		return { file: relative(folder, resolve(folder, entry.originalSource)), line: entry.originalLine + 1 };
+	};
+}

@@ -1,0 +1,120 @@
+/** The command adopt: makes a cluster of ESP32 boards over their serial ports, or brings one board into a running cluster. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { Command, Option } from "commander";
+import { PROFILE_M } from "../../../core/limits";
+import type { Endpoint } from "../../../platform/node/drivers/network";
+import { readSecretFile } from "../../../platform/node/files/secret-file";
+import { addConnectionOptions } from "../../connect/connection";
+import { type TargetOptions, targetOf } from "../../connect/target";
+import { usage } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import type { Output } from "../../terminal/output";
+import { type MemberName, memberId, memberName, milliseconds } from "../../terminal/parse";
+import { quoted } from "../../terminal/quoted";
+import { adopt, type SetUp } from "./adopt/adopt";
+import type { BoardState } from "./adopt/board-line";
+import { adoptNewcomer } from "./adopt/newcomer";
+
+interface AdoptOptions extends TargetOptions {
+	add?: MemberName;
+	replace?: number;
+	ssid?: string;
+	password?: string;
+	secretFile: string;
+	timeout: number;
+	json?: boolean;
+}
+
+/** An attempt to join a network may take 30 s, and so may the format of a used flash. */
+const TIMEOUT_MS = 60_000;
+const RETRY_MS = 500;
+const SECRET_FILE = "cluster.key";
+
+/** What the command prints. Only boards that are plugged in have `mac` and `path`. */
+interface Adopted {
+	readonly cluster: string;
+	/** null for a cluster without a key. */
+	readonly secretFile: string | null;
+	readonly members: readonly (Endpoint & { readonly mac?: string; readonly path?: string })[];
+}
+
+function memberOf({ address, id, mac, path, port }: BoardState): Adopted["members"][number] {
+	return { id, address, port, mac, path };
+}
+
+async function makeCluster(ports: string[], { secretFile }: AdoptOptions, setUp: SetUp): Promise<Adopted> {
+	if (ports.length > PROFILE_M.members) throw usage(`a cluster of boards has at most ${PROFILE_M.members} members`);
+	if (new Set(ports).size < ports.length) throw usage("a port is named twice");
+	const boards = await adopt({ ...setUp, ports, secretFile });
+	return { cluster: boards[0].cluster, secretFile: resolve(secretFile), members: boards.map(memberOf) };
+}
+
+async function addBoard(ports: string[], member: MemberName, options: AdoptOptions, setUp: SetUp): Promise<Adopted> {
+	const { cluster, clusterId, secretFile } = options;
+	if (ports.length > 1) throw usage("--add and --replace take one board at a time");
+	if (cluster === undefined)
+		throw usage("name the running cluster: `source cluster.env`, or --cluster and --cluster-id");
+	const target = await targetOf({ cluster, ...(clusterId && { clusterId }) });
+	const secret = secretFile === SECRET_FILE && !existsSync(secretFile) ? undefined : readSecretFile(secretFile);
+	const replaces = options.replace !== undefined;
+	const board = await adoptNewcomer({ ...setUp, port: ports[0], target, secret, member, replaces });
+	const members = [...target.members.filter(({ id }) => id !== board.id), memberOf(board)];
+	members.sort((one, other) => one.id - other.id);
+	return { cluster: board.cluster, secretFile: secret === undefined ? null : resolve(secretFile), members };
+}
+
+function printForShell({ cluster, members, secretFile }: Adopted, output: Output): void {
+	for (const { id, mac, path } of members) if (mac) output.out(`# node ${id} is the board ${mac} at ${path}\n`);
+	output.out(`export BALSA_CLUSTER=${members.map(({ address, id, port }) => `${id}=${address}:${port}`).join()}\n`);
+	output.out(`export BALSA_CLUSTER_ID=${cluster}\n`);
+	if (secretFile !== null) output.out(`export BALSA_SECRET_FILE=${quoted(secretFile)}\n`);
+}
+
+async function run(ports: string[], options: AdoptOptions, output: Output): Promise<void> {
+	const { password = "", ssid, timeout } = options;
+	const network = ssid === undefined ? null : { ssid, password };
+	const setUp = { network, timeoutMs: timeout, retryMs: RETRY_MS, report: output.error };
+	const member = options.replace === undefined ? options.add : { id: options.replace };
+	const adopted = await (member ? addBoard(ports, member, options, setUp) : makeCluster(ports, options, setUp));
+	if (options.json) output.out(`${JSON.stringify(adopted)}\n`);
+	else printForShell(adopted, output);
+}
+
+export function addAdoptCommand(balsa: Command, output: Output): void {
+	const shared = addConnectionOptions(new Command(), TIMEOUT_MS).options;
+	const command = balsa
+		.command("adopt")
+		.description(
+			"Make a cluster of new ESP32 boards that are plugged in, or bring one into a running cluster, and print its settings for a shell. If it is interrupted, run it again.",
+		)
+		.argument("<ports...>", "the boards' serial ports, in the order of their ids")
+		.option("--add <member>", "add one board to the running cluster, as ID or ID.INCARNATION", memberName)
+		.addOption(
+			new Option("--replace <member>", "let one board take the place of this member, dead or alive")
+				.argParser(memberId)
+				.conflicts("add"),
+		)
+		.option("--ssid <name>", "the Wi-Fi network; without it, the boards keep the one that they have")
+		.addOption(
+			new Option("--password <text>", "its password; other users can see an option, but not the variable").env(
+				"BALSA_WIFI_PASSWORD",
+			),
+		)
+		.addOption(
+			new Option("--secret-file <file>", "the cluster's key; for a new cluster, a missing file is made")
+				.env("BALSA_SECRET_FILE")
+				.default(SECRET_FILE),
+		)
+		.option("--timeout <ms>", "how long a board may take for each step, in milliseconds", milliseconds, TIMEOUT_MS)
+		.option("--json", "print one line of JSON")
+		.addHelpText(
+			"after",
+			example(
+				"adopt /dev/ttyUSB* --ssid barn > cluster.env",
+				"adopt /dev/ttyUSB0 --ssid barn --replace 2 >> cluster.env",
+			),
+		)
+		.action((ports: string[], options: AdoptOptions) => run(ports, options, output));
+	for (const option of shared) if (option.long?.startsWith("--cluster")) command.addOption(option);
+}

@@ -1,0 +1,142 @@
+/**
+ * Makes a cluster of the boards at some serial ports, by a two-phase commit (firmware/esp32/serial/adoption.ts). The boards hold the
+ * decision: if one of them is committed, all were prepared, and a later run only commits the rest. If none is, no node has
+ * run, and a later run begins again with another cluster id.
+ */
+import { existsSync } from "node:fs";
+import type { Secret } from "../../../../core/journal/secret";
+import { keyName } from "../../../../firmware/esp32/key";
+import { clusterIdText, randomClusterId } from "../../../../platform/node/drivers/cluster-id";
+import { makeSecretFile, readSecretFile } from "../../../../platform/node/files/secret-file";
+import { refused } from "../../../terminal/exit";
+import { hexOf } from "../../../terminal/parse";
+import { BoardLine, type BoardState, type Patience } from "./board-line";
+
+export interface SetUp extends Patience {
+	/** null if the boards keep the network that they have. */
+	readonly network: { readonly ssid: string; readonly password: string } | null;
+	/** Gets progress, line by line. */
+	readonly report: (line: string) => void;
+}
+
+export interface Adoption extends SetUp {
+	/** Paths of serial ports. New members get their ids in this order. */
+	readonly ports: readonly string[];
+	/** It is made if it does not exist. */
+	readonly secretFile: string;
+}
+
+/** A board in these states has promised nothing. */
+export const FREE = ["NEW_BOARD", "PREPARING", "PREPARED"];
+
+export function keyWord({ bytes, id }: Secret): string {
+	return `${id} ${hexOf(bytes)}`;
+}
+
+/** Unlike `Promise.all`, it fails only when no board is at work any longer. */
+async function all(steps: readonly Promise<BoardState>[]): Promise<BoardState[]> {
+	await Promise.allSettled(steps);
+	return Promise.all(steps);
+}
+
+/** Refuses with a name, the boards that are wrong, and an explanation, if any board is wrong. */
+function refuseAny(name: string, wrong: readonly BoardState[], explanation: string): void {
+	if (wrong.length > 0) throw refused(`${name}: ${wrong.map(({ path }) => path).join(", ")}: ${explanation}`);
+}
+
+function checkMembers(boards: readonly BoardState[], cluster: string, secretFile: string): void {
+	refuseAny(
+		"NOT_A_MEMBER",
+		boards.filter((board) => board.cluster !== cluster),
+		`not in the cluster ${cluster}, which another of these boards already runs. Adopt it alone, with --add or --replace`,
+	);
+	const key = keyName(readSecretFile(secretFile));
+	refuseAny(
+		"OTHER_KEY",
+		boards.filter(({ keys }) => !keys.includes(key)),
+		`the key is not that of ${secretFile}. Name the cluster's file with --secret-file`,
+	);
+}
+
+export function checkNetworks(boards: readonly BoardState[], { network }: SetUp): void {
+	refuseAny(
+		"NO_NETWORK",
+		boards.filter(({ ssid }) => network === null && ssid === ""),
+		"no Wi-Fi is set. Name one with --ssid",
+	);
+}
+
+/** Only reads. @returns the cluster that an earlier run has committed, if there is one */
+async function survey(lines: readonly BoardLine[], adoption: Adoption): Promise<string | undefined> {
+	const boards = await all(lines.map((line) => line.ask("state")));
+	const twice = boards.filter((board) => boards.some((other) => other !== board && other.mac === board.mac));
+	refuseAny("SAME_BOARD", twice, "these ports lead to one board. Name each board once");
+	const used = boards.filter(({ admission }) => admission !== "ADMITTED" && !FREE.includes(admission));
+	refuseAny(
+		"NOT_BLANK",
+		used,
+		`${used.map(({ admission }) => admission).join(", ")}. If nothing there is needed, erase the whole flash, and flash Balsa again (docs/esp32.md)`,
+	);
+	checkNetworks(boards, adoption);
+	const cluster = boards.find(({ admission }) => admission === "ADMITTED")?.cluster;
+	if (cluster !== undefined) checkMembers(boards, cluster, adoption.secretFile);
+	return cluster;
+}
+
+export async function joinNetwork(lines: readonly BoardLine[], { network, report }: SetUp): Promise<BoardState[]> {
+	report("waiting until each board has joined the network");
+	if (network !== null) await all(lines.map((line) => line.ask("wifi", network.ssid, network.password)));
+	const boards = await all(lines.map((line) => line.until(({ address }) => address !== "")));
+	refuseAny(
+		"NO_NETWORK",
+		boards.filter(({ address }) => address === ""),
+		"no address from the Wi-Fi. Check its name, its password and that it has 2.4 GHz, and run this command again",
+	);
+	return boards;
+}
+
+/** @returns the id of the new cluster */
+async function prepare(
+	lines: readonly BoardLine[],
+	boards: readonly BoardState[],
+	adoption: Adoption,
+): Promise<string> {
+	const { report, secretFile } = adoption;
+	const secret = existsSync(secretFile) ? readSecretFile(secretFile) : makeSecretFile(secretFile, 1);
+	const key = keyWord(secret);
+	const cluster = clusterIdText(randomClusterId());
+	const members = boards.map(({ address }, at) => `${at + 1}=${address}`).join();
+	report(`formatting each board, with the key of ${secretFile}`);
+	checkMembers(
+		await all(lines.map((line, at) => line.ask("prepare", cluster, String(at + 1), members, key))),
+		cluster,
+		secretFile,
+	);
+	return cluster;
+}
+
+/**
+ * @returns the boards, when each of them knows a leader
+ * @throws CommandFailure by name; a second run continues from any state that this one leaves
+ */
+export async function adopt(adoption: Adoption): Promise<BoardState[]> {
+	const lines = adoption.ports.map((path) => new BoardLine(path, adoption));
+	const serves = ({ address, leader }: BoardState) => address !== "" && leader !== 0;
+	try {
+		adoption.report("asking each board for its state");
+		const committed = await survey(lines, adoption);
+		const joined = await joinNetwork(lines, adoption);
+		const cluster = committed ?? (await prepare(lines, joined, adoption));
+		await all(lines.map((line) => line.ask("commit", cluster)));
+		adoption.report("waiting until each board knows a leader");
+		const boards = await all(lines.map((line) => line.until(serves)));
+		refuseAny(
+			"NO_LEADER",
+			boards.filter((board) => !serves(board)),
+			"set up, but without a leader. A guest network may keep the boards apart: run this command again with another --ssid",
+		);
+		return boards;
+	} finally {
+		for (const line of lines) line.close();
+	}
+}

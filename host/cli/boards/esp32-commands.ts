@@ -1,0 +1,104 @@
+/** The command esp32: builds the project in the current folder for a chip, and writes it to boards. */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import type { Command } from "commander";
+import { buildImage, type Image } from "../../build/moddable/firmware";
+import { mcconfigLine, writeSettings } from "../../build/moddable/sdkconfig";
+import { addTarget, valuesArgument } from "../../build/moddable/target-command";
+import { buildTools, flashTools } from "../../build/moddable/tools";
+import { refused } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import type { Output } from "../../terminal/output";
+import { quoted } from "../../terminal/quoted";
+
+/** In the project. Each build replaces it. */
+const FOLDER = "build/image";
+/** The `Image` of a build that has succeeded. */
+const NOTE = join(FOLDER, "image.json");
+
+interface BuildOptions {
+	flash?: string;
+	print?: boolean;
+}
+
+/** @returns the file names of a manifest and of all that it includes, without the SDK's @throws CommandFailure */
+function includedBy(path: string, seen = new Set<string>()): string[] {
+	if (seen.has(path)) return [];
+	const advice = seen.size === 0 ? "go to the folder of a project; `balsa new` writes one" : "run `npm install`";
+	if (!existsSync(path)) throw refused(`NO_MANIFEST: ${path} does not exist: ${advice}`);
+	seen.add(path);
+	let paths: string[];
+	try {
+		paths = [JSON.parse(readFileSync(path, "utf8")).include ?? []].flat();
+	} catch (error) {
+		throw refused(`BAD_MANIFEST: ${path} is not a manifest in JSON: ${(error as Error).message}`);
+	}
+	const own = paths.filter((each) => typeof each === "string" && !each.includes("$("));
+	return [basename(path), ...own.flatMap((each) => includedBy(resolve(dirname(path), each), seen))];
+}
+
+async function build(target: string, values: string[], options: BuildOptions, output: Output): Promise<void> {
+	const manifest = resolve("manifest.json");
+	if (/\s/.test(manifest))
+		throw refused(`BAD_PATH: the SDK's makefile cannot take the space in "${process.cwd()}": move the project`);
+	// Only the partition table depends on the profile, and only F has another.
+	const profile = includedBy(manifest).includes("manifest-lsm.json") ? "F" : "M";
+	const { environment, sdk } = buildTools(process.cwd());
+	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));
+	try {
+		const order = { ...options, profile, target, values, environment, manifest: () => manifest } as const;
+		if (options.print) {
+			const settings = writeSettings(sdk, scratch, target, order, resolve("build/sdkconfig"));
+			return output.out(`${[mcconfigLine(settings, target, "manifest.json"), ...values.map(quoted)].join(" ")}\n`);
+		}
+		output.error(`building in ${FOLDER}; that takes some minutes`);
+		const image = await buildImage(sdk, scratch, resolve(FOLDER), order);
+		writeFileSync(NOTE, JSON.stringify(image));
+		const update = options.flash && profile !== "F" ? `, or \`balsa update ${FOLDER}/xs_esp32.bin\`` : "";
+		const next = `next        \`balsa esp32 flash PORT…\`${update}`;
+		output.out(`${[`the firmware links for ${target}`, ...image.lines, next].join("\n")}\n`);
+	} finally {
+		rmSync(scratch, { recursive: true, force: true });
+	}
+}
+
+function flash(ports: readonly string[], options: { erase?: boolean }, output: Output): void {
+	if (!existsSync(NOTE)) throw refused(`NO_IMAGE: ${FOLDER} has no image: run \`balsa esp32 build TARGET\` first`);
+	const missing = ports.filter((port) => !existsSync(port));
+	if (missing.length > 0) throw refused(`NO_PORT: ${missing.join(", ")}: there is no such port. Check the cable`);
+	const { chip, files }: Image = JSON.parse(readFileSync(NOTE, "utf8"));
+	const env = flashTools();
+	const order = ["write-flash", ...(options.erase ? ["--erase-all"] : []), ...files];
+	for (const port of ports) {
+		output.error(`writing the image to ${port}`);
+		const words = ["-m", "esptool", "--chip", chip, "--port", resolve(port), ...order];
+		const { status, stderr, stdout } = spawnSync("python", words, { cwd: FOLDER, env, encoding: "utf8" });
+		if (status !== 0)
+			throw refused(
+				`NOT_FLASHED: ${port}: esptool has failed, and the ports after this one were not tried. Close other programs on the port, check your right to use it (group dialout), and run this command again\n${stdout}${stderr}`.trimEnd(),
+			);
+		output.out(`${port} has the image\n`);
+	}
+}
+
+export function addEsp32Commands(balsa: Command, output: Output): void {
+	const esp32 = balsa
+		.command("esp32")
+		.description("Build the project in this folder for an ESP32, and write it to boards.")
+		.addHelpText("after", example("esp32 build esp32/esp32c6", "esp32 flash /dev/ttyUSB*"));
+	addTarget(esp32.command("build"))
+		.addArgument(valuesArgument())
+		.option("--print", "build nothing, and print the command `mcconfig` with the settings of this target")
+		.description(`Build manifest.json with the Moddable SDK and ESP-IDF into ${FOLDER}, and check the image.`)
+		.addHelpText("after", example("esp32 build esp32/esp32c6", "esp32 build esp32/esp32c6 ledPin=2 --flash 8"))
+		.action((target: string, values: string[], options: BuildOptions) => build(target, values, options, output));
+	esp32
+		.command("flash")
+		.argument("<ports...>", "the boards' serial ports")
+		.option("--erase", "erase the whole flash first: for a board that had another firmware. A member loses all it has")
+		.description("Write the last build to boards, one after the other. A member keeps its journal, key and network.")
+		.addHelpText("after", example("esp32 flash /dev/ttyUSB*", "esp32 flash /dev/ttyUSB3 --erase"))
+		.action((ports: string[], options: { erase?: boolean }) => flash(ports, options, output));
+}

@@ -1,0 +1,92 @@
+/** The command new: writes a project with the pump of examples/pump. */
+import { spawnSync } from "node:child_process";
+import { existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import type { Command } from "commander";
+import { IS_INSTALLED, ROOT, VERSION } from "../../paths";
+import { refused, usage } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import type { Output } from "../../terminal/output";
+
+/** The Moddable SDK compiles Balsa's modules with the project's compiler. This is the version of our package.json. */
+const TYPESCRIPT = "7.0.2";
+const PACKAGE = `balsa-${VERSION}.tgz`;
+const TEST = "node --test main.test.mjs";
+
+function json(value: object): string {
+	return `${JSON.stringify(value, null, "\t")}\n`;
+}
+
+/** @returns by name, the files that make the application. The project must have none of them yet */
+function applicationFiles(name: string): Record<string, string> {
+	const read = (file: string) => readFileSync(join(ROOT, "examples/pump", file), "utf8");
+	const include = ["./node_modules/balsa/manifest-application.json"];
+	return {
+		"main.js": read("main.js"),
+		"main.test.mjs": read("main.test.mjs"),
+		"manifest.json": json({ ...JSON.parse(read("manifest.json")), build: { NAME: name }, include }),
+	};
+}
+
+/** @returns by name, the files of which the project may have its own */
+function projectFiles(name: string): Record<string, string> {
+	return {
+		"package.json": json({
+			name,
+			private: true,
+			type: "module",
+			scripts: { test: TEST, start: "balsa start --app main.js" },
+			dependencies: { balsa: `file:${PACKAGE}` },
+			devDependencies: { typescript: TYPESCRIPT },
+		}),
+		".gitignore": ["/node_modules/", "/build/", "/cluster.key", "/cluster.env", ""].join("\n"),
+	};
+}
+
+/** Balsa is in no registry, so the project gets the package of the Balsa that runs now. */
+function pack(folder: string): void {
+	const [program, ...words] = IS_INSTALLED
+		? [process.execPath, "scripts/build/package/make.mjs"]
+		: ["npm", "run", "--silent", "package", "--"];
+	const { error, status, stderr } = spawnSync(program, [...words, folder], { cwd: ROOT, encoding: "utf8" });
+	if (status !== 0) throw refused(`NOT_PACKED: npm could not make ${PACKAGE}:\n${error?.message ?? stderr.trimEnd()}`);
+}
+
+function write(given: string, output: Output): void {
+	if (given === "") throw usage("name a folder, or . for this one");
+	const folder = resolve(given);
+	// A link that leads nowhere counts too.
+	const has = (file: string) => lstatSync(join(folder, file), { throwIfNoEntry: false }) !== undefined;
+	const name =
+		basename(folder)
+			.toLowerCase()
+			.match(/[a-z0-9]+/g)
+			?.join("-") ?? "pump";
+	const application = applicationFiles(name);
+	try {
+		mkdirSync(folder, { recursive: true });
+	} catch (error) {
+		throw refused(`NO_FOLDER: ${given} cannot be a folder: ${(error as Error).message}. Name another`);
+	}
+	const taken = Object.keys(application).filter(has);
+	if (taken.length > 0)
+		throw refused(`EXISTS: ${given} has ${taken.join(", ")} already, so nothing was written. Name another folder`);
+	const hasOwn = has("package.json");
+	const hasBalsa = hasOwn && existsSync(join(folder, "node_modules/balsa"));
+	if (!hasBalsa && !has(PACKAGE)) pack(folder);
+	const files = Object.entries({ ...application, ...projectFiles(name) }).filter(([file]) => !has(file));
+	for (const [file, text] of files) writeFileSync(join(folder, file), text, { flag: "wx" });
+	const steps = hasOwn
+		? [...(hasBalsa ? [] : [`npm install ./${PACKAGE}`]), TEST, "npx balsa start --app main.js"]
+		: ["npm install", "npm test", "npm start"];
+	output.out(`wrote ${files.map(([file]) => file).join(", ")}. Next, in ${folder}:\n  ${steps.join("\n  ")}\n`);
+}
+
+export function addNewCommand(balsa: Command, output: Output): void {
+	balsa
+		.command("new")
+		.argument("<folder>", "it is made if it does not exist")
+		.description("Write a project: a program for the boards, its manifest and its test. No file is overwritten.")
+		.addHelpText("after", example("new pump"))
+		.action((folder: string) => write(folder, output));
+}

@@ -1,0 +1,113 @@
+/** The command update: gives the boards of a running cluster another firmware, one after the other. */
+import type { Command } from "commander";
+import { PHASE_ON_TRIAL } from "../../../core/ports";
+import { BAD_REQUEST, DONE, FORBIDDEN } from "../../../core/reasons";
+import { UPDATE_LOOK } from "../../../core/wire/client-messages";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import type { Slots } from "../../../platform/node/client/firmware";
+import { readLimited } from "../../../platform/node/files/limited-file";
+import { hasApplication, type Image, imageName, imageOf } from "../../admin/update/image";
+import { MemberUpdate, TRIAL_SECONDS_MAX } from "../../admin/update/member-update";
+import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "../../connect/connection";
+import { targetOf } from "../../connect/target";
+import { failureOf, refused, usage } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import type { Output } from "../../terminal/output";
+import { addId, integer } from "../../terminal/parse";
+import { firmwareFor } from "./program-firmware";
+
+interface Options extends ConnectionOptions {
+	only?: number[];
+	trial?: number;
+	check?: boolean;
+	json?: boolean;
+}
+
+/** Longer than a trial and a boot, so that the command sees a silent board return to its old image. */
+const TIMEOUT_MS = 90_000;
+/** Time for an application to declare its image unhealthy. */
+const TRIAL_SECONDS = 10;
+/** Time limit of the first questions. */
+const FIRST_MS = 10_000;
+/** No flash chip of a board is larger, and the ELF file of an emulated board has a tenth of it. */
+const FILE_BYTES_MAX = 32 * 1024 * 1024;
+
+function readImage(path: string): Image {
+	const image = imageOf(readLimited(path, FILE_BYTES_MAX, "a firmware"));
+	if (image !== undefined) return image;
+	throw usage(
+		`BAD_IMAGE: ${path} is neither the application of an ESP32 nor the ELF file of an emulated board; docs/update.md says how to build them`,
+	);
+}
+
+/** @returns undefined for a member without two slots, such as a process of a host */
+async function slotsOf(client: BalsaClient, id: number, timeoutMs: number): Promise<Slots | undefined> {
+	const { reason, slots } = await client.update(id, { step: UPDATE_LOOK }, timeoutMs);
+	if (reason === DONE || reason === BAD_REQUEST) return slots?.slotBytes ? slots : undefined;
+	if (reason === FORBIDDEN) throw failureOf(reason);
+	throw failureOf(reason, `member ${id} does not answer, so nothing was sent. Start it, or name the others (--only)`);
+}
+
+function lineOf(member: number, slots: Slots | undefined, image: Image, json = false): string {
+	const running = slots === undefined ? null : imageName(slots.running);
+	const [isCurrent, isOnTrial] = [slots?.running === image.id, slots?.phase === PHASE_ON_TRIAL];
+	if (json) return `${JSON.stringify({ member, running, isCurrent, isOnTrial })}\n`;
+	if (running === null) return `member ${member} has no slots for firmware\n`;
+	return `member ${member} runs ${running}${isOnTrial ? " on trial" : ""}${isCurrent ? "" : `, not ${imageName(image.id)}`}\n`;
+}
+
+async function update(client: BalsaClient, image: Image, options: Options, output: Output): Promise<void> {
+	const timeout = Math.min(options.timeout, FIRST_MS);
+	const members = await meetMembers(client, { ...options, timeout });
+	const boards: number[] = [];
+	for (const id of new Set(options.only ?? members)) {
+		if (!members.includes(id)) throw refused(`NO_SUCH_MEMBER: ${id} is not a member`);
+		const slots = await slotsOf(client, id, timeout);
+		if (slots === undefined || options.check) output.out(lineOf(id, slots, image, options.json));
+		else if (slots.slotBytes >= image.bytes.length) boards.push(id);
+		else
+			throw refused(
+				`NO_SPACE: the image has ${image.bytes.length} bytes, and a slot of member ${id} only ${slots.slotBytes}, so nothing was sent. The board needs another partition table (docs/update.md)`,
+			);
+	}
+	if (options.check) return;
+	if (boards.length === 0)
+		throw refused(
+			"NO_SLOTS: no member takes firmware; a board needs a partition table with two applications (docs/update.md)",
+		);
+	// The leader comes last: a bad image then costs no hand-over, and a good one only one.
+	const { leader } = await client.members(timeout);
+	const trialMs = 1000 * (options.trial ?? (hasApplication(image) ? TRIAL_SECONDS : 0));
+	for (const id of boards.sort((a, b) => Number(a === leader) - Number(b === leader))) {
+		const stage = (text: string) => output.error(`member ${id} ${text}`);
+		const slots = await new MemberUpdate(client, id, image, { timeoutMs: options.timeout, trialMs, stage }).run();
+		output.out(lineOf(id, slots, image, options.json));
+	}
+}
+
+export function addUpdateCommand(balsa: Command, output: Output): void {
+	addConnectionOptions(balsa.command("update"), TIMEOUT_MS)
+		.argument(
+			"<firmware>",
+			"the application of an ESP32 (xs_esp32.bin); for emulated boards, your program or an ELF file",
+		)
+		.option("--only <member>", "update only this member; may be repeated", addId)
+		.option(
+			"--trial <seconds>",
+			`time for a board that has caught up to declare the image unhealthy (default: ${TRIAL_SECONDS} with an application, else 0)`,
+			integer(0, TRIAL_SECONDS_MAX),
+		)
+		.option("--check", "send nothing, and show which image each member runs")
+		.option("--json", "print a line of JSON for each member")
+		.description("Send firmware to one board after the other. A board that does not catch up returns to its old image.")
+		.addHelpText("after", example("update xs_esp32.bin --only 3", "update xs_esp32.bin", "update main.js"))
+		.action(async (path: string, options: Options) => {
+			const target = await targetOf(options);
+			if (target.key === undefined)
+				throw refused(
+					"NO_KEY: only an administrator of a cluster with a key may send firmware; give the key with --secret-file (docs/security.md)",
+				);
+			const image = readImage(await firmwareFor(path, target));
+			await withClient(options, (client) => update(client, image, options, output));
+		});
+}

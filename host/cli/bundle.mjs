@@ -1,0 +1,122 @@
+/**
+ * The `balsa` command as one file, `build/balsa/command.cjs`. Compiling its TypeScript takes six times as long as most
+ * commands run, so this happens only after a source has changed. The gateway and the launcher have files of their own,
+ * because reading them takes longer than most commands, too.
+ *
+ * The files are CommonJS, because Node.js 20 takes V8's bytecode from a cache only for scripts.
+ */
+import { createRequire } from "node:module";
+
+const require = createRequire(import.meta.url);
+// An import would also load every part of these modules that Node.js otherwise loads on demand.
+const { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } = require("node:fs");
+const { join } = require("node:path");
+const { Script } = require("node:vm");
+
+const ROOT = join(import.meta.dirname, "../../");
+const FOLDER = join(ROOT, "build", "balsa");
+const BUNDLE = join(FOLDER, "command.cjs");
+const MAIN = join(ROOT, "host/cli/main.ts");
+/** The parts that the command loads on demand. Each has the name of its source. */
+const APART = { gateway: "host/gateway/gateway.ts", launcher: "host/launcher/launcher.ts" };
+/** They build the firmware: esbuild is a native program, and Babel would make each bundling slower. */
+export const NOT_BUNDLED = ["@babel/parser", "@babel/types", "esbuild"];
+/** The bundle's last line, and then its bytecode. That line has a hash of the bundle: V8 compares only the length. */
+const CACHE = join(FOLDER, "command.cache");
+/** The bundle's sources, from the repository's root, each with the result of `stampOf` when the bundle was made. */
+const SOURCES = join(FOLDER, "sources.json");
+/** What else decides the bundle. Each start looks at each file, so the lock file stands for all libraries. */
+const MAKERS = ["package-lock.json", "host/build/beside.mjs", "host/build/for-node.mjs", "host/cli/bundle.mjs"];
+
+/** @returns the exports of main.ts, from an up-to-date bundle. An installed package has only the bundle, without sources */
+export async function loadCommand() {
+	if (existsSync(MAIN) && !isCurrent()) await make();
+	const text = readFileSync(BUNDLE, "utf8");
+	return run(compile(text, existsSync(CACHE) ? readFileSync(CACHE) : undefined));
+}
+
+/** @param cache as CACHE has it. That of another bundle, or of another version of V8, has no effect */
+export function compile(text, cache) {
+	const name = lastLineOf(text);
+	const cachedData = cache?.toString("utf8", 0, name.length) === name ? cache.subarray(name.length) : undefined;
+	return new Script(`(function (module, require, __dirname) {${text}\n})`, { filename: BUNDLE, cachedData });
+}
+
+function lastLineOf(text) {
+	return text.slice(text.lastIndexOf("\n"));
+}
+
+function run(script) {
+	const module = {};
+	script.runInThisContext()(module, createRequire(BUNDLE), FOLDER);
+	return module.exports;
+}
+
+function cacheOf(text) {
+	const script = compile(text);
+	// V8 compiles a function at its first call, and each start calls those that define the subcommands.
+	run(script).program().helpInformation();
+	return Buffer.concat([Buffer.from(lastLineOf(text)), script.createCachedData()]);
+}
+
+function isCurrent() {
+	try {
+		const stamps = JSON.parse(readFileSync(SOURCES, "utf8"));
+		for (const name of ["command", ...Object.keys(APART)]) statSync(join(FOLDER, `${name}.cjs`));
+		return Object.entries(stamps).every(([path, stamp]) => stampOf(path) === stamp);
+	} catch {
+		return false;
+	}
+}
+
+function stampOf(path) {
+	const { mtimeMs, size } = statSync(ROOT + path);
+	return `${mtimeMs} ${size}`;
+}
+
+async function make() {
+	const { build } = await import("esbuild");
+	const { beside } = await import("../build/beside.mjs");
+	const { FOR_NODE } = await import("../build/for-node.mjs");
+	const apart = {
+		name: "apart",
+		setup(builder) {
+			for (const name of Object.keys(APART))
+				builder.onResolve({ filter: new RegExp(`/${name}$`) }, ({ kind }) =>
+					kind === "dynamic-import" ? { path: `./${name}.cjs`, external: true } : undefined,
+				);
+		},
+	};
+	const { metafile, outputFiles } = await build({
+		entryPoints: { command: MAIN, ...APART },
+		external: NOT_BUNDLED,
+		absWorkingDir: ROOT,
+		outdir: FOLDER,
+		outExtension: { ".js": ".cjs" },
+		...FOR_NODE,
+		format: "cjs",
+		supported: { "dynamic-import": false },
+		// What the sources had as ES modules.
+		banner: { js: '"use strict"; const __url = require("node:url").pathToFileURL(__dirname + "/").href;' },
+		define: { "import.meta.dirname": "__dirname", "import.meta.filename": "__dirname", "import.meta.url": "__url" },
+		write: false,
+		metafile: true,
+		// Node.js reads the whole file at each start.
+		minifyWhitespace: true,
+		lineLimit: 200,
+		logLevel: "silent",
+		plugins: [apart, beside(FOLDER)],
+	});
+	const sources = [...MAKERS, ...Object.keys(metafile.inputs).filter((path) => !path.includes("node_modules/"))];
+	const stamps = Object.fromEntries(sources.map((path) => [path, stampOf(path)]));
+	const files = new Map(outputFiles.map(({ hash, path, text }) => [path, `${text}// ${hash}`]));
+	files.set(CACHE, cacheOf(files.get(BUNDLE)));
+	// The sources are written last: a bundle without them is built again.
+	files.set(SOURCES, JSON.stringify(stamps));
+	mkdirSync(FOLDER, { recursive: true });
+	for (const [path, content] of files) {
+		// Two commands may write the same bundle at once, and neither may read half of it.
+		writeFileSync(`${path}.${process.pid}`, content);
+		renameSync(`${path}.${process.pid}`, path);
+	}
+}

@@ -1,0 +1,107 @@
+/** The command gateway: etcd's API for the cluster. */
+import { type Command, InvalidArgumentError } from "commander";
+import type { ClientSecret } from "../../platform/node/files/secret-file";
+import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
+import { targetOf } from "../connect/target";
+import type { GatewayOptions } from "../gateway/gateway";
+import { refused, usage } from "../terminal/exit";
+import { example } from "../terminal/help";
+import type { Output } from "../terminal/output";
+
+interface GatewayCommandOptions extends ConnectionOptions {
+	listen: string;
+	listenMetrics: string;
+	advertiseClientUrls?: string;
+	otlpEndpoint?: string;
+	certFile?: string;
+	keyFile?: string;
+	trustedCaFile?: string;
+}
+
+/** etcd's own address for clients, and the next free one. */
+const LISTEN = "127.0.0.1:2379";
+const LISTEN_METRICS = "127.0.0.1:2381";
+const TIMEOUT_MS = 10_000;
+
+/** @returns the text, if it is HOST:PORT or [IPV6]:PORT */
+export function listenAddress(text: string): string {
+	const port = Number(/^(?:\[[\da-fA-F:]+\]|[A-Za-z0-9._-]+):(\d{1,5})$/.exec(text)?.[1]);
+	if (!(port <= 65535)) throw new InvalidArgumentError("It must be HOST:PORT.");
+	return text;
+}
+
+function webAddress(text: string): string {
+	if (!/^https?:/.test(text) || !URL.canParse(text))
+		throw new InvalidArgumentError("It must be like http://127.0.0.1:4318.");
+	return text;
+}
+
+/** @returns the files for TLS, or nothing without them */
+function tlsOf({ certFile, keyFile, trustedCaFile }: GatewayCommandOptions): Pick<GatewayOptions, "tls"> {
+	if (certFile !== undefined && keyFile !== undefined)
+		return { tls: { certFile, keyFile, ...(trustedCaFile === undefined ? {} : { trustedCaFile }) } };
+	if (certFile === undefined && keyFile === undefined && trustedCaFile === undefined) return {};
+	throw usage("TLS needs both --cert-file and --key-file");
+}
+
+/** @returns a line about whose rights the callers get; none if the cluster has no key, and so no rights */
+function rightsLine(key: ClientSecret | undefined, { secretFile, trustedCaFile }: GatewayCommandOptions): string {
+	if (key === undefined) return "";
+	const callers = trustedCaFile === undefined ? "Everyone who reaches the gateway" : "Each caller with a certificate";
+	if (key.user) return `${callers} has the rights of the client's key in ${secretFile} (\`balsa user list\`)\n`;
+	return `${callers} has all rights of the cluster's key. Give the gateway a client's key instead (\`balsa user add\`, docs/security.md)\n`;
+}
+
+/** Runs the gateway until the process is told to end. */
+async function run(options: GatewayCommandOptions, output: Output): Promise<void> {
+	const asked = new Promise<void>((resolve) => {
+		for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve());
+	});
+	const { advertiseClientUrls, listen, listenMetrics, otlpEndpoint } = options;
+	const tls = tlsOf(options);
+	const cluster = { ...(await targetOf(options)), timeoutMs: options.timeout };
+	// gRPC takes longer to load than most commands run.
+	const { Gateway } = await import("../gateway/gateway");
+	const gateway = await Gateway.open({
+		cluster,
+		listen,
+		listenMetrics,
+		otlpEndpoint,
+		...tls,
+		...(advertiseClientUrls === undefined ? {} : { clientUrl: advertiseClientUrls }),
+	}).catch((error: Error) => {
+		throw refused(
+			`NO_GATEWAY: ${error.message}; if an address is in use, give others with --listen and --listen-metrics`,
+		);
+	});
+	const ports = `etcd's API at port ${gateway.port}, metrics and health at port ${gateway.metricsPort}\n`;
+	output.out(`${ports}${rightsLine(cluster.key, options)}`);
+	await asked;
+	await gateway.close();
+}
+
+export function addGatewayCommand(balsa: Command, output: Output): void {
+	addConnectionOptions(balsa.command("gateway"), TIMEOUT_MS)
+		.description(
+			"Serve etcd's version 3 API for the cluster, until Ctrl-C or SIGTERM. Then etcdctl and etcd's client libraries work with it. Any number of gateways may run. Each caller has the rights of the gateway's key.",
+		)
+		.option(
+			"--listen <host:port>",
+			"where it listens; by default only programs of this machine reach it",
+			listenAddress,
+			LISTEN,
+		)
+		.option(
+			"--listen-metrics <host:port>",
+			"where /metrics, /health and /ready are, over HTTP",
+			listenAddress,
+			LISTEN_METRICS,
+		)
+		.option("--advertise-client-urls <url>", "where clients reach it, for the list of members; by default as --listen")
+		.option("--otlp-endpoint <url>", "an OpenTelemetry collector that gets what `balsa trace` shows", webAddress)
+		.option("--cert-file <path>", "certificate of the gateway, for TLS")
+		.option("--key-file <path>", "its key")
+		.option("--trusted-ca-file <path>", "who may sign certificates of clients; with it, each client needs one")
+		.addHelpText("after", `${example("gateway", "gateway --listen 0.0.0.0:2379")}\n  etcdctl put colour blue`)
+		.action((options: GatewayCommandOptions) => run(options, output));
+}

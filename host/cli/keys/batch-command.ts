@@ -1,0 +1,86 @@
+/** The command batch: many writes in one session, with a window of them under way (decision 27). */
+import type { Command } from "commander";
+import { WINDOW } from "../../../core/command";
+import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons";
+import { refusal } from "../../../platform/node/client/answers";
+import type { Answer, BalsaClient } from "../../../platform/node/client/client";
+import { failureOf, usage } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import { type Input, readAll } from "../../terminal/input";
+import { line } from "../../terminal/key-output";
+import type { Output } from "../../terminal/output";
+import { addKeyOptions, type KeyOptions } from "./key-input";
+import { parseWrites, type WriteLine } from "./transaction-text";
+import { writeOnce } from "./writes";
+
+/** The whole text is checked before its first write. Only its bytes are kept, and each line is read again to be sent. */
+const TEXT_BYTES_MAX = 64 * 1024 * 1024;
+
+const FORMAT = `
+Each line is a put or a del, as in \`balsa txn\`. The writes are applied in their order, each once, and each with a revision
+of its own. For each one the command prints the number of its line, its outcome and its revision.
+Empty lines and # comments are skipped. The text has at most 64 MiB, and a mistake in any line means that nothing is sent.
+
+After a write that fails, no more are begun, but up to ${WINDOW - 1} that were under way may still be applied. A line that is not
+printed was not sent. It is no failure to delete a key that does not exist.`;
+
+async function textFrom(file: string | undefined, input: Input): Promise<Uint8Array> {
+	if (file === undefined && input.isTerminal)
+		throw usage("no writes: name a file or pipe one in; --help has the format");
+	const text = await readAll(file, input, TEXT_BYTES_MAX);
+	if (text === undefined) throw usage("the writes have more than 64 MiB; divide them among several batches");
+	return text;
+}
+
+function send(client: BalsaClient, { write }: WriteLine): Promise<Answer> {
+	if (write.kind === "put") return client.put(write.key, write.value, undefined, write.lease);
+	return write.to === undefined ? client.delete(write.key) : client.deleteRange(write.key, write.to);
+}
+
+function hasFailed({ reason }: Answer): boolean {
+	return reason !== DONE && reason !== KEY_NOT_FOUND;
+}
+
+/** @returns the answer that decides the exit code: an unknown outcome, else the first failure, else the last one */
+async function sendAll(
+	client: BalsaClient,
+	lines: Iterable<WriteLine>,
+	print: (line: WriteLine, answer: Answer) => Promise<void>,
+): Promise<Answer> {
+	const open: [WriteLine, Promise<Answer>][] = [];
+	let worst = refusal(DONE);
+	const finishOldest = async () => {
+		const [[line, sent]] = open.splice(0, 1);
+		const answer = await sent;
+		await print(line, answer);
+		if (!hasFailed(worst) || answer.reason === OUTCOME_UNKNOWN) worst = answer;
+	};
+	for (const line of lines) {
+		if (open.length === WINDOW) await finishOldest();
+		if (hasFailed(worst)) break;
+		open.push([line, send(client, line)]);
+	}
+	while (open.length > 0) await finishOldest();
+	return worst;
+}
+
+export function addBatchCommand(balsa: Command, output: Output, input: Input): void {
+	addKeyOptions(balsa.command("batch [file]"))
+		.description("Make many writes, in their order and without waiting for each. Without a file, it reads stdin.")
+		.addHelpText("after", `${FORMAT}\n${example("batch settings.txt")}`)
+		.action(async (file: string | undefined, options: KeyOptions) => {
+			const text = await textFrom(file, input);
+			const lines = () => parseWrites(text, options.hex === true);
+			let count = 0;
+			for (const _ of lines()) count++;
+			if (count === 0) return;
+			const print = async ({ number }: WriteLine, { reason, revision }: Answer) => {
+				const fields = { line: number, outcome: reasonName(reason), ...(reason === DONE ? { revision } : {}) };
+				if (options.json) line(output, fields);
+				else output.out(`${Object.values(fields).join("\t")}\n`);
+				await output.drained?.();
+			};
+			const worst = await writeOnce(options, (client) => sendAll(client, lines(), print));
+			if (hasFailed(worst)) throw failureOf(worst.reason);
+		});
+}

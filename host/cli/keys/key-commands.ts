@@ -1,0 +1,60 @@
+/** The commands put, delete and cas. */
+import { type Command, Option } from "commander";
+import { example } from "../../terminal/help";
+import type { Input } from "../../terminal/input";
+import { printDeleted, printWrite } from "../../terminal/key-output";
+import type { Output } from "../../terminal/output";
+import {
+	addBoundsOptions,
+	addKeyOptions,
+	type BoundsOptions,
+	boundsOf,
+	type KeyOptions,
+	key,
+	positive,
+	revision,
+	valueFrom,
+} from "./key-input";
+import { writeOnce } from "./writes";
+
+const STDIN_HELP = `
+Without a value, or with -, the value is what stdin has, byte for byte (a line end at its end too).
+Without a value, a terminal, /dev/null or a closed stdin is an error. An empty pipe or file is an empty value.
+To store a dash: printf - | balsa put key`;
+
+export function addKeyCommands(balsa: Command, output: Output, input: Input): void {
+	addKeyOptions(balsa.command("put <key> [value]"))
+		.description("Set a key. Prints the revision that the write made.")
+		.addOption(
+			new Option("--lease <id>", "attach the key to this lease: the key is deleted when the lease ends").argParser(
+				positive,
+			),
+		)
+		.addHelpText(
+			"after",
+			`${STDIN_HELP}\n${example("put colour blue", "put picture < picture.bin", "put --hex 00ff 0102", "put leader me --lease 17", "put -- -key -value")}`,
+		)
+		.action(async (name: string, text: string | undefined, options: KeyOptions & { lease?: number }) => {
+			const [where, value] = [key(name, options), await valueFrom(text, options, input)];
+			const { lease } = options;
+			printWrite(output, options, await writeOnce(options, (client) => client.put(where, value, undefined, lease)));
+		});
+	addBoundsOptions(addKeyOptions(balsa.command("delete <key>")))
+		.description("Delete a key, or many in one revision. Prints the revision that the deletion made.")
+		.addHelpText("after", example("delete colour", "delete --prefix room/3/", 'delete --prefix ""'))
+		.action(async (name: string, options: KeyOptions & BoundsOptions) => {
+			const [from, to] = boundsOf(name, options);
+			if (options.prefix || options.fromKey)
+				return printDeleted(output, options, await writeOnce(options, (client) => client.deleteRange(from, to)));
+			printWrite(output, options, await writeOnce(options, (client) => client.delete(from)));
+		});
+	addKeyOptions(balsa.command("cas <key>").argument("<revision>", "the revision, 0 for no such key", revision))
+		.argument("[value]")
+		.description("Compare and set: set a key only if it was last changed at a revision; 0 means it must not exist.")
+		.addHelpText("after", `${STDIN_HELP}\n${example("cas colour 7 green", "cas lock 0 mine")}`)
+		.action(async (name: string, expected: number, text: string | undefined, options: KeyOptions) => {
+			const [where, value] = [key(name, options), await valueFrom(text, options, input)];
+			const answer = await writeOnce(options, (client) => client.compareAndPut(where, expected, value));
+			printWrite(output, options, answer);
+		});
+}

@@ -1,0 +1,125 @@
+/** The commands get and range. */
+import { type Command, Option } from "commander";
+import { LINEARIZABLE, LOCAL } from "../../../core/client/node-calls";
+import { NO_LEADER, NOT_LEADER } from "../../../core/reasons";
+import { withClient } from "../../connect/connection";
+import { targetOf } from "../../connect/target";
+import { failureOf, usage } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import { printCount, printRange, printValue } from "../../terminal/key-output";
+import type { Output } from "../../terminal/output";
+import { integer, memberId } from "../../terminal/parse";
+import {
+	addBoundsOptions,
+	addKeyOptions,
+	type BoundsOptions,
+	boundsOf,
+	bytes,
+	type KeyOptions,
+	key,
+	positive,
+	revision,
+} from "./key-input";
+
+/** What to read of a range, and of which revision. */
+interface ReadOptions extends KeyOptions {
+	rev?: number;
+	limit?: number;
+	keysOnly?: boolean;
+	countOnly?: boolean;
+}
+
+interface GetOptions extends ReadOptions, BoundsOptions {
+	local?: boolean;
+	follower?: boolean;
+	from?: number;
+	notBefore?: number;
+}
+
+const NO_FOLLOWER =
+	"the member does not follow a leader, so it does not know whether its state is current: it may be removed or isolated. Read from another member, or without --follower; `balsa member list` shows the members";
+
+const RANGE_HELP = `
+Each pair is one line: in keys and values a backslash is \\\\, a tab \\t, a line end \\n, a carriage return \\r, and
+each byte of another control character, or that is no UTF-8, \\xHH. --hex and --json have their own forms.
+When a limit leaves some out, a line on stderr says so, and with --json a last line: {"more":true,"nextHex":…}.`;
+
+function addReadOptions(command: Command): Command {
+	return command
+		.addOption(new Option("--rev <revision>", "read the state of this revision").argParser(positive))
+		.addOption(new Option("--limit <pairs>", "most pairs").argParser(integer(1, 1_000_000)))
+		.addOption(new Option("--keys-only", "print no values").conflicts("countOnly"))
+		.option("--count-only", "print only how many keys there are");
+}
+
+async function readRange(output: Output, from: Uint8Array, to: Uint8Array, options: ReadOptions): Promise<void> {
+	const { countOnly, keysOnly, limit, rev } = options;
+	if (countOnly && limit !== undefined) throw usage("--count-only counts all keys: leave out --limit");
+	if (countOnly) printCount(output, options, await withClient(options, (client) => client.count(from, to, rev)));
+	else {
+		const wanted = { keysOnly: keysOnly === true, limit: limit ?? 0, revision: rev ?? 0 };
+		printRange(output, options, await withClient(options, (client) => client.range(from, to, wanted)));
+	}
+}
+
+/** Reads a key from one member. */
+async function getFromMember(output: Output, name: string, options: GetOptions): Promise<void> {
+	const where = key(name, options);
+	const how = options.local ? LOCAL : LINEARIZABLE;
+	const member = options.from ?? (await targetOf(options)).members[0].id;
+	const notBefore = options.notBefore ?? 0;
+	const answer = await withClient(options, (client) => client.getFrom(member, how, where, notBefore));
+	const isLost = answer.reason === NO_LEADER || answer.reason === NOT_LEADER;
+	if (isLost && options.follower) throw failureOf(answer.reason, NO_FOLLOWER);
+	printValue(output, options, name, answer, options.local === true);
+}
+
+async function get(output: Output, name: string, options: GetOptions): Promise<void> {
+	const { countOnly, follower, from, fromKey, keysOnly, limit, local, notBefore, prefix, rev } = options;
+	const isRange = prefix || fromKey || keysOnly || countOnly || limit !== undefined;
+	if (local && follower) throw usage("a read is either --local or --follower");
+	if (local || follower) {
+		if (isRange || rev !== undefined)
+			throw usage("one member serves only the present value of one key: leave out --local and --follower");
+		return getFromMember(output, name, options);
+	}
+	if (from !== undefined || notBefore !== undefined)
+		throw usage("--from and --not-before go with --local or --follower");
+	if (isRange) return readRange(output, ...boundsOf(name, options), options);
+	const where = key(name, options);
+	printValue(output, options, name, await withClient(options, (client) => client.getAt(where, rev ?? 0)), false);
+}
+
+export function addReadCommands(balsa: Command, output: Output): void {
+	addReadOptions(addBoundsOptions(addKeyOptions(balsa.command("get <key>"))))
+		.description(
+			"Print the value of a key, and a line end; or the keys and values of many keys, as `balsa range` does. A pipe or a file gets the exact bytes of a value, and a terminal gets escapes for its control characters.",
+		)
+		.option("--follower", "let one member serve the read itself, linearizably")
+		.option(
+			"--local",
+			"read the state of one member, however old it is; stderr shows its age, even if the key is missing",
+		)
+		.addOption(new Option("--from <member>", "id of that member (default: the first one)").argParser(memberId))
+		.addOption(
+			new Option("--not-before <revision>", "wait until that member has reached this revision").argParser(revision),
+		)
+		.addHelpText(
+			"after",
+			example(
+				"get colour",
+				"get colour --json",
+				"get colour --rev 7",
+				"get --prefix room/3/",
+				'get --prefix "" --count-only',
+				"get colour --local --from 2",
+			),
+		)
+		.action((name: string, options: GetOptions) => get(output, name, options));
+	addReadOptions(addKeyOptions(balsa.command("range [from] [to]")))
+		.description("Print the keys from FROM up to, not including, TO: key, tab, value; without TO, up to the last key.")
+		.addHelpText("after", `${RANGE_HELP}\n${example("range", "range a m --limit 10")}`)
+		.action((from = "", to = "", options: ReadOptions) =>
+			readRange(output, bytes(from, options, "key"), bytes(to, options, "key"), options),
+		);
+}

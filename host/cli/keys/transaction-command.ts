@@ -1,0 +1,75 @@
+/** The commands txn and compact. */
+import type { Command } from "commander";
+import { TIMEOUT_MS } from "../../../core/client/timing";
+import { BAD_REQUEST, COMPACTED, REQUEST_TOO_LARGE } from "../../../core/reasons";
+import { addConnectionOptions } from "../../connect/connection";
+import { failureOf, usage } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import { type Input, readAll } from "../../terminal/input";
+import { check, printTransaction } from "../../terminal/key-output";
+import type { Output } from "../../terminal/output";
+import { addKeyOptions, type KeyOptions, positive } from "./key-input";
+import { parseTransaction } from "./transaction-text";
+import { writeOnce } from "./writes";
+
+/** A request has at most 1,280 bytes, and no byte of it takes more than four characters. */
+const TEXT_BYTES_MAX = 65_536;
+
+const FORMAT = `
+The text has three parts, as for etcdctl, and an empty line ends each: comparisons, the requests if all of them hold,
+and the requests if not.
+
+  mod("colour") = "7"             also create, version, lease (a number) and value, with =, !=, < and >
+
+  put colour green                also put --lease=17 KEY VALUE
+  del --prefix room/3/            also del KEY, del KEY END, del --from-key KEY
+
+  get colour                      also with END, --prefix, --from-key, --limit=N and --keys-only
+
+A key that does not exist has version, create and mod 0. A word with spaces needs quotes; in double quotes, the escapes
+are those of \`balsa range\`. Every get shows the state after the transaction. A # begins a comment at the start of a
+line, and behind a whole request or comparison. A line with only a comment does not end a part.
+It prints SUCCESS if the comparisons held, else FAILURE, and then the revision. The exit code is 0 for both.`;
+
+async function textFrom(file: string | undefined, input: Input): Promise<Uint8Array> {
+	if (file === undefined && input.isTerminal)
+		throw usage(
+			"no transaction: name a file, pipe one in, or type one after `-`, ended by Ctrl-D; --help has the format",
+		);
+	const text = await readAll(file, input, TEXT_BYTES_MAX);
+	if (text === undefined)
+		throw failureOf(REQUEST_TOO_LARGE, "the text has more than 64 KiB, which no transaction has; divide it");
+	return text;
+}
+
+export function addTransactionCommands(balsa: Command, output: Output, input: Input): void {
+	addKeyOptions(balsa.command("txn [file]"))
+		.description("Compare keys, then change several in one revision, or none. Without a file, it reads stdin.")
+		.addHelpText(
+			"after",
+			`${FORMAT}\n${example("txn swap.txt", "txn swap.txt --json")}\n  printf 'version("lock") = "0"\\n\\nput lock me\\n\\nget lock\\n' | balsa txn`,
+		)
+		.action(async (file: string | undefined, options: KeyOptions) => {
+			const { comparisons, elses, thens } = parseTransaction(await textFrom(file, input), options.hex === true);
+			const answer = await writeOnce(options, (client) => client.transact(comparisons, thens, elses));
+			if (answer.reason === BAD_REQUEST)
+				throw failureOf(BAD_REQUEST, "two requests of one part change the same key; a revision has one state of a key");
+			if (answer.reason === REQUEST_TOO_LARGE)
+				throw failureOf(REQUEST_TOO_LARGE, "the transaction is longer than a request; divide it");
+			printTransaction(output, options, answer, answer.holds ? thens : elses);
+		});
+	addConnectionOptions(balsa.command("compact").argument("<revision>", "the oldest one to keep", positive), TIMEOUT_MS)
+		.option("--json", "print the fields as JSON")
+		.description("Forget what keys were before a revision. A store with a full history does this by itself.")
+		.addHelpText("after", example("compact 1200"))
+		.action(async (revision: number, options: KeyOptions) => {
+			const answer = await writeOnce(options, (client) => client.compact(revision));
+			if (answer.reason === COMPACTED)
+				throw failureOf(
+					COMPACTED,
+					"the store has already forgotten what was before that revision; there is nothing to do",
+				);
+			check(answer);
+			output.out(options.json ? `${JSON.stringify({ compacted: revision })}\n` : `compacted to revision ${revision}\n`);
+		});
+}

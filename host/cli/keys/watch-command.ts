@@ -1,0 +1,97 @@
+/** The command watch. */
+import type { Command } from "commander";
+import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../../core/reasons";
+import { type WatchEvent, WatchFailure } from "../../../platform/node/client/client";
+import { NO_END } from "../../../platform/node/client/data";
+import { withClient } from "../../connect/connection";
+import { type CommandFailure, failureOf } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import { check, escaped, field, line } from "../../terminal/key-output";
+import type { Output } from "../../terminal/output";
+import { hexOf } from "../../terminal/parse";
+import {
+	addBoundsOptions,
+	addKeyOptions,
+	type BoundsOptions,
+	boundsOf,
+	type KeyOptions,
+	key,
+	positive,
+} from "./key-input";
+
+interface WatchOptions extends KeyOptions, BoundsOptions {
+	rev?: number;
+	prevValue?: boolean;
+}
+
+/** @returns a signal for Ctrl-C, `kill`, or a reader that has closed the pipe; and what ends the listening */
+export function ending(): { readonly signal: AbortSignal; readonly ignore: () => void } {
+	const controller = new AbortController();
+	const stop = (): void => controller.abort();
+	process.once("SIGINT", stop).once("SIGTERM", stop);
+	process.stdout.once("error", stop);
+	const ignore = (): void => {
+		process.off("SIGINT", stop).off("SIGTERM", stop);
+		process.stdout.off("error", stop);
+	};
+	return { signal: controller.signal, ignore };
+}
+
+function printEvent(output: Output, options: WatchOptions, event: WatchEvent): void {
+	const { before, createRevision, isDeletion, key, lease, modRevision, value, version } = event;
+	const isHex = options.hex === true;
+	const text = (bytes: Uint8Array) => (isHex ? hexOf(bytes) : escaped(bytes));
+	const type = isDeletion ? "delete" : "put";
+	if (options.json) {
+		const now = isDeletion ? {} : { ...field("value", value, isHex), createRevision, version, lease };
+		const old =
+			before === undefined ? {} : { ...field("prevValue", before.value, isHex), prevRevision: before.modRevision };
+		return line(output, { revision: modRevision, type, ...field("key", key, isHex), ...now, ...old });
+	}
+	const columns = [String(modRevision), type, text(key), isDeletion ? "" : text(value)];
+	if (options.prevValue) columns.push(before === undefined ? "" : text(before.value));
+	output.out(`${columns.join("\t")}\n`);
+}
+
+async function watch(output: Output, options: WatchOptions, name: string): Promise<void> {
+	const [from, to] = options.prefix || options.fromKey ? boundsOf(name, options) : [key(name, options)];
+	await withClient(options, async (client) => {
+		// This read says whether the cluster serves, and from which revision on "now" is.
+		const present = await client.get(from.length === 0 ? NO_END : from);
+		if (present.reason !== DONE && present.reason !== KEY_NOT_FOUND) check(present);
+		const revision = options.rev ?? present.revision + 1;
+		const ahead = revision > present.revision + 1 ? ` (the store is at ${present.revision})` : "";
+		// Ctrl-C may follow the line at once.
+		const { signal, ignore } = ending();
+		if (!options.json) output.error(`watching from revision ${revision} on${ahead}; Ctrl-C ends`);
+		try {
+			const wanted = { withBefore: options.prevValue === true, revision, signal };
+			for await (const { events } of client.watch(from, to, wanted))
+				for (const event of events) printEvent(output, options, event);
+		} catch (error) {
+			throw error instanceof WatchFailure ? failureOfWatch(error) : error;
+		} finally {
+			ignore();
+		}
+	});
+}
+
+function failureOfWatch({ oldest, reason }: WatchFailure): CommandFailure {
+	if (reason !== COMPACTED) return failureOf(reason);
+	return failureOf(reason, `the history begins at revision ${oldest}: read the keys, or watch with --rev ${oldest}`);
+}
+
+export function addWatchCommand(balsa: Command, output: Output): void {
+	addBoundsOptions(addKeyOptions(balsa.command("watch <key>")))
+		.description("Print each change of a key as it happens, until Ctrl-C: revision, put or delete, key, value.")
+		.option("--rev <revision>", "begin at this revision, which may be past; without it, now", positive)
+		.option("--prev-value", "also print the value before the change")
+		.addHelpText(
+			"after",
+			`
+Columns are separated by tabs, with the same escapes as in \`balsa range\`. No change is left out or printed twice, also
+when members fail. If the watch was away for longer than the history lasts, it ends as COMPACTED.
+${example("watch colour", "watch devices/ --prefix --prev-value", "watch '' --prefix --rev 1 --json")}`,
+		)
+		.action(async (name: string, options: WatchOptions) => watch(output, options, name));
+}

@@ -1,0 +1,172 @@
+/** What `balsa lock` and `balsa elect` do while they hold a lock or lead: run a command, or wait for Ctrl-C. */
+import { constants } from "node:os";
+import type { Command } from "commander";
+import { RecipeFailure } from "../../../core/client/recipes/driver";
+import type { LineOptions, Ownership } from "../../../core/client/recipes/line";
+import { TIMEOUT_MS } from "../../../core/client/timing";
+import { DONE, reasonName } from "../../../core/reasons";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import { addConnectionOptions, type ConnectionOptions, withClient } from "../../connect/connection";
+import { CommandFailure, failureOf, refused } from "../../terminal/exit";
+import { logOf, type Output } from "../../terminal/output";
+import { integer, milliseconds } from "../../terminal/parse";
+import { Job } from "./job";
+
+/** It was lost while the command ran. sysexits.h has this number for what may work at another time. */
+const EXIT_LOST = 75;
+/** As for a shell: there is no such program; and what is added to the number of the signal that ended the program. */
+const EXIT_NOT_FOUND = 127;
+const EXIT_SIGNAL = 128;
+const SECONDS_MAX = 86_400;
+/** Closing the session only helps other clients. */
+const CLOSE_TIMEOUT_MS = 1000;
+const GRACE_MS = 5000;
+/** These end the command. */
+const ENDING: readonly NodeJS.Signals[] = ["SIGTERM", "SIGHUP"];
+/** Ctrl-C and Ctrl-\. The command decides what they mean. */
+const TYPED: readonly NodeJS.Signals[] = ["SIGINT", "SIGQUIT"];
+
+export interface HoldOptions extends ConnectionOptions {
+	ttl: number;
+	grace: number;
+	wait?: number;
+}
+
+/** For the help of both commands. */
+export const HOLD_HELP = `
+COMMAND has the fencing token in BALSA_TOKEN and the key that exists meanwhile in BALSA_KEY (docs/recipes.md). Without
+COMMAND, it lasts until Ctrl-C.
+
+COMMAND and all processes that it has started end before the release: they get SIGTERM, and SIGKILL after --grace. This
+happens when COMMAND's first process ends, when balsa gets SIGTERM or SIGHUP, and when it is lost, for example because no
+member can be reached. A daemon that begins its own session (setsid) runs on.
+After SIGKILL of balsa, others wait until --ttl is over. COMMAND's process group is killed too, except at a terminal:
+there COMMAND runs on, beside the next holder.
+
+Exit codes: that of COMMAND; 1 if the time of --wait was over first; ${EXIT_LOST} if it was lost.`;
+
+export function addHoldOptions(command: Command): Command {
+	return addConnectionOptions(command, TIMEOUT_MS)
+		.option("--ttl <seconds>", "how long others wait if this machine dies", integer(1, SECONDS_MAX), 10)
+		.option("--grace <ms>", "how long the command may take to end, before it gets SIGKILL", milliseconds, GRACE_MS)
+		.option("--wait <ms>", "give up after this time; without it, wait as long as it takes", milliseconds);
+}
+
+/** Ctrl-C and `kill`, from now until `ignore`. */
+class Signals {
+	readonly first: Promise<NodeJS.Signals>;
+	/** Gets each signal. */
+	hear: (signal: NodeJS.Signals) => void = () => undefined;
+	readonly #listen: (signal: NodeJS.Signals) => void;
+
+	constructor() {
+		let found: (signal: NodeJS.Signals) => void;
+		this.first = new Promise((resolve) => {
+			found = resolve;
+		});
+		this.#listen = (signal) => {
+			found(signal);
+			this.hear(signal);
+		};
+		for (const signal of [...ENDING, ...TYPED]) process.on(signal, this.#listen);
+	}
+
+	ignore(): void {
+		for (const signal of [...ENDING, ...TYPED]) process.off(signal, this.#listen);
+	}
+}
+
+function lost(what: string): CommandFailure {
+	return new CommandFailure(
+		EXIT_LOST,
+		`LOST: ${what} was lost, and another program may have it; check the cluster with \`balsa status\`, then start again`,
+	);
+}
+
+/** Runs a command until all its processes have ended. @throws CommandFailure with its exit code, unless that is 0 */
+async function run(
+	words: readonly string[],
+	owned: Ownership,
+	what: string,
+	signals: Signals,
+	graceMs: number,
+): Promise<void> {
+	const job = new Job(words, { BALSA_TOKEN: String(owned.token), BALSA_KEY: Buffer.from(owned.key).toString() });
+	let ending: Promise<void> | undefined;
+	const end = (signal: NodeJS.Signals) => (ending ??= job.end(signal, graceMs));
+	let isLost = false;
+	void owned.ended.then(() => {
+		isLost = true;
+		return end("SIGTERM");
+	});
+	signals.hear = (signal) => {
+		if (ENDING.includes(signal) && ending === undefined) void end(signal);
+		// A terminal tells all programs in the foreground by itself.
+		else if (ENDING.includes(signal) || !job.isAtTerminal) job.signal(signal);
+	};
+	const [code, signal] = await job.exited.catch((error: Error) => {
+		throw new CommandFailure(EXIT_NOT_FOUND, `the command does not start: ${error.message}`);
+	});
+	await end("SIGTERM");
+	if (isLost) throw lost(what);
+	const exitCode = code ?? EXIT_SIGNAL + (signal === null ? 0 : constants.signals[signal]);
+	if (exitCode !== 0) throw new CommandFailure(exitCode, "");
+}
+
+/** As `withClient`, for tasks that use recipes. */
+export async function withRecipes<Result>(
+	options: ConnectionOptions,
+	task: (client: BalsaClient) => Promise<Result>,
+): Promise<Result> {
+	try {
+		return await withClient(options, task);
+	} catch (error) {
+		throw error instanceof RecipeFailure ? failureOf(error.reason) : error;
+	}
+}
+
+/**
+ * Waits for an ownership, uses it, and releases it.
+ * @param what people call it
+ * @param words of the command to run; empty to wait for Ctrl-C
+ */
+export async function hold(
+	options: HoldOptions,
+	output: Output,
+	what: string,
+	words: readonly string[],
+	own: (client: BalsaClient, wait: LineOptions) => Promise<Ownership | undefined>,
+): Promise<void> {
+	const signals = new Signals();
+	const log = logOf(output);
+	let delay = DONE;
+	const wait = {
+		onDelay: (reason: number) => {
+			if (delay === DONE && options.wait === undefined)
+				log.error(`balsa: note: ${reasonName(reason)}; still trying for ${what} (--wait limits that)`);
+			delay = reason;
+		},
+		seconds: options.ttl,
+		stop: signals.first,
+		...(options.wait === undefined ? {} : { waitMs: options.wait }),
+	};
+	const use = async (client: BalsaClient): Promise<void> => {
+		const owned = await own(client, wait);
+		if (owned === undefined) {
+			const signal = await Promise.race([signals.first, undefined]);
+			if (signal !== undefined) throw new CommandFailure(EXIT_SIGNAL + constants.signals[signal], "");
+			if (delay !== DONE) throw failureOf(delay);
+			throw refused(`TAKEN: another program has ${what}; try again, or wait longer (--wait)`);
+		}
+		try {
+			if (words.length > 0) return await run(words, owned, what, signals, options.grace);
+			log.out(`${what}: token ${owned.token}, key ${Buffer.from(owned.key).toString()}\n`);
+			const signal = await Promise.race([signals.first, owned.ended]);
+			if (signal === undefined) throw lost(what);
+		} finally {
+			await owned.release();
+			await client.closeSession(CLOSE_TIMEOUT_MS);
+		}
+	};
+	await withRecipes(options, use).finally(() => signals.ignore());
+}

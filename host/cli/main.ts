@@ -1,0 +1,149 @@
+/** The `balsa` command with all its subcommands and exit codes. */
+
+import { Command, CommanderError } from "commander";
+import { VERSION } from "../paths";
+import { CommandFailure, EXIT_DONE, EXIT_REFUSED, EXIT_USAGE } from "../terminal/exit";
+import { type Input, PROCESS_INPUT } from "../terminal/input";
+import { logOf, type Output, PROCESS_OUTPUT } from "../terminal/output";
+import { addAdoptCommand } from "./boards/adopt-command";
+import { addEsp32Commands } from "./boards/esp32-commands";
+import { addNewCommand } from "./boards/new-command";
+import { addUpdateCommand } from "./boards/update-command";
+import { addNetCommands, addNodeCommands } from "./cluster-commands";
+import { addCompletionCommand } from "./completion";
+import { addGatewayCommand } from "./gateway-command";
+import { addBatchCommand } from "./keys/batch-command";
+import { addKeyCommands } from "./keys/key-commands";
+import { addLeaseCommands } from "./keys/lease-commands";
+import { addReadCommands } from "./keys/read-commands";
+import { addTransactionCommands } from "./keys/transaction-command";
+import { addWatchCommand } from "./keys/watch-command";
+import { addLeaderCommands } from "./leader-commands";
+import { addLockCommands } from "./locks/lock-commands";
+import { addLogCommand } from "./log-command";
+import { addMemberCommands } from "./member-commands";
+import { addBackupCommands } from "./node/backup-commands";
+import { addFlashCommands } from "./node/flash-command";
+import { addFormatCommand } from "./node/format";
+import { addMigrateCommand } from "./node/migrate-command";
+import { addProvisionCommand } from "./node/provision";
+import { addRecoverCommand } from "./node/recover";
+import { addServeCommand } from "./node/serve";
+import { addSecretCommands } from "./secret-command";
+import { addStartCommand } from "./start-command";
+import { addStatusCommand } from "./status-command";
+import { addTraceCommand } from "./trace-command";
+import { addUserCommands } from "./user-command";
+import { addViewCommand } from "./view-command";
+
+const EXAMPLES = `
+Examples:
+  balsa new pump                      write a project: a program for the boards, with its test
+  balsa start                         boot five emulated boards on this machine
+  balsa put colour blue               set a key in that cluster
+  balsa put picture < picture.bin     the same with a value from stdin
+  balsa get colour                    print its value
+  balsa cas colour 7 green            set it only if its revision is still 7
+  balsa range a m                     the keys from "a" up to, not including, "m"
+  balsa get --prefix room/3/          the keys that begin with "room/3/"
+  balsa txn swap.txt                  compare, and then change several keys in one revision, or none
+  balsa lease grant 60                begin a lease, whose keys live as long as it does
+  balsa watch colour                  print each change of the key, until Ctrl-C
+  balsa lock backup -- ./backup.sh    run a command while no other program has the lock
+  balsa status                        one line for each member
+  balsa log --follow                  what happens in the cluster: boots, elections, problems
+  balsa trace colour                  the way of the key's last write through the members, with times
+  balsa view                          see the cluster in a browser
+  balsa transfer 2                    have the leader hand over to member 2
+  balsa member list                   who the members are, and how far each has copied the log
+  balsa node kill 2                   cut the power of member 2 (kill -9)
+  balsa flash inspect 1.flash         what the flash of a stopped member holds
+  balsa backup cluster.balsa          save all keys and leases; \`balsa restore\` makes a new cluster of them
+  balsa gateway                       serve etcd's API, for etcdctl and etcd's client libraries
+  balsa net cut 1 2                   cut the cable between members 1 and 2
+  balsa get colour --cluster 192.168.1.21:7070,192.168.1.22:7070 --cluster-id 8f0c9a3b5d17e642
+
+Exit codes:
+  0  done
+  1  refused: it did not happen (the error's name is on stderr)
+  2  the command line is wrong: nothing was tried
+  3  outcome unknown: no answer in time, it may have happened`;
+
+/** @returns the command with all its subcommands */
+export function program(output: Output, input: Input): Command {
+	const balsa = new Command("balsa")
+		.description("A replicated, linearizable key-value store on microcontrollers: its clients and its local cluster.")
+		.version(VERSION, "--version", "print the version of Balsa")
+		.configureOutput({
+			writeOut: (text) => output.out(text),
+			writeErr: (text) => output.error(text.replace(/\n$/, "")),
+			outputError: (text, write) => write(text.replace(/^error: /, "balsa: ")),
+		})
+		.exitOverride()
+		.showHelpAfterError("(balsa --help, or balsa COMMAND --help, says more)")
+		.enablePositionalOptions()
+		.addHelpText("after", EXAMPLES);
+	addNewCommand(balsa, output);
+	addStartCommand(balsa);
+	addKeyCommands(balsa, output, input);
+	addReadCommands(balsa, output);
+	addTransactionCommands(balsa, output, input);
+	addBatchCommand(balsa, output, input);
+	addLeaseCommands(balsa, output);
+	addWatchCommand(balsa, output);
+	addLockCommands(balsa, output);
+	addStatusCommand(balsa, output);
+	addLogCommand(balsa, output);
+	addTraceCommand(balsa, output);
+	addViewCommand(balsa, logOf(output));
+	addLeaderCommands(balsa, output);
+	addMemberCommands(balsa, output);
+	addNodeCommands(balsa, output);
+	addNetCommands(balsa, output);
+	addEsp32Commands(balsa, output);
+	addAdoptCommand(balsa, output);
+	addFormatCommand(balsa, output);
+	addProvisionCommand(balsa, output);
+	addSecretCommands(balsa, output);
+	addUserCommands(balsa, output);
+	addUpdateCommand(balsa, output);
+	addServeCommand(balsa, logOf(output));
+	addGatewayCommand(balsa, logOf(output));
+	addFlashCommands(balsa, output);
+	addRecoverCommand(balsa, output);
+	addBackupCommands(balsa, output);
+	addMigrateCommand(balsa, output);
+	addCompletionCommand(balsa, output);
+	return balsa;
+}
+
+/** An empty `BALSA_CLUSTER=` in a shell or a unit file counts as not set. */
+function unsetEmptyVariables(): void {
+	for (const name of Object.keys(process.env))
+		if (name.startsWith("BALSA_") && process.env[name] === "") delete process.env[name];
+}
+
+/**
+ * Runs one command line.
+ * @param words arguments after `balsa`
+ * @returns the exit code
+ */
+export async function main(
+	words: readonly string[],
+	output: Output = PROCESS_OUTPUT,
+	input: Input = PROCESS_INPUT,
+): Promise<number> {
+	unsetEmptyVariables();
+	try {
+		await program(output, input).parseAsync(words, { from: "user" });
+		return EXIT_DONE;
+	} catch (error) {
+		if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_DONE : EXIT_USAGE;
+		if (error instanceof CommandFailure) {
+			if (error.message !== "") output.error(`balsa: ${error.message}`);
+			return error.exitCode;
+		}
+		output.error(`balsa: ${error instanceof Error ? error.message : String(error)}`);
+		return EXIT_REFUSED;
+	}
+}

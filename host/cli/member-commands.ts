@@ -1,0 +1,319 @@
+/** The command member: changes the members, and the values that all members share. */
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { type Configuration, isVoting, PRIORITY_MAX } from "../../core/configuration";
+import { UNREACHABLE } from "../../core/reasons";
+import { mixedLoopback, unusableAddress } from "../../core/text/address-check";
+import { BalsaClient, type Status } from "../../platform/node/client/client";
+import {
+	type Incarnation,
+	incarnationName,
+	type Membership,
+	type Newcomer,
+	type Place,
+} from "../../platform/node/client/membership";
+import { hasAddress } from "../../platform/node/drivers/names";
+import { addressName, addressNumber } from "../../platform/node/drivers/network";
+import { Administration, type Priority } from "../admin/administration";
+import { GIVE_NEW_KEY, lacksKey } from "../admin/key-problems";
+import { membersJson, memberTable } from "../admin/member-table";
+import { MEMBER_PORT } from "../cluster/switch/addresses";
+import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
+import { resolveMember, type Target, targetOf } from "../connect/target";
+import { failureOf, refused, usage } from "../terminal/exit";
+import { example } from "../terminal/help";
+import type { Output } from "../terminal/output";
+import { integer, type MemberAddress, type MemberName, memberAddress, memberId, memberName } from "../terminal/parse";
+
+interface MemberOptions extends ConnectionOptions {
+	json?: boolean;
+}
+
+interface NewcomerOptions extends MemberOptions {
+	/** The id of this request; its value does not matter. */
+	address?: MemberAddress;
+	witness?: boolean;
+}
+
+interface AddOptions extends NewcomerOptions {
+	learner?: boolean;
+}
+
+interface SetOptions extends MemberOptions {
+	lease?: number;
+	quietAfter?: number;
+	level?: number;
+	priority?: Priority[];
+}
+
+/** Time limit of a change: a board may have much to copy. */
+const TIMEOUT_MS = 60_000;
+const LIST_TIMEOUT_MS = 10_000;
+const STATUS_MS = 3000;
+/** The leader's limit for leases: shorter than the shortest election timeout, with the largest allowed clock error. */
+const leaseMs = integer(0, 60_000);
+/** An hour. */
+const quietMs = integer(0, 3_600_000);
+const level = integer(1, 0xffff);
+const priorityNumber = integer(0, PRIORITY_MAX);
+
+/** Collects repeated values ID=N. */
+function priority(text: string, before: readonly Priority[] = []): Priority[] {
+	const [id, number, ...rest] = text.split("=");
+	if (number === undefined || rest.length > 0) throw new InvalidArgumentError("It must be ID=N.");
+	return [...before, { id: memberId(id), priority: priorityNumber(number) }];
+}
+
+/** The tools of a command. */
+interface Hands {
+	readonly administration: Administration;
+	readonly client: BalsaClient;
+	readonly target: Target;
+	readonly output: Output;
+}
+
+/** Runs a command: prints its stages on stderr as they happen, and the members at the end. */
+async function run(
+	options: MemberOptions,
+	output: Output,
+	work: (hands: Hands) => Promise<{ membership: Membership; done: string }>,
+): Promise<void> {
+	const target = await targetOf(options);
+	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
+	const stages: string[] = [];
+	const stage = (text: string) => {
+		stages.push(text);
+		output.error(text);
+	};
+	try {
+		const administration = new Administration(client, { timeoutMs: options.timeout, stage });
+		const { done, membership } = await work({ administration, client, target, output });
+		const warning = mixedLoopback(membership.configuration);
+		if (warning !== "") output.error(`balsa: warning: ${warning}`);
+		if (options.json) output.out(`${JSON.stringify({ done, stages, ...membersJson(membership) })}\n`);
+		else output.out(`done: ${done}\n`);
+	} finally {
+		client.destroy();
+	}
+}
+
+/** Warns of a node that cannot hear the leader: during a rotation, the old key still reaches both. */
+async function checkKey(id: number, node: Status, hands: Hands): Promise<void> {
+	if (node.keyId === 0) return;
+	const { status } = await hands.client.status((await hands.administration.page()).leader, STATUS_MS);
+	if (status === undefined || !lacksKey(node, status)) return;
+	hands.output.error(
+		`balsa: warning: OTHER_KEY: node ${id} has key ${node.keyId} and the cluster uses key ${status.keyId}, so the node cannot catch up. Once it is a learner, ${GIVE_NEW_KEY}`,
+	);
+}
+
+/** Finds out a new node's incarnation, whether it is a witness, and the address at which the others reach it. */
+async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands): Promise<Newcomer> {
+	const { client, target } = hands;
+	const { id } = name;
+	const board = options.address === undefined ? target.boards?.find((candidate) => candidate.id === id) : undefined;
+	if (options.address === undefined && target.boards !== undefined && board === undefined)
+		throw refused(`NO_SUCH_BOARD: no board ${id} runs here: \`balsa node add ${id}\` starts one`);
+	const named = target.members.find((member) => member.id === id);
+	const where = options.address === undefined ? named : await resolveMember({ ...options.address, id });
+	if (where === undefined || !hasAddress(where))
+		throw usage(`--address HOST:PORT must give the address of member ${id}`);
+	client.learn(where);
+	const isAsked = name.incarnation === undefined;
+	const status = isAsked ? (await client.status(id, Math.min(STATUS_MS, options.timeout))).status : undefined;
+	const incarnation = name.incarnation ?? status?.incarnation;
+	if (incarnation === undefined)
+		throw failureOf(
+			UNREACHABLE,
+			`${where.address}:${where.port} does not answer as member ${id} of this cluster: \`balsa format --join\` prepares it, with the same --secret-file if the cluster has a key; ${id}.INCARNATION adds it without asking it`,
+		);
+	if (status !== undefined && options.witness && status.witness !== 1)
+		throw refused(`NOT_A_WITNESS: ${incarnationName({ id, incarnation })} was formatted to keep the state`);
+	// Emulated boards reach each other at other addresses than the host reaches them.
+	const reached = board === undefined ? where : { address: board.virtualAddress, port: MEMBER_PORT };
+	const problem = unusableAddress(addressNumber(reached.address), reached.port);
+	if (problem !== "") throw usage(`BAD_ADDRESS: ${problem}`);
+	if (status !== undefined) await checkKey(id, status, hands);
+	const isWitness = options.witness === true || status?.witness === 1;
+	return { id, incarnation, isWitness, address: addressNumber(reached.address), port: reached.port };
+}
+
+/** Adds a node as a learner, unless an earlier command came that far. */
+async function addLearner({ administration }: Hands, place: Newcomer): Promise<Membership> {
+	const there = (await administration.page()).find(place);
+	if (there === undefined || isVoting(there.role)) return administration.add(place);
+	// The earlier change may not be committed yet. To set nothing waits for that.
+	if (there.address === place.address && there.port === place.port) return administration.set({});
+	const name = incarnationName(place);
+	throw refused(
+		`ALREADY_A_MEMBER: ${name} is a learner at ${addressName(there.address)}:${there.port} already. If that address is wrong, \`balsa member remove ${name}\` comes first`,
+	);
+}
+
+/** @param isLast true if the last of several incarnations is meant; otherwise the user must name one */
+async function memberOf({ administration }: Hands, name: MemberName, isLast: boolean): Promise<Incarnation> {
+	if (name.incarnation !== undefined) return { id: name.id, incarnation: name.incarnation };
+	const found = (await administration.page()).incarnationsOf(name.id);
+	if (found.length === 0) throw refused(`NO_SUCH_MEMBER: ${name.id} is not a member`);
+	if (found.length > 1 && !isLast)
+		throw refused(`TWO_INCARNATIONS: name one of the incarnations ${found.map(incarnationName).join(" or ")}`);
+	return found[found.length - 1];
+}
+
+/** @returns the incarnation that `place` replaces: the other one of the same node */
+async function replacedOf({ administration }: Hands, name: MemberName, place: Place): Promise<Incarnation> {
+	if (name.incarnation !== undefined) return { id: name.id, incarnation: name.incarnation };
+	const found = (await administration.page()).incarnationsOf(name.id);
+	const old = found.find((each) => incarnationName(each) !== incarnationName(place));
+	if (old !== undefined) return old;
+	if (found.length === 0) throw refused(`NO_SUCH_MEMBER: ${name.id} is not a member`);
+	throw refused(
+		`SAME_INCARNATION: ${incarnationName(place)} cannot replace itself: \`balsa node renew ${name.id}\` creates its next incarnation`,
+	);
+}
+
+const addressOption = () =>
+	new Option(
+		"--address <host:port>",
+		"address at which the other members reach it; not needed for boards of this machine",
+	).argParser(memberAddress);
+
+const witnessOption = () =>
+	new Option(
+		"--witness",
+		"it is a witness: it votes but keeps no state. Needed only with ID.INCARNATION; otherwise the node reports it itself",
+	);
+
+const STAGES = `
+Stages stand on stderr as they come: learner, catching up 812/1024 (what it holds of the log), joint, done.
+Who votes is changed only when a newcomer has caught up. A command that was interrupted may be typed again.`;
+
+export function addMemberCommands(balsa: Command, output: Output): void {
+	const member = balsa
+		.command("member")
+		.description("List, add, promote, remove and replace members of the cluster, and set what they share.")
+		.addHelpText("after", example("member list", "member add 6", "member replace 2 6"));
+	const command = (name: string, timeoutMs = TIMEOUT_MS) =>
+		addConnectionOptions(member.command(name), timeoutMs).option("--json", "print one line of JSON at the end");
+
+	command("list", LIST_TIMEOUT_MS)
+		.description("Print the members as the leader knows them, and how far each has copied the log.")
+		.addHelpText("after", example("member list", "member list --json"))
+		.action(async (options: MemberOptions) => {
+			const target = await targetOf(options);
+			const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
+			try {
+				const page = await new Administration(client, { timeoutMs: options.timeout, stage: () => {} }).page();
+				output.out(options.json ? `${JSON.stringify(membersJson(page))}\n` : `${memberTable(page).join("\n")}\n`);
+			} finally {
+				client.destroy();
+			}
+		});
+
+	command("add")
+		.argument("<member>", "ID, or ID.INCARNATION, of a node that was formatted to join", memberName)
+		.addOption(addressOption())
+		.addOption(witnessOption())
+		.option("--learner", "keep it a learner: it gets the log but does not vote; `promote` lets it vote later")
+		.description("Add a node: it copies the log, and votes once it has caught up.")
+		.addHelpText("after", `${STAGES}\n${example("member add 6", "member add 6 --address 192.168.1.16:7000")}`)
+		.action((name: MemberName, options: AddOptions) =>
+			run(options, output, async (hands) => {
+				const place = await newcomer(name, options, hands);
+				const added = await addLearner(hands, place);
+				if (options.learner) return { membership: added, done: `${incarnationName(place)} is a learner` };
+				return {
+					membership: await hands.administration.promote(place),
+					done: `${incarnationName(place)} votes`,
+				};
+			}),
+		);
+
+	command("promote")
+		.argument("<member>", "ID, or ID.INCARNATION, of a learner", memberName)
+		.description("Let a learner vote once it has caught up.")
+		.addHelpText("after", `${STAGES}\n${example("member promote 6")}`)
+		.action((name: MemberName, options: MemberOptions) =>
+			run(options, output, async (hands) => {
+				const member = await memberOf(hands, name, true);
+				return { membership: await hands.administration.promote(member), done: `${incarnationName(member)} votes` };
+			}),
+		);
+
+	command("remove")
+		.argument("<member>", "ID, or ID.INCARNATION, of a member", memberName)
+		.description(
+			"Remove a member. A leader commits its removal, then hands over. The removed incarnation can never rejoin.",
+		)
+		.addHelpText("after", example("member remove 6", "member remove 2.1"))
+		.action((name: MemberName, options: MemberOptions) =>
+			run(options, output, async (hands) => {
+				const member = await memberOf(hands, name, false);
+				return {
+					membership: await hands.administration.remove(member),
+					done: `${incarnationName(member)} is no longer a member`,
+				};
+			}),
+		);
+
+	command("replace")
+		.argument("<old>", "ID, or ID.INCARNATION, of a member, dead or alive", memberName)
+		.argument(
+			"<new>",
+			"ID, or ID.INCARNATION, of a node that was formatted to join; may be the next incarnation of the same id",
+			memberName,
+		)
+		.addOption(addressOption())
+		.addOption(witnessOption())
+		.description(
+			"Replace a member by another node: the node copies the log, and then replaces the member in one change.",
+		)
+		.addHelpText("after", `${STAGES}\n${example("member replace 2 6", "member replace 2 2")}`)
+		.action((old: MemberName, name: MemberName, options: NewcomerOptions) =>
+			run(options, output, async (hands) => {
+				const place = await newcomer(name, options, hands);
+				const member = await replacedOf(hands, old, place);
+				const membership = await hands.administration.replace(member, place);
+				return { membership, done: `${incarnationName(place)} has replaced ${incarnationName(member)}` };
+			}),
+		);
+
+	command("set")
+		.addOption(
+			new Option("--lease <ms>", "how long a leader may serve reads without asking the others, 0 for never").argParser(
+				leaseMs,
+			),
+		)
+		.addOption(
+			new Option("--quiet-after <ms>", "stop heartbeats after this long without work, 0 for never").argParser(quietMs),
+		)
+		.addOption(
+			new Option(
+				"--level <n>",
+				"highest version of wire, commands and snapshots, which all members must speak; it can never be lowered",
+			).argParser(level),
+		)
+		.addOption(
+			new Option(
+				"--priority <member=n>",
+				"preferred leaders: higher numbers lead when possible (0 to 3); may be given several times",
+			).argParser(priority),
+		)
+		.description("Set values that all members share; they are part of the replicated configuration.")
+		.addHelpText("after", example("member set --quiet-after 1000", "member set --lease 0 --quiet-after 0"))
+		.action((options: SetOptions) => {
+			const numbers: Partial<Configuration> = {
+				...(options.lease === undefined ? {} : { leaseMs: options.lease }),
+				...(options.quietAfter === undefined ? {} : { quietAfterMs: options.quietAfter }),
+				...(options.level === undefined ? {} : { level: options.level }),
+			};
+			const priorities = options.priority ?? [];
+			const names = [
+				...Object.entries(numbers).map(([name, value]) => `${name} ${value}`),
+				...priorities.map(({ id, priority }) => `priority ${priority} of ${id}`),
+			];
+			if (names.length === 0) throw usage("nothing to set: --lease, --quiet-after, --level or --priority");
+			return run(options, output, async ({ administration }) => {
+				return { membership: await administration.set(numbers, priorities), done: names.join(", ") };
+			});
+		});
+}

@@ -1,0 +1,60 @@
+/** The commands backup and restore. */
+import type { Command } from "commander";
+import { clusterIdText } from "../../../platform/node/drivers/cluster-id";
+import { bytesWriter, replacedBy, writeWhole } from "../../../platform/node/files/durable-file";
+import { type Backup, backupText, contentOf, readBackupFile } from "../../admin/backup/file";
+import { Progress } from "../../admin/backup/progress";
+import { takeBackup } from "../../admin/backup/state";
+import { addConnectionOptions, type ConnectionOptions, withClient } from "../../connect/connection";
+import { targetOf } from "../../connect/target";
+import { example } from "../../terminal/help";
+import type { Output } from "../../terminal/output";
+import { addRestoreCommand } from "./restore-command";
+
+const TIMEOUT_MS = 10_000;
+
+async function backUp(path: string, options: ConnectionOptions, output: Output): Promise<void> {
+	const target = await targetOf(options);
+	// Refuses a folder or a device before anything is made beside it.
+	replacedBy(path);
+	await Progress.inFile(`${path}.partial`, clusterIdText(target), async (progress) => {
+		const say = (text: string) => output.error(`${path}.partial: ${text}`);
+		const backup = await withClient(options, (client) => takeBackup(client, progress, options.timeout, say));
+		writeWhole(path, bytesWriter(backupText(backup)));
+		output.out(`${path}: ${contentOf(backup)}\n`);
+	});
+}
+
+/** @returns the settings that the backup knows, each after a comma */
+function settingsOf({ configuration, hasKey, profile }: Backup): string {
+	const key = hasKey === undefined ? "" : `, ${hasKey ? "with" : "without"} a key`;
+	return `${profile === undefined ? "" : `, profile ${profile}`}, level ${configuration.level}${key}`;
+}
+
+function verify(path: string, output: Output): void {
+	const backup = readBackupFile(path);
+	output.out(
+		`${path}: whole; cluster ${backup.cluster} at ${backup.taken}${settingsOf(backup)}, ${contentOf(backup)}\n`,
+	);
+}
+
+export function addBackupCommands(balsa: Command, output: Output): void {
+	const backup = addConnectionOptions(balsa.command("backup <file>"), TIMEOUT_MS)
+		.description(
+			"Save all keys, leases and settings, as they are at one revision, to a file. The cluster goes on meanwhile.",
+		)
+		.addHelpText(
+			"after",
+			`
+The file appears, or replaces an older one, only when it is complete. Until then, FILE.partial has what was read, and
+the same command continues from there after an interruption.
+${example("backup cluster.balsa", "backup verify cluster.balsa")}`,
+		)
+		.action((path: string, options: ConnectionOptions) => backUp(path, options, output));
+	backup
+		.command("verify <file>")
+		.description("Check that a backup is complete and undamaged, and say what it holds.")
+		.addHelpText("after", example("backup verify cluster.balsa"))
+		.action((path: string) => verify(path, output));
+	addRestoreCommand(balsa, output);
+}

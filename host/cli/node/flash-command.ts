@@ -1,0 +1,77 @@
+/** The commands flash inspect and flash verify: they show and check the image of a flash, and never write to it. */
+import { closeSync, constants } from "node:fs";
+import { type Command, Option } from "commander";
+import { Medium } from "../../../core/journal/medium/medium";
+import { READY } from "../../../core/journal/status";
+import { SUPERBLOCK_BYTES, Superblock } from "../../../core/journal/superblock";
+import { type ClusterId, clusterIdText } from "../../../platform/node/drivers/cluster-id";
+import { ImageFlash } from "../../../platform/node/member/image";
+import { profileOf } from "../../../platform/node/member/profile";
+import { refused } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import type { Output } from "../../terminal/output";
+import { existingClusterId } from "../../terminal/parse";
+import { openFlash } from "./flash/open";
+import { type FlashReport, reportOf } from "./flash/report";
+import { reportText } from "./flash/text";
+
+interface FlashOptions {
+	readonly clusterId?: ClusterId;
+	readonly records?: boolean;
+	readonly json?: boolean;
+}
+
+/** @throws CommandFailure if the file is too short for a flash, or belongs to another cluster */
+function inspect(path: string, { clusterId }: FlashOptions): FlashReport {
+	const { bytes, file } = openFlash(path, constants.O_RDONLY, "stop it first, or copy the file and look at the copy");
+	closeSync(file);
+	const profile = profileOf(bytes);
+	const superblock = new Superblock();
+	const isKnown = superblock.load(new Medium(new ImageFlash(bytes, bytes.length), SUPERBLOCK_BYTES)) === READY;
+	// A board may have another partition than a host. A flash that does not say its size has that of its profile.
+	const size = isKnown ? superblock.size : profile.partitionBytes;
+	if (bytes.length < size)
+		throw refused(
+			isKnown
+				? `BAD_FLASH: ${path} has ${bytes.length} bytes, but its flash had ${size}: the file was cut short`
+				: `BAD_FLASH: ${path} has ${bytes.length} bytes, and a flash has ${size} or more: it is another kind of file, or it was cut short`,
+		);
+	if (isKnown && clusterId !== undefined && clusterIdText(superblock) !== clusterIdText(clusterId))
+		throw refused(`OTHER_CLUSTER: ${path} is of cluster ${clusterIdText(superblock)}, not ${clusterIdText(clusterId)}`);
+	return reportOf(new ImageFlash(bytes.subarray(0, size), size), profile.limits);
+}
+
+export function addFlashCommands(balsa: Command, output: Output): void {
+	const flash = balsa
+		.command("flash")
+		.description("Look at the flash of a member that does not run: a file of `balsa serve`, or a copy of a board's.")
+		.addHelpText("after", example("flash inspect /var/lib/balsa/1.flash", "flash verify board.bin"));
+	const clusterOption = () =>
+		new Option("--cluster-id <hex>", "refuse the flash of another cluster").argParser(existingClusterId);
+	flash
+		.command("inspect")
+		.argument("<file>", "the flash; it is not written to")
+		.description("Show what a flash holds, and what the next boot would decide.")
+		.addOption(clusterOption())
+		.option("--records", "list each record of the log")
+		.option("--json", "print one line of JSON, with each record")
+		.addHelpText("after", example("flash inspect /var/lib/balsa/1.flash --records"))
+		.action((path: string, options: FlashOptions) => {
+			const report = inspect(path, options);
+			if (options.json) output.out(`${JSON.stringify({ path, ...report })}\n`);
+			else output.out(`${path}: ${reportText(report, options.records === true)}`);
+		});
+	flash
+		.command("verify")
+		.argument("<file>", "the flash; it is not written to")
+		.description("Check a flash: exit code 1 if something is damaged, or if the node could not start from it.")
+		.addOption(clusterOption())
+		.option("--json", "print one line of JSON")
+		.addHelpText("after", example("flash verify /var/lib/balsa/1.flash && echo whole"))
+		.action((path: string, options: FlashOptions) => {
+			const { damage, recovery } = inspect(path, options);
+			if (options.json) output.out(`${JSON.stringify({ path, status: recovery.status, damage })}\n`);
+			if (damage.length > 0) throw refused(options.json ? "" : `${path}: ${damage.join("\nbalsa: ")}`);
+			if (!options.json) output.out(`${path}: whole\n`);
+		});
+}

@@ -1,0 +1,171 @@
+/** The command format: gives a blank flash image its identity. A node never formats itself. */
+
+import { existsSync } from "node:fs";
+import { type Command, Option } from "commander";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration";
+import type { Identity } from "../../../core/journal/identity";
+import type { Secrets } from "../../../core/journal/secret";
+import { STAYS_DOWN } from "../../../core/journal/superblock";
+import { BUILD } from "../../../core/raft/data/levels";
+import { fingerprintText, firstFingerprint, joiningConfiguration } from "../../../core/replica/format";
+import { mixedLoopback, unusableMembers } from "../../../core/text/address-check";
+import { type ClusterId, clusterIdText, randomClusterId } from "../../../platform/node/drivers/cluster-id";
+import { addressNumber } from "../../../platform/node/drivers/network";
+import { bytesWriter, inFolder, type WholeFile, writeFiles } from "../../../platform/node/files/durable-file";
+import { readSecretFile } from "../../../platform/node/files/secret-file";
+import { formattedImage } from "../../../platform/node/member/image";
+import { flashPath } from "../../../platform/node/member/member";
+import { PROFILES, profileNamed } from "../../../platform/node/member/profile";
+import { resolveMember } from "../../connect/target";
+import { refused, usage } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import type { Output } from "../../terminal/output";
+import { existingClusterId, integer, type MemberAddress, memberId, peerAddresses } from "../../terminal/parse";
+
+/** The checked options of `format`. */
+interface FormatOptions {
+	readonly id: number;
+	readonly incarnation: number;
+	/** All members of a new cluster. */
+	readonly peers?: readonly MemberAddress[];
+	/** The node will be added to an existing cluster: its configuration has only itself, and it votes for no one. */
+	readonly join?: boolean;
+	/** The node is a witness: it keeps no state in this incarnation. */
+	readonly witness?: boolean;
+	/** The level of a new cluster. */
+	readonly level: number;
+	/** Name of a profile. */
+	readonly profile: string;
+	readonly data: string;
+	/** Random when not given. */
+	readonly clusterId?: ClusterId;
+	/** The member does not return by itself when it may have forgotten a promise. */
+	readonly staysDown?: boolean;
+	/** File with the cluster's key. */
+	readonly secretFile?: string;
+	/** Replace an existing flash. */
+	readonly force?: boolean;
+}
+
+/** @param subject whose limits they are @returns the option that chooses a profile */
+export function profileOption(subject: string): Option {
+	const help = `limits of ${subject}: M as on boards, A as on boards with an application, L with 2 MiB in RAM, or F with 10,000 keys on flash`;
+	return new Option("--profile <name>", help).choices(PROFILES.map(({ name }) => name)).default("M");
+}
+
+/** @returns the option that gives a key to the flash that a command makes. Clients read the same variable */
+export function secretOption(help: string): Option {
+	return new Option("--secret-file <file>", help).env("BALSA_SECRET_FILE");
+}
+
+/** @returns the key that a new flash has, in words */
+export function keyText(secrets: Secrets): string {
+	return secrets.length === 0 ? "no key" : `key ${secrets[0].id}`;
+}
+
+/** Checks combinations of options. */
+function checkFormat(options: FormatOptions): void {
+	const { members } = profileNamed(options.profile).limits;
+	const { clusterId, id, incarnation, join, peers } = options;
+	if (join) {
+		if (peers !== undefined)
+			throw usage("--join and --peers exclude each other: a node that joins gets the members from the cluster");
+		if (clusterId === undefined)
+			throw usage("--join needs --cluster-id: get it from `balsa member list` at that cluster");
+		return;
+	}
+	if (options.witness) throw usage("--witness needs --join: a cluster begins without witnesses");
+	// The other members list this one with its first incarnation, and two different lists make two clusters (decision
+	// 19).
+	if (incarnation !== 1)
+		throw usage("--incarnation needs --join: a new cluster begins with incarnation 1 of each member");
+	if (peers === undefined) throw usage("give --peers for a new cluster, or --join for an existing one");
+	if (!peers.some((peer) => peer.id === id)) throw usage(`--peers does not name member ${id} itself`);
+	if (peers.length > members)
+		throw usage(`MEMBER_LIMIT: ${peers.length} members are more than the ${members} that a node holds; name fewer`);
+}
+
+/** @returns the first configuration of the flash */
+async function configurationOf(options: FormatOptions, identity: Identity): Promise<Configuration> {
+	if (options.join) return joiningConfiguration(identity, options.witness);
+	const { members } = profileNamed(options.profile).limits;
+	const configuration = new Configuration(members);
+	configuration.level = options.level;
+	for (const peer of [...(options.peers ?? [])].sort((a, b) => a.id - b.id)) {
+		const { address } = await resolveMember(peer);
+		configuration.add(peer.id, 1, ROLE_VOTER, addressNumber(address), peer.port);
+	}
+	const problem = unusableMembers(configuration, members);
+	if (problem !== "") throw usage(problem);
+	return configuration;
+}
+
+/** Writes all flash files of a folder completely to disk, or none. */
+export function writeImages(data: string, images: readonly Omit<WholeFile, "mayReplace">[], mayReplace: boolean): void {
+	const taken = mayReplace ? undefined : images.find(({ path }) => existsSync(path));
+	if (taken !== undefined)
+		throw refused(`FORMATTED: ${taken.path} exists already; --force deletes its data and its promises`);
+	inFolder(data, () => writeFiles(images.map((image) => ({ ...image, mayReplace }))));
+}
+
+/** All members of a new cluster must be formatted with the same peers. */
+async function format(options: FormatOptions, output: Output): Promise<void> {
+	const cluster = options.clusterId ?? randomClusterId();
+	const path = flashPath(options.data, options.id);
+	const identity = { ...cluster, id: options.id, incarnation: options.incarnation };
+	const configuration = await configurationOf(options, identity);
+	const secrets = options.secretFile === undefined ? [] : [readSecretFile(options.secretFile)];
+	const { limits, name, partitionBytes } = profileNamed(options.profile);
+	const flags = options.staysDown ? STAYS_DOWN : 0;
+	const image = formattedImage(identity, configuration, limits, partitionBytes, flags, secrets);
+	writeImages(options.data, [{ path, write: bytesWriter(image) }], options.force === true);
+	const fingerprint = fingerprintText(firstFingerprint(configuration));
+	const count = configuration.count === 1 ? "1 member" : `${configuration.count} members`;
+	const members = `${count}, fingerprint ${fingerprint}: it must be the same on all`;
+	const whose = options.join ? "to be added with `balsa member add`" : members;
+	const warning = mixedLoopback(configuration);
+	if (warning !== "") output.error(`balsa: warning: ${warning}`);
+	const member = `member ${options.id}.${options.incarnation} of cluster ${clusterIdText(cluster)}, ${keyText(secrets)}`;
+	output.out(`${path}: ${member}, profile ${name}, ${whose}\n`);
+}
+
+export function addFormatCommand(balsa: Command, output: Output): void {
+	balsa
+		.command("format")
+		.description("Give a flash image its identity: cluster, member, incarnation and first configuration.")
+		.requiredOption("--id <member>", "id of the member, 1 to 255", memberId)
+		.option("--peers <addresses>", "all members of a new cluster as ID=HOST:PORT,…", peerAddresses)
+		.option("--join", "prepare it for an existing cluster, which adds it with `balsa member add`")
+		.option("--witness", "it votes but keeps no state; needs --join")
+		.requiredOption("--data <dir>", "directory of the flash image; created if it is missing")
+		.option(
+			"--cluster-id <hex>",
+			"the cluster's id, 16 hexadecimal digits; random for the first member",
+			existingClusterId,
+		)
+		.addOption(profileOption("the cluster, which all its members share"))
+		.addOption(secretOption("the cluster's key, which all members need: `openssl rand -hex 32` makes one"))
+		.option("--incarnation <n>", "incarnation of the member, 1 to 65535; needs --join", integer(1, 65535), 1)
+		.option(
+			"--stays-down",
+			"after damage to its flash, the member waits for a person, and does not return by itself in its next incarnation",
+		)
+		.option(
+			"--level <n>",
+			"the level of a new cluster; 1 if an earlier version has formatted the other members",
+			integer(BUILD.lowest, BUILD.highest),
+			BUILD.highest,
+		)
+		.option("--force", "replace an existing node; its data and its promises are deleted")
+		.addHelpText(
+			"after",
+			example(
+				"format --id 4 --data /var/lib/balsa --cluster-id 8f0c9a3b5d17e642 --peers 1=10.0.0.1:7070,4=10.0.0.4:7070",
+				"format --id 6 --data /var/lib/balsa --cluster-id 8f0c9a3b5d17e642 --join",
+			),
+		)
+		.action(async (options: FormatOptions) => {
+			checkFormat(options);
+			await format(options, output);
+		});
+}

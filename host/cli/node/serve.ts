@@ -1,0 +1,133 @@
+/** The command serve: this process becomes a member of a cluster. */
+import { existsSync } from "node:fs";
+import type { Command } from "commander";
+import { unusableAddress } from "../../../core/text/address-check";
+import { ConsoleTrace } from "../../../firmware/shared/events";
+import type { ClusterId } from "../../../platform/node/drivers/cluster-id";
+import { hasAddress } from "../../../platform/node/drivers/names";
+import { addressNumber } from "../../../platform/node/drivers/network";
+import { BalsaMember, flashPath } from "../../../platform/node/member/member";
+import { Refusal } from "../../../platform/node/refusal";
+import { resolveMember } from "../../connect/target";
+import { refused, usage } from "../../terminal/exit";
+import { example } from "../../terminal/help";
+import type { Output } from "../../terminal/output";
+import { existingClusterId, type MemberAddress, memberId, peerAddresses } from "../../terminal/parse";
+
+/** The checked options of `serve`. */
+interface ServeOptions {
+	readonly id: number;
+	/**
+	 * This member, whose address is where it listens, and others whose addresses are not in the cluster's
+	 * configuration.
+	 */
+	readonly peers: readonly MemberAddress[];
+	/** Directory with the flash image. */
+	readonly data: string;
+	/** If given, the flash must belong to this cluster. */
+	readonly clusterId?: ClusterId;
+	readonly integrityOnly: boolean;
+	/** The file of an application. */
+	readonly app?: string;
+}
+
+/** Checks combinations of options. */
+function checkServe(options: ServeOptions): void {
+	if (!options.peers.some((peer) => peer.id === options.id))
+		throw usage(`--peers does not name member ${options.id} itself, so it has no address to listen at`);
+	const path = flashPath(options.data, options.id);
+	if (!existsSync(path))
+		throw refused(
+			`NO_DATA: ${path} does not exist; create it with \`balsa format --id ${options.id} --data ${options.data} …\``,
+		);
+}
+
+/** @returns two promises: for the first signal to end, and for the second */
+function signals(): { asked: Promise<void>; insisted: Promise<void> } {
+	const resolvers: (() => void)[] = [];
+	const [asked, insisted] = [0, 1].map(() => new Promise<void>((resolve) => resolvers.push(resolve)));
+	for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => resolvers.shift()?.());
+	return { asked, insisted };
+}
+
+/** Runs the member until the process is told to end. */
+async function serve(options: ServeOptions, output: Output): Promise<void> {
+	// The member looks up the names of the others, and goes on without those that are gone.
+	const peers = await Promise.all(
+		options.peers.map(({ host, id, port }) =>
+			id === options.id ? resolveMember({ host, id, port }) : { id, address: host, port },
+		),
+	);
+	for (const { address, id, port } of peers.filter(hasAddress)) {
+		// The member may listen at all addresses of its machine, but others cannot send to such an address.
+		const problem = id === options.id ? "" : unusableAddress(addressNumber(address), port);
+		if (problem !== "") throw usage(`BAD_ADDRESS: member ${id}: ${problem}`);
+	}
+	// The application needs esbuild, which other commands do without.
+	const { app } = options;
+	const open = app === undefined ? BalsaMember.open : (await import("./served-application")).opener(app, output);
+	const { asked, insisted } = signals();
+	let isAsked = false;
+	void asked.then(() => (isAsked = true));
+	let closed = () => {};
+	const isClosed = new Promise<void>((resolve) => (closed = resolve));
+	const trace = new ConsoleTrace((line) => output.out(`${line}\n`));
+	const failed = new Promise<never>((_resolve, reject) => {
+		open({
+			id: options.id,
+			peers,
+			data: options.data,
+			...(options.clusterId === undefined ? {} : { clusterId: options.clusterId }),
+			trace,
+			integrityOnly: options.integrityOnly,
+			waitsToReturn: () => !isAsked,
+			failed: reject,
+			warn: (text) => output.error(`balsa: warning: ${text}`),
+		}).then((member) => {
+			trace.ids = member.running.raft.slots.ids;
+			const { bootEpoch, id, incarnation, lastIndex, term } = member.running.journal;
+			output.out(
+				`member ${id}.${incarnation} listens at port ${member.port}: boot ${bootEpoch}, term ${term}, log to ${lastIndex}\n`,
+			);
+			// A leader hands over first; a second signal ends the process at once.
+			void asked
+				.then(() => Promise.race([member.resign(), insisted]))
+				.finally(() => {
+					member.close();
+					closed();
+				});
+		}, reject);
+	});
+	try {
+		await Promise.race([isClosed, failed]);
+	} catch (error) {
+		if (error instanceof Refusal) throw error;
+		throw refused(`STOPPED: ${error instanceof Error ? error.message : String(error)}`);
+	}
+}
+
+export function addServeCommand(balsa: Command, output: Output): void {
+	balsa
+		.command("serve")
+		.description(
+			"Run a member of a cluster with the flash image in a directory, until Ctrl-C or SIGTERM. A leader hands over first; a second signal ends it at once.",
+		)
+		.requiredOption("--id <member>", "id of this member, 1 to 255", memberId)
+		.requiredOption(
+			"--peers <addresses>",
+			"members as ID=HOST:PORT,…; it listens at its own address, and the cluster tells it the others",
+			peerAddresses,
+		)
+		.requiredOption("--data <dir>", "directory that `balsa format` prepared")
+		.option("--cluster-id <hex>", "refuse to start if the flash belongs to another cluster", existingClusterId)
+		.option("--app <file>", "run a board's program beside the member; its pins print their levels")
+		.option("--integrity-only", "with a key: do not encrypt frames between members; give it to all or none", false)
+		.addHelpText(
+			"after",
+			example("serve --id 4 --data /var/lib/balsa --peers 1=10.0.0.1:7070,2=10.0.0.2:7070,4=10.0.0.4:7070"),
+		)
+		.action(async (options: ServeOptions) => {
+			checkServe(options);
+			await serve(options, output);
+		});
+}

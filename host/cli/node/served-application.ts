@@ -1,0 +1,112 @@
+/** `balsa serve --app`: runs the file of a board's application beside the member, with `Timer`, `trace` and pins that print. */
+import { Cluster } from "../../../core/application/cluster";
+import { ClusterError } from "../../../core/application/errors";
+import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
+import { messageOf } from "../../../firmware/esp32/text";
+import { NodeHost } from "../../../platform/node/member/application";
+import type { BalsaMember, MemberOptions } from "../../../platform/node/member/member";
+import { Refusal } from "../../../platform/node/refusal";
+import { BOARD_EXPORTS } from "../../build/board-modules";
+import type { Output } from "../../terminal/output";
+import { Timers } from "../../testing/esp32/timers";
+import { Pins } from "../../testing/pins";
+import { compileProgram, type Program } from "../../testing/program";
+
+/** The resolution of the application's timers. */
+const STEP_MS = 10;
+const ADVICE = "for other modules, write a program for Node.js that imports balsa (docs/application.md)";
+
+type Served = Pick<BalsaMember, "running" | "port" | "resign" | "close">;
+type Options = MemberOptions & Required<Pick<MemberOptions, "failed">>;
+
+class Application {
+	readonly #options: Options;
+	readonly #output: Output;
+	readonly #timers = new Timers();
+	readonly #startMs = performance.now();
+	readonly #steps = setInterval(() => this.#step(), STEP_MS);
+	#host: NodeHost | null = null;
+
+	constructor(options: Options, output: Output) {
+		this.#options = options;
+		this.#output = output;
+		// As on a board: a `put` that nobody awaits fails in every outage, and that must not end the member.
+		process.on("unhandledRejection", (error) => this.#print(`nobody has caught ${messageOf(error)}`));
+	}
+
+	/** @returns when the program has made its `Cluster`. Its default export may go on forever */
+	start(program: Program): Promise<NodeHost> {
+		return new Promise((resolve, reject) => {
+			const provided = {
+				balsa: { default: this.#clusterClass(resolve), ClusterError },
+				"mc/config": { default: {} },
+				"pins/digital": {
+					default: new Pins().boot((pin, level, isNew) => isNew && this.#print(`pin ${pin} is ${level}`)),
+				},
+				timer: { default: this.#timers },
+			};
+			program(provided, (...texts) => this.#output.out(texts.join("")), Object.create(globalThis)).then(
+				() => reject(new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends")),
+				(error) => (this.#host === null ? reject(error) : this.#fail(error)),
+			);
+		});
+	}
+
+	close(): void {
+		clearInterval(this.#steps);
+		this.#host?.close();
+	}
+
+	#clusterClass(made: (host: NodeHost) => void): unknown {
+		const makeHost = ({ machine }: ClusterOptions) => {
+			if (this.#host !== null) throw new Error("a member has only one Cluster; pass the first one around");
+			const failed = (error: unknown) => this.#fail(error);
+			this.#host = new NodeHost({ ...this.#options, failed, ...(machine && { machine }) }, (line) => this.#print(line));
+			made(this.#host);
+			return this.#host;
+		};
+		return class extends Cluster {
+			constructor(options: ClusterOptions = {}) {
+				checkClusterOptions(options);
+				super(makeHost(options).runtime, options.machine === undefined);
+			}
+		};
+	}
+
+	#step(): void {
+		this.#timers.nowMs = performance.now() - this.#startMs;
+		try {
+			this.#timers.fire();
+		} catch (error) {
+			this.#fail(error);
+		}
+	}
+
+	/** Ends the member, where a board would restart. */
+	#fail(error: unknown): void {
+		this.close();
+		this.#options.failed(error);
+	}
+
+	#print(line: string): void {
+		this.#output.out(`${line}\n`);
+	}
+}
+
+/** @returns a function like `BalsaMember.open`. An exception that would restart a board goes to `failed`, after each `onStop` */
+export function opener(file: string, output: Output): (options: Options) => Promise<Served> {
+	return async (options) => {
+		const program = await compileProgram(file, BOARD_EXPORTS, ADVICE).catch((error) => {
+			throw new Refusal("BAD_PROGRAM", messageOf(error));
+		});
+		const application = new Application(options, output);
+		try {
+			const host = await application.start(program);
+			const { port, running } = await host.opened;
+			return { port, running, resign: () => host.resign(), close: () => application.close() };
+		} catch (error) {
+			application.close();
+			throw error;
+		}
+	};
+}

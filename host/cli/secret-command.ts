@@ -1,0 +1,133 @@
+/** The command secret: gives a running cluster another key. */
+import { existsSync } from "node:fs";
+import type { Command } from "commander";
+import type { Secret } from "../../core/journal/secret";
+import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons";
+import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";
+import type { BalsaClient } from "../../platform/node/client/client";
+import { bytesWriter, writeWhole } from "../../platform/node/files/durable-file";
+import { makeSecretFile, readSecretFile, secretText } from "../../platform/node/files/secret-file";
+import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "../connect/connection";
+import { targetOf } from "../connect/target";
+import { type CommandFailure, explanationOf, failureOf, refused, usage } from "../terminal/exit";
+import { example } from "../terminal/help";
+import type { Output } from "../terminal/output";
+import { addId } from "../terminal/parse";
+
+interface RotateOptions extends ConnectionOptions {
+	/** Members that are gone or away. */
+	without?: number[];
+}
+
+const TIMEOUT_MS = 10_000;
+/** How long a member may take to answer. */
+const MEMBER_MS = 3000;
+const KEY_IDS = 255;
+
+/** What a reason means for a key. */
+const REASONS: { readonly [reason: number]: string } = Object.freeze({
+	[CONFLICT]:
+		"it has two keys already, or another key with this id. `balsa status --json` shows the ids; end the last rotation with `balsa secret retire`",
+	[NO_SPACE]:
+		"its flash does not take the change. If it runs an earlier Balsa, its key records are full: update it (docs/update.md), and repeat the command. Otherwise the flash is worn out: replace the member (`balsa member replace`)",
+});
+
+const SILENT =
+	"it does not answer. All keys of before still work. If it is off, start it and repeat the command. If it has only the old key, run `balsa secret rotate` with the old key as --secret-file. Or go on without it (--without): it must get the key by hand then (`balsa provision`)";
+
+/** @returns the ids of all members but those in `without`, in ascending order; the client then knows their addresses */
+async function membersOf(client: BalsaClient, options: RotateOptions): Promise<number[]> {
+	return (await meetMembers(client, options)).filter((id) => !options.without?.includes(id));
+}
+
+function failureAt(id: number, reason: number): CommandFailure {
+	return failureOf(
+		reason,
+		`member ${id}: ${REASONS[reason] ?? (reason === FORBIDDEN ? explanationOf(reason) : SILENT)}`,
+	);
+}
+
+/** Gives all members one step, each until it has followed. */
+async function order(client: BalsaClient, ids: readonly number[], step: number, secret: Secret): Promise<void> {
+	for (const id of ids) {
+		const { reason } = await client.changeKeys(id, step, secret, MEMBER_MS);
+		if (reason !== DONE) throw failureAt(id, reason);
+	}
+}
+
+/** @returns the id of the key that a member uses, and that of another live one or 0 */
+async function keysOf(client: BalsaClient, id: number): Promise<{ readonly current: number; readonly other: number }> {
+	const { reason, status } = await client.status(id, MEMBER_MS);
+	if (status === undefined) throw failureAt(id, reason);
+	const current = status["keyId"];
+	if (current === 0) throw refused("NO_KEY: this cluster has no key; format its members with one (docs/security.md)");
+	return { current, other: status["otherKeyId"] };
+}
+
+/** Writes another id into a key's file. Each frame names its key by the id, so two live keys cannot share one. */
+function renumber(path: string, { bytes, id: old }: Secret, id: number, output: Output): Secret {
+	try {
+		writeWhole(path, bytesWriter(secretText({ id, bytes })));
+	} catch (error) {
+		throw refused(
+			`CONFLICT: the cluster's key has id ${old} too, and ${path} cannot be changed: ${(error as Error).message}. Nothing was changed. Write "${id} " before the 64 digits in the file, and repeat the command`,
+		);
+	}
+	output.error(`${path} now has the id ${id}, because the cluster's key has ${old}: earlier copies of it do not work`);
+	return { id, bytes };
+}
+
+async function rotate(client: BalsaClient, path: string, options: RotateOptions, output: Output): Promise<void> {
+	const ids = await membersOf(client, options);
+	if (ids.length === 0) throw usage("--without names all members");
+	const { current, other } = await keysOf(client, ids[0]);
+	const nextId = (current % KEY_IDS) + 1;
+	let secret = existsSync(path) ? readSecretFile(path) : makeSecretFile(path, nextId);
+	if (secret.id === current && other === 0) {
+		// Only a member can tell whether it is the same key: the caller may have that of an administrator.
+		const { reason } = await client.changeKeys(ids[0], KEYS_ADD, secret, MEMBER_MS);
+		if (reason === CONFLICT) secret = renumber(path, secret, nextId, output);
+		else if (reason !== DONE) throw failureAt(ids[0], reason);
+	}
+	await order(client, ids, KEYS_ADD, secret);
+	await order(client, ids, KEYS_USE, secret);
+	const old = current === secret.id ? other : current;
+	if (old === 0) return output.out(`key ${secret.id} was in use already; for another key, name another file\n`);
+	output.out(
+		`key ${secret.id} is in use, and key ${old} still works. Give ${path} to all clients, then \`balsa secret retire --secret-file ${path}\`\n`,
+	);
+}
+
+async function retire(client: BalsaClient, options: RotateOptions, output: Output): Promise<void> {
+	const ids = await membersOf(client, options);
+	const own = (await targetOf(options)).key?.id;
+	// An earlier command may have reached only some of them.
+	const keys = await Promise.all(ids.map((id) => keysOf(client, id)));
+	const differing = keys.find(({ current }) => current !== own);
+	if (differing !== undefined)
+		throw usage(
+			`a member uses key ${differing.current}: this command needs the new key (--secret-file), after \`rotate\` has ended`,
+		);
+	const old = keys.find(({ other }) => other !== 0)?.other;
+	if (old === undefined) return output.out("there is only one key\n");
+	await order(client, ids, KEYS_REMOVE, { id: old, bytes: new Uint8Array(0) });
+	output.out(`key ${old} no longer works\n`);
+}
+
+export function addSecretCommands(balsa: Command, output: Output): void {
+	const secret = balsa.command("secret").description("Give a running cluster another secret key.");
+	const without = "id of a member that is away; may be repeated";
+	addConnectionOptions(secret.command("rotate"), TIMEOUT_MS)
+		.argument("<file>", "file with the new key; made if it does not exist, and given another id if its own is taken")
+		.option("--without <member>", without, addId)
+		.description("Give all members a new key, and let them use it. The old key works until `retire`.")
+		.addHelpText("after", example("secret rotate new.key --secret-file old.key"))
+		.action((path: string, options: RotateOptions) =>
+			withClient(options, (client) => rotate(client, path, options, output)),
+		);
+	addConnectionOptions(secret.command("retire"), TIMEOUT_MS)
+		.option("--without <member>", without, addId)
+		.description("Refuse the key that is no longer used. A member or client that has only that key is left out.")
+		.addHelpText("after", example("secret retire --secret-file new.key"))
+		.action((options: RotateOptions) => withClient(options, (client) => retire(client, options, output)));
+}

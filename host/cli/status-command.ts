@@ -1,0 +1,107 @@
+/** The command status: one line for each member. */
+import type { Command } from "commander";
+import { DONE, UNREACHABLE } from "../../core/reasons";
+import { BalsaClient } from "../../platform/node/client/client";
+import { levelNotes } from "../admin/level-note";
+import { pathNotes, takesNothing } from "../admin/path-notes";
+import { memberJson, peerJson } from "../admin/status-json";
+import { type Problem, problemsOf } from "../admin/status-problems";
+import { type Survey, survey } from "../admin/status-survey";
+import { STATUS_COLUMNS, table } from "../admin/status-table";
+import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
+import { targetOf } from "../connect/target";
+import { failureOf, refused } from "../terminal/exit";
+import type { Output } from "../terminal/output";
+
+const TIMEOUT_MS = 1500;
+
+interface StatusOptions extends ConnectionOptions {
+	json?: boolean;
+}
+
+/** @returns the problems for both text and JSON: those that the statuses show, and those that only a survey finds */
+function allProblems({ isFull, leader, peers, rows }: Survey): Problem[] {
+	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
+	const problems = problemsOf(asked, peers);
+	const add = (name: string, members: number[], text: string) =>
+		problems.push({ name, members, text, isOfCluster: false });
+	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);
+	const led = asked.find(({ id }) => id === leader)?.status;
+	if (isFull && led !== undefined)
+		add(
+			"NO_SPACE",
+			asked.filter(({ status }) => status !== undefined && status["witness"] !== 1).map(({ id }) => id),
+			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: delete keys (docs/store.md)`,
+		);
+	const silent = asked.filter(({ status }) => status === undefined).map(({ id }) => id);
+	if (silent.length > 0)
+		add(
+			"NO_ANSWER",
+			silent,
+			`check the power, the network and the key of member ${silent.join(" and ")} (docs/operate.md)`,
+		);
+	return problems;
+}
+
+function jsonOf({ leader, peers, rows }: Survey, problems: readonly Problem[]): string {
+	const members = rows.map(({ answer, member }) => ({
+		...memberJson(member, answer, problems),
+		...(member.id === leader ? { peers: peers.map(peerJson) } : {}),
+	}));
+	return JSON.stringify(members, null, 2);
+}
+
+function textOf({ leader, peers, rows }: Survey, problems: readonly Problem[], advice: readonly string[]): string {
+	const cells = rows.map(({ answer: { status }, member }) => [
+		String(member.id),
+		...(status === undefined ? ["no answer"] : STATUS_COLUMNS.map(([, text]) => text(status))),
+	]);
+	const served = peers.filter((peer) => !takesNothing(peer));
+	const lines = [
+		...table([["node", ...STATUS_COLUMNS.map(([head]) => head)], ...cells], 2),
+		...pathNotes(leader, served),
+		...advice,
+		...problems.map(({ name, text }) => `${name}: ${text}`),
+	];
+	if (rows.some(({ answer: { status } }) => status !== undefined && status["bootEpoch"] > 0 && status["keyId"] === 0))
+		lines.push("This cluster has no secret key: anyone in its network can change everything (docs/security.md)");
+	return lines.join("\n");
+}
+
+async function status(options: StatusOptions, output: Output): Promise<void> {
+	const target = await targetOf(options);
+	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
+	try {
+		const found = await survey(client, target, options.timeout);
+		const problems = allProblems(found);
+		const advice = options.json ? [] : await levelNotes(client, found.peers);
+		output.out(`${options.json ? jsonOf(found, problems) : textOf(found, problems, advice)}\n`);
+		if (found.rows.every(({ answer }) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
+		const worst = problems.find(({ isOfCluster }) => isOfCluster);
+		if (worst !== undefined) throw refused(`${worst.name}: ${worst.text}`);
+	} finally {
+		client.destroy();
+	}
+}
+
+export function addStatusCommand(balsa: Command, output: Output): void {
+	addConnectionOptions(balsa.command("status"), TIMEOUT_MS)
+		.description("Print one line for each member: its role, its progress, and its use of memory and flash.")
+		.option("--json", "print a JSON array with everything that the members report")
+		.addHelpText(
+			"after",
+			`
+Columns: packets are received/sent, and programs are writes to the flash. The hash is that of the replicated state: it is
+equal on members that applied the same index. A witness keeps no state. "single copy" says that only the leader has all
+committed entries in its state, so nothing serves while it is away.
+Members that --cluster does not name follow those that it names. They are asked at the addresses that members use.
+A line below the table names each problem, such as a silent member (NO_ANSWER) or a full store (NO_SPACE).
+A node whose flash is blank or damaged is no member. It says why, and answers nothing else.
+The exit code is 1 if no member answers, no member leads (NO_LEADER), two members lead one term (TWO_LEADERS), or members
+that applied the same index have different states (STATES_DIFFER). In JSON, each member has its "problems".
+
+Example:
+  balsa status --json`,
+		)
+		.action((options: StatusOptions) => status(options, output));
+}

@@ -1,0 +1,55 @@
+/** The command view: the cluster in a browser. */
+import type { Command } from "commander";
+import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
+import { targetOf } from "../connect/target";
+import { refused } from "../terminal/exit";
+import { example } from "../terminal/help";
+import type { Output } from "../terminal/output";
+import { listenAddress } from "./gateway-command";
+import { ending } from "./keys/watch-command";
+
+interface ViewOptions extends ConnectionOptions {
+	listen?: string;
+	prefix: string;
+}
+
+const TIMEOUT_MS = 1500;
+
+async function view(options: ViewOptions, output: Output): Promise<void> {
+	const target = await targetOf(options);
+	const [{ Live }, { ViewServer }] = await Promise.all([import("../view/live"), import("../view/server")]);
+	await withClient(options, async (client) => {
+		const server = await ViewServer.open(options.listen).catch((error: Error) => {
+			throw refused(`NO_VIEW: ${error.message}; if the address is in use, give another with --listen`);
+		});
+		const live = new Live(client, target, options.prefix);
+		server.strike = live.emulated?.strike.bind(live.emulated);
+		const { ignore, signal } = ending();
+		output.out(`Open ${server.url}#live=${server.token}\n`);
+		try {
+			await live.run((events) => server.publish(events), signal);
+		} finally {
+			ignore();
+			server.close();
+		}
+	});
+}
+
+export function addViewCommand(balsa: Command, output: Output): void {
+	addConnectionOptions(balsa.command("view"), TIMEOUT_MS)
+		.description("Serve a page that shows the cluster as it runs, and print its link, until Ctrl-C.")
+		.option(
+			"--listen <host:port>",
+			"where it listens; by default at a free port that only this machine reaches",
+			listenAddress,
+		)
+		.option("--prefix <text>", "show only keys that begin with it", "")
+		.addHelpText(
+			"after",
+			`
+Anyone with the link sees the keys that this command may read. The page can cause faults on the emulated boards of
+\`npm start\`. It changes nothing in a cluster that --cluster names.
+${example("view", "view --secret-file door.key --prefix door/")}`,
+		)
+		.action((options: ViewOptions) => view(options, output));
+}

@@ -1,0 +1,113 @@
+/** The cluster that the flash images in a folder belong to. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { BUILD } from "../../core/raft/data/levels";
+import { type ClusterId, randomClusterId } from "../../platform/node/drivers/cluster-id";
+import { writeWhole } from "../../platform/node/files/durable-file";
+import { Refusal } from "../../platform/node/refusal";
+
+/** A board in one of its incarnations. */
+export interface BoardIncarnation {
+	readonly id: number;
+	readonly incarnation: number;
+	/** The board is a witness: it keeps no state. */
+	readonly isWitness?: true;
+	/** The board was removed. If its id returns, it does so as another incarnation. */
+	readonly isGone?: true;
+}
+
+export interface ClusterIdentity extends ClusterId {
+	/** Ids of the members in the first configuration. */
+	readonly members: readonly number[];
+	/** The level of the first configuration; undefined for level 1. */
+	readonly level?: number;
+	/**
+	 * All boards so far, in their latest incarnations; undefined while there are only the first members in their first
+	 * incarnation.
+	 */
+	readonly boards?: readonly BoardIncarnation[];
+}
+
+const FIRST_INCARNATION = 1;
+
+/** @returns all boards so far, in their latest incarnations */
+export function boardsOf({ boards, members }: ClusterIdentity): readonly BoardIncarnation[] {
+	return boards ?? members.map((id) => ({ id, incarnation: FIRST_INCARNATION }));
+}
+
+/** @returns the incarnation that a board with this id would begin now */
+export function nextIncarnation(identity: ClusterIdentity, id: number): number {
+	const latest = boardsOf(identity).find((board) => board.id === id);
+	return latest === undefined ? FIRST_INCARNATION : latest.incarnation + 1;
+}
+
+/** Records that a board is now in this incarnation, or gone. @returns the changed identity */
+export function writeBoard(folder: string, identity: ClusterIdentity, board: BoardIncarnation): ClusterIdentity {
+	const others = boardsOf(identity).filter((other) => other.id !== board.id);
+	const boards = [...others, board].sort((one, other) => one.id - other.id);
+	const next = { ...identity, boards };
+	write(join(folder, "identity.json"), next);
+	return next;
+}
+
+/**
+ * @returns the folder's identity, or a new one, which is written to the folder
+ * @throws Refusal if the folder belongs to a cluster with other members
+ */
+export function ensureIdentity(folder: string, members: readonly number[]): ClusterIdentity {
+	const path = join(folder, "identity.json");
+	const found = read(path);
+	if (found !== undefined) {
+		if (found.members.join() === members.join()) return found;
+		const both = `${found.members.join(" ")}, not ${members.join(" ")}`;
+		throw new Refusal(
+			"OTHER_CLUSTER",
+			`${folder} holds a cluster of the members ${both}: remove it to start a new cluster`,
+		);
+	}
+	// All boards of a new cluster get this build, so none has an old image to return to.
+	const identity = { ...randomClusterId(), members: [...members], level: BUILD.highest };
+	write(path, identity);
+	return identity;
+}
+
+/**
+ * Records that the folder's cluster was recovered by force and now has one board. Boards with the other ids can return
+ * only as new incarnations. The remaining board also begins a new incarnation, so its flash is never formatted again.
+ * @returns false if the folder belongs to another cluster than the old one
+ */
+export function recoverIdentity(folder: string, old: ClusterId, survivor: ClusterId & BoardIncarnation): boolean {
+	const path = join(folder, "identity.json");
+	const found = read(path);
+	if (found === undefined || !boardsOf(found).some((board) => board.id === survivor.id)) return false;
+	const { clusterHigh, clusterLow, id, incarnation } = survivor;
+	// An interrupted recovery has already written a new id, but has not changed the flash.
+	const isCut = boardsOf(found).every((board) => board.isGone === true || board.id === id);
+	const isOld = found.clusterHigh === old.clusterHigh && found.clusterLow === old.clusterLow;
+	if (!isOld && !isCut) return false;
+	const boards = boardsOf(found).map((board) =>
+		board.id === id ? { id, incarnation } : { ...board, isGone: true as const },
+	);
+	write(path, { ...found, clusterHigh, clusterLow, boards });
+	return true;
+}
+
+function write(path: string, identity: ClusterIdentity): void {
+	// This must be on disk before a board begins its incarnation, because no incarnation may begin twice.
+	writeWhole(path, (file) => writeFileSync(file, `${JSON.stringify(identity)}\n`));
+}
+
+function read(path: string): ClusterIdentity | undefined {
+	let text: string;
+	try {
+		text = readFileSync(path, "utf8");
+	} catch {
+		return undefined;
+	}
+	try {
+		return JSON.parse(text);
+	} catch {
+		throw new Refusal("BAD_IDENTITY", `${path} is not readable: remove its folder to start a new cluster`);
+	}
+}

@@ -1,0 +1,56 @@
+/** The five emulated boards of this machine, formatted as one cluster, with the built firmware. */
+import { Configuration, ROLE_VOTER } from "../../core/configuration";
+import type { Secrets } from "../../core/journal/secret";
+import { type Limits, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
+import { FIRST_LEVEL } from "../../core/raft/data/levels";
+import { joiningConfiguration } from "../../core/replica/format";
+import { addressNumber } from "../../platform/node/drivers/network";
+import { readSecretFile } from "../../platform/node/files/secret-file";
+import { formattedImage } from "../../platform/node/member/image";
+import { Cluster, type ClusterOptions, type NewMember } from "./cluster";
+import { ensureKey } from "./cluster-key";
+import { CLUSTER_FOLDER } from "./state";
+import { dotted, MEMBER_PORT } from "./switch/addresses";
+
+export const MEMBERS: readonly number[] = Object.freeze([1, 2, 3, 4, 5]);
+
+/**
+ * @returns the flash content of a first member, or of a node that joins; the other first members are in their first
+ * incarnation
+ */
+function partitionOf(member: NewMember, limits: Limits, secrets: Secrets): Uint8Array {
+	const { clusterHigh, clusterLow, level = FIRST_LEVEL, members } = member.cluster;
+	const identity = { clusterHigh, clusterLow, id: member.id, incarnation: member.incarnation };
+	const bytes = limits.treeSectors === undefined ? undefined : PROFILE_F_PARTITION_BYTES;
+	const image = (first: Configuration) => formattedImage(identity, first, limits, bytes, 0, secrets);
+	if (member.isJoining) return image(joiningConfiguration(identity, member.isWitness));
+	const configuration = new Configuration(limits.members);
+	configuration.level = level;
+	for (const id of [...members].sort((a, b) => a - b))
+		configuration.add(
+			id,
+			id === member.id ? member.incarnation : 1,
+			ROLE_VOTER,
+			addressNumber(dotted(id)),
+			MEMBER_PORT,
+		);
+	return image(configuration);
+}
+
+interface LocalOptions extends Partial<Omit<ClusterOptions, "firmware" | "format" | "secretFile">> {
+	/** A new cluster gets a key. */
+	readonly hasKey?: boolean;
+}
+
+/** @param limits those of the firmware @throws Refusal like `Cluster.start` */
+export function startLocalCluster(
+	firmware: string | undefined,
+	{ hasKey = false, ...options }: LocalOptions = {},
+	limits: Limits = PROFILE_M,
+): Promise<Cluster> {
+	const secretFile = ensureKey(options.folder ?? CLUSTER_FOLDER, hasKey);
+	// A board that is added after a rotation gets the key that the file has then.
+	const secrets = () => (secretFile === undefined ? [] : [readSecretFile(secretFile)]);
+	const format = (member: NewMember) => partitionOf(member, limits, secrets());
+	return Cluster.start({ members: MEMBERS, ...options, firmware, secretFile, format });
+}

@@ -1,0 +1,59 @@
+/** An emulated board: QEMU with the firmware. */
+import { spawnSync } from "node:child_process";
+import { closeSync, constants } from "node:fs";
+import { openLocked } from "../../../platform/node/files/locked-file";
+import { Refusal } from "../../../platform/node/refusal";
+import { spawnTied } from "../../system/tied";
+import { writeSeed } from "../flash-file";
+import { execute } from "../machine-protocol";
+import { macText } from "../switch/addresses";
+import { type Machine, memberOptions } from "./machine";
+
+const EMULATOR = "qemu-system-arm";
+
+interface BoardFiles {
+	readonly firmware: string;
+	readonly flash: string;
+	/** Unix sockets of the switch and of QEMU's machine protocol. */
+	readonly network: string;
+	readonly machine: string;
+}
+
+/** @throws Refusal with the name of the missing tool */
+export function checkTools(): void {
+	if (spawnSync(EMULATOR, ["--version"], { stdio: "ignore" }).status !== 0)
+		throw new Refusal("MISSING_TOOL", `${EMULATOR} is missing (Debian package ${EMULATOR}; macOS: brew install qemu)`);
+}
+
+export function emulator(id: number, files: BoardFiles): Machine {
+	return {
+		name: "QEMU",
+		boot() {
+			// QEMU inherits the open file, so the lock lasts exactly as long as QEMU runs.
+			const lock = openLocked(files.flash, constants.O_RDWR);
+			try {
+				writeSeed(files.flash);
+				return spawnTied(EMULATOR, optionsOf(id, files), memberOptions(lock));
+			} finally {
+				closeSync(lock);
+			}
+		},
+		setFrozen: (isFrozen) => execute(files.machine, isFrozen ? "stop" : "cont"),
+	};
+}
+
+function optionsOf(id: number, { firmware, flash, machine, network }: BoardFiles): string[] {
+	return [
+		...["-M", "mps2-an500,memory-backend=psram", "-kernel", firmware],
+		...["-object", `memory-backend-file,id=psram,size=16M,share=on,mem-path=${optionValue(flash)}`],
+		...["-netdev", `stream,id=switch,server=off,addr.type=unix,addr.path=${optionValue(network)}`],
+		...["-net", `nic,netdev=switch,macaddr=${macText(id)}`],
+		...["-qmp", `unix:${optionValue(machine)},server=on,wait=off`],
+		...["-display", "none", "-monitor", "none", "-serial", "stdio"],
+	];
+}
+
+/** A comma ends a value in QEMU's options; a double comma stands for one. */
+function optionValue(path: string): string {
+	return path.replaceAll(",", ",,");
+}

@@ -1,0 +1,59 @@
+/** Options of every command that connects to a cluster, and the client that they describe. */
+import { type Command, Option } from "commander";
+import { BalsaClient } from "../../platform/node/client/client";
+import { addressName } from "../../platform/node/drivers/network";
+import { failureOf } from "../terminal/exit";
+import { clusterAddresses, clusterId, milliseconds } from "../terminal/parse";
+import { type TargetOptions, targetOf } from "./target";
+
+export interface ConnectionOptions extends TargetOptions {
+	timeout: number;
+}
+
+export function addConnectionOptions(command: Command, timeoutMs: number): Command {
+	const warn = (text: string) => command.configureOutput().writeErr?.(`balsa: warning: ${text}\n`);
+	return command
+		.hook("preAction", () => void command.setOptionValue("warn", warn))
+		.addOption(
+			new Option(
+				"--cluster <addresses>",
+				"members as [ID=]HOST:PORT,…; it finds missing ids up to 15 by asking. `mdns` looks for ESP32 boards",
+			)
+				.argParser((text) => (text === "mdns" ? text : clusterAddresses(text)))
+				.env("BALSA_CLUSTER"),
+		)
+		.addOption(
+			new Option("--cluster-id <hex>", "the cluster's id, 16 hexadecimal digits")
+				.argParser(clusterId)
+				.env("BALSA_CLUSTER_ID"),
+		)
+		.addOption(new Option("--secret-file <file>", "the cluster's key, if it has one").env("BALSA_SECRET_FILE"))
+		.addOption(
+			new Option("--timeout <ms>", "how long to try, in milliseconds").argParser(milliseconds).default(timeoutMs),
+		);
+}
+
+/** Runs `task` with a client of the cluster that the options name, and closes it afterwards. */
+export async function withClient<Result>(
+	options: ConnectionOptions,
+	task: (client: BalsaClient) => Promise<Result>,
+): Promise<Result> {
+	const target = await targetOf(options);
+	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
+	try {
+		return await task(client);
+	} finally {
+		client.destroy();
+	}
+}
+
+/** @returns the ids of all members, in ascending order; the client then knows their addresses @throws CommandFailure */
+export async function meetMembers(client: BalsaClient, options: ConnectionOptions): Promise<number[]> {
+	// The addresses that members use for each other may not work from here.
+	const given = (await targetOf(options)).members.map(({ id }) => id);
+	const { membership, reason } = await client.members(options.timeout);
+	if (membership === undefined) throw failureOf(reason);
+	for (const { address, id, port } of membership.rows)
+		if (address !== 0 && !given.includes(id)) client.learn({ id, address: addressName(address), port });
+	return [...new Set(membership.rows.map(({ id }) => id))];
+}

@@ -1,0 +1,52 @@
+/**
+ * Sends commands to the launcher of the local cluster, over the unix socket named in its state file: one JSON line as
+ * request, one as reply, then both sides close.
+ */
+import { createConnection } from "node:net";
+import type { ControlReply } from "../cluster/control-server";
+import type { ControlRequest } from "../cluster/requests";
+import { START } from "../cluster/state";
+import { refused } from "../terminal/exit";
+import { localTarget } from "./target";
+
+/** A board may take some time to boot or to end; the launcher itself answers quickly. */
+const TIMEOUT_MS = 20000;
+const REPLY_BYTES_MAX = 65536;
+
+function exchange(path: string, request: ControlRequest): Promise<string> {
+	return new Promise((resolve, reject) => {
+		const socket = createConnection(path);
+		let reply = "";
+		const fail = (message: string) => {
+			socket.destroy();
+			reject(refused(message));
+		};
+		socket.setTimeout(TIMEOUT_MS, () => fail("TIMEOUT: the launcher of the local cluster does not answer"));
+		socket.on("error", () => fail(`NO_CLUSTER: the local cluster no longer runs; start it with ${START}`));
+		socket.on("connect", () => socket.write(`${JSON.stringify(request)}\n`));
+		socket.on("data", (data) => {
+			reply += data.toString("utf8");
+			if (reply.length > REPLY_BYTES_MAX) fail("BAD_REPLY: the launcher's answer is too long");
+			const end = reply.indexOf("\n");
+			if (end < 0) return;
+			socket.end();
+			resolve(reply.slice(0, end));
+		});
+		socket.on("close", () => reject(refused("NO_CLUSTER: the launcher of the local cluster ended without an answer")));
+	});
+}
+
+/** @returns the launcher's message about what it did; a refusal ends the command */
+export async function control(request: ControlRequest): Promise<string> {
+	const { control: path } = localTarget();
+	if (path === undefined) throw refused("NO_CLUSTER: the state file names no control socket");
+	const line = await exchange(path, request);
+	let reply: ControlReply;
+	try {
+		reply = JSON.parse(line);
+	} catch {
+		throw refused("BAD_REPLY: the launcher's answer is not JSON");
+	}
+	if (!reply.ok) throw refused(reply.message);
+	return reply.message;
+}

@@ -1,0 +1,121 @@
+/**
+ * Finds the cluster that a command connects to: the one on the command line, or else the local cluster.
+ */
+import { readFileSync } from "node:fs";
+import type { ClusterId } from "../../platform/node/drivers/cluster-id";
+import { addressOf, type NamedEndpoint, noAddress, resolveAll, type Warn } from "../../platform/node/drivers/names";
+import type { Endpoint } from "../../platform/node/drivers/network";
+import { type ClientSecret, readClientFile } from "../../platform/node/files/secret-file";
+import { keyOf } from "../cluster/cluster-key";
+import { CLUSTER_FOLDER, type ClusterState, isAlive, type MemberRecord, START, statePath } from "../cluster/state";
+import { refused, usage } from "../terminal/exit";
+import type { MemberAddress } from "../terminal/parse";
+import { identified } from "./identify";
+
+export interface Target extends ClusterId {
+	readonly members: readonly NamedEndpoint[];
+	readonly warn?: Warn;
+	readonly key?: ClientSecret;
+	/** Path of the local cluster's control socket; undefined for any other cluster. */
+	readonly control?: string;
+	/** The launcher's records of the local cluster's boards, or of the processes in their place. */
+	readonly boards?: readonly MemberRecord[];
+	/** For the local cluster: the present address of a member. */
+	readonly locate?: (id: number) => Endpoint | undefined;
+}
+
+/** Tests use another path. */
+const STATE_PATH_VARIABLE = "BALSA_STATE";
+
+function readState(): ClusterState | undefined {
+	const path = process.env[STATE_PATH_VARIABLE] ?? statePath(CLUSTER_FOLDER);
+	let text: string;
+	try {
+		text = readFileSync(path, "utf8");
+	} catch {
+		return undefined;
+	}
+	try {
+		const state: ClusterState = JSON.parse(text);
+		const numbers = [state.clusterHigh, state.clusterLow, state.pid];
+		if (numbers.every(Number.isInteger) && state.members.length > 0) return state;
+	} catch {
+		// The message is the same as for a file with other content.
+	}
+	throw refused(`${path} does not describe a cluster: start it again with ${START}`);
+}
+
+/** @returns the cluster of `npm start` or `balsa start` */
+export function localTarget(): Target {
+	const state = readState();
+	// A launcher that was killed with -9 leaves its state file behind, and another process may use the ports by now.
+	if (state === undefined || !isAlive(state.pid))
+		throw usage(`no cluster runs here: start one with ${START}, or name one with --cluster and --cluster-id`);
+	return {
+		clusterHigh: state.clusterHigh,
+		clusterLow: state.clusterLow,
+		members: state.members.map((member) => ({ id: member.id, address: member.address, port: member.port })),
+		...keyOf(state),
+		control: state.control,
+		boards: state.members,
+		locate: (id) => readState()?.members.find((member) => member.id === id),
+	};
+}
+
+export interface TargetOptions {
+	cluster?: MemberAddress[] | "mdns";
+	clusterId?: ClusterId;
+	secretFile?: string;
+	/** Prints a warning. */
+	warn?: Warn;
+}
+
+/** @throws CommandFailure if the host name has no IPv4 address */
+export async function resolveMember(member: MemberAddress): Promise<Endpoint> {
+	const address = await addressOf(member.host);
+	if (address === undefined) throw usage(noAddress(member.host));
+	return { id: member.id, address, port: member.port };
+}
+
+/** A command may ask for its target several times, and waits and warns only once. */
+const RESOLVED = new WeakMap<readonly MemberAddress[], Promise<NamedEndpoint[]>>();
+
+/** @throws CommandFailure if none of the members has an address */
+function resolveMembers(members: readonly MemberAddress[], warn: Warn | undefined): Promise<NamedEndpoint[]> {
+	const named = members.map(({ host, id, port }) => ({ id, address: host, port }));
+	const resolved =
+		RESOLVED.get(members) ??
+		resolveAll(named, warn).catch((error: Error) => {
+			throw usage(error.message);
+		});
+	RESOLVED.set(members, resolved);
+	return resolved;
+}
+
+function keyFrom({ secretFile }: TargetOptions): Pick<Target, "key"> {
+	return secretFile === undefined ? {} : { key: readClientFile(secretFile) };
+}
+
+/** @returns the cluster that the options name; without its id, that of the local cluster */
+export async function targetOf(options: TargetOptions): Promise<Target> {
+	if (options.cluster === undefined) {
+		if (options.clusterId !== undefined) throw usage("--cluster-id needs --cluster");
+		return { ...localTarget(), ...keyFrom(options) };
+	}
+	if (options.cluster === "mdns") {
+		const { discover } = await import("./mdns");
+		return { ...keyFrom(options), ...(await discover(options.clusterId)) };
+	}
+	const local = options.clusterId === undefined ? readState() : undefined;
+	if (options.clusterId === undefined && local === undefined)
+		throw usage("--cluster needs --cluster-id, because every datagram names its cluster");
+	const { clusterHigh, clusterLow } = (options.clusterId ?? local) as ClusterId;
+	return identified(options.cluster, {
+		...(local === undefined ? {} : keyOf(local)),
+		...keyFrom(options),
+		clusterHigh,
+		clusterLow,
+		members: await resolveMembers(options.cluster, options.warn),
+		...(options.warn === undefined ? {} : { warn: options.warn }),
+	});
+}

@@ -1,0 +1,105 @@
+/** etcd's Maintenance service. Through a gateway, all clients see the leader. */
+import type { ServerWritableStream, UntypedServiceImplementation } from "@grpc/grpc-js";
+import { crc32c } from "../../core/bytes";
+import { LEADER } from "../../core/raft/data/role";
+import { NO_LEADER, STATE_DIFFERS } from "../../core/reasons";
+import type { Pair, Status } from "../../platform/node/client/client";
+import { backupText } from "../admin/backup/file";
+import { Progress } from "../admin/backup/progress";
+import { takeBackup } from "../admin/backup/state";
+import { problemsOf } from "../admin/status-problems";
+import type { Backend } from "./backend";
+import { unary } from "./calls";
+import { check, failureOf, toFailure, unimplemented } from "./failure";
+import type { Keys } from "./keys";
+import { readState } from "./reads";
+
+/** The version of etcd whose API this is. Some clients choose by it what they ask for. */
+const VERSION = "3.4.0+balsa";
+/** How long members may take to tell their statuses. */
+const STATUS_MS = 1500;
+/** How long a backup may take. */
+const BACKUP_MS = 10_000;
+/** etcd sends parts of this size, too. */
+const PART_BYTES = 32 * 1024;
+
+const EVERY_KEY: Keys = Object.freeze({ from: new Uint8Array(0), to: new Uint8Array(0), isOne: false });
+
+/** @returns the leader's status @throws Failure if no member leads */
+async function leaderOf(backend: Backend, timeoutMs: number): Promise<Status> {
+	const { leader } = await backend.now(timeoutMs);
+	const { status: found } = await backend.client.status(leader, timeoutMs);
+	if (found?.["role"] !== LEADER) throw failureOf(NO_LEADER);
+	return found;
+}
+
+function headerOf(backend: Backend, { id, revision, term }: Status): object {
+	return backend.header({ member: id, revision, term });
+}
+
+async function statusOf(backend: Backend, timeoutMs: number): Promise<object> {
+	const found = await leaderOf(backend, timeoutMs);
+	const asked = await backend.statuses(Math.min(STATUS_MS, timeoutMs));
+	return {
+		header: headerOf(backend, found),
+		version: VERSION,
+		dbSize: found["liveBytes"],
+		dbSizeInUse: found["liveBytes"],
+		leader: found["id"],
+		raftIndex: found["commitIndex"],
+		raftTerm: found["term"],
+		raftAppliedIndex: found["appliedIndex"],
+		errors: problemsOf(asked).map(({ name, text }) => `${name}: ${text}`),
+	};
+}
+
+/** @returns a checksum of pairs with all their numbers, which is the same wherever they are the same */
+function hashOf(pairs: readonly Pair[]): number {
+	let hash = 0;
+	for (const { createRevision, key, lease, modRevision, value, version } of pairs) {
+		const numbers = Buffer.from([createRevision, modRevision, version, lease, key.length, value.length].join());
+		for (const bytes of [numbers, key, value]) hash = crc32c(hash, bytes, 0, bytes.length);
+	}
+	return hash;
+}
+
+/** Sends a backup, in parts (host/admin/backup/file.ts). `balsa restore` makes a new cluster of it. */
+async function sendBackup(backend: Backend, call: ServerWritableStream<object, object>): Promise<void> {
+	const header = backend.header(await backend.now());
+	const bytes = backupText(await takeBackup(backend.client, new Progress(backend.clusterName), BACKUP_MS));
+	for (let at = 0; at < bytes.length; at += PART_BYTES) {
+		const blob = bytes.subarray(at, at + PART_BYTES);
+		call.write({ header, remaining_bytes: bytes.length - at - blob.length, blob });
+	}
+	call.end();
+}
+
+export function maintenanceService(backend: Backend): UntypedServiceImplementation {
+	return {
+		Status: unary<object>((_request, timeoutMs) => statusOf(backend, timeoutMs)),
+		Alarm: unary<{ readonly action: string }>(async ({ action }, timeoutMs) => {
+			if (action === "ACTIVATE") throw unimplemented("alarms that clients raise");
+			const asked = await backend.statuses(Math.min(STATUS_MS, timeoutMs));
+			const corrupt = asked.filter((member) => member.status?.["refusal"] === STATE_DIFFERS);
+			return {
+				header: backend.header(await backend.now(timeoutMs)),
+				// An alarm ends by itself: the member repairs its state.
+				alarms: action === "GET" ? corrupt.map(({ id }) => ({ memberID: id, alarm: "CORRUPT" })) : [],
+			};
+		}),
+		Hash: unary<object>(async (_request, timeoutMs) => {
+			const found = await leaderOf(backend, timeoutMs);
+			return { header: headerOf(backend, found), hash: found["stateHash"] };
+		}),
+		HashKV: unary<{ readonly revision: number }>(async ({ revision }, timeoutMs) => {
+			const { answer, pairs } = await readState(backend.client, EVERY_KEY, Math.max(0, revision), 0, false, timeoutMs);
+			return { header: backend.header(answer), hash: hashOf(pairs) };
+		}),
+		Snapshot: (call: ServerWritableStream<object, object>) => {
+			sendBackup(backend, call).catch((error) => call.emit("error", toFailure(error)));
+		},
+		MoveLeader: unary<{ readonly targetID: number }>(async ({ targetID }, timeoutMs) => ({
+			header: backend.header(check(await backend.client.transfer(targetID, timeoutMs))),
+		})),
+	};
+}

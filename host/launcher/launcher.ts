@@ -1,0 +1,177 @@
+/** Builds the firmware, boots five members, waits for their leader, and shows what they do until Ctrl-C. */
+import { existsSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { createLogUpdate } from "log-update";
+import { profileNamed } from "../../platform/node/member/profile";
+import { Refusal } from "../../platform/node/refusal";
+import type { LocalProfile } from "../build/board-options";
+import type { Cluster } from "../cluster/cluster";
+import { ensureKey } from "../cluster/cluster-key";
+import { waitFor } from "../cluster/expect";
+import { MEMBERS, startLocalCluster } from "../cluster/local-cluster";
+import { checkTools } from "../cluster/machines/emulator";
+import { lockFolder } from "../cluster/state";
+import { IS_INSTALLED, ROOT } from "../paths";
+import { onEnding } from "../system/ending";
+import { must } from "../system/process";
+import { PROCESS_LOG } from "../terminal/output";
+import { profileIn } from "./cluster-profile";
+import { Crashes } from "./screen/crashes";
+import { closingLine, leaderOf, screen, statusLine, summary, whatToType } from "./screen/screen";
+import { UnusableFlash } from "./screen/unusable-flash";
+import { timeOfDay, Watch } from "./screen/watch";
+import type { StartOptions } from "./start-options";
+
+const LEADER_MS = 30_000;
+/** Refreshes the screen at most ten times a second. */
+const FRAME_MS = 100;
+const STATUS_LINE_MS = 5000;
+const GOODBYE = "The boards have ended.";
+
+const { stdout } = process;
+const isTerminal = stdout.isTTY === true;
+const watch = new Watch();
+const draw = createLogUpdate(stdout);
+let cluster: Cluster | undefined;
+let timer: NodeJS.Timeout | undefined;
+let isEnding = false;
+
+function print(line: string): void {
+	PROCESS_LOG.out(`${line}\n`);
+}
+
+function say(line: string): void {
+	if (isTerminal) draw(line);
+	else print(line);
+}
+
+function showScreen(folder: string, hasApplication: boolean): void {
+	const size = { columns: stdout.columns, rows: stdout.rows, hasColors: stdout.hasColors() };
+	let isNew = true;
+	watch.onChange = () => (isNew = true);
+	stdout.on("resize", () => (isNew = true));
+	timer = setInterval(() => {
+		watch.look();
+		if (!isNew) return;
+		isNew = false;
+		Object.assign(size, { columns: stdout.columns, rows: stdout.rows });
+		draw(screen({ members: watch.members, events: watch.events, folder, hasApplication }, size).join("\n"));
+	}, FRAME_MS);
+}
+
+function showLines(folder: string): void {
+	for (const line of [...whatToType(leaderOf(watch.members)?.id ?? MEMBERS[0]), closingLine(folder)]) print(line);
+	let lastMs = performance.now();
+	timer = setInterval(() => {
+		watch.look();
+		if (performance.now() - lastMs < STATUS_LINE_MS) return;
+		lastMs = performance.now();
+		print(`${timeOfDay()}  ${statusLine(watch.members)}`);
+	}, FRAME_MS);
+}
+
+/** Only boards need esbuild and Babel, which the package has as optional dependencies. */
+async function builders() {
+	checkTools();
+	try {
+		return { ...(await import("../build/board-firmware")), ...(await import("../build/application-firmware")) };
+	} catch (error) {
+		const { code, message } = error as NodeJS.ErrnoException;
+		if (code !== "MODULE_NOT_FOUND") throw error;
+		const advice = "install Balsa again without --omit=optional, or give --processes";
+		throw new Refusal("MISSING_TOOL", `${message.split("\n")[0]}, which builds the firmware: ${advice}`);
+	}
+}
+
+/** @param folder of a local cluster @returns the path of a firmware with this program, for `balsa update` */
+export async function buildUpdate(folder: string, program: string): Promise<string> {
+	const { buildApplication, buildProgress } = await builders();
+	const path = resolve(folder, "update.elf");
+	await buildApplication(path, { program, profile: profileIn(folder, undefined) }, buildProgress);
+	return path;
+}
+
+/** @returns the path of the firmware */
+async function build({ app, folder, interpreter, key }: StartOptions, profile: LocalProfile): Promise<string> {
+	const { buildApplication, buildFirmware, buildProgress } = await builders();
+	say("Building the firmware of the boards …");
+	if (app !== undefined) {
+		// Boards restart from this file. So each cluster has its own, and that of a running one stays.
+		if (existsSync(folder)) lockFolder(folder)();
+		const path = resolve(folder, "application.elf");
+		await buildApplication(path, { program: app, profile, isInterpreted: interpreter }, buildProgress);
+		return path;
+	}
+	const hasKey = ensureKey(folder, key) !== undefined;
+	return buildFirmware(buildProgress, { hasKey, isInterpreted: interpreter, profile });
+}
+
+async function start(options: StartOptions): Promise<void> {
+	const { app, folder, key, processes } = options;
+	const shownFolder = IS_INSTALLED ? resolve(folder) : relative(process.cwd(), resolve(folder)) || ".";
+	const startMs = performance.now();
+	if (!isTerminal) watch.onEvent = (line) => print(line);
+	const unusable = new UnusableFlash();
+	const crashes = new Crashes();
+	const profile = profileIn(folder, options.profile, app === undefined ? "M" : "A");
+	const firmware = processes ? undefined : await build(options, profile);
+	// The first run of `balsa` makes its bundle, which takes a second.
+	await must(process.execPath, [join(ROOT, "host/cli/balsa.mjs"), "--help"]);
+	say(processes ? "Starting five processes in the place of boards …" : "Booting five boards …");
+	cluster = await startLocalCluster(
+		firmware,
+		{
+			folder,
+			hasKey: key,
+			say: (id, text, console) => {
+				if (console) unusable.hear(id, text);
+				if (console && app !== undefined) crashes.hear(id, text);
+				watch.hear(id, text, console);
+			},
+		},
+		profileNamed(profile).limits,
+	);
+	await watch.begin(cluster);
+	say("Waiting for a leader …");
+	await waitFor(
+		"a leader",
+		LEADER_MS,
+		() => {
+			unusable.check(MEMBERS.length, shownFolder);
+			crashes.check(MEMBERS.length);
+			return watch.members;
+		},
+		(members) => leaderOf(members) !== undefined,
+		(members) => `${summary(members)} ${watch.events.at(-1) ?? ""}`,
+	);
+	if (isTerminal) showScreen(shownFolder, app !== undefined);
+	else {
+		print(`Ready after ${((performance.now() - startMs) / 1000).toFixed(1)} s: ${summary(watch.members)}`);
+		showLines(shownFolder);
+	}
+}
+
+async function end(code: number, line: string): Promise<void> {
+	if (isEnding) return;
+	isEnding = true;
+	clearInterval(timer);
+	watch.end();
+	watch.onEvent = () => {};
+	watch.onChange = () => {};
+	await cluster?.stop();
+	if (isTerminal) draw.done();
+	if (code === 0) print(line);
+	else PROCESS_LOG.error(line);
+	process.exit(code);
+}
+
+/**
+ * Returns when the cluster serves. The cluster runs on, and its end is the end of this process.
+ * @param name of the command, for errors
+ */
+export function launch(name: string, options: StartOptions): Promise<void> {
+	onEnding(() => void end(0, GOODBYE));
+	// The terminal is gone, so Ctrl-C cannot end the boards.
+	stdout.on("error", () => void end(0, GOODBYE));
+	return start(options).catch((error: Error) => end(1, `${name}: ${error.message}`));
+}

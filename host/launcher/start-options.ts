@@ -1,0 +1,41 @@
+/** The options of `npm start` and `balsa start`. */
+import { type Command, Option } from "commander";
+import { INTERPRETER_HELP, LOCAL_PROFILES, type LocalProfile } from "../build/board-options";
+import { CLUSTER_FOLDER } from "../cluster/state";
+
+export interface StartOptions {
+	readonly app?: string;
+	readonly folder: string;
+	readonly interpreter?: boolean;
+	readonly key: boolean;
+	readonly processes?: boolean;
+	readonly profile?: LocalProfile;
+}
+
+export function addStartOptions(command: Command): Command {
+	return command
+		.option("--app <file>", "run this program on each board, beside its node (docs/application.md)")
+		.option(
+			"--folder <dir>",
+			"folder that keeps the boards' data for the next start; remove it to start a new cluster. `balsa` finds a cluster in another folder by BALSA_STATE=DIR/state.json",
+			CLUSTER_FOLDER,
+		)
+		.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
+		.option("--interpreter", INTERPRETER_HELP)
+		.addOption(
+			new Option(
+				"--profile <name>",
+				"M has 256 keys in RAM, F 10,000 on flash, and A 136 beside a program; a new cluster has M by default, or A with --app, and keeps its profile",
+			).choices(LOCAL_PROFILES),
+		)
+		.addOption(
+			new Option("--processes", "run the members as processes, which need only Node.js").conflicts("interpreter"),
+		)
+		.hook("preAction", checkStartOptions);
+}
+
+/** Ends the command as for any other mistake on its line. */
+function checkStartOptions(command: Command): void {
+	const { app, processes } = command.opts<StartOptions>();
+	if (app !== undefined && processes) command.error("error: --app needs emulated boards; leave out --processes");
+}

@@ -1,0 +1,37 @@
+/** Paths that the build reads and writes. An installed package writes nothing into its own folder. */
+import { existsSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { isAbsolute, join } from "node:path";
+
+export const ROOT = join(import.meta.dirname, "..");
+/** The package has the command only as a bundle. */
+export const IS_INSTALLED = !existsSync(join(ROOT, "host/cli/main.ts"));
+export const VERSION: string = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).version;
+
+/** What can be made again. */
+export const BUILD = IS_INSTALLED
+	? join(userFolder("XDG_CACHE_HOME", ".cache", "Library/Caches"), VERSION)
+	: join(ROOT, "build");
+/** What cannot be made again, and so is never in a cache. */
+export const DATA = IS_INSTALLED ? userFolder("XDG_DATA_HOME", ".local/share", "Library/Application Support") : BUILD;
+
+export const XS = join(BUILD, "vendor", "xs");
+export const LWIP = join(BUILD, "vendor", "lwip");
+export const MBEDTLS = join(BUILD, "vendor", "mbedtls");
+export const QEMU = join(ROOT, "platform", "qemu");
+export const NATIVE = join(ROOT, "platform", "native");
+
+/** @param variable of the XDG Base Directory Specification, which ignores a relative path */
+function userFolder(variable: string, usual: string, onMac: string): string {
+	const chosen = process.env[variable] ?? "";
+	return join(isAbsolute(chosen) ? chosen : join(home(), process.platform === "darwin" ? onMac : usual), "balsa");
+}
+
+function home(): string {
+	try {
+		return homedir();
+	} catch {
+		// A container's user may have no home, and most commands need none.
+		return "/nonexistent";
+	}
+}

@@ -1,0 +1,101 @@
+/**
+ * The port `Cipher` for simulated boards, with the same bytes as platform/node/drivers/cipher.ts. OpenSSL's CCM needs a new context
+ * for each frame, which took half of a simulation's time. So this puts CCM (RFC 3610) together from two contexts that
+ * stay. It does not run in constant time: never use it for real keys.
+ */
+import { type Cipher as Context, createCipheriv } from "node:crypto";
+import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
+
+const BLOCK_BYTES = 16;
+const KEYS_MAX = 256;
+/** First bytes of the blocks: a length of two bytes; a tag of eight bytes too; and associated data. */
+const COUNTER_FLAGS = 0x01;
+const TAG_FLAGS = 0x19;
+const HEAD_FLAG = 0x40;
+
+function padded(bytes: number): number {
+	return Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
+}
+
+function blocksOf(bytes: number): Buffer {
+	return Buffer.allocUnsafe(padded(bytes)).fill(0);
+}
+
+function writeBlock(blocks: Buffer, at: number, flags: number, frame: Uint8Array, nonce: number, number: number): void {
+	blocks[at] = flags;
+	for (let i = 0; i < NONCE_BYTES; i++) blocks[at + 1 + i] = frame[nonce + i];
+	blocks.writeUInt16BE(number, at + 1 + NONCE_BYTES);
+}
+
+class Key {
+	private readonly ecb: Context;
+	private readonly cbc: Context;
+	/** The last block that `cbc` has made. It goes into the next one, so each message takes it out first. */
+	private chain: Uint8Array = new Uint8Array(BLOCK_BYTES);
+
+	constructor(bytes: Uint8Array) {
+		this.ecb = createCipheriv("aes-128-ecb", bytes, null);
+		this.cbc = createCipheriv("aes-128-cbc", bytes, this.chain);
+	}
+
+	/** @returns the key stream: a block for the tag, and then those for the text */
+	stream(frame: Uint8Array, nonce: number, length: number): Buffer {
+		const blocks = blocksOf(BLOCK_BYTES + length);
+		for (let at = 0; at < blocks.length; at += BLOCK_BYTES)
+			writeBlock(blocks, at, COUNTER_FLAGS, frame, nonce, at / BLOCK_BYTES);
+		return this.ecb.update(blocks);
+	}
+
+	/** @returns the tag before its encryption */
+	mac(
+		frame: Uint8Array,
+		headBytes: number,
+		nonce: number,
+		text: Uint8Array,
+		offset: number,
+		length: number,
+	): Uint8Array {
+		const textAt = BLOCK_BYTES + (headBytes === 0 ? 0 : padded(2 + headBytes));
+		const blocks = blocksOf(textAt + length);
+		writeBlock(blocks, 0, TAG_FLAGS | (headBytes === 0 ? 0 : HEAD_FLAG), frame, nonce, length);
+		if (headBytes > 0) blocks.writeUInt16BE(headBytes, BLOCK_BYTES);
+		for (let i = 0; i < headBytes; i++) blocks[BLOCK_BYTES + 2 + i] = frame[i];
+		for (let i = 0; i < length; i++) blocks[textAt + i] = text[offset + i];
+		for (let i = 0; i < BLOCK_BYTES; i++) blocks[i] ^= this.chain[i];
+		this.chain = this.cbc.update(blocks).subarray(-BLOCK_BYTES);
+		return this.chain;
+	}
+}
+
+const keys = new Map<string, Key>();
+
+function keyAt(bytes: Uint8Array, offset: number): Key {
+	const name = Buffer.from(bytes.buffer, bytes.byteOffset + offset, KEY_BYTES).toString("latin1");
+	if (keys.size === KEYS_MAX) keys.clear();
+	const key = keys.get(name) ?? new Key(Buffer.from(name, "latin1"));
+	keys.set(name, key);
+	return key;
+}
+
+export const QUICK_CIPHER: Cipher = {
+	...NODE_CIPHER,
+
+	seal(keyBytes, keyOffset, target, headBytes, nonce, at, source, offset, length) {
+		const key = keyAt(keyBytes, keyOffset);
+		const stream = key.stream(target, nonce, length);
+		const tag = key.mac(target, headBytes, nonce, source, offset, length);
+		for (let i = 0; i < length; i++) target[at + i] = source[offset + i] ^ stream[BLOCK_BYTES + i];
+		for (let i = 0; i < SEAL_TAG_BYTES; i++) target[at + length + i] = tag[i] ^ stream[i];
+	},
+
+	open(keyBytes, keyOffset, bytes, headBytes, nonce, at, length, to) {
+		const key = keyAt(keyBytes, keyOffset);
+		const stream = key.stream(bytes, nonce, length);
+		for (let i = 0; i < length; i++) stream[BLOCK_BYTES + i] ^= bytes[at + i];
+		const tag = key.mac(bytes, headBytes, nonce, stream, BLOCK_BYTES, length);
+		for (let i = 0; i < SEAL_TAG_BYTES; i++) if ((tag[i] ^ stream[i]) !== bytes[at + length + i]) return false;
+		for (let i = 0; i < length; i++) bytes[to + i] = stream[BLOCK_BYTES + i];
+		return true;
+	},
+};

@@ -1,0 +1,206 @@
+/** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
+import type * as Natives from "../../../platform/moddable/natives";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
+import { PowerCut } from "../../../sim/flash/memory-flash";
+import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
+import { Random } from "../../../sim/random";
+import type { Air, Datagram } from "./air";
+import { type FirmwareName, type Modules, startFirmware } from "./firmware";
+import { Radio } from "./radio";
+import { Timers } from "./timers";
+
+/** `esp_reset_reason_t` */
+const POWER_ON = 1;
+const SOFTWARE = 3;
+/** As in console.c. */
+const INPUT_BYTES = 1024;
+const ERASE_MS = 45;
+/** Of NVS: released boards have their settings there. */
+const NAMESPACE = "balsa";
+
+export class Chip {
+	readonly mac: string;
+	readonly flash: SimulatedFlash;
+	readonly nvs = new Map<string, string>();
+	/** The level of each pin. A pin that nothing drives is pulled up. */
+	readonly pins: number[] = [];
+	/** The values of the build. */
+	config: Record<string, string> = {};
+	/** Of the firmware that the next boot starts. */
+	profile: FirmwareName = "M";
+	/** Starts the firmware. */
+	start = (modules: Modules) => startFirmware(this.profile, modules);
+	/** How fast the clock runs from the next boot on; 1 is right. */
+	clockRate = 1;
+	/** The power fails during the write after so many. */
+	writesLeft = Infinity;
+	/** Gets the output of the serial line. */
+	onOutput: (bytes: Buffer) => void = () => {};
+	private readonly air: Air;
+	private readonly random: Random;
+	private input: number[] = [];
+	private timers = new Timers();
+	private radio: Radio;
+	/** The last byte of the address that the router gives. */
+	private host: number;
+	private rate = 1;
+	private bootMs = 0;
+	/** Nothing runs until then, because the flash works. */
+	private busyUntilMs = 0;
+	private isRestarting = false;
+
+	/** The chip is off until `boot`. @param number 1 to 9: the end of its MAC; its address ends in 10 more */
+	constructor(air: Air, number: number, seed = number, partitionBytes = PARTITION_BYTES) {
+		this.flash = new SimulatedFlash(partitionBytes, 4096);
+		this.air = air;
+		this.host = 10 + number;
+		this.mac = `240ac400000${number}`;
+		this.random = new Random(seed);
+		this.radio = new Radio(air, 0);
+		this.flash.eraseMs = ERASE_MS;
+		this.flash.onOperation = (isErase) => {
+			if (this.writesLeft-- !== 0) return;
+			const [fault] = this.random.shuffle(TORN_FAULTS.filter((one) => cutsErase(one) === isErase));
+			this.flash.arm(this.random, fault, 0);
+		};
+		this.cutPower();
+		air.devices.push(this);
+	}
+
+	get isOn(): boolean {
+		return !this.flash.isOff;
+	}
+
+	/** In dotted form; "" while the chip is in no network. */
+	get address(): string {
+		return this.isOn ? this.radio.address : "";
+	}
+
+	/** Ends the connection to the access point. @param host the last byte of the address that the chip gets next */
+	disconnect(host = this.host): void {
+		this.host = this.radio.host = host;
+		this.radio.disconnect();
+		this.radio.onChanged();
+	}
+
+	cutPower(): void {
+		this.flash.isOff = true;
+	}
+
+	boot(resetReason = POWER_ON): void {
+		this.flash.powerOn();
+		this.isRestarting = false;
+		this.bootMs = this.air.nowMs;
+		this.input = [];
+		this.timers = new Timers();
+		this.radio = new Radio(this.air, this.host);
+		this.rate = this.clockRate;
+		this.untilCut(() => this.start({ ...this.modules(), natives: this.natives(resetReason) }));
+	}
+
+	/** Takes bytes from the serial line, and loses those for which it has no room. */
+	type(bytes: Uint8Array): void {
+		this.input.push(...bytes.subarray(0, INPUT_BYTES - this.input.length));
+	}
+
+	hear(datagram: Datagram): void {
+		this.radio.hear(datagram);
+	}
+
+	/** @returns false if nothing was due */
+	run(): boolean {
+		const { nowMs } = this.air;
+		if (!this.isOn || nowMs < this.busyUntilMs) return false;
+		this.timers.nowMs = Math.floor((nowMs - this.bootMs) * this.rate);
+		if (!this.timers.isDue && !this.radio.hasWork) return false;
+		this.flash.busyMs = 0;
+		this.untilCut(() => {
+			this.radio.run();
+			this.timers.fire();
+		});
+		this.busyUntilMs = nowMs + this.flash.busyMs;
+		if (this.isRestarting) this.boot(SOFTWARE);
+		return true;
+	}
+
+	/** The firmware may catch the cut and run on, but it can no longer write or print. Other exceptions fail the test. */
+	private untilCut(work: () => void): void {
+		try {
+			work();
+		} catch (error) {
+			if (this.isOn) throw error;
+		}
+	}
+
+	/** NVS writes a value completely or not at all. */
+	private store(key: string, value: string): void {
+		if (this.writesLeft-- === 0) this.cutPower();
+		if (!this.isOn) throw new PowerCut();
+		this.nvs.set(key, value);
+	}
+
+	private output(data: string | Uint8Array): boolean {
+		if (this.isOn) this.onOutput(Buffer.from(data));
+		return true;
+	}
+
+	private modules(): Record<string, unknown> {
+		const { pins, radio } = this;
+		const storage = {
+			read: (key: string) => this.nvs.get(key),
+			write: (key: string, value: string) => this.store(key, value),
+			delete: (key: string) => this.store(key, ""),
+		};
+		function WiFi(options: { onChanged: () => void }) {
+			return Object.assign(radio, options);
+		}
+		function Digital(pin: number) {
+			return { read: () => pins[pin] ?? 1, write: (level: number) => (pins[pin] = level) };
+		}
+		return {
+			config: this.config,
+			crypto: NODE_CIPHER,
+			// A chip with one application: it has no second slot, and no trial.
+			update: { state: () => 0, limitTrial: () => {} },
+			digital: Digital,
+			"key-value": { open: ({ path }: { path: string }) => (path === NAMESPACE ? storage : undefined) },
+			timer: this.timers,
+			wifi: WiFi,
+		};
+	}
+
+	private natives(resetReason: number): typeof Natives {
+		const { flash } = this;
+		return {
+			...this.radio.natives(),
+			milliseconds: () => this.timers.nowMs,
+			random32: () => this.random.next(),
+			macAddress: (target) => target.set(Buffer.from(this.mac, "hex")),
+			chipName: () => "esp32c3",
+			restart: () => {
+				this.isRestarting = true;
+				this.cutPower();
+				throw new PowerCut();
+			},
+			resetReason: () => resetReason,
+			freeBytes: () => 0,
+			heapUsedBytes: () => 0,
+			heapBytes: () => 0,
+			consoleOpen: () => true,
+			consoleRead: (target) => {
+				const bytes = this.input.splice(0, target.length);
+				target.set(bytes);
+				return bytes.length;
+			},
+			consoleWrite: (text) => this.output(text),
+			consoleWriteBytes: (bytes) => this.output(bytes),
+			consoleFlush: () => {},
+			partitionOpen: () => flash.size,
+			partitionSectorSize: () => flash.sectorSize,
+			partitionRead: flash.read.bind(flash),
+			partitionProgram: flash.program.bind(flash),
+			partitionErase: flash.erase.bind(flash),
+		};
+	}
+}

@@ -1,0 +1,131 @@
+/** The Wi-Fi interface and the two sockets of a simulated chip, for one boot. */
+import { CONNECTED, IDLE } from "../../../platform/moddable/backoff";
+import { addressNumber } from "../../../platform/node/drivers/network";
+import type { Air, Datagram } from "./air";
+
+const CONNECTING = 300;
+const JOIN_MS = 500;
+export const MDNS_GROUP = addressNumber("224.0.0.251");
+export const MDNS_PORT = 5353;
+
+class Socket {
+	port = 0;
+	last: Datagram | undefined;
+	readonly waiting: Datagram[] = [];
+
+	take(): Uint8Array | undefined {
+		this.last = this.waiting.shift();
+		return this.last?.bytes;
+	}
+}
+
+export class Radio {
+	connection = IDLE;
+	address = "";
+	onChanged = () => {};
+	private onReadable = () => {};
+	private wanted = { SSID: "", password: "", endMs: 0 };
+	private fixed = "";
+	private readonly node = new Socket();
+	private readonly multicast = new Socket();
+	private readonly air: Air;
+	/** The last byte of the address that the router gives. */
+	host: number;
+	/** `address` as a number. */
+	private own = 0;
+
+	constructor(air: Air, host: number) {
+		this.air = air;
+		this.host = host;
+	}
+
+	connect(options: { SSID: string; password?: string }): void {
+		if (this.connection === CONNECTING) throw new Error("already connecting");
+		this.connection = CONNECTING;
+		this.wanted = { password: "", ...options, endMs: this.air.nowMs + JOIN_MS };
+	}
+
+	disconnect(): void {
+		this.connection = IDLE;
+		this.address = "";
+	}
+
+	configure(options: { static: { address: string } }): void {
+		this.fixed = options.static.address;
+	}
+
+	get hasWork(): boolean {
+		return this.node.waiting.length > 0 || this.connection === CONNECTING;
+	}
+
+	run(): void {
+		const { air, wanted } = this;
+		if (this.node.waiting.length > 0) this.onReadable();
+		if (this.connection !== CONNECTING || air.nowMs < wanted.endMs) return;
+		const isRight = wanted.SSID === air.ssid && wanted.password === air.password;
+		this.connection = isRight ? CONNECTED : IDLE;
+		if (isRight) this.address = this.fixed || `${air.subnet}.${this.host}`;
+		if (isRight) this.own = addressNumber(this.address);
+		this.onChanged();
+	}
+
+	hear(datagram: Datagram): void {
+		if (this.address === "") return;
+		const { own } = this;
+		if (datagram.from === own || (datagram.to !== own && datagram.to !== MDNS_GROUP)) return;
+		// The rings of the drivers hold about so many.
+		for (const [socket, room] of [
+			[this.node, 150],
+			[this.multicast, 7],
+		] as const)
+			if (socket.port === datagram.toPort && socket.waiting.length < room) socket.waiting.push(datagram);
+	}
+
+	private sender(socket: Socket) {
+		return (to: number, toPort: number, buffer: Uint8Array, length: number) => {
+			if (toPort < 1 || toPort > 65535) throw new RangeError("invalid port");
+			if (this.address === "" || socket.port === 0) return;
+			this.air.send({
+				from: this.own,
+				fromPort: socket.port,
+				to,
+				toPort,
+				bytes: buffer.slice(0, length),
+			});
+		};
+	}
+
+	natives() {
+		const { multicast, node } = this;
+		return {
+			keepRadioAwake: () => true,
+			datagramOpen: (port: number, onReadable: () => void) => {
+				node.port = port;
+				this.onReadable = onReadable;
+			},
+			datagramReceive: (buffer: Uint8Array) => {
+				const bytes = node.take() ?? [];
+				buffer.set(bytes);
+				return bytes.length;
+			},
+			datagramAddress: () => node.last?.from ?? 0,
+			datagramPort: () => node.last?.fromPort ?? 0,
+			datagramSend: this.sender(node),
+			datagramHear: () => {},
+			datagramUnproven: () => {},
+			datagramRefused: () => 0,
+			datagramsDropped: () => 0,
+			multicastJoin: () => {
+				multicast.port = MDNS_PORT;
+				return true;
+			},
+			multicastReceive: () => {
+				const bytes = multicast.take();
+				return bytes && Uint8Array.from(bytes).buffer;
+			},
+			multicastAddress: () => multicast.last?.from ?? 0,
+			multicastPort: () => multicast.last?.fromPort ?? 0,
+			multicastSend: this.sender(multicast),
+		};
+	}
+}

@@ -1,0 +1,74 @@
+/**
+ * The module "balsa" of an ESP32, for simulated boards. As on a chip, its modules have no state. So all boards share one
+ * copy, which V8 then optimizes, and its natives act on the board that runs now.
+ */
+
+import { QUICK_CIPHER } from "./cipher";
+import { compileFirmware, type Modules } from "./esp32/firmware";
+
+export type ProfileName = "A" | "M" | "F";
+
+/** One boot of one board. */
+export interface Boot {
+	readonly modules: Modules;
+	readonly globals: Record<string, unknown>;
+}
+
+type Functions = Record<string, (...parameters: unknown[]) => unknown>;
+
+const libraries = new Map<ProfileName, Record<string, unknown>>();
+let running: Boot;
+
+/** Lets the library act on this board from now on. */
+export function enter(boot: Boot): void {
+	running = boot;
+}
+
+/** Does something on a board. A rule may do that in the middle of another board's turn. */
+export function on<Result>(boot: Boot, act: () => Result): Result {
+	const before = running;
+	running = boot;
+	try {
+		return act();
+	} finally {
+		running = before;
+	}
+}
+
+function forwarded(module: string, names: readonly string[]): Functions {
+	return Object.fromEntries(
+		names.map((name) => [name, (...given: unknown[]) => (running.modules[module] as Functions)[name](...given)]),
+	);
+}
+
+function mirrored(target: () => object): object {
+	return new Proxy(
+		{},
+		{ get: (_, name) => Reflect.get(target(), name), set: (_, name, value) => Reflect.set(target(), name, value) },
+	);
+}
+
+function constructed(module: string): unknown {
+	return new Proxy(Object, { construct: (_, given) => Reflect.construct(running.modules[module] as never, given) });
+}
+
+/** Call `enter` first. @returns the exports of the module */
+export function libraryOf(profile: ProfileName): Record<string, unknown> {
+	const library =
+		libraries.get(profile) ??
+		compileFirmware(`firmware/application/profile-${profile.toLowerCase()}.js`)(
+			{
+				config: mirrored(() => running.modules["config"] as object),
+				crypto: QUICK_CIPHER,
+				digital: constructed("digital"),
+				"key-value": forwarded("key-value", ["open"]),
+				natives: forwarded("natives", Object.keys(running.modules["natives"] as object)),
+				timer: forwarded("timer", ["set", "schedule"]),
+				update: forwarded("update", ["state", "restart", "limitTrial"]),
+				wifi: constructed("wifi"),
+			},
+			mirrored(() => running.globals),
+		);
+	libraries.set(profile, library);
+	return library;
+}

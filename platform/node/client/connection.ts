@@ -1,0 +1,334 @@
+/** A client of core/client with its UDP socket, its timer, and a promise for each call. */
+import { randomBytes } from "node:crypto";
+import type { Socket } from "node:dgram";
+import { performance } from "node:perf_hooks";
+import { membersOfAny } from "../../../core/client/administration";
+import type { Call } from "../../../core/client/call";
+import { Client } from "../../../core/client/client";
+import type { ClientLimits } from "../../../core/client/limits";
+import type { Watch } from "../../../core/client/watch";
+import { WINDOW } from "../../../core/command";
+import { DATAGRAM_BYTES } from "../../../core/limits";
+import { DONE } from "../../../core/reasons";
+import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
+import { clientKey } from "../../../core/secure/keys";
+import { timeoutOf } from "../arguments";
+import { Alarm } from "../drivers/alarm";
+import { NODE_CIPHER } from "../drivers/cipher";
+import { NodeClock } from "../drivers/clock";
+import type { ClusterId } from "../drivers/cluster-id";
+import { NodeEntropy } from "../drivers/entropy";
+import { endpointOf, hasAddress, type NamedEndpoint, Names, WARN, type Warn } from "../drivers/names";
+import { addressName, addressNumber, directSocket, type Endpoint } from "../drivers/network";
+import type { ClientSecret } from "../files/secret-file";
+import { type Answer, answerOf, badRequest, membersOf, refusal } from "./answers";
+import { Burst } from "./burst";
+import type { ClientOptions } from "./client-options";
+
+export const LIMITS: ClientLimits = Object.freeze({
+	members: 15,
+	writes: 256,
+	window: WINDOW,
+	reads: 256,
+	requestBytes: 1280,
+});
+/** Timeout of the question for the address of an unknown leader. */
+const MEET_MS = 1000;
+/** A timer stands still while the host sleeps. So none is longer than this, and the client soon notices that it woke. */
+export const TIMER_MS_MAX = 200;
+/** In place of the port of a member whose name has no address. The client sends nothing there. */
+const NO_PORT = 0;
+
+/** Begins a call of core/client. @returns DONE, or the reason why no answer will follow */
+export type Verb = (client: Client, call: number) => number;
+
+/** @returns what seals the datagrams of a client of the cluster */
+function sealOf(cluster: ClusterId, { bytes, id, user = 0 }: ClientSecret): ClientSeal {
+	const own = user === 0 ? clientKey(NODE_CIPHER, cluster, { id, bytes }) : bytes;
+	return new ClientSeal(NODE_CIPHER, new NodeEntropy(), { id, user, bytes: own });
+}
+
+/** @returns the first bytes in a Buffer of their own. A small one comes from a pool */
+function copyOf(bytes: Uint8Array, length: number): Buffer {
+	const buffer = Buffer.allocUnsafe(length);
+	buffer.set(bytes.subarray(0, length));
+	return buffer;
+}
+
+export class Connection {
+	readonly #client: Client;
+	readonly #nonceLow: number;
+	readonly #socket: Socket;
+	readonly #seal: ClientSeal | undefined;
+	readonly #members: readonly Endpoint[];
+	readonly #waiting = new Map<number, (call: Call) => void>();
+	readonly #defaultTimeoutMs: number;
+	readonly #burst: Burst;
+	// Node.js reads its sockets between a timer and an immediate.
+	readonly #alarm = new Alarm(() => setImmediate(() => this.#input(() => this.#burst.release())));
+	readonly #outgoing = new Uint8Array(DATAGRAM_BYTES);
+	/** Ids of the members that the options do not name, the least recently learned first. */
+	readonly #learned = new Set<number>();
+	#calls = 0;
+	#isOpen = true;
+	readonly #locate: ClientOptions["locate"];
+	#isLearning = false;
+	readonly #names: Names;
+	readonly #warn: Warn;
+	readonly #clock: NodeClock;
+	#jumps = 0;
+
+	/** Use `Connection.open`. */
+	private constructor(options: ClientOptions, socket: Socket, clock: NodeClock) {
+		this.#clock = clock;
+		const random = randomBytes(12);
+		this.#nonceLow = random.readUInt32LE(4);
+		this.#client = new Client(
+			LIMITS,
+			options.clusterHigh,
+			options.clusterLow,
+			random.readUInt32LE(0),
+			this.#nonceLow,
+			random.readUInt32LE(8),
+		);
+		this.#burst = new Burst(this.#client.attempts);
+		this.#members = options.members;
+		this.#locate = options.locate;
+		this.#warn = options.warn ?? WARN;
+		this.#names = new Names((member) => this.#place(member), this.#warn);
+		for (const member of options.members) this.learn(member);
+		this.#defaultTimeoutMs = options.timeoutMs ?? this.#client.timeoutMs;
+		this.#socket = socket;
+		this.#seal = options.key === undefined ? undefined : sealOf(options, options.key);
+		socket.on("message", (datagram, { address, port }) => this.#hear(datagram, address, port));
+		// Ignore errors: a datagram that could not be sent is lost like any other, and the client sends it again.
+		socket.on("error", () => {});
+	}
+
+	/** @param options as `resolveOptions` returns them @returns a connection with its socket bound; `destroy` frees it */
+	static async open(options: ClientOptions, clock = new NodeClock()): Promise<Connection> {
+		const socket = directSocket();
+		await new Promise<void>((resolve, reject) => {
+			socket.once("error", reject);
+			socket.bind(0, () => {
+				socket.removeListener("error", reject);
+				resolve();
+			});
+		});
+		return new Connection(options, socket, clock);
+	}
+
+	/** @returns whole milliseconds as by `performance.now()`, and the time for which the host has slept since `open` */
+	now(): number {
+		return Math.floor(performance.now() + this.#clock.sleptMs());
+	}
+
+	/** @returns a time by `now` as one by `performance.now()` */
+	withoutSleep(ms: number): number {
+		return Math.floor(ms - this.#clock.sleptMs());
+	}
+
+	get isOpen(): boolean {
+		return this.#isOpen;
+	}
+
+	/** How often the wall clock alone has jumped ahead. Somebody has set it, or the host does not tell of its sleep. */
+	get jumps(): number {
+		if (this.#clock.stood()) this.#jumps++;
+		return this.#jumps;
+	}
+
+	/** Adds a member that the client may ask, or changes its address. If there is no room, the client ignores the member. */
+	learn(given: NamedEndpoint): void {
+		const member = endpointOf(given, "member", NO_PORT);
+		if (!this.#makeRoom(member.id)) return;
+		this.#place(member);
+		this.#names.set(member);
+	}
+
+	#place(member: Endpoint): void {
+		this.#client.members.set(member.id, addressNumber(member.address), hasAddress(member) ? member.port : NO_PORT);
+	}
+
+	/**
+	 * Gives a new member the place of the one that was learned least recently, once former members have filled the list.
+	 * @returns false if the options have named so many that there is no place
+	 */
+	#makeRoom(id: number): boolean {
+		const { members } = this.#client;
+		if (members.placeOf(id) < 0 && members.count === LIMITS.members) {
+			const [oldest] = this.#learned;
+			if (!this.#learned.delete(oldest)) return false;
+			members.ids[members.placeOf(oldest)] = id;
+		}
+		this.#learned.delete(id);
+		if (!this.#members.some((member) => member.id === id)) this.#learned.add(id);
+		return true;
+	}
+
+	/** Closes the socket. Calls under way end as if they had timed out. */
+	destroy(): void {
+		if (!this.#isOpen) return;
+		this.#isOpen = false;
+		this.#burst.release();
+		this.#client.tick(Number.POSITIVE_INFINITY);
+		this.#drain();
+		this.#alarm.clear();
+		this.#names.clear();
+		this.#socket.close();
+	}
+
+	/**
+	 * Makes a call.
+	 * @param verb may throw a BadNumber before it queues the call. Then the answer is BAD_REQUEST
+	 * @param extra adds the fields of this kind of call; it gets undefined for a call that was refused at once
+	 */
+	call(timeoutMs: number | undefined, verb: Verb): Promise<Answer>;
+	call<Extra extends object>(
+		timeoutMs: number | undefined,
+		verb: Verb,
+		extra: (call: Call | undefined) => Extra,
+	): Promise<Answer & Extra>;
+	call(
+		timeoutMs: number | undefined,
+		verb: Verb,
+		extra: (call: Call | undefined) => object = () => ({}),
+	): Promise<Answer> {
+		if (!this.#isOpen) return Promise.reject(new Error("the client is closed"));
+		return new Promise((resolve, reject) => {
+			const number = ++this.#calls;
+			this.#input(() => {
+				const refused = this.#begin(timeoutMs, verb, number);
+				if (refused !== undefined) {
+					resolve({ ...refused, ...extra(undefined) });
+					return;
+				}
+				this.#waiting.set(number, (call) => {
+					try {
+						resolve(Object.assign(answerOf(call, this.#nonceLow), extra(call)));
+					} catch (error) {
+						reject(error);
+					}
+				});
+			});
+		});
+	}
+
+	/** @returns the answer if the call is refused at once */
+	#begin(timeoutMs: number | undefined, verb: Verb, call: number): Answer | undefined {
+		try {
+			this.#client.timeoutMs = timeoutOf(timeoutMs ?? this.#defaultTimeoutMs);
+			const reason = verb(this.#client, call);
+			return reason === DONE ? undefined : refusal(reason);
+		} catch (error) {
+			return badRequest(error);
+		}
+	}
+
+	/** @returns the client, and a number for all calls of a watch */
+	attach(): { readonly client: Client; readonly call: number } {
+		return { client: this.#client, call: ++this.#calls };
+	}
+
+	/**
+	 * Lets a watch take its turn.
+	 * @param answered gets the next answer to its call
+	 * @returns milliseconds until its next turn, Infinity if it waits for the answer; undefined if the connection is closed
+	 */
+	turn(watch: Watch, call: number, answered: (call: Call) => void): number | undefined {
+		if (!this.#isOpen) return undefined;
+		this.#waiting.set(call, answered);
+		this.#input(() => watch.turn());
+		return watch.nextDeadlineMs() - this.#client.attempts.nowMs;
+	}
+
+	/**
+	 * Handles a datagram. Datagrams that waited while this process was busy must be handled before any timer expires. So
+	 * the client's time stops just before its next deadline here.
+	 */
+	#hear(datagram: Buffer, address: string, port: number): void {
+		if (!this.#isOpen) return;
+		const length = this.#seal === undefined ? datagram.length : this.#seal.open(datagram, datagram.length);
+		if (length === WANTS_AGAIN) this.#sendSealed(this.#seal?.again(this.#outgoing, datagram[4]) ?? 0, address, port);
+		if (length <= 0) return;
+		const client = this.#client;
+		client.tick(Math.max(client.attempts.nowMs, Math.min(this.now(), client.nextDeadlineMs() - 1)));
+		client.receive(datagram, length);
+		this.#burst.received();
+		this.#drain();
+	}
+
+	/** Gives the client an input: first the time, then the input, and then takes its outputs. */
+	#input(input: () => void): void {
+		if (!this.#isOpen) return;
+		this.#client.tick(this.now());
+		input();
+		this.#drain();
+	}
+
+	/** Sends a plain frame, which the socket may keep for a while. It is sealed only now, so that its number is the latest. */
+	#send(frame: Buffer, address: string, port: number): void {
+		if (port === NO_PORT) return;
+		if (this.#seal === undefined) this.#socket.send(frame, port, address);
+		else this.#sendSealed(this.#seal.seal(this.#outgoing, frame, frame.length), address, port);
+	}
+
+	/** @param length of the datagram in `#outgoing`, or 0 */
+	#sendSealed(length: number, address: string, port: number): void {
+		if (length > 0) this.#socket.send(copyOf(this.#outgoing, length), port, address);
+	}
+
+	#drain(): void {
+		const client = this.#client;
+		for (let call = client.attempts.nextDue(); call !== null; call = client.attempts.nextDue()) {
+			if (call.silent !== 0) this.#doubt(call.silent);
+			client.nextDatagram();
+			const { sendAddress, sendPort } = client;
+			const frame = copyOf(client.datagram, client.datagramLength);
+			this.#burst.add(call, () => this.#send(frame, addressName(sendAddress), sendPort));
+		}
+		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
+			// A short timeout ends a call before its first repetition.
+			if (call.member === 0 && call.attempts > 0 && this.#isOpen) this.#doubt(1 << call.target);
+			const answered = this.#waiting.get(call.call);
+			this.#waiting.delete(call.call);
+			answered?.(call);
+		}
+		if (client.leader.stranger !== 0 && this.#isOpen) void this.#meet(client.leader.stranger);
+		const waitMs = client.nextDeadlineMs() - this.now();
+		if (this.#isOpen && waitMs < Infinity) this.#alarm.set(Math.max(0, Math.min(waitMs, TIMER_MS_MAX)));
+	}
+
+	/** Looks up the names of silent members again. @param places a bit for each */
+	#doubt(places: number): void {
+		const { count, ids } = this.#client.members;
+		for (let place = 0; place < count; place++) if ((places & (1 << place)) !== 0) this.#names.doubt(ids[place]);
+	}
+
+	#ask(locate: (id: number) => Endpoint | undefined, id: number): void {
+		try {
+			const found = locate(id);
+			if (found !== undefined) this.learn(found);
+		} catch (error) {
+			this.#warn(`locate has failed for member ${id}: ${error instanceof Error ? error.message : "it has thrown"}`);
+		}
+	}
+
+	/** Finds the address of an unknown leader. Calls under way are sent again anyway, and then reach it. */
+	async #meet(stranger: number): Promise<void> {
+		this.#client.leader.stranger = 0;
+		if (this.#isLearning) return;
+		if (this.#locate !== undefined) return this.#ask(this.#locate, stranger);
+		this.#isLearning = true;
+		try {
+			const { membership } = await this.call(MEET_MS, membersOfAny, membersOf);
+			for (const { address, id, port } of membership?.rows ?? [])
+				if (address !== 0 && !this.#members.some((member) => member.id === id))
+					this.learn({ id, address: addressName(address), port });
+		} catch {
+			// The page does not decode. The next answer that names an unknown leader makes the client ask again.
+		} finally {
+			this.#isLearning = false;
+		}
+	}
+}

@@ -1,0 +1,56 @@
+/** One step of a member's update, as a promise (core/replica/admin/firmware-orders.ts). */
+import { readIntegers, writeIntegers } from "../../../core/bytes";
+import { update } from "../../../core/client/node-calls";
+import { FIRMWARE_COLUMNS } from "../../../core/ports";
+import { checkType, memberOf, wholeOf } from "../arguments";
+import type { Answer } from "./answers";
+import type { Connection } from "./connection";
+import { bytesOf } from "./data";
+
+export interface FirmwareOrder {
+	/** An UPDATE number of core/wire/client-messages.ts. */
+	readonly step: number;
+	readonly image?: number;
+	/** Bytes of the image for UPDATE_BEGIN; the offset of the chunk for UPDATE_WRITE. */
+	readonly number?: number;
+	readonly chunk?: Uint8Array;
+}
+
+/** The FIRMWARE numbers of core/ports.ts. */
+export interface Slots {
+	readonly running: number;
+	readonly phase: number;
+	readonly slotBytes: number;
+	readonly incoming: number;
+	readonly incomingBytes: number;
+	readonly receivedBytes: number;
+}
+
+export interface FirmwareAnswer extends Answer {
+	/** The state after the step. It is absent if the member did not answer or takes no firmware. */
+	readonly slots?: Slots;
+}
+
+/** Two of the longest integers of CBOR. */
+const HEAD_BYTES_MAX = 18;
+
+export async function orderFirmware(
+	connection: Connection,
+	member: number,
+	order: FirmwareOrder,
+	timeoutMs?: number,
+): Promise<FirmwareAnswer> {
+	checkType(order, "order", "object");
+	const chunk = bytesOf(order.chunk ?? "", "order.chunk");
+	const fields = new Float64Array(FIRMWARE_COLUMNS);
+	const row = new DataView(fields.buffer);
+	const answer = await connection.call(timeoutMs, (client, call) => {
+		fields.set([wholeOf(order.image ?? 0, "order.image"), wholeOf(order.number ?? 0, "order.number")]);
+		const room = new Uint8Array(HEAD_BYTES_MAX);
+		const head = room.subarray(0, writeIntegers(room, 0, room.length, row, 0, 2));
+		return update(client, call, memberOf(member), wholeOf(order.step, "order.step", 0, 0xffff), head, chunk);
+	});
+	if (readIntegers(answer.value, 0, answer.value.length, row, 0, FIRMWARE_COLUMNS) < 0) return answer;
+	const [running, phase, slotBytes, incoming, incomingBytes, receivedBytes] = fields;
+	return { ...answer, slots: { running, phase, slotBytes, incoming, incomingBytes, receivedBytes } };
+}

@@ -1,0 +1,95 @@
+/** Reads what a node records about itself: its metrics and its rings (core/wire/records.ts). */
+import { askNode } from "../../../core/client/node-calls";
+import { DONE } from "../../../core/reasons";
+import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
+import { EVENT_ROWS, PAGE_ROWS, ROW_COLUMNS } from "../../../core/wire/records";
+import { STATUS_NAMES } from "../../../core/wire/status";
+import { checkType, memberOf, wholeOf } from "../arguments";
+import { integersOf, named, rowsOf, type Status } from "./answers";
+import type { Connection } from "./connection";
+
+export interface NodeMetrics {
+	readonly status: Status;
+	/** Each is a METRIC number, a label and a value. */
+	readonly samples: readonly (readonly number[])[];
+}
+
+/** How far a ring was read. */
+export interface RingPosition {
+	readonly boot: number;
+	/** Rows that the ring has taken in that boot. */
+	readonly taken: number;
+}
+
+export interface Ring extends RingPosition {
+	/** When the node booted, in milliseconds since 1970 by this machine's clock, and how far that may be off. */
+	readonly bootMs: number;
+	readonly errorMs: number;
+	/** The oldest first. */
+	readonly rows: readonly (readonly number[])[];
+	/** Rows before these that the ring has forgotten. */
+	readonly missed: number;
+}
+
+async function ask(connection: Connection, member: number, operation: number, limit: number, timeoutMs?: number) {
+	const { integers } = await connection.call(
+		timeoutMs,
+		(client, call) => askNode(client, call, memberOf(member), operation, limit),
+		(call) => ({ integers: call?.reason === DONE ? integersOf(call) : [] }),
+	);
+	return integers;
+}
+
+/** As `BalsaClient.metrics`. */
+export async function readMetrics(
+	connection: Connection,
+	member: number,
+	timeoutMs?: number,
+): Promise<NodeMetrics | undefined> {
+	const [columns, ...rest] = await ask(connection, member, OPERATION_METRICS, 0, timeoutMs);
+	if (columns === undefined) return undefined;
+	return { status: named(STATUS_NAMES, rest.slice(0, columns)), samples: rowsOf(rest.slice(columns), 3) };
+}
+
+async function readPage(connection: Connection, member: number, ring: number, skip: number, timeoutMs?: number) {
+	const askedMs = performance.now();
+	const [boot, moment, taken, ...rest] = await ask(
+		connection,
+		member,
+		OPERATION_RECORDS,
+		ring * 0x100 + skip,
+		timeoutMs,
+	);
+	if (taken === undefined) return undefined;
+	// The node has read its clock at some time of the round trip (Cristian 1989).
+	const errorMs = (performance.now() - askedMs) / 2;
+	const bootMs = performance.timeOrigin + askedMs + errorMs - moment / 1000;
+	return { boot, bootMs, errorMs, taken, rows: rowsOf(rest, ROW_COLUMNS) };
+}
+
+/** As `BalsaClient.records`. */
+export async function readRing(
+	connection: Connection,
+	member: number,
+	ring: number,
+	since?: RingPosition,
+	timeoutMs?: number,
+): Promise<Ring | undefined> {
+	wholeOf(ring, "ring", 0, 0xff);
+	if (since) checkType(since, "since", "object");
+	const first = await readPage(connection, member, ring, 0, timeoutMs);
+	if (first === undefined) return undefined;
+	const { boot, taken } = first;
+	const wanted = since?.boot === boot && since.taken <= taken ? taken - since.taken : taken;
+	const rows = [...first.rows];
+	for (let page = first; rows.length < wanted && page.rows.length === PAGE_ROWS; ) {
+		// Rows that came meanwhile shift the pages.
+		const skip = rows.length + page.taken - taken;
+		if (skip >= EVENT_ROWS) break;
+		const next = await readPage(connection, member, ring, skip, timeoutMs);
+		if (next?.boot !== boot || next.taken < page.taken) break;
+		rows.push(...next.rows.slice(next.taken - page.taken));
+		page = next;
+	}
+	return { ...first, rows: rows.slice(0, wanted).reverse(), missed: Math.max(0, wanted - rows.length) };
+}

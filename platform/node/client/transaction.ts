@@ -1,0 +1,174 @@
+/** Transactions as plain values. */
+import { transact as begin } from "../../../core/client/store-calls";
+import { TransactionBuilder } from "../../../core/client/transaction-builder";
+import {
+	EQUAL,
+	GREATER,
+	LESS,
+	NOT_EQUAL,
+	TARGET_COUNT,
+	TARGET_CREATE_REVISION,
+	TARGET_LEASE,
+	TARGET_MOD_REVISION,
+	TARGET_VALUE,
+	TARGET_VERSION,
+} from "../../../core/program";
+import { DONE } from "../../../core/reasons";
+import { checkType, wholeOf } from "../arguments";
+import { type Answer, badRequest, type RangeAnswer, refusal } from "./answers";
+import { type Connection, LIMITS } from "./connection";
+import { bytesOf, type Data, NO_END, nextKey } from "./data";
+import { checkedRange, type RangeOptions, readRange } from "./range";
+
+const TARGETS = Object.freeze({
+	version: TARGET_VERSION,
+	createRevision: TARGET_CREATE_REVISION,
+	modRevision: TARGET_MOD_REVISION,
+	lease: TARGET_LEASE,
+	count: TARGET_COUNT,
+	value: TARGET_VALUE,
+});
+const RELATIONS = Object.freeze({ "=": EQUAL, "!=": NOT_EQUAL, "<": LESS, ">": GREATER });
+
+/** The key before which a range ends, empty for no end. Without it, the key alone is meant. */
+interface Keys {
+	readonly key: Data;
+	readonly to?: Data;
+}
+
+/**
+ * Holds for a key, or for every key of a range. A missing key has only zeros and no value. `count` is the number of keys.
+ */
+export type Comparison = Keys & { readonly relation: keyof typeof RELATIONS } & (
+		| { readonly target: Exclude<keyof typeof TARGETS, "value">; readonly than: number }
+		| { readonly target: "value"; readonly than: Data }
+	);
+
+export type Operation =
+	| { readonly kind: "put"; readonly key: Data; readonly value: Data; readonly lease?: number }
+	| ({ readonly kind: "delete" } & Keys)
+	/** Reads the state after the transaction. */
+	| ({ readonly kind: "get" } & Keys & Omit<RangeOptions, "revision">);
+
+export interface TransactionAnswer extends Answer {
+	/** True if the comparisons held, so that the first list of operations was applied. */
+	readonly holds: boolean;
+	/** The result of each "get" of the applied list. A read may fail although the transaction is done: see its reason. */
+	readonly reads: readonly RangeAnswer[];
+}
+
+/** @returns key and end as core/program.ts has them: a program has no empty key @param name of the item */
+function boundsOf(keys: Keys, name: string): [key: Uint8Array, end: Uint8Array] {
+	checkType(keys, name, "object");
+	const key = bytesOf(keys.key, `${name}.key`);
+	if (keys.to === undefined) return [key, new Uint8Array(0)];
+	const end = bytesOf(keys.to, `${name}.to`);
+	return [key.length === 0 ? NO_END : key, end.length === 0 ? NO_END : end];
+}
+
+/** @throws TypeError unless the word is one of these */
+function checkWord(word: string, name: string, words: readonly string[]): void {
+	if (!words.includes(word)) throw new TypeError(`${name} must be one of "${words.join('", "')}"`);
+}
+
+/** @returns as for `TransactionBuilder.compare` */
+function addComparison(builder: TransactionBuilder, comparison: Comparison, name: string): number {
+	const [key, end] = boundsOf(comparison, name);
+	const { relation, target, than } = comparison;
+	checkWord(target, `${name}.target`, Object.keys(TARGETS));
+	checkWord(relation, `${name}.relation`, Object.keys(RELATIONS));
+	const value = target === "value" ? bytesOf(than, `${name}.than`) : new Uint8Array(0);
+	const number = target === "value" ? 0 : wholeOf(than, `${name}.than`);
+	const [what, how] = [TARGETS[target], RELATIONS[relation]];
+	return builder.compare(what, how, number, key, 0, key.length, end, 0, end.length, value, 0, value.length);
+}
+
+function addOperation(builder: TransactionBuilder, operation: Operation, name: string): number {
+	const [key, end] = boundsOf(operation, name);
+	if (operation.kind === "delete") return builder.delete(key, 0, key.length, end, 0, end.length);
+	if (operation.kind === "get") {
+		// The read comes after the write, which must not happen if the read cannot.
+		checkedRange({ ...operation, revision: 0 }, `${name}.`);
+		return DONE;
+	}
+	checkWord(operation.kind ?? "put", `${name}.kind`, ["put", "delete", "get"]);
+	const value = bytesOf(operation.value, `${name}.value`);
+	return builder.put(wholeOf(operation.lease ?? 0, `${name}.lease`), key, 0, key.length, value, 0, value.length);
+}
+
+/**
+ * Writes a transaction.
+ * @returns DONE, or the reason why it has no room
+ * @throws TypeError or BadNumber that names what is wrong
+ */
+function build(
+	builder: TransactionBuilder,
+	comparisons: readonly Comparison[],
+	thens: readonly Operation[],
+	elses: readonly Operation[],
+): number {
+	let reason = DONE;
+	const addAll = <Item>(
+		items: readonly Item[],
+		name: string,
+		add: (builder: TransactionBuilder, item: Item, name: string) => number,
+	) => {
+		checkType(items, name, "array");
+		for (let at = 0; at < items.length && reason === DONE; at++) reason = add(builder, items[at], `${name}[${at}]`);
+	};
+	addAll(comparisons, "comparisons", addComparison);
+	addAll(thens, "thens", addOperation);
+	builder.otherwise();
+	addAll(elses, "elses", addOperation);
+	return reason;
+}
+
+export async function transact(
+	connection: Connection,
+	comparisons: readonly Comparison[],
+	thens: readonly Operation[],
+	elses: readonly Operation[],
+	timeoutMs?: number,
+): Promise<TransactionAnswer> {
+	const builder = new TransactionBuilder(LIMITS.requestBytes);
+	try {
+		const reason = build(builder, comparisons, thens, elses);
+		if (reason !== DONE) return { ...refusal(reason), holds: false, reads: [] };
+	} catch (error) {
+		return { ...badRequest(error), holds: false, reads: [] };
+	}
+	const answer = await commit(connection, builder, timeoutMs);
+	if (answer.reason !== DONE) return { ...answer, reads: [] };
+	const gets = (answer.holds ? thens : elses).filter((operation) => operation.kind === "get");
+	const reads = gets.map((get) => {
+		const key = bytesOf(get.key);
+		const to = get.to === undefined ? nextKey(key) : bytesOf(get.to);
+		return readAt(connection, key, to, { ...get, revision: answer.revision }, timeoutMs);
+	});
+	return { ...answer, reads: await Promise.all(reads) };
+}
+
+/** Sends the builder's transaction. */
+export async function commit(
+	connection: Connection,
+	builder: TransactionBuilder,
+	timeoutMs?: number,
+): Promise<Answer & { holds: boolean }> {
+	return connection.call(
+		timeoutMs,
+		(client, call) => begin(client, call, builder),
+		(call) => ({ holds: call?.holds ?? false, version: 0 }),
+	);
+}
+
+/** As `readRange`, but revision 0 means the time before the first write, and not the latest revision. */
+async function readAt(
+	connection: Connection,
+	from: Uint8Array,
+	to: Uint8Array,
+	options: RangeOptions,
+	timeoutMs?: number,
+): Promise<RangeAnswer> {
+	if (options.revision === 0) return { ...refusal(DONE), pairs: [], more: false, isOneState: true };
+	return readRange(connection, from, to, options, timeoutMs);
+}

@@ -1,0 +1,188 @@
+/** Watches for applications on Node.js: an async iterator over core/client/watch.ts. */
+import type { Call } from "../../../core/client/call";
+import { Watch } from "../../../core/client/watch";
+import { BAD_REQUEST, COMPACTED, DONE, reasonName } from "../../../core/reasons";
+import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../../core/watch-flags";
+import { checkType, wholeOf } from "../arguments";
+import type { Pair } from "./answers";
+import type { Connection } from "./connection";
+import { bytesOf, type Data, NO_END } from "./data";
+
+export interface WatchOptions {
+	/** The first revision wanted; by default, changes from now on. After a read, that is the read's revision + 1. */
+	readonly revision?: number;
+	/** Each event has what the key was before. */
+	readonly withBefore?: boolean;
+	readonly withoutPuts?: boolean;
+	readonly withoutDeletions?: boolean;
+	readonly withoutValues?: boolean;
+	/** Also yields revisions without events: whatever changed up to them was yielded before. */
+	readonly withProgress?: boolean;
+	/** Ends the iterator, also while it waits. */
+	readonly signal?: AbortSignal;
+}
+
+/** A key that was set or deleted. After a deletion only `key` and `modRevision` count. */
+export interface WatchEvent extends Pair {
+	readonly isDeletion: boolean;
+	/** With `withBefore`: what the key was. Undefined if it did not exist, or was too long to be sent. */
+	readonly before?: Pair;
+}
+
+/** The events of one revision, which is one write or one transaction. */
+export interface Revision {
+	readonly revision: number;
+	readonly events: readonly WatchEvent[];
+}
+
+/** A watch has ended, because no member can serve it. */
+export class WatchFailure extends Error {
+	override readonly name = "WatchFailure";
+	/** A number of core/reasons.ts. */
+	readonly reason: number;
+	/** After COMPACTED: the oldest revision from which a watch can begin. */
+	readonly oldest: number;
+
+	/** @param problem which argument is wrong */
+	constructor({ oldest, reason }: Watch, problem?: string) {
+		const lost = `: the history begins at revision ${oldest}. Read the keys, then watch from the revision after that`;
+		super(`${reasonName(reason)}${reason === COMPACTED ? lost : ""}${problem === undefined ? "" : `: ${problem}`}`);
+		this.reason = reason;
+		this.oldest = oldest;
+	}
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** @returns the flags of core/watch-flags.ts */
+function flagsOf(options: WatchOptions): number {
+	return (
+		(options.withBefore ? WITH_BEFORE : 0) +
+		(options.withoutPuts ? WITHOUT_PUTS : 0) +
+		(options.withoutDeletions ? WITHOUT_DELETIONS : 0) +
+		(options.withoutValues ? WITHOUT_VALUES : 0)
+	);
+}
+
+/** @returns the first revision wanted, 0 for changes from now on @throws WatchFailure BAD_REQUEST */
+function firstOf({ revision }: WatchOptions): number {
+	try {
+		return wholeOf(revision ?? 0, "revision");
+	} catch (error) {
+		throw new WatchFailure({ oldest: 0, reason: BAD_REQUEST } as Watch, (error as Error).message);
+	}
+}
+
+/**
+ * Yields revisions as they come. It asks for more only when the caller wants more, so it never holds more than one
+ * answer and one revision.
+ * @param to empty for no end, undefined for the one key `from`
+ * @throws WatchFailure if the watch cannot go on; TypeError that names a wrong argument
+ */
+export async function* watchRange(
+	connection: Connection,
+	from: Data,
+	to: Data | undefined,
+	options: WatchOptions,
+): AsyncGenerator<Revision, void> {
+	checkType(options, "options", "object");
+	const { signal } = options;
+	if (signal !== undefined && signal !== null && typeof signal.addEventListener !== "function")
+		throw new TypeError("signal must be an AbortSignal");
+	const end = to === undefined ? NOTHING : bytesOf(to, "to");
+	const pages = new Pages(
+		connection,
+		bytesOf(from, "from"),
+		to !== undefined && end.length === 0 ? NO_END : end,
+		options,
+	);
+	const { watch } = pages;
+	const stop = (): void => pages.stop();
+	signal?.addEventListener("abort", stop);
+	let events: WatchEvent[] = [];
+	try {
+		while (signal?.aborted !== true) {
+			const page = await pages.next();
+			if (page === undefined) return;
+			if (watch.reason !== DONE) throw new WatchFailure(watch);
+			for (const event of page) {
+				if (events.length > 0 && events[0].modRevision !== event.modRevision) {
+					yield { revision: events[0].modRevision, events };
+					events = [];
+				}
+				events.push(event);
+			}
+			if (watch.isPartial) continue;
+			if (events.length > 0) yield { revision: events[0].modRevision, events };
+			events = [];
+			if (options.withProgress && watch.first > 0) yield { revision: watch.first - 1, events };
+		}
+	} finally {
+		watch.stop();
+		signal?.removeEventListener("abort", stop);
+	}
+}
+
+/** The answers to a watch, one at a time. */
+class Pages {
+	readonly watch: Watch;
+	readonly #connection: Connection;
+	readonly #call: number;
+	/** Ends the wait for an answer. */
+	#found: (page: WatchEvent[] | undefined) => void = () => undefined;
+
+	constructor(connection: Connection, from: Uint8Array, end: Uint8Array, options: WatchOptions) {
+		const { call, client } = connection.attach();
+		this.#connection = connection;
+		this.#call = call;
+		this.watch = new Watch(client, call, from, end, firstOf(options), flagsOf(options));
+	}
+
+	/** Asks for the next answer. @returns its events; undefined if the watch was stopped or the client is closed */
+	next(): Promise<WatchEvent[] | undefined> {
+		return new Promise((resolve) => {
+			this.#found = resolve;
+			this.#ask();
+		});
+	}
+
+	stop(): void {
+		this.watch.stop();
+		this.#found(undefined);
+	}
+
+	#ask(): void {
+		const { watch } = this;
+		const pauseMs = this.#connection.turn(watch, this.#call, (call) => this.#answered(call));
+		if (pauseMs === undefined) this.#found(undefined);
+		else if (watch.reason !== DONE) this.#found([]);
+		// The client's socket keeps the process alive, not this pause.
+		else if (pauseMs < Number.POSITIVE_INFINITY) setTimeout(() => this.#ask(), pauseMs).unref();
+	}
+
+	#answered(call: Call): void {
+		this.watch.take(call);
+		this.#found(eventsOf(this.watch));
+	}
+}
+
+/** Copies the events of the answer, because the watch reuses its record. */
+function eventsOf(watch: Watch): WatchEvent[] {
+	const events: WatchEvent[] = [];
+	while (watch.next()) {
+		const { answer, event } = watch;
+		const { before, isDeletion } = event;
+		const key = answer.slice(event.keyOffset, event.keyOffset + event.keyLength);
+		const pair = pairOf(answer, key, event);
+		events.push(
+			before.version === 0 ? { isDeletion, ...pair } : { isDeletion, ...pair, before: pairOf(answer, key, before) },
+		);
+	}
+	return events;
+}
+
+function pairOf(answer: Uint8Array, key: Uint8Array, found: Watch["event"] | Watch["event"]["before"]): Pair {
+	const { createRevision, lease, modRevision, valueLength, valueOffset, version } = found;
+	const value = answer.slice(valueOffset, valueOffset + valueLength);
+	return { key, value, createRevision, modRevision, version, lease };
+}

@@ -1,0 +1,130 @@
+/** The module "balsa" on Node.js: an application beside a member in the same process (docs/application.md). */
+import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Cluster } from "../../../core/application/cluster";
+import type { Host } from "../../../core/application/host";
+import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
+import { Runtime } from "../../../core/application/runtime";
+import { TIMEOUT_MS } from "../../../core/client/timing";
+import type { Limits } from "../../../core/limits";
+import type { Replica } from "../../../core/replica/replica";
+import { Alarm } from "../drivers/alarm";
+import { NodeClock } from "../drivers/clock";
+import { NodeEntropy } from "../drivers/entropy";
+import { Refusal } from "../refusal";
+import { BalsaMember, flashPath, type MemberOptions } from "./member";
+import { profileOfFile } from "./profile";
+
+/** How long a planned stop waits until the cluster has revoked the leases. Otherwise they end by themselves. */
+const FAREWELL_MS = 1000;
+const FAREWELL_LOOK_MS = 10;
+
+export interface NodeClusterOptions extends ClusterOptions {
+	/** Only on Node.js, which needs it: the member that this process is, as for `BalsaMember.open`. */
+	readonly member?: Omit<MemberOptions, "machine" | "guest">;
+}
+
+export class NodeHost implements Host {
+	readonly limits: Limits;
+	readonly clock = new NodeClock();
+	readonly entropy = new NodeEntropy();
+	readonly runtime = new Runtime(this);
+	readonly print: (line: string) => void;
+	/** Rejects as `BalsaMember.open` does. */
+	readonly opened: Promise<BalsaMember>;
+	readonly #alarm = new Alarm(() => this.wake());
+	#member: BalsaMember | null = null;
+	#hasEnded = false;
+
+	/** @throws Refusal NO_DATA */
+	constructor(options: MemberOptions, print: (line: string) => void) {
+		const path = flashPath(options.data, options.id);
+		if (!existsSync(path)) throw new Refusal("NO_DATA", `${path} does not exist; create it with \`balsa format\``);
+		this.limits = profileOfFile(path).limits;
+		this.print = print;
+		this.opened = this.#open(options);
+	}
+
+	get node(): Replica | null {
+		return this.#member?.replica ?? null;
+	}
+
+	wake(): void {
+		if (this.#member === null) setImmediate(() => this.#turn());
+		else this.#member.wake();
+	}
+
+	/** Runs each `onStop`, and lets other members take over the application's tasks and the leadership. */
+	async resign(): Promise<void> {
+		const endMs = this.runtime.nowMs + FAREWELL_MS;
+		this.runtime.closeAll();
+		while (!this.runtime.isIdle && this.runtime.nowMs < endMs) await sleep(FAREWELL_LOOK_MS);
+		await this.#member?.resign();
+	}
+
+	/** Runs each `onStop`, and ends the member at once. */
+	close(): void {
+		this.#hasEnded = true;
+		this.#member?.close();
+		this.#member = null;
+		this.#alarm.clear();
+		this.runtime.closeAll();
+	}
+
+	async #open(options: MemberOptions): Promise<BalsaMember> {
+		const failed = (error: unknown) => {
+			this.close();
+			if (options.failed === undefined) throw error;
+			options.failed(error);
+		};
+		const waitsToReturn = () => !this.#hasEnded && (options.waitsToReturn?.() ?? true);
+		try {
+			const member = await BalsaMember.open({
+				...options,
+				failed,
+				waitsToReturn,
+				guest: { share: (network) => this.runtime.share(network), turn: () => this.#turn() },
+			});
+			if (this.#hasEnded) member.close();
+			else this.#member = member;
+			return member;
+		} catch (error) {
+			this.close();
+			throw error;
+		}
+	}
+
+	#turn(): void {
+		const idleMs = this.runtime.turn();
+		// After the end, only calls that wait for their time limit keep the process alive.
+		if (!this.#hasEnded || idleMs <= TIMEOUT_MS) this.#alarm.set(idleMs);
+	}
+}
+
+export class NodeCluster extends Cluster {
+	/** Only on Node.js. Resolves when the member runs, and rejects as `BalsaMember.open` does. No call has to wait for it. */
+	readonly opened: Promise<void>;
+	readonly #host: NodeHost;
+
+	constructor(options: NodeClusterOptions = {}) {
+		const { member, ...others } = options;
+		checkClusterOptions(others);
+		if (!Array.isArray(member?.peers) || typeof member.data !== "string")
+			throw new TypeError(
+				"on Node.js a Cluster needs the option member: { id, peers, data }; `balsa serve --app FILE` runs a board's program",
+			);
+		const { machine } = others;
+		const host = new NodeHost({ ...member, ...(machine && { machine }) }, (line) => console.error(line));
+		super(host.runtime, machine === undefined);
+		this.#host = host;
+		this.opened = host.opened.then(() => {});
+	}
+
+	/** Only on Node.js. As `close`, and then hands leadership over and ends the member, so that the process can end. */
+	async stop(): Promise<void> {
+		this.close();
+		await this.#host.resign();
+		this.#host.close();
+		await this.#host.opened.catch(() => {});
+	}
+}

@@ -1,0 +1,42 @@
+/**
+ * Chooses the revision at which a restored or recovered cluster begins. A backup or a flash does not know what other
+ * clusters were made of it, or of a later one. Only the clock knows that time has passed, so the revision comes from
+ * the clock, which counts faster than a cluster writes. Indexes, and with them the ids of leases, begin there too.
+ */
+import { INDEX_MAX } from "../../../core/raft/data/messages";
+import { RECOVERY_STEP } from "../../../core/replica/recover";
+import { Refusal } from "../refusal";
+
+/** Never change these two: a later release must not begin below an earlier one. They last beyond the year 2100. */
+const EPOCH_MS = Date.UTC(2025, 0, 1);
+const REVISIONS_PER_MS = 100;
+/** The sixteenth that this leaves lasts for 500 years at a thousand writes a second. */
+const FIRST_MAX = INDEX_MAX - 2 ** 44;
+
+export interface FirstRevision {
+	readonly revision: number;
+	/** For people, if the clock was of no use; else "". */
+	readonly warning: string;
+}
+
+/**
+ * @param last the highest revision or index of the old state
+ * @throws Refusal BAD_CLOCK or INDEX_LIMIT if too few revisions would be left
+ */
+export function firstRevision(last: number, nowMs = Date.now()): FirstRevision {
+	const byClock = (nowMs - EPOCH_MS) * REVISIONS_PER_MS;
+	const clock = `this machine's clock says ${new Date(nowMs).toISOString()}`;
+	if (byClock > FIRST_MAX)
+		throw new Refusal("BAD_CLOCK", `${clock}, which leaves too few revisions; nothing was written: set the clock`);
+	// No step is added: that would run ahead of the clock, and the next restore would begin below this one.
+	if (byClock > last) return { revision: byClock, warning: "" };
+	if (last + RECOVERY_STEP > FIRST_MAX)
+		throw new Refusal(
+			"INDEX_LIMIT",
+			`the old cluster has reached ${last}, which leaves too few revisions; nothing was written: format a new cluster, and put the keys there`,
+		);
+	return {
+		revision: last + RECOVERY_STEP,
+		warning: `${clock}, which is too early for the old cluster's revisions. So revisions go on a billion higher, and another cluster that was made of the same data may have used them. Check the clock`,
+	};
+}

@@ -1,0 +1,153 @@
+/** Ages the flash of boards that are off: the host runs their members, which is much quicker than the boards are. */
+import { readFileSync } from "node:fs";
+import { Command, DELETE_RANGE, PUT, REGISTER } from "../../../core/command";
+import type { Limits } from "../../../core/limits";
+import type { Network } from "../../../core/ports";
+import { LEADER } from "../../../core/raft/data/role";
+import { DONE, reasonName } from "../../../core/reasons";
+import { LsmReplica } from "../../../core/replica/lsm/replica";
+import type { Member } from "../../../core/replica/member";
+import { expect } from "../../../host/cluster/expect";
+import { writeFlash } from "../../../host/cluster/flash-file";
+import { dotted, MEMBER_PORT } from "../../../host/cluster/switch/addresses";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { addressNumber } from "../../../platform/node/drivers/network";
+import { ImageFlash } from "../../../platform/node/member/image";
+import { Random } from "../../../sim/random";
+import type { Boards } from "./boards";
+
+/** Simulated time within which the members must do what they are asked. */
+const PATIENCE_MS = 60_000;
+
+/** A network without delay or loss. */
+class Inbox implements Network {
+	sourceAddress = 0;
+	readonly sourcePort = MEMBER_PORT;
+	readonly waiting: { readonly from: number; readonly bytes: Uint8Array }[] = [];
+	readonly #address: number;
+	readonly #all: Map<number, Inbox>;
+
+	constructor(address: number, all: Map<number, Inbox>) {
+		this.#address = address;
+		this.#all = all.set(address, this);
+	}
+
+	receive(buffer: Uint8Array): number {
+		const datagram = this.waiting.shift();
+		if (datagram === undefined) return 0;
+		buffer.set(datagram.bytes);
+		this.sourceAddress = datagram.from;
+		return datagram.bytes.length;
+	}
+
+	send(address: number, _port: number, buffer: Uint8Array, length: number): void {
+		this.#all.get(address)?.waiting.push({ from: this.#address, bytes: buffer.slice(0, length) });
+	}
+}
+
+interface HostedBoard {
+	readonly path: string;
+	readonly flash: ImageFlash;
+	readonly inbox: Inbox;
+	readonly replica: LsmReplica;
+	dueMs: number;
+}
+
+export class Aging {
+	readonly #boards: HostedBoard[];
+	readonly #leader: HostedBoard;
+	readonly #command = new Command();
+	readonly #bytes: Uint8Array;
+	#nowMs = 0;
+
+	/** Starts a member on the flash of each board, and waits for a leader. */
+	constructor({ cluster }: Boards, limits: Limits, partitionBytes: number) {
+		const inboxes = new Map<number, Inbox>();
+		const random = new Random(1);
+		this.#bytes = new Uint8Array(limits.commandBytes);
+		this.#boards = cluster.members.map(({ record, state }) => {
+			expect(state === "off", `board ${record.id} to be off`, state);
+			const flash = new ImageFlash(readFileSync(record.flash).subarray(0, partitionBytes), partitionBytes);
+			const inbox = new Inbox(addressNumber(dotted(record.id)), inboxes);
+			const ports = {
+				network: inbox,
+				flash,
+				clock: { milliseconds: () => this.#nowMs },
+				entropy: { random32: () => random.next() },
+				trace: { event: () => undefined },
+				gauges: { gauge: () => 0 },
+				cipher: NODE_CIPHER,
+			};
+			return { path: record.flash, flash, inbox, replica: new LsmReplica(ports, limits), dueMs: 0 };
+		});
+		const leads = ({ replica }: HostedBoard) => replica.member?.raft.role === LEADER;
+		this.#runUntil("a leader", () => this.#boards.some(leads));
+		this.#leader = this.#boards.filter(leads)[0];
+		this.#register();
+	}
+
+	get members(): Member[] {
+		return this.#boards.flatMap(({ replica }) => replica.member ?? []);
+	}
+
+	/** Writes a key in an entry, and so in a record, of its own. @returns the revision */
+	put(key: string, value: string): number {
+		return this.#run(PUT, Buffer.from(key), Buffer.from(value));
+	}
+
+	deleteRange(from: string, to: string): void {
+		this.#run(DELETE_RANGE, Buffer.from(from), Buffer.from(to));
+	}
+
+	/** Lets all members take a snapshot of all writes, so that the boards have little log to apply. */
+	snapshot(): void {
+		const index = this.#leader.replica.member?.raft.commitIndex ?? 0;
+		const lacks = ({ raft }: Member) => raft.snapshot.index < index;
+		this.#runUntil("snapshots", () => {
+			const members = this.members.filter(lacks);
+			for (const { raft, snapshots } of members) if (raft.appliedIndex >= index) snapshots.take();
+			return members.length === 0;
+		});
+	}
+
+	/** Gives the boards the flash as it is now, as if their power had failed. */
+	end(): void {
+		for (const { flash, path } of this.#boards) writeFlash(path, flash.bytes);
+	}
+
+	#register(): void {
+		const command = this.#command;
+		command.nonceHigh = command.nonceLow = 1;
+		this.#run(REGISTER, this.#bytes.subarray(0, 0), this.#bytes.subarray(0, 0));
+		// The id of a session is the index of its entry.
+		command.session = this.#leader.replica.member?.raft.appliedIndex ?? 0;
+		command.sequence = 0;
+	}
+
+	#run(operation: number, key: Uint8Array, value: Uint8Array): number {
+		const [command, bytes, { replica }] = [this.#command, this.#bytes, this.#leader];
+		Object.assign(command, { operation, keyLength: key.length, valueLength: value.length });
+		command.sequence++;
+		const length = command.write(bytes, 0, bytes.length, key, value);
+		let found = -1;
+		replica.application = {
+			answered: (_call, reason, revision) => {
+				expect(reason === DONE, "a write to be done", reasonName(reason));
+				found = revision;
+			},
+		};
+		this.#runUntil("room for a write", () => replica.propose(bytes, 0, length) >= 0);
+		this.#leader.dueMs = 0;
+		this.#runUntil("an answer to a write", () => found >= 0);
+		return found;
+	}
+
+	#runUntil(what: string, isDone: () => boolean): void {
+		for (const endMs = this.#nowMs + PATIENCE_MS; !isDone(); this.#nowMs++) {
+			expect(this.#nowMs < endMs, what, `none in ${PATIENCE_MS} ms`);
+			for (const board of this.#boards)
+				if (board.inbox.waiting.length > 0 || board.dueMs <= this.#nowMs)
+					board.dueMs = this.#nowMs + board.replica.turn();
+		}
+	}
+}

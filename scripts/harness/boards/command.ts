@@ -1,0 +1,34 @@
+/** Runs the `balsa` command as people type it, with the cluster of a test. */
+import { main } from "../../../host/cli/main";
+import { expect } from "../../../host/cluster/expect";
+import { statePath } from "../../../host/cluster/state";
+import type { Boards } from "./boards";
+
+export interface CommandReport {
+	readonly command: string;
+	/** The lines that it printed on stderr; for `member`, these are its stages. */
+	readonly stages: readonly string[];
+	/** Its output on stdout. */
+	readonly output: string;
+	readonly milliseconds: number;
+}
+
+/** Runs a command line. @throws Unmet unless the exit code is 0 */
+export async function balsa(boards: Boards, ...words: readonly string[]): Promise<CommandReport> {
+	const output: Buffer[] = [];
+	const stages: string[] = [];
+	process.env["BALSA_STATE"] = statePath(boards.folder);
+	const startMs = performance.now();
+	const code = await main(words, {
+		out: (data) => output.push(Buffer.from(data)),
+		error: (line) => stages.push(line),
+	});
+	const command = `balsa ${words.join(" ")}`;
+	expect(code === 0, `\`${command}\` to be done`, `exit code ${code}: ${stages.join("; ")}`);
+	return {
+		command,
+		stages,
+		output: Buffer.concat(output).toString().trim(),
+		milliseconds: Math.round(performance.now() - startMs),
+	};
+}

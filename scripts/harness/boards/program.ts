@@ -1,0 +1,54 @@
+/** Shared by the commands with five boards: `npm run demo`, chaos, rolling, allocation and flood. */
+import type { Command } from "commander";
+import { checkTools } from "../../../host/cluster/machines/emulator";
+import { endingCode, onEnding } from "../../../host/system/ending";
+import { Boards, firmware } from "./boards";
+
+/** Prints a line for people; prints nothing with `--json`. */
+export type Say = (line: string) => void;
+
+interface JsonOption {
+	readonly json?: boolean;
+}
+
+/**
+ * Parses the command line, runs `tell` and ends the process: with 0 if it returns, with 1 if it throws. In any case the
+ * boards end before the process.
+ * @param tell returns the content of the line that `--json` prints
+ */
+export async function runProgram<Options>(
+	command: Command,
+	tell: (options: Options & JsonOption, say: Say) => Promise<object>,
+): Promise<never> {
+	const options = command.option("--json", "print one line of JSON at the end").parse().opts<Options & JsonOption>();
+	const say = options.json ? () => {} : console.log;
+	onEnding((signal) => {
+		void Promise.all(Array.from(Boards.running, (boards) => boards.stop())).finally(() =>
+			process.exit(endingCode(signal)),
+		);
+	});
+	try {
+		checkTools();
+		say("Building the firmware of the boards …");
+		await firmware();
+		const report = await tell(options, say);
+		if (options.json) console.log(JSON.stringify({ held: true, ...report }));
+		process.exit(0);
+	} catch (error) {
+		const { message } = error as Error;
+		if (options.json) console.log(JSON.stringify({ held: false, message }));
+		else console.error(`FAILED: ${message}`);
+		process.exit(1);
+	}
+}
+
+/** @returns for example `1.25 s` */
+export function seconds(milliseconds: number): string {
+	return `${(milliseconds / 1000).toFixed(2)} s`;
+}
+
+/** @returns for example `1,000 writes`, `1 entry`, `2 entries` */
+export function plural(count: number, noun: string): string {
+	const many = noun.endsWith("y") ? `${noun.slice(0, -1)}ies` : `${noun}s`;
+	return `${count.toLocaleString("en-US")} ${count === 1 ? noun : many}`;
+}

@@ -1,0 +1,41 @@
+/** The benchmark as a program for XS: on the emulated board, which counts instructions, or on this machine. */
+import {
+	CHUNK_BYTES_ALLOCATED,
+	COLLECTIONS,
+	counter,
+	exit,
+	microseconds,
+	print,
+	SLOTS_ALLOCATED,
+	stopWatchdog,
+} from "../../../platform/qemu/board";
+import { measureRequests } from "../../../sim/bench/requests";
+import { type Meter, measure, SHAPES } from "../../../sim/bench/run";
+
+const WARM_UP = 256;
+const ENTRIES = 1024;
+/** Batches of requests of each kind. */
+const BATCHES = 8;
+
+export default function main(): void {
+	stopWatchdog();
+	const meter: Meter = {
+		runtime: "xs-board",
+		ticks: microseconds,
+		slots: () => counter(SLOTS_ALLOCATED),
+		chunkBytes: () => counter(CHUNK_BYTES_ALLOCATED),
+		collections: () => counter(COLLECTIONS),
+	};
+	// With -icount shift=0, one instruction takes one nanosecond.
+	const instructions = (ticks: number, count: number) => Math.round((ticks * 1000) / count);
+	for (const shape of SHAPES) {
+		print(
+			measure(meter, shape, WARM_UP, ENTRIES, (ticks, entries) => ({
+				instructions_per_entry: instructions(ticks, entries),
+			})),
+		);
+	}
+	// After the others, so that their figures are those of earlier builds.
+	measureRequests(meter, BATCHES, (ticks, count) => ({ instructions_per_request: instructions(ticks, count) }), print);
+	exit(0);
+}

@@ -1,0 +1,52 @@
+/** `npm run site`: builds the page, and on request shows it, measures it, or takes its picture. */
+import { join, relative } from "node:path";
+import { ROOT } from "../../host/paths";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { compressedBytes, pageFiles, SITE_FOLDER } from "../../host/view/files";
+import { openPage } from "../../host/view/open";
+import { ViewServer } from "../../host/view/server";
+import { buildFlashPage } from "../build/flash-page";
+import { launch, newPage, visit } from "../harness/browser";
+import { measurePage } from "../measure/page";
+import { sameTrace } from "./same-trace";
+
+const PICTURE = "docs/view.png";
+/** Two logs differ, and an append is on its way. */
+const PICTURE_LINK = "#story=partition&at=6055";
+
+const {
+	measure,
+	open,
+	picture,
+	seeds = 0,
+} = npmCommand("site", "Builds the page into build/site, for any web server; see docs/view.md.")
+	.option("--open", "show it in a browser, until Ctrl-C")
+	.option("--measure", "print its frame times and memory with a run of more than 100,000 events (needs Chromium)")
+	.option("--picture", `write ${PICTURE} (needs Chromium)`)
+	.option("--seeds <count>", "compare the trace hashes of so many seeds in Chromium and Node.js", integer(1, 10_000))
+	.parse()
+	.opts<{ measure?: boolean; open?: boolean; picture?: boolean; seeds?: number }>();
+
+console.log(
+	`${relative(".", SITE_FOLDER)}: the page has ${Math.round(compressedBytes(pageFiles()) / 1000)} KB with gzip`,
+);
+console.log(`${relative(".", await buildFlashPage())}: flashes an ESP32`);
+if (measure || picture || seeds > 0) {
+	const [browser, server] = [await launch(), await ViewServer.open()];
+	if (measure) await measurePage(browser, server.url);
+	for (let seed = 1; seed <= seeds; seed++) {
+		const page = await newPage(browser);
+		console.log(`seed ${seed}: trace hash ${await sameTrace(page, server.url, seed)} in Chromium and Node.js`);
+		await page.close();
+	}
+	if (picture) {
+		const page = await newPage(browser, { colorScheme: "dark", deviceScaleFactor: 1.5 });
+		await visit(page, server.url + PICTURE_LINK);
+		await page.screenshot({ path: join(ROOT, PICTURE) });
+		console.log(`${PICTURE} is written`);
+	}
+	await browser.close();
+	server.close();
+}
+if (open) await openPage();

@@ -1,0 +1,141 @@
+/** Mistakes with locks, elections, counters, queues and barriers that are made of leases and transactions (core/client/recipes). */
+import type { Mutant } from "../mutant";
+
+export const RECIPE_MUTANTS: readonly Mutant[] = [
+	{
+		id: "150",
+		name: "a program takes a lock when only one other stands before it",
+		oracle: "S5",
+		why: "that one has the lock",
+		edits: [{ in: "Line.standWith", find: "ahead.length === 0", replace: "ahead.length <= 1" }],
+	},
+	{
+		id: "150b",
+		name: "a program that shares a lock does not wait for one that has it alone",
+		oracle: "S5",
+		why: "readers see what a writer has half done",
+		edits: [
+			{ in: "Line.standWith", find: "kind === EXCLUDING || excludes(place, key)", replace: "kind === EXCLUDING" },
+		],
+	},
+	{
+		id: "150c",
+		name: "a program takes a lock although its own place in the line is gone",
+		oracle: "S5",
+		why: "its token is no longer valid, and the next one takes the lock too",
+		edits: [
+			{
+				in: "Line.standWith",
+				find: "!places.some((place) => place.token === token)",
+				replace: "false",
+			},
+		],
+	},
+	{
+		id: "150d",
+		name: "a holder relies on its lease from the answer on",
+		oracle: "S5",
+		why: "the cluster counts from the request, so the next program has the lock before the holder gives it up",
+		edits: [
+			{
+				in: "KeptLease.keep",
+				find: "this.untilMs = answer.sentMs + answer.createRevision * 1000;",
+				replace: "this.untilMs = this.driver.nowMs() + answer.createRevision * 1000;",
+			},
+		],
+	},
+	{
+		id: "150e",
+		name: "a holder that cannot reach the cluster relies on its lease until it hears that it is over",
+		oracle: "S5",
+		why: "it hears nothing, and the next program has the lock meanwhile",
+		edits: [{ in: "KeptLease.isAlive", find: "this.driver.nowMs() < this.untilMs", replace: "this.untilMs > 0" }],
+	},
+	{
+		id: "150f",
+		name: "an election names the last candidate as the leader",
+		oracle: "S5",
+		why: "the first one in the line leads",
+		edits: [{ in: "Election.leader", find: "place.token < first.token", replace: "place.token > first.token" }],
+	},
+	{
+		id: "150g",
+		name: "a holder follows only its lease, and not its key",
+		oracle: "S5",
+		why: "somebody deletes the key, and the next program has the lock beside the first",
+		edits: [{ in: "KeptLease.endWith", find: "isGone && this.isAlive()", replace: "false" }],
+	},
+	{
+		id: "150h",
+		name: "a program gives up a lock when all leases are in use",
+		oracle: "L",
+		why: "after a restart of all boards, their old leases still have those places",
+		edits: [{ in: "recipes/mayPass", find: "reason === LEASE_LIMIT", replace: "false" }],
+	},
+	{
+		id: "151",
+		name: "a counter is set without a look at what it was",
+		oracle: "S5",
+		why: "of two changes at the same time, one is lost",
+		edits: [
+			{
+				in: "Counter.add",
+				find: "client.compareAndPut(call, modRevision, key, 0, key.length, value, 0, value.length)",
+				replace: "client.put(call, key, 0, key.length, value, 0, value.length)",
+			},
+		],
+	},
+	{
+		id: "151b",
+		name: "a change whose outcome is unknown counts as one that did not happen",
+		oracle: "S5",
+		why: "the first attempt was applied, so the second one meets its own change, and a third one counts twice",
+		edits: [{ in: "recipes/change", find: "if (isUnknown) throw new RecipeFailure(OUTCOME_UNKNOWN);", replace: "" }],
+	},
+	{
+		id: "152",
+		name: "a program keeps a value of a queue that another one was faster to take",
+		oracle: "S5",
+		why: "both have it",
+		edits: [
+			{
+				in: "Queue.take",
+				find: "await this.remove(key, reader.modRevision, wait)",
+				replace: "(await this.remove(key, reader.modRevision, wait)) || true",
+			},
+		],
+	},
+	{
+		id: "152b",
+		name: "a queue takes the keys of another one whose name begins with its own",
+		oracle: "S5",
+		why: "a range ends only where the name ends",
+		edits: [{ in: "Queue.take", find: "key.length !== this.keyBytes", replace: "key.length < this.from.length" }],
+	},
+	{
+		id: "153",
+		name: "a barrier that is closed again at once keeps those that waited",
+		oracle: "L",
+		why: "they see only that it is closed, and not that it was open",
+		edits: [
+			{
+				in: "Barrier.pass",
+				find: "reason === KEY_NOT_FOUND || (closedAt > 0 && createRevision > closedAt)",
+				replace: "reason === KEY_NOT_FOUND",
+			},
+		],
+	},
+	{
+		id: "154",
+		name: "a cached value does not tell that its key was deleted",
+		oracle: "S5",
+		why: "the program goes on with a setting that no longer exists",
+		edits: [
+			{
+				in: "CachedValue.keep",
+				find: "this.modRevision !== modRevision",
+				replace: "this.modRevision > modRevision",
+			},
+		],
+	},
+];

@@ -1,0 +1,31 @@
+/** Counts hand-overs that leaders begin by themselves: to a member of higher priority, or after their own removal. */
+import { EVENT_LEADER, EVENT_TRANSFER_BEGIN } from "../../core/events";
+import { NO_CALL } from "../../core/raft/data/proposals";
+import type { SimulatedNode } from "../world/node";
+import type { Services } from "../world/services";
+
+export class HandOvers {
+	private readonly services: Services;
+	/** The latest hand-over: its target, its term, and its reason. */
+	private target = 0;
+	private term = 0;
+	private isRemoved = false;
+
+	constructor(services: Services) {
+		this.services = services;
+	}
+
+	/** Call this with every event of a node: its term, and the number after it. */
+	traced(node: SimulatedNode, event: number, term: number, slot: number): void {
+		const raft = node.replica?.member?.raft;
+		if (event === EVENT_LEADER && node.id === this.target && term === this.term) {
+			if (this.isRemoved) this.services.handOversOfRemoved++;
+			else this.services.handOversByPriority++;
+		}
+		if (event !== EVENT_TRANSFER_BEGIN || raft === undefined) return;
+		const isOwn = raft.transfer.call === NO_CALL && !raft.isDraining;
+		this.target = isOwn ? raft.slots.ids[slot] : 0;
+		this.term = term + 1;
+		this.isRemoved = raft.change.isResigning;
+	}
+}

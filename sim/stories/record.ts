@@ -1,0 +1,50 @@
+/** Runs a seed or a story from its start to its end, and gives its stream. */
+import { drawOptions } from "../options/options";
+import { Run } from "../run/run";
+import { hashOfRuns } from "../run/trace";
+import { SCRIPTS } from "../stories/scripts";
+import { Stage, stageOptions } from "../stories/stage";
+import type { Simulated } from "../stream/link";
+import { Recorder } from "../stream/recorder";
+import type { Emit, Lamp } from "../stream/stream";
+
+/** How the message of a violation begins, and its lamp. The first row that matches applies. */
+const PROPERTIES: readonly (readonly [string, Lamp])[] = [
+	["election safety", "One leader a term"],
+	["log matching", "Log matching"],
+	["leader completeness", "Leader completeness"],
+	["state machine safety: two states", "Hashes equal"],
+	["state machine safety", "One applied history"],
+	["linearizability", "Linearizable so far"],
+];
+
+export function record(source: Simulated, emit: Emit): void {
+	if ("story" in source) {
+		const { limits, nodes, play, spares = 0 } = SCRIPTS[source.story];
+		const run = new Run(stageOptions(nodes, spares, limits), null, null);
+		emit({ type: "begin", ms: 0, strikesUntilMs: 0, note: "" });
+		recordRun(run, emit, () => new Stage(run, emit).perform(play));
+	} else {
+		const run = new Run(drawOptions(source.seed, source.overrides), null, null);
+		emit({ type: "begin", ms: 0, strikesUntilMs: run.options.durationMs, note: "" });
+		recordRun(run, emit, () => run.live());
+	}
+}
+
+/** @param drive carries out the run. What it throws becomes a violation in the stream */
+export function recordRun(run: Run, emit: Emit, drive: () => void): void {
+	const recorder = new Recorder(run, emit);
+	recorder.look();
+	let traceHash: number;
+	try {
+		drive();
+		traceHash = hashOfRuns([run.trace.hash]);
+	} catch (error) {
+		traceHash = run.trace.hash;
+		const message = error instanceof Error ? error.message : String(error);
+		const lamp = PROPERTIES.find(([start]) => message.startsWith(start))?.[1] ?? null;
+		emit({ type: "violation", ms: recorder.ms, lamp, message });
+	}
+	recorder.look();
+	emit({ type: "end", ms: recorder.ms, traceHash, events: run.world.eventsDone });
+}

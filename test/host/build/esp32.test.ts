@@ -1,0 +1,127 @@
+/**
+ * `npm run build:esp32` and `balsa esp32`, over stand-ins for mcconfig and esptool. Like the real mcconfig, the stand-in
+ * reports success whatever ESP-IDF did.
+ */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { BUILD, ROOT } from "../../../host/paths";
+import { pathWithoutLinux } from "../../other-system";
+import { builtFiles } from "./moddable/esp-idf-files";
+
+const BOARD = `stand-in-${process.pid}`;
+const FOLDER = join(BUILD, "esp32", BOARD);
+/** It copies $IDF_PATH/built into the project, and notes its flags. */
+const MCCONFIG = `#!/bin/sh
+name=empty
+while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; esac; shift; done
+work=$output/tmp/esp32/${BOARD}/release/$name
+mkdir -p "$work/xsProj-esp32c6"
+printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,512\\n' > "$work/makefile"
+[ $name = balsa ] || exit 0
+cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
+cp -R "$IDF_PATH/built" "$work/xsProj-esp32c6/build"
+echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE"
+echo "# Built files"
+`;
+
+/** It has no board at a port that is named "dead". */
+const PYTHON = `#!/bin/sh
+case "$*" in *version) echo "esptool v5.2.0" ;; *dead*) echo "no answer"; exit 2 ;; *) ls xs_esp32.bin && echo "$*" >> "$IDF_PATH/flashed" ;; esac
+`;
+
+describe("the builds for an ESP32", () => {
+	let sdks = "";
+	function write(path: string, data: string | Buffer): void {
+		mkdirSync(dirname(join(sdks, path)), { recursive: true });
+		writeFileSync(join(sdks, path), data, { mode: 0o755 });
+	}
+	function build(variables: NodeJS.ProcessEnv = {}) {
+		const env = { ...process.env, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
+		const words = ["--import", "tsx", "scripts/build/esp32.ts", `esp32/${BOARD}`, "ledPin=2"];
+		return spawnSync(process.execPath, words, { cwd: ROOT, env, encoding: "utf8", timeout: 120_000 });
+	}
+	beforeEach(() => {
+		sdks = mkdtempSync(join(tmpdir(), "balsa-sdks-"));
+		for (const path of ["xs/includes/xsmc.h", "tools/idf.py"]) write(path, "");
+		for (const host of ["lin", "mac"])
+			for (const tool of ["mcconfig", "xsl"]) write(`build/bin/${host}/release/${tool}`, MCCONFIG);
+		const { elf, image, partitionTable } = builtFiles();
+		write("built/xs_esp32.elf", elf);
+		write("built/xs_esp32.bin", image);
+		write("built/partition_table/partition-table.bin", partitionTable);
+		write("built/bootloader/bootloader.bin", "");
+		const files = { "0x0": "bootloader/bootloader.bin", "0x10000": "xs_esp32.bin" };
+		write("built/flasher_args.json", JSON.stringify({ flash_files: files }));
+	});
+	afterEach(() => {
+		for (const folder of [sdks, FOLDER]) rmSync(folder, { recursive: true, force: true });
+	});
+
+	it("ends with 3 and names the SDK that is missing", () => {
+		for (const name of ["MODDABLE", "IDF_PATH"]) {
+			const { status, stderr, stdout } = build({ [name]: "" });
+			assert.deepEqual([status, stdout], [3, ""]);
+			assert.ok(stderr.startsWith(`NO_SDK: $${name} `), stderr);
+		}
+	});
+
+	it("gives a C6 its flags, prints the sizes, and leaves the files to flash", () => {
+		const { status, stderr, stdout } = build();
+		assert.equal(status, 0, stderr);
+		assert.match(stdout, /links for.*\nimage +1000 of.*\nstatic RAM +90000 .*write-flash 0x0 bootloader.bin 0x10000/s);
+		assert.match(readFileSync(join(FOLDER, "build.log"), "utf8"), /flags -march=rv32imac/);
+		assert.deepEqual(readFileSync(join(FOLDER, "xs_esp32.bin")), builtFiles().image);
+	});
+
+	describe("of a project", () => {
+		function balsa(line: string, variables: NodeJS.ProcessEnv = {}) {
+			const env = { ...process.env, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
+			const words = [join(ROOT, "host/cli/balsa.mjs"), "esp32", ...line.split(" ")];
+			return spawnSync(process.execPath, words, { cwd: join(sdks, "project"), env, encoding: "utf8" });
+		}
+		const include = (path: string) => write("project/manifest.json", JSON.stringify({ include: [path] }));
+		const BUILD_IT = `build esp32/${BOARD}`;
+
+		it("name all that is missing, before they begin", () => {
+			include("./node_modules/balsa/manifest-application.json");
+			assert.match(balsa(BUILD_IT).stderr, /NO_MANIFEST: .*npm install/);
+			include(join(ROOT, "manifest-application.json"));
+			const { status, stderr } = balsa(BUILD_IT, { MODDABLE: "", PATH: "/nowhere" });
+			assert.match(stderr, /^balsa: NO_TOOLS: .*\$MODDABLE.*\n {2}tsc: .*\n {2}ninja: .*\n {2}idf.py: /s);
+			assert.deepEqual([status, existsSync(join(sdks, "project/build"))], [1, false]);
+			assert.match(balsa("flash /dev/null").stderr, /NO_IMAGE/);
+		});
+
+		it("run export.sh, take the partitions of the manifest's profile, and flash each board", () => {
+			const path = pathWithoutLinux(join(sdks, "path"), ["bash", "cp", "git", "ls", "mkdir"]);
+			for (const name of ["cmake", "idf.py", "make", "ninja", "python"]) write(`exported/${name}`, PYTHON);
+			write("export.sh", 'echo "Done!"; export PATH="$IDF_PATH/exported:$PATH"');
+			for (const port of ["one", "two", "dead"]) write(`project/${port}`, "");
+			include(join(ROOT, "manifest-application-f.json"));
+			const run = (line: string) => balsa(line, { PATH: path });
+			assert.match(run(`${BUILD_IT} ledPin=2 --print`).stdout, /SDKCONFIGPATH=.* mcconfig -m .* 'ledPin=2'\n$/);
+			const { status, stderr } = run(BUILD_IT);
+			assert.equal(status, 0, stderr);
+			assert.match(readFileSync(join(sdks, "project/build/image/build.log"), "utf8"), /partitions-f.csv/);
+			assert.match(run("flash one three").stderr, /NO_PORT: three/);
+			assert.equal(run("flash one two").stdout, "one has the image\ntwo has the image\n");
+			assert.match(run("flash one dead two --erase").stderr, /NOT_FLASHED: dead: .*\nno answer/);
+			const flashed = readFileSync(join(sdks, "flashed"), "utf8").replace(/\S*\/project\//g, "");
+			const call = (port: string, more = "") =>
+				`-m esptool --chip esp32c6 --port ${port} write-flash ${more}0x0 bootloader.bin 0x10000 xs_esp32.bin\n`;
+			assert.equal(flashed, call("one") + call("two") + call("one", "--erase-all "));
+		});
+	});
+
+	for (const file of ["xs_esp32.bin", "bootloader/bootloader.bin"])
+		it(`fails if ESP-IDF has not built ${file}, though an earlier build has`, () => {
+			assert.equal(build().status, 0);
+			rmSync(join(sdks, "built", file));
+			const { status, stderr, stdout } = build();
+			assert.deepEqual([status, stdout, existsSync(join(FOLDER, "xs_esp32.bin"))], [1, "", false]);
+			assert.match(stderr, /NO_IMAGE/);
+		});
+});

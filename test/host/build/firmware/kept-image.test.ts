@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { keptImage } from "../../../../host/build/emulated/kept-image";
+import { describeXs } from "../../../xs-tools";
+
+describeXs("a board's image", () => {
+	it("is built again only if a source, an option or the image itself has changed", async () => {
+		const folder = mkdtempSync(join(tmpdir(), "balsa-image-"));
+		const [image, sources] = [join(folder, "image"), join(folder, "sources")];
+		let builds = 0;
+		const build = async () => {
+			writeFileSync(image, "built");
+			return `build ${++builds}`;
+		};
+		const kept = (hasKey = false) => keptImage(image, { hasKey }, build, [sources]);
+		mkdirSync(join(sources, "deep"), { recursive: true });
+		const changes = [
+			() => writeFileSync(join(sources, "deep/a.ts"), "one"),
+			() => writeFileSync(join(sources, "deep/a.ts"), "two"),
+			() => writeFileSync(image, "another"),
+			() => rmSync(image),
+		];
+		for (const [at, change] of changes.entries()) {
+			change();
+			assert.deepEqual([await kept(), await kept()], [`build ${at + 1}`, `build ${at + 1}`]);
+		}
+		assert.equal(await kept(true), "build 5");
+		rmSync(folder, { recursive: true });
+	});
+});

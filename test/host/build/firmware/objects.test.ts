@@ -1,0 +1,39 @@
+/** Objects and programs of the build are those of the sources as they are now. */
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { HOST_COMPILER } from "../../../../host/build/toolchain/engine";
+import { compileObjects, linkTool } from "../../../../host/build/toolchain/objects";
+import { BUILD } from "../../../../host/paths";
+import { run } from "../../../../host/system/process";
+import { describeXs } from "../../../xs-tools";
+
+describeXs("a program of the build", () => {
+	let folder: string;
+	const made = new Set<string>();
+
+	before(() => {
+		mkdirSync(BUILD, { recursive: true });
+		folder = mkdtempSync(join(BUILD, "tool-"));
+	});
+
+	after(() => {
+		rmSync(folder, { recursive: true, force: true });
+		for (const path of made) rmSync(path);
+	});
+
+	it("follows its source back to an earlier state", async () => {
+		const source = join(folder, "tool.c");
+		const codes: (number | null)[] = [];
+		for (const code of [3, 4, 3]) {
+			writeFileSync(source, `int main(void) { return ${code}; }\n`);
+			const sources = [{ path: source, flags: [], includes: [] }];
+			const work = { title: "a tool", compiler: HOST_COMPILER, sources, report: () => {} };
+			const objects = await compileObjects(work);
+			const tool = await linkTool("test-tool", HOST_COMPILER, objects);
+			for (const path of [...objects, tool]) made.add(path);
+			codes.push((await run(tool, [])).code);
+		}
+		assert.deepEqual(codes, [3, 4, 3]);
+	});
+});

@@ -1,0 +1,39 @@
+/** `npm start` installs only the `dependencies` of package.json, so these must be enough for what a user runs next. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { ROOT } from "../../../../host/paths";
+
+const { dependencies, scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+/** What `balsa` and `balsa view` build when they start. */
+const OF_THE_COMMAND = [
+	"host/cli/main.ts",
+	"host/build/site.mjs",
+	"host/site/view/main.tsx",
+	"host/site/view/worker.ts",
+];
+
+describe("the dependencies", () => {
+	it("are the packages that `balsa` and the commands with boards import, and no others", async () => {
+		const programs = Object.values<string>(scripts).flatMap((line) => /--boards .* (\S+\.ts)$/.exec(line)?.[1] ?? []);
+		assert.ok(programs.includes("scripts/start/start.ts"));
+		const { metafile } = await build({
+			entryPoints: [...programs, ...OF_THE_COMMAND],
+			absWorkingDir: ROOT,
+			outdir: "build",
+			bundle: true,
+			format: "esm",
+			platform: "node",
+			packages: "external",
+			write: false,
+			metafile: true,
+		});
+		const imported = Object.values(metafile.outputs)
+			.flatMap(({ imports }) => imports)
+			.flatMap(({ path }) => (path.startsWith("node:") ? [] : path.split("/", path.startsWith("@") ? 2 : 1).join("/")));
+		// No module imports the loader, or the font of the page.
+		const needed = new Set([...imported, "tsx", "@fontsource-variable/inter"]);
+		assert.deepEqual(Object.keys(dependencies), [...needed].sort());
+	});
+});

@@ -1,0 +1,72 @@
+/** Builds and runs programs of a module `subject.js` and an entry. Only the functions of the subject are translated. */
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type BuildOptions, buildBoard, buildHost } from "../../../../host/build/emulated/build";
+import { boardParameters } from "../../../../host/build/emulated/emulator";
+import { buildForHost } from "../../../../host/build/moddable/host";
+import { WIDE_MEMORY } from "../../../../host/build/toolchain/memory";
+import { BUILD } from "../../../../host/paths";
+import { run } from "../../../../host/system/process";
+import { WITHOUT_BOARD } from "../../../../scripts/verify/sim-xs/sdk";
+
+/** So little memory that the collector runs often. */
+const MEMORY = { ...WIDE_MEMORY, slots: 16_384, chunkBytes: 262_144, isExternal: true };
+const TIMEOUT_MS = 300_000;
+
+export const TRANSLATED = Object.freeze({ translates: (title: string) => title.includes("/subject.js ") });
+
+/** Fails with the first line that differs. */
+export function assertLines(lines: readonly string[], expected: readonly string[]): void {
+	const at = expected.findIndex((line, i) => lines[i] !== line);
+	assert.equal(lines[at], expected[at]);
+}
+
+export class TestProgram {
+	/** Path of the subject. */
+	readonly subject: string;
+	readonly #entry: string;
+	readonly #name: string;
+
+	/** @param main statements that may use `subject`, `board` and `runCases` */
+	constructor(name: string, subject: string, main: string) {
+		// The folder is always the same, so unchanged C is not compiled again.
+		const folder = join(BUILD, "translator-tests", name);
+		this.subject = join(folder, "subject.js");
+		this.#entry = join(folder, "entry.ts");
+		this.#name = `test-translator-${name}`;
+		mkdirSync(folder, { recursive: true });
+		writeFileSync(this.subject, subject);
+		writeFileSync(
+			this.#entry,
+			`import * as board from "../../../platform/qemu/board";
+			import { runCases } from "../../../test/host/build/translator/operands";
+			import * as subject from "./subject.js";
+			export default function main() { board.stopWatchdog(); ${main}; board.exit(0); }`,
+		);
+	}
+
+	/** @returns the names of the instructions in the translated functions */
+	async instructions(): Promise<Set<string>> {
+		const { program } = await buildHost({ entry: this.#entry, name: this.#name, memory: MEMORY });
+		const translated = program.functions.filter(({ title }) => TRANSLATED.translates(title));
+		return new Set(translated.flatMap(({ instructions }) => [...instructions.values()].map(({ name }) => name)));
+	}
+
+	/** As `run`, in the engine of a Moddable SDK. @param chooses the functions that become natives */
+	async runInSdk(sdk: string, chooses: (title: string) => boolean): Promise<string[]> {
+		const program = { entry: this.#entry, chooses, plugins: [WITHOUT_BOARD] };
+		const { output } = await run(await buildForHost(sdk, this.#name, program), [], { timeoutMs: TIMEOUT_MS });
+		return output.split("\n");
+	}
+
+	/** @returns the lines that the program prints */
+	async run(target: "host" | "board", options: Partial<BuildOptions> = {}): Promise<string[]> {
+		const build = target === "host" ? buildHost : buildBoard;
+		const { path } = await build({ entry: this.#entry, name: this.#name, memory: MEMORY, ...options });
+		const board = boardParameters({ elf: path, exitOnReset: true });
+		const limit = { timeoutMs: TIMEOUT_MS };
+		const { output } = await (target === "host" ? run(path, [], limit) : run("qemu-system-arm", board, limit));
+		return output.split(/\r?\n/).filter((line) => line !== "" && !line.startsWith("qemu-system-arm: "));
+	}
+}

@@ -1,0 +1,113 @@
+/** `balsa adopt --add` and `--replace`, with an application's firmware (profile A) and a key, on simulated chips. */
+import assert from "node:assert/strict";
+import { randomInt } from "node:crypto";
+import { createSocket, type Socket } from "node:dgram";
+import { once } from "node:events";
+import { DEFAULT_PORT } from "../../../firmware/esp32/identity";
+import { adopt } from "../../../host/cli/boards/adopt/adopt";
+import type { Air, Datagram } from "../../../host/testing/esp32/air";
+import { compileFirmware } from "../../../host/testing/esp32/firmware";
+import { addressName, addressNumber } from "../../../platform/node/drivers/network";
+import { Desk } from "../../../scripts/harness/esp32/desk";
+import { describeXs } from "../../xs-tools";
+import { runCommand } from "./in-process";
+
+const CHIPS = 5;
+
+/** Gives each chip a socket at its own address, which is one of the loopback network. So commands reach the chips. */
+async function bridge(air: Air): Promise<Socket[]> {
+	air.subnet = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
+	const sockets = Array.from({ length: CHIPS }, async (_, at) => {
+		const own = addressNumber(`${air.subnet}.${11 + at}`);
+		const askers = new Set<string>();
+		const socket = createSocket("udp4", (bytes, { address, port }) => {
+			askers.add(`${addressNumber(address)} ${port}`);
+			air.send({ from: addressNumber(address), fromPort: port, to: own, toPort: DEFAULT_PORT, bytes });
+		});
+		const hear = ({ bytes, from, to, toPort }: Datagram) => {
+			if (from === own && askers.has(`${to} ${toPort}`)) socket.send(bytes, toPort, addressName(to));
+		};
+		air.devices.push({ run: () => {}, hear });
+		await once(socket.bind(DEFAULT_PORT, addressName(own)), "listening");
+		return socket;
+	});
+	return Promise.all(sockets);
+}
+
+// Only Linux has more than one loopback address.
+(process.platform === "linux" ? describeXs : describe.skip)("balsa adopt for a running cluster", () => {
+	let desk: Desk;
+	let sockets: Socket[];
+	let cluster: string[];
+
+	const addressOf = (chip: number) => `${desk.air.subnet}.${10 + chip}:${DEFAULT_PORT}`;
+	const balsa = (...words: string[]) => runCommand([...words, ...cluster]);
+	const adoptOne = (chip: number, ...words: string[]) =>
+		balsa("adopt", desk.cables[chip - 1].path, "--ssid", desk.air.ssid, "--password", desk.air.password, ...words);
+
+	async function assertMembers(...expected: string[]): Promise<void> {
+		const rows = (await balsa("member", "list")).out.matchAll(/^(\d) +(\d) +(\w+) +127\.\d+\.\d+\.1(\d):/gm);
+		const members = Array.from(rows, ([, id, incarnation, role, chip]) => `${id}.${incarnation} ${role} on ${chip}`);
+		assert.deepEqual(members, ["1.1 voter on 1", ...expected]);
+	}
+
+	before(async () => {
+		desk = await Desk.open(CHIPS);
+		sockets = await bridge(desk.air);
+		const load = compileFirmware("firmware/application/profile-a.js");
+		for (const { chip } of desk.cables) {
+			chip.start = (modules) => new (load(modules, {})["default"] as new () => object)();
+			chip.boot();
+		}
+		const { ports, secretFile } = desk.adoption;
+		const [first] = await adopt({ ...desk.adoption, ports: ports.slice(0, 3) });
+		const members = [1, 2, 3].map(addressOf).join();
+		cluster = ["--cluster", members, "--cluster-id", first.cluster, "--secret-file", secretFile];
+		assert.equal((await balsa("put", "pump/mode", "auto")).code, 0);
+	});
+	after(() => {
+		desk.close();
+		for (const socket of sockets) socket.close();
+	});
+
+	it("formats nothing for a wrong id, and leaves the board of another member alone", async () => {
+		assert.match((await adoptOne(4, "--add", "2")).error, /ALREADY_A_MEMBER: .*--replace 2/);
+		assert.match((await adoptOne(4, "--replace", "9")).error, /NO_SUCH_MEMBER: .*--add 9/);
+		assert.match((await adoptOne(3, "--replace", "2")).error, /NOT_BLANK: .*node 3 /);
+		assert.equal((await adoptOne(4, desk.cables[4].path, "--add", "4")).code, 2);
+		assert.equal(desk.cables[3].chip.flash.operations, 0);
+	});
+
+	it("adds a board, which then has the keys; a second run prints the same", async () => {
+		const { code, error, out } = await adoptOne(4, "--add", "4");
+		assert.equal(code, 0, error);
+		assert.ok(out.includes(`export BALSA_CLUSTER=${[1, 2, 3, 4].map((id) => `${id}=${addressOf(id)}`).join()}\n`), out);
+		assert.equal((await adoptOne(4, "--add", "4")).out, out);
+		await assertMembers("2.1 voter on 2", "3.1 voter on 3", "4.1 voter on 4");
+		const read = ["get", "pump/mode", "--local", "--from", "4", "--not-before", "1"];
+		assert.equal((await runCommand([...read, ...cluster, "--cluster", `4=${addressOf(4)}`])).out, "auto\n");
+	});
+
+	it("replaces a dead board, also if a run has ended after the board became a learner", async () => {
+		desk.cables[1].unplug();
+		const { chip } = desk.cables[4];
+		// The board's commit is the only write that clears this setting.
+		const { set } = chip.nvs;
+		chip.nvs.set = (key, value) => set.call(chip.nvs, key, key === "adoption" && value === "" ? assert.fail() : value);
+		assert.match((await adoptOne(5, "--replace", "2")).error, /BOARD_REFUSES/);
+		await assertMembers("2.1 voter on 2", "2.2 learner on 5", "3.1 voter on 3", "4.1 voter on 4");
+		chip.nvs.set = set;
+		const { code, error } = await adoptOne(5, "--replace", "2");
+		assert.equal(code, 0, error);
+		await assertMembers("2.3 voter on 5", "3.1 voter on 3", "4.1 voter on 4");
+	});
+
+	it("takes a board back that has lost its journal, in its next incarnation", async () => {
+		const { chip } = desk.cables[2];
+		chip.flash.bytes.fill(0xff);
+		chip.boot();
+		const { code, error } = await adoptOne(3, "--replace", "3");
+		assert.equal(code, 0, error);
+		await assertMembers("2.3 voter on 5", "3.2 voter on 3", "4.1 voter on 4");
+	});
+});

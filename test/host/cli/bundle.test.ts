@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { compile } from "../../../host/cli/bundle.mjs";
+import { balsa } from "./processes";
+
+const FOLDER = join(import.meta.dirname, "../../../build/balsa");
+
+describe("the balsa command in one file", () => {
+	let text: string;
+
+	before(async () => {
+		assert.equal((await balsa(["--help"])).code, 0);
+		text = readFileSync(join(FOLDER, "command.cjs"), "utf8");
+	});
+
+	it("looks for the local cluster in the folder of its sources, not beside the bundle", () => {
+		// The bundler breaks long lines, also within a string.
+		const places = [...text.replaceAll("\\\n", "").matchAll(/__dirname\}([^`]*)/g)].map(([, path]) =>
+			join(FOLDER, path),
+		);
+		assert.ok(places.includes(join(import.meta.dirname, "../../../host/build/toolchain")));
+		assert.doesNotMatch(text, /import[._]meta/);
+	});
+
+	it("runs in strict mode, as its sources do", () => {
+		assert.ok(text.startsWith('"use strict";'));
+	});
+
+	it("does not take the bytecode of another bundle of the same length", () => {
+		const cache = readFileSync(join(FOLDER, "command.cache"));
+		// V8 gives its verdict only on bytecode that it was offered.
+		assert.notEqual(compile(text, cache).cachedDataRejected, undefined);
+		assert.equal(compile(`${text.slice(0, -1)}!`, cache).cachedDataRejected, undefined);
+	});
+});

@@ -1,0 +1,72 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Command, PUT, REGISTER } from "../../../core/command";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
+import { RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs";
+import { LsmStore } from "../../../core/store/lsm/store";
+import type { FlashReport } from "../../../host/cli/node/flash/report";
+import { CALM } from "../../../sim/options/links";
+import { World } from "../../../sim/world/world";
+import { runCommand } from "./in-process";
+
+const KEYS = 600;
+
+/** @returns the flash of a node of profile F whose snapshot has KEYS keys, and the offset of one of their tables */
+function flashWithKeys(): { bytes: Uint8Array; table: number } {
+	const world = new World({
+		seed: 1,
+		nodes: 1,
+		limits: PROFILE_F,
+		flashBytes: PROFILE_F_PARTITION_BYTES,
+		network: CALM,
+	});
+	const [node] = world.nodes;
+	world.boot(node);
+	world.run(10_000);
+	const { replica } = node;
+	const member = replica?.member;
+	assert.ok(replica && member && member.machine instanceof LsmStore);
+	const command = Object.assign(new Command(), { operation: REGISTER, keyLength: 3, valueLength: 30 });
+	const entry = new Uint8Array(100);
+	for (let key = 0; key <= KEYS; key++) {
+		const length = command.write(entry, 0, 100, Buffer.from(`${((key * 7) % KEYS) + 100}`), new Uint8Array(30));
+		assert.ok(replica.propose(entry, 0, length) >= 0);
+		world.wake(node, 0);
+		world.run(world.nowMs + 50);
+		Object.assign(command, { operation: PUT, session: member.store.sessions.table[0].id, sequence: key + 1 });
+	}
+	world.run(world.nowMs + 10_000);
+	member.snapshots.take();
+	world.run(world.nowMs + 10_000);
+	const { runs, tables } = member.machine.tree;
+	return {
+		bytes: node.flash.bytes,
+		table: tables.placeOf(runs.sectorOf(runs.stacks[(SNAPSHOTS + member.journal.snapshots.newestSlot) * RUNS_MAX], 0)),
+	};
+}
+
+describe("balsa flash inspect, with keys on flash", () => {
+	it("shows levels, runs, fill and wear, and that a table has rotted", async () => {
+		const folder = mkdtempSync(join(tmpdir(), "balsa-flash-"));
+		const path = join(folder, "1.flash");
+		try {
+			const { bytes, table } = flashWithKeys();
+			writeFileSync(path, bytes);
+			const { content }: FlashReport = JSON.parse((await runCommand(["flash", "inspect", path, "--json"])).out);
+			assert.equal(
+				content?.tree?.runs.reduce((sum, { records }) => sum + records, 0),
+				KEYS,
+			);
+			const { out } = await runCommand(["flash", "inspect", path]);
+			assert.match(out, /282-759 +tree +\d runs? in \d+ sectors, .* free; erased 1× on average/);
+			assert.match(out, /level 1: \d+ tables, \d\d% full/);
+			bytes[table + 20] ^= 1;
+			writeFileSync(path, bytes);
+			assert.match((await runCommand(["flash", "inspect", path])).out, /tree +DAMAGED[^$]*cannot start/);
+		} finally {
+			rmSync(folder, { recursive: true, force: true });
+		}
+	});
+});

@@ -1,0 +1,208 @@
+/** `balsa lock` and `balsa elect`: in this process against real members, and as processes that get signals. */
+import assert from "node:assert/strict";
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { livingProcesses } from "../../../host/cli/locks/process-table";
+import { CLUSTER_ID, HostCluster } from "./host-cluster";
+import { type Outcome, runCommand } from "./in-process";
+
+const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
+const PAGE = join(import.meta.dirname, "../../../docs/recipes.md");
+
+describe("balsa lock and elect", () => {
+	let cluster: HostCluster;
+	let to: string[];
+
+	before(async () => {
+		cluster = await HostCluster.start(1);
+		to = ["--cluster", `1=${cluster.address(1)}`, "--cluster-id", CLUSTER_ID];
+	});
+
+	after(() => cluster.stop());
+
+	/** @param words of the subcommand; its options come before them */
+	function run(command: string, ...words: string[]): Promise<Outcome> {
+		return runCommand([command, ...to, ...words]);
+	}
+
+	function start(command: string, ...words: string[]): ChildProcess & { text: () => string } {
+		const child = spawn(process.execPath, [COMMAND, command, ...to, ...words], { stdio: ["ignore", "pipe", "pipe"] });
+		let text = "";
+		for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => (text += data));
+		return Object.assign(child, { text: () => text });
+	}
+
+	async function until(isTrue: () => boolean): Promise<void> {
+		for (let look = 0; look < 3000 && !isTrue(); look++) await sleep(20);
+		assert.ok(isTrue(), "it never happens");
+	}
+
+	async function locks(): Promise<string> {
+		return (await run("get", "--prefix", "--keys-only", "job/")).out;
+	}
+
+	it("run commands one after the other, with growing tokens, and end with the command's exit code", async () => {
+		const file = join(cluster.folder, "log");
+		const script = (code: number) =>
+			`echo in $BALSA_TOKEN $BALSA_KEY >>${file}; sleep 0.2; echo out >>${file}; exit ${code}`;
+		const all = await Promise.all([0, 7, 0].map((code) => run("lock", "job", "--", "sh", "-c", script(code))));
+		assert.deepEqual(
+			all.map(({ code, error, out }) => [code, error, out]),
+			[
+				[0, "", ""],
+				[7, "", ""],
+				[0, "", ""],
+			],
+		);
+		const lines = readFileSync(file, "utf8").trim().split("\n");
+		assert.deepEqual(
+			lines.map((line) => line.split(" ")[0]),
+			["in", "out", "in", "out", "in", "out"],
+		);
+		const tokens = lines.filter((line) => line.startsWith("in")).map((line) => Number(line.split(" ")[1]));
+		assert.ok(tokens[0] < tokens[1] && tokens[1] < tokens[2]);
+		assert.match(lines[0], / job\/w[0-9a-f]{12}$/);
+		assert.equal(await locks(), "");
+	});
+
+	it("say how a command ended that was killed or does not exist", async () => {
+		assert.equal((await run("lock", "job", "--", "sh", "-c", "kill -9 $$")).code, 128 + 9);
+		const { code, error } = await run("lock", "job", "--", "no-such-program");
+		assert.deepEqual([code, error], [127, "balsa: the command does not start: spawn no-such-program ENOENT\n"]);
+		assert.equal(await locks(), "");
+	});
+
+	it("let the command write only as long as the lock is held, as docs/recipes.md shows", async () => {
+		const [, example] = /^(printf .*) \| balsa txn$/m.exec(readFileSync(PAGE, "utf8")) ?? [];
+		const words = ["txn", ...to].map((word) => `'${word}'`).join(" ");
+		const write = `${example} | ${process.execPath} ${COMMAND} ${words}`;
+		const file = join(cluster.folder, "written");
+		const script = `${write} >${file}; ${process.execPath} ${COMMAND} delete "$BALSA_KEY" ${to.join(" ")} >/dev/null; ${write} >>${file}`;
+		assert.equal((await run("lock", "job", "--", "sh", "-c", script)).code, 0);
+		assert.match(readFileSync(file, "utf8"), /^SUCCESS\n[^F]*FAILURE\n/);
+	});
+
+	it("tell the command by SIGTERM that the lock is lost, and say so", async () => {
+		const file = join(cluster.folder, "told");
+		const script = `trap 'echo told >${file}; exit 0' TERM; echo $BALSA_KEY >${file}.key; while :; do sleep 0.1; done`;
+		const holding = run("lock", "--ttl", "3", "job", "--", "sh", "-c", script);
+		await until(() => existsSync(`${file}.key`));
+		const [, lease] = /"lease":(\d+)/.exec((await cluster.balsa("lease", "list", "--json")).out) ?? [];
+		assert.equal((await cluster.balsa("lease", "revoke", lease)).code, 0);
+		const { code, error } = await holding;
+		assert.equal(code, 75);
+		assert.match(error, /^balsa: LOST: lock job was lost/);
+		assert.equal(readFileSync(file, "utf8"), "told\n");
+	});
+
+	/** A shell whose child ignores SIGTERM. @param end what the shell does once the child has written its id into the file */
+	function family(file: string, end: string, name = "job"): string[] {
+		const child = `sh -c 'trap "" TERM; echo $$ >${file}.new; mv ${file}.new ${file}; exec sleep 60'`;
+		const script = `${child} >/dev/null 2>&1 & until [ -e ${file} ]; do sleep 0.02; done; ${end}`;
+		return ["--grace", "100", name, "--", "sh", "-c", script];
+	}
+
+	function lives(file: string): boolean {
+		return livingProcesses().some(({ pid }) => pid === Number(readFileSync(file, "utf8")));
+	}
+
+	it("end what the command has left behind, and keep its exit code", async () => {
+		const file = join(cluster.folder, "left");
+		assert.equal((await run("lock", ...family(file, "exit 7"))).code, 7);
+		assert.equal(lives(file), false);
+	});
+
+	it("end all processes of the command when the lock is lost", async () => {
+		const file = join(cluster.folder, "lost");
+		const holding = run("lock", "--ttl", "3", ...family(file, "wait"));
+		await until(() => existsSync(file));
+		await run("delete", "--prefix", "job/");
+		assert.deepEqual([(await holding).code, lives(file)], [75, false]);
+	});
+
+	it("end all processes of the command on SIGTERM, before the next holder begins", async () => {
+		const file = join(cluster.folder, "ended");
+		const holder = start("lock", ...family(file, "wait"));
+		const ended = once(holder, "close");
+		await until(() => existsSync(file));
+		const next = run("lock", "job", "--", "sh", "-c", `! grep -qs ') [^Z]' /proc/$(cat ${file})/stat`);
+		holder.kill("SIGTERM");
+		assert.deepEqual([(await next).code, lives(file), await ended], [0, false, [128 + 15, null]]);
+	});
+
+	it("take the command's group along when they are killed without a terminal", async () => {
+		const file = join(cluster.folder, "killed");
+		const words = [COMMAND, "lock", ...to, ...family(file, "wait", "other")];
+		const holder = spawn(process.execPath, words, { stdio: "ignore", detached: true });
+		await until(() => existsSync(file));
+		holder.kill("SIGKILL");
+		await until(() => !lives(file));
+	});
+
+	// The `script` of macOS has other options.
+	(process.platform === "linux" ? it : it.skip)("leave the terminal and Ctrl-C to the command", async () => {
+		const file = join(cluster.folder, "typed");
+		const end = `trap 'exit 9' INT; read word </dev/tty; echo got $word; while :; do sleep 0.05; done`;
+		const words = [process.execPath, COMMAND, "lock", ...to, ...family(file, end)];
+		const line = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
+		const terminal = spawn("script", ["-qec", `exec ${line}`, "/dev/null"]);
+		let text = "";
+		terminal.stdout.on("data", (data) => (text += data));
+		const ended = once(terminal, "close");
+		await until(() => existsSync(file));
+		terminal.stdin.write("secret\n");
+		await until(() => text.includes("got secret"));
+		terminal.stdin.write("\x03");
+		assert.deepEqual([await ended, lives(file), await locks()], [[9, null], false, ""]);
+	});
+
+	(existsSync("/dev/full") ? it : it.skip)("hold on when their lines are lost", async () => {
+		const full = openSync("/dev/full", "w");
+		const holder = spawn(process.execPath, [COMMAND, "elect", ...to, "job", "me"], { stdio: ["ignore", full, full] });
+		closeSync(full);
+		const ended = once(holder, "close");
+		while (holder.exitCode === null && (await locks()) === "") await sleep(50);
+		assert.equal((await run("lock", "--wait", "300", "job", "--", "true")).code, 1);
+		holder.kill("SIGTERM");
+		// On a slow machine the signal may find it before it knows that it leads.
+		assert.ok([0, 128 + 15].includes((await ended)[0]));
+	});
+
+	it("wait for a cluster that is off, and say why", async () => {
+		cluster.crash(1);
+		const impatient = await run("lock", "--timeout", "200", "--wait", "600", "job", "--", "true");
+		assert.match(`${impatient.code} ${impatient.error}`, /^1 balsa: UNREACHABLE/);
+		const waiting = start("lock", "--timeout", "200", "job", "--", "echo", "done");
+		const ended = once(waiting, "close");
+		await until(() => waiting.text() !== "");
+		await cluster.boot(1);
+		assert.deepEqual(await ended, [0, null]);
+		assert.equal(waiting.text(), "balsa: note: UNREACHABLE; still trying for lock job (--wait limits that)\ndone\n");
+	});
+
+	it("wait no longer than they are told, and leave the line on Ctrl-C", async () => {
+		const leader = start("elect", "job", "kitchen");
+		await until(() => leader.text().includes("\n"));
+		assert.match(leader.text(), /^leadership of job: token \d+, key job\/w[0-9a-f]{12}\n$/);
+		const token = / token (\d+)/.exec(leader.text())?.[1];
+		assert.equal((await run("elect", "job")).out, `kitchen\t${token}\n`);
+		const late = await run("elect", "--wait", "300", "job", "hall", "--", "true");
+		assert.equal(late.code, 1);
+		assert.match(late.error, /^balsa: TAKEN: another program has leadership of job;/);
+		const waiting = start("lock", "job");
+		for (let look = 0; look < 1200 && (await locks()).split("\n").length < 3; look++) await sleep(50);
+		const ended = once(waiting, "close");
+		waiting.kill("SIGINT");
+		assert.deepEqual([await ended, waiting.text()], [[130, null], ""]);
+		assert.equal((await locks()).split("\n").length, 2);
+		const resigned = once(leader, "close");
+		leader.kill("SIGTERM");
+		assert.deepEqual(await resigned, [0, null]);
+		const nobody = await run("elect", "job");
+		assert.deepEqual([nobody.code, nobody.out], [1, ""]);
+		assert.match(nobody.error, /^balsa: NOBODY: no program leads job;/);
+	});
+});

@@ -1,0 +1,51 @@
+/** `--cluster mdns`, with the real firmware on simulated chips behind a UDP port of this machine. */
+import assert from "node:assert/strict";
+import { createSocket, type Socket } from "node:dgram";
+import { once } from "node:events";
+import { targetOf } from "../../../host/connect/target";
+import { clusterId } from "../../../host/terminal/parse";
+import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio";
+import { Bench, CLUSTER, COMPUTER } from "../../firmware/esp32/bench";
+import { runCommand } from "./in-process";
+
+const OTHER = "0123456789abcdef";
+
+describe("--cluster mdns", () => {
+	let benches: Bench[] = [];
+	let socket: Socket;
+	before(async () => {
+		socket = createSocket("udp4", (bytes, { address, port }) => {
+			socket.send("no DNS", port, address);
+			for (const { air, heard } of benches) {
+				air.send({ from: COMPUTER, fromPort: port, to: MDNS_GROUP, toPort: MDNS_PORT, bytes });
+				air.advance(200);
+				for (const datagram of heard.splice(0))
+					if (datagram.to === COMPUTER) socket.send(datagram.bytes, port, address);
+			}
+		});
+		await once(socket.bind(0, "127.0.0.1"), "listening");
+		process.env["BALSA_MDNS"] = `127.0.0.1:${socket.address().port}`;
+	});
+	after(() => {
+		delete process.env["BALSA_MDNS"];
+		socket.close();
+	});
+
+	it("finds the members and the id of the only cluster", async () => {
+		benches = [new Bench(3).form()];
+		const members = [1, 2, 3].map((id) => ({ id, address: "127.0.0.1", port: 7000 }));
+		assert.deepEqual(await targetOf({ cluster: "mdns" }), { ...clusterId(CLUSTER), members });
+	});
+
+	it("does not guess among two clusters", async () => {
+		benches = [new Bench(3).form(), new Bench(1).form(OTHER)];
+		const { error } = await runCommand(["status", "--cluster", "mdns"]);
+		assert.match(error, new RegExp(`SEVERAL_CLUSTERS: ${OTHER}, ${CLUSTER}`));
+		assert.equal((await targetOf({ cluster: "mdns", clusterId: clusterId(OTHER) })).members.length, 1);
+	});
+
+	it("says so if no board answers", async () => {
+		benches = [];
+		await assert.rejects(targetOf({ cluster: "mdns" }), /NO_BOARDS/);
+	});
+});

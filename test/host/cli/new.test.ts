@@ -1,0 +1,41 @@
+/** What `balsa new` leaves alone. test/boards/install.test.ts runs a whole project. */
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ROOT, VERSION } from "../../../host/paths";
+import { runCommand } from "./in-process";
+
+describe("balsa new", () => {
+	let folder: string;
+	const read = (file: string, where = folder) => readFileSync(join(where, file), "utf8");
+	beforeEach(() => {
+		folder = mkdtempSync(join(tmpdir(), "balsa-new-"));
+	});
+	afterEach(() => rmSync(folder, { recursive: true }));
+
+	it("writes nothing into a folder that has a program", async () => {
+		writeFileSync(join(folder, "manifest.json"), "hers");
+		const { code, error } = await runCommand(["new", folder]);
+		assert.match(error, /EXISTS: .* has manifest.json already/);
+		assert.deepEqual([code, readdirSync(folder), read("manifest.json")], [1, ["manifest.json"], "hers"]);
+		assert.match((await runCommand(["new", join(folder, "manifest.json")])).error, /NO_FOLDER/);
+	});
+
+	it("keeps the files and the Balsa that a project has", async () => {
+		mkdirSync(join(folder, "node_modules/balsa"), { recursive: true });
+		for (const file of ["package.json", ".gitignore"]) writeFileSync(join(folder, file), "hers");
+		const { out } = await runCommand(["new", folder]);
+		assert.match(out, /^wrote main.js, main.test.mjs, manifest.json\. .*\n {2}node --test main.test.mjs\n/);
+		assert.deepEqual([read("package.json"), read(".gitignore")], ["hers", "hers"]);
+		assert.equal(read("main.js"), read("examples/pump/main.js", ROOT));
+	});
+
+	it("names the package beside the project, and the compiler that Balsa is checked with", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "hers");
+		await runCommand(["new", folder]);
+		const { dependencies, devDependencies } = JSON.parse(read("package.json"));
+		assert.equal(read(dependencies.balsa.replace("file:", "")), "hers");
+		assert.equal(devDependencies.typescript, JSON.parse(read("package.json", ROOT)).devDependencies.typescript);
+	});
+});

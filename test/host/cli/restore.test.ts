@@ -1,0 +1,139 @@
+/** What a restored or recovered cluster keeps of the old one, and what never returns. */
+import assert from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { readSecrets } from "../../../core/journal/secret";
+import { STAYS_DOWN } from "../../../core/journal/superblock";
+import { openSurvivor } from "../../../core/replica/recover";
+import { type Backup, backupText, readBackup, readBackupFile } from "../../../host/admin/backup/file";
+import { isUser } from "../../../host/admin/backup/users";
+import { readSecretFile } from "../../../platform/node/files/secret-file";
+import { ImageFlash } from "../../../platform/node/member/image";
+import { profileOf } from "../../../platform/node/member/profile";
+import { survivorOf } from "../../../platform/node/member/tree-image";
+import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden";
+import { CLUSTER_ID, PEERS } from "../../stored/samples";
+import { HostCluster } from "./host-cluster";
+import { type Outcome, runCommand } from "./in-process";
+
+const KEY = golden.path("second.key");
+/** Of a cluster of profile A with a key, a user, a lease, a preferred leader and reads under a lease. */
+const WITH_SETTINGS = join(import.meta.dirname, "../../stored/backups/settings.balsa");
+
+async function withVariable(secretFile: string, words: readonly string[]): Promise<Outcome> {
+	process.env["BALSA_SECRET_FILE"] = secretFile;
+	return runCommand(words).finally(() => delete process.env["BALSA_SECRET_FILE"]);
+}
+
+describe("a new cluster from old data", () => {
+	const scratch = new Scratch();
+	const restore = (backup: string) => ["restore", backup, "--peers", PEERS, "--data", scratch.folder, "--force"];
+	const recover = () => ["recover", scratch.path("1.flash"), "--force", "--cluster-id", CLUSTER_ID];
+	const format = () => [
+		"format",
+		"--id",
+		"1",
+		"--peers",
+		PEERS,
+		"--cluster-id",
+		CLUSTER_ID,
+		"--data",
+		scratch.folder,
+		"--force",
+	];
+
+	/** @returns what the flash holds that the command has made */
+	function made({ code, error }: Outcome) {
+		assert.equal(code, 0, error);
+		const bytes = readFileSync(scratch.path("1.flash"));
+		const [flash, profile] = [new ImageFlash(bytes, bytes.length), profileOf(bytes)];
+		const journal = openSurvivor(flash, profile.limits);
+		const survivor = typeof journal === "number" ? journal : survivorOf(journal, profile.limits);
+		assert.ok(typeof survivor !== "number");
+		return { error, profile: profile.name, secrets: readSecrets(flash), survivor };
+	}
+
+	it("keeps key, profile, level, timeouts, priorities and users", async () => {
+		const { error, profile, secrets, survivor } = made(await withVariable(KEY, restore(WITH_SETTINGS)));
+		const { leaseMs, level, priorities } = survivor.configuration;
+		assert.deepEqual([error, profile, secrets], ["", "A", [readSecretFile(KEY)]]);
+		assert.deepEqual([level, leaseMs, priorities[0], survivor.store.keys.count], [2, 500, 3, 3]);
+		const { out } = await runCommand(["backup", "verify", WITH_SETTINGS]);
+		assert.match(out, /profile A, level 2, with a key, revision 3, 2 keys, 1 lease, 1 user\n/);
+	});
+
+	it("loses its key or its profile only when it is told so", async () => {
+		for (const backup of [WITH_SETTINGS, golden.path("rotated.balsa")]) {
+			const { code, error } = await runCommand(restore(backup));
+			assert.match(error, /NO_KEY: .* --secret-file.* --no-key/);
+			assert.deepEqual([code, existsSync(scratch.path("1.flash"))], [1, false]);
+		}
+		const told = [...restore(WITH_SETTINGS), "--no-key", "--profile", "M"];
+		const { profile, secrets } = made(await withVariable(KEY, told));
+		assert.deepEqual([profile, secrets], ["M", []]);
+		assert.equal((await runCommand([...told, "--secret-file", KEY])).code, 2);
+	});
+
+	it("names what a backup of the first release does not say, and an unknown profile", async () => {
+		const old = readBackup(golden.bytes("rotated.balsa"), "");
+		const changed = (change: Partial<Backup>) => restore(scratch.write("backup", backupText({ ...old, ...change })));
+		const { error } = made(await runCommand(changed({ pairs: old.pairs.filter((pair) => !isUser(pair)) })));
+		assert.match(error, /whether its cluster had a key.*\n.*the profile of its cluster/);
+		assert.match((await runCommand(changed({ profile: "X" }))).error, /OTHER_PROFILE: .* take a newer Balsa/);
+	});
+
+	it("takes the key of the variable when it is formatted or recovered, and else keeps what its flash has", async () => {
+		const keyed = [readSecretFile(KEY)];
+		assert.deepEqual(made(await withVariable(KEY, [...format(), "--stays-down"])).secrets, keyed);
+		const { secrets, survivor } = made(await withVariable(golden.path("door-second.key"), recover()));
+		assert.deepEqual([secrets, survivor.journal.superblock.flags], [keyed, STAYS_DOWN]);
+		await runCommand([...format(), "--cluster-id", "0000000000000001"]);
+		const changed = made(await withVariable(KEY, [...recover(), "--cluster-id", "0000000000000001"]));
+		assert.deepEqual(changed.secrets, keyed);
+		assert.match(changed.error, /the old flash has no key, and the new one has the key of/);
+	});
+
+	it("begins above each earlier one: of the same backup, of a newer one, and of the same flash", async () => {
+		const backup = readBackupFile(WITH_SETTINGS);
+		let last = backup.revision;
+		const assertHigher = async (words: readonly string[]) => {
+			const { lastIndex, store } = made(await withVariable(KEY, words)).survivor;
+			assert.ok(store.revision > last && lastIndex === store.revision, `${store.revision} after ${last}`);
+			// The cluster writes meanwhile.
+			last = store.revision + 2;
+		};
+		await assertHigher(restore(WITH_SETTINGS));
+		await assertHigher(restore(WITH_SETTINGS));
+		const newer = scratch.write("newer", backupText({ ...backup, revision: last }));
+		for (const path of [newer, newer, WITH_SETTINGS]) await assertHigher(restore(path));
+		for (let time = 0; time < 2; time++) {
+			scratch.write("1.flash", golden.bytes("rotated.flash.gz"));
+			await assertHigher(recover());
+		}
+	});
+
+	it("has the same settings and users in its own backup, also with the key of a reader", async () => {
+		const cluster = await HostCluster.restore(WITH_SETTINGS, 1, "--secret-file", KEY);
+		const path = scratch.path("again.balsa");
+		const backUp = async (key: string) => {
+			const { code, error } = await cluster.balsa("backup", path, "--secret-file", key);
+			assert.equal(code, 0, error);
+			return readBackupFile(path);
+		};
+		try {
+			const kept = ({ configuration, hasKey, leases, pairs, priorities, profile }: Backup) => [
+				configuration,
+				hasKey,
+				leases,
+				pairs,
+				priorities,
+				profile,
+			];
+			assert.deepEqual(kept(await backUp(KEY)), kept(readBackupFile(WITH_SETTINGS)));
+			await cluster.balsa("user", "add", "reader", scratch.path("reader.key"), "--secret-file", KEY);
+			assert.equal((await backUp(scratch.path("reader.key"))).pairs.filter(isUser).length, 2);
+		} finally {
+			cluster.stop();
+		}
+	});
+});

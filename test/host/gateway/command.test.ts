@@ -1,0 +1,90 @@
+import assert from "node:assert/strict";
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { ROOT } from "../../../host/paths";
+import { EtcdClient } from "../../../scripts/harness/etcd-client";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+
+describe("balsa gateway", () => {
+	let cluster: HostCluster;
+	let child: ChildProcess | undefined;
+	let output = "";
+	const file = (name: string) => join(cluster.folder, name);
+
+	before(async () => {
+		cluster = await HostCluster.start(1, 0, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
+		writeFileSync(file("cluster.key"), "a5".repeat(32));
+	});
+	afterEach(() => child?.kill("SIGKILL"));
+	after(() => cluster.stop());
+
+	/** Starts a gateway. @returns its port */
+	async function start(key: string, ...words: string[]): Promise<number> {
+		const target = ["--cluster", cluster.address(1), "--cluster-id", CLUSTER_ID, "--secret-file", file(key)];
+		child = spawn("node", [
+			join(ROOT, "host/cli/balsa.mjs"),
+			"gateway",
+			...target,
+			"--listen-metrics",
+			"127.0.0.1:0",
+			...words,
+		]);
+		output = "";
+		for (;;) {
+			const [data] = await Promise.race([
+				once(child.stdout as NodeJS.ReadableStream, "data"),
+				once(child.stderr as NodeJS.ReadableStream, "data"),
+			]);
+			output += data;
+			const port = /port (\d+)/.exec(output)?.[1];
+			if (port !== undefined) return Number(port);
+			if (output.includes("balsa:")) throw new Error(output);
+		}
+	}
+
+	it("serves etcd's API until SIGTERM, and names the cluster in each answer", async () => {
+		const client = new EtcdClient(`127.0.0.1:${await start("cluster.key", "--listen", "127.0.0.1:0")}`);
+		assert.match(output, /^Everyone who reaches the gateway has all rights of the cluster's key\./m);
+		try {
+			await client.call("KV.Put", { key: Buffer.from("a"), value: Buffer.from("1") });
+			const { header, kvs } = await client.call<{ header: object; kvs: { value: Buffer }[] }>("KV.Range", {
+				key: Buffer.from("a"),
+			});
+			assert.equal(kvs[0].value.toString(), "1");
+			// The description gives numbers of 64 bits as numbers of JavaScript.
+			assert.deepEqual(header, { cluster_id: Number(`0x${CLUSTER_ID}`), member_id: 1, revision: 1, raft_term: 1 });
+		} finally {
+			client.close();
+		}
+		const ended = once(child as ChildProcess, "exit");
+		child?.kill("SIGTERM");
+		assert.deepEqual(await ended, [0, null]);
+	});
+
+	it("serves with a client's key, as ops/ has it, and hands out only that key's rights", async () => {
+		const add = ["user", "add", "gateway", file("gateway.key"), "--rights", "read,write"];
+		assert.equal((await cluster.balsa(...add, "--secret-file", file("cluster.key"))).code, 0);
+		const client = new EtcdClient(`127.0.0.1:${await start("gateway.key", "--listen", "127.0.0.1:0")}`);
+		assert.match(output, /^Everyone who reaches the gateway has the rights of the client's key in .*gateway\.key/m);
+		try {
+			const { ID } = await client.call<{ ID: number }>("Lease.LeaseGrant", { TTL: 60 });
+			await client.call("KV.Put", { key: Buffer.from("b"), value: Buffer.from("2"), lease: ID });
+			await client.call("Maintenance.Status", {});
+			await assert.rejects(client.call("KV.Compact", { revision: 1 }), /FORBIDDEN|permission denied/);
+		} finally {
+			client.close();
+		}
+		const pages = `http://127.0.0.1:${/health at port (\d+)/.exec(output)?.[1]}`;
+		assert.equal((await fetch(`${pages}/ready`)).status, 200);
+		assert.match(await (await fetch(`${pages}/metrics`)).text(), /^balsa_boots\{.*\} 1$/m);
+	});
+
+	it("says what to do if the port is taken", async () => {
+		const port = await start("cluster.key", "--listen", "127.0.0.1:0");
+		const first = child;
+		await assert.rejects(start("cluster.key", "--listen", `127.0.0.1:${port}`), /NO_GATEWAY: .*--listen/);
+		first?.kill("SIGKILL");
+	});
+});

@@ -1,0 +1,45 @@
+/** Three members in this process, and a gateway in front of them. */
+
+import { Gateway, type GatewayOptions } from "../../../host/gateway/gateway";
+import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client";
+import { HostCluster } from "../cli/host-cluster";
+
+export class ServedCluster {
+	readonly cluster: HostCluster;
+	readonly #gateways: Gateway[] = [];
+
+	private constructor(cluster: HostCluster) {
+		this.cluster = cluster;
+	}
+
+	static async start(spares = 0): Promise<ServedCluster> {
+		const cluster = await HostCluster.start(3, spares);
+		await cluster.settle();
+		return new ServedCluster(cluster);
+	}
+
+	/** Opens one more gateway. */
+	async open(options: Partial<GatewayOptions> = {}): Promise<Gateway> {
+		const gateway = await Gateway.open({ cluster: this.#target, listen: "127.0.0.1:0", ...options });
+		this.#gateways.push(gateway);
+		return gateway;
+	}
+
+	/** @returns the id of the leader */
+	async leader(): Promise<number> {
+		const client = await BalsaClient.open(this.#target);
+		const { leader } = await client.get("any");
+		client.destroy();
+		return leader;
+	}
+
+	get #target(): ClientOptions {
+		const members = [1, 2, 3].map((id) => ({ id, address: "127.0.0.1", port: this.cluster.port(id) }));
+		return { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members };
+	}
+
+	async stop(): Promise<void> {
+		await Promise.all(this.#gateways.map((gateway) => gateway.close()));
+		this.cluster.stop();
+	}
+}

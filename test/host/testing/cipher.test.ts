@@ -1,0 +1,24 @@
+import assert from "node:assert/strict";
+import { QUICK_CIPHER } from "../../../host/testing/cipher";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { Random } from "../../../sim/random";
+
+describe("the cipher of simulated boards", () => {
+	it("seals as OpenSSL does, opens that, and refuses a changed bit", () => {
+		const random = new Random(1);
+		const bytesOf = (length: number) => Uint8Array.from({ length }, () => random.below(256));
+		const keys = bytesOf(20);
+		for (let length = 1; length < 300; length++) {
+			const [key, head, text] = [random.below(5), 10 * random.below(3), bytesOf(length + 3)];
+			const frame = bytesOf(head + 13 + length + 8);
+			const expected = frame.slice();
+			QUICK_CIPHER.seal(keys, key, frame, head, head, head + 13, text, 3, length);
+			NODE_CIPHER.seal(keys, key, expected, head, head, head + 13, text, 3, length);
+			assert.deepEqual(frame, expected);
+			assert.ok(QUICK_CIPHER.open(keys, key, frame, head, head, head + 13, length, 2));
+			assert.deepEqual(frame.slice(2, 2 + length), text.slice(3));
+			expected[random.below(expected.length)] ^= 1 << random.below(8);
+			assert.ok(!QUICK_CIPHER.open(keys, key, expected, head, head, head + 13, length, 2));
+		}
+	});
+});
