@@ -2,6 +2,7 @@
  * What a node reports about itself: the numbers of a STATUS answer, in the order of the wire. Later
  * versions append numbers and never change the place or meaning of one. All are unsigned. Counters start at boot
  * and never fall, so the difference of two readings shows what happened between them.
+ * platform/node/client/status-columns.ts has the name and the width of each.
  */
 export const STATUS_ID = 0;
 export const STATUS_INCARNATION = 1;
@@ -104,15 +105,17 @@ export const WORN_OUT = 1;
  * wrong tag; repeated ones; and those of commit de8e51d.
  */
 export const STATUS_DROPS = 51;
+export const DROP_COLUMN_COUNT = 7;
 /**
- * By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. A status must fit a short datagram, so
- * DROP_THROTTLED has none, -1: it is what these columns leave of STATUS_DATAGRAMS_DROPPED.
+ * By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. DROP_THROTTLED has none, -1: it is what these
+ * columns leave of STATUS_DATAGRAMS_DROPPED.
  */
 export const DROP_COLUMNS: readonly number[] = Object.freeze([0, 0, 0, 0, 1, 2, 3, 3, 4, 0, 0, 0, 5, -1, 6]);
 
-export const STATUS_COLUMNS = 58;
-/** Only a node that is starting has room for this column, because its other numbers are short: how far it is, 0 to 99. */
+/** How far the node is in its start, 0 to 99. Other nodes leave it out while it is the last column. */
 export const STATUS_START_PERCENT = 58;
+
+export const STATUS_COLUMNS = 59;
 
 export const STATUS_AGE_UNKNOWN = 0xffffffffffff;
 
@@ -121,68 +124,6 @@ export const UNFORMATTED_ROLE = 15;
 /** The role of a node that may have forgotten a promise, and neither votes nor acknowledges. */
 export const AMNESIA_ROLE = 14;
 export const STARTING_ROLE = 13;
-
-/** By column: the name in JSON. */
-export const STATUS_NAMES: readonly string[] = Object.freeze([
-	"id",
-	"incarnation",
-	"role",
-	"term",
-	"leader",
-	"snapshotIndex",
-	"lastIndex",
-	"commitIndex",
-	"appliedIndex",
-	"revision",
-	"stateHash",
-	"keys",
-	"liveBytes",
-	"sessions",
-	"uptimeMs",
-	"electionsWon",
-	"electionsBegun",
-	"datagramsReceived",
-	"datagramsSent",
-	"datagramsDropped",
-	"flashPrograms",
-	"flashProgrammedBytes",
-	"flashErases",
-	"heapUsedBytes",
-	"heapBytes",
-	"slotsAllocated",
-	"chunkBytesAllocated",
-	"collections",
-	"journal",
-	"bootEpoch",
-	"calls",
-	"entriesApplied",
-	"snapshotsTaken",
-	"snapshotsInstalled",
-	"stepDownReason",
-	"draining",
-	"transferTarget",
-	"leaderAgeMs",
-	"quiet",
-	"witness",
-	"singleCopy",
-	"drainOrder",
-	"memberRole",
-	"refusal",
-	"notBelieved",
-	"datagramsForOthers",
-	"addressMoves",
-	"faultyIndex",
-	"keyId",
-	"otherKeyId",
-	"flashDays",
-	"droppedMalformed",
-	"droppedKey",
-	"droppedCluster",
-	"droppedMisdirected",
-	"droppedTag",
-	"droppedReplay",
-	"droppedOldRelease",
-]);
 
 const ROLE_NAMES: readonly string[] = Object.freeze(["follower", "pre-candidate", "candidate", "leader"]);
 

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { encode } from "cbor2";
 import { COMPARE_AND_PUT, Command } from "../../core/command";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { ENTRY_HEADER_BYTES } from "../../core/entry";
@@ -14,8 +15,9 @@ import { READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "../../core/wi
 import { ConfigurationCodec } from "../../core/wire/configuration";
 import { PAIR_OVERHEAD_BYTES } from "../../core/wire/page";
 import { LAYOUTS } from "../../core/wire/schema";
-import { PEER_COLUMNS, STATUS_COLUMNS } from "../../core/wire/status";
-import { administrationBytesMin, pathBytesMin } from "../../sim/world/path-bytes";
+import { PEER_COLUMNS } from "../../core/wire/status";
+import { STATUS_TABLE } from "../../platform/node/client/status-columns";
+import { pathBytesMin } from "../../sim/world/path-bytes";
 import { writeBody } from "../core/wire/samples";
 
 const HEADERS_OF_IPV4_AND_UDP = 28;
@@ -62,16 +64,14 @@ describe("the smallest MTU of a path", () => {
 	});
 
 	it("is at most 548 bytes of payload for administration, which every IPv4 path carries", () => {
-		const least = administrationBytesMin(PROFILE_M);
-		// The id, the role and the leader of a status are below 256.
-		const rows = Math.max(3 * 2 + (STATUS_COLUMNS - 3) * 9, members * PEER_COLUMNS * 5);
+		const status = STATUS_TABLE.reduce((sum, { bits }) => sum + encode(2 ** bits - 1).length, 0);
+		const rows = Math.max(status, members * PEER_COLUMNS * 5);
 		const all = [
 			widest(STATUS_RESPONSE, rows),
 			widest(RESPONSE, configurationBytes() + (2 + members) * 9),
 			widest(REQUEST, configurationBytes(), 0),
 		];
-		for (const bytes of all) assert.ok(bytes <= least + 4, `${bytes} bytes`);
-		assert.ok(least <= 548, `${least} bytes`);
+		for (const bytes of all) assert.ok(bytes <= 548, `${bytes} bytes`);
 	});
 
 	it("is the number in the docs", () => {

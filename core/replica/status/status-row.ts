@@ -20,6 +20,7 @@ import type { StateMachine } from "../../state-machine";
 import type { Frame } from "../../wire/frame";
 import {
 	AMNESIA_ROLE,
+	DROP_COLUMN_COUNT,
 	DROP_COLUMNS,
 	STARTING_ROLE,
 	STATUS_ADDRESS_MOVES,
@@ -106,8 +107,9 @@ export interface StatusSource {
 }
 
 export class StatusRow {
+	/** The number of columns to send. */
 	readonly count: number;
-	readonly fields = new Float64Array(STATUS_START_PERCENT + 1);
+	readonly fields = new Float64Array(STATUS_COLUMNS);
 	readonly row = new DataView(this.fields.buffer);
 	/** The running member; null when the journal did not open. */
 	source: StatusSource | null = null;
@@ -123,7 +125,8 @@ export class StatusRow {
 
 	/** @param journalStatus READY, or why the journal did not open */
 	constructor(ports: NodePorts, journalStatus: number, frame: Frame) {
-		this.count = journalStatus === STARTING ? STATUS_START_PERCENT + 1 : STATUS_COLUMNS;
+		const last = STATUS_COLUMNS - 1;
+		this.count = last === STATUS_START_PERCENT && journalStatus !== STARTING ? last : STATUS_COLUMNS;
 		this.ports = ports;
 		this.journalStatus = journalStatus;
 		this.frame = frame;
@@ -141,7 +144,7 @@ export class StatusRow {
 		fields[STATUS_COLLECTIONS] = ports.gauges.gauge(GAUGE_COLLECTIONS);
 		let drops = 0;
 		let refused = 0;
-		fields.fill(0, STATUS_DROPS, STATUS_COLUMNS);
+		fields.fill(0, STATUS_DROPS, STATUS_DROPS + DROP_COLUMN_COUNT);
 		for (let reason = 1; reason < frame.drops.length; reason++) {
 			const byDriver = ports.network.refused?.(-reason) ?? 0;
 			drops += frame.drops[reason];

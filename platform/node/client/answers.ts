@@ -7,9 +7,10 @@ import { isTooLong } from "../../../core/client/paths";
 import { BAD_REQUEST, DONE } from "../../../core/reasons";
 import { requestId } from "../../../core/wire/client-messages";
 import { PAGE_BROKEN, PAGE_PAIR, PageReader } from "../../../core/wire/page";
-import { PEER_NAMES, STATUS_NAMES } from "../../../core/wire/status";
+import { PEER_NAMES } from "../../../core/wire/status";
 import { BadNumber } from "../arguments";
 import { MEMBERS_MAX, Membership } from "./membership";
+import { STATUS_NAMES } from "./status-columns";
 
 /** The result of a call. Numbers that do not apply to the call are 0. */
 export interface Answer {
@@ -186,7 +187,7 @@ export function named(names: readonly string[], row: readonly number[]): { [name
 }
 
 export function statusOf(call: Call): Status {
-	return named([...STATUS_NAMES, "startPercent"], integersOf(call));
+	return named(STATUS_NAMES, integersOf(call));
 }
 
 export function peersOf(call: Call): Peer[] {

@@ -3,10 +3,10 @@ import { askNode } from "../../../core/client/node-calls";
 import { DONE } from "../../../core/reasons";
 import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
 import { EVENT_ROWS, PAGE_ROWS, ROW_COLUMNS } from "../../../core/wire/records";
-import { STATUS_NAMES } from "../../../core/wire/status";
 import { checkType, memberOf, wholeOf } from "../arguments";
 import { integersOf, named, rowsOf, type Status } from "./answers";
 import type { Connection } from "./connection";
+import { STATUS_NAMES } from "./status-columns";
 
 export interface NodeMetrics {
 	readonly status: Status;

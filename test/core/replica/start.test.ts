@@ -69,7 +69,7 @@ for (const load of ["single writes", "a lease with 256 keys"] as const)
 				[...percents].sort((one, other) => one - other),
 			);
 			assert.ok(percents[0] < 10 && percents[percents.length - 1] > 90 && new Set(percents).size > 30, `${percents}`);
-			assert.deepEqual([last["journal"], last["keys"], last["startPercent"]], [READY, 256, undefined]);
+			assert.deepEqual([last["journal"], last["keys"], last["startPercent"] ?? 0], [READY, 256, 0]);
 		});
 	});
 

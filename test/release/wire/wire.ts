@@ -5,7 +5,8 @@ import { firstFingerprint } from "../../../core/replica/format";
 import { sharedFingerprint } from "../../../core/state-machine";
 import { Store } from "../../../core/store/store";
 import * as records from "../../../core/wire/records";
-import { PEER_NAMES, STATUS_NAMES } from "../../../core/wire/status";
+import { PEER_NAMES } from "../../../core/wire/status";
+import { STATUS_NAMES } from "../../../platform/node/client/status-columns";
 import { conversationLines } from "./conversation";
 import { sealedLines } from "./sealed";
 

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
 import { FOLLOWER, LEADER } from "../../../../core/raft/data/role";
 import { DONE, UNREACHABLE } from "../../../../core/reasons";
-import { STATUS_NAMES } from "../../../../core/wire/status";
 import type { MemberState } from "../../../../host/cluster/state";
 import { leaderOf, type MemberView, screen, statusLine } from "../../../../host/launcher/screen/screen";
 import type { Status } from "../../../../platform/node/client/client";
+import { STATUS_NAMES } from "../../../../platform/node/client/status-columns";
 
 const SERVED = { leader: 0, ageMs: 0, index: 0 };
 const NUMBERS = {
