@@ -19,7 +19,7 @@ describe("the balsa command in one file", () => {
 		const places = [...text.replaceAll("\\\n", "").matchAll(/__dirname\}([^`]*)/g)].map(([, path]) =>
 			join(FOLDER, path),
 		);
-		assert.ok(places.includes(join(import.meta.dirname, "../../../host/build/toolchain")));
+		assert.ok(places.includes(join(import.meta.dirname, "../../../host")));
 		assert.doesNotMatch(text, /import[._]meta/);
 	});
 
