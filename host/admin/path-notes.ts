@@ -1,5 +1,5 @@
 /**
- * What a leader knows about the paths to its peers, as text. Problem F2 shows as a peer that answers but takes no
+ * What a leader knows about the paths to its peers, as text. A small MTU shows as a peer that answers but takes no
  * entries.
  */
 import { ENTRIES_BYTES_MAX } from "../../core/raft/data/paths";

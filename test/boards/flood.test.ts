@@ -7,7 +7,7 @@ import { measureFlood } from "../../scripts/measure/flood";
 const PER_SECOND = 2000;
 
 describe("boards", () => {
-	it("attack 7: drop a flood of invalid datagrams, and serve their clients meanwhile", async () => {
+	it("drop a flood of invalid datagrams, and serve their clients meanwhile", async () => {
 		const options = { rate: PER_SECOND, slices: 1, seconds: 1 };
 		const { kinds } = await withBoards("flood", (boards) => measureFlood(boards, options, () => {}));
 		assert.deepEqual(

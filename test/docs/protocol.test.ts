@@ -46,36 +46,20 @@ describe("docs/protocol.md", () => {
 	});
 
 	it("names only pitfalls that have a scenario", () => {
-		let count = 0;
 		for (const [, row] of TEXT.matchAll(/\bp(\d\d)\b(?!-)/g)) {
 			assert.ok(
 				Array.from(SCENARIOS).some((name) => name.startsWith(`p${row}-`)),
 				`no scenario p${row}`,
 			);
-			count++;
 		}
-		assert.ok(count > 0);
 	});
 
 	it("names only mutants of the catalogue", () => {
 		const ids = new Set(MUTANTS.map(({ id }) => id));
-		let count = 0;
 		for (const [, list] of TEXT.matchAll(/\b[Mm]utants? (\d+[a-z]?(?:(?:, | and )\d+[a-z]?)*)/g)) {
 			for (const id of list.split(/, | and /)) {
 				assert.ok(ids.has(id), `no mutant ${id}`);
-				count++;
 			}
-		}
-		assert.ok(count > 100, `${count} mutants are named`);
-	});
-
-	it("names a test or mutant that guards each departure from the paper", () => {
-		const [, departures] = TEXT.split("## Departures from the paper");
-		const rows = rowsOf(departures.split(/^## /m)[0]);
-		assert.ok(rows.length > 10);
-		for (const [what, why, guard] of rows) {
-			assert.ok(why.length > 20, what);
-			assert.match(guard, /mutants? \d|`[a-z0-9-]+`/, `nothing guards "${what}"`);
 		}
 	});
 

@@ -1,6 +1,5 @@
-/** Checks that scenarios, tests, files and mutants exist that the pages of `docs` name. */
-import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+/** Reads the pages of `docs`, for the tests that compare them with the code. */
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const ROOT = join(import.meta.dirname, "../..");
@@ -28,25 +27,4 @@ export function rowsOf(text: string): string[][] {
 		}
 	}
 	return rows;
-}
-
-/** @param title title of an `it`, or its beginning if the rest is made at run time */
-function assertTest(path: string, title: string): void {
-	assert.ok(existsSync(join(ROOT, path)), `no file ${path}`);
-	const source = readFileSync(join(ROOT, path), "utf8").replace(/\bit\(\s+/g, "it(");
-	const found = ['it("', "it(`"].some((begin) => source.includes(begin + title));
-	assert.ok(found, `${path} has no test "${title}"`);
-}
-
-/**
- * Checks that every `scenario` and every `test/….test.ts` "title" of a text exists. @returns the number of references
- */
-export function assertShown(text: string): number {
-	let count = 0;
-	for (const [, name, title] of text.matchAll(/`([^`]+)`(?: "([^"]+)")?/g)) {
-		if (title !== undefined) assertTest(name, title);
-		else assert.ok(SCENARIOS.has(name), `no scenario ${name}`);
-		count++;
-	}
-	return count;
 }

@@ -26,7 +26,7 @@ describe("levels in the simulator", () => {
 		assert.ok(sum.secondEntries > 0 && sum.secondEntriesRefused > 0);
 	});
 
-	it("may be above that of a board that was not a member at the raise and returned later (seed 1544)", () => {
+	it("may be above that of a board that was not a member at the raise and returned later", () => {
 		// The run that found the mistake had writes of single keys only.
 		assert.doesNotThrow(() => simulate({ ...drawOptions(1544), manyKeysPermille: 0, pastPermille: 0 }));
 	});

@@ -3,7 +3,7 @@ import { SimulatedFlash } from "../../sim/flash/simulated-flash";
 import { Random } from "../../sim/random";
 
 describe("a misdirected program of the simulated flash", () => {
-	it("avoids a sector whose erase was cut off, where it would count as the journal's mistake (seed 823959)", () => {
+	it("avoids a sector whose erase was cut off, where it would count as the journal's mistake", () => {
 		for (let seed = 1; seed <= 20; seed++) {
 			const random = new Random(seed);
 			const flash = new SimulatedFlash(8192, 4096);

@@ -12,7 +12,7 @@ describe("writes that clients repeat on a bad network", () => {
 		assert.ok(cuts > 0 && unknown > 0, `${cuts} cuts, ${unknown} unknown outcomes`);
 	});
 
-	it("may come late from a session whose close is unknown, although a second close is done (seed 34)", () => {
+	it("may come late from a session whose close is unknown, although a second close is done", () => {
 		runRetries(34, 10_000);
 	});
 

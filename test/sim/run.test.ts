@@ -12,10 +12,10 @@ describe("runs of the simulator", () => {
 		assert.ok(installed > 5, `${installed} snapshots were installed`);
 	});
 
-	it("hold when a fifth lost write stops the LSM tree, as a ninth stops the journal (seed 6070)", () =>
+	it("hold when a fifth lost write stops the LSM tree, as a ninth stops the journal", () =>
 		assert.ok(simulate(drawOptions(6070, { engines: true })).committed > 0));
 
-	it("give a drained majority its three vain timeouts after the last late copy of a heartbeat (seed 19573)", () =>
+	it("give a drained majority its three vain timeouts after the last late copy of a heartbeat", () =>
 		assert.ok(simulate(drawOptions(19573, { engines: true })).committed > 0));
 
 	it("hold all invariants for 150 seeds, and every fault happens", () => {
@@ -33,7 +33,7 @@ describe("runs of the simulator", () => {
 		assert.ok(committed > 15_000 && installed > 0, `${committed} committed, ${installed} installed`);
 	});
 
-	it("F10: hold when a slot of the hard state reads as blank before a torn one (seed 223859)", () => {
+	it("hold when a slot of the hard state reads as blank before a torn one", () => {
 		simulate(drawOptions(223859));
 	});
 

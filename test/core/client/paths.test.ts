@@ -1,5 +1,5 @@
 /**
- * Clients behind a path with a small MTU (F2). They ask for range pages that fit the path, and they name a datagram
+ * Clients behind a path with a small MTU. They ask for range pages that fit the path, and they name a datagram
  * that cannot be made shorter.
  */
 import assert from "node:assert/strict";
@@ -77,7 +77,7 @@ class Ranged {
 
 describe("clients on paths with a small MTU", () => {
 	for (const bytes of [1252, 600, 400])
-		it(`F2: read a range in pages of ${bytes} bytes at most`, () => {
+		it(`read a range in pages of ${bytes} bytes at most`, () => {
 			const ranged = new Ranged(100);
 			assert.equal(ranged.all().pages.length, 3);
 			ranged.narrow(bytes);
@@ -89,7 +89,7 @@ describe("clients on paths with a small MTU", () => {
 			assert.equal(ranged.all(followerOf(ranged.w).id).keys, KEYS);
 		});
 
-	it("F2: get the requested page even when the read first waits for a revision", () => {
+	it("get the requested page even when the read first waits for a revision", () => {
 		const ranged = new Ranged(100);
 		const { client, w } = ranged;
 		ranged.narrow(600);
@@ -107,7 +107,7 @@ describe("clients on paths with a small MTU", () => {
 		assert.equal(w.links.tooLong, 0);
 	});
 
-	it("F2: get one pair at a time when a page holds no more", () => {
+	it("get one pair at a time when a page holds no more", () => {
 		const ranged = new Ranged(300);
 		ranged.narrow(450);
 		const { keys, pages } = ranged.all();
@@ -115,7 +115,7 @@ describe("clients on paths with a small MTU", () => {
 		assert.equal(pages.length, KEYS);
 	});
 
-	it("F2: ask for full pages again once the path is repaired, and probe less and less often while it is not", () => {
+	it("ask for full pages again once the path is repaired, and probe less and less often while it is not", () => {
 		const ranged = new Ranged(100);
 		ranged.narrow(600);
 		ranged.all();
@@ -128,7 +128,7 @@ describe("clients on paths with a small MTU", () => {
 		assert.equal(ranged.all().pages.length, 3);
 	});
 
-	it("F2: report a value that is too long for the path, because the member still answers short datagrams", () => {
+	it("report a value that is too long for the path, because the member still answers short datagrams", () => {
 		const ranged = new Ranged(400);
 		ranged.narrow(300, false);
 		const found = ask(ranged.w, (answered) => ranged.client.get("key01", answered));
@@ -137,7 +137,7 @@ describe("clients on paths with a small MTU", () => {
 		assert.equal(ranged.page(EMPTY).reason, TOO_LONG_FOR_PATH);
 	});
 
-	it("F2: report a write that is too long for the path as an unknown outcome", () => {
+	it("report a write that is too long for the path as an unknown outcome", () => {
 		const ranged = new Ranged(10);
 		ranged.narrow(300);
 		const answer = ranged.put("key01", "w".repeat(400));
@@ -148,7 +148,7 @@ describe("clients on paths with a small MTU", () => {
 		assert.ok(!short.isTooLong);
 	});
 
-	it("F2: do not mistake an unreachable cluster for a narrow path", () => {
+	it("do not mistake an unreachable cluster for a narrow path", () => {
 		const ranged = new Ranged(10);
 		ranged.narrow(0);
 		const found = ask(ranged.w, (answered) => ranged.client.get("key01", answered));

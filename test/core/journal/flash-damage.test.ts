@@ -77,19 +77,19 @@ function misbehaving(prepare: (flash: SimulatedFlash, journal: Journal) => void)
 }
 
 describe("a flash that loses its content", () => {
-	it("costs the entries of a record, and the node knows which (flash fault 15)", () => {
+	it("costs the entries of a record, and the node knows which", () => {
 		const { flash, entries, records } = written();
 		flash.bytes[records[6].place + RECORD_HEADER_BYTES + 30] ^= 1;
 		assertRepaired(flash, entries, 7);
 	});
 
-	it("costs no more if the header of a record has rotted (flash fault 16)", () => {
+	it("costs no more if the header of a record has rotted", () => {
 		const { flash, entries, records } = written();
 		flash.bytes[records[6].place + 5] ^= 1;
 		assertRepaired(flash, entries, 7);
 	});
 
-	it("costs nothing if a trailer has rotted, in the middle or at the end (flash fault 17)", () => {
+	it("costs nothing if a trailer has rotted, in the middle or at the end", () => {
 		for (const at of [6, ENTRIES - 1]) {
 			const { flash, entries, records } = written();
 			flash.bytes[records[at].place + records[at].bytes - 3] ^= 1;
@@ -97,7 +97,7 @@ describe("a flash that loses its content", () => {
 		}
 	});
 
-	it("costs nothing if headers of sectors have rotted, of one or of all (flash fault 18)", () => {
+	it("costs nothing if headers of sectors have rotted, of one or of all", () => {
 		const { flash, entries, journal } = written();
 		const { ring } = journal.log;
 		assert(ring.headSequence - ring.tailSequence >= 2);
@@ -112,7 +112,7 @@ describe("a flash that loses its content", () => {
 		assertWhole(flash, entries);
 	});
 
-	it("stops no node that has a whole superblock, and any without (flash fault 23)", () => {
+	it("stops no node that has a whole superblock, and any without", () => {
 		for (const damage of ["rot", "blank", "zeros"])
 			for (const copy of [0, 1]) {
 				const { flash, entries, journal } = written();
@@ -133,7 +133,7 @@ describe("a flash that loses its content", () => {
 			}
 	});
 
-	it("may only be hard to read for a moment: then nothing is repaired (flash fault 27)", () => {
+	it("may only be hard to read for a moment: then nothing is repaired", () => {
 		const { flash, entries, journal, records } = written();
 		const { place } = records[6];
 		flash.bytes[place + RECORD_HEADER_BYTES + 30] ^= 1;
@@ -143,7 +143,7 @@ describe("a flash that loses its content", () => {
 		assert(same(readLog(journal, 1), joined(entries)));
 	});
 
-	it("after a write was read back makes the node AMNESIA, never its log shorter (flash fault 29)", () => {
+	it("after a write was read back makes the node AMNESIA, never its log shorter", () => {
 		for (const at of [6, ENTRIES - 2]) {
 			const { flash, records } = written();
 			flash.bytes.fill(0xff, records[at].place, records[at].place + records[at].bytes);
@@ -151,7 +151,7 @@ describe("a flash that loses its content", () => {
 		}
 	});
 
-	it("in any one unit of a record that was acknowledged never makes the log shorter (flash fault 30)", () => {
+	it("in any one unit of a record that was acknowledged never makes the log shorter", () => {
 		const { flash, entries, records } = written();
 		const { place, bytes } = records[6];
 		for (let at = place; at < place + bytes - 16; at += 16) {
@@ -163,7 +163,7 @@ describe("a flash that loses its content", () => {
 });
 
 describe("a flash that does not do what it is told", () => {
-	it("gets a record again in another sector if it ignores a program (flash fault 26)", () => {
+	it("gets a record again in another sector if it ignores a program", () => {
 		const [image, journal] = misbehaving((flash) => flash.loseNext());
 		append(journal, ENTRIES + 2, [entry(1, ENTRIES + 2, 0, 10)]);
 		assert.equal(journal.medium.readBacksFailed, 1);
@@ -210,7 +210,7 @@ describe("a flash that does not do what it is told", () => {
 		assert(rounds > 4, `${rounds}`);
 	}
 
-	it("loses nothing if a sector of the log is worn out, wherever it is (flash fault 24)", () => {
+	it("loses nothing if a sector of the log is worn out, wherever it is", () => {
 		const { log, logSectors } = planLayout(formatted(), LIMITS);
 		for (let stuck = log; stuck < log + logSectors; stuck++) wearOut(stuck, 0, 13);
 	});
@@ -259,7 +259,7 @@ describe("a flash that does not do what it is told", () => {
 		}
 	});
 
-	it("stops the node by name if it is worn out (flash fault 33)", () => {
+	it("stops the node by name if it is worn out", () => {
 		const [image, journal] = misbehaving((flash) => {
 			for (let sector = 0; sector < flash.size / SECTOR; sector++) flash.stuck.add(sector);
 		});
@@ -269,7 +269,7 @@ describe("a flash that does not do what it is told", () => {
 		assert.deepEqual([opened(image).term, opened(image).lastIndex], [0, ENTRIES + 1]);
 	});
 
-	it("gets a record again in another sector if it programs another place (flash fault 28)", () => {
+	it("gets a record again in another sector if it programs another place", () => {
 		const { log, snapshots } = planLayout(formatted(), LIMITS);
 		let kept = 0;
 		for (let seed = 1; seed <= 100; seed++) {
@@ -292,7 +292,7 @@ describe("a flash that does not do what it is told", () => {
 });
 
 describe("a flash with impossible content", () => {
-	it("never makes the node read outside of it (flash fault 38)", () => {
+	it("never makes the node read outside of it", () => {
 		const { flash, journal, records } = written();
 		const { ring } = journal.log;
 		const statuses = new Set<string>();
@@ -315,7 +315,7 @@ describe("a flash with impossible content", () => {
 		assert(statuses.has("RECORD_DAMAGED"), [...statuses].join(" "));
 	});
 
-	it("and with numbers that are used up stops by name (flash fault 39)", () => {
+	it("and with numbers that are used up stops by name", () => {
 		const { journal } = written();
 		journal.log.ring.headSequence = 0xffffffff;
 		assert.throws(() => {
@@ -327,7 +327,7 @@ describe("a flash with impossible content", () => {
 });
 
 describe("a boot without enough memory", () => {
-	it("fails before it writes anything, and a later one succeeds (flash fault 40)", () => {
+	it("fails before it writes anything, and a later one succeeds", () => {
 		const { flash, entries } = written();
 		const { Uint8Array: real } = globalThis;
 		let failed = 0;

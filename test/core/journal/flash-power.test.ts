@@ -72,27 +72,27 @@ function isProgram({ what }: Purpose): boolean {
 }
 
 describe("a power cut", () => {
-	it("before or after any program loses nothing acknowledged (flash fault 1)", () => {
+	it("before or after any program loses nothing acknowledged", () => {
 		assert(cutEach(["nothing"], isProgram) > 500);
 	});
 
-	it("after the first bytes of a program leaves nothing half there (flash fault 2)", () => {
+	it("after the first bytes of a program leaves nothing half there", () => {
 		assert(cutEach(["prefix"], isProgram) > 500);
 	});
 
-	it("after some bits of a program leaves nothing half there (flash fault 3)", () => {
+	it("after some bits of a program leaves nothing half there", () => {
 		assert(cutEach(["bits"], isProgram) > 500);
 	});
 
-	it("that leaves cells between two states changes nothing at later boots (flash fault 4)", () => {
+	it("that leaves cells between two states changes nothing at later boots", () => {
 		assert(cutEach(["unstable"], isProgram) > 500);
 	});
 
-	it("in the middle of an erase harms neither the old content that counts nor the new one (flash fault 5)", () => {
+	it("in the middle of an erase harms neither the old content that counts nor the new one", () => {
 		assert(cutEach(["prefix", "bits", "unstable"], ({ what }) => what === "erase") > 100);
 	});
 
-	it("between a record and its trailer drops the record, which nobody has acknowledged (flash fault 6)", () => {
+	it("between a record and its trailer drops the record, which nobody has acknowledged", () => {
 		const isEntries = ({ what, type }: Purpose) => what === "trailer" && type === RECORD_ENTRIES;
 		const count = cutEach(["nothing"], isEntries, ({ lastIndex }, { bytes, outcomes }) => {
 			assert(bytes !== null);
@@ -103,7 +103,7 @@ describe("a power cut", () => {
 		assert(count > 100);
 	});
 
-	it("right after a trailer keeps the entries, although the client got no answer (flash fault 7)", () => {
+	it("right after a trailer keeps the entries, although the client got no answer", () => {
 		let count = 0;
 		live(5, STEPS, (operation) => {
 			const { what, type } = purposeOf(operation);
@@ -119,7 +119,7 @@ describe("a power cut", () => {
 		assert(count > 50);
 	});
 
-	it("between the two copies of the hard state keeps the newer one (flash fault 8)", () => {
+	it("between the two copies of the hard state keeps the newer one", () => {
 		const count = cutEach(
 			CUTS,
 			({ what }) => what === "hard state B",
@@ -132,11 +132,11 @@ describe("a power cut", () => {
 		assert(count > 100);
 	});
 
-	it("in a truncation leaves the old log or the shorter one (flash fault 11)", () => {
+	it("in a truncation leaves the old log or the shorter one", () => {
 		assert(cutEach(CUTS, ({ type }) => type === RECORD_TRUNCATION) > 20);
 	});
 
-	it("anywhere in a snapshot leaves the old one in force (flash fault 12)", () => {
+	it("anywhere in a snapshot leaves the old one in force", () => {
 		const count = cutEach(
 			["nothing", "prefix", "bits"],
 			({ what }) => what === "snapshot",
@@ -148,7 +148,7 @@ describe("a power cut", () => {
 		assert(cutEach(CUTS, ({ what }) => what === "header") > 50);
 	});
 
-	it("between a whole snapshot and the restart of the log keeps the snapshot (flash fault 13)", () => {
+	it("between a whole snapshot and the restart of the log keeps the snapshot", () => {
 		const count = cutEach(
 			CUTS,
 			({ type }) => type === RECORD_RESTART,
@@ -159,7 +159,7 @@ describe("a power cut", () => {
 		assert(count > 10);
 	});
 
-	it("at a random point of each of 100 boots never lowers the count of boots, and hardly wears (flash fault 35)", () => {
+	it("at a random point of each of 100 boots never lowers the count of boots, and hardly wears", () => {
 		const start = formatted();
 		append(opened(start), 1, [entry(1, 1, 0, 20)]);
 		const image = new SimulatedFlash(start.size, start.sectorSize);

@@ -139,7 +139,7 @@ describe("journal", () => {
 		assert.throws(() => journal.writeHardState(0, 1, 1) ?? journal.writeHardState(-1, 1, 1), /falls/);
 	});
 
-	it("reports when it is full, keeps what it accepted, and has room again after two snapshots (flash fault 32)", () => {
+	it("reports when it is full, keeps what it accepted, and has room again after two snapshots", () => {
 		const flash = formatted();
 		const journal = opened(flash);
 		let index = 0;
@@ -229,7 +229,7 @@ describe("journal", () => {
 		}
 	});
 
-	it("erases a sector again when it is not blank after an erase, and stops if the spare one does not get blank either (flash fault 25)", () => {
+	it("erases a sector again when it is not blank after an erase, and stops if the spare one does not get blank either", () => {
 		const flash = formatted();
 		const journal = opened(flash);
 		for (let index = 1; index <= 4; index++) append(journal, index, [entry(1, index, 0, 200)]);
@@ -289,7 +289,7 @@ describe("journal", () => {
 		assert.equal(opened(flash).lastIndex, 3000);
 	});
 
-	it("uses the older snapshot and the log when the newest snapshot has rotted (flash fault 22)", () => {
+	it("uses the older snapshot and the log when the newest snapshot has rotted", () => {
 		const flash = formatted();
 		const journal = opened(flash);
 		const layout = planLayout(flash, LIMITS);

@@ -41,7 +41,7 @@ describe("journal without a free sector", () => {
 		assert(worn[layout.spare] <= boots / 3, `the spare sector was erased ${worn[layout.spare]} times`);
 	});
 
-	it("is packed although one of its sectors is worn out (seed 790220)", () => {
+	it("is packed although one of its sectors is worn out", () => {
 		const full = formatted();
 		const model = new Model();
 		for (let isFull = false; !isFull; ) {

@@ -14,7 +14,7 @@ import { readyJournal } from "./ready";
 const CASES = cases(100_000);
 
 describe("journal under power cuts", () => {
-	it("loses nothing acknowledged and keeps nothing half, in 100,000 cases (flash fault 14)", () => {
+	it("loses nothing acknowledged and keeps nothing half, in 100,000 cases", () => {
 		const sums = new CutSums();
 		for (let life = 1; sums.cases < CASES; life++) cutLife(life, sums);
 		console.log(`      ${JSON.stringify(sums)}`);
@@ -36,7 +36,7 @@ describe("journal under power cuts", () => {
 });
 
 describe("format under power cuts", () => {
-	it("F10: leaves the old node, no node, or the whole new node, and the next format works", () => {
+	it("leaves the old node, no node, or the whole new node, and the next format works", () => {
 		const counts: Record<string, number> = {};
 		const random = new Random(77);
 		const next = { ...IDENTITY, incarnation: 9 };

@@ -96,7 +96,7 @@ function seal(flash: MemoryFlash, place: number, crcAt: number, seed: number): v
 }
 
 describe("journal's recovery", () => {
-	it("uses either copy of the hard state alone, and repairs the other (flash fault 9)", () => {
+	it("uses either copy of the hard state alone, and repairs the other", () => {
 		for (const damage of ["rot", "blank", "zeros"])
 			for (const lost of [HARD_STATE_A, HARD_STATE_B]) {
 				const { flash } = lived();
@@ -111,7 +111,7 @@ describe("journal's recovery", () => {
 			}
 	});
 
-	it("stops when both copies of the newest hard state are lost, because the node may have voted (flash fault 10)", () => {
+	it("stops when both copies of the newest hard state are lost, because the node may have voted", () => {
 		const { flash } = lived();
 		flash.bytes[lastProgrammed(flash, HARD_STATE_A, HARD_STATE_B) - 40] ^= 1;
 		flash.bytes[lastProgrammed(flash, HARD_STATE_B, LOG) - 40] ^= 1;
@@ -196,7 +196,7 @@ describe("journal's recovery", () => {
 		assert.equal(statusOf(flash), "RECORD_DAMAGED");
 	});
 
-	it("stops at a missing sector, and at a sector with older content (flash fault 31)", () => {
+	it("stops at a missing sector, and at a sector with older content", () => {
 		const { flash } = lived();
 		const ring = opened(flash.copy()).log.ring;
 		assert(ring.headSequence - ring.keptSequence >= 3);
@@ -247,7 +247,7 @@ describe("journal's recovery", () => {
 		assert.equal(statusOf(flash), "SNAPSHOT_DAMAGED");
 	});
 
-	it("refuses data of a later firmware (flash fault 37)", () => {
+	it("refuses data of a later firmware", () => {
 		const { flash } = lived();
 		const superblock = flash.copy();
 		superblock.bytes[4] = 4;
@@ -281,7 +281,7 @@ describe("journal's recovery", () => {
 		assert.equal(statusOf(record), "UNKNOWN_RECORD");
 	});
 
-	it("refuses the flash of another cluster, node or incarnation, as a whole or in parts (flash fault 36)", () => {
+	it("refuses the flash of another cluster, node or incarnation, as a whole or in parts", () => {
 		const { flash } = lived();
 		const identities = [
 			{ ...IDENTITY, clusterHigh: 1 },

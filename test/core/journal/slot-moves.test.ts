@@ -113,7 +113,7 @@ describe("snapshot slots that move", () => {
 		assert.equal(journal.slotsMove, false);
 	});
 
-	it("do not hide a head that has its old content again, in the gap or elsewhere (flash fault 31)", () => {
+	it("do not hide a head that has its old content again, in the gap or elsewhere", () => {
 		const mover = new Mover();
 		const { flash, journal, ring } = mover;
 		const old = new Map<number, Uint8Array>();
@@ -137,7 +137,7 @@ describe("snapshot slots that move", () => {
 		assert.ok(inGap > 100);
 	});
 
-	it("let the spare sector replace any worn one (flash fault 24)", () => {
+	it("let the spare sector replace any worn one", () => {
 		for (let stuck = 6; stuck < SECTORS - 2; stuck++) {
 			const mover = new Mover(stuck);
 			while (mover.moves < 3) mover.step();

@@ -16,7 +16,7 @@ import { statusOn } from "./ready";
 import { live } from "./steps";
 
 describe("journal on unsettled cells", () => {
-	it("F10: erases a sector again before it programs it, if a power cut interrupted its erase and it reads as blank", () => {
+	it("erases a sector again before it programs it, if a power cut interrupted its erase and it reads as blank", () => {
 		const regions = new Map<string, number>();
 		const regionOf = (layout: Layout, sector: number) => {
 			if (sector < layout.hardStateB) return "hard state A";
@@ -44,7 +44,7 @@ describe("journal on unsettled cells", () => {
 		assert.deepEqual([...regions.keys()].sort(), ["hard state A", "hard state B", "log", "snapshot 0", "snapshot 1"]);
 	});
 
-	it("F10: keeps a vote after power cuts in the first writes of two boots, whatever the cells say later", () => {
+	it("keeps a vote after power cuts in the first writes of two boots, whatever the cells say later", () => {
 		const random = new Random(5);
 		const flash = formatted();
 		opened(flash);

@@ -1,5 +1,5 @@
 /**
- * Attack row 3: no datagram may break an assertion. Every kind of message, with every number at its limits, reaches
+ * No datagram may break an assertion. Every kind of message, with every number at its limits, reaches
  * nodes in many states. No assertion fails, no node believes a far term or index, and afterwards the cluster elects a
  * leader and commits within ten times the longest election timeout.
  */
@@ -186,7 +186,7 @@ describe("extreme messages", () => {
 		assert.deepEqual([raft.answeredRound, raft.counters[COUNTER_FAR]], [50_001, 1]);
 	});
 
-	it("never truncate a log with malformed entries (attack row 3)", () => {
+	it("never truncate a log with malformed entries", () => {
 		const world = new World(3);
 		world.elect(1);
 		world.propose(1, 5);

@@ -65,7 +65,7 @@ describe("a node that has lost an entry and hears no leader", () => {
 		assert.ok(lost.helper.raft.snapshot.index > 2);
 	});
 
-	it("takes it although its dead leader had begun to send another one (seed 16006 with mixed engines)", () => {
+	it("takes it although its dead leader had begun to send another one", () => {
 		const lost = new Lost();
 		const { cluster } = lost.world;
 		const leader = lost.world.member(1);

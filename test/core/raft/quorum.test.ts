@@ -74,7 +74,7 @@ describe("quorum", () => {
 		assert.equal(quorumValue(values, votersOf(all), 0), 2 ** 47);
 	});
 
-	it("counts a voter once in each half that it belongs to, and no other node (pitfalls 5, 53)", () => {
+	it("counts a voter once in each half that it belongs to, and no other node", () => {
 		fc.assert(
 			fc.property(nodes, fc.array(fc.nat(14)), (all, granted) => {
 				let votes = 0;
@@ -85,7 +85,7 @@ describe("quorum", () => {
 		);
 	});
 
-	it("is not a majority of the union of both halves (pitfall 53)", () => {
+	it("is not a majority of the union of both halves", () => {
 		// {1,2,3|3,4,5}: 1, 2 and 3 are three of five, but no majority of the incoming half.
 		const all = [1, 1, 1, 0, 0].map((outgoingRole, slot) => ({ value: 0, role: slot > 1 ? 1 : 0, outgoingRole }));
 		assert.equal(isQuorum(0b00111, votersOf(all)), false);

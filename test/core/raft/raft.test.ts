@@ -62,7 +62,7 @@ describe("raft", () => {
 		assert.deepEqual(world.answers, ["1:3:0", "1:4:0", "1:5:0", "1:6:0"]);
 	});
 
-	it("does not start with limits under which an entry could not hold a configuration (seed 81963)", () => {
+	it("does not start with limits under which an entry could not hold a configuration", () => {
 		assert.throws(() => new World(5, { commandBytes: 100 }), /an entry does not hold a configuration/);
 	});
 

@@ -108,7 +108,7 @@ describe("a leader's timers", () => {
 });
 
 describe("a snapshot that is stored while the log catches up", () => {
-	it("keeps a configuration in force that the log holds after the snapshot (pitfall 49)", () => {
+	it("keeps a configuration in force that the log holds after the snapshot", () => {
 		const raft = started(2, voters(3));
 		raft.receive(messageOf(SNAPSHOT_REQUEST, [1, 1, 2, 1, 5, 0xabc, 0], [1, 2, 3, 4, 5]));
 		assert.ok(raft.incoming.chunkPending);

@@ -78,7 +78,7 @@ describe("a follower that receives a configuration", () => {
 		assert.equal(raft.commitIndex, 1, "the configuration is in force but not committed");
 	});
 
-	it("does not use the configuration of an append for which it has no room (seed 99734)", () => {
+	it("does not use the configuration of an append for which it has no room", () => {
 		const world = led();
 		const { raft } = world.member(2);
 		const payload = encoded(configurationOf(["1", "2"], raft.configuration), 2);

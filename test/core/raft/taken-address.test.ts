@@ -38,7 +38,7 @@ class Asked {
 	}
 }
 
-describe("P3: a change of the members", () => {
+describe("a change of the members", () => {
 	const [one, two, three] = THREE;
 
 	it("refuses a new member at another member's address and port", () => {

@@ -15,7 +15,7 @@ function membersAt(...slots: string[]): Configuration {
 	return configuration;
 }
 
-describe("P2: addresses that a member may have", () => {
+describe("addresses that a member may have", () => {
 	const usable = ["1.0.0.0", "10.77.0.1", "127.0.0.1", "127.255.255.255", "192.168.1.255", "223.255.255.255"];
 	for (const address of usable)
 		it(`takes ${address}`, () => {

@@ -1,5 +1,5 @@
 /**
- * Whole replicas while a router exchanges their addresses (F3), and while an attacker replays datagrams from another
+ * Whole replicas while a router exchanges their addresses, and while an attacker replays datagrams from another
  * address (attacks 1 and 2). The replicas find each other within ten election timeouts.
  */
 import assert from "node:assert/strict";
@@ -72,7 +72,7 @@ const DEALT: readonly (readonly [string, readonly number[]])[] = [
 	["seven boards, two old addresses in use by others", [13, 1, 14, 15, 2, 16, 17]],
 ];
 
-describe("F3: the router gives boards each other's addresses", () => {
+describe("the router gives boards each other's addresses", () => {
 	for (const [title, addresses] of DEALT) {
 		it(`after a power cut: ${title}`, () => {
 			for (const lossPermille of [0, 200]) {
@@ -140,7 +140,7 @@ class Recording {
 	}
 }
 
-describe("attack 1: replayed datagrams from another address", () => {
+describe("replayed datagrams from another address", () => {
 	it("move no address and disconnect no member, 100,000 datagrams", () => {
 		const world = new RouterWorld(5, 6);
 		const recording = new Recording(world);
@@ -164,7 +164,7 @@ describe("attack 1: replayed datagrams from another address", () => {
 	});
 });
 
-describe("attack 2: a quiet-response from a wrong address, for each ordered pair", () => {
+describe("a quiet-response from a wrong address, for each ordered pair", () => {
 	it("disconnects no pair", () => {
 		const world = new RouterWorld(5, 7);
 		const attacker = world.addStranger(ELSEWHERE, PORT, () => {});

@@ -130,7 +130,7 @@ describe("a node that may have forgotten a promise", () => {
 		cluster.await(() => cluster.members() === "1.1 2.3 3.1", "node 2 does not return again");
 	});
 
-	it("finds its note behind one that the flash lost (seed 816001)", () => {
+	it("finds its note behind one that the flash lost", () => {
 		const cluster = new Cluster(3);
 		const { world } = cluster;
 		const node = cluster.follower();
@@ -197,7 +197,7 @@ describe("a node that may have forgotten a promise", () => {
 		cluster.await(() => cluster.members().split(" ").includes(`${node.id}.2`), "the next leader gives no vote");
 	});
 
-	it("writes nothing while there is no majority without it (flash fault 42)", () => {
+	it("writes nothing while there is no majority without it", () => {
 		const cluster = new Cluster(3);
 		const forgetful = cluster.world.nodes.slice(0, 2);
 		for (const node of forgetful) cluster.forget(node);

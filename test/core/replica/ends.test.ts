@@ -1,5 +1,5 @@
 /**
- * Attack row 3 at whole replicas: datagrams with a valid tag and extreme numbers, malformed snapshots, meaningless
+ * Whole replicas get datagrams with a valid tag and extreme numbers, malformed snapshots, meaningless
  * configurations. No datagram breaks an assertion, and the node can always restart from its flash.
  */
 import assert from "node:assert/strict";

@@ -1,6 +1,6 @@
 /**
  * Terms that are far apart, at whole replicas that exchange HELLO: an honest node catches up however long it was away,
- * and no forged datagram moves a node to a far term (attack row 3).
+ * and no forged datagram moves a node to a far term.
  */
 import assert from "node:assert/strict";
 import { Configuration, ROLE_LEARNER } from "../../../core/configuration";
@@ -59,7 +59,7 @@ describe("terms that are far apart", () => {
 		timeToAgree(world, world.nodes);
 	});
 
-	it("are not accepted from one datagram with a valid tag, at any board (attack row 3)", () => {
+	it("are not accepted from one datagram with a valid tag, at any board", () => {
 		const world = new World({ ...OPTIONS, nodes: 3 });
 		for (const node of world.nodes) world.boot(node);
 		timeToAgree(world, world.nodes);

@@ -9,7 +9,7 @@ import { followerOf, leaderOf } from "./asked-world";
 import { Compared, hashOf, memberOf, PERIOD_MS } from "./compared";
 
 describe("a cluster", () => {
-	it("keeps its leader while an erase on it takes 400 ms (flash fault 34)", () => {
+	it("keeps its leader while an erase on it takes 400 ms", () => {
 		const world = new Compared(3);
 		const leader = leaderOf(world);
 		const { term } = memberOf(leader).raft;
@@ -20,7 +20,7 @@ describe("a cluster", () => {
 		assert.deepEqual([world.leader(), memberOf(leader).raft.term], [leader, term]);
 	});
 
-	it("lets a node with an old image of its flash return in its next incarnation (flash fault 41)", () => {
+	it("lets a node with an old image of its flash return in its next incarnation", () => {
 		// The image boots with a number that the node has had: its last one, or an earlier one.
 		for (const boots of [1, 3]) {
 			const world = new Compared(3);
@@ -92,7 +92,7 @@ describe("a cluster", () => {
 		assert.ok(world.runUntil(() => world.leader() !== undefined, world.nowMs + 10_000));
 	});
 
-	it("notices wrong bytes although their checksum is right, and mends them (flash fault 43)", () => {
+	it("notices wrong bytes although their checksum is right, and mends them", () => {
 		const world = new Compared(3);
 		const node = followerOf(world);
 		const { journal, raft } = memberOf(node);

@@ -17,7 +17,7 @@ function members(count: number): Configuration {
 	return configuration;
 }
 
-describe("F6: a cluster of more members than a build holds", () => {
+describe("a cluster of more members than a build holds", () => {
 	const larger: Limits = { ...PROFILE_M, members: 8 };
 
 	it("stops the node with MEMBER_LIMIT, not with a reason about levels", () => {

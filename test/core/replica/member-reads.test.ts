@@ -89,7 +89,7 @@ describe("reads of whole replicas", () => {
 		assert.equal(askNode(w, client, get(follower.id, LOCAL)).reason, UNREACHABLE);
 	});
 
-	it("have an unknown age at a leader that lacks entries that others committed (seed 1482)", () => {
+	it("have an unknown age at a leader that lacks entries that others committed", () => {
 		const w = started(new World({ ...OPTIONS, nodes: 3 }));
 		const client = new SimulatedClient(w, 1, 1);
 		assert.equal(ask(w, (answered) => client.put("key", "a", answered)).reason, DONE);

@@ -254,7 +254,7 @@ describe("members of whole replicas", () => {
 		assert.equal(memberRoleOf(lost), ROLE_NONE);
 	});
 
-	it("are stored in a snapshot as committed at its index, not as the log's end has them (pitfall 48)", () => {
+	it("are stored in a snapshot as committed at its index, not as the log's end has them", () => {
 		const cluster = new Cluster(3, { ...SMALL, snapshotEvery: 128 });
 		const { world } = cluster;
 		const board = world.join();

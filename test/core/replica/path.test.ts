@@ -1,5 +1,5 @@
 /**
- * Whole replicas on paths that lose datagrams above their MTU (F2). Members behind such paths catch up from RAM, from
+ * Whole replicas on paths that lose datagrams above their MTU. Members behind such paths catch up from RAM, from
  * flash and by snapshots, and the next leader commits. The leader's peer table names a member that accepts no entries.
  */
 import assert from "node:assert/strict";
@@ -122,14 +122,14 @@ function assertNextLeads(w: NarrowWorld): void {
 }
 
 describe("whole replicas on paths with a small MTU", () => {
-	it("F2: lets a member that was stopped catch up, and the next leader commit", () => {
+	it("lets a member that was stopped catch up, and the next leader commit", () => {
 		const { node, w } = returned(30, 100, 1252);
 		w.assertCaughtUp(node, 3000);
 		assert.ok(w.bytesTo(node) < ENTRIES_BYTES_MAX);
 		assertNextLeads(w);
 	});
 
-	it("F2: lets the next leader commit although the previous one died in between", () => {
+	it("lets the next leader commit although the previous one died in between", () => {
 		const { node, w } = returned(30, 100, 1252);
 		w.run(w.nowMs + 100);
 		assert.ok(w.raftOf(node).appliedIndex < 30);
@@ -138,7 +138,7 @@ describe("whole replicas on paths with a small MTU", () => {
 	});
 
 	for (const bytes of [1252, 548, 300])
-		it(`F2: delivers entries that the leader reads from flash, ${bytes} bytes at most`, () => {
+		it(`delivers entries that the leader reads from flash, ${bytes} bytes at most`, () => {
 			const { node, w } = returned(600, 100, bytes);
 			const leader = w.raftOf(w.serving());
 			assert.ok(leader.log.baseIndex === 0 && leader.log.firstCached > 100, "the entries are still in RAM");
@@ -147,7 +147,7 @@ describe("whole replicas on paths with a small MTU", () => {
 			assertNextLeads(w);
 		});
 
-	it("F2: delivers the first entries of a leader that has none in RAM", () => {
+	it("delivers the first entries of a leader that has none in RAM", () => {
 		const w = new NarrowWorld();
 		const leader = w.serving();
 		const node = w.follower();
@@ -162,7 +162,7 @@ describe("whole replicas on paths with a small MTU", () => {
 	});
 
 	for (const bytes of [1000, 600, 400])
-		it(`F2: delivers a snapshot to a member that is far behind, ${bytes} bytes at most`, () => {
+		it(`delivers a snapshot to a member that is far behind, ${bytes} bytes at most`, () => {
 			const { node, w } = returned(1200, 100, bytes, 0, SMALL_FLASH_BYTES);
 			const leader = w.serving();
 			assert.ok(w.raftOf(leader).log.baseIndex > 100, "the log still holds the entries that the member lacks");
@@ -172,7 +172,7 @@ describe("whole replicas on paths with a small MTU", () => {
 		});
 
 	for (const bytes of [1000, 600])
-		it(`F2: lets a new member join, ${bytes} bytes at most`, () => {
+		it(`lets a new member join, ${bytes} bytes at most`, () => {
 			const w = new NarrowWorld();
 			w.put(1100, 100);
 			w.narrow(bytes);
@@ -187,7 +187,7 @@ describe("whole replicas on paths with a small MTU", () => {
 			w.assertCaughtUp(node, 20_000);
 		});
 
-	it("F2: lets a witness catch up, from RAM and from flash", () => {
+	it("lets a witness catch up, from RAM and from flash", () => {
 		for (const puts of [60, 600]) {
 			const { node, w } = returned(puts, 100, 200, 1);
 			assert.ok(w.raftOf(node).isWitness);
@@ -198,7 +198,7 @@ describe("whole replicas on paths with a small MTU", () => {
 		}
 	});
 
-	it("F2: limits datagrams to the affected peer only: the others still get datagrams of full length", () => {
+	it("limits datagrams to the affected peer only: the others still get datagrams of full length", () => {
 		const w = new NarrowWorld(5);
 		const leader = w.serving();
 		const [one, other] = w.nodes.filter((node) => node !== leader && !node.joins);
@@ -212,7 +212,7 @@ describe("whole replicas on paths with a small MTU", () => {
 		assert.equal(w.bytesTo(other), ENTRIES_BYTES_MAX);
 	});
 
-	it("F2: builds a body for each size when two peers get the same entries from flash in one turn", () => {
+	it("builds a body for each size when two peers get the same entries from flash in one turn", () => {
 		const w = new NarrowWorld(5);
 		const leader = w.serving();
 		const [one, other] = w.nodes.filter((node) => node !== leader && !node.joins);
@@ -241,7 +241,7 @@ describe("whole replicas on paths with a small MTU", () => {
 		assert.ok((longest.get(other.id) ?? 0) > 1000, `${longest.get(other.id)} bytes`);
 	});
 
-	it("F2: reports a peer that answers heartbeats but accepts no entries", () => {
+	it("reports a peer that answers heartbeats but accepts no entries", () => {
 		const { node, w } = returned(30, 400, 300);
 		w.run(w.nowMs + 6000);
 		const row = w.rowOf(node);
@@ -255,7 +255,7 @@ describe("whole replicas on paths with a small MTU", () => {
 		assert.equal(w.rowOf(node)[PEER_UNANSWERED], 0);
 	});
 
-	it("F2: does not take a loss of one datagram in five for a narrow path: the size soon is the full one again", () => {
+	it("does not take a loss of one datagram in five for a narrow path: the size soon is the full one again", () => {
 		const w = new NarrowWorld();
 		const node = w.follower();
 		w.crash(node);
@@ -273,7 +273,7 @@ describe("whole replicas on paths with a small MTU", () => {
 		assert.ok(isFull(), `${w.bytesTo(node)} bytes`);
 	});
 
-	it("F2: still sends heartbeats to the receiver of a snapshot, so that it does not stand for election", () => {
+	it("still sends heartbeats to the receiver of a snapshot, so that it does not stand for election", () => {
 		const { node, w } = returned(1200, 100, 200, 0, SMALL_FLASH_BYTES);
 		const leader = w.serving();
 		w.run(w.nowMs + 10_000);

@@ -42,7 +42,7 @@ function commands(world: Compared, count: number): void {
 }
 
 describe("rotten entries", () => {
-	it("on all five nodes, each of them another one, are repaired without a leader (flash fault 20)", () => {
+	it("on all five nodes, each of them another one, are repaired without a leader", () => {
 		const world = new Compared(5);
 		commands(world, 10);
 		const hash = hashOf(world.nodes[0]);
@@ -59,7 +59,7 @@ describe("rotten entries", () => {
 		assert.ok(world.runUntil(() => areEqual(world) && hashOf(world.nodes[0]) === hash, world.nowMs + 10_000));
 	});
 
-	it("that are the same on all nodes stop the cluster by name, and nothing is invented (flash fault 21)", () => {
+	it("that are the same on all nodes stop the cluster by name, and nothing is invented", () => {
 		const world = new Compared(3);
 		commands(world, 5);
 		for (const node of world.nodes) rot(node, 5);
@@ -188,7 +188,7 @@ describe("rotten entries", () => {
 		assert.deepEqual([configuration.index, configuration.heartbeatMs], [index, next.heartbeatMs]);
 	});
 
-	it("that a leader finds when it sends them are repaired while it leads (flash fault 19)", () => {
+	it("that a leader finds when it sends them are repaired while it leads", () => {
 		const world = new Compared(3);
 		const [node, leader] = [followerOf(world), leaderOf(world)];
 		world.crash(node);

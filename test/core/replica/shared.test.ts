@@ -1,6 +1,6 @@
 /**
- * Members compare what all must share: the limits that decide the result of a command (F7), and the first members of
- * the cluster (F8). The others name a node that differs and ignore its messages, and it stands back.
+ * Members compare what all must share: the limits that decide the result of a command, and the first members of
+ * the cluster. The others name a node that differs and ignore its messages, and it stands back.
  */
 import assert from "node:assert/strict";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
@@ -61,7 +61,7 @@ function roleOf(node: SimulatedNode): number | undefined {
 }
 
 describe("what all members must share", () => {
-	it("F7: a member with other limits is named before the first vote, and never leads", () => {
+	it("a member with other limits is named before the first vote, and never leads", () => {
 		const world = new World({ ...OPTIONS, nodes: 3 });
 		const [one, two, three] = world.nodes;
 		reformat(three, world.configuration(), OTHER);
@@ -79,7 +79,7 @@ describe("what all members must share", () => {
 		assert.deepEqual([refusalOf(one), refusalOf(two), refusalOf(three)], [0, 0, OTHER_LIMITS]);
 	});
 
-	it("nodes that differ do not ask each other back without end (seed 811472)", () => {
+	it("nodes that differ do not ask each other back without end", () => {
 		const world = new World({ ...OPTIONS, nodes: 3 });
 		reformat(world.nodes[2], world.configuration(), OTHER);
 		for (const node of world.nodes) world.boot(node);
@@ -87,7 +87,7 @@ describe("what all members must share", () => {
 		assert.ok(world.messages < 1000, `${world.messages} datagrams`);
 	});
 
-	it("F7: a board whose firmware has other limits does not start on existing flash", () => {
+	it("a board whose firmware has other limits does not start on existing flash", () => {
 		const world = new World({ ...OPTIONS, nodes: 1 });
 		const [node] = world.nodes;
 		node.limits = OTHER;
@@ -96,7 +96,7 @@ describe("what all members must share", () => {
 		assert.equal(statusOn(node.flash, PROFILE_M), "READY");
 	});
 
-	it("F7: an added board with other limits takes no entries, and reports the reason", () => {
+	it("an added board with other limits takes no entries, and reports the reason", () => {
 		const world = new World({ ...OPTIONS, nodes: 3, spares: 1 });
 		const board = world.nodes[3];
 		reformat(board, joiningConfiguration(identityOf(board)), OTHER);
@@ -117,7 +117,7 @@ describe("what all members must share", () => {
 		assert.equal(differenceOf(leader, 4), OTHER_LIMITS);
 	});
 
-	it("F8: a node that was formatted with other members stands back as soon as it hears from them", () => {
+	it("a node that was formatted with other members stands back as soon as it hears from them", () => {
 		const world = new World({ ...OPTIONS, nodes: 3 });
 		const [one, two, three] = world.nodes;
 		reformat(three, only(world, [3]));
@@ -131,7 +131,7 @@ describe("what all members must share", () => {
 		assert.ok(roleOf(one) === LEADER || roleOf(two) === LEADER);
 	});
 
-	it("F8: a node that led alone steps down and keeps what it has acknowledged", () => {
+	it("a node that led alone steps down and keeps what it has acknowledged", () => {
 		const world = new World({ ...OPTIONS, nodes: 3 });
 		const [one, two, three] = world.nodes;
 		reformat(three, only(world, [3]));

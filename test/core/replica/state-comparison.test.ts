@@ -1,4 +1,4 @@
-/** Members compare their states (F7): a node whose state differs is found and reported, and its state is repaired. */
+/** Members compare their states: a node whose state differs is found and reported, and its state is repaired. */
 import assert from "node:assert/strict";
 import { LINEARIZABLE } from "../../../core/client/node-calls";
 import { Configuration, ROLE_LEARNER } from "../../../core/configuration";
@@ -14,7 +14,7 @@ const CHOICES = { follower: followerOf, leader: leaderOf };
 
 describe("states of members", () => {
 	for (const [name, choose] of Object.entries(CHOICES)) {
-		it(`F7: a ${name} with a changed bit in memory rebuilds its state, and clients notice nothing`, () => {
+		it(`a ${name} with a changed bit in memory rebuilds its state, and clients notice nothing`, () => {
 			const world = new Compared(3);
 			const node = choose(world);
 			const leader = leaderOf(world);
@@ -29,7 +29,7 @@ describe("states of members", () => {
 			for (const each of world.nodes) for (const other of world.nodes) assert.equal(world.difference(each, other), 0);
 		});
 
-		it(`F7: a ${name} whose snapshot is wrong too stands back, and fetches the state of the others`, () => {
+		it(`a ${name} whose snapshot is wrong too stands back, and fetches the state of the others`, () => {
 			const world = new Compared(3);
 			const node = choose(world);
 			const right = hashOf(node);

@@ -51,7 +51,7 @@ describe("a leader whose flash is worn out", () => {
 });
 
 describe("a follower with a worn sector in a snapshot slot", () => {
-	it("replaces the sector when the leader's snapshot does not read back (seed 800082)", () => {
+	it("replaces the sector when the leader's snapshot does not read back", () => {
 		const world = started(new World({ ...OPTIONS, nodes: 3 }));
 		const client = new SimulatedClient(world, 1, 1);
 		const node = followerOf(world);

@@ -84,14 +84,14 @@ describe("the identity of a board", () => {
 
 	const named: [string, string, RegExp][] = [
 		[
-			"F6: more members than a board holds",
+			"more members than a board holds",
 			Array.from({ length: 8 }, (_, i) => `${i + 1}=192.168.1.1${i}`).join(" "),
 			/^MEMBER_LIMIT: 8 members are more than the 7 /,
 		],
-		["F6: two members at one address", "1=192.168.1.11 2=192.168.1.11", /^ADDRESS_TAKEN: members 1 and 2 are both at/],
-		["F6: an address of no machine", "1=192.168.1.11 2=0.0.0.0", /^BAD_ADDRESS: member 2: 0\.0\.0\.0 names no machine/],
-		["F6: a broadcast", "1=192.168.1.11 2=255.255.255.255", /^BAD_ADDRESS: member 2: .* broadcast/],
-		["F6: a multicast", "1=224.0.0.251 2=192.168.1.12", /^BAD_ADDRESS: member 1: .* multicast/],
+		["two members at one address", "1=192.168.1.11 2=192.168.1.11", /^ADDRESS_TAKEN: members 1 and 2 are both at/],
+		["an address of no machine", "1=192.168.1.11 2=0.0.0.0", /^BAD_ADDRESS: member 2: 0\.0\.0\.0 names no machine/],
+		["a broadcast", "1=192.168.1.11 2=255.255.255.255", /^BAD_ADDRESS: member 2: .* broadcast/],
+		["a multicast", "1=224.0.0.251 2=192.168.1.12", /^BAD_ADDRESS: member 1: .* multicast/],
 	];
 	for (const [what, members, message] of named)
 		it(`refuses ${what} by name`, () => {
@@ -99,7 +99,7 @@ describe("the identity of a board", () => {
 			assert.throws(() => initialConfiguration(identity, PROFILE_M.members), { name: "BadIdentity", message });
 		});
 
-	it("P2: may have a loopback address among others, with a warning", () => {
+	it("may have a loopback address among others, with a warning", () => {
 		const warningFor = (members: string) =>
 			warningOf(initialConfiguration(parseIdentity(CLUSTER, "1", members, MAC), PROFILE_M.members));
 		assert.match(warningFor("1=127.0.1.1 2=192.168.1.12"), /warning: member 1 is at 127\.0\.1\.1/);

@@ -31,7 +31,7 @@ async function dormant(path: string, port: number): Promise<{ end(): void }> {
 	};
 }
 
-describe("P7, F12: values on stdin, pages, and the age of local answers", () => {
+describe("values on stdin, pages, and the age of local answers", () => {
 	let cluster: HostCluster;
 	let to: string[];
 	before(async () => {
@@ -93,7 +93,7 @@ describe("P7, F12: values on stdin, pages, and the age of local answers", () => 
 		assert.equal(whole.error, "");
 	});
 
-	it("F12: prints the age of a local answer, also for a missing key", async () => {
+	it("prints the age of a local answer, also for a missing key", async () => {
 		const age = /^member 2: revision \d+, index \d+, leader heard \d+ ms ago\n/;
 		const found = await run(["get", "ready", "--local", "--from", "2", ...to]);
 		assert.equal(found.out, "1\n");

@@ -5,7 +5,7 @@ import { Processes } from "./processes";
 /** A leader whose followers are dead says this after an election timeout. */
 const GIVES_UP = /gives up handing over/;
 
-describe("P4: a member that is told to stop", () => {
+describe("a member that is told to stop", () => {
 	let cluster: Processes | undefined;
 	let client: BalsaClient | undefined;
 	afterEach(async () => {

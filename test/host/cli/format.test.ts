@@ -28,14 +28,14 @@ describe("balsa format", () => {
 		],
 	];
 	for (const [what, peers, message] of refusals)
-		it(`P2: refuses ${what} by name, and writes nothing`, async () => {
+		it(`refuses ${what} by name, and writes nothing`, async () => {
 			const { code, error } = await format(peers);
 			assert.equal(code, 2, error);
 			assert.match(error, message);
 			assert.equal(existsSync(join(folder, "1.flash")), false);
 		});
 
-	it("P2: warns if only some members are at a loopback address", async () => {
+	it("warns if only some members are at a loopback address", async () => {
 		const { code, error } = await format("1=127.0.1.1:18301,2=192.168.1.2:7000");
 		assert.equal(code, 0);
 		assert.match(error, /warning: member 1 is at 127\.0\.1\.1, .*\/etc\/hosts/);
@@ -49,11 +49,11 @@ describe("balsa format", () => {
 		assert.equal(existsSync(join(folder, "1.flash")), false);
 	});
 
-	it("P7: accepts a host name with an underscore", async () => {
+	it("accepts a host name with an underscore", async () => {
 		assert.match((await format("1=no_such_host.invalid:7000")).error, /the host name "no_such_host.invalid"/);
 	});
 
-	it("F4: never replaces a flash that a node uses, even with --force", async () => {
+	it("never replaces a flash that a node uses, even with --force", async () => {
 		assert.equal((await format("1=127.0.0.1:7000")).code, 0);
 		const path = join(folder, "1.flash");
 		const before = readFileSync(path);

@@ -184,7 +184,7 @@ describe("balsa member", () => {
 		assert.equal((await list()).quietAfterMs, 5000);
 	});
 
-	it("F1: refuses a change that would cost the live nodes their majority, says what to do, and accepts a repair", async () => {
+	it("refuses a change that would cost the live nodes their majority, says what to do, and accepts a repair", async () => {
 		cluster.crash(3);
 		for (const id of ["2", "1"]) {
 			const outcome = await balsa("remove", id);
@@ -205,7 +205,7 @@ describe("balsa member", () => {
 		assert.deepEqual([leader, termAfter], [1, term]);
 	});
 
-	it("P3: refuses to add a node at another member's address", async () => {
+	it("refuses to add a node at another member's address", async () => {
 		await cluster.join(4, 1);
 		assertRefused(await balsa("add", "4.1", "--learner", "--address", cluster.address(1)), "ADDRESS_TAKEN");
 		assert.equal(await names(), "1.1 voter, 2.1 voter, 3.1 voter");

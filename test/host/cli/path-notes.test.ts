@@ -7,7 +7,7 @@ import type { StatusAnswer } from "../../../platform/node/client/answers";
 const peer = (id: number, datagramBytes: number, unanswered: number) => ({ id, datagramBytes, unanswered });
 
 describe("balsa status on paths with a small MTU", () => {
-	it("F2: names a peer that answers heartbeats but takes no entries, and a peer that gets only short datagrams", () => {
+	it("names a peer that answers heartbeats but takes no entries, and a peer that gets only short datagrams", () => {
 		const notes = pathNotes(1, [
 			peer(1, 0, 0),
 			peer(2, ENTRIES_BYTES_MAX, 1),

@@ -12,7 +12,7 @@ function member(id: number, fields: { readonly [name: string]: number } = {}): A
 
 const LED = member(1, { role: LEADER });
 
-describe("F7, F8: the problems of a cluster, found in the statuses of its members", () => {
+describe("the problems of a cluster, found in the statuses of its members", () => {
 	const names = (...asked: Asked[]) => problemsOf(asked).map(({ name }) => name);
 
 	it("are none if one member leads and the states agree, also while a member is silent", () => {

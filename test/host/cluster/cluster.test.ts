@@ -180,7 +180,7 @@ describeXs("cluster of boards", () => {
 		await refused({ command: "node", action: "freeze", id: 1 }, "NOT_RUNNING");
 	});
 
-	it("attack: refuses a truncated or missing flash once, with a clear message, and the board stays off", async () => {
+	it("refuses a truncated or missing flash once, with a clear message, and the board stays off", async () => {
 		const cluster = await start("truncated", { members: [1] });
 		const { flash } = cluster.members[0].record;
 		await cluster.request({ command: "node", action: "kill", id: 1 });
@@ -195,7 +195,7 @@ describeXs("cluster of boards", () => {
 		assert.equal(cluster.members[0].record.deaths, 0);
 	});
 
-	it("F4: a board holds the lock of its flash as long as its QEMU runs", async () => {
+	it("a board holds the lock of its flash as long as its QEMU runs", async () => {
 		const cluster = await start("locked", { members: [1] });
 		const { flash } = cluster.members[0].record;
 		assert.throws(() => new NodeFlash(flash), { code: "LOCKED" });

@@ -17,7 +17,7 @@ import { bytesWriter, inFolder, makeFolder, writeFiles, writeWhole } from "../..
 import { openLocked } from "../../../platform/node/files/locked-file";
 import { watchFiles } from "./watched-files";
 
-describe("F9: a new file is on disk when the call returns", () => {
+describe("a new file is on disk when the call returns", () => {
 	let folder = "";
 	beforeEach(() => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-durable-"));

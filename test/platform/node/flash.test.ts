@@ -44,7 +44,7 @@ describe("flash in a file", () => {
 		assert.throws(() => NodeFlash.create(path), { code: "EXISTS" });
 	});
 
-	it("F4: can be opened only once at a time, under any of its names", () => {
+	it("can be opened only once at a time, under any of its names", () => {
 		const flash = new NodeFlash(path, OPTIONS);
 		linkSync(path, join(folder, "other-name"));
 		symlinkSync(path, join(folder, "symbolic"));

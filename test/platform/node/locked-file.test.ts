@@ -9,7 +9,7 @@ import { pathWithoutLinux } from "../../other-system";
 const CONTENDER = join(import.meta.dirname, "contender.ts");
 const UNSHARE = ["--pid", "--fork", "--mount-proc", "--kill-child=KILL"];
 
-describe("F4: the lock of a flash file", () => {
+describe("the lock of a flash file", () => {
 	let folder = "";
 	let path = "";
 	const children: ChildProcess[] = [];

@@ -106,13 +106,13 @@ function exploreWith(owner: object, name: string, wrong: unknown, bounds: Partia
 }
 
 describe("exploration of a core with a known mistake", () => {
-	it("finds messages that are sent before their promises are durable (pitfall 1)", () => {
+	it("finds messages that are sent before their promises are durable", () => {
 		const { violation, path } = exploreWith(Persistence.prototype, "afterTerm", () => 0, {});
 		assert.match(violation ?? "", /^durable before sent: node \d speaks of term 1 and has 0 on its disk/);
 		assert.ok(path.length < 10 && path[0].includes("its timer fires"), path.join("\n"));
 	});
 
-	it("finds votes for a candidate whose log lacks entries (pitfall 4)", () => {
+	it("finds votes for a candidate whose log lacks entries", () => {
 		const { violation, path } = exploreWith(Log.prototype, "isUpToDate", () => true, {});
 		assert.match(violation ?? "", /^(leader completeness|assertion|state machine safety|commit)/);
 		assert.ok(
@@ -121,7 +121,7 @@ describe("exploration of a core with a known mistake", () => {
 		);
 	});
 
-	it("finds a read that is answered before a quorum has confirmed the leader (pitfall 35)", () => {
+	it("finds a read that is answered before a quorum has confirmed the leader", () => {
 		const { add } = Reads.prototype;
 		/** A read that waits for no round. */
 		function addConfirmed(this: Reads, call: number): boolean {

@@ -137,7 +137,7 @@ describe("exploration of changes", () => {
 		assert.ok(renamed > 20, `${renamed} rows had other names`);
 	});
 
-	it("finds a joint configuration that decides by a majority of the union (pitfall 53)", () => {
+	it("finds a joint configuration that decides by a majority of the union", () => {
 		const right = Voters.prototype.take;
 		Voters.prototype.take = function take(configuration) {
 			right.call(this, configuration);
@@ -165,7 +165,7 @@ describe("exploration of changes", () => {
 		assert.ok(result.violation === null && result.steps > 400, JSON.stringify(result));
 	});
 
-	it("checks in each state that the live nodes can have a leader again (F1)", () => {
+	it("checks in each state that the live nodes can have a leader again", () => {
 		const dead = { ...REMOVE, changes: ["v-v", "-vv", "vv-"], dead: 2 };
 		const result = explore({ ...SMALL, setting: dead });
 		assert.ok(result.violation === null && result.isComplete && result.states > 50, JSON.stringify(result));

@@ -33,7 +33,7 @@ export const ADDRESS_MUTANTS: readonly Mutant[] = [
 		id: "115d",
 		name: "a node learns nothing from datagrams for other receivers",
 		oracle: "L",
-		why: "F3: a datagram proves something about its sender, whatever receiver it names",
+		why: "a datagram proves something about its sender, whatever receiver it names",
 		edits: [
 			{
 				in: "Hello.overhear",

@@ -6,7 +6,7 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		id: "95",
 		name: "a node believes any term, however high",
 		oracle: "L",
-		why: "attack row 3: one datagram brings all members to the last term, and no node ever leads again",
+		why: "one datagram brings all members to the last term, and no node ever leads again",
 		edits: [{ in: "Claims.isTermNear", find: "term - base <= FAR_TERMS", replace: "true" }],
 	},
 	{

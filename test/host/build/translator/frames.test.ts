@@ -72,7 +72,7 @@ describeXs("a frame of translated code", () => {
 		assert.match(rest.at(-2) ?? "", /^ at forever /);
 	});
 
-	it("is not taken for a native's, whose return address the collector moves like a chunk (seed 7)", async () => {
+	it("is not taken for a native's, whose return address the collector moves like a chunk", async () => {
 		const program = new TestProgram("compacting", COMPACTING, 'board.print(subject.outer("a"))');
 		assert.deepEqual(await program.run("host", TRANSLATED), ["a!!"]);
 	});
