@@ -33,7 +33,7 @@ export class Updater {
 	private readonly everyMs: number;
 	/** Boards whose present incarnation has run the next build. */
 	private readonly updated = new Set<SimulatedNode>();
-	/** The members at the last raise of the level. A member that joins later was not asked (seed 1544). */
+	/** The members at the last raise of the level. A member that joins later was not asked. */
 	private readonly members = new Set<SimulatedNode>();
 	/** Calls under way that raise the level. */
 	private readonly raises = new WeakMap<Replica, Set<number>>();

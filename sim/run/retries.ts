@@ -52,6 +52,30 @@ export interface Retries {
 	besideWindows: number;
 }
 
+/** Judges the order in which the writes of each client are applied. */
+export class WriteOrder {
+	/** By client: the write that was applied last. */
+	private readonly last = new Map<number, number>();
+	/** By write with an unknown outcome: its session. */
+	private readonly sessionOf = new Map<number, number>();
+	/** Sessions whose close has an unknown outcome. Such writes of theirs have no order with later sessions. */
+	private readonly abandoned = new Set<number>();
+
+	answered({ call, command, reason, session }: Pick<Call, "call" | "command" | "reason" | "session">): void {
+		if (reason !== OUTCOME_UNKNOWN) return;
+		if (command === CLOSE) this.abandoned.add(session);
+		else this.sessionOf.set(call, session);
+	}
+
+	/** @returns false for a write that has no order @throws Error if the write comes too late */
+	applied(client: number, write: number): boolean {
+		if (this.abandoned.has(this.sessionOf.get(write) ?? 0)) return false;
+		if (write < (this.last.get(client) ?? 0)) throw new Error(`write ${write} was applied after a later one`);
+		this.last.set(client, write);
+		return true;
+	}
+}
+
 class Trial {
 	readonly sum: Retries = {
 		writes: 0,
@@ -69,12 +93,7 @@ class Trial {
 	private readonly applied: number[] = [];
 	/** The last revision that the observer has seen. */
 	private revision = 0;
-	/** By client: the write that was applied last. */
-	private readonly last = new Map<number, number>();
-	/** By write with an unknown outcome: its session. */
-	private readonly sessionOf = new Map<number, number>();
-	/** Sessions whose close has an unknown outcome. Such writes of theirs have no order with later sessions. */
-	private readonly abandoned = new Set<number>();
+	private readonly order = new WriteOrder();
 	private readonly key = new Uint8Array(1);
 	private readonly value = new Uint8Array(4);
 	private readonly view = new DataView(this.value.buffer);
@@ -109,10 +128,7 @@ class Trial {
 			const write = new DataView(keys.bytes.buffer, keys.bytes.byteOffset + found.valueOffset).getUint32(0);
 			this.applied[write]++;
 			if (this.applied[write] > 1) throw new Error(`write ${write} was applied twice, at revision ${revision}`);
-			if (this.abandoned.has(this.sessionOf.get(write) ?? 0)) continue;
-			const client = keys.bytes[keys.keyOffset(slot)];
-			if (write < (this.last.get(client) ?? 0)) throw new Error(`write ${write} was applied after a later one`);
-			this.last.set(client, write);
+			if (!this.order.applied(keys.bytes[keys.keyOffset(slot)], write)) continue;
 			if (store.sessions.rows > store.sessions.count) this.sum.besideWindows++;
 		}
 	}
@@ -141,8 +157,7 @@ class Trial {
 		const answered = ({ attempts, call, command, reason, session }: Call) => {
 			sum.retries += Math.max(attempts - 1, 0);
 			if (command !== CLOSE) this.answers[call] = reason;
-			if (reason === OUTCOME_UNKNOWN && command === CLOSE) this.abandoned.add(session);
-			else if (reason === OUTCOME_UNKNOWN) this.sessionOf.set(call, session);
+			this.order.answered({ call, command, reason, session });
 			// In the next event, because the client is busy with this answer.
 			world.after(0, () => {
 				if (sum.retries >= this.wanted) return;

@@ -1,14 +1,27 @@
 /** Boards are updated one after another under all faults, in the seeds that have updates. */
 import assert from "node:assert/strict";
+import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { BUILD } from "../../core/raft/data/levels";
 import { Updater } from "../../sim/actors/updater";
 import { drawOptions } from "../../sim/options/options";
 import { simulate } from "../../sim/run/run";
 import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/world/builds";
 import { NO_SERVICES } from "../../sim/world/services";
+import type { World } from "../../sim/world/world";
 import { buildWorld } from "./updated-world";
 
 const RUNS = 40;
+
+function watch(world: World, updater: Updater): void {
+	world.watcher = {
+		booted: (node) => updater.booted(node),
+		traced: (node, event) => updater.traced(node, event),
+		lostPower: () => {},
+		turned: () => {},
+		sent: () => {},
+		struck: () => {},
+	};
+}
 
 describe("levels in the simulator", () => {
 	it(`are raised, and refused if it is too early, in ${RUNS} runs with updates`, () => {
@@ -27,8 +40,31 @@ describe("levels in the simulator", () => {
 	});
 
 	it("may be above that of a board that was not a member at the raise and returned later", () => {
-		// The run that found the mistake had writes of single keys only.
-		assert.doesNotThrow(() => simulate({ ...drawOptions(1544), manyKeysPermille: 0, pastPermille: 0 }));
+		const world = buildWorld();
+		const [leader, updated, removed] = world.nodes;
+		const replica = leader.replica ?? assert.fail();
+		const configuration = () => replica.member?.raft.configuration ?? assert.fail();
+		const services = { ...NO_SERVICES };
+		watch(world, new Updater(world, services, 1, 1e9));
+		world.crash(updated);
+		updated.build = NEXT_BUILD;
+		world.boot(updated);
+		world.run(world.nowMs + 2000);
+		world.crash(removed);
+		const all = world.configuration();
+		const two = new Configuration(2);
+		for (const slot of [0, 1]) two.add(all.ids[slot], 1, ROLE_VOTER, all.addresses[slot], all.ports[slot]);
+		two.copyNumbers(all);
+		for (const level of [two.level, NEXT_LEVEL]) {
+			two.level = level;
+			assert.ok(replica.changeConfiguration(two, configuration().index) >= 0);
+			world.wake(leader, 0);
+			world.run(world.nowMs + 5000);
+		}
+		assert.equal(configuration().level, NEXT_LEVEL);
+		// The board meets the level, which it has never spoken. That is no mistake of the leader.
+		world.onLevelStop?.(removed);
+		assert.equal(services.levelStops, 1);
 	});
 
 	it("are checked against every member: a wrong raise is found", () => {
@@ -40,15 +76,8 @@ describe("levels in the simulator", () => {
 		const other = world.nodes.find((node) => node !== leader);
 		assert.ok(other);
 		assert.deepEqual([other.build, leader.build], [BUILD, NEXT_BUILD]);
+		watch(world, updater);
 		// Simulates a leader that did not ask the members.
-		world.watcher = {
-			booted: (node) => updater.booted(node),
-			traced: (node, event) => updater.traced(node, event),
-			lostPower: () => {},
-			turned: () => {},
-			sent: () => {},
-			struck: () => {},
-		};
 		raft.change.levels.lacks = () => false;
 		const next = world.configuration();
 		next.level = NEXT_LEVEL;

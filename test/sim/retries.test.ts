@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { runRetries } from "../../sim/run/retries";
+import { CLOSE, PUT } from "../../core/command";
+import { DONE, OUTCOME_UNKNOWN } from "../../core/reasons";
+import { runRetries, WriteOrder } from "../../sim/run/retries";
 import type { World } from "../../sim/world/world";
 
 describe("writes that clients repeat on a bad network", () => {
@@ -13,7 +15,15 @@ describe("writes that clients repeat on a bad network", () => {
 	});
 
 	it("may come late from a session whose close is unknown, although a second close is done", () => {
-		runRetries(34, 10_000);
+		const order = new WriteOrder();
+		order.answered({ call: 1, command: PUT, reason: OUTCOME_UNKNOWN, session: 7 });
+		order.answered({ call: -1, command: CLOSE, reason: DONE, session: 0 });
+		order.answered({ call: -2, command: CLOSE, reason: OUTCOME_UNKNOWN, session: 7 });
+		order.answered({ call: 2, command: PUT, reason: OUTCOME_UNKNOWN, session: 8 });
+		order.answered({ call: -3, command: CLOSE, reason: DONE, session: 8 });
+		order.applied(0, 3);
+		assert.equal(order.applied(0, 1), false);
+		assert.throws(() => order.applied(0, 2), /write 2 was applied after a later one/);
 	});
 
 	it("are found if a store applies one twice", () => {

@@ -12,12 +12,6 @@ describe("runs of the simulator", () => {
 		assert.ok(installed > 5, `${installed} snapshots were installed`);
 	});
 
-	it("hold when a fifth lost write stops the LSM tree, as a ninth stops the journal", () =>
-		assert.ok(simulate(drawOptions(6070, { engines: true })).committed > 0));
-
-	it("give a drained majority its three vain timeouts after the last late copy of a heartbeat", () =>
-		assert.ok(simulate(drawOptions(19573, { engines: true })).committed > 0));
-
 	it("hold all invariants for 150 seeds, and every fault happens", () => {
 		const matrix = new Matrix();
 		let committed = 0;
@@ -31,10 +25,6 @@ describe("runs of the simulator", () => {
 		// If a fault never happened, the run shows nothing about it.
 		for (const fault of FAULTS) assert.ok(matrix.total(fault) > 0, `${fault} never happened`);
 		assert.ok(committed > 15_000 && installed > 0, `${committed} committed, ${installed} installed`);
-	});
-
-	it("hold when a slot of the hard state reads as blank before a torn one", () => {
-		simulate(drawOptions(223859));
 	});
 
 	it("end in the same way each time", () => {

@@ -83,6 +83,25 @@ describe("journal on unsettled cells", () => {
 		assert.equal(opened(flash).votedFor, 2);
 	});
 
+	it("never programs a torn slot of the hard state again, although the slots before it read as blank", () => {
+		const flash = formatted();
+		opened(flash);
+		const ahead = flash.copy();
+		const programs: number[] = [];
+		const program = ahead.program.bind(ahead);
+		ahead.program = (offset, ...bytes) => {
+			programs.push(offset);
+			program(offset, ...bytes);
+		};
+		opened(ahead).writeHardState(6, 1, 1);
+		// The slot of the vote in copy A. The next boot would take it for its own vote.
+		const torn = programs[programs.length - 2];
+		flash.bytes[torn] = 0;
+		opened(flash).writeHardState(7, 2, 1);
+		assert.deepEqual([...flash.bytes.subarray(torn, torn + 4)], [0, 0xff, 0xff, 0xff]);
+		assert.equal(opened(flash).votedFor, 2);
+	});
+
 	it("begins no incarnation whose format may have been cut off", () => {
 		const [flash, lived] = [formatted(), formatted()];
 		opened(lived);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { manifestBytesMax, openRuns, readManifest, writeManifest } from "../../../core/lsm/manifest";
 import { LAST_LEVEL, PRESENT, SNAPSHOTS } from "../../../core/lsm/runs";
+import { FLASH_WORN_TEXT } from "../../../core/ports";
 import { measureFilter } from "../../../sim/bench/filter";
 import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
@@ -232,7 +233,11 @@ describe("core/lsm on a flash that fails", () => {
 		assert.deepEqual(shelf.scan(), shelf.expected());
 		assert.equal(shelf.tree.runs.end, 157);
 		for (let sector = 100; sector < 120; sector++) flash.stuck.add(sector);
-		assert.throws(() => filled(3000, shelf), /FLASH_WORN/);
+		// With the words of the journal: a restart may mend it.
+		assert.throws(
+			() => filled(3000, shelf),
+			(error: Error) => error.message.endsWith(FLASH_WORN_TEXT),
+		);
 	});
 
 	it("writes a table of a merge again if a program of it was lost", () => {

@@ -101,6 +101,19 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		edits: [{ in: "HardState.skipDoubtful", find: "this.a.sequence <= this.b.sequence", replace: "true" }],
 	},
 	{
+		id: "114o",
+		name: "a boot looks for torn slots of the hard state only up to the first blank one",
+		oracle: "S1",
+		why: "a slot before a torn one has faded, and the torn one is programmed a second time",
+		edits: [
+			{
+				in: "HardState.skipDoubtful",
+				find: "if (this.isBlank(this.a, next)) continue;",
+				replace: "if (this.isBlank(this.a, next)) break;",
+			},
+		],
+	},
+	{
 		id: "114g",
 		name: "recovery accepts a record without a trailer",
 		oracle: "S3",

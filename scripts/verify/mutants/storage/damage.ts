@@ -37,6 +37,13 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		edits: [{ in: "HardState.take", find: "this.wornSector = view.getUint32(48, true);", replace: "" }],
 	},
 	{
+		id: "129h",
+		name: "a worn LSM tree stops with other words than a worn journal",
+		oracle: "L",
+		why: "the keeper replaces a board that a restart would mend",
+		edits: [{ in: "Runs.retire", find: "FLASH_WORN_TEXT", replace: '"FLASH_WORN: replace the board"' }],
+	},
+	{
 		id: "129b",
 		name: "the spare sector takes entries before the hard state says so",
 		oracle: "S3",
