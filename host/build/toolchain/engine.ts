@@ -93,8 +93,8 @@ const cryptoSources = (natives: readonly string[], flags: readonly string[]): So
 		: [];
 
 /**
- * A file of platform/qemu/engine: our interpreter; the same with samples of the line that runs, which the image prints at
- * its exit (profile.ts); or the engine's own, as an ESP32 has it.
+ * A file of platform/qemu/engine/interpreter: our interpreter; the same with samples of the line that runs, which the
+ * image prints at its exit (profile.ts); or the engine's own, as an ESP32 has it.
  */
 export type Interpreter = "interpreter" | "profiled-run" | "plain-run";
 
@@ -111,10 +111,10 @@ const engineSources = (flags: readonly string[], interpreter: Interpreter, memor
 		flags,
 	),
 	...vendorSources(
-		[...Object.keys(ENGINE_WRAPPERS), interpreter].map((name) => join(QEMU, "engine", `${name}.c`)),
+		[...Object.keys(ENGINE_WRAPPERS), `interpreter/${interpreter}`].map((name) => join(QEMU, "engine", `${name}.c`)),
 		[...flags, `-DBALSA_FOUND_ROWS=${memory.foundRows ?? FOUND_ROWS}`, `-I${dirname(interpreterSource())}`],
 		[
-			...[QEMU, NATIVE, join(QEMU, "engine/interpreter.c"), interpreterSource()],
+			...[QEMU, NATIVE, join(QEMU, "engine/interpreter/interpreter.c"), interpreterSource()],
 			...Object.values(ENGINE_WRAPPERS).map((name) => join(XS, "sources", `${name}.c`)),
 		],
 	),

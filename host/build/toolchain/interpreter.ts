@@ -1,6 +1,6 @@
 /**
  * The engine's interpreter with a few lines replaced. Its source is pinned by hash. Macros change most of it
- * (platform/qemu/engine/interpreter.c), but they cannot change what the file defines itself.
+ * (platform/qemu/engine/interpreter/interpreter.c), but they cannot change what the file defines itself.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -73,8 +73,7 @@ const EDITS: readonly Edit[] = [
 ];
 
 /**
- * @returns path of the C file that platform/qemu/engine/interpreter.c includes; it is written if it is missing or
- * outdated
+ * @returns path of the C file that interpreter.c includes; it is written if it is missing or outdated
  */
 export function interpreterSource(): string {
 	let text = readFileSync(join(XS, "sources", "xsRun.c"), "utf8");

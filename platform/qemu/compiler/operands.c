@@ -1,6 +1,6 @@
 /*
  * How deep operands pile up on the engine's stack. The interpreter tests the stack's bound at each call, where a function
- * reserves its locals, and at most instructions that push. It does not at the five commonest ones (../engine/fused.h).
+ * reserves its locals, and at most instructions that push. It does not at the five commonest ones (fused.h of ../engine).
  * Instead it keeps as many slots free as those can push between two tests, and this file computes that number.
  *
  * `grown` is an upper bound for the slots that were pushed since the last test. It is followed along every path until it

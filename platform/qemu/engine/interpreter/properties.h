@@ -2,7 +2,7 @@
 #ifndef BALSA_PROPERTIES_H
 #define BALSA_PROPERTIES_H
 
-#include "search.h"
+#include "../search.h"
 
 static __attribute__((noinline)) txSlot* getProperty(txMachine* the, txSlot* instance, txID id, txIndex index,
 	txFlag flag)

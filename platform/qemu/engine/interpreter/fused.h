@@ -5,8 +5,8 @@
 #ifndef BALSA_FUSED_H
 #define BALSA_FUSED_H
 
-#include "elements.h"
-#include "fusions.h"
+#include "../elements.h"
+#include "../fusions.h"
 #include "properties.h"
 
 #define FUSION_LABEL(NAME, ...) &&FUSED_##NAME,

@@ -21,9 +21,9 @@
 /* The compiler's guesses about branches and loops are wrong for an interpreter. This saves 22,000 instructions. */
 #pragma GCC optimize("no-reorder-blocks", "no-guess-branch-probability", "no-tree-pre", "no-ivopts")
 #include "fused.h"
-#include "image.h"
+#include "../image.h"
 
-#include "../translated/translated.h"
+#include "../../translated/translated.h"
 
 /* Runs the translation of the function whose frame was just made, if it has one. `slot` is the function's code. */
 #define enterTranslation \
