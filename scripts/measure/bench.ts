@@ -28,7 +28,6 @@ import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
 import { compareWithEtcdRaft } from "./etcd-raft";
-import { measureLittlefs, measureSqlite } from "./other-stores";
 import { sample } from "./samples";
 
 const ENTRIES = 128_000;
@@ -94,7 +93,7 @@ function keysNode(): void {
 	for (const line of measureKeys("node", () => performance.now() * 1000, rounds, unit)) console.log(line);
 }
 
-async function storeNode(): Promise<void> {
+function storeNode(): void {
 	const line = new StoreBench().measure(NODE_METER, STORE_PUTS, "microseconds", Math.round);
 	console.log(line);
 	const { buffer_bytes, get, miss, write_amplification } = JSON.parse(line);
@@ -105,8 +104,6 @@ async function storeNode(): Promise<void> {
 	console.log(JSON.stringify({ bench: "filter", ...errors }));
 	if (errors.falseNegatives > 0 || Math.abs(errors.falsePositiveRate / errors.formula - 1) > 0.2)
 		throw new Error("the filters err more than their formula says");
-	console.log(JSON.stringify(measureSqlite(STORE_PUTS)));
-	console.log(JSON.stringify(await measureLittlefs()));
 }
 
 /** Counts only the time of the flash. */
@@ -215,10 +212,7 @@ const {
 	)
 	.option("--etcd-raft", "print a table of entries a second on Node.js, beside those of etcd/raft; fetches Go first")
 	.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
-	.option(
-		"--store",
-		"measure the LSM tree of profile F when it is full, its filters, and SQLite and littlefs beside it",
-	)
+	.option("--store", "measure the LSM tree of profile F when it is full, and its filters")
 	.option(
 		"--turns",
 		"measure profile F: its longest turns on the board, and on Node.js how long a member needs until it votes",
@@ -253,7 +247,7 @@ if (!bounds && (node || wear || !board)) {
 	else if (boot) bootNode();
 	else if (cipher) cipherNode();
 	else if (keys) keysNode();
-	else if (store) await storeNode();
+	else if (store) storeNode();
 	else if (turns) turnsNode();
 	else if (waits) console.log(measureWaits("node", () => performance.now() * 1000));
 	else if (wear) for (const load of WEAR_LOADS) console.log(measureWear(load));

@@ -1,16 +1,8 @@
 /** The benchmark as a program for XS: on the emulated board, which counts instructions, or on this machine. */
-import {
-	CHUNK_BYTES_ALLOCATED,
-	COLLECTIONS,
-	counter,
-	exit,
-	microseconds,
-	print,
-	SLOTS_ALLOCATED,
-	stopWatchdog,
-} from "../../../platform/qemu/board";
+import { exit, print, stopWatchdog } from "../../../platform/qemu/board";
 import { measureRequests } from "../../../sim/bench/requests";
-import { type Meter, measure, SHAPES } from "../../../sim/bench/run";
+import { measure, SHAPES } from "../../../sim/bench/run";
+import { boardMeter } from "./meter";
 
 const WARM_UP = 256;
 const ENTRIES = 1024;
@@ -19,13 +11,7 @@ const BATCHES = 8;
 
 export default function main(): void {
 	stopWatchdog();
-	const meter: Meter = {
-		runtime: "xs-board",
-		ticks: microseconds,
-		slots: () => counter(SLOTS_ALLOCATED),
-		chunkBytes: () => counter(CHUNK_BYTES_ALLOCATED),
-		collections: () => counter(COLLECTIONS),
-	};
+	const meter = boardMeter();
 	// With -icount shift=0, one instruction takes one nanosecond.
 	const instructions = (ticks: number, count: number) => Math.round((ticks * 1000) / count);
 	for (const shape of SHAPES) {

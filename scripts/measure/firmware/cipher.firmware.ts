@@ -1,17 +1,9 @@
 /** Measures the cryptography of the emulated board, which counts instructions, and what an entry costs with it. */
 import { NATIVE_CIPHER } from "../../../platform/native/cipher";
-import {
-	CHUNK_BYTES_ALLOCATED,
-	COLLECTIONS,
-	counter,
-	exit,
-	microseconds,
-	print,
-	SLOTS_ALLOCATED,
-	stopWatchdog,
-} from "../../../platform/qemu/board";
+import { exit, microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
 import { measureCipher } from "../../../sim/bench/cipher";
-import { type Meter, measure, SHAPES } from "../../../sim/bench/run";
+import { measure, SHAPES } from "../../../sim/bench/run";
+import { boardMeter } from "./meter";
 
 const ROUNDS = 20;
 /** As in the benchmark without a key. */
@@ -23,13 +15,7 @@ export default function main(): void {
 	// With -icount shift=0, one instruction takes one nanosecond.
 	const unit = (ticks: number) => ({ instructions: Math.round(ticks * 1000) });
 	for (const line of measureCipher(NATIVE_CIPHER, "xs-board", microseconds, ROUNDS, unit)) print(line);
-	const meter: Meter = {
-		runtime: "xs-board",
-		ticks: microseconds,
-		slots: () => counter(SLOTS_ALLOCATED),
-		chunkBytes: () => counter(CHUNK_BYTES_ALLOCATED),
-		collections: () => counter(COLLECTIONS),
-	};
+	const meter = boardMeter();
 	for (const shape of SHAPES) {
 		const perEntry = (ticks: number, entries: number) => ({
 			instructions_per_entry: Math.round((ticks * 1000) / entries),
