@@ -9,11 +9,14 @@ import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
 import { isOfAnotherVersion, STARTING, UNFORMATTED } from "../../core/journal/status";
 import { type Limits, PROFILE_M } from "../../core/limits";
-import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
+import { FIRMWARE_PHASE, type Flash, type Network, PHASE_ON_TRIAL, type Trace } from "../../core/ports";
 import type { NodePorts } from "../../core/replica/node-ports";
 import { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
+import { DeviceClock } from "../../platform/moddable/clock";
+import { DeviceEntropy } from "../../platform/moddable/entropy";
 import { DeviceFlash } from "../../platform/moddable/flash";
+import { DeviceGauges } from "../../platform/moddable/gauges";
 import {
 	consoleFlush,
 	freeBytes,
@@ -29,6 +32,7 @@ import {
 import { DeviceNetwork } from "../../platform/moddable/network";
 import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { Station } from "../../platform/moddable/station";
+import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { ConsoleTrace } from "../shared/events";
 import { CALM_MS, Crashes } from "./crashes";
@@ -40,7 +44,6 @@ import { drawCluster, formatCluster, formatMac, parseMac } from "./identity";
 import { journalOwner, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
-import { devicePorts } from "./ports";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
 import type { Actions } from "./serial/console";
 import { Serial } from "./serial/serial";
@@ -61,6 +64,21 @@ interface Globals {
 
 function freeLine(): string {
 	return `${freeBytes(0)} bytes (${freeBytes(1)} at least), largest block ${freeBytes(2)}, stack ${freeBytes(3)} at least`;
+}
+
+function devicePorts(network: Network, flash: Flash, trace: Trace): NodePorts {
+	return {
+		network,
+		flash,
+		clock: new DeviceClock(),
+		entropy: new DeviceEntropy(),
+		trace,
+		gauges: new DeviceGauges(),
+		cipher: NATIVE_CIPHER,
+		firmware: NATIVE_FIRMWARE,
+		integrityOnly: config["integrityOnly"] === "1",
+		startsInSlices: true,
+	};
 }
 
 export class Board implements Actions {

@@ -26,7 +26,7 @@ const CACHE = join(FOLDER, "command.cache");
 /** The bundle's sources, from the repository's root, each with the result of `stampOf` when the bundle was made. */
 const SOURCES = join(FOLDER, "sources.json");
 /** What else decides the bundle. Each start looks at each file, so the lock file stands for all libraries. */
-const MAKERS = ["package-lock.json", "host/build/beside.mjs", "host/build/for-node.mjs", "host/cli/bundle.mjs"];
+const MAKERS = ["package-lock.json", "host/build/for-node.mjs", "host/cli/bundle.mjs"];
 
 /** @returns the exports of main.ts, from an up-to-date bundle. An installed package has only the bundle, without sources */
 export async function loadCommand() {
@@ -76,8 +76,7 @@ function stampOf(path) {
 
 async function make() {
 	const { build } = await import("esbuild");
-	const { beside } = await import("../build/beside.mjs");
-	const { FOR_NODE } = await import("../build/for-node.mjs");
+	const { beside, FOR_NODE } = await import("../build/for-node.mjs");
 	const apart = {
 		name: "apart",
 		setup(builder) {

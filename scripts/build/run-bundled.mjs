@@ -9,8 +9,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "esbuild";
-import { beside } from "../../host/build/beside.mjs";
-import { FOR_NODE } from "../../host/build/for-node.mjs";
+import { beside, FOR_NODE } from "../../host/build/for-node.mjs";
 
 const FOLDER = join(import.meta.dirname, "../../build/bundles");
 

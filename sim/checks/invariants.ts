@@ -40,10 +40,36 @@ import type { World } from "../world/world";
 import { footprint } from "./footprint";
 import { Leadership } from "./leadership";
 import { Ledger } from "./ledger";
-import { Seen } from "./seen";
 
 /** Offset of the receiver in a frame's header. */
 const RECEIVER_AT = 7;
+
+/** The last observation of a node, with which the invariants compare the next one. */
+class Seen {
+	term = 0;
+	commitIndex = 0;
+	appliedIndex = 0;
+	revision = 0;
+	lastIndex: number;
+	/** The node's entries up to here survive any crash. */
+	durableIndex: number;
+	snapshotIndex: number;
+	/** By index - origin - 1. */
+	readonly terms: number[] = [];
+	/** The term that the node led when its last turn ended, or 0. */
+	leading = 0;
+	/** The hard state on flash. */
+	durableTerm = 0;
+	votedFor = 0;
+	/** Size of everything that the member's constructors allocated. */
+	footprint = 0;
+
+	constructor(origin: number) {
+		this.lastIndex = origin;
+		this.durableIndex = origin;
+		this.snapshotIndex = origin;
+	}
+}
 
 export class Invariants {
 	readonly ledger: Ledger;

@@ -5,12 +5,10 @@
  * It stands between nodes and their cryptography. So it also sees what a node takes: only what another one has sealed, and
  * that once. No nonce may serve twice with the same key.
  */
-import type { Cipher } from "../../core/ports";
-import { SEAL_TAG_BYTES } from "../../core/ports";
+import { type Cipher, SEAL_TAG_BYTES } from "../../core/ports";
 import { TO_CLIENT } from "../../core/secure/client-frames";
 import type { Options } from "../options/options";
-import type { WorldOptions } from "../options/world-options";
-import { PORT, type World } from "../world/world";
+import { PORT, type World, type WorldOptions } from "../world/world";
 
 /** The options of a run, and what seals the frames if the cluster has a key. */
 export type SealedOptions = Options & Pick<WorldOptions, "cipher">;

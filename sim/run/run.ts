@@ -16,20 +16,21 @@ import { WATCH_MS_MAX } from "../actors/watches";
 import { Workload } from "../actors/workload";
 import { Invariants } from "../checks/invariants";
 import { Attacker, type SealedOptions } from "../faults/attacker";
+import type { Matrix } from "../faults/matrix";
 import { answerWithoutFlips } from "../faults/memory-strikes";
 import { Nemesis } from "../faults/nemesis";
+import type { History } from "../history/history";
 import { age, wear } from "../options/aged";
 import type { MessageFault } from "../options/links";
 import type { Options } from "../options/options";
-import { describeNodes } from "../world/describe";
 import { areEven, hasMember, hasVoter, isAgreed } from "../world/electorate";
 import type { SimulatedNode } from "../world/node";
 import { hasReturned, judgeStrays, noteReturns, restartWithStrays } from "../world/returns";
+import type { Services } from "../world/services";
 import { type Watcher, World } from "../world/world";
 import { changeAmongTheDead } from "./among-the-dead";
 import { Attendance } from "./attendance";
 import { Past } from "./past";
-import { outcomesOf, type Report } from "./report";
 import { awaitRightStates } from "./right-states";
 import { survivors } from "./survivors";
 import { RunTrace } from "./trace";
@@ -47,6 +48,33 @@ const LATEST_MS = 8000;
 
 /** Steps of the search for an order. One history in 10,000 takes more than 200,000. */
 const STEPS_MAX = 5_000_000;
+
+/** Results of a run, for the caller's counts. */
+export interface Report {
+	readonly traceHash: number;
+	readonly events: number;
+	readonly messages: number;
+	readonly simulatedMs: number;
+	readonly terms: number;
+	readonly committed: number;
+	readonly crashes: number;
+	readonly snapshotsTaken: number;
+	readonly snapshotsInstalled: number;
+	readonly operations: { readonly done: number; readonly refused: number; readonly unknown: number };
+	readonly services: Services;
+	readonly changes: Changes;
+	readonly matrix: Matrix;
+	/** Datagrams of an attacker without the key. */
+	readonly attacks: number;
+	readonly history: History;
+}
+
+/** @returns how many calls of clients ended in each way, from the call `first` on */
+function outcomesOf({ operations }: History, first: number): Report["operations"] {
+	const outcomes = { done: 0, refused: 0, unknown: 0 };
+	for (const { outcome } of operations.slice(first)) outcomes[outcome]++;
+	return outcomes;
+}
 
 /** Called after each turn of a node, with the number of events and the trace hash so far. */
 export type Follow = (events: number, traceHash: number) => void;
@@ -388,4 +416,16 @@ export class Run implements Watcher {
 			history,
 		};
 	}
+}
+
+/** Describes the state of each node for a failure message. */
+function describeNodes(nodes: readonly SimulatedNode[]): string {
+	const words = nodes.map((node) => {
+		const raft = node.replica?.member?.raft;
+		if (raft === undefined) return `${node.id} ${node.failure || (node.isWiped ? "is wiped" : "is dead")}`;
+		const { appliedIndex, commitIndex, log, role, term } = raft;
+		const habits = (raft.isDraining ? " drains" : "") + (raft.isQuiesced ? " rests" : "");
+		return `${node.id} role ${role} term ${term} applied ${appliedIndex} commit ${commitIndex} last ${log.lastIndex}${habits}`;
+	});
+	return words.join("; ");
 }

@@ -1,12 +1,33 @@
 /** Runs a seed or a story from its start to its end, and gives its stream. */
+import { PROFILE_A } from "../../core/limits";
 import { drawOptions } from "../options/options";
 import { Run } from "../run/run";
 import { hashOfRuns } from "../run/trace";
-import { SCRIPTS } from "../stories/scripts";
 import { Stage, stageOptions } from "../stories/stage";
 import type { Simulated } from "../stream/link";
 import { Recorder } from "../stream/recorder";
 import type { Emit, Lamp } from "../stream/stream";
+import type { Story } from "../stream/titles";
+import { membership, powerCut, replacement, rot } from "./boards";
+import { election, figure7, figure8, lostAppend, partition } from "./consensus";
+import { lock } from "./lock";
+import { pump } from "./pump";
+import type { Script } from "./stage";
+
+/** The script of each story, and the cluster that it needs. */
+const SCRIPTS: { readonly [story in Story]: Script } = Object.freeze({
+	pump: { nodes: 5, limits: PROFILE_A, play: pump },
+	election: { nodes: 5, play: election },
+	"lost-append": { nodes: 3, play: lostAppend },
+	partition: { nodes: 5, play: partition },
+	"figure-7": { nodes: 7, play: figure7 },
+	"figure-8": { nodes: 5, play: figure8 },
+	"power-cut": { nodes: 3, play: powerCut },
+	rot: { nodes: 3, play: rot },
+	lock: { nodes: 3, play: lock },
+	membership: { nodes: 3, spares: 1, play: membership },
+	replacement: { nodes: 3, spares: 3, play: replacement },
+});
 
 /** How the message of a violation begins, and its lamp. The first row that matches applies. */
 const PROPERTIES: readonly (readonly [string, Lamp])[] = [

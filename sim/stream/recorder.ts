@@ -4,7 +4,7 @@ import type { Operation } from "../history/history";
 import { isFaultName } from "../options/names";
 import type { Run } from "../run/run";
 import type { SimulatedNode } from "../world/node";
-import type { Onlooker } from "../world/onlooker";
+import type { Onlooker } from "../world/world";
 import { Dissector } from "./dissector";
 import { keyViews, nodeView } from "./node-views";
 import { type Emit, type FlashView, type NodeView, type StreamEvent, trackOf } from "./stream";

@@ -5,25 +5,25 @@
  */
 import { Configuration, DRIFT_PER_MILLE, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
-import { type Entropy, FLASH_WORN_TEXT, type Gauges, type Trace } from "../../core/ports";
+import type { Limits } from "../../core/limits";
+import { type Cipher, type Entropy, FLASH_WORN_TEXT, type Gauges, type Trace } from "../../core/ports";
 import { speaks } from "../../core/raft/data/levels";
 import { LEADER } from "../../core/raft/data/role";
 import { formatNode, joiningConfiguration } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
 import type { NodePorts } from "../../core/replica/node-ports";
+import type { StateMachine } from "../../core/state-machine";
 import { LsmStore } from "../../core/store/lsm/store";
 import { Store } from "../../core/store/store";
-import { finishStart, takeTurn } from "../flash/charges";
+import { finishStart, type Pace, takeTurn } from "../flash/charges";
 import { SimulatedFlash } from "../flash/simulated-flash";
-import { treeFlashBytes } from "../options/engines";
-import { Links, type MessageFault } from "../options/links";
-import type { WorldOptions } from "../options/world-options";
+import { type TreeLimits, treeFlashBytes } from "../options/engines";
+import { Links, type MessageFault, type NetworkFaults } from "../options/links";
 import { Random } from "../random";
 import { NEXT_BUILD, NEXT_LEVEL, teachNextLevel } from "./builds";
 import { EventQueue } from "./events";
 import { type Datagram, SimulatedNetwork } from "./network";
 import { SimulatedNode } from "./node";
-import type { Onlooker } from "./onlooker";
 import { pathBytesMin, SEAL_BYTES } from "./path-bytes";
 import { writeInPieces } from "./pieces";
 import { Router } from "./router";
@@ -43,6 +43,41 @@ const SECTOR_BYTES = 4096;
 /** Where there are witnesses: of 1000 boards that are formatted to be added, this many are witnesses. */
 const WITNESS_PERMILLE = 400;
 
+/** What a simulated world consists of. */
+export interface WorldOptions {
+	readonly seed: number;
+	readonly nodes: number;
+	/** Number of witnesses, which are the last nodes; default 0. */
+	readonly witnesses?: number;
+	/** Number of further boards, which were formatted to be added. */
+	readonly spares?: number;
+	readonly limits: Limits;
+	readonly flashBytes: number;
+	/** Sector size of the flash, default 4096. */
+	readonly sectorBytes?: number;
+	readonly network: NetworkFaults;
+	/** Settings of the configuration; default off. */
+	readonly leaseMs?: number;
+	readonly driftPerMille?: number;
+	readonly quietAfterMs?: number;
+	/** The level at which the cluster begins; default 1. */
+	readonly level?: number;
+	/** Clocks do not count pauses; the drivers report them. */
+	readonly uncountedPauses?: boolean;
+	/** Priorities by id - 1; default 0. */
+	readonly priorities?: readonly number[];
+	/** Longest election timeout of the configuration; default the usual one. */
+	readonly electionMsMax?: number | undefined;
+	/** The LSM tree of the board with an id, or null for an arena; default arenas. `limits` must have `commandKeys`. */
+	readonly treeOf?: (id: number) => TreeLimits | null;
+	/** If it is given, work takes time, and the nodes start in slices. */
+	readonly pace?: Pace | null;
+	/** If it is given, the cluster has a key, and this seals its frames. */
+	readonly cipher?: Cipher;
+	/** Makes the state machine of a node at each of its starts; default the key-value store. */
+	readonly machine?: () => StateMachine;
+}
+
 /** Observes the world; it hears of things that have already happened. It may throw an error if they are wrong. */
 export interface Watcher {
 	booted(node: SimulatedNode): void;
@@ -53,6 +88,22 @@ export interface Watcher {
 	traced(node: SimulatedNode, event: number, a: number, b: number, c: number): void;
 	/** @param node undefined when a client sent it */
 	struck(fault: MessageFault, node: SimulatedNode | undefined): void;
+}
+
+/** Looks at a world, to show it. It changes nothing and draws no random number, so a seed's run stays the same. */
+export interface Onlooker {
+	/** The node may be different at the next `look`. */
+	touched(node: SimulatedNode): void;
+	/** Called after each event. */
+	look(): void;
+	/**
+	 * A datagram has left.
+	 * @param from and to: ids of nodes, 0 for any other end
+	 * @param flightMs time until it arrives; null if it is lost
+	 */
+	carried(from: number, to: number, bytes: Uint8Array, flightMs: number | null): void;
+	/** A person has caused a fault. @param text a sentence without its subject, which is the node */
+	struck(node: SimulatedNode, text: string): void;
 }
 
 export class World {

@@ -9,9 +9,8 @@ import { mcconfigLine, writeSettings } from "../../build/moddable/sdkconfig";
 import { addTarget, valuesArgument } from "../../build/moddable/target-command";
 import { buildTools, flashTools } from "../../build/moddable/tools";
 import { refused } from "../../terminal/exit";
-import { example } from "../../terminal/help";
+import { example, quoted } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
-import { quoted } from "../../terminal/quoted";
 
 /** In the project. Each build replaces it. */
 const FOLDER = "build/image";

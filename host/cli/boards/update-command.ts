@@ -1,4 +1,5 @@
 /** The command update: gives the boards of a running cluster another firmware, one after the other. */
+import { dirname } from "node:path";
 import type { Command } from "commander";
 import { PHASE_ON_TRIAL } from "../../../core/ports";
 import { BAD_REQUEST, DONE, FORBIDDEN } from "../../../core/reasons";
@@ -9,12 +10,11 @@ import { readLimited } from "../../../platform/node/files/limited-file";
 import { hasApplication, type Image, imageName, imageOf } from "../../admin/update/image";
 import { MemberUpdate, TRIAL_SECONDS_MAX } from "../../admin/update/member-update";
 import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "../../connect/connection";
-import { targetOf } from "../../connect/target";
+import { type Target, targetOf } from "../../connect/target";
 import { failureOf, refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
 import { addId, integer } from "../../terminal/parse";
-import { firmwareFor } from "./program-firmware";
 
 interface Options extends ConnectionOptions {
 	only?: number[];
@@ -31,6 +31,19 @@ const TRIAL_SECONDS = 10;
 const FIRST_MS = 10_000;
 /** No flash chip of a board is larger, and the ELF file of an emulated board has a tenth of it. */
 const FILE_BYTES_MAX = 32 * 1024 * 1024;
+
+const PROGRAM = /\.m?[jt]s$/;
+
+/** @returns the path of a firmware: the given one, or that of a program built for the emulated boards of the target */
+async function firmwareFor(path: string, { boards }: Target): Promise<string> {
+	if (!PROGRAM.test(path)) return path;
+	if (boards === undefined)
+		throw usage(
+			`BAD_IMAGE: ${path} is a program, which only the emulated boards of the local cluster take; for an ESP32, build it and give its xs_esp32.bin`,
+		);
+	const { buildUpdate } = await import("../../launcher/launcher");
+	return buildUpdate(dirname(dirname(boards[0].flash)), path);
+}
 
 function readImage(path: string): Image {
 	const image = imageOf(readLimited(path, FILE_BYTES_MAX, "a firmware"));

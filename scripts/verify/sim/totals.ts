@@ -2,7 +2,7 @@
 
 import { Matrix, ROWS } from "../../../sim/faults/matrix";
 import type { FaultName } from "../../../sim/options/names";
-import type { Report } from "../../../sim/run/report";
+import type { Report } from "../../../sim/run/run";
 import { hashOfRuns } from "../../../sim/run/trace";
 import { NO_SERVICES, type Services } from "../../../sim/world/services";
 

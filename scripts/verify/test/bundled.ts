@@ -9,8 +9,7 @@ import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { beside } from "../../../host/build/beside.mjs";
-import { FOR_NODE } from "../../../host/build/for-node.mjs";
+import { beside, FOR_NODE } from "../../../host/build/for-node.mjs";
 import { BUILD, ROOT } from "../../../host/paths";
 
 const folder = join(BUILD, "bundles");

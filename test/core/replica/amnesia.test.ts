@@ -14,9 +14,8 @@ import { AMNESIA_ROLE } from "../../../core/wire/status";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { TORN_FAULTS } from "../../../sim/flash/simulated-flash";
 import { CALM } from "../../../sim/options/links";
-import type { WorldOptions } from "../../../sim/options/world-options";
 import { Random } from "../../../sim/random";
-import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World } from "../../../sim/world/world";
+import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world";
 
 const WAIT_MS = 60_000;
 

@@ -1,8 +1,7 @@
 /** Programs that use recipes in the simulated world of whole replicas. */
 import assert from "node:assert/strict";
 import { DONE } from "../../../../core/reasons";
-import type { WorldOptions } from "../../../../sim/options/world-options";
-import { World } from "../../../../sim/world/world";
+import { World, type WorldOptions } from "../../../../sim/world/world";
 import { OPTIONS, started } from "../../replica/asked-world";
 import { Program } from "./program";
 
