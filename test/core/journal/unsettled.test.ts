@@ -16,7 +16,7 @@ import { statusOn } from "./ready";
 import { live } from "./steps";
 
 describe("journal on unsettled cells", () => {
-	it("F10: erases a sector again before it programs it, if a power cut interrupted its erase and it reads as blank", () => {
+	it("erases a sector again before it programs it, if a power cut interrupted its erase and it reads as blank", () => {
 		const regions = new Map<string, number>();
 		const regionOf = (layout: Layout, sector: number) => {
 			if (sector < layout.hardStateB) return "hard state A";
@@ -44,7 +44,7 @@ describe("journal on unsettled cells", () => {
 		assert.deepEqual([...regions.keys()].sort(), ["hard state A", "hard state B", "log", "snapshot 0", "snapshot 1"]);
 	});
 
-	it("F10: keeps a vote after power cuts in the first writes of two boots, whatever the cells say later", () => {
+	it("keeps a vote after power cuts in the first writes of two boots, whatever the cells say later", () => {
 		const random = new Random(5);
 		const flash = formatted();
 		opened(flash);
@@ -80,6 +80,25 @@ describe("journal on unsettled cells", () => {
 		flash.bytes.fill(0xff, faded, faded + whole.length);
 		opened(flash).writeHardState(7, 2, 1);
 		if (flash.bytes[hidden] === 0xff) flash.bytes.set(bytes, hidden);
+		assert.equal(opened(flash).votedFor, 2);
+	});
+
+	it("never programs a torn slot of the hard state again, although the slots before it read as blank", () => {
+		const flash = formatted();
+		opened(flash);
+		const ahead = flash.copy();
+		const programs: number[] = [];
+		const program = ahead.program.bind(ahead);
+		ahead.program = (offset, ...bytes) => {
+			programs.push(offset);
+			program(offset, ...bytes);
+		};
+		opened(ahead).writeHardState(6, 1, 1);
+		// The slot of the vote in copy A. The next boot would take it for its own vote.
+		const torn = programs[programs.length - 2];
+		flash.bytes[torn] = 0;
+		opened(flash).writeHardState(7, 2, 1);
+		assert.deepEqual([...flash.bytes.subarray(torn, torn + 4)], [0, 0xff, 0xff, 0xff]);
 		assert.equal(opened(flash).votedFor, 2);
 	});
 
