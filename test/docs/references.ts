@@ -1,14 +1,8 @@
 /** Reads the pages of `docs`, for the tests that compare them with the code. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const ROOT = join(import.meta.dirname, "../..");
-
-export const SCENARIOS: ReadonlySet<string> = new Set(
-	readdirSync(join(ROOT, "test/scenarios"))
-		.filter((name) => name.endsWith(".txt"))
-		.map((name) => name.slice(0, -4)),
-);
 
 export function page(name: string): string {
 	return readFileSync(join(ROOT, "docs", name), "utf8");
