@@ -14,9 +14,8 @@ import { AMNESIA_ROLE } from "../../../core/wire/status";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { TORN_FAULTS } from "../../../sim/flash/simulated-flash";
 import { CALM } from "../../../sim/options/links";
-import type { WorldOptions } from "../../../sim/options/world-options";
 import { Random } from "../../../sim/random";
-import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World } from "../../../sim/world/world";
+import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world";
 
 const WAIT_MS = 60_000;
 
@@ -130,7 +129,7 @@ describe("a node that may have forgotten a promise", () => {
 		cluster.await(() => cluster.members() === "1.1 2.3 3.1", "node 2 does not return again");
 	});
 
-	it("finds its note behind one that the flash lost (seed 816001)", () => {
+	it("finds its note behind one that the flash lost", () => {
 		const cluster = new Cluster(3);
 		const { world } = cluster;
 		const node = cluster.follower();
@@ -197,7 +196,7 @@ describe("a node that may have forgotten a promise", () => {
 		cluster.await(() => cluster.members().split(" ").includes(`${node.id}.2`), "the next leader gives no vote");
 	});
 
-	it("writes nothing while there is no majority without it (flash fault 42)", () => {
+	it("writes nothing while there is no majority without it", () => {
 		const cluster = new Cluster(3);
 		const forgetful = cluster.world.nodes.slice(0, 2);
 		for (const node of forgetful) cluster.forget(node);
