@@ -81,7 +81,9 @@ describe("balsa lock and elect", () => {
 		const write = `${example} | ${process.execPath} ${COMMAND} ${words}`;
 		const file = join(cluster.folder, "written");
 		const script = `${write} >${file}; ${process.execPath} ${COMMAND} delete "$BALSA_KEY" ${to.join(" ")} >/dev/null; ${write} >>${file}`;
-		assert.equal((await run("lock", "job", "--", "sh", "-c", script)).code, 0);
+		// The holder looks for its key after a third of the time, and would then end the script that has deleted it.
+		const { code, error } = await run("lock", "--ttl", "1800", "job", "--", "sh", "-c", script);
+		assert.equal(code, 0, error);
 		assert.match(readFileSync(file, "utf8"), /^SUCCESS\n[^F]*FAILURE\n/);
 	});
 
