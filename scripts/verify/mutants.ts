@@ -12,6 +12,7 @@ import { type Mutant, MutantDrift } from "./mutants/mutant";
 import { printTable, type Row, summary } from "./mutants/report";
 import { Results, STAGES, type Stage } from "./mutants/results";
 import { Judge, SourceFails } from "./mutants/runner";
+import { TRANSLATOR_MUTANTS } from "./mutants/translator";
 
 interface Options {
 	readonly only?: string[];
@@ -24,6 +25,7 @@ interface Options {
 	readonly json: boolean;
 	readonly list: boolean;
 	readonly record: boolean;
+	readonly translator: boolean;
 }
 
 function number(text: string): number {
@@ -40,7 +42,7 @@ function stages(text: string): Stage[] {
 }
 
 function parse(): Options {
-	return new Command("npm run mutants --")
+	const options = new Command("npm run mutants --")
 		.description("Puts known mistakes into the source, and shows which test notices each one.")
 		.option("--only <ids>", "only these mutants, or all of a pitfall: 15,17b", (text) => text.split(","))
 		.option("--folder <path>", "only mutants that change a file in this folder: core/raft")
@@ -50,17 +52,21 @@ function parse(): Options {
 		.option("--simulator-alone", "the same as --stages simulator", false)
 		.option("--jobs <count>", "number of mutants at the same time", number, availableParallelism())
 		.option("--json", "print the table as JSON", false)
+		.option("--translator", "the mutants of the translator to C, one at a time; --only takes a pattern of names", false)
 		.option("--record", "note the test that catches each mutant, so that it runs first from now on", false)
 		.option("--list", "only print the catalogue", false)
 		.parse()
 		.opts<Options>();
+	return options.translator ? { ...options, stages: ["tests"], simulatorAlone: false, jobs: 1 } : options;
 }
 
-function chosen({ only, folder }: Options): Mutant[] {
+function chosen({ only, folder, translator }: Options): Mutant[] {
 	const isNamed = ({ id }: Mutant) => only?.some((name) => id === name || id.replace(/[a-z]$/, "") === name) ?? true;
 	const isThere = (mutant: Mutant) =>
 		folder === undefined || [...mutate(mutant).keys()].some((path) => path.startsWith(`${folder}/`));
-	const found = MUTANTS.filter((mutant) => isNamed(mutant) && isThere(mutant));
+	const found = translator
+		? TRANSLATOR_MUTANTS.filter(({ name }) => new RegExp(only?.join(",") ?? "").test(name))
+		: MUTANTS.filter((mutant) => isNamed(mutant) && isThere(mutant));
 	if (found.length === 0) throw new MutantDrift(`no such mutant: ${[only, folder].flat().join(" ")}`);
 	return found;
 }

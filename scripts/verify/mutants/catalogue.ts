@@ -41,6 +41,7 @@ import { STATE_MUTANTS } from "./storage/states";
 import { STORAGE_MUTANTS } from "./storage/storage";
 import { TREE_MUTANTS } from "./storage/trees";
 import { WORK_MUTANTS } from "./storage/work";
+import { TRANSLATOR_MUTANTS } from "./translator";
 
 /** Pitfalls are numbered from 1. */
 const ROWS = 74;
@@ -99,7 +100,7 @@ export function checkCatalogue(): void {
 	if (ids.size !== MUTANTS.length) throw new MutantDrift("two mutants have one id");
 	const rows = new Set(MUTANTS.map(rowOf));
 	for (let row = 1; row <= ROWS; row++) if (!rows.has(row)) throw new MutantDrift(`pitfall ${row} is forgotten`);
-	const drifted = MUTANTS.flatMap((mutant) => {
+	const drifted = [...MUTANTS, ...TRANSLATOR_MUTANTS].flatMap((mutant) => {
 		try {
 			mutate(mutant);
 			return [];

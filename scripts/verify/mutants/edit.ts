@@ -1,4 +1,5 @@
 /** Applies the edits of mutants to the sources. The core itself knows nothing of them. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { getBindingIdentifiers, type Node } from "@babel/types";
 import { explainFind, explainName, explainNames } from "./drift";
@@ -13,7 +14,7 @@ import {
 	search,
 	walk,
 } from "./fragment";
-import { type Edit, type Mutant, MutantDrift, ROOT } from "./mutant";
+import { type Edit, type Mutant, MutantDrift, ROOT, type TextEdit } from "./mutant";
 import { type Place, readSources, type Sources } from "./sources";
 
 const CORE = readSources("core");
@@ -31,12 +32,19 @@ interface Splice {
  */
 export function mutate({ id, edits }: Mutant, sources = CORE): Map<string, string> {
 	try {
+		if ("path" in edits) return replaceText(edits);
 		if (edits.length === 0) throw new MutantDrift("there is no edit");
 		return applyEdits(edits, sources);
 	} catch (error) {
 		if (error instanceof MutantDrift) throw new MutantDrift(`mutant ${id}: ${error.message}`);
 		throw error;
 	}
+}
+
+function replaceText({ from, path, to }: TextEdit): Map<string, string> {
+	const parts = readFileSync(join(ROOT, path), "utf8").split(from);
+	if (parts.length !== 2) throw new MutantDrift(`${path} has this text ${parts.length - 1} times:\n\t${from}`);
+	return new Map([[path, parts.join(to)]]);
 }
 
 /** @throws {MutantDrift} if an edit does not fit the source */

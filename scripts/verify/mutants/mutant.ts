@@ -29,6 +29,13 @@ export interface Edit {
 	readonly replace: string;
 }
 
+/** A change outside the core, also of C: `from` stands exactly once in the file. */
+export interface TextEdit {
+	readonly path: string;
+	readonly from: string;
+	readonly to: string;
+}
+
 export interface Mutant {
 	/** The pitfall's number, with a letter for another way to make the mistake: "15", "15b". */
 	readonly id: string;
@@ -36,7 +43,7 @@ export interface Mutant {
 	readonly oracle: Oracle;
 	/** Why this is the mistake of that pitfall. */
 	readonly why: string;
-	readonly edits: readonly Edit[];
+	readonly edits: readonly Edit[] | TextEdit;
 }
 
 /** The number of the mutant's pitfall. */

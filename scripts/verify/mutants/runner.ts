@@ -4,7 +4,7 @@ import type { Bundle } from "./bundle";
 import type { Killer } from "./killers";
 import type { Mutant } from "./mutant";
 import type { Found, Results, Stage, Verdict } from "./results";
-import { bundleTests, runTests, scenarios, type TestProgram, unitTests } from "./tests";
+import { bundleTests, runTests, runTestsInCopy, scenarios, type TestProgram, unitTests } from "./tests";
 import { bundleExploration, bundleSimulator, look } from "./worlds";
 
 /** Number of seeds after which the simulator's verdict is saved, so that an interrupted run continues from there. */
@@ -37,7 +37,7 @@ export class Judge {
 	private readonly results: Results;
 	private readonly killers: Map<string, Killer>;
 	/** By the name of a program: its verdict on the source without any mutant. */
-	private readonly clean = new Map<string, Promise<Verdict>>();
+	private readonly clean = new Map<string, Promise<Found>>();
 
 	/** @param killers by the id of their mutant; the judge adds those that it finds */
 	constructor(plan: Plan, results: Results, killers: Map<string, Killer>) {
@@ -78,6 +78,7 @@ export class Judge {
 
 	private programs(stage: Stage, mutant: Mutant): Program[] {
 		const { plan, results } = this;
+		if ("path" in mutant.edits) return stage === "tests" ? [translatorTests(mutant)] : [];
 		if (stage === "simulator") return [{ stage, name: stage, ask: (asked) => askSimulator(asked, plan, results) }];
 		if (stage === "exploration") return [{ stage, name: stage, ask: (asked) => askExploration(asked, results) }];
 		return testsOf(stage, mutant).map((tests) => this.testing(stage, tests));
@@ -101,12 +102,17 @@ interface Program {
 	readonly stage: Stage;
 	readonly name: string;
 	/** @param mutant undefined for the unchanged source */
-	readonly ask: (mutant: Mutant | undefined) => Promise<Verdict>;
+	readonly ask: (mutant: Mutant | undefined) => Promise<Found>;
 }
 
 function testsOf(stage: Stage, mutant: Mutant): TestProgram[] {
 	if (stage === "scenarios") return [scenarios()];
 	return stage === "tests" ? unitTests(mutant) : [];
+}
+
+function translatorTests(mutant: Mutant): Program {
+	const name = `test/host/build/translator${mutant.name.startsWith("natives: ") ? "/natives.test.ts" : ""}`;
+	return { stage: "tests", name, ask: (asked) => runTestsInCopy(asked, name) };
 }
 
 const UNSEEN: Verdict = { fingerprint: "", caught: null, count: 0, seconds: 0 };

@@ -1,10 +1,11 @@
-/** Runs the scenarios and the unit tests as programs; each is a child process with mocha. */
+/** Runs the scenarios and the tests as programs; each is a child process with mocha. */
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run, type ToolResult } from "../../../host/system/process";
 import { type Bundle, bundle, runBundle } from "./bundle";
 import { mutate } from "./edit";
-import { type Mutant, ROOT, rowOf } from "./mutant";
+import { type Mutant, MutantDrift, ROOT, rowOf } from "./mutant";
 import type { Found } from "./results";
 
 /** Folders of `test/core`, in the order in which they run; the folder of the mutant's file comes first. */
@@ -19,9 +20,14 @@ const FOLDERS = [
 	"client/recipes",
 	"application",
 ] as const;
+const MOCHA = join(ROOT, "node_modules/mocha/bin/mocha.js");
 const SCENARIOS = "test/core/raft/scenario.test.ts";
 /** Tests of a folder that take this long will never end: the slowest takes ten seconds on an idle machine. */
 const SILENCE_SECONDS = 400;
+/** Always the same folder, so that the engine is compiled only once. It holds one mutant at a time. */
+const COPY = join(ROOT, "build/translator-mutants");
+const COPIED = ["core", "host", "platform", "scripts", "sim", "test", "package.json", "tsconfig.json", ".mocharc.json"];
+const COPY_MS = 1_800_000;
 
 export interface TestProgram {
 	readonly name: string;
@@ -78,31 +84,55 @@ interface Failure {
 export async function runTests(mutant: Mutant | undefined, program: TestProgram, built: Bundle): Promise<Found> {
 	const report = built.path.replace(/\.mjs$/, ".json");
 	rmSync(report, { force: true });
-	const mocha = join(ROOT, "node_modules/mocha/bin/mocha.js");
 	const ended = await runBundle(
 		[
-			...[mocha, "--no-config", "--exit", "--bail", "--timeout=0"],
+			...[MOCHA, "--no-config", "--exit", "--bail", "--timeout=0"],
 			...(program.only === undefined ? [] : [`--fgrep=${program.only}`]),
 			...["--reporter=json", "--reporter-option", `output=${report}`, built.path],
 		],
 		SILENCE_SECONDS,
 		mutant === undefined ? {} : { BALSA_FIRST_SCENARIOS: `p${String(rowOf(mutant)).padStart(2, "0")}-` },
 	);
+	return foundBy(program.name, ended, report);
+}
+
+/** Runs tests in a copy of the sources, because a bundle cannot hold a mistake of C or of the build. */
+export async function runTestsInCopy(mutant: Mutant | undefined, tests: string): Promise<Found> {
+	mkdirSync(join(COPY, "build"), { recursive: true });
+	for (const path of COPIED) {
+		rmSync(join(COPY, path), { recursive: true, force: true });
+		cpSync(join(ROOT, path), join(COPY, path), { recursive: true });
+	}
+	for (const path of ["node_modules", "build/vendor"])
+		if (!existsSync(join(COPY, path))) symlinkSync(join(ROOT, path), join(COPY, path));
+	for (const [path, text] of mutant === undefined ? [] : mutate(mutant)) writeFileSync(join(COPY, path), text);
+	const report = join(COPY, "report.json");
+	rmSync(report, { force: true });
+	const words = [MOCHA, "--bail", "--reporter=json", "--reporter-option", `output=${report}`, tests];
+	const found = foundBy(tests, await run(process.execPath, words, { cwd: COPY, timeoutMs: COPY_MS }), report);
+	// The compiler is no test.
+	if (mutant !== undefined && found.caught?.includes("gcc failed"))
+		throw new MutantDrift(`mutant ${mutant.id} does not compile: ${found.caught}`);
+	return found;
+}
+
+/** @param report path of mocha's report in JSON */
+function foundBy(name: string, ended: ToolResult, report: string): Found {
 	if (ended.code === 0) return { caught: null, count: 0 };
-	if (ended.isTimedOut) return { caught: `${program.name}: no end within ${SILENCE_SECONDS} seconds`, count: 0 };
+	if (ended.isTimedOut) return { caught: `${name}: no end in time`, count: 0 };
 	let failures: Failure[] = [];
 	try {
 		failures = JSON.parse(readFileSync(report, "utf8")).failures;
 	} catch {
 		// There is no report: the program died before its end.
 	}
-	if (failures.length === 0) return { caught: `${program.name}: ${lastLine(ended.output)}`, count: 0 };
+	if (failures.length === 0) return { caught: `${name}: ${lastLine(ended.output)}`, count: 0 };
 	const [{ err, fullTitle }] = failures;
 	const caught =
-		program.name === "scenarios"
+		name === "scenarios"
 			? fullTitle.replace("scenarios ", "scenario ")
 			: `${fullTitle}: ${(err.message ?? "").split("\n")[0]}`;
-	return { caught, count: 0, killer: { program: program.name, title: fullTitle } };
+	return { caught, count: 0, killer: { program: name, title: fullTitle } };
 }
 
 function lastLine(output: string): string {

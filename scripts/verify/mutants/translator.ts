@@ -1,20 +1,9 @@
-/** Mistakes that a translator of this kind could have. Each replaces a text that stands exactly once in its file. */
-
-export interface TranslatorMutant {
-	readonly name: string;
-	readonly path: string;
-	readonly from: string;
-	readonly to: string;
-}
+/** Mistakes that the translator to C and its runtimes could have. */
+import type { Mutant } from "./mutant";
 
 const inFolder =
 	(folder: string) =>
-	(name: string, file: string, from: string, to = ""): TranslatorMutant => ({
-		name,
-		path: `${folder}/${file}`,
-		from,
-		to,
-	});
+	(name: string, file: string, from: string, to = "") => ({ name, edits: { path: `${folder}/${file}`, from, to } });
 const translator = inFolder("host/build/translator");
 const shared = inFolder("platform/native/translated");
 const runtime = inFolder("platform/qemu/translated");
@@ -164,10 +153,11 @@ const NATIVES = [
 	natives("natives: a constructor is replaced", "declarations.ts", ' && !has(statement, "ThisExpression")'),
 ];
 
-export const TRANSLATOR_MUTANTS: readonly TranslatorMutant[] = [
-	...SAFE_POINTS,
-	...DATA_FLOW,
-	...OPERATORS,
-	...RUNTIME,
-	...NATIVES,
-];
+export const TRANSLATOR_MUTANTS: readonly Mutant[] = [SAFE_POINTS, DATA_FLOW, OPERATORS, RUNTIME, NATIVES]
+	.flat()
+	.map((mutant, at) => ({
+		...mutant,
+		id: `t${at + 1}`,
+		oracle: "S4",
+		why: "the C does not do what the bytecode does",
+	}));
