@@ -15,7 +15,7 @@ import { MemoryFlash } from "../flash/memory-flash";
 import { Random } from "../random";
 import type { Meter } from "./run";
 
-export const KEY_BYTES = 9;
+const KEY_BYTES = 9;
 /** With its key and both heads a pair has 14 to 64 bytes, and 39 on average: 10,000 of them are nearly 384 KiB. */
 const VALUE_BYTES_MIN = 3;
 const VALUE_BYTES_MAX = 52;
@@ -24,8 +24,8 @@ const SECTORS = PROFILE_F.treeSectors ?? 0;
 /** A prime, so that the keys are created in an order that is not their own. */
 const STRIDE = 5003;
 
-/** The keys of the benchmark: all once, and then at random. Other stores are measured with the same ones. */
-export class KeyDraw {
+/** The keys of the benchmark: all once, and then at random. */
+class KeyDraw {
 	readonly key = new Uint8Array([0x6b, 0x65, 0x79, 0x2f, 0, 0, 0, 0, 0]);
 	valueBytes = 0;
 	private readonly keys: number;
