@@ -24,7 +24,7 @@ export class Copy {
 		const { applier, machine, raft, work } = member;
 		if (!(machine instanceof Store) || work.isMidway || machine.revision < this.revision) return null;
 		// A boot begins with the last snapshot, whose values may be days old.
-		if (applier.isReplaying || raft.isBlank || raft.isWitness || raft.slots.refusal.reason !== DONE) return null;
+		if (applier.isReplaying || raft.isBlank || raft.isWitness || raft.refusal.reason !== DONE) return null;
 		this.revision = machine.revision;
 		return machine;
 	}

@@ -11,16 +11,16 @@ import { sendAppends } from "./rules/replicate";
 
 /** What a platform does with effects. */
 export interface Driver {
-	/** Sends each message that `outbox.take(persistence.durableSequence)` gives. */
+	/** Sends each message that `Raft.takeSend` gives. */
 	readonly sender: { send(): void };
 	/**
-	 * Takes the pending write with `persistence.take`, stores it, and reports it with `Raft.persisted`.
+	 * Takes the pending write with `Raft.takeWrite`, stores it, and reports it with `Raft.persisted`.
 	 * @returns false if the write is not durable yet; `Raft.persisted` is then called later
 	 */
 	readonly writer: { write(): boolean };
 	/** Applies entries up to `Raft.applicableIndex`. @returns true if something was applied */
 	readonly applier: { apply(): boolean };
-	/** Looks up again which node has which slot. Called when `slots.changed` is true; clears it. */
+	/** Looks up again which node has which slot. Called when `slots.changed` is true; calls `Raft.slotsSeen`. */
 	refreshSlots(): void;
 	/** Takes the completions of calls that `Raft.takeCompletion` gives. */
 	takeCompletions(): void;

@@ -5,10 +5,8 @@
  * draws the layers below.
  */
 import { assert } from "../assert";
-import type { Configuration } from "../configuration";
+import { type Configuration, NOBODY } from "../configuration";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES } from "../entry";
-import type { Limits } from "../limits";
-import type { Trace } from "../ports";
 import {
 	BUSY,
 	DONE,
@@ -20,46 +18,47 @@ import {
 	TRANSFERRING,
 } from "../reasons";
 import { advanceCommit } from "./commit";
-import type { ConfigurationEncoding } from "./data/change";
 import { INDEX_LAST } from "./data/claims";
 import type { Message } from "./data/messages";
 import { NO_CALL, STORAGE_RESERVE_BYTES } from "./data/proposals";
 import { CANDIDATE, LEADER } from "./data/role";
+import { noteFaulty } from "./faulty";
+import { drain, firstDrainOrder, followDrainOrder } from "./hand-over";
 import { onChunkStored, onSnapshotInstalled, onSnapshotRejected } from "./handlers/on-snapshot";
 import { receive } from "./receive";
-import { countOwnVote } from "./roles";
+import { noteShared, noteStates } from "./refusal";
+import { askForVote, countOwnVote } from "./roles";
+import { changeConfiguration } from "./rules/change";
+import { haveAsked, ignore } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
-import { servesFromLease } from "./rules/lease";
+import { heldSinceMs, servesFromLease } from "./rules/lease";
 import { hasEntries } from "./rules/levels";
 import { refreshMembership } from "./rules/membership";
+import { admitOne } from "./rules/pace";
+import { admitUnknownPeer } from "./rules/peers";
 import { wakeGroup } from "./rules/quiescence";
 import { releaseReads } from "./rules/read-index";
-import { restartElectionTimer } from "./rules/timers";
-import { RaftState } from "./state";
+import { requestChunk } from "./rules/send";
+import { askForState } from "./rules/snapshot";
+import { askAgain, offerSnapshot } from "./rules/snapshot-source";
+import { paused, restartElectionTimer } from "./rules/timers";
+import { transferLeadership } from "./rules/transfer";
+import { type RaftOptions, RaftState } from "./state";
 import { checkQuorum, heartbeat, onElectionTimeout } from "./tick";
 
 export class Raft extends RaftState {
-	/** See `RaftState`. */
-	constructor(
-		limits: Limits,
-		configuration: Configuration,
-		id: number,
-		incarnation: number,
-		seed: number,
-		encoding: ConfigurationEncoding,
-		trace: Trace,
-		isWitness = false,
-	) {
-		super(limits, configuration, id, incarnation, seed, encoding, trace, isWitness);
+	constructor(options: RaftOptions) {
+		super(options);
 		refreshMembership(this);
 	}
 
 	/** Starts the node as a follower. Recover what the journal holds before this (recovery.ts). */
-	start(nowMs: number): void {
+	start(nowMs: number, bootEpoch = 0): void {
 		assert(this.log.lastIndex >= this.snapshot.index, "the journal ends before its snapshot");
 		assert(this.term >= this.log.lastTerm, "the hard state is older than the log");
 		this.persistence.start(this.log.lastIndex);
-		this.slots.claims.startTerm = this.term;
+		this.claims.startTerm = this.term;
+		this.drainOrder = firstDrainOrder(bootEpoch);
 		this.nowMs = nowMs;
 		// The node may have heard a leader just before it restarted. It must keep its promise not to vote (pitfall 41).
 		if (this.configuration.leaseMs > 0) this.noVoteUntilMs = nowMs + this.configuration.electionMsMin;
@@ -88,6 +87,16 @@ export class Raft extends RaftState {
 		if (this.role !== LEADER) return this.electionDeadlineMs;
 		if (this.quorumDeadlineMs < this.heartbeatDeadlineMs) return this.quorumDeadlineMs;
 		return this.heartbeatDeadlineMs;
+	}
+
+	/** Reports that time has passed that the clock did not count. */
+	paused(): void {
+		paused(this);
+	}
+
+	/** @returns when the leader opened the latest round that a quorum has answered; -Infinity if it remembers none */
+	heldSinceMs(): number {
+		return heldSinceMs(this);
 	}
 
 	// Inputs.
@@ -152,7 +161,50 @@ export class Raft extends RaftState {
 		return this.role === LEADER ? this.read(call) : addFollowerRead(this, call);
 	}
 
+	/** Lets the next proposal pass while writers wait for a slow member. */
+	admitNextProposal(): void {
+		admitOne(this);
+	}
+
+	// An operator's orders: rules/change.ts, rules/transfer.ts and hand-over.ts explain them.
+
+	changeConfiguration(next: Configuration, expectedIndex: number, call: number): number {
+		return changeConfiguration(this, next, expectedIndex, call);
+	}
+
+	transferLeadership(target: number, call: number): number {
+		return transferLeadership(this, target, call);
+	}
+
+	drain(): void {
+		drain(this, true);
+	}
+
+	followDrainOrder(order: number): number {
+		return followDrainOrder(this, order);
+	}
+
 	// Durability.
+
+	/** Takes all changes since the last write to `write`. @returns false while a write is under way */
+	takeWrite(): boolean {
+		return this.persistence.take(this.term, this.votedFor, this.log);
+	}
+
+	/** Sets the bytes of entries that the journal is sure to have room for. Call it after each write and erase. */
+	setStorageBytes(bytes: number): void {
+		this.storageBytes = bytes;
+	}
+
+	/** Sets how many terms the log may hold by now. */
+	limitTerms(limit: number): void {
+		this.log.terms.limit = limit;
+	}
+
+	/** Sets the first entry after the snapshot that has rotted; Infinity if all are whole. */
+	setFaulty(index: number): void {
+		noteFaulty(this, index);
+	}
 
 	/**
 	 * Reports that a write is durable.
@@ -198,7 +250,17 @@ export class Raft extends RaftState {
 		else if (this.followerReads.count > 0) releaseFollowerReads(this);
 	}
 
+	/** Reports that the state machine has gone back to the snapshot at `index`, and needs the later entries again. */
+	stateRewound(index: number): void {
+		this.appliedIndex = index;
+	}
+
 	// Effects.
+
+	/** The outbox must not be empty. @returns the row of its first message that need not wait, or NO_SEND */
+	takeSend(): number {
+		return this.outbox.take(this.persistence.durableSequence);
+	}
 
 	/** @returns true if a completion was taken to `completion`: its `call`, `reason` and, for a read, `index` */
 	takeCompletion(): boolean {
@@ -213,6 +275,18 @@ export class Raft extends RaftState {
 	snapshotTaken(index: number, term: number, size: number, hash: number): void {
 		assert(index <= this.appliedIndex && index >= this.snapshot.index, "a snapshot of unapplied entries");
 		this.snapshot.set(index, term, size, hash);
+	}
+
+	/** Names the stream that peers get of the snapshot, if that differs from its slot. @param hash 0 while it is unknown */
+	nameSnapshotStream(size: number, hash: number): void {
+		this.snapshot.size = size;
+		this.snapshot.hash = hash;
+	}
+
+	/** Names what a witness gets of the snapshot. */
+	nameWithheldSnapshot(size: number, hash: number): void {
+		this.snapshot.withheldSize = size;
+		this.snapshot.withheldHash = hash;
 	}
 
 	/** Reports that the journal no longer holds the entries up to `index`. The snapshot covers them. */
@@ -245,5 +319,122 @@ export class Raft extends RaftState {
 	 */
 	snapshotRefused(): void {
 		onSnapshotRejected(this);
+	}
+
+	/** Counts a message that the caller has found to make no sense. */
+	countNonsense(message: Message): void {
+		ignore(this, message);
+	}
+
+	/** Asks the leader for any snapshot. */
+	askForSnapshot(): void {
+		requestChunk(this, this.leader, this.answeredRound, 0, 0);
+	}
+
+	/** Offers the snapshot to a member that hears no leader and has lost the entry at `index`. */
+	offerSnapshot(slot: number, index: number): void {
+		offerSnapshot(this, slot, index);
+	}
+
+	/** Asks once more for the next chunk of an offered snapshot. @returns false if none comes in */
+	pursueOffer(): boolean {
+		return askAgain(this);
+	}
+
+	// States that differ (refusal.ts).
+
+	/** @param takesLeadersState true if the leader's state must replace this node's. The others are as for `noteStates` */
+	statesCompared(others: number, agreeing: number, isOdd: boolean, takesLeadersState: boolean): void {
+		this.incoming.replacesState = takesLeadersState;
+		noteStates(this, others, agreeing, isOdd);
+	}
+
+	/** Asks the leader for its state at `index` or later. */
+	askForState(index: number): void {
+		askForState(this, index);
+	}
+
+	/** @returns true if a member has asked for a later state than the snapshot has, and this node has applied that far */
+	takeSnapshotWish(): boolean {
+		const { index, wantedIndex } = this.snapshot;
+		this.snapshot.wantedIndex = 0;
+		return wantedIndex > index && wantedIndex <= this.appliedIndex;
+	}
+
+	// Peers. The caller asks them questions below consensus, and reports their answers (rules/credibility.ts).
+
+	/** @returns the slot for a message's sender that no configuration has; NOBODY if the node does not admit it */
+	admitUnknownPeer(kind: number, id: number, incarnation: number): number {
+		return admitUnknownPeer(this, kind, id, incarnation);
+	}
+
+	/** Makes `moveEffects` call `Driver.refreshSlots`. */
+	slotsChanged(): void {
+		this.slots.changed = true;
+	}
+
+	slotsSeen(): void {
+		this.slots.changed = false;
+		this.findSuccessor();
+	}
+
+	/** Has the caller ask a member, at most once until `forgetQuestions`. */
+	wantAnswer(slot: number): void {
+		haveAsked(this, slot);
+	}
+
+	/** Notes a question that the caller is about to ask. @returns false if the member was asked since `forgetQuestions` */
+	noteQuestion(slot: number): boolean {
+		const { asks } = this.claims;
+		this.claims.asks |= 1 << slot;
+		return this.claims.asks !== asks;
+	}
+
+	forgetQuestions(): void {
+		this.claims.asks = 0;
+	}
+
+	/** @param difference OTHER_LIMITS or OTHER_MEMBERS; 0 if the node with this id shares both */
+	sharedCompared(id: number, difference: number): void {
+		noteShared(this, id, difference);
+	}
+
+	logConfirmed(slot: number, term: number, lastIndex: number): void {
+		this.claims.confirm(slot, term, lastIndex);
+	}
+
+	bootConfirmed(slot: number, boot: number): void {
+		this.claims.confirmBoot(slot, boot);
+	}
+
+	/** Makes the node vote with nobody until members confirm their boots again. */
+	forgetBoots(): void {
+		this.claims.forgetBoots();
+	}
+
+	/** Asks a member that has just answered for its vote, if this node is a candidate and lacks it. */
+	askForVote(slot: number): void {
+		askForVote(this, slot);
+	}
+
+	// What keeps a cluster awake (rules/quiescence.ts).
+
+	wake(): void {
+		wakeGroup(this);
+	}
+
+	stayAwakeFor(leases: { readonly count: number }): void {
+		this.quiescence.leases = leases;
+	}
+
+	setWaitingWatches(count: number): void {
+		this.quiescence.watches = count;
+	}
+
+	/** @returns the slot of a learner that is to replace its earlier incarnation, or NOBODY. The node stays awake for one */
+	findSuccessor(): number {
+		const slot = this.configuration.successor();
+		this.quiescence.hasSuccessor = slot !== NOBODY;
+		return slot;
 	}
 }

@@ -3,7 +3,8 @@
  * written.
  */
 import { assert } from "../assert";
-import { takeConfiguration } from "./rules/membership";
+import type { Configuration } from "../configuration";
+import { replaceConfiguration, takeConfiguration } from "./rules/membership";
 import type { RaftState } from "./state";
 
 /** Restores the verified snapshot: all entries up to `index` are committed and applied. */
@@ -51,4 +52,22 @@ export function recoverConfiguration(node: RaftState, bytes: Uint8Array, offset:
 export function recoverHardState(node: RaftState, term: number, votedFor: number): void {
 	node.term = term;
 	node.votedFor = votedFor;
+}
+
+// Later, when a repair has made entries readable that the start could not read.
+
+/** Goes back to the configuration of the snapshot. */
+export function rewindConfiguration(node: RaftState, snapshot: Configuration): void {
+	replaceConfiguration(node, snapshot, node.snapshot.index, false);
+}
+
+/** Brings the next configuration of the log into force again, if this node can use it. */
+export function replayConfiguration(
+	node: RaftState,
+	index: number,
+	bytes: Uint8Array,
+	offset: number,
+	length: number,
+): void {
+	takeConfiguration(node, index, bytes, offset, length);
 }

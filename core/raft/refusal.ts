@@ -25,7 +25,7 @@ import type { RaftState } from "./state";
  * @param difference OTHER_LIMITS or OTHER_MEMBERS; 0 if the other node shares it all
  */
 export function noteShared(node: RaftState, id: number, difference: number): void {
-	const { refusal } = node.slots;
+	const { refusal } = node;
 	if (refusal.note(id, difference) && difference !== 0) node.trace.event(EVENT_DIFFERS, id, difference, 0);
 	const differing = refusal.countNodes(true);
 	const agreeing = refusal.countNodes(false);
@@ -40,8 +40,7 @@ export function noteShared(node: RaftState, id: number, difference: number): voi
  * @param isOdd true if this node's state differs from that of most members
  */
 export function noteStates(node: RaftState, others: number, agreeing: number, isOdd: boolean): void {
-	const { slots, trace } = node;
-	const { refusal } = slots;
+	const { refusal, slots, trace } = node;
 	let differing = 0;
 	for (let slot = 0; slot < slots.count; slot++) {
 		const bit = 1 << slot;
@@ -56,7 +55,7 @@ export function noteStates(node: RaftState, others: number, agreeing: number, is
 
 /** Sets why the node stands back from now on, or 0 if it serves. The two counts of nodes are for the trace. */
 function setRefusal(node: RaftState, reason: number, differing: number, agreeing: number): void {
-	const { refusal } = node.slots;
+	const { refusal } = node;
 	if (refusal.reason === reason) return;
 	refusal.reason = reason;
 	node.trace.event(EVENT_REFUSAL, reason, differing, agreeing);

@@ -231,7 +231,7 @@ function becomeLeader(node: RaftState): void {
 	node.round = 1;
 	node.reads.reset();
 	node.lease.reset();
-	node.change.levels.reset();
+	node.levels.reset();
 	node.lease.opened(node.round, node.nowMs);
 	node.transfer.stableSinceMs = node.nowMs;
 	setPeers(node);

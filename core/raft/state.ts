@@ -1,6 +1,6 @@
 /**
  * The state of one node, without behaviour. Each block has an owner: the file that writes it. Every file may read all
- * of it.
+ * of it. Outside core/raft, only the files of the top layer change it (test/core/raft/facade.test.ts).
  *
  * The layers of core/raft, from the ground up; imports point down only (test/architecture.test.ts):
  *
@@ -18,10 +18,12 @@ import { ENTRY_HEADER_BYTES } from "../entry";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
 import type { Trace } from "../ports";
 import { Change, type ConfigurationEncoding } from "./data/change";
+import { Claims } from "./data/claims";
 import { Completions } from "./data/completions";
 import { COUNTERS } from "./data/counters";
 import { FollowerReads } from "./data/follower-reads";
 import { Lease } from "./data/lease";
+import { BUILD, type Build, Levels } from "./data/levels";
 import { Log } from "./data/log";
 import { Outbox } from "./data/outbox";
 import { PeerSlots } from "./data/peer-slots";
@@ -32,16 +34,35 @@ import { Quiescence } from "./data/quiescence";
 import { Voters } from "./data/quorum";
 import { Random } from "./data/random";
 import { Reads } from "./data/reads";
+import { Refusal } from "./data/refusal";
 import { FOLLOWER } from "./data/role";
 import { IncomingSnapshot, OwnSnapshot } from "./data/snapshots";
 import { Transfer } from "./data/transfer";
+
+/** What a node starts from. */
+export interface RaftOptions {
+	readonly limits: Limits;
+	/** That of the latest snapshot, members in ascending order from slot 0 on. The node copies it. */
+	readonly configuration: Configuration;
+	/** Of this node, whether it is a member or not. */
+	readonly id: number;
+	readonly incarnation: number;
+	/** An unpredictable u32. The node mixes it with its id, so that no two nodes draw the same election timeouts. */
+	readonly seed: number;
+	readonly encoding: ConfigurationEncoding;
+	readonly trace: Trace;
+	readonly isWitness?: boolean;
+	readonly build?: Build;
+	/** True if the node votes only with members whose boots the caller has confirmed (`Raft.bootConfirmed`). */
+	readonly needsAnswers?: boolean;
+}
 
 export class RaftState {
 	// The tables come first: they are used most, and XS searches an object's fields from the first one on.
 	readonly log: Log;
 	readonly outbox: Outbox;
 	readonly persistence: Persistence;
-	/** The write that `persistence.take` took last. */
+	/** The write that `takeWrite` took last. */
 	readonly write: Write;
 	readonly progress: Progress;
 	readonly proposals: Proposals;
@@ -109,7 +130,7 @@ export class RaftState {
 	/** When check-quorum is due: until then a quorum must have answered `quorumRound` or a later round. */
 	quorumDeadlineMs = Infinity;
 	quorumRound = 0;
-	/** Bytes of entries that the journal is sure to have room for. The caller sets it after each write and erase. */
+	/** Bytes of entries that the journal is sure to have room for. See `Raft.setStorageBytes`. */
 	storageBytes = Infinity;
 	/** True while appends are due. They are sent with the turn's effects, so several proposals of a turn share them. */
 	appendsDue = false;
@@ -159,25 +180,16 @@ export class RaftState {
 	hasWitnesses = false;
 	/** True for a node that was formatted as a witness: it keeps no state and never leads. */
 	readonly isWitness: boolean;
+	/** The levels that this node speaks, and those that its peers have reported. */
+	readonly build: Build;
+	readonly levels: Levels;
+	/** What the other nodes have confirmed about themselves (rules/credibility.ts). */
+	readonly claims: Claims;
+	/** Whether this node serves, and which nodes differ from it (refusal.ts). */
+	readonly refusal = new Refusal();
 
-	/**
-	 * @param configuration of the latest snapshot, members in ascending order from slot 0 on; it is copied
-	 * @param id of this node, whether it is a member or not
-	 * @param incarnation of this node
-	 * @param seed unpredictable u32; it is mixed with the node's id, so that no two nodes draw the same election timeouts
-	 * one after the other
-	 * @param isWitness true if the node was formatted as a witness
-	 */
-	constructor(
-		limits: Limits,
-		configuration: Configuration,
-		id: number,
-		incarnation: number,
-		seed: number,
-		encoding: ConfigurationEncoding,
-		trace: Trace,
-		isWitness: boolean,
-	) {
+	constructor(options: RaftOptions) {
+		const { encoding, isWitness = false, limits } = options;
 		const entryBytes = ENTRY_HEADER_BYTES + limits.commandBytes;
 		const slots = slotsFor(limits.members);
 		assert(limits.logBytes <= 0x10000, "an offset in the log does not fit 16 bits");
@@ -188,8 +200,11 @@ export class RaftState {
 		this.previous = new Configuration(slots);
 		this.change = new Change(limits.members, encoding);
 		this.slots = new PeerSlots(slots);
+		this.build = options.build ?? BUILD;
+		this.levels = new Levels(slots);
+		this.claims = new Claims(slots, options.needsAnswers === true);
 		this.peerKind = new Uint8Array(slots);
-		this.trace = trace;
+		this.trace = options.trace;
 		this.voters = new Voters(slots);
 		this.voter = this.voters.either;
 		this.log = new Log(limits, isWitness);
@@ -204,15 +219,15 @@ export class RaftState {
 		// Reads as a leader, reads left over from when it followed, and lease reads; a transfer and a change.
 		this.completions = new Completions(limits.proposals + 3 * limits.reads + 2);
 		this.completion = this.completions;
-		this.random = new Random(id, seed);
+		this.random = new Random(options.id, options.seed);
 		this.preVoteRound = Math.floor(this.random.next() / 2);
 		this.followerReads = new FollowerReads(limits.reads, this.preVoteRound);
-		this.self = takePlaces(this, configuration, id, incarnation);
+		this.self = takePlaces(this, options);
 	}
 }
 
 /** Takes over the configuration of the node's snapshot. @returns the node's own slot, whether it is a member or not */
-function takePlaces(node: RaftState, snapshot: Configuration, id: number, incarnation: number): number {
+function takePlaces(node: RaftState, { configuration: snapshot, id, incarnation }: RaftOptions): number {
 	const { configuration, slots, previous } = node;
 	configuration.copyFrom(snapshot);
 	previous.copyFrom(snapshot);

@@ -102,7 +102,7 @@ function sendHeartbeat(node: RaftState, slot: number, isRound: boolean): void {
 /** Continues what depends on other members: a change of the configuration, removed peers, and a transfer. */
 function lookAfterMembers(node: RaftState): void {
 	const { change, transfer } = node;
-	if (change.levels.isAsking) askLevels(node);
+	if (node.levels.isAsking) askLevels(node);
 	if (change.isWaiting) advanceDraft(node);
 	dropDeparted(node);
 	if (transfer.target !== NOBODY) watchTransfer(node);

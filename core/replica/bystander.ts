@@ -47,7 +47,8 @@ export class Bystander {
 				: new Frame(owner.clusterHigh, owner.clusterLow, owner.id, owner.incarnation, slotsFor(limits.members));
 		this.status = new StatusRow(ports, journalStatus, this.frame);
 		this.status.amnesia = amnesia;
-		this.responder = new Responder(ports.network, this.frame, new Codec(), new Uint8Array(DATAGRAM_BYTES), recorder);
+		const buffer = new Uint8Array(DATAGRAM_BYTES);
+		this.responder = new Responder({ network: ports.network, frame: this.frame, codec: new Codec(), buffer }, recorder);
 		this.answers = new StatusAnswers(this.status, this.responder, ports.network);
 	}
 

@@ -18,13 +18,8 @@ import type { Build } from "../raft/data/levels";
 import { FETCH_REQUEST, FETCH_RESPONSE, HELLO, HELLO_NONCE, Message } from "../raft/data/messages";
 import { LEADER } from "../raft/data/role";
 import type { Driver } from "../raft/effects";
-import { drain, firstDrainOrder } from "../raft/hand-over";
 import { Raft } from "../raft/raft";
-import { receive } from "../raft/receive";
 import { recoverConfiguration, recoverEntries, recoverHardState, recoverSnapshot } from "../raft/recovery";
-import { askForVote } from "../raft/roles";
-import { admitUnknownPeer } from "../raft/rules/peers";
-import { wakeGroup } from "../raft/rules/quiescence";
 import { isReceivingSnapshot } from "../raft/rules/snapshot";
 import { type SlicedMachine, type StateMachine, sharedFingerprint } from "../state-machine";
 import { Store } from "../store/store";
@@ -41,12 +36,12 @@ import { Applier } from "./effects/applier";
 import { Repair } from "./effects/repair";
 import { Sender } from "./effects/sender";
 import { Snapshots } from "./effects/snapshots";
-import { Thrift } from "./effects/term-budget";
+import { allowTerms } from "./effects/term-budget";
 import { WitnessApplier } from "./effects/witness-applier";
 import { Writer } from "./effects/writer";
 import type { NodePorts } from "./node-ports";
 import { Hello } from "./peers/hello";
-import { States } from "./peers/state-comparison";
+import { StateComparison } from "./peers/state-comparison";
 import type { Recorder } from "./recorder";
 import { Requests } from "./requests";
 import { StatusAnswers } from "./status/status-answers";
@@ -64,6 +59,8 @@ export class Member implements Driver {
 	readonly machine: StateMachine;
 	readonly addresses: Addresses;
 	readonly hello: Hello;
+	/** The first turn after this time calls `maintain`, in milliseconds since boot. It does not wake a sleeping node. */
+	maintenanceMs: number;
 	readonly sender: Sender;
 	readonly writer: Writer;
 	readonly requests: Requests;
@@ -74,13 +71,16 @@ export class Member implements Driver {
 	readonly snapshots: Snapshots;
 	readonly repair: Repair;
 	readonly journal: Journal;
+	readonly comparison: StateComparison;
+	/** null if the node keeps no records. */
+	readonly recorder: Recorder | null;
 	longestTurnMs = 0;
 	private readonly ports: NodePorts;
 	private readonly network: Network;
 	private readonly frame: Frame;
 	private readonly codec: Codec;
 	private readonly message: Message;
-	private readonly thrift: Thrift;
+	private readonly bootMs: number;
 
 	/**
 	 * @param machine loaded from the journal's snapshot
@@ -101,7 +101,6 @@ export class Member implements Driver {
 		build: Build,
 		recorder: Recorder | null,
 	) {
-		const outgoing = new Uint8Array(DATAGRAM_BYTES);
 		this.ports = ports;
 		this.network = ports.network;
 		this.journal = journal;
@@ -114,47 +113,50 @@ export class Member implements Driver {
 		work.perTurn = ports.workPerTurn ?? WORK_PER_TURN;
 		work.left = work.perTurn;
 		this.work = work;
-		const seed = ports.entropy.random32();
-		const { id, incarnation } = journal;
+		this.recorder = recorder;
+		const { entropy, network, trace } = ports;
+		const { id, incarnation, isWitness } = journal;
+		const seed = entropy.random32();
 		const encoding = new ConfigurationCodec();
-		this.raft = new Raft(limits, configuration, id, incarnation, seed, encoding, ports.trace, journal.isWitness);
-		this.raft.change.levels.build = build;
+		this.raft = new Raft({
+			id,
+			incarnation,
+			isWitness,
+			build,
+			limits,
+			configuration,
+			seed,
+			encoding,
+			trace,
+			needsAnswers: true,
+		});
 		if (recorder !== null) recorder.ids = this.raft.slots.ids;
 		const slots = slotsFor(limits.members);
-		const { entropy, network, trace } = ports;
+		const outlet = { network, frame, codec: this.codec, buffer: new Uint8Array(DATAGRAM_BYTES) };
 		this.addresses = new Addresses(this.raft, slots, trace);
 		const { parts } = this;
-		this.sender = new parts.Sender(this.raft, journal, network, frame, this.codec, outgoing, this.addresses);
-		this.responder = new Responder(ports.network, frame, this.codec, outgoing, recorder);
-		const { addresses, codec, raft, responder } = this;
-		this.hello = new Hello(
-			raft,
-			addresses,
-			journal,
-			network,
-			entropy,
-			frame,
-			codec,
-			outgoing,
-			responder.response,
-			slots,
-		);
+		this.sender = new parts.Sender(this.raft, journal, this.addresses, outlet);
+		this.responder = new Responder(outlet, recorder);
+		this.hello = new Hello(this, entropy, outlet);
 		this.hello.limits = sharedFingerprint(limits, machine);
 		this.hello.first = first;
 		this.writer = new Writer(this.raft, journal, recorder);
 		this.status = new StatusAnswers(status, this.responder, ports.network);
-		this.requests = new Requests(this.raft, machine, ports, this.responder, limits, work);
+		this.requests = new Requests(this, ports);
 		this.leaseClock = this.requests.reads.leaseClock;
 		this.snapshots = new parts.Snapshots(this, journal, limits, configuration);
 		const kind = journal.isWitness ? WitnessApplier : parts.Applier;
 		this.applier = new kind(this.raft, journal, machine, this.requests, this.snapshots, inbox, work);
-		this.hello.states = new States(this.raft, this.applier, this.snapshots, slots);
-		this.repair = new Repair(this.raft, journal, this.sender, this.snapshots, this.codec, limits, outgoing);
+		this.comparison = new StateComparison(this.raft, this.applier, this.snapshots, slots);
+		this.repair = new Repair(this.raft, journal, this.sender, this.snapshots, outlet);
 		this.sender.repair = this.repair;
 		this.sender.work = work;
 		this.applier.repair = this.repair;
 		this.recover();
-		this.thrift = new Thrift(this.raft);
+		this.bootMs = this.raft.nowMs;
+		// Ask at once: a node with other limits or members must be found before the first election.
+		this.maintenanceMs = this.bootMs;
+		allowTerms(this.raft, this.bootMs);
 		this.refreshSlots();
 	}
 
@@ -186,11 +188,9 @@ export class Member implements Driver {
 			recoverConfiguration(raft, bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
 		});
 		recoverHardState(raft, journal.term, this.votedPlace());
-		raft.storageBytes = journal.roomBytes;
-		raft.drainOrder = firstDrainOrder(journal.bootEpoch);
-		raft.start(this.ports.clock.milliseconds());
+		raft.setStorageBytes(journal.roomBytes);
+		raft.start(this.ports.clock.milliseconds(), journal.bootEpoch);
 		this.repair.start();
-		this.hello.start();
 	}
 
 	/**
@@ -206,13 +206,12 @@ export class Member implements Driver {
 
 	/** Updates frames, the network driver and addresses after peer slots have changed. */
 	refreshSlots(): void {
-		const { slots } = this.raft;
-		slots.changed = false;
-		this.frame.setMembers(slots);
+		const { raft } = this;
+		raft.slotsSeen();
+		this.frame.setMembers(raft.slots);
 		this.ports.network.hear?.(this.frame.incoming, this.frame.seed, this.frame.memberSeed);
 		this.addresses.refresh();
-		this.raft.quiescence.hasSuccessor = this.raft.configuration.successor() !== NOBODY;
-		if (slots.claims.asks !== 0) this.hello.askDoubted();
+		if (raft.claims.asks !== 0) this.hello.askDoubted();
 	}
 
 	/** Handles a datagram whose frame is valid. @param end the offset after its body */
@@ -223,7 +222,7 @@ export class Member implements Driver {
 			if (!this.responder.receive(message.bytes, end) || this.status.answer()) return;
 			this.requests.receive(message.bytes);
 			if (raft.slots.changed) this.refreshSlots();
-			if (raft.isQuiesced) wakeGroup(raft);
+			if (raft.isQuiesced) raft.wake();
 			return;
 		}
 		const kind = this.codec.decodeMember(message, end);
@@ -244,7 +243,7 @@ export class Member implements Driver {
 			return;
 		}
 		message.sender = slot;
-		receive(raft, message);
+		raft.receive(message);
 		if (raft.incoming.chunkPending) this.snapshots.takeChunk(message);
 		// Before the next datagram: its sender may have another slot now.
 		if (raft.slots.changed) this.refreshSlots();
@@ -272,8 +271,8 @@ export class Member implements Driver {
 		this.hello.receive(message, frame.helloPlace);
 		// Only an answer that the handshake has accepted closes its question.
 		if (questions.askedMs(nonce) !== askedMs)
-			this.responder.recorder?.set(METRIC_ROUND_TRIP, frame.sender, (this.raft.nowMs - askedMs) * 1000);
-		if (frame.helloPlace !== NOBODY) askForVote(this.raft, frame.helloPlace);
+			this.recorder?.set(METRIC_ROUND_TRIP, frame.sender, (this.raft.nowMs - askedMs) * 1000);
+		if (frame.helloPlace !== NOBODY) this.raft.askForVote(frame.helloPlace);
 		return NOBODY;
 	}
 
@@ -300,7 +299,7 @@ export class Member implements Driver {
 	/** Admits an unknown peer. @returns its slot, or NOBODY */
 	private meet(kind: number): number {
 		const { frame, raft } = this;
-		const slot = admitUnknownPeer(raft, kind, frame.sender, frame.senderIncarnation);
+		const slot = raft.admitUnknownPeer(kind, frame.sender, frame.senderIncarnation);
 		if (raft.slots.changed) this.refreshSlots();
 		return slot;
 	}
@@ -312,32 +311,31 @@ export class Member implements Driver {
 	}
 
 	/**
-	 * Does the work that only time makes due. Call it when `hello.dueMs` has come and all responses have left.
+	 * Does the work that only time makes due. Call it when `maintenanceMs` has come and all responses have left.
 	 * @param isIdle true if this turn had nothing else to do
 	 */
-	lookAround(isIdle: boolean): void {
+	maintain(isIdle: boolean): void {
 		if (isIdle) this.scrub();
 		if (this.journal.medium.isWorn && !this.requests.isWorn) {
 			// Mark: a node drains because its flash is worn out
 			this.requests.isWorn = true;
-			drain(this.raft, true);
+			this.raft.drain();
 		}
-		const { hello } = this;
-		const { states } = hello;
-		if (states.isRebuilding) states.judgeRebuilt();
+		const { comparison, hello } = this;
+		if (comparison.isRebuilding) comparison.judgeRebuilt();
 		else hello.upkeep();
 		if (this.raft.role === LEADER && !this.raft.isQuiesced) this.requests.members.succeed();
 		// Look again in the next turn. Later the node may have quiesced.
-		if (states.isRebuilding) hello.dueMs = this.raft.nowMs;
-		this.thrift.relax();
+		if (comparison.isRebuilding) this.maintenanceMs = this.raft.nowMs;
+		allowTerms(this.raft, this.bootMs);
 	}
 
 	/** Reads a piece of the flash again, and has what has rotted there repaired before anyone needs it. */
 	protected scrub(): void {
-		const { hello, journal, raft, repair, snapshots } = this;
+		const { comparison, journal, raft, repair, snapshots } = this;
 		const isBusy = snapshots.writing || snapshots.opening || repair.dueMs !== Infinity || isReceivingSnapshot(raft);
 		// A state that may be wrong must not get into a snapshot.
-		if (isBusy || this.work.isMidway || raft.isBlank || hello.states.isInDoubt()) return;
+		if (isBusy || this.work.isMidway || raft.isBlank || comparison.isInDoubt()) return;
 		const found = journal.scrubber.step();
 		if (found === ENTRIES_ROTTEN) repair.refresh();
 		else if (found === SNAPSHOT_NEEDED) snapshots.take();
@@ -356,7 +354,7 @@ export class Member implements Driver {
 			snapshots.writing || snapshots.opening || snapshots.loader !== null || applier.isHashing || snapshots.isDue();
 		const mayStep = more && (!work.isMidway || snapshots.loader !== null);
 		if (mayStep && work.allows(SNAPSHOTTING)) this.stepSnapshot();
-		raft.storageBytes = journal.log.roomBytes();
+		raft.setStorageBytes(journal.log.roomBytes());
 		return more || erased || (raft.appliedIndex < raft.commitIndex && applier.isBehind);
 	}
 
@@ -376,7 +374,7 @@ export class Member implements Driver {
 		else if (applier.isHashing) applier.takeMark();
 		else {
 			snapshots.step();
-			this.responder.recorder?.set(METRIC_SNAPSHOT_MOMENT, 0, this.raft.nowMs * 1000);
+			this.recorder?.set(METRIC_SNAPSHOT_MOMENT, 0, this.raft.nowMs * 1000);
 		}
 	}
 }

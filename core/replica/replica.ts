@@ -15,8 +15,6 @@ import { FOREIGN_IDENTITY, OLD_IMAGE, READY, SNAPSHOT_DAMAGED, STARTING, SUPERBL
 import { checkLimits, DATAGRAM_BYTES, type Limits } from "../limits";
 import { BUILD, type Build } from "../raft/data/levels";
 import { moveEffects } from "../raft/effects";
-import { drain } from "../raft/hand-over";
-import { paused } from "../raft/rules/timers";
 import { UNFORMATTED } from "../reasons";
 import { atOnce, between, Slicer, type Slices } from "../slices";
 import { type StateMachine, sharedFingerprint } from "../state-machine";
@@ -278,12 +276,12 @@ export class Replica {
 
 	/** Prepares a stop: from now on the node refuses leadership, and hands over if it leads (core/raft/hand-over.ts). */
 	drain(): void {
-		if (this.member !== null) drain(this.member.raft, true);
+		if (this.member !== null) this.member.raft.drain();
 	}
 
 	/** Tells the node that time has passed that its clock did not count (core/ports.ts). Call it before the next turn. */
 	paused(): void {
-		if (this.member !== null) paused(this.member.raft);
+		if (this.member !== null) this.member.raft.paused();
 	}
 
 	/**
@@ -315,9 +313,9 @@ export class Replica {
 		}
 		const hasWorked = moveEffects(raft, member) || this.upkeepDue || member.snapshots.waiting;
 		// Only when all responses have left: this may reset the state to the last snapshot.
-		if (startMs >= member.hello.dueMs && this.busyTurns === 0) {
+		if (startMs >= member.maintenanceMs && this.busyTurns === 0) {
 			if (member.hello.boots.isRestored) return this.forget(member.journal);
-			member.lookAround(!hasWorked);
+			member.maintain(!hasWorked);
 		}
 		let endMs = startMs;
 		if (hasWorked || work.left <= 0) {

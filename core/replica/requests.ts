@@ -5,16 +5,11 @@
 
 import { type Configuration, NOBODY } from "../configuration";
 import { ENTRY_COMMAND } from "../entry";
-import type { Limits } from "../limits";
 import { OPENING_BYTES } from "../opening";
 import type { Firmware } from "../ports";
 import { NO_CALL } from "../raft/data/proposals";
 import { LEADER } from "../raft/data/role";
-import { followDrainOrder } from "../raft/hand-over";
 import type { Raft } from "../raft/raft";
-import { changeConfiguration } from "../raft/rules/change";
-import { haveAsked } from "../raft/rules/credibility";
-import { transferLeadership } from "../raft/rules/transfer";
 import { BAD_REQUEST, BUSY, DONE, FLASH_WORN, NO_STATE, NOT_A_VOTER, NOT_LEADER } from "../reasons";
 import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
@@ -57,6 +52,14 @@ import { Reads } from "./kv/reads";
 import { OFFERED, REWRITTEN, Registrations } from "./kv/registrations";
 import type { Application, NodePorts } from "./node-ports";
 
+/** The parts of a member that serve calls. */
+interface RequestParts {
+	readonly raft: Raft;
+	readonly machine: StateMachine;
+	readonly responder: Responder;
+	readonly work: Work;
+}
+
 export class Requests {
 	readonly calls: Calls;
 	/** The application that is told the ends of `propose` calls. */
@@ -77,7 +80,8 @@ export class Requests {
 	private readonly store: Store | null;
 	private readonly registrations: Registrations | null;
 
-	constructor(raft: Raft, machine: StateMachine, ports: NodePorts, responder: Responder, limits: Limits, work: Work) {
+	constructor({ machine, raft, responder, work }: RequestParts, ports: NodePorts) {
+		const { limits } = raft;
 		this.answers = new Answers(raft, machine, ports.network, responder, limits);
 		this.calls = this.answers.calls;
 		this.raft = raft;
@@ -114,7 +118,7 @@ export class Requests {
 		// The others do not know that their sessions with this node have ended. A HELLO opens new ones.
 		const { self, slots } = this.raft;
 		for (let slot = 0; slot < slots.count; slot++)
-			if (slot !== self && slots.ids[slot] !== 0) haveAsked(this.raft, slot);
+			if (slot !== self && slots.ids[slot] !== 0) this.raft.wantAnswer(slot);
 		return DONE;
 	}
 
@@ -142,7 +146,7 @@ export class Requests {
 	changeConfiguration(next: Configuration, expectedIndex: number): number {
 		const call = this.calls.openLocal(OPERATION_CHANGE);
 		if (call === NO_CALL) return -BUSY;
-		const reason = changeConfiguration(this.raft, next, expectedIndex, call);
+		const reason = this.raft.changeConfiguration(next, expectedIndex, call);
 		if (reason === DONE) return call;
 		this.calls.close(call);
 		return -reason;
@@ -176,7 +180,7 @@ export class Requests {
 	read(): number {
 		const { calls, raft } = this;
 		if (raft.isWitness) return -NO_STATE;
-		const refusal = raft.slots.refusal.reason;
+		const refusal = raft.refusal.reason;
 		if (refusal !== DONE) return -refusal;
 		const call = calls.openLocal(OPERATION_FOLLOWER_GET);
 		if (call === NO_CALL) return -BUSY;
@@ -230,7 +234,7 @@ export class Requests {
 		if (id !== 0 && target === NOBODY) return answers.refuse(NOT_A_VOTER);
 		const call = answers.open(false);
 		if (call === NO_CALL) return answers.refuse(BUSY);
-		const reason = transferLeadership(this.raft, target, call);
+		const reason = this.raft.transferLeadership(target, call);
 		if (reason === DONE) return;
 		this.calls.close(call);
 		answers.refuse(reason);
@@ -238,7 +242,7 @@ export class Requests {
 
 	/** Answers a drain order at once. A client sees in the status when the node no longer leads. */
 	private drain(): void {
-		this.answers.refuse(followDrainOrder(this.raft, this.responder.request.fields[REQUEST_LIMIT]));
+		this.answers.refuse(this.raft.followDrainOrder(this.responder.request.fields[REQUEST_LIMIT]));
 	}
 
 	/** Ends the reads that wait, because a snapshot replaces the state. @param index of the last entry of that state */

@@ -6,8 +6,16 @@ import { Raft } from "../../core/raft/raft";
 import { ConfigurationCodec } from "../../core/wire/configuration";
 
 export function blankRaft(limits: Limits, configuration: Configuration, slot: number): Raft {
-	const raft = new Raft(limits, configuration, slot + 1, 1, 0, new ConfigurationCodec(), { event: () => undefined });
 	// Reports of levels would multiply the states, and no scope raises the level.
-	raft.change.levels.build = { ...BUILD, highest: FIRST_LEVEL };
-	return raft;
+	const build = { ...BUILD, highest: FIRST_LEVEL };
+	return new Raft({
+		limits,
+		configuration,
+		id: slot + 1,
+		incarnation: 1,
+		seed: 0,
+		encoding: new ConfigurationCodec(),
+		trace: { event: () => undefined },
+		build,
+	});
 }

@@ -148,8 +148,8 @@ export class OddBoards {
 		const leader = this.world.leader()?.replica?.member?.raft;
 		return nodes.every(({ id, oddity, replica }) => {
 			if (oddity === "" || replica === null) return true;
-			const own = replica.member?.raft.slots.refusal.reason;
-			return own !== undefined && own !== 0 && leader?.slots.refusal.differenceOf(id) === REASONS[oddity];
+			const own = replica.member?.raft.refusal.reason;
+			return own !== undefined && own !== 0 && leader?.refusal.differenceOf(id) === REASONS[oddity];
 		});
 	}
 }

@@ -48,9 +48,9 @@ export class OldImages {
 
 	/** @returns the epoch of the latest boot of `node` that another one knows; 0 for none */
 	private knownEpoch(other: SimulatedNode, node: SimulatedNode): number {
-		const slots = other.replica?.member?.raft.slots;
-		const slot = slots?.find(node.id, node.incarnation) ?? -1;
-		return slots === undefined || slot < 0 ? 0 : Math.floor(slots.claims.bootOf(slot) / BOOT_RANDOM);
+		const raft = other.replica?.member?.raft;
+		const slot = raft?.slots.find(node.id, node.incarnation) ?? -1;
+		return raft === undefined || slot < 0 ? 0 : Math.floor(raft.claims.bootOf(slot) / BOOT_RANDOM);
 	}
 
 	/** Restores the image on a node without power. */

@@ -25,7 +25,7 @@ const KEYS_MAX = 64;
 const SNAPSHOT_PERMILLE = 400;
 
 function refuses(node: SimulatedNode): boolean {
-	return (node.replica?.member?.raft.slots.refusal.ofState ?? 0) !== 0;
+	return (node.replica?.member?.raft.refusal.ofState ?? 0) !== 0;
 }
 
 /**
@@ -88,15 +88,15 @@ function areRight(world: World): boolean {
 		states.set(flips, (states.get(flips) ?? 0) + 1);
 	}
 	if (states.size < 2) return true;
-	return 2 * Math.max(...states.values()) <= voters.length && raft.slots.refusal.otherStates !== 0;
+	return 2 * Math.max(...states.values()) <= voters.length && raft.refusal.otherStates !== 0;
 }
 
 function describe(nodes: readonly SimulatedNode[]): string {
 	const words = nodes.map((node) => {
 		const member = node.replica?.member;
 		if (!member) return `${node.id} does not run`;
-		const { incoming, slots, role } = member.raft;
-		const { ofState, otherStates } = slots.refusal;
+		const { incoming, refusal, role } = member.raft;
+		const { ofState, otherStates } = refusal;
 		return `${node.id} role ${role} flips [${flipsOf(member.store)}] refuses ${ofState} others ${otherStates} takes in ${incoming.replacesState}`;
 	});
 	return words.join("; ");

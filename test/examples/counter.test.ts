@@ -154,7 +154,7 @@ describe("the counter of the examples", () => {
 		const options = { seed: 7, nodes: 3, limits: LIMITS, flashBytes: 256 * 1024, network: LOSSY };
 		const w = new World({ ...options, machine: () => (++made === 3 ? new Counter() : new Store(LIMITS)) });
 		for (const node of w.nodes) w.boot(node);
-		const refusalOf = (node: SimulatedNode) => node.replica?.member?.raft.slots.refusal.reason;
+		const refusalOf = (node: SimulatedNode) => node.replica?.member?.raft.refusal.reason;
 		assert.ok(w.runUntil(() => refusalOf(w.nodes[2]) === OTHER_LIMITS && w.leader() !== undefined, 10_000));
 		w.run(w.nowMs + 5000);
 		assert.equal(w.nodes[2].replica?.member?.raft.appliedIndex, 0);

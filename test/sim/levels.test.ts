@@ -49,7 +49,7 @@ describe("levels in the simulator", () => {
 			sent: () => {},
 			struck: () => {},
 		};
-		raft.change.levels.lacks = () => false;
+		raft.levels.lacks = () => false;
 		const next = world.configuration();
 		next.level = NEXT_LEVEL;
 		leader.replica.changeConfiguration(next, raft.configuration.index);

@@ -2,8 +2,7 @@
  * A change of the configuration that is under way at the leader, and the buffers in which a node builds and reads
  * configurations.
  */
-import { Configuration, slotsFor } from "../../configuration";
-import { Levels } from "./levels";
+import { Configuration } from "../../configuration";
 import { NO_CALL } from "./proposals";
 
 /** Encodes a configuration in the payload of an entry. The caller supplies it: the consensus core knows no encoding. */
@@ -39,7 +38,6 @@ export class Change {
 	 */
 	votersRound = 0;
 	askedMs = 0;
-	readonly levels: Levels;
 	readonly encoding: ConfigurationEncoding;
 	/** A configuration that is being built or was read, with members in ascending order from slot 0; and its encoding. */
 	readonly draft: Configuration;
@@ -49,7 +47,6 @@ export class Change {
 
 	constructor(members: number, encoding: ConfigurationEncoding) {
 		this.encoding = encoding;
-		this.levels = new Levels(slotsFor(members));
 		this.draft = new Configuration(members);
 		this.settled = new Configuration(members);
 		this.bytes = new Uint8Array(encoding.bytesMax(members));

@@ -47,13 +47,14 @@ export class Claims {
 	private readonly confirmed: Float64Array;
 	private readonly slots: number;
 	/** True if this node votes only for members that have answered: one may know that its flash is an old image. */
-	needsAnswers = false;
+	private readonly needsAnswers: boolean;
 	/** The last round that was too far, its term, and the last round that was believed because it followed one. */
 	private farRound = 0;
 	private farTerm = 0;
 	private nearRound = 0;
 
-	constructor(slots: number) {
+	constructor(slots: number, needsAnswers: boolean) {
+		this.needsAnswers = needsAnswers;
 		this.slots = slots;
 		this.confirmed = new Float64Array(3 * slots);
 	}

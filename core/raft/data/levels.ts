@@ -44,8 +44,6 @@ export function speaks(build: Build, level: number): boolean {
 }
 
 export class Levels {
-	/** The levels that this node speaks. */
-	build: Build = BUILD;
 	/** Leader: number of its last question in this term, 0 before the first; and when it asked, in milliseconds. */
 	question = 0;
 	askedMs = 0;

@@ -4,8 +4,6 @@
  * as long as anything here may refer to it.
  */
 import { NOBODY } from "../../configuration";
-import { Claims } from "./claims";
-import { Refusal } from "./refusal";
 
 export class PeerSlots {
 	/** All slots in use are below this number; some below it may be free. */
@@ -15,15 +13,10 @@ export class PeerSlots {
 	readonly incarnations: Uint16Array;
 	/** Slot of the unknown peer: a node that sent a message but is in no configuration here. NOBODY if there is none. */
 	unknownPeer = NOBODY;
-	/** True when a slot or an address hint has changed. The caller clears it after it has looked. */
+	/** True when a slot or an address hint has changed. `Raft.slotsSeen` clears it. */
 	changed = true;
-	/** What the nodes at these slots have confirmed about themselves. */
-	readonly claims: Claims;
-	/** Whether this node serves, and which nodes differ from it. */
-	readonly refusal = new Refusal();
 
 	constructor(slots: number) {
-		this.claims = new Claims(slots);
 		this.ids = new Uint8Array(slots);
 		this.incarnations = new Uint16Array(slots);
 	}
@@ -51,8 +44,6 @@ export class PeerSlots {
 	free(slot: number): void {
 		this.ids[slot] = 0;
 		this.incarnations[slot] = 0;
-		this.claims.vacated(slot);
-		this.refusal.otherStates &= ~(1 << slot);
 		if (this.unknownPeer === slot) this.unknownPeer = NOBODY;
 		while (this.count > 0 && this.ids[this.count - 1] === 0) this.count--;
 		this.changed = true;

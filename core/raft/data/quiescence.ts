@@ -5,7 +5,7 @@
 const NO_LEASES = Object.freeze({ count: 0 });
 
 export class Quiescence {
-	/** Leader: it counts the time of these leases, which it could not do asleep. The caller sets the table once. */
+	/** Leader: it counts the time of these leases, which it could not do asleep. */
 	leases: { readonly count: number } = NO_LEASES;
 	/** Leader: since when the cluster has been idle; and the last index and read round at that time. */
 	idleSinceMs = 0;
@@ -16,8 +16,8 @@ export class Quiescence {
 	 */
 	askedRound = 0;
 	resting = 0;
-	/** Watches that wait at this node. The replica sets it (core/replica/kv/watches.ts). */
+	/** Watches that wait at this node. */
 	watches = 0;
-	/** A learner is to take the place of its earlier incarnation. The replica sets it (core/replica/admin/members.ts). */
+	/** A learner is to take the place of its earlier incarnation. */
 	hasSuccessor = false;
 }

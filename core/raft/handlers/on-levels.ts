@@ -16,7 +16,7 @@ export function onLevels(node: RaftState, message: Message): void {
 	const question = fields[LEVELS_QUESTION];
 	const lowest = fields[LEVELS_LOWEST];
 	const highest = fields[LEVELS_HIGHEST];
-	if (lowest < FIRST_LEVEL || highest < lowest || highest > node.change.levels.build.highest + LEVELS_AHEAD) {
+	if (lowest < FIRST_LEVEL || highest < lowest || highest > node.build.highest + LEVELS_AHEAD) {
 		ignore(node, message);
 		return;
 	}
@@ -25,6 +25,6 @@ export function onLevels(node: RaftState, message: Message): void {
 		return;
 	}
 	if (node.role !== LEADER || node.peerKind[sender] === NO_PEER) return;
-	node.change.levels.said(sender, question, lowest, highest);
+	node.levels.said(sender, question, lowest, highest);
 	advanceDraft(node);
 }

@@ -31,7 +31,7 @@ export function onReadIndexResponse(node: RaftState, message: Message): void {
 	const { followerReads } = node;
 	const { fields, sender } = message;
 	const index = fields[READ_INDEX_RESPONSE_INDEX];
-	if (!node.slots.claims.isIndexNear(sender, index, node.log.lastIndex)) {
+	if (!node.claims.isIndexNear(sender, index, node.log.lastIndex)) {
 		doubt(node, message);
 		return;
 	}

@@ -35,7 +35,7 @@ export function onSnapshotResponse(node: RaftState, message: Message): void {
 		if (node.snapshot.size > 0) startSnapshot(node, slot);
 		return;
 	}
-	if (progress.state[slot] !== SNAPSHOT && (node.slots.refusal.otherStates & (1 << slot)) !== 0) {
+	if (progress.state[slot] !== SNAPSHOT && (node.refusal.otherStates & (1 << slot)) !== 0) {
 		sendState(node, slot, fields[SNAPSHOT_RESPONSE_INDEX], fields[SNAPSHOT_RESPONSE_OFFSET]);
 		return;
 	}

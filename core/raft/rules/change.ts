@@ -91,14 +91,14 @@ export function changeConfiguration(node: RaftState, next: Configuration, expect
 /** Asks all peers now which levels they speak. A node that cannot read entries of the new level would have to stop. */
 function askForRaise(node: RaftState): void {
 	node.change.isRaise = true;
-	node.change.levels.ask(node.nowMs);
+	node.levels.ask(node.nowMs);
 	wakeGroup(node);
 	node.heartbeatDeadlineMs = node.nowMs;
 }
 
 /** @returns DONE if the cluster may take this configuration, else the reason */
 function validateChange(node: RaftState, next: Configuration): number {
-	const { change, configuration } = node;
+	const { configuration } = node;
 	if (!next.isSound() || next.isJoint()) return BAD_CONFIGURATION;
 	// A node of a lower level may be unable to read what was written at a higher one.
 	if (next.level < configuration.level) return LEVEL_LOWERED;
@@ -121,9 +121,9 @@ function validateChange(node: RaftState, next: Configuration): number {
 		}
 		if (!isVoting(next.roles[row])) continue;
 		if (slot !== NOBODY && isVoting(configuration.roles[slot])) continue;
-		if (slot !== NOBODY && change.levels.lacks(slot, next.level)) {
+		if (slot !== NOBODY && node.levels.lacks(slot, next.level)) {
 			// The node may have restarted with another build since it reported its levels.
-			change.levels.ask(node.nowMs);
+			node.levels.ask(node.nowMs);
 			return LEVEL_NOT_SPOKEN;
 		}
 		// A voter without the log would hold up every commit that needs it (pitfall 56).
@@ -133,7 +133,7 @@ function validateChange(node: RaftState, next: Configuration): number {
 	if (members > node.limits.members) return MEMBER_LIMIT;
 	if (next.level === configuration.level) return DONE;
 	// A node that this same change adds cannot be asked for its levels first.
-	return comes || !speaks(change.levels.build, next.level) ? LEVEL_NOT_SPOKEN : DONE;
+	return comes || !speaks(node.build, next.level) ? LEVEL_NOT_SPOKEN : DONE;
 }
 
 /**
@@ -150,7 +150,7 @@ export function advanceDraft(node: RaftState): void {
 	if (reason === DONE && !appendDraft(node)) reason = LOG_FULL;
 	if (reason !== DONE) refuseDraft(node, reason);
 	endWait(change);
-	change.levels.isAsking = false;
+	node.levels.isAsking = false;
 }
 
 /** Refuses a draft that was never appended. */
@@ -233,7 +233,7 @@ export function abandonChange(node: RaftState): void {
 	change.isUnderWay = false;
 	change.isResigning = false;
 	change.handsOver = false;
-	change.levels.isAsking = false;
+	node.levels.isAsking = false;
 	change.committedRound = 0;
 	// A draft that still waited for answers was never in any log.
 	if (change.isWaiting) refuseDraft(node, NOT_LEADER);

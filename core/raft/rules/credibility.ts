@@ -71,10 +71,10 @@ function isPossible(message: Message): boolean {
 
 /** True if neither the term nor the index of a message is too far. Otherwise the replica asks the sender. */
 function isNear(node: RaftState, message: Message): boolean {
-	const { log, slots } = node;
+	const { claims, log } = node;
 	const { sender } = message;
-	const isTermNear = slots.claims.isTermNear(sender, message.fields[TERM], log.lastTerm);
-	if (isTermNear && slots.claims.isIndexNear(sender, claimedIndex(message), log.lastIndex)) return true;
+	const isTermNear = claims.isTermNear(sender, message.fields[TERM], log.lastTerm);
+	if (isTermNear && claims.isIndexNear(sender, claimedIndex(message), log.lastIndex)) return true;
 	return doubt(node, message);
 }
 
@@ -106,7 +106,7 @@ export function doubt(node: RaftState, message: Message): boolean {
 
 /** Lets the replica ask the member in `slot`, once in each election timeout. */
 export function haveAsked(node: RaftState, slot: number): void {
-	const { claims } = node.slots;
+	const { claims } = node;
 	const bit = 1 << slot;
 	if ((claims.asks & bit) !== 0) return;
 	claims.asks |= bit;
@@ -119,7 +119,7 @@ export function haveAsked(node: RaftState, slot: number): void {
  * it may know of a later boot. Then this node's flash is an old image, and lacks votes and entries.
  */
 export function mayVoteWith(node: RaftState, slot: number): boolean {
-	if (node.slots.claims.hasAnswered(slot)) return true;
+	if (node.claims.hasAnswered(slot)) return true;
 	// Mark: a node asks a candidate or voter before it counts a vote
 	haveAsked(node, slot);
 	return false;
@@ -130,7 +130,7 @@ export function mayVoteWith(node: RaftState, slot: number): boolean {
  * true rounds until the next term.
  */
 export function isFarRoundTrue(node: RaftState, leader: number, round: number): boolean {
-	if (node.slots.claims.isRoundNear(node.term, round)) return true;
+	if (node.claims.isRoundNear(node.term, round)) return true;
 	// A node that has started or was cut off expects to be behind. The leader's next datagram settles it.
 	if (node.leader === NOBODY) return false;
 	node.counters[COUNTER_FAR]++;

@@ -10,7 +10,7 @@ import { reportLevels } from "./send";
 
 /** True if a leader of this build, in a cluster of this level, may propose entries of a type. */
 export function hasEntries(node: RaftState, type: number): boolean {
-	const { entryLevels } = node.change.levels.build;
+	const { entryLevels } = node.build;
 	return type < entryLevels.length && entryLevels[type] <= node.configuration.level;
 }
 
@@ -20,7 +20,7 @@ export function hasEntries(node: RaftState, type: number): boolean {
  * awaited
  */
 export function judgeLevels(node: RaftState, level: number): number {
-	const { levels } = node.change;
+	const { levels } = node;
 	let isMissing = false;
 	for (let slot = 0; slot < node.slots.count; slot++) {
 		if (node.peerKind[slot] === NO_PEER) continue;
@@ -33,7 +33,7 @@ export function judgeLevels(node: RaftState, level: number): number {
 
 /** Called with each heartbeat: asks the peers that have not answered, for the longest election timeout. */
 export function askLevels(node: RaftState): void {
-	const { levels } = node.change;
+	const { levels } = node;
 	const isLate = node.nowMs - levels.askedMs > node.configuration.electionMsMax;
 	levels.isAsking = false;
 	for (let slot = 0; slot < node.slots.count && !isLate; slot++) {
@@ -48,5 +48,5 @@ export function askLevels(node: RaftState): void {
  * again.
  */
 export function announceLevels(node: RaftState, leader: number): void {
-	if (node.change.levels.build.highest > FIRST_LEVEL) reportLevels(node, leader, 0, 0);
+	if (node.build.highest > FIRST_LEVEL) reportLevels(node, leader, 0, 0);
 }

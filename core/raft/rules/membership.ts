@@ -85,7 +85,7 @@ function decodeConfiguration(
 ): boolean {
 	const { draft, encoding } = node.change;
 	if (!encoding.read(bytes, offset, length, draft)) return false;
-	if (draft.index !== index || draft.level > node.change.levels.build.highest + LEVELS_AHEAD) return false;
+	if (draft.index !== index || draft.level > node.build.highest + LEVELS_AHEAD) return false;
 	return draft.isSound() && !isOfOtherKind(node, draft);
 }
 
@@ -193,7 +193,7 @@ function applyMembers(node: RaftState, next: Configuration): void {
 	const { configuration, slots } = node;
 	assert(next.isSound(), "a configuration's numbers do not go together");
 	// The node stops here before it writes anything of the new level, so a build that speaks the level can continue.
-	assert(speaks(node.change.levels.build, next.level), "a configuration is of a level that this build does not speak");
+	assert(speaks(node.build, next.level), "a configuration is of a level that this build does not speak");
 	configuration.clear();
 	for (let row = 0; row < next.count; row++) {
 		const id = next.ids[row];

@@ -40,8 +40,8 @@ export function setPeers(node: RaftState): void {
 		node.progress.reset(slot, node.log.lastIndex, node.nowMs);
 		node.appendsDue = true;
 		// A new member accepts nothing before it has received a HELLO. This makes the replica send one.
-		node.slots.claims.asks |= 1 << slot;
-		if (configuration.level > FIRST_LEVEL) node.change.levels.ask(node.nowMs);
+		node.claims.asks |= 1 << slot;
+		if (configuration.level > FIRST_LEVEL) node.levels.ask(node.nowMs);
 	}
 	assert(slots.count <= peerKind.length, "more slots than there is room for");
 }
@@ -86,7 +86,7 @@ function freeSlot(node: RaftState, slot: number): void {
 	assert(node.transfer.target !== slot, "the target of a transfer has left");
 	node.lease.vacated(slot);
 	node.reads.vacated(slot);
-	node.change.levels.vacated(slot);
+	node.levels.vacated(slot);
 	node.quiescence.resting &= ~(1 << slot);
 	if (node.incoming.helper === slot) node.incoming.helper = NOBODY;
 	if (node.incoming.sender === slot) {
@@ -96,6 +96,8 @@ function freeSlot(node: RaftState, slot: number): void {
 	node.outbox.dropTo(slot);
 	node.peerKind[slot] = NO_PEER;
 	node.progress.reset(slot, node.log.lastIndex, node.nowMs);
+	node.claims.vacated(slot);
+	node.refusal.otherStates &= ~(1 << slot);
 	node.slots.free(slot);
 }
 

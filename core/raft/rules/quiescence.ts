@@ -51,7 +51,7 @@ export function considerQuiescence(node: RaftState): void {
 function isIdle(node: RaftState): boolean {
 	const { configuration, log, progress } = node;
 	if (node.quiescence.leases.count > 0) return false;
-	if (node.change.isUnderWay || node.change.isWaiting || node.change.levels.isAsking) return false;
+	if (node.change.isUnderWay || node.change.isWaiting || node.levels.isAsking) return false;
 	if (node.commitIndex !== log.lastIndex || node.proposals.count > 0 || node.reads.count > 0) return false;
 	// A resting leader does not know whether it still leads, and a watch must not wait at one that does not.
 	if (node.quiescence.watches > 0) return false;

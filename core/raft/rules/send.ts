@@ -259,7 +259,7 @@ export function respondToQuiescence(node: RaftState, leader: number, round: numb
  * @param asks 1 to ask for the receiver's levels too, else 0
  */
 export function reportLevels(node: RaftState, receiver: number, question: number, asks: number): void {
-	const { build } = node.change.levels;
+	const { build } = node;
 	const { fields } = node.outbox;
 	const row = node.outbox.openLatest(LEVELS, receiver, node.term, node.persistence.afterTerm());
 	fields[row + LEVELS_QUESTION] = question;

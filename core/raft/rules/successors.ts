@@ -10,7 +10,7 @@ import type { RaftState } from "../state";
  * a rotten entry (faulty.ts).
  */
 export function mayCampaign(node: RaftState): boolean {
-	if (node.isWitness || node.slots.refusal.reason !== 0) return false;
+	if (node.isWitness || node.refusal.reason !== 0) return false;
 	if (node.faultyIndex !== Infinity) return false;
 	const { configuration, previous, self } = node;
 	const isVoter = configuration.roles[self] === ROLE_VOTER || configuration.outgoingRoles[self] === ROLE_VOTER;

@@ -9,7 +9,6 @@ import { Configuration, isVoting, isWitness, NOBODY, ROLE_NONE, ROLE_VOTER, ROLE
 import type { Limits } from "../../limits";
 import { NO_CALL } from "../../raft/data/proposals";
 import type { Raft } from "../../raft/raft";
-import { changeConfiguration } from "../../raft/rules/change";
 import { BAD_REQUEST } from "../../reasons";
 import { ConfigurationCodec } from "../../wire/configuration";
 
@@ -54,8 +53,7 @@ export class Members {
 	succeed(): void {
 		const { asked, raft } = this;
 		const { configuration } = raft;
-		const later = configuration.successor();
-		raft.quiescence.hasSuccessor = later !== NOBODY;
+		const later = raft.findSuccessor();
 		if (later === NOBODY || configuration.isJoint()) return;
 		const earlier = configuration.predecessorOf(later);
 		asked.clear();
@@ -68,13 +66,13 @@ export class Members {
 		}
 		asked.copyNumbers(configuration);
 		// Mark: a leader gives a member the place of its earlier incarnation
-		changeConfiguration(raft, asked, configuration.index, NO_CALL);
+		raft.changeConfiguration(asked, configuration.index, NO_CALL);
 	}
 
 	/** Begins a change to the configuration in `bytes[offset, +length)`. @returns DONE, or the reason why it is refused */
 	change(bytes: Uint8Array, offset: number, length: number, call: number): number {
 		const { asked } = this;
 		if (!this.codec.read(bytes, offset, length, asked)) return BAD_REQUEST;
-		return changeConfiguration(this.raft, asked, asked.index, call);
+		return this.raft.changeConfiguration(asked, asked.index, call);
 	}
 }

@@ -102,8 +102,8 @@ export class Answers {
 
 	/** @returns the reason why this node does not serve as the leader */
 	whyNotLeader(): number {
-		const { leader, slots } = this.raft;
-		const { reason } = slots.refusal;
+		const { leader, refusal } = this.raft;
+		const { reason } = refusal;
 		// A node whose state differs still hears the leader, and can name it.
 		if (reason !== 0 && (leader === NOBODY || reason !== STATE_DIFFERS)) return reason;
 		return leader === NOBODY ? NO_LEADER : NOT_LEADER;

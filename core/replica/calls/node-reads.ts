@@ -10,7 +10,6 @@
 import { assert } from "../../assert";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
-import { heldSinceMs } from "../../raft/rules/lease";
 import { DONE, NO_STATE, REVISION_NOT_REACHED } from "../../reasons";
 import type { StateMachine } from "../../state-machine";
 import { AGE_UNKNOWN, OPERATION_FOLLOWER_GET, OPERATION_FOLLOWER_RANGE } from "../../wire/client-messages";
@@ -24,7 +23,7 @@ import { AGE_UNKNOWN, OPERATION_FOLLOWER_GET, OPERATION_FOLLOWER_RANGE } from ".
 export function leaderAgeMs(raft: Raft): number {
 	const isBehind = raft.commitIndex < raft.termStartIndex || raft.appliedIndex < raft.commitIndex;
 	if (raft.role === LEADER && isBehind) return AGE_UNKNOWN;
-	const heardMs = raft.role === LEADER ? heldSinceMs(raft) : raft.leaderHeardMs;
+	const heardMs = raft.role === LEADER ? raft.heldSinceMs() : raft.leaderHeardMs;
 	if (heardMs === -Infinity || (raft.role !== LEADER && raft.answeredTerm === 0)) return AGE_UNKNOWN;
 	return Math.floor(raft.nowMs - heardMs);
 }
@@ -59,7 +58,7 @@ export class NodeReads {
 	/** Begins a read. Its keys are in `Calls.bytes`. @returns DONE, or the reason why it is refused */
 	begin(call: number, operation: number, revision: number): number {
 		if (this.raft.isWitness) return NO_STATE;
-		const { reason } = this.raft.slots.refusal;
+		const { reason } = this.raft.refusal;
 		if (reason !== 0) return reason;
 		this.revisions[call] = revision;
 		this.deadlinesMs[call] = this.raft.nowMs + this.raft.configuration.electionMsMax;
@@ -80,7 +79,7 @@ export class NodeReads {
 
 	/** Serves or refuses waiting reads, after entries were applied or time has passed. */
 	check(): void {
-		const { reason } = this.raft.slots.refusal;
+		const { reason } = this.raft.refusal;
 		for (let i = this.count - 1; i >= 0; i--) {
 			const call = this.waiting[i];
 			const isReached = reason === 0 && this.machine.revision >= this.revisions[call];

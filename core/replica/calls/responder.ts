@@ -14,6 +14,15 @@ const RESPONSE_OVERHEAD_BYTES = 112;
 /** Most bytes of the page or status in a response. */
 export const PAGE_BYTES = DATAGRAM_BYTES - RESPONSE_OVERHEAD_BYTES;
 
+/** What all parts of a node share that send datagrams. */
+export interface Outlet {
+	readonly network: Network;
+	readonly frame: Frame;
+	readonly codec: Codec;
+	/** Of DATAGRAM_BYTES. */
+	readonly buffer: Uint8Array;
+}
+
 export class Responder {
 	/** The last request, and the next response. */
 	readonly request = new ClientMessage();
@@ -33,8 +42,7 @@ export class Responder {
 	private readonly codec: Codec;
 	private readonly buffer: Uint8Array;
 
-	/** @param buffer has DATAGRAM_BYTES, and the node's other senders use it too */
-	constructor(network: Network, frame: Frame, codec: Codec, buffer: Uint8Array, recorder: Recorder | null) {
+	constructor({ buffer, codec, frame, network }: Outlet, recorder: Recorder | null) {
 		this.recorder = recorder;
 		this.network = network;
 		this.frame = frame;

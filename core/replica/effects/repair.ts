@@ -32,15 +32,13 @@ import {
 } from "../../raft/data/messages";
 import { CHUNK_BYTES_MIN, ENTRIES_BYTES_MAX } from "../../raft/data/paths";
 import { LEADER } from "../../raft/data/role";
-import { noteFaulty } from "../../raft/faulty";
 import type { Raft } from "../../raft/raft";
-import { replaceConfiguration, takeConfiguration } from "../../raft/rules/membership";
-import { requestChunk } from "../../raft/rules/send";
+import { replayConfiguration, rewindConfiguration } from "../../raft/recovery";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
-import { askAgain, offerSnapshot } from "../../raft/rules/snapshot-source";
 import { hearsLeader } from "../../raft/rules/timers";
 import type { Codec } from "../../wire/codec";
 import { ConfigurationCodec } from "../../wire/configuration";
+import type { Outlet } from "../calls/responder";
 import { HEADER_BYTES_MAX, SnapshotHead } from "../snapshot/head";
 import type { Sender } from "./sender";
 import type { Snapshots } from "./snapshots";
@@ -66,22 +64,13 @@ export class Repair {
 	/** True if this boot could not read all entries, so that it may have missed a configuration. */
 	private missesConfigurations = false;
 
-	/** @param buffer of DATAGRAM_BYTES, shared with the other senders of the node */
-	constructor(
-		raft: Raft,
-		journal: Journal,
-		sender: Sender,
-		snapshots: Snapshots,
-		codec: Codec,
-		limits: Limits,
-		buffer: Uint8Array,
-	) {
+	constructor(raft: Raft, journal: Journal, sender: Sender, snapshots: Snapshots, { buffer, codec }: Outlet) {
 		this.raft = raft;
 		this.journal = journal;
 		this.sender = sender;
 		this.snapshots = snapshots;
 		this.codec = codec;
-		this.limits = limits;
+		this.limits = raft.limits;
 		this.buffer = buffer;
 	}
 
@@ -105,10 +94,10 @@ export class Repair {
 		const index = journal.firstFaulty();
 		// The journal still has entries that the log has lost to a leader's, until these are written.
 		if (index <= raft.persistence.durableIndex) {
-			noteFaulty(raft, index);
+			raft.setFaulty(index);
 			if (this.dueMs === Infinity) this.dueMs = raft.nowMs;
 		} else if (!this.missesConfigurations || this.readConfigurations()) {
-			noteFaulty(raft, Infinity);
+			raft.setFaulty(Infinity);
 			this.dueMs = Infinity;
 		}
 	}
@@ -120,7 +109,7 @@ export class Repair {
 		if (this.dueMs === Infinity) return;
 		this.dueMs = raft.nowMs + raft.configuration.heartbeatMs;
 		if (raft.faultyIndex === Infinity || raft.faultyIndex > raft.persistence.durableIndex) return;
-		if (askAgain(raft)) return;
+		if (raft.pursueOffer()) return;
 		const slot = this.nextMember();
 		if (slot === NOBODY) {
 			this.askForSnapshot();
@@ -158,8 +147,7 @@ export class Repair {
 		if (this.bytes > CHUNK_BYTES_MIN) this.bytes = Math.floor(this.bytes / 2);
 		else this.bytes = this.bytes > 0 && !hearsLeader(raft) ? 0 : ENTRIES_BYTES_MAX;
 		if (raft.faultyIndex <= raft.appliedIndex) this.snapshots.take();
-		else if (raft.role !== LEADER && raft.leader !== NOBODY && !isReceivingSnapshot(raft))
-			requestChunk(raft, raft.leader, raft.answeredRound, 0, 0);
+		else if (raft.role !== LEADER && raft.leader !== NOBODY && !isReceivingSnapshot(raft)) raft.askForSnapshot();
 	}
 
 	/** Handles a FETCH_REQUEST or FETCH_RESPONSE of the member in `slot`. */
@@ -173,7 +161,7 @@ export class Repair {
 		const { buffer, fields, journal, raft } = this;
 		const index = message.fields[FETCH_INDEX];
 		if (message.fields[FETCH_BYTES] === 0) {
-			offerSnapshot(raft, slot, index);
+			raft.offerSnapshot(slot, index);
 			return;
 		}
 		const term = message.fields[FETCH_ENTRY_TERM];
@@ -213,7 +201,7 @@ export class Repair {
 		}
 		if (at === offset) return;
 		this.repaired += this.countIn(bytes, offset, at);
-		raft.storageBytes = journal.roomBytes;
+		raft.setStorageBytes(journal.roomBytes);
 		this.refresh();
 		// Ask the same member for the next ones.
 		if (this.dueMs === Infinity) return;
@@ -266,9 +254,9 @@ export class Repair {
 		const last = Math.min(raft.log.lastIndex, journal.lastIndex);
 		const take: EntryVisitor = (index, bytes, at) => {
 			if (at === ROTTEN || bytes[at] !== ENTRY_CONFIGURATION) return;
-			takeConfiguration(raft, index, bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
+			replayConfiguration(raft, index, bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
 		};
-		replaceConfiguration(raft, configuration, raft.snapshot.index, false);
+		rewindConfiguration(raft, configuration);
 		let from = journal.snapshotIndex + 1;
 		for (const index of known) {
 			if (index < from || index > last) continue;

@@ -21,6 +21,7 @@ import type { Raft } from "../../raft/raft";
 import type { Codec } from "../../wire/codec";
 import type { Frame } from "../../wire/frame";
 import { WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work";
+import type { Outlet } from "../calls/responder";
 import { HEADER_BYTES_MAX } from "../snapshot/head";
 import type { Addresses } from "./addresses";
 import { Withheld } from "./withheld";
@@ -52,16 +53,7 @@ export class Sender {
 	private readonly codec: Codec;
 	protected readonly buffer: Uint8Array;
 
-	/** @param buffer has DATAGRAM_BYTES, and the node's other senders use it too */
-	constructor(
-		raft: Raft,
-		journal: Journal,
-		network: Network,
-		frame: Frame,
-		codec: Codec,
-		buffer: Uint8Array,
-		addresses: Addresses,
-	) {
+	constructor(raft: Raft, journal: Journal, addresses: Addresses, { buffer, codec, frame, network }: Outlet) {
 		this.raft = raft;
 		this.journal = journal;
 		this.network = network;
@@ -78,11 +70,11 @@ export class Sender {
 	 */
 	send(): void {
 		const { addresses, buffer, network, raft } = this;
-		const { hasWitnesses, outbox, persistence, progress } = raft;
+		const { hasWitnesses, outbox, progress } = raft;
 		let append = NO_SEND;
 		let end = 0;
 		while (outbox.count > 0) {
-			const ringSlot = outbox.take(persistence.durableSequence);
+			const ringSlot = raft.takeSend();
 			if (ringSlot === NO_SEND) return;
 			const kind = outbox.kind[ringSlot];
 			if (kind === APPEND_REQUEST) {

@@ -14,7 +14,6 @@ import { MOVING_SLOTS_LEVEL } from "../../raft/data/levels";
 import type { Message } from "../../raft/data/messages";
 import { STORAGE_RESERVE_BYTES } from "../../raft/data/proposals";
 import type { Raft } from "../../raft/raft";
-import { ignore } from "../../raft/rules/credibility";
 import { holdsSnapshot } from "../../raft/rules/pace";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import type { StateMachine } from "../../state-machine";
@@ -45,8 +44,9 @@ export interface SnapshotParts {
 	readonly applier: Applier;
 	readonly work: Work;
 	readonly requests: { forgetState(index: number): void };
-	/** The fingerprint of the cluster's first configuration, and whether this node's state may be wrong. */
-	readonly hello: { readonly first: number; readonly states: { isInDoubt(): boolean } };
+	/** The fingerprint of the cluster's first configuration. */
+	readonly hello: { readonly first: number };
+	readonly comparison: { isInDoubt(): boolean };
 }
 
 export class Snapshots {
@@ -149,7 +149,7 @@ export class Snapshots {
 	 * waits for a member that catches up (core/raft/rules/pace.ts).
 	 */
 	isDue(): boolean {
-		const { applier, hello, raft, work } = this.member;
+		const { applier, comparison, raft, work } = this.member;
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
 		const behind = raft.appliedIndex - raft.snapshot.index;
@@ -170,7 +170,7 @@ export class Snapshots {
 		const due = behind > 0 || (isCrowded && this.journal.olderSnapshotHoldsLog);
 		// A state that may be wrong must not overwrite the snapshots on flash.
 		this.waiting =
-			due && (isReceivingSnapshot(raft) || hello.states.isInDoubt() || (!hasManyTerms && holdsSnapshot(raft)));
+			due && (isReceivingSnapshot(raft) || comparison.isInDoubt() || (!hasManyTerms && holdsSnapshot(raft)));
 		return due && !this.waiting;
 	}
 
@@ -231,8 +231,7 @@ export class Snapshots {
 		const { applier, raft, sender } = this.member;
 		const bytes = applier.scratch;
 		const size = sender.withheld.readSnapshot(bytes, 0);
-		raft.snapshot.withheldSize = size;
-		raft.snapshot.withheldHash = crc32c(0, bytes, 0, size);
+		raft.nameWithheldSnapshot(size, crc32c(0, bytes, 0, size));
 	}
 
 	private stop(): void {
@@ -282,7 +281,7 @@ export class Snapshots {
 			readConfiguration(reader, configuration);
 			this.encode(configuration);
 			requests.forgetState(raft.appliedIndex);
-			raft.appliedIndex = journal.snapshotIndex;
+			raft.stateRewound(journal.snapshotIndex);
 			this.loader = new StateLoader(journal, reader, work, true);
 			return this.load();
 		}
@@ -310,7 +309,7 @@ export class Snapshots {
 		if (incoming.offset === 0) {
 			if (isStateWithheld(message.bytes, incoming.chunkOffset, incoming.chunkLength) !== raft.isWitness) {
 				// The snapshot is for a witness and this node keeps state, or the other way round.
-				ignore(raft, message);
+				raft.countNonsense(message);
 				return raft.snapshotRefused();
 			}
 			if (!this.hasRoom(incoming.size)) return raft.snapshotRefused();
@@ -372,7 +371,7 @@ export class Snapshots {
 		if (this.incomingCrc !== hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) return this.refuse();
 		// The bytes are right, but the snapshot may be of a later build. Then the node stops, and keeps the state that it has.
 		const length = this.journal.readBegunSnapshot(0, window);
-		const isNewer = isOfLaterBuild(window, 0, length, this.limits, raft.change.levels.build);
+		const isNewer = isOfLaterBuild(window, 0, length, this.limits, raft.build);
 		assert(!isNewer, "a snapshot is of a level that this build does not speak");
 		const configuration = reader === null ? null : understood(reader, raft, hello.first);
 		if (reader === null || configuration === null) {
@@ -394,7 +393,7 @@ export class Snapshots {
 		this.nameWithheld();
 		raft.compacted(Math.min(this.journal.firstIndex - 1, raft.incoming.index));
 		// Tell consensus the free room now. `upkeep` would do it only after a write, and a full log takes no write.
-		raft.storageBytes = this.journal.roomBytes;
+		raft.setStorageBytes(this.journal.roomBytes);
 		this.installed++;
 	}
 }

@@ -18,27 +18,14 @@ import type { Raft } from "../../raft/raft";
 /** Terms beyond half of the limit that any boot may take. A snapshot is due at half. */
 const TERMS_FREE = 2;
 
-export class Thrift {
-	private readonly raft: Raft;
-	private readonly startMs: number;
-
-	/** Begins a boot. `raft` must know the time and have recovered from the journal. */
-	constructor(raft: Raft) {
-		this.raft = raft;
-		this.startMs = raft.nowMs;
-		this.relax();
+/** Allows the terms that a boot at `bootMs` may take by now. Call it a few times in each election timeout. */
+export function allowTerms(raft: Raft, bootMs: number): void {
+	const { capacity } = raft.log.terms;
+	let limit = (capacity >> 1) + TERMS_FREE;
+	let waitMs = raft.configuration.electionMsMax;
+	while (limit < capacity && raft.nowMs - bootMs >= waitMs) {
+		limit++;
+		waitMs *= 2;
 	}
-
-	/** Allows the terms that the boot may take by now. Call it a few times in each election timeout. */
-	relax(): void {
-		const { configuration, log, nowMs } = this.raft;
-		const { terms } = log;
-		let limit = (terms.capacity >> 1) + TERMS_FREE;
-		let waitMs = configuration.electionMsMax;
-		while (limit < terms.capacity && nowMs - this.startMs >= waitMs) {
-			limit++;
-			waitMs *= 2;
-		}
-		terms.limit = limit;
-	}
+	raft.limitTerms(limit);
 }

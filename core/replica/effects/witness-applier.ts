@@ -11,7 +11,7 @@ export class WitnessApplier extends Applier {
 	protected override applyEntries(most: number): boolean {
 		const { machine, raft, work } = this;
 		const { log } = raft;
-		const types = raft.change.levels.build.entryLevels.length;
+		const types = raft.build.entryLevels.length;
 		const first = raft.appliedIndex + 1;
 		const last = raft.applicableIndex();
 		let end = last - first < most ? last : first + most - 1;

@@ -27,7 +27,7 @@ export class Writer {
 	write(): boolean {
 		const { raft } = this;
 		const { log, write } = raft;
-		if (this.isHeld || !raft.persistence.take(raft.term, raft.votedFor, raft.log)) return false;
+		if (this.isHeld || !raft.takeWrite()) return false;
 		if (write.hardState) this.writeHardState(write.term, write.votedFor);
 		const first = write.firstIndex;
 		const last = write.lastIndex;

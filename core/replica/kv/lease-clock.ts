@@ -34,7 +34,6 @@ import type { Limits } from "../../limits";
 import { NO_CALL } from "../../raft/data/proposals";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
-import { admitOne } from "../../raft/rules/pace";
 import { BUSY, DONE, LEASE_NOT_FOUND, NOT_LEADER } from "../../reasons";
 import { type Leases, NO_LEASE } from "../../store/leases";
 import { OPERATION_WRITE } from "../../wire/client-messages";
@@ -213,7 +212,7 @@ export class LeaseClock {
 		row.setFloat64(8, id, true);
 		row.setFloat64(16, seconds, true);
 		const length = writeArray(page, 0, page.length, row, 0, operation === EXPIRE ? 2 : 3, 0, 0);
-		admitOne(this.raft);
+		this.raft.admitNextProposal();
 		const reason = this.raft.propose(ENTRY_COMMAND, page, 0, length, call);
 		if (reason !== DONE) {
 			this.calls.close(call);

@@ -45,7 +45,7 @@ export class Reads extends Queries {
 		this.leaseReads = new LeaseReads(raft, store, answers, this, ports, limits);
 		this.leaseClock = this.leaseReads.clock;
 		this.watches = new Watches(raft, store, answers, limits);
-		raft.quiescence.leases = store.leases;
+		raft.stayAwakeFor(store.leases);
 	}
 
 	protected override hasOperation(operation: number): boolean {

@@ -81,7 +81,7 @@ export class Watches implements HistoryReader {
 	/** Answers a watch at once, or lets it wait. @param waitMs how long it may wait */
 	begin(call: number, waitMs: number): void {
 		const { calls } = this.answers;
-		const reason = this.raft.isWitness ? NO_STATE : this.raft.slots.refusal.reason;
+		const reason = this.raft.isWitness ? NO_STATE : this.raft.refusal.reason;
 		if (reason !== DONE) return this.refuse(call, reason, this.store.revision);
 		this.setRange(call);
 		if (this.range.isEmpty) return this.refuse(call, BAD_REQUEST, this.store.revision);
@@ -103,7 +103,7 @@ export class Watches implements HistoryReader {
 
 	/** Answers the watches that have waited for what was applied, or long enough. Call it after each turn's entries. */
 	check(): void {
-		const { reason } = this.raft.slots.refusal;
+		const { reason } = this.raft.refusal;
 		const { revision, work } = this.store;
 		const { revisions } = this.answers.calls;
 		if (work.isMidway) return;
@@ -220,7 +220,7 @@ export class Watches implements HistoryReader {
 
 	private setCount(count: number): void {
 		this.count = count;
-		this.raft.quiescence.watches = count;
+		this.raft.setWaitingWatches(count);
 	}
 
 	/**

@@ -35,11 +35,11 @@ export class LsmSnapshots extends Snapshots {
 	/** Also when the slots hold so many old runs that the tree runs out of sectors. */
 	override isDue(): boolean {
 		if (super.isDue()) return true;
-		const { hello, raft } = this.member;
+		const { comparison, raft } = this.member;
 		if (raft.isBlank || !this.store.tree.wantsSnapshot) return false;
 		// Mark: a snapshot is taken to free sectors of the LSM tree
 		const isHeld = holdsSnapshot(raft) && !this.store.tree.isExhausted;
-		this.waiting = isHeld || isReceivingSnapshot(raft) || hello.states.isInDoubt();
+		this.waiting = isHeld || isReceivingSnapshot(raft) || comparison.isInDoubt();
 		return !this.waiting;
 	}
 
@@ -65,8 +65,7 @@ export class LsmSnapshots extends Snapshots {
 		const { applier, raft } = this.member;
 		const { stream } = this;
 		stream.open(applier.scratch);
-		raft.snapshot.size = stream.size;
-		raft.snapshot.hash = stream.hash;
+		raft.nameSnapshotStream(stream.size, stream.hash);
 		super.nameWithheld();
 	}
 
@@ -77,7 +76,7 @@ export class LsmSnapshots extends Snapshots {
 		if (this.store.tree.isUrgent && !isReceivingSnapshot(raft)) this.intake.abandon();
 		if (!stream.isWanted) return stream.approach(applier.scratch);
 		stream.hashStep(applier.scratch);
-		if (stream.isHashed) raft.snapshot.hash = stream.hash;
+		if (stream.isHashed) raft.nameSnapshotStream(raft.snapshot.size, stream.hash);
 		return stream.isWanted;
 	}
 
@@ -118,7 +117,7 @@ export class LsmSnapshots extends Snapshots {
 		if (this.installed === installed) return;
 		stream.hash = hash;
 		stream.isHashed = true;
-		raft.snapshot.hash = hash;
+		raft.nameSnapshotStream(raft.snapshot.size, hash);
 	}
 
 	protected override refuse(): void {

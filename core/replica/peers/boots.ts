@@ -33,7 +33,7 @@ export class Boots {
 
 	/** @returns the latest known boot of the member in `slot`; 0 for none */
 	knownOf(slot: number): number {
-		return slot < 0 ? 0 : this.raft.slots.claims.bootOf(slot);
+		return slot < 0 ? 0 : this.raft.claims.bootOf(slot);
 	}
 
 	/** @returns the last entry that the member in `slot` has acknowledged, if this node leads; else 0 */
@@ -48,8 +48,8 @@ export class Boots {
 	 * @returns false if the member or this node runs from an old image
 	 */
 	isLatest(slot: number, answer: Float64Array): boolean {
-		const { log, slots, term } = this.raft;
-		const { claims } = slots;
+		const { raft } = this;
+		const { claims, log, term } = raft;
 		const boot = answer[HELLO_BOOT];
 		const known = answer[HELLO_KNOWN_BOOT];
 		// Only the leader of a later term can take acknowledged entries from a log.
@@ -57,10 +57,10 @@ export class Boots {
 		if (lacksEntries || (known !== 0 && isOldBoot(this.name, known))) {
 			// The turn ends this node's incarnation soon. Until then it must not vote.
 			this.isRestored = true;
-			claims.forgetBoots();
+			raft.forgetBoots();
 		}
 		if (this.isRestored || isOldBoot(boot, claims.bootOf(slot))) return false;
-		claims.confirmBoot(slot, boot);
+		raft.bootConfirmed(slot, boot);
 		return true;
 	}
 }

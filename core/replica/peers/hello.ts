@@ -42,15 +42,15 @@ import {
 import { NO_PEER } from "../../raft/data/peer-kind";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
-import { noteShared } from "../../raft/refusal";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../../reasons";
 import type { ClientMessage } from "../../wire/client-messages";
 import type { Codec } from "../../wire/codec";
 import { CLIENT_ID, type Frame, HELLO_FLAG, RECEIVER_AT, SENDER_AT, TAG_BYTES } from "../../wire/frame";
+import type { Outlet } from "../calls/responder";
 import { type Addresses, endpointOf } from "../effects/addresses";
 import { Boots } from "./boots";
 import { Questions } from "./questions";
-import type { States } from "./state-comparison";
+import type { StateComparison } from "./state-comparison";
 
 /** A node that has heard no leader for so many of the longest election timeouts asks everywhere. */
 const SEARCH_TIMEOUTS = 2;
@@ -62,17 +62,24 @@ const ANSWERS_PER_TURN = 16;
 const QUESTIONS_PER_HEARTBEAT = 3;
 const PORTS = 0x10000;
 
+/** The parts of a member that the handshake uses. It builds its messages in the row of the response. */
+interface HelloParts {
+	readonly raft: Raft;
+	readonly addresses: Addresses;
+	readonly journal: Journal;
+	readonly responder: { readonly response: ClientMessage };
+	readonly comparison: StateComparison;
+	maintenanceMs: number;
+}
+
 export class Hello {
-	/** The first turn after this time calls `upkeep`, in milliseconds since boot. It does not wake a sleeping node. */
-	dueMs = Infinity;
 	/** Fingerprints of this node's limits, and of the configuration that the cluster began with. */
 	limits = 0;
 	first = 0;
 	readonly boots: Boots;
-	/** Set before the node starts. */
-	states!: States;
 	/** Datagrams with a right tag that came here and were for another receiver, since boot. */
 	forOthers = 0;
+	private readonly member: HelloParts;
 	private readonly addresses: Addresses;
 	private readonly raft: Raft;
 	private readonly journal: Journal;
@@ -91,19 +98,10 @@ export class Hello {
 	private rumours = 0;
 	private answers = 0;
 
-	/** @param buffer of DATAGRAM_BYTES, shared with the other senders of the node, as is the row of `scratch` */
-	constructor(
-		raft: Raft,
-		addresses: Addresses,
-		journal: Journal,
-		network: Network,
-		entropy: Entropy,
-		frame: Frame,
-		codec: Codec,
-		buffer: Uint8Array,
-		scratch: ClientMessage,
-		slots: number,
-	) {
+	constructor(member: HelloParts, entropy: Entropy, { buffer, codec, frame, network }: Outlet) {
+		const { addresses, journal, raft } = member;
+		const slots = raft.slots.ids.length;
+		this.member = member;
 		this.raft = raft;
 		this.addresses = addresses;
 		this.journal = journal;
@@ -112,18 +110,11 @@ export class Hello {
 		this.frame = frame;
 		this.codec = codec;
 		this.buffer = buffer;
-		this.scratch = scratch;
+		this.scratch = member.responder.response;
 		this.boots = new Boots(raft, journal.bootEpoch, entropy.random32());
 		this.rows = new Uint8Array(slots * HELLO_ADDRESS_BYTES);
 		this.rowsView = new DataView(this.rows.buffer);
 		this.questions = new Questions(4 * slots);
-	}
-
-	/** Begins the upkeep. `raft.nowMs` must be the time. */
-	start(): void {
-		this.raft.slots.claims.needsAnswers = true;
-		// Ask at once: a node with other limits or members must be found before the first election.
-		this.dueMs = this.raft.nowMs;
 	}
 
 	// Asking.
@@ -135,8 +126,8 @@ export class Hello {
 
 	/** Asks members that claimed numbers too high to believe (core/raft/rules/credibility.ts), each once an election timeout. */
 	askDoubted(): void {
-		const { slots } = this.raft;
-		for (let slot = 0; slot < slots.count; slot++) if ((slots.claims.asks & (1 << slot)) !== 0) this.ask(slot);
+		const { claims, slots } = this.raft;
+		for (let slot = 0; slot < slots.count; slot++) if ((claims.asks & (1 << slot)) !== 0) this.ask(slot);
 	}
 
 	/** Asks at an endpoint for the member in `slot`, which may be elsewhere. */
@@ -174,11 +165,8 @@ export class Hello {
 
 	/** Asks a member whose frame has a wrong tag: it may have other limits or members than this node. */
 	mistagged(bytes: Uint8Array): void {
-		const { claims } = this.raft.slots;
 		const slot = this.raft.slots.find(bytes[SENDER_AT], bytes[SENDER_AT + 1] * 256 + bytes[SENDER_AT + 2]);
-		if (slot === NOBODY || slot === this.raft.self || (claims.asks & (1 << slot)) !== 0) return;
-		claims.asks |= 1 << slot;
-		this.ask(slot);
+		if (slot !== NOBODY && slot !== this.raft.self && this.raft.noteQuestion(slot)) this.ask(slot);
 	}
 
 	/** Resets the counts when another turn has begun, which shows in the time. */
@@ -238,14 +226,17 @@ export class Hello {
 		if (message.fields[HELLO_PURPOSE] === HELLO_ASKS) {
 			const difference = this.differenceOf(message);
 			const hasState = slot !== NOBODY && difference === 0;
-			if (hasState && this.states.asked(slot, message.fields[HELLO_STATE_INDEX], message.fields[HELLO_STATE]))
-				this.dueMs = this.raft.nowMs;
+			if (
+				hasState &&
+				this.member.comparison.asked(slot, message.fields[HELLO_STATE_INDEX], message.fields[HELLO_STATE])
+			)
+				this.member.maintenanceMs = this.raft.nowMs;
 			this.answer(slot, nonce);
 			if (slot !== NOBODY) this.rumour(slot, endpoint);
 			// A question proves nothing about its sender, so ask back: only an answer counts.
 			const isNewBoot = hasState && message.fields[HELLO_BOOT] !== this.boots.knownOf(slot);
 			const learns = isNewBoot || (this.first === 0 && message.fields[HELLO_FIRST] !== 0);
-			const isNoted = this.raft.slots.refusal.isNoted(this.frame.sender, difference);
+			const isNoted = this.raft.refusal.isNoted(this.frame.sender, difference);
 			if ((!learns && isNoted) || this.answers === ANSWERS_PER_TURN) return;
 			const sinceMs = this.raft.nowMs - this.raft.configuration.heartbeatMs;
 			if (this.questions.countSince(endpoint, sinceMs) < QUESTIONS_PER_HEARTBEAT) this.askAt(slot, endpoint);
@@ -273,13 +264,13 @@ export class Hello {
 		this.first = first;
 		this.frame.setShared(this.limits, first);
 		// So that the member tells the network driver the new seeds (`Member.refreshSlots`).
-		this.raft.slots.changed = true;
+		this.raft.slotsChanged();
 	}
 
 	private onAnswer(message: Message, slot: number): void {
 		const { addresses, network, raft } = this;
 		const difference = this.differenceOf(message);
-		noteShared(raft, this.frame.sender, difference);
+		raft.sharedCompared(this.frame.sender, difference);
 		// A node that waits to be added takes the fingerprint from answers, until it has found a leader.
 		const { fields, view } = message;
 		if (raft.isBlank && raft.leader === NOBODY && difference !== OTHER_LIMITS && fields[HELLO_FIRST] !== 0)
@@ -287,13 +278,13 @@ export class Hello {
 		if (slot === NOBODY) return;
 		// A node that differs has promised nothing, and may be formatted again in the same incarnation.
 		if (difference === 0 && !this.boots.isLatest(slot, fields)) {
-			this.dueMs = raft.nowMs;
+			this.member.maintenanceMs = raft.nowMs;
 			return;
 		}
-		raft.slots.claims.confirm(slot, fields[TERM], fields[HELLO_LAST_INDEX]);
+		raft.logConfirmed(slot, fields[TERM], fields[HELLO_LAST_INDEX]);
 		addresses.learn(slot, network.sourceAddress, network.sourcePort);
-		if (difference === 0 && this.states.answered(slot, fields[HELLO_STATE_INDEX], fields[HELLO_STATE]))
-			this.dueMs = raft.nowMs;
+		if (difference === 0 && this.member.comparison.answered(slot, fields[HELLO_STATE_INDEX], fields[HELLO_STATE]))
+			this.member.maintenanceMs = raft.nowMs;
 		const end = message.offset + message.length;
 		for (let at = message.offset; at + HELLO_ADDRESS_BYTES <= end; at += HELLO_ADDRESS_BYTES) {
 			const other = raft.slots.find(view.getUint8(at), view.getUint16(at + 1));
@@ -342,8 +333,8 @@ export class Hello {
 		fields[HELLO_LAST_INDEX] = this.raft.persistence.durableIndex;
 		fields[HELLO_LIMITS] = this.limits;
 		fields[HELLO_FIRST] = this.first;
-		fields[HELLO_STATE_INDEX] = this.states.index;
-		fields[HELLO_STATE] = this.states.hash;
+		fields[HELLO_STATE_INDEX] = this.member.comparison.index;
+		fields[HELLO_STATE] = this.member.comparison.hash;
 		const at = this.codec.encode(buffer, HELLO, row, 0, length);
 		if (at === NO_ROOM) return NO_ROOM;
 		if (length > 0) copy(buffer, at, this.rows, 0, length);
@@ -352,20 +343,20 @@ export class Hello {
 
 	// Silence.
 
-	/** Looks for silent members, and compares states. Call it when `dueMs` has come and all responses have left. */
+	/** Looks for silent members, and compares states. Call it when `maintenanceMs` has come and all responses have left. */
 	upkeep(): void {
 		const { boots, network, raft } = this;
 		const { configuration, slots } = raft;
-		this.dueMs = raft.nowMs + configuration.electionMsMin;
+		this.member.maintenanceMs = raft.nowMs + configuration.electionMsMin;
 		// From now on, ask a member again if it claims too high numbers again.
-		slots.claims.asks = 0;
+		raft.forgetQuestions();
 		if (raft.isQuiesced) return;
-		const asksStates = this.states.upkeep();
+		const asksStates = this.member.comparison.upkeep();
 		for (let slot = 0; slot < slots.count; slot++) {
 			if (slot === raft.self || slots.ids[slot] === 0) continue;
 			// A member that has not answered since this boot may know of a later one. An election needs sessions that work.
 			const isUnsure = boots.knownOf(slot) === 0 || network.lacksSession?.(slots.ids[slot], slots.incarnations[slot]);
-			if ((asksStates && this.states.lacks(slot)) || isUnsure) this.ask(slot);
+			if ((asksStates && this.member.comparison.lacks(slot)) || isUnsure) this.ask(slot);
 		}
 		if (raft.role === LEADER) {
 			for (let slot = 0; slot < slots.count; slot++) {

@@ -17,8 +17,6 @@ import { NOBODY } from "../../configuration";
 import { EVENT_REBUILT } from "../../events";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
-import { noteStates } from "../../raft/refusal";
-import { askForState } from "../../raft/rules/snapshot";
 import type { Applier } from "../effects/applier";
 import type { Snapshots } from "../effects/snapshots";
 
@@ -29,7 +27,7 @@ const QUESTIONS = 2;
 /** The fewest periods between two rebuilds of the state while states differ. */
 const REBUILD_PERIODS = 4;
 
-export class States {
+export class StateComparison {
 	private readonly raft: Raft;
 	private readonly applier: Applier;
 	private readonly snapshots: Snapshots;
@@ -113,9 +111,9 @@ export class States {
 			// The mistake may be in this node's log. Then only a snapshot helps that covers the marked entry. Two builds may
 			// differ forever, so the node takes in only one such snapshot.
 			const isOfLog = this.refusals > 1 && this.snapshots.installed === this.installedBefore;
-			askForState(raft, isOfLog ? applier.markIndex : 0);
+			raft.askForState(isOfLog ? applier.markIndex : 0);
 		}
-		if (raft.slots.refusal.ofState !== 0) this.endVainRefusal();
+		if (raft.refusal.ofState !== 0) this.endVainRefusal();
 		if (raft.role === LEADER) this.lead();
 		if (this.stepsLeft === 0) return false;
 		const isMarked = applier.markHash !== 0;
@@ -153,17 +151,13 @@ export class States {
 		const { raft } = this;
 		// A node that led until it was found to differ has heard no leader for long. It compared states a period before `dueMs`.
 		if (raft.nowMs < this.dueMs || raft.nowMs - raft.leaderHeardMs < this.periodMs) return;
-		raft.incoming.replacesState = false;
-		noteStates(raft, raft.slots.refusal.otherStates, 0, false);
+		raft.statesCompared(raft.refusal.otherStates, 0, false, false);
 	}
 
 	private lead(): void {
 		const { applier, raft, snapshots } = this;
-		const { snapshot } = raft;
-		const isWanted = snapshot.wantedIndex > snapshot.index && snapshot.wantedIndex <= raft.appliedIndex;
-		snapshot.wantedIndex = 0;
 		// The member that asks may be right, and this node's memory wrong. So the snapshot must be of a rebuilt state.
-		if (isWanted && (this.isRebuilt || !this.rebuild())) snapshots.take();
+		if (raft.takeSnapshotWish() && (this.isRebuilt || !this.rebuild())) snapshots.take();
 		if (raft.nowMs < this.dueMs) return;
 		this.dueMs = raft.nowMs + this.periodMs;
 		// Compare after the last entry of the log, which other members can still mark before they apply it.
@@ -233,13 +227,13 @@ export class States {
 		// Fewer answers than last time do not make a state right, unless it was taken in from another member since, or another
 		// member has come to it.
 		const isSame = this.snapshots.installed === this.installed && agreeing <= this.agreeing;
-		const wasOdd = raft.slots.refusal.ofState !== 0 && isSame;
+		const wasOdd = raft.refusal.ofState !== 0 && isSame;
 		this.installed = this.snapshots.installed;
 		this.agreeing = agreeing;
 		const isOdd = 2 * against > keepers || (wasOdd && agreeing <= against && !this.isComplete());
 		if (isOdd && ++this.refusals === 2) this.installedBefore = this.snapshots.installed;
-		raft.incoming.replacesState = isOdd && raft.leader !== NOBODY && hashes[raft.leader] === commonest;
-		noteStates(raft, others, agreeing - 1, isOdd);
+		const takesLeadersState = isOdd && raft.leader !== NOBODY && hashes[raft.leader] === commonest;
+		raft.statesCompared(others, agreeing - 1, isOdd, takesLeadersState);
 	}
 
 	/** True if the node has rebuilt its state since states began to differ. */

@@ -41,6 +41,6 @@ export function understood(reader: SnapshotReader, raft: Raft, first: number): C
 	if (reader.position !== size || reader.hash !== hash || reader.index !== index || reader.term !== term) return null;
 	const configuration = new Configuration(raft.limits.members);
 	if (!new ConfigurationCodec().read(reader.configuration, 0, reader.configurationLength, configuration)) return null;
-	const isSpoken = speaks(raft.change.levels.build, configuration.level);
+	const isSpoken = speaks(raft.build, configuration.level);
 	return isSpoken && configuration.isSound() && configuration.index <= index ? configuration : null;
 }

@@ -50,7 +50,7 @@ export class PeerRow {
 		row[PEER_LEVEL] = levelOf(raft, slot);
 		row[PEER_BYTES] = isPeer ? progress.paths.bytes[slot] : 0;
 		row[PEER_UNANSWERED] = isPeer ? progress.paths.unanswered[slot] : 0;
-		const { refusal } = raft.slots;
+		const { refusal } = raft;
 		const ofState = (refusal.otherStates & (1 << slot)) === 0 ? 0 : STATE_DIFFERS;
 		row[PEER_DIFFERENCE] = refusal.differenceOf(configuration.ids[slot]) || ofState;
 		return true;
@@ -71,7 +71,6 @@ export class PeerRow {
 
 /** @returns the highest level that a member is known to support; 0 where nothing is known */
 function levelOf(raft: Raft, slot: number): number {
-	const { levels } = raft.change;
-	if (slot === raft.self) return levels.build.highest;
-	return raft.role === LEADER ? levels.highestOf(slot) : 0;
+	if (slot === raft.self) return raft.build.highest;
+	return raft.role === LEADER ? raft.levels.highestOf(slot) : 0;
 }

@@ -204,7 +204,7 @@ export class StatusRow {
 		fields[STATUS_WITNESS] = raft.isWitness ? 1 : 0;
 		const { outgoingRoles, roles } = raft.configuration;
 		fields[STATUS_MEMBER_ROLE] = roles[raft.self] === ROLE_NONE ? outgoingRoles[raft.self] : roles[raft.self];
-		fields[STATUS_REFUSAL] = raft.slots.refusal.reason;
+		fields[STATUS_REFUSAL] = raft.refusal.reason;
 		fields[STATUS_NOT_BELIEVED] = raft.counters[COUNTER_NONSENSE] + raft.counters[COUNTER_FAR];
 		fields[STATUS_SINGLE_COPY] = isSingleCopy(raft) ? 1 : 0;
 		fields[STATUS_LEADER_AGE_MS] = leaderAgeMs(raft);

@@ -51,7 +51,15 @@ export class Circle {
 		for (let id = 1; id <= NODES; id++) configuration.add(id, 1, ROLE_VOTER, 0, 0);
 		const trace = { event: () => {} };
 		for (let slot = 0; slot < NODES; slot++) {
-			const node = new Raft(PROFILE_M, configuration, slot + 1, 1, 1234, new ConfigurationCodec(), trace);
+			const node = new Raft({
+				limits: PROFILE_M,
+				configuration,
+				id: slot + 1,
+				incarnation: 1,
+				seed: 1234,
+				encoding: new ConfigurationCodec(),
+				trace,
+			});
 			node.start(0);
 			this.nodes.push(node);
 			this.drivers.push(new CircleDriver(this, node));

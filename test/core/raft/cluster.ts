@@ -122,9 +122,18 @@ export class Cluster {
 		assert.ok(ENCODING.read(snapshot.configuration, 0, snapshot.configuration.length, configuration));
 		const seed = this.seed + this.starts;
 		const { id, incarnation, isWitness } = member;
-		const raft = new Raft(this.limits, configuration, id, incarnation, seed, ENCODING, trace, isWitness);
+		const raft = new Raft({
+			limits: this.limits,
+			configuration,
+			id,
+			incarnation,
+			seed,
+			encoding: ENCODING,
+			trace,
+			isWitness,
+			build: member.build,
+		});
 		member.raft = raft;
-		raft.change.levels.build = member.build;
 		member.applied = snapshot.configuration;
 		recoverSnapshot(raft, snapshot.index, snapshot.term, snapshot.bytes.length, snapshot.hash);
 		nameWithheld(member);

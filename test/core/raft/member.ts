@@ -109,7 +109,7 @@ export class Member {
 	speak(lowest: number, highest: number): void {
 		const entryLevels = highest > 1 ? [...BUILD.entryLevels, 2] : BUILD.entryLevels;
 		this.build = { lowest, highest, entryLevels };
-		this.raft.change.levels.build = this.build;
+		Object.assign(this.raft, { build: this.build });
 	}
 
 	/** A write reaches the disk. */

@@ -106,7 +106,15 @@ describe("raft", () => {
 		assert.equal(raft.role, FOLLOWER);
 		assert.equal(raft.term, 0xffffffff);
 		const { limits, configuration } = world.cluster;
-		const last = new Raft(limits, configuration, 1, 1, 1, ENCODING, { event: () => {} });
+		const last = new Raft({
+			limits,
+			configuration,
+			id: 1,
+			incarnation: 1,
+			seed: 1,
+			encoding: ENCODING,
+			trace: { event: () => {} },
+		});
 		recoverHardState(last, 1, 0);
 		recoverSnapshot(last, 2 ** 48 - 2, 1, 10, 1);
 		last.start(0);

@@ -27,7 +27,15 @@ function voters(count: number, numbers: Partial<Configuration> = {}): Configurat
 }
 
 function started(id: number, configuration: Configuration): Raft {
-	const raft = new Raft(PROFILE_S, configuration, id, 1, 7, ENCODING, { event: () => undefined });
+	const raft = new Raft({
+		limits: PROFILE_S,
+		configuration,
+		id,
+		incarnation: 1,
+		seed: 7,
+		encoding: ENCODING,
+		trace: { event: () => undefined },
+	});
 	raft.start(0);
 	return raft;
 }

@@ -111,8 +111,8 @@ describe("levels", () => {
 		world.packet(LEVELS, 2, 1, [leader.term, 7, 1, 2, 1]);
 		assert.equal(world.cluster.network.length, 0, "a leader answers no question about levels");
 		world.packet(LEVELS, 3, 2, [leader.term, 7, 1, 2, 0]);
-		assert.equal(follower.change.levels.highestOf(2), 0, "a follower takes in no levels");
-		assert.equal(leader.change.levels.build.highest, 2);
+		assert.equal(follower.levels.highestOf(2), 0, "a follower takes in no levels");
+		assert.equal(leader.build.highest, 2);
 	});
 
 	it("are not raised while leadership is handed over", () => {
@@ -123,8 +123,8 @@ describe("levels", () => {
 		assert.equal(begun, DONE);
 		assert.notEqual(raft.transfer.target, NOBODY);
 		const before = world.answers.length;
-		world.packet(LEVELS, 2, 1, [raft.term, raft.change.levels.question, 1, 2, 0]);
-		world.packet(LEVELS, 3, 1, [raft.term, raft.change.levels.question, 1, 2, 0]);
+		world.packet(LEVELS, 2, 1, [raft.term, raft.levels.question, 1, 2, 0]);
+		world.packet(LEVELS, 3, 1, [raft.term, raft.levels.question, 1, 2, 0]);
 		assert.ok(world.answers.slice(before).includes(`1:50:${TRANSFERRING}`));
 		assert.equal(raft.configuration.level, 1);
 	});
@@ -134,8 +134,8 @@ describe("levels", () => {
 		askForRaise(world);
 		const { raft } = world.member(1);
 		raft.storageBytes = 0;
-		world.packet(LEVELS, 2, 1, [raft.term, raft.change.levels.question, 1, 2, 0]);
-		world.packet(LEVELS, 3, 1, [raft.term, raft.change.levels.question, 1, 2, 0]);
+		world.packet(LEVELS, 2, 1, [raft.term, raft.levels.question, 1, 2, 0]);
+		world.packet(LEVELS, 3, 1, [raft.term, raft.levels.question, 1, 2, 0]);
 		assert.ok(world.answers.includes(`1:50:${LOG_FULL}`));
 		assert.equal(raft.configuration.level, 1);
 	});

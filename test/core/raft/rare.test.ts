@@ -152,7 +152,15 @@ describe("numbers of 2^31 and above", () => {
 		it(`are valid terms and indexes like any others: ${edge}`, () => {
 			const world = new World(3);
 			const { limits, configuration } = world.cluster;
-			const raft = new Raft(limits, configuration, 2, 1, 1, ENCODING, { event: () => {} });
+			const raft = new Raft({
+				limits,
+				configuration,
+				id: 2,
+				incarnation: 1,
+				seed: 1,
+				encoding: ENCODING,
+				trace: { event: () => {} },
+			});
 			const term = Math.min(edge, 2 ** 32 - 10);
 			recoverHardState(raft, term, -1);
 			recoverSnapshot(raft, edge - 2, term - 1, 10, 1);

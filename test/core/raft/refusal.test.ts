@@ -32,7 +32,7 @@ describe("a node that differs in limits or first members", () => {
 	it("serves on as a follower until its leader was silent for the longest election timeout", () => {
 		const world = led(3);
 		const { raft } = world.member(2);
-		const { refusal } = raft.slots;
+		const { refusal } = raft;
 		wait(world, 2, raft.configuration.electionMsMax - 1);
 		noteShared(raft, 8, OTHER_LIMITS);
 		assert.equal(refusal.reason, 0, "the leader and its majority share all with this node");
@@ -48,13 +48,13 @@ describe("a node that differs in limits or first members", () => {
 		world.packet(VOTE_RESPONSE, 3, 2, [raft.term + 1, 0]);
 		assert.equal(raft.leader, NOBODY);
 		noteShared(raft, 8, OTHER_LIMITS);
-		assert.equal(raft.slots.refusal.reason, OTHER_LIMITS);
+		assert.equal(raft.refusal.reason, OTHER_LIMITS);
 	});
 
 	it("stands back only while more nodes differ from it than agree with it", () => {
 		const world = new World(3);
 		const { raft } = world.member(2);
-		const { refusal } = raft.slots;
+		const { refusal } = raft;
 		noteShared(raft, 1, 0);
 		noteShared(raft, 3, OTHER_MEMBERS);
 		assert.equal(refusal.reason, 0, "one against one");
@@ -74,11 +74,11 @@ describe("a node that differs in limits or first members", () => {
 		// Node 3 has not answered in this term. Node 2 makes the majority.
 		raft.progress.round[2] = 0;
 		for (const id of [8, 9]) noteShared(raft, id, OTHER_LIMITS);
-		assert.deepEqual([raft.role, raft.slots.refusal.reason], [LEADER, 0]);
+		assert.deepEqual([raft.role, raft.refusal.reason], [LEADER, 0]);
 		wait(world, 1, raft.configuration.electionMsMin);
 		noteShared(raft, 8, OTHER_LIMITS);
 		assert.deepEqual([raft.role, raft.stepDownReason], [FOLLOWER, STEP_DOWN_DIFFERS]);
-		assert.equal(raft.slots.refusal.reason, OTHER_LIMITS);
+		assert.equal(raft.refusal.reason, OTHER_LIMITS);
 	});
 
 	it("steps down if no node has answered it since its election", () => {
@@ -99,7 +99,7 @@ describe("a node that differs in limits or first members", () => {
 	it("steps down as the only member of its cluster: no other node has agreed with it", () => {
 		const { raft } = led(1).member(1);
 		noteShared(raft, 8, OTHER_MEMBERS);
-		assert.deepEqual([raft.role, raft.slots.refusal.reason], [FOLLOWER, OTHER_MEMBERS]);
+		assert.deepEqual([raft.role, raft.refusal.reason], [FOLLOWER, OTHER_MEMBERS]);
 	});
 
 	it("gives up its candidacy and begins no other", () => {
@@ -138,7 +138,7 @@ describe("a node whose state differs", () => {
 			[3, STATE_DIFFERS, 0],
 			[3, STATE_DIFFERS, 0],
 		]);
-		assert.deepEqual([raft.slots.refusal.reason, raft.slots.refusal.otherStates], [0, 0b101]);
+		assert.deepEqual([raft.refusal.reason, raft.refusal.otherStates], [0, 0b101]);
 	});
 
 	it("stands back as a follower, refuses the reads that wait, and follows its leader on", () => {
@@ -154,9 +154,9 @@ describe("a node whose state differs", () => {
 		assert.deepEqual([raft.role, raft.leader], [FOLLOWER, 0]);
 		// What other nodes say of limits and members does not make its state right.
 		noteShared(raft, 1, 0);
-		assert.equal(raft.slots.refusal.reason, STATE_DIFFERS);
+		assert.equal(raft.refusal.reason, STATE_DIFFERS);
 		noteStates(raft, 0, 2, false);
-		assert.equal(raft.slots.refusal.reason, 0);
+		assert.equal(raft.refusal.reason, 0);
 	});
 
 	it("stops leading even if a majority answers it", () => {

@@ -179,8 +179,8 @@ export class Scenario {
 	}
 
 	private confirm([from, , to, term, index]: string[]): void {
-		const { claims, ids } = this.member(to).raft.slots;
-		claims.confirm(ids.indexOf(Number(from)), Number(term), Number(index));
+		const { claims, slots } = this.member(to).raft;
+		claims.confirm(slots.ids.indexOf(Number(from)), Number(term), Number(index));
 	}
 
 	private begin(words: string[]): void {

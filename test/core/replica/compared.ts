@@ -62,7 +62,7 @@ export class Compared extends World {
 
 	/** Waits until a node has this state and serves clients. */
 	awaitState(node: SimulatedNode, hash: number, limitMs: number): void {
-		const isRight = () => hashOf(node) === hash && memberOf(node).raft.slots.refusal.reason === 0;
+		const isRight = () => hashOf(node) === hash && memberOf(node).raft.refusal.reason === 0;
 		assert.ok(this.runUntil(isRight, this.nowMs + limitMs), `node ${node.id} is not right after ${limitMs} ms`);
 	}
 

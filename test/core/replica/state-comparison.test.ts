@@ -34,7 +34,7 @@ describe("states of members", () => {
 			const node = choose(world);
 			const right = hashOf(node);
 			spoil(world, node, true);
-			assert.ok(world.runUntil(() => memberOf(node).raft.slots.refusal.reason !== 0, world.nowMs + PERIOD_MS));
+			assert.ok(world.runUntil(() => memberOf(node).raft.refusal.reason !== 0, world.nowMs + PERIOD_MS));
 			assert.equal(statusOf(node)[STATUS_REFUSAL], STATE_DIFFERS);
 			assert.equal(world.difference(node, node), 0);
 			assert.notEqual(memberOf(node).raft.role, LEADER);
@@ -44,7 +44,7 @@ describe("states of members", () => {
 			// The others serve, and the log grows meanwhile.
 			world.put("new", "value");
 			world.run(world.nowMs + 500);
-			const serves = () => memberOf(node).raft.slots.refusal.reason === 0;
+			const serves = () => memberOf(node).raft.refusal.reason === 0;
 			assert.ok(world.runUntil(serves, world.nowMs + 3 * PERIOD_MS));
 			assert.equal(hashOf(node), hashOf(world.nodes[node.id % 3]), "the node serves before its state is right");
 			assert.notEqual(hashOf(node), right);
@@ -105,14 +105,14 @@ describe("states of members", () => {
 		world.crash(silent);
 		const right = hashOf(node);
 		spoil(world, node, false);
-		const { hello, snapshots, raft } = memberOf(node);
-		assert.ok(world.runUntil(() => hello.states.isInDoubt(), world.nowMs + PERIOD_MS));
+		const { comparison, snapshots, raft } = memberOf(node);
+		assert.ok(world.runUntil(() => comparison.isInDoubt(), world.nowMs + PERIOD_MS));
 		// The node behaves as if its log were full.
 		raft.storageBytes = 0;
 		assert.equal(snapshots.isDue(), false);
 		assert.equal(snapshots.waiting, true);
 		world.awaitState(node, right, 5000);
-		assert.equal(hello.states.isInDoubt(), false);
+		assert.equal(comparison.isInDoubt(), false);
 	});
 
 	it("a node that rebuilds its state abandons the snapshot that it is writing", () => {
@@ -222,7 +222,7 @@ describe("states of members", () => {
 	it("two against two: a node that stood back against three serves again", () => {
 		const world = new Compared(4);
 		const node = followerOf(world);
-		const refusal = () => memberOf(node).raft.slots.refusal.reason;
+		const refusal = () => memberOf(node).raft.refusal.reason;
 		memberOf(node).store.hashSlice = () => 7;
 		assert.ok(world.runUntil(() => refusal() === STATE_DIFFERS, world.nowMs + 2 * PERIOD_MS));
 		const other = world.nodes.find((each) => each !== node && each !== leaderOf(world)) ?? node;
@@ -237,7 +237,7 @@ describe("states of members", () => {
 		const node = followerOf(world);
 		const [lost] = world.nodes.filter((each) => each !== node && each !== leaderOf(world));
 		world.crash(lost);
-		const refusal = () => memberOf(node).raft.slots.refusal.reason;
+		const refusal = () => memberOf(node).raft.refusal.reason;
 		memberOf(node).store.hashSlice = () => 7;
 		assert.ok(world.runUntil(() => refusal() === STATE_DIFFERS, world.nowMs + 3 * PERIOD_MS));
 		// As if the leader's state were another one than that of the two others, and the node had taken it in.
@@ -253,7 +253,7 @@ describe("states of members", () => {
 		const [node, leader] = [followerOf(world), leaderOf(world)];
 		const [lost] = world.nodes.filter((each) => each !== node && each !== leader);
 		world.crash(lost);
-		const refusal = () => memberOf(node).raft.slots.refusal.reason;
+		const refusal = () => memberOf(node).raft.refusal.reason;
 		memberOf(node).store.hashSlice = () => 7;
 		assert.ok(world.runUntil(() => refusal() === STATE_DIFFERS, world.nowMs + 3 * PERIOD_MS));
 		memberOf(leader).store.hashSlice = () => 7;
@@ -312,7 +312,7 @@ describe("states of members", () => {
 		const others = world.nodes.filter((each) => each !== node);
 		const { raft, store } = memberOf(node);
 		store.hashSlice = () => 7;
-		const standsBack = () => raft.slots.refusal.reason === STATE_DIFFERS;
+		const standsBack = () => raft.refusal.reason === STATE_DIFFERS;
 		assert.ok(world.runUntil(standsBack, world.nowMs + 2 * PERIOD_MS));
 		for (const each of others) world.crash(each);
 		world.run(world.nowMs + 5000);
@@ -328,7 +328,7 @@ describe("states of members", () => {
 		const node = followerOf(world);
 		const { raft, store } = memberOf(node);
 		store.hashSlice = () => 7;
-		const standsBack = () => raft.slots.refusal.reason === STATE_DIFFERS;
+		const standsBack = () => raft.refusal.reason === STATE_DIFFERS;
 		assert.ok(world.runUntil(standsBack, world.nowMs + 2 * PERIOD_MS));
 		// The leader compares states once more while it hands over. Then it asks as a learner.
 		world.run(world.nowMs + 8000);

@@ -25,7 +25,7 @@ describe("a vote", () => {
 			follower.send(3, [VOTE_REQUEST, 3, 9, 3], new Uint8Array(0));
 			follower.settle();
 		}
-		assert.ok(follower.member.raft.slots.claims.hasAnswered(2));
+		assert.ok(follower.member.raft.claims.hasAnswered(2));
 		assert.deepEqual(granted(follower), [2], "the node voted twice in one term");
 	});
 });

@@ -54,8 +54,7 @@ describe("balsa log", () => {
 		const log = new ClusterLog(client, [1]);
 		await cluster.settle();
 		await log.next();
-		for (let term = 1; term <= 70; term++)
-			cluster.members.get(1)?.running.responder.recorder?.event(EVENT_QUIET, term, 0, -1);
+		for (let term = 1; term <= 70; term++) cluster.members.get(1)?.running.recorder?.event(EVENT_QUIET, term, 0, -1);
 		const texts = (await log.next()).map(({ text }) => text);
 		assert.deepEqual(texts, [
 			"has forgotten 6 events",

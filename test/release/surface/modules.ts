@@ -79,7 +79,7 @@ function sources(names: readonly string[]): Map<string, string> {
 	return found;
 }
 
-function withProject<Result>(files: readonly string[], task: (project: Project) => Result): Result {
+export function withProject<Result>(files: readonly string[], task: (project: Project) => Result): Result {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-surface-"));
 	const path = join(folder, "tsconfig.json");
 	const compilerOptions = { types: ["node"], typeRoots: [join(ROOT, "node_modules/@types")] };

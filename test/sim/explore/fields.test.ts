@@ -25,7 +25,15 @@ class Outer {
 function node(): Raft {
 	const configuration = new Configuration(PROFILE_S.members);
 	for (let id = 1; id <= 3; id++) configuration.add(id, 1, ROLE_VOTER, 0, 0);
-	const raft = new Raft(PROFILE_S, configuration, 2, 1, 99, new ConfigurationCodec(), { event: () => undefined });
+	const raft = new Raft({
+		limits: PROFILE_S,
+		configuration,
+		id: 2,
+		incarnation: 1,
+		seed: 99,
+		encoding: new ConfigurationCodec(),
+		trace: { event: () => undefined },
+	});
 	raft.start(5);
 	return raft;
 }

@@ -104,7 +104,7 @@ export const LEVEL_MUTANTS: readonly Mutant[] = [
 			{ in: "judgeJournal", find: "if (status !== READY) found = status;", replace: "" },
 			{
 				in: "applyMembers",
-				find: 'assert(speaks(node.change.levels.build, next.level), "a configuration is of a level that this build does not speak");',
+				find: 'assert(speaks(node.build, next.level), "a configuration is of a level that this build does not speak");',
 				replace: "",
 			},
 		],
@@ -130,8 +130,8 @@ export const LEVEL_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "validateChange",
-				find: "comes || !speaks(change.levels.build, next.level)",
-				replace: "!speaks(change.levels.build, next.level)",
+				find: "comes || !speaks(node.build, next.level)",
+				replace: "!speaks(node.build, next.level)",
 			},
 		],
 	},

@@ -42,7 +42,7 @@ export const PACE_MUTANTS: readonly Mutant[] = [
 		name: "the end of a lease waits behind the writers that a leader slows",
 		oracle: "L",
 		why: "they take every entry that is admitted",
-		edits: [{ in: "LeaseClock.propose", find: "admitOne(this.raft);", replace: "" }],
+		edits: [{ in: "LeaseClock.propose", find: "this.raft.admitNextProposal();", replace: "" }],
 	},
 	{
 		id: "234g",

@@ -31,7 +31,7 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "isFarRoundTrue",
-				find: "if (node.slots.claims.isRoundNear(node.term, round)) return true;",
+				find: "if (node.claims.isRoundNear(node.term, round)) return true;",
 				replace: "return true;",
 			},
 		],

@@ -8,7 +8,7 @@ export const WITNESS_MUTANTS: readonly Mutant[] = [
 		oracle: "S3",
 		why: "it has a vote, so it can win, but it lacks the entries that a leader sends",
 		edits: [
-			{ in: "mayCampaign", find: "if (node.isWitness || node.slots.refusal.reason !== 0) return false;", replace: "" },
+			{ in: "mayCampaign", find: "if (node.isWitness || node.refusal.reason !== 0) return false;", replace: "" },
 			{
 				in: "mayCampaign",
 				find: "const isVoter = configuration.roles[self] === ROLE_VOTER || configuration.outgoingRoles[self] === ROLE_VOTER;",

@@ -160,7 +160,7 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
 		name: "a boot takes the last terms of the log at once",
 		oracle: "L",
 		why: "after dozens of boots that ended soon no leader finds room for its first entry, and no node ever leads again",
-		edits: [{ in: "Thrift.relax", find: "nowMs - this.startMs >= waitMs", replace: "true" }],
+		edits: [{ in: "allowTerms", find: "raft.nowMs - bootMs >= waitMs", replace: "true" }],
 	},
 	{
 		id: "120b",

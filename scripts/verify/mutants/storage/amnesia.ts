@@ -66,7 +66,7 @@ export const AMNESIA_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Members.succeed",
-				find: "changeConfiguration(raft, asked, configuration.index, NO_CALL);",
+				find: "raft.changeConfiguration(asked, configuration.index, NO_CALL);",
 				replace: "",
 			},
 		],

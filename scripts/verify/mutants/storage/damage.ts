@@ -27,7 +27,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		name: "a node takes in the leader's snapshot although the mistake is in its own log",
 		oracle: "S4",
 		why: "it applies the wrong entry again after the snapshot, and never serves again",
-		edits: [{ in: "States.upkeep", find: "isOfLog ? applier.markIndex : 0", replace: "0" }],
+		edits: [{ in: "StateComparison.upkeep", find: "isOfLog ? applier.markIndex : 0", replace: "0" }],
 	},
 	{
 		id: "129",
@@ -119,7 +119,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		name: "a node whose flash is worn out goes on leading",
 		oracle: "L",
 		why: "it wears its flash further, and clients wait for an election when it stops",
-		edits: [{ in: "Member.lookAround", find: "drain(this.raft, true);", replace: "" }],
+		edits: [{ in: "Member.maintain", find: "this.raft.drain();", replace: "" }],
 	},
 	{
 		id: "129g",

@@ -7,7 +7,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		name: "states are never compared",
 		oracle: "S4",
 		why: "a state that went wrong is served until it is written over",
-		edits: [{ in: "States.lead", find: "raft.nowMs < this.dueMs", replace: "raft.nowMs >= 0" }],
+		edits: [{ in: "StateComparison.lead", find: "raft.nowMs < this.dueMs", replace: "raft.nowMs >= 0" }],
 	},
 	{
 		id: "121b",
@@ -29,7 +29,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		why: "old datagrams make a node take its right state for wrong",
 		edits: [
 			{
-				in: "States.asked(place, index, hash)",
+				in: "StateComparison.asked(place, index, hash)",
 				find: "this.begin();",
 				replace: "this.begin(); this.hashes[place] = hash;",
 			},
@@ -40,7 +40,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		name: "hashes are compared whatever entry they belong to",
 		oracle: "B",
 		why: "right states are taken for different while entries come",
-		edits: [{ in: "States.answered", find: "index !== this.applier.markIndex", replace: "index === 0" }],
+		edits: [{ in: "StateComparison.answered", find: "index !== this.applier.markIndex", replace: "index === 0" }],
 	},
 	{
 		id: "121e",
@@ -54,7 +54,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		name: "a node whose flash holds the wrong state never gets the right one",
 		oracle: "L",
 		why: "it stands back until a person replaces it",
-		edits: [{ in: "States.upkeep", find: "raft.incoming.replacesState", replace: "false" }],
+		edits: [{ in: "StateComparison.upkeep", find: "raft.incoming.replacesState", replace: "false" }],
 	},
 	{
 		id: "121g",
@@ -75,7 +75,11 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		oracle: "L",
 		why: "the node waits for another state than the one that it has on flash, and stands back until somebody writes",
 		edits: [
-			{ in: "States.rebuild", find: "raft.snapshot.index > markIndex", replace: "raft.snapshot.index >= markIndex" },
+			{
+				in: "StateComparison.rebuild",
+				find: "raft.snapshot.index > markIndex",
+				replace: "raft.snapshot.index >= markIndex",
+			},
 		],
 	},
 	{
@@ -83,21 +87,21 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		name: "a node never doubts a state that most members share",
 		oracle: "L",
 		why: "if the memory of most is wrong alike, the right node waits forever for a state that equals its own flash",
-		edits: [{ in: "States.mustRebuild", find: "nowMs - differsMs > periodMs / 2", replace: "false" }],
+		edits: [{ in: "StateComparison.mustRebuild", find: "nowMs - differsMs > periodMs / 2", replace: "false" }],
 	},
 	{
 		id: "121j",
 		name: "a leader gives away the state in its memory without a look at its flash",
 		oracle: "S4",
 		why: "if the memory of most is wrong alike, the wrong state replaces the last right one",
-		edits: [{ in: "States.lead", find: "this.isRebuilt || !this.rebuild()", replace: "true" }],
+		edits: [{ in: "StateComparison.lead", find: "this.isRebuilt || !this.rebuild()", replace: "true" }],
 	},
 	{
 		id: "121k",
 		name: "a node judges its state with every question",
 		oracle: "B",
 		why: "members that never agree ask each other without end",
-		edits: [{ in: "States.asked", find: "this.isJudged", replace: "false" }],
+		edits: [{ in: "StateComparison.asked", find: "this.isJudged", replace: "false" }],
 	},
 	{
 		id: "121l",
@@ -106,7 +110,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		why: "the only voter that is left refuses to serve forever",
 		edits: [
 			{
-				in: "States.endVainRefusal",
+				in: "StateComparison.endVainRefusal",
 				find: "raft.nowMs < this.dueMs || raft.nowMs - raft.leaderHeardMs < this.periodMs",
 				replace: "raft.nowMs - Math.max(raft.leaderHeardMs, this.markedMs) < this.periodMs",
 			},
@@ -117,6 +121,6 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		name: "a node refuses to serve although another member has come to its state",
 		oracle: "L",
 		why: "two states are left, and the cluster needs the node",
-		edits: [{ in: "States.judge", find: "agreeing <= this.agreeing", replace: "true" }],
+		edits: [{ in: "StateComparison.judge", find: "agreeing <= this.agreeing", replace: "true" }],
 	},
 ];
