@@ -48,8 +48,8 @@ export class Bystander {
 		this.status = new StatusRow(ports, journalStatus, this.frame);
 		this.status.amnesia = amnesia;
 		const buffer = new Uint8Array(DATAGRAM_BYTES);
-		this.responder = new Responder({ network: ports.network, frame: this.frame, codec: new Codec(), buffer }, recorder);
-		this.answers = new StatusAnswers(this.status, this.responder, ports.network);
+		this.responder = new Responder({ network: ports.network, frame: this.frame, codec: new Codec(), buffer });
+		this.answers = new StatusAnswers(this.status, this.responder, ports.network, recorder);
 	}
 
 	/** Handles the datagrams that came. @returns true when none is left */

@@ -136,12 +136,12 @@ export class Member implements Driver {
 		this.addresses = new Addresses(this.raft, slots, trace);
 		const { parts } = this;
 		this.sender = new parts.Sender(this.raft, journal, this.addresses, outlet);
-		this.responder = new Responder(outlet, recorder);
+		this.responder = new Responder(outlet);
 		this.hello = new Hello(this, entropy, outlet);
 		this.hello.limits = sharedFingerprint(limits, machine);
 		this.hello.first = first;
 		this.writer = new Writer(this.raft, journal, recorder);
-		this.status = new StatusAnswers(status, this.responder, ports.network);
+		this.status = new StatusAnswers(status, this.responder, ports.network, recorder);
 		this.requests = new Requests(this, ports);
 		this.leaseClock = this.requests.reads.leaseClock;
 		this.snapshots = new parts.Snapshots(this, journal, limits, configuration);

@@ -5,7 +5,6 @@
 
 import { type Configuration, NOBODY } from "../configuration";
 import { ENTRY_COMMAND } from "../entry";
-import { OPENING_BYTES } from "../opening";
 import type { Firmware } from "../ports";
 import { NO_CALL } from "../raft/data/proposals";
 import { LEADER } from "../raft/data/role";
@@ -49,14 +48,16 @@ import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls
 import { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
 import { Reads } from "./kv/reads";
-import { OFFERED, REWRITTEN, Registrations } from "./kv/registrations";
+import { Registrations } from "./kv/registrations";
 import type { Application, NodePorts } from "./node-ports";
+import type { Recorder } from "./recorder";
 
 /** The parts of a member that serve calls. */
 interface RequestParts {
 	readonly raft: Raft;
 	readonly machine: StateMachine;
 	readonly responder: Responder;
+	readonly recorder: Recorder | null;
 	readonly work: Work;
 }
 
@@ -80,9 +81,9 @@ export class Requests {
 	private readonly store: Store | null;
 	private readonly registrations: Registrations | null;
 
-	constructor({ machine, raft, responder, work }: RequestParts, ports: NodePorts) {
+	constructor({ machine, raft, recorder, responder, work }: RequestParts, ports: NodePorts) {
 		const { limits } = raft;
-		this.answers = new Answers(raft, machine, ports.network, responder, limits);
+		this.answers = new Answers(raft, machine, ports.network, responder, recorder);
 		this.calls = this.answers.calls;
 		this.raft = raft;
 		this.machine = machine;
@@ -94,24 +95,83 @@ export class Requests {
 				: new Queries(raft, machine, this.answers, limits, work);
 		this.reads.owner = this;
 		this.store = machine instanceof Store ? machine : null;
-		this.registrations = machine instanceof Store ? new Registrations(raft, machine, this.answers) : null;
+		this.registrations = machine instanceof Store ? new Registrations(raft, machine, this) : null;
 	}
 
 	/** Handles the request that the responder has decoded. It is not a question about the status. */
 	receive(bytes: Uint8Array): void {
-		const fields = this.responder.request.fields;
+		const { answers } = this;
+		const { fields } = answers.request;
 		const operation = fields[REQUEST_OPERATION];
 		if (fields[0] === READ_REQUEST) this.reads.receive(bytes);
 		else if (operation === OPERATION_WRITE || operation === OPERATION_REGISTER) this.write(bytes);
 		else if (operation === OPERATION_MEMBERS || operation === OPERATION_CHANGE) this.administer(bytes, operation);
 		else if (operation === OPERATION_TRANSFER) this.transfer();
-		else if (operation === OPERATION_DRAIN) this.drain();
-		else if (operation === OPERATION_UPDATE) answerFirmwareOrder(this.firmware, this.answers, bytes);
-		else this.answers.refuse(operation === OPERATION_KEYS ? this.changeKeys(bytes) : BAD_REQUEST);
+		// A client sees in the status when the node no longer leads.
+		else if (operation === OPERATION_DRAIN) answers.reply(this.raft.followDrainOrder(fields[REQUEST_LIMIT]));
+		else if (operation === OPERATION_UPDATE) answerFirmwareOrder(this.firmware, answers, bytes);
+		else if (operation === OPERATION_KEYS) answers.reply(this.changeKeys(bytes));
+		else answers.refuse(BAD_REQUEST);
+	}
+
+	// A client's write.
+
+	private write(bytes: Uint8Array): void {
+		const { answers, registrations } = this;
+		const { length, offset } = answers.request;
+		if (this.raft.role !== LEADER) return this.refuseWrite(answers.whyNotLeader());
+		if (answers.joins()) return;
+		let reason = this.machine.check(bytes, offset, length);
+		if (reason === DONE && this.isWorn && this.sparesFlash(bytes, offset, length)) reason = FLASH_WORN;
+		if (reason === DONE && answers.admission !== null) reason = answers.admission.screen(bytes);
+		if (reason !== DONE) this.refuseWrite(reason);
+		else if (registrations?.concerns(bytes)) registrations.receive(bytes);
+		else this.append(bytes, offset, length);
+	}
+
+	/** Proposes a command for the request. `answerWrite` or `complete` ends its call. */
+	append(bytes: Uint8Array, offset: number, length: number): void {
+		const { answers, raft } = this;
+		const call = answers.open(false);
+		if (call === NO_CALL) {
+			// Mark: there is no room for a write
+			return this.refuseWrite(BUSY);
+		}
+		answers.recorder?.arrived(call, raft.nowMs);
+		const reason = raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
+		if (reason === DONE) return;
+		this.calls.close(call);
+		this.refuseWrite(reason);
+	}
+
+	refuseWrite(reason: number): void {
+		this.answers.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
+		this.answers.refuse(reason);
+	}
+
+	/** @returns true if a worn node refuses the command. An operator who ends the drain accepts the risk. */
+	private sparesFlash(bytes: Uint8Array, offset: number, length: number): boolean {
+		const { machine, raft } = this;
+		return raft.role === LEADER && raft.isDraining && machine.adds?.(bytes, offset, length) === true;
+	}
+
+	// An operator's orders.
+
+	private transfer(): void {
+		const { answers } = this;
+		const id = answers.request.fields[REQUEST_LIMIT];
+		if (this.raft.role !== LEADER) return answers.refuse(answers.whyNotLeader());
+		if (answers.joins()) return;
+		// Do not look for id 0: free slots have it.
+		const target = id === 0 ? NOBODY : this.raft.configuration.slotOf(id);
+		if (id !== 0 && target === NOBODY) return answers.refuse(NOT_A_VOTER);
+		const call = answers.open(false);
+		if (call === NO_CALL) return answers.refuse(BUSY);
+		answers.keepIfBegun(call, this.raft.transferLeadership(target, call));
 	}
 
 	private changeKeys(bytes: Uint8Array): number {
-		const { fields, length, offset } = this.responder.request;
+		const { fields, length, offset } = this.answers.request;
 		if (this.keyOrders === null) return BAD_REQUEST;
 		const reason = this.keyOrders.follow(fields[REQUEST_LIMIT], bytes, offset, length);
 		if (reason !== DONE || fields[REQUEST_LIMIT] !== KEYS_REMOVE) return reason;
@@ -127,35 +187,21 @@ export class Requests {
 		const { request } = responder;
 		const isOfAny = operation === OPERATION_MEMBERS && request.fields[REQUEST_LIMIT] === MEMBERS_OF_ANY;
 		if (this.raft.role !== LEADER && !isOfAny) return answers.refuse(answers.whyNotLeader());
-		if (operation === OPERATION_MEMBERS) {
-			return answers.replyPage(DONE, this.members.write(responder.page, PAGE_BYTES));
-		}
+		if (operation === OPERATION_MEMBERS) return answers.reply(DONE, this.members.write(responder.page, PAGE_BYTES));
 		if (answers.joins()) return;
 		const call = answers.open(false);
 		if (call === NO_CALL) return answers.refuse(BUSY);
-		const reason = this.members.change(bytes, request.offset, request.length, call);
-		if (reason === DONE) return;
-		this.calls.close(call);
-		answers.refuse(reason);
+		answers.keepIfBegun(call, this.members.change(bytes, request.offset, request.length, call));
 	}
 
-	/**
-	 * Changes the configuration for the application on this node, as `changeConfiguration` of core/raft/rules/change.ts.
-	 * @returns the call, whose end `application.answered` tells; or a negative number: the reason of the refusal, negated
-	 */
+	// Calls of the application on this node. Each returns its call, or the negated reason of a refusal.
+
 	changeConfiguration(next: Configuration, expectedIndex: number): number {
 		const call = this.calls.openLocal(OPERATION_CHANGE);
 		if (call === NO_CALL) return -BUSY;
-		const reason = this.raft.changeConfiguration(next, expectedIndex, call);
-		if (reason === DONE) return call;
-		this.calls.close(call);
-		return -reason;
+		return this.callOrRefusal(call, this.raft.changeConfiguration(next, expectedIndex, call));
 	}
 
-	/**
-	 * Proposes a command of the application on this node.
-	 * @returns the call, whose end `application.answered` tells; or a negative number: the reason of the refusal, negated
-	 */
 	propose(bytes: Uint8Array, offset: number, length: number): number {
 		const { admission } = this.answers;
 		let checked = this.machine.check(bytes, offset, length);
@@ -170,13 +216,6 @@ export class Requests {
 		return -reason;
 	}
 
-	/** @returns true if a worn node refuses the command. An operator who ends the drain accepts the risk. */
-	private sparesFlash(bytes: Uint8Array, offset: number, length: number): boolean {
-		const { machine, raft } = this;
-		return raft.role === LEADER && raft.isDraining && machine.adds?.(bytes, offset, length) === true;
-	}
-
-	/** As `Replica.read`. */
 	read(): number {
 		const { calls, raft } = this;
 		if (raft.isWitness) return -NO_STATE;
@@ -184,66 +223,16 @@ export class Requests {
 		if (refusal !== DONE) return -refusal;
 		const call = calls.openLocal(OPERATION_FOLLOWER_GET);
 		if (call === NO_CALL) return -BUSY;
-		const reason = raft.readHere(call);
+		return this.callOrRefusal(call, raft.readHere(call));
+	}
+
+	private callOrRefusal(call: number, reason: number): number {
 		if (reason === DONE) return call;
-		calls.close(call);
+		this.calls.close(call);
 		return -reason;
 	}
 
-	private write(bytes: Uint8Array): void {
-		const { answers, registrations } = this;
-		const { length, offset } = answers.request;
-		if (this.raft.role !== LEADER) return this.refuseWrite(answers.whyNotLeader());
-		if (answers.joins()) return;
-		let checked = this.machine.check(bytes, offset, length);
-		if (checked === DONE && this.isWorn && this.sparesFlash(bytes, offset, length)) checked = FLASH_WORN;
-		if (checked === DONE && answers.admission !== null) checked = answers.admission.screen(bytes);
-		if (checked === DONE && registrations !== null) checked = registrations.admit(bytes);
-		if (checked === DONE) this.append(bytes, offset, length);
-		else if (checked === REWRITTEN) this.append(this.responder.page, 0, OPENING_BYTES);
-		else if (checked !== OFFERED) this.refuseWrite(checked);
-	}
-
-	/** Proposes a command for the request. */
-	private append(bytes: Uint8Array, offset: number, length: number): void {
-		const { answers } = this;
-		const call = answers.open(false);
-		if (call === NO_CALL) {
-			// Mark: there is no room for a write
-			return this.refuseWrite(BUSY);
-		}
-		this.responder.recorder?.arrived(call, this.raft.nowMs);
-		const reason = this.raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
-		if (reason === DONE) return;
-		this.calls.close(call);
-		this.refuseWrite(reason);
-	}
-
-	private refuseWrite(reason: number): void {
-		this.responder.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
-		this.answers.refuse(reason);
-	}
-
-	private transfer(): void {
-		const { answers } = this;
-		const id = answers.request.fields[REQUEST_LIMIT];
-		if (this.raft.role !== LEADER) return answers.refuse(answers.whyNotLeader());
-		if (answers.joins()) return;
-		// Do not look for id 0: free slots have it.
-		const target = id === 0 ? NOBODY : this.raft.configuration.slotOf(id);
-		if (id !== 0 && target === NOBODY) return answers.refuse(NOT_A_VOTER);
-		const call = answers.open(false);
-		if (call === NO_CALL) return answers.refuse(BUSY);
-		const reason = this.raft.transferLeadership(target, call);
-		if (reason === DONE) return;
-		this.calls.close(call);
-		answers.refuse(reason);
-	}
-
-	/** Answers a drain order at once. A client sees in the status when the node no longer leads. */
-	private drain(): void {
-		this.answers.refuse(this.raft.followDrainOrder(this.responder.request.fields[REQUEST_LIMIT]));
-	}
+	// Answers.
 
 	/** Ends the reads that wait, because a snapshot replaces the state. @param index of the last entry of that state */
 	forgetState(index: number): void {
@@ -251,14 +240,12 @@ export class Requests {
 		this.answers.admission?.awaitIndex(index);
 	}
 
-	// Answers.
-
 	/** Answers a write whose entry was applied. */
 	answerWrite(call: number, reply: Reply, index: number): void {
 		if (this.calls.origins[call] !== ORIGIN_CLIENT) return this.endOwn(call, reply.reason, reply.revision);
 		const modRevision = reply.reason === DONE ? reply.modRevision : 0;
 		const { nonceLow, requests } = this.calls;
-		this.responder.recorder?.answered(call, index, modRevision, requestId(nonceLow[call], requests[call]));
+		this.answers.recorder?.answered(call, index, modRevision, requestId(nonceLow[call], requests[call]));
 		const fields = this.responder.response.fields;
 		this.answers.begin(call, reply.reason, reply.revision, RESPONSE);
 		if (reply.session !== 0 || index === this.store?.openedIndex) this.tellSession(reply);
@@ -299,13 +286,9 @@ export class Requests {
 			return this.complete(call, BUSY);
 		}
 		if (operation === OPERATION_WRITE || operation === OPERATION_REGISTER)
-			responder.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
+			answers.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
 		answers.begin(call, reason === NOT_LEADER ? answers.whyNotLeader() : reason, this.machine.revision, RESPONSE);
-		answers.end(
-			call,
-			responder.page,
-			0,
-			reason === DONE && isChange ? this.members.write(responder.page, PAGE_BYTES) : 0,
-		);
+		const length = reason === DONE && isChange ? this.members.write(responder.page, PAGE_BYTES) : 0;
+		answers.end(call, responder.page, 0, length);
 	}
 }

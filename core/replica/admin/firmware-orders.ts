@@ -53,7 +53,7 @@ export function answerFirmwareOrder(firmware: Firmware | null, answers: Answers,
 			? writeImage(firmware, fields[0], fields[1], bytes, request.secondOffset, request.secondLength)
 			: takeStep(firmware, step, fields[0], fields[1]);
 	for (let which = 0; which < FIRMWARE_COLUMNS; which++) fields[which] = firmware.state(which);
-	answers.replyPage(reason, writeIntegers(page, 0, PAGE_BYTES, row, 0, FIRMWARE_COLUMNS));
+	answers.reply(reason, writeIntegers(page, 0, PAGE_BYTES, row, 0, FIRMWARE_COLUMNS));
 }
 
 function takeStep(firmware: Firmware, step: number, image: number, imageBytes: number): number {

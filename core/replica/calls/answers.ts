@@ -1,7 +1,6 @@
 /** Opens the calls of clients, and answers each exactly once. A repeated request joins the call that it repeats. */
 import { NO_ROOM } from "../../bytes";
 import { NOBODY } from "../../configuration";
-import type { Limits } from "../../limits";
 import type { Network } from "../../ports";
 import { NO_CALL } from "../../raft/data/proposals";
 import type { Raft } from "../../raft/raft";
@@ -18,7 +17,6 @@ import {
 	READ_RESPONSE_INDEX,
 	REQUEST_BYTES,
 	REQUEST_NUMBER,
-	REQUEST_OPERATION,
 	RESPONSE,
 	RESPONSE_LEADER,
 	RESPONSE_REASON,
@@ -26,6 +24,7 @@ import {
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
 } from "../../wire/client-messages";
+import type { Recorder } from "../recorder";
 import { Calls } from "./calls";
 import { leaderAgeMs } from "./node-reads";
 import type { Responder } from "./responder";
@@ -53,11 +52,15 @@ export class Answers {
 	readonly responder: Responder;
 	/** The request that the responder has decoded. */
 	readonly request: ClientMessage;
+	/** Counts how calls end; null if the node keeps no records. */
+	readonly recorder: Recorder | null;
 	private readonly raft: Raft;
 	private readonly machine: StateMachine;
 	private readonly network: Network;
 
-	constructor(raft: Raft, machine: StateMachine, network: Network, responder: Responder, limits: Limits) {
+	constructor(raft: Raft, machine: StateMachine, network: Network, responder: Responder, recorder: Recorder | null) {
+		const { limits } = raft;
+		this.recorder = recorder;
 		this.calls = new Calls(limits.proposals, limits.reads, limits.watches, limits.keyBytes);
 		this.raft = raft;
 		this.machine = machine;
@@ -85,19 +88,16 @@ export class Answers {
 
 	/** Opens a call for the request. @returns NO_CALL when all of its kind are under way */
 	open(isRead: boolean): number {
-		const fields = this.request.fields;
-		const { sourceAddress, sourcePort } = this.network;
-		const call = this.calls.open(
-			isRead,
-			fields[REQUEST_OPERATION],
-			fields[NONCE_HIGH],
-			fields[NONCE_LOW],
-			fields[REQUEST_NUMBER],
-			sourceAddress,
-			sourcePort,
-		);
+		const call = this.calls.open(isRead, this.request.fields, this.network.sourceAddress, this.network.sourcePort);
 		this.admission?.opened(call);
 		return call;
+	}
+
+	/** Keeps the request's call if its work has begun, which DONE says. Else it closes the call and refuses the request. */
+	keepIfBegun(call: number, reason: number): void {
+		if (reason === DONE) return;
+		this.calls.close(call);
+		this.refuse(reason);
 	}
 
 	/** @returns the reason why this node does not serve as the leader */
@@ -109,15 +109,15 @@ export class Answers {
 		return leader === NOBODY ? NO_LEADER : NOT_LEADER;
 	}
 
-	/** Answers the request at once with a reason. */
+	/** Refuses the request at once. */
 	refuse(reason: number): void {
 		const { responder } = this;
 		this.echo(reason);
 		responder.reply(this.network.sourceAddress, this.network.sourcePort, responder.page, 0, 0);
 	}
 
-	/** Answers the request at once with the first bytes of the responder's page. */
-	replyPage(reason: number, length: number): void {
+	/** Answers the request at once with its outcome, and the first bytes of the responder's page. */
+	reply(reason: number, length = 0): void {
 		const { responder } = this;
 		this.echo(reason);
 		responder.reply(this.network.sourceAddress, this.network.sourcePort, responder.page, 0, length);

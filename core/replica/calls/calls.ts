@@ -6,7 +6,7 @@
 import { assert } from "../../assert";
 import { Columns } from "../../columns";
 import { NO_CALL } from "../../raft/data/proposals";
-import { OPERATION_WATCH } from "../../wire/client-messages";
+import { NONCE_HIGH, NONCE_LOW, OPERATION_WATCH, REQUEST_NUMBER, REQUEST_OPERATION } from "../../wire/client-messages";
 import { CallStrings } from "./call-strings";
 
 /** The call came from a client, in a datagram. */
@@ -123,21 +123,19 @@ export class Calls {
 		return this.freeWatches === 0 ? NO_CALL : this.free[this.reads + --this.freeWatches];
 	}
 
-	/** @returns a call of a client, or NO_CALL when all of its kind are under way */
-	open(
-		isRead: boolean,
-		operation: number,
-		nonceHigh: number,
-		nonceLow: number,
-		request: number,
-		address: number,
-		port: number,
-	): number {
+	/**
+	 * @param fields of the client's request
+	 * @returns its call, or NO_CALL when all of its kind are under way
+	 */
+	open(isRead: boolean, fields: Float64Array, address: number, port: number): number {
+		const operation = fields[REQUEST_OPERATION];
+		const nonceLow = fields[NONCE_LOW];
+		const request = fields[REQUEST_NUMBER];
 		const call = operation === OPERATION_WATCH ? this.takeWatch() : this.take(isRead);
 		if (call === NO_CALL) return NO_CALL;
 		this.origins[call] = ORIGIN_CLIENT;
 		this.operations[call] = operation;
-		this.nonceHigh[call] = nonceHigh;
+		this.nonceHigh[call] = fields[NONCE_HIGH];
 		this.nonceLow[call] = nonceLow;
 		this.requests[call] = request;
 		this.addresses[call] = address;

@@ -99,11 +99,7 @@ export class Queries {
 		if (answers.joins()) return;
 		const notBefore = fields[READ_REQUEST_NOT_BEFORE];
 		const call = this.open(bytes, operation === OPERATION_WATCH ? WATCH_LIMIT : BUSY);
-		if (call === NO_CALL) return;
-		const reason = this.begin(call, operation, notBefore);
-		if (reason === DONE) return;
-		answers.calls.close(call);
-		answers.refuse(reason);
+		if (call !== NO_CALL) answers.keepIfBegun(call, this.begin(call, operation, notBefore));
 	}
 
 	/**
@@ -138,7 +134,7 @@ export class Queries {
 	/** Ends a read that consensus has completed: serves it, or sends the reason. */
 	complete(call: number, reason: number): void {
 		if (reason !== DONE) {
-			this.answers.responder.recorder?.add(METRIC_READS_FAILED, reason, 1);
+			this.answers.recorder?.add(METRIC_READS_FAILED, reason, 1);
 			this.answer(call, reason);
 		} else if (isNodeRead(this.answers.calls.operations[call])) this.nodeReads.serve(call);
 		else this.serve(call);

@@ -7,7 +7,6 @@ import type { Network } from "../../ports";
 import { ClientMessage, NONCE_HIGH, NONCE_LOW, REQUEST_NUMBER } from "../../wire/client-messages";
 import type { Codec } from "../../wire/codec";
 import { type Frame, TAG_BYTES } from "../../wire/frame";
-import type { Recorder } from "../recorder";
 
 /** Most bytes of a response besides its byte string, frame included. */
 const RESPONSE_OVERHEAD_BYTES = 112;
@@ -35,15 +34,12 @@ export class Responder {
 	/** Requests received and responses sent since boot. */
 	requests = 0;
 	responses = 0;
-	/** For all parts of the node that serve clients; null if the node keeps no records. */
-	readonly recorder: Recorder | null;
 	private readonly network: Network;
 	private readonly frame: Frame;
 	private readonly codec: Codec;
 	private readonly buffer: Uint8Array;
 
-	constructor({ buffer, codec, frame, network }: Outlet, recorder: Recorder | null) {
-		this.recorder = recorder;
+	constructor({ buffer, codec, frame, network }: Outlet) {
 		this.network = network;
 		this.frame = frame;
 		this.codec = codec;

@@ -1,6 +1,6 @@
 /**
  * Decides when a node may judge a user's request, and keeps the verdict true until the answer (decision 39). The guard
- * (guard.ts) says what a state allows. Here the node makes sure that it asks the right state:
+ * (access.ts) says what a state allows. Here the node makes sure that it asks the right state:
  *
  *   a write    waits until the log has no entry that could change the verdict
  *   a read     is confirmed by the leader, and answered only if the user's record is still the same
@@ -150,10 +150,8 @@ export class Admission {
 		}
 		if (answers.joins()) return false;
 		const call = answers.open(true);
-		const reason = call === NO_CALL ? BUSY : raft.readHere(call);
-		if (reason === DONE) return false;
-		if (call !== NO_CALL) answers.calls.close(call);
-		answers.refuse(reason);
+		if (call === NO_CALL) answers.refuse(BUSY);
+		else answers.keepIfBegun(call, raft.readHere(call));
 		return false;
 	}
 

@@ -38,8 +38,8 @@ import { BUSY, DONE, LEASE_NOT_FOUND, NOT_LEADER } from "../../reasons";
 import { type Leases, NO_LEASE } from "../../store/leases";
 import { OPERATION_WRITE } from "../../wire/client-messages";
 import { METRIC_LEASES_EXPIRED } from "../../wire/records";
-import { type Calls, ORIGIN_LEADER } from "../calls/calls";
-import type { Responder } from "../calls/responder";
+import type { Answers } from "../calls/answers";
+import { ORIGIN_LEADER } from "../calls/calls";
 import type { NodePorts } from "../node-ports";
 
 /** Entries of the leader about leases that are under way at once. Clients need the rest of the log. */
@@ -65,19 +65,17 @@ export class LeaseClock {
 	/** Entries under way: the lease of each, 0 for none. `Calls.limits` has the place of a call's entry. */
 	private readonly entryIds = new Float64Array(ENTRIES_MAX);
 	/** Its next response is not begun yet when an entry is encoded there. */
-	private readonly responder: Responder;
 	private readonly raft: Raft;
 	private readonly leases: Leases;
-	private readonly calls: Calls;
+	private readonly answers: Answers;
 	private readonly ports: NodePorts;
 
 	/** @param ports the clock is read when a lease gets its time: a turn may take long, and `raft.nowMs` is the time of its start */
-	constructor(raft: Raft, leases: Leases, calls: Calls, ports: NodePorts, responder: Responder, limits: Limits) {
+	constructor(raft: Raft, leases: Leases, answers: Answers, ports: NodePorts, limits: Limits) {
 		this.raft = raft;
 		this.leases = leases;
-		this.calls = calls;
+		this.answers = answers;
 		this.ports = ports;
-		this.responder = responder;
 		this.times = new Float64Array(2 * (limits.leases + 1));
 	}
 
@@ -136,7 +134,7 @@ export class LeaseClock {
 
 	/** Notes that an entry of the leader was applied, or that the node lost leadership first. */
 	entryEnded(call: number): void {
-		const entry = this.calls.limits[call];
+		const entry = this.answers.calls.limits[call];
 		assert(this.entryIds[entry] !== 0, "an entry about a lease ends twice");
 		this.entryIds[entry] = 0;
 		this.hurry(0);
@@ -204,9 +202,9 @@ export class LeaseClock {
 	 */
 	private propose(operation: number, id: number, seconds: number): number {
 		const entry = this.entryIds.indexOf(0);
-		const call = entry < 0 ? NO_CALL : this.calls.openLocal(OPERATION_WRITE, ORIGIN_LEADER);
+		const call = entry < 0 ? NO_CALL : this.answers.calls.openLocal(OPERATION_WRITE, ORIGIN_LEADER);
 		if (call === NO_CALL) return BUSY;
-		const { page, response } = this.responder;
+		const { page, response } = this.answers.responder;
 		const { row } = response;
 		row.setFloat64(0, operation, true);
 		row.setFloat64(8, id, true);
@@ -215,12 +213,12 @@ export class LeaseClock {
 		this.raft.admitNextProposal();
 		const reason = this.raft.propose(ENTRY_COMMAND, page, 0, length, call);
 		if (reason !== DONE) {
-			this.calls.close(call);
+			this.answers.calls.close(call);
 			return reason;
 		}
-		if (operation === EXPIRE) this.responder.recorder?.add(METRIC_LEASES_EXPIRED, 0, 1);
+		if (operation === EXPIRE) this.answers.recorder?.add(METRIC_LEASES_EXPIRED, 0, 1);
 		this.entryIds[entry] = id;
-		this.calls.limits[call] = entry;
+		this.answers.calls.limits[call] = entry;
 		return DONE;
 	}
 }

@@ -44,7 +44,7 @@ export class LeaseReads {
 
 	/** @param server sends the reasons of refusals */
 	constructor(raft: Raft, store: Store, answers: Answers, server: Server, ports: NodePorts, limits: Limits) {
-		this.clock = new LeaseClock(raft, store.leases, answers.calls, ports, answers.responder, limits);
+		this.clock = new LeaseClock(raft, store.leases, answers, ports, limits);
 		this.waiting = new Uint16Array(limits.reads);
 		this.itemBytes = limits.keyBytes + PAIR_OVERHEAD_BYTES;
 		this.raft = raft;

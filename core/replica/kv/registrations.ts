@@ -40,9 +40,12 @@ const NOTES = IDLE_MS / NOTE_MS + 1;
 /** After an administrator has found no place, other users get none for so long. */
 const PRECEDENCE_MS = 3000;
 
-/** Results of `admit` besides the reasons: the client gets an offer; and the entry is the opening in the responder's page. */
-export const OFFERED = -1;
-export const REWRITTEN = -2;
+/** The two ends of a client's write (requests.ts). */
+interface Writes {
+	readonly answers: Answers;
+	append(bytes: Uint8Array, offset: number, length: number): void;
+	refuseWrite(reason: number): void;
+}
 
 export class Registrations {
 	/** The term in which the numbers below were collected. */
@@ -64,24 +67,31 @@ export class Registrations {
 	private readonly raft: Raft;
 	private readonly store: Store;
 	private readonly answers: Answers;
+	private readonly writes: Writes;
 
-	constructor(raft: Raft, store: Store, answers: Answers) {
+	constructor(raft: Raft, store: Store, writes: Writes) {
 		this.raft = raft;
 		this.store = store;
-		this.answers = answers;
+		this.answers = writes.answers;
+		this.writes = writes;
 	}
 
-	/**
-	 * Decides about the request's command, which the store has just checked.
-	 * @returns DONE to propose it; OFFERED; REWRITTEN; or the reason of a refusal
-	 */
-	admit(bytes: Uint8Array): number {
+	/** @returns true if the request's command, which the store has just checked, opens or closes a session */
+	concerns(bytes: Uint8Array): boolean {
+		const operation = this.store.reader.row[0];
+		return operation === REGISTER || operation === CLOSE || bytes[this.answers.request.offset] === OPENING;
+	}
+
+	/** Proposes such a command, answers it with an offer, or refuses it. */
+	receive(bytes: Uint8Array): void {
 		const { row } = this.store.reader;
-		const { offset } = this.answers.request;
-		if (row[0] !== REGISTER && row[0] !== CLOSE && bytes[offset] !== OPENING) return DONE;
+		const { length, offset } = this.answers.request;
+		const isOpening = bytes[offset] === OPENING;
 		this.look();
-		if (bytes[offset] === OPENING) return this.admitOpening(bytes, offset);
-		return row[0] === REGISTER ? this.register(row[NONCE_HIGH], row[NONCE_LOW]) : this.admitClose(row[SESSION]);
+		if (!isOpening && row[0] === REGISTER) return this.register(bytes, row[NONCE_HIGH], row[NONCE_LOW]);
+		const reason = isOpening ? this.admitOpening(bytes, offset) : this.admitClose(row[SESSION]);
+		if (reason === DONE) this.writes.append(bytes, offset, length);
+		else this.writes.refuseWrite(reason);
 	}
 
 	/** Brings the notes up to date, and forgets the promises to clients that did not come. */
@@ -124,18 +134,19 @@ export class Registrations {
 		return DONE;
 	}
 
-	private register(nonceHigh: number, nonceLow: number): number {
-		const { answers, owner, raft, store } = this;
+	private register(bytes: Uint8Array, nonceHigh: number, nonceLow: number): void {
+		const { answers, owner, raft, store, writes } = this;
 		const isKnown = store.sessions.withNonce(owner * OWNER_UNIT + nonceHigh, nonceLow) !== undefined;
 		const reason = isKnown ? DONE : this.promise();
-		if (reason !== DONE || !store.hasOpenings) return reason;
+		if (reason !== DONE) return writes.refuseWrite(reason);
+		if (!store.hasOpenings) return writes.append(bytes, answers.request.offset, answers.request.length);
 		if (this.mayOffer(isKnown) && (isKnown || this.confirm())) {
 			if (isKnown) answers.replyNumber(RESPONSE_OFFER, raft.commitIndex);
-			return OFFERED;
+			return;
 		}
 		writeOpening(answers.responder.page, nonceHigh, nonceLow);
 		setOwner(answers.responder.page, 0, owner);
-		return REWRITTEN;
+		writes.append(answers.responder.page, 0, OPENING_BYTES);
 	}
 
 	/** @returns true if the client wants an offer, and the leader could take its command now */

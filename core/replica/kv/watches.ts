@@ -236,7 +236,7 @@ export class Watches implements HistoryReader {
 		const first = calls.revisions[call];
 		if (first <= store.history.compacted) {
 			// Mark: a watch wants a revision that the history has forgotten
-			responder.recorder?.add(METRIC_SLOW_WATCHES, 0, 1);
+			answers.recorder?.add(METRIC_SLOW_WATCHES, 0, 1);
 			this.refuse(call, COMPACTED, store.history.compacted + 1);
 			return true;
 		}

@@ -82,13 +82,11 @@ export class Hello {
 	private readonly member: HelloParts;
 	private readonly addresses: Addresses;
 	private readonly raft: Raft;
-	private readonly journal: Journal;
 	private readonly network: Network;
 	private readonly entropy: Entropy;
 	private readonly frame: Frame;
 	private readonly codec: Codec;
 	private readonly buffer: Uint8Array;
-	private readonly scratch: ClientMessage;
 	private readonly rows: Uint8Array;
 	private readonly rowsView: DataView;
 	readonly questions: Questions;
@@ -104,13 +102,11 @@ export class Hello {
 		this.member = member;
 		this.raft = raft;
 		this.addresses = addresses;
-		this.journal = journal;
 		this.network = network;
 		this.entropy = entropy;
 		this.frame = frame;
 		this.codec = codec;
 		this.buffer = buffer;
-		this.scratch = member.responder.response;
 		this.boots = new Boots(raft, journal.bootEpoch, entropy.random32());
 		this.rows = new Uint8Array(slots * HELLO_ADDRESS_BYTES);
 		this.rowsView = new DataView(this.rows.buffer);
@@ -321,8 +317,9 @@ export class Hello {
 
 	/** @returns the offset after the body, or NO_ROOM */
 	private write(purpose: number, nonce: number, slot: number, length: number): number {
-		const { buffer, journal } = this;
-		const { fields, row } = this.scratch;
+		const { buffer } = this;
+		const { comparison, journal, responder } = this.member;
+		const { fields, row } = responder.response;
 		fields[KIND] = HELLO;
 		fields[TERM] = journal.term;
 		fields[HELLO_NONCE] = nonce;
@@ -333,8 +330,8 @@ export class Hello {
 		fields[HELLO_LAST_INDEX] = this.raft.persistence.durableIndex;
 		fields[HELLO_LIMITS] = this.limits;
 		fields[HELLO_FIRST] = this.first;
-		fields[HELLO_STATE_INDEX] = this.member.comparison.index;
-		fields[HELLO_STATE] = this.member.comparison.hash;
+		fields[HELLO_STATE_INDEX] = comparison.index;
+		fields[HELLO_STATE] = comparison.hash;
 		const at = this.codec.encode(buffer, HELLO, row, 0, length);
 		if (at === NO_ROOM) return NO_ROOM;
 		if (length > 0) copy(buffer, at, this.rows, 0, length);

@@ -25,7 +25,7 @@ import {
 	WRITE_ROWS,
 } from "../../wire/records";
 import { PAGE_BYTES, type Responder } from "../calls/responder";
-import { LABELS, SAMPLES } from "../recorder";
+import { LABELS, type Recorder, SAMPLES } from "../recorder";
 import type { StatusRow } from "./status-row";
 
 /**
@@ -50,9 +50,8 @@ function writeThree(responder: Responder, at: number, a: number, b: number, c: n
 }
 
 /** @returns bytes of the page */
-export function writeMetrics(status: StatusRow, responder: Responder): number {
+export function writeMetrics(status: StatusRow, recorder: Recorder | null, responder: Responder): number {
 	const { ports, source } = status;
-	const { recorder } = responder;
 	status.fill();
 	responder.request.fields[0] = status.count;
 	let at = writeIntegers(responder.page, writeRow(responder, 0, 1), PAGE_BYTES, status.row, 0, status.count);
@@ -84,8 +83,13 @@ export function writeMetrics(status: StatusRow, responder: Responder): number {
 }
 
 /** @param limit of the request @returns bytes of the page; 0 if the node has no such ring */
-export function writeRecords(status: StatusRow, responder: Responder, limit: number): number {
-	const { recorder, request } = responder;
+export function writeRecords(
+	status: StatusRow,
+	recorder: Recorder | null,
+	responder: Responder,
+	limit: number,
+): number {
+	const { request } = responder;
 	const ring = limit >> 8;
 	if (recorder === null || ring >= RINGS) return 0;
 	const taken = recorder.numbers[ring];

@@ -16,6 +16,7 @@ import {
 	STATUS_RESPONSE,
 } from "../../wire/client-messages";
 import { PAGE_BYTES, type Responder } from "../calls/responder";
+import type { Recorder } from "../recorder";
 import { PeerRow } from "./peer-row";
 import { writeMetrics, writeRecords } from "./record-pages";
 import type { StatusRow } from "./status-row";
@@ -24,9 +25,11 @@ export class StatusAnswers {
 	private readonly status: StatusRow;
 	private readonly responder: Responder;
 	private readonly network: Network;
+	private readonly recorder: Recorder | null;
 	private readonly peers: PeerRow;
 
-	constructor(status: StatusRow, responder: Responder, network: Network) {
+	constructor(status: StatusRow, responder: Responder, network: Network, recorder: Recorder | null) {
+		this.recorder = recorder;
 		this.status = status;
 		this.responder = responder;
 		this.network = network;
@@ -53,9 +56,9 @@ export class StatusAnswers {
 			status.fill();
 			end = writeIntegers(page, 0, PAGE_BYTES, status.row, 0, status.count);
 		} else if (operation === OPERATION_METRICS) {
-			end = writeMetrics(status, responder);
+			end = writeMetrics(status, this.recorder, responder);
 		} else if (operation === OPERATION_RECORDS) {
-			end = writeRecords(status, responder, responder.request.fields[REQUEST_LIMIT]);
+			end = writeRecords(status, this.recorder, responder, responder.request.fields[REQUEST_LIMIT]);
 		} else if (status.source !== null) {
 			end = peers.write(status.source.raft, status.sealed, page, PAGE_BYTES);
 		}

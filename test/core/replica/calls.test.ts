@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { Calls } from "../../../core/replica/calls/calls";
-import { OPERATION_GET, OPERATION_WRITE } from "../../../core/wire/client-messages";
+import {
+	ClientMessage,
+	NONCE_HIGH,
+	NONCE_LOW,
+	OPERATION_GET,
+	OPERATION_WRITE,
+	REQUEST_NUMBER,
+	REQUEST_OPERATION,
+} from "../../../core/wire/client-messages";
 import { Random } from "../../../sim/random";
 
 describe("the calls under way", () => {
@@ -17,7 +25,12 @@ describe("the calls under way", () => {
 			assert.equal(found, open.get(name) ?? NO_CALL, `step ${step}`);
 			if (found === NO_CALL) {
 				const isRead = random.chance(200);
-				const call = calls.open(isRead, isRead ? OPERATION_GET : OPERATION_WRITE, high, low, request, 1, 1);
+				const { fields } = new ClientMessage();
+				fields[REQUEST_OPERATION] = isRead ? OPERATION_GET : OPERATION_WRITE;
+				fields[NONCE_HIGH] = high;
+				fields[NONCE_LOW] = low;
+				fields[REQUEST_NUMBER] = request;
+				const call = calls.open(isRead, fields, 1, 1);
 				if (call !== NO_CALL) open.set(name, call);
 				continue;
 			}
