@@ -13,7 +13,6 @@ import { assert } from "../assert";
 import { copy, crc32c, fill, isFilled } from "../bytes";
 import { aligned, FORMAT_VERSION, type Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "./medium/layout";
 import { BLANK, type Medium, REGION_SNAPSHOT } from "./medium/medium";
-import { Slot } from "./slot";
 import { READY, SNAPSHOT_DAMAGED, UNKNOWN_FORMAT } from "./status";
 
 const SLOTS = 2;
@@ -29,6 +28,22 @@ const U32 = 0x100000000;
 /** Bytes that are programmed at once, unless the flash wants more. */
 const PAGE_BYTES = 256;
 export const NO_SLOT = -1;
+
+/** The header of a slot, and what was found out about it. */
+class Slot {
+	/** True when header and stream are whole. */
+	whole = false;
+	/** True when the header is whole. Then a stream that does not match it has rotted. */
+	finished = false;
+	/** True when the program of the header surely ended, so its cells cannot fade. */
+	settled = false;
+	sequence = 0;
+	index = 0;
+	term = 0;
+	size = 0;
+	streamCrc = 0;
+	hash = 0;
+}
 
 export class SnapshotSlots {
 	/** Most bytes that a stream may have. */

@@ -21,7 +21,6 @@ import { Change, type ConfigurationEncoding } from "./data/change";
 import { Claims } from "./data/claims";
 import { Completions } from "./data/completions";
 import { COUNTERS } from "./data/counters";
-import { FollowerReads } from "./data/follower-reads";
 import { Lease } from "./data/lease";
 import { BUILD, type Build, Levels } from "./data/levels";
 import { Log } from "./data/log";
@@ -30,14 +29,34 @@ import { PeerSlots } from "./data/peer-slots";
 import { Persistence, type Write } from "./data/persistence";
 import { Progress } from "./data/progress";
 import { Proposals } from "./data/proposals";
-import { Quiescence } from "./data/quiescence";
 import { Voters } from "./data/quorum";
 import { Random } from "./data/random";
-import { Reads } from "./data/reads";
+import { FollowerReads, Reads } from "./data/reads";
 import { Refusal } from "./data/refusal";
 import { FOLLOWER } from "./data/role";
 import { IncomingSnapshot, OwnSnapshot } from "./data/snapshots";
 import { Transfer } from "./data/transfer";
+
+const NO_LEASES = Object.freeze({ count: 0 });
+
+/** What the leader remembers about a cluster that is idle or quiescent. The rule is in rules/quiescence.ts. */
+class Quiescence {
+	/** Leader: it counts the time of these leases, which it could not do asleep. */
+	leases: { readonly count: number } = NO_LEASES;
+	/** Leader: since when the cluster has been idle; and the last index and read round at that time. */
+	idleSinceMs = 0;
+	lastIndex = 0;
+	readRound = 0;
+	/**
+	 * Leader: the round in which it asked all peers to quiesce, 0 for none; and a bit by slot of peers that confirmed.
+	 */
+	askedRound = 0;
+	resting = 0;
+	/** Watches that wait at this node. */
+	watches = 0;
+	/** A learner is to take the place of its earlier incarnation. */
+	hasSuccessor = false;
+}
 
 /** What a node starts from. */
 export interface RaftOptions {
@@ -81,7 +100,7 @@ export class RaftState {
 	readonly slots: PeerSlots;
 	/** This node's own slot, whether it is a member or not. */
 	readonly self: number;
-	/** By slot: FULL_PEER or WITNESS_PEER for nodes that a leader sends its log to, else NO_PEER (data/peer-kind.ts). */
+	/** By slot: FULL_PEER or WITNESS_PEER for nodes that a leader sends its log to, else NO_PEER. */
 	readonly peerKind: Uint8Array;
 	/** True for a node that was formatted to be added: it has no state until a leader sends a snapshot. */
 	isBlank = false;

@@ -8,7 +8,7 @@ import { EVENT_LOG_FULL, EVENT_QUORUM_LOST, EVENT_USED_UP } from "../events";
 import { NOT_LEADER, OUTCOME_UNKNOWN } from "../reasons";
 import { COUNTER_RESENDS } from "./data/counters";
 import { INDEX_MAX, TERM_MAX } from "./data/messages";
-import { NO_PEER, WITNESS_PEER } from "./data/peer-kind";
+import { NO_PEER, WITNESS_PEER } from "./data/peer-slots";
 import { PROBE, REPLICATE, SNAPSHOT } from "./data/progress";
 import { NO_CALL } from "./data/proposals";
 import { quorumValue } from "./data/quorum";

@@ -1,7 +1,7 @@
 /** The line of `show` about the members that a board hears. It tells wrong addresses from boards that are off. */
 import { NOBODY } from "../../core/configuration";
 import { STARTING } from "../../core/journal/status";
-import { NO_PEER } from "../../core/raft/data/peer-kind";
+import { NO_PEER } from "../../core/raft/data/peer-slots";
 import { LEADER } from "../../core/raft/data/role";
 import { leaderAgeMs } from "../../core/replica/calls/node-reads";
 import type { Replica } from "../../core/replica/replica";

@@ -4,7 +4,7 @@
  * page shows it, and the step is planned again.
  */
 import { type Configuration, isVoting, ROLE_NONE } from "../../core/configuration";
-import { differences } from "../../core/raft/data/drafts";
+import { differences } from "../../core/raft/data/change";
 import {
 	BAD_CONFIGURATION,
 	CHANGE_UNDER_WAY,

@@ -5,6 +5,14 @@
  */
 import { NOBODY } from "../../configuration";
 
+// How a leader treats the node at a slot.
+/** Not a replication target. */
+export const NO_PEER = 0;
+/** A peer that keeps the state, or will. */
+export const FULL_PEER = 1;
+/** A peer that is a witness, or will become one. */
+export const WITNESS_PEER = 2;
+
 export class PeerSlots {
 	/** All slots in use are below this number; some below it may be free. */
 	count = 0;

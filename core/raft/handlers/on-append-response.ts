@@ -10,7 +10,7 @@ import {
 	APPEND_RESPONSE_STATUS,
 	type Message,
 } from "../data/messages";
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import { PROBE, REPLICATE, SNAPSHOT } from "../data/progress";
 import { LEADER } from "../data/role";
 import { ignore } from "../rules/credibility";

@@ -3,7 +3,7 @@
  */
 import { FIRST_LEVEL, LEVELS_AHEAD } from "../data/levels";
 import { LEVELS_ASKS, LEVELS_HIGHEST, LEVELS_LOWEST, LEVELS_QUESTION, type Message } from "../data/messages";
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import { LEADER } from "../data/role";
 import { advanceDraft } from "../rules/change";
 import { ignore } from "../rules/credibility";

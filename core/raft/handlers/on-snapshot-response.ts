@@ -6,7 +6,7 @@ import {
 	SNAPSHOT_RESPONSE_OFFSET,
 	SNAPSHOT_RESPONSE_ROUND,
 } from "../data/messages";
-import { NO_PEER, WITNESS_PEER } from "../data/peer-kind";
+import { NO_PEER, WITNESS_PEER } from "../data/peer-slots";
 import { SNAPSHOT } from "../data/progress";
 import { LEADER } from "../data/role";
 import { ignore } from "../rules/credibility";

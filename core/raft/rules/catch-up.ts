@@ -3,7 +3,7 @@
  * in rounds. If a round takes no longer than an election timeout, the peer would not hold up commits for longer either
  * (thesis §4.2.1, pitfall 56). Rounds are measured at heartbeats, so messages cost nothing extra.
  */
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import type { RaftState } from "../state";
 
 /** Called with each heartbeat: starts the next round of each peer whose last one has ended. */

@@ -28,10 +28,10 @@ import {
 	TRANSFERRING,
 } from "../../reasons";
 import type { Change } from "../data/change";
-import { differences, draftJoint, draftSimple, takesAddress } from "../data/drafts";
+import { differences, draftJoint, draftSimple, takesAddress } from "../data/change";
 import { speaks } from "../data/levels";
 import { INDEX_MAX } from "../data/messages";
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import { NO_CALL } from "../data/proposals";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";

@@ -4,7 +4,7 @@
  */
 import { DONE, LEVEL_NOT_SPOKEN, NOT_READY } from "../../reasons";
 import { FIRST_LEVEL } from "../data/levels";
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import type { RaftState } from "../state";
 import { reportLevels } from "./send";
 

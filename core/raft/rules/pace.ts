@@ -12,7 +12,7 @@
  * runs up a debt, and gets no help for a while. All is judged at heartbeats (docs/decisions/0034-members-catch-up.md).
  */
 import { INDEX_LAST } from "../data/claims";
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import { SNAPSHOT } from "../data/progress";
 import { RECORD_BYTES, STORAGE_RESERVE_BYTES } from "../data/proposals";
 import { LEADER } from "../data/role";

@@ -4,7 +4,7 @@
  */
 import { EVENT_PATH } from "../../events";
 import { CHUNK_BYTES_MIN } from "../data/paths";
-import { WITNESS_PEER } from "../data/peer-kind";
+import { WITNESS_PEER } from "../data/peer-slots";
 import { PROBE, SNAPSHOT } from "../data/progress";
 import type { RaftState } from "../state";
 

@@ -14,7 +14,7 @@ import {
 	TRANSFER_VOTE_REQUEST,
 	VOTE_REQUEST,
 } from "../data/messages";
-import { FULL_PEER, NO_PEER, WITNESS_PEER } from "../data/peer-kind";
+import { FULL_PEER, NO_PEER, WITNESS_PEER } from "../data/peer-slots";
 import { FOLLOWER, LEADER } from "../data/role";
 import type { RaftState } from "../state";
 import { abandonFollowerReads } from "./follower-reads";

@@ -15,7 +15,7 @@
  */
 import { NOBODY } from "../../configuration";
 import { EVENT_QUIET } from "../../events";
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import { REPLICATE } from "../data/progress";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";

@@ -14,7 +14,7 @@
  */
 import { NOBODY } from "../../configuration";
 import { DONE, NOT_READY, QUORUM_AT_RISK } from "../../reasons";
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import { isQuorumOf } from "../data/quorum";
 import type { RaftState } from "../state";
 import { wakeGroup } from "./quiescence";

@@ -4,7 +4,7 @@
  */
 import { assert } from "../../assert";
 import { ENTRIES_BYTES_MAX } from "../data/paths";
-import { NO_PEER, WITNESS_PEER } from "../data/peer-kind";
+import { NO_PEER, WITNESS_PEER } from "../data/peer-slots";
 import { PROBE, SNAPSHOT } from "../data/progress";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";

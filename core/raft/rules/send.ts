@@ -77,7 +77,7 @@ import {
 	VOTE_RESPONSE_GRANTED,
 } from "../data/messages";
 import { NO_SEND } from "../data/outbox";
-import { WITNESS_PEER } from "../data/peer-kind";
+import { WITNESS_PEER } from "../data/peer-slots";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
 

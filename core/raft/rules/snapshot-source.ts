@@ -18,7 +18,7 @@
 import { NOBODY } from "../../configuration";
 import { type Message, SNAPSHOT_OFFSET, SNAPSHOT_RESPONSE_INDEX, SNAPSHOT_RESPONSE_OFFSET } from "../data/messages";
 import { CHUNK_BYTES_MIN } from "../data/paths";
-import { FULL_PEER } from "../data/peer-kind";
+import { FULL_PEER } from "../data/peer-slots";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
 import { chunkLength } from "./paths";

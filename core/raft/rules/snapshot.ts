@@ -6,7 +6,7 @@ import { assert } from "../../assert";
 import { NOBODY } from "../../configuration";
 import { EVENT_SNAPSHOT_SEND } from "../../events";
 import { CHUNK_BYTES_MIN } from "../data/paths";
-import { FULL_PEER } from "../data/peer-kind";
+import { FULL_PEER } from "../data/peer-slots";
 import { SNAPSHOT } from "../data/progress";
 import type { RaftState } from "../state";
 import { chunkLength } from "./paths";

@@ -16,7 +16,7 @@ import {
 	SNAPSHOT_REQUEST,
 } from "../../raft/data/messages";
 import { NO_SEND } from "../../raft/data/outbox";
-import { WITNESS_PEER } from "../../raft/data/peer-kind";
+import { WITNESS_PEER } from "../../raft/data/peer-slots";
 import type { Raft } from "../../raft/raft";
 import type { Codec } from "../../wire/codec";
 import type { Frame } from "../../wire/frame";

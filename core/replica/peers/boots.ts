@@ -15,7 +15,7 @@
  */
 import { bootName, isOldBoot } from "../../raft/data/claims";
 import { HELLO_BOOT, HELLO_KNOWN_BOOT, HELLO_KNOWN_INDEX, TERM } from "../../raft/data/messages";
-import { NO_PEER } from "../../raft/data/peer-kind";
+import { NO_PEER } from "../../raft/data/peer-slots";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 

@@ -39,7 +39,7 @@ import {
 	type Message,
 	TERM,
 } from "../../raft/data/messages";
-import { NO_PEER } from "../../raft/data/peer-kind";
+import { NO_PEER } from "../../raft/data/peer-slots";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../../reasons";

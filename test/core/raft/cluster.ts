@@ -31,7 +31,7 @@ import {
 	SNAPSHOT_OFFSET,
 	SNAPSHOT_REQUEST,
 } from "../../../core/raft/data/messages";
-import { WITNESS_PEER } from "../../../core/raft/data/peer-kind";
+import { WITNESS_PEER } from "../../../core/raft/data/peer-slots";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { moveEffects } from "../../../core/raft/effects";
 import { Raft } from "../../../core/raft/raft";

@@ -1,7 +1,7 @@
 /** Answers the leader's question whether the voters are alive, without a network. */
 
 import { hearPeer } from "../../../core/raft/commit";
-import { NO_PEER } from "../../../core/raft/data/peer-kind";
+import { NO_PEER } from "../../../core/raft/data/peer-slots";
 import type { Raft } from "../../../core/raft/raft";
 
 /** @param answers whether the node in a slot answers */

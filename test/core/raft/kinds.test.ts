@@ -2,7 +2,7 @@
  * A board is a full member or a witness for its whole incarnation: what a leader does when it is asked to change that.
  */
 import assert from "node:assert/strict";
-import { FULL_PEER, WITNESS_PEER } from "../../../core/raft/data/peer-kind";
+import { FULL_PEER, WITNESS_PEER } from "../../../core/raft/data/peer-slots";
 import { PROBE, SNAPSHOT } from "../../../core/raft/data/progress";
 import { LEADER } from "../../../core/raft/data/role";
 import { DONE, TRANSFERRING } from "../../../core/reasons";

@@ -6,7 +6,7 @@ import { ENTRY_HEADER_BYTES } from "../../../core/entry";
 import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { RECORD_DAMAGED } from "../../../core/journal/status";
 import { PROFILE_M } from "../../../core/limits";
-import { draftSimple } from "../../../core/raft/data/drafts";
+import { draftSimple } from "../../../core/raft/data/change";
 import { LEADER } from "../../../core/raft/data/role";
 import { takeOffer } from "../../../core/raft/rules/snapshot-source";
 import { readSurvivor } from "../../../core/replica/recover";
