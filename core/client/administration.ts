@@ -11,14 +11,12 @@ import type { Client } from "./client";
 
 /** Asks the leader for the members. `MembersPage.read` reads the answer's bytes. */
 export function members(client: Client, call: number): number {
-	const nothing = client.datagram;
-	return client.read(call, OPERATION_MEMBERS, client.leader.first(), 0, nothing, 0, 0, nothing, 0, 0);
+	return client.ask(call, client.question(OPERATION_MEMBERS));
 }
 
 /** Asks any member for the members that it knows. Only a leader knows how far each member is. */
 export function membersOfAny(client: Client, call: number): number {
-	const nothing = client.datagram;
-	return client.read(call, OPERATION_MEMBERS, client.leader.first(), MEMBERS_OF_ANY, nothing, 0, 0, nothing, 0, 0);
+	return client.ask(call, client.question(OPERATION_MEMBERS, MEMBERS_OF_ANY));
 }
 
 /**
@@ -31,8 +29,7 @@ export function membersOfAny(client: Client, call: number): number {
  * result.
  */
 export function change(client: Client, call: number, bytes: Uint8Array, offset: number, length: number): number {
-	const nothing = client.datagram;
-	return client.read(call, OPERATION_CHANGE, client.leader.first(), 0, bytes, offset, length, nothing, 0, 0);
+	return client.ask(call, client.question(OPERATION_CHANGE).withFirst(bytes, offset, length));
 }
 
 /** Numbers of a page before the members' own: the commit index and the last index. */

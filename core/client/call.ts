@@ -8,6 +8,8 @@ import { DONE, UNREACHABLE } from "../reasons";
 import type { ClientMessage } from "../wire/client-messages";
 import {
 	isPaged,
+	OPERATION_KEEP_ALIVE,
+	OPERATION_LEASE,
 	READ_RESPONSE,
 	READ_RESPONSE_AGE_MS,
 	READ_RESPONSE_INDEX,
@@ -131,6 +133,16 @@ export class Call {
 	/** How many keys a range has, or a DELETE_RANGE or REVOKE has deleted. */
 	get count(): number {
 		return this.version;
+	}
+
+	/** For `keepAlive` and `timeToLive`: the full time of the lease. Else 0. */
+	get leaseSeconds(): number {
+		return this.operation === OPERATION_KEEP_ALIVE || this.operation === OPERATION_LEASE ? this.createRevision : 0;
+	}
+
+	/** For `keepAlive` and `timeToLive`: the time until the leader ends the lease. Else 0. */
+	get leaseRemainingMs(): number {
+		return this.leaseSeconds > 0 ? this.modRevision : 0;
 	}
 
 	/** True if the comparisons of a TRANSACTION held, so that its first list of operations was applied. */

@@ -31,6 +31,7 @@ import { Datagrams } from "./datagrams";
 import { Endpoints, NO_ENDPOINT } from "./endpoints";
 import type { Leader } from "./leader";
 import { type ClientLimits, isSlice, isWhole } from "./limits";
+import { Question } from "./question";
 import { onDeadline, onResponse, onSilence, onStatus } from "./retry-policy";
 import { TIMEOUT_MS } from "./timing";
 
@@ -56,6 +57,7 @@ export class Client {
 	/** The calls under way, and the member that each asks. */
 	readonly attempts: Attempts;
 	readonly leader: Leader;
+	private readonly asked: Question;
 
 	/**
 	 * @param clusterHigh and clusterLow the cluster's 64-bit id, which seeds the tag of every datagram
@@ -78,6 +80,7 @@ export class Client {
 		this.leader = this.attempts.leader;
 		this.datagrams = new Datagrams(clusterHigh, clusterLow, nonceHigh, nonceLow, limits.requestBytes);
 		this.datagram = this.datagrams.datagram;
+		this.asked = new Question(this.datagram);
 	}
 
 	/** Registers a session if there is none. The first write also does this. The answer carries `session`. */
@@ -135,8 +138,7 @@ export class Client {
 	 * @param revision the one at which to read, 0 for the latest. The answer is COMPACTED if the history does not reach it
 	 */
 	get(call: number, key: Uint8Array, keyOffset: number, keyLength: number, revision = 0): number {
-		const place = this.leader.first();
-		return this.read(call, OPERATION_GET, place, 0, key, keyOffset, keyLength, key, 0, 0, 0, revision);
+		return this.ask(call, this.question(OPERATION_GET).withFirst(key, keyOffset, keyLength).at(revision));
 	}
 
 	/**
@@ -159,28 +161,14 @@ export class Client {
 		revision = 0,
 		flags = 0,
 	): number {
-		return this.read(
-			call,
-			OPERATION_RANGE,
-			this.leader.first(),
-			limit,
-			from,
-			fromOffset,
-			fromLength,
-			to,
-			toOffset,
-			toLength,
-			0,
-			revision,
-			flags,
-		);
+		const question = this.question(OPERATION_RANGE, limit).withFirst(from, fromOffset, fromLength);
+		return this.ask(call, question.withSecond(to, toOffset, toLength).at(revision, flags));
 	}
 
 	/** Asks the member with that id for its status, whether it leads or not. */
 	status(call: number, member: number): number {
 		const place = this.members.placeOf(member);
-		if (place === NO_ENDPOINT) return BAD_REQUEST;
-		return this.read(call, OPERATION_STATUS, place, 0, this.datagram, 0, 0, this.datagram, 0, 0);
+		return place === NO_ENDPOINT ? BAD_REQUEST : this.ask(call, this.question(OPERATION_STATUS), place);
 	}
 
 	/** Advances the clock, which may end the wait for an answer, a pause or a whole call. */
@@ -300,22 +288,18 @@ export class Client {
 		return DONE;
 	}
 
-	/** Begins a call that is not a write, and asks the member at `place` first. The verbs explain the operations. */
-	read(
-		call: number,
-		operation: number,
-		place: number,
-		limit: number,
-		first: Uint8Array,
-		firstOffset: number,
-		firstLength: number,
-		second: Uint8Array,
-		secondOffset: number,
-		secondLength: number,
-		notBefore = 0,
-		revision = 0,
-		flags = 0,
-	): number {
+	/** @returns the client's question, cleared, for `ask` */
+	question(operation: number, limit = 0): Question {
+		const { asked, datagram } = this;
+		asked.operation = operation;
+		asked.limit = limit;
+		return asked.withFirst(datagram, 0, 0).withSecond(datagram, 0, 0).at(0).waitingFor(0);
+	}
+
+	/** Begins a call that is not a write. @param place of the member that is asked first; the leader's if left out */
+	ask(call: number, question: Question, place = this.leader.first()): number {
+		const { first, firstLength, firstOffset, second, secondLength, secondOffset } = question;
+		const { flags, limit, notBefore, operation, revision } = question;
 		if (!isWhole(operation, BYTE_MAX) || !isWhole(limit, LIMIT_MAX) || !isWhole(flags, BYTE_MAX)) return BAD_REQUEST;
 		if (!isWhole(notBefore, U48_MAX) || !isWhole(revision, U48_MAX)) return BAD_REQUEST;
 		if (!isSlice(first, firstOffset, firstLength) || !isSlice(second, secondOffset, secondLength)) return BAD_REQUEST;
@@ -331,6 +315,27 @@ export class Client {
 		record.flags = flags;
 		this.attempts.begin(record, place);
 		return DONE;
+	}
+
+	/** As `ask`, with the parts of the question one by one. Released programs may call it. */
+	read(
+		call: number,
+		operation: number,
+		place: number,
+		limit: number,
+		first: Uint8Array,
+		firstOffset: number,
+		firstLength: number,
+		second: Uint8Array,
+		secondOffset: number,
+		secondLength: number,
+		notBefore = 0,
+		revision = 0,
+		flags = 0,
+	): number {
+		const question = this.question(operation, limit).withFirst(first, firstOffset, firstLength);
+		question.withSecond(second, secondOffset, secondLength).waitingFor(notBefore).at(revision, flags);
+		return this.ask(call, question, place);
 	}
 
 	/** Checks what every call needs: a time at which it ends, and a member to ask. */

@@ -12,5 +12,5 @@ import type { Client } from "./client";
  * one protects the writes of the key-value store. So the state machine must take a command twice without harm.
  */
 export function propose(client: Client, call: number, bytes: Uint8Array, offset: number, length: number): number {
-	return client.read(call, OPERATION_WRITE, client.leader.first(), 0, bytes, offset, length, bytes, 0, 0);
+	return client.ask(call, client.question(OPERATION_WRITE).withFirst(bytes, offset, length));
 }

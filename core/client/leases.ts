@@ -1,24 +1,24 @@
 /**
  * Calls about leases. As for the client's verbs, DONE means that an answer follows, and any other reason that none does.
  *
- * The holder of a lease may rely on it from `Call.sentMs`, when it first sent the request, for `createRevision` seconds.
+ * The holder of a lease may rely on it from `Call.sentMs`, when it first sent the request, for `leaseSeconds`.
  * The answer's own time proves less: nobody knows how long it was on its way.
  */
 import { BAD_REQUEST } from "../reasons";
 import { OPERATION_KEEP_ALIVE, OPERATION_LEASE, OPERATION_LEASES } from "../wire/client-messages";
 import type { Client } from "./client";
+import type { Question } from "./question";
 
 /**
- * Gives a lease its full time again. The answer carries the seconds of the lease in `createRevision`. It is
- * LEASE_NOT_FOUND if the lease has ended.
+ * Gives a lease its full time again. The answer carries `leaseSeconds`. It is LEASE_NOT_FOUND if the lease has ended.
  */
 export function keepAlive(client: Client, call: number, lease: number): number {
-	return ask(client, call, OPERATION_KEEP_ALIVE, lease, client.datagram, 0, 0);
+	return askAbout(lease, client, call, client.question(OPERATION_KEEP_ALIVE));
 }
 
 /**
- * Asks how long a lease still lives and which keys it has. The answer carries its seconds in `createRevision`, the
- * remaining milliseconds in `modRevision`, and a page of its keys without values (core/wire/page.ts).
+ * Asks how long a lease still lives and which keys it has. The answer carries `leaseSeconds`, `leaseRemainingMs`,
+ * and a page of its keys without values (core/wire/page.ts).
  * @param key the page begins at `key[offset, +length)`. For the next page it is the last key and a zero byte
  */
 export function timeToLive(
@@ -29,7 +29,7 @@ export function timeToLive(
 	offset: number,
 	length: number,
 ): number {
-	return ask(client, call, OPERATION_LEASE, lease, key, offset, length);
+	return askAbout(lease, client, call, client.question(OPERATION_LEASE).withFirst(key, offset, length));
 }
 
 /**
@@ -37,31 +37,9 @@ export function timeToLive(
  * @param after the last id of the page before, or 0
  */
 export function leases(client: Client, call: number, after: number): number {
-	return client.read(
-		call,
-		OPERATION_LEASES,
-		client.leader.first(),
-		0,
-		client.datagram,
-		0,
-		0,
-		client.datagram,
-		0,
-		0,
-		0,
-		after,
-	);
+	return client.ask(call, client.question(OPERATION_LEASES).at(after));
 }
 
-function ask(
-	client: Client,
-	call: number,
-	operation: number,
-	lease: number,
-	key: Uint8Array,
-	offset: number,
-	length: number,
-): number {
-	if (!(Number.isInteger(lease) && lease > 0)) return BAD_REQUEST;
-	return client.read(call, operation, client.leader.first(), 0, key, offset, length, key, 0, 0, 0, lease);
+function askAbout(lease: number, client: Client, call: number, question: Question): number {
+	return Number.isInteger(lease) && lease > 0 ? client.ask(call, question.at(lease)) : BAD_REQUEST;
 }

@@ -16,6 +16,7 @@ import {
 } from "../wire/client-messages";
 import type { Client } from "./client";
 import { NO_ENDPOINT } from "./endpoints";
+import type { Question } from "./question";
 
 /** How a member serves a read itself: linearizably, or from the state that it has applied so far. */
 export const LINEARIZABLE = 0;
@@ -38,10 +39,9 @@ export function getFrom(
 	keyOffset: number,
 	keyLength: number,
 ): number {
-	const place = client.members.placeOf(member);
-	if (place === NO_ENDPOINT) return BAD_REQUEST;
 	const operation = how === LOCAL ? OPERATION_LOCAL_GET : OPERATION_FOLLOWER_GET;
-	return client.read(call, operation, place, 0, key, keyOffset, keyLength, key, 0, 0, notBefore);
+	const question = client.question(operation).withFirst(key, keyOffset, keyLength);
+	return askMember(client, call, member, question.waitingFor(notBefore));
 }
 
 /** Reads the keys from `from` to `to` exclusive from the member with that id; see `getFrom` and `Client.range`. */
@@ -59,16 +59,14 @@ export function rangeFrom(
 	toOffset: number,
 	toLength: number,
 ): number {
-	const place = client.members.placeOf(member);
-	if (place === NO_ENDPOINT) return BAD_REQUEST;
 	const operation = how === LOCAL ? OPERATION_LOCAL_RANGE : OPERATION_FOLLOWER_RANGE;
-	return client.read(call, operation, place, limit, from, fromOffset, fromLength, to, toOffset, toLength, notBefore);
+	const question = client.question(operation, limit).withFirst(from, fromOffset, fromLength);
+	return askMember(client, call, member, question.withSecond(to, toOffset, toLength).waitingFor(notBefore));
 }
 
 /** Asks the leader to hand over leadership. @param target id of the next leader, 0 for any */
 export function transfer(client: Client, call: number, target: number): number {
-	const nothing = client.datagram;
-	return client.read(call, OPERATION_TRANSFER, client.leader.first(), target, nothing, 0, 0, nothing, 0, 0);
+	return client.ask(call, client.question(OPERATION_TRANSFER, target));
 }
 
 /**
@@ -86,9 +84,7 @@ export function drain(client: Client, call: number, member: number, order: numbe
  * @param bytes the key's id, and for KEYS_ADD the key
  */
 export function changeKeys(client: Client, call: number, member: number, step: number, bytes: Uint8Array): number {
-	const place = client.members.placeOf(member);
-	if (place === NO_ENDPOINT) return BAD_REQUEST;
-	return client.read(call, OPERATION_KEYS, place, step, bytes, 0, bytes.length, bytes, 0, 0);
+	return askMember(client, call, member, client.question(OPERATION_KEYS, step).withFirst(bytes, 0, bytes.length));
 }
 
 /** Gives the member with that id one step of an update. OPERATION_UPDATE explains the step and both strings. */
@@ -100,9 +96,8 @@ export function update(
 	head: Uint8Array,
 	chunk: Uint8Array,
 ): number {
-	const place = client.members.placeOf(member);
-	if (place === NO_ENDPOINT) return BAD_REQUEST;
-	return client.read(call, OPERATION_UPDATE, place, step, head, 0, head.length, chunk, 0, chunk.length);
+	const question = client.question(OPERATION_UPDATE, step).withFirst(head, 0, head.length);
+	return askMember(client, call, member, question.withSecond(chunk, 0, chunk.length));
 }
 
 /** Asks the member with that id about its peers. The answer has rows of PEER_COLUMNS (core/wire/status.ts). */
@@ -112,8 +107,10 @@ export function peers(client: Client, call: number, member: number): number {
 
 /** Sends the member with that id a request without strings. The operation explains the limit. */
 export function askNode(client: Client, call: number, member: number, operation: number, limit: number): number {
+	return askMember(client, call, member, client.question(operation, limit));
+}
+
+function askMember(client: Client, call: number, member: number, question: Question): number {
 	const place = client.members.placeOf(member);
-	if (place === NO_ENDPOINT) return BAD_REQUEST;
-	const nothing = client.datagram;
-	return client.read(call, operation, place, limit, nothing, 0, 0, nothing, 0, 0);
+	return place === NO_ENDPOINT ? BAD_REQUEST : client.ask(call, question, place);
 }

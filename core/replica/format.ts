@@ -97,7 +97,7 @@ export function* formattingNode(
 	checkLogRoom(planLayout(flash, limits).logSectors, flash.sectorSize, limits);
 	const isWitness = configuration.isWitnessAt(self);
 	const { first, hash } = firstSnapshot(limits, configuration, isWitness);
-	yield* between(0, 1, formatting(flash, limits, identity, first, hash, isWitness, flags, secrets));
+	yield* between(0, 1, formatting(flash, limits, identity, first, hash, { isWitness, flags, secrets }));
 }
 
 /** It makes a store, which must not stay in the frame of a generator: a board has no memory for a second one. */

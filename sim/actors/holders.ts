@@ -164,7 +164,7 @@ class Holder {
 		if (call.reason === DONE) this.services.leasedKeys++;
 	}
 
-	private told({ createRevision, lease, reason, sentMs }: Call): void {
+	private told({ lease, leaseSeconds, reason, sentMs }: Call): void {
 		const { promises, services } = this;
 		if (reason === LEASE_NOT_FOUND && this.lease !== 0) {
 			if (this.world.nowMs < (promises.get(this.lease) ?? 0))
@@ -177,7 +177,7 @@ class Holder {
 			services.leasesGranted++;
 			this.lease = lease;
 			if (this.workload !== null && this.attached < ATTACHED_MAX) this.attach(this.workload);
-		} else if (this.lease !== 0 && createRevision === this.seconds) services.keepAlives++;
+		} else if (this.lease !== 0 && leaseSeconds === this.seconds) services.keepAlives++;
 		else return;
 		const { driftPerMille } = this.world.configuration();
 		const lengthMs = (this.seconds * 1_000_000) / (1000 - driftPerMille);

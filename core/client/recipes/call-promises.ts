@@ -56,9 +56,9 @@ export abstract class CallPromises implements Driver {
 }
 
 function copyOf(call: Call): CallAnswer {
-	const { createRevision, lease, modRevision, more, reason, revision, sentMs, version } = call;
+	const { createRevision, lease, leaseSeconds, modRevision, more, reason, revision, sentMs, version } = call;
 	const value = call.answer.slice(call.answerOffset, call.answerOffset + call.answerLength);
-	return { reason, revision, createRevision, modRevision, version, lease, more, sentMs, value };
+	return { reason, revision, createRevision, modRevision, version, lease, leaseSeconds, more, sentMs, value };
 }
 
 function refusal(reason: number): CallAnswer {
@@ -70,6 +70,7 @@ function refusal(reason: number): CallAnswer {
 		modRevision: 0,
 		version: 0,
 		lease: 0,
+		leaseSeconds: 0,
 		more: false,
 		sentMs: 0,
 		value,

@@ -30,6 +30,8 @@ export interface CallAnswer {
 	/** For a transaction, 1 if its comparisons held. */
 	readonly version: number;
 	readonly lease: number;
+	/** A driver may leave it out. Then recipes read `createRevision`, which has the same number after a keep-alive. */
+	readonly leaseSeconds?: number;
 	readonly more: boolean;
 	/** When the request was sent for the first time, by `nowMs`. */
 	readonly sentMs: number;

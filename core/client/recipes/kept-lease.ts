@@ -89,7 +89,8 @@ export class KeptLease {
 			const answer = await driver.call(leftMs, (client, call) => keepAlive(client, call, id));
 			// The holder may have ended the lease meanwhile.
 			if (answer.reason === LEASE_NOT_FOUND || this.untilMs === 0) return;
-			if (answer.reason === DONE) this.untilMs = answer.sentMs + answer.createRevision * 1000;
+			const seconds = answer.leaseSeconds ?? answer.createRevision;
+			if (answer.reason === DONE) this.untilMs = answer.sentMs + seconds * 1000;
 			pauseMs = answer.reason === DONE ? partMs : RETRY_MS_MIN;
 		}
 	}

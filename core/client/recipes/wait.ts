@@ -91,8 +91,8 @@ async function changed(
 		if (turnMs <= 0) return;
 		const answer = await driver.call(turnMs + ANSWER_MS, (client, call) => {
 			const place = client.attempts.jitter.below(client.members.count);
-			const [from, to] = [key.length, end.length];
-			return client.read(call, OPERATION_WATCH, place, 0, key, 0, from, end, 0, to, turnMs, first);
+			const range = client.question(OPERATION_WATCH).withFirst(key, 0, key.length).withSecond(end, 0, end.length);
+			return client.ask(call, range.waitingFor(turnMs).at(first), place);
 		});
 		if (answer.reason === COMPACTED || answer.value.length > 0) return;
 		if (answer.reason === DONE) first = answer.revision + 1;

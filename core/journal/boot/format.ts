@@ -110,14 +110,22 @@ export class Formatter {
 	}
 }
 
+interface FormatOptions {
+	/** True for a node that keeps no state. */
+	readonly isWitness?: boolean;
+	/**
+	 * Of the superblock. With RETURNED the flash keeps the superblocks of the old incarnation until the rest is complete:
+	 * after a power cut the node must still know who it is.
+	 */
+	readonly flags?: number;
+	/** The cluster's keys. */
+	readonly secrets?: Secrets;
+}
+
 /**
  * Erases and formats the flash. The superblocks are written last, so after a power cut there is no half-formatted node.
  * @param stream the first snapshot, which holds the initial configuration
  * @param hash names the state in that snapshot
- * @param isWitness true for a node that keeps no state
- * @param flags of the superblock. With RETURNED the flash keeps the superblocks of the old incarnation until the rest is
- * complete: after a power cut the node must still know who it is
- * @param secrets the cluster's keys; empty if it has none
  */
 export function* formatting(
 	flash: Flash,
@@ -125,9 +133,7 @@ export function* formatting(
 	identity: Identity,
 	stream: Uint8Array,
 	hash: number,
-	isWitness = false,
-	flags = 0,
-	secrets: Secrets = [],
+	{ flags = 0, isWitness = false, secrets = [] }: FormatOptions = {},
 ): Slices<void> {
 	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
 	// A sector that reads as blank may be half erased by an earlier format that was cut off. So the steps below erase the

@@ -86,27 +86,28 @@ export interface MembersAnswer extends Answer {
 	readonly membership?: Membership;
 }
 
-const NOTHING = new Uint8Array(0);
+/** The answer to a call that succeeds without a member. */
+export const EMPTY_ANSWER: Answer = {
+	reason: DONE,
+	member: 0,
+	term: 0,
+	revision: 0,
+	session: 0,
+	createRevision: 0,
+	modRevision: 0,
+	version: 0,
+	lease: 0,
+	value: new Uint8Array(0),
+	leader: 0,
+	ageMs: 0,
+	index: 0,
+	isTooLong: false,
+	lastRefusal: DONE,
+	requestId: 0,
+};
 
 export function refusal(reason: number): Answer {
-	return {
-		reason,
-		member: 0,
-		term: 0,
-		revision: 0,
-		session: 0,
-		createRevision: 0,
-		modRevision: 0,
-		version: 0,
-		lease: 0,
-		value: NOTHING,
-		leader: 0,
-		ageMs: 0,
-		index: 0,
-		isTooLong: false,
-		lastRefusal: DONE,
-		requestId: 0,
-	};
+	return { ...EMPTY_ANSWER, reason };
 }
 
 /** @returns the answer to a call with a wrong number @throws any other error again */

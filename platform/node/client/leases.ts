@@ -47,8 +47,8 @@ export async function keepLeaseAlive(
 		(client, call) => keepAlive(client, call, wholeOf(lease, "lease", 1)),
 		(call) => {
 			if (call?.reason !== DONE) return { seconds: 0, untilMs: 0, aliveUntilMs: 0 };
-			const untilMs = call.sentMs + call.createRevision * 1000;
-			return { seconds: call.createRevision, untilMs, aliveUntilMs: connection.withoutSleep(untilMs) };
+			const untilMs = call.sentMs + call.leaseSeconds * 1000;
+			return { seconds: call.leaseSeconds, untilMs, aliveUntilMs: connection.withoutSleep(untilMs) };
 		},
 	);
 }
@@ -63,8 +63,8 @@ export async function readLease(connection: Connection, lease: number, timeoutMs
 			(client, call) => timeToLive(client, call, wholeOf(lease, "lease", 1), start, 0, start.length),
 			(call) => ({
 				keys: call?.reason === DONE ? pairsOf(call).map(({ key }) => key) : [],
-				seconds: call?.reason === DONE ? call.createRevision : 0,
-				remainingMs: call?.reason === DONE ? call.modRevision : 0,
+				seconds: call?.reason === DONE ? call.leaseSeconds : 0,
+				remainingMs: call?.reason === DONE ? call.leaseRemainingMs : 0,
 				more: call?.more ?? false,
 			}),
 		);

@@ -35,6 +35,7 @@ export class RecipeDriver implements Driver {
 
 	call(timeoutMs: number | undefined, verb: Verb): Promise<CallAnswer> {
 		return this.#connection.call(timeoutMs, verb, (call) => ({
+			leaseSeconds: call?.leaseSeconds ?? 0,
 			more: call?.more ?? false,
 			sentMs: call?.sentMs ?? 0,
 		}));

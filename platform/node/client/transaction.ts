@@ -15,7 +15,7 @@ import {
 } from "../../../core/program";
 import { DONE } from "../../../core/reasons";
 import { checkType, wholeOf } from "../arguments";
-import { type Answer, badRequest, type RangeAnswer, refusal } from "./answers";
+import { type Answer, badRequest, EMPTY_ANSWER, type RangeAnswer, refusal } from "./answers";
 import { type Connection, LIMITS } from "./connection";
 import { bytesOf, type Data, NO_END, nextKey } from "./data";
 import { checkedRange, type RangeOptions, readRange } from "./range";
@@ -169,6 +169,6 @@ async function readAt(
 	options: RangeOptions,
 	timeoutMs?: number,
 ): Promise<RangeAnswer> {
-	if (options.revision === 0) return { ...refusal(DONE), pairs: [], more: false, isOneState: true };
+	if (options.revision === 0) return { ...EMPTY_ANSWER, pairs: [], more: false, isOneState: true };
 	return readRange(connection, from, to, options, timeoutMs);
 }

@@ -89,9 +89,7 @@ export class BalsaMember {
 	private constructor(
 		replica: Replica,
 		running: Member,
-		flash: NodeFlash,
-		network: NodeNetwork,
-		clock: NodeClock,
+		{ clock, flash, network }: { clock: NodeClock; flash: NodeFlash; network: NodeNetwork },
 		peers: Peers,
 		{ failed, guest }: MemberOptions,
 	) {
@@ -146,7 +144,7 @@ export class BalsaMember {
 				options.machine,
 			);
 			await untilReturned(replica, options);
-			return new BalsaMember(replica, identified(replica, flash, options), flash, network, clock, peers, options);
+			return new BalsaMember(replica, identified(replica, flash, options), { clock, flash, network }, peers, options);
 		} catch (error) {
 			network?.close();
 			flash.close();

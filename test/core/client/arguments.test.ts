@@ -78,7 +78,8 @@ const VERBS = { ...administration, ...commands, ...leases, ...nodeCalls, ...stor
 describe("odd arguments of the portable client", () => {
 	it("have a sample for each verb", () => {
 		const ofDriver = ["nextAnswer", "nextDatagram", "nextDeadlineMs", "receive", "tick"];
-		assert.deepEqual([...Object.keys(METHODS), ...ofDriver, "check"].sort(), methodsOf(Client));
+		// `read` hands each of its arguments to `question` and `ask`.
+		assert.deepEqual([...Object.keys(METHODS), ...ofDriver, "ask", "check", "question"].sort(), methodsOf(Client));
 		const verbs = Object.keys(VERBS).filter((name) => /^[a-z]/.test(name) && name !== "prefixEnd");
 		assert.deepEqual(Object.keys(FUNCTIONS), verbs.sort());
 	});

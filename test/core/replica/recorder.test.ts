@@ -35,7 +35,7 @@ function cluster() {
 		return rowsOf(rest.slice(columns), 3).flatMap(([metric, ...sample]) => (metric === wanted ? [sample] : []));
 	};
 	const put = () => ask(world, (answered) => client.put("key", "value", answered));
-	const { recorder } = memberOf(followerOf(world)).responder;
+	const { recorder } = memberOf(followerOf(world));
 	assert.ok(recorder);
 	return { follower: followerOf(world), leader: leaderOf(world), page, put, recorder, samples };
 }

@@ -39,8 +39,8 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "KeptLease.keep",
-				find: "this.untilMs = answer.sentMs + answer.createRevision * 1000;",
-				replace: "this.untilMs = this.driver.nowMs() + answer.createRevision * 1000;",
+				find: "this.untilMs = answer.sentMs + seconds * 1000;",
+				replace: "this.untilMs = this.driver.nowMs() + seconds * 1000;",
 			},
 		],
 	},
