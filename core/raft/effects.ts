@@ -38,7 +38,9 @@ export function moveEffects(raft: Raft, driver: Driver): boolean {
 	while (wrote) {
 		if (slots.changed) driver.refreshSlots();
 		if (raft.appendsDue) sendAppends(raft);
-		if (outbox.count > 0) driver.sender.send();
+		// A follower's only message usually waits for the write below.
+		const mayLeave = outbox.count === 1 ? outbox.after[outbox.head] <= persistence.durableSequence : outbox.count > 1;
+		if (mayLeave) driver.sender.send();
 		const isWritten = !persistence.isDirty && persistence.writtenIndex === log.lastIndex;
 		wrote = !isWritten && driver.writer.write();
 		// The leader waits for the acknowledgement. So a follower sends it before it applies, unless callers wait for that.

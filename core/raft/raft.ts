@@ -89,16 +89,6 @@ export class Raft extends RaftState {
 		return this.heartbeatDeadlineMs;
 	}
 
-	/** Reports that time has passed that the clock did not count. */
-	paused(): void {
-		paused(this);
-	}
-
-	/** @returns when the leader opened the latest round that a quorum has answered; -Infinity if it remembers none */
-	heldSinceMs(): number {
-		return heldSinceMs(this);
-	}
-
 	// Inputs.
 
 	/**
@@ -161,29 +151,6 @@ export class Raft extends RaftState {
 		return this.role === LEADER ? this.read(call) : addFollowerRead(this, call);
 	}
 
-	/** Lets the next proposal pass while writers wait for a slow member. */
-	admitNextProposal(): void {
-		admitOne(this);
-	}
-
-	// An operator's orders: rules/change.ts, rules/transfer.ts and hand-over.ts explain them.
-
-	changeConfiguration(next: Configuration, expectedIndex: number, call: number): number {
-		return changeConfiguration(this, next, expectedIndex, call);
-	}
-
-	transferLeadership(target: number, call: number): number {
-		return transferLeadership(this, target, call);
-	}
-
-	drain(): void {
-		drain(this, true);
-	}
-
-	followDrainOrder(order: number): number {
-		return followDrainOrder(this, order);
-	}
-
 	// Durability.
 
 	/** Takes all changes since the last write to `write`. @returns false while a write is under way */
@@ -194,30 +161,6 @@ export class Raft extends RaftState {
 	/** Sets the bytes of entries that the journal is sure to have room for. Call it after each write and erase. */
 	setStorageBytes(bytes: number): void {
 		this.storageBytes = bytes;
-	}
-
-	/** Sets how many terms the log may hold by now. */
-	limitTerms(limit: number): void {
-		this.log.terms.limit = limit;
-	}
-
-	/** Sets the first entry after the snapshot that has rotted; Infinity if all are whole. */
-	setFaulty(index: number): void {
-		noteFaulty(this, index);
-	}
-
-	/**
-	 * Reports that a write is durable.
-	 * @param sequence `write.sequence`
-	 * @param term `write.lastTerm`
-	 * @param lastIndex `write.lastIndex`
-	 */
-	persisted(sequence: number, term: number, lastIndex: number): void {
-		this.persistence.persisted(this.log, sequence, term, lastIndex);
-		if (this.role === LEADER) {
-			if (this.hasWitnesses) this.appendsDue = true;
-			advanceCommit(this);
-		} else if (this.role === CANDIDATE) countOwnVote(this);
 	}
 
 	// Applying.
@@ -248,11 +191,6 @@ export class Raft extends RaftState {
 		this.appliedIndex = index;
 		if (this.reads.count > 0) releaseReads(this);
 		else if (this.followerReads.count > 0) releaseFollowerReads(this);
-	}
-
-	/** Reports that the state machine has gone back to the snapshot at `index`, and needs the later entries again. */
-	stateRewound(index: number): void {
-		this.appliedIndex = index;
 	}
 
 	// Effects.
@@ -341,12 +279,76 @@ export class Raft extends RaftState {
 		return askAgain(this);
 	}
 
+	// Rare inputs. They stand behind the frequent ones, because XS searches the methods from the first one on.
+
+	/** Reports that time has passed that the clock did not count. */
+	paused(): void {
+		paused(this);
+	}
+
+	/** @returns when the leader opened the latest round that a quorum has answered; -Infinity if it remembers none */
+	heldSinceMs(): number {
+		return heldSinceMs(this);
+	}
+
+	/** Lets the next proposal pass while writers wait for a slow member. */
+	admitNextProposal(): void {
+		admitOne(this);
+	}
+
+	/** Sets how many terms the log may hold by now. */
+	limitTerms(limit: number): void {
+		this.log.terms.limit = limit;
+	}
+
+	/** Sets the first entry after the snapshot that has rotted; Infinity if all are whole. */
+	setFaulty(index: number): void {
+		noteFaulty(this, index);
+	}
+
+	/**
+	 * Reports that a write is durable.
+	 * @param sequence `write.sequence`
+	 * @param term `write.lastTerm`
+	 * @param lastIndex `write.lastIndex`
+	 */
+	persisted(sequence: number, term: number, lastIndex: number): void {
+		this.persistence.persisted(this.log, sequence, term, lastIndex);
+		if (this.role === LEADER) {
+			if (this.hasWitnesses) this.appendsDue = true;
+			advanceCommit(this);
+		} else if (this.role === CANDIDATE) countOwnVote(this);
+	}
+
+	// An operator's orders: rules/change.ts, rules/transfer.ts and hand-over.ts explain them.
+
+	changeConfiguration(next: Configuration, expectedIndex: number, call: number): number {
+		return changeConfiguration(this, next, expectedIndex, call);
+	}
+
+	transferLeadership(target: number, call: number): number {
+		return transferLeadership(this, target, call);
+	}
+
+	drain(): void {
+		drain(this, true);
+	}
+
+	followDrainOrder(order: number): number {
+		return followDrainOrder(this, order);
+	}
+
 	// States that differ (refusal.ts).
 
 	/** @param takesLeadersState true if the leader's state must replace this node's. The others are as for `noteStates` */
 	statesCompared(others: number, agreeing: number, isOdd: boolean, takesLeadersState: boolean): void {
 		this.incoming.replacesState = takesLeadersState;
 		noteStates(this, others, agreeing, isOdd);
+	}
+
+	/** Reports that the state machine has gone back to the snapshot at `index`, and needs the later entries again. */
+	stateRewound(index: number): void {
+		this.appliedIndex = index;
 	}
 
 	/** Asks the leader for its state at `index` or later. */

@@ -37,7 +37,7 @@ export class Outbox {
 	/** Slots in use: sends that were not taken, and taken ones after a send that waits. */
 	count = 0;
 	/** Slots in use are [head, head + count), modulo the capacity. */
-	private head = 0;
+	head = 0;
 	private readonly capacity: number;
 	/** By slot: sequence of the write that must be durable first, or 0 if the send waits for none. */
 	readonly after: Float64Array;
