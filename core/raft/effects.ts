@@ -11,16 +11,16 @@ import { sendAppends } from "./rules/replicate";
 
 /** What a platform does with effects. */
 export interface Driver {
-	/** Sends each message that `outbox.take(persistence.durableSequence)` gives. */
+	/** Sends each message that `Raft.takeSend` gives. */
 	readonly sender: { send(): void };
 	/**
-	 * Takes the pending write with `persistence.take`, stores it, and reports it with `Raft.persisted`.
+	 * Takes the pending write with `Raft.takeWrite`, stores it, and reports it with `Raft.persisted`.
 	 * @returns false if the write is not durable yet; `Raft.persisted` is then called later
 	 */
 	readonly writer: { write(): boolean };
 	/** Applies entries up to `Raft.applicableIndex`. @returns true if something was applied */
 	readonly applier: { apply(): boolean };
-	/** Looks up again which node has which slot. Called when `slots.changed` is true; clears it. */
+	/** Looks up again which node has which slot. Called when `slots.changed` is true; calls `Raft.slotsSeen`. */
 	refreshSlots(): void;
 	/** Takes the completions of calls that `Raft.takeCompletion` gives. */
 	takeCompletions(): void;
@@ -38,7 +38,9 @@ export function moveEffects(raft: Raft, driver: Driver): boolean {
 	while (wrote) {
 		if (slots.changed) driver.refreshSlots();
 		if (raft.appendsDue) sendAppends(raft);
-		if (outbox.count > 0) driver.sender.send();
+		// A follower's only message usually waits for the write below.
+		const mayLeave = outbox.count === 1 ? outbox.after[outbox.head] <= persistence.durableSequence : outbox.count > 1;
+		if (mayLeave) driver.sender.send();
 		const isWritten = !persistence.isDirty && persistence.writtenIndex === log.lastIndex;
 		wrote = !isWritten && driver.writer.write();
 		// The leader waits for the acknowledgement. So a follower sends it before it applies, unless callers wait for that.

@@ -78,7 +78,7 @@ describe("levels in the simulator", () => {
 		assert.deepEqual([other.build, leader.build], [BUILD, NEXT_BUILD]);
 		watch(world, updater);
 		// Simulates a leader that did not ask the members.
-		raft.change.levels.lacks = () => false;
+		raft.levels.lacks = () => false;
 		const next = world.configuration();
 		next.level = NEXT_LEVEL;
 		leader.replica.changeConfiguration(next, raft.configuration.index);

@@ -31,7 +31,7 @@ import {
 	SNAPSHOT_OFFSET,
 	SNAPSHOT_REQUEST,
 } from "../../../core/raft/data/messages";
-import { WITNESS_PEER } from "../../../core/raft/data/peer-kind";
+import { WITNESS_PEER } from "../../../core/raft/data/peer-slots";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { moveEffects } from "../../../core/raft/effects";
 import { Raft } from "../../../core/raft/raft";
@@ -122,9 +122,18 @@ export class Cluster {
 		assert.ok(ENCODING.read(snapshot.configuration, 0, snapshot.configuration.length, configuration));
 		const seed = this.seed + this.starts;
 		const { id, incarnation, isWitness } = member;
-		const raft = new Raft(this.limits, configuration, id, incarnation, seed, ENCODING, trace, isWitness);
+		const raft = new Raft({
+			limits: this.limits,
+			configuration,
+			id,
+			incarnation,
+			seed,
+			encoding: ENCODING,
+			trace,
+			isWitness,
+			build: member.build,
+		});
 		member.raft = raft;
-		raft.change.levels.build = member.build;
 		member.applied = snapshot.configuration;
 		recoverSnapshot(raft, snapshot.index, snapshot.term, snapshot.bytes.length, snapshot.hash);
 		nameWithheld(member);
