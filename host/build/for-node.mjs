@@ -17,6 +17,31 @@ export const FOR_NODE = {
 	tsconfigRaw: { compilerOptions: { useDefineForClassFields: false } },
 };
 
+/** A module of core/ in a bundle: esbuild puts the path before each module. */
+const CORE_MODULE = /^\/\/ core\/.*\n(?:(?!\/\/ |export ).*\n)*/gm;
+/** The variables of a module that something imports on demand, and the function that gives them their values. */
+const ON_DEMAND = /^var (?:[\w$]+, )*([\w$]+) = __esm\(\{\n.*\n((?: {4}.*\n|\n)*) {2}\}\n\}\);$/m;
+const FUNCTION = /^(?:async )?function\*? ([\w$]+)\(.*\n(?:(?!\}).*\n)*\}\n/gm;
+
+/**
+ * Declares all that stands at the top of core's modules with `const`, where esbuild has written `var` or `function`.
+ * Only then does V8 compile a table or a callee into its users. Core has no variables there and imports only itself
+ * (test/architecture.test.ts), so its modules can also run at once, and not on demand.
+ * @param {string} bundle with its white space, from esbuild in the repository's root
+ * @returns {string}
+ */
+export function withConstants(bundle) {
+	return bundle.replace(CORE_MODULE, (module) => {
+		// The module's statements may call a function before its declaration.
+		const functions = [...module.matchAll(FUNCTION)].map(([text, name]) => `const ${name} = ${text};\n`);
+		const statements = module
+			.replace(FUNCTION, "")
+			.replace(ON_DEMAND, (_, name, body) => `${body.replace(/^ {4}(?=[\w$]+ = )/gm, "const ")}function ${name}() {}`)
+			.replace(/^var /gm, "const ");
+		return functions.join("") + statements;
+	});
+}
+
 /**
  * A plugin for bundles that stay in this repository: each module finds files beside its source, not beside the bundle.
  * @param {string} folder of the bundle

@@ -42,6 +42,10 @@ export function compile(text, cache) {
 	return new Script(`(function (module, require, __dirname) {${text}\n})`, { filename: BUNDLE, cachedData });
 }
 
+function withHash(text) {
+	return `${text}// ${require("node:crypto").hash("sha1", text)}`;
+}
+
 function lastLineOf(text) {
 	return text.slice(text.lastIndexOf("\n"));
 }
@@ -75,8 +79,8 @@ function stampOf(path) {
 }
 
 async function make() {
-	const { build } = await import("esbuild");
-	const { beside, FOR_NODE } = await import("../build/for-node.mjs");
+	const { build, transformSync } = await import("esbuild");
+	const { beside, FOR_NODE, withConstants } = await import("../build/for-node.mjs");
 	const apart = {
 		name: "apart",
 		setup(builder) {
@@ -100,15 +104,14 @@ async function make() {
 		define: { "import.meta.dirname": "__dirname", "import.meta.filename": "__dirname", "import.meta.url": "__url" },
 		write: false,
 		metafile: true,
-		// Node.js reads the whole file at each start.
-		minifyWhitespace: true,
-		lineLimit: 200,
 		logLevel: "silent",
 		plugins: [apart, beside(FOLDER)],
 	});
 	const sources = [...MAKERS, ...Object.keys(metafile.inputs).filter((path) => !path.includes("node_modules/"))];
 	const stamps = Object.fromEntries(sources.map((path) => [path, stampOf(path)]));
-	const files = new Map(outputFiles.map(({ hash, path, text }) => [path, `${text}// ${hash}`]));
+	// Node.js reads the whole file at each start.
+	const finish = (text) => transformSync(withConstants(text), { minifyWhitespace: true, lineLimit: 200 }).code;
+	const files = new Map(outputFiles.map(({ path, text }) => [path, withHash(finish(text))]));
 	files.set(CACHE, cacheOf(files.get(BUNDLE)));
 	// The sources are written last: a bundle without them is built again.
 	files.set(SOURCES, JSON.stringify(stamps));

@@ -5,22 +5,26 @@
  *
  * The loader compiles each file alone, so it cannot put the value of an imported constant in its place.
  */
-import { rmSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "esbuild";
-import { beside, FOR_NODE } from "../../host/build/for-node.mjs";
+import { beside, FOR_NODE, withConstants } from "../../host/build/for-node.mjs";
 
-const FOLDER = join(import.meta.dirname, "../../build/bundles");
+const ROOT = join(import.meta.dirname, "../..");
+const FOLDER = join(ROOT, "build/bundles");
 
-const entryPoints = process.argv.splice(2, 1);
+const entryPoints = process.argv.splice(2, 1).map((path) => resolve(path));
 const outfile = join(FOLDER, `${process.pid}.mjs`);
-await build({
+const { outputFiles } = await build({
 	entryPoints,
-	outfile,
+	absWorkingDir: ROOT,
+	write: false,
 	...FOR_NODE,
 	packages: "external",
 	plugins: [beside(FOLDER)],
 });
+mkdirSync(FOLDER, { recursive: true });
+writeFileSync(outfile, withConstants(outputFiles[0].text));
 process.on("exit", () => rmSync(outfile));
 await import(pathToFileURL(outfile).href);

@@ -5,6 +5,8 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { build } from "esbuild";
+import { FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
 import { loadCommand } from "../../../host/cli/bundle.mjs";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -14,11 +16,23 @@ rmSync(FOLDER, { recursive: true, force: true });
 const compiler = join(ROOT, "node_modules", ".bin", "tsc");
 const { status } = spawnSync(compiler, ["-p", join(import.meta.dirname, "tsconfig.json")], { stdio: ["ignore", 2, 2] });
 if (status !== 0) process.exit(1);
-// TypeScript leaves imports without a suffix as they are, and Node.js needs it.
-for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((file) => /\.[jt]s$/.test(file))) {
+// TypeScript leaves imports without a suffix as they are, and its rules for Node.js need it.
+for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"))) {
 	const path = join(FOLDER, name);
 	const text = readFileSync(path, "utf8");
 	writeFileSync(path, text.replace(/(\b(?:from|import)\s*\(?\s*"\.[^"]*)"/g, '$1.js"'));
 }
+// The entries share their modules, so a class is the same from each of them.
+const { outputFiles } = await build({
+	...FOR_NODE,
+	entryPoints: ["application", "client", "core", "node", "testing"].map((name) => `host/exports/${name}.ts`),
+	absWorkingDir: ROOT,
+	outbase: ROOT,
+	outdir: FOLDER,
+	splitting: true,
+	packages: "external",
+	write: false,
+});
+for (const { path, text } of outputFiles) writeFileSync(path, withConstants(text));
 await loadCommand();
 await import("../../../host/build/site.mjs");
