@@ -70,7 +70,12 @@ export function compare(
 	check(a, aOffset, aLength);
 	check(b, bOffset, bLength);
 	const end = (aOffset + Math.min(aLength | 0, bLength | 0)) | 0;
-	for (let i = aOffset | 0, k = bOffset | 0; i < end; i++, k++) {
+	let i = aOffset | 0;
+	let k = bOffset | 0;
+	// Most long ranges are equal, and V8 checks both arrays again in each pass of a loop.
+	for (; i + 4 <= end; i += 4, k += 4)
+		if (((a[i] ^ b[k]) | (a[i + 1] ^ b[k + 1]) | (a[i + 2] ^ b[k + 2]) | (a[i + 3] ^ b[k + 3])) !== 0) break;
+	for (; i < end; i++, k++) {
 		const difference = a[i] - b[k];
 		if (difference !== 0) return difference < 0 ? -1 : 1;
 	}

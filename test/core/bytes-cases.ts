@@ -123,12 +123,12 @@ function copies(): void {
 	const shared = counting(16);
 	copy(new Uint8Array(shared.buffer, 2, 10), 0, new Uint8Array(shared.buffer, 0, 10), 0, 10);
 	equal(hexOf(shared, 0, 16), "000100010203040506070809" + "0c0d0e0f", "copy between two views of one buffer");
-	for (let length = 0; length <= 36; length++) {
+	for (let length = 0; length <= 68; length++) {
 		for (let to = 0; to <= 10; to++) {
-			const [found, expected] = [counting(48), counting(48)];
+			const [found, expected] = [counting(80), counting(80)];
 			copy(found, to, new Uint8Array(found.buffer, 5), 0, length);
 			expected.copyWithin(to, 5, 5 + length);
-			equal(hexOf(found, 0, 48), hexOf(expected, 0, 48), `copy of ${length} bytes from 5 to ${to}`);
+			equal(hexOf(found, 0, 80), hexOf(expected, 0, 80), `copy of ${length} bytes from 5 to ${to}`);
 		}
 	}
 	const target = new Uint8Array(100);
@@ -166,6 +166,12 @@ function fillsAndCompares(): void {
 	equal(compare(c, 0, 3, b, 0, 4), 1, "bytes are unsigned");
 	equal(compare(a, 3, 0, b, 0, 0), 0, "two empty ranges are equal");
 	equal(compare(a, 3, 0, b, 0, 1), -1, "an empty range sorts first");
+	for (let at = 0; at < 11; at++) {
+		const larger = counting(12);
+		larger[at]++;
+		larger[at + 1]--;
+		equal(compare(counting(12), 0, 12, larger, 0, 12), -1, `the first difference decides, at ${at}`);
+	}
 	throwsRangeError(() => compare(a, 1, 3, b, 0, 1), "compare past the end");
 }
 
