@@ -243,7 +243,7 @@ const plan = { rounds, milliseconds: 1000 };
 if (bounds) await boundsBoard();
 if (!bounds && (node || wear || !board)) {
 	if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
-	else if (etcdRaft) await compareWithEtcdRaft(NODE_METER, WARM_UP, entries, rounds);
+	else if (etcdRaft) await compareWithEtcdRaft(WARM_UP, entries, rounds);
 	else if (boot) bootNode();
 	else if (cipher) cipherNode();
 	else if (keys) keysNode();

@@ -1,22 +1,27 @@
-// The loop of sim/bench/cluster.ts over etcd/raft: five nodes in one goroutine, with storage and network in memory.
-// Messages stay structures, and no state machine applies the entries. It prints entries a second.
+// The loop of sim/bench/consensus.ts over etcd/raft: five nodes in one goroutine, with storage and network in memory.
+// Messages stay structures, and a node only reads the number of each committed entry. The program prints the
+// microseconds of processor time that the loop's thread took, and the number of messages. So what the collector does
+// on other threads is free.
 //
 //	etcd-raft DEPTH WARM-UP ENTRIES PAYLOAD-BYTES
 package main
 
 import (
+	"encoding/binary"
 	"fmt"
 	"io"
 	"log"
 	"os"
+	"runtime"
 	"strconv"
-	"time"
+	"syscall"
+	"unsafe"
 
 	"go.etcd.io/etcd/raft"
 	"go.etcd.io/etcd/raft/raftpb"
 )
 
-// As often as a node of profile M takes a snapshot.
+// A node that holds twice as many applied entries drops all but so many.
 const compactEvery = 1024
 
 var voters = []uint64{1, 2, 3, 4, 5}
@@ -25,6 +30,9 @@ type node struct {
 	*raft.RawNode
 	storage            *raft.MemoryStorage
 	applied, compacted uint64
+	// Commands that the node has applied. Each begins with its number.
+	commands uint32
+	messages int
 }
 
 type cluster []*node
@@ -46,6 +54,17 @@ func newNode(id uint64) *node {
 	return &node{RawNode: raw, storage: storage}
 }
 
+func (own *node) apply(entry *raftpb.Entry) {
+	own.applied = entry.Index
+	if len(entry.Data) == 0 {
+		return
+	}
+	own.commands++
+	if binary.LittleEndian.Uint32(entry.Data) != own.commands {
+		log.Fatal("a node has applied an entry out of order")
+	}
+}
+
 // Stores, applies and sends what a node has ready.
 func (nodes cluster) turn(own *node) {
 	ready := own.Ready()
@@ -53,10 +72,11 @@ func (nodes cluster) turn(own *node) {
 		check(own.storage.SetHardState(ready.HardState))
 	}
 	check(own.storage.Append(ready.Entries))
-	if count := len(ready.CommittedEntries); count > 0 {
-		own.applied = ready.CommittedEntries[count-1].Index
+	for at := range ready.CommittedEntries {
+		own.apply(&ready.CommittedEntries[at])
 	}
 	own.Advance(ready)
+	own.messages += len(ready.Messages)
 	for _, message := range ready.Messages {
 		check(nodes[message.To-1].Step(message))
 	}
@@ -80,20 +100,36 @@ func (nodes cluster) settle() {
 
 // Commits and applies entries on all nodes. One message proposes a whole batch.
 func (nodes cluster) run(entries, depth, payloadBytes int) {
-	last := nodes[0].applied + uint64(entries)
+	proposed := nodes[0].commands
 	for done := 0; done < entries; done += depth {
 		batch := make([]raftpb.Entry, depth)
 		for at := range batch {
 			batch[at].Data = make([]byte, payloadBytes)
+			proposed++
+			binary.LittleEndian.PutUint32(batch[at].Data, proposed)
 		}
 		check(nodes[0].Step(raftpb.Message{Type: raftpb.MsgProp, From: 1, Entries: batch}))
 		nodes.settle()
 	}
 	for _, own := range nodes {
-		if own.applied != last {
+		if own.commands != proposed {
 			log.Fatal("a node has not applied all entries")
 		}
 	}
+}
+
+func (nodes cluster) messages() (sum int) {
+	for _, own := range nodes {
+		sum += own.messages
+	}
+	return sum
+}
+
+func threadMicroseconds() int64 {
+	const clockThreadCPUTime = 3
+	var now syscall.Timespec
+	syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, clockThreadCPUTime, uintptr(unsafe.Pointer(&now)), 0)
+	return now.Nano() / 1000
 }
 
 func argument(place int) int {
@@ -103,6 +139,7 @@ func argument(place int) int {
 }
 
 func main() {
+	runtime.LockOSThread()
 	depth, warmUp, entries, payloadBytes := argument(1), argument(2), argument(3), argument(4)
 	raft.SetLogger(&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)})
 	var nodes cluster
@@ -112,7 +149,7 @@ func main() {
 	check(nodes[0].Campaign())
 	nodes.settle()
 	nodes.run(warmUp, depth, payloadBytes)
-	start := time.Now()
+	before, start := nodes.messages(), threadMicroseconds()
 	nodes.run(entries, depth, payloadBytes)
-	fmt.Printf("%.0f\n", float64(entries)/time.Since(start).Seconds())
+	fmt.Println(threadMicroseconds()-start, nodes.messages()-before)
 }

@@ -1,9 +1,12 @@
-/** `npm run bench -- --etcd-raft`: the loop of five nodes in memory, in turns with the same loop over etcd/raft. */
+/** `npm run bench -- --etcd-raft`: five nodes in memory, whole and as consensus alone, in turns with etcd/raft. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { PROFILE_M } from "../../core/limits";
 import { BUILD, ROOT } from "../../host/paths";
 import { must } from "../../host/system/process";
-import { type Meter, measure, PAYLOAD_BYTES, SHAPES } from "../../sim/bench/run";
+import { BenchCluster } from "../../sim/bench/cluster";
+import { ConsensusCluster } from "../../sim/bench/consensus";
+import { FLASH_BYTES, PAYLOAD_BYTES, SHAPES } from "../../sim/bench/run";
 
 const GO = join(BUILD, "go");
 
@@ -22,23 +25,52 @@ async function compileLoop(): Promise<string> {
 	return program;
 }
 
-/** Prints a table in Markdown, with the best entries a second of so many rounds. */
-export async function compareWithEtcdRaft(
-	meter: Meter,
-	warmUp: number,
-	entries: number,
-	rounds: number,
-): Promise<void> {
+/** What the entries after the warm-up cost all five nodes. */
+interface Cost {
+	readonly microseconds: number;
+	readonly messages: number;
+}
+
+/** Counts all threads, so V8's compiler and collector are not free. */
+function processMicroseconds(): number {
+	const { system, user } = process.cpuUsage();
+	return system + user;
+}
+
+function costOf(cluster: BenchCluster | ConsensusCluster, depth: number, warmUp: number, entries: number): Cost {
+	cluster.run(warmUp, depth);
+	const [before, start] = [cluster.messages(), processMicroseconds()];
+	cluster.run(entries, depth);
+	const cost = { microseconds: processMicroseconds() - start, messages: cluster.messages() - before };
+	if (cluster instanceof BenchCluster) cluster.checkEqual();
+	return cost;
+}
+
+/** Prints a table in Markdown, with the entries for a second of processor time in the best of so many rounds. */
+export async function compareWithEtcdRaft(warmUp: number, entries: number, rounds: number): Promise<void> {
 	const program = await compileLoop();
-	const unit = (microseconds: number) => ({ perSecond: Math.round((1e6 * entries) / microseconds) });
-	console.log("| shape | Balsa on Node.js | etcd/raft | ratio |\n|---|---|---|---|");
-	for (const shape of SHAPES) {
-		const words = [shape.depth, warmUp, entries, PAYLOAD_BYTES].map(String);
-		let [ours, theirs] = [0, 0];
-		for (let round = 0; round < rounds; round++) {
-			ours = Math.max(ours, JSON.parse(measure(meter, shape, warmUp, entries, unit)).perSecond);
-			theirs = Math.max(theirs, Number(await must(program, words)));
+	const subjects: Record<string, (depth: number) => Cost | Promise<Cost>> = {
+		"etcd/raft": async (depth) => {
+			const output = await must(program, [depth, warmUp, entries, PAYLOAD_BYTES].map(String));
+			const [microseconds, messages] = output.split(" ").map(Number);
+			return { microseconds, messages };
+		},
+		"Balsa, consensus alone": (depth) => costOf(new ConsensusCluster(PAYLOAD_BYTES), depth, warmUp, entries),
+		"Balsa, whole node": (depth) =>
+			costOf(new BenchCluster(PROFILE_M, FLASH_BYTES, PAYLOAD_BYTES), depth, warmUp, entries),
+	};
+	console.log("| shape | subject | entries a second | ratio | messages an entry |\n|---|---|---:|---:|---:|");
+	for (const { depth, name } of SHAPES) {
+		const best: Record<string, Cost> = {};
+		for (let round = 0; round < rounds; round++)
+			for (const [subject, measure] of Object.entries(subjects)) {
+				const cost = await measure(depth);
+				if (round === 0 || cost.microseconds < best[subject].microseconds) best[subject] = cost;
+			}
+		for (const [subject, { messages, microseconds }] of Object.entries(best)) {
+			const perSecond = Math.round((1e6 * entries) / microseconds);
+			const ratio = (best["etcd/raft"].microseconds / microseconds).toFixed(2);
+			console.log(`| ${name} | ${subject} | ${perSecond} | ${ratio} | ${(messages / entries).toFixed(2)} |`);
 		}
-		console.log(`| ${shape.name} | ${ours} | ${theirs} | ${(ours / theirs).toFixed(2)} |`);
 	}
 }
