@@ -3,19 +3,10 @@
  * CBOR (RFC 8949 §4.2), integers first. A client encodes it once, the leader copies it verbatim
  * into the log, and the store reads it in place.
  *
- *   [REGISTER, nonceHigh, nonceLow]
- *   [PUT, session, sequence, key, value]
- *   [DELETE, session, sequence, key]
- *   [COMPARE_AND_PUT, session, sequence, expected, key, value]
- *   [CLOSE, session, sequence]
- *   [PUT_LEASED, session, sequence, lease, key, value]
- *   [DELETE_RANGE, session, sequence, key, end]              (core/store/range.ts)
- *   [TRANSACTION, session, sequence, program]                (core/program.ts)
- *   [COMPACT, session, sequence, revision]
- *   [GRANT, session, sequence, seconds]
- *   [REVOKE, session, sequence, lease]
- *   [EXPIRE, lease]
- *   [CHECKPOINT, lease, remaining seconds]
+ *   [operation, session, sequence, number?, key?, value?]
+ *
+ * COMMANDS says which of these a command has, and core/wire/messages.cddl names them. A REGISTER has a nonce in place of
+ * session and sequence, and the leader's own commands have a lease and its remaining seconds.
  *
  * `session` is the log index of the session's REGISTER entry (Raft thesis §6.3), and `lease` that of its GRANT.
  *
@@ -37,7 +28,9 @@ export const COMPARE_AND_PUT = 4;
 export const CLOSE = 5;
 /** Puts a value and attaches the key to a lease. Every other put detaches the key. */
 export const PUT_LEASED = 6;
+/** Deletes the keys from its first string to its second (core/store/range.ts). */
 export const DELETE_RANGE = 7;
+/** Applies the program that is its string (core/program.ts). */
 export const TRANSACTION = 8;
 /** Forgets the history up to a revision. */
 export const COMPACT = 9;
@@ -56,14 +49,55 @@ export const WINDOW = 16;
 export const U32_MAX = 0xffffffff;
 export const U48_MAX = 0xffffffffffff;
 
-/** By operation: how many integers a command has, its operation included, and how many byte strings follow them. */
-const INTEGERS: readonly number[] = Object.freeze([0, 3, 3, 3, 4, 3, 4, 3, 3, 4, 4, 4, 2, 3]);
-export const STRINGS: readonly number[] = Object.freeze([0, 0, 2, 1, 2, 0, 2, 2, 1, 0, 0, 0, 0, 0]);
+// What a command is. The store, its engines and the rights of clients ask these traits, and never compare numbers.
 
-/** @returns true for an operation that may add a value or a lease */
-export function mayAdd(operation: number): boolean {
-	const isPut = operation === PUT || operation === COMPARE_AND_PUT || operation === PUT_LEASED;
-	return isPut || operation === TRANSACTION || operation === GRANT;
+/** It changes the one key that is its first string. */
+export const CHANGES_KEY = 1;
+/** Its second string becomes the value. A command that adds to its key in another way may leave the longest value. */
+export const PUTS_VALUE = 2;
+/** It may change many keys, over several turns (core/store/long-command.ts). */
+export const CHANGES_MANY_KEYS = 4;
+export const ENDS_LEASE = 8;
+/** It may add a value or a lease. A leader whose flash is worn out refuses it. */
+export const ADDS = 16;
+/** Only a leader proposes it. It belongs to no session. */
+export const OF_LEADER = 32;
+
+interface Kind {
+	/** How many integers the command has, its operation included, and how many byte strings follow them. */
+	readonly integers: number;
+	readonly strings: number;
+	/** A leader refuses the command until the cluster has this level (core/level.ts). */
+	readonly level: number;
+	readonly traits: number;
+}
+
+/** The commands, by operation. */
+export const COMMANDS = table({
+	[REGISTER]: { integers: 3, strings: 0, level: 1, traits: 0 },
+	[PUT]: { integers: 3, strings: 2, level: 1, traits: CHANGES_KEY | PUTS_VALUE | ADDS },
+	[DELETE]: { integers: 3, strings: 1, level: 1, traits: CHANGES_KEY },
+	[COMPARE_AND_PUT]: { integers: 4, strings: 2, level: 1, traits: CHANGES_KEY | PUTS_VALUE | ADDS },
+	[CLOSE]: { integers: 3, strings: 0, level: 1, traits: 0 },
+	[PUT_LEASED]: { integers: 4, strings: 2, level: 1, traits: CHANGES_KEY | PUTS_VALUE | ADDS },
+	[DELETE_RANGE]: { integers: 3, strings: 2, level: 1, traits: CHANGES_MANY_KEYS },
+	[TRANSACTION]: { integers: 3, strings: 1, level: 1, traits: CHANGES_MANY_KEYS | ADDS },
+	[COMPACT]: { integers: 4, strings: 0, level: 1, traits: 0 },
+	[GRANT]: { integers: 4, strings: 0, level: 1, traits: ADDS },
+	[REVOKE]: { integers: 4, strings: 0, level: 1, traits: CHANGES_MANY_KEYS | ENDS_LEASE },
+	[EXPIRE]: { integers: 2, strings: 0, level: 1, traits: CHANGES_MANY_KEYS | ENDS_LEASE | OF_LEADER },
+	[CHECKPOINT]: { integers: 3, strings: 0, level: 1, traits: OF_LEADER },
+});
+
+/** @returns the rows, frozen so that a board keeps them in flash. The empty row 0 is for bytes that are no command */
+function table(rows: Record<number, Kind>): readonly Kind[] {
+	const none = { integers: 0, strings: 0, level: 0, traits: 0 };
+	return Object.freeze([none, ...Object.values(rows)].map((row) => Object.freeze(row)));
+}
+
+/** @returns true if a command has one of these traits */
+export function has(operation: number, traits: number): boolean {
+	return (COMMANDS[operation].traits & traits) !== 0;
 }
 
 /** Columns of a command's row. First the integers, in the order of the command. */
@@ -71,6 +105,9 @@ export const SESSION = 1;
 export const SEQUENCE = 2;
 export const NONCE_HIGH = 1;
 export const NONCE_LOW = 2;
+/** Of the leader's own commands. */
+export const ENDING_LEASE = 1;
+export const REMAINING_SECONDS = 2;
 /** The expected revision, lease, revision to compact or seconds. */
 export const NUMBER = 3;
 /**
@@ -96,19 +133,20 @@ export class CommandReader {
 	readonly row: Float64Array;
 	/** The row's memory, and the shapes of all commands, for `readRecord`. */
 	readonly view: DataView;
-	readonly shapes = new Uint8Array((CHECKPOINT + 1) * SHAPE_BYTES);
+	readonly shapes = new Uint8Array(COMMANDS.length * SHAPE_BYTES);
 
 	constructor() {
 		this.row = new Float64Array(COLUMNS);
 		this.view = new DataView(this.row.buffer);
 		this.view.setFloat64(0, 1, true);
 		assert(this.row[0] === 1, "a machine that is not little-endian");
-		for (let operation = REGISTER; operation <= CHECKPOINT; operation++) {
+		for (let operation = 1; operation < COMMANDS.length; operation++) {
+			const { integers, strings } = COMMANDS[operation];
 			const shape = operation * SHAPE_BYTES;
 			const bits = operation === REGISTER ? NONCE_BITS : SESSION_BITS;
-			this.shapes[shape] = INTEGERS[operation];
-			this.shapes[shape + 1] = STRINGS[operation];
-			this.shapes.set(bits.slice(0, INTEGERS[operation]), shape + 2);
+			this.shapes[shape] = integers;
+			this.shapes[shape + 1] = strings;
+			this.shapes.set(bits.slice(0, integers), shape + 2);
 		}
 	}
 
@@ -121,7 +159,7 @@ export class CommandReader {
 		const hasPosition = length > 0 && bytes[offset] > 0 && bytes[offset] < WINDOW;
 		const start = hasPosition ? offset + 1 : offset;
 		const operation = readRecord(bytes, start, offset + length, this.view, KEY_OFFSET, this.shapes);
-		if (operation < 0 || (hasPosition && (operation === REGISTER || operation >= EXPIRE))) return 0;
+		if (operation < 0 || (hasPosition && (operation === REGISTER || has(operation, OF_LEADER)))) return 0;
 		return operation;
 	}
 
@@ -131,7 +169,7 @@ export class CommandReader {
 		this.row[0] = REGISTER;
 		if (start === end) return REGISTER;
 		const operation = readRecord(bytes, start, end, this.view, KEY_OFFSET, this.shapes);
-		return operation <= REGISTER || operation === CLOSE || operation >= EXPIRE ? 0 : operation;
+		return operation < 0 || operation === REGISTER || operation === CLOSE || has(operation, OF_LEADER) ? 0 : operation;
 	}
 }
 
@@ -168,14 +206,14 @@ export class Command {
 	 */
 	write(target: Uint8Array, offset: number, limit: number, key: Uint8Array, value: Uint8Array): number {
 		const operation = this.operation;
-		assert(operation >= REGISTER && operation <= CHECKPOINT, "an operation that does not exist");
+		assert(operation > 0 && operation < COMMANDS.length, "an operation that does not exist");
 		const row = this.row;
 		row[0] = operation;
 		row[SESSION] = operation === REGISTER ? this.nonceHigh : this.session;
 		row[SEQUENCE] = operation === REGISTER ? this.nonceLow : this.sequence;
 		row[NUMBER] = this.number;
-		const strings = STRINGS[operation];
-		let at = writeArray(target, offset, limit, this.view, 0, INTEGERS[operation], strings, this.keyLength);
+		const { integers, strings } = COMMANDS[operation];
+		let at = writeArray(target, offset, limit, this.view, 0, integers, strings, this.keyLength);
 		if (at < 0 || strings === 0) return at;
 		copy(target, at, key, this.keyOffset, this.keyLength);
 		at += this.keyLength;

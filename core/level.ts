@@ -2,11 +2,13 @@
 
 /** From this level on, a write can open its session (opening.ts), and a transaction needs room only for its result. */
 export const OPENINGS_LEVEL = 3;
+/** The highest level that this build speaks. */
+export const HIGHEST_LEVEL = OPENINGS_LEVEL;
 
 /** The head of an empty array in CBOR. */
 const ARRAY = 0x80;
 
-/** @param level below 24, so that CBOR has it in one byte @returns true if an encoded configuration has at least that level */
-export function hasLevel(bytes: Uint8Array, offset: number, level: number): boolean {
-	return bytes[offset] >= ARRAY && bytes[offset + 1] >= level;
+/** @returns the level of an encoded configuration. CBOR has one below 24 in one byte, and any higher one counts as 24 */
+export function levelOf(bytes: Uint8Array, offset: number): number {
+	return bytes[offset] >= ARRAY ? bytes[offset + 1] : 1;
 }

@@ -12,7 +12,7 @@
  * no answer follows. A verb checks its arguments before it queues the call, and returns BAD_REQUEST for a wrong one.
  */
 import { assert } from "../assert";
-import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, REGISTER, STRINGS, U48_MAX } from "../command";
+import { CLOSE, COMMANDS, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, REGISTER, U48_MAX } from "../command";
 import { BAD_REQUEST, BUSY, DONE, REQUEST_TOO_LARGE, UNREACHABLE } from "../reasons";
 import {
 	OPERATION_GET,
@@ -288,7 +288,7 @@ export class Client {
 		valueOffset: number,
 		valueLength: number,
 	): number {
-		if (command === 0 || !isWhole(command, STRINGS.length - 1) || !isWhole(number, U48_MAX)) return BAD_REQUEST;
+		if (command === 0 || !isWhole(command, COMMANDS.length - 1) || !isWhole(number, U48_MAX)) return BAD_REQUEST;
 		if (!isSlice(key, keyOffset, keyLength) || !isSlice(value, valueOffset, valueLength)) return BAD_REQUEST;
 		if (this.check() !== DONE) return this.check();
 		const record = this.attempts.free(true);

@@ -10,10 +10,11 @@ import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength } from "../entry";
 import { EVENT_REBUILT } from "../events";
 import type { Journal } from "../journal/journal";
 import { ROTTEN } from "../journal/log-reader";
+import { REGIONS } from "../journal/medium/medium";
 import { ENTRIES_ROTTEN, SNAPSHOT_NEEDED } from "../journal/scrubber";
 import type { TreeWear } from "../journal/wear";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
-import type { Network } from "../ports";
+import type { Clock, Network } from "../ports";
 import type { Build } from "../raft/data/levels";
 import { FETCH_REQUEST, FETCH_RESPONSE, HELLO, HELLO_NONCE, Message } from "../raft/data/messages";
 import { LEADER } from "../raft/data/role";
@@ -36,6 +37,7 @@ import { Applier } from "./effects/applier";
 import { Repair } from "./effects/repair";
 import { Sender } from "./effects/sender";
 import { Snapshots } from "./effects/snapshots";
+import type { Storage } from "./effects/storage";
 import { allowTerms } from "./effects/term-budget";
 import { WitnessApplier } from "./effects/witness-applier";
 import { Writer } from "./effects/writer";
@@ -47,10 +49,21 @@ import { Requests } from "./requests";
 import { StatusAnswers } from "./status/status-answers";
 import type { StatusRow } from "./status/status-row";
 
-export interface Parts {
-	readonly Applier: typeof Applier;
-	readonly Sender: typeof Sender;
-	readonly Snapshots: typeof Snapshots;
+/** What a boot has found and made for its member. */
+interface Setup {
+	readonly ports: NodePorts;
+	readonly limits: Limits;
+	readonly build: Build;
+	readonly journal: Journal;
+	readonly frame: Frame;
+	readonly status: StatusRow;
+	readonly recorder: Recorder | null;
+	readonly inbox: Uint8Array;
+	/** Of the journal's snapshot: the state, the configuration, and the fingerprint of the cluster's first configuration. */
+	readonly machine: SlicedMachine;
+	readonly configuration: Configuration;
+	readonly first: number;
+	storageOf(member: Member): Storage;
 }
 
 export class Member implements Driver {
@@ -75,33 +88,18 @@ export class Member implements Driver {
 	/** null if the node keeps no records. */
 	readonly recorder: Recorder | null;
 	longestTurnMs = 0;
-	private readonly ports: NodePorts;
+	readonly storage: Storage;
+	/** The buffer into which datagrams are received. Between two of them, any part may use it for one call. */
+	readonly inbox: Uint8Array;
 	private readonly network: Network;
 	private readonly frame: Frame;
 	private readonly codec: Codec;
 	private readonly message: Message;
 	private readonly bootMs: number;
 
-	/**
-	 * @param machine loaded from the journal's snapshot
-	 * @param configuration the one in that snapshot
-	 * @param first fingerprint of the configuration that the cluster began with, from that snapshot
-	 * @param inbox the buffer into which datagrams are received
-	 */
-	constructor(
-		ports: NodePorts,
-		limits: Limits,
-		journal: Journal,
-		frame: Frame,
-		status: StatusRow,
-		machine: SlicedMachine,
-		configuration: Configuration,
-		first: number,
-		inbox: Uint8Array,
-		build: Build,
-		recorder: Recorder | null,
-	) {
-		this.ports = ports;
+	constructor(setup: Setup) {
+		const { build, configuration, frame, inbox, journal, limits, machine, ports, recorder } = setup;
+		this.inbox = inbox;
 		this.network = ports.network;
 		this.journal = journal;
 		this.frame = frame;
@@ -134,25 +132,23 @@ export class Member implements Driver {
 		const slots = slotsFor(limits.members);
 		const outlet = { network, frame, codec: this.codec, buffer: new Uint8Array(DATAGRAM_BYTES) };
 		this.addresses = new Addresses(this.raft, slots, trace);
-		const { parts } = this;
-		this.sender = new parts.Sender(this.raft, journal, this.addresses, outlet);
+		this.storage = setup.storageOf(this);
+		this.sender = new Sender(this, outlet);
 		this.responder = new Responder(outlet, recorder);
 		this.hello = new Hello(this, entropy, outlet);
 		this.hello.limits = sharedFingerprint(limits, machine);
-		this.hello.first = first;
+		this.hello.first = setup.first;
 		this.writer = new Writer(this.raft, journal, recorder);
-		this.status = new StatusAnswers(status, this.responder, ports.network);
+		this.status = new StatusAnswers(setup.status, this.responder, ports.network);
 		this.requests = new Requests(this, ports);
 		this.leaseClock = this.requests.reads.leaseClock;
-		this.snapshots = new parts.Snapshots(this, journal, limits, configuration);
-		const kind = journal.isWitness ? WitnessApplier : parts.Applier;
-		this.applier = new kind(this.raft, journal, machine, this.requests, this.snapshots, inbox, work);
+		this.snapshots = new Snapshots(this, configuration);
+		this.applier = isWitness ? new WitnessApplier(this) : new Applier(this);
 		this.comparison = new StateComparison(this.raft, this.applier, this.snapshots, slots);
 		this.repair = new Repair(this.raft, journal, this.sender, this.snapshots, outlet);
 		this.sender.repair = this.repair;
-		this.sender.work = work;
 		this.applier.repair = this.repair;
-		this.recover();
+		this.recover(ports.clock);
 		this.bootMs = this.raft.nowMs;
 		// Ask at once: a node with other limits or members must be found before the first election.
 		this.maintenanceMs = this.bootMs;
@@ -160,14 +156,9 @@ export class Member implements Driver {
 		this.refreshSlots();
 	}
 
-	/** The classes of the parts that depend on where the keys are (lsm/member.ts). */
-	protected get parts(): Parts {
-		return { Applier, Sender, Snapshots };
-	}
-
 	/** The erases of the sectors with the keys; null if the keys are in RAM. */
 	get treeWear(): TreeWear | null {
-		return null;
+		return this.storage.wear;
 	}
 
 	/** The key-value store. Do not ask a node that has another state machine. */
@@ -178,10 +169,10 @@ export class Member implements Driver {
 	}
 
 	/** Tells consensus what the journal holds (Raft figure 2, persistent state). */
-	private recover(): void {
+	private recover(clock: Clock): void {
 		const { journal, raft } = this;
 		recoverSnapshot(raft, journal.snapshotIndex, journal.snapshotTerm, journal.snapshotSize, journal.snapshotHash);
-		this.snapshots.nameWithheld();
+		this.snapshots.announce();
 		journal.visitOutline((index, bytes, at, term) => {
 			recoverEntries(raft, index, term);
 			if (at === ROTTEN || bytes[at] !== ENTRY_CONFIGURATION) return;
@@ -189,7 +180,7 @@ export class Member implements Driver {
 		});
 		recoverHardState(raft, journal.term, this.votedPlace());
 		raft.setStorageBytes(journal.roomBytes);
-		raft.start(this.ports.clock.milliseconds(), journal.bootEpoch);
+		raft.start(clock.milliseconds(), journal.bootEpoch);
 		this.repair.start();
 	}
 
@@ -209,7 +200,7 @@ export class Member implements Driver {
 		const { raft } = this;
 		raft.slotsSeen();
 		this.frame.setMembers(raft.slots);
-		this.ports.network.hear?.(this.frame.incoming, this.frame.seed, this.frame.memberSeed);
+		this.network.hear?.(this.frame.incoming, this.frame.seed, this.frame.memberSeed);
 		this.addresses.refresh();
 		if (raft.claims.asks !== 0) this.hello.askDoubted();
 	}
@@ -315,7 +306,10 @@ export class Member implements Driver {
 	 * @param isIdle true if this turn had nothing else to do
 	 */
 	maintain(isIdle: boolean): void {
-		if (isIdle) this.scrub();
+		if (isIdle) {
+			this.scrubJournal();
+			this.storage.scrub();
+		}
 		if (this.journal.medium.isWorn && !this.requests.isWorn) {
 			// Mark: a node drains because its flash is worn out
 			this.requests.isWorn = true;
@@ -331,7 +325,7 @@ export class Member implements Driver {
 	}
 
 	/** Reads a piece of the flash again, and has what has rotted there repaired before anyone needs it. */
-	protected scrub(): void {
+	private scrubJournal(): void {
 		const { comparison, journal, raft, repair, snapshots } = this;
 		const isBusy = snapshots.writing || snapshots.opening || repair.dueMs !== Infinity || isReceivingSnapshot(raft);
 		// A state that may be wrong must not get into a snapshot.
@@ -346,7 +340,8 @@ export class Member implements Driver {
 	 * @returns true when there is more to do at once
 	 */
 	upkeep(): boolean {
-		const { applier, journal, raft, snapshots, work } = this;
+		const { applier, journal, raft, snapshots, storage, work } = this;
+		const erases = storage.isOnFlash ? this.journalErases() : 0;
 		const erased = journal.medium.wantsErase && journal.prepare();
 		if (applier.hasLostCommand) this.dropCommand();
 		// Ask again after a snapshot's last step: an older snapshot may still hold a full log, and only another one frees it.
@@ -355,7 +350,14 @@ export class Member implements Driver {
 		const mayStep = more && (!work.isMidway || snapshots.loader !== null);
 		if (mayStep && work.allows(SNAPSHOTTING)) this.stepSnapshot();
 		raft.setStorageBytes(journal.log.roomBytes());
-		return more || erased || (raft.appliedIndex < raft.commitIndex && applier.isBehind);
+		const isBusy = more || erased || (raft.appliedIndex < raft.commitIndex && applier.isBehind);
+		return (storage.isOnFlash && storage.upkeep(this.journalErases() === erases)) || isBusy;
+	}
+
+	private journalErases(): number {
+		let erases = 0;
+		for (let region = 0; region < REGIONS; region++) erases += this.journal.medium.erases[region];
+		return erases;
 	}
 
 	/** Goes back to the state before a command that cannot go on. Its repair may need a snapshot, and that a whole state. */

@@ -26,6 +26,7 @@ import { BYTES_PER_WORK_SHIFT, WORK_DATAGRAM } from "../work";
 import { KeyOrders } from "./admin/key-orders";
 import { sealedNetwork } from "./boot/sealed-ports";
 import { Bystander } from "./bystander";
+import { RamStorage, type Storage } from "./effects/storage";
 import { checkLogRoom } from "./format";
 import { Admission } from "./kv/admission";
 import { Member } from "./member";
@@ -134,7 +135,7 @@ export class Replica {
 		this.status = new StatusRow(this.drivers, journalStatus, this.frame);
 	}
 
-	/** Makes the member. @param first as for `Member` */
+	/** Makes the member. @param first fingerprint of the cluster's first configuration */
 	private run(journal: Journal, state: StateMachine, configuration: Configuration, first: number): void {
 		const { build, drivers: ports, inbox, limits } = this;
 		checkLogRoom(journal.log.ring.sectors, ports.flash.sectorSize, limits);
@@ -145,19 +146,21 @@ export class Replica {
 		this.ports = sealed === null ? ports : { ...ports, network: sealed };
 		this.frame.setShared(sharedFingerprint(limits, state), first);
 		this.status = new StatusRow(this.ports, READY, this.frame);
-		this.member = new (this.memberClass(state))(
-			this.ports,
+		const { frame, recorder, status } = this;
+		this.member = new Member({
+			ports: this.ports,
 			limits,
+			build,
 			journal,
-			this.frame,
-			this.status,
-			state,
+			frame,
+			status,
+			recorder,
+			inbox,
+			machine: state,
 			configuration,
 			first,
-			inbox,
-			build,
-			this.recorder,
-		);
+			storageOf: (member) => this.storageOf(member),
+		});
 		this.status.source = this.member;
 		this.member.requests.application = this.ownApplication;
 		if (sealed === null) return;
@@ -179,8 +182,8 @@ export class Replica {
 		return this.machine ?? new Store(limits);
 	}
 
-	protected memberClass(_state: StateMachine): typeof Member {
-		return Member;
+	protected storageOf(member: Member): Storage {
+		return new RamStorage(member);
 	}
 
 	/** Only answers questions about the status from now on. */

@@ -33,7 +33,7 @@ export function capacityBytes(limits: Limits): number {
 	return limits.liveBytes - reserveBytes(limits);
 }
 
-/** @returns bytes of the arena. With the keys on flash it has only three pairs that were read from there (lsm/keys.ts) */
+/** @returns bytes of the arena. With the keys on flash it has only three pairs that were read from there (lsm/records.ts) */
 export function arenaBytes(limits: Limits): number {
 	return limits.treeSectors === undefined ? limits.liveBytes : 3 * pairBytes(limits.keyBytes, limits.valueBytes);
 }

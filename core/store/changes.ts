@@ -24,12 +24,9 @@ import {
 } from "../watch-flags";
 import { WORK_ITEM, WORK_LOOK } from "../work";
 import { EVENT_INTEGERS, EVENT_VERSION, type History } from "./history";
-import { type Keys, NONE } from "./keys";
+import { type Keys, NO_VALUE, NONE } from "./keys";
 import type { Range } from "./range";
 import type { View } from "./view";
-
-/** The header of an empty byte string in CBOR. */
-const EMPTY = 0x40;
 
 export class Changes {
 	/** Results of `write`: how many events the page has, and up to which revision the reader then has all events. */
@@ -174,7 +171,7 @@ export class Changes {
 		if (at < 0) return -1;
 		at = this.writeValue(isPut && !isWithoutValue, target, at, limit);
 		if (at < 0 || !hasBefore) return at;
-		view.lookBack(event);
+		history.lookBack(history.slots[event], event, found);
 		numbers[1] = found.createRevision;
 		numbers[2] = found.modRevision;
 		numbers[3] = found.version;
@@ -199,7 +196,7 @@ export class Changes {
 		const length = hasValue ? found.pairLength - key : 1;
 		if (at + length > limit) return -1;
 		if (hasValue) copy(target, at, this.keys.bytes, found.pairOffset + key, length);
-		else target[at] = EMPTY;
+		else target[at] = NO_VALUE;
 		return at + length;
 	}
 }

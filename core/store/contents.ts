@@ -1,12 +1,12 @@
 /** What a store holds. `store.ts` changes it by commands, and snapshots write and read it. */
 import { hash } from "../bytes";
-import { hasLevel, OPENINGS_LEVEL } from "../level";
+import { levelOf, OPENINGS_LEVEL } from "../level";
 import type { Limits } from "../limits";
-import { COMPACTED, DONE, FUTURE_REVISION, LEASE_NOT_FOUND, NO_SPACE } from "../reasons";
-import type { Reply } from "../reply";
+import { DONE, LEASE_NOT_FOUND, NO_SPACE } from "../reasons";
 import { WORK_LOOK, type Work } from "../work";
-import { History } from "./history";
-import { Keys, NONE } from "./keys";
+import type { Engine } from "./engine";
+import type { History } from "./history";
+import type { Keys } from "./keys";
 import { Leases, NO_LEASE } from "./leases";
 import { everyKey, Range } from "./range";
 import { Sessions } from "./sessions";
@@ -18,6 +18,7 @@ export class Contents {
 	/** Number of commands that have changed a key, u48. */
 	revision = 0;
 	readonly sessions: Sessions;
+	readonly engine: Engine;
 	readonly keys: Keys;
 	readonly history: History;
 	readonly leases: Leases;
@@ -29,25 +30,23 @@ export class Contents {
 	/** As in `Limits`; 0 if the cluster has no such limit. */
 	readonly commandKeys: number;
 	readonly work: Work;
+	/** The cluster's level at the applied index. */
+	level = 1;
 	/** Of `hashSlice`: the place of the next key, and the hash of all that comes before it. */
 	private hashedPlace = 0;
 	private hashed = 0;
 	private readonly numbers = new Float64Array(3);
 	private readonly numberBytes = new Uint8Array(this.numbers.buffer);
 
-	/** The other parameters are the parts of another engine (lsm/store.ts). By default the keys are in the arena. */
-	constructor(
-		limits: Limits,
-		keys = new Keys(limits),
-		history = new History(keys, limits),
-		view = new View(keys, history),
-	) {
+	constructor(limits: Limits, engine: Engine) {
+		const { keys } = engine;
+		this.engine = engine;
 		this.keys = keys;
 		this.work = keys.work;
-		this.history = history;
-		this.leases = new Leases(this.keys, limits);
+		this.history = engine.history;
+		this.leases = new Leases(keys, limits);
 		this.sessions = new Sessions(limits);
-		this.view = view;
+		this.view = new View(engine);
 		this.range = new Range(keys.bytes);
 		this.everyKey = everyKey(keys.bytes);
 		this.commandKeys = limits.commandKeys ?? 0;
@@ -60,43 +59,26 @@ export class Contents {
 
 	/** As `SlicedMachine.followLevel`. */
 	followLevel(bytes: Uint8Array, offset: number, length: number): void {
-		this.sessions.hasOpenings = length > 1 && hasLevel(bytes, offset, OPENINGS_LEVEL);
+		this.level = length > 1 ? Math.max(levelOf(bytes, offset), 1) : 1;
+		this.sessions.hasOpenings = this.level >= OPENINGS_LEVEL;
 	}
 
 	/** Removes everything. */
 	clear(): void {
+		this.level = 1;
 		this.sessions.hasOpenings = false;
 		this.appliedIndex = 0;
 		this.revision = 0;
-		this.keys.clear();
-		this.history.clear();
+		this.engine.clear();
 		this.leases.clear();
 		this.sessions.clear();
 	}
 
-	/** @returns true if one more key can be attached to a lease; else `reply` says why not */
-	protected takesKey(lease: number, reply: Reply): boolean {
+	/** @returns DONE if one more key can be attached to the lease at a place, else the reason */
+	checkLease(lease: number): number {
 		const { commandKeys } = this;
-		if (lease !== NO_LEASE && (commandKeys === 0 || this.view.keysOfLease(lease) < commandKeys)) return true;
-		reply.set(lease === NO_LEASE ? LEASE_NOT_FOUND : NO_SPACE, this.revision);
-		return false;
-	}
-
-	/** Forgets the history up to a revision, which can still be read. */
-	protected compact(revision: number): number {
-		if (revision > this.revision) return FUTURE_REVISION;
-		if (revision <= this.history.compacted) return COMPACTED;
-		this.history.forget(revision);
-		return DONE;
-	}
-
-	/** Describes a key in `reply`; all 0 if there is no such key. */
-	protected describe(reply: Reply, reason: number, slot: number): void {
-		reply.set(reason, this.revision);
-		if (slot === NONE) return;
-		reply.createRevision = this.keys.createRevisions[slot];
-		reply.modRevision = this.keys.modRevisions[slot];
-		reply.version = this.keys.versions[slot];
+		if (lease === NO_LEASE) return LEASE_NOT_FOUND;
+		return commandKeys > 0 && this.engine.keysOfLease(lease) >= commandKeys ? NO_SPACE : DONE;
 	}
 
 	/**
@@ -106,19 +88,19 @@ export class Contents {
 	 * @returns an unsigned 32-bit number
 	 */
 	stateHash(): number {
-		const { keys } = this;
-		return this.sessions.hash(keys.hash(this.hashBeforeKeys(), this.commandKeys > 0));
+		const { engine } = this;
+		return this.sessions.hash(engine.hash(this.hashBeforeKeys(), 0, engine.hashedPlaces));
 	}
 
 	/** As `StateMachine.hashSlice`. */
 	hashSlice(isFirst: boolean): number {
-		const { keys, work } = this;
+		const { engine, work } = this;
 		const from = isFirst ? 0 : this.hashedPlace;
 		if (isFirst) this.hashed = this.hashBeforeKeys();
-		const to = Math.min(keys.hashedPlaces, from + Math.max(Math.ceil(work.left / WORK_LOOK), 1));
-		this.hashed = keys.hash(this.hashed, this.commandKeys > 0, from, to);
+		const to = Math.min(engine.hashedPlaces, from + Math.max(Math.ceil(work.left / WORK_LOOK), 1));
+		this.hashed = engine.hash(this.hashed, from, to);
 		this.hashedPlace = to;
-		return to < keys.hashedPlaces ? -1 : this.sessions.hash(this.hashed);
+		return to < engine.hashedPlaces ? -1 : this.sessions.hash(this.hashed);
 	}
 
 	private hashBeforeKeys(): number {

@@ -1,49 +1,67 @@
 /**
- * Decides which commands are applied while a snapshot is written. The history must then still reach back to a certain
- * revision (snapshot-writer.ts). So this file computes how much a command adds to the history at most, before it is
- * applied. A command that may add too much waits for the next slices.
+ * Computes how much a command adds at most, before it is applied. A command that may add too much waits:
+ * - While a snapshot of an arena is written, the history must still reach back to a certain revision (snapshot-writer.ts).
+ * - An engine on flash must have room for the command's records.
  */
 import {
+	ADDS,
+	CHANGES_KEY,
+	CHANGES_MANY_KEYS,
 	COMPACT,
-	COMPARE_AND_PUT,
 	type CommandReader,
-	DELETE,
-	DELETE_RANGE,
-	EXPIRE,
+	ENDS_LEASE,
+	GRANT,
+	has,
 	KEY_LENGTH,
 	KEY_OFFSET,
 	NUMBER,
-	PUT,
-	PUT_LEASED,
-	REVOKE,
-	SESSION,
+	PUTS_VALUE,
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
 } from "../command";
-import { ENTRY_COMMAND } from "../entry";
+import type { Limits } from "../limits";
 import { DONE } from "../reasons";
 import { WORK_LOOK } from "../work";
 import { pairBytes } from "./capacity";
 import type { Contents } from "./contents";
 import { NONE } from "./keys";
 import { NO_LEASE } from "./leases";
+import type { LongCommand } from "./long-command";
 import type { Range } from "./range";
 import { HELD } from "./snapshot-writer";
 import type { Transaction } from "./transaction";
 
+/** A store whose reader has read the command at hand. */
+interface Measured extends Contents {
+	readonly limits: Limits;
+	readonly reader: CommandReader;
+	readonly transaction: Transaction;
+	readonly long: LongCommand;
+}
+
 export class Growth {
-	/** The most events and bytes that the admitted commands add. */
+	/** The most events and bytes that the admitted commands add to the history. */
 	private events = 0;
 	private bytes = 0;
-	private readonly store: Contents;
-	private readonly reader: CommandReader;
-	private readonly transaction: Transaction;
+	private readonly store: Measured;
 
-	constructor(store: Contents, reader: CommandReader, transaction: Transaction) {
+	constructor(store: Measured) {
 		this.store = store;
-		this.reader = reader;
-		this.transaction = transaction;
+	}
+
+	/**
+	 * Says whether the engine has room for the next entry, which has `length` bytes. To count the keys of a range may take
+	 * several turns: it says no meanwhile.
+	 */
+	fitsEngine(operation: number, bytes: Uint8Array, length: number): boolean {
+		const { appliedIndex, engine, limits, long, transaction } = this.store;
+		const isLong = has(operation, CHANGES_MANY_KEYS);
+		if (isLong && !long.count(appliedIndex + 1, operation, bytes)) return false;
+		let puts = has(operation, CHANGES_KEY) ? 1 : 0;
+		if (operation === TRANSACTION) puts = Math.min(transaction.operations, limits.operations);
+		const pairs = computesValue(operation) ? length + limits.valueBytes : length;
+		return engine.hasRoom?.(puts, puts === 0 ? 0 : pairs, isLong ? long.keys : 0) ?? true;
 	}
 
 	/** Begins again. Call it when the admitted commands have been applied. */
@@ -56,22 +74,20 @@ export class Growth {
 	 * Decides whether an entry may be applied after those that were admitted since `clear`.
 	 * @param floor the revision that must remain readable, or HELD
 	 */
-	admits(floor: number, type: number, bytes: Uint8Array, offset: number, length: number): boolean {
-		if (floor === HELD || type !== ENTRY_COMMAND) return floor !== HELD;
-		const { row } = this.reader;
-		const operation = this.reader.read(bytes, offset, length);
-		const key = row[KEY_OFFSET];
-		const keyLength = row[KEY_LENGTH];
-		if (operation === PUT || operation === COMPARE_AND_PUT || operation === PUT_LEASED)
-			this.addKey(bytes, key, keyLength, pairBytes(keyLength, row[VALUE_LENGTH]));
-		else if (operation === DELETE) {
-			// A command before it may create the key. Then the history also keeps that the key did not exist.
-			this.addKey(bytes, key, keyLength, pairBytes(keyLength, 0));
-		} else if (operation === COMPACT) return row[NUMBER] <= floor;
-		else if (operation >= DELETE_RANGE && operation <= EXPIRE) {
-			// Which keys such a command changes may depend on the commands before it. They are applied first.
+	admits(floor: number, operation: number, bytes: Uint8Array): boolean {
+		if (floor === HELD || operation === 0) return floor !== HELD;
+		const { limits, reader } = this.store;
+		const { row } = reader;
+		if (operation === COMPACT) return row[NUMBER] <= floor;
+		if (has(operation, CHANGES_KEY)) {
+			// A deletion counts with an empty value: a command before it may create the key, and the history keeps that too.
+			let valueLength = computesValue(operation) ? limits.valueBytes : 0;
+			if (has(operation, PUTS_VALUE)) valueLength = row[VALUE_LENGTH];
+			this.addKey(bytes, row[KEY_OFFSET], row[KEY_LENGTH], pairBytes(row[KEY_LENGTH], valueLength));
+		} else if (has(operation, CHANGES_MANY_KEYS) || operation === GRANT) {
+			// Which keys or leases such a command finds may depend on the commands before it. They are applied first.
 			if (this.events > 0) return false;
-			this.addMany(operation, bytes);
+			if (operation !== GRANT) this.addMany(operation, bytes);
 		}
 		return this.outlasts(floor);
 	}
@@ -97,17 +113,16 @@ export class Growth {
 	}
 
 	private addMany(operation: number, bytes: Uint8Array): void {
-		const { transaction } = this;
-		const { everyKey, range } = this.store;
-		const { row } = this.reader;
-		if (operation === DELETE_RANGE) {
+		const { everyKey, long, range, reader, transaction } = this.store;
+		const { row } = reader;
+		if (operation === TRANSACTION) {
+			if (transaction.read(bytes, row[KEY_OFFSET], row[KEY_LENGTH]) === DONE) transaction.measure(this, range);
+		} else if (has(operation, ENDS_LEASE)) {
+			const lease = long.leaseOf(operation);
+			if (lease !== NO_LEASE) this.addRange(everyKey, lease);
+		} else {
 			range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
 			this.addRange(range, NO_LEASE);
-		} else if (operation === TRANSACTION) {
-			if (transaction.read(bytes, row[KEY_OFFSET], row[KEY_LENGTH]) === DONE) transaction.measure(this, range);
-		} else if (operation === REVOKE || operation === EXPIRE) {
-			const lease = this.store.leases.find(row[operation === REVOKE ? NUMBER : SESSION]);
-			if (lease !== NO_LEASE) this.addRange(everyKey, lease);
 		}
 	}
 
@@ -133,4 +148,9 @@ export class Growth {
 			this.bytes += keys.pairLengths[slot];
 		}
 	}
+}
+
+/** @returns true if a command gives its key a value that does not stand in the command */
+function computesValue(operation: number): boolean {
+	return has(operation, CHANGES_KEY) && has(operation, ADDS) && !has(operation, PUTS_VALUE);
 }

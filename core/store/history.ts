@@ -13,15 +13,10 @@
 
 import { assert } from "../assert";
 import { stringHeaderBytes } from "../byte-string";
-import { copy, exchange } from "../bytes";
+import { copy } from "../bytes";
 import type { Limits } from "../limits";
-import type { Reply } from "../reply";
-import { WORK_ITEM, WORK_LOOK } from "../work";
-import type { Bookmark } from "./bookmark";
 import { arenaBytes, pairBytes } from "./capacity";
-import { type Keys, keyBytes, NO_VALUE, NONE, VERSION_MAX } from "./keys";
-import { NO_LEASE } from "./leases";
-import type { Range } from "./range";
+import { type Keys, keyBytes, NONE, valueBytes } from "./keys";
 
 /** Columns of an event's numbers, as in a snapshot. All but the revision are 0 if the key did not exist before. */
 export const EVENT_CREATE = 1;
@@ -29,6 +24,31 @@ export const EVENT_MOD = 2;
 export const EVENT_VERSION = 3;
 export const EVENT_LEASE = 4;
 export const EVENT_INTEGERS = 5;
+
+/** A key as it is or was. Its bytes are in `Keys.bytes` until the next read or command. */
+export class Found {
+	createRevision = 0;
+	modRevision = 0;
+	version = 0;
+	/** Id of the key's lease, 0 for none. */
+	lease = 0;
+	/** Where the CBOR byte strings of key and value stand, and their bytes. */
+	pairOffset = 0;
+	pairLength = 0;
+	keyLength = 0;
+
+	get keyOffset(): number {
+		return this.pairOffset + stringHeaderBytes(this.keyLength);
+	}
+
+	get valueLength(): number {
+		return valueBytes(this.keyLength, this.pairLength);
+	}
+
+	get valueOffset(): number {
+		return this.pairOffset + this.pairLength - this.valueLength;
+	}
+}
 
 /** Hears what the history loses, and so knows which watches miss nothing (core/replica/kv/watches.ts). */
 export interface HistoryReader {
@@ -43,7 +63,7 @@ export interface HistoryReader {
 export class History {
 	// XS finds a field by walking the object's fields in order, so the fields that every put uses stand first.
 
-	protected readonly keys: Keys;
+	private readonly keys: Keys;
 	/** Events in use, from `first` on, modulo the capacity. */
 	count = 0;
 	first = 0;
@@ -56,9 +76,9 @@ export class History {
 	/** The oldest revision at which the state can still be read. Events up to it are forgotten. */
 	compacted = 0;
 	/** Where the next pair goes, the ring's first byte and the one after its last. */
-	private end: number;
-	private readonly ringStart: number;
-	private readonly ringEnd: number;
+	end: number;
+	readonly ringStart: number;
+	readonly ringEnd: number;
 	/** By event: its revision, and the numbers of the key before it, in EVENT_INTEGERS columns. */
 	readonly numbers: Float64Array;
 	/** The same memory as `numbers`, for `writeIntegers` of core/bytes. */
@@ -98,154 +118,11 @@ export class History {
 	}
 
 	/**
-	 * Gives a live key another value, and describes the key in `reply`. The caller has checked that there is room.
-	 * @param lease place of the key's lease, or NO_LEASE
-	 * @param pair offset in `bytes` of the pair, which is `length` bytes long and has the same key
-	 */
-	replace(
-		slot: number,
-		revision: number,
-		lease: number,
-		bytes: Uint8Array,
-		pair: number,
-		length: number,
-		reply: Reply,
-	): void {
-		// This function is long on purpose: every put runs it, and on an interpreter each call would cost time.
-		const { keys } = this;
-		const before = keys.pairLengths[slot];
-		const version = keys.versions[slot];
-		const createRevision = keys.createRevisions[slot];
-		const leaseBefore = keys.leases[slot];
-		if (this.count === this.capacity || this.used + before > this.usedMax) this.makeRoom(revision, before);
-		if (this.compacted < revision) {
-			let event = this.first + this.count;
-			if (event >= this.capacity) event -= this.capacity;
-			const start = this.end + before > this.ringEnd ? this.ringStart : this.end;
-			const { numbers } = this;
-			const row = event * EVENT_INTEGERS;
-			numbers[row] = revision;
-			numbers[row + EVENT_CREATE] = createRevision;
-			numbers[row + EVENT_MOD] = keys.modRevisions[slot];
-			numbers[row + EVENT_VERSION] = version;
-			numbers[row + EVENT_LEASE] = leaseBefore === NO_LEASE ? 0 : keys.leaseIds[leaseBefore];
-			this.slots[event] = slot;
-			this.starts[event] = start;
-			this.lengths[event] = before;
-			this.count++;
-			this.used += before;
-			this.end = start + before;
-			if (length === before) exchange(keys.bytes, start, keys.offsets[slot], bytes, pair, length);
-			else copy(keys.bytes, start, keys.bytes, keys.offsets[slot], before);
-		} else {
-			this.reader?.omits(revision, bytes, pair);
-			if (length === before) copy(keys.bytes, keys.offsets[slot], bytes, pair, length);
-		}
-		if (length !== before) {
-			keys.resize(slot, length);
-			copy(keys.bytes, keys.offsets[slot], bytes, pair, length);
-		}
-		// A key written 100 times a second reaches this limit in 16 months. That must not stop the cluster.
-		const next = version < VERSION_MAX ? version + 1 : version;
-		keys.versions[slot] = next;
-		keys.modRevisions[slot] = revision;
-		if (lease !== leaseBefore) keys.leases[slot] = lease;
-		reply.createRevision = createRevision;
-		reply.modRevision = revision;
-		reply.version = next;
-	}
-
-	/**
-	 * Creates a key that is not live, and describes it in `reply`. The caller has checked that there is room.
-	 * @param lease place of the key's lease, or NO_LEASE
-	 * @param pair offset in `bytes` of the pair, which is `length` bytes long and begins with the key
-	 */
-	create(
-		revision: number,
-		lease: number,
-		bytes: Uint8Array,
-		pair: number,
-		keyLength: number,
-		length: number,
-		reply: Reply,
-	): void {
-		const { keys } = this;
-		const isKept = this.makeRoom(revision, length);
-		// Look for the slot of a deleted key only now, because making room may have freed it.
-		const found = keys.find(bytes, pair + stringHeaderBytes(keyLength), keyLength);
-		const slot = keys.create(found, revision, lease, bytes, pair, keyLength, length);
-		if (isKept) this.keepNothing(slot, revision);
-		else this.reader?.omits(revision, bytes, pair);
-		reply.createRevision = revision;
-		reply.modRevision = revision;
-		reply.version = 1;
-	}
-
-	/** Creates a key or gives it another value. The parameters are as for `create`. */
-	put(revision: number, lease: number, bytes: Uint8Array, pair: number, length: number, reply: Reply): void {
-		const { keys } = this;
-		const keyLength = keyBytes(bytes, pair);
-		const slot = keys.find(bytes, pair + stringHeaderBytes(keyLength), keyLength);
-		if (slot !== NONE && keys.versions[slot] > 0) this.replace(slot, revision, lease, bytes, pair, length, reply);
-		else this.create(revision, lease, bytes, pair, keyLength, length, reply);
-	}
-
-	/** Deletes a live key. */
-	remove(slot: number, revision: number): void {
-		const { keys } = this;
-		const length = keys.pairLengths[slot];
-		this.deletedAt = revision;
-		if (this.makeRoom(revision, length)) {
-			this.keep(slot, revision);
-			keys.bury(slot, revision, this.end - length);
-			return;
-		}
-		// Mark: a transaction deletes more than the history holds
-		this.reader?.omits(revision, keys.bytes, keys.offsets[slot]);
-		keys.bury(slot, revision, keys.offsets[slot]);
-		keys.forget(slot);
-	}
-
-	/**
-	 * Deletes the live keys of a range, in their order.
-	 * @param lease the place of a lease, to delete only its keys; NO_LEASE for all
-	 * @param bookmark is set if the turn's work is spent before the end, and the next call begins there
-	 * @returns how many keys were deleted
-	 */
-	removeRange(range: Range, lease: number, revision: number, bookmark: Bookmark): number {
-		const { keys } = this;
-		bookmark.resume(range);
-		let place = range.start(keys);
-		let removed = 0;
-		for (let end = range.end(keys, place); place < end; ) {
-			const slot = keys.sorted[place];
-			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease) || range.hides(keys, slot)) {
-				keys.work.left -= WORK_LOOK >> 1;
-				place++;
-				continue;
-			}
-			if (keys.work.left <= 0 && removed > 0) {
-				bookmark.set(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
-				break;
-			}
-			const { size } = keys;
-			keys.work.left -= WORK_ITEM;
-			this.remove(slot, revision);
-			removed++;
-			if (keys.size === size) continue;
-			// The history forgot some deleted keys, so the places have moved. This slot still has its key's bytes.
-			place = keys.seek(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
-			end = range.end(keys, place);
-		}
-		return removed;
-	}
-
-	/**
 	 * Makes room for an event with a pair of `length` bytes. It forgets a sixteenth of all events at once, which costs less
 	 * than one with each put. Then the slots of deleted keys may be free.
 	 * @returns false if a transaction is larger than the whole history: it then keeps nothing of this revision
 	 */
-	protected makeRoom(revision: number, length: number): boolean {
+	makeRoom(revision: number, length: number): boolean {
 		while (this.count === this.capacity || this.used + length > this.usedMax) {
 			let events = this.block;
 			if (this.count < events) events = this.count;
@@ -256,33 +133,16 @@ export class History {
 		return this.compacted < revision;
 	}
 
-	/** Keeps what a live key is before `revision` changes it. */
-	private keep(slot: number, revision: number): void {
-		const { keys } = this;
-		const length = keys.pairLengths[slot];
-		const start = this.end + length > this.ringEnd ? this.ringStart : this.end;
-		copy(keys.bytes, start, keys.bytes, keys.offsets[slot], length);
-		const row = this.add(slot, revision, start, length);
-		this.numbers[row + EVENT_CREATE] = keys.createRevisions[slot];
-		this.numbers[row + EVENT_MOD] = keys.modRevisions[slot];
-		this.numbers[row + EVENT_VERSION] = keys.versions[slot];
-		this.numbers[row + EVENT_LEASE] = keys.leaseIds[keys.leases[slot]];
-	}
-
-	/** Notes that a key did not exist before `revision` created it. It is live now. */
-	private keepNothing(slot: number, revision: number): void {
-		const { bytes, offsets } = this.keys;
-		const key = this.keys.keyOffset(slot) - offsets[slot] + this.keys.keyLength(slot);
-		const start = this.end + key + 1 > this.ringEnd ? this.ringStart : this.end;
-		copy(bytes, start, bytes, offsets[slot], key);
-		bytes[start + key] = NO_VALUE;
-		this.add(slot, revision, start, key + 1);
-	}
-
-	/** Adds an event whose pair is in the ring, as if the key did not exist before. @returns offset of its row in `numbers` */
-	private add(slot: number, revision: number, start: number, length: number): number {
+	/**
+	 * Adds an event, as if the key did not exist before. The caller has made room.
+	 * @param pair offset in `bytes` of the key's pair before the event, which is `length` bytes long
+	 * @returns offset of the event's row in `numbers`
+	 */
+	add(slot: number, revision: number, bytes: Uint8Array, pair: number, length: number): number {
 		const event = this.at(this.count);
 		const row = event * EVENT_INTEGERS;
+		const start = this.end + length > this.ringEnd ? this.ringStart : this.end;
+		copy(this.keys.bytes, start, bytes, pair, length);
 		this.numbers.fill(0, row, row + EVENT_INTEGERS);
 		this.numbers[row] = revision;
 		this.slots[event] = slot;
@@ -309,7 +169,7 @@ export class History {
 			if (++first === capacity) first = 0;
 		}
 		let gone = this.count - count;
-		if (this.mayFreeSlots()) {
+		if (keys.size > keys.liveSlots) {
 			let event = this.first;
 			for (; gone > 0; gone--) {
 				const slot = this.slots[event];
@@ -323,15 +183,9 @@ export class History {
 		this.compacted = revision;
 	}
 
-	/** @returns true if some keys have a slot only for the history */
-	protected mayFreeSlots(): boolean {
-		return this.keys.size > this.keys.count;
-	}
-
 	/**
-	 * Restores an event from a snapshot. Call it in the order of revisions, before `restoreKey`.
-	 * @param pair offset in `bytes` of the key's pair before the event, which is `length` bytes long
-	 * @returns offset in `numbers` of the event's row, whose other numbers the caller sets
+	 * As `add`, for a key that is not live in RAM: of a snapshot, before its keys are restored, or of an engine on flash.
+	 * Call it in the order of revisions.
 	 */
 	restore(revision: number, bytes: Uint8Array, pair: number, keyLength: number, length: number): number {
 		const { keys } = this;
@@ -341,26 +195,16 @@ export class History {
 			this.freeSlot();
 			slot = keys.open(bytes, key, keyLength);
 		}
-		const start = this.end + length > this.ringEnd ? this.ringStart : this.end;
-		copy(keys.bytes, start, bytes, pair, length);
-		// The key counts as deleted until `restoreKey` brings it.
-		keys.offsets[slot] = start;
+		const row = this.add(slot, revision, bytes, pair, length);
+		keys.offsets[slot] = this.end - length;
 		keys.pairLengths[slot] = 0;
 		keys.versions[slot] = 0;
 		keys.modRevisions[slot] = revision;
-		return this.add(slot, revision, start, length);
-	}
-
-	/** Restores a live key from a snapshot. The parameters are as for `create`. */
-	restoreKey(revision: number, lease: number, bytes: Uint8Array, pair: number, length: number): number {
-		const keyLength = keyBytes(bytes, pair);
-		this.freeSlot();
-		const found = this.keys.find(bytes, pair + stringHeaderBytes(keyLength), keyLength);
-		return this.keys.create(found, revision, lease, bytes, pair, keyLength, length);
+		return row;
 	}
 
 	/** Makes sure that a key finds a slot. A correct snapshot never mentions too many keys, but a forged one may. */
-	private freeSlot(): void {
+	freeSlot(): void {
 		while (!this.keys.hasFreeSlot && this.count > 0) this.forget(this.revisionOf(this.first));
 	}
 
@@ -387,13 +231,22 @@ export class History {
 	}
 
 	/**
-	 * Finds what a key was before `event`. The next event of the key has it.
-	 * @param event any event that is not after the key's last change
-	 * @returns the first event of the key from `event` on
+	 * Describes what the key of a slot was before an event. The next event of that key has it.
+	 * @param since any event that is not after the key's last change
+	 * @returns false if the key did not exist
 	 */
-	endOf(slot: number, event: number): number {
-		const { slots } = this;
-		const found = slots.indexOf(slot, event);
-		return found < 0 ? slots.indexOf(slot) : found;
+	lookBack(slot: number, since: number, found: Found): boolean {
+		const { numbers, slots } = this;
+		let event = slots.indexOf(slot, since);
+		if (event < 0) event = slots.indexOf(slot);
+		const row = event * EVENT_INTEGERS;
+		found.createRevision = numbers[row + EVENT_CREATE];
+		found.modRevision = numbers[row + EVENT_MOD];
+		found.version = numbers[row + EVENT_VERSION];
+		found.lease = numbers[row + EVENT_LEASE];
+		found.pairOffset = this.starts[event];
+		found.keyLength = keyBytes(this.keys.bytes, found.pairOffset);
+		found.pairLength = this.lengths[event];
+		return found.version > 0;
 	}
 }

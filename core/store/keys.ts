@@ -1,9 +1,9 @@
 /**
- * The keys: their pairs in one arena, their numbers in arrays by slot, and a sorted index of the slots. A deleted key
- * keeps its slot while the history mentions it. Its version is 0 then, and its bytes are in the history.
+ * The keys that are in RAM: their bytes, their numbers in arrays by slot, and a sorted index of the slots. A key has a slot
+ * while it is live in the arena (arena.ts), or while the history mentions it. A key that only the history has in RAM has
+ * version 0 here, and its bytes are in the history.
  *
- *   bytes   | pairs of live keys →        | pairs of the history (history.ts) |
- *           0                         liveBytes
+ *   bytes   | pairs of the engine | pairs of the history (history.ts) |
  *
  * A key's slot and the place of its bytes depend on earlier commands, so no result depends on them. Only logical sizes
  * decide what is refused. So all replicas with the same log decide alike, also one that loaded a snapshot.
@@ -11,9 +11,9 @@
 
 import { assert } from "../assert";
 import { stringHeaderBytes } from "../byte-string";
-import { copy, gather, hash, search } from "../bytes";
+import { search } from "../bytes";
 import type { Limits } from "../limits";
-import { WORK_LOOK, Work } from "../work";
+import type { Work } from "../work";
 import { arenaBytes, capacityBytes, historyRingBytes, pairBytes, reserveBytes, slotCount } from "./capacity";
 
 /** No slot. */
@@ -29,7 +29,7 @@ const LONG_STRING = SHORT_STRING + 24;
 export class Keys {
 	// XS finds a field by walking the object's fields in order, so the fields that every put uses stand first.
 
-	/** The arena of pairs, then the history. Each pair is the CBOR byte strings of key and value in one piece. */
+	/** Each pair is the CBOR byte strings of key and value in one piece. */
 	readonly bytes: Uint8Array;
 	/**
 	 * The sorted index: the first `size` elements are the slots of all keys, deleted ones too, in ascending order. The free
@@ -40,8 +40,6 @@ export class Keys {
 	/** The same memory as `sorted` and as `offsets`, for `search` of core/bytes. */
 	readonly order: DataView;
 	readonly starts: DataView;
-	/** The same memory as `pairLengths`, for `gather` of core/bytes. */
-	private readonly lengths: DataView;
 	/** By slot: where the pair begins in `bytes`, and its length, which is 0 for a deleted key. */
 	readonly offsets: Uint16Array | Uint32Array;
 	readonly pairLengths: Uint16Array;
@@ -52,23 +50,19 @@ export class Keys {
 	readonly createRevisions: Float64Array;
 	/** By slot: the place of the key's lease in `leaseIds`, 0 for none. */
 	readonly leases: Uint8Array | Uint16Array;
-	/** Bytes of the live pairs, never above `capacity`. */
+	/** Bytes of the live pairs, wherever they are; never above `capacity`. */
 	used = 0;
 	readonly capacity: number;
 	/** Live keys, and their limit. */
 	count = 0;
 	readonly countMax: number;
-	private readonly slots: number;
+	/** Slots of live keys. The other ones are taken only for the history. */
+	liveSlots = 0;
 	/** Ids of the leases by their place; the first is 0, which stands for none. */
 	readonly leaseIds: Float64Array;
-
-	/** Offset after the last pair of the arena, where the next one goes; and the offset that it must not pass. */
-	private end = 0;
-	private readonly limit: number;
-
 	readonly work: Work;
 
-	constructor(limits: Limits, work = new Work()) {
+	constructor(limits: Limits, work: Work) {
 		this.work = work;
 		const slots = slotCount(limits);
 		const bytes = arenaBytes(limits) + historyRingBytes(limits);
@@ -76,7 +70,6 @@ export class Keys {
 		assert(limits.keyBytes >= 1 && limits.keyBytes <= 255, "a key's length does not fit a byte");
 		assert(pairBytes(limits.keyBytes, limits.valueBytes) <= 0xffff, "a pair's length does not fit 16 bits");
 		this.bytes = new Uint8Array(bytes);
-		this.limit = arenaBytes(limits);
 		this.capacity = capacityBytes(limits);
 		assert(this.capacity >= reserveBytes(limits), "live bytes do not hold a pair and the reserve");
 		this.countMax = limits.keys;
@@ -88,8 +81,6 @@ export class Keys {
 		this.pairLengths = new Uint16Array(slots);
 		this.offsets = bytes <= 0x10000 ? new Uint16Array(slots) : new Uint32Array(slots);
 		this.starts = new DataView(this.offsets.buffer);
-		this.lengths = new DataView(this.pairLengths.buffer);
-		this.slots = slots;
 		this.sorted = new Uint16Array(slots);
 		this.order = new DataView(this.sorted.buffer);
 		this.clear();
@@ -97,11 +88,11 @@ export class Keys {
 
 	clear(): void {
 		this.count = 0;
+		this.liveSlots = 0;
 		this.size = 0;
 		this.used = 0;
-		for (let slot = 0; slot < this.slots; slot++) this.sorted[slot] = slot;
+		for (let slot = 0; slot < this.sorted.length; slot++) this.sorted[slot] = slot;
 		this.pairLengths.fill(0);
-		this.end = 0;
 	}
 
 	/** @returns the slot of a key, live or deleted, or NONE */
@@ -139,45 +130,6 @@ export class Keys {
 		return this.count < this.countMax && this.used + length <= this.capacity;
 	}
 
-	/** Gives the pair of a live key another length. Its bytes are then undefined. The caller has checked the room. */
-	resize(slot: number, length: number): void {
-		const before = this.pairLengths[slot];
-		if (length > before) {
-			this.release(slot);
-			this.append(slot, length);
-		}
-		this.pairLengths[slot] = length;
-		this.used += length - before;
-	}
-
-	/**
-	 * Creates a key that is not live. The caller has checked `admits`.
-	 * @param found the key's slot if it is a deleted one, else NONE
-	 * @param pair offset in `bytes` of the pair, which is `length` bytes long and begins with the key
-	 * @returns the key's slot
-	 */
-	create(
-		found: number,
-		revision: number,
-		lease: number,
-		bytes: Uint8Array,
-		pair: number,
-		keyLength: number,
-		length: number,
-	): number {
-		const slot = found === NONE ? this.open(bytes, pair + stringHeaderBytes(keyLength), keyLength) : found;
-		this.append(slot, length);
-		copy(this.bytes, this.offsets[slot], bytes, pair, length);
-		this.pairLengths[slot] = length;
-		this.createRevisions[slot] = revision;
-		this.modRevisions[slot] = revision;
-		this.versions[slot] = 1;
-		this.leases[slot] = lease;
-		this.count++;
-		this.used += length;
-		return slot;
-	}
-
 	/** Opens a slot for a new key, and adds it to the index. The caller says at once where the key's bytes are. */
 	open(bytes: Uint8Array, key: number, keyLength: number): number {
 		assert(this.hasFreeSlot, "no free slot");
@@ -191,22 +143,7 @@ export class Keys {
 
 	/** @returns true if `open` has a free slot */
 	get hasFreeSlot(): boolean {
-		return this.size < this.slots;
-	}
-
-	/**
-	 * Deletes a live key, but keeps its slot for the history. This needs no room, so a full store can be emptied.
-	 * @param pair offset in `bytes` of the key's bytes in the history
-	 */
-	bury(slot: number, revision: number, pair: number): void {
-		this.count--;
-		this.used -= this.pairLengths[slot];
-		this.release(slot);
-		this.offsets[slot] = pair;
-		this.versions[slot] = 0;
-		this.modRevisions[slot] = revision;
-		this.createRevisions[slot] = 0;
-		this.leases[slot] = 0;
+		return this.size < this.sorted.length;
 	}
 
 	/** Frees the slot of a deleted key that the history no longer mentions. */
@@ -216,49 +153,6 @@ export class Keys {
 		this.sorted.copyWithin(place, place + 1, this.size);
 		this.size--;
 		this.sorted[this.size] = slot;
-	}
-
-	/** The places in `sorted` that `hash` reads. */
-	get hashedPlaces(): number {
-		return this.size;
-	}
-
-	/**
-	 * Computes a hash of the live keys at the places from `from` to before `to`, from the bytes in memory.
-	 * @param isSum true to add the hashes of the keys, as a node with its keys on flash does (lsm/totals.ts)
-	 * @returns an unsigned 32-bit number
-	 */
-	hash(seed: number, isSum = false, from = 0, to = this.size): number {
-		let result = seed;
-		this.work.left -= (to - from) * WORK_LOOK;
-		for (let place = from; place < to; place++) {
-			const slot = this.sorted[place];
-			if (this.versions[slot] === 0) continue;
-			// The sum stays below 2^53 for the largest revisions. A change of any one of the numbers changes it.
-			const revisions = this.modRevisions[slot] * 13 + this.createRevisions[slot] * 7;
-			const numbers = revisions + this.versions[slot] + this.leaseIds[this.leases[slot]] * 3;
-			const own = hash(numbers, this.bytes, this.offsets[slot], this.pairLengths[slot]);
-			result = isSum ? result + own : own ^ Math.imul(result, 31);
-		}
-		return result >>> 0;
-	}
-
-	/** Gives a slot without a pair a place in the arena. */
-	private append(slot: number, length: number): void {
-		if (this.end + length > this.limit) {
-			// Mark: the arena of keys is compacted
-			// At most once for every `reserveBytes` of pairs that get a new place. A pair that does not grow keeps its place.
-			this.end = gather(this.bytes, this.starts, this.lengths);
-			assert(this.end + length <= this.limit, "the arena is full within its limit");
-		}
-		this.offsets[slot] = this.end;
-		this.end += length;
-	}
-
-	/** Takes the place of a slot's pair back. */
-	private release(slot: number): void {
-		if (this.offsets[slot] + this.pairLengths[slot] === this.end) this.end = this.offsets[slot];
-		this.pairLengths[slot] = 0;
 	}
 }
 

@@ -12,12 +12,13 @@
  */
 import { stringHeaderBytes } from "../byte-string";
 import {
-	DELETE_RANGE,
+	ENDING_LEASE,
+	ENDS_LEASE,
+	has,
 	KEY_LENGTH,
 	KEY_OFFSET,
 	NUMBER,
-	REVOKE,
-	SESSION,
+	OF_LEADER,
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
@@ -27,9 +28,9 @@ import { TRANSACTION_PUT } from "../program";
 import { DONE, LEASE_NOT_FOUND, NO_SPACE, TOO_MANY_OPERATIONS } from "../reasons";
 import type { Reply } from "../reply";
 import { WORK_ITEM, WORK_LOOK } from "../work";
-import { Bookmark } from "./bookmark";
 import type { Contents } from "./contents";
 import { NO_LEASE } from "./leases";
+import { Bookmark } from "./range";
 import { KEY, KIND, LEASE_ID, type Transaction } from "./transaction";
 
 const COUNTING = 0;
@@ -110,7 +111,7 @@ export class LongCommand {
 			return true;
 		}
 		reply.count = this.tally;
-		if (operation !== DELETE_RANGE) store.leases.end(this.leaseOf(operation));
+		if (has(operation, ENDS_LEASE)) store.leases.end(this.leaseOf(operation));
 		return true;
 	}
 
@@ -126,8 +127,8 @@ export class LongCommand {
 		this.reason = DONE;
 		this.bookmark.isSet = false;
 		if (reason !== DONE) this.refuse(reason);
-		else if (operation === TRANSACTION || operation === DELETE_RANGE) {
-			const isCounted = store.commandKeys > 0 && (operation === DELETE_RANGE || transaction.hasRanges);
+		else if (!has(operation, ENDS_LEASE)) {
+			const isCounted = store.commandKeys > 0 && (operation !== TRANSACTION || transaction.hasRanges);
 			this.enter(COUNTING, 0, isCounted ? (operation === TRANSACTION ? transaction.items : 1) : 0);
 		} else if (this.leaseOf(operation) === NO_LEASE) this.refuse(LEASE_NOT_FOUND);
 		else {
@@ -136,9 +137,9 @@ export class LongCommand {
 		}
 	}
 
-	/** @returns the place of the lease that a REVOKE or an EXPIRE ends, or NO_LEASE */
-	private leaseOf(operation: number): number {
-		return this.store.leases.find(this.row[operation === REVOKE ? NUMBER : SESSION]);
+	/** @returns the place of the lease that the command ends, or NO_LEASE */
+	leaseOf(operation: number): number {
+		return this.store.leases.find(this.row[has(operation, OF_LEADER) ? ENDING_LEASE : NUMBER]);
 	}
 
 	private enter(stage: number, item: number, end: number): void {
@@ -170,7 +171,7 @@ export class LongCommand {
 		this.store.work.left -= WORK_ITEM;
 		const isRange = this.locate(operation, bytes);
 		// Members count before they know the session, so all count the records too.
-		if (this.sparesUsers && stage !== COUNTING && operation <= TRANSACTION) this.store.range.hideUsers();
+		if (this.sparesUsers && stage !== COUNTING && !has(operation, ENDS_LEASE)) this.store.range.hideUsers();
 		if (stage === COUNTING) this.countRange(isRange);
 		else if (stage === COMPARING) this.compare();
 		else if (stage === ADMITTING) this.admitDeletion();
@@ -199,7 +200,7 @@ export class LongCommand {
 		const { row } = this;
 		const { range } = this.store;
 		if (operation === TRANSACTION) return this.transaction.locate(this.item, range);
-		if (operation === DELETE_RANGE)
+		if (!has(operation, ENDS_LEASE))
 			range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
 		else {
 			range.set(bytes, 0, 0, 0, 0);
@@ -235,7 +236,7 @@ export class LongCommand {
 	private admitPuts(bytes: Uint8Array): void {
 		const { end, transaction } = this;
 		const { fields } = transaction;
-		const { keys, view, work } = this.store;
+		const { engine, keys, work } = this.store;
 		const { capacity, countMax } = keys;
 		while (this.item < end) {
 			const after = transaction.load(this.item);
@@ -243,7 +244,7 @@ export class LongCommand {
 			if (fields[LEASE_ID] !== 0 && !this.admitsLease(fields[LEASE_ID])) return;
 			const key = fields[KEY];
 			const keyLength = fields[KEY + 1];
-			const before = view.pairLengthOf(bytes, key, keyLength);
+			const before = engine.pairLengthOf(bytes, key, keyLength);
 			this.used += after - key + stringHeaderBytes(keyLength) - before;
 			if (before === 0) this.tally++;
 			if (this.used > capacity || this.tally > countMax) {
@@ -257,24 +258,23 @@ export class LongCommand {
 	}
 
 	private admitsLease(id: number): boolean {
-		const { commandKeys, leases, view } = this.store;
-		const lease = leases.find(id);
-		if (lease === NO_LEASE) this.refuse(LEASE_NOT_FOUND);
-		else if (commandKeys > 0 && view.keysOfLease(lease) >= commandKeys) this.refuse(NO_SPACE);
-		return this.reason === DONE;
+		const reason = this.store.checkLease(this.store.leases.find(id));
+		if (reason !== DONE) this.refuse(reason);
+		return reason === DONE;
 	}
 
 	private changePuts(bytes: Uint8Array, reply: Reply): void {
 		const { end, transaction } = this;
 		const { fields } = transaction;
-		const { history, leases, revision, work } = this.store;
+		const { engine, leases, revision, work } = this.store;
 		while (this.item < end) {
 			const after = transaction.load(this.item);
 			if (fields[KIND] !== TRANSACTION_PUT) return;
 			const lease = fields[LEASE_ID] === 0 ? NO_LEASE : leases.find(fields[LEASE_ID]);
 			const pair = fields[KEY] - stringHeaderBytes(fields[KEY + 1]);
 			if (!this.isTight || this.isDue(bytes, after - pair)) {
-				history.put(revision + 1, lease, bytes, pair, after - pair, reply);
+				engine.pairLengthOf(bytes, fields[KEY], fields[KEY + 1]);
+				engine.put(revision + 1, lease, bytes, pair, after - pair, reply);
 				this.tally++;
 			}
 			this.item++;
@@ -286,13 +286,13 @@ export class LongCommand {
 	/** @returns true if the put that was read, of `length` bytes, belongs to this stage. After it, its key has that length */
 	private isDue(bytes: Uint8Array, length: number): boolean {
 		const { fields } = this.transaction;
-		const grows = length > this.store.view.pairLengthOf(bytes, fields[KEY], fields[KEY + 1]);
+		const grows = length > this.store.engine.pairLengthOf(bytes, fields[KEY], fields[KEY + 1]);
 		return grows === (this.stage === GROWING);
 	}
 
 	private remove(operation: number): void {
-		const { history, range, revision } = this.store;
-		const lease = operation === TRANSACTION || operation === DELETE_RANGE ? NO_LEASE : this.leaseOf(operation);
-		this.tally += history.removeRange(range, lease, revision + 1, this.bookmark);
+		const { engine, range, revision } = this.store;
+		const lease = has(operation, ENDS_LEASE) ? this.leaseOf(operation) : NO_LEASE;
+		this.tally += engine.removeRange(range, lease, revision + 1, this.bookmark);
 	}
 }

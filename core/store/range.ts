@@ -2,7 +2,7 @@
  * The keys that a read, deletion or comparison is about. As in etcd, an empty end means the one key, and a single zero
  * byte means all keys from that one on. Any other end is the key before which the range ends.
  */
-import { compare } from "../bytes";
+import { compare, copy } from "../bytes";
 import { isUserKey, mayReachUsers } from "../user-keys";
 import { type Keys, NONE } from "./keys";
 
@@ -101,4 +101,32 @@ export function everyKey(bytes: Uint8Array): Range {
 	const range = new Range(bytes);
 	range.setOpen();
 	return range;
+}
+
+/** The key with which a pass over a range goes on in a later turn. The keys before it must not change meanwhile. */
+export class Bookmark {
+	/** True from the pause of a pass until it goes on. */
+	isSet = false;
+	private readonly key: Uint8Array;
+	private length = 0;
+
+	constructor(keyBytes: number) {
+		this.key = new Uint8Array(keyBytes);
+	}
+
+	set(bytes: Uint8Array, offset: number, length: number): void {
+		copy(this.key, 0, bytes, offset, length);
+		this.length = length;
+		this.isSet = true;
+	}
+
+	/** Lets a range begin with the key, if one is set. */
+	resume(range: Range): void {
+		if (!this.isSet) return;
+		// Mark: a pass over a range goes on in a later turn
+		this.isSet = false;
+		range.bytes = this.key;
+		range.offset = 0;
+		range.length = this.length;
+	}
 }

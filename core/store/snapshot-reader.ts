@@ -5,6 +5,7 @@ import { WORK_ITEM } from "../work";
 import { pairBytes } from "./capacity";
 import type { Contents } from "./contents";
 import { EVENT_INTEGERS } from "./history";
+import { NO_LEASE } from "./leases";
 import { ROW_INTEGERS, readRow } from "./session";
 import { COMPACTED, EVENTS, KEYS, LEASES, REVISION, SESSIONS, storeItemBytes } from "./snapshot";
 import { ITEM_INTEGERS } from "./view";
@@ -20,22 +21,34 @@ const EVENT = LEASE + LEASE_BITS.length;
 
 const ITEMS_MIN = 4;
 
+/** Takes the keys of a stream that a peer sends, after they were checked. */
+export interface KeySink {
+	/**
+	 * @param numbers the record's integers, and then offset and length of its key
+	 * @param lease the rank of its lease among those of the snapshot, from 1 on; or NO_LEASE
+	 * @returns false to refuse the stream
+	 */
+	takeKey(numbers: Float64Array, lease: number, bytes: Uint8Array, start: number, end: number): boolean;
+}
+
 export class StoreReader {
 	/** True once the last item was read. */
 	done = false;
+	/** Set while the keys of a peer's stream go to flash. Such a stream must not have a manifest. */
+	sink: KeySink | null = null;
 	private readonly store: Contents;
 	private readonly limits: Limits;
-	protected isLoading = false;
+	private isLoading = false;
 	/** Index of the last entry that the state includes. */
 	private index = 0;
-	protected item = 0;
+	private item = 0;
 	private revision = 0;
 	private compacted = 0;
 	/** The items before which leases, events and keys begin, and the number of all. */
 	private leases = 0;
 	private events = 0;
-	protected keys = 0;
-	protected items = 0;
+	private keys = 0;
+	private items = 0;
 	/** Totals and last names of the items so far, to check that they fit and ascend. */
 	private used = 0;
 	private historyUsed = 0;
@@ -47,10 +60,10 @@ export class StoreReader {
 	private lastRevision = 0;
 	private lastKeyLength = 0;
 	/** The ids of the leases, in their order: a key must have one of them, or none. */
-	protected readonly leaseIds: Float64Array;
+	private readonly leaseIds: Float64Array;
 	private readonly lastKey: Uint8Array;
-	protected readonly itemBytes: number;
-	protected readonly numbers = new Float64Array(ROW_INTEGERS);
+	private readonly itemBytes: number;
+	private readonly numbers = new Float64Array(ROW_INTEGERS);
 	private readonly row = new DataView(this.numbers.buffer);
 	private readonly widths = new Uint8Array([...SESSION_BITS, ...LEASE_BITS, ...EVENT_BITS]);
 
@@ -82,7 +95,7 @@ export class StoreReader {
 		this.events = this.leases + integers[LEASES];
 		this.keys = this.events + integers[EVENTS];
 		this.items = this.keys + integers[KEYS];
-		this.done = this.items === 0;
+		this.done = this.items === 0 && store.engine.manifest === null;
 		if (this.revision > index || this.compacted > this.revision) return false;
 		if (integers[LEASES] > limits.leases) return false;
 		if (integers[EVENTS] > limits.historyEvents || integers[KEYS] > limits.keys) return false;
@@ -97,24 +110,34 @@ export class StoreReader {
 
 	/** As `StateMachine.readItems`. */
 	take(bytes: Uint8Array, offset: number, end: number, isLast: boolean): number {
+		const { engine, work } = this.store;
+		const { manifest } = engine;
 		let at = offset;
-		while (!this.done && (isLast || end - at >= this.itemBytes)) {
+		while (!this.done) {
+			if (this.item === this.keys && at < end && this.sink === null && manifest?.beginsAt(bytes, at)) {
+				if (!isLast) return at;
+				this.done = manifest.read(bytes, at, end, this.leaseCount, this.isLoading);
+				return this.done ? end : -1;
+			}
+			// Until its end, the stream may still have a manifest.
+			this.done = this.item === this.items && isLast;
+			if (this.item === this.items || (!isLast && end - at < this.itemBytes)) break;
 			at = this.readItem(bytes, at, end);
 			if (at < 0) return -1;
-			this.item += 1;
-			this.done = this.item === this.items;
-			if (this.isSpent) break;
+			this.done = ++this.item === this.items && manifest === null;
+			// A call takes several items even without work, because each call reads a window.
+			if (work.left <= 0 && this.item % ITEMS_MIN === 0 && this.sink === null && at < end) break;
 		}
 		return at;
 	}
 
-	/** True if the turn has no work left for another item. A call takes several, because each reads a window. */
-	protected get isSpent(): boolean {
-		return this.store.work.left <= 0 && this.item % ITEMS_MIN === 0;
+	/** Leases of the stream that is read. */
+	get leaseCount(): number {
+		return this.events - this.leases;
 	}
 
 	/** @returns the offset after the item, or -1 */
-	protected readItem(bytes: Uint8Array, at: number, end: number): number {
+	private readItem(bytes: Uint8Array, at: number, end: number): number {
 		this.store.work.left -= this.isLoading ? WORK_ITEM : WORK_ITEM >> 1;
 		if (this.item < this.leases) return this.readSession(bytes, at, end);
 		if (this.item < this.events) return this.readLease(bytes, at, end);
@@ -214,15 +237,8 @@ export class StoreReader {
 		const pair = pairBytes(length, valueLength);
 		this.used += pair;
 		if (this.used > store.keys.capacity) return -1;
-		if (this.isLoading) this.loadKey(bytes, after - pair, pair);
-		return after;
-	}
-
-	/** Loads the key that was read last. @param pair offset in `bytes` of key and value, which are `length` bytes long */
-	protected loadKey(bytes: Uint8Array, pair: number, length: number): void {
-		const { numbers, store } = this;
-		const slot = store.history.restoreKey(numbers[1], store.leases.find(numbers[3]), bytes, pair, length);
-		store.keys.createRevisions[slot] = numbers[0];
-		store.keys.versions[slot] = numbers[2];
+		if (this.isLoading) store.engine.restore(numbers, store.leases.find(lease), bytes, after - pair, pair);
+		const rank = lease === 0 ? NO_LEASE : this.leaseIds.indexOf(lease) + 1;
+		return this.sink?.takeKey(numbers, rank, bytes, at, after) === false ? -1 : after;
 	}
 }

@@ -36,7 +36,7 @@ export class StoreWriter {
 	private readonly store: Contents;
 	/** The part that is being written, how many of its items were written or passed, and how many it has. */
 	private part = END;
-	protected item = 0;
+	private item = 0;
 	private items = 0;
 	/** Id of the lease that was written last. */
 	private lease = 0;
@@ -60,14 +60,10 @@ export class StoreWriter {
 
 	/** @returns an upper bound for the bytes of the present state's items */
 	bytesMax(): number {
-		const { keys } = this.store;
-		return this.bytesBeforeKeys() + keys.count * (1 + ITEM_INTEGERS) * INTEGER_BYTES_MAX + keys.used;
-	}
-
-	protected bytesBeforeKeys(): number {
-		const { history, leases, sessions } = this.store;
+		const { engine, history, keys, leases, sessions } = this.store;
 		const rows = sessions.rows * (1 + ROW_INTEGERS) + leases.count * (1 + LEASE_INTEGERS);
-		return (rows + history.count * (1 + EVENT_INTEGERS)) * INTEGER_BYTES_MAX + history.used;
+		const beforeKeys = (rows + history.count * (1 + EVENT_INTEGERS)) * INTEGER_BYTES_MAX + history.used;
+		return beforeKeys + (engine.manifest?.bytesMax ?? keys.count * (1 + ITEM_INTEGERS) * INTEGER_BYTES_MAX + keys.used);
 	}
 
 	/** Begins with the present state. @param integers become those of the snapshot's head */
@@ -171,8 +167,13 @@ export class StoreWriter {
 		return at;
 	}
 
-	protected writeKeys(target: Uint8Array, offset: number, limit: number): number {
-		const { history, keys, view } = this.store;
+	private writeKeys(target: Uint8Array, offset: number, limit: number): number {
+		const { engine, history, keys, leases, view } = this.store;
+		if (engine.manifest !== null) {
+			if (limit - offset < engine.manifest.bytesMax) return offset;
+			this.item++;
+			return engine.manifest.write(leases, target, offset);
+		}
 		const { revision, slot: last } = this;
 		const since = history.after(revision);
 		// Other keys may have come or gone since the last slice, so its place has moved.

@@ -10,29 +10,32 @@
 
 import { assert } from "../assert";
 import { stringHeaderBytes } from "../byte-string";
-import { crc32c, readRecord, search } from "../bytes";
+import { crc32c, readRecord } from "../bytes";
 import {
+	ADDS,
+	CHANGES_KEY,
+	CHANGES_MANY_KEYS,
+	CHECKPOINT,
 	CLOSE,
+	COMMANDS,
 	COMPACT,
 	COMPARE_AND_PUT,
 	CommandReader,
 	DELETE,
-	DELETE_RANGE,
-	EXPIRE,
 	GRANT,
+	has,
 	KEY_LENGTH,
 	KEY_OFFSET,
-	mayAdd,
 	NONCE_HIGH,
 	NONCE_LOW,
 	NUMBER,
+	OF_LEADER,
 	PUT,
 	PUT_LEASED,
 	REGISTER,
-	REVOKE,
+	REMAINING_SECONDS,
 	SEQUENCE,
 	SESSION,
-	STRINGS,
 	TRANSACTION,
 	U32_MAX,
 	U48_MAX,
@@ -44,11 +47,14 @@ import { DATAGRAM_BYTES, type Limits } from "../limits";
 import { OPENING, OPENING_BYTES, openingHigh, openingLow } from "../opening";
 import {
 	BAD_REQUEST,
+	COMPACTED,
 	CONFLICT,
 	DONE,
+	FUTURE_REVISION,
 	KEY_NOT_FOUND,
 	KEY_TOO_LARGE,
 	LEASE_LIMIT,
+	LEVEL_NOT_SPOKEN,
 	NO_SPACE,
 	NOT_READY,
 	OUT_OF_ORDER,
@@ -58,10 +64,11 @@ import {
 } from "../reasons";
 import { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
+import { Arena } from "./arena";
 import { Contents } from "./contents";
+import type { Engine } from "./engine";
 import { Growth } from "./growth";
-import type { History } from "./history";
-import { type Keys, NONE } from "./keys";
+import type { Found } from "./history";
 import { NO_LEASE } from "./leases";
 import { LongCommand } from "./long-command";
 import type { Session } from "./session";
@@ -70,40 +77,37 @@ import { storeItemBytes } from "./snapshot";
 import { StoreReader } from "./snapshot-reader";
 import { StoreWriter } from "./snapshot-writer";
 import { Transaction } from "./transaction";
-import type { View } from "./view";
 
 export class Store extends Contents implements StateMachine {
 	readonly reader = new CommandReader();
 	/** The command that is being applied: columns of `core/command.ts`. */
-	protected readonly command = this.reader.row;
+	private readonly command = this.reader.row;
 	private readonly commandView = this.reader.view;
 	private readonly commandShapes = this.reader.shapes;
-	/** A pair of at most this many bytes has no value that is too large, whatever its key. */
-	private readonly pairBytesSafe: number;
 	readonly limits: Limits;
 	readonly transaction: Transaction;
 	/** The reply to commands whose reply no session keeps. */
 	private readonly answer = new Reply();
-	protected writer = new StoreWriter(this);
+	private readonly writer = new StoreWriter(this);
 	private readonly growth: Growth;
-	protected readonly long: LongCommand;
+	readonly long: LongCommand;
 	/** The reply to a command that is half applied; else null. */
 	unfinished: Reply | null = null;
 	/** The last entry with an opening and a command, and its session: the client learns the id with the reply. */
 	openedIndex = 0;
 	openedSession = 0;
-	protected stateReader: StoreReader;
+	readonly stateReader: StoreReader;
 	readonly kind = 0;
 
-	constructor(limits: Limits, keys?: Keys, history?: History, view?: View) {
-		super(limits, keys, history, view);
+	/** @param engine an empty one; by default the keys are in RAM */
+	constructor(limits: Limits, engine: Engine = new Arena(limits)) {
+		super(limits, engine);
 		assert(storeItemBytes(limits) <= DATAGRAM_BYTES, "a slice of a snapshot does not hold the largest item");
 		this.stateReader = new StoreReader(this, limits);
 		this.limits = limits;
-		this.pairBytesSafe = limits.valueBytes + 2;
 		this.transaction = new Transaction(this.work, limits);
 		this.long = new LongCommand(this, this.command, this.transaction, limits);
-		this.growth = new Growth(this, this.reader, this.transaction);
+		this.growth = new Growth(this);
 	}
 
 	override clear(): void {
@@ -115,8 +119,8 @@ export class Store extends Contents implements StateMachine {
 	/**
 	 * Checks a command before the leader proposes it. The leader answers a refusal without an entry.
 	 * @returns DONE; BAD_REQUEST (not a command of a client, an empty key, or a transaction that changes a key twice);
-	 * KEY_TOO_LARGE, VALUE_TOO_LARGE or TOO_MANY_OPERATIONS. A command that passes may still be refused when it is
-	 * applied. A command that does not pass must never be proposed, because applying it stops every node.
+	 * LEVEL_NOT_SPOKEN, KEY_TOO_LARGE, VALUE_TOO_LARGE or TOO_MANY_OPERATIONS. A command that passes may still be refused
+	 * when it is applied. A command that does not pass must never be proposed, because applying it stops every node.
 	 */
 	check(bytes: Uint8Array, offset: number, length: number): number {
 		let operation = readRecord(bytes, offset, offset + length, this.commandView, KEY_OFFSET, this.commandShapes);
@@ -126,16 +130,17 @@ export class Store extends Contents implements StateMachine {
 			// Without its position the command may fit, so this attempt must not be refused for good.
 			if (operation > 0 && length > this.limits.commandBytes) return OUT_OF_ORDER;
 		}
-		if (operation <= 0 || operation >= EXPIRE) return BAD_REQUEST;
+		if (operation <= 0 || has(operation, OF_LEADER)) return BAD_REQUEST;
+		if (COMMANDS[operation].level > this.level) return LEVEL_NOT_SPOKEN;
 		if (operation === TRANSACTION) {
 			const reason = this.transaction.read(bytes, this.command[KEY_OFFSET], this.command[KEY_LENGTH]);
 			return reason === DONE && this.transaction.isAmbiguous() ? BAD_REQUEST : reason;
 		}
-		return STRINGS[operation] === 0 ? DONE : this.checkSizes(operation);
+		return this.checkSizes(operation);
 	}
 
 	adds(bytes: Uint8Array, offset: number, length: number): boolean {
-		return mayAdd(this.reader.read(bytes, offset, length));
+		return has(this.reader.read(bytes, offset, length), ADDS);
 	}
 
 	/**
@@ -151,39 +156,43 @@ export class Store extends Contents implements StateMachine {
 		if (type !== ENTRY_COMMAND) {
 			assert(type === ENTRY_NO_OP || type === ENTRY_CONFIGURATION, "a committed entry of an unknown type");
 			if (type === ENTRY_CONFIGURATION) this.followLevel(bytes, offset, length);
-			return this.refuse(DONE);
+			return this.replyWith(DONE);
 		}
 		const end = offset + length;
 		// The same as `CommandReader.read`, without the cost of its call.
 		const start = bytes[offset] < WINDOW ? offset + 1 : offset;
 		const operation = readRecord(bytes, start, end, this.commandView, KEY_OFFSET, this.commandShapes);
-		if (operation <= REGISTER) return operation === REGISTER ? this.register(index) : this.open(bytes, offset, end);
+		if (operation <= 0) return this.open(bytes, offset, end);
+		if (operation === REGISTER) return this.register(index);
 
 		// Raft thesis §6.3: the session's next command is applied, its last command gets the stored reply.
 		const row = this.command;
 		const id = row[SESSION];
 		// A lease may have the id of a session, if the entry of its grant had an opening.
-		if (operation >= EXPIRE) return this.applyOfLeader(operation, id, bytes);
+		if (operation !== PUT && has(operation, OF_LEADER)) return this.applyOfLeader(operation, id, bytes);
 		let session: Session | undefined = this.sessions.lines[id % LINES];
 		if (session.id !== id) session = this.sessions.find(id);
 		// A command of an unknown session is never applied: the session's history is lost, so the command might run twice.
 		if (session === undefined) {
 			// Mark: a command arrives from a session that no longer exists
-			return this.refuse(operation === CLOSE ? DONE : SESSION_EXPIRED);
+			return this.replyWith(operation === CLOSE ? DONE : SESSION_EXPIRED);
 		}
 		const sequence = row[SEQUENCE];
 		const request = crc32c(0, bytes, start, end - start);
-		if (sequence <= session.sequence) return this.sessions.repeat(session, sequence, request, this.refuse(DONE));
+		if (sequence <= session.sequence) return this.sessions.repeat(session, sequence, request, this.replyWith(DONE));
 		if (start === offset) session.kept = 0;
-		else if (!this.sessions.advance(session, sequence, bytes[offset], index)) return this.refuse(OUT_OF_ORDER);
+		else if (!this.sessions.advance(session, sequence, bytes[offset], index)) return this.replyWith(OUT_OF_ORDER);
 		if (operation === CLOSE) {
 			this.sessions.close(session);
-			return this.refuse(DONE);
+			return this.replyWith(DONE);
 		}
 		session.sequence = sequence;
 		session.request = request;
 		session.lastIndex = index;
-		this.execute(session, operation, bytes, end);
+		const revision = this.revision + 1;
+		if (operation === PUT && revision <= U48_MAX && this.engine.overwrite(row, bytes, end, revision, session))
+			this.revision = revision;
+		else this.execute(session, operation, bytes, end);
 		return session;
 	}
 
@@ -200,7 +209,8 @@ export class Store extends Contents implements StateMachine {
 		this.unfinished = this.long.apply(reply, operation, bytes) ? null : reply;
 	}
 
-	private refuse(reason: number, session = 0): Reply {
+	/** @returns the reply to a command that no session keeps */
+	private replyWith(reason: number, session = 0): Reply {
 		this.answer.set(reason, this.revision);
 		this.answer.session = session;
 		return this.answer;
@@ -210,9 +220,9 @@ export class Store extends Contents implements StateMachine {
 		const session = this.sessions.register(index, this.command[NONCE_HIGH], this.command[NONCE_LOW]);
 		if (session === undefined) {
 			// Mark: no session can be evicted for a new one
-			return this.refuse(SESSION_LIMIT);
+			return this.replyWith(SESSION_LIMIT);
 		}
-		return this.refuse(DONE, session.id);
+		return this.replyWith(DONE, session.id);
 	}
 
 	/** Applies an opening (core/opening.ts), and then the command behind it as `apply` does. */
@@ -222,13 +232,14 @@ export class Store extends Contents implements StateMachine {
 		assert(operation > 0 && bytes[offset] === OPENING && this.hasOpenings, "a committed command is not understood");
 		const since = operation === REGISTER ? index : row[SESSION];
 		const session = sessions.open(index, openingHigh(bytes, offset), openingLow(bytes, offset), since);
-		if (session === undefined) return this.refuse(SESSION_EXPIRED);
-		if (operation === REGISTER) return this.refuse(DONE, session.id);
+		if (session === undefined) return this.replyWith(SESSION_EXPIRED);
+		if (operation === REGISTER) return this.replyWith(DONE, session.id);
 		const start = offset + OPENING_BYTES;
 		const request = crc32c(0, bytes, start, end - start);
 		this.openedSession = session.id;
 		this.openedIndex = index;
-		if (row[SEQUENCE] <= session.sequence) return sessions.repeat(session, row[SEQUENCE], request, this.refuse(DONE));
+		if (row[SEQUENCE] <= session.sequence)
+			return sessions.repeat(session, row[SEQUENCE], request, this.replyWith(DONE));
 		session.kept = 0;
 		session.sequence = row[SEQUENCE];
 		session.request = request;
@@ -238,91 +249,76 @@ export class Store extends Contents implements StateMachine {
 		return session;
 	}
 
-	/** @param end offset after the command, which is also where its pair ends if it has one */
-	protected execute(reply: Reply, operation: number, bytes: Uint8Array, end: number): void {
-		if (operation > COMPARE_AND_PUT && operation !== PUT_LEASED) return this.executeOther(reply, operation, bytes);
-		const keys = this.keys;
-		const row = this.command;
-		const keyOffset = row[KEY_OFFSET];
-		const keyLength = row[KEY_LENGTH];
-		// As `keys.find`, without its call.
-		const place = search(keys.order, keys.size, keys.starts, keys.bytes, bytes, keyOffset, keyLength);
-		const slot = place < 0 ? NONE : keys.sorted[place];
-		const pair = keyOffset - stringHeaderBytes(keyLength);
-		const length = end - pair;
-		if (operation === PUT && place >= 0 && keys.pairLengths[slot] === length) {
-			// The usual command needs no further check: the key is live, and its old pair was as long.
-			assert(this.revision < U48_MAX, "the last revision is reached");
-			const revision = this.revision + 1;
-			this.revision = revision;
-			reply.reason = DONE;
-			reply.revision = revision;
-			this.history.replace(slot, revision, NO_LEASE, bytes, pair, length, reply);
-			return;
+	/**
+	 * Applies a command of a session. A new command gets its case here.
+	 * @param end offset after the command, which is also where its pair ends if it has one
+	 */
+	private execute(reply: Reply, operation: number, bytes: Uint8Array, end: number): void {
+		const { command: row, engine } = this;
+		reply.set(this.checkSizes(operation), this.revision);
+		if (reply.reason !== DONE) return;
+		if (has(operation, CHANGES_MANY_KEYS)) {
+			this.long.sparesUsers = this.sessions.find(row[SESSION])?.hasOwner === true;
+			return this.applyLong(reply, operation, bytes);
 		}
-		const isLive = slot !== NONE && keys.versions[slot] > 0;
-		if (!isLive || length > this.pairBytesSafe) {
-			const reason = this.checkSizes(operation);
-			if (reason !== DONE) {
-				reply.set(reason, this.revision);
-				return;
-			}
-		}
-		let lease = NO_LEASE;
-		if (operation !== PUT) {
-			if (operation === DELETE) return this.remove(reply, isLive ? slot : NONE);
-			if (operation === PUT_LEASED) {
-				lease = this.leases.find(row[NUMBER]);
-				if (!this.takesKey(lease, reply)) return;
-			} else if ((isLive ? keys.modRevisions[slot] : 0) !== row[NUMBER]) {
-				// Mark: a comparison fails
-				this.describe(reply, CONFLICT, isLive ? slot : NONE);
-				return;
-			}
-		}
-		const hasRoom = isLive
-			? length <= keys.pairLengths[slot] || keys.used - keys.pairLengths[slot] + length <= keys.capacity
-			: keys.admits(length);
-		if (!hasRoom) {
-			// Mark: a put finds no space
-			reply.set(NO_SPACE, this.revision);
-			return;
-		}
-		const revision = this.next();
-		this.revision = revision;
-		reply.set(DONE, revision);
-		if (isLive) this.history.replace(slot, revision, lease, bytes, pair, length, reply);
-		else this.history.create(revision, lease, bytes, pair, keyLength, length, reply);
-	}
-
-	/** @returns the revision that the next change gets */
-	protected next(): number {
-		assert(this.revision < U48_MAX, "the last revision is reached");
-		return this.revision + 1;
-	}
-
-	protected executeOther(reply: Reply, operation: number, bytes: Uint8Array): void {
-		const row = this.command;
-		reply.set(DONE, this.revision);
-		this.long.sparesUsers = this.sessions.find(row[SESSION])?.hasOwner === true;
+		const key =
+			has(operation, CHANGES_KEY) && engine.get(bytes, row[KEY_OFFSET], row[KEY_LENGTH]) ? engine.found : null;
+		const pair = row[KEY_OFFSET] - stringHeaderBytes(row[KEY_LENGTH]);
 		switch (operation) {
-			case DELETE_RANGE:
-				reply.reason = this.checkSizes(operation);
-				if (reply.reason === DONE) this.applyLong(reply, operation, bytes);
+			case PUT:
+				return this.put(reply, key, NO_LEASE, bytes, pair, end - pair);
+			case PUT_LEASED: {
+				const lease = this.leases.find(row[NUMBER]);
+				reply.reason = this.checkLease(lease);
+				if (reply.reason === DONE) this.put(reply, key, lease, bytes, pair, end - pair);
+				return;
+			}
+			case COMPARE_AND_PUT:
+				if ((key?.modRevision ?? 0) === row[NUMBER]) return this.put(reply, key, NO_LEASE, bytes, pair, end - pair);
+				// Mark: a comparison fails
+				return describe(reply, CONFLICT, key);
+			case DELETE:
+				describe(reply, key === null ? KEY_NOT_FOUND : DONE, key);
+				if (key !== null) engine.remove(this.advance(reply));
 				return;
 			case COMPACT:
 				reply.reason = this.compact(row[NUMBER]);
 				return;
 			case GRANT:
-				reply.reason = row[NUMBER] === 0 || row[NUMBER] > U32_MAX ? BAD_REQUEST : DONE;
-				if (reply.reason !== DONE) return;
-				if (this.leases.grant(this.appliedIndex, row[NUMBER]) === NO_LEASE) reply.reason = LEASE_LIMIT;
-				else reply.lease = this.appliedIndex;
-				return;
+				return this.grant(reply, row[NUMBER]);
 			default:
-				assert(operation === TRANSACTION || operation === REVOKE, "an operation without its code");
-				this.applyLong(reply, operation, bytes);
+				assert(false, "a command without its case in Store.execute");
 		}
+	}
+
+	/** Gives the engine's key at hand a pair, if there is room. @param key as it is now, null if it is not live */
+	private put(reply: Reply, key: Found | null, lease: number, bytes: Uint8Array, pair: number, length: number): void {
+		const { keys } = this;
+		if (key === null ? !keys.admits(length) : keys.used - key.pairLength + length > keys.capacity) {
+			// Mark: a put finds no space
+			reply.reason = NO_SPACE;
+		} else this.engine.put(this.advance(reply), lease, bytes, pair, length, reply);
+	}
+
+	/** Begins the next revision. @returns it */
+	private advance(reply: Reply): number {
+		assert(this.revision < U48_MAX, "the last revision is reached");
+		reply.revision = ++this.revision;
+		return this.revision;
+	}
+
+	private grant(reply: Reply, seconds: number): void {
+		if (seconds === 0 || seconds > U32_MAX) reply.reason = BAD_REQUEST;
+		else if (this.leases.grant(this.appliedIndex, seconds) === NO_LEASE) reply.reason = LEASE_LIMIT;
+		else reply.lease = this.appliedIndex;
+	}
+
+	/** Forgets the history up to a revision, which can still be read. */
+	private compact(revision: number): number {
+		if (revision > this.revision) return FUTURE_REVISION;
+		if (revision <= this.history.compacted) return COMPACTED;
+		this.history.forget(revision);
+		return DONE;
 	}
 
 	/**
@@ -330,27 +326,20 @@ export class Store extends Contents implements StateMachine {
 	 * it, or an older leader has ended it.
 	 */
 	private applyOfLeader(operation: number, id: number, bytes: Uint8Array): Reply {
-		const reply = this.refuse(DONE);
-		if (operation === EXPIRE) this.applyLong(reply, operation, bytes);
-		else this.leases.note(id, this.command[SEQUENCE]);
+		const reply = this.replyWith(DONE);
+		if (operation === CHECKPOINT) this.leases.note(id, this.command[REMAINING_SECONDS]);
+		else this.applyLong(reply, operation, bytes);
 		return reply;
 	}
 
-	protected checkSizes(operation: number): number {
+	/** @returns DONE, or the reason why the key or the value of the command that was read is refused */
+	private checkSizes(operation: number): number {
+		const { strings } = COMMANDS[operation];
+		if (strings === 0 || operation === TRANSACTION) return DONE;
 		const keyLength = this.command[KEY_LENGTH];
 		if (keyLength === 0) return BAD_REQUEST;
 		if (keyLength > this.limits.keyBytes) return KEY_TOO_LARGE;
-		return operation !== DELETE && this.command[VALUE_LENGTH] > this.limits.valueBytes ? VALUE_TOO_LARGE : DONE;
-	}
-
-	private remove(reply: Reply, slot: number): void {
-		if (slot === NONE) {
-			reply.set(KEY_NOT_FOUND, this.revision);
-			return;
-		}
-		this.revision = this.next();
-		this.describe(reply, DONE, slot);
-		this.history.remove(slot, this.revision);
+		return strings > 1 && this.command[VALUE_LENGTH] > this.limits.valueBytes ? VALUE_TOO_LARGE : DONE;
 	}
 
 	// The store in a snapshot, as `StateMachine` says.
@@ -363,8 +352,11 @@ export class Store extends Contents implements StateMachine {
 		this.writer.begin(integers);
 	}
 
+	/** An engine on flash must be asked about every entry instead, and none is applied while its snapshot is written. */
 	admits(type: number, bytes: Uint8Array, offset: number, length: number): boolean {
-		return this.growth.admits(this.writer.floor, type, bytes, offset, length);
+		const operation = type === ENTRY_COMMAND ? this.reader.read(bytes, offset, length) : 0;
+		if (this.engine.hasRoom !== undefined) return this.growth.fitsEngine(operation, bytes, length);
+		return this.growth.admits(this.writer.floor, operation, bytes);
 	}
 
 	writeItems(target: Uint8Array, offset: number, limit: number): number {
@@ -387,4 +379,13 @@ export class Store extends Contents implements StateMachine {
 	get isRead(): boolean {
 		return this.stateReader.done;
 	}
+}
+
+/** Describes a key in a reply whose numbers are 0. @param key null if there is no such key */
+function describe(reply: Reply, reason: number, key: Found | null): void {
+	reply.reason = reason;
+	if (key === null) return;
+	reply.createRevision = key.createRevision;
+	reply.modRevision = key.modRevision;
+	reply.version = key.version;
 }

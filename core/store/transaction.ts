@@ -22,9 +22,9 @@ import {
 import { BAD_REQUEST, DONE, KEY_TOO_LARGE, TOO_MANY_OPERATIONS, VALUE_TOO_LARGE } from "../reasons";
 import { WORK_LOOK, type Work } from "../work";
 import { pairBytes } from "./capacity";
+import type { Found } from "./history";
 import { NO_LEASE } from "./leases";
 import type { Range } from "./range";
-import type { Found } from "./view";
 
 /** Columns of a comparison: its integers, then offset and length of its key, end and value. */
 const TARGET = 0;

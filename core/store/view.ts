@@ -1,17 +1,13 @@
-/**
- * Reads the state as it is, or as it was at an earlier revision that the history still reaches. `get`, `pairLengthOf`,
- * `look`, `seek`, `next` and `keysOfLease` are the port through which everything else reads keys. Here they read the arena,
- * and in lsm/view.ts the flash.
- */
+/** Reads the state as it is, or as it was at an earlier revision that the history still reaches. */
 import { stringHeaderBytes } from "../byte-string";
 import { copy, writeIntegers } from "../bytes";
 import { COMPACTED, DONE, FUTURE_REVISION } from "../reasons";
 import { WORK_LOOK } from "../work";
-import type { Bookmark } from "./bookmark";
-import { EVENT_CREATE, EVENT_INTEGERS, EVENT_LEASE, EVENT_MOD, EVENT_VERSION, type History } from "./history";
-import { type Keys, keyBytes, NONE, valueBytes } from "./keys";
+import type { Engine } from "./engine";
+import type { Found } from "./history";
+import { type Keys, NO_VALUE, NONE } from "./keys";
 import { NO_LEASE } from "./leases";
-import type { Range } from "./range";
+import type { Bookmark, Range } from "./range";
 
 /** Flags of a range: its items come with empty values, or only their number is wanted. */
 export const KEYS_ONLY = 1;
@@ -19,102 +15,47 @@ export const COUNT_ONLY = 2;
 
 /** Integers of an item: create revision, modification revision, version and lease. */
 export const ITEM_INTEGERS = 4;
-/** The header of an empty byte string in CBOR. */
-const EMPTY = 0x40;
-
-/** A key as it is or was. Its bytes are in `Keys.bytes` until the next read or command. */
-export class Found {
-	createRevision = 0;
-	modRevision = 0;
-	version = 0;
-	/** Id of the key's lease, 0 for none. */
-	lease = 0;
-	/** Where the CBOR byte strings of key and value stand, and their bytes. */
-	pairOffset = 0;
-	pairLength = 0;
-	keyLength = 0;
-
-	get keyOffset(): number {
-		return this.pairOffset + stringHeaderBytes(this.keyLength);
-	}
-
-	get valueLength(): number {
-		return valueBytes(this.keyLength, this.pairLength);
-	}
-
-	get valueOffset(): number {
-		return this.pairOffset + this.pairLength - this.valueLength;
-	}
-}
 
 export class View {
 	/** The result of `get`, `look` and `next`. */
-	readonly found = new Found();
+	readonly found: Found;
 	/** Results of `range`: how many keys it wrote or counted, and whether more are left. */
 	count = 0;
 	isMore = false;
-	protected readonly keys: Keys;
-	protected readonly history: History;
-	/** The places in `Keys.sorted` that `next` has left, and what `seek` was asked for. */
-	protected place = 0;
-	protected end = 0;
-	protected revision = 0;
-	protected firstEvent = NONE;
-	private lease = NO_LEASE;
-	protected bookmark: Bookmark | null = null;
-	/** The range, if it leaves keys out. */
-	protected hiding: Range | null = null;
-	private start = 0;
+	private readonly engine: Engine;
+	private readonly keys: Keys;
 	private readonly numbers = new Float64Array(ITEM_INTEGERS);
 	private readonly row = new DataView(this.numbers.buffer);
 
-	constructor(keys: Keys, history: History) {
-		this.keys = keys;
-		this.history = history;
+	constructor(engine: Engine) {
+		this.engine = engine;
+		this.keys = engine.keys;
+		this.found = engine.found;
 	}
 
 	/** @returns DONE if the state can be read at a revision, else COMPACTED or FUTURE_REVISION */
 	check(revision: number, present: number): number {
 		if (revision === 0) return DONE;
 		if (revision > present) return FUTURE_REVISION;
-		return revision < this.history.compacted ? COMPACTED : DONE;
+		return revision < this.engine.history.compacted ? COMPACTED : DONE;
 	}
 
 	/** Finds the key `bytes[offset, +length)` at a revision that `check` allows. @returns false if it does not exist */
 	get(bytes: Uint8Array, offset: number, length: number, revision: number): boolean {
-		const slot = this.keys.find(bytes, offset, length);
-		return slot !== NONE && this.look(slot, this.since(revision), revision);
-	}
-
-	/** @returns bytes of a key with its present value, 0 if it does not exist */
-	pairLengthOf(bytes: Uint8Array, offset: number, length: number): number {
-		const { keys } = this;
-		const slot = keys.find(bytes, offset, length);
-		return slot === NONE ? 0 : keys.pairLengths[slot];
-	}
-
-	/** @returns the first event after a revision, which `look` wants to know; NONE for the present state */
-	since(revision: number): number {
-		return revision === 0 ? NONE : this.history.after(revision);
+		const slot = revision === 0 ? NONE : this.keys.find(bytes, offset, length);
+		// A key that has changed since that revision has a slot.
+		if (slot === NONE) return this.engine.get(bytes, offset, length);
+		return this.look(slot, this.engine.history.after(revision), revision);
 	}
 
 	/**
 	 * Describes the key of a slot in `found`.
-	 * @param since what `since` returned for the revision
+	 * @param since the first event after the revision, or NONE
 	 * @returns false if the key does not exist at that revision
 	 */
 	look(slot: number, since: number, revision: number): boolean {
-		const { found, keys } = this;
-		if (since !== NONE && keys.modRevisions[slot] > revision) return this.lookBack(this.history.endOf(slot, since));
-		found.version = keys.versions[slot];
-		if (found.version === 0) return false;
-		found.createRevision = keys.createRevisions[slot];
-		found.modRevision = keys.modRevisions[slot];
-		found.lease = keys.leaseIds[keys.leases[slot]];
-		found.pairOffset = keys.offsets[slot];
-		found.keyLength = keyBytes(keys.bytes, found.pairOffset);
-		found.pairLength = keys.pairLengths[slot];
-		return true;
+		if (since === NONE || this.keys.modRevisions[slot] <= revision) return this.engine.look(slot);
+		return this.engine.history.lookBack(slot, since, this.found);
 	}
 
 	/**
@@ -124,58 +65,18 @@ export class View {
 	 * @param bookmark lets `next` stop when the turn's work is spent. Then it is set, and the next `seek` begins there
 	 */
 	seek(range: Range, revision: number, lease: number, bookmark: Bookmark | null = null): void {
-		const { keys } = this;
 		bookmark?.resume(range);
-		this.bookmark = bookmark;
-		this.hiding = range.hidesUsers ? range : null;
-		this.place = range.start(keys);
-		this.start = this.place;
-		this.end = range.end(keys, this.place);
-		this.revision = revision;
-		this.firstEvent = this.since(revision);
-		this.lease = lease;
+		this.engine.seek(range, revision, lease, bookmark);
 	}
 
 	/** Describes the next key in `found`. @returns false after the last one */
 	next(): boolean {
-		const { keys, lease } = this;
-		const { work } = keys;
-		while (this.place < this.end) {
-			const slot = keys.sorted[this.place];
-			if (work.left <= 0 && this.bookmark !== null && this.place > this.start) {
-				this.bookmark.set(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
-				return false;
-			}
-			work.left -= WORK_LOOK;
-			this.place++;
-			if (this.hiding?.hides(keys, slot)) continue;
-			if ((lease === NO_LEASE || keys.leases[slot] === lease) && this.look(slot, this.firstEvent, this.revision))
-				return true;
-		}
-		return false;
+		return this.engine.next();
 	}
 
 	/** @returns how many keys the lease at a place has */
 	keysOfLease(lease: number): number {
-		const { leases, size, sorted } = this.keys;
-		let count = 0;
-		this.keys.work.left -= (size * WORK_LOOK) >> 2;
-		for (let place = 0; place < size; place++) if (leases[sorted[place]] === lease) count++;
-		return count;
-	}
-
-	/** Describes what a key was before an event of the history. @returns false if it did not exist */
-	lookBack(event: number): boolean {
-		const { found, history } = this;
-		const row = event * EVENT_INTEGERS;
-		found.createRevision = history.numbers[row + EVENT_CREATE];
-		found.modRevision = history.numbers[row + EVENT_MOD];
-		found.version = history.numbers[row + EVENT_VERSION];
-		found.lease = history.numbers[row + EVENT_LEASE];
-		found.pairOffset = history.starts[event];
-		found.keyLength = keyBytes(this.keys.bytes, found.pairOffset);
-		found.pairLength = history.lengths[event];
-		return found.version > 0;
+		return this.engine.keysOfLease(lease);
 	}
 
 	/**
@@ -204,7 +105,7 @@ export class View {
 		this.seek(range, revision, NO_LEASE, bookmark);
 		let at = offset;
 		this.isMore = false;
-		while (this.next()) {
+		while (this.engine.next()) {
 			if ((flags & COUNT_ONLY) === 0) {
 				const after = most > 0 && this.count === most ? -1 : this.write(target, at, limit, (flags & KEYS_ONLY) !== 0);
 				if (after < 0) {
@@ -236,7 +137,7 @@ export class View {
 		const length = isWithoutValue ? key + 1 : found.pairLength;
 		if (at + length > limit) return -1;
 		copy(target, at, this.keys.bytes, found.pairOffset, isWithoutValue ? key : length);
-		if (isWithoutValue) target[at + key] = EMPTY;
+		if (isWithoutValue) target[at + key] = NO_VALUE;
 		return at + length;
 	}
 }

@@ -17,6 +17,7 @@ import type { OldMember } from "./old-member";
 
 const SNAPSHOT_VERSION = 1;
 const REGISTER = 1;
+const PUT = 2;
 const DELETE = 3;
 const COMPARE_AND_PUT = 4;
 const CLOSE = 5;
@@ -67,7 +68,7 @@ class OldStore {
 
 	apply(index: number, command: Item): void {
 		const [operation, id, sequence] = command.numbers;
-		if (!(operation >= REGISTER && operation <= CLOSE))
+		if (![REGISTER, PUT, DELETE, COMPARE_AND_PUT, CLOSE].includes(operation))
 			throw new Unreadable("its log has a command that de8e51d does not write");
 		if (operation === REGISTER) {
 			this.#register(index, `${id} ${sequence}`);

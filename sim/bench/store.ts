@@ -10,7 +10,8 @@ import { PRESENT, SNAPSHOTS } from "../../core/lsm/runs";
 import { BLOCK_BYTES } from "../../core/lsm/tables";
 import { Tree } from "../../core/lsm/tree";
 import { DONE } from "../../core/reasons";
-import { LsmStore } from "../../core/store/lsm/store";
+import { TreeEngine } from "../../core/store/lsm/engine";
+import { Store } from "../../core/store/store";
 import { MemoryFlash } from "../flash/memory-flash";
 import { Random } from "../random";
 import type { Meter } from "./run";
@@ -85,7 +86,7 @@ function formula(tree: Tree): number {
 export class StoreBench {
 	readonly flash = new CountingFlash(SECTORS * SECTOR_BYTES, SECTOR_BYTES);
 	readonly tree = new Tree(this.flash, 0, PROFILE_F, 1, 0);
-	private readonly store = new LsmStore(PROFILE_F, this.tree);
+	private readonly store = new Store(PROFILE_F, new TreeEngine(PROFILE_F, this.tree));
 	private readonly draw = new KeyDraw(PROFILE_F.keys);
 	private readonly command = new Command();
 	private readonly entry = new Uint8Array(128);

@@ -137,8 +137,9 @@ export class Invariants {
 
 	/** Checks that the member holds no more memory than after its boot. */
 	checkFootprint(node: SimulatedNode, member: Member): void {
-		// A node makes a reader for each snapshot that it takes in.
-		if (member.snapshots.reader !== null || member.snapshots.loader !== null) return;
+		// A node with its state in RAM makes a reader for each snapshot that it takes in.
+		const { intake, isOnFlash } = member.storage;
+		if ((!isOnFlash && intake.reader !== null) || member.snapshots.loader !== null) return;
 		const before = this.seen[node.id - 1].footprint;
 		const after = footprint(member);
 		check(after === before, `memory has grown from ${before} to ${after} fields, elements and bytes`);

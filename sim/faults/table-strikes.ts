@@ -1,6 +1,6 @@
 /** Rot in the tables of a node that keeps its keys on flash. */
 import { RUNS_MAX, SNAPSHOTS } from "../../core/lsm/runs";
-import { LsmStore } from "../../core/store/lsm/store";
+import { treeEngineOf } from "../../core/store/lsm/engine";
 import type { Random } from "../random";
 import type { SimulatedNode } from "../world/node";
 
@@ -14,8 +14,9 @@ const BLOCK_BYTES_MIN = 14;
  */
 export function drawTableByte({ replica }: SimulatedNode, random: Random, isFooter: boolean): number {
 	const member = replica?.member;
-	if (!member || !(member.machine instanceof LsmStore) || !member.journal.snapshots.isWhole) return -1;
-	const { runs, tables } = member.machine.tree;
+	const engine = treeEngineOf(member?.machine);
+	if (!member || engine === null || !member.journal.snapshots.isWhole) return -1;
+	const { runs, tables } = engine.tree;
 	const stack = SNAPSHOTS + member.journal.snapshots.newestSlot;
 	if (runs.heights[stack] === 0 || random.chance(500)) return -1;
 	const run = runs.stacks[stack * RUNS_MAX + random.below(runs.heights[stack])];

@@ -7,7 +7,7 @@ import { STARTING } from "../../core/journal/status";
 import { PROFILE_M } from "../../core/limits";
 import type { Member } from "../../core/replica/member";
 import type { Replica } from "../../core/replica/replica";
-import { LsmStore } from "../../core/store/lsm/store";
+import { treeEngineOf } from "../../core/store/lsm/engine";
 import { Store } from "../../core/store/store";
 import { WORK_ENTRY, WORK_LOOK, WORK_PER_TURN } from "../../core/work";
 import { Random } from "../random";
@@ -66,7 +66,7 @@ export function takeTurn(replica: Replica, flash: SimulatedFlash, takesTime: boo
 /** The search for the keys of a lease passes all keys in RAM in one step. Only a host has so many that it counts. */
 function passOnHost({ machine }: Member): number {
 	const keys = machine instanceof Store ? machine.keys.countMax : 0;
-	return keys > PROFILE_M.keys && !(machine instanceof LsmStore) ? keys * WORK_LOOK : 0;
+	return keys > PROFILE_M.keys && treeEngineOf(machine) === null ? keys * WORK_LOOK : 0;
 }
 
 /** Does the slices of a start one after the other: the checks of a run know no node that is half started. */

@@ -4,6 +4,7 @@
  */
 import type { Call } from "../../core/client/call";
 import {
+	COMMANDS,
 	COMPARE_AND_PUT,
 	CommandReader,
 	DELETE,
@@ -13,7 +14,6 @@ import {
 	REVOKE,
 	SEQUENCE,
 	SESSION,
-	STRINGS,
 } from "../../core/command";
 import { ENTRY_COMMAND } from "../../core/entry";
 import { OPENING } from "../../core/opening";
@@ -94,7 +94,7 @@ export class Oracle implements Listener {
 	/** @returns the users that have sent the command that was read. Two clients may have sent the same one */
 	private authorsOf(operation: number, bytes: Uint8Array): readonly User[] {
 		const { row } = this.reader;
-		const key = STRINGS[operation] === 0 ? "" : textOf(bytes, row[KEY_OFFSET], row[KEY_LENGTH]);
+		const key = COMMANDS[operation].strings === 0 ? "" : textOf(bytes, row[KEY_OFFSET], row[KEY_LENGTH]);
 		const subject = operation === REVOKE ? row[NUMBER] : key;
 		return this.authors.get([row[SESSION], row[SEQUENCE], operation, subject].join()) ?? [];
 	}

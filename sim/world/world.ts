@@ -11,7 +11,7 @@ import { LEADER } from "../../core/raft/data/role";
 import { formatNode, joiningConfiguration } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
 import type { NodePorts } from "../../core/replica/node-ports";
-import { LsmStore } from "../../core/store/lsm/store";
+import { treeEngineOf } from "../../core/store/lsm/engine";
 import { Store } from "../../core/store/store";
 import { finishStart, takeTurn } from "../flash/charges";
 import { SimulatedFlash } from "../flash/simulated-flash";
@@ -199,7 +199,7 @@ export class World {
 			if (node.build === NEXT_BUILD) teachNextLevel(node.replica);
 			const machine = node.replica.member?.machine;
 			// Every second node with an arena writes its snapshots in pieces.
-			if (machine instanceof Store && !(machine instanceof LsmStore) && node.id % 2 === 1)
+			if (machine instanceof Store && treeEngineOf(machine) === null && node.id % 2 === 1)
 				writeInPieces(machine, () => this.flips === 0);
 		} catch (error) {
 			if (node.flash.isOff || this.hasStopped(node, error)) return this.crash(node);

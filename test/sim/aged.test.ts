@@ -1,7 +1,7 @@
 /** Runs that begin with a past. */
 import assert from "node:assert/strict";
 import { PRESENT } from "../../core/lsm/runs";
-import { LsmStore } from "../../core/store/lsm/store";
+import { treeEngineOf } from "../../core/store/lsm/engine";
 import type { Store } from "../../core/store/store";
 import { commandOf } from "../../sim/options/command";
 import { drawOptions, type Overrides } from "../../sim/options/options";
@@ -19,8 +19,8 @@ function booted(seed: number, overrides: Overrides) {
 }
 
 function tombstonesOf(store: Store): number {
-	if (!(store instanceof LsmStore)) return 0;
-	const { tree } = store;
+	const tree = treeEngineOf(store)?.tree;
+	if (tree === undefined) return 0;
 	let count = 0;
 	for (let isMore = tree.seek(PRESENT, new Uint8Array(0), 0, 0); isMore; isMore = tree.merge.next())
 		if (tree.merge.top.isTombstone) count++;

@@ -10,7 +10,7 @@
  * Before a leader raises the level, every member must report that it speaks the new one. The leader asks again for
  * each raise: a node may have restarted with an older build, so an earlier report proves nothing.
  */
-import { OPENINGS_LEVEL } from "../../level";
+import { HIGHEST_LEVEL } from "../../level";
 import { QUESTION_MAX } from "./messages";
 
 /** The levels that a build speaks. */
@@ -28,7 +28,7 @@ export const MOVING_SLOTS_LEVEL = 2;
 /** This build. The no-ops, commands and configurations of core/entry.ts belong to the first level. */
 export const BUILD: Build = Object.freeze({
 	lowest: 1,
-	highest: OPENINGS_LEVEL,
+	highest: HIGHEST_LEVEL,
 	entryLevels: Object.freeze([1, 1, 1, NEVER]),
 });
 /** How many levels a build may be behind. A configuration with a level beyond that is malformed, and stops no node. */

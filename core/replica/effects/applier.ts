@@ -10,12 +10,15 @@ import type { SlicedMachine } from "../../state-machine";
 import { APPLYING, SNAPSHOTTING, WORK_ENTRY, WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work";
 import type { Requests } from "../requests";
 import type { Repairer } from "./sender";
+import type { Storage } from "./storage";
 
 /** Entries applied at once at most, however large the budget is: the history must still have their events for the watches. */
 const ENTRIES_PER_TURN = 128;
+/** The same for a state on flash, where each entry may read flash. */
+const ENTRIES_ON_FLASH = 16;
 
 /** What the applier needs of the node's snapshots (snapshots.ts). */
-export interface SnapshotProgress {
+interface SnapshotProgress {
 	/** True while a snapshot of the state is written. Then only entries are applied that the state machine admits. */
 	readonly writing: boolean;
 	/** Not null while the state is replaced by a snapshot. */
@@ -24,13 +27,25 @@ export interface SnapshotProgress {
 	takeConfiguration(bytes: Uint8Array, offset: number, length: number): void;
 }
 
+/** The parts of a member that an applier uses. */
+interface ApplierParts {
+	readonly raft: Raft;
+	readonly journal: Journal;
+	readonly machine: SlicedMachine;
+	readonly requests: Requests;
+	readonly snapshots: SnapshotProgress;
+	readonly storage: Storage;
+	readonly inbox: Uint8Array;
+	readonly work: Work;
+}
+
 export class Applier {
 	/** Entries applied since boot. */
 	entriesApplied = 0;
 	/** The work of those since the last snapshot: a boot would do it again. */
 	replayWork = 0;
 	/** True while `apply` must be careful: a snapshot or a command is under way, or the state must be marked. */
-	paused = false;
+	isCareful = false;
 	protected readonly work: Work;
 	protected readonly raft: Raft;
 	private readonly journal: Journal;
@@ -39,15 +54,16 @@ export class Applier {
 	protected readonly snapshots: SnapshotProgress;
 	/** The last entry of the log at the boot. */
 	private readonly bootIndex: number;
-	/** The node's inbox, which is free between datagrams. It takes entries from flash, and snapshots use it too. */
-	readonly scratch: Uint8Array;
-	/** An entry in it, where that stands, and the index after its last entry. */
-	private scratchIndex = 0;
-	private scratchEnd = 0;
-	private scratchAt = 0;
+	private readonly storage: Storage;
+	/** The member's inbox. It takes entries from flash. */
+	protected readonly inbox: Uint8Array;
+	/** An entry in it, the index after its last entry, and where that first one stands. */
+	private storedIndex = 0;
+	private storedEnd = 0;
+	private storedAt = 0;
 	/** True if the entry of a command that is half applied has rotted. Only a rebuild makes the state whole then. */
 	hasLostCommand = false;
-	/** The entry after which members compare their states (states.ts), 0 for none; and the state's hash then, 0 until it is taken. */
+	/** The entry after which members compare their states (state-comparison.ts), 0 for none; and the state's hash then, 0 until it is taken. */
 	markIndex = 0;
 	markHash = 0;
 	/** True while that hash is half computed. */
@@ -55,23 +71,16 @@ export class Applier {
 	/** Set before the node starts. */
 	repair!: Repairer;
 
-	constructor(
-		raft: Raft,
-		journal: Journal,
-		machine: SlicedMachine,
-		requests: Requests,
-		snapshots: SnapshotProgress,
-		inbox: Uint8Array,
-		work: Work,
-	) {
+	constructor({ inbox, journal, machine, raft, requests, snapshots, storage, work }: ApplierParts) {
 		this.work = work;
-		this.scratch = inbox;
+		this.inbox = inbox;
 		this.raft = raft;
 		this.journal = journal;
 		this.bootIndex = journal.lastIndex;
 		this.machine = machine;
 		this.requests = requests;
 		this.snapshots = snapshots;
+		this.storage = storage;
 	}
 
 	/** Applies the entries that are committed and durable, as far as the turn allows. @returns true if it applied any */
@@ -80,8 +89,10 @@ export class Applier {
 		const { left } = work;
 		if (left <= 0 || work.first !== APPLYING || work.isReading) return false;
 		// Other parts of the node have used the buffer since.
-		this.scratchEnd = 0;
-		const hasApplied = this.paused ? this.applyCarefully() : this.applyEntries(ENTRIES_PER_TURN);
+		this.storedEnd = 0;
+		let hasApplied = false;
+		if (this.storage.isOnFlash) hasApplied = this.applyOneByOne();
+		else hasApplied = this.isCareful ? this.applyCarefully() : this.applyEntries(ENTRIES_PER_TURN);
 		this.replayWork += left - work.left;
 		return hasApplied;
 	}
@@ -105,7 +116,7 @@ export class Applier {
 					end = index - 1;
 					break;
 				}
-				bytes = this.scratch;
+				bytes = this.inbox;
 			}
 			if (++slot === capacity) slot = 0;
 			const type = entryType(bytes, at);
@@ -115,7 +126,7 @@ export class Applier {
 			work.left -= WORK_ENTRY;
 			if (work.left <= 0) {
 				end = machine.unfinished ? index - 1 : index;
-				this.resume();
+				this.review();
 				if (end < index) break;
 			}
 			if (proposals.count === 0) continue;
@@ -137,11 +148,11 @@ export class Applier {
 		const at = isCached ? log.startOf(index) : this.locateStored(index);
 		this.hasLostCommand = at === ROTTEN;
 		if (at === ROTTEN) return false;
-		const bytes = isCached ? log.bytes : this.scratch;
+		const bytes = isCached ? log.bytes : this.inbox;
 		// Mark: a command goes on in a later turn
 		const reply = machine.resume?.(bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
 		if (reply === undefined || machine.unfinished) return false;
-		this.resume();
+		this.review();
 		// The other parts have waited for a whole state. They come before the next entry, which may be as long.
 		this.work.first = SNAPSHOTTING;
 		const call = raft.proposals.count === 0 ? NO_CALL : raft.callAt(index);
@@ -153,7 +164,7 @@ export class Applier {
 
 	/** True when the next turn can apply more entries. */
 	get isBehind(): boolean {
-		return this.raft.appliedIndex < this.raft.applicableIndex();
+		return !this.storage.isBlocked && this.raft.appliedIndex < this.raft.applicableIndex();
 	}
 
 	/** True until the log that the boot found is applied. Work that can wait does not delay that. */
@@ -167,14 +178,14 @@ export class Applier {
 		this.markIndex = index;
 		this.markHash = 0;
 		this.isHashing = false;
-		this.resume();
+		this.review();
 	}
 
 	/** Looks again whether `apply` must be careful. */
-	resume(): void {
+	review(): void {
 		const { machine, snapshots, work } = this;
 		work.isMidway = snapshots.loader !== null || Boolean(machine.unfinished);
-		this.paused = work.isMidway || snapshots.writing || this.awaitsMark;
+		this.isCareful = work.isMidway || snapshots.writing || this.awaitsMark;
 	}
 
 	private get awaitsMark(): boolean {
@@ -191,10 +202,18 @@ export class Applier {
 			this.isHashing = hash < 0;
 			if (hash >= 0) this.markHash = hash || 1;
 		} else this.markIndex = 0;
-		this.resume();
+		this.review();
 	}
 
-	/** As `apply`, but stops at the marked entry, and at one that must wait for the snapshot that is being written. */
+	/** Applies to a state on flash. @returns true also if an entry waits for room: the turn must then go on to its upkeep */
+	private applyOneByOne(): boolean {
+		const { work } = this;
+		let applied = 0;
+		while (applied < ENTRIES_ON_FLASH && work.left > 0 && work.first === APPLYING && this.applyCarefully()) applied++;
+		return applied > 0 || this.isBehind;
+	}
+
+	/** As `apply`, but stops at the marked entry, and at one that must wait for room or for a snapshot. */
 	protected applyCarefully(): boolean {
 		const { machine, snapshots, work } = this;
 		if (snapshots.loader !== null) return false;
@@ -203,17 +222,14 @@ export class Applier {
 		// To ask about an entry costs as much as to apply it.
 		let most = Math.min(Math.ceil(work.left / (2 * WORK_ENTRY)), ENTRIES_PER_TURN);
 		if (this.awaitsMark) most = Math.min(this.markIndex - this.raft.appliedIndex, most);
-		if (most > 0) most = this.allowed(most);
+		if (most <= 0) return false;
+		if (this.storage.isOnFlash) most = snapshots.writing ? 0 : this.admitted(1);
+		else if (snapshots.writing) most = this.admitted(most);
 		return most > 0 && this.applyEntries(most);
 	}
 
-	/** @returns how many of the next entries, `most` at most, may be applied now */
-	protected allowed(most: number): number {
-		return this.snapshots.writing ? this.admitted(most) : most;
-	}
-
 	/** @returns how many of the next entries, `most` at most, the state machine admits */
-	protected admitted(most: number): number {
+	private admitted(most: number): number {
 		const { machine } = this;
 		const { appliedIndex, log } = this.raft;
 		const last = Math.min(appliedIndex + most, this.raft.applicableIndex());
@@ -223,7 +239,7 @@ export class Applier {
 			const isCached = index + 1 >= log.firstCached;
 			const at = isCached ? log.startOf(index + 1) : this.locateStored(index + 1);
 			if (at === ROTTEN) break;
-			const bytes = isCached ? log.bytes : this.scratch;
+			const bytes = isCached ? log.bytes : this.inbox;
 			if (!machine.admits?.(entryType(bytes, at), bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at))) {
 				// Mark: an entry waits for a snapshot that is being written
 				break;
@@ -236,29 +252,25 @@ export class Applier {
 
 	/**
 	 * Reads an entry that is no longer in RAM, and those behind it as far as the buffer holds them.
-	 * @returns its offset in the scratch buffer, or ROTTEN
+	 * @returns its offset in the inbox, or ROTTEN
 	 */
 	protected locateStored(index: number): number {
-		const { journal, scratch } = this;
-		if (index < this.scratchIndex || index >= this.scratchEnd) {
+		const { journal, inbox } = this;
+		if (index < this.storedIndex || index >= this.storedEnd) {
 			// Mark: entries are applied from flash
-			const bytes = journal.read(index, scratch, 0, this.readBytes) || journal.read(index, scratch, 0, scratch.length);
+			const bytes =
+				journal.read(index, inbox, 0, this.storage.readBytes) || journal.read(index, inbox, 0, inbox.length);
 			this.work.left -= WORK_STORED_SEARCH + journal.readCount * WORK_STORED_ENTRY;
-			this.scratchIndex = index;
-			this.scratchEnd = index + journal.readCount;
-			this.scratchAt = 0;
+			this.storedIndex = index;
+			this.storedEnd = index + journal.readCount;
+			this.storedAt = 0;
 			if (bytes === 0) {
 				this.repair.lost(index);
 				return ROTTEN;
 			}
 		}
-		for (; this.scratchIndex < index; this.scratchIndex++)
-			this.scratchAt += ENTRY_HEADER_BYTES + entryLength(scratch, this.scratchAt);
-		return this.scratchAt;
-	}
-
-	/** Bytes of entries that are worth reading at once: those that a turn does not apply are read again. */
-	protected get readBytes(): number {
-		return this.scratch.length;
+		for (; this.storedIndex < index; this.storedIndex++)
+			this.storedAt += ENTRY_HEADER_BYTES + entryLength(inbox, this.storedAt);
+		return this.storedAt;
 	}
 }

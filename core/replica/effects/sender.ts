@@ -12,6 +12,7 @@ import {
 	APPEND_PREVIOUS_INDEX,
 	APPEND_REQUEST,
 	COLUMNS_MAX,
+	SNAPSHOT_HASH,
 	SNAPSHOT_OFFSET,
 	SNAPSHOT_REQUEST,
 } from "../../raft/data/messages";
@@ -24,6 +25,7 @@ import { WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work";
 import type { Outlet } from "../calls/responder";
 import { HEADER_BYTES_MAX } from "../snapshot/head";
 import type { Addresses } from "./addresses";
+import type { Storage } from "./storage";
 import { Withheld } from "./withheld";
 
 /** Offset in the buffer at which entries from flash are staged, until the length of the message's head is known. */
@@ -38,24 +40,37 @@ export interface Repairer {
 	lost(index: number): void;
 }
 
+/** The parts of a member that a sender uses. */
+interface SenderParts {
+	readonly raft: Raft;
+	readonly journal: Journal;
+	readonly addresses: Addresses;
+	readonly storage: Storage;
+	readonly work: Work;
+}
+
+/** A `message` is a place in the ring of the outbox, and a `slot` is that of a peer. */
 export class Sender {
 	/** Set before the node starts. */
 	repair!: Repairer;
-	work!: Work;
 	/** Messages sent to members since boot. */
 	messages = 0;
 	readonly withheld: Withheld;
 	private readonly addresses: Addresses;
-	protected readonly raft: Raft;
+	private readonly work: Work;
+	private readonly storage: Storage;
+	private readonly raft: Raft;
 	private readonly journal: Journal;
 	private readonly network: Network;
 	private readonly frame: Frame;
 	private readonly codec: Codec;
-	protected readonly buffer: Uint8Array;
+	private readonly buffer: Uint8Array;
 
-	constructor(raft: Raft, journal: Journal, addresses: Addresses, { buffer, codec, frame, network }: Outlet) {
+	constructor({ addresses, journal, raft, storage, work }: SenderParts, { buffer, codec, frame, network }: Outlet) {
 		this.raft = raft;
 		this.journal = journal;
+		this.storage = storage;
+		this.work = work;
 		this.network = network;
 		this.frame = frame;
 		this.codec = codec;
@@ -74,24 +89,24 @@ export class Sender {
 		let append = NO_SEND;
 		let end = 0;
 		while (outbox.count > 0) {
-			const ringSlot = raft.takeSend();
-			if (ringSlot === NO_SEND) return;
-			const kind = outbox.kind[ringSlot];
+			const message = raft.takeSend();
+			if (message === NO_SEND) return;
+			const kind = outbox.kind[message];
 			if (kind === APPEND_REQUEST) {
 				const isSame =
 					append !== NO_SEND &&
-					(!hasWitnesses || this.areOfOneKind(append, ringSlot)) &&
-					outbox.isSameAppend(append, ringSlot) &&
-					(!progress.hasPaths || this.areOfOneSize(append, ringSlot));
-				if (!isSame) end = this.writeAppend(ringSlot);
-				append = ringSlot;
+					(!hasWitnesses || this.areOfOneKind(append, message)) &&
+					outbox.isSameAppend(append, message) &&
+					(!progress.hasPaths || this.areOfOneSize(append, message));
+				if (!isSame) end = this.writeAppend(message);
+				append = message;
 			} else {
 				append = NO_SEND;
-				if (kind === SNAPSHOT_REQUEST) end = this.writeChunk(ringSlot);
-				else end = this.codec.encode(buffer, kind, outbox.row, ringSlot * COLUMNS_MAX, 0);
+				if (kind === SNAPSHOT_REQUEST) end = this.writeChunk(message);
+				else end = this.codec.encode(buffer, kind, outbox.row, message * COLUMNS_MAX, 0);
 			}
 			if (end === NO_ROOM) continue;
-			const slot = outbox.receiver[ringSlot];
+			const slot = outbox.receiver[message];
 			const length = this.frame.wrap(buffer, slot, end);
 			this.messages++;
 			network.send(addresses.addresses[slot], addresses.ports[slot], buffer, length);
@@ -118,16 +133,16 @@ export class Sender {
 		return progress.paths.bytes[outbox.receiver[one]] === progress.paths.bytes[outbox.receiver[other]];
 	}
 
-	private writeAppend(slot: number): number {
+	private writeAppend(message: number): number {
 		const { raft } = this;
 		const outbox = raft.outbox;
-		const row = slot * COLUMNS_MAX;
+		const row = message * COLUMNS_MAX;
 		const first = outbox.fields[row + APPEND_PREVIOUS_INDEX] + 1;
 		const last = outbox.fields[row + APPEND_LAST_INDEX];
 		const log = raft.log;
-		if (raft.hasWitnesses && first <= last && raft.peerKind[outbox.receiver[slot]] === WITNESS_PEER)
-			return this.writeWithheld(slot, first, last);
-		if (first <= last && first < log.firstCached) return this.writeStored(slot, first, last);
+		if (raft.hasWitnesses && first <= last && raft.peerKind[outbox.receiver[message]] === WITNESS_PEER)
+			return this.writeWithheld(message, first, last);
+		if (first <= last && first < log.firstCached) return this.writeStored(message, first, last);
 		const length = first > last ? 0 : log.rangeBytes(first, last);
 		const at = this.codec.encode(this.buffer, APPEND_REQUEST, outbox.row, row, length);
 		if (at === NO_ROOM || length === 0) return at;
@@ -135,15 +150,15 @@ export class Sender {
 	}
 
 	/** Writes an append for a witness: entries from RAM or flash, without the commands. */
-	private writeWithheld(slot: number, first: number, last: number): number {
+	private writeWithheld(message: number, first: number, last: number): number {
 		const { buffer } = this;
 		const { log, outbox } = this.raft;
 		let read = 0;
-		if (first < log.firstCached) read = this.readStored(slot, first, last);
+		if (first < log.firstCached) read = this.readStored(message, first, last);
 		else read = log.copyRange(first, last, buffer, STAGING_OFFSET);
 		if (read === 0) return NO_ROOM;
 		const length = this.withheld.withholdEntries(buffer, STAGING_OFFSET, STAGING_OFFSET + read, last - first + 1);
-		const at = this.codec.encode(buffer, APPEND_REQUEST, outbox.row, slot * COLUMNS_MAX, length);
+		const at = this.codec.encode(buffer, APPEND_REQUEST, outbox.row, message * COLUMNS_MAX, length);
 		copy(buffer, at, buffer, STAGING_OFFSET, length);
 		return at + length;
 	}
@@ -153,13 +168,13 @@ export class Sender {
 	 * @returns bytes of the whole entries that fit a datagram to the receiver, or of the first entry if none does; 0 if the
 	 * first has rotted
 	 */
-	private readStored(slot: number, first: number, last: number): number {
+	private readStored(message: number, first: number, last: number): number {
 		const { buffer } = this;
 		const { outbox, progress } = this.raft;
 		const read = this.journal.read(first, buffer, STAGING_OFFSET, STAGING_LIMIT);
 		this.work.left -= WORK_STORED_SEARCH + this.journal.readCount * 2 * WORK_STORED_ENTRY;
 		if (read === 0) this.repair.lost(first);
-		const limit = progress.paths.bytes[outbox.receiver[slot]];
+		const limit = progress.paths.bytes[outbox.receiver[message]];
 		let length = 0;
 		for (let index = first; index <= last && length < read; index++) {
 			const end = length + ENTRY_HEADER_BYTES + entryLength(buffer, STAGING_OFFSET + length);
@@ -169,40 +184,36 @@ export class Sender {
 		return length;
 	}
 
-	private writeStored(slot: number, first: number, last: number): number {
+	private writeStored(message: number, first: number, last: number): number {
 		const buffer = this.buffer;
-		const length = this.readStored(slot, first, last);
+		const length = this.readStored(message, first, last);
 		if (length === 0) return NO_ROOM;
 		const outbox = this.raft.outbox;
-		const at = this.codec.encode(buffer, APPEND_REQUEST, outbox.row, slot * COLUMNS_MAX, length);
+		const at = this.codec.encode(buffer, APPEND_REQUEST, outbox.row, message * COLUMNS_MAX, length);
 		copy(buffer, at, buffer, STAGING_OFFSET, length);
 		return at + length;
 	}
 
-	private writeChunk(slot: number): number {
+	private writeChunk(message: number): number {
 		// The next snapshot replaces one that has rotted.
 		if (!this.journal.snapshots.isWhole) return NO_ROOM;
 		const outbox = this.raft.outbox;
-		const length = outbox.chunkLength[slot];
-		const row = slot * COLUMNS_MAX;
+		const length = outbox.chunkLength[message];
+		const row = message * COLUMNS_MAX;
 		const at = this.codec.encode(this.buffer, SNAPSHOT_REQUEST, outbox.row, row, length);
 		if (at === NO_ROOM) return NO_ROOM;
-		if (this.raft.peerKind[outbox.receiver[slot]] === WITNESS_PEER) {
+		const slot = outbox.receiver[message];
+		const offset = outbox.fields[row + SNAPSHOT_OFFSET];
+		if (this.raft.peerKind[slot] === WITNESS_PEER) {
 			this.withheld.readSnapshot(this.buffer, WITHHELD_OFFSET);
-			copy(this.buffer, at, this.buffer, WITHHELD_OFFSET + outbox.fields[row + SNAPSHOT_OFFSET], length);
+			copy(this.buffer, at, this.buffer, WITHHELD_OFFSET + offset, length);
 			return at + length;
 		}
-		const read = this.readChunk(slot, at, length);
+		const read = this.storage.readChunk(offset, this.buffer, at, length, slot, outbox.fields[row + SNAPSHOT_HASH]);
 		if (read === length || read < 0) return read < 0 ? NO_ROOM : at + length;
 		// Mark: a chunk is shorter than planned, because the turn's work is spent
 		const start = this.codec.encode(this.buffer, SNAPSHOT_REQUEST, outbox.row, row, read);
 		copy(this.buffer, start, this.buffer, at, read);
 		return start + read;
-	}
-
-	/** Reads the chunk that a message of the outbox names to `buffer[at, +length)`. @returns how much of it, or -1 */
-	protected readChunk(slot: number, at: number, length: number): number {
-		const offset = this.raft.outbox.fields[slot * COLUMNS_MAX + SNAPSHOT_OFFSET];
-		return this.journal.readSnapshot(offset, this.buffer, at, length) === length ? length : -1;
 	}
 }

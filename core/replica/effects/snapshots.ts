@@ -8,8 +8,7 @@ import { copy, crc32c } from "../../bytes";
 import { Configuration, NOBODY } from "../../configuration";
 import { ENTRY_HEADER_BYTES } from "../../entry";
 import type { Journal } from "../../journal/journal";
-import { hasLevel } from "../../level";
-import type { Limits } from "../../limits";
+import { levelOf } from "../../level";
 import { MOVING_SLOTS_LEVEL } from "../../raft/data/levels";
 import type { Message } from "../../raft/data/messages";
 import { STORAGE_RESERVE_BYTES } from "../../raft/data/proposals";
@@ -18,16 +17,16 @@ import { holdsSnapshot } from "../../raft/rules/pace";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import type { StateMachine } from "../../state-machine";
 import { ConfigurationCodec } from "../../wire/configuration";
-import { REPLAY_TURNS_MAX, WORK_SNAPSHOT_BYTE, type Work } from "../../work";
+import { WORK_SNAPSHOT_BYTE, type Work } from "../../work";
 import { isStateWithheld } from "../snapshot/head";
-import { readArrived, understood } from "../snapshot/incoming-check";
+import { understood } from "../snapshot/intake";
 import { isOfLaterBuild } from "../snapshot/level-check";
-import { readConfiguration } from "../snapshot/load";
+import { readConfiguration, StateLoader } from "../snapshot/load";
 import { SnapshotReader } from "../snapshot/reader";
-import { StateLoader } from "../snapshot/state-loader";
 import { SnapshotWriter } from "../snapshot/writer";
 import type { Applier } from "./applier";
 import type { Sender } from "./sender";
+import type { Storage } from "./storage";
 import type { Writer } from "./writer";
 
 /** Slices of an own snapshot in one turn, if its work lasts. */
@@ -36,8 +35,11 @@ const SLICES_PER_TURN = 3;
 const NOTHING = -1;
 
 /** The parts of a member that a snapshot reads or replaces. */
-export interface SnapshotParts {
+interface SnapshotParts {
 	readonly raft: Raft;
+	readonly journal: Journal;
+	readonly storage: Storage;
+	readonly inbox: Uint8Array;
 	readonly machine: StateMachine;
 	readonly sender: Sender;
 	readonly writer: Writer;
@@ -53,11 +55,10 @@ export class Snapshots {
 	/** Own snapshots taken, and leaders' snapshots installed, since boot. */
 	taken = 0;
 	installed = 0;
-	protected readonly member: SnapshotParts;
-	protected readonly journal: Journal;
-	/** A snapshot is due when the entries behind the last one took the work of more turns. */
-	protected readonly replayTurnsMax: number = REPLAY_TURNS_MAX;
-	private readonly limits: Limits;
+	private readonly member: SnapshotParts;
+	private readonly journal: Journal;
+	private readonly storage: Storage;
+	private readonly replayTurnsMax: number;
 	/** Free bytes of the journal that the largest proposal needs. */
 	private readonly roomWanted: number;
 	/** A snapshot is due when the log has more runs of terms. It is half of the limit: the rest is for new leaders. */
@@ -81,21 +82,21 @@ export class Snapshots {
 	waiting = false;
 	private index = 0;
 	private term = 0;
-	/** Index of the incoming snapshot, or NOTHING (a blank node may get one of index 0); its bytes so far, and their CRC-32C. */
+	/** Index of the incoming snapshot, or NOTHING (a blank node may get one of index 0); its term, and its bytes so far. */
 	private receivingIndex = NOTHING;
 	private receivingTerm = 0;
-	protected received = 0;
-	protected incomingCrc = 0;
-	/** Verifies the incoming snapshot; null if none comes in, or if its bytes are no snapshot. */
-	reader: SnapshotReader | null = null;
+	private received = 0;
 	/** Not null while the state is replaced. */
 	loader: StateLoader | null = null;
 
 	/** @param configuration the one in the snapshot that the node starts from */
-	constructor(member: SnapshotParts, journal: Journal, limits: Limits, configuration: Configuration) {
+	constructor(member: SnapshotParts, configuration: Configuration) {
+		const { journal, raft, storage } = member;
+		const { limits } = raft;
 		this.member = member;
 		this.journal = journal;
-		this.limits = limits;
+		this.storage = storage;
+		this.replayTurnsMax = storage.replayTurnsMax;
 		this.roomWanted = STORAGE_RESERVE_BYTES + ENTRY_HEADER_BYTES + limits.commandBytes;
 		this.termRunsMost = limits.termRuns >> 1;
 		this.writer = new SnapshotWriter(member.machine, limits, journal.isWitness);
@@ -119,7 +120,7 @@ export class Snapshots {
 
 	/** Only an applied level counts: a board may return to its old image until the raise is committed. */
 	private followLevel(): void {
-		if (hasLevel(this.configuration, 0, MOVING_SLOTS_LEVEL)) this.journal.allowMoves();
+		if (levelOf(this.configuration, 0) >= MOVING_SLOTS_LEVEL) this.journal.allowMoves();
 	}
 
 	/**
@@ -132,8 +133,7 @@ export class Snapshots {
 			if (!this.opening) return this.open();
 			if (!this.begin()) return;
 		}
-		const { applier, work } = this.member;
-		const slice = applier.scratch;
+		const { inbox: slice, work } = this.member;
 		for (let slices = 0; slices < SLICES_PER_TURN && !this.writer.done; slices++) {
 			const length = this.writer.next(slice, 0, slice.length);
 			assert(this.journal.writeSnapshot(slice, 0, length) === length, "a snapshot is longer than its erased sectors");
@@ -149,7 +149,7 @@ export class Snapshots {
 	 * waits for a member that catches up (core/raft/rules/pace.ts).
 	 */
 	isDue(): boolean {
-		const { applier, comparison, raft, work } = this.member;
+		const { applier, raft, work } = this.member;
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
 		const behind = raft.appliedIndex - raft.snapshot.index;
@@ -159,22 +159,28 @@ export class Snapshots {
 		const hasManyTerms = raft.log.terms.count > this.termRunsMost;
 		// Slots that stay in one place would wear out from so many snapshots.
 		const delaysBoot = applier.replayWork > this.replayTurnsMax * work.perTurn && this.journal.slotsMove;
-		const isWanted = isCrowded || delaysBoot || behind >= this.limits.snapshotEvery;
-		if (!isFull && !hasManyTerms && (!isWanted || applier.isReplaying)) {
-			// The usual case.
-			this.waiting = false;
-			return false;
+		const isWanted = isCrowded || delaysBoot || behind >= raft.limits.snapshotEvery;
+		this.waiting = false;
+		if (isFull || hasManyTerms || (isWanted && !applier.isReplaying)) {
+			// If nothing was applied since the last snapshot, one more frees the entries that the log keeps for the older one.
+			// Without it, a log full of uncommitted entries could never take the entry that commits them.
+			const due = behind > 0 || (isCrowded && this.journal.olderSnapshotHoldsLog);
+			if (due && this.mayOpen(hasManyTerms)) return true;
 		}
-		// Nothing was applied since the last snapshot. One more frees the entries that the log keeps for the older one.
-		// Without it, a log full of uncommitted entries could never take the entry that commits them.
-		const due = behind > 0 || (isCrowded && this.journal.olderSnapshotHoldsLog);
-		// A state that may be wrong must not overwrite the snapshots on flash.
-		this.waiting =
-			due && (isReceivingSnapshot(raft) || comparison.isInDoubt() || (!hasManyTerms && holdsSnapshot(raft)));
-		return due && !this.waiting;
+		if (!this.storage.wantsSnapshot) return false;
+		// Mark: a snapshot is taken to free sectors of the LSM tree
+		return this.mayOpen(this.storage.isExhausted);
 	}
 
-	protected open(): void {
+	/** @param isUrgent true if it waits for no member @returns false if the snapshot that is due must wait */
+	private mayOpen(isUrgent: boolean): boolean {
+		const { comparison, raft } = this.member;
+		// A state that may be wrong must not overwrite the snapshots on flash.
+		this.waiting = isReceivingSnapshot(raft) || comparison.isInDoubt() || (!isUrgent && holdsSnapshot(raft));
+		return !this.waiting;
+	}
+
+	private open(): void {
 		const { raft } = this.member;
 		// Only one slot is free. An incoming snapshot whose sender went silent must start again from its first byte.
 		if (raft.incoming.sender !== NOBODY) {
@@ -188,22 +194,23 @@ export class Snapshots {
 	}
 
 	/** Begins to write the present state if all sectors are erased. @returns false if not */
-	protected begin(): boolean {
+	private begin(): boolean {
 		const { applier, hello, raft } = this.member;
 		const bytesMax = this.writer.bytesMax();
-		if (!this.journal.reserveSnapshot(bytesMax)) return false;
+		if (!this.storage.mayBeginSnapshot || !this.journal.reserveSnapshot(bytesMax)) return false;
 		this.index = raft.appliedIndex;
 		this.term = raft.log.termAt(this.index);
 		this.opening = false;
 		this.writing = true;
 		applier.replayWork = 0;
-		applier.resume();
+		applier.review();
 		this.writer.first = hello.first;
 		this.writer.begin(this.term, this.configuration, 0, this.configurationLength);
 		this.journal.beginSnapshot(this.index, this.term);
 		// All its sectors are erased, so this finds room for every slice and erases nothing.
 		this.journal.reserveSnapshot(bytesMax);
 		this.journal.snapshots.prepare();
+		this.storage.beginSnapshot();
 		return true;
 	}
 
@@ -219,17 +226,17 @@ export class Snapshots {
 		}
 		this.taken++;
 		raft.snapshotTaken(this.index, this.term, size, this.writer.hash);
-		this.nameWithheld();
+		this.announce();
 		raft.compacted(Math.min(this.journal.firstIndex - 1, this.index));
 		// Forget the old terms, because this snapshot was taken for that. A member that is behind it gets the snapshot, even
 		// if the journal still has its entries.
 		if (raft.log.terms.count > this.termRunsMost) raft.compacted(this.index);
 	}
 
-	/** Notes size and hash of what a witness gets of the journal's new snapshot. */
-	nameWithheld(): void {
-		const { applier, raft, sender } = this.member;
-		const bytes = applier.scratch;
+	/** Tells consensus what peers and witnesses get of the journal's new snapshot. @param hash as for `followSnapshot` */
+	announce(hash?: number): void {
+		const { inbox: bytes, raft, sender } = this.member;
+		this.storage.followSnapshot(hash);
 		const size = sender.withheld.readSnapshot(bytes, 0);
 		raft.nameWithheldSnapshot(size, crc32c(0, bytes, 0, size));
 	}
@@ -237,7 +244,7 @@ export class Snapshots {
 	private stop(): void {
 		this.opening = false;
 		this.writing = false;
-		this.member.applier.resume();
+		this.member.applier.review();
 	}
 
 	/** Begins a snapshot although none is due. The next turns write it. */
@@ -253,7 +260,7 @@ export class Snapshots {
 	 * @returns false when the snapshot on flash is damaged
 	 */
 	rebuild(): boolean {
-		const { journal, limits, member } = this;
+		const { journal, member } = this;
 		if (this.loader !== null) return true;
 		if (this.writing || this.opening) {
 			// It is of the state that is wrong.
@@ -263,21 +270,21 @@ export class Snapshots {
 		if (!journal.verifySnapshot()) return false;
 		// The state machine reads one snapshot at a time.
 		this.forgetIncoming();
-		this.loader = new StateLoader(journal, new SnapshotReader(member.machine, limits), member.work, false);
+		this.loader = new StateLoader(journal, new SnapshotReader(member.machine, member.raft.limits), member.work, false);
 		this.load();
 		return true;
 	}
 
 	/** Goes on to replace the state, as far as the turn allows. */
 	load(): void {
-		const { applier, raft, requests, work } = this.member;
+		const { applier, inbox, raft, requests, work } = this.member;
 		const { journal, loader } = this;
 		if (loader === null) return;
 		const { reader } = loader;
 		applier.replayWork = 0;
-		if (!loader.read(applier.scratch) || (reader.done && !loader.isVerifying)) this.loader = null;
+		if (!loader.read(inbox) || (reader.done && !loader.isVerifying)) this.loader = null;
 		else if (reader.done) {
-			const configuration = new Configuration(this.limits.members);
+			const configuration = new Configuration(raft.limits.members);
 			readConfiguration(reader, configuration);
 			this.encode(configuration);
 			requests.forgetState(raft.appliedIndex);
@@ -285,16 +292,16 @@ export class Snapshots {
 			this.loader = new StateLoader(journal, reader, work, true);
 			return this.load();
 		}
-		applier.resume();
+		applier.review();
 	}
 
 	private forgetIncoming(): void {
 		this.receivingIndex = NOTHING;
-		this.reader = null;
+		this.storage.intake.abandon();
 	}
 
 	/** Drops the incoming snapshot: the sender begins again. */
-	protected refuse(): void {
+	private refuse(): void {
 		this.forgetIncoming();
 		// The node may have begun a snapshot of its own since.
 		if (!this.opening && !this.writing) this.journal.abandonSnapshot();
@@ -305,6 +312,7 @@ export class Snapshots {
 	takeChunk(message: Message): void {
 		const { raft } = this.member;
 		const { incoming } = raft;
+		const { intake } = this.storage;
 		if (this.loader !== null) return this.refuse();
 		if (incoming.offset === 0) {
 			if (isStateWithheld(message.bytes, incoming.chunkOffset, incoming.chunkLength) !== raft.isWitness) {
@@ -312,40 +320,18 @@ export class Snapshots {
 				raft.countNonsense(message);
 				return raft.snapshotRefused();
 			}
-			if (!this.hasRoom(incoming.size)) return raft.snapshotRefused();
+			if (!intake.makeRoom(incoming.size)) return raft.snapshotRefused();
 			this.beginIncoming(incoming.index, incoming.term);
+			intake.begin();
 		}
-		this.storeChunk(message);
-	}
-
-	protected hasRoom(bytes: number): boolean {
-		return bytes <= this.journal.snapshotCapacity;
-	}
-
-	protected storeChunk(message: Message): void {
-		const { raft } = this.member;
-		const { incoming } = raft;
-		const offset = incoming.chunkOffset;
 		if (this.receivingIndex === NOTHING) return this.refuse();
-		if (incoming.offset === 0) {
-			this.reader = new SnapshotReader(this.member.machine, this.limits, this.journal.isWitness);
-			this.reader.begin(false);
-		}
-		let length = this.journal.writeSnapshot(message.bytes, offset, incoming.chunkLength);
-		// Erase the slot's next sector now, at most one a turn. The node asks again for the bytes that do not fit.
-		if (length < incoming.chunkLength) {
-			// Mark: a chunk arrives before its sector is erased
-			this.journal.prepare();
-			length += this.journal.writeSnapshot(message.bytes, offset + length, incoming.chunkLength - length);
-		}
-		this.incomingCrc = crc32c(this.incomingCrc, message.bytes, offset, length);
-		this.received += length;
-		const isLast = incoming.offset + length === incoming.size;
-		const { journal, reader } = this;
-		if (reader !== null && !readArrived(journal, reader, this.member.applier.scratch, this.received, isLast))
-			this.reader = null;
-		if (!isLast) return raft.snapshotStored(incoming.offset + length);
-		this.install(incoming.size, incoming.hash);
+		const { chunkLength, chunkOffset, offset, size } = incoming;
+		const taken = intake.take(message.bytes, chunkOffset, chunkLength, offset + chunkLength === size);
+		if (taken < 0) return this.refuse();
+		this.received = offset + taken;
+		if (this.received < size) raft.snapshotStored(this.received);
+		else if (intake.finish(incoming.hash)) this.install(incoming.hash);
+		else this.refuse();
 	}
 
 	/** Begins to write an incoming snapshot, unless its first chunk came again because no sector was erased. */
@@ -359,19 +345,17 @@ export class Snapshots {
 		this.receivingIndex = index;
 		this.receivingTerm = term;
 		this.received = 0;
-		this.incomingCrc = 0;
 	}
 
-	/** Installs the incoming snapshot, whose last byte has come. @param size of the slot's stream, with its `hash` */
-	protected install(size: number, hash: number): void {
-		const { applier, hello, raft, requests, work, writer } = this.member;
-		const { reader } = this;
+	/** Installs the incoming snapshot, whose last byte has come. @param streamHash as the sender has named it */
+	private install(streamHash: number): void {
+		const { applier, hello, inbox: window, raft, requests, work, writer } = this.member;
+		const { hash, reader, size } = this.storage.intake;
 		this.forgetIncoming();
-		const window = applier.scratch;
-		if (this.incomingCrc !== hash || !this.journal.verifyBegunSnapshot(this.incomingCrc, window)) return this.refuse();
+		if (!this.journal.verifyBegunSnapshot(hash, window)) return this.refuse();
 		// The bytes are right, but the snapshot may be of a later build. Then the node stops, and keeps the state that it has.
 		const length = this.journal.readBegunSnapshot(0, window);
-		const isNewer = isOfLaterBuild(window, 0, length, this.limits, raft.build);
+		const isNewer = isOfLaterBuild(window, 0, length, raft.limits, raft.build);
 		assert(!isNewer, "a snapshot is of a level that this build does not speak");
 		const configuration = reader === null ? null : understood(reader, raft, hello.first);
 		if (reader === null || configuration === null) {
@@ -390,7 +374,7 @@ export class Snapshots {
 		// The marked state is gone.
 		applier.mark(0);
 		raft.snapshotInstalled(configuration);
-		this.nameWithheld();
+		this.announce(streamHash);
 		raft.compacted(Math.min(this.journal.firstIndex - 1, raft.incoming.index));
 		// Tell consensus the free room now. `upkeep` would do it only after a write, and a full log takes no write.
 		raft.setStorageBytes(this.journal.roomBytes);

@@ -23,7 +23,7 @@ export class WitnessApplier extends Applier {
 				break;
 			}
 			if (work.left <= 0) end = index;
-			const bytes = isCached ? log.bytes : this.scratch;
+			const bytes = isCached ? log.bytes : this.inbox;
 			const type = entryType(bytes, at);
 			assert(type < types, "a committed entry of an unknown type");
 			if (type !== ENTRY_CONFIGURATION) continue;

@@ -4,15 +4,14 @@
  */
 import { compare, copy, readArray } from "../../bytes";
 import {
+	CHANGES_KEY,
 	CLOSE,
-	COMPARE_AND_PUT,
-	DELETE,
 	DELETE_RANGE,
 	GRANT,
+	has,
 	KEY_LENGTH,
 	KEY_OFFSET,
 	NUMBER,
-	PUT,
 	PUT_LEASED,
 	REGISTER,
 	REVOKE,
@@ -184,10 +183,6 @@ export class Guard {
 			case PUT_LEASED:
 				// With a foreign key in its lease, a holder could no longer keep the lease alive.
 				return this.mayChange(row[KEY_OFFSET], row[KEY_LENGTH], 0, 0) && this.ownsLease(row[NUMBER]);
-			case PUT:
-			case COMPARE_AND_PUT:
-			case DELETE:
-				return this.mayChange(row[KEY_OFFSET], row[KEY_LENGTH], 0, 0);
 			case DELETE_RANGE: {
 				const end = this.endLength(row[VALUE_OFFSET], row[VALUE_LENGTH]);
 				return this.mayChange(row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], end);
@@ -197,7 +192,7 @@ export class Guard {
 			case TRANSACTION:
 				return this.allowsProgram(row[KEY_OFFSET], row[KEY_OFFSET] + row[KEY_LENGTH]);
 			default:
-				return false;
+				return has(operation, CHANGES_KEY) && this.mayChange(row[KEY_OFFSET], row[KEY_LENGTH], 0, 0);
 		}
 	}
 

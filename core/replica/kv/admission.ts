@@ -7,9 +7,12 @@
  *   an order   to this node waits for such a confirmation too
  */
 import {
+	CHANGES_MANY_KEYS,
+	COMMANDS,
 	COMPARE_AND_PUT,
 	DELETE,
 	DELETE_RANGE,
+	has,
 	KEY_LENGTH,
 	KEY_OFFSET,
 	NUMBER,
@@ -17,7 +20,6 @@ import {
 	REGISTER,
 	REVOKE,
 	SESSION,
-	STRINGS,
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
@@ -214,7 +216,7 @@ export class Admission {
 		if (row[0] === REGISTER) return DONE;
 		if (bytes[this.answers.request.offset] === OPENING) return this.screenKeys(bytes, this.visitors.user, true);
 		// The store refuses a command of an unknown session, unless the entry that opens it is still in the log.
-		const session = this.isGuest || row[0] >= DELETE_RANGE ? store.sessions.find(row[SESSION]) : undefined;
+		const session = this.isGuest || has(row[0], CHANGES_MANY_KEYS) ? store.sessions.find(row[SESSION]) : undefined;
 		const mayOpen = row[SESSION] > store.appliedIndex && !this.hasApplied(row[SESSION]);
 		if (this.isGuest) {
 			if (session !== undefined && !this.isOwn(session.nonceHigh)) return FORBIDDEN;
@@ -240,7 +242,7 @@ export class Admission {
 		const operation = row[0];
 		if (operation === TRANSACTION) return this.screenProgram(bytes, user, sparesUsers);
 		if (operation === REVOKE) return this.isLeaseSettled(row[NUMBER], user) ? DONE : BUSY;
-		if (STRINGS[operation] === 0) return DONE;
+		if (COMMANDS[operation].strings === 0) return DONE;
 		if (operation === DELETE_RANGE && row[VALUE_LENGTH] > 0) {
 			range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
 			return sparesUsers ? DONE : this.screenRange();

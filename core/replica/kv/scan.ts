@@ -1,6 +1,6 @@
 /** What the read of a range keeps from one turn to the next. A node has one such read under way (read-queue.ts). */
 import { type Limits, PROFILE_M } from "../../limits";
-import { Bookmark } from "../../store/bookmark";
+import { Bookmark } from "../../store/range";
 import { PAGE_BYTES } from "../calls/responder";
 
 export class Scan {

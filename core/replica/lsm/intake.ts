@@ -3,25 +3,24 @@
  * tree, beside the node's present state. Everything before them goes to the slot, and at the end the run's manifest.
  */
 import { copy, crc32c } from "../../bytes";
-import type { Journal } from "../../journal/journal";
-import type { Limits } from "../../limits";
 import { keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
 import { LAST_LEVEL, NO_RUN, SNAPSHOTS } from "../../lsm/runs";
-import { beginLastItem, endLastItem, type KeySink } from "../../store/lsm/snapshot";
-import type { LsmStore } from "../../store/lsm/store";
+import type { Tree } from "../../lsm/tree";
+import { beginLastItem, endLastItem } from "../../store/lsm/last-item";
 import { Totals } from "../../store/lsm/totals";
 import { storeItemBytes } from "../../store/snapshot";
+import type { KeySink } from "../../store/snapshot-reader";
+import type { Member } from "../member";
 import { HEADER_BYTES_MAX } from "../snapshot/head";
+import type { Intake } from "../snapshot/intake";
 import { SnapshotReader } from "../snapshot/reader";
 
-export class Intake implements KeySink {
-	/** Bytes that went to the slot, and their CRC-32C. */
+export class TreeIntake implements Intake, KeySink {
 	size = 0;
 	hash = 0;
-	/** Checks the stream, and has its hash. */
 	readonly reader: SnapshotReader;
-	private readonly journal: Journal;
-	private readonly store: LsmStore;
+	private readonly member: Member;
+	private readonly tree: Tree;
 	private readonly totals: Totals;
 	/** The run that is being written; NO_RUN while no snapshot comes in. */
 	private run = NO_RUN;
@@ -31,28 +30,36 @@ export class Intake implements KeySink {
 	/** Offset in the window of the first key that the reader has taken from it. */
 	private firstKey = 0;
 
-	constructor(journal: Journal, store: LsmStore, limits: Limits) {
-		this.journal = journal;
-		this.store = store;
+	constructor(member: Member, tree: Tree) {
+		const { limits } = member.raft;
+		this.member = member;
+		this.tree = tree;
 		this.totals = new Totals(limits);
-		this.reader = new SnapshotReader(store, limits);
+		this.reader = new SnapshotReader(member.machine, limits);
 		this.window = new Uint8Array(Math.max(HEADER_BYTES_MAX, storeItemBytes(limits)));
 	}
 
-	get isActive(): boolean {
-		return this.run !== NO_RUN;
+	makeRoom(bytes: number): boolean {
+		const { member, tree } = this;
+		// The rest of a command may need the tree.
+		if (member.store.unfinished !== null) return false;
+		this.abandon();
+		// The older slot's runs are not counted: the next own snapshot frees them.
+		if (tree.makeRoom(Math.min(tree.tablesFor(bytes), tree.stateTablesMax) + 1)) return true;
+		// The next turns make room, and the leader sends the first chunk again.
+		member.snapshots.waiting = true;
+		return false;
 	}
 
-	/** Begins a stream. No other is active, the journal has begun its snapshot, and the tree has room. */
 	begin(): void {
-		const { lsmReader, tree } = this.store;
-		const { snapshots } = this.journal;
+		const { member, tree } = this;
+		const { snapshots } = member.journal;
 		// No start can ask for the runs of the slot's old snapshot once its header is erased.
 		if (!snapshots.reserve(1)) snapshots.prepare();
 		tree.runs.clear(SNAPSHOTS + snapshots.writing);
 		this.run = tree.runs.open(LAST_LEVEL);
 		tree.isLent = true;
-		lsmReader.sink = this;
+		member.store.stateReader.sink = this;
 		this.reader.begin(false);
 		this.totals.clear();
 		this.filled = 0;
@@ -60,20 +67,20 @@ export class Intake implements KeySink {
 		this.hash = 0;
 	}
 
-	/** Gives up the stream, if there is one, and frees its tables. */
+	/** It also frees the tables of the stream. */
 	abandon(): void {
-		if (!this.isActive) return;
-		const { lsmReader, tree } = this.store;
+		if (this.run === NO_RUN) return;
+		const { member, tree } = this;
 		tree.writer.abandon();
 		tree.runs.release(this.run);
 		this.run = NO_RUN;
 		tree.isLent = false;
-		lsmReader.sink = null;
+		member.store.stateReader.sink = null;
 	}
 
-	/** Takes the next bytes. @returns false if they are no snapshot for this node, or cannot be written */
-	take(bytes: Uint8Array, offset: number, length: number, isLast: boolean): boolean {
+	take(bytes: Uint8Array, offset: number, length: number, isLast: boolean): number {
 		const { window } = this;
+		if (this.run === NO_RUN) return -1;
 		let at = offset;
 		do {
 			const part = Math.min(offset + length - at, window.length - this.filled);
@@ -81,18 +88,18 @@ export class Intake implements KeySink {
 			this.filled += part;
 			at += part;
 			const ends = isLast && at === offset + length;
-			if (!ends && this.filled < window.length) return true;
+			if (!ends && this.filled < window.length) break;
 			this.firstKey = window.length;
 			const taken = this.reader.take(window, 0, this.filled, ends);
-			if (taken < 0 || !this.toSlot(window, Math.min(taken, this.firstKey))) return false;
+			if (taken < 0 || !this.toSlot(window, Math.min(taken, this.firstKey))) return -1;
 			this.filled -= taken;
 			copy(window, 0, window, taken, this.filled);
 		} while (at < offset + length);
-		return true;
+		return length;
 	}
 
 	takeKey(numbers: Float64Array, lease: number, bytes: Uint8Array, start: number, end: number): boolean {
-		const { runs, writer } = this.store.tree;
+		const { runs, writer } = this.tree;
 		const key = numbers[RECORD_INTEGERS];
 		const keyLength = numbers[RECORD_INTEGERS + 1];
 		const pair = key - keyHeadBytes(keyLength);
@@ -104,7 +111,7 @@ export class Intake implements KeySink {
 	}
 
 	private toSlot(bytes: Uint8Array, length: number): boolean {
-		const { journal } = this;
+		const { journal } = this.member;
 		if (this.size + length > journal.snapshotCapacity) return false;
 		for (let at = journal.writeSnapshot(bytes, 0, length); at < length; ) {
 			journal.snapshots.prepare();
@@ -115,17 +122,13 @@ export class Intake implements KeySink {
 		return true;
 	}
 
-	/**
-	 * Ends a stream whose last byte was taken: the slot's stack gets the run, and the slot gets the manifest.
-	 * @param window a buffer of DATAGRAM_BYTES
-	 * @returns false if that cannot be written
-	 */
-	finish(window: Uint8Array): boolean {
+	/** The slot's stack gets the run, and the slot gets the manifest. */
+	finish(hash: number): boolean {
 		const { run, totals } = this;
-		const { lsmReader, tree } = this.store;
-		const { runs, writer } = tree;
-		const stack = SNAPSHOTS + this.journal.snapshots.writing;
-		if (!writer.close(run)) return false;
+		const { inbox, journal, store } = this.member;
+		const { runs, writer } = this.tree;
+		const stack = SNAPSHOTS + journal.snapshots.writing;
+		if (this.reader.hash !== hash || !writer.close(run)) return false;
 		if (runs.counts[run] > 0) {
 			writer.complete(run);
 			runs.hold(run);
@@ -134,9 +137,9 @@ export class Intake implements KeySink {
 		this.abandon();
 		// The snapshot with which a node is formatted is only a head.
 		if (this.reader.index === 0) return true;
-		const { leaseCount } = lsmReader;
-		let at = beginLastItem(totals, window, 0);
-		for (let lease = 1; lease <= leaseCount; lease++) at = totals.writeLease(lease, window, at);
-		return this.toSlot(window, endLastItem(runs, stack, leaseCount, window, 0));
+		const { leaseCount } = store.stateReader;
+		let at = beginLastItem(totals, inbox, 0);
+		for (let lease = 1; lease <= leaseCount; lease++) at = totals.writeLease(lease, inbox, at);
+		return this.toSlot(inbox, endLastItem(runs, stack, leaseCount, inbox, 0));
 	}
 }

@@ -10,12 +10,13 @@ import { SNAPSHOTS } from "../../lsm/runs";
 import { Tree } from "../../lsm/tree";
 import { between, type Slices } from "../../slices";
 import type { StateMachine } from "../../state-machine";
-import { findLastItem, holdRuns } from "../../store/lsm/snapshot";
-import { LsmStore } from "../../store/lsm/store";
+import { TreeEngine, treeEngineOf } from "../../store/lsm/engine";
+import { findLastItem, holdRuns } from "../../store/lsm/last-item";
 import { Store } from "../../store/store";
+import type { Storage } from "../effects/storage";
 import type { Member } from "../member";
 import { Replica } from "../replica";
-import { LsmMember } from "./member";
+import { TreeStorage } from "./storage";
 import { readSlotEnd } from "./stream";
 
 /** A prime: boots begin with sectors that are far apart, so a board that often restarts wears all alike. */
@@ -58,10 +59,11 @@ export class LsmReplica extends Replica {
 		if (tree === null) return null;
 		yield 0;
 		const isWhole = yield* between(0, 1, openingRuns(tree, SNAPSHOTS + journal.snapshots.newestSlot));
-		return isWhole ? new LsmStore(limits, tree) : null;
+		return isWhole ? new Store(limits, new TreeEngine(limits, tree)) : null;
 	}
 
-	protected override memberClass(state: StateMachine): typeof Member {
-		return state instanceof LsmStore ? LsmMember : super.memberClass(state);
+	protected override storageOf(member: Member): Storage {
+		const engine = treeEngineOf(member.machine);
+		return engine === null ? super.storageOf(member) : new TreeStorage(member, engine);
 	}
 }

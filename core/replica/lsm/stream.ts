@@ -12,7 +12,7 @@ import type { Journal } from "../../journal/journal";
 import { SNAPSHOT_HEADER_BYTES } from "../../journal/medium/layout";
 import { SNAPSHOTS } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
-import { findLastItem, keysBytesOf } from "../../store/lsm/snapshot";
+import { findLastItem, keysBytesOf } from "../../store/lsm/last-item";
 
 /** Records that one call passes over at least, because it must first find its place. */
 const RECORDS_MIN = 8;

@@ -1,4 +1,4 @@
-/** Fills a state machine from the newest snapshot of a journal. */
+/** Fills a state machine from the newest snapshot of a journal: at a boot, or while the node runs. */
 import { assert } from "../../assert";
 import type { Configuration } from "../../configuration";
 import type { Journal } from "../../journal/journal";
@@ -6,9 +6,12 @@ import type { Limits } from "../../limits";
 import { atOnce, between, type Slices } from "../../slices";
 import type { StateMachine } from "../../state-machine";
 import { ConfigurationCodec } from "../../wire/configuration";
+import { WORK_SNAPSHOT_BYTE, type Work } from "../../work";
 import { SnapshotReader } from "./reader";
 
 const NOT_UNDERSTOOD = "the snapshot's content is not understood";
+/** The state is gone then. The next start takes the older snapshot, or the state of another member. */
+const ROTTED_WHILE_LOADED = "SNAPSHOT_DAMAGED: a snapshot has rotted while the node loaded it; start it again";
 
 /**
  * Loads the journal's newest snapshot. It reads the snapshot once to verify it, and a second time to fill the
@@ -55,8 +58,46 @@ export function readConfiguration(reader: SnapshotReader, configuration: Configu
 }
 
 /** Gives a reader the next bytes of the journal's newest snapshot. @returns false if they are not valid */
-export function readWindow(journal: Journal, reader: SnapshotReader, window: Uint8Array): boolean {
+function readWindow(journal: Journal, reader: SnapshotReader, window: Uint8Array): boolean {
 	const at = reader.position;
 	const length = journal.readSnapshot(at, window, 0, Math.min(window.length, journal.snapshotSize - at));
 	return reader.take(window, 0, length, at + length === journal.snapshotSize) > 0;
+}
+
+/**
+ * Replaces the state of a running node by the journal's newest snapshot, over as many turns as that takes. The node
+ * follows and votes meanwhile. It applies nothing, and its reads wait.
+ */
+export class StateLoader {
+	/** True until the reader has verified the snapshot. The state is still the old one then. */
+	isVerifying: boolean;
+	readonly reader: SnapshotReader;
+	private readonly journal: Journal;
+	private readonly work: Work;
+
+	/** @param isVerified true if the reader has just verified this snapshot */
+	constructor(journal: Journal, reader: SnapshotReader, work: Work, isVerified: boolean) {
+		this.journal = journal;
+		this.reader = reader;
+		this.work = work;
+		this.isVerifying = !isVerified;
+		reader.begin(isVerified);
+	}
+
+	/**
+	 * Reads windows of the snapshot, at least one, until its end or until the turn's work is spent.
+	 * @returns false if it does not pass the verification
+	 */
+	read(window: Uint8Array): boolean {
+		const { journal, reader, work } = this;
+		do {
+			const { left } = work;
+			const isValid = readWindow(journal, reader, window) && (!reader.done || reader.hash === journal.snapshotHash);
+			assert(isValid || this.isVerifying, ROTTED_WHILE_LOADED);
+			if (!isValid) return false;
+			// Only the store pays for its items itself.
+			if (work.left === left) work.left -= window.length * WORK_SNAPSHOT_BYTE;
+		} while (!reader.done && work.left > 0);
+		return true;
+	}
 }

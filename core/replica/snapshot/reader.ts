@@ -1,4 +1,4 @@
-/** Reads a snapshot (snapshot-head.ts) into a state machine. */
+/** Reads a snapshot (head.ts) into a state machine. */
 import { copy, crc32c, readArray } from "../../bytes";
 import { type Limits, limitsFingerprint } from "../../limits";
 import { type SlicedMachine, STATE_INTEGERS } from "../../state-machine";

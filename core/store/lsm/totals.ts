@@ -22,7 +22,7 @@ export class Totals {
 	count = 0;
 	used = 0;
 	recordBytes = 0;
-	/** The sum of their hashes modulo 2^32, as `Keys.hash` computes it from an arena. */
+	/** The sum of their hashes modulo 2^32, as `Arena.hash` computes it from an arena. */
 	sum = 0;
 	/**
 	 * By the place of a lease: how many keys it has, and a hint, which is a prefix that none of them is below. So a search

@@ -20,7 +20,7 @@ import { readConfiguration } from "../../../core/replica/snapshot/load";
 import { SnapshotReader } from "../../../core/replica/snapshot/reader";
 import { atOnce } from "../../../core/slices";
 import { STATE_INTEGERS } from "../../../core/state-machine";
-import { LsmStore } from "../../../core/store/lsm/store";
+import { TreeEngine } from "../../../core/store/lsm/engine";
 import { Store } from "../../../core/store/store";
 
 /** @returns an empty store that gives the same replies as one of these limits, but has its keys in RAM */
@@ -33,9 +33,9 @@ export function arenaFor({ treeSectors: _, memtableBytes: __, ...limits }: Limit
  * @param identity of the member that the flash is formatted for
  * @returns the same state, whose snapshot names the tree's runs
  */
-export function copyToTree(arena: Store, flash: Flash, limits: Limits, identity: Identity): LsmStore {
+export function copyToTree(arena: Store, flash: Flash, limits: Limits, identity: Identity): Store {
 	const tree = new Tree(flash, planLayout(flash, limits).tree * flash.sectorSize, limits, identitySeed(identity), 0);
-	const store = new LsmStore(limits, tree);
+	const store = new Store(limits, new TreeEngine(limits, tree));
 	const integers = new Float64Array(STATE_INTEGERS);
 	const items = new Uint8Array(arena.stateBytesMax() + DATAGRAM_BYTES);
 	arena.beginWriting(integers);

@@ -6,6 +6,7 @@
 import { writeIntegers } from "../../../core/bytes";
 import {
 	CLOSE,
+	COMMANDS,
 	COMPARE_AND_PUT,
 	Command,
 	CommandReader,
@@ -19,7 +20,6 @@ import {
 	REGISTER,
 	SEQUENCE,
 	SESSION,
-	STRINGS,
 } from "../../../core/command";
 import { ROLE_VOTER } from "../../../core/configuration";
 import { ENTRY_COMMAND } from "../../../core/entry";
@@ -312,7 +312,7 @@ function commandOf(bytes: Uint8Array): ParsedCommand {
 		session: operation === REGISTER ? 0 : row[SESSION],
 		sequence: operation === REGISTER ? 0 : row[SEQUENCE],
 		number: operation === REGISTER ? 0 : row[NUMBER],
-		key: part(STRINGS[operation] > 0, column),
-		value: part(STRINGS[operation] > 1, column + 2),
+		key: part(COMMANDS[operation].strings > 0, column),
+		value: part(COMMANDS[operation].strings > 1, column + 2),
 	};
 }

@@ -266,7 +266,7 @@ describe("rights of clients", () => {
 			Object.keys(of).flatMap((name) => (name.startsWith(prefix) ? [name.slice(prefix.length)] : []));
 		assert.deepEqual(Object.keys(operations).sort(), names(messages, "OPERATION_").sort());
 		const kinds = Object.entries(commands).filter(([name, value]) => name in written && typeof value === "number");
-		assert.equal(kinds.length, commands.CHECKPOINT);
+		assert.equal(kinds.length, commands.COMMANDS.length - 1, "a new command needs its rows in `written`");
 		for (const operation of [0, 8, 99, 255]) assert.deepEqual(room.allowed(operation, door), [ADMINISTRATOR]);
 	});
 

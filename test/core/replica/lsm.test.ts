@@ -4,10 +4,10 @@ import { SNAPSHOT_DAMAGED } from "../../../core/journal/status";
 import { type Limits, PROFILE_S } from "../../../core/limits";
 import { SNAPSHOTS } from "../../../core/lsm/runs";
 import { treeSectorsMin } from "../../../core/lsm/tree";
-import { LsmSnapshots } from "../../../core/replica/lsm/snapshots";
+import { TreeStorage } from "../../../core/replica/lsm/storage";
 import type { Member } from "../../../core/replica/member";
 import { capacityBytes } from "../../../core/store/capacity";
-import { LsmStore } from "../../../core/store/lsm/store";
+import { treeEngineOf } from "../../../core/store/lsm/engine";
 import { cutsErase, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
 import { CALM } from "../../../sim/options/links";
 import { Random } from "../../../sim/random";
@@ -36,9 +36,7 @@ function memberOf(node: SimulatedNode | undefined): Member {
 }
 
 function treeOf(node: SimulatedNode) {
-	const { machine } = memberOf(node);
-	assert.ok(machine instanceof LsmStore);
-	return machine.tree;
+	return treeEngineOf(memberOf(node).machine)?.tree ?? assert.fail("the node has no tree");
 }
 
 /** A cluster in which the nodes with the given ids keep their keys on flash. */
@@ -290,8 +288,8 @@ describe("core/replica/lsm", () => {
 		// The present state goes on, and the stream must not.
 		cluster.writes(40);
 		assert.equal(tree.journal.snapshotIndex, arena.journal.snapshotIndex);
-		assert.ok(tree.snapshots instanceof LsmSnapshots);
-		const { stream } = tree.snapshots;
+		assert.ok(tree.storage instanceof TreeStorage);
+		const { stream } = tree.storage;
 		assert.equal(stream.size, expected.length);
 		while (!stream.isHashed) stream.hashStep(new Uint8Array(1000));
 		assert.equal(stream.hash, arena.journal.snapshotHash);

@@ -86,7 +86,7 @@ describe("a replica", () => {
 		const follower = new LoneFollower(LIMITS, 512 * 1024);
 		fill(follower, 98);
 		while (follower.member.snapshots.opening) follower.turn();
-		assert.ok(follower.member.applier.paused, "the replica is not writing its own snapshot");
+		assert.ok(follower.member.applier.isCareful, "the replica is not writing its own snapshot");
 		const sending = new Sending(follower, 300);
 		let rounds = 0;
 		for (; follower.member.snapshots.installed === 0; rounds++) {

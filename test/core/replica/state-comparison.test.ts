@@ -126,7 +126,7 @@ describe("states of members", () => {
 		while (snapshots.opening) memberOf(node).upkeep();
 		assert.ok(snapshots.writing);
 		assert.ok(snapshots.rebuild());
-		assert.deepEqual([snapshots.writing, applier.paused], [false, false]);
+		assert.deepEqual([snapshots.writing, applier.isCareful], [false, false]);
 		world.wake(node, 0);
 		world.awaitState(node, right, 1000);
 		assert.equal(snapshots.taken, 0);

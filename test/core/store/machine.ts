@@ -8,7 +8,7 @@ import { Tree, treeSectorsMin } from "../../../core/lsm/tree";
 import { SnapshotReader } from "../../../core/replica/snapshot/reader";
 import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
 import type { Reply } from "../../../core/reply";
-import { LsmStore } from "../../../core/store/lsm/store";
+import { TreeEngine, treeEngineOf } from "../../../core/store/lsm/engine";
 import { Range } from "../../../core/store/range";
 import { Store } from "../../../core/store/store";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
@@ -36,7 +36,7 @@ export function onFlash(limits: Limits): Limits {
 export function storeOf(limits: Limits, flash?: MemoryFlash): Store {
 	if (limits.treeSectors === undefined) return new Store(limits);
 	const own = flash ?? new MemoryFlash(limits.treeSectors * SECTOR_BYTES, SECTOR_BYTES);
-	return new LsmStore(limits, new Tree(own, 0, limits, 1, 0));
+	return new Store(limits, new TreeEngine(limits, new Tree(own, 0, limits, 1, 0)));
 }
 
 export function bytesOf(text: string): Uint8Array {
@@ -149,7 +149,7 @@ export class Machine {
 
 	/** @returns the whole snapshot, written in slices of `slice` bytes */
 	snapshot(term = 3, configuration = bytesOf("configuration"), slice = 4096): Uint8Array {
-		if (this.store instanceof LsmStore) this.store.tree.flush();
+		treeEngineOf(this.store)?.tree.flush();
 		const writer = new SnapshotWriter(this.store, this.limits);
 		writer.begin(term, configuration, 0, configuration.length);
 		const buffer = new Uint8Array(slice);
@@ -171,10 +171,11 @@ export class Machine {
 	copy(): Machine {
 		const { limits, store } = this;
 		const stream = this.snapshot();
-		const flash = store instanceof LsmStore ? (store.tree.tables.flash as MemoryFlash).copy() : undefined;
+		const flash = (treeEngineOf(store)?.tree.tables.flash as MemoryFlash | undefined)?.copy();
 		const other = new Machine(limits, storeOf(limits, flash));
 		if (other.restore(stream) === undefined) throw new Error("the store refuses its own snapshot");
-		if (other.store instanceof LsmStore && !openRuns(other.store.tree, PRESENT)) throw new Error("a run is damaged");
+		const engine = treeEngineOf(other.store);
+		if (engine !== null && !openRuns(engine.tree, PRESENT)) throw new Error("a run is damaged");
 		return other;
 	}
 }

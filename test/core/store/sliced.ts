@@ -1,7 +1,7 @@
 /** Lets a store do its commands, ranges and hashes in slices of random length, as a node with a small budget does. */
 import assert from "node:assert/strict";
-import { Bookmark } from "../../../core/store/bookmark";
-import { LsmStore } from "../../../core/store/lsm/store";
+import { treeEngineOf } from "../../../core/store/lsm/engine";
+import { Bookmark } from "../../../core/store/range";
 import type { Store } from "../../../core/store/store";
 import type { Random } from "../../../sim/random";
 
@@ -15,7 +15,7 @@ export class Pauses {
 
 export function sliced(store: Store, random: Random, pauses: Pauses): Store {
 	const { view, work } = store;
-	const tree = store instanceof LsmStore ? store.tree : null;
+	const tree = treeEngineOf(store)?.tree;
 	const turn = () => {
 		work.left = random.between(1, random.chance(500) ? 30 : 600);
 	};

@@ -23,6 +23,8 @@ function opened(limits = SMALL): { machine: Machine; next: () => number } {
 	return { machine, next: () => ++sequence };
 }
 
+const hashOfKeys = ({ store: { engine } }: Machine) => engine.hash(0, 0, engine.hashedPlaces);
+
 describe("core/store/store", () => {
 	it("counts revisions and versions as etcd does", () => {
 		const { machine, next } = opened();
@@ -45,7 +47,7 @@ describe("core/store/store", () => {
 	it("uses no revision for a command that changes nothing", () => {
 		const { machine, next } = opened();
 		machine.put(1, next(), "a", "one");
-		const hash = machine.store.keys.hash(0);
+		const hash = hashOfKeys(machine);
 		assert.equal(machine.delete(1, next(), "b").reason, KEY_NOT_FOUND);
 		assert.equal(machine.compareAndPut(1, next(), 9, "a", "two").reason, CONFLICT);
 		assert.equal(machine.put(1, next(), "", "value").reason, BAD_REQUEST);
@@ -53,7 +55,7 @@ describe("core/store/store", () => {
 		assert.equal(machine.put(1, next(), "k", "v".repeat(121)).reason, VALUE_TOO_LARGE);
 		assert.equal(machine.put(1, next(), "a", "v".repeat(121)).reason, VALUE_TOO_LARGE);
 		assert.equal(machine.store.revision, 1);
-		assert.equal(machine.store.keys.hash(0), hash);
+		assert.equal(hashOfKeys(machine), hash);
 		assert.equal(machine.get("a"), "one");
 		assert.equal(machine.put(1, next(), "k".repeat(40), "v".repeat(120)).reason, DONE);
 	});
@@ -145,13 +147,13 @@ describe("core/store/store", () => {
 		for (let i = 0; i < 5; i++) assert.equal(machine.put(1, next(), `key-${i}`, "x".repeat(120)).reason, DONE);
 		assert.equal(machine.put(1, next(), "key-5", "x".repeat(120)).reason, DONE);
 		const revision = machine.store.revision;
-		const hash = keys.hash(0);
+		const hash = hashOfKeys(machine);
 		assert.equal(keys.used, 6 * 128);
 		assert.equal(keys.capacity, 1024 - reserveBytes(SMALL));
 		assert.equal(machine.put(1, next(), "key-6", "x".repeat(120)).reason, NO_SPACE);
 		assert.equal(machine.put(1, next(), "key-7", "x".repeat(keys.capacity - keys.used)).reason, NO_SPACE);
 		assert.equal(machine.store.revision, revision);
-		assert.equal(keys.hash(0), hash);
+		assert.equal(hashOfKeys(machine), hash);
 		assert.equal(machine.get("key-5"), "x".repeat(120));
 
 		// Even a full store can replace a value by one of the same size or smaller.
@@ -164,7 +166,7 @@ describe("core/store/store", () => {
 		for (let i = 1; i < 7; i++) assert.equal(machine.delete(1, next(), `key-${i}`).reason, DONE);
 		assert.equal(keys.used, 0);
 		assert.equal(keys.count, 0);
-		assert.equal(keys.hash(0), 0);
+		assert.equal(hashOfKeys(machine), 0);
 	});
 
 	it("refuses more keys than the limit, and accepts one after another is deleted", () => {

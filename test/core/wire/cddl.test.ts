@@ -140,7 +140,7 @@ describe("core/wire/messages.cddl", () => {
 			["expire", commands.EXPIRE],
 			["checkpoint", commands.CHECKPOINT],
 		];
-		assert.equal(operations.length, commands.STRINGS.length - 1);
+		assert.equal(operations.length, commands.COMMANDS.length - 1, "add the command here, and to messages.cddl");
 		for (const [name, operation] of operations) {
 			const fields = rules.get(name)!;
 			const command = new commands.Command();

@@ -5,6 +5,7 @@ import { diagnose } from "cbor2";
 import {
 	CHECKPOINT,
 	CLOSE,
+	COMMANDS,
 	COMPACT,
 	COMPARE_AND_PUT,
 	Command,
@@ -22,7 +23,6 @@ import {
 	REVOKE,
 	SEQUENCE,
 	SESSION,
-	STRINGS,
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
@@ -179,7 +179,11 @@ describe("core/wire golden vectors", () => {
 	it("have each kind of message and of command", () => {
 		const kinds = new Set(SAMPLES.map(({ integers }) => `${integers[0]}`));
 		assert.deepEqual(kinds, new Set(Object.keys(LAYOUTS)));
-		assert.equal(new Set(commands().map(([, bytes]) => bytes[1])).size, STRINGS.length - 1);
+		assert.equal(
+			new Set(commands().map(([, bytes]) => bytes[1])).size,
+			COMMANDS.length - 1,
+			"add the command to `commands`",
+		);
 	});
 
 	it("have commands and configurations that the code reads, and writes again the same", () => {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Command, PUT, REGISTER } from "../../../core/command";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
 import { RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs";
-import { LsmStore } from "../../../core/store/lsm/store";
+import { treeEngineOf } from "../../../core/store/lsm/engine";
 import type { FlashReport } from "../../../host/cli/node/flash/report";
 import { CALM } from "../../../sim/options/links";
 import { World } from "../../../sim/world/world";
@@ -27,7 +27,8 @@ function flashWithKeys(): { bytes: Uint8Array; table: number } {
 	world.run(10_000);
 	const { replica } = node;
 	const member = replica?.member;
-	assert.ok(replica && member && member.machine instanceof LsmStore);
+	const engine = treeEngineOf(member?.machine);
+	assert.ok(replica && member && engine);
 	const command = Object.assign(new Command(), { operation: REGISTER, keyLength: 3, valueLength: 30 });
 	const entry = new Uint8Array(100);
 	for (let key = 0; key <= KEYS; key++) {
@@ -40,7 +41,7 @@ function flashWithKeys(): { bytes: Uint8Array; table: number } {
 	world.run(world.nowMs + 10_000);
 	member.snapshots.take();
 	world.run(world.nowMs + 10_000);
-	const { runs, tables } = member.machine.tree;
+	const { runs, tables } = engine.tree;
 	return {
 		bytes: node.flash.bytes,
 		table: tables.placeOf(runs.sectorOf(runs.stacks[(SNAPSHOTS + member.journal.snapshots.newestSlot) * RUNS_MAX], 0)),

@@ -11,7 +11,7 @@ import { PROFILE_F } from "../../../core/limits";
 import { DONE, KEY_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../core/reasons";
 import { LsmReplica } from "../../../core/replica/lsm/replica";
 import { RECOVERY_STEP } from "../../../core/replica/recover";
-import { LsmStore } from "../../../core/store/lsm/store";
+import { treeEngineOf } from "../../../core/store/lsm/engine";
 import { Store } from "../../../core/store/store";
 import { type Backup, backupText, fieldsOf, readBackup, SHARED_NUMBERS } from "../../../host/admin/backup/file";
 import { Progress } from "../../../host/admin/backup/progress";
@@ -79,7 +79,7 @@ describe("profile F in the commands", () => {
 	});
 
 	it("restores a full store into a tree, and backs the same keys up again", async () => {
-		assert.ok(cluster.members.get(1)?.running.machine instanceof LsmStore);
+		assert.ok(treeEngineOf(cluster.members.get(1)?.running.machine));
 		const again = join(folder, "again.balsa");
 		assert.equal((await cluster.balsa("backup", again)).code, 0);
 		const { leases, pairs, profile, revision } = readBackup(readFileSync(again), again);

@@ -8,7 +8,7 @@ import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_L, PROFILE_M } from "../.
 import { PRESENT } from "../../../core/lsm/runs";
 import { DONE, reasonName } from "../../../core/reasons";
 import type { Member } from "../../../core/replica/member";
-import { LsmStore } from "../../../core/store/lsm/store";
+import { treeEngineOf } from "../../../core/store/lsm/engine";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
 import { type Answer, answerOf } from "../../../sim/history/history";
@@ -118,11 +118,11 @@ export class Served {
 
 	/** @returns the tombstones that a pass over the member's tree meets; 0 for an arena */
 	tombstones(): number {
-		const { store } = this.member;
-		if (!(store instanceof LsmStore)) return 0;
+		const tree = treeEngineOf(this.member.store)?.tree;
+		if (tree === undefined) return 0;
 		let count = 0;
-		for (let isMore = store.tree.seek(PRESENT, NOTHING, 0, 0); isMore; isMore = store.tree.merge.next())
-			if (store.tree.merge.top.isTombstone) count++;
+		for (let isMore = tree.seek(PRESENT, NOTHING, 0, 0); isMore; isMore = tree.merge.next())
+			if (tree.merge.top.isTombstone) count++;
 		return count;
 	}
 }

@@ -91,7 +91,7 @@ export const LEVEL_MUTANTS: readonly Mutant[] = [
 			{
 				in: "Store.open",
 				find: 'assert(operation > 0 && bytes[offset] === OPENING && this.hasOpenings, "a committed command is not understood");',
-				replace: "if (operation === 0) return this.refuse(BAD_REQUEST);",
+				replace: "if (operation === 0) return this.replyWith(BAD_REQUEST);",
 			},
 		],
 	},

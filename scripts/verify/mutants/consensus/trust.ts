@@ -106,8 +106,8 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		why: "malformed bytes stop the node, now and at every start",
 		edits: [
 			{
-				in: "readArrived",
-				find: "reader.take(window, 0, length, isLast && at + length === received) < 1",
+				in: "SlotIntake.readArrived",
+				find: "reader.take(inbox, 0, length, isLast && at + length === this.size) < 1",
 				replace: "false",
 			},
 		],

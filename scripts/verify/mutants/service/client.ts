@@ -10,7 +10,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Store.apply",
-				find: "if (sequence <= session.sequence) return this.sessions.repeat(session, sequence, request, this.refuse(DONE));",
+				find: "if (sequence <= session.sequence) return this.sessions.repeat(session, sequence, request, this.replyWith(DONE));",
 				replace: "",
 			},
 		],
@@ -133,7 +133,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Applier.apply",
-				find: "this.scratchEnd = 0;",
+				find: "this.storedEnd = 0;",
 				replace: "",
 			},
 		],

@@ -134,15 +134,13 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		name: "a lease is granted for more seconds than the store can hold",
 		oracle: "S3",
 		why: "2^32 seconds become 0, and no node can read the snapshot",
-		edits: [
-			{ in: "Store.executeOther", find: "row[NUMBER] === 0 || row[NUMBER] > U32_MAX", replace: "row[NUMBER] === 0" },
-		],
+		edits: [{ in: "Store.grant", find: "seconds === 0 || seconds > U32_MAX", replace: "seconds === 0" }],
 	},
 	{
 		id: "130n",
 		name: "a client ends a lease as if it were the leader",
 		oracle: "S4",
 		why: "the entry needs no session, so it ends the lease of somebody else without a trace",
-		edits: [{ in: "Store.check", find: "operation <= 0 || operation >= EXPIRE", replace: "operation <= 0" }],
+		edits: [{ in: "Store.check", find: "operation <= 0 || has(operation, OF_LEADER)", replace: "operation <= 0" }],
 	},
 ];

@@ -63,8 +63,8 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "LongCommand.admitsLease",
-				find: "this.refuse(LEASE_NOT_FOUND);",
-				replace: "return true;",
+				find: "if (reason !== DONE) this.refuse(reason);",
+				replace: "if (reason === LEASE_NOT_FOUND) return true; if (reason !== DONE) this.refuse(reason);",
 			},
 		],
 	},
@@ -80,7 +80,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 		name: "a compaction may name an earlier revision than the last one",
 		oracle: "S4",
 		why: "the client is told that the earlier revision can be read",
-		edits: [{ in: "Contents.compact", find: "if (revision <= this.history.compacted) return COMPACTED;", replace: "" }],
+		edits: [{ in: "Store.compact", find: "if (revision <= this.history.compacted) return COMPACTED;", replace: "" }],
 	},
 	{
 		id: "141",

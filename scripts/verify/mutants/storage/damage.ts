@@ -126,6 +126,6 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		name: "a leader whose flash is worn out refuses deletes too",
 		oracle: "L",
 		why: "clients cannot give back their locks",
-		edits: [{ in: "mayAdd", find: "operation === GRANT", replace: "true" }],
+		edits: [{ in: "Store.adds", find: "has(this.reader.read(bytes, offset, length), ADDS)", replace: "true" }],
 	},
 ];

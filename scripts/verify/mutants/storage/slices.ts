@@ -53,9 +53,7 @@ export const SLICE_MUTANTS: readonly Mutant[] = [
 		name: "sessions change before a snapshot has them",
 		oracle: "S4",
 		why: "they have no history, so the snapshot holds them as they are later",
-		edits: [
-			{ in: "Growth.admits", find: "floor === HELD || type !== ENTRY_COMMAND", replace: "type !== ENTRY_COMMAND" },
-		],
+		edits: [{ in: "Growth.admits", find: "floor === HELD || operation === 0", replace: "operation === 0" }],
 	},
 	{
 		id: "123f",
@@ -69,6 +67,12 @@ export const SLICE_MUTANTS: readonly Mutant[] = [
 		name: "a deletion adds nothing to the history if the key does not exist yet",
 		oracle: "S4",
 		why: "a command before it creates the key, and both are applied between two slices",
-		edits: [{ in: "Growth.admits", find: "pairBytes(keyLength, 0)", replace: "0" }],
+		edits: [
+			{
+				in: "Growth.admits",
+				find: "pairBytes(row[KEY_LENGTH], valueLength)",
+				replace: "has(operation, ADDS) ? pairBytes(row[KEY_LENGTH], valueLength) : 0",
+			},
+		],
 	},
 ];

@@ -16,9 +16,9 @@ export const STATE_MUTANTS: readonly Mutant[] = [
 		why: "what changed in memory by itself is never seen",
 		edits: [
 			{
-				in: "Keys.hash",
-				find: "hash(numbers, this.bytes, this.offsets[slot], this.pairLengths[slot])",
-				replace: "hash(numbers, this.bytes, this.offsets[slot], 0)",
+				in: "Arena.hash",
+				find: "hash(numbers, keys.bytes, keys.offsets[slot], keys.pairLengths[slot])",
+				replace: "hash(numbers, keys.bytes, keys.offsets[slot], 0)",
 			},
 		],
 	},

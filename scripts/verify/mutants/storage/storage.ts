@@ -114,7 +114,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 		why: "the same mistake by a developer who did not think of the checksum",
 		edits: [
 			{ in: "onSnapshotRequest", find: "!isIncoming(incoming, fields)", replace: "incoming.sender === NOBODY" },
-			{ in: "Snapshots.install", find: "this.incomingCrc !== hash", replace: "false" },
+			{ in: "SlotIntake.finish", find: "this.hash === hash", replace: "true" },
 			{
 				in: "readingAll",
 				find: 'assert(reader.hash === journal.snapshotHash, "the snapshot\'s content has another hash than its name");',

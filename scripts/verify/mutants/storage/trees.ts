@@ -164,7 +164,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "a snapshot does not flush the memtable",
 		oracle: "S3",
 		why: "the log is freed, and the newest keys were only in RAM",
-		edits: [{ in: "LsmSnapshots.begin", find: "tree.flush();", replace: "" }],
+		edits: [{ in: "TreeStorage.beginSnapshot", find: "tree.flush();", replace: "" }],
 	},
 	{
 		id: "190r",
@@ -178,7 +178,9 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "an incoming snapshot frees the runs of the one in force",
 		oracle: "S3",
 		why: "after a power cut the node has neither",
-		edits: [{ in: "Intake.begin", find: "SNAPSHOTS + snapshots.writing", replace: "SNAPSHOTS + snapshots.newestSlot" }],
+		edits: [
+			{ in: "TreeIntake.begin", find: "SNAPSHOTS + snapshots.writing", replace: "SNAPSHOTS + snapshots.newestSlot" },
+		],
 	},
 	{
 		id: "190t",
@@ -201,14 +203,14 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "a read of an earlier revision misses keys that were deleted since",
 		oracle: "S5",
 		why: "only the history still has them",
-		edits: [{ in: "LsmView.next", find: "order > 0", replace: "order !== 0" }],
+		edits: [{ in: "TreeEngine.next", find: "order > 0", replace: "order !== 0" }],
 	},
 	{
 		id: "190w",
 		name: "a deletion of a range goes on with cursors that a flush has moved",
 		oracle: "S4",
 		why: "it skips keys, or deletes others",
-		edits: [{ in: "LsmKeys.next", find: "this.flushes !== tree.flushes", replace: "false" }],
+		edits: [{ in: "Records.next", find: "this.flushes !== tree.flushes", replace: "false" }],
 	},
 	{
 		id: "190x",
@@ -231,8 +233,8 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "LsmReplica.openState",
-				find: "isWhole ? new LsmStore(limits, tree) : null",
-				replace: "new LsmStore(limits, tree)",
+				find: "isWhole ? new Store(limits, new TreeEngine(limits, tree)) : null",
+				replace: "new Store(limits, new TreeEngine(limits, tree))",
 			},
 		],
 	},
@@ -241,14 +243,14 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "the tree erases in a turn in which the journal has erased",
 		oracle: "B",
 		why: "the turn takes two stalls of the flash",
-		edits: [{ in: "LsmMember.upkeep", find: "this.journalErases() === erases", replace: "true" }],
+		edits: [{ in: "Member.upkeep", find: "this.journalErases() === erases", replace: "true" }],
 	},
 	{
 		id: "191",
 		name: "a turn searches a range however many blocks it has read",
 		oracle: "B",
 		why: "leases that end together wake the watchdog of every member",
-		edits: [{ in: "LsmKeys.begin", find: "this.mayPause = mayPause;", replace: "" }],
+		edits: [{ in: "Records.begin", find: "this.mayPause = mayPause;", replace: "" }],
 	},
 	{
 		id: "191b",
@@ -276,7 +278,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "an entry waits for an incoming snapshot whose sender is silent",
 		oracle: "L",
 		why: "the node never applies another entry",
-		edits: [{ in: "LsmApplier.isBehind", find: "isReceivingSnapshot(raft)", replace: "true" }],
+		edits: [{ in: "TreeStorage.isBlocked", find: "isReceivingSnapshot(this.member.raft)", replace: "true" }],
 	},
 	{
 		id: "191f",
@@ -285,7 +287,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		why: "keys outlive their lease on the member that has caught up",
 		edits: [
 			{
-				in: "Intake.takeKey",
+				in: "TreeIntake.takeKey",
 				find: "writer.isOpen && writer.write(bytes, start, end, key, keyLength, numbers[LEASE])",
 				replace: "writer.isOpen && writer.write(bytes, start, end, key, keyLength, 0)",
 			},

@@ -34,7 +34,7 @@ export const WORK_MUTANTS: readonly Mutant[] = [
 		name: "a key that is put among tombstones stays in their gap",
 		oracle: "S4",
 		why: "ranges leave it out",
-		edits: [{ in: "LsmKeys.write", find: "this.gap.has(bytes, key, keyLength)", replace: "false" }],
+		edits: [{ in: "Records.write", find: "this.gap.has(bytes, key, keyLength)", replace: "false" }],
 	},
 	{
 		id: "210e",

@@ -1,6 +1,5 @@
 /**
- * The keys of a store, in an LSM tree on flash. Of the arena only the index is left, for the keys that the history
- * mentions: it treats them all as deleted ones. In place of the live pairs, `bytes` begins with room for three:
+ * The live keys of a store, as records of an LSM tree on flash. `Keys.bytes` begins with room for three of their pairs:
  *
  *   bytes   | of `fetch` | of `next` | of a tombstone | pairs of the history (history.ts) |
  */
@@ -11,12 +10,10 @@ import { PRESENT } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
 import { isUserKey } from "../../user-keys";
 import { WORK_TREE_PUT } from "../../work";
-import type { Bookmark } from "../bookmark";
 import { pairBytes } from "../capacity";
-import { Keys, NO_VALUE } from "../keys";
+import { type Keys, NO_VALUE } from "../keys";
 import { NO_LEASE } from "../leases";
-import type { Range } from "../range";
-import { Gap } from "./gap";
+import type { Bookmark, Range } from "../range";
 import { Totals } from "./totals";
 
 /** Fewer tombstones are not worth forgetting the gap that is known. */
@@ -24,15 +21,17 @@ const GAP_TOMBSTONES_MIN = 32;
 /** In place of their number: the search has found a key, or looks only for those of a lease. */
 const NOT_LEADING = -1;
 
-export class LsmKeys extends Keys {
+export class Records {
 	readonly tree: Tree;
 	readonly totals: Totals;
+	private readonly keys: Keys;
+	private readonly bytes: Uint8Array;
 	/** The record that `fetch` or `next` has found: its integers, and its pair in `bytes`. */
 	readonly numbers = new Float64Array(RECORD_INTEGERS);
-	readonly row = new DataView(this.numbers.buffer);
+	private readonly row = new DataView(this.numbers.buffer);
 	pair = 0;
 	pairLength = 0;
-	foundKeyLength = 0;
+	keyLength = 0;
 	private recordBytes = 0;
 	private readonly pairBytesMax: number;
 	/** What `next` reads: the range, the id of the lease or 0, and how many keys may be left. */
@@ -50,28 +49,19 @@ export class LsmKeys extends Keys {
 	private leading = NOT_LEADING;
 	private isBehindGap = false;
 
-	constructor(limits: Limits, tree: Tree) {
-		super(limits, tree.work);
+	constructor(limits: Limits, tree: Tree, keys: Keys) {
 		this.tree = tree;
+		this.keys = keys;
+		this.bytes = keys.bytes;
 		this.gap = new Gap(limits.keyBytes);
 		this.totals = new Totals(limits);
 		this.pairBytesMax = pairBytes(limits.keyBytes, limits.valueBytes);
 	}
 
-	/** Empties the tree too. The constructor of `Keys` calls `clear` before there is one. */
-	clearAll(): void {
+	clear(): void {
 		this.tree.clear();
 		this.totals.clear();
 		this.gap.endLength = 0;
-	}
-
-	/** The totals have the sum of all keys. */
-	override get hashedPlaces(): number {
-		return 0;
-	}
-
-	override hash(seed: number): number {
-		return (seed + this.totals.sum) >>> 0;
 	}
 
 	/** Finds a key. @returns false if it is not live */
@@ -87,7 +77,7 @@ export class LsmKeys extends Keys {
 		const from = cursor.key - keyHeadBytes(cursor.keyLength);
 		this.pair = pair;
 		this.pairLength = cursor.end - from;
-		this.foundKeyLength = cursor.keyLength;
+		this.keyLength = cursor.keyLength;
 		this.recordBytes = cursor.end - cursor.start;
 		copy(this.bytes, pair, cursor.bytes, from, this.pairLength);
 	}
@@ -96,8 +86,8 @@ export class LsmKeys extends Keys {
 	begin(range: Range, lease: number, mayPause: boolean): void {
 		const { totals, tree } = this;
 		this.range = range;
-		this.leaseId = this.leaseIds[lease];
-		this.left = lease === NO_LEASE ? this.count : totals.keysOf(lease);
+		this.leaseId = this.keys.leaseIds[lease];
+		this.left = lease === NO_LEASE ? totals.count : totals.keysOf(lease);
 		this.flushes = tree.flushes;
 		this.isFresh = true;
 		this.mayPause = mayPause;
@@ -180,15 +170,15 @@ export class LsmKeys extends Keys {
 
 	/** Sets the bookmark if `next` has stopped before the end. */
 	mark(bookmark: Bookmark | null): void {
-		const { foundKeyLength } = this;
-		if (this.isPaused) bookmark?.set(this.bytes, this.pair + keyHeadBytes(foundKeyLength), foundKeyLength);
+		const { keyLength } = this;
+		if (this.isPaused) bookmark?.set(this.bytes, this.pair + keyHeadBytes(keyLength), keyLength);
 	}
 
 	/** Goes to the tombstone of the key that was found last, for which the tree has flushed. */
 	private seekAgain(): boolean {
-		const { foundKeyLength, tree } = this;
+		const { keyLength, tree } = this;
 		this.flushes = tree.flushes;
-		return this.seekTree(this.bytes, this.pair + keyHeadBytes(foundKeyLength), foundKeyLength);
+		return this.seekTree(this.bytes, this.pair + keyHeadBytes(keyLength), keyLength);
 	}
 
 	/** @returns offset in `bytes` of a pair with the key of another one and an empty value */
@@ -202,24 +192,24 @@ export class LsmKeys extends Keys {
 
 	/** Takes the record that was found last out of the totals. The caller writes the one that hides it. */
 	drop(): void {
-		this.tally(-1, this.bytes, this.pair, this.foundKeyLength, this.pairLength, this.recordBytes);
+		this.tally(-1, this.bytes, this.pair, this.keyLength, this.pairLength, this.recordBytes);
 	}
 
 	/** Writes a live record with the integers in `numbers`. @param pair offset in `bytes` of key and value */
 	write(bytes: Uint8Array, pair: number, keyLength: number, length: number): void {
 		const key = pair + keyHeadBytes(keyLength);
 		if (this.gap.has(bytes, key, keyLength)) this.gap.endAt(bytes, key, keyLength);
-		this.work.left -= WORK_TREE_PUT;
+		this.tree.work.left -= WORK_TREE_PUT;
 		this.tally(1, bytes, pair, keyLength, length, this.tree.put(this.row, bytes, pair, keyLength, length));
 	}
 
 	/** Writes a tombstone for the key that was found last. */
 	writeTombstone(): void {
-		const { bytes, foundKeyLength } = this;
-		const pair = this.withoutValue(bytes, this.pair, foundKeyLength);
-		this.work.left -= WORK_TREE_PUT;
+		const { bytes, keyLength } = this;
+		const pair = this.withoutValue(bytes, this.pair, keyLength);
+		this.tree.work.left -= WORK_TREE_PUT;
 		this.numbers.fill(0);
-		this.tree.put(this.row, bytes, pair, foundKeyLength, keyHeadBytes(foundKeyLength) + foundKeyLength + 1);
+		this.tree.put(this.row, bytes, pair, keyLength, keyHeadBytes(keyLength) + keyLength + 1);
 	}
 
 	private tally(
@@ -231,7 +221,7 @@ export class LsmKeys extends Keys {
 		record: number,
 	): void {
 		const { numbers } = this;
-		const lease = numbers[LEASE] === 0 ? NO_LEASE : this.leaseIds.indexOf(numbers[LEASE]);
+		const lease = numbers[LEASE] === 0 ? NO_LEASE : this.keys.leaseIds.indexOf(numbers[LEASE]);
 		this.totals.add(sign, numbers, lease, bytes, pair, keyLength, length, record);
 		this.takeTotals();
 	}
@@ -239,8 +229,45 @@ export class LsmKeys extends Keys {
 	/** Passes the totals on to the fields that the store and the tree read. */
 	takeTotals(): void {
 		const { totals } = this;
-		this.count = totals.count;
-		this.used = totals.used;
+		this.keys.count = totals.count;
+		this.keys.used = totals.used;
 		this.tree.liveBytes = totals.recordBytes;
+	}
+}
+
+/**
+ * One range in which a search has found only tombstones. A queue that is emptied from its front leaves thousands of them
+ * until the last level is merged, and each search would pass them all again. It is no part of the state.
+ */
+class Gap {
+	/** No key from the first one to before the end is live. Both stand in `bytes`; the end at `end`. */
+	readonly bytes: Uint8Array;
+	readonly end: number;
+	/** 0 while no such range is known. */
+	endLength = 0;
+	private firstLength = 0;
+
+	constructor(keyBytes: number) {
+		this.end = keyBytes;
+		this.bytes = new Uint8Array(2 * keyBytes);
+	}
+
+	/** @returns true if a search from this key on may begin at the end */
+	has(bytes: Uint8Array, key: number, length: number): boolean {
+		if (this.endLength === 0 || compare(bytes, key, length, this.bytes, 0, this.firstLength) < 0) return false;
+		return compare(bytes, key, length, this.bytes, this.end, this.endLength) <= 0;
+	}
+
+	/** Begins another range. Call `endAt` next. @returns false if the key is too long for that */
+	beginAt(bytes: Uint8Array, key: number, length: number): boolean {
+		if (length > this.end) return false;
+		copy(this.bytes, 0, bytes, key, length);
+		this.firstLength = length;
+		return true;
+	}
+
+	endAt(bytes: Uint8Array, key: number, length: number): void {
+		copy(this.bytes, this.end, bytes, key, length);
+		this.endLength = length;
 	}
 }

@@ -1,0 +1,89 @@
+/**
+ * The store in a snapshot slot of a node with its keys on flash. It is the stream of ../snapshot.ts up to the keys. In
+ * their place stands one last item, which names them:
+ *
+ *   | 0xff | totals (totals.ts) | manifest (core/lsm/manifest.ts) | leases u8 | length u16 | crc u32 |
+ *
+ * No CBOR item begins with 0xff. The item can be found from the end of the stream: `length` counts all its bytes. Peers
+ * never see it. They get the keys, which the node reads from its tables (core/replica/lsm/stream.ts).
+ */
+import { appendCrc32c, CRC32C_RESIDUE, crc32c } from "../../bytes";
+import type { Limits } from "../../limits";
+import { manifestBytesMax, readManifest, readNumber, writeManifest, writeNumber } from "../../lsm/manifest";
+import { PRESENT, type Runs } from "../../lsm/runs";
+import type { Manifest } from "../engine";
+import { type Leases, NO_LEASE } from "../leases";
+import type { Records } from "./records";
+import { type Totals, totalsBytes } from "./totals";
+
+const MARK = 0xff;
+/** Bytes of leases, length and checksum. */
+const TRAILER_BYTES = 7;
+
+/** Begins the last item. The caller adds the leases. @returns the offset after what was written */
+export function beginLastItem(totals: Totals, target: Uint8Array, offset: number): number {
+	target[offset] = MARK;
+	return totals.writeNumbers(target, offset + 1);
+}
+
+/** Ends the last item that begins at `start`, after so many leases. @returns the offset after it */
+export function endLastItem(runs: Runs, stack: number, leases: number, target: Uint8Array, start: number): number {
+	const at = writeManifest(runs, stack, target, start + 1 + totalsBytes(leases));
+	target[at] = leases;
+	const end = writeNumber(target, at + 1, 2, at + TRAILER_BYTES - start);
+	appendCrc32c(0, target, start, end - start);
+	return at + TRAILER_BYTES;
+}
+
+/** @returns where the last item begins if `bytes[offset, end)` ends with one, else -1 */
+export function findLastItem(bytes: Uint8Array, offset: number, end: number): number {
+	if (end - offset < TRAILER_BYTES) return -1;
+	const start = end - readNumber(bytes, end - TRAILER_BYTES + 1, 2);
+	if (start < offset || start === end || bytes[start] !== MARK) return -1;
+	return crc32c(0, bytes, start, end - start) === CRC32C_RESIDUE ? start : -1;
+}
+
+/** As `readManifest`, for the one in the last item `bytes[start, end)`. */
+export function holdRuns(runs: Runs, stack: number, bytes: Uint8Array, start: number, end: number): boolean {
+	const trailer = end - TRAILER_BYTES;
+	return readManifest(runs, stack, bytes, start + 1 + totalsBytes(bytes[trailer]), trailer);
+}
+
+/** @returns bytes of the keys that the last item at `start` stands for */
+export function keysBytesOf(bytes: Uint8Array, start: number): number {
+	return readNumber(bytes, start + 1 + 8, 4);
+}
+
+/** The last item of a store whose memtable is empty. Nothing may be applied until it is written. */
+export class LastItem implements Manifest {
+	readonly bytesMax: number;
+	/** The stack whose manifest is written. */
+	stack = PRESENT;
+	private readonly records: Records;
+
+	constructor(records: Records, limits: Limits) {
+		this.records = records;
+		this.bytesMax = 1 + totalsBytes(limits.leases) + manifestBytesMax(limits.treeSectors ?? 0) + TRAILER_BYTES;
+	}
+
+	write(leases: Leases, target: Uint8Array, offset: number): number {
+		const { totals, tree } = this.records;
+		let at = beginLastItem(totals, target, offset);
+		for (let place = leases.after(0); place !== NO_LEASE; place = leases.after(leases.ids[place]))
+			at = totals.writeLease(place, target, at);
+		return endLastItem(tree.runs, this.stack, leases.count, target, offset);
+	}
+
+	beginsAt(bytes: Uint8Array, offset: number): boolean {
+		return bytes[offset] === MARK;
+	}
+
+	read(bytes: Uint8Array, start: number, end: number, leases: number, load: boolean): boolean {
+		const { records } = this;
+		if (findLastItem(bytes, start, end) !== start) return false;
+		if (!load) return true;
+		records.totals.read(bytes, start + 1, leases);
+		records.takeTotals();
+		return holdRuns(records.tree.runs, PRESENT, bytes, start, end);
+	}
+}
