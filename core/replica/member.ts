@@ -134,12 +134,12 @@ export class Member implements Driver {
 		this.addresses = new Addresses(this.raft, slots, trace);
 		this.storage = setup.storageOf(this);
 		this.sender = new Sender(this, outlet);
-		this.responder = new Responder(outlet, recorder);
+		this.responder = new Responder(outlet);
 		this.hello = new Hello(this, entropy, outlet);
 		this.hello.limits = sharedFingerprint(limits, machine);
 		this.hello.first = setup.first;
 		this.writer = new Writer(this.raft, journal, recorder);
-		this.status = new StatusAnswers(setup.status, this.responder, ports.network);
+		this.status = new StatusAnswers(setup.status, this.responder, network, recorder);
 		this.requests = new Requests(this, ports);
 		this.leaseClock = this.requests.reads.leaseClock;
 		this.snapshots = new Snapshots(this, configuration);
