@@ -152,10 +152,11 @@ export class Arena implements Engine {
 		if (place < 0) return false;
 		const slot = keys.sorted[place];
 		const pair = key - stringHeaderBytes(keyLength);
-		if (keys.pairLengths[slot] !== end - pair) return false;
+		const length = end - pair;
+		if (length > keys.pairLengths[slot]) return false;
 		reply.reason = DONE;
 		reply.revision = revision;
-		this.replace(slot, revision, NO_LEASE, bytes, pair, end - pair, reply);
+		this.replace(slot, revision, NO_LEASE, bytes, pair, length, reply);
 		return true;
 	}
 

@@ -41,7 +41,7 @@ export interface Engine {
 	 */
 	removeRange(range: Range, lease: number, revision: number, bookmark: Bookmark): number;
 	/**
-	 * A short path for the usual put, which no rule refuses: the key is live, and its old pair was as long.
+	 * A short path for the usual put, which no rule refuses: the key is live, and its pair does not grow.
 	 * @param command the row of a PUT whose pair ends at `bytes[end]`
 	 * @returns false if the engine has done nothing
 	 */

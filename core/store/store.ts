@@ -130,8 +130,9 @@ export class Store extends Contents implements StateMachine {
 			// Without its position the command may fit, so this attempt must not be refused for good.
 			if (operation > 0 && length > this.limits.commandBytes) return OUT_OF_ORDER;
 		}
-		if (operation <= 0 || has(operation, OF_LEADER)) return BAD_REQUEST;
-		if (COMMANDS[operation].level > this.level) return LEVEL_NOT_SPOKEN;
+		const { level, traits } = COMMANDS[operation];
+		if (operation === 0 || (traits & OF_LEADER) !== 0) return BAD_REQUEST;
+		if (level > this.level) return LEVEL_NOT_SPOKEN;
 		if (operation === TRANSACTION) {
 			const reason = this.transaction.read(bytes, this.command[KEY_OFFSET], this.command[KEY_LENGTH]);
 			return reason === DONE && this.transaction.isAmbiguous() ? BAD_REQUEST : reason;

@@ -63,7 +63,7 @@ export class Applier {
 	private storedAt = 0;
 	/** True if the entry of a command that is half applied has rotted. Only a rebuild makes the state whole then. */
 	hasLostCommand = false;
-	/** The entry after which members compare their states (state-comparison.ts), 0 for none; and the state's hash then, 0 until it is taken. */
+	/** The entry after which members compare their states, 0 for none; and the state's hash then, 0 until it is taken. */
 	markIndex = 0;
 	markHash = 0;
 	/** True while that hash is half computed. */
@@ -255,7 +255,7 @@ export class Applier {
 	 * @returns its offset in the inbox, or ROTTEN
 	 */
 	protected locateStored(index: number): number {
-		const { journal, inbox } = this;
+		const { inbox, journal } = this;
 		if (index < this.storedIndex || index >= this.storedEnd) {
 			// Mark: entries are applied from flash
 			const bytes =

@@ -141,6 +141,6 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		name: "a client ends a lease as if it were the leader",
 		oracle: "S4",
 		why: "the entry needs no session, so it ends the lease of somebody else without a trace",
-		edits: [{ in: "Store.check", find: "operation <= 0 || has(operation, OF_LEADER)", replace: "operation <= 0" }],
+		edits: [{ in: "Store.check", find: "(traits & OF_LEADER) !== 0", replace: "false" }],
 	},
 ];

@@ -71,7 +71,7 @@ export const SLICE_MUTANTS: readonly Mutant[] = [
 			{
 				in: "Growth.admits",
 				find: "pairBytes(row[KEY_LENGTH], valueLength)",
-				replace: "has(operation, ADDS) ? pairBytes(row[KEY_LENGTH], valueLength) : 0",
+				replace: "has(row[0], ADDS) ? pairBytes(row[KEY_LENGTH], valueLength) : 0",
 			},
 		],
 	},
