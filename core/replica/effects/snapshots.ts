@@ -70,7 +70,6 @@ export class Snapshots {
 	 */
 	private readonly configuration: Uint8Array;
 	private configurationLength = 0;
-	private readonly codec = new ConfigurationCodec();
 	/** True while sectors are erased for this node's own snapshot, of the state that it will have then. */
 	opening = false;
 	/** True while this node's own snapshot is being written. Then only entries are applied that the state machine admits. */
@@ -100,7 +99,7 @@ export class Snapshots {
 		this.roomWanted = STORAGE_RESERVE_BYTES + ENTRY_HEADER_BYTES + limits.commandBytes;
 		this.termRunsMost = limits.termRuns >> 1;
 		this.writer = new SnapshotWriter(member.machine, limits, journal.isWitness);
-		this.configuration = new Uint8Array(this.codec.bytesMax(limits.members));
+		this.configuration = new Uint8Array(new ConfigurationCodec().bytesMax(limits.members));
 		this.encode(configuration);
 	}
 
@@ -113,7 +112,9 @@ export class Snapshots {
 	}
 
 	private encode(configuration: Configuration): void {
-		this.configurationLength = this.codec.write(this.configuration, 0, this.configuration.length, configuration);
+		// Only a boot and a new state need a codec, so a board keeps none.
+		const codec = new ConfigurationCodec();
+		this.configurationLength = codec.write(this.configuration, 0, this.configuration.length, configuration);
 		assert(this.configurationLength > 0, "the configuration does not fit a snapshot");
 		this.followLevel();
 	}
