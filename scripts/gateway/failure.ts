@@ -81,6 +81,11 @@ export function check<Answer extends { readonly reason: number }>(answer: Answer
 	return answer;
 }
 
+/** @returns true if `failureOf` has made the error of this reason */
+export function isFailureOf(error: unknown, reason: number): boolean {
+	return error instanceof Failure && error.metadata.get(REASON_KEY)[0] === reasonName(reason);
+}
+
 /** @returns the error for the caller; a mistake of the gateway itself is told as such */
 export function toFailure(error: unknown): Failure {
 	if (error instanceof Failure) return error;

@@ -1,69 +1,48 @@
-/** etcd's KV service, without its transactions. */
-import { status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import { KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../core/reasons";
-import type { Pair } from "../../platform/node/client";
+/** etcd's KV service. A write that must also read is a transaction of one operation. */
+import type { UntypedServiceImplementation } from "@grpc/grpc-js";
 import type { Backend } from "./backend";
 import { unary } from "./calls";
-import { check, etcdFailure, failureOf } from "./failure";
-import { keysOf, keyValueOf, leaseOf } from "./keys";
-import type { DeleteRequest, PutRequest, RangeRequest, TransactionRequest } from "./messages";
-import { range, readPast, requireKey } from "./reads";
-import { transact } from "./transaction";
+import { check } from "./failure";
+import { keysOf, leaseOf, revisionOf } from "./keys";
+import { requireLease } from "./kv/admission";
+import { keeps } from "./kv/changes";
+import { validatePut, validateRange } from "./kv/validation";
+import type { DeleteRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "./messages";
+import { range, requireKey } from "./reads";
+import { Transactions } from "./transaction";
 
-async function put(backend: Backend, request: PutRequest, timeoutMs: number): Promise<object> {
-	requireKey(request.key);
-	if (request.ignore_value && request.value.length > 0) throw etcdFailure(status.INVALID_ARGUMENT, "value is provided");
-	if (request.ignore_lease && request.lease !== 0) throw etcdFailure(status.INVALID_ARGUMENT, "lease is provided");
-	if (request.ignore_value || request.ignore_lease) return putPart(backend, request, timeoutMs);
-	const { client } = backend;
-	const { key, prev_kv, value } = request;
-	const lease = leaseOf(request.lease);
-	const answer = check(await backend.write((writer) => writer.put(key, value, timeoutMs, lease)));
-	const header = backend.header(answer);
-	if (!prev_kv || answer.createRevision === answer.modRevision) return { header };
-	const [before] = await readPast(client, keysOf({ key, range_end: Buffer.alloc(0) }), answer.revision - 1, timeoutMs);
-	return { header, prev_kv: keyValueOf(before) };
-}
-
-/** Changes only the value or the lease: it reads the key, and writes it if nobody has changed it meanwhile. */
-async function putPart(backend: Backend, request: PutRequest, timeoutMs: number): Promise<object> {
-	const { client } = backend;
-	const { ignore_lease, ignore_value, key, prev_kv } = request;
-	const endMs = performance.now() + timeoutMs;
-	while (performance.now() < endMs) {
-		const found = await client.get(key, timeoutMs);
-		if (found.reason === KEY_NOT_FOUND) throw failureOf(KEY_NOT_FOUND);
-		const before: Pair = { ...check(found), key };
-		const value = ignore_value ? before.value : request.value;
-		const lease = ignore_lease ? before.lease : leaseOf(request.lease);
-		const put = { kind: "put", key, value, lease } as const;
-		const isSame = { key, target: "modRevision", relation: "=", than: before.modRevision } as const;
-		const answer = await backend.write((writer) => writer.transact([isSame], [put], [], timeoutMs));
-		if (check(answer).holds)
-			return { header: backend.header(answer), ...(prev_kv ? { prev_kv: keyValueOf(before) } : {}) };
-	}
-	throw failureOf(OUTCOME_UNKNOWN);
-}
-
-async function deleteKeys(backend: Backend, request: DeleteRequest, timeoutMs: number): Promise<object> {
-	requireKey(request.key);
-	const { client } = backend;
-	const keys = keysOf(request);
-	const answer = check(await backend.write((writer) => writer.deleteRange(keys.from, keys.to, timeoutMs)));
-	const response = { header: backend.header(answer), deleted: answer.count };
-	if (!request.prev_kv || answer.count === 0) return response;
-	const before = await readPast(client, keys, answer.revision - 1, timeoutMs);
-	return { ...response, prev_kvs: before.map(keyValueOf) };
+/** @returns the response to an operation, as if it had come without a transaction */
+async function alone(transactions: Transactions, operation: OperationRequest, timeoutMs: number): Promise<object> {
+	const { header, responses } = await transactions.run({ compare: [], success: [operation], failure: [] }, timeoutMs);
+	return { ...Object.values(responses[0])[0], header };
 }
 
 export function keyValueService(backend: Backend): UntypedServiceImplementation {
+	const transactions = new Transactions(backend);
 	return {
-		Range: unary<RangeRequest>((request, timeoutMs) => range(backend, request, timeoutMs)),
-		Put: unary<PutRequest>((request, timeoutMs) => put(backend, request, timeoutMs)),
-		DeleteRange: unary<DeleteRequest>((request, timeoutMs) => deleteKeys(backend, request, timeoutMs)),
-		Txn: unary<TransactionRequest>((request, timeoutMs) => transact(backend, request, timeoutMs)),
+		Range: unary<RangeRequest>(async (request, timeoutMs) => {
+			validateRange(request);
+			return range(backend, request, timeoutMs);
+		}),
+		Put: unary<PutRequest>(async (request, timeoutMs) => {
+			validatePut(request);
+			// Outside a transaction, etcd looks for the lease before it looks for the key.
+			if (request.ignore_value) await requireLease(backend.client, request.lease, timeoutMs);
+			if (request.prev_kv || keeps(request)) return alone(transactions, { request_put: request }, timeoutMs);
+			const { key, lease, value } = request;
+			const answer = await backend.write((client) => client.put(key, value, timeoutMs, leaseOf(lease)));
+			return { header: backend.header(check(answer)) };
+		}),
+		DeleteRange: unary<DeleteRequest>(async (request, timeoutMs) => {
+			requireKey(request.key);
+			if (request.prev_kv) return alone(transactions, { request_delete_range: request }, timeoutMs);
+			const { from, to } = keysOf(request);
+			const answer = check(await backend.write((client) => client.deleteRange(from, to, timeoutMs)));
+			return { header: backend.header(answer), deleted: answer.count };
+		}),
+		Txn: unary<TransactionRequest>((request, timeoutMs) => transactions.run(request, timeoutMs)),
 		Compact: unary<{ revision: number }>(async ({ revision }, timeoutMs) => {
-			const answer = await backend.write((client) => client.compact(Math.max(0, revision), timeoutMs));
+			const answer = await backend.write((client) => client.compact(revisionOf(revision), timeoutMs));
 			return { header: backend.header(check(answer)) };
 		}),
 	};

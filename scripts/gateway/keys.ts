@@ -1,10 +1,7 @@
 /** Keys, ranges and pairs, from etcd's form to Balsa's and back. */
-import { compare } from "../../core/bytes";
 import { U48_MAX } from "../../core/command";
-import { LEASE_NOT_FOUND } from "../../core/reasons";
 import type { Pair } from "../../platform/node/client";
 import { nextKey } from "../../platform/node/data";
-import { failureOf } from "./failure";
 import type { KeysRequest } from "./messages";
 
 /** The keys from `from` to `to` exclusive. An empty `to` means no end. */
@@ -19,24 +16,42 @@ const NO_END = new Uint8Array(0);
 const LOWEST = Uint8Array.of(0);
 
 export function keysOf({ key, range_end }: KeysRequest): Keys {
-	if (range_end.length === 0) return { from: key, to: nextKey(key), isOne: true };
+	if (range_end.length === 0) return oneKey(key);
 	const isOpen = range_end.length === 1 && range_end[0] === 0;
 	// A watch may name no key, which means the lowest one.
 	return { from: key.length === 0 ? LOWEST : key, to: isOpen ? NO_END : range_end, isOne: false };
 }
 
-function order(one: Uint8Array, other: Uint8Array): number {
-	return compare(one, 0, one.length, other, 0, other.length);
+export function oneKey(key: Uint8Array): Keys {
+	return { from: key, to: nextKey(key), isOne: true };
+}
+
+/** @returns the keys as `BalsaClient.transact` takes them */
+export function boundsOf({ from, isOne, to }: Keys): { readonly key: Uint8Array; readonly to?: Uint8Array } {
+	return isOne ? { key: from } : { key: from, to };
+}
+
+/** @returns true if a key lies before the end of a range */
+export function isBefore(key: Uint8Array, to: Uint8Array): boolean {
+	return to.length === 0 || Buffer.compare(key, to) < 0;
 }
 
 export function contains({ from, to }: Keys, key: Uint8Array): boolean {
-	return order(from, key) <= 0 && (to.length === 0 || order(key, to) < 0);
+	return Buffer.compare(from, key) <= 0 && isBefore(key, to);
 }
 
-/** @returns the id of a lease, 0 for none @throws Failure for an id that Balsa cannot have given */
+export function overlap(one: Keys, other: Keys): boolean {
+	return contains(one, other.from) || contains(other, one.from);
+}
+
+/** @returns a revision that the cluster takes, 0 for the latest. No cluster ever reaches the highest one */
+export function revisionOf(revision: number): number {
+	return Math.max(0, Math.min(revision, U48_MAX));
+}
+
+/** @returns the id of a lease, 0 for none. An id that the cluster cannot take becomes one that it has not given */
 export function leaseOf(id: number): number {
-	if (id < 0 || id > U48_MAX) throw failureOf(LEASE_NOT_FOUND);
-	return id;
+	return id < 0 || id > U48_MAX ? U48_MAX : id;
 }
 
 /** @returns the pair in etcd's form */

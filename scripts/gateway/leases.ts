@@ -1,28 +1,41 @@
 /** etcd's Lease service. */
 import { type ServerDuplexStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
+import { U32_MAX } from "../../core/command";
 import { DONE, LEASE_NOT_FOUND } from "../../core/reasons";
 import type { Backend } from "./backend";
 import { unary } from "./calls";
-import { check, etcdFailure, failureOf, toFailure, unimplemented } from "./failure";
+import { check, etcdFailure, Failure, failureOf, toFailure, unimplemented } from "./failure";
 import { leaseOf } from "./keys";
+import { Gate } from "./kv/gate";
 
-/** The cluster counts seconds in 32 bits. */
-const SECONDS_MAX = 0xffffffff;
+/** etcd's bounds of a time to live, in seconds. It raises a shorter one, and refuses a longer one. */
+const SECONDS_MIN = 2;
+const SECONDS_MAX = 9_000_000_000;
 /** Keep-alives of one stream whose answers are not sent yet. Later ones wait at the client. */
-const UNDER_WAY_MAX = 64;
+const UNDER_WAY_MAX = 8;
+/** Keep-alives of all streams that are at the cluster. So a flood of them leaves room for other reads. */
+const AT_CLUSTER_MAX = 8;
 
 interface LeaseRequest {
-	readonly ID: number;
+	/** Answers repeat it as it came, because a number does not hold all 64 bits. */
+	readonly ID: number | string;
 }
 
 interface GrantRequest extends LeaseRequest {
 	readonly TTL: number;
 }
 
+/** @returns the lease that a request is about. Here 0 is an id too, which no lease has */
+function leaseNamed(ID: LeaseRequest["ID"]): number {
+	return leaseOf(Number(ID) || -1);
+}
+
 async function grant(backend: Backend, { ID, TTL }: GrantRequest, timeoutMs: number): Promise<object> {
-	if (ID !== 0) throw unimplemented("a lease with an id of the client's choice; send 0, and use the id in the answer");
 	if (TTL > SECONDS_MAX) throw etcdFailure(status.OUT_OF_RANGE, "too large lease TTL");
-	const seconds = Math.max(1, TTL);
+	if (Number(ID) !== 0)
+		throw unimplemented("a lease with an id of the client's choice; send 0, and use the id in the answer");
+	// The cluster counts seconds in 32 bits, which last for 136 years.
+	const seconds = Math.min(Math.max(SECONDS_MIN, TTL), U32_MAX);
 	const answer = check(await backend.write((client) => client.grant(seconds, timeoutMs)));
 	return { header: backend.header(answer), ID: answer.lease, TTL: seconds };
 }
@@ -32,7 +45,7 @@ async function timeToLive(
 	{ ID, keys }: LeaseRequest & { readonly keys: boolean },
 	timeoutMs: number,
 ): Promise<object> {
-	const answer = await backend.client.timeToLive(leaseOf(ID), timeoutMs);
+	const answer = await backend.client.timeToLive(leaseNamed(ID), timeoutMs);
 	if (answer.reason === LEASE_NOT_FOUND) return { header: backend.header(answer), ID, TTL: -1 };
 	const { remainingMs, seconds } = check(answer);
 	return {
@@ -46,49 +59,57 @@ async function timeToLive(
 }
 
 /** Keeps a lease alive. The time to live in the answer is 0 if the lease has ended. */
-async function keepAlive(backend: Backend, ID: number): Promise<object> {
-	const answer = await backend.client.keepAlive(leaseOf(ID));
+async function keepAlive(backend: Backend, { ID }: LeaseRequest): Promise<object> {
+	const answer = await backend.client.keepAlive(leaseNamed(ID));
 	if (answer.reason !== DONE && answer.reason !== LEASE_NOT_FOUND) throw failureOf(answer.reason);
 	// The lease counts from the request, and the client from the answer. So a slow answer promises less.
 	const TTL = Math.min(answer.seconds, Math.ceil((answer.aliveUntilMs - performance.now()) / 1000));
 	return { header: backend.header(answer), ID, TTL: Math.max(0, TTL) };
 }
 
-function keepAlives(backend: Backend, call: ServerDuplexStream<LeaseRequest, object>): void {
-	/** Answers under way, and one more until the client has sent its last request. */
-	let left = 1;
-	const finish = () => {
-		left--;
-		if (left === 0) call.end();
-		else call.resume();
+/** Answers the requests of a stream in their order, also after the client has closed its half. */
+function keepAlives(backend: Backend, gate: Gate, call: ServerDuplexStream<LeaseRequest, object>): void {
+	let isOpen = true;
+	let underWay = 0;
+	let sent = Promise.resolve();
+	const send = async (answer: object) => {
+		if (!isOpen) return;
+		if (answer instanceof Failure) {
+			isOpen = false;
+			call.emit("error", answer);
+			return;
+		}
+		await new Promise((written) => call.write(answer, written));
+		if (underWay-- === UNDER_WAY_MAX) call.resume();
 	};
-	call.on("data", ({ ID }: LeaseRequest) => {
-		if (++left > UNDER_WAY_MAX) call.pause();
-		keepAlive(backend, ID)
-			.then(
-				(answer) => new Promise((sent) => call.write(answer, sent)),
-				(error) => void call.emit("error", toFailure(error)),
-			)
-			.finally(finish);
+	call.on("data", (request: LeaseRequest) => {
+		if (++underWay === UNDER_WAY_MAX) call.pause();
+		const answer = gate.pass(async () => (isOpen ? keepAlive(backend, request) : {})).catch(toFailure);
+		sent = sent.then(async () => send(await answer));
 	});
-	call.on("end", finish);
+	call.on("end", () => void sent.then(() => isOpen && call.end()));
+	call.on("cancelled", () => {
+		isOpen = false;
+	});
 }
 
 export function leaseService(backend: Backend): UntypedServiceImplementation {
+	const gate = new Gate(AT_CLUSTER_MAX);
 	return {
 		LeaseGrant: unary<GrantRequest>((request, timeoutMs) => grant(backend, request, timeoutMs)),
 		LeaseRevoke: unary<LeaseRequest>(async ({ ID }, timeoutMs) => {
-			const lease = leaseOf(ID);
+			const lease = leaseNamed(ID);
 			const answer = await backend.write((client) => client.revoke(lease, timeoutMs));
 			return { header: backend.header(check(answer)) };
 		}),
-		LeaseKeepAlive: (call: ServerDuplexStream<LeaseRequest, object>) => keepAlives(backend, call),
+		LeaseKeepAlive: (call: ServerDuplexStream<LeaseRequest, object>) => keepAlives(backend, gate, call),
 		LeaseTimeToLive: unary<LeaseRequest & { keys: boolean }>((request, timeoutMs) =>
 			timeToLive(backend, request, timeoutMs),
 		),
 		LeaseLeases: unary<object>(async (_request, timeoutMs) => {
 			const answer = check(await backend.client.leases(timeoutMs));
-			return { header: backend.header(answer), leases: answer.leases.map(({ lease }) => ({ ID: lease })) };
+			const leases = [...answer.leases].sort((one, other) => one.remainingMs - other.remainingMs);
+			return { header: backend.header(answer), leases: leases.map(({ lease }) => ({ ID: lease })) };
 		}),
 	};
 }

@@ -47,7 +47,7 @@ export interface OperationRequest {
 	readonly request_range?: RangeRequest;
 	readonly request_put?: PutRequest;
 	readonly request_delete_range?: DeleteRequest;
-	readonly request_txn?: object;
+	readonly request_txn?: TransactionRequest;
 }
 
 export interface TransactionRequest {

@@ -1,139 +1,72 @@
-/**
- * etcd's transactions. Balsa applies comparisons, puts and deletions as a whole, in one revision, and reads nothing
- * meanwhile. So the gateway reads afterwards, from the history. That gives the same answers as reads inside, because the
- * state before the transaction and the state after it never change:
- *
- *   revision 6        what the transaction found
- *   revision 7        what it left
- *
- * An operation sees the keys that operations before it have changed as they are at 7, and all others as they are at 6.
- * No two operations change the same key; Balsa refuses such a transaction, and so does etcd.
- */
+/** etcd's transactions: which way each one takes to the cluster (kv/attempts.ts), and how often it tries. */
+import { createHash } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { BAD_REQUEST, TOO_MANY_OPERATIONS } from "../../core/reasons";
-import type { Comparison, Operation, Pair } from "../../platform/node/client";
 import type { Backend } from "./backend";
-import { check, etcdFailure, failureOf, unimplemented } from "./failure";
-import { contains, type Keys, keysOf, keyValueOf, leaseOf } from "./keys";
-import type { CompareRequest, KeysRequest, OperationRequest, TransactionRequest } from "./messages";
-import { range, readPast, requireKey, selected } from "./reads";
+import { Failure } from "./failure";
+import { Attempts, mayWriteFirst, type TransactionResponse, writes } from "./kv/attempts";
+import { validateTransaction } from "./kv/validation";
+import type { TransactionRequest } from "./messages";
+import { HistoryTooShort } from "./reads";
 
-/** etcd's limit for each list. The cluster has a lower one, but never sees the reads. */
-const OPERATIONS_MAX = 128;
+/** After so many conflicts, a large change no longer waits for a moment at which its ranges are at rest. */
+const GUARDED_ATTEMPTS = 8;
+/** The longest pause between two attempts. Writers of one key take turns only if their pauses differ. */
+const PAUSE_MS_MAX = 200;
+const FAILED_MAX = 1024;
 
-const RELATIONS = Object.freeze({ EQUAL: "=", NOT_EQUAL: "!=", LESS: "<", GREATER: ">" } as const);
-
-/** @returns the keys as `BalsaClient.transact` takes them */
-function boundsOf(request: KeysRequest): { readonly key: Uint8Array; readonly to?: Uint8Array } {
-	requireKey(request.key);
-	const { from, isOne, to } = keysOf(request);
-	return isOne ? { key: from } : { key: from, to };
+/** @returns nothing for a read that may succeed at a later revision */
+function unlessOutrun(error: unknown): undefined {
+	if (!(error instanceof HistoryTooShort)) throw error;
 }
 
-function comparisonOf(request: CompareRequest): Comparison {
-	const { create_revision = 0, lease = 0, mod_revision = 0, target, value = Buffer.alloc(0), version = 0 } = request;
-	const common = { ...boundsOf(request), relation: RELATIONS[request.result] };
-	if (target === "VALUE") return { ...common, target: "value", than: value };
-	if (target === "VERSION") return { ...common, target: "version", than: Math.max(0, version) };
-	if (target === "CREATE") return { ...common, target: "createRevision", than: Math.max(0, create_revision) };
-	if (target === "MOD") return { ...common, target: "modRevision", than: Math.max(0, mod_revision) };
-	return { ...common, target: "lease", than: leaseOf(lease) };
+function nameOf({ compare }: TransactionRequest): string {
+	return createHash("sha256").update(JSON.stringify(compare)).digest("base64");
 }
 
-/** @returns the operation's change, or nothing if it only reads */
-function changesOf({ request_delete_range, request_put, request_txn }: OperationRequest): readonly Operation[] {
-	if (request_txn !== undefined) throw unimplemented("a transaction inside a transaction; send one after the other");
-	if (request_delete_range !== undefined) return [{ kind: "delete", ...boundsOf(request_delete_range) }];
-	if (request_put === undefined) return [];
-	const { ignore_lease, ignore_value, key, lease, value } = request_put;
-	requireKey(key);
-	if (ignore_lease || ignore_value)
-		throw unimplemented("a put in a transaction that keeps the value or the lease; put the key by itself");
-	return [{ kind: "put", key, value, lease: leaseOf(lease) }];
+async function readFirst(attempts: Attempts): Promise<TransactionResponse> {
+	for (let conflicts = 0; ; conflicts++) {
+		const beganMs = performance.now();
+		const response = await attempts.readFirst(conflicts < GUARDED_ATTEMPTS).catch(unlessOutrun);
+		if (response !== undefined) return response;
+		const tookMs = performance.now() - beganMs;
+		const pauseMs = Math.random() * Math.min(tookMs * 2 ** conflicts, PAUSE_MS_MAX);
+		if (attempts.leftMs() <= pauseMs + tookMs + 1) break;
+		await sleep(pauseMs);
+	}
+	const text = "CONFLICT: others kept changing what the transaction reads, and nothing was applied; try again";
+	throw new Failure(status.UNAVAILABLE, text, "CONFLICT");
 }
 
-/** What the operations of the applied list saw. */
-class Past {
+export class Transactions {
 	readonly #backend: Backend;
-	readonly #timeoutMs: number;
-	/** Revisions of the states before and after the transaction. They are the same if it changed nothing. */
-	readonly #before: number;
-	readonly #after: number;
-	/** The keys that earlier operations have changed. */
-	readonly #changed: Keys[] = [];
+	/**
+	 * Comparisons that have failed lately, the oldest first. They will probably fail again, because a client polls for a
+	 * lock that is taken. Then a read is enough, and the boards write nothing.
+	 */
+	readonly #failed = new Set<string>();
 
-	constructor(backend: Backend, before: number, after: number, timeoutMs: number) {
+	constructor(backend: Backend) {
 		this.#backend = backend;
-		this.#before = before;
-		this.#after = after;
-		this.#timeoutMs = timeoutMs;
 	}
 
-	/** @returns the pairs of a range as the next operation sees them */
-	async #see(keys: Keys): Promise<readonly Pair[]> {
-		const { client } = this.#backend;
-		const before = await readPast(client, keys, this.#before, this.#timeoutMs);
-		if (this.#changed.length === 0 || this.#before === this.#after) return before;
-		const after = await readPast(client, keys, this.#after, this.#timeoutMs);
-		const isChanged = ({ key }: Pair) => this.#changed.some((range) => contains(range, key));
-		const seen = [...before.filter((pair) => !isChanged(pair)), ...after.filter(isChanged)];
-		return seen.sort((one, other) => Buffer.compare(one.key, other.key));
+	/** Answers a Txn request. */
+	async run(request: TransactionRequest, timeoutMs: number): Promise<TransactionResponse> {
+		validateTransaction(request);
+		const attempts = new Attempts(this.#backend, request, timeoutMs);
+		if (!writes(request.success) || !mayWriteFirst(request)) return readFirst(attempts);
+		const name = writes(request.failure) ? undefined : nameOf(request);
+		const hasFailed = name !== undefined && this.#failed.has(name);
+		const written = hasFailed ? undefined : await attempts.writeFirst().catch(unlessOutrun);
+		const response = written ?? (await readFirst(attempts));
+		if (name !== undefined) this.#note(name, response.succeeded);
+		return response;
 	}
 
-	/** @returns the response to the next operation */
-	async respond(operation: OperationRequest, header: object): Promise<object> {
-		const { request_delete_range: deletion, request_put: put, request_range: read } = operation;
-		if (read !== undefined) {
-			requireKey(read.key);
-			const pairs = await this.#see(keysOf(read));
-			return { response_range: { header, ...selected(pairs, read, pairs.length) } };
-		}
-		if (put !== undefined) {
-			const keys = keysOf({ key: put.key, range_end: Buffer.alloc(0) });
-			const [before] = put.prev_kv ? await this.#see(keys) : [];
-			this.#changed.push(keys);
-			return { response_put: { header, ...(before === undefined ? {} : { prev_kv: keyValueOf(before) }) } };
-		}
-		if (deletion === undefined) return {};
-		const keys = keysOf(deletion);
-		const pairs = await this.#see(keys);
-		this.#changed.push(keys);
-		const prev_kvs = deletion.prev_kv ? pairs.map(keyValueOf) : [];
-		return { response_delete_range: { header, deleted: pairs.length, prev_kvs } };
+	#note(name: string, succeeded: boolean): void {
+		this.#failed.delete(name);
+		if (!succeeded) this.#failed.add(name);
+		const [oldest] = this.#failed;
+		if (this.#failed.size > FAILED_MAX) this.#failed.delete(oldest);
 	}
-}
-
-/** @returns by operation: the response to a read of an earlier revision. Such a read may fail, so it comes first. */
-async function readEarlier(
-	backend: Backend,
-	operations: readonly OperationRequest[],
-	timeoutMs: number,
-): Promise<ReadonlyMap<OperationRequest, object>> {
-	const found = new Map<OperationRequest, object>();
-	for (const operation of operations) {
-		const { request_range } = operation;
-		if (request_range !== undefined && request_range.revision > 0)
-			found.set(operation, { response_range: await range(backend, request_range, timeoutMs) });
-	}
-	return found;
-}
-
-/** Answers a Txn request. */
-export async function transact(backend: Backend, request: TransactionRequest, timeoutMs: number): Promise<object> {
-	const { compare, failure, success } = request;
-	if (Math.max(compare.length, success.length, failure.length) > OPERATIONS_MAX) throw failureOf(TOO_MANY_OPERATIONS);
-	const [thens, elses] = [success, failure].map((operations) => operations.flatMap(changesOf));
-	const earlier = await readEarlier(backend, [...success, ...failure], timeoutMs);
-	await backend.leaveFirstRevision(timeoutMs);
-	const comparisons = compare.map(comparisonOf);
-	const answer = await backend.write((client) => client.transact(comparisons, thens, elses, timeoutMs));
-	if (answer.reason === BAD_REQUEST)
-		throw etcdFailure(status.INVALID_ARGUMENT, "duplicate key given in txn request", "BAD_REQUEST");
-	const { holds, modRevision, revision } = check(answer);
-	const past = new Past(backend, modRevision > 0 ? revision - 1 : revision, revision, timeoutMs);
-	const header = backend.header(answer);
-	const responses: object[] = [];
-	for (const operation of holds ? success : failure)
-		responses.push(earlier.get(operation) ?? (await past.respond(operation, { revision })));
-	return { header, succeeded: holds, responses };
 }
