@@ -1,6 +1,7 @@
 /**
  * `npm run oracle` gives a real etcd, `core/store` and the model of both the same random commands. It ends with exit code
- * 0 if all answers were equal. Otherwise it prints the command that shows a difference and ends with 1.
+ * 0 if all answers were equal. Otherwise it prints the command that shows a difference and ends with 1. With `--gateway`,
+ * it gives etcd and a gateway the same calls of etcd's API.
  */
 import { npmCommand } from "../cli/npm-command";
 import { integer } from "../cli/parse";
@@ -9,6 +10,7 @@ import { compareSides, type Side, theStore } from "./oracle/compare";
 import { EtcdClient } from "./oracle/etcd-client";
 import { EtcdProgram, findEtcd } from "./oracle/etcd-program";
 import { EtcdSubject } from "./oracle/etcd-subject";
+import { compareGateway } from "./oracle/gateway/compare";
 import { writeRecorded } from "./oracle/recorded";
 
 /** Number of commands in a recording. A test repeats so many in a second. */
@@ -18,6 +20,7 @@ interface Options {
 	commands: number;
 	seed: number;
 	etcd: boolean;
+	gateway?: boolean;
 	json?: boolean;
 	record?: boolean;
 }
@@ -29,6 +32,7 @@ const program = npmCommand(
 	.option("--commands <n>", "number of commands", integer(1, 100_000_000), RECORDED)
 	.option("--seed <n>", "seed of the random commands", integer(0, 0xffffffff), 1)
 	.option("--no-etcd", "compare the store only with its model, which takes a tenth of the time")
+	.option("--gateway", "compare etcd with a gateway in front of three members; --commands counts calls")
 	.option("--record", "write the commands and etcd's answers for the tests")
 	.option("--json", "print only a line of JSON at the end")
 	.parse();
@@ -47,6 +51,16 @@ async function compare(sides: readonly Side[]): Promise<void> {
 	say(`${commands} commands: ${sides.map(({ name }) => name).join(", ")} and the model agree; ${seconds.toFixed(1)} s`);
 }
 
+async function compareWithGateway(etcdAddress: string): Promise<void> {
+	const startMs = performance.now();
+	const { calls, differences, endings } = await compareGateway(etcdAddress, commands, seed, say);
+	const seconds = Math.round(performance.now() - startMs) / 1000;
+	if (options.json) console.log(JSON.stringify({ commands: calls, seed, seconds, endings, differences }));
+	for (const ending of Object.keys(endings).sort()) say(`${ending}: ${endings[ending]}`);
+	for (const [about, count] of Object.entries(differences)) say(`intended difference, ${about}: ${count}`);
+	say(`${calls} calls: the gateway and etcd agree; ${seconds.toFixed(1)} s`);
+}
+
 async function compareWithEtcd(): Promise<void> {
 	const server = await EtcdProgram.start(findEtcd());
 	const client = new EtcdClient(server.address);
@@ -59,7 +73,8 @@ async function compareWithEtcd(): Promise<void> {
 		await client.ready().catch(() => {
 			throw new Error(`etcd does not answer: ${server.lastWords}`);
 		});
-		await compare([theStore(), { name: "etcd", dialect: "etcd", subject: etcd }]);
+		if (options.gateway) await compareWithGateway(server.address);
+		else await compare([theStore(), { name: "etcd", dialect: "etcd", subject: etcd }]);
 	} finally {
 		etcd.close();
 		client.close();
@@ -69,6 +84,8 @@ async function compareWithEtcd(): Promise<void> {
 
 try {
 	if (options.record && !options.etcd) throw new Error("--record needs an etcd: leave out --no-etcd");
+	if (options.gateway && (options.record || !options.etcd))
+		throw new Error("--gateway needs an etcd and records nothing: leave out --no-etcd and --record");
 	await (options.etcd ? compareWithEtcd() : compare([theStore()]));
 } catch (error) {
 	console.error(`FAILED ${(error as Error).message}`);

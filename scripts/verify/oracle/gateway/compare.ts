@@ -1,0 +1,104 @@
+/** Starts three members, a gateway and a real etcd, and gives the gateway and etcd the same random calls. */
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Configuration, ROLE_VOTER } from "../../../../core/configuration";
+import { formattedImage } from "../../../../platform/node/image";
+import { BalsaMember, flashPath } from "../../../../platform/node/member";
+import { addressNumber, type Endpoint } from "../../../../platform/node/network";
+import { profileNamed } from "../../../../platform/node/profile";
+import { Gateway } from "../../../gateway/gateway";
+import { Stopwatch } from "../../stopwatch";
+import { DIFFERENCES } from "./differences";
+import { type Counts, Pair } from "./pair";
+import { KEYS, RandomRequests } from "./requests";
+import { Round } from "./round";
+import { Server } from "./server";
+
+const HOST = "127.0.0.1";
+const CLUSTER = { clusterHigh: 0x0ba15a00, clusterLow: 0x0e7cd000 };
+const ROUND_CALLS = 200;
+/** Both stores are brought to this revision first. An empty one has another at each. */
+const FIRST_REVISION = 40;
+
+export interface GatewayOutcome {
+	readonly calls: number;
+	readonly endings: Counts;
+	readonly differences: Counts;
+}
+
+async function freeEndpoints(): Promise<Endpoint[]> {
+	const sockets = [1, 2, 3].map(() => createSocket("udp4").bind(0, HOST));
+	await Promise.all(sockets.map((socket) => once(socket, "listening")));
+	const endpoints = sockets.map((socket, at) => ({ id: at + 1, address: HOST, port: socket.address().port }));
+	await Promise.all(sockets.map((socket) => once(socket.close(), "close")));
+	return endpoints;
+}
+
+/** The history of profile L reaches back as far as the calls do. */
+function startMember(id: number, peers: readonly Endpoint[], data: string): Promise<BalsaMember> {
+	const { limits, partitionBytes } = profileNamed("L");
+	const configuration = new Configuration(limits.members);
+	for (const peer of peers) configuration.add(peer.id, 1, ROLE_VOTER, addressNumber(HOST), peer.port);
+	const identity = { ...CLUSTER, id, incarnation: 1 };
+	writeFileSync(flashPath(data, id), formattedImage(identity, configuration, limits, partitionBytes));
+	return BalsaMember.open({ id, peers, data });
+}
+
+async function align(pair: Pair): Promise<void> {
+	for (const { steady } of [pair.gateway, pair.etcd])
+		for (let revision = 0; revision < FIRST_REVISION; ) {
+			const { error, header } = await steady.call({ name: "KV.Put", request: { key: KEYS[0] } });
+			if (error !== undefined) throw new Error(`the first writes fail: ${error.details}`);
+			revision = Number(header.revision);
+		}
+	await pair.ask({ name: "KV.DeleteRange", request: { key: KEYS[0] } });
+	await pair.ask({ name: "KV.Compact", request: { revision: `${pair.known.revision}`, physical: true } });
+}
+
+async function runRounds(pair: Pair, calls: number, seed: number, say: (text: string) => void): Promise<void> {
+	const requests = new RandomRequests(seed, pair.known);
+	const watch = new Stopwatch();
+	await align(pair);
+	while (pair.calls < calls) {
+		await new Round(pair, requests).run(Math.min(calls, pair.calls + ROUND_CALLS)).catch((error) => {
+			throw new Error(`call ${pair.calls} of seed ${seed}\n${pair.last}\n${error.message}`);
+		});
+		if (watch.isDue()) say(`  ${pair.calls} of ${calls} calls, ${watch.rate(pair.calls)} calls/s`);
+	}
+}
+
+/**
+ * @param etcdAddress of an etcd that was never written
+ * @throws Error with the call to which the gateway and etcd give different answers
+ */
+export async function compareGateway(
+	etcdAddress: string,
+	calls: number,
+	seed: number,
+	say: (text: string) => void,
+): Promise<GatewayOutcome> {
+	const data = mkdtempSync(join(tmpdir(), "balsa-oracle-"));
+	const remove = () => rmSync(data, { recursive: true, force: true });
+	process.once("exit", remove);
+	const opened: { close(): unknown }[] = [];
+	const keep = <Part extends (typeof opened)[number]>(part: Part) => {
+		opened.unshift(part);
+		return part;
+	};
+	try {
+		const members = await freeEndpoints();
+		for (const { id } of members) keep(await startMember(id, members, data));
+		const { port } = keep(await Gateway.open({ cluster: { ...CLUSTER, members }, listen: `${HOST}:0` }));
+		const pair = new Pair(keep(await Server.open(`${HOST}:${port}`)), keep(await Server.open(etcdAddress)));
+		for (const { about } of DIFFERENCES) pair.differences[about] = 0;
+		await runRounds(pair, calls, seed, say);
+		return { calls: pair.calls, endings: pair.endings, differences: pair.differences };
+	} finally {
+		for (const part of opened) await part.close();
+		process.off("exit", remove);
+		remove();
+	}
+}
