@@ -22,7 +22,8 @@ export function unary<Request>(
 ): handleUnaryCall<Request, object> {
 	return (call, respond) => {
 		const timeoutMs = timeoutOf(call);
-		if (call.cancelled || timeoutMs <= 0) return respond(new Failure(status.DEADLINE_EXCEEDED, "context deadline exceeded"));
+		if (call.cancelled || timeoutMs <= 0)
+			return respond(new Failure(status.DEADLINE_EXCEEDED, "context deadline exceeded"));
 		const ending = new AbortController();
 		call.on("cancelled", () => ending.abort());
 		answer(call.request, timeoutMs, ending.signal).then(

@@ -1,5 +1,5 @@
 /** TLS for the gateway's clients, with the files that `etcd` takes. */
-import { ServerCredentials } from "@grpc/grpc-js";
+import type { TlsOptions } from "node:tls";
 import { readLimited } from "../../platform/node/limited-file";
 
 /** All public authorities together take a quarter of a MiB. */
@@ -17,10 +17,12 @@ function readPem(path: string): Buffer {
 	return readLimited(path, PEM_BYTES_MAX, "a file for TLS");
 }
 
-/** @throws Error if a file cannot be read or holds no certificate */
-export function credentialsOf(files: TlsFiles | undefined): ServerCredentials {
-	if (files === undefined) return ServerCredentials.createInsecure();
-	const trusted = files.trustedCaFile === undefined ? null : readPem(files.trustedCaFile);
-	const pair = { cert_chain: readPem(files.certFile), private_key: readPem(files.keyFile) };
-	return ServerCredentials.createSsl(trusted, [pair], trusted !== null);
+/** @throws Error if a file cannot be read */
+export function credentialsOf({ certFile, keyFile, trustedCaFile }: TlsFiles): TlsOptions {
+	const own = { cert: readPem(certFile), key: readPem(keyFile) };
+	if (trustedCaFile === undefined) return own;
+	const ca = readPem(trustedCaFile);
+	// Without an authority, Node.js would trust the public ones.
+	if (!ca.includes("CERTIFICATE-----")) throw new Error(`${trustedCaFile} holds no certificate in PEM`);
+	return { ...own, ca, requestCert: true, rejectUnauthorized: true };
 }

@@ -3,17 +3,22 @@
  * may run, and each may end at any time.
  */
 
-import { Server, type ServerCredentials } from "@grpc/grpc-js";
+import { hostname } from "node:os";
+import { join } from "node:path";
 import type { ClientOptions } from "../../platform/node/client";
 import { Backend } from "./backend";
 import { credentialsOf, type TlsFiles } from "./credentials";
 import { electionService } from "./elections";
+import { healthPage, healthService, leaderCheck, servingCheck } from "./health";
 import { describedIn } from "./interface";
+import { hostOf } from "./json/browsers";
 import { keyValueService } from "./key-values";
 import { leaseService } from "./leases";
 import { lockService } from "./locks";
-import { maintenanceService } from "./maintenance";
+import { maintenanceService, VERSIONS } from "./maintenance";
 import { clusterService } from "./members";
+import { Listener } from "./port/listener";
+import { type Offer, type Page, Router } from "./port/router";
 import { Probes } from "./probes";
 import { Telemetry } from "./telemetry";
 import { watchService } from "./watches";
@@ -35,15 +40,15 @@ export interface GatewayOptions {
 export class Gateway {
 	readonly port: number;
 	readonly #backend: Backend;
-	readonly #server: Server;
+	readonly #listener: Listener;
 	readonly #probes: Probes | undefined;
 	readonly #telemetry: Telemetry | undefined;
 	#isClosed = false;
 
-	private constructor(backend: Backend, server: Server, port: number, probes?: Probes, telemetry?: Telemetry) {
+	private constructor(backend: Backend, listener: Listener, probes?: Probes, telemetry?: Telemetry) {
 		this.#backend = backend;
-		this.#server = server;
-		this.port = port;
+		this.#listener = listener;
+		this.port = listener.port;
 		this.#probes = probes;
 		this.#telemetry = telemetry;
 	}
@@ -51,18 +56,24 @@ export class Gateway {
 	/** @throws Error if it cannot listen at an address, or cannot use the files for TLS */
 	static async open(options: GatewayOptions): Promise<Gateway> {
 		const { cluster, listen, listenMetrics, otlpEndpoint, tls } = options;
-		const credentials = credentialsOf(tls);
+		const credentials = tls && credentialsOf(tls);
 		const backend = await Backend.open(cluster);
-		const server = new Server();
+		let listener: Listener | undefined;
 		try {
-			const port = await bound(server, listen, credentials);
+			const router = new Router(offerOf(backend));
+			listener = new Listener(router, credentials);
+			await listener.listen(listen);
 			const scheme = tls === undefined ? "http" : "https";
-			addServices(server, backend, options.clientUrl ?? `${scheme}://${listen.replace(/:\d+$/, "")}:${port}`);
+			const clientUrl = options.clientUrl ?? `${scheme}://${listen.replace(/:\d+$/, "")}:${listener.port}`;
+			addServices(router, backend, clientUrl);
+			// With TLS, a client checks the name itself. On a network, the gateway cannot know all its names.
+			if (tls === undefined && listener.isLoopback)
+				router.hostNames = [listen, hostname(), clientUrl.replace(/^\w+:\/\/|\/.*$/g, "")].map(hostOf);
 			const probes = listenMetrics === undefined ? undefined : await Probes.open(backend, listenMetrics);
 			const telemetry = otlpEndpoint === undefined ? undefined : new Telemetry(backend, otlpEndpoint);
-			return new Gateway(backend, server, port, probes, telemetry);
+			return new Gateway(backend, listener, probes, telemetry);
 		} catch (error) {
-			server.forceShutdown();
+			listener?.close();
 			await backend.close();
 			throw error;
 		}
@@ -83,26 +94,30 @@ export class Gateway {
 		this.#probes?.close();
 		await this.#telemetry?.close();
 		await this.#backend.close();
-		this.#server.forceShutdown();
+		this.#listener.close();
 	}
 }
 
-function addServices(server: Server, backend: Backend, clientUrl: string): void {
-	const service = describedIn("etcd.proto");
-	server.addService(service("etcdserverpb.KV"), keyValueService(backend));
-	server.addService(service("etcdserverpb.Watch"), watchService(backend));
-	server.addService(service("etcdserverpb.Lease"), leaseService(backend));
-	server.addService(service("etcdserverpb.Cluster"), clusterService(backend, clientUrl));
-	server.addService(service("etcdserverpb.Maintenance"), maintenanceService(backend));
-	server.addService(describedIn("lock.proto")("v3lockpb.Lock"), lockService(backend));
-	server.addService(describedIn("election.proto")("v3electionpb.Election"), electionService(backend));
+function offerOf(backend: Backend): Offer {
+	const whyNotServing = servingCheck(backend);
+	return {
+		descriptions: ["etcd", "lock", "election", "health"].map((name) => join(import.meta.dirname, `${name}.proto`)),
+		pages: new Map<string, () => Promise<Page>>([
+			["/version", async () => ({ code: 200, body: VERSIONS })],
+			["/health", async () => healthPage(await whyNotServing())],
+		]),
+		hasLeader: leaderCheck(backend),
+	};
 }
 
-function bound(server: Server, address: string, credentials: ServerCredentials): Promise<number> {
-	return new Promise((resolve, reject) => {
-		server.bindAsync(address, credentials, (error, port) => {
-			if (error === null) resolve(port);
-			else reject(error);
-		});
-	});
+function addServices(router: Router, backend: Backend, clientUrl: string): void {
+	const service = describedIn("etcd.proto");
+	router.addService(service("etcdserverpb.KV"), keyValueService(backend));
+	router.addService(service("etcdserverpb.Watch"), watchService(backend));
+	router.addService(service("etcdserverpb.Lease"), leaseService(backend));
+	router.addService(service("etcdserverpb.Cluster"), clusterService(backend, clientUrl));
+	router.addService(service("etcdserverpb.Maintenance"), maintenanceService(backend));
+	router.addService(describedIn("lock.proto")("v3lockpb.Lock"), lockService(backend));
+	router.addService(describedIn("election.proto")("v3electionpb.Election"), electionService(backend));
+	router.addService(describedIn("health.proto")("grpc.health.v1.Health"), healthService());
 }

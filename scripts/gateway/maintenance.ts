@@ -2,7 +2,7 @@
 import type { ServerWritableStream, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { crc32c } from "../../core/bytes";
 import { LEADER } from "../../core/raft/data/role";
-import { NO_LEADER, STATE_DIFFERS } from "../../core/reasons";
+import { BUSY, NO_LEADER, STATE_DIFFERS } from "../../core/reasons";
 import type { Pair, Status } from "../../platform/node/client";
 import { backupText } from "../backup/file";
 import { Progress } from "../backup/progress";
@@ -15,11 +15,15 @@ import type { Keys } from "./keys";
 import { readState } from "./reads";
 
 /** The version of etcd whose API this is. Some clients choose by it what they ask for. */
-const VERSION = "3.4.0+balsa";
+const ETCD_VERSION = "3.4.0";
+/** Patroni takes only numbers here. */
+export const VERSIONS = Object.freeze({ etcdserver: ETCD_VERSION, etcdcluster: ETCD_VERSION });
 /** How long members may take to tell their statuses. */
 const STATUS_MS = 1500;
 /** How long a backup may take. */
 const BACKUP_MS = 10_000;
+/** Each reads all keys, and holds them. */
+const BACKUPS_MAX = 2;
 /** etcd sends parts of this size, too. */
 const PART_BYTES = 32 * 1024;
 
@@ -42,7 +46,7 @@ async function statusOf(backend: Backend, timeoutMs: number): Promise<object> {
 	const asked = await backend.statuses(Math.min(STATUS_MS, timeoutMs));
 	return {
 		header: headerOf(backend, found),
-		version: VERSION,
+		version: `${ETCD_VERSION}+balsa`,
 		dbSize: found["liveBytes"],
 		dbSizeInUse: found["liveBytes"],
 		leader: found["id"],
@@ -75,6 +79,7 @@ async function sendBackup(backend: Backend, call: ServerWritableStream<object, o
 }
 
 export function maintenanceService(backend: Backend): UntypedServiceImplementation {
+	let backups = 0;
 	return {
 		Status: unary<object>((_request, timeoutMs) => statusOf(backend, timeoutMs)),
 		Alarm: unary<{ readonly action: string }>(async ({ action }, timeoutMs) => {
@@ -96,7 +101,11 @@ export function maintenanceService(backend: Backend): UntypedServiceImplementati
 			return { header: backend.header(answer), hash: hashOf(pairs) };
 		}),
 		Snapshot: (call: ServerWritableStream<object, object>) => {
-			sendBackup(backend, call).catch((error) => call.emit("error", toFailure(error)));
+			if (backups === BACKUPS_MAX) return void call.emit("error", failureOf(BUSY));
+			backups++;
+			sendBackup(backend, call)
+				.catch((error) => call.emit("error", toFailure(error)))
+				.finally(() => backups--);
 		},
 		MoveLeader: unary<{ readonly targetID: number }>(async ({ targetID }, timeoutMs) => ({
 			header: backend.header(check(await backend.client.transfer(targetID, timeoutMs))),

@@ -10,20 +10,20 @@ import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { Backend } from "./backend";
 import { toFailure } from "./failure";
+import { ANSWER_MS, healthPage, servingCheck } from "./health";
 import { Metrics } from "./metrics";
 import { whyNotReady } from "./readiness";
-
-/** How long the cluster or a node may take to answer. Prometheus waits for ten seconds. */
-const ANSWER_MS = 1500;
 
 export class Probes {
 	readonly #backend: Backend;
 	readonly #metrics: Metrics;
 	readonly #server: Server;
+	readonly #whyNotServing: () => Promise<string>;
 
 	private constructor(backend: Backend) {
 		this.#backend = backend;
 		this.#metrics = new Metrics(backend);
+		this.#whyNotServing = servingCheck(backend);
 		this.#server = createServer(({ url = "" }, response) => {
 			this.#answer(url, response).catch((error) => {
 				response.writeHead(500).end(`${toFailure(error).details}\n`);
@@ -58,19 +58,9 @@ export class Probes {
 			response.writeHead(200, { "content-type": this.#metrics.contentType }).end(text);
 		} else {
 			const reason = node === undefined ? await this.#whyNotServing() : await this.#whyNot(page, Number(node));
-			// etcd's page has its words in quotation marks, too.
-			const body = reason === "" ? { health: "true" } : { health: "false", reason };
-			response.writeHead(reason === "" ? 200 : 503, { "content-type": "application/json" });
+			const { body, code } = healthPage(reason);
+			response.writeHead(code, { "content-type": "application/json" });
 			response.end(`${JSON.stringify(body)}\n`);
-		}
-	}
-
-	async #whyNotServing(): Promise<string> {
-		try {
-			await this.#backend.now(ANSWER_MS);
-			return "";
-		} catch (error) {
-			return toFailure(error).details;
 		}
 	}
 

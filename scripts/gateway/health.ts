@@ -1,0 +1,66 @@
+/** Whether the gateway and its cluster serve. However many clients ask, the members get few questions. */
+import { type ServerWritableStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
+import type { Backend } from "./backend";
+import { unary } from "./calls";
+import { Failure, toFailure } from "./failure";
+import { whyNotReady } from "./readiness";
+
+/** How long the cluster or a node may take to answer. Prometheus waits for ten seconds. */
+export const ANSWER_MS = 1500;
+/** So long the gateway relies on what it has heard about a leader. */
+const LEADER_KNOWN_MS = 500;
+
+interface HealthRequest {
+	readonly service: string;
+}
+
+/** @returns a function whose callers share one question, until `keptMs` after its answer */
+function shared<Answer>(ask: () => Promise<Answer>, keptMs = 0): () => Promise<Answer> {
+	let answer: Promise<Answer>;
+	let untilMs = 0;
+	return () => {
+		if (performance.now() < untilMs) return answer;
+		untilMs = Infinity;
+		answer = ask().finally(() => {
+			untilMs = performance.now() + keptMs;
+		});
+		return answer;
+	};
+}
+
+/** @param reason empty if all is well @returns etcd's page, which has its words in quotation marks too */
+export function healthPage(reason: string): { readonly code: number; readonly body: object } {
+	return reason === "" ? { code: 200, body: { health: "true" } } : { code: 503, body: { health: "false", reason } };
+}
+
+/** @returns a function that tells why a linearizable read fails; nothing if it succeeds */
+export function servingCheck(backend: Backend): () => Promise<string> {
+	return shared(() =>
+		backend.now(ANSWER_MS).then(
+			() => "",
+			(error) => toFailure(error).details,
+		),
+	);
+}
+
+/** @returns a function that tells whether any member knows a leader */
+export function leaderCheck(backend: Backend): () => Promise<boolean> {
+	const ask = async (id: number) => {
+		const reason = whyNotReady((await backend.client.status(id, ANSWER_MS)).status);
+		if (reason !== "") throw new Error(reason);
+		return true;
+	};
+	return shared(() => Promise.any(backend.knownIds.map(ask)).catch(() => false), LEADER_KNOWN_MS);
+}
+
+/** As with etcd, it tells that the server runs, with a leader or without. Only the whole server has a state. */
+export function healthService(): UntypedServiceImplementation {
+	return {
+		Check: unary<HealthRequest>(async ({ service }) => {
+			if (service !== "") throw new Failure(status.NOT_FOUND, "unknown service");
+			return { status: "SERVING" };
+		}),
+		Watch: (call: ServerWritableStream<HealthRequest, object>) =>
+			void call.write({ status: call.request.service === "" ? "SERVING" : "SERVICE_UNKNOWN" }),
+	};
+}
