@@ -1,7 +1,7 @@
 /**
- * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run oracle`), and
- * the checkers of ops/. They are unpacked and not installed, because the installed packages start services. With the
- * argument `riscv` or `go`, this program fetches that compiler in their place.
+ * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run oracle`), a
+ * client of it, and the checkers of ops/. They are unpacked and not installed, because the installed packages start
+ * services. With the argument `riscv`, `go` or `patroni`, this program fetches that in their place.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -10,10 +10,12 @@ import { ask, run, SetupFailure, say } from "./run.mjs";
 
 /**
  * For each folder of build/: its packages, and each program that is needed of them with its question for the version.
- * `others` are further paths to keep. A release of Debian need not have all the packages.
+ * `others` are further paths to keep. A release of Debian need not have all the packages. With `hasNeeds`, they come
+ * with all that they depend on and this machine lacks.
  */
 const FOLDERS = {
 	etcd: { packages: ["etcd-client", "etcd-server"], programs: { etcd: "--version", etcdctl: "version" } },
+	etcd3gw: { packages: ["python3-etcd3gw"], hasNeeds: true, programs: {}, others: /^usr\/lib$/ },
 	prometheus: { packages: ["prometheus", "promtool"], programs: { prometheus: "--version", promtool: "--version" } },
 	systemd: {
 		packages: ["systemd", "libsystemd-shared", "libapparmor1", "libip4tc2", "libkmod2"],
@@ -22,7 +24,7 @@ const FOLDERS = {
 	},
 };
 
-const COMPILERS = {
+const ON_DEMAND = {
 	// The rest of these packages is mostly libraries and C++.
 	riscv: {
 		packages: ["gcc-riscv64-unknown-elf", "binutils-riscv64-unknown-elf"],
@@ -41,6 +43,13 @@ const COMPILERS = {
 		programs: {},
 		others: /^usr\/(lib\/go-1\.19|share\/(go-1\.19|gocode))$/,
 	},
+	// For `npm run patroni`.
+	patroni: {
+		packages: ["patroni", "python3-etcd", "postgresql"],
+		hasNeeds: true,
+		programs: {},
+		others: /^usr\/(lib|share\/postgresql)$/,
+	},
 };
 
 function isThere(folder, programs) {
@@ -50,8 +59,14 @@ function isThere(folder, programs) {
 	);
 }
 
+/** @returns the packages, and what else apt would install for them. It installs nothing */
+function withNeeds(packages) {
+	const plan = ask("apt-get", "install", "--simulate", "--no-install-recommends", ...packages) ?? "";
+	return [...new Set([...packages, ...Array.from(plan.matchAll(/^Inst (\S+)/gm), ([, name]) => name)])];
+}
+
 /** Unpacks packages, and keeps only the programs. */
-function unpack(folder, draft, { others, packages, programs }) {
+function unpack(folder, draft, { hasNeeds, others, packages, programs }) {
 	const bin = join("usr", "bin");
 	const packed = join(draft, "packed");
 	mkdirSync(packed, { recursive: true });
@@ -59,8 +74,8 @@ function unpack(folder, draft, { others, packages, programs }) {
 	const known = packages.filter((name) => ask("apt-cache", "show", name));
 	if (known.length === 0) throw new SetupFailure(`apt has none of ${packages.join(" ")}`);
 	// As root, apt would warn that its own user cannot write here.
-	const words = ["apt-get", "download", "-q", "-o", "APT::Sandbox::User=root", ...known];
-	run(`fetching ${known.join(" ")}`, words, { cwd: packed });
+	const words = ["apt-get", "download", "-q", "-o", "APT::Sandbox::User=root"];
+	run(`fetching ${known.join(" ")}`, [...words, ...(hasNeeds ? withNeeds(known) : known)], { cwd: packed });
 	for (const file of readdirSync(packed))
 		run(`unpacking ${file}`, ["dpkg", "--extract", join("packed", file), "."], { cwd: draft });
 	for (const name of Object.keys(programs)) {
@@ -104,6 +119,6 @@ export function setUpPrograms(build, folders = FOLDERS) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
 	const name = process.argv[2];
-	const folders = name in COMPILERS ? { [name]: COMPILERS[name] } : FOLDERS;
+	const folders = name in ON_DEMAND ? { [name]: ON_DEMAND[name] } : FOLDERS;
 	setUpPrograms(fileURLToPath(new URL("../../../build", import.meta.url)), folders);
 }
