@@ -15,7 +15,7 @@
  * next event has a higher one, or when `next` returns false and `isPartial` is false.
  */
 import { copy } from "../bytes";
-import { BUSY, COMPACTED, DONE, UNFORMATTED } from "../reasons";
+import { BUSY, COMPACTED, DONE, UNFORMATTED, WATCH_LIMIT } from "../reasons";
 import { AGE_UNKNOWN, OPERATION_WATCH } from "../wire/client-messages";
 import { EventReader } from "../wire/events";
 import { PAGE_PAIR } from "../wire/page";
@@ -81,6 +81,8 @@ export class Watch {
 	private hasBegun = false;
 	private isBusy = false;
 	private restMs = RETRY_MS_MIN;
+	/** How often a member or the client itself had no place for the watch, since its last answer. */
+	private refusals = 0;
 	/** Results of the last answer: up to which revision it told everything, and the member's age. */
 	private told = 0;
 	private ageMs = 0;
@@ -104,11 +106,28 @@ export class Watch {
 		this.place = client.attempts.jitter.below(client.members.count);
 	}
 
+	/** True while no member has a place for the watch. It goes on asking, and misses nothing while the history lasts. */
+	get isWithoutPlace(): boolean {
+		return this.refusals >= this.client.members.count;
+	}
+
+	/** Says that the caller has followed this cluster up to `first`. So the watch may pass forgotten changes of other keys. */
+	resume(): void {
+		this.hasBegun = true;
+	}
+
+	/** Asks this member first, if the client knows it. @param member its id */
+	prefer(member: number): void {
+		const place = this.client.members.placeOf(member);
+		if (place >= 0) this.place = place;
+	}
+
 	/** Asks a member, if it is time. Then the client may have a datagram to send. */
 	turn(): void {
 		const { nowMs } = this.client.attempts;
 		if (this.phase !== DUE || nowMs < this.dueMs) return;
 		const reason = this.ask();
+		if (reason === BUSY) this.refusals++;
 		if (reason === DONE) this.phase = ASKED;
 		else if (reason === BUSY) this.dueMs = nowMs + RETRY_MS_MIN;
 		else this.finish(reason);
@@ -156,6 +175,7 @@ export class Watch {
 		if (call.reason === DONE) {
 			this.phase = READING;
 			this.hasBegun = true;
+			this.refusals = 0;
 			this.isCaughtUp = call.revision >= call.modRevision;
 			const tookMs = Math.max(this.client.attempts.nowMs - call.sentMs, BUSY_WAIT_MS);
 			if (this.hasWaited) this.isBusy = (call.revision + 1 - this.first) * BUSY_REVISION_MS >= tookMs;
@@ -170,6 +190,7 @@ export class Watch {
 			if (call.reason === COMPACTED) this.oldest = call.revision;
 			this.finish(call.reason);
 		} else {
+			if (call.reason === WATCH_LIMIT) this.refusals++;
 			// The wait for a silent member was a pause already. A refusal comes at once, and other members may refuse too.
 			this.leave(call.member === 0 ? 0 : this.client.attempts.jitter.around(this.restMs));
 			if (call.member !== 0) this.restMs = Math.min(2 * this.restMs, RETRY_MS_MAX);

@@ -74,7 +74,8 @@ export class Connection {
 	readonly #locate: ClientOptions["locate"];
 	#isLearning = false;
 	readonly #names: Names;
-	readonly #warn: Warn;
+	/** Hears of a trouble that ends no call. */
+	readonly warn: Warn;
 	readonly #clock: NodeClock;
 	#jumps = 0;
 
@@ -94,8 +95,8 @@ export class Connection {
 		this.#burst = new Burst(this.#client.attempts);
 		this.#members = options.members;
 		this.#locate = options.locate;
-		this.#warn = options.warn ?? WARN;
-		this.#names = new Names((member) => this.#place(member), this.#warn);
+		this.warn = options.warn ?? WARN;
+		this.#names = new Names((member) => this.#place(member), this.warn);
 		for (const member of options.members) this.learn(member);
 		this.#defaultTimeoutMs = options.timeoutMs ?? this.#client.timeoutMs;
 		this.#socket = socket;
@@ -310,7 +311,7 @@ export class Connection {
 			const found = locate(id);
 			if (found !== undefined) this.learn(found);
 		} catch (error) {
-			this.#warn(`locate has failed for member ${id}: ${error instanceof Error ? error.message : "it has thrown"}`);
+			this.warn(`locate has failed for member ${id}: ${error instanceof Error ? error.message : "it has thrown"}`);
 		}
 	}
 

@@ -18,6 +18,15 @@ export interface WatchOptions {
 	readonly withoutValues?: boolean;
 	/** Also yields revisions without events: whatever changed up to them was yielded before. */
 	readonly withProgress?: boolean;
+	/** The caller has followed this cluster up to `revision`. So the watch may pass forgotten changes of other keys. */
+	readonly isResumed?: boolean;
+	/** Id of the member that is asked first; by default, any. */
+	readonly member?: number;
+	/**
+	 * Hears `false` when no member has a place for the watch, which then waits for one, and `true` when it has one again.
+	 * Without it, the client's `warn` hears of the wait.
+	 */
+	readonly onPlace?: (hasPlace: boolean) => void;
 	/** Ends the iterator, also while it waits. */
 	readonly signal?: AbortSignal;
 }
@@ -52,7 +61,12 @@ export class WatchFailure extends Error {
 	}
 }
 
+export const NO_PLACE =
+	"WATCH_LIMIT: no member has a place for this watch, or the client has too many; it tells nothing until a place is free. End other watches, or watch through `balsa gateway`";
+
 const NOTHING = new Uint8Array(0);
+/** In place of a page: the member was silent, or the watch got no place. */
+const NO_ANSWER: readonly WatchEvent[] = Object.freeze([]);
 
 /** @returns the flags of core/watch-flags.ts */
 function flagsOf(options: WatchOptions): number {
@@ -89,6 +103,7 @@ export async function* watchRange(
 	const { signal } = options;
 	if (signal !== undefined && signal !== null && typeof signal.addEventListener !== "function")
 		throw new TypeError("signal must be an AbortSignal");
+	if (options.onPlace) checkType(options.onPlace, "onPlace", "function");
 	const end = to === undefined ? NOTHING : bytesOf(to, "to");
 	const pages = new Pages(
 		connection,
@@ -99,12 +114,19 @@ export async function* watchRange(
 	const { watch } = pages;
 	const stop = (): void => pages.stop();
 	signal?.addEventListener("abort", stop);
+	const onPlace = options.onPlace || ((hasPlace: boolean) => hasPlace || connection.warn(NO_PLACE));
+	let hasPlace = true;
 	let events: WatchEvent[] = [];
 	try {
 		while (signal?.aborted !== true) {
 			const page = await pages.next();
 			if (page === undefined) return;
 			if (watch.reason !== DONE) throw new WatchFailure(watch);
+			if (hasPlace === watch.isWithoutPlace) {
+				hasPlace = !hasPlace;
+				onPlace(hasPlace);
+			}
+			if (page === NO_ANSWER) continue;
 			for (const event of page) {
 				if (events.length > 0 && events[0].modRevision !== event.modRevision) {
 					yield { revision: events[0].modRevision, events };
@@ -129,17 +151,19 @@ class Pages {
 	readonly #connection: Connection;
 	readonly #call: number;
 	/** Ends the wait for an answer. */
-	#found: (page: WatchEvent[] | undefined) => void = () => undefined;
+	#found: (page: readonly WatchEvent[] | undefined) => void = () => undefined;
 
 	constructor(connection: Connection, from: Uint8Array, end: Uint8Array, options: WatchOptions) {
 		const { call, client } = connection.attach();
 		this.#connection = connection;
 		this.#call = call;
 		this.watch = new Watch(client, call, from, end, firstOf(options), flagsOf(options));
+		if (options.isResumed) this.watch.resume();
+		this.watch.prefer(options.member ?? 0);
 	}
 
 	/** Asks for the next answer. @returns its events; undefined if the watch was stopped or the client is closed */
-	next(): Promise<WatchEvent[] | undefined> {
+	next(): Promise<readonly WatchEvent[] | undefined> {
 		return new Promise((resolve) => {
 			this.#found = resolve;
 			this.#ask();
@@ -153,16 +177,18 @@ class Pages {
 
 	#ask(): void {
 		const { watch } = this;
+		const wasWithoutPlace = watch.isWithoutPlace;
 		const pauseMs = this.#connection.turn(watch, this.#call, (call) => this.#answered(call));
 		if (pauseMs === undefined) this.#found(undefined);
 		else if (watch.reason !== DONE) this.#found([]);
+		else if (watch.isWithoutPlace && !wasWithoutPlace) this.#found(NO_ANSWER);
 		// The client's socket keeps the process alive, not this pause.
 		else if (pauseMs < Number.POSITIVE_INFINITY) setTimeout(() => this.#ask(), pauseMs).unref();
 	}
 
 	#answered(call: Call): void {
 		this.watch.take(call);
-		this.#found(eventsOf(this.watch));
+		this.#found(call.reason === DONE ? eventsOf(this.watch) : NO_ANSWER);
 	}
 }
 

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../core/reasons";
 import { type WatchEvent, WatchFailure } from "../../platform/node/client";
 import { NO_END } from "../../platform/node/data";
+import { NO_PLACE } from "../../platform/node/watch";
 import { withClient } from "./connection";
 import { type CommandFailure, failureOf } from "./exit";
 import { example } from "./help";
@@ -65,7 +66,9 @@ async function watch(output: Output, options: WatchOptions, name: string): Promi
 		const { signal, ignore } = ending();
 		if (!options.json) output.error(`watching from revision ${revision} on${ahead}; Ctrl-C ends`);
 		try {
-			const wanted = { withBefore: options.prevValue === true, revision, signal };
+			const onPlace = (hasPlace: boolean) =>
+				output.error(hasPlace ? "the watch has a place again" : `balsa: warning: ${NO_PLACE}`);
+			const wanted = { withBefore: options.prevValue === true, revision, signal, onPlace };
 			for await (const { events } of client.watch(from, to, wanted))
 				for (const event of events) printEvent(output, options, event);
 		} catch (error) {

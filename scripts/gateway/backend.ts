@@ -1,10 +1,17 @@
 /** The cluster behind a gateway, and what all of etcd's answers say about it. */
-import { KEY_NOT_FOUND } from "../../core/reasons";
+import { status } from "@grpc/grpc-js";
+import { U48_MAX } from "../../core/command";
+import { LEASE_NOT_FOUND } from "../../core/reasons";
 import { type Answer, BalsaClient, type ClientOptions } from "../../platform/node/client";
 import { clusterIdText } from "../../platform/node/cluster-id";
 import { addressName, type Endpoint } from "../../platform/node/network";
 import type { Asked } from "../cli/status-problems";
-import { check } from "./failure";
+import { check, etcdFailure } from "./failure";
+import { writeFirstRevisions } from "./first-revision";
+import { Leadership } from "./leadership";
+import { Lines } from "./lines";
+import { Feeds } from "./watch/feeds";
+import { shared } from "./watch/shared";
 import { Writers } from "./writers";
 
 /** Where an answer came from: fields of the client's answers. */
@@ -14,23 +21,31 @@ interface Origin {
 	readonly term: number;
 }
 
-/** A key that exists only for a moment, in a cluster that was never written. */
-const FIRST_KEY = "balsa/first";
-
 /** How long the leader may take to name the members. */
 const MEMBERS_MS = 500;
 
 export class Backend {
 	/** For everything but writes and watches. */
 	readonly client: BalsaClient;
-	/** For watches. Each always has a call under way, so many of them would leave no room for others. */
-	readonly watcher: BalsaClient;
+	/** What all watches share. They have a client of their own, so they get their events while others read much. */
+	readonly feeds: Feeds;
+	readonly lines: Lines;
+	readonly leadership = new Leadership((timeoutMs) => this.now(timeoutMs));
+	/** As `now`, for any number of callers at the cost of one. Its revision is never 0. */
+	readonly present = shared(async () => {
+		await this.leaveFirstRevision();
+		return this.now();
+	});
+	/** The answer with the highest revision so far. */
+	latest: Origin = { member: 0, revision: 1, term: 0 };
+	isClosed = false;
 	readonly #writers: Writers;
 	readonly #cluster: ClientOptions;
 	/** The members that the leader named last, so that the gateway can ask them while there is none. */
 	#ids: ReadonlySet<number>;
 	/** True once the cluster has a revision above 0. */
-	#isWritten = false;
+	#isWritten: boolean;
+	#firstWrite: Promise<Answer> | undefined;
 	/** The cluster's id as a decimal number of 64 bits. */
 	readonly clusterId: string;
 	/** The same as people see it. */
@@ -38,7 +53,11 @@ export class Backend {
 
 	private constructor(client: BalsaClient, watcher: BalsaClient, cluster: ClientOptions) {
 		this.client = client;
-		this.watcher = watcher;
+		const isUser = (cluster.key?.user ?? 0) > 0;
+		// The rights of a client's key are in the store.
+		this.#isWritten = isUser;
+		this.feeds = new Feeds(watcher, isUser);
+		this.lines = new Lines(client, this.feeds);
 		this.#writers = new Writers(cluster);
 		this.#cluster = cluster;
 		this.#ids = new Set(cluster.members.map(({ id }) => id));
@@ -57,19 +76,29 @@ export class Backend {
 
 	async close(): Promise<void> {
 		await this.#writers.close();
+		this.isClosed = true;
 		this.client.destroy();
-		this.watcher.destroy();
+		this.feeds.close();
 	}
 
-	/** @param revision the one that the caller gets, by default that of the answer */
-	header({ member, revision, term }: Origin, shown = revision): object {
-		return { cluster_id: this.clusterId, member_id: member, revision: shown, raft_term: term };
+	/** @param shown the revision that the caller gets, by default that of the answer. For 0, it gets the latest one */
+	header(origin: Origin, shown = origin.revision): object {
+		const { member, term } = this.#note(origin);
+		return { cluster_id: this.clusterId, member_id: member, revision: shown || this.latest.revision, raft_term: term };
+	}
+
+	#note<Found extends Origin>(found: Found): Found {
+		const { member, revision, term } = found;
+		if (revision >= this.latest.revision) this.latest = { member, revision, term };
+		return found;
 	}
 
 	/** Asks for the latest revision. @throws Failure if the cluster does not answer */
 	async now(timeoutMs?: number): Promise<Answer> {
-		const answer = await this.client.get(FIRST_KEY, timeoutMs);
-		return answer.reason === KEY_NOT_FOUND ? answer : check(answer);
+		if (this.isClosed) throw etcdFailure(status.UNAVAILABLE, "server stopped");
+		// This read names no key, so a key with a prefix may make it too. No lease has the id.
+		const answer = await this.client.timeToLive(U48_MAX, timeoutMs);
+		return this.#note(answer.reason === LEASE_NOT_FOUND ? answer : check(answer));
 	}
 
 	/** Asks each member for its status, whether the cluster has a leader or not. */
@@ -99,18 +128,16 @@ export class Backend {
 		return this.knownIds;
 	}
 
-	/**
-	 * Makes sure that no later write gets revision 1. An empty etcd has that revision already, so its clients take 0 for
-	 * "no revision": the first candidate of an election looks for keys that were created up to the revision before its
-	 * own, and would find itself.
-	 */
-	async leaveFirstRevision(timeoutMs: number): Promise<void> {
+	/** Makes sure that no answer has revision 0, and no later write revision 1 (first-revision.ts). */
+	async leaveFirstRevision(timeoutMs?: number): Promise<void> {
 		if (this.#isWritten) return;
 		const { revision } = await this.now(timeoutMs);
-		if (revision === 0) {
-			await this.write((client) => client.compareAndPut(FIRST_KEY, 0, "", timeoutMs));
-			await this.write((client) => client.delete(FIRST_KEY, timeoutMs));
-		}
-		this.#isWritten = revision > 0;
+		if (revision === 0)
+			this.#firstWrite ??= this.write(writeFirstRevisions).catch((error) => {
+				this.#firstWrite = undefined;
+				throw error;
+			});
+		if (this.#firstWrite !== undefined) this.#note(await this.#firstWrite);
+		this.#isWritten = true;
 	}
 }

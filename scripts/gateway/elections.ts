@@ -1,11 +1,12 @@
 /** etcd's Election service. */
 import { type ServerWritableStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import { type Operation, type Pair, WatchFailure, withPrefix } from "../../platform/node/client";
+import type { Operation, Pair } from "../../platform/node/client";
 import type { Backend } from "./backend";
 import { unary } from "./calls";
 import { check, Failure, toFailure } from "./failure";
 import { keyValueOf } from "./keys";
-import { lineOf, prefixOf, stand } from "./line";
+import { prefixOf, stand } from "./line";
+import type { Line, Places } from "./lines";
 
 interface LeaderKey {
 	readonly name: Buffer;
@@ -24,6 +25,8 @@ interface LeaderRequest {
 	readonly name: Buffer;
 }
 
+type ObserveCall = ServerWritableStream<LeaderRequest, object>;
+
 /** Changes the key of a leader. @returns `holds`: false if it no longer leads with that key, and nothing was changed */
 async function changeAsLeader(
 	backend: Backend,
@@ -38,41 +41,35 @@ async function changeAsLeader(
 	return { header: backend.header(answer), holds: answer.holds };
 }
 
-/** Follows an election from its present state on. @param tell gets each leader, and each value that a leader proclaims */
-async function follow(
-	{ client, watcher }: Backend,
-	name: Uint8Array,
-	signal: AbortSignal,
-	tell: (leader: Pair, revision: number) => void,
-): Promise<void> {
-	const now = await lineOf(client, name);
-	let [leader] = now.places;
-	if (leader !== undefined) tell(leader, now.revision);
-	const changes = watcher.watch(...withPrefix(prefixOf(name)), { revision: now.revision + 1, signal });
-	for await (const { events, revision } of changes) {
-		const ofLeader = events.filter(({ key }) => leader === undefined || Buffer.compare(key, leader.key) === 0);
-		if (ofLeader.length === 0) continue;
-		const last = ofLeader[ofLeader.length - 1];
-		// Without its key, the next one in the line leads. The history tells which one that was at this revision.
-		leader = last.isDeletion ? (await lineOf(client, name, revision)).places[0] : last;
-		if (leader !== undefined) tell(leader, revision);
-	}
+/** Tells the present leader, each later one, and each value that a leader proclaims. A slow client gets only the latest. */
+async function observe(backend: Backend, call: ObserveCall, line: Line, ended: AbortSignal): Promise<void> {
+	let now = await line.read();
+	let told: Pair | undefined;
+	const tell = (latest: Places): undefined => {
+		now = latest;
+		const [leader] = now.places;
+		if (leader === undefined || call.writableNeedDrain || ended.aborted) return;
+		if (told?.modRevision === leader.modRevision && Buffer.compare(told.key, leader.key) === 0) return;
+		told = leader;
+		call.write({ header: backend.header(backend.latest, now.revision), kv: keyValueOf(leader) });
+	};
+	call.on("drain", () => tell(now));
+	tell(now);
+	await line.until(now, ended, tell);
 }
 
-async function observe(backend: Backend, call: ServerWritableStream<LeaderRequest, object>): Promise<void> {
+function serveObserver(backend: Backend, call: ObserveCall): void {
 	const ending = new AbortController();
+	const fail = (error: unknown) => {
+		if (!ending.signal.aborted) call.emit("error", toFailure(error));
+		ending.abort();
+	};
 	call.on("cancelled", () => ending.abort());
-	const now = await backend.now();
-	while (!ending.signal.aborted) {
-		try {
-			await follow(backend, call.request.name, ending.signal, (leader, revision) => {
-				call.write({ header: backend.header(now, revision), kv: keyValueOf(leader) });
-			});
-		} catch (error) {
-			// The history is too short to follow each change. The present leader is told again.
-			if (!(error instanceof WatchFailure) && toFailure(error).code !== status.OUT_OF_RANGE) throw error;
-		}
-	}
+	backend.leadership.demand(call, fail);
+	backend
+		.present()
+		.then(() => backend.lines.use(prefixOf(call.request.name), (line) => observe(backend, call, line, ending.signal)))
+		.catch(fail);
 }
 
 export function electionService(backend: Backend): UntypedServiceImplementation {
@@ -80,7 +77,7 @@ export function electionService(backend: Backend): UntypedServiceImplementation 
 		Campaign: unary<CampaignRequest>(async ({ lease, name, value }, timeoutMs, ended) => {
 			const found = await stand(backend, name, lease, value, ended);
 			const leader = { name, key: Buffer.from(found.key), rev: found.createRevision, lease };
-			if (value.equals(found.value)) return { header: backend.header(await backend.now()), leader };
+			if (value.equals(found.value)) return { header: backend.header(await backend.present()), leader };
 			// The candidate was in the line before, with another value.
 			const put = (key: Uint8Array) => ({ kind: "put", key, value, lease }) as const;
 			return { header: (await changeAsLeader(backend, leader, put, timeoutMs)).header, leader };
@@ -94,13 +91,12 @@ export function electionService(backend: Backend): UntypedServiceImplementation 
 			},
 		),
 		Leader: unary<LeaderRequest>(async ({ name }) => {
-			const now = await backend.now();
-			const { places, revision } = await lineOf(backend.client, name);
+			const now = await backend.present();
+			const { places, revision } = await backend.lines.use(prefixOf(name), (line) => line.read());
 			if (places.length === 0) throw new Failure(status.UNKNOWN, "election: no leader");
 			return { header: backend.header(now, revision), kv: keyValueOf(places[0]) };
 		}),
-		Observe: (call: ServerWritableStream<LeaderRequest, object>) =>
-			void observe(backend, call).catch((error) => call.emit("error", toFailure(error))),
+		Observe: (call: ObserveCall) => serveObserver(backend, call),
 		Resign: unary<{ readonly leader: LeaderKey | null }>(async ({ leader }, timeoutMs) => {
 			const { header } = await changeAsLeader(backend, leader, (key) => ({ kind: "delete", key }), timeoutMs);
 			return { header };

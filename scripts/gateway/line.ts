@@ -10,41 +10,34 @@
  */
 import { status } from "@grpc/grpc-js";
 import { LEASE_NOT_FOUND } from "../../core/reasons";
-import { type BalsaClient, type Pair, WatchFailure, withPrefix } from "../../platform/node/client";
+import type { Pair } from "../../platform/node/client";
 import { nextKey } from "../../platform/node/data";
 import type { Backend } from "./backend";
 import { check, Failure, failureOf } from "./failure";
 import { leaseOf } from "./keys";
-
-/** So often a client that waits looks whether its own key is still there. */
-const LOOK_MS = 5000;
-
-interface Line {
-	/** The one that was created first leads. */
-	readonly places: readonly Pair[];
-	readonly revision: number;
-}
-
-/** @param at revision, 0 for the latest @returns the keys of a line in the order of their creation */
-export async function lineOf(client: BalsaClient, name: Uint8Array, at = 0): Promise<Line> {
-	const { pairs, revision } = check(await client.range(...withPrefix(prefixOf(name)), { revision: at }));
-	return { places: [...pairs].sort((one, other) => one.createRevision - other.createRevision), revision };
-}
+import type { Line, Places } from "./lines";
 
 /** @returns the beginning of the keys of a line */
 export function prefixOf(name: Uint8Array): Uint8Array {
 	return Buffer.concat([name, Buffer.from("/")]);
 }
 
-/** Waits until a key is gone, but not longer than until the next look. */
-async function untilGone(client: BalsaClient, key: Uint8Array, revision: number, ended: AbortSignal): Promise<void> {
-	const signal = AbortSignal.any([ended, AbortSignal.timeout(LOOK_MS)]);
-	try {
-		for await (const _ of client.watch(key, undefined, { revision, withoutPuts: true, signal })) return;
-	} catch (error) {
-		// The history does not reach back to the revision. A look at the line tells whether the key is gone.
-		if (!(error instanceof WatchFailure)) throw error;
-	}
+/** @returns a key, and whether it leads @throws Failure if it is gone */
+function placeOf({ places }: Places, key: Buffer): { readonly own: Pair; readonly isFirst: boolean } {
+	const own = places.find((place) => key.equals(place.key));
+	if (own === undefined) throw failureOf(LEASE_NOT_FOUND);
+	return { own, isFirst: own === places[0] };
+}
+
+/** @returns the key once it leads; undefined if the client has given up */
+async function untilFirst(line: Line, key: Buffer, ended: AbortSignal): Promise<Pair | undefined> {
+	const read = await line.read();
+	const { isFirst, own } = placeOf(read, key);
+	if (isFirst) return own;
+	return line.until(read, ended, (now) => {
+		const place = placeOf(now, key);
+		return place.isFirst ? place.own : undefined;
+	});
 }
 
 /**
@@ -60,20 +53,15 @@ export async function stand(
 	value: Uint8Array,
 	ended: AbortSignal,
 ): Promise<Pair> {
-	const { client } = backend;
 	if (lease === 0)
 		throw new Failure(status.INVALID_ARGUMENT, "NO_LEASE: the request names no lease; grant one, and keep it alive");
 	const key = Buffer.concat([prefixOf(name), Buffer.from(leaseOf(lease).toString(16))]);
 	const isNew = { key, target: "createRevision", relation: "=", than: 0 } as const;
-	check(await backend.write((writer) => writer.transact([isNew], [{ kind: "put", key, value, lease }])));
-	for (;;) {
-		const { places, revision } = await lineOf(client, name);
-		if (ended.aborted) break;
-		const at = places.findIndex((place) => Buffer.compare(place.key, key) === 0);
-		if (at < 0) throw failureOf(LEASE_NOT_FOUND);
-		if (at === 0) return places[0];
-		await untilGone(backend.watcher, places[at - 1].key, revision + 1, ended);
-	}
+	const own = await backend.lines.use(prefixOf(name), async (line) => {
+		check(await backend.write((writer) => writer.transact([isNew], [{ kind: "put", key, value, lease }])));
+		return untilFirst(line, key, ended);
+	});
+	if (own !== undefined && !ended.aborted) return own;
 	check(await backend.write((writer) => writer.deleteRange(key, nextKey(key))));
 	throw new Failure(status.CANCELLED, "the client has ended the call");
 }

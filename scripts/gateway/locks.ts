@@ -16,7 +16,7 @@ export function lockService(backend: Backend): UntypedServiceImplementation {
 	return {
 		Lock: unary<LockRequest>(async ({ lease, name }, _timeoutMs, ended) => {
 			const { key } = await stand(backend, name, lease, Buffer.alloc(0), ended);
-			return { header: backend.header(await backend.now()), key };
+			return { header: backend.header(await backend.present()), key };
 		}),
 		Unlock: unary<{ readonly key: Buffer }>(async ({ key }, timeoutMs) => {
 			requireKey(key);

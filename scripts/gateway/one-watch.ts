@@ -1,84 +1,102 @@
-/** One of the watches in a stream: it sends each revision as it comes, with all its events. */
+/** One of the watches in a stream: it makes etcd's responses of the revisions that its follower takes. */
 import { DONE } from "../../core/reasons";
-import type { Pair, WatchEvent } from "../../platform/node/client";
-import type { Backend } from "./backend";
+import type { BalsaClient, Pair, WatchEvent } from "../../platform/node/client";
+import { isFirstKey } from "./first-revision";
 import { keysOf, keyValueOf } from "./keys";
 import type { WatchCreateRequest } from "./messages";
-
-/** How often a watch tells its progress if the client asked for it and nothing happens. etcd has the same interval. */
-const PROGRESS_MS = 600_000;
+import type { Follower } from "./watch/follower";
+import { type Span, spanOf } from "./watch/span";
 
 /** With the longest keys and values, a part is shorter than etcd's limit of 1.5 MiB. */
 const PART_EVENTS = 1000;
+/** No profile has a longer key, with the zero byte that makes it the end of a range. */
+const BOUND_BYTES = 129;
+
+/** A request for a watch, without the buffer that it came in. */
+export interface Terms {
+	readonly id: number;
+	/** Undefined if a bound is longer than any key. */
+	readonly span: Span | undefined;
+	readonly start: number;
+	readonly withBefore: boolean;
+	readonly withPuts: boolean;
+	readonly withDeletions: boolean;
+	readonly withProgress: boolean;
+	readonly inParts: boolean;
+}
+
+export function termsOf(request: WatchCreateRequest): Terms {
+	const { filters, range_end } = request;
+	const key = request.key.length === 0 ? Buffer.of(0) : request.key;
+	const isShort = Math.max(key.length, range_end.length) <= BOUND_BYTES;
+	const keys = isShort ? keysOf({ key, range_end }) : undefined;
+	return {
+		id: request.watch_id,
+		span: keys && spanOf(keys.from, keys.to),
+		start: Number(request.start_revision),
+		withBefore: request.prev_kv,
+		withPuts: !filters.includes("NOPUT"),
+		withDeletions: !filters.includes("NODELETE"),
+		withProgress: request.progress_notify,
+		inParts: request.fragment,
+	};
+}
+
+/** What a key was, if that was too long to come with its event. All watches share one read. */
+const LONG_BEFORE = new WeakMap<WatchEvent, Promise<Pair | undefined>>();
+
+function longBefore(client: BalsaClient, event: WatchEvent): Promise<Pair | undefined> {
+	const { key, modRevision } = event;
+	const read = () =>
+		client.getAt(key, modRevision - 1).then((answer) => (answer.reason === DONE ? { ...answer, key } : undefined));
+	const before = LONG_BEFORE.get(event) ?? read();
+	LONG_BEFORE.set(event, before);
+	return before;
+}
 
 export class OneWatch {
-	/** The latest revision up to which the client has everything. */
-	told: number;
-	/** Sends a response with a revision, and waits while the client is slow. */
-	readonly send: (response: object, revision: number) => Promise<void>;
-	readonly #backend: Backend;
-	readonly #request: WatchCreateRequest;
-	readonly #first: number;
-	readonly #ending = new AbortController();
+	readonly id: number;
+	readonly terms: Terms;
+	readonly follower: Follower;
+	/** True if it has sent no event since its progress was last due. */
+	isQuiet = true;
+	isStopped = false;
+	readonly #release: () => void;
 
-	/** @param present the latest revision: the watch begins after it, unless the request names another one */
-	constructor(backend: Backend, request: WatchCreateRequest, present: number, send: OneWatch["send"]) {
-		this.#backend = backend;
-		this.#request = request;
-		this.#first = request.start_revision > 0 ? request.start_revision : present + 1;
-		this.told = Math.min(this.#first - 1, present);
-		this.send = send;
+	/** @param release gives its share of the quota back */
+	constructor(id: number, terms: Terms, follower: Follower, release: () => void) {
+		this.id = id;
+		this.terms = terms;
+		this.follower = follower;
+		this.#release = release;
 	}
 
 	stop(): void {
-		this.#ending.abort();
+		this.isStopped = true;
+		this.follower.leave();
+		this.#release();
 	}
 
-	/** Sends events until the watch is stopped. @throws WatchFailure if it cannot go on */
-	async run(): Promise<void> {
-		const { filters, prev_kv, progress_notify } = this.#request;
-		const { from, isOne, to } = keysOf(this.#request);
-		const changes = this.#backend.watcher.watch(from, isOne ? undefined : to, {
-			revision: this.#first,
-			withBefore: prev_kv,
-			withoutPuts: filters.includes("NOPUT"),
-			withoutDeletions: filters.includes("NODELETE"),
-			withProgress: true,
-			signal: this.#ending.signal,
-		});
-		let sentMs = performance.now();
-		for await (const { events, revision } of changes) {
-			// A watch that waits for a revision of the future has nothing to tell.
-			if (revision < this.#first) continue;
-			const isDue = progress_notify && performance.now() - sentMs >= PROGRESS_MS;
-			if (events.length > 0 || isDue) {
-				await this.#sendAll(await Promise.all(events.map((event) => this.#eventOf(event))), revision);
-				sentMs = performance.now();
-			}
-			this.told = revision;
-		}
+	/** @returns the responses for the events of a revision: one, unless the client wants many events in parts, or none of them */
+	async responsesOf(client: BalsaClient, found: readonly WatchEvent[]): Promise<object[]> {
+		const { inParts, withDeletions, withPuts } = this.terms;
+		const wanted = found.filter((event) => (event.isDeletion ? withDeletions : withPuts) && !isFirstKey(event));
+		const events: object[] = [];
+		for (const event of wanted) events.push(await this.#eventOf(client, event));
+		const most = inParts ? PART_EVENTS : events.length;
+		const responses: object[] = [];
+		for (let at = 0; at < events.length; at += most)
+			responses.push({ watch_id: this.id, events: events.slice(at, at + most), fragment: at + most < events.length });
+		return responses;
 	}
 
-	/** Sends the events of a revision: in one response, unless the client wants many of them in parts. */
-	async #sendAll(events: readonly object[], revision: number): Promise<void> {
-		const most = this.#request.fragment ? PART_EVENTS : Math.max(1, events.length);
-		for (let at = 0; at === 0 || at < events.length; at += most) {
-			const isLast = at + most >= events.length;
-			await this.send({ events: events.slice(at, at + most), fragment: !isLast }, revision);
-		}
-	}
-
-	async #eventOf(event: WatchEvent): Promise<object> {
-		const type = event.isDeletion ? "DELETE" : "PUT";
-		const kv = event.isDeletion ? { key: event.key, mod_revision: event.modRevision } : keyValueOf(event);
-		const before = this.#request.prev_kv ? (event.before ?? (await this.#longBefore(event))) : undefined;
-		return { type, kv, ...(before === undefined ? {} : { prev_kv: keyValueOf(before) }) };
-	}
-
-	/** Reads what a key was, if that was too long to come with its event. */
-	async #longBefore({ isDeletion, key, modRevision, version }: WatchEvent): Promise<Pair | undefined> {
-		if (!isDeletion && version === 1) return undefined;
-		const answer = await this.#backend.client.getAt(key, modRevision - 1);
-		return answer.reason === DONE ? { ...answer, key } : undefined;
+	async #eventOf(client: BalsaClient, event: WatchEvent): Promise<object> {
+		const { isDeletion, key, modRevision, version } = event;
+		const now = isDeletion
+			? { type: "DELETE", kv: { key, mod_revision: modRevision } }
+			: { type: "PUT", kv: keyValueOf(event) };
+		if (!this.terms.withBefore || (!isDeletion && version === 1)) return now;
+		const before = event.before ?? (await longBefore(client, event));
+		return before === undefined ? now : { ...now, prev_kv: keyValueOf(before) };
 	}
 }

@@ -1,0 +1,206 @@
+/**
+ * One watch at the members, which any number of followers share. Besides it, the feed has at most two short requests
+ * under way: one for the past, and one for a progress that a client waits for.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { COMPACTED, DONE, UNREACHABLE, WATCH_LIMIT } from "../../../core/reasons";
+import { type BalsaClient, type Revision, WatchFailure, type WatchOptions } from "../../../platform/node/client";
+import { Census } from "./census";
+import { Follower, type Source } from "./follower";
+import { type Entry, entryOf, gapOfAll, History } from "./history";
+import { shared } from "./shared";
+import { boundsOf, covers, isOneKey, type Span } from "./span";
+
+/** After so long without a place at any member, the feed ends, and its followers hear why. */
+const PLACE_MS = 5000;
+/** So long a new follower waits for the census, which takes longer only in a large store. */
+const CENSUS_MS = 1000;
+
+/** A revision, and a member that has it. */
+export interface Present {
+	readonly member: number;
+	readonly revision: number;
+}
+
+export class Feed implements Source {
+	readonly history: History;
+	/** Resolves when a gap would spare the followers that it does not concern. */
+	ready: Promise<unknown> = Promise.resolve();
+	isOpen = true;
+	readonly #client: BalsaClient;
+	readonly #span: Span;
+	readonly #withBefore: boolean;
+	readonly #followers = new Set<Follower>();
+	/** Followers that wait for the past, with the revision from which on the members must have it. */
+	readonly #recalling = new Map<Follower, number>();
+	readonly #ending = new AbortController();
+	/** Only a feed whose followers have different keys needs one. */
+	#census: Census | undefined;
+	#isInGap = false;
+	/** The leader when last heard of. It has all that a client can know of, also a compaction. */
+	#member: number;
+	/** The revision that clients wait for. */
+	#wanted = 0;
+	#placeTimer: NodeJS.Timeout | undefined;
+	readonly #recallAll = shared(() => this.#readPast().catch((error) => this.#fail(error)));
+	readonly #hurryAll = shared(() => this.#readPresent().catch(() => undefined));
+
+	constructor(client: BalsaClient, span: Span, withBefore: boolean, present: Present) {
+		this.#client = client;
+		this.#span = span;
+		this.#withBefore = withBefore;
+		this.#member = present.member;
+		this.history = new History(present.revision);
+		this.#run().catch((error) => this.#fail(error));
+	}
+
+	follow(span: Span, first: number, present: Present): Follower {
+		const follower = new Follower(this, span, first);
+		this.#followers.add(follower);
+		this.#member = present.member;
+		if (this.#census === undefined && !covers(span, this.#span)) {
+			this.#census = new Census(this.#client, this.#span);
+			this.ready = Promise.race([this.#census.ready, sleep(CENSUS_MS, undefined, { ref: false })]);
+		}
+		return follower;
+	}
+
+	leave(follower: Follower): void {
+		this.#followers.delete(follower);
+		this.#recalling.delete(follower);
+	}
+
+	recall(follower: Follower, first: number): void {
+		follower.isRecalling = true;
+		this.#recalling.set(follower, first);
+		void this.#recallAll();
+	}
+
+	hurry(revision: number, member: number): void {
+		if (revision <= this.history.end) return;
+		this.#wanted = Math.max(this.#wanted, revision);
+		this.#member = member;
+		void this.#hurryAll();
+	}
+
+	/** Ends the feed and all its followers. */
+	end(reason: number, oldest = 0): void {
+		this.isOpen = false;
+		clearTimeout(this.#placeTimer);
+		this.#ending.abort();
+		for (const follower of this.#followers) follower.end(reason, oldest);
+	}
+
+	#fail(error: unknown): void {
+		if (error instanceof WatchFailure) this.end(error.reason, error.oldest);
+		else this.end(UNREACHABLE);
+	}
+
+	#watch(revision: number, more: WatchOptions): AsyncGenerator<Revision, void> {
+		const [from, to] = boundsOf(this.#span);
+		const common = { withBefore: this.#withBefore, withProgress: true, signal: this.#ending.signal };
+		const options = { ...common, onPlace: () => undefined, revision, ...more };
+		return this.#client.watch(from, isOneKey(this.#span) ? undefined : to, options);
+	}
+
+	async #run(): Promise<void> {
+		while (this.isOpen) {
+			try {
+				await this.#read();
+				// The client is closed, unless the feed has ended already.
+				this.end(UNREACHABLE);
+			} catch (error) {
+				if (!(error instanceof WatchFailure) || error.reason !== COMPACTED) throw error;
+				await this.#passGap(error);
+			}
+		}
+	}
+
+	/** Reads until no follower is left. It ends only after an answer, so it leaves no request behind that takes a place. */
+	async #read(): Promise<void> {
+		const onPlace = (hasPlace: boolean) => {
+			clearTimeout(this.#placeTimer);
+			if (!hasPlace) this.#placeTimer = setTimeout(() => this.end(WATCH_LIMIT), PLACE_MS);
+		};
+		for await (const revision of this.#watch(this.history.end + 1, { isResumed: true, onPlace })) {
+			this.#take(revision);
+			if (this.#followers.size === 0) return this.end(DONE);
+		}
+	}
+
+	#take(found: Revision): void {
+		if (found.revision <= this.history.end || this.#isInGap) return;
+		this.#census?.note(found);
+		this.#advance(found.revision, found.events.length > 0 ? entryOf(found) : undefined);
+	}
+
+	#advance(revision: number, entry: Entry | undefined): void {
+		const isAwaited = this.history.end < this.#wanted;
+		this.history.end = revision;
+		if (entry !== undefined) {
+			this.history.append(entry);
+			for (const follower of this.#followers) follower.hear(entry);
+		}
+		if (isAwaited) for (const follower of this.#followers) follower.wake();
+	}
+
+	async #passGap({ oldest }: WatchFailure): Promise<void> {
+		clearTimeout(this.#placeTimer);
+		const { end } = this.history;
+		if (oldest - 1 <= end) return;
+		if (this.#followers.size === 0) return this.end(COMPACTED, oldest);
+		this.#isInGap = true;
+		// Without a census, all followers have the keys of the feed, and the member has judged those.
+		const gap = await (this.#census?.gap(end, oldest - 1) ?? gapOfAll(oldest - 1));
+		this.#isInGap = false;
+		if (gap !== undefined) this.#advance(gap.revision, gap);
+	}
+
+	/** The waiting request tells of revisions without events only after seconds. Another one asks for them now. */
+	async #readPresent(): Promise<void> {
+		if (this.history.end >= this.#wanted) return;
+		const wanted = this.#wanted;
+		for await (const found of this.#watch(this.history.end + 1, { isResumed: true, member: this.#member })) {
+			if (this.#isInGap) return;
+			this.#take(found);
+			if (this.history.end >= wanted) return;
+		}
+	}
+
+	/** Serves the followers that wait for the past. One request answers all whose revision the members still have. */
+	async #readPast(): Promise<void> {
+		let waiting = [...this.#recalling];
+		this.#recalling.clear();
+		while (waiting.length > 0) {
+			const oldest = await this.#readFrom(waiting.reduce((least, [, first]) => Math.min(least, first), Infinity));
+			if (oldest === 0) break;
+			for (const [follower, first] of waiting) if (first < oldest) follower.end(COMPACTED, oldest);
+			waiting = waiting.filter(([, first]) => first >= oldest);
+		}
+		for (const [follower] of waiting) {
+			follower.isRecalling = false;
+			follower.wake();
+		}
+	}
+
+	/**
+	 * Lets the history begin at a revision. It asks also if the history has the revision: a client may have compacted it.
+	 * @returns 0; or the oldest revision of the members, if they have forgotten this one
+	 */
+	async #readFrom(first: number): Promise<number> {
+		const { begin } = this.history;
+		const entries: Entry[] = [];
+		try {
+			for await (const found of this.#watch(first, { member: this.#member })) {
+				if (found.events.length > 0 && found.revision <= begin) entries.push(entryOf(found));
+				if (found.revision < begin) continue;
+				if (first <= begin && this.history.begin === begin) this.history.prepend(first, entries);
+				break;
+			}
+			return 0;
+		} catch (error) {
+			if (error instanceof WatchFailure && error.reason === COMPACTED) return error.oldest;
+			throw error;
+		}
+	}
+}

@@ -1,0 +1,101 @@
+/**
+ * All feeds of a gateway: at most six, whatever the number of clients. A narrow feed is the better one, because the
+ * members send it fewer events, and changes of other keys cannot push it out of their history. So a follower gets the
+ * first of these that exists or has room:
+ *
+ *   its own keys    room/7/lamp
+ *   their folder    room/
+ *   all keys        that the gateway's key may read
+ */
+import { DONE, FORBIDDEN, UNREACHABLE } from "../../../core/reasons";
+import type { BalsaClient } from "../../../platform/node/client";
+import { Feed, type Present } from "./feed";
+import type { Follower } from "./follower";
+import { boundsOf, bytesOf, covers, type Span, spanWith } from "./span";
+
+/** A feed of a follower's own keys begins only while there are fewer feeds than this; and so does one of a folder. */
+const OWN_FEEDS = 3;
+const FOLDER_FEEDS = 5;
+/** Each profile has keys of this length. */
+const KEY_BYTES = 64;
+
+export interface Wish {
+	readonly span: Span;
+	/** The first revision wanted. */
+	readonly first: number;
+	readonly withBefore: boolean;
+	/** A revision that the members must still have, or 0. */
+	readonly past: number;
+}
+
+export class Feeds {
+	readonly #client: BalsaClient;
+	readonly #feeds = new Map<string, Feed>();
+	/** With which the keys begin that the gateway may read. A client's key does not tell it. */
+	#prefix: string | undefined;
+	/** One search for the prefix runs at a time. */
+	#search: Promise<unknown> = Promise.resolve();
+
+	/** @param isUser the client has a key of its own, which may have a prefix */
+	constructor(client: BalsaClient, isUser: boolean) {
+		this.#client = client;
+		this.#prefix = isUser ? undefined : "";
+	}
+
+	/** @returns DONE if the gateway may watch the keys; else FORBIDDEN, or why the cluster did not say */
+	async permit(span: Span): Promise<number> {
+		if (this.#prefix === undefined) {
+			const search = this.#search.then(() => this.#findPrefix(span.from));
+			this.#search = search.catch(() => undefined);
+			const reason = await search;
+			if (reason !== DONE) return reason;
+		}
+		return covers(spanWith(this.#prefix as string), span) ? DONE : FORBIDDEN;
+	}
+
+	/** @param wish for keys that `permit` has allowed. @returns a follower, which must `leave` */
+	async follow(wish: Wish, present: Present): Promise<Follower> {
+		const feed = this.#feedFor(wish, present);
+		const follower = feed.follow(wish.span, wish.first, present);
+		if (wish.past > 0) feed.recall(follower, wish.past);
+		await feed.ready;
+		return follower;
+	}
+
+	close(): void {
+		for (const feed of this.#feeds.values()) feed.end(UNREACHABLE);
+		this.#client.destroy();
+	}
+
+	#feedFor({ span, withBefore }: Wish, present: Present): Feed {
+		for (const [name, feed] of this.#feeds) if (!feed.isOpen) this.#feeds.delete(name);
+		const prefix = this.#prefix as string;
+		const folder = spanWith(span.from.slice(0, span.from.indexOf("/", prefix.length + 1) + 1 || prefix.length + 1));
+		const find = (keys: Span, hasBefore: boolean, most: number): Feed | undefined => {
+			if (!covers(keys, span)) return undefined;
+			const name = JSON.stringify([keys, hasBefore]);
+			if (!this.#feeds.has(name) && this.#feeds.size < most)
+				this.#feeds.set(name, new Feed(this.#client, keys, hasBefore, present));
+			return this.#feeds.get(name);
+		};
+		const fits = ({ from, to }: Span) => Math.max(from.length, to.length) <= KEY_BYTES;
+		return (
+			(fits(span) ? find(span, withBefore, OWN_FEEDS) : undefined) ??
+			(fits(folder) ? find(folder, true, FOLDER_FEEDS) : undefined) ??
+			(find(spanWith(prefix), true, Infinity) as Feed)
+		);
+	}
+
+	/** If the gateway may read a key, the prefix is the shortest beginning of that key under which it may read all. */
+	async #findPrefix(key: string): Promise<number> {
+		if (this.#prefix !== undefined) return DONE;
+		if ((await this.#client.get(bytesOf(key))).reason === FORBIDDEN) return FORBIDDEN;
+		for (let length = 0; length <= key.length; length++) {
+			const prefix = key.slice(0, length);
+			const { reason } = await this.#client.rangePage(...boundsOf(spanWith(prefix)), { keysOnly: true, limit: 1 });
+			if (reason === DONE) this.#prefix = prefix;
+			if (reason !== FORBIDDEN) return reason;
+		}
+		return FORBIDDEN;
+	}
+}
