@@ -1,4 +1,5 @@
 /** The command gateway: etcd's API for the cluster. */
+import { setFlagsFromString } from "node:v8";
 import { type Command, InvalidArgumentError } from "commander";
 import type { ClientSecret } from "../../platform/node/secret-file";
 import type { GatewayOptions } from "../gateway/gateway";
@@ -60,6 +61,8 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 	const { advertiseClientUrls, listen, listenMetrics, otlpEndpoint } = options;
 	const tls = tlsOf(options);
 	const cluster = { ...(await targetOf(options)), timeoutMs: options.timeout };
+	// On a machine with much memory, V8 lets the heap grow to four times what lives in it.
+	setFlagsFromString("--optimize-for-size --heap-growing-percent=25");
 	// gRPC takes longer to load than most commands run.
 	const { Gateway } = await import("../gateway/gateway");
 	const gateway = await Gateway.open({

@@ -9,6 +9,7 @@ import type { ClientOptions } from "../../platform/node/client";
 import { Backend } from "./backend";
 import { credentialsOf, type TlsFiles } from "./credentials";
 import { electionService } from "./elections";
+import { afterFirstRevision } from "./first-revision";
 import { healthPage, healthService, leaderCheck, servingCheck } from "./health";
 import { describedIn } from "./interface";
 import { hostOf } from "./json/browsers";
@@ -112,12 +113,14 @@ function offerOf(backend: Backend): Offer {
 
 function addServices(router: Router, backend: Backend, clientUrl: string): void {
 	const service = describedIn("etcd.proto");
-	router.addService(service("etcdserverpb.KV"), keyValueService(backend));
-	router.addService(service("etcdserverpb.Watch"), watchService(backend));
-	router.addService(service("etcdserverpb.Lease"), leaseService(backend));
-	router.addService(service("etcdserverpb.Cluster"), clusterService(backend, clientUrl));
-	router.addService(service("etcdserverpb.Maintenance"), maintenanceService(backend));
-	router.addService(describedIn("lock.proto")("v3lockpb.Lock"), lockService(backend));
-	router.addService(describedIn("election.proto")("v3electionpb.Election"), electionService(backend));
+	const add: Router["addService"] = (methods, handlers) =>
+		router.addService(methods, afterFirstRevision(backend, handlers));
+	add(service("etcdserverpb.KV"), keyValueService(backend));
+	add(service("etcdserverpb.Watch"), watchService(backend));
+	add(service("etcdserverpb.Lease"), leaseService(backend));
+	add(service("etcdserverpb.Cluster"), clusterService(backend, clientUrl));
+	add(service("etcdserverpb.Maintenance"), maintenanceService(backend));
+	add(describedIn("lock.proto")("v3lockpb.Lock"), lockService(backend));
+	add(describedIn("election.proto")("v3electionpb.Election"), electionService(backend));
 	router.addService(describedIn("health.proto")("grpc.health.v1.Health"), healthService());
 }

@@ -4,6 +4,7 @@ import type { Backend } from "./backend";
 import { unary } from "./calls";
 import { Failure, toFailure } from "./failure";
 import { whyNotReady } from "./readiness";
+import { shared } from "./watch/shared";
 
 /** How long the cluster or a node may take to answer. Prometheus waits for ten seconds. */
 export const ANSWER_MS = 1500;
@@ -12,20 +13,6 @@ const LEADER_KNOWN_MS = 500;
 
 interface HealthRequest {
 	readonly service: string;
-}
-
-/** @returns a function whose callers share one question, until `keptMs` after its answer */
-function shared<Answer>(ask: () => Promise<Answer>, keptMs = 0): () => Promise<Answer> {
-	let answer: Promise<Answer>;
-	let untilMs = 0;
-	return () => {
-		if (performance.now() < untilMs) return answer;
-		untilMs = Infinity;
-		answer = ask().finally(() => {
-			untilMs = performance.now() + keptMs;
-		});
-		return answer;
-	};
 }
 
 /** @param reason empty if all is well @returns etcd's page, which has its words in quotation marks too */
@@ -45,12 +32,15 @@ export function servingCheck(backend: Backend): () => Promise<string> {
 
 /** @returns a function that tells whether any member knows a leader */
 export function leaderCheck(backend: Backend): () => Promise<boolean> {
+	let knownUntilMs = 0;
 	const ask = async (id: number) => {
 		const reason = whyNotReady((await backend.client.status(id, ANSWER_MS)).status);
 		if (reason !== "") throw new Error(reason);
+		knownUntilMs = performance.now() + LEADER_KNOWN_MS;
 		return true;
 	};
-	return shared(() => Promise.any(backend.knownIds.map(ask)).catch(() => false), LEADER_KNOWN_MS);
+	const askAll = shared(() => Promise.any(backend.knownIds.map(ask)).catch(() => false));
+	return async () => performance.now() < knownUntilMs || askAll();
 }
 
 /** As with etcd, it tells that the server runs, with a leader or without. Only the whole server has a state. */

@@ -2,7 +2,7 @@
  * `npm run gateway-flood`: one client after the other asks too much of a gateway that this program has started, in front
  * of five boards. The gateway must stay below 300 MB, and go on serving two other clients. It needs Linux.
  */
-import { execFileSync } from "node:child_process";
+import { type ChildProcess, execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { ClientHttp2Session } from "node:http2";
@@ -53,10 +53,19 @@ async function startGateway({ folder }: Boards, hasTls: boolean) {
 	const [line] = await once(child.stdout as Readable, "data", { signal: AbortSignal.timeout(60_000) });
 	const peak = () => /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, "utf8"))?.[1];
 	return {
-		caller: () => new Caller(Number(/\d+/.exec(line)), hasTls ? readFileSync(tls[1]) : undefined),
+		port: Number(/\d+/.exec(line)),
+		certFile: tls[1],
 		/** The most that the process has had since its start. */
 		megabytes: () => Math.round((Number(peak()) * 1024) / 1e6),
 	};
+}
+
+/** The flood has a process of its own, so that it delays the other clients only through the gateway. */
+async function startFlood(name: string, port: number, certFile = ""): Promise<ChildProcess> {
+	const words = ["--import", "tsx", join(import.meta.dirname, "gateway/floods.ts"), name, `${port}`, certFile];
+	const child = spawnTied(process.execPath, words, { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
+	await once(child.stdout as Readable, "data", { signal: AbortSignal.timeout(60_000) });
+	return child;
 }
 
 /** Puts by gRPC on a connection that stays, and gets by JSON on a new one. @returns true if both succeed */
@@ -79,20 +88,19 @@ async function flood(boards: Boards, { only, seconds, tls = false }: Options, sa
 	const writer = await boards.open();
 	for (let at = 0; at < FULL_KEYS; at++) check(await writer.put(`full/${at}`, Buffer.alloc(500)));
 	const gateway = await startGateway(boards, tls);
-	const other = gateway.caller();
+	const other = new Caller(gateway.port, gateway.certFile);
 	const session = other.session();
 	expect(await isServed(other, session), "the gateway to serve", "it does not");
 	const rows = [];
 	for (const name of only) {
-		const flooder = gateway.caller();
 		const row = { name, served: 0, failed: 0, slowestMs: 0, megabytes: 0 };
-		void FLOODS[name](flooder);
+		const flooder = await startFlood(name, gateway.port, gateway.certFile);
 		for (const endMs = performance.now() + 1000 * seconds; performance.now() < endMs; await pause(REST_MS)) {
 			const startMs = performance.now();
 			row[(await isServed(other, session)) ? "served" : "failed"]++;
 			row.slowestMs = Math.max(row.slowestMs, Math.round(performance.now() - startMs));
 		}
-		flooder.end();
+		flooder.kill("SIGKILL");
 		row.megabytes = gateway.megabytes();
 		rows.push(row);
 		const others = `served ${row.served} times (slowest ${row.slowestMs} ms), and failed ${row.failed} times`;

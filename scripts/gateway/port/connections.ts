@@ -8,13 +8,14 @@ import type { Socket } from "node:net";
 const KIB = 1024;
 /** With what Node.js needs anyway, and with garbage, the process stays below 300 MB (`npm run gateway-flood`). */
 const BYTES_MAX = 112 * KIB * KIB;
-const SHORT_BYTES = 0.6 * BYTES_MAX;
+const SHORT_BYTES = BYTES_MAX / 2;
 const SHARE_BYTES = KIB * KIB;
 /** What each thing takes of the process's memory, rounded up. */
-export const COSTS = Object.freeze({ socket: 12 * KIB, tls: 48 * KIB, http2: 48 * KIB, call: 28 * KIB });
+export const COSTS = Object.freeze({ socket: 6 * KIB, tls: 40 * KIB, http2: 30 * KIB, call: 20 * KIB });
 
 export class Connection {
-	readonly address: string;
+	readonly name: string;
+	readonly peer: Pick<Socket, "remoteAddress" | "remotePort">;
 	/** What it is charged. */
 	bytes = 0;
 	isOpen = true;
@@ -23,7 +24,8 @@ export class Connection {
 	readonly #calls = new Set<() => void>();
 
 	constructor(socket: Socket, charged: (bytes: number) => void) {
-		this.address = String(socket.remoteAddress);
+		this.peer = { remoteAddress: socket.remoteAddress, remotePort: socket.remotePort };
+		this.name = nameOf(socket);
 		this.#socket = socket;
 		this.#charged = charged;
 	}
@@ -103,11 +105,12 @@ export class Connections {
 	 * has too many, and the one in the middle goes. So old connections last, and a new one has time for its calls.
 	 */
 	#chooseVictim(): string {
-		const sums = new Map<string, number>();
-		for (const { address, bytes } of this.#open.values()) sums.set(address, (sums.get(address) ?? 0) + bytes);
+		const sums = new Map<unknown, number>();
+		for (const { bytes, peer } of this.#open.values())
+			sums.set(peer.remoteAddress, (sums.get(peer.remoteAddress) ?? 0) + bytes);
 		const [greediest] = [...sums].reduce((most, sum) => (sum[1] > most[1] ? sum : most));
-		const own = [...this.#open].filter(([, { address }]) => address === greediest);
-		const largest = own.reduce((most, one) => (one[1].bytes > most[1].bytes ? one : most));
-		return (largest[1].bytes > SHARE_BYTES ? largest : own[own.length >> 1])[0];
+		const own = [...this.#open.values()].filter(({ peer }) => peer.remoteAddress === greediest);
+		const largest = own.reduce((most, one) => (one.bytes > most.bytes ? one : most));
+		return (largest.bytes > SHARE_BYTES ? largest : own[own.length >> 1]).name;
 	}
 }

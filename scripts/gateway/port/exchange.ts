@@ -30,6 +30,8 @@ export interface Surroundings {
 }
 
 export class Exchange extends Duplex {
+	/** As a stream of HTTP/2 has it. */
+	readonly session: { readonly socket: Connection["peer"] };
 	readonly #out: Wire["out"];
 	readonly #dialect: Dialect;
 	readonly #method: Method;
@@ -46,6 +48,7 @@ export class Exchange extends Duplex {
 
 	constructor({ body, out }: Wire, dialect: Dialect, method: Method, around: Surroundings) {
 		super({ objectMode: true, highWaterMark: 1 });
+		this.session = { socket: around.connection.peer };
 		this.#out = out;
 		this.#dialect = dialect;
 		this.#method = method;
@@ -95,7 +98,7 @@ export class Exchange extends Duplex {
 		const { name, responseStream } = this.#method;
 		let hasBegun = false;
 		this.#turn = "awaited";
-		this.#endTurn = this.#around.turns.take(this.#around.connection, () => {
+		this.#endTurn = this.#around.turns.take(this.#around.connection, this.#inbox.length, () => {
 			hasBegun = true;
 			this.#wake();
 		});
@@ -103,7 +106,9 @@ export class Exchange extends Duplex {
 		if (!(await this.#until(() => hasBegun))) return false;
 		clearTimeout(this.#timer);
 		this.#turn = "taken";
-		if (responseStream || PATIENT.has(name)) this.#leaveTurnSoon();
+		// All new watches share one question to the cluster, so the next request need not wait for its answer.
+		if (name === "Watch") this.#leaveTurn();
+		else if (responseStream || PATIENT.has(name)) this.#leaveTurnSoon();
 		return true;
 	}
 

@@ -40,6 +40,11 @@ export class Inbox {
 		return this.#isAll ? "end" : undefined;
 	}
 
+	/** Of the message that `look` has found. */
+	get length(): number {
+		return this.#length ?? 0;
+	}
+
 	/** Takes the message that `look` has found. */
 	take(): Buffer {
 		const message = this.#bytes.subarray(0, this.#length);
@@ -55,8 +60,8 @@ export class Inbox {
 	}
 
 	#keep(bytes: Buffer): void {
-		// A rest keeps its whole buffer alive.
-		this.#connection.charge(bytes.buffer.byteLength - this.#bytes.buffer.byteLength);
+		// A rest keeps its whole buffer alive, and the earlier copies wait for the garbage collector.
+		this.#connection.charge(2 * (bytes.buffer.byteLength - this.#bytes.buffer.byteLength));
 		this.#bytes = bytes;
 		if (bytes.length > MESSAGE_BYTES_MAX) this.#body.pause();
 		else this.#body.resume();

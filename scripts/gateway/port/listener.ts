@@ -16,6 +16,8 @@ const PREFACE = Buffer.from("PRI");
 const KEEP_ALIVE_MS = 60_000;
 /** Further calls of a connection wait at the client. */
 const STREAMS_MAX = 2200;
+/** Connections that the system keeps until they are accepted. A client beyond them tries again after a second. */
+const BACKLOG = 4096;
 const HEADER_BYTES_MAX = 16 * 1024;
 
 const ignore = () => {};
@@ -51,7 +53,7 @@ export class Listener {
 			const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
 			const server = createServer(options, (socket) => this.#accept(socket));
 			try {
-				await once(server.listen(this.port, address), "listening");
+				await once(server.listen(this.port, address, BACKLOG), "listening");
 				// Without a free file descriptor, the system refuses one client.
 				this.#servers.push(server.on("error", ignore));
 				this.port = (server.address() as AddressInfo).port;

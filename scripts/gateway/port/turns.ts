@@ -1,36 +1,54 @@
-/** Shares the cluster among connections: only some requests are under way, and connections that wait take turns. */
+/**
+ * Shares the cluster and the processor among connections. Only some requests are under way, and the connections that wait
+ * take turns, by weighted fair queueing: a long request counts as many short ones.
+ */
 
 /** As many as the gateway's sessions have writes under way. So a request that has its turn waits nowhere else. */
 const UNDER_WAY_MAX = 64;
 /** One connection always leaves room for others. */
 const OF_ONE_MAX = UNDER_WAY_MAX / 2;
+/** So many bytes count as one more request. */
+const REQUEST_BYTES = 1024;
+/** After so many requests, Node.js reads its sockets. It accepts only one connection in each round of its loop. */
+const IN_ROUND_MAX = 16;
+
+interface Request {
+	readonly weight: number;
+	readonly begin: () => void;
+}
 
 interface Line {
-	readonly waiting: Set<() => void>;
+	readonly waiting: Set<Request>;
 	underWay: number;
 }
 
 export class Turns {
 	readonly #lines = new WeakMap<object, Line>();
-	/** Lines whose first request may begin, in the order of their turns. */
-	readonly #ready = new Set<Line>();
+	/** Lines whose first request may begin, each with the time at which that is due. */
+	readonly #ready = new Map<Line, number>();
+	/** The weight that a line would have got so far, had it always been ready. */
+	#time = 0;
 	#underWay = 0;
+	#inRound = 0;
 
 	/**
 	 * @param begin is called when the request has its turn, which may be at once
 	 * @returns a function that ends the turn or the wait for it. A second call does nothing
 	 */
-	take(connection: object, begin: () => void): () => void {
+	take(connection: object, bytes: number, begin: () => void): () => void {
 		const line = this.#lines.get(connection) ?? { waiting: new Set(), underWay: 0 };
 		this.#lines.set(connection, line);
+		const request = { weight: 1 + Math.floor(bytes / REQUEST_BYTES), begin };
 		let isOver = false;
-		line.waiting.add(begin);
-		this.#advance(line);
+		line.waiting.add(request);
+		this.#place(line);
+		this.#advance();
 		return () => {
 			if (isOver) return;
 			isOver = true;
-			if (!line.waiting.delete(begin)) this.#count(line, -1);
-			this.#advance(line);
+			if (!line.waiting.delete(request)) this.#count(line, -1);
+			this.#place(line);
+			this.#advance();
 		};
 	}
 
@@ -39,21 +57,35 @@ export class Turns {
 		this.#underWay += change;
 	}
 
-	#advance(changed: Line): void {
-		this.#place(changed);
-		for (const line of this.#ready) {
-			if (this.#underWay === UNDER_WAY_MAX) return;
-			const [begin] = line.waiting;
-			line.waiting.delete(begin);
-			this.#count(line, 1);
+	#place(line: Line): void {
+		const [first] = line.waiting;
+		if (first === undefined || line.underWay === OF_ONE_MAX) this.#ready.delete(line);
+		else if (!this.#ready.has(line)) this.#ready.set(line, this.#time + first.weight);
+	}
+
+	#advance(): void {
+		while (this.#ready.size > 0 && this.#underWay < UNDER_WAY_MAX && this.#inRound < IN_ROUND_MAX) {
+			if (this.#inRound === 0) setImmediate(() => this.#beginRound());
+			const line = this.#earliest();
+			const [request] = line.waiting;
+			this.#time += request.weight / this.#ready.size;
+			this.#inRound += request.weight;
 			this.#ready.delete(line);
+			line.waiting.delete(request);
+			this.#count(line, 1);
 			this.#place(line);
-			begin();
+			request.begin();
 		}
 	}
 
-	#place(line: Line): void {
-		if (line.waiting.size > 0 && line.underWay < OF_ONE_MAX) this.#ready.add(line);
-		else this.#ready.delete(line);
+	#beginRound(): void {
+		this.#inRound = 0;
+		this.#advance();
+	}
+
+	#earliest(): Line {
+		let [best] = this.#ready;
+		for (const entry of this.#ready) if (entry[1] < best[1]) best = entry;
+		return best[0];
 	}
 }

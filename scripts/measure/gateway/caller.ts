@@ -1,4 +1,5 @@
 /** A client of one gateway on loopback that has bare connections, so that it can also behave badly. */
+import { readFileSync } from "node:fs";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
@@ -41,36 +42,23 @@ export function call(session: ClientHttp2Session, name: string, frame: Buffer): 
 }
 
 export class Caller {
-	isOver = false;
 	readonly #port: number;
 	readonly #ca: Buffer | undefined;
-	readonly #open = new Set<{ destroy(): void }>();
 
-	/** @param ca the gateway's certificate, if it has TLS */
-	constructor(port: number, ca?: Buffer) {
+	/** @param certFile the gateway's certificate, if it has TLS */
+	constructor(port: number, certFile?: string) {
 		this.#port = port;
-		this.#ca = ca;
+		this.#ca = certFile ? readFileSync(certFile) : undefined;
 	}
 
 	socket(protocol = "http/1.1"): Socket {
 		const place = { host: HOST, port: this.#port };
 		const ca = this.#ca;
-		return this.#keep(ca ? connectTls({ ...place, ca, ALPNProtocols: [protocol] }) : connect(place));
+		return (ca ? connectTls({ ...place, ca, ALPNProtocols: [protocol] }) : connect(place)).on("error", ignore);
 	}
 
 	session(): ClientHttp2Session {
 		const options = { createConnection: () => this.socket("h2"), maxSessionMemory: 4096 };
-		return this.#keep(connectHttp2(`http://${HOST}`, options));
-	}
-
-	end(): void {
-		this.isOver = true;
-		for (const open of this.#open) open.destroy();
-	}
-
-	#keep<Open extends Socket | ClientHttp2Session>(open: Open): Open {
-		this.#open.add(open);
-		open.on("error", ignore).on("close", () => this.#open.delete(open));
-		return open;
+		return connectHttp2(`http://${HOST}`, options).on("error", ignore);
 	}
 }

@@ -1,9 +1,10 @@
-/** Ways in which a client can ask too much of a gateway. Each goes on until its caller ends. */
+/** Ways in which a client can ask too much of a gateway. As a program, this takes one of them until it is killed. */
 import { once } from "node:events";
 import type { ClientHttp2Session } from "node:http2";
 import type { Writable } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
-import { type Caller, call, frameOf, postOf, streamOf } from "./caller";
+import { isProgram } from "../../cli/npm-command";
+import { Caller, call, frameOf, postOf, streamOf } from "./caller";
 
 const key = Buffer.from("flood");
 const KEY = key.toString("base64");
@@ -14,9 +15,9 @@ const WATCH = frameOf("Watch.Watch", { create_request: { key } });
 /** Just below the gateway's limit. */
 const LARGE = Buffer.alloc(95 * 1024);
 
-/** Does something many times, and lets the process's other clients run in between. */
-async function times(caller: Caller, count: number, act: () => unknown): Promise<void> {
-	for (let done = 0; done < count && !caller.isOver; done++) {
+/** Does something many times, and serves the sockets in between. */
+async function times(count: number, act: () => unknown): Promise<void> {
+	for (let done = 0; done < count; done++) {
 		act();
 		if (done % 50 === 0) await turn();
 	}
@@ -24,9 +25,9 @@ async function times(caller: Caller, count: number, act: () => unknown): Promise
 
 /** Opens connections of HTTP/2, and does something many times on each. */
 async function inSessions(caller: Caller, sessions: number, each: number, act: (on: ClientHttp2Session) => unknown) {
-	for (let opened = 0; opened < sessions && !caller.isOver; opened++) {
+	for (let opened = 0; opened < sessions; opened++) {
 		const session = caller.session();
-		await times(caller, each, () => session.destroyed || session.closed || act(session));
+		await times(each, () => session.destroyed || session.closed || act(session));
 	}
 }
 
@@ -46,15 +47,15 @@ function pour(into: Writable, bytes: Buffer, copies = 1): void {
 
 /** Lets each connection of HTTP/1.1 send a request again when it is answered. */
 function posts(caller: Caller, sockets: number, request: Buffer): Promise<void> {
-	return times(caller, sockets, () => {
+	return times(sockets, () => {
 		const socket = caller.socket();
 		socket.on("data", () => socket.write(request)).write(request);
 	});
 }
 
 /** Opens connections a hundred at a time, as the system's queue for them is short. */
-async function connections(caller: Caller, count: number, open: () => NodeJS.EventEmitter): Promise<void> {
-	for (let opened = 0; opened < count && !caller.isOver; opened += 100) {
+async function connections(count: number, open: () => NodeJS.EventEmitter): Promise<void> {
+	for (let opened = 0; opened < count; opened += 100) {
 		const answers = Array.from({ length: 100 }, open).map((one) =>
 			Promise.race([once(one, "data"), once(one, "close")]),
 		);
@@ -72,10 +73,9 @@ export const FLOODS: { readonly [name: string]: (caller: Caller) => unknown } = 
 	"json-calls": (caller) => posts(caller, 100, postOf("kv/put", { key: KEY })),
 	"grpc-streams": (caller) => inSessions(caller, 10, 2000, (session) => streamOf(session, "Watch.Watch").write(WATCH)),
 	"grpc-watches": (caller) => inSessions(caller, 4, 8, (on) => pour(streamOf(on, "Watch.Watch").resume(), WATCH, 500)),
-	"grpc-connections": (caller) =>
-		connections(caller, 6000, () => sent(streamOf(caller.session(), "Watch.Watch"), WATCH)),
+	"grpc-connections": (caller) => connections(6000, () => sent(streamOf(caller.session(), "Watch.Watch"), WATCH)),
 	"json-connections": (caller) =>
-		connections(caller, 10_000, () => sent(caller.socket(), postOf("watch", { create_request: { key: KEY } }))),
+		connections(10_000, () => sent(caller.socket(), postOf("watch", { create_request: { key: KEY } }))),
 	"grpc-unread": (caller) =>
 		inSessions(caller, 2, 2000, (session) => streamOf(session, "KV.Range").end(frameOf("KV.Range", FULL))),
 	"grpc-unread-streams": (caller) =>
@@ -84,7 +84,7 @@ export const FLOODS: { readonly [name: string]: (caller: Caller) => unknown } = 
 		),
 	"json-unread": (caller) => {
 		const range = { key: FULL.key.toString("base64"), range_end: FULL.range_end.toString("base64") };
-		return times(caller, 8, () => pour(caller.socket(), postOf("kv/range", range), 100));
+		return times(8, () => pour(caller.socket(), postOf("kv/range", range), 100));
 	},
 	"grpc-large": (caller) => calls(caller, 4, 500, "KV.Put", frameOf("KV.Put", { key, value: LARGE })),
 	"grpc-too-large": (caller) =>
@@ -92,6 +92,12 @@ export const FLOODS: { readonly [name: string]: (caller: Caller) => unknown } = 
 	"json-large": (caller) => posts(caller, 500, postOf("kv/put", { key: KEY, value: LARGE.toString("base64") })),
 	"json-unfinished": (caller) => {
 		const request = postOf("kv/put", { key: KEY, value: LARGE.toString("base64") }).subarray(0, -1);
-		return times(caller, 3000, () => caller.socket().write(request));
+		return times(3000, () => caller.socket().write(request));
 	},
 };
+
+if (isProgram(import.meta.filename)) {
+	const [name, port, certFile] = process.argv.slice(2);
+	console.log("begins");
+	FLOODS[name](new Caller(Number(port), certFile));
+}

@@ -20,10 +20,10 @@ describeEtcdctl("the gateway's JSON API beside etcd's", () => {
 		etcd = await EtcdProgram.start(ETCD as string);
 		served = await ServedCluster.start();
 		address = `127.0.0.1:${(await served.open()).port}`;
-		// An empty etcd has revision 1.
-		await ask(address, "/v3/kv/put", { key: base64("first") });
 		const client = new EtcdClient(etcd.address);
 		await client.ready().finally(() => client.close());
+		// A new cluster has revision 2 when the gateway first answers.
+		await ask(etcd.address, "/v3/kv/put", { key: base64("0") });
 		for (const at of [etcd.address, address])
 			leases.set(at, JSON.parse((await ask(at, "/v3/lease/grant", { TTL: 600 })).text).ID);
 	});
@@ -50,8 +50,8 @@ describeEtcdctl("the gateway's JSON API beside etcd's", () => {
 		await same("/v3/kv/put", { key: A, value: "+/8=" }, { "content-type": "application/x-www-form-urlencoded" });
 		await same("/v3beta/kv/put", { key: A, value: "YWJj\nZA==\n", prevKv: true }, { "content-type": "text/plain" });
 		await same("/v3/kv/put", `{"key":"${B}","lease":LEASE,"value":null,"retry":{"a":["}\\""]}} and more`);
-		const all = { key: A, range_end: "AA==", min_mod_revision: 2 };
-		const ranges = [{ limit: 1 }, { limit: "1" }, { revision: 2 }, { revision: 99 }, { Key: B }];
+		const all = { key: A, range_end: "AA==", min_mod_revision: 3 };
+		const ranges = [{ limit: 1 }, { limit: "1" }, { revision: 3 }, { revision: 99 }, { Key: B }];
 		const forms = [{ sort_order: "DESCEND" }, { sortOrder: 2 }, { keysOnly: true }, { key: "" }];
 		for (const more of [...ranges, ...forms]) await same("/v3/kv/range?a=1", { key: A, rangeEnd: C, ...more });
 		await same("/v3/kv/range", { ...all, range_end: C, count_only: true });
@@ -100,7 +100,7 @@ describeEtcdctl("the gateway's JSON API beside etcd's", () => {
 	});
 
 	it("gives the same lines for a watch, after the request has ended", async () => {
-		const create_request = { key: B, start_revision: 2, filters: ["NOPUT"], prev_kv: true };
+		const create_request = { key: B, start_revision: 3, filters: ["NOPUT"], prev_kv: true };
 		await same("/v3/watch", { create_request }, {}, 2);
 		await same("/v3/election/leader", { name: A });
 	});
