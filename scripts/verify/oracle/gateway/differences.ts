@@ -109,7 +109,13 @@ const READINGS: readonly Reading[] = Object.freeze([
 	COMPACTED_WATCH,
 ]);
 
-export const DIFFERENCES: readonly Difference[] = Object.freeze([...REFUSALS, ...READINGS]);
+export const EARLY_PROGRESS: Difference = {
+	about: "a request for progress while a watch of the stream waits for a later revision",
+	etcd: "3.4 answers, 3.5 does not",
+	gateway: "does not answer",
+};
+
+export const DIFFERENCES: readonly Difference[] = Object.freeze([...REFUSALS, ...READINGS, EARLY_PROGRESS]);
 
 /** @param met hears of each difference that applies @returns the request as etcd must get it for the same answer */
 export function forEtcd({ name, request }: Call, known: Known, met: (difference: Difference) => void): Message {

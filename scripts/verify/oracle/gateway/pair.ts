@@ -1,11 +1,13 @@
 /** A gateway and an etcd that get the same calls, and must give the same answers. */
 import { isDeepStrictEqual } from "node:util";
+import { status } from "@grpc/grpc-js";
 import { forEtcd, REFUSALS } from "./differences";
 import { type Known, LONG_SECONDS } from "./requests";
 import type { Call, Message, Server } from "./server";
 
 /** A failure shows so many calls: the one that failed and those before it. */
 const SHOWN = 4;
+const REFUSED = [status.INVALID_ARGUMENT, status.NOT_FOUND, status.OUT_OF_RANGE];
 
 export type Counts = { [what: string]: number };
 
@@ -30,6 +32,13 @@ function comparable(answer: Message): Message {
 /** @returns true for two remaining times of one lease. Each server has its own clock, and answers at its own moment */
 function isSameTime(one: number, other: number): boolean {
 	return one > 0 && other > 0 && Math.abs(one - other) <= Math.max(one, other) / 40;
+}
+
+function hasChanged({ responses }: Message): boolean {
+	return responses.some(
+		({ response_delete_range, response_put, response_txn }: Message) =>
+			response_put || response_delete_range?.deleted > 0 || (response_txn && hasChanged(response_txn)),
+	);
 }
 
 export class Pair {
@@ -89,6 +98,22 @@ export class Pair {
 		this.compare(`${name} ${ending}`, isTimed ? { ...found, TTL: expected["TTL"] } : found, expected);
 		if (!found["error"]) await this.#learn(call, found);
 		return found;
+	}
+
+	/**
+	 * Gives the gateway transactions at the same time. They are linearizable if etcd gives the same answers when it gets
+	 * them in the order of their revisions. A refused one must have changed nothing, so etcd does not get it.
+	 */
+	async race(calls: readonly Call[]): Promise<void> {
+		const answers = await Promise.all(calls.map((call) => this.gateway.steady.call(call)));
+		const broken = answers.find(({ error }) => error && !REFUSED.includes(error.code));
+		if (broken) throw new Error(`one of several transactions at the same time fails: ${textOf(broken)}`);
+		const done = calls.map((call, at) => ({ call, found: answers[at] })).filter(({ found }) => !found["error"]);
+		const placeOf = ({ found }: { found: Message }) => 2 * found["header"].revision - Number(hasChanged(found));
+		for (const { call, found } of done.sort((one, other) => placeOf(one) - placeOf(other))) {
+			this.compare("KV.Txn at the same time as others", found, await this.etcd.steady.call(this.begin(call)));
+			await this.#learn(call, found);
+		}
 	}
 
 	async #learn({ name, request }: Call, { header, ID, TTL }: Message): Promise<void> {

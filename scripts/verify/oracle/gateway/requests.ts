@@ -163,6 +163,13 @@ export class RandomRequests {
 		return kind < 895 ? this.compaction() : this.#leaseCall();
 	}
 
+	/** @returns a transaction that may get into the way of others */
+	racer(): Call {
+		const { compare, failure, success } = this.#transaction(1, true);
+		const request = { compare, failure, success: [...success, { request_put: this.#put(true) }] };
+		return { name: "KV.Txn", request };
+	}
+
 	/** A physical compaction is complete when etcd answers. */
 	compaction(revision = this.#revision()): Call {
 		return { name: "KV.Compact", request: { revision, physical: true } };

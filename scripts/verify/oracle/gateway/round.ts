@@ -2,13 +2,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { contains, keysOf } from "../../../gateway/keys";
-import { COMPACTED_WATCH } from "./differences";
+import { COMPACTED_WATCH, EARLY_PROGRESS } from "./differences";
 import { type Pair, textOf } from "./pair";
 import { KEYS, type RandomRequests } from "./requests";
 import type { Call, Message, Server } from "./server";
 import { type Watch, Watches } from "./watches";
 
 const WATCHES_MAX = 8;
+const RACERS = 6;
 const EVERY_KEY = { key: Buffer.of(0), range_end: Buffer.of(0) };
 const DEADLINES_MS = [1, 2, 5, 100, 300];
 
@@ -52,6 +53,7 @@ export class Round {
 		if (kind >= 75 && kind < 90 && open.length > 0) return this.#progress();
 		if (kind >= 90 && kind < 94) return this.#reconnect();
 		if (kind >= 94 && kind < 106) return this.#abandon();
+		if (kind >= 106 && kind < 136) return this.#pair.race(Array.from({ length: RACERS }, () => this.#requests.racer()));
 		const call = this.#requests.call();
 		const { compacted, revision } = this.#pair.known;
 		const compacts = call.name === "KV.Compact" && call.request["revision"] > compacted;
@@ -91,6 +93,10 @@ export class Round {
 
 	async #progress(): Promise<void> {
 		this.#pair.begin({ name: "Watch.progress", request: {} });
+		if (this.#watches[0].open.some(({ next }) => next > this.#pair.known.revision + 1)) {
+			if (!(await this.#watches[0].ignoresProgress())) throw new Error("the gateway tells progress too early");
+			return this.#pair.meet(EARLY_PROGRESS);
+		}
 		const [found, expected] = await this.#both((watches) => watches.progress());
 		this.#pair.compare("Watch.progress", found, expected);
 	}

@@ -26,6 +26,7 @@ export class Watches {
 	/** The watch whose request is under way, and the response that the last request has got. */
 	#asked: Watch | undefined;
 	#response: Message | undefined;
+	#progresses = 0;
 	#fault: string | undefined;
 
 	constructor(server: Server, isProgressExact: boolean) {
@@ -50,6 +51,14 @@ export class Watches {
 
 	progress(): Promise<Message> {
 		return this.#ask({ progress_request: {} });
+	}
+
+	/** @returns true if a request for progress gets no response before that of the next request, which is refused */
+	async ignoresProgress(): Promise<boolean> {
+		const before = this.#progresses;
+		this.#send({ progress_request: {} });
+		await this.create({ key: Buffer.of(2), range_end: Buffer.of(1) });
+		return this.#progresses === before;
 	}
 
 	/** Loses the connection, and resumes the watches on another. */
@@ -118,6 +127,7 @@ export class Watches {
 	}
 
 	#takeProgress(revision: bigint): void {
+		this.#progresses++;
 		if (!this.#isProgressExact) return;
 		for (const watch of this.open) {
 			const last = BigInt(watch.events.at(-1)?.["kv"].mod_revision ?? 0);
