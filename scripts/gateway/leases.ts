@@ -72,13 +72,13 @@ function keepAlives(backend: Backend, gate: Gate, call: ServerDuplexStream<Lease
 	let isOpen = true;
 	let underWay = 0;
 	let sent = Promise.resolve();
+	const fail = (failure: Failure) => {
+		if (isOpen) call.emit("error", failure);
+		isOpen = false;
+	};
 	const send = async (answer: object) => {
+		if (answer instanceof Failure) fail(answer);
 		if (!isOpen) return;
-		if (answer instanceof Failure) {
-			isOpen = false;
-			call.emit("error", answer);
-			return;
-		}
 		await new Promise((written) => call.write(answer, written));
 		if (underWay-- === UNDER_WAY_MAX) call.resume();
 	};
@@ -91,6 +91,7 @@ function keepAlives(backend: Backend, gate: Gate, call: ServerDuplexStream<Lease
 	call.on("cancelled", () => {
 		isOpen = false;
 	});
+	backend.leadership.demand(call, fail);
 }
 
 export function leaseService(backend: Backend): UntypedServiceImplementation {

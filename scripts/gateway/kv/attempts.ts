@@ -17,6 +17,7 @@ import type { OperationRequest, TransactionRequest } from "../messages";
 import { admit, requireLease } from "./admission";
 import { type Branch, branchOf, comparisonOf, operationsOf } from "./branch";
 import { changedBy, changesOf, guardsOf, type Kept, keeps } from "./changes";
+import { condensed } from "./guards";
 import { needOf, outcomeOf } from "./responses";
 import { State } from "./state";
 
@@ -86,17 +87,18 @@ export class Attempts {
 		if (changes === 0) return { header: this.#backend.header(origin), succeeded: branch.succeeded, responses };
 
 		const send = (more: readonly Comparison[]) =>
-			this.#send([...branch.guards, ...guardsOf(kept), ...more], changesOf(operations, kept));
+			this.#sendGuarded([...branch.guards, ...guardsOf(kept), ...more], changesOf(operations, kept), state);
 		const guarded = guardsReads && changes > FEW_KEYS && ofReads.length > 0 ? await send(ofReads) : undefined;
 		const answer = guarded === undefined || TOO_LARGE.includes(guarded.reason) ? await send([]) : guarded;
 		if (!check(answer).holds) return undefined;
-		const found = foundBy(answer);
-		return this.#respond(
-			answer,
-			branch,
-			kept,
-			state.later(found, answer === guarded || found.revision === origin.revision),
-		);
+		const isUnchanged = answer === guarded || foundBy(answer).revision === origin.revision;
+		return this.#respond(answer, branch, kept, state.later(foundBy(answer), isUnchanged));
+	}
+
+	async #sendGuarded(guards: Comparison[], changes: Operation[], state: State): Promise<TransactionAnswer> {
+		const answer = await this.#send(guards, changes);
+		if (guards.length === 0 || !TOO_LARGE.includes(answer.reason)) return answer;
+		return this.#send(await condensed(guards, state), changes);
 	}
 
 	async #send(comparisons: Comparison[], thens: Operation[], elses: Operation[] = []): Promise<TransactionAnswer> {

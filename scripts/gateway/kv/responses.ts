@@ -1,10 +1,11 @@
 /** What the operations of a branch answer. Each sees the state before the transaction, with the changes before its own. */
 import type { Comparison, Pair } from "../../../platform/node/client";
-import { boundsOf, contains, keysOf, keyValueOf, oneKey, overlap, revisionOf } from "../keys";
+import { contains, keysOf, keyValueOf, oneKey, overlap, revisionOf } from "../keys";
 import type { OperationRequest } from "../messages";
 import { type Found, type Query, queryOf, selected } from "../reads";
 import { type Branch, operationsOf } from "./branch";
 import { changedBy, contentOf, type Kept } from "./changes";
+import { unchanged } from "./guards";
 import type { State } from "./state";
 
 export interface Outcome {
@@ -25,16 +26,6 @@ export function needOf({ request_delete_range, request_put, request_range }: Ope
 	if (request_delete_range)
 		return { keys: keysOf(request_delete_range), parts: request_delete_range.prev_kv ? "pairs" : "count", limit: 0 };
 	return request_put?.prev_kv ? { keys: oneKey(request_put.key), parts: "pairs", limit: 0 } : undefined;
-}
-
-/** @returns comparisons that hold until a key of a range changes, comes or goes */
-function unchanged({ keys }: Query, { count, pairs }: Found, revision: number): Comparison[] {
-	const bounds = boundsOf(keys);
-	if (keys.isOne) return [{ ...bounds, target: "modRevision", relation: "=", than: pairs[0]?.modRevision ?? 0 }];
-	return [
-		{ ...bounds, target: "modRevision", relation: "<", than: revision + 1 },
-		{ ...bounds, target: "count", relation: "=", than: count },
-	];
 }
 
 /** @param revision that of the change @returns the pairs of a range after an operation that overlaps it */
@@ -65,7 +56,7 @@ async function see(operation: OperationRequest, earlier: OperationRequest[], kep
 	const all: Query = { keys: need.keys, parts: need.parts === "pairs" ? "pairs" : "keys", limit: 0 };
 	const found = await state.read(changes.length === 0 ? need : all);
 	const { revision } = await state.origin();
-	const guards = unchanged(need, found, revision);
+	const guards = unchanged(need.keys, found, revision);
 	if (changes.length === 0) return { ...found, guards };
 	const pairs = changes.reduce((before, change) => after(before, change, kept, revision + 1), found.pairs);
 	return { pairs, count: pairs.length, guards };

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { Duplex } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
+import { Metadata } from "@grpc/grpc-js";
 import { type BalsaClient, withPrefix } from "../../../platform/node/client";
 import { Backend } from "../../../scripts/gateway/backend";
 import { describedIn } from "../../../scripts/gateway/interface";
@@ -147,6 +148,23 @@ function describeTransactions(): void {
 		}
 	});
 
+	it("may have more comparisons than a command holds, and longer ones", async () => {
+		const value = "v".repeat(512);
+		await other.put("long", value);
+		const isLong = { key: bytes("long"), target: "VALUE", value: bytes(value) };
+		const areMissing = times(40, (at) => version(`many/${at}`, "EQUAL", 0));
+		const cases: [object[], () => Promise<unknown>][] = [
+			[areMissing, () => other.put("many/7", "")],
+			[[isLong], () => other.put("long", "")],
+		];
+		for (const [compare, write] of cases) {
+			const request = { compare, success: [put("long", value)], failure: [{ request_txn: {} }] };
+			assert.equal((await run(request))["succeeded"], true);
+			interfere(write);
+			assert.equal((await run(request))["succeeded"], false);
+		}
+	});
+
 	it("add nothing to the log if they only read, or take a branch that only reads", async () => {
 		const exists = [version("first", "GREATER", 0)];
 		const requests = [
@@ -201,7 +219,9 @@ function describeKeepAlives(): void {
 				this.emit("stuck");
 			},
 		});
-		(leaseService(backend)["LeaseKeepAlive"] as (call: Duplex) => void)(call);
+		(leaseService(backend)["LeaseKeepAlive"] as (call: Duplex) => void)(
+			Object.assign(call, { metadata: new Metadata() }),
+		);
 		for (const ID of ids) call.push({ ID });
 		call.push(null);
 		await once(call, "stuck");

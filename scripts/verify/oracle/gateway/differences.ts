@@ -31,14 +31,12 @@ function within(operations: readonly Message[] = []): Message[] {
 	]);
 }
 
-/** @returns the most comparisons and changes that a command for the transaction can need */
-function itemsOf({ compare = [], failure = [], success = [] }: Message): number {
-	const ofOperation = ({ request_delete_range, request_put, request_txn }: Message) => {
-		if (request_put) return request_put.ignore_value || request_put.ignore_lease ? 2 : 1;
-		return request_txn ? itemsOf(request_txn) : Number(request_delete_range !== undefined);
-	};
+/** @returns the most puts and deletions that a branch of the transaction has */
+function changesOf({ failure = [], success = [] }: Message): number {
+	const ofOperation = ({ request_range, request_txn }: Message) =>
+		request_txn ? changesOf(request_txn) : Number(request_range === undefined);
 	const ofList = (list: Message[]) => list.reduce((sum, operation) => sum + ofOperation(operation), 0);
-	return compare.length + Math.max(ofList(success), ofList(failure));
+	return Math.max(ofList(success), ofList(failure));
 }
 
 /** @returns true if a list puts a key that it also deletes in one of the ways that etcd's check overlooks */
@@ -56,11 +54,11 @@ function isOverlooked(operations: readonly Message[] = []): boolean {
 
 export const REFUSALS: readonly Refusal[] = Object.freeze([
 	{
-		about: "more than 16 comparisons and changes in a branch that changes keys",
-		etcd: "takes 128 in each list",
-		gateway: "refuses: too many operations",
+		about: "more than 14 puts and deletions in the branch that is taken",
+		etcd: "takes 128",
+		gateway: "takes 16, or fewer with comparisons, and else refuses: too many operations",
 		text: /^etcdserver: too many operations/,
-		concerns: ({ name, request }) => name === "KV.Txn" && itemsOf(request) > PROFILE_L.operations,
+		concerns: ({ name, request }) => name === "KV.Txn" && changesOf(request) > PROFILE_L.operations - 2,
 	},
 	{
 		about: "a put of a key that the same branch deletes, without an end or in a nested transaction",

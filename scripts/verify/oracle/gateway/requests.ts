@@ -132,11 +132,12 @@ export class RandomRequests {
 
 	/** A transaction at a limit of the number of its operations: etcd's, or that of a command. */
 	#longTransaction(): Message {
-		const length = this.pick([15, 16, 17, 127, 128, 129]);
-		const items = (item: (at: number) => Message) => Array.from({ length }, (_, at) => item(at));
-		if (length > 100) return { success: items(() => ({ request_range: { key: this.pick(KEYS) } })) };
-		const compare = items((at) => ({ key: this.pick(KEYS), target: "VERSION", result: "LESS", version: 1000 + at }));
-		return { compare, success: [{ request_put: this.#put(false) }] };
+		const items = (lengths: number[], item: (at: number) => Message) =>
+			Array.from({ length: this.pick(lengths) }, (_, at) => item(at));
+		const compare = items([0, 1, 17, 128], (at) => ({ ...this.#keys(50), result: "LESS", version: 1000 + at }));
+		const reads = items([0, 0, 0, 114, 127, 128], () => ({ request_range: { key: this.pick(KEYS) } }));
+		const deletions = items([0, 13, 15, 16], (at) => ({ request_delete_range: { key: bytes(`z${at}`) } }));
+		return { compare, success: [...deletions, { request_put: this.#put(true) }, ...reads] };
 	}
 
 	#leaseCall(): Call {
