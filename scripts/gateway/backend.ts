@@ -27,14 +27,15 @@ const MEMBERS_MS = 500;
 export class Backend {
 	/** For everything but writes and watches. */
 	readonly client: BalsaClient;
-	/** What all watches share. They have a client of their own, so they get their events while others read much. */
+	/** For what watches share, so that they are served while others read much. */
+	readonly #watcher: BalsaClient;
 	readonly feeds: Feeds;
 	readonly lines: Lines;
-	readonly leadership = new Leadership((timeoutMs) => this.now(timeoutMs));
+	readonly leadership = new Leadership((timeoutMs) => this.now(timeoutMs, this.#watcher));
 	/** As `now`, for any number of callers at the cost of one. Its revision is never 0. */
 	readonly present = shared(async () => {
 		await this.leaveFirstRevision();
-		return this.now();
+		return this.now(undefined, this.#watcher);
 	});
 	/** The answer with the highest revision so far. */
 	latest: Origin = { member: 0, revision: 1, term: 0 };
@@ -53,6 +54,7 @@ export class Backend {
 
 	private constructor(client: BalsaClient, watcher: BalsaClient, cluster: ClientOptions) {
 		this.client = client;
+		this.#watcher = watcher;
 		const isUser = (cluster.key?.user ?? 0) > 0;
 		// The rights of a client's key are in the store.
 		this.#isWritten = isUser;
@@ -94,10 +96,10 @@ export class Backend {
 	}
 
 	/** Asks for the latest revision. @throws Failure if the cluster does not answer */
-	async now(timeoutMs?: number): Promise<Answer> {
+	async now(timeoutMs?: number, client = this.client): Promise<Answer> {
 		if (this.isClosed) throw etcdFailure(status.UNAVAILABLE, "server stopped");
 		// This read names no key, so a key with a prefix may make it too. No lease has the id.
-		const answer = await this.client.timeToLive(U48_MAX, timeoutMs);
+		const answer = await client.timeToLive(U48_MAX, timeoutMs);
 		return this.#note(answer.reason === LEASE_NOT_FOUND ? answer : check(answer));
 	}
 

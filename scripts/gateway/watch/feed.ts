@@ -45,13 +45,14 @@ export class Feed implements Source {
 	readonly #recallAll = shared(() => this.#readPast().catch((error) => this.#fail(error)));
 	readonly #hurryAll = shared(() => this.#readPresent().catch(() => undefined));
 
-	constructor(client: BalsaClient, span: Span, withBefore: boolean, present: Present) {
+	/** @param member the one at which it begins; 0 for any */
+	constructor(client: BalsaClient, span: Span, withBefore: boolean, present: Present, member: number) {
 		this.#client = client;
 		this.#span = span;
 		this.#withBefore = withBefore;
 		this.#member = present.member;
 		this.history = new History(present.revision);
-		this.#run().catch((error) => this.#fail(error));
+		this.#run(member).catch((error) => this.#fail(error));
 	}
 
 	follow(span: Span, first: number, present: Present): Follower {
@@ -103,10 +104,10 @@ export class Feed implements Source {
 		return this.#client.watch(from, isOneKey(this.#span) ? undefined : to, options);
 	}
 
-	async #run(): Promise<void> {
+	async #run(member: number): Promise<void> {
 		while (this.isOpen) {
 			try {
-				await this.#read();
+				await this.#read(member);
 				// The client is closed, unless the feed has ended already.
 				this.end(UNREACHABLE);
 			} catch (error) {
@@ -117,12 +118,12 @@ export class Feed implements Source {
 	}
 
 	/** Reads until no follower is left. It ends only after an answer, so it leaves no request behind that takes a place. */
-	async #read(): Promise<void> {
+	async #read(member: number): Promise<void> {
 		const onPlace = (hasPlace: boolean) => {
 			clearTimeout(this.#placeTimer);
 			if (!hasPlace) this.#placeTimer = setTimeout(() => this.end(WATCH_LIMIT), PLACE_MS);
 		};
-		for await (const revision of this.#watch(this.history.end + 1, { isResumed: true, onPlace })) {
+		for await (const revision of this.#watch(this.history.end + 1, { isResumed: true, member, onPlace })) {
 			this.#take(revision);
 			if (this.#followers.size === 0) return this.end(DONE);
 		}

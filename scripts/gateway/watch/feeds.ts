@@ -1,10 +1,11 @@
 /**
- * All feeds of a gateway: at most six, whatever the number of clients. A narrow feed is the better one, because the
+ * All feeds of a gateway: at most eight, whatever the number of clients. A narrow feed is the better one, because the
  * members send it fewer events, and changes of other keys cannot push it out of their history. So a follower gets the
  * first of these that exists or has room:
  *
  *   its own keys    room/7/lamp
- *   their folder    room/
+ *   their folder    room/7/
+ *   the top folder  room/
  *   all keys        that the gateway's key may read
  */
 import { DONE, FORBIDDEN, UNREACHABLE } from "../../../core/reasons";
@@ -13,9 +14,8 @@ import { Feed, type Present } from "./feed";
 import type { Follower } from "./follower";
 import { boundsOf, bytesOf, covers, type Span, spanWith } from "./span";
 
-/** A feed of a follower's own keys begins only while there are fewer feeds than this; and so does one of a folder. */
-const OWN_FEEDS = 3;
-const FOLDER_FEEDS = 5;
+/** A feed of each of these kinds begins only while there are fewer feeds than this. */
+const FEWER_THAN = Object.freeze([3, 5, 7, Number.POSITIVE_INFINITY]);
 /** Each profile has keys of this length. */
 const KEY_BYTES = 64;
 
@@ -26,6 +26,16 @@ export interface Wish {
 	readonly withBefore: boolean;
 	/** A revision that the members must still have, or 0. */
 	readonly past: number;
+}
+
+/** @returns the keys of each kind of feed, or undefined if it cannot serve the span. Without a slash, a letter is a folder */
+function choicesFor(span: Span, prefix: string): (Span | undefined)[] {
+	const { from } = span;
+	const folders = [from.lastIndexOf("/"), from.indexOf("/", prefix.length + 1)].map((slash) =>
+		spanWith(from.slice(0, Math.max(slash, prefix.length) + 1)),
+	);
+	const serves = (keys: Span) => covers(keys, span) && Math.max(keys.from.length, keys.to.length) <= KEY_BYTES;
+	return [...[span, ...folders].map((keys) => (serves(keys) ? keys : undefined)), spanWith(prefix)];
 }
 
 export class Feeds {
@@ -69,21 +79,18 @@ export class Feeds {
 
 	#feedFor({ span, withBefore }: Wish, present: Present): Feed {
 		for (const [name, feed] of this.#feeds) if (!feed.isOpen) this.#feeds.delete(name);
-		const prefix = this.#prefix as string;
-		const folder = spanWith(span.from.slice(0, span.from.indexOf("/", prefix.length + 1) + 1 || prefix.length + 1));
-		const find = (keys: Span, hasBefore: boolean, most: number): Feed | undefined => {
-			if (!covers(keys, span)) return undefined;
-			const name = JSON.stringify([keys, hasBefore]);
-			if (!this.#feeds.has(name) && this.#feeds.size < most)
-				this.#feeds.set(name, new Feed(this.#client, keys, hasBefore, present));
-			return this.#feeds.get(name);
-		};
-		const fits = ({ from, to }: Span) => Math.max(from.length, to.length) <= KEY_BYTES;
-		return (
-			(fits(span) ? find(span, withBefore, OWN_FEEDS) : undefined) ??
-			(fits(folder) ? find(folder, true, FOLDER_FEEDS) : undefined) ??
-			(find(spanWith(prefix), true, Infinity) as Feed)
+		const choices = choicesFor(span, this.#prefix as string);
+		const hasBefore = (kind: number) => kind > 0 || withBefore;
+		const names = choices.map((keys, kind) => JSON.stringify([keys, hasBefore(kind)]));
+		const kind = choices.findIndex(
+			(keys, at) => keys && (this.#feeds.has(names[at]) || this.#feeds.size < FEWER_THAN[at]),
 		);
+		// At the leader, a wider feed is least behind when a large deletion comes. So it loses only that revision.
+		const member = kind === 0 ? 0 : present.member;
+		const feed =
+			this.#feeds.get(names[kind]) ?? new Feed(this.#client, choices[kind] as Span, hasBefore(kind), present, member);
+		this.#feeds.set(names[kind], feed);
+		return feed;
 	}
 
 	/** If the gateway may read a key, the prefix is the shortest beginning of that key under which it may read all. */

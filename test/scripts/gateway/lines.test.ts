@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { withPrefix } from "../../../platform/node/client";
 import { EtcdClient } from "../../../scripts/verify/oracle/etcd-client";
+import { placesAt } from "./many-watches";
 import { ServedCluster } from "./served-cluster";
 
 describe("the gateway's services Lock and Election", () => {
@@ -44,9 +48,39 @@ describe("the gateway's services Lock and Election", () => {
 		await assert.rejects(unknown, /requested lease not found/);
 	});
 
+	it("let many calls wait at a few places, and tell a waiter whose lease has ended", async () => {
+		const { port } = await served.open();
+		const [locks, elections] = [open(port, "lock.proto", "v3lockpb"), open(port, "election.proto", "v3electionpb")];
+		const name = Buffer.from("printer");
+		const [first, second, third] = [await grant(), await grant(), await grant()];
+		const { key } = await locks.call<{ key: Buffer }>("Lock.Lock", { name, lease: first });
+		const observers = Array.from({ length: 60 }, () => elections.stream("Election.Observe").end({ name }));
+		const leaders = async () => {
+			const told = await Promise.all(observers.map((observer) => once(observer, "data")));
+			return [...new Set(told.map(([{ kv }]) => kv.lease))];
+		};
+		assert.deepEqual(await leaders(), [first]);
+		const lock = (lease: number) => locks.call("Lock.Lock", { name, lease }, 120_000);
+		const lost = assert.rejects(lock(second), /requested lease not found/);
+		const waiting = Array.from({ length: 20 }, () => lock(third));
+		const native = await served.cluster.client();
+		while ((await native.count(...withPrefix("printer/"))).count < 3) await sleep(20);
+		assert.ok((await placesAt(native, [1, 2, 3])) <= 1);
+		native.destroy();
+		await keys.call("Lease.LeaseRevoke", { ID: second });
+		await lost;
+		const [next] = await Promise.all([leaders(), locks.call("Lock.Unlock", { key }), ...waiting]);
+		assert.deepEqual(next, [third]);
+		for (const observer of observers) observer.on("error", () => undefined).cancel();
+	});
+
 	it("elect a leader in a cluster that was never written, and tell observers what it proclaims", async () => {
 		const elections = open((await served.open()).port, "election.proto", "v3electionpb");
 		const name = Buffer.from("boiler");
+		for (const method of ["KV.Range", "Cluster.MemberList", "Maintenance.Status", "Lease.LeaseLeases"]) {
+			const { header } = await keys.call<{ header: { revision: number } }>(method, { key: name });
+			assert.ok(header.revision > 0, method);
+		}
 		await assert.rejects(elections.call("Election.Leader", { name }), /election: no leader/);
 		const seen: string[] = [];
 		const observing = elections.stream("Election.Observe");
