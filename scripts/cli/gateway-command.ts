@@ -86,7 +86,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 export function addGatewayCommand(balsa: Command, output: Output): void {
 	addConnectionOptions(balsa.command("gateway"), TIMEOUT_MS)
 		.description(
-			"Serve etcd's version 3 API for the cluster, until Ctrl-C or SIGTERM. Then etcdctl and etcd's client libraries work with it. Any number of gateways may run. Each caller has the rights of the gateway's key.",
+			"Serve etcd's version 3 API for the cluster, until Ctrl-C or SIGTERM. Then etcdctl, etcd's client libraries and curl work with it. Any number of gateways may run. Each caller has the rights of the gateway's key.",
 		)
 		.option(
 			"--listen <host:port>",

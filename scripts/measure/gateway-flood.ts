@@ -24,12 +24,11 @@ import { FLOODS } from "./gateway/floods";
 interface Options {
 	readonly only: readonly string[];
 	readonly seconds: number;
+	readonly patience: number;
 	readonly tls?: boolean;
 }
 
 const MEGABYTES_MAX = 300;
-/** etcdctl waits as long. */
-const ANSWER_MS = 5000;
 const REST_MS = 100;
 const FULL_KEYS = 32;
 
@@ -69,7 +68,7 @@ async function startFlood(name: string, port: number, certFile = ""): Promise<Ch
 }
 
 /** Puts by gRPC on a connection that stays, and gets by JSON on a new one. @returns true if both succeed */
-async function isServed(caller: Caller, session: ClientHttp2Session): Promise<boolean> {
+async function isServed(caller: Caller, session: ClientHttp2Session, limitMs: number): Promise<boolean> {
 	const key = Buffer.from("other");
 	const socket = caller.socket();
 	socket.write(postOf("kv/range", { key: key.toString("base64") }));
@@ -78,26 +77,26 @@ async function isServed(caller: Caller, session: ClientHttp2Session): Promise<bo
 		() => false,
 	);
 	const both = Promise.all([got, call(session, "KV.Put", frameOf("KV.Put", { key }))]);
-	const [isGot, code] = (await Promise.race([both, pause(ANSWER_MS)])) ?? [];
+	const [isGot, code] = (await Promise.race([both, pause(limitMs)])) ?? [];
 	socket.destroy();
 	return isGot === true && code === 0;
 }
 
-async function flood(boards: Boards, { only, seconds, tls = false }: Options, say: Say) {
+async function flood(boards: Boards, { only, patience, seconds, tls = false }: Options, say: Say) {
 	await boards.leader();
 	const writer = await boards.open();
 	for (let at = 0; at < FULL_KEYS; at++) check(await writer.put(`full/${at}`, Buffer.alloc(500)));
 	const gateway = await startGateway(boards, tls);
 	const other = new Caller(gateway.port, gateway.certFile);
 	const session = other.session();
-	expect(await isServed(other, session), "the gateway to serve", "it does not");
+	expect(await isServed(other, session, 1000 * patience), "the gateway to serve", "it does not");
 	const rows = [];
 	for (const name of only) {
 		const row = { name, served: 0, failed: 0, slowestMs: 0, megabytes: 0 };
 		const flooder = await startFlood(name, gateway.port, gateway.certFile);
 		for (const endMs = performance.now() + 1000 * seconds; performance.now() < endMs; await pause(REST_MS)) {
 			const startMs = performance.now();
-			row[(await isServed(other, session)) ? "served" : "failed"]++;
+			row[(await isServed(other, session, 1000 * patience)) ? "served" : "failed"]++;
 			row.slowestMs = Math.max(row.slowestMs, Math.round(performance.now() - startMs));
 		}
 		flooder.kill("SIGKILL");
@@ -115,6 +114,7 @@ const names = Object.keys(FLOODS);
 const command = npmCommand("gateway-flood", "Floods a gateway of its own, and checks its memory and its other clients.")
 	.addOption(new Option("--only <flood...>", "some of the floods").choices(names).default(names, "all"))
 	.option("--seconds <n>", "how long each flood lasts", integer(1, 600), 10)
+	.option("--patience <seconds>", "how long the other clients wait; etcdctl has the default", integer(1, 600), 5)
 	.option("--tls", "with TLS");
 await runProgram<Options>(command, (options, say) =>
 	withBoards("gateway-flood", (boards) => flood(boards, options, say)),

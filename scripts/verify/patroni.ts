@@ -84,7 +84,7 @@ const command = npmCommand(
 );
 await runProgram(command, async (_options, say) => {
 	const site = new Site();
-	return withBoards("patroni", (boards) => failOver(boards, site, say)).catch((error) => {
+	return withBoards("patroni-boards", (boards) => failOver(boards, site, say)).catch((error) => {
 		for (const { log, name } of site.servers) error.message += `\nThe end of the log of ${name}:\n${log.slice(-3000)}`;
 		throw error;
 	});

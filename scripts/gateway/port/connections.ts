@@ -7,14 +7,15 @@ import type { Socket } from "node:net";
 
 const KIB = 1024;
 /** With what Node.js needs anyway, and with garbage, the process stays below 300 MB (`npm run gateway-flood`). */
-const BYTES_MAX = 112 * KIB * KIB;
+const BYTES_MAX = 140 * KIB * KIB;
 const SHORT_BYTES = BYTES_MAX / 2;
 const SHARE_BYTES = KIB * KIB;
-/** What each thing takes of the process's memory, rounded up. */
-export const COSTS = Object.freeze({ socket: 6 * KIB, tls: 40 * KIB, http2: 30 * KIB, call: 20 * KIB });
+/** What each thing takes of the process's memory, rounded up. A socket may hold the unfinished head of a request. */
+export const COSTS = Object.freeze({ socket: 18 * KIB, tls: 34 * KIB, http2: 18 * KIB, call: 18 * KIB });
 
 export class Connection {
 	readonly name: string;
+	/** A closed socket no longer tells it. */
 	readonly peer: Pick<Socket, "remoteAddress" | "remotePort">;
 	/** What it is charged. */
 	bytes = 0;
@@ -38,12 +39,13 @@ export class Connection {
 	}
 
 	/** Charges a call until its response is closed. */
-	admit(response: NodeJS.EventEmitter): void {
+	admit(response: NodeJS.EventEmitter, headerBytes: number): void {
+		const bytes = COSTS.call + headerBytes;
 		// Node.js does not close a response of HTTP/1.1 that waits behind another one.
 		const close = () => response.emit("close");
 		this.#calls.add(close);
-		response.on("close", () => this.#calls.delete(close) && this.charge(-COSTS.call));
-		this.charge(COSTS.call);
+		response.on("close", () => this.#calls.delete(close) && this.charge(-bytes));
+		this.charge(bytes);
 	}
 
 	close(): void {

@@ -15,6 +15,11 @@ export interface Wire {
 	head(code: number, headers: OutgoingHttpHeaders): void;
 }
 
+/** True if the client has left. A stream of HTTP/2 then throws at a response. */
+export function isGone({ closed, destroyed }: Wire["out"]): boolean {
+	return closed || destroyed;
+}
+
 /** How a call ends. */
 export interface Ending {
 	readonly code: number;

@@ -8,7 +8,7 @@ import { status } from "@grpc/grpc-js";
 import type { Method } from "protobufjs";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import type { Connection } from "./connections";
-import type { Dialect, Ending, Wire } from "./dialect";
+import { type Dialect, type Ending, isGone, type Wire } from "./dialect";
 import { Inbox, MESSAGE_BYTES_MAX } from "./inbox";
 import type { Turns } from "./turns";
 
@@ -89,7 +89,7 @@ export class Exchange extends Duplex {
 	}
 
 	get #isOver(): boolean {
-		return this.destroyed || this.#out.destroyed || !this.#around.connection.isOpen;
+		return this.destroyed || isGone(this.#out) || !this.#around.connection.isOpen;
 	}
 
 	/** @returns false if the call has ended first */

@@ -8,6 +8,8 @@ import { Values } from "../json/values";
 import { type Dialect, type Ending, FRAME_HEAD_BYTES, type Wire } from "./dialect";
 
 const JSON_TYPE = Object.freeze({ "content-type": "application/json" });
+/** An error may quote the request. */
+const ERROR_LENGTH_MAX = 300;
 
 /** Sends a whole response. */
 export function reply(wire: Wire, code: number, body: object | string, headers: object = {}): void {
@@ -56,7 +58,7 @@ export class JsonDialect implements Dialect {
 			this.#hasBegun = true;
 			return frame;
 		} catch (error) {
-			return { code, details: (error as Error).message };
+			return { code, details: (error as Error).message.slice(0, ERROR_LENGTH_MAX) };
 		}
 	}
 

@@ -7,7 +7,7 @@ import { errorOf } from "../json/errors";
 import { describe } from "../json/mapping";
 import { routeOf } from "../json/routes";
 import { type Connection, Connections } from "./connections";
-import type { Dialect, Wire } from "./dialect";
+import { type Dialect, isGone, type Wire } from "./dialect";
 import { BUSY, Exchange } from "./exchange";
 import { grpcDialect } from "./grpc-dialect";
 import { MESSAGE_BYTES_MAX } from "./inbox";
@@ -58,21 +58,18 @@ export class Router {
 
 	/** @param stream of the request, if it came by HTTP/2 */
 	take(connection: Connection, wire: Wire, stream?: ServerHttp2Stream): void {
-		connection.admit(wire.out);
+		if (isGone(wire.out)) return;
+		connection.admit(wire.out, 2 * (wire.path.length + Object.entries(wire.headers).join().length));
 		if (stream !== undefined && wire.headers["content-type"]?.startsWith("application/grpc"))
 			return this.#takeGrpc(connection, wire, grpcDialect(stream, wire.headers));
 		if (isOfPage(wire.headers)) return reply(wire, 403, "FROM_A_PAGE: pages in a browser may not use the gateway");
 		if (this.hostNames !== undefined && isStrangeHost(wire.headers, this.hostNames))
-			return reply(
-				wire,
-				421,
-				"UNKNOWN_HOST: use localhost, or give the gateway this name with --advertise-client-urls",
-			);
+			return reply(wire, 421, "UNKNOWN_HOST: use localhost, or name this host in --advertise-client-urls");
 		const [path] = wire.path.split("?");
 		const page = this.#offer.pages.get(path);
 		if (page === undefined) this.#takeJson(connection, wire, path);
 		else if (wire.method !== "GET") reply(wire, 405, "Method Not Allowed", { allow: "GET" });
-		else void page().then(({ body, code }) => wire.out.destroyed || reply(wire, code, body));
+		else void page().then(({ body, code }) => isGone(wire.out) || reply(wire, code, body));
 	}
 
 	#takeGrpc(connection: Connection, wire: Wire, dialect: Dialect): void {

@@ -11,6 +11,8 @@ const OF_ONE_MAX = UNDER_WAY_MAX / 2;
 const REQUEST_BYTES = 1024;
 /** After so many requests, Node.js reads its sockets. It accepts only one connection in each round of its loop. */
 const IN_ROUND_MAX = 16;
+/** A connection that has taken less than its share goes ahead of the others, with so many requests. */
+const CREDIT = 4;
 
 interface Request {
 	readonly weight: number;
@@ -20,13 +22,15 @@ interface Request {
 interface Line {
 	readonly waiting: Set<Request>;
 	underWay: number;
+	/** When its next request starts, in the time of the queue. */
+	start: number;
 }
 
 export class Turns {
 	readonly #lines = new WeakMap<object, Line>();
-	/** Lines whose first request may begin, each with the time at which that is due. */
+	/** Lines whose first request may begin, each with the time at which that ends. The earliest is next. */
 	readonly #ready = new Map<Line, number>();
-	/** The weight that a line would have got so far, had it always been ready. */
+	/** The time of the queue: about the weight that a line has got if it was always ready. */
 	#time = 0;
 	#underWay = 0;
 	#inRound = 0;
@@ -36,7 +40,7 @@ export class Turns {
 	 * @returns a function that ends the turn or the wait for it. A second call does nothing
 	 */
 	take(connection: object, bytes: number, begin: () => void): () => void {
-		const line = this.#lines.get(connection) ?? { waiting: new Set(), underWay: 0 };
+		const line = this.#lines.get(connection) ?? { waiting: new Set(), underWay: 0, start: -Infinity };
 		this.#lines.set(connection, line);
 		const request = { weight: 1 + Math.floor(bytes / REQUEST_BYTES), begin };
 		let isOver = false;
@@ -60,7 +64,10 @@ export class Turns {
 	#place(line: Line): void {
 		const [first] = line.waiting;
 		if (first === undefined || line.underWay === OF_ONE_MAX) this.#ready.delete(line);
-		else if (!this.#ready.has(line)) this.#ready.set(line, this.#time + first.weight);
+		else {
+			if (!this.#ready.has(line)) line.start = Math.max(line.start, this.#time - CREDIT);
+			this.#ready.set(line, line.start + first.weight);
+		}
 	}
 
 	#advance(): void {
@@ -68,7 +75,9 @@ export class Turns {
 			if (this.#inRound === 0) setImmediate(() => this.#beginRound());
 			const line = this.#earliest();
 			const [request] = line.waiting;
-			this.#time += request.weight / this.#ready.size;
+			// The time also moves if only new connections come, but more slowly than a busy line does.
+			this.#time = Math.max(line.start, this.#time + request.weight / (2 * (this.#ready.size + this.#underWay)));
+			line.start += request.weight;
 			this.#inRound += request.weight;
 			this.#ready.delete(line);
 			line.waiting.delete(request);

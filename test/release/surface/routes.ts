@@ -5,6 +5,7 @@ import { Client, credentials } from "@grpc/grpc-js";
 import { loadSync, type MethodDefinition } from "@grpc/proto-loader";
 import type { ClientOptions } from "../../../platform/node/client";
 import { Gateway } from "../../../scripts/gateway/gateway";
+import { ROUTES } from "../../../scripts/gateway/json/routes";
 import { ViewServer } from "../../../scripts/view/server";
 
 const GATEWAY = join(import.meta.dirname, "../../../scripts/gateway");
@@ -51,11 +52,24 @@ async function methodLines(port: number): Promise<string[]> {
 	return [...known].map((path) => `grpc ${path}`);
 }
 
+/** @returns the paths of JSON that have a method. It refuses the unfinished request, so nothing happens */
+async function jsonLines(port: number): Promise<string[]> {
+	const paths = [...[...ROUTES.keys()].map((path) => `/v3/${path}`), "/v3beta/kv/put", "/v3alpha/kv/put"];
+	const lines = [];
+	for (const route of [...paths.map((path) => `POST ${path}`), "GET /version", "GET /health"]) {
+		const [method, path] = route.split(" ");
+		const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, body: method === "POST" ? "{" : null });
+		await response.text();
+		if (![404, 501].includes(response.status)) lines.push(`route client ${route}`);
+	}
+	return lines;
+}
+
 export async function gatewayLines(cluster: ClientOptions): Promise<string[]> {
 	const gateway = await Gateway.open({ cluster, listen: "127.0.0.1:0", listenMetrics: "127.0.0.1:0" });
 	try {
 		const probes = await Promise.all(PROBES.map((path) => probeLines(gateway.metricsPort, path)));
-		return [...probes.flat(), ...(await methodLines(gateway.port))];
+		return [...probes.flat(), ...(await methodLines(gateway.port)), ...(await jsonLines(gateway.port))];
 	} finally {
 		await gateway.close();
 	}

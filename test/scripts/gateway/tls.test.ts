@@ -4,9 +4,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeEtcdctl, etcdctl } from "./etcdctl";
+import { curl } from "./http";
 import { ServedCluster } from "./served-cluster";
 
-describeEtcdctl("etcdctl over TLS", () => {
+describeEtcdctl("etcdctl and curl over TLS", () => {
 	let served: ServedCluster;
 	let folder: string;
 	const file = (name: string) => join(folder, name);
@@ -63,5 +64,11 @@ describeEtcdctl("etcdctl over TLS", () => {
 		assert.match(await ask(port, "put", "a", "4", ...of("stranger"), ...BRIEFLY), /^Error: /);
 		assert.match(await ask(port, "put", "a", "5", "--cacert", file("authority.pem"), ...BRIEFLY), /^Error: /);
 		assert.equal(await ask(port, "get", "a", "--print-value-only", ...of("client")), "3\n");
+		for (const version of ["--http1.1", "--http2", "--no-alpn"]) {
+			const get = [version, `https://127.0.0.1:${port}/v3/kv/range`, "-d", '{"key":"YQ=="}', "-w", "%{http_version}"];
+			assert.match(await curl(...get, ...of("client")), RegExp(`"value":"Mw==".*}${version === "--http2" ? 2 : 1.1}$`));
+			await assert.rejects(curl(...get, ...of("stranger")));
+			await assert.rejects(curl(...get, "--cacert", file("authority.pem")));
+		}
 	});
 });
