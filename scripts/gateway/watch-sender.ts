@@ -9,8 +9,6 @@ import type { Backend } from "./backend";
 import type { OneWatch } from "./one-watch";
 import type { Present } from "./watch/feed";
 
-/** So long the events of a stream wait for a watch that keeps a progress from being told. */
-const PROGRESS_WAIT_MS = 5000;
 /** After so many turns of its watches, a stream lets other clients be served. */
 const TURNS = 256;
 
@@ -77,12 +75,11 @@ export class WatchSender {
 	/**
 	 * Tells a revision that is not below the present or an event that was sent, once the watches have sent all up to it.
 	 * Clients go on after that revision when they have lost their connection.
-	 * @param tell sends the responses. It is not called if a watch does not get there in time
+	 * @param tell sends the responses. Later events wait until then
 	 */
 	async progress(watches: readonly OneWatch[], present: Present, tell: (revision: number) => void): Promise<void> {
 		const revision = Math.max(present.revision, this.#highest);
 		this.#last = revision;
-		const timer = setTimeout(() => this.#reached(), PROGRESS_WAIT_MS);
 		await new Promise<void>((resolve) => {
 			this.#reached = resolve;
 			for (const watch of watches) this.#behind.add(watch);
@@ -90,9 +87,7 @@ export class WatchSender {
 			for (const watch of watches) this.#wake(watch);
 			if (watches.length === 0) resolve();
 		});
-		clearTimeout(timer);
-		if (this.#behind.size === 0) tell(revision);
-		this.#behind.clear();
+		tell(revision);
 		this.#last = Number.POSITIVE_INFINITY;
 		this.#highest = revision;
 		for (const watch of this.#held) this.#wake(watch);

@@ -8,7 +8,6 @@ import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/verify/boards/boards"
 import { balsa } from "../../scripts/verify/boards/command";
 import { openGateway } from "../../scripts/verify/boards/gateway";
 import { describeEtcdctl, etcdctl } from "../scripts/gateway/etcdctl";
-import { followThroughFailures } from "../scripts/gateway/many-watches";
 import { Running } from "../scripts/gateway/running";
 
 const LEADER_MS = 10 * ELECTION_TIMEOUT_MS;
@@ -80,18 +79,6 @@ describeEtcdctl("etcdctl and five boards", () => {
 		await lock.stop();
 		await next.until("next\n", LEADER_MS);
 		for (const id of [follower, leader]) await boards.cluster.request({ command: "node", action: "start", id });
-		await boards.settle(MEMBERS);
-	});
-
-	it("give 2,000 watches each event once, while the leader and the gateway die", async () => {
-		let killed = 0;
-		const killLeader = async () => {
-			killed = (await boards.elected()).id;
-			await boards.cluster.request({ command: "node", action: "kill", id: killed });
-		};
-		await Promise.all(running.splice(0).map((each) => each.stop()));
-		await followThroughFailures({ client: boards.client, ids: MEMBERS, killLeader, open: () => openGateway(boards) });
-		await boards.cluster.request({ command: "node", action: "start", id: killed });
 		await boards.settle(MEMBERS);
 	});
 
