@@ -1,6 +1,7 @@
 /** etcd's transactions: which way each one takes to the cluster (kv/attempts.ts), and how often it tries. */
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { serialize } from "node:v8";
 import { status } from "@grpc/grpc-js";
 import type { Backend } from "./backend";
 import { Failure } from "./failure";
@@ -21,7 +22,7 @@ function unlessOutrun(error: unknown): undefined {
 }
 
 function nameOf({ compare }: TransactionRequest): string {
-	return createHash("sha256").update(JSON.stringify(compare)).digest("base64");
+	return createHash("sha256").update(serialize(compare)).digest("base64");
 }
 
 async function readFirst(attempts: Attempts): Promise<TransactionResponse> {

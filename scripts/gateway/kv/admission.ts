@@ -1,13 +1,17 @@
 /** What is wrong with the branch that a transaction takes. The errors come in etcd's order. */
-import { COMPACTED, LEASE_NOT_FOUND } from "../../../core/reasons";
+import { PROFILE_L } from "../../../core/limits";
+import { COMPACTED, LEASE_NOT_FOUND, TOO_MANY_OPERATIONS } from "../../../core/reasons";
 import type { BalsaClient, Pair } from "../../../platform/node/client";
 import { failureOf } from "../failure";
 import { contains, keysOf, leaseOf, revisionOf } from "../keys";
 import type { OperationRequest, PutRequest } from "../messages";
 import { queryOf } from "../reads";
-import { type Kept, keeps, keptBy } from "./changes";
+import { changedBy, type Kept, keeps, keptBy } from "./changes";
 import type { State } from "./state";
 import { duplicateKey } from "./validation";
+
+/** No profile has room for more in a command. */
+const CHANGES_MAX = PROFILE_L.operations;
 
 /** @param id 0 for none @throws Failure if there is no such lease */
 export async function requireLease(client: BalsaClient, id: number, timeoutMs: number): Promise<void> {
@@ -35,6 +39,7 @@ export async function admit(
 	state: State,
 	requireLease: (id: number) => Promise<void>,
 ): Promise<Kept> {
+	if (operations.filter(changedBy).length > CHANGES_MAX) throw failureOf(TOO_MANY_OPERATIONS);
 	const puts = operations.flatMap(({ request_put }) => request_put ?? []);
 	for (const { request_delete_range: deletion } of operations)
 		if (deletion && puts.some(({ key }) => contains(keysOf(deletion), key))) throw duplicateKey();

@@ -1,6 +1,6 @@
 /** What is wrong with a request whatever the store holds. The errors come in etcd's order, and for both branches. */
 import { status } from "@grpc/grpc-js";
-import { KEY_NOT_FOUND, TOO_MANY_OPERATIONS } from "../../../core/reasons";
+import { KEY_NOT_FOUND, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../core/reasons";
 import { etcdFailure, Failure, failureOf } from "../failure";
 import { contains, type Keys, keysOf } from "../keys";
 import type { CompareRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "../messages";
@@ -10,6 +10,8 @@ import { requireKey } from "../reads";
 const LIST_MAX = 128;
 /** Comparisons and operations at all depths. etcd's limit alone lets nested lists hold tens of thousands. */
 const ITEMS_MAX = 512;
+/** No command has room for a longer key, and the gateway compares the keys of a transaction often. */
+const KEY_BYTES_MAX = 1024;
 
 export function duplicateKey(): Failure {
 	return etcdFailure(status.INVALID_ARGUMENT, "duplicate key given in txn request", "BAD_REQUEST");
@@ -22,19 +24,24 @@ function requireNames(fields: { readonly [name: string]: unknown }): void {
 			throw new Failure(status.INVALID_ARGUMENT, `BAD_REQUEST: etcd's API has no ${name} ${value}`, "BAD_REQUEST");
 }
 
-export function validateRange({ key, sort_order, sort_target }: RangeRequest): void {
+function validateKeys(key: Buffer, end?: Buffer): void {
 	requireKey(key);
+	if (Math.max(key.length, end?.length ?? 0) > KEY_BYTES_MAX) throw failureOf(REQUEST_TOO_LARGE);
+}
+
+export function validateRange({ key, range_end, sort_order, sort_target }: RangeRequest): void {
+	validateKeys(key, range_end);
 	requireNames({ sort_order, sort_target });
 }
 
 export function validatePut({ ignore_lease, ignore_value, key, lease, value }: PutRequest): void {
-	requireKey(key);
+	validateKeys(key);
 	if (ignore_value && value.length > 0) throw etcdFailure(status.INVALID_ARGUMENT, "value is provided");
 	if (ignore_lease && lease !== 0) throw etcdFailure(status.INVALID_ARGUMENT, "lease is provided");
 }
 
-function validateComparison({ key, result, target }: CompareRequest): void {
-	requireKey(key);
+function validateComparison({ key, range_end, result, target }: CompareRequest): void {
+	validateKeys(key, range_end);
 	requireNames({ result, target });
 }
 
@@ -47,7 +54,7 @@ function validateItems({ compare, failure, success }: TransactionRequest, most: 
 	for (const { request_delete_range, request_put, request_range, request_txn } of [...success, ...failure]) {
 		if (request_range) validateRange(request_range);
 		else if (request_put) validatePut(request_put);
-		else if (request_delete_range) requireKey(request_delete_range.key);
+		else if (request_delete_range) validateKeys(request_delete_range.key, request_delete_range.range_end);
 		else if (request_txn) items += validateItems(request_txn, most - longest);
 		// These are etcd's words for an empty operation.
 		else throw failureOf(KEY_NOT_FOUND);

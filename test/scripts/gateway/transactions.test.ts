@@ -77,6 +77,7 @@ function describeTransactions(): void {
 		const refused: [object, RegExp][] = [
 			[get(""), /key is not provided/],
 			[get("k".repeat(200)), /KEY_TOO_LARGE/],
+			[get("k".repeat(100_000)), /request is too large/],
 			[get("k", { revision: 2 ** 53 }), /future revision/],
 			[get("k", { sort_target: 9 }), /has no sort_target 9/],
 			[put("missing", "", { ignore_value: true }), /key not found/],
@@ -219,7 +220,7 @@ function describeKeepAlives(): void {
 				this.emit("stuck");
 			},
 		});
-		(leaseService(backend)["LeaseKeepAlive"] as (call: Duplex) => void)(
+		(leaseService(backend)["LeaseKeepAlive"] as (...call: unknown[]) => void)(
 			Object.assign(call, { metadata: new Metadata() }),
 		);
 		for (const ID of ids) call.push({ ID });

@@ -26,7 +26,7 @@ function methodOf(name: string) {
 	return (SERVICES[`etcdserverpb.${service}`] as ServiceDefinition)[method];
 }
 
-export function errorOf({ code, details }: ServiceError): Message {
+function errorOf({ code, details }: ServiceError): Message {
 	return { error: { code, details } };
 }
 
