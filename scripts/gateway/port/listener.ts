@@ -2,7 +2,12 @@
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { createServer as createHttp1Server, type IncomingMessage, type ServerResponse } from "node:http";
-import { createServer as createHttp2Server, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
+import {
+	createServer as createHttp2Server,
+	type Http2Session,
+	type IncomingHttpHeaders,
+	type ServerHttp2Stream,
+} from "node:http2";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type TlsOptions } from "node:tls";
 import { hostOf } from "../json/browsers";
@@ -16,6 +21,8 @@ const PREFACE = Buffer.from("PRI");
 const KEEP_ALIVE_MS = 60_000;
 /** Further calls of a connection wait at the client. */
 const STREAMS_MAX = 2200;
+const SLOW_STREAMS_MAX = 32;
+const SLOW_MS = 5000;
 /** Connections that the system keeps until they are accepted. A client beyond them tries again after a second. */
 const BACKLOG = 4096;
 const HEADER_BYTES_MAX = 16 * 1024;
@@ -26,6 +33,7 @@ export class Listener {
 	port = 0;
 	readonly #router: Router;
 	readonly #servers: Server[] = [];
+	readonly #slowed = new WeakSet<Http2Session>();
 	readonly #tls: Server | undefined;
 	// Streams have no end, and etcd closes no idle connection. connections.ts bounds both.
 	readonly #http1 = createHttp1Server({ requestTimeout: 0, keepAliveTimeout: 0 });
@@ -108,10 +116,21 @@ export class Listener {
 
 	#takeHttp2(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
 		stream.on("error", ignore);
-		const connection = stream.session && this.#router.connections.of(stream.session.socket);
+		const { session } = stream;
+		const connection = session && this.#router.connections.of(session.socket);
 		const { ":method": method = "", ":path": path = "" } = headers;
 		const head: Wire["head"] = (code, fields) => stream.respond({ ":status": code, ...fields });
-		if (connection !== undefined)
-			this.#router.take(connection, { method, path, headers, body: stream, out: stream, head }, stream);
+		if (session === undefined || connection === undefined) return;
+		this.#router.take(connection, { method, path, headers, body: stream, out: stream, head }, stream);
+		if (!this.#router.connections.hasRoom(connection)) this.#slow(session);
+	}
+
+	/** A client that repeats each refused call at once would take all of the processor. So its calls wait at its own end. */
+	#slow(session: Http2Session): void {
+		if (this.#slowed.has(session)) return;
+		const allow = (maxConcurrentStreams: number) => session.destroyed || session.settings({ maxConcurrentStreams });
+		this.#slowed.add(session);
+		allow(SLOW_STREAMS_MAX);
+		setTimeout(() => this.#slowed.delete(session) && allow(STREAMS_MAX), SLOW_MS).unref();
 	}
 }

@@ -8,7 +8,7 @@ const UNDER_WAY_MAX = 64;
 /** One connection always leaves room for others. */
 const OF_ONE_MAX = UNDER_WAY_MAX / 2;
 /** So many bytes count as one more request. */
-const REQUEST_BYTES = 1024;
+const REQUEST_BYTES = 256;
 /** After so many requests, Node.js reads its sockets. It accepts only one connection in each round of its loop. */
 const IN_ROUND_MAX = 16;
 /** A connection that has taken less than its share goes ahead of the others, with so many requests. */
@@ -88,7 +88,9 @@ export class Turns {
 	}
 
 	#beginRound(): void {
-		this.#inRound = 0;
+		// A long request uses up many rounds.
+		this.#inRound = Math.max(0, this.#inRound - IN_ROUND_MAX);
+		if (this.#inRound > 0) setImmediate(() => this.#beginRound());
 		this.#advance();
 	}
 

@@ -48,10 +48,10 @@ describe("the turns of the gateway's connections", () => {
 		it(`let a quiet one go ahead of many that flood with ${bytes} bytes`, async () => {
 			const queue = new Queue();
 			for (let count = 0; count < 200; count++) queue.ask({ name: "flooder" }, bytes, true);
-			await queue.serve(1500);
+			await queue.serve(1500 + bytes / 10);
 			const { length } = queue.begun;
 			queue.ask({ name: "other" });
-			await queue.serve(2);
+			await queue.serve(30);
 			assert.equal(queue.begun[length], "other");
 		});
 
