@@ -51,15 +51,15 @@ const TRANSACTIONS = [
 	"put a 1",
 	'txn|value("a") = "1"\n\nput b 2\nget b\n\nget a\n\n',
 	'txn|value("a") = "2"\n\nput b 2\n\nget a\n\n',
-	'txn -w json|version("a") = "1"\nmod("b") > "0"\ncreate("c") = "0"\n\nget a b\nput a 3\nget a\nput c 4\nget --prefix \n\nget a\n\n',
-	"txn -w json|\ndel a\ndel missing\nget --prefix \n\n\n",
+	'txn -w json|version("a") = "1"\nmod("b") > "0"\ncreate("c") = "0"\n\nget a b\nput a 3\nget a\nput c 4\nget --from-key a\n\nget a\n\n',
+	"txn -w json|\ndel a\ndel missing\nget --from-key a\n\n\n",
 	"txn -w json|\ndel a\n\n\n",
 	"txn -w json|\nput --prev-kv b 5\ndel --prev-kv c\n\n\n",
 	"txn|\nput b 1\nput b 2\n\n\n",
 	"txn|\nput b 1\ndel --prefix b\n\n\n",
 	"txn -w json|\nget b --rev 6\n\n\n",
 	"txn|\nget b --rev 99\n\n\n",
-	'txn -w json|value("b") < "6"\n\nget --prefix  --order DESCEND --limit 1\n\n\n',
+	'txn -w json|value("b") < "6"\n\nget --from-key a --order DESCEND --limit 1\n\n\n',
 	"get --prefix  -w json",
 ];
 
