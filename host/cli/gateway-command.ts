@@ -1,4 +1,5 @@
 /** The command gateway: etcd's API for the cluster. */
+import { setFlagsFromString } from "node:v8";
 import { type Command, InvalidArgumentError } from "commander";
 import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
@@ -60,6 +61,8 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 	const { advertiseClientUrls, listen, listenMetrics, otlpEndpoint } = options;
 	const tls = tlsOf(options);
 	const cluster = { ...(await targetOf(options)), timeoutMs: options.timeout };
+	// On a machine with much memory, V8 lets the heap grow to four times what lives in it.
+	setFlagsFromString("--optimize-for-size --heap-growing-percent=25");
 	// gRPC takes longer to load than most commands run.
 	const { Gateway } = await import("../gateway/gateway");
 	const gateway = await Gateway.open({
@@ -83,7 +86,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 export function addGatewayCommand(balsa: Command, output: Output): void {
 	addConnectionOptions(balsa.command("gateway"), TIMEOUT_MS)
 		.description(
-			"Serve etcd's version 3 API for the cluster, until Ctrl-C or SIGTERM. Then etcdctl and etcd's client libraries work with it. Any number of gateways may run. Each caller has the rights of the gateway's key.",
+			"Serve etcd's version 3 API for the cluster, until Ctrl-C or SIGTERM. Then etcdctl, etcd's client libraries and curl work with it. Any number of gateways may run. Each caller has the rights of the gateway's key.",
 		)
 		.option(
 			"--listen <host:port>",
