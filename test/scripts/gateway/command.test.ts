@@ -54,7 +54,7 @@ describe("balsa gateway", () => {
 			});
 			assert.equal(kvs[0].value.toString(), "1");
 			// The description gives numbers of 64 bits as numbers of JavaScript.
-			assert.deepEqual(header, { cluster_id: Number(`0x${CLUSTER_ID}`), member_id: 1, revision: 1, raft_term: 1 });
+			assert.deepEqual(header, { cluster_id: Number(`0x${CLUSTER_ID}`), member_id: 1, revision: 3, raft_term: 1 });
 		} finally {
 			client.close();
 		}

@@ -7,7 +7,7 @@ import { Turns } from "../../../scripts/gateway/port/turns";
 
 /** Requests of named connections, which end when the test says so. */
 class Queue {
-	/** Who has begun, in that order. */
+	/** The names of the requests that have begun, in that order. */
 	readonly begun: string[] = [];
 	readonly #turns = new Turns();
 	readonly #ends: (() => void)[] = [];
