@@ -290,7 +290,11 @@ export class Connection {
 		}
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
 			// A short timeout ends a call before its first repetition.
-			if (call.member === 0 && call.attempts > 0 && this.#isOpen) this.#doubt(1 << call.target);
+			if (call.member === 0 && call.attempts > 0 && this.#isOpen) {
+				this.#doubt(1 << call.target);
+				// Otherwise each later call that is as short would go to a dead leader too.
+				client.leader.lost(call.target);
+			}
 			const answered = this.#waiting.get(call.call);
 			this.#waiting.delete(call.call);
 			answered?.(call);

@@ -16,7 +16,7 @@ const HELP = `usage: node scripts/build/setup.mjs [--help | --boards | --modules
 
 Installs what Balsa needs and is not there yet:
   Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
-                    for tests: libmbedtls-dev openssl
+                    for tests: libmbedtls-dev openssl curl python3
                     (as root or with a sudo that asks nothing; else, or without apt, the lines to type are printed)
   node modules      as package-lock.json names them (node_modules/); for tests: its devDependencies
   XS, lwIP, mbedTLS C sources, pinned by hash (build/vendor/)

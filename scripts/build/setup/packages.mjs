@@ -15,6 +15,9 @@ const PACKAGES = {
 const FOR_TESTS = {
 	"libmbedtls-dev": () => findsHeader("psa/crypto.h"),
 	openssl: () => runs("openssl", "version"),
+	curl: () => runs("curl", "--version"),
+	// Debian's modules are for Debian's Python, which need not be the first on the PATH.
+	python3: () => runs("/usr/bin/python3", "-c", "import http.client"),
 };
 
 /** Only the tests of the page need a browser. */
@@ -30,6 +33,8 @@ const ON_MACOS = {
 	"xz-utils": "brew install xz",
 	"libmbedtls-dev": 'brew install mbedtls; export CPATH="$(brew --prefix)/include" LIBRARY_PATH="$(brew --prefix)/lib"',
 	openssl: "brew install openssl",
+	curl: "brew install curl",
+	python3: "xcode-select --install",
 	chromium: "brew install --cask chromium",
 };
 

@@ -139,6 +139,14 @@ describe("the gateway's JSON API", () => {
 		}
 	});
 
+	it("finds the next leader also if each call has a deadline of 100 ms", async () => {
+		await post("kv/put", { key: A });
+		served.cluster.crash(await served.leader());
+		await served.leader();
+		const put = () => ask(address, "/v3/kv/put", { key: A }, { "grpc-timeout": "100m" });
+		for (let tries = 0; (await put()).code !== 200; tries++) assert.ok(tries < 600, "it asks only the dead one");
+	});
+
 	// It ends the cluster.
 	it("takes a deadline of a year, and says at once that there is no leader if the client asks for that", async () => {
 		const needsLeader = { "grpc-metadata-hasleader": "true", "grpc-timeout": "8760H" };

@@ -92,7 +92,7 @@ describe("setup", () => {
 	});
 
 	it("goes on without apt if the programs are there, and skips the tests that lack theirs", () => {
-		fake("echo /", "qemu-system-arm", "arm-none-eabi-gcc", "gcc", "xz", "openssl");
+		fake("echo /", "qemu-system-arm", "arm-none-eabi-gcc", "gcc", "xz", "openssl", "curl");
 		fake("mkdir node_modules", "npm");
 		for (const name of ["xs", "lwip", "mbedtls"]) mkdirSync(join(folder, "build/vendor", name), { recursive: true });
 		const result = start();
@@ -116,7 +116,7 @@ describe("setup", () => {
 	});
 
 	describe("node modules", () => {
-		beforeEach(() => fake("echo /", "qemu-system-arm", "arm-none-eabi-gcc", "gcc", "xz", "openssl"));
+		beforeEach(() => fake("echo /", "qemu-system-arm", "arm-none-eabi-gcc", "gcc", "xz", "openssl", "curl"));
 
 		/**
 		 * A program in place of npm. Like `npm ci`, it removes node_modules, writes a file, and ends as the test wants.
