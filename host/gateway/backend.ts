@@ -7,11 +7,11 @@ import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import { addressName, type Endpoint } from "../../platform/node/drivers/network";
 import type { Asked } from "../admin/status-problems";
 import { check, etcdFailure } from "./failure";
+import { Feeds } from "./feeds/feeds";
+import { shared } from "./feeds/shared";
 import { writeFirstRevisions } from "./first-revision";
 import { Leadership } from "./leadership";
 import { Lines } from "./lines";
-import { Feeds } from "./watch/feeds";
-import { shared } from "./watch/shared";
 import { Writers } from "./writers";
 
 /** Where an answer came from: fields of the client's answers. */

@@ -8,21 +8,21 @@ import { join } from "node:path";
 import type { ClientOptions } from "../../platform/node/client/client";
 import { Backend } from "./backend";
 import { credentialsOf, type TlsFiles } from "./credentials";
-import { electionService } from "./elections";
 import { afterFirstRevision } from "./first-revision";
-import { healthPage, healthService, leaderCheck, servingCheck } from "./health";
 import { describedIn } from "./interface";
 import { hostOf } from "./json/browsers";
-import { keyValueService } from "./key-values";
+import { keyValueService } from "./kv/key-values";
 import { leaseService } from "./leases";
-import { lockService } from "./locks";
+import { electionService } from "./locks/elections";
+import { lockService } from "./locks/locks";
 import { maintenanceService, VERSIONS } from "./maintenance";
 import { clusterService } from "./members";
+import { healthPage, healthService, leaderCheck, servingCheck } from "./monitoring/health";
+import { Probes } from "./monitoring/probes";
+import { Telemetry } from "./monitoring/telemetry";
 import { Listener } from "./port/listener";
 import { type Offer, type Page, Router } from "./port/router";
-import { Probes } from "./probes";
-import { Telemetry } from "./telemetry";
-import { watchService } from "./watches";
+import { watchService } from "./watch/watches";
 
 export interface GatewayOptions {
 	readonly cluster: ClientOptions;

@@ -2,12 +2,12 @@
 import { COMPACTED, DONE, KEY_TOO_LARGE, WATCH_LIMIT } from "../../core/reasons";
 import { type BalsaClient, type Pair, type Revision, withPrefix } from "../../platform/node/client/client";
 import { check, failureOf } from "./failure";
+import type { Present } from "./feeds/feed";
+import type { Feeds } from "./feeds/feeds";
+import type { Follower } from "./feeds/follower";
+import { shared } from "./feeds/shared";
+import { bytesOf, spanWith, textOf } from "./feeds/span";
 import { Quota } from "./quota";
-import type { Present } from "./watch/feed";
-import type { Feeds } from "./watch/feeds";
-import type { Follower } from "./watch/follower";
-import { shared } from "./watch/shared";
-import { bytesOf, spanWith, textOf } from "./watch/span";
 
 /** No profile has a longer key. */
 const PREFIX_BYTES = 128;

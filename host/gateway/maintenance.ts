@@ -12,7 +12,7 @@ import type { Backend } from "./backend";
 import { unary } from "./calls";
 import { check, failureOf, toFailure, unimplemented } from "./failure";
 import type { Keys } from "./keys";
-import { readState } from "./reads";
+import { readState } from "./kv/reads";
 
 /** The version of etcd whose API this is. Some clients choose by it what they ask for. */
 const ETCD_VERSION = "3.4.0";

@@ -5,8 +5,8 @@ import type { BalsaClient, Pair } from "../../../platform/node/client/client";
 import { failureOf } from "../failure";
 import { contains, keysOf, leaseOf, revisionOf } from "../keys";
 import type { OperationRequest, PutRequest } from "../messages";
-import { queryOf } from "../reads";
 import { changedBy, type Kept, keeps, keptBy } from "./changes";
+import { queryOf } from "./reads";
 import type { State } from "./state";
 import { duplicateKey } from "./validation";
 

@@ -2,7 +2,7 @@
 import type { Comparison } from "../../../platform/node/client/client";
 import { bytesOf, nextKey } from "../../../platform/node/client/data";
 import { boundsOf, isBefore, type Keys } from "../keys";
-import type { Found } from "../reads";
+import type { Found } from "./reads";
 import type { State } from "./state";
 
 /** @returns comparisons that hold until a key of a range changes, comes or goes */

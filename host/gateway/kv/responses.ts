@@ -2,10 +2,10 @@
 import type { Comparison, Pair } from "../../../platform/node/client/client";
 import { contains, keysOf, keyValueOf, oneKey, overlap, revisionOf } from "../keys";
 import type { OperationRequest } from "../messages";
-import { type Found, type Query, queryOf, selected } from "../reads";
 import { type Branch, operationsOf } from "./branch";
 import { changedBy, contentOf, type Kept } from "./changes";
 import { unchanged } from "./guards";
+import { type Found, type Query, queryOf, selected } from "./reads";
 import type { State } from "./state";
 
 export interface Outcome {

@@ -4,8 +4,8 @@ import { COMPACTED, FUTURE_REVISION } from "../../../core/reasons";
 import type { Answer } from "../../../platform/node/client/client";
 import type { Backend } from "../backend";
 import { Failure, failureOf, isFailureOf } from "../failure";
-import { type Found, HistoryTooShort, type Query, readAt } from "../reads";
 import { Gate } from "./gate";
+import { type Found, HistoryTooShort, type Query, readAt } from "./reads";
 
 const READS_AT_ONCE = 4;
 /** Memory for all that one transaction reads. The largest store takes a quarter of it. */

@@ -4,7 +4,7 @@ import { KEY_NOT_FOUND, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../
 import { etcdFailure, Failure, failureOf } from "../failure";
 import { contains, type Keys, keysOf } from "../keys";
 import type { CompareRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "../messages";
-import { requireKey } from "../reads";
+import { requireKey } from "./reads";
 
 /** etcd's limit for each list. A nested transaction has what the longest list around it leaves. */
 const LIST_MAX = 128;

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Metadata, status } from "@grpc/grpc-js";
 import { Backend } from "../../../host/gateway/backend";
 import type { Gateway } from "../../../host/gateway/gateway";
-import { watchService } from "../../../host/gateway/watches";
+import { watchService } from "../../../host/gateway/watch/watches";
 import { type BalsaClient, withPrefix } from "../../../platform/node/client/client";
 import { EtcdClient } from "../../../scripts/harness/etcd-client";
 import { followThroughFailures, placesAt } from "./many-watches";

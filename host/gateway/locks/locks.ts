@@ -1,11 +1,11 @@
 /** etcd's Lock service. */
 import type { UntypedServiceImplementation } from "@grpc/grpc-js";
-import { nextKey } from "../../platform/node/client/data";
-import type { Backend } from "./backend";
-import { unary } from "./calls";
-import { check } from "./failure";
+import { nextKey } from "../../../platform/node/client/data";
+import type { Backend } from "../backend";
+import { unary } from "../calls";
+import { check } from "../failure";
+import { requireKey } from "../kv/reads";
 import { stand } from "./line";
-import { requireKey } from "./reads";
 
 interface LockRequest {
 	readonly name: Buffer;

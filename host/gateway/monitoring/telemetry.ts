@@ -7,8 +7,8 @@ import { type HrTime, ROOT_CONTEXT, SpanKind, type Tracer, trace } from "@opente
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import { resourceFromAttributes } from "@opentelemetry/resources";
 import { BasicTracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trace-base";
-import { Traces, type WriteTrace } from "../admin/traces";
-import type { Backend } from "./backend";
+import { Traces, type WriteTrace } from "../../admin/traces";
+import type { Backend } from "../backend";
 
 const EVERY_MS = 1000;
 

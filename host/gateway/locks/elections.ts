@@ -1,12 +1,12 @@
 /** etcd's Election service. */
 import { type ServerWritableStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import type { Operation, Pair } from "../../platform/node/client/client";
-import type { Backend } from "./backend";
-import { unary } from "./calls";
-import { check, Failure, toFailure } from "./failure";
-import { keyValueOf } from "./keys";
+import type { Operation, Pair } from "../../../platform/node/client/client";
+import type { Backend } from "../backend";
+import { unary } from "../calls";
+import { check, Failure, toFailure } from "../failure";
+import { keyValueOf } from "../keys";
+import type { Line, Places } from "../lines";
 import { prefixOf, stand } from "./line";
-import type { Line, Places } from "./lines";
 
 interface LeaderKey {
 	readonly name: Buffer;

@@ -1,10 +1,10 @@
 /** Whether the gateway and its cluster serve. However many clients ask, the members get few questions. */
 import { type ServerWritableStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import type { Backend } from "./backend";
-import { unary } from "./calls";
-import { Failure, toFailure } from "./failure";
+import type { Backend } from "../backend";
+import { unary } from "../calls";
+import { Failure, toFailure } from "../failure";
+import { shared } from "../feeds/shared";
 import { whyNotReady } from "./readiness";
-import { shared } from "./watch/shared";
 
 /** How long the cluster or a node may take to answer. Prometheus waits for ten seconds. */
 export const ANSWER_MS = 1500;

@@ -8,8 +8,8 @@
  */
 import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
-import type { Backend } from "./backend";
-import { toFailure } from "./failure";
+import type { Backend } from "../backend";
+import { toFailure } from "../failure";
 import { ANSWER_MS, healthPage, servingCheck } from "./health";
 import { Metrics } from "./metrics";
 import { whyNotReady } from "./readiness";

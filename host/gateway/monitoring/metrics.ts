@@ -1,11 +1,11 @@
 /** The cluster's numbers in the form of Prometheus. Each request asks the members, so the gateway keeps nothing. */
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
-import { LEADER } from "../../core/raft/data/role";
-import { DONE } from "../../core/reasons";
-import { LATENCY_BUCKETS_MS, METRIC_COMMIT_TIME } from "../../core/wire/records";
-import type { NodeMetrics } from "../../platform/node/client/records";
-import { type Asked, problemsOf } from "../admin/status-problems";
-import type { Backend } from "./backend";
+import { LEADER } from "../../../core/raft/data/role";
+import { DONE } from "../../../core/reasons";
+import { LATENCY_BUCKETS_MS, METRIC_COMMIT_TIME } from "../../../core/wire/records";
+import type { NodeMetrics } from "../../../platform/node/client/records";
+import { type Asked, problemsOf } from "../../admin/status-problems";
+import type { Backend } from "../backend";
 import { NODE_METRICS } from "./metric-names";
 import { whyNotReady } from "./readiness";
 import { commitsOf, type Row, SAMPLE_METRICS, sampleOf } from "./sample-names";

@@ -1,15 +1,15 @@
 /** etcd's KV service. A write that must also read is a transaction of one operation. */
 import type { UntypedServiceImplementation } from "@grpc/grpc-js";
-import type { Backend } from "./backend";
-import { unary } from "./calls";
-import { check } from "./failure";
-import { keysOf, leaseOf, revisionOf } from "./keys";
-import { requireLease } from "./kv/admission";
-import { keeps } from "./kv/changes";
-import { validatePut, validateRange } from "./kv/validation";
-import type { DeleteRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "./messages";
+import type { Backend } from "../backend";
+import { unary } from "../calls";
+import { check } from "../failure";
+import { keysOf, leaseOf, revisionOf } from "../keys";
+import type { DeleteRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "../messages";
+import { requireLease } from "./admission";
+import { keeps } from "./changes";
 import { range, requireKey } from "./reads";
 import { Transactions } from "./transaction";
+import { validatePut, validateRange } from "./validation";
 
 /** @returns the response to an operation, as if it had come without a transaction */
 async function alone(transactions: Transactions, operation: OperationRequest, timeoutMs: number): Promise<object> {

@@ -1,13 +1,13 @@
 /** etcd's Watch service: many watches over one stream of gRPC. This takes the requests of a stream, in their order. */
 import { type ServerDuplexStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import { COMPACTED, DONE, FORBIDDEN, KEY_TOO_LARGE, UNREACHABLE } from "../../core/reasons";
-import type { Backend } from "./backend";
-import { failureOf, toFailure } from "./failure";
-import type { WatchRequest } from "./messages";
+import { COMPACTED, DONE, FORBIDDEN, KEY_TOO_LARGE, UNREACHABLE } from "../../../core/reasons";
+import type { Backend } from "../backend";
+import { failureOf, toFailure } from "../failure";
+import type { Present } from "../feeds/feed";
+import type { Span } from "../feeds/span";
+import type { WatchRequest } from "../messages";
+import { Quota } from "../quota";
 import { OneWatch, type Terms, termsOf } from "./one-watch";
-import { Quota } from "./quota";
-import type { Present } from "./watch/feed";
-import type { Span } from "./watch/span";
 import { WatchSender } from "./watch-sender";
 
 /** The number of a watch that was refused, and of an answer about all watches of a stream. */

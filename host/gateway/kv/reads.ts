@@ -1,11 +1,11 @@
 /** Reads for the KV service: each answer is the state at one revision. */
 import { status } from "@grpc/grpc-js";
-import { COMPACTED, KEY_NOT_FOUND } from "../../core/reasons";
-import type { Answer, BalsaClient, Pair } from "../../platform/node/client/client";
-import type { Backend } from "./backend";
-import { check, etcdFailure, Failure } from "./failure";
-import { type Keys, keysOf, keyValueOf, revisionOf } from "./keys";
-import type { RangeRequest } from "./messages";
+import { COMPACTED, KEY_NOT_FOUND } from "../../../core/reasons";
+import type { Answer, BalsaClient, Pair } from "../../../platform/node/client/client";
+import type { Backend } from "../backend";
+import { check, etcdFailure, Failure } from "../failure";
+import { type Keys, keysOf, keyValueOf, revisionOf } from "../keys";
+import type { RangeRequest } from "../messages";
 import { needsAll, select } from "./selection";
 
 /** What is needed of a range. */

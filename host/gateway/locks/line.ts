@@ -9,13 +9,13 @@
  * client stands in the same line through another one, and finds its key there.
  */
 import { status } from "@grpc/grpc-js";
-import { LEASE_NOT_FOUND } from "../../core/reasons";
-import type { Pair } from "../../platform/node/client/client";
-import { nextKey } from "../../platform/node/client/data";
-import type { Backend } from "./backend";
-import { check, Failure, failureOf } from "./failure";
-import { leaseOf } from "./keys";
-import type { Line, Places } from "./lines";
+import { LEASE_NOT_FOUND } from "../../../core/reasons";
+import type { Pair } from "../../../platform/node/client/client";
+import { nextKey } from "../../../platform/node/client/data";
+import type { Backend } from "../backend";
+import { check, Failure, failureOf } from "../failure";
+import { leaseOf } from "../keys";
+import type { Line, Places } from "../lines";
 
 /** @returns the beginning of the keys of a line */
 export function prefixOf(name: Uint8Array): Uint8Array {

@@ -1,11 +1,11 @@
 /** One of the watches in a stream: it makes etcd's responses of the revisions that its follower takes. */
-import { DONE } from "../../core/reasons";
-import type { BalsaClient, Pair, WatchEvent } from "../../platform/node/client/client";
-import { isFirstKey } from "./first-revision";
-import { keysOf, keyValueOf } from "./keys";
-import type { WatchCreateRequest } from "./messages";
-import type { Follower } from "./watch/follower";
-import { type Span, spanOf } from "./watch/span";
+import { DONE } from "../../../core/reasons";
+import type { BalsaClient, Pair, WatchEvent } from "../../../platform/node/client/client";
+import type { Follower } from "../feeds/follower";
+import { type Span, spanOf } from "../feeds/span";
+import { isFirstKey } from "../first-revision";
+import { keysOf, keyValueOf } from "../keys";
+import type { WatchCreateRequest } from "../messages";
 
 /** With the longest keys and values, a part is shorter than etcd's limit of 1.5 MiB. */
 const PART_EVENTS = 1000;
