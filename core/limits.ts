@@ -134,7 +134,7 @@ export const PROFILE_A: Limits = Object.freeze({
 	sessionProtection: 24,
 });
 
-/** For the memory that Moddable gives an ESP32 by default: 157,696 bytes of XS memory in total. */
+/** For the memory that Moddable gives an ESP32 by default: 157,696 bytes in the two pools of XS. */
 export const PROFILE_M: Limits = Object.freeze({
 	members: 7,
 	commandBytes: 1024,

@@ -202,6 +202,12 @@ describe("architecture", () => {
 		assert.deepEqual(cyclesOf(IMPORTS.map(neighboursOf)), []);
 	});
 
+	it("no folder has more than about 20 loose source files", () => {
+		const folders = SOURCES.map(dirname);
+		const crowded = new Set(folders.filter((folder) => folders.filter((other) => other === folder).length > 22));
+		assert.deepEqual([...crowded], []);
+	});
+
 	it("relative imports name a file, without a suffix", () => {
 		const files = new Set(SOURCES.map((path) => path.replace(SUFFIX, "")));
 		const declared = new Set(

@@ -7,7 +7,7 @@ import { Option } from "commander";
 import { EXIT_NO_SDK, findSdk, NO_SDK } from "../../host/build/moddable/build";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
-import type { XsTarget } from "./run-on-xs";
+import type { XsTarget } from "../harness/run-on-xs";
 import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, fitsBoard } from "./sim-xs/compare";
 import { findDifference } from "./sim-xs/difference";
 import { MEMORY_NAMES, type MemoryName, nodeEngine, type Translating } from "./sim-xs/engines";

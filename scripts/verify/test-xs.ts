@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { hotFunctions } from "../../host/build/translator/hot-functions";
 import { ROOT } from "../../host/paths";
-import { runOnXs, type XsTarget } from "./run-on-xs";
+import { runOnXs, type XsTarget } from "../harness/run-on-xs";
 
 const FOLDER = "test/xs";
 

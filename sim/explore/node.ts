@@ -7,12 +7,13 @@ import { assert } from "../../core/assert";
 import { Configuration, NOBODY } from "../../core/configuration";
 import { ENTRY_HEADER_BYTES, entryLength } from "../../core/entry";
 import { DATAGRAM_BYTES, type Limits, PROFILE_S } from "../../core/limits";
+import { BUILD, FIRST_LEVEL } from "../../core/raft/data/levels";
 import { APPEND_REQUEST, COLUMNS_MAX, Message } from "../../core/raft/data/messages";
 import { NO_SEND } from "../../core/raft/data/outbox";
 import { NO_CALL } from "../../core/raft/data/proposals";
 import { LEADER } from "../../core/raft/data/role";
 import { type Driver, moveEffects } from "../../core/raft/effects";
-import type { Raft } from "../../core/raft/raft";
+import { Raft } from "../../core/raft/raft";
 import {
 	recoverConfiguration,
 	recoverEntry,
@@ -21,7 +22,7 @@ import {
 	recoverSnapshot,
 } from "../../core/raft/recovery";
 import { DONE } from "../../core/reasons";
-import { blankRaft } from "./blank-raft";
+import { ConfigurationCodec } from "../../core/wire/configuration";
 import { COLUMNS, canonicalize, coarsen, entriesOf } from "./canonical";
 import { type Datagrams, membersIn, readEntry, termOf, writeEntry } from "./datagrams";
 import { Fields } from "./fields";
@@ -29,6 +30,22 @@ import { answered, applied, type Happening } from "./happenings";
 import { fillConfiguration, MembersCodec, membersOf } from "./members";
 import { renamePlaces } from "./renaming";
 import { Table } from "./table";
+
+/** The consensus of a node before its first step. */
+function blankRaft(limits: Limits, configuration: Configuration, slot: number): Raft {
+	// Reports of levels would multiply the states, and no scope raises the level.
+	const build = { ...BUILD, highest: FIRST_LEVEL };
+	return new Raft({
+		limits,
+		configuration,
+		id: slot + 1,
+		incarnation: 1,
+		seed: 0,
+		encoding: new ConfigurationCodec(),
+		trace: { event: () => undefined },
+		build,
+	});
+}
 
 /** Probes from different starts are distinct, as random numbers make them in production. */
 const PROBES_A_START = 64;

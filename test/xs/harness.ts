@@ -77,7 +77,7 @@ export function throws(body: () => unknown, pattern?: RegExp): void {
 }
 
 /**
- * Waits for the tests that wait. Then it prints the last line, which `scripts/verify/run-on-xs.ts` looks for, and ends with
+ * Waits for the tests that wait. Then it prints the last line, which `scripts/harness/run-on-xs.ts` looks for, and ends with
  * an exit code.
  */
 export function finish(): void {

@@ -215,7 +215,7 @@ export function sendSnapshotChunk(node: RaftState, slot: number, length: number)
 
 /**
  * Tells the leader which byte of the snapshot at `index` the node wants next. Index 0 asks for any snapshot.
- * @param receiver the leader; or another member, with round 0 (rules/helper.ts)
+ * @param receiver the leader; or another member, with round 0 (rules/snapshot-source.ts)
  */
 export function requestChunk(node: RaftState, receiver: number, round: number, index: number, offset: number): void {
 	const row = node.outbox.openLatest(SNAPSHOT_RESPONSE, receiver, node.term, node.persistence.afterTerm());

@@ -1,4 +1,4 @@
-/** Writes a snapshot (snapshot-head.ts): the head, and then the items of the state machine. */
+/** Writes a snapshot (head.ts): the head, and then the items of the state machine. */
 import { assert } from "../../assert";
 import { copy, crc32c, writeArray } from "../../bytes";
 import { type Limits, limitsFingerprint } from "../../limits";

@@ -1,4 +1,4 @@
-/** etcd's transactions: which way each one takes to the cluster (kv/attempts.ts), and how often it tries. */
+/** etcd's transactions: which way each one takes to the cluster (attempts.ts), and how often it tries. */
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { serialize } from "node:v8";

@@ -6,7 +6,7 @@ import { boardParameters } from "../../../host/build/emulated/emulator";
 import { type EngineMemory, WIDE_MEMORY } from "../../../host/build/toolchain/memory";
 import { BUILD, ROOT } from "../../../host/paths";
 import { run } from "../../../host/system/process";
-import type { XsTarget } from "../run-on-xs";
+import type { XsTarget } from "../../harness/run-on-xs";
 import { METER, type Meter, perform, type Request } from "./program";
 
 /** Called for each run as it ends, with its line, and its cost if that is known. */

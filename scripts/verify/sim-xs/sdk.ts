@@ -10,7 +10,7 @@ import { buildForHost } from "../../../host/build/moddable/host";
 import { hotFunctions } from "../../../host/build/translator/hot-functions";
 import { BUILD, ROOT } from "../../../host/paths";
 import { run } from "../../../host/system/process";
-import { SUM, type XsResult } from "../run-on-xs";
+import { SUM, type XsResult } from "../../harness/run-on-xs";
 import { type Engine, EngineEnded, type Told } from "./engines";
 import type { Request } from "./program";
 

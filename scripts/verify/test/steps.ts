@@ -82,7 +82,7 @@ const ONLY_WITH_ALL = [
 	"host/build/translator/",
 	"host/cluster/cluster",
 	"host/gateway/",
-	"scripts/verify/run-on-xs",
+	"scripts/harness/run-on-xs",
 	"scripts/verify/sim/command",
 	"scripts/verify/sim-xs/runs",
 	...["aged", "election", "explore/", "levels", "members", "retries", "run", "services"].map((name) => `sim/${name}`),

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { BUILD, ROOT } from "../../../host/paths";
-import { runOnXs } from "../../../scripts/verify/run-on-xs";
+import { runOnXs } from "../../../scripts/harness/run-on-xs";
 import { describeXs } from "../../xs-tools";
 
 describeXs("tests inside XS", () => {
