@@ -92,7 +92,7 @@ export const COMMANDS = table({
 /** @returns the rows, frozen so that a board keeps them in flash. The empty row 0 is for bytes that are no command */
 function table(rows: Record<number, Kind>): readonly Kind[] {
 	const none = { integers: 0, strings: 0, level: 0, traits: 0 };
-	return Object.freeze([none, ...Object.values(rows)].map((row) => Object.freeze(row)));
+	return Object.freeze([none].concat(Object.values(rows)).map((row) => Object.freeze(row)));
 }
 
 /** @returns true if a command has one of these traits */
