@@ -11,9 +11,12 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "xsmc.h"
-
+#include "inline-xsmc.h"
 #include "range.h"
+
+/* A native counts its arguments once, with `takes`, so the engine need not count them at each access. */
+#undef xsArg
+#define xsArg(PLACE) (*mxArgv(PLACE))
 
 #define INTEGER_MAX 9007199254740991.0 /* 2^53 - 1 */
 
@@ -35,18 +38,25 @@ static inline double numberAt(xsMachine *the, int place)
 	return xsmcToNumber(*slot);
 }
 
-/* Returns an offset or a length. It is below 2^31, so the sum of two does not overflow. A fraction is dropped. */
-static inline __attribute__((always_inline)) uint32_t sizeAt(xsMachine *the, int place)
+/* Returns -1 unless the engine keeps the argument as an integer, and it is not negative. A chip has no doubles in hardware. */
+static inline __attribute__((always_inline)) int32_t naturalAt(xsMachine *the, int place)
 {
-	xsSlot *slot = &xsArg(place);
-	double size;
+	return xsArg(place).kind == XS_INTEGER_KIND && xsArg(place).value.integer >= 0 ? xsArg(place).value.integer : -1;
+}
 
-	if (xsmcTypeOf(*slot) == xsIntegerType && xsmcToInteger(*slot) >= 0)
-		return (uint32_t)xsmcToInteger(*slot);
-	size = numberAt(the, place);
+static __attribute__((noinline, unused)) uint32_t otherSizeAt(xsMachine *the, int place)
+{
+	double size = numberAt(the, place);
+
 	if (!(size >= 0 && size <= INT32_MAX))
 		xsRangeError("outside the bytes");
 	return (uint32_t)size;
+}
+
+/* Returns an offset or a length. It is below 2^31, so the sum of two does not overflow. A fraction is dropped. */
+static inline __attribute__((always_inline)) uint32_t sizeAt(xsMachine *the, int place)
+{
+	return naturalAt(the, place) >= 0 ? (uint32_t)naturalAt(the, place) : otherSizeAt(the, place);
 }
 
 static inline __attribute__((always_inline)) struct Bytes bytesAt(xsMachine *the, int place, int writable)

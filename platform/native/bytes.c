@@ -1,13 +1,11 @@
 /*
  * The native twin of core/bytes.ts, for every board: an interpreter needs some 500 instructions for each byte that it
- * touches. It uses only xsmc.h of XS, so the same code compiles for QEMU and ESP32. The functions are documented in
+ * touches. The same code compiles for QEMU and ESP32. The functions are documented in
  * core/bytes.ts, and the same tests run on both. Here are those for bytes of any kind, and cbor.c has the others.
  */
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
-
-#include "xsmc.h"
 
 #include "arguments.h"
 #include "crc32c.h"
@@ -184,8 +182,11 @@ void xs_bytes_isFilled(xsMachine *the)
 
 static inline uint32_t seedOf(xsMachine *the)
 {
-	double seed = numberAt(the, 0);
+	double seed;
 
+	if (naturalAt(the, 0) >= 0)
+		return (uint32_t)naturalAt(the, 0);
+	seed = numberAt(the, 0);
 	if (!(seed >= 0 && seed <= 4294967295.0))
 		xsRangeError("no CRC as seed");
 	return (uint32_t)seed;

@@ -7,8 +7,6 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "xsmc.h"
-
 #include "arguments.h"
 #include "cbor.h"
 

@@ -147,10 +147,17 @@ static const uint32_t crcTable[4][256] = {
 	},
 };
 
+/* A chip's code is built for size. There the three other tables cost a short range more misses of the cache than they save. */
+#ifdef __OPTIMIZE_SIZE__
+	#define CRC_WORDS_ABOVE 256
+#else
+	#define CRC_WORDS_ABOVE 3
+#endif
+
 /* Returns the register `crc` after `size` more bytes. The words are little-endian, like all supported processors. */
 static uint32_t crcUpdate(uint32_t crc, const uint8_t *at, uint32_t size)
 {
-	for (; size >= 4; size -= 4, at += 4) {
+	for (uint32_t rest = size > CRC_WORDS_ABOVE ? 3 : size; size > rest; size -= 4, at += 4) {
 		uint32_t word;
 		memcpy(&word, at, 4);
 		crc ^= word;

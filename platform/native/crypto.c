@@ -14,8 +14,6 @@
 	#include "cipher-mbedtls.h"
 #endif
 
-#include "xsmc.h"
-
 #include "arguments.h"
 
 #define CONTEXTS 10 /* platform/qemu/mbedtls/memory.c has a block for each */
@@ -24,10 +22,10 @@
 static inline __attribute__((always_inline)) uint8_t *rangeAt(xsMachine *the, int place, int writable, uint32_t length)
 {
 	struct Bytes bytes = bytesAt(the, place, writable);
-	double offset = numberAt(the, place + 1);
+	uint32_t offset = sizeAt(the, place + 1);
 
-	check(the, offset, length, bytes.size);
-	return bytes.data + (uint32_t)offset;
+	checkRange(the, offset, length, bytes.size);
+	return bytes.data + offset;
 }
 
 /* Sets the native's result to false after an error. The drivers of accelerators have many codes for lack of memory. */
@@ -77,26 +75,26 @@ static inline __attribute__((always_inline)) struct Frame frameOf(xsMachine *the
 {
 	struct Frame frame;
 	struct Bytes bytes;
-	double head, nonce, text, length;
+	uint32_t head, nonce, text, length;
 
 	frame.key = rangeAt(the, 0, 0, KEY_BYTES);
 	bytes = bytesAt(the, 2, 1);
-	head = numberAt(the, 3);
-	nonce = numberAt(the, 4);
-	text = numberAt(the, 5);
-	length = numberAt(the, lengthPlace);
-	check(the, head, 0, bytes.size);
-	check(the, nonce, NONCE_BYTES, bytes.size);
-	check(the, text, length + TAG_BYTES, bytes.size);
+	head = sizeAt(the, 3);
+	nonce = sizeAt(the, 4);
+	text = sizeAt(the, 5);
+	length = sizeAt(the, lengthPlace);
+	checkRange(the, head, 0, bytes.size);
+	checkRange(the, nonce, NONCE_BYTES, bytes.size);
+	checkRange(the, text, length + TAG_BYTES, bytes.size);
 	/* The text's length takes two bytes of the first block. */
-	if (!(length >= 0 && length < 65536))
+	if (length >= 65536)
 		xsRangeError("outside the bytes");
 	frame.bytes = bytes.data;
 	frame.size = bytes.size;
-	frame.headBytes = (uint32_t)head;
-	frame.nonce = bytes.data + (uint32_t)nonce;
-	frame.text = bytes.data + (uint32_t)text;
-	frame.length = (uint32_t)length;
+	frame.headBytes = head;
+	frame.nonce = bytes.data + nonce;
+	frame.text = bytes.data + text;
+	frame.length = length;
 	return frame;
 }
 
@@ -117,17 +115,17 @@ void xs_crypto_seal(xsMachine *the)
 void xs_crypto_open(xsMachine *the)
 {
 	struct Frame frame;
-	double to;
+	uint32_t to;
 	CipherKey *key;
 
 	takes(the, 8);
 	frame = frameOf(the, 6);
-	to = numberAt(the, 7);
-	check(the, to, frame.length, frame.size);
+	to = sizeAt(the, 7);
+	checkRange(the, to, frame.length, frame.size);
 	key = contextOf(the, frame.key);
 	if (key == NULL || !succeeds(the, cipherOpen(key, &frame)))
 		return;
-	memmove(frame.bytes + (uint32_t)to, frame.text, frame.length);
+	memmove(frame.bytes + to, frame.text, frame.length);
 	xsmcSetTrue(xsResult);
 }
 

@@ -1,6 +1,4 @@
 /* The port `Firmware` (core/ports.ts) for every board: the progress of an update, over the board's slots. */
-#include "xsmc.h"
-
 #include "arguments.h"
 #include "slots.h"
 

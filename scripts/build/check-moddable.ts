@@ -72,7 +72,7 @@ function checkModules(target: string, build: Build, problems: string[]): void {
 	console.log(`${creationOf(makefile)}`);
 }
 
-/** The firmware of `npm run build:translated`. */
+/** The firmware of `npm run build:esp32`. */
 async function checkTranslated(sdk: string, scratch: string, problems: string[]): Promise<void> {
 	const folder = join(scratch, "translated-firmware");
 	const { translated } = await writeFirmware(folder);

@@ -6,7 +6,7 @@ import { basename, join } from "node:path";
 import { EXIT_NO_SDK, findEspIdf, findSdk, withSdk } from "../../host/build/moddable/build";
 import { buildImage } from "../../host/build/moddable/firmware";
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";
-import { targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
+import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
 import { writeFirmware } from "../../host/build/moddable/translated";
 import { BUILD, ROOT } from "../../host/paths";
 
@@ -17,21 +17,22 @@ const command = targetCommand(
 	"Builds the firmware for an ESP32 board with the SDKs that $MODDABLE and $IDF_PATH name, and checks the image.",
 )
 	.addArgument(valuesArgument())
-	.option("--translated", "translate the hot functions of profile M to C")
+	.addOption(interpreterOption().conflicts("translated"))
+	.option("--translated", "translate the functions to compact code, which is the default")
 	.parse();
 const [target, ...values] = command.args;
-const options = command.opts<Variant & { translated?: boolean }>();
-if (options.translated && options.profile === "F") command.error("error: --translated is for profile M only");
+const options = command.opts<Variant & { interpreter?: boolean; translated?: boolean }>();
 
 async function manifest(work: string): Promise<string> {
-	const application = options.translated ? join(work, "translated") : ROOT;
-	if (options.translated) await writeFirmware(application);
-	return join(application, manifestOf(options));
+	if (options.interpreter) return join(ROOT, manifestOf(options));
+	await writeFirmware(join(work, "translated"), manifestOf(options));
+	return join(work, "translated/manifest.json");
 }
 
 async function build(sdk: string, scratch: string): Promise<number> {
-	const { flash, profile, translated } = options;
-	const words = [basename(target), profile === "F" && "f", translated && "translated", flash && `${flash}mb`];
+	const { flash, interpreter, profile, translated } = options;
+	const kind = (translated && "translated") || (interpreter && "interpreter");
+	const words = [basename(target), profile === "F" && "f", kind, flash && `${flash}mb`];
 	const folder = join(BUILD, "esp32", words.filter(Boolean).join("-"));
 	console.error(`building in ${folder}; that takes some minutes`);
 	const { chip, files, lines } = await buildImage(sdk, scratch, folder, { ...options, target, values, manifest });

@@ -136,7 +136,7 @@ const { board, esp32, json, profile, pump, sealed, translated } = npmCommand(
 	.option("--sealed", "the node has the cluster's key (with --board)")
 	.addOption(boardProfileOption("with --board or --esp32").default("M"))
 	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of its manifest")
-	.option("--translated", "its hot functions are natives (with --esp32)")
+	.option("--translated", "its functions are translated, as in the default image (with --esp32)")
 	.addOption(new Option("--pump <profile>", "as --esp32, with examples/pump and a full store").choices(["A", "M", "F"]))
 	.option("--json", "print a line of JSON for each profile")
 	.parse()

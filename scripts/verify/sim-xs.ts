@@ -63,16 +63,20 @@ const program = npmCommand(
 			.conflicts(["engine", "board", "translated"]),
 	)
 	.addOption(
-		new Option("--natives", "translate every function as for an ESP32; also with --exits").conflicts([
+		new Option("--natives", "translate every function as for an ESP32, whose code has no exits").conflicts([
 			"engine",
 			"translated",
 		]),
 	)
 	.addOption(
-		new Option(
-			"--sdk",
-			"run in the engine of the SDK that $MODDABLE names, with the hot functions as natives",
-		).conflicts(["engine", "board", "memory", "translated", "exits", "natives"]),
+		new Option("--sdk", "run in the engine of the SDK that $MODDABLE names, translated as for an ESP32").conflicts([
+			"engine",
+			"board",
+			"memory",
+			"translated",
+			"exits",
+			"natives",
+		]),
 	)
 	.option("--jobs <n>", "number of engines at the same time", integer(1, 64), availableParallelism())
 	.option("--json", "print a line of JSON for each run, and one at the end")

@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
 import { QEMU } from "../../paths";
 import { must } from "../../system/process";
-import { translateToNatives } from "../natives/natives";
+import { type Natives, translateToNatives } from "../natives/natives";
 import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle";
 import { type Bytecode, bytecodeCompiler, compileBytecode, inFolder } from "../toolchain/bytecode";
 import {
@@ -31,7 +31,7 @@ import type { Program } from "../translator/listing";
 import { translateProgram } from "../translator/program";
 import type { TranslatedProgram } from "../translator/units";
 import { boardParameters } from "./emulator";
-import { nativesObject, type TranslationBuild, translationObjects } from "./translation";
+import { nativesObjects, type TranslationBuild, translationObjects } from "./translation";
 
 const PRELOAD_TIMEOUT_MS = 60_000;
 
@@ -48,13 +48,13 @@ export interface BuildOptions {
 	memory?: EngineMemory;
 	/** Modules and built-ins are in flash (the default on a board); false loads the modules at the start. */
 	preload?: boolean;
-	/** Board only. With "plain-run", the build does not transform the bundle and its bytecode either. */
+	/** Board only. With "plain-run" or "sdk-run", the build does not transform the bundle and its bytecode either. */
 	interpreter?: Interpreter;
 	/** The functions that are translated to C; by default none. */
 	translates?: Choice;
 	/** They become natives, as for an ESP32, and use none of our changes to the engine. */
 	asNatives?: boolean;
-	/** For tests: translated code exits to the interpreter at random, as this seed decides. */
+	/** For tests: C of translated functions exits to the interpreter at random, as this seed decides. */
 	exitSeed?: number | undefined;
 	/** Host only: compiles our own C with the address and undefined-behaviour sanitizers. */
 	sanitize?: boolean;
@@ -78,7 +78,7 @@ export interface BuildResult {
 	/** Bytes of RAM in use before the start, including stacks and pools. */
 	ramBytes: number;
 	program: Program;
-	translation: TranslatedProgram;
+	translation: Pick<TranslatedProgram, "translated" | "refused">;
 }
 
 interface Image {
@@ -87,13 +87,13 @@ interface Image {
 	natives: string[];
 	/** The functions that the engine runs as C, and those that have become natives. */
 	translation: TranslatedProgram;
-	asNatives: TranslatedProgram | undefined;
+	asNatives: Natives | undefined;
 }
 
 /** Bundles, compiles to bytecode and writes the tables into the folder. */
 async function makeImage(options: BuildOptions, preload: boolean, folder: string, report: Report): Promise<Image> {
 	const { exitSeed, interpreter, translates = "none" } = options;
-	const isPlain = interpreter === "plain-run";
+	const isPlain = interpreter === "plain-run" || interpreter === "sdk-run";
 	const compiler = await bytecodeCompiler(!isPlain, report);
 	const known = [...NATIVE_MODULES, ...(options.modules ?? [])];
 	const bundled = await bundle(options.entry, preload, known, options.plugins, isPlain && !options.asNatives);
@@ -102,10 +102,13 @@ async function makeImage(options: BuildOptions, preload: boolean, folder: string
 	const chooses =
 		typeof translates === "function" ? translates : (title: string) => translates === "all" || hot.has(title);
 	const how = { chooses, isProfiled: interpreter === "profiled-run", exitsAtRandom: exitSeed !== undefined };
-	const asNatives = options.asNatives ? await translateToNatives(bundled, how, compiler) : undefined;
+	const asNatives = options.asNatives ? translateToNatives(bundled, chooses, preload) : undefined;
 	const bytecode = await compileBytecode(
 		compiler,
-		{ ...bundled, code: asNatives?.javascript ?? bundled.code },
+		{
+			...bundled,
+			code: asNatives ? `${bundled.code}\n${asNatives.declarations}\n${asNatives.install}\n` : bundled.code,
+		},
 		modules,
 		folder,
 	);
@@ -118,8 +121,7 @@ async function makeImage(options: BuildOptions, preload: boolean, folder: string
 async function translatedObjects(image: Image, build: Omit<TranslationBuild, "units">): Promise<string[]> {
 	const { asNatives, bytecode, translation } = image;
 	const objects = await translationObjects({ ...build, units: translation.units });
-	if (asNatives !== undefined)
-		objects.push(await nativesObject({ ...build, units: asNatives.units }, bytecode.program));
+	if (asNatives !== undefined) objects.push(...(await nativesObjects(build, asNatives, bytecode.program)));
 	return objects;
 }
 
@@ -171,7 +173,7 @@ export function buildBoard(options: BuildOptions): Promise<BuildResult> {
 	if (memory.isExternal === true) flags.push("-DBALSA_POOLS_EXTERNAL=1");
 	return inFolder(async (folder) => {
 		const image = await makeImage(options, preload, folder, report);
-		const tools = { compiler: BOARD_COMPILER, flags: boardFlags(), codeFlags: ["-Os"] };
+		const tools = { compiler: BOARD_COMPILER, flags: boardFlags(interpreter), codeFlags: ["-Os"] };
 		const objects = [
 			...(await boardObjects({ preload, interpreter, memory }, image.natives, report)),
 			...(await imageObjects(BOARD_COMPILER, flags, image.bytecode.tables, memory)),

@@ -72,15 +72,21 @@ function standInForEspIdf(scratch: string, environment: NodeJS.ProcessEnv): stri
 	return folder;
 }
 
-/** @param output the folder that mcconfig was given @returns the folder of an application's makefile */
-export function workFolder(output: string, target: string, name: string): string {
+/**
+ * @param output the folder that mcconfig was given
+ * @returns the folder of its makefile. Its name is that of the application, which any of its manifests may set
+ */
+export function workIn(output: string, target: string): string {
 	const [platform, board = ""] = target.split("/");
-	return join(output, "tmp", platform, board, "release", name);
+	const parent = join(output, "tmp", platform, board, "release");
+	const name = existsSync(parent) && readdirSync(parent).find((each) => existsSync(join(parent, each, "makefile")));
+	if (!name) throw new BuildFailed(`NO_IMAGE: mcconfig has made no project for ${target}.`);
+	return join(parent, name);
 }
 
 /**
  * Resolves the manifest for a target of the SDK and writes its makefile.
- * @param name the application's name in the manifest
+ * @param name of a folder for the output
  * @param sdkconfig folder with settings of ESP-IDF in place of the library's
  */
 export function configure(
@@ -96,7 +102,7 @@ export function configure(
 	const output = join(scratch, name, target.replaceAll("/", "-"));
 	mkdirSync(output, { recursive: true });
 	run("mcconfig", ["-p", target, "-o", output, manifest], environment, scratch);
-	const folder = workFolder(output, target, name);
+	const folder = workIn(output, target);
 	const project = readdirSync(folder).find((name) => name.startsWith("xsProj-"));
 	if (project === undefined) throw new BuildFailed(`mcconfig made no project for ${target}`);
 	return {

@@ -2,9 +2,9 @@
  * Builds the image of an ESP32 with the user's Moddable SDK and ESP-IDF. mcconfig ignores a failure of ESP-IDF, and make
  * misses changed flags. So each build starts in an empty folder, and only the files that it leaves there count.
  */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { BuildFailed, environmentOf, run, tailOf, workFolder } from "./build";
+import { BuildFailed, environmentOf, run, tailOf, workIn } from "./build";
 import { chipOf } from "./chips";
 import { findDevice } from "./findings";
 import { judgeImage } from "./image";
@@ -61,14 +61,6 @@ function judge(chip: string, work: string, folder: string, output: string): Imag
 	const problems = findDevice(makefile, read("sdkconfig").toString(), chipOf(chip).hasMoreRam);
 	if (problems.length > 0) throw new BuildFailed(`BAD_IMAGE: ${problems.join("; ")}.`);
 	return { chip, files: collect(join(project, "build"), folder), lines };
-}
-
-/** @returns the folder of mcconfig's makefile. Its name is that of the application, which any of its manifests may set */
-function workIn(output: string, target: string): string {
-	const parent = workFolder(output, target, "");
-	const name = existsSync(parent) && readdirSync(parent).find((each) => existsSync(join(parent, each, "makefile")));
-	if (!name) throw new BuildFailed(`NO_IMAGE: mcconfig has made no project for ${target}.`);
-	return join(parent, name);
 }
 
 /**

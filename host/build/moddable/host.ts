@@ -1,26 +1,47 @@
 /** Runs a program with translated natives in the SDK's own engine, on this machine. The SDK's tools compile and link it. */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BUILD } from "../../paths";
+import { BUILD, MBEDTLS, NATIVE, QEMU, ROOT } from "../../paths";
+import { MBEDTLS_FILES } from "../toolchain/engine";
 import { makeForHost } from "./build";
-import { type Application, writeApplication } from "./translated";
+import { type Program, writeModules } from "./translated";
 
 /** The pools may grow, but they are small enough to be collected often. */
-const MANIFEST = Object.freeze({
-	creation: {
-		chunk: { initial: 1 << 20, incremental: 1 << 20 },
-		heap: { initial: 1 << 14, incremental: 1 << 14 },
-		stack: 1 << 15,
-		keys: { initial: 256, incremental: 256, name: 127, symbol: 127 },
-		main: "main",
-	},
-	modules: { "platform/moddable/host/*": "./platform/moddable/host/*" },
+const CREATION = Object.freeze({
+	chunk: { initial: 1 << 20, incremental: 1 << 20 },
+	heap: { initial: 1 << 14, incremental: 1 << 14 },
+	stack: 1 << 15,
+	keys: { initial: 256, incremental: 256, name: 127, symbol: 127 },
+	main: "main",
 });
 
-/** The program may call a global function `print`. @returns its path */
-export async function buildForHost(sdk: string, name: string, program: Omit<Application, "manifest">): Promise<string> {
+/** The library of the emulated board. A header or a folder in this list gets into the compiler's search path. */
+const CIPHER = [
+	...[join(QEMU, "mbedtls/*"), join(MBEDTLS, "include/")],
+	...MBEDTLS_FILES.map((name) => join(MBEDTLS, "library", `${name}.c`)),
+];
+
+/**
+ * The program may call the global functions `print` and `used`.
+ * @param entry the path of the TypeScript file whose default export is called
+ * @returns the program's path
+ */
+export async function buildForHost(sdk: string, name: string, entry: string, how: Omit<Program, "modules">) {
 	// The folder is always the same, so the engine is compiled only once.
 	const output = join(BUILD, "moddable-host");
 	const folder = join(output, "applications", name);
-	await writeApplication(folder, { ...program, manifest: { ...MANIFEST, build: { NAME: name } } });
+	const { modules, preload } = (await writeModules(folder, { ...how, modules: { main: entry } })).fields;
+	const natives = {
+		"core/bytes": [join(NATIVE, "bytes"), join(NATIVE, "cbor")],
+		"platform/native/crypto": [join(NATIVE, "crypto"), ...CIPHER],
+		"platform/moddable/host/*": join(ROOT, "platform/moddable/host/*"),
+	};
+	const manifest = {
+		build: { NAME: name, C_INCLUDES: `-DMBEDTLS_CONFIG_FILE='"parts.h"'` },
+		creation: CREATION,
+		modules: { ...modules, ...natives },
+		preload: ["core/bytes", "platform/native/crypto", ...preload],
+	};
+	writeFileSync(join(folder, "manifest.json"), JSON.stringify(manifest));
 	return makeForHost(sdk, join(folder, "manifest.json"), name, output);
 }

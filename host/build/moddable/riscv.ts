@@ -4,7 +4,6 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { BUILD } from "../../paths";
 import { type Build, BuildFailed, run } from "./build";
-import { RUNTIME_FOLDERS } from "./translated";
 
 /** The path of the compiler, or undefined. `npm test -- --all` unpacks it, unless it is installed. */
 export const RISCV_COMPILER = [join(BUILD, "riscv/usr/bin"), ""]
@@ -23,7 +22,7 @@ const HEADERS = Object.freeze({
 });
 
 /**
- * @param application the folder that `writeApplication` has written
+ * @param application the folder that `writeFirmware` has written
  * @param build its build, after the linker has written mc.xs.h
  * @returns bytes of code and constants
  */
@@ -47,11 +46,7 @@ export function compileForRiscv(sdk: string, application: string, build: Build):
 		"-Werror",
 		...includes,
 	];
-	const sources = RUNTIME_FOLDERS.map((part) => join(application, part)).flatMap((part) =>
-		readdirSync(part)
-			.filter((name) => name.endsWith(".c"))
-			.map((name) => join(part, name)),
-	);
+	const sources = readdirSync(application).flatMap((name) => (name.endsWith(".c") ? join(application, name) : []));
 	run(RISCV_COMPILER, [...flags, "-c", ...sources], build.environment, folder);
 	const objects = readdirSync(folder).filter((name) => name.endsWith(".o"));
 	return Number(/(\d+).*\(TOTALS\)/.exec(run("size", ["--totals", ...objects], build.environment, folder))?.[1]);

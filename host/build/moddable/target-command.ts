@@ -26,6 +26,10 @@ export function addTarget(command: Command): Command {
 		);
 }
 
+export function interpreterOption(): Option {
+	return new Option("--interpreter", "translate no function: the image of a plain `mcconfig`, which is much slower");
+}
+
 export function valuesArgument(): Argument {
 	return new Argument("[values...]", "for the firmware, for example ledPin=2").argParser(addValue);
 }

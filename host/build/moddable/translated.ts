@@ -1,83 +1,121 @@
 /**
- * Writes an application for the Moddable SDK whose chosen functions are natives (decision 33). Its folder has a bundle of
- * the TypeScript, the C of those functions, and copies of our own C. So the SDK needs nothing else of the repository.
+ * Writes a manifest for the Moddable SDK that includes another one, and puts a bundle with translated functions in the
+ * place of Balsa's modules (decision 33). Each module that the program imports stays, and exports from that bundle.
  */
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
-import type { Plugin } from "esbuild";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { build, type Plugin } from "esbuild";
 import { ROOT } from "../../paths";
-import { translateToNatives } from "../natives/natives";
-import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle";
-import { bytecodeCompiler } from "../toolchain/bytecode";
-import { hotFunctions } from "../translator/hot-functions";
-import type { TranslatedProgram } from "../translator/units";
+import { type Natives, translateToNatives } from "../natives/natives";
+import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle";
 
-/** Where an application has the runtime and the translator's output. */
-export const RUNTIME_FOLDERS = ["platform/moddable/translated", "platform/native/translated"];
-/** Natives need more of the engine's stack (slots) and of the machine's (bytes); docs/esp32-budget.md has the figures. */
-export const TRANSLATED_STACKS = Object.freeze({ stack: 640, nativeStack: 12 * 1024 });
+const RUNTIME = join(ROOT, "platform/moddable/translated");
 
-const DRIVERS = join(ROOT, "platform/moddable/natives");
-/** The SDK has modules of its own with names such as `crypto`, so ours have their paths as names. */
-const MODULES: readonly NativeModule[] = [
-	...NATIVE_MODULES.filter(({ name }) => name !== "board"),
-	{ name: "", javascript: `${DRIVERS}.js`, sources: [], replaces: [DRIVERS] },
-].map((module) => ({ ...module, name: relative(ROOT, module.javascript).replace(/\.js$/, "") }));
+/** By the names that manifest-library.json gives them. */
+const NATIVE_MODULES: readonly NativeModule[] = Object.entries({
+	"core/bytes": "platform/native/bytes",
+	"platform/native/crypto": "platform/native/crypto",
+	"platform/native/update": "platform/native/update",
+	"platform/moddable/natives": "platform/moddable/natives",
+}).map(([name, path]) => ({
+	name,
+	javascript: join(ROOT, `${path}.js`),
+	sources: [],
+	replaces: [join(ROOT, name), join(ROOT, path)],
+}));
 
-/** Leaves the imports of the SDK's modules as they are. */
-const SDK_MODULES: Plugin = {
-	name: "sdk-modules",
-	setup: ({ onResolve }) => onResolve({ filter: /^[^./]/ }, () => ({ external: true })),
+/** Finds Balsa's modules by their names, and leaves the imports of the SDK's modules as they are. */
+const BY_NAME: Plugin = {
+	name: "by-name",
+	setup: ({ onResolve }) =>
+		onResolve({ filter: /^[^./]/ }, ({ path }) => {
+			const file = join(ROOT, `${path}.ts`);
+			return existsSync(file) ? { path: file } : { external: true };
+		}),
 };
 
-export interface Application {
-	/** Path of the TypeScript file whose default export is called. */
-	readonly entry: string;
+export interface Program {
+	/** By name: the source of each module that stays. */
+	readonly modules: Readonly<Record<string, string>>;
 	/** Says by its title, "FILE NAME", whether a function is translated. */
-	readonly chooses: (title: string) => boolean;
+	readonly chooses?: (title: string) => boolean;
 	readonly plugins?: readonly Plugin[];
 	/** False runs the top level of the bundle at each start, and freezes nothing. */
 	readonly preload?: boolean;
-	/** The application's manifest. `modules` and `preload` get what all such applications have. */
-	readonly manifest: { readonly modules: object; readonly [field: string]: unknown };
 }
 
-/** Replaces all that the folder has. */
-export async function writeApplication(folder: string, application: Application): Promise<TranslatedProgram> {
-	const { chooses, entry, manifest, plugins = [], preload: isPreloaded = true } = application;
-	const bundled = await bundle(entry, isPreloaded, MODULES, [...plugins, SDK_MODULES]);
-	const natives = await translateToNatives(bundled, { chooses }, await bytecodeCompiler(false, console.error));
+async function exportsOf(path: string, plugins: Plugin[]): Promise<string[]> {
+	const options = { bundle: true, format: "esm", metafile: true, write: false, logLevel: "silent" } as const;
+	const { metafile } = await build({
+		...options,
+		entryPoints: [path],
+		plugins: [...plugins, nativeModules(NATIVE_MODULES)],
+	});
+	return Object.values(metafile.outputs)[0].exports;
+}
+
+/** @returns the text of a module that exports the same as the bundle's module of this number */
+function standIn(number: number, names: readonly string[], isPreloaded: boolean): string {
+	const lines = names.map((name) => `export ${name === "default" ? name : `const ${name} =`} all[${number}].${name};`);
+	return ['import all from "balsa-bundle";', ...(isPreloaded ? [] : ['import "balsa-install";']), ...lines, ""].join(
+		"\n",
+	);
+}
+
+/** Replaces all that the folder has. @returns the functions, and the fields of a manifest in that folder */
+export async function writeModules(folder: string, program: Program) {
+	const { chooses = () => true, modules, preload: isPreloaded = true } = program;
+	const plugins = [...(program.plugins ?? []), BY_NAME];
+	const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
 	rmSync(folder, { recursive: true, force: true });
 	mkdirSync(folder, { recursive: true });
-	const filter = (path: string) => !/(\.ts|random-exits\.c)$/.test(path);
-	for (const part of ["platform/moddable", "platform/native"])
-		cpSync(join(ROOT, part), join(folder, part), { recursive: true, filter });
-	writeFileSync(join(folder, "main.js"), natives.javascript);
-	for (const [i, unit] of natives.units.entries()) writeFileSync(join(folder, RUNTIME_FOLDERS[0], `unit-${i}.c`), unit);
-	const modules = {
-		...Object.fromEntries(bundled.natives.map((name) => [name, `./${name}`])),
-		"*": ["./main", "./platform/native/cbor", ...RUNTIME_FOLDERS.map((path) => `./${path}/*`)],
-		...manifest.modules,
-	};
-	const preload = [...(isPreloaded ? ["main"] : []), ...bundled.natives];
-	writeFileSync(join(folder, "manifest.json"), JSON.stringify({ ...manifest, modules, preload }, null, "\t"));
+	const paths = Object.values(modules);
+	const imports = paths.map((path, i) => `import * as m${i} from ${JSON.stringify(path)};`);
+	const copies = paths.map((_, i) => `Object.freeze({ ...m${i} })`);
+	write("entry.js", `${imports.join("\n")}\nexport default Object.freeze([${copies}]);\n`);
+	const bundled = await bundle(join(folder, "entry.js"), isPreloaded, NATIVE_MODULES, plugins);
+	const natives = translateToNatives(bundled, chooses, isPreloaded);
+	write(
+		"balsa-bundle.js",
+		`${bundled.code}\n${natives.declarations}\nexport function $install() {\n${natives.install}\n}\n`,
+	);
+	// The linker cannot run a native, and a program's top level may call Balsa. So this module is preloaded last.
+	write("balsa-install.js", 'import { $install } from "balsa-bundle";\n$install();\n');
+	for (const [i, path] of paths.entries())
+		write(`module-${i}.js`, standIn(i, await exportsOf(path, plugins), isPreloaded));
+	write("balsa-code.c", natives.c);
+	// The SDK takes only one file of C with each name.
+	for (const name of readdirSync(RUNTIME))
+		copyFileSync(join(RUNTIME, name), join(folder, name.endsWith(".c") ? `balsa-${name}` : name));
+	const standIns = Object.fromEntries(Object.keys(modules).map((name, i) => [name, `./module-${i}`]));
+	const own = readdirSync(folder).flatMap((name) =>
+		name.startsWith("balsa-") ? `./${name.replace(/\.\w+$/, "")}` : [],
+	);
+	const preload = isPreloaded ? ["balsa-bundle", ...Object.keys(modules), "balsa-install"] : [];
+	return { natives, fields: { modules: { ...standIns, "*": own }, preload } };
+}
+
+/** @returns the paths of Balsa's modules for an ESP32, except for those with natives */
+function ownSources(): string[] {
+	const natives = NATIVE_MODULES.map(({ javascript }) => javascript);
+	return ["core", "firmware", "platform/moddable", "platform/native"]
+		.flatMap((part) => readdirSync(join(ROOT, part), { recursive: true }).map((name) => join(ROOT, part, `${name}`)))
+		.filter((path) => /(?<!\.d)\.[jt]s$/.test(path) && !natives.includes(path));
+}
+
+/**
+ * Replaces all that the folder has, and writes its manifest.json.
+ * @param manifest the path of one that includes manifest-library.json
+ */
+export async function writeTranslated(folder: string, manifest: string, modules: Program["modules"]): Promise<Natives> {
+	const { fields, natives } = await writeModules(folder, { modules });
+	const whole = { include: [manifest], ...fields, modules: { ...fields.modules, "~": ownSources() } };
+	writeFileSync(join(folder, "manifest.json"), JSON.stringify(whole, null, "\t"));
 	return natives;
 }
 
-/** Writes the firmware of ./manifest.json, with the hot functions as natives. */
-export function writeFirmware(folder: string): Promise<TranslatedProgram> {
-	const [firmware, library] = ["manifest.json", "manifest-library.json"].map((name) =>
-		JSON.parse(readFileSync(join(ROOT, name), "utf8")),
-	);
-	const hot = hotFunctions();
-	const manifest = {
-		build: { ...library.build, ...firmware.build },
-		include: firmware.include.filter((path: string) => path.startsWith("$(MODDABLE)")),
-		creation: { ...firmware.creation, ...TRANSLATED_STACKS, main: "main" },
-		config: firmware.config,
-		defines: firmware.defines,
-		platforms: { ...library.platforms, esp32: { ...library.platforms.esp32, modules: {} } },
-		modules: { "platform/moddable/*": "./platform/moddable/*" },
-	};
-	return writeApplication(folder, { entry: "firmware/main.ts", chooses: (title) => hot.has(title), manifest });
+/** As `writeTranslated`, for Balsa's own firmware. @param name of its manifest */
+export function writeFirmware(folder: string, name = "manifest.json"): Promise<Natives> {
+	const { main } = JSON.parse(readFileSync(join(ROOT, name), "utf8")).creation;
+	return writeTranslated(folder, join(ROOT, name), { [main]: join(ROOT, `${main}.ts`) });
 }

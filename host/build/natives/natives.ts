@@ -1,103 +1,166 @@
 /**
- * Turns functions of a bundle into natives, for an engine that we cannot change: that of the Moddable SDK. Decision 33
- * explains it.
+ * Turns functions of a bundle into natives with compact code, for an engine that we cannot change: that of the Moddable
+ * SDK. Decision 33 explains it.
  *
- * The bundle stays as it is, and gets some last lines that put the natives in the places of the functions. So its top level
- * runs the JavaScript, as it must in the SDK's linker, which has no natives.
+ * The bundle stays as it is, and the natives replace its functions only at the end. So its top level runs the JavaScript,
+ * as it must in the SDK's linker, which has no natives.
  */
+import type { Node } from "@babel/types";
 import type { Bundle } from "../toolchain/bundle";
-import { compileBytecode, inFolder } from "../toolchain/bytecode";
-import { Untranslatable } from "../translator/frame";
-import type { Settings } from "../translator/function";
-import type { BytecodeFunction, Instruction } from "../translator/listing";
-import type { TranslationOptions } from "../translator/program";
-import { type TranslatedProgram, Units } from "../translator/units";
-import { continuationOf } from "./continuation";
-import { type Declaration, findDeclarations } from "./declarations";
-import { INTEGERS_FIRST } from "./integers";
+import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body";
+import type { Class } from "./classes";
+import { type Declaration, type Declarations, findDeclarations } from "./declarations";
+import { OPERATORS } from "./operators";
+import { translateFunction } from "./statements";
 
-export interface Natives extends TranslatedProgram {
-	/** The bundle with its new last lines. */
-	readonly javascript: string;
+export interface Natives {
+	/** Of the natives, for the top level of the bundle. */
+	readonly declarations: string;
+	/** Statements in the scope of the bundle, which put the natives in the places of the functions. */
+	readonly install: string;
+	/** A file with the code, and a function for each native. */
+	readonly c: string;
+	/** Titles of the translated functions. */
+	readonly translated: readonly string[];
+	/** The chosen functions that stay with the engine's interpreter, each with the reason. */
+	readonly refused: readonly string[];
 }
 
-/** The place of the first constant in the array `translation` (platform/moddable/translated/code.h). */
-const FIRST_CONSTANT = 2;
 /** The SDK writes this file. It defines `xsID_NAME` for each name that the program has. */
 export const IDENTIFIERS_HEADER = '#include "mc.xs.h"';
 
-const readsVariable = ({ name }: Instruction): boolean => name === "get_variable" || name === "get_this_variable";
+const placeOf = ({ name, node, owner }: Declaration): string =>
+	node.type === "ClassMethod" ? `${owner} ${node.kind} ${name}` : name;
 
-/** Compiles the functions outside their module, so that the bytecode has the name of each variable that they capture. */
-async function compileAlone(bundle: Bundle, chosen: readonly Declaration[], compiler: string) {
-	const lines = chosen.flatMap(({ line, text }) => text.split("\n").map((_, i) => line + i));
-	const code = chosen.map(({ text }, i) => `export function $${i}${text}`).join("\n");
-	const origin = (line: number) => bundle.origin(lines[line - 1] ?? 1);
-	const { functions, originOf } = (await inFolder((folder) => compileBytecode(compiler, { code, origin }, [], folder)))
-		.program;
-	const byName = new Map(functions.map((source) => [source.title.split(" ")[1], source]));
-	const sources = chosen.map(({ title }, i) => ({ ...(byName.get(`$${i}`) as BytecodeFunction), title }));
-	return { sources, originOf };
+/** The constants are read at the top level, where a class has its outer name. @throws Untranslatable */
+function codeOf({ innerName, node, owner = "" }: Declaration, program: Program): Part[] {
+	const outer = (name: string) => (name === innerName ? owner : name);
+	return translateFunction(node, {
+		classes: program.classes,
+		constant: (expression) => program.constant(outer(expression)),
+		kindOf: (name) => program.kindOf(outer(name)),
+		listOf: (...words) => program.listOf(...words),
+	});
 }
 
-function idOf(instruction: Instruction, constants: readonly string[]): string {
-	const { identifier = "" } = instruction;
-	if (readsVariable(instruction))
-		return constants.includes(identifier) ? String(FIRST_CONSTANT + constants.indexOf(identifier)) : "ROW";
-	if (instruction.name.endsWith("_property") && /\W/.test(identifier))
-		throw new Untranslatable(`C cannot have the name ${identifier}`);
-	return `xsID_${identifier}`;
+class Linker implements Program {
+	/** By expression: its place. */
+	readonly constants = new Map(Object.values(OPERATORS).map((text, place) => [`(a, b, c) => ${text}`, place]));
+	readonly classes: readonly Class[];
+	private readonly declarations: Declarations;
+	private readonly chosen: ReadonlyMap<Node, Declaration>;
+	private readonly functions: ReadonlySet<string>;
+	/** By the place of their first method, and by their own: lists of classes. */
+	private readonly lists = new Map<string, Map<string, Part[]>>();
+	private readonly isFrozen: boolean;
+
+	/** @param isFrozen false if a method may be replaced while the program runs */
+	constructor(declarations: Declarations, chosen: readonly Declaration[], isFrozen: boolean) {
+		this.declarations = declarations;
+		this.classes = declarations.classes;
+		this.chosen = new Map(chosen.map((each) => [each.node, each]));
+		this.functions = new Set(chosen.map(placeOf));
+		this.isFrozen = isFrozen;
+		// Each call of a method reads a prototype, so these stand together.
+		if (isFrozen) for (const { name } of this.classes) this.constant(`${name}.prototype`);
+	}
+
+	constant(expression: string): number {
+		if (!this.constants.has(expression)) this.constants.set(expression, this.constants.size);
+		return this.constants.get(expression) as number;
+	}
+
+	kindOf(name: string): ReturnType<Program["kindOf"]> {
+		if (this.functions.has(name)) return "code";
+		if (this.declarations.natives.has(name)) return "native";
+		return this.declarations.constants.has(name) ? "constant" : "variable";
+	}
+
+	listOf(kind: string, name: string, classes: readonly Class[]): string | undefined {
+		const rows = classes.flatMap((each) => {
+			const method = each.methods.get(name);
+			const declaration = this.isFrozen && method?.kind === kind ? this.chosen.get(method) : undefined;
+			return declaration ? [{ prototype: this.constant(`${each.name}.prototype`), place: placeOf(declaration) }] : [];
+		});
+		if (rows.length === 0) return undefined;
+		const parts = [rows.length, ...rows.flatMap(({ place, prototype }) => [...bytesOf(prototype, 2), { place }])];
+		const key = JSON.stringify(parts);
+		this.lists.set(rows[0].place, (this.lists.get(rows[0].place) ?? new Map()).set(key, parts));
+		return key;
+	}
+
+	/** @returns each function and list by its place. A list stands before its first method, in the same line of the cache */
+	blocks(): [string, Part[]][] {
+		const codes = Array.from(this.chosen, ([, each]): [string, Part[]] => [placeOf(each), codeOf(each, this)]);
+		return codes.flatMap((code) => [...(this.lists.get(code[0]) ?? []), code]);
+	}
 }
 
-/** @param compiler the path of the bytecode compiler */
-export async function translateToNatives(
-	bundle: Bundle,
-	options: TranslationOptions,
-	compiler: string,
-): Promise<Natives> {
-	const { constants, functions } = findDeclarations(bundle);
-	const chosen = functions.filter(({ title }) => options.chooses(title));
-	const { originOf, sources } = await compileAlone(bundle, chosen, compiler);
-	const getters = new Set(chosen.flatMap(({ getterOf }) => getterOf ?? []));
-	const units = new Units();
-	const [natives, replacements, bindings, entries, rows]: string[][] = [[], [], [], [], []];
-	for (const [i, source] of sources.entries()) {
-		const read = [...source.instructions.values()].filter(readsVariable).map(({ identifier = "" }) => identifier);
-		const names = [...new Set(read)].filter((name) => constants.has(name));
-		const settings: Settings = {
-			...options,
-			getters,
-			guarded: INTEGERS_FIRST,
-			originOf,
-			idOf: (at) => idOf(at, names),
-		};
+/** @returns the table of the code, and a function of C for each native */
+function linesOfC(blocks: readonly [string, Part[]][], chosen: readonly Declaration[]): string[] {
+	const offsets = new Map<string, number>();
+	// No function has the offset 0.
+	let size = 1;
+	for (const [place, parts] of blocks) {
+		offsets.set(place, size);
+		size += sizeOf(parts);
+	}
+	const textOf = (part: Part) => {
+		if (typeof part !== "object") return typeof part === "number" ? part & 0xff : part;
+		return "name" in part ? `NAME(xsID_${part.name})` : bytesOf(offsets.get(part.place) as number, 3);
+	};
+	return [
+		...['#include "code.h"', IDENTIFIERS_HEADER, "const txID compactConstantsId = xsID_constants;"],
+		...Object.keys(OPERATORS).map((name, place) => `_Static_assert(OP_${name} == ${place}, "the order of operators");`),
+		...["const txU1 compactCode[] = { 0,", ...blocks.map(([, parts]) => `${parts.map(textOf)},`), "};"],
+		...chosen.map(
+			(each, row) => `void xs_compact${row}(txMachine* the) { compactEnter(the, ${offsets.get(placeOf(each))}); }`,
+		),
+	];
+}
+
+/** @returns the statement that puts a native in a function's place */
+function replacement({ name, node, owner }: Declaration, native: string): string {
+	if (node.type !== "ClassMethod") return `${name} = ${native};`;
+	return `Object.defineProperty(${owner}.prototype, "${name}", { ${node.kind === "get" ? "get" : "value"}: ${native} });`;
+}
+
+/** A stack trace shows this name. */
+const nativeName = ({ name }: Declaration, row: number): string => `${name}$${row}`;
+
+/** XS makes a native a primitive, which can have no property. */
+function installLines(chosen: readonly Declaration[], constants: readonly string[]): string[] {
+	const natives = chosen.map((each, row) => replacement(each, `$native(${nativeName(each, row)})`));
+	// A constant may be a replaced function, so the constants come last.
+	return [
+		"{ const $constants = [], $native = (native) => Object.assign(Object(native), { constants: $constants });",
+		...natives,
+		`for (const $constant of [${constants.join(",\n")}]) $constants.push($constant);`,
+		"Object.freeze($constants); }",
+	];
+}
+
+/**
+ * @param chooses says by its title, "FILE NAME", whether a function is translated
+ * @param isPreloaded true if the classes are frozen after the top level has run
+ */
+export function translateToNatives(bundle: Bundle, chooses: (title: string) => boolean, isPreloaded: boolean): Natives {
+	const declarations = findDeclarations(bundle);
+	const refused: string[] = [];
+	// A call needs to know whether its function is translated, so a trial comes first.
+	const trial = new Linker(declarations, [], false);
+	const chosen = declarations.functions.filter((each) => {
 		try {
-			const translation = units.translate(source, settings);
-			const continuation = continuationOf(source, translation);
-			const row = rows.length;
-			units.add(source.title, translation);
-			// XS keeps a native as a primitive, which can have no property.
-			natives.push(`function $native${row}() @ "xs_translated${row}"; $native${row} = Object($native${row});`);
-			entries.push(`void xs_translated${row}(txMachine* the) { translatedEnter(the); }`);
-			replacements.push(chosen[i].replace(`$native${row}`));
-			bindings.push(`$native${row}.translation = Object.freeze([${[row, continuation, ...names]}]);`);
-			rows.push(`{ ${translation.name}, ${translation.parameters}, ${translation.slots} },`);
+			return chooses(each.title) && codeOf(each, trial).length > 0;
 		} catch (error) {
 			if (!(error instanceof Untranslatable)) throw error;
-			units.refused.push(`${source.title}: ${error.message}`);
+			refused.push(`${each.title}: ${error.message}`);
+			return false;
 		}
-	}
-	// A constant may be a replaced function, so the bindings come last.
-	const last = ["const $call = Object(Function.prototype.call);", ...natives, ...replacements, ...bindings];
-	const tables = [
-		...entries,
-		"const txID translationId = xsID_translation;",
-		"const Translation translations[] = {",
-		...rows,
-		"{ 0 } };",
-	];
-	return {
-		...units.finish(`#include "code.h"\n${IDENTIFIERS_HEADER}`, tables),
-		javascript: `${bundle.code}\n${last.join("\n")}\n`,
-	};
+	});
+	const linker = new Linker(declarations, chosen, isPreloaded);
+	const c = `${linesOfC(linker.blocks(), chosen).join("\n")}\n`;
+	const install = installLines(chosen, [...linker.constants.keys()]).join("\n");
+	const natives = chosen.map((each, row) => `function ${nativeName(each, row)}() @ "xs_compact${row}";`);
+	return { declarations: natives.join("\n"), install, c, translated: chosen.map(({ title }) => title), refused };
 }

@@ -47,7 +47,7 @@ export const NATIVE_MODULES: readonly NativeModule[] = [
 	},
 ];
 
-function nativeModules(modules: readonly NativeModule[], used: Set<string>): Plugin {
+export function nativeModules(modules: readonly NativeModule[], used = new Set<string>()): Plugin {
 	return {
 		name: "native-modules",
 		setup(builder) {

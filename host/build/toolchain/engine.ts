@@ -40,14 +40,13 @@ const LWIP_FILES = [
 	.join(" ")
 	.split(" ");
 
-const MBEDTLS_FILES = "aes ccm cipher cipher_wrap constant_time hkdf md platform platform_util sha256".split(" ");
+export const MBEDTLS_FILES = "aes ccm cipher cipher_wrap constant_time hkdf md platform platform_util sha256".split(
+	" ",
+);
 
 const PROCESSOR = ["-mcpu=cortex-m7", "-mthumb", "-mfpu=fpv5-d16", "-mfloat-abi=hard"];
 const SECTIONS = ["-fno-common", "-ffunction-sections", "-fdata-sections"];
-const PLATFORM = [
-	...["-DINCLUDE_XSPLATFORM", '-DXSPLATFORM="platform.h"', "-DmxCESU8=1"],
-	...[`-I${join(QEMU, "engine")}`, `-I${join(QEMU, "engine/inline")}`],
-];
+const PLATFORM = [...["-DINCLUDE_XSPLATFORM", '-DXSPLATFORM="platform.h"', "-DmxCESU8=1"], `-I${join(QEMU, "engine")}`];
 const XS_HEADERS = ["includes", "platforms", "sources"].flatMap((folder) => ["-isystem", join(XS, folder)]);
 const LWIP_HEADERS = [`-I${join(QEMU, "board/lwip")}`, "-isystem", join(LWIP, "src/include")];
 const MBEDTLS_HEADERS = [
@@ -56,8 +55,6 @@ const MBEDTLS_HEADERS = [
 ];
 /** The bounds checks stay on: without them, a stack overflow in JavaScript overwrites memory. */
 const ENGINE_DEFINES = ["-DmxRun=1", "-DmxBoundsCheck=1", "-DmxHostFunctionPrimitive=1", "-DmxUseDefaultCStackLimit=0"];
-/** A native module counts a call's arguments once, so the engine need not count them at each access. */
-const COUNTED_ARGUMENTS = ["-UmxBoundsCheck", "-DmxBoundsCheck=0"];
 const STRICT = ["-std=gnu11", "-Wall", "-Wextra", "-Werror"];
 
 export type Report = (line: string) => void;
@@ -94,9 +91,10 @@ const cryptoSources = (natives: readonly string[], flags: readonly string[]): So
 
 /**
  * A file of platform/qemu/engine/interpreter: our interpreter; the same with samples of the line that runs, which the
- * image prints at its exit (profile.ts); or the engine's own, as an ESP32 has it.
+ * image prints at its exit (profile.ts); or the engine's own, as an ESP32 has it. "sdk-run" is that too, but the engine
+ * and the natives are compiled as the SDK does it.
  */
-export type Interpreter = "interpreter" | "profiled-run" | "plain-run";
+export type Interpreter = "interpreter" | "profiled-run" | "plain-run" | "sdk-run";
 
 export interface BoardOptions {
 	/** Modules and built-ins go to a read-only heap in flash. */
@@ -111,7 +109,9 @@ const engineSources = (flags: readonly string[], interpreter: Interpreter, memor
 		flags,
 	),
 	...vendorSources(
-		[...Object.keys(ENGINE_WRAPPERS), `interpreter/${interpreter}`].map((name) => join(QEMU, "engine", `${name}.c`)),
+		[...Object.keys(ENGINE_WRAPPERS), `interpreter/${interpreter.replace("sdk", "plain")}`].map((name) =>
+			join(QEMU, "engine", `${name}.c`),
+		),
 		[...flags, `-DBALSA_FOUND_ROWS=${memory.foundRows ?? FOUND_ROWS}`, `-I${dirname(interpreterSource())}`],
 		[
 			...[QEMU, NATIVE, join(QEMU, "engine/interpreter/interpreter.c"), interpreterSource()],
@@ -122,9 +122,12 @@ const engineSources = (flags: readonly string[], interpreter: Interpreter, memor
 
 const engineOwn = ENGINE_OWN.map((name) => join(QEMU, "engine", `${name}.c`));
 
-export const boardFlags = (): string[] => [
+/** The options of the SDK's make.esp32.mk that shape the code. */
+const LIKE_SDK = ["-Os", "-fno-inline-functions", "-fno-jump-tables", "-falign-functions=4"];
+
+export const boardFlags = (interpreter?: Interpreter): string[] => [
 	...PROCESSOR,
-	"-O2",
+	...(interpreter === "sdk-run" ? LIKE_SDK : ["-O2"]),
 	...SECTIONS,
 	...PLATFORM,
 	...ENGINE_DEFINES,
@@ -150,9 +153,9 @@ export function boardObjects(
 		compiler: BOARD_COMPILER,
 		report,
 		sources: [
-			...engineSources(flags, interpreter, memory),
+			...engineSources(boardFlags(interpreter), interpreter, memory),
 			...ownSources(engineOwn, own),
-			...ownSources(natives, [...flags, ...COUNTED_ARGUMENTS, ...MBEDTLS_HEADERS]),
+			...ownSources(natives, [...boardFlags(interpreter), ...MBEDTLS_HEADERS]),
 			...cryptoSources(natives, flags),
 			...ownSources(
 				BOARD_OWN.map((name) => join(QEMU, "board", `${name}.c`)),
@@ -186,7 +189,7 @@ export function hostObjects(options: HostOptions, natives: readonly string[], re
 		sources: [
 			...engineSources(flags, "interpreter", options.memory),
 			...ownSources(engineOwn, own),
-			...ownSources(natives, [...own, ...COUNTED_ARGUMENTS, ...MBEDTLS_HEADERS]),
+			...ownSources(natives, [...own, ...MBEDTLS_HEADERS]),
 			...cryptoSources(natives, flags),
 			...ownSources([join(QEMU, "host/main.c"), join(QEMU, "host/drivers.c")], own),
 		],

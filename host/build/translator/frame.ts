@@ -16,7 +16,7 @@ export class Untranslatable extends Error {}
 
 export const THIS = 4;
 
-/** What a slot holds at a safe point. Both runtimes read these letters. */
+/** What a slot holds at a safe point. The runtime reads these letters. */
 export const MARKS = Object.freeze({
 	variable: "v",
 	constant: "c",

@@ -5,7 +5,7 @@
  */
 import { truthOf } from "./conversions";
 import { Frame, type Output, type SafePoint, THIS, Untranslatable } from "./frame";
-import { type Rows, UNGUARDED } from "./instructions";
+import { GUARDED, UNGUARDED } from "./instructions";
 import type { BytecodeFunction, Instruction, Program } from "./listing";
 import { constant, type Operand } from "./operands";
 
@@ -20,10 +20,6 @@ export interface Settings {
 	readonly originOf: Program["originOf"];
 	/** Names of the properties besides `length` whose getter is called. Any other accessor makes the code exit. */
 	readonly getters: ReadonlySet<string>;
-	/** The rows of the instructions that may exit. */
-	readonly guarded: Rows;
-	/** @returns the C expression for an instruction's identifier */
-	idOf(instruction: Instruction): string;
 	/** Tells the profiler which instruction runs. */
 	readonly isProfiled?: boolean;
 	/** Lets the code exit at random before any instruction, which tests the safe points. */
@@ -34,11 +30,7 @@ export interface Translation {
 	/** Of the C function. */
 	readonly name: string;
 	readonly parameters: number;
-	/** Slots below its own that the frame uses. */
-	readonly slots: number;
 	readonly text: string;
-	/** Offsets of the instructions at which the interpreter may have to go on. */
-	readonly exits: readonly number[];
 	/** The safe points that the text refers to, in the order of their numbers. */
 	readonly points: readonly SafePoint[];
 }
@@ -96,7 +88,7 @@ class Pass implements Output {
 			this.constants = 0;
 			if (frame === undefined) continue;
 			this.noteLine(offset);
-			if (frame.isFlushed || name in this.settings.guarded) frame.point ??= frame.pointAt(offset);
+			if (frame.isFlushed || name in GUARDED) frame.point ??= frame.pointAt(offset);
 			if (this.settings.exitsAtRandom && frame.point !== undefined) frame.guard("!translatedExitsNow()");
 			if (!this.translate(frame, instruction)) frame = undefined;
 		}
@@ -113,11 +105,11 @@ class Pass implements Output {
 	/** @returns true if the next instruction may follow */
 	private translate(frame: Frame, instruction: Instruction): boolean {
 		const { name, operand } = instruction;
-		const { getters, guarded, idOf } = this.settings;
-		const row = UNGUARDED[name] ?? guarded[name];
+		const { getters } = this.settings;
+		const row = UNGUARDED[name] ?? GUARDED[name];
 		if (row !== undefined) {
 			const recordOf = (point: SafePoint) => `POINT(${this.numberOf(point)})`;
-			row({ frame, instruction, getters, id: idOf(instruction), recordOf });
+			row({ frame, instruction, getters, id: operand, recordOf });
 			return true;
 		}
 		if (/^branch_(if|else|chain|coalesce)$/.test(name)) {
@@ -226,6 +218,5 @@ export function translateFunction(
 		"}",
 	];
 	// A directive numbers the lines behind it, so the C for one line of TypeScript must be one line.
-	const offsets = [...exits].map((number) => points[number].offset);
-	return { name, parameters, slots: deepest, points, exits: offsets, text: `${text.join(" ")}\n` };
+	return { name, parameters, points, text: `${text.join(" ")}\n` };
 }

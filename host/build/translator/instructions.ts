@@ -7,22 +7,22 @@ import { type Frame, MARKS, type SafePoint, THIS, Untranslatable } from "./frame
 import type { Instruction } from "./listing";
 import { constant, doubleLiteral, isNumber, type Operand } from "./operands";
 
-export interface Context {
+interface Context {
 	readonly frame: Frame;
 	readonly instruction: Instruction;
 	readonly getters: ReadonlySet<string>;
-	/** The C expression for the instruction's identifier. */
-	readonly id: string;
+	/** The engine's number for the instruction's identifier. */
+	readonly id: number;
 	/** @returns a C pointer to the record of a safe point */
 	recordOf(point: SafePoint): string;
 }
 
-export type Row = (context: Context) => void;
-export type Rows = { readonly [name: string]: Row };
+type Row = (context: Context) => void;
+type Rows = { readonly [name: string]: Row };
 
 /** `this`, the function, and the four slots that `call` reserves. */
 const CALL_SLOTS = 6;
-export const inSlot = (position: number): Operand => ({ place: "stack", position });
+const inSlot = (position: number): Operand => ({ place: "stack", position });
 
 function declare(frame: Frame, mark: string): void {
 	if (frame.locals.push(mark) > frame.reserved) throw new Untranslatable("a local has no reserved slot");

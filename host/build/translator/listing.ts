@@ -10,8 +10,6 @@ export interface Instruction {
 	/** A number, the index of a variable, the number of an identifier, or the offset to which a branch leads. */
 	readonly operand: number;
 	readonly identifier?: string;
-	/** The value of a string literal. */
-	readonly text?: string;
 }
 
 /** A place in the TypeScript source: a path from the repository's root, and a line from 1. */
@@ -50,14 +48,6 @@ function operandOf(name: string, bytes: Buffer): number {
 	return SIGNED.test(name) ? bytes.readIntLE(1, width) : bytes.readUIntLE(1, width);
 }
 
-/** XS writes each code unit of UTF-16 as UTF-8 would write a character (CESU-8), and U+0000 in two bytes. */
-function textOf(bytes: Buffer): string {
-	return bytes.toString("latin1").replace(/[\xc0-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}/g, (unit) => {
-		const [first, ...rest] = Buffer.from(unit, "latin1");
-		return String.fromCharCode(rest.reduce((code, byte) => (code << 6) | (byte & 0x3f), first & 0x1f));
-	});
-}
-
 function parse(row: string): Instruction {
 	const [place, fullName, hexadecimal, identifier] = row.split(" ");
 	const [offset, bytes] = [Number(place), Buffer.from(hexadecimal, "hex")];
@@ -65,10 +55,7 @@ function parse(row: string): Instruction {
 	const name = /^run(_tail)?$/.test(fullName) ? "run_spread" : fullName.replace(/_[124]$/, "");
 	const next = offset + bytes.length;
 	const operand = operandOf(name, bytes) + (name.startsWith("branch") ? next : 0);
-	if (name !== "string_archive") return { offset, next, name, operand, identifier };
-	// A string has its length in front, and a zero at its end.
-	const lengthBytes = fullName === name ? 1 : Number(fullName.at(-1));
-	return { offset, next, name, operand, text: textOf(bytes.subarray(1 + lengthBytes, -1)) };
+	return { offset, next, name, operand, identifier };
 }
 
 /** @param index of the instruction behind a function's code @returns the property that the function becomes, if any */

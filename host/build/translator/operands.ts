@@ -1,4 +1,4 @@
-/** What the translator knows about a value, and how C reads and stores it (platform/native/translated/values.h). */
+/** What the translator knows about a value, and how C reads and stores it (platform/qemu/translated/values.h). */
 
 /**
  * The engine keeps a number as an `integer` of 32 bits or as a `double`, and `number` is either. An `index` is the key

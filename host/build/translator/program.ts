@@ -1,11 +1,10 @@
 /** Makes the C files for the chosen functions of a program, for the emulated board's engine. Decision 33 explains it. */
 import { Untranslatable } from "./frame";
 import type { Settings } from "./function";
-import { GUARDED } from "./instructions";
 import type { Program } from "./listing";
 import { type TranslatedProgram, Units } from "./units";
 
-export interface TranslationOptions extends Pick<Settings, "isProfiled" | "exitsAtRandom"> {
+interface TranslationOptions extends Pick<Settings, "isProfiled" | "exitsAtRandom"> {
 	/** Says by its title, "FILE NAME", whether a function is translated. */
 	readonly chooses: (title: string) => boolean;
 }
@@ -17,8 +16,6 @@ export function translateProgram(program: Program, options: TranslationOptions):
 	const settings: Settings = {
 		...options,
 		getters: new Set(chosen.flatMap(({ getterOf }) => getterOf ?? [])),
-		guarded: GUARDED,
-		idOf: ({ operand }) => String(operand),
 		originOf: program.originOf,
 	};
 	for (const source of chosen) {
@@ -31,7 +28,7 @@ export function translateProgram(program: Program, options: TranslationOptions):
 			units.refused.push(`${source.title}: ${error.message}`);
 		}
 	}
-	return units.finish('#include "code.h"', [
+	return units.finish([
 		`const unsigned translationCount = ${rows.length}, safePointCount = ${units.points.length};`,
 		...["const Translation translations[] = {", "NO_TRANSLATION,", ...rows, "};"],
 	]);

@@ -1,4 +1,4 @@
-/** Collects translated functions in C files, with the tables of both runtimes. */
+/** Collects translated functions in C files, with their tables. */
 import type { SafePoint } from "./frame";
 import { type Settings, type Translation, translateFunction } from "./function";
 import type { BytecodeFunction } from "./listing";
@@ -44,13 +44,14 @@ export class Units {
 		this.points.push(...points.map(pointRow));
 	}
 
-	/**
-	 * @param head the first lines of each file
-	 * @param tables the lines that only one runtime needs
-	 */
-	finish(head: string, tables: readonly string[]): TranslatedProgram {
+	/** @param tables more lines for the first file */
+	finish(tables: readonly string[]): TranslatedProgram {
 		const { declarations, points, refused, texts, translated } = this;
 		const first = [...declarations, ...tables, "const SafePoint safePoints[] = {", ...points, "{ 0 } };", ""];
-		return { units: [first.join("\n"), ...texts].map((text) => `${QUIET}${head}\n${text}`), translated, refused };
+		return {
+			units: [first.join("\n"), ...texts].map((text) => `${QUIET}#include "code.h"\n${text}`),
+			translated,
+			refused,
+		};
 	}
 }

@@ -4,9 +4,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
+import { configure } from "../../build/moddable/build";
 import { buildImage, type Image } from "../../build/moddable/firmware";
+import { importedModules } from "../../build/moddable/imports";
 import { mcconfigLine, writeSettings } from "../../build/moddable/sdkconfig";
-import { addTarget, valuesArgument } from "../../build/moddable/target-command";
+import { addTarget, interpreterOption, valuesArgument } from "../../build/moddable/target-command";
 import { buildTools, flashTools } from "../../build/moddable/tools";
 import { refused } from "../../terminal/exit";
 import { example, quoted } from "../../terminal/help";
@@ -19,6 +21,7 @@ const NOTE = join(FOLDER, "image.json");
 
 interface BuildOptions {
 	flash?: string;
+	interpreter?: boolean;
 	print?: boolean;
 }
 
@@ -38,6 +41,19 @@ function includedBy(path: string, seen = new Set<string>()): string[] {
 	return [basename(path), ...own.flatMap((each) => includedBy(resolve(dirname(path), each), seen))];
 }
 
+/** @param makefile of the project's manifest @returns the manifest to build, in which Balsa is translated if it can be */
+async function translated(manifest: string, makefile: string, work: string, output: Output): Promise<string> {
+	const modules = importedModules(readFileSync(makefile, "utf8"));
+	if (typeof modules === "string") {
+		output.error(`Balsa's functions are not translated, so the image is slower: ${modules}`);
+		return manifest;
+	}
+	// No other command needs the bundler.
+	const { writeTranslated } = await import("../../build/moddable/translated");
+	await writeTranslated(join(work, "translated"), manifest, modules);
+	return join(work, "translated/manifest.json");
+}
+
 async function build(target: string, values: string[], options: BuildOptions, output: Output): Promise<void> {
 	const manifest = resolve("manifest.json");
 	if (/\s/.test(manifest))
@@ -47,7 +63,11 @@ async function build(target: string, values: string[], options: BuildOptions, ou
 	const { environment, sdk } = buildTools(process.cwd());
 	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));
 	try {
-		const order = { ...options, profile, target, values, environment, manifest: () => manifest } as const;
+		const chosen = (work: string) =>
+			options.interpreter
+				? manifest
+				: translated(manifest, configure(sdk, scratch, manifest, "project", target).makefile, work, output);
+		const order = { ...options, profile, target, values, environment, manifest: chosen } as const;
 		if (options.print) {
 			const settings = writeSettings(sdk, scratch, target, order, resolve("build/sdkconfig"));
 			return output.out(`${[mcconfigLine(settings, target, "manifest.json"), ...values.map(quoted)].join(" ")}\n`);
@@ -89,7 +109,8 @@ export function addEsp32Commands(balsa: Command, output: Output): void {
 		.addHelpText("after", example("esp32 build esp32/esp32c6", "esp32 flash /dev/ttyUSB*"));
 	addTarget(esp32.command("build"))
 		.addArgument(valuesArgument())
-		.option("--print", "build nothing, and print the command `mcconfig` with the settings of this target")
+		.addOption(interpreterOption())
+		.option("--print", "build nothing, and print the plain command `mcconfig` with the settings of this target")
 		.description(`Build manifest.json with the Moddable SDK and ESP-IDF into ${FOLDER}, and check the image.`)
 		.addHelpText("after", example("esp32 build esp32/esp32c6", "esp32 build esp32/esp32c6 ledPin=2 --flash 8"))
 		.action((target: string, values: string[], options: BuildOptions) => build(target, values, options, output));

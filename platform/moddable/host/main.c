@@ -1,4 +1,5 @@
 /* Runs an application of the SDK on this machine, for checks: it calls the default export of the module `main`. */
+#include "xsAll.h"
 #include "xsmc.h"
 
 #include "mc.xs.h"
@@ -9,17 +10,28 @@
 void fxAbort(xsMachine* the, int status)
 {
 	(void)the;
+	/* Otherwise the message may land within a line. */
+	fflush(stdout);
 	fprintf(stderr, "the engine ended with the status %d\n", status);
 	exit(1);
 }
 
 static void print(xsMachine* the) { puts(xsmcToString(xsArg(0))); }
 
+/* Returns the slots or the bytes of chunks in use. It ends all collections, so these counts only grow. */
+static void used(xsMachine* the)
+{
+	xsEnableGarbageCollection(0);
+	xsmcSetNumber(xsResult, xsmcToBoolean(xsArg(0)) ? the->currentChunksSize : the->currentHeapCount);
+}
+
 static void callMain(xsMachine* the)
 {
 	xsmcVars(1);
 	xsVar(0) = xsNewHostFunction(print, 1);
 	xsmcSet(xsGlobal, xsID_print, xsVar(0));
+	xsVar(0) = xsNewHostFunction(used, 1);
+	xsmcSet(xsGlobal, xsID("used"), xsVar(0));
 	xsVar(0) = xsAwaitImport("main", XS_IMPORT_DEFAULT);
 	xsCallFunction0(xsVar(0), xsUndefined);
 }

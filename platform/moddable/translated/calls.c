@@ -1,109 +1,73 @@
-/*
- * Calls into translated natives and out of them. The collector may run during any call and cannot be told to wait. So a
- * caller first gives a value to each of its slots that translated code leaves unwritten.
- */
+/* Calls from translated code into the engine. */
 #include "code.h"
 
-txMachine* engineMachine;
+/* More than the head of a frame has in either version of the engine. */
+enum { HEAD_SLOTS = 8 };
 
-/* Beyond its own slots, a frame needs the head of a callee's. */
-enum { HEAD_SLOTS = THIS - FIRST_ARGUMENT };
-
-/* Returns the function's array `translation`, or NULL if it is no translated native. */
-static txSlot* translationOf(const txSlot* function)
+ALWAYS_INLINE void push(txMachine* the, const txSlot* value)
 {
-	const txSlot* slot = function->kind == XS_REFERENCE_KIND ? function->value.reference->next : C_NULL;
-	if (!slot || (slot->kind != XS_CALLBACK_KIND && slot->kind != XS_CALLBACK_X_KIND)) return C_NULL;
-	/* The second slot is the function's home. */
-	for (slot = slot->next->next; slot; slot = slot->next)
-		if (slot->ID == translationId) return slot->value.reference;
-	return C_NULL;
+	txSlot* slot = --the->stack;
+	mxInitSlotKind(slot, value->kind);
+	slot->value = value->value;
 }
 
-ALWAYS_INLINE const txSlot* itemOf(const txSlot* translation, int place)
+void compactPush(txMachine* the, const txSlot* value) { push(the, value); }
+
+/* Without a receiver, it begins a `new`. */
+void compactBeginCall(txMachine* the, const txSlot* function, const txSlot* receiver, int count)
 {
-	return translation->next->value.array.address + place;
+	if (the->stack - the->stackBottom < HEAD_SLOTS + count) fxOverflow(the, -HEAD_SLOTS - count, C_NULL, 0);
+	if (receiver) push(the, receiver);
+	push(the, function);
+	if (receiver) fxCall(the);
+	else fxNew(the);
 }
 
-/* Ends the program by the engine's own error, unless the stack reaches down to a slot. */
-ALWAYS_INLINE void needStack(txMachine* the, const txSlot* frame, int slots)
+void compactEndCall(txMachine* the, int count, txSlot* result)
 {
-	if (frame - the->stackBottom < slots) fxOverflow(the, (txInteger)(the->stackBottom - the->stack) - 1, C_NULL, 0);
+	fxRunCount(the, count);
+	setValue(result, the->stack++);
 }
 
-/* Missing arguments are undefined. The function cannot see surplus ones, so its locals take their slots. */
-static TranslatedOutcome run(txSlot* frame, txSlot* translation, int argumentCount)
+static txCallback callbackOf(const txSlot* function)
 {
-	const Translation* row = &translations[itemOf(translation, ROW)->value.integer];
-	needStack(engineMachine, frame, row->slots + HEAD_SLOTS);
-	setObject(frame + TRANSLATION, translation);
-	for (txSlot* slot = frame + TRANSLATION - 1; slot > frame + FIRST_ARGUMENT; slot--) setUndefined(slot);
-	for (int i = argumentCount; i < row->parameters; i++) setUndefined(frame + FIRST_ARGUMENT - i);
-	setUndefined(frame + FIRST_ARGUMENT - row->parameters);
-	return row->function(frame);
+	if (function->kind == XS_HOST_FUNCTION_KIND) return function->value.hostFunction.builder->callback;
+	const txSlot* code = function->kind == XS_REFERENCE_KIND ? function->value.reference->next : C_NULL;
+	return code && (code->kind == XS_CALLBACK_KIND || code->kind == XS_CALLBACK_X_KIND) ? code->value.callback.address : C_NULL;
 }
 
-void translatedEnter(txMachine* the)
+/* Makes the frame as XS_CODE_RUN of xsRun.c does. So the interpreter's code stays out of the cache. */
+void compactEndNativeCall(txMachine* the, const txSlot* function, int count, txSlot* result)
 {
-	txSlot* frame = the->stack - 1 - THIS;
-	txSlot* translation = translationOf(mxFunction);
-	int parameters = translations[itemOf(translation, ROW)->value.integer].parameters;
-	int count = mxArgc < parameters ? mxArgc : parameters;
-	engineMachine = the;
-	needStack(the, the->stack, HEAD_SLOTS + count);
-	setValue(frame + THIS, mxThis);
-	setValue(frame + FUNCTION, mxFunction);
-	for (int i = 0; i < count; i++) setValue(frame + FIRST_ARGUMENT - i, mxArgv(i));
-	run(frame, translation, count);
-	setValue(mxResult, frame + THIS);
+	txCallback callback = callbackOf(function);
+	if (!callback) return compactEndCall(the, count, result);
+	txSlot *frame = the->stack + count, *caller = the->frame, *scope = the->scope;
+#if XS_MAJOR_VERSION == 13
+	setInteger(frame++, count);
+#else
+	frame->ID = (txID)count;
+#endif
+	frame->next = caller;
+	frame->kind = XS_FRAME_KIND;
+	frame->flag = XS_C_FLAG;
+	frame->value.frame.code = C_NULL;
+	frame->value.frame.scope = scope;
+	the->frame = frame;
+	the->scope = --the->stack;
+	mxInitSlotKind(the->scope, XS_VAR_KIND);
+	the->scope->value.environment.variable.count = 0;
+	callback(the);
+	setValue(result, mxResult);
+	the->stack = mxThis + 1;
+	the->frame = caller;
+	the->scope = scope;
 }
 
-/* The engine's frame is not longer than a translated one, so each value moves up or stays. */
-static TranslatedOutcome callEngine(txSlot* frame, int argumentCount)
+void compactAsk(txMachine* the, int operator, const txSlot* a, const txSlot* b, const txSlot* c, txSlot* result)
 {
-	txMachine* the = engineMachine;
-	for (txSlot* slot = frame + THIS; slot >= frame + FUNCTION; slot--) mxInitSlotKind(slot, slot->kind);
-	the->stack = frame + FUNCTION;
-	fxCall(the);
-	for (const txSlot* argument = frame + FIRST_ARGUMENT; argument > frame + FIRST_ARGUMENT - argumentCount; argument--) {
-		txSlot* slot = --the->stack;
-		setValue(slot, argument);
-		mxInitSlotKind(slot, slot->kind);
-	}
-	fxRunCount(the, argumentCount);
-	return TRANSLATED_RETURNED;
-}
-
-/* The letters are MARKS of host/build/translator/frame.ts. */
-static void clearUnwritten(txSlot* firstLocal, const SafePoint* point)
-{
-	for (int i = 0; i < point->slots; i++)
-		if (point->layout[i] != 'v' && point->layout[i] != 'c') setUndefined(firstLocal - i);
-}
-
-TranslatedOutcome translatedCall(txSlot* frame, const SafePoint* call)
-{
-	txSlot* translation = translationOf(frame + FUNCTION);
-	clearUnwritten(frame + THIS + call->slots, call);
-	return translation ? run(frame, translation, call->argumentCount) : callEngine(frame, call->argumentCount);
-}
-
-TranslatedOutcome translatedGet(txSlot* frame, const SafePoint* call, const txSlot* property)
-{
-	return prepareGetter(frame + THIS, property) ? translatedCall(frame, call) : TRANSLATED_RETURNED;
-}
-
-/* The frame's slots are the continuation's arguments as they stand: parameters, the safe point, locals and operands. */
-TranslatedOutcome translatedExit(txSlot* frame, const SafePoint* point)
-{
-	txSlot* place = frame + FIRST_ARGUMENT - point->parameters;
-	clearUnwritten(place - 1, point);
-	for (int i = 0; i < point->slots; i++) {
-		txSlot* slot = place - 1 - i;
-		if (point->layout[i] == 'p') setValue(slot, frame + FIRST_ARGUMENT - i);
-		else if (slot->kind == XS_AT_KIND) setInteger(slot, (txInteger)slot->value.at.index);
-	}
-	setInteger(place, (txInteger)point->offset);
-	setValue(frame + FUNCTION, itemOf(globalOf(frame), CONTINUATION));
-	return callEngine(frame, point->parameters + 1 + point->slots);
+	compactBeginCall(the, constantAt((unsigned)operator), a, 3);
+	compactPush(the, a);
+	compactPush(the, b);
+	compactPush(the, c);
+	compactEndCall(the, 3, result);
 }

@@ -1,73 +1,93 @@
 /*
- * All that the translator's output refers to in an engine that we cannot change. There a translated function is a native.
- * Decision 33 has the design.
+ * The compact code that host/build/natives makes of a function, and the functions that run it. Decision 33 has the design.
  *
- * The native has a property `translation`, a frozen array that the build makes (host/build/natives): the
- * function's row, its continuation, and the constants of its module that it reads.
+ * A function's code begins with two bytes: the number of its parameters, and of its registers. A register is a slot on
+ * the engine's stack, so the collector sees it. An instruction is a byte, and these operands follow it:
+ *
+ *   to        a register                       key       the engine's number for a name, 2 bytes, and a
+ *                                                        guess of how many properties stand before it
+ *   a, b, c   a register, or a small constant  constant  a place in the array of constants, 2 bytes
+ *   label     a distance, 2 bytes              place     an offset in `compactCode`, 3 bytes
+ *   words     a count, and as many values
  */
 #ifndef BALSA_CODE_H
 #define BALSA_CODE_H
 
-#include "../../native/translated/runtime.h"
+#include "xsAll.h"
 
 #if !(XS_MAJOR_VERSION == 13 || XS_MAJOR_VERSION == 17)
-#error "Translated code reads the slots of XS 17. Use the SDK that docs/esp32.md names, or build ./manifest.json."
+#error "Translated code reads the slots of XS 17. Use the SDK that docs/esp32.md names, or build with --interpreter."
 #endif
 
-/* Positions in a translated frame. It lies among the variables of a native, so the engine's own layout does not matter. */
-enum { THIS = 4, FUNCTION = 3, TRANSLATION = 2, FIRST_ARGUMENT = -2 };
+#define ALWAYS_INLINE static inline __attribute__((always_inline))
 
-/* Places in the array `translation`. */
-enum { ROW = 0, CONTINUATION = 1 };
+/* Each has the operands to, a, b. The first constants are the same operators in JavaScript (operators.ts). */
+#define OPERATORS(X) \
+	X(ADD) X(SUBTRACT) X(MULTIPLY) X(DIVIDE) X(MODULO) X(AND) X(OR) X(XOR) X(LEFT) X(RIGHT) X(UNSIGNED_RIGHT) \
+	X(INCREMENT) X(DECREMENT) X(NUMERIC) X(PLUS) X(NEGATE) X(INVERT) X(MIN) X(MAX) X(FLOOR) X(QUOTIENT) X(IMUL) \
+	X(GET_AT) X(LESS) X(LESS_EQUAL) X(MORE) X(MORE_EQUAL) X(POWER) X(TYPEOF) X(INSTANCEOF) X(IN) X(LOOSELY_EQUAL) \
+	X(TO_STRING) X(THROW)
 
-typedef struct {
-	TranslatedFunction* function;
-	uint8_t parameters;
-	/* Slots below its own that the frame uses. */
-	uint8_t slots;
-} Translation;
+#define INSTRUCTIONS(X) \
+	OPERATORS(X) \
+	/* a, b, c */ X(SET_AT) \
+	/* a, b, label */ X(IF_LESS) X(IF_LESS_EQUAL) X(IF_MORE) X(IF_MORE_EQUAL) \
+	X(UNLESS_LESS) X(UNLESS_LESS_EQUAL) X(UNLESS_MORE) X(UNLESS_MORE_EQUAL) X(IF_EQUAL) X(UNLESS_EQUAL) \
+	/* a, label */ X(IF_TRUE) X(UNLESS_TRUE) X(IF_NULLISH) X(UNLESS_NULLISH) \
+	/* label */ X(JUMP) \
+	/* to, a */ X(MOVE) \
+	/* to, 2 or 4 bytes */ X(SHORT) X(INTEGER) \
+	/* to, constant */ X(CONSTANT) \
+	/* to, a, key */ X(GET) \
+	/* the value, a, key */ X(SET) \
+	/* to, a, key, the place of the classes that have it */ X(METHOD) X(GETTER) \
+	/* to, the function, `this`, words */ X(CALL) X(NEW) \
+	/* to, place, words */ X(CALL_CODE) \
+	/* to, constant, words */ X(CALL_NATIVE) \
+	/* a */ X(RETURN)
 
-extern const Translation translations[];
-/* The engine's number for the name `translation`. */
-extern const txID translationId;
+#define ENUMERATED(NAME) OP_##NAME,
+enum { INSTRUCTIONS(ENUMERATED) };
 
-#define ENTER(DEPTH, FIRST_POINT) \
-	enum { depth = DEPTH, firstPoint = FIRST_POINT }; \
-	txSlot* const lowest = frame - depth
+/* For the table `compactCode`, which has the low byte first. */
+#define NAME(ID) (txU1)(ID), (txU1)((ID) >> 8)
 
-/* calls.c: the body of each native. */
-void translatedEnter(txMachine* the);
+/* The first registers. LINK has the way back to the caller. */
+enum { LINK, THIS, FIRST_PARAMETER };
 
-ALWAYS_INLINE txSlot* globalOf(const txSlot* frame) { return frame[TRANSLATION].value.reference; }
+extern const txU1 compactCode[];
+/* The engine's number for the name of the property `constants`, which each native has. */
+extern const txID compactConstantsId;
+/* The slot of that array. So only one machine may run translated code. */
+extern const txSlot* compactConstants;
 
-/* A name that is no constant has the place of ROW, and the continuation reads it. */
-ALWAYS_INLINE const txSlot* translatedGlobal(const txSlot* translation, unsigned place)
-{
-	return place == ROW ? C_NULL : translation->next->value.array.address + place;
-}
+ALWAYS_INLINE const txSlot* constantAt(unsigned place) { return compactConstants->value.array.address + place; }
 
-/*
- * numbers.c: each returns 0, with nothing changed, unless both operands are numbers. The result may have an operand's slot.
- * A function whose name ends with Integer has a second operand that the translator knows to be one.
- */
-#define OPERATOR(NAME) \
-	int translated##NAME(const txSlot* a, const txSlot* b, txSlot* result); \
-	int translated##NAME##Integer(const txSlot* a, txInteger b, txSlot* result)
-OPERATOR(Add);
-OPERATOR(Subtract);
-OPERATOR(Multiply);
-OPERATOR(Modulo);
-#undef OPERATOR
+/* These leave a slot's link, flags and name as they are, so they also serve for properties. */
+ALWAYS_INLINE void setValue(txSlot* slot, const txSlot* from) { slot->kind = from->kind, slot->value = from->value; }
+ALWAYS_INLINE void setInteger(txSlot* slot, txInteger value) { slot->kind = XS_INTEGER_KIND, slot->value.integer = value; }
 
-/* These return one of the four relations in place of a result. */
-enum { IS_LESS = 1, IS_EQUAL = 2, IS_MORE = 4, IS_UNORDERED = 8 };
-__attribute__((pure)) int translatedCompare(const txSlot* a, const txSlot* b);
-__attribute__((pure)) int translatedCompareInteger(const txSlot* a, txInteger b);
+/* run.c: the body of each native. */
+void compactEnter(txMachine* the, unsigned place);
 
-ALWAYS_INLINE void setUnsigned(txSlot* slot, txU4 word)
-{
-	if (word <= INT32_MAX) setInteger(slot, (txInteger)word);
-	else setDouble(slot, word);
-}
+/* calls.c: the engine does the work, and may collect or throw. The stack is afterwards as it was before. */
+void compactPush(txMachine* the, const txSlot* value);
+void compactBeginCall(txMachine* the, const txSlot* function, const txSlot* receiver, int count);
+void compactEndCall(txMachine* the, int count, txSlot* result);
+/* Only for Balsa's own natives: the interpreter does more for some of the engine's. */
+void compactEndNativeCall(txMachine* the, const txSlot* function, int count, txSlot* result);
+/* Calls an operator's JavaScript. */
+void compactAsk(txMachine* the, int operator, const txSlot* a, const txSlot* b, const txSlot* c, txSlot* result);
+
+/* numbers.c: an operator for any operands. The result may have an operand's slot. */
+void compactOperate(txMachine* the, int operator, const txSlot* a, const txSlot* b, txSlot* result);
+/* Stores an integer if the number is one. */
+void compactSetNumber(txSlot* slot, double number);
+
+/* objects.c: the cases that run.c leaves. */
+void compactGet(txMachine* the, const txSlot* object, txID id, txSlot* result);
+void compactSet(txMachine* the, const txSlot* object, txID id, const txSlot* value);
+void compactGetAt(txMachine* the, const txSlot* object, const txSlot* key, txSlot* result);
+void compactSetAt(txMachine* the, const txSlot* object, const txSlot* key, const txSlot* value);
 
 #endif

@@ -1,67 +1,107 @@
-/* Properties and elements for translated natives. Nothing here allocates, throws or runs a script. */
+/* Properties and elements. The engine handles all but plain arrays and the usual typed arrays. */
 #include "code.h"
 
-#include "../../native/translated/ordinary.h"
+/* A buffer in RAM is aligned only to a word. */
+typedef double __attribute__((may_alias, aligned(4))) Float64;
+typedef txU4 __attribute__((may_alias)) Uint32;
+typedef txU2 __attribute__((may_alias)) Uint16;
 
-/* True for an object whose properties are just its list: it is not exotic, and it has no copy in RAM. */
-ALWAYS_INLINE int isList(const txSlot* object) { return !(object->flag & XS_EXOTIC_FLAG) && !object->ID; }
+/* A slot in flash has XS_MARK_FLAG. */
+enum { READ_ONLY = XS_DONT_SET_FLAG | XS_MARK_FLAG };
 
-/* An internal slot may have any number as its name, but these slots stand first. */
-ALWAYS_INLINE txSlot* findOwn(const txSlot* object, txID id)
+/* Returns the internal slot that makes an object exotic, unless the object has a copy in RAM. */
+ALWAYS_INLINE txSlot* internalOf(const txSlot* object)
 {
-	txSlot* property = object->next;
-	while (property && property->flag & XS_INTERNAL_FLAG) property = property->next;
-	while (property && property->ID != id) property = property->next;
-	return property;
+	const txSlot* instance = object->value.reference;
+	return object->kind == XS_REFERENCE_KIND && instance->flag & XS_EXOTIC_FLAG && !instance->ID ? instance->next : C_NULL;
 }
 
-const txSlot* translatedProperty(txSlot* object, txID id)
+/* Returns NULL if the buffer is detached, may change its size, or has one of the flags. */
+ALWAYS_INLINE txU1* bytesOf(const txSlot* array, int flags)
 {
-	/* The engine finds a property of an object in flash without a search. */
-	if (!isList(object) || object->flag & XS_MARK_FLAG) return searchPrototypes(engineMachine, object, id);
-	const txSlot* property = findOwn(object, id);
-	return property ? property : searchPrototypes(engineMachine, fxGetPrototype(engineMachine, object), id);
+	const txSlot *view = array->next, *buffer = view->next->value.reference->next;
+	txU1* bytes = (txU1*)buffer->value.arrayBuffer.address;
+	if (!bytes || (uintptr_t)bytes & 3 || buffer->next->value.bufferInfo.maxLength >= 0 || buffer->flag & flags) return C_NULL;
+	return bytes + view->value.dataView.offset;
 }
 
-txSlot* translatedWritable(txSlot* object, txID id)
+ALWAYS_INLINE txIndex lengthOf(const txSlot* array)
 {
-	txSlot* property = isList(object) ? findOwn(object, id) : C_NULL;
-	return property ? ifWritable(property) : C_NULL;
+	return (txIndex)array->next->value.dataView.size >> array->value.typedArray.dispatch->shift;
 }
 
-ALWAYS_INLINE int isTypedArray(const txSlot* object) { return object->next && object->next->kind == XS_TYPED_ARRAY_KIND; }
-
-/* Returns the offset of an element in its buffer, or -1 if there is none. To read a BigInt would allocate. */
-static txInteger offsetOf(const txSlot* array, txIndex index)
+void compactGet(txMachine* the, const txSlot* object, txID id, txSlot* result)
 {
-	const txTypeDispatch* type = array->next->value.typedArray.dispatch;
-	txSlot* view = array->next->next;
-	if (type->constructorID == _BigInt64Array || type->constructorID == _BigUint64Array) return -1;
-	if (index >= (txIndex)fxGetDataViewSize(engineMachine, view, view->next) >> type->shift) return -1;
-	return view->value.dataView.offset + (txInteger)(index << type->shift);
+	const txSlot* array = id == mxID(_length) ? internalOf(object) : C_NULL;
+	if (array && array->ID == XS_ARRAY_BEHAVIOR && array->value.array.length <= INT32_MAX)
+		return setInteger(result, (txInteger)array->value.array.length);
+	/* The third slot is its last one, unless it has properties of its own. */
+	if (array && array->kind == XS_TYPED_ARRAY_KIND && !array->next->next->next && bytesOf(array, 0))
+		return setInteger(result, (txInteger)lengthOf(array));
+	compactPush(the, object);
+	fxGetID(the, id);
+	setValue(result, the->stack++);
 }
 
-ALWAYS_INLINE txSlot* bufferOf(const txSlot* array) { return array->next->next->next->value.reference->next; }
-
-int translatedGetElement(const txSlot* array, txIndex index, txSlot* result)
+void compactSet(txMachine* the, const txSlot* object, txID id, const txSlot* value)
 {
-	if (!isTypedArray(array)) return getItem(array, index, result);
-	txInteger offset = offsetOf(array, index);
-	if (offset < 0) return 0;
-	array->next->value.typedArray.dispatch->getter(engineMachine, bufferOf(array), offset, result, EndianNative);
-	return 1;
+	txSlot* stack = the->stack;
+	compactPush(the, value);
+	compactPush(the, object);
+	fxSetID(the, id);
+	the->stack = stack;
 }
 
-int translatedSetElement(const txSlot* array, txIndex index, const txSlot* value)
+/* Returns the element of an array, unless it is a hole or an accessor. */
+static txSlot* itemAt(txMachine* the, txSlot* array, txInteger index)
 {
-	if (!isTypedArray(array)) return setItem(array, index, value);
-	const txTypeDispatch* type = array->next->value.typedArray.dispatch;
-	txInteger offset = offsetOf(array, index);
-	if (offset < 0 || !ifWritable(bufferOf(array))) return 0;
-	if (value->kind != XS_INTEGER_KIND && value->kind != XS_NUMBER_KIND) return 0;
-	txSlot converted;
-	setValue(&converted, value);
-	type->coerce(engineMachine, &converted);
-	type->setter(engineMachine, bufferOf(array), offset, &converted, EndianNative);
-	return 1;
+	txSlot* item = array->ID == XS_ARRAY_BEHAVIOR && index >= 0 ? fxGetIndexProperty(the, array, (txIndex)index) : C_NULL;
+	return item && item->kind != XS_ACCESSOR_KIND ? item : C_NULL;
+}
+
+void compactGetAt(txMachine* the, const txSlot* object, const txSlot* key, txSlot* result)
+{
+	txSlot* array = key->kind == XS_INTEGER_KIND ? internalOf(object) : C_NULL;
+	txInteger index = key->value.integer;
+	if (array && array->kind == XS_TYPED_ARRAY_KIND) {
+		const txU1* bytes = bytesOf(array, 0);
+		txID type = bytes && (txIndex)index < lengthOf(array) ? array->value.typedArray.dispatch->constructorID : XS_NO_ID;
+		if (type == _Float64Array) return compactSetNumber(result, ((const Float64*)bytes)[index]);
+		if (type == _Uint8Array) return setInteger(result, bytes[index]);
+		if (type == _Uint16Array) return setInteger(result, ((const Uint16*)bytes)[index]);
+		if (type == _Uint32Array || type == _Int32Array) {
+			txU4 word = ((const Uint32*)bytes)[index];
+			return word > INT32_MAX && type == _Uint32Array ? compactSetNumber(result, word) : setInteger(result, (txInteger)word);
+		}
+	} else if (array) {
+		const txSlot* item = itemAt(the, array, index);
+		if (item) return setValue(result, item);
+	}
+	compactAsk(the, OP_GET_AT, object, key, key, result);
+}
+
+void compactSetAt(txMachine* the, const txSlot* object, const txSlot* key, const txSlot* value)
+{
+	txSlot* array = key->kind == XS_INTEGER_KIND ? internalOf(object) : C_NULL;
+	txInteger index = key->value.integer;
+	if (array && array->kind == XS_TYPED_ARRAY_KIND) {
+		txU1* bytes = bytesOf(array, READ_ONLY);
+		txID type = bytes && (txIndex)index < lengthOf(array) ? array->value.typedArray.dispatch->constructorID : XS_NO_ID;
+		if (value->kind == XS_INTEGER_KIND) {
+			txInteger integer = value->value.integer;
+			if (type == _Float64Array) return (void)(((Float64*)bytes)[index] = integer);
+			if (type == _Uint8Array) return (void)(bytes[index] = (txU1)integer);
+			if (type == _Uint16Array) return (void)(((Uint16*)bytes)[index] = (txU2)integer);
+			if (type == _Uint32Array || type == _Int32Array) return (void)(((Uint32*)bytes)[index] = (txU4)integer);
+		} else if (value->kind == XS_NUMBER_KIND) {
+			double number = value->value.number;
+			if (type == _Float64Array) return (void)(((Float64*)bytes)[index] = number);
+			if (type == _Uint32Array && number >= 0 && number <= UINT32_MAX) return (void)(((Uint32*)bytes)[index] = (txU4)number);
+		}
+	} else if (array) {
+		txSlot* item = itemAt(the, array, index);
+		if (item && !(item->flag & READ_ONLY)) return setValue(item, value);
+	}
+	txSlot unused;
+	compactAsk(the, OP_SET_AT, object, key, value, &unused);
 }

@@ -6,9 +6,9 @@
 #ifndef BALSA_ELEMENTS_H
 #define BALSA_ELEMENTS_H
 
-#include "views.h"
+#include "truncate.h"
 
-#include "../../native/truncate.h"
+#include "../../native/views.h"
 
 /* A buffer is aligned to a word, which is enough for the board's doubles. A view begins at a whole element. */
 typedef double __attribute__((may_alias)) Float64;

@@ -2,7 +2,7 @@
  * The functions of ../board.js, documented in ../board.d.ts. None of them allocates. A number argument must be a number:
  * to convert anything else may run script, and script may move a buffer whose address was taken before.
  */
-#include "xsmc.h"
+#include "../../native/inline-xsmc.h"
 
 #include "engine.h"
 

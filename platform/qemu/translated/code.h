@@ -4,7 +4,7 @@
 
 #include "translated.h"
 
-#include "../../native/translated/runtime.h"
+#include "runtime.h"
 #include "../engine/internal.h"
 
 /*

@@ -1,7 +1,7 @@
 /* Properties and elements for translated code. Nothing here allocates, throws or runs a script. */
 #include "code.h"
 
-#include "../../native/translated/ordinary.h"
+#include "ordinary.h"
 #include "../engine/elements.h"
 #include "../engine/search.h"
 

@@ -9,7 +9,7 @@
 #ifndef BALSA_TRANSLATED_H
 #define BALSA_TRANSLATED_H
 
-#include "../../native/translated/safe-point.h"
+#include "safe-point.h"
 
 /* Slots below its own that a frame of translated code may use. */
 enum { TRANSLATED_FRAME_SLOTS_MAX = 96 };

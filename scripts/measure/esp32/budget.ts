@@ -6,7 +6,6 @@ import type { Plugin } from "esbuild";
 import type { BoardProfile } from "../../../host/build/board-firmware";
 import { buildBoard } from "../../../host/build/emulated/build";
 import { EmulatedBoard } from "../../../host/build/emulated/emulator";
-import { TRANSLATED_STACKS } from "../../../host/build/moddable/translated";
 import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
 import { writeFlash } from "../../../host/cluster/flash-file";
 import { ROOT } from "../../../host/paths";
@@ -44,7 +43,7 @@ export const STAND_INS: Plugin = {
 };
 
 /**
- * @param isTranslated true to make the hot functions natives, as `npm run build:translated` does
+ * @param isTranslated true to translate the functions, as `npm run build:esp32` does
  * @returns a line of JSON for each stage, and one for the pools
  * @throws Error if the firmware runs out of memory
  */
@@ -55,9 +54,9 @@ export async function measureEsp32(profile: BoardProfile, isTranslated = false):
 	const { path } = await buildBoard({
 		entry: join(import.meta.dirname, `${name}.firmware.ts`),
 		name: `esp32-${name}`,
-		memory: { ...KEYED_MEMORY, ...pools, stackSlots: isTranslated ? TRANSLATED_STACKS.stack : stack, isEsp32: true },
+		memory: { ...KEYED_MEMORY, ...pools, stackSlots: stack, isEsp32: true },
 		plugins: [STAND_INS],
-		...(isTranslated ? { translates: "hot", asNatives: true } : {}),
+		...(isTranslated ? { translates: "all", asNatives: true } : {}),
 	});
 	const output = await runOnBoard(path, new Uint8Array(profileNamed(profile).partitionBytes));
 	if (!shown.test(output)) throw new Error(`the firmware did not get through:\n${output}`);

@@ -5,7 +5,6 @@ const inFolder =
 	(folder: string) =>
 	(name: string, file: string, from: string, to = "") => ({ name, edits: { path: `${folder}/${file}`, from, to } });
 const translator = inFolder("host/build/translator");
-const shared = inFolder("platform/native/translated");
 const runtime = inFolder("platform/qemu/translated");
 const natives = inFolder("host/build/natives");
 const nativesRuntime = inFolder("platform/moddable/translated");
@@ -79,8 +78,8 @@ const OPERATORS = [
 	translator("`<=` is `<`", "instructions.ts", 'less_equal: comparison("<=")', 'less_equal: comparison("<")'),
 	translator("a negative number is an index", "conversions.ts", " >= 0`);", " != -1`);"),
 	translator("`?.` keeps null", "function.ts", 'taken.push(constant("undefined"))', "taken.push(tested)"),
-	shared("a remainder loses the sign of zero", "values.c", "a > 0 && "),
-	shared(
+	runtime("a remainder loses the sign of zero", "values.c", "a > 0 && "),
+	runtime(
 		"a whole double is not equal to its integer",
 		"values.c",
 		"if (other->kind == XS_NUMBER_KIND) return equalsDouble(one, other->value.number);",
@@ -95,14 +94,14 @@ const RUNTIME = [
 		"\tframe->flag = TRANSLATED_FLAG;",
 		"\tframe->flag = XS_C_FLAG;",
 	),
-	shared("a frozen property is written", "ordinary.h", "property->flag & (XS_DONT_SET_FLAG | XS_MARK_FLAG) || "),
-	shared(
+	runtime("a frozen property is written", "ordinary.h", "property->flag & (XS_DONT_SET_FLAG | XS_MARK_FLAG) || "),
+	runtime(
 		"a proxy is searched as a plain object",
 		"ordinary.h",
 		"if (!isPlain(object, id))",
 		"if (!isPlain(object, id) && !id)",
 	),
-	shared(
+	runtime(
 		"an element's getter is taken as a value",
 		"ordinary.h",
 		"item && item->kind != XS_ACCESSOR_KIND ? item",
@@ -122,35 +121,27 @@ const RUNTIME = [
 ];
 
 const NATIVES = [
-	nativesRuntime("natives: an integer product loses -0", "numbers.c", " && (*product != 0 || (a | b) >= 0)"),
-	nativesRuntime("natives: an integer remainder loses -0", "numbers.c", "a < 0 || "),
-	nativesRuntime("natives: NaN is equal to a number", "numbers.c", "a == b ? IS_EQUAL : IS_UNORDERED", "IS_EQUAL"),
-	nativesRuntime(
-		"natives: an element behind the end is read",
-		"objects.c",
-		"if (index >= (txIndex)",
-		"if (index > (txIndex)",
-	),
-	nativesRuntime(
-		"natives: an exit loses the parameters",
-		"calls.c",
-		"frame + FIRST_ARGUMENT - i);\n\t\telse",
-		"frame + FIRST_ARGUMENT);\n\t\telse",
-	),
-	nativesRuntime(
-		"natives: the collector finds unwritten slots",
-		"calls.c",
-		"clearUnwritten(frame + THIS + call->slots, call);",
+	nativesRuntime("natives: an integer product loses -0", "run.c", " && (z != 0 || (x | y) >= 0)"),
+	nativesRuntime("natives: an integer remainder loses -0", "run.c", "MODULO, x >= 0 && ", "MODULO, "),
+	nativesRuntime("natives: a frozen property is written", "run.c", "(XS_DONT_SET_FLAG | XS_MARK_FLAG)", "XS_MARK_FLAG"),
+	nativesRuntime("natives: a failed write does not throw", "run.c", "the->frame->flag |= XS_STRICT_FLAG;"),
+	nativesRuntime("natives: registers keep old values", "run.c", "slot < top; slot++", "slot < top; slot += 9"),
+	nativesRuntime("natives: a fraction becomes an integer", "numbers.c", "digits << 1 << exponent | "),
+	nativesRuntime("natives: a large word is read as negative", "objects.c", "word > INT32_MAX && ", "word == 1 && "),
+	natives("natives: an operand follows its variable", "expressions.ts", " && changesVariable(later)", " && !later"),
+	natives("natives: `?.` keeps its register", "expressions.ts", "body.move(to, UNDEFINED);"),
+	natives(
+		"natives: a field does not hide a method",
+		"classes.ts",
+		"for (const field of fields) methods.delete(field);",
 	),
 	natives(
-		"natives: a continuation calls without `this`",
-		"continuation.ts",
-		"[second, first, ...words]",
-		'[second, "undefined", ...words]',
+		"natives: a variable is taken for a constant",
+		"declarations.ts",
+		"namesOf)].filter((name) => !assigned.has(name))",
+		"namesOf)]",
 	),
-	natives("natives: a continuation keeps null in `?.`", "continuation.ts", " = undefined; ", "; "),
-	natives("natives: a variable is taken for a constant", "declarations.ts", ".filter((name) => !assigned.has(name))"),
-	natives("natives: a constructor is replaced", "declarations.ts", ' && !has(statement, "ThisExpression")'),
+	natives("natives: a constructor is replaced", "declarations.ts", " && !hasThis(statement)"),
 ];
 
 export const TRANSLATOR_MUTANTS: readonly Mutant[] = [SAFE_POINTS, DATA_FLOW, OPERATORS, RUNTIME, NATIVES]

@@ -7,7 +7,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { buildForHost } from "../../../host/build/moddable/host";
-import { hotFunctions } from "../../../host/build/translator/hot-functions";
 import { BUILD, ROOT } from "../../../host/paths";
 import { run } from "../../../host/system/process";
 import { SUM, type XsResult } from "../../harness/run-on-xs";
@@ -56,9 +55,8 @@ export async function xstEngine(xst: string): Promise<Engine | undefined> {
 	};
 }
 
-/** The SDK's engine as a program of its own, with the hot functions as natives. */
+/** The SDK's engine as a program of its own, with all functions translated as for an ESP32. */
 export function nativesEngine(sdk: string): Engine {
-	const hot = hotFunctions();
 	return {
 		name: "the SDK's XS, natives",
 		async ask(request, told = () => {}) {
@@ -66,7 +64,7 @@ export function nativesEngine(sdk: string): Engine {
 			const main = `export default () => perform(${JSON.stringify(request)}, globalThis.print);`;
 			writeFileSync(entry, `import { perform } from "../scripts/verify/sim-xs/program";\n${main}\n`);
 			// The simulator replaces methods, so its classes must not be frozen.
-			const path = await buildForHost(sdk, "sim-xs", { entry, preload: false, chooses: (title) => hot.has(title) });
+			const path = await buildForHost(sdk, "sim-xs", entry, { preload: false });
 			return answerOf(await run(path, []), request, told);
 		},
 	};

@@ -13,17 +13,18 @@ import { builtFiles } from "./moddable/esp-idf-files";
 
 const BOARD = `stand-in-${process.pid}`;
 const FOLDER = join(BUILD, "esp32", BOARD);
-/** It copies $IDF_PATH/built into the project, and notes its flags. */
+/** It copies $IDF_PATH/built into the project, and notes its flags. A project's modules are in $IDF_PATH/rules. */
 const MCCONFIG = `#!/bin/sh
 name=empty
-while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; esac; shift; done
+while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; *.json) manifest=$1 ;; esac; shift; done
 work=$output/tmp/esp32/${BOARD}/release/$name
 mkdir -p "$work/xsProj-esp32c6"
 printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,512\\n' > "$work/makefile"
+[ ! -f "$IDF_PATH/rules" ] || cat "$IDF_PATH/rules" >> "$work/makefile"
 [ $name = balsa ] || exit 0
 cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
 cp -R "$IDF_PATH/built" "$work/xsProj-esp32c6/build"
-echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE"
+echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE, manifest $manifest"
 echo "# Built files"
 `;
 
@@ -72,7 +73,7 @@ describe("the builds for an ESP32", () => {
 		const { status, stderr, stdout } = build();
 		assert.equal(status, 0, stderr);
 		assert.match(stdout, /links for.*\nimage +1000 of.*\nstatic RAM +90000 .*write-flash 0x0 bootloader.bin 0x10000/s);
-		assert.match(readFileSync(join(FOLDER, "build.log"), "utf8"), /flags -march=rv32imac/);
+		assert.match(readFileSync(join(FOLDER, "build.log"), "utf8"), /flags -march=rv32imac.*translated\/manifest.json/);
 		assert.deepEqual(readFileSync(join(FOLDER, "xs_esp32.bin")), builtFiles().image);
 	});
 
@@ -93,6 +94,31 @@ describe("the builds for an ESP32", () => {
 			assert.match(stderr, /^balsa: NO_TOOLS: .*\$MODDABLE.*\n {2}tsc: .*\n {2}ninja: .*\n {2}idf.py: /s);
 			assert.deepEqual([status, existsSync(join(sdks, "project/build"))], [1, false]);
 			assert.match(balsa("flash /dev/null").stderr, /NO_IMAGE/);
+		});
+
+		it("translate the modules of Balsa that the program imports, unless they must stay as they are", () => {
+			const path = pathWithoutLinux(join(sdks, "path"), ["cat", "cp", "git", "mkdir"]);
+			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
+			include(join(ROOT, "manifest-application.json"));
+			const rule = (name: string, file: string) =>
+				`$(MODULES_DIR)/${name}.xsb: ${file.endsWith(".ts") ? `$(TMP_DIR)/tsc/${name}${file.slice(0, -3)}.js` : file}\n`;
+			const own = { balsa: "firmware/application/profile-a.js", "core/bytes": "platform/native/bytes.js" };
+			const rules = Object.entries({ ...own, "core/reply": "core/reply.ts", "core/entry": "core/entry.ts" });
+			const run = (main: string, options = "") => {
+				write(`project/${main}`, 'import "balsa"; import "core/bytes"; import "core/reply";');
+				const lines = rules.map(([name, file]) => rule(name, join(ROOT, file)));
+				write("rules", [...lines, rule("main", join(sdks, "project", main))].join(""));
+				const { status, stderr } = balsa(BUILD_IT + options, { PATH: path });
+				assert.equal(status, 0, stderr);
+				return stderr + readFileSync(join(sdks, "project/build/image/build.log"), "utf8");
+			};
+			assert.match(run("main.js"), /manifest \S+\/translated\/manifest.json/);
+			const { modules } = JSON.parse(
+				readFileSync(join(sdks, "project/build/image/work/translated/manifest.json"), "utf8"),
+			);
+			assert.deepEqual(Object.keys(modules), ["balsa", "core/reply", "*", "~"]);
+			assert.match(run("main.ts"), /is slower: .*main.ts needs the types of core\/reply.*project\/manifest.json/s);
+			assert.match(run("main.js", " --interpreter"), /manifest \S+\/project\/manifest.json/);
 		});
 
 		it("run export.sh, take the partitions of the manifest's profile, and flash each board", () => {

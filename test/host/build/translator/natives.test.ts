@@ -1,27 +1,70 @@
-/** Functions that are translated to natives, as for an ESP32, compute what V8 computes. So do their continuations. */
+/** Functions that are translated to compact code, as for an ESP32, compute what V8 computes. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { findSdk } from "../../../../host/build/moddable/build";
-import { STATEMENTS } from "../../../../host/build/natives/continuation";
+import { translateToNatives } from "../../../../host/build/natives/natives";
+import { ROOT } from "../../../../host/paths";
 import { describeXs } from "../../../xs-tools";
-import { allCases, moduleOf, NUMERIC_CASES } from "./cases";
+import { allCases, moduleOf } from "./cases";
 import { type Cases, runCases } from "./operands";
 import { assertLines, TestProgram, TRANSLATED } from "./programs";
 
-const RANDOM_FUNCTIONS = 40;
+const RANDOM_FUNCTIONS = 150;
 const NATIVES = { ...TRANSLATED, asNatives: true };
+const ON_BOARD = { ...NATIVES, interpreter: "sdk-run" } as const;
 const SDK = findSdk();
 
-/**
- * `spreads` leaves references to a buffer in slots that `waits` reserves for its parameters and never writes. The pool has no
- * room for two such buffers, so the collector must not find them there.
- */
+/** The forms that matter to a translator of syntax, and not to one of bytecode. */
+const FORMS = [
+	...["min", "max", "imul"].map((name) => `return Math.${name}(a, b);`),
+	"return Math.floor(a / b);",
+	"return a == b;",
+	"return 'field' in a;",
+	"return a + 58 + 59 + -1 + -2 + 32767 + -32768 + 70000 + -2147483648 + 4294967296;",
+	"return a[0] - a[1];",
+	"if (!(a < b)) return 1; if (!(a >= b)) return 2; return 3;",
+	"if (a <= b || a > b) return 1; return (a < b || a >= b) === false;",
+	"let x = a; x ||= b; x &&= x + 1; x ??= 5; return x;",
+	"const o = fresh(a); o.field ??= b; o.list[0] &&= a; return o.field === o.list[0];",
+	"let x = a; x = b && x; return x;",
+	"let x = a; x = x++; return second(x, x = 3) + x;",
+	"const o = fresh(0); let i = 0; o.list[i++] = i; o.list[i] += i = 0; return o.list[0] * 10 + o.list[1] + a;",
+	"let o = fresh(1); const first = o; o.field = (o = fresh(2)).field + a; return first.field;",
+	"let x = 0; do { x++; if (x === 2) continue; if (a) break; } while (x < 3); while (x < 2) x += 5; return x;",
+	"let x = 0; for (let i = 0; i < 2; i++) { let y; x += y === undefined; y = a; } for (;;) if (++x > 3) return x;",
+	"let x = 0; switch (a) { case 0: x++; default: x += 2; case 1: x += 4; break; case 2: x = 9; } return x;",
+	"const x = 1; { const x = a; same(x); } return x;",
+	"return a?.field?.field.field ?? b?.[0] ?? a?.method(b);",
+	"return picks(a, b);",
+	"a || noted(false); return a && noted(false);",
+	// biome-ignore lint/suspicious/noTemplateCurlyInString: it is the text of a function.
+	"return `${typeof a}.${a === 1}`;",
+];
+
+const PICKS = "function picks({ field, total: other = field }, last = other) { return field === last; }";
+
+/** Each class must get its own methods, although the build finds them without a search. */
+const CLASSES = `
+import { fill } from "../../../core/bytes";
+class Base { count = 1; size() { return this.count; } get twice() { return 2 * this.size(); } }
+class Heir extends Base {}
+const Other = class Inner extends Base { size() { return this instanceof Inner ? 5 : 0; } };
+class Hidden extends Base { size = () => 7; twice = 8; }
+class Later extends Base { size() { try { return 9; } finally {} } }
+const all = () => [new Base(), new Heir(), new Other(), new Hidden(), new Later(), { size: () => 3, twice: 4 }];
+function both(object) { return 100 * object.size() + object.twice; }
+function filled() { const bytes = new Uint8Array(3); fill(bytes, 1, 2, 6); return bytes[0] + bytes[2]; }
+export const sizes = () => [...all().map((each) => both(each)), filled()].join();`;
+
+/** The pool has no room for two large buffers, so the collector must not find the first in the registers of `waits`. */
 const COLLECTED = `
 function large() { return new ArrayBuffer(150_000); }
-function same(a) { const kept = a; return kept; }
-function spreads(x) { same(x, x, x, x, x, x, x, x, x, x, x, x); }
+function spreads(a) { const b = a, c = a, d = a, e = a, f = a; }
+function first() { spreads(large()); }
 function waits(a, b, c, d, e, f, g, h, i, j, k, l, m, n) { large(); return a.field; }
-export function keeps(kept) { spreads(large()); return waits(kept) + kept.field; }
+export function keeps(kept) { first(); return waits(kept) + kept.field; }
 export function forever() { forever(); return 1; }`;
 
 const REFUSED = `
@@ -33,59 +76,72 @@ export function guarded() { try { return 4; } finally { changing++; } }
 class Base { size() { return 5; } }
 export class Derived extends Base { size() { return super.size() + 1; } }`;
 
+function translate(code: string) {
+	const bundle = { code, natives: ["../../../core/bytes"], origin: () => ({ file: "", line: 1 }) };
+	return translateToNatives(bundle, () => true, true);
+}
+
+describe("the translator to compact code", () => {
+	it("is tested with every instruction", () => {
+		const header = readFileSync(join(ROOT, "platform/moddable/translated/code.h"), "utf8");
+		const used = [moduleOf([...allCases(0), ...FORMS]), CLASSES]
+			.map((code) => translate(code).c.split("[] = {")[1])
+			.join();
+		// These only name the JavaScript for the branches.
+		const unused = header.match(/(?<= X\(|\tX\()\w+/g)?.filter((name) => !used.includes(`OP_${name},`));
+		assert.deepEqual(unused, ["LESS", "LESS_EQUAL", "MORE", "MORE_EQUAL"]);
+	});
+
+	it("takes each of its own forms, and refuses what it would get wrong", () => {
+		assert.deepEqual(
+			translate(PICKS + FORMS.map((body, i) => `function f${i}(a, b) { ${body} }`).join("\n")).refused,
+			[],
+		);
+		const bodies = [
+			"return x; let x;",
+			"const x = 1; x = 2;",
+			"var x;",
+			"return arguments;",
+			"a(...a);",
+			"a(() => 1);",
+		];
+		bodies.push("x: for (;;) break x;", "switch (a) { case 1: let x; }", "delete a.b;", "const [x] = a;");
+		for (const body of bodies) assert.deepEqual(translate(`function f(a) { ${body} }`).translated, [], body);
+	});
+});
+
 describeXs("a translated native", () => {
 	let program: TestProgram;
 	const expected: string[] = [];
 
 	before(async () => {
-		program = new TestProgram("natives", moduleOf(allCases(RANDOM_FUNCTIONS)), "runCases(subject, board.print)");
+		const subject = PICKS + moduleOf([...allCases(RANDOM_FUNCTIONS), ...FORMS]);
+		program = new TestProgram("natives", subject, "runCases(subject, board.print)");
 		runCases((await import(pathToFileURL(program.subject).href)) as Cases, (line) => expected.push(line));
 	});
 
 	it("agrees with V8 for each operator and operand, under the sanitizers", async () =>
 		assertLines(await program.run("host", { ...NATIVES, sanitize: true }), expected));
 
-	it("agrees if it exits to its continuation at random", async () =>
-		assertLines(await program.run("host", { ...NATIVES, exitSeed: 1 }), expected));
-
 	if (SDK !== undefined)
 		it("agrees in the engine of the SDK that $MODDABLE names, frozen by its linker", async () => {
 			const interpreted = await program.runInSdk(SDK, () => false);
 			const lines = await program.runInSdk(SDK, NATIVES.translates);
-			// A continuation has the interpreter's faults, such as 0 for 0 × -1.
+			// An operator for strings and objects has the interpreter's faults, such as 0 for "" × -1.
 			const isRight = (_: string, i: number) => interpreted[i] === expected[i];
 			assert.ok(expected.filter(isRight).length > 0.9 * expected.length);
 			assertLines(lines.filter(isRight), expected.filter(isRight));
 		});
 
-	it("is tested with every instruction that a continuation may have", async () => {
-		const names = await program.instructions();
-		assert.deepEqual(
-			Object.keys(STATEMENTS).filter((name) => !names.has(name)),
-			[],
-		);
-	});
-
-	it("keeps integers, and needs its continuation only for other values than numbers", async () => {
-		const main = `for (const values of [[1, -0, 0.5, 2 ** 32, NaN], ["1"]]) {
-			let calls = 0;
-			for (const [, run] of subject.cases()) {
-				const [row, rest] = run.translation;
-				run.translation = [row, function (...slots) { calls++; return rest(...slots); }];
-				for (const a of values) for (const b of values) run(a, b);
-			}
-			board.print(String(calls));
-		}`;
-		const lines = await new TestProgram("continued", moduleOf(NUMERIC_CASES), main).run("host", NATIVES);
-		// `===` and `!==` need no conversion.
-		assert.deepEqual(lines, ["0", String(NUMERIC_CASES.length - 2)]);
+	it("finds the method and the getter of each frozen class, and calls a function in C", async () => {
+		const classes = new TestProgram("classes", CLASSES, "board.print(subject.sizes())");
+		assert.deepEqual(await classes.run("board", ON_BOARD), ["102,102,510,708,918,304,6"]);
 	});
 
 	it("survives the collector on the board's plain engine, and ends by name at the end of the stack", async () => {
 		const main = `for (let i = 0; i < 20; i++) if (subject.keeps({ field: i }) !== 2 * i) board.print("wrong");
 			subject.forever();`;
-		const options = { ...NATIVES, interpreter: "plain-run" } as const;
-		const [first] = await new TestProgram("collected", COLLECTED, main).run("board", options);
+		const [first] = await new TestProgram("collected", COLLECTED, main).run("board", ON_BOARD);
 		assert.equal(first, "engine: stack overflow");
 	});
 
@@ -93,8 +149,8 @@ describeXs("a translated native", () => {
 		const main = `const { changes, Derived, guarded, Made, reads } = subject;
 			changes();
 			board.print([new Made().field, guarded(), new Derived().size(), reads()].join());
-			board.print([reads, changes, Made, guarded, new Derived().size].map((run) => "translation" in run).join());`;
+			board.print([reads, changes, Made, guarded, new Derived().size].map((run) => "constants" in run).join());`;
 		const lines = await new TestProgram("refused", REFUSED, main).run("host", NATIVES);
-		assert.deepEqual(lines, ["3,4,6,3", "true,true,false,false,false"]);
+		assert.deepEqual(lines, ["3,4,6,3", "true,false,false,false,false"]);
 	});
 });

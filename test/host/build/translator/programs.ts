@@ -55,8 +55,8 @@ export class TestProgram {
 
 	/** As `run`, in the engine of a Moddable SDK. @param chooses the functions that become natives */
 	async runInSdk(sdk: string, chooses: (title: string) => boolean): Promise<string[]> {
-		const program = { entry: this.#entry, chooses, plugins: [WITHOUT_BOARD] };
-		const { output } = await run(await buildForHost(sdk, this.#name, program), [], { timeoutMs: TIMEOUT_MS });
+		const program = await buildForHost(sdk, this.#name, this.#entry, { chooses, plugins: [WITHOUT_BOARD] });
+		const { output } = await run(program, [], { timeoutMs: TIMEOUT_MS });
 		return output.split("\n");
 	}
 

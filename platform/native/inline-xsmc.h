@@ -1,14 +1,13 @@
 /*
  * The engine's header for natives, with the functions that read arguments inline. This saves 19,000 instructions for each
- * entry that a cluster commits at depth 1. The natives do not know of it, so an ESP32 compiles the same source with the
- * SDK's header.
+ * entry that a cluster commits at depth 1. Include it in place of xsmc.h.
  */
-#ifndef BALSA_XSMC_H
-#define BALSA_XSMC_H
+#ifndef BALSA_INLINE_XSMC_H
+#define BALSA_INLINE_XSMC_H
 
 #include "views.h"
 
-#include_next "xsmc.h"
+#include "xsmc.h"
 
 static inline xsType slotType(xsMachine* the, xsSlot* slot)
 {
@@ -19,7 +18,7 @@ static inline xsType slotType(xsMachine* the, xsSlot* slot)
 #define xsmcTypeOf(SLOT) slotType(the, &(SLOT))
 
 #undef xsmcArgc
-#define xsmcArgc ((the->frame - 1)->value.integer)
+#define xsmcArgc mxArgc
 
 static inline xsIntegerValue slotToInteger(xsMachine* the, xsSlot* slot)
 {

@@ -1,6 +1,6 @@
 /*
- * What the translator's output needs from either runtime: platform/qemu/translated or platform/moddable/translated. A macro
- * with the parameter EXIT goes to that label if its guard fails.
+ * What the translator's output needs for operands, calls and properties. A macro with the parameter EXIT goes to that
+ * label if its guard fails.
  */
 #ifndef BALSA_RUNTIME_H
 #define BALSA_RUNTIME_H
@@ -11,7 +11,7 @@
 /* The machine that runs translated code. */
 extern txMachine* engineMachine;
 
-/* The runtime's ENTER defines `lowest`, `depth` and `firstPoint`. */
+/* ENTER of code.h defines `lowest`, `depth` and `firstPoint`. */
 #define SLOT(POSITION) (lowest + (depth + (POSITION)))
 #define POINT(NUMBER) (&safePoints[firstPoint + (NUMBER)])
 

@@ -2,7 +2,7 @@
 #ifndef BALSA_VALUES_H
 #define BALSA_VALUES_H
 
-#include "../truncate.h"
+#include "../engine/truncate.h"
 
 #define ALWAYS_INLINE static inline __attribute__((always_inline))
 

@@ -1,4 +1,4 @@
-/* Properties and arrays, by the engine's own functions. The objects.c of a runtime includes this file, and no other does. */
+/* Properties and arrays, by the engine's own functions. Only objects.c includes this file. */
 #ifndef BALSA_ORDINARY_H
 #define BALSA_ORDINARY_H
 

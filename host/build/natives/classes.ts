@@ -1,0 +1,68 @@
+/** The classes of a bundle's top level, and a guess of which of them a function uses. A wrong guess only costs time. */
+import type * as t from "@babel/types";
+import { isIdentifier, traverseFast } from "@babel/types";
+
+export interface Class {
+	readonly name: string;
+	/** In the order in which an object gets them. */
+	readonly fields: readonly string[];
+	/** The methods and accessors that its objects get, without those that a field hides. */
+	readonly methods: ReadonlyMap<string, t.ClassMethod>;
+}
+
+/** @returns the members of a class behind those of its ancestors; undefined if some of them are not known */
+function membersOf(node: t.Class | undefined, all: ReadonlyMap<string, t.Class>): t.Node[] | undefined {
+	if (node === undefined || node.body.body.some((member) => "computed" in member && member.computed)) return undefined;
+	const { body, superClass } = node;
+	const inherited = superClass ? membersOf(all.get(isIdentifier(superClass) ? superClass.name : ""), all) : [];
+	return inherited && [...inherited, ...body.body.filter((member) => !("static" in member && member.static))];
+}
+
+/** @param all by name @returns those whose members are all known */
+export function describeClasses(all: ReadonlyMap<string, t.Class>): Class[] {
+	return [...all].flatMap(([name, node]) => {
+		const fields = new Set<string>();
+		const methods = new Map<string, t.ClassMethod>();
+		for (const member of membersOf(node, all) ?? [])
+			if (member.type === "ClassProperty" && isIdentifier(member.key)) fields.add(member.key.name);
+			else if (member.type === "ClassMethod" && isIdentifier(member.key)) methods.set(member.key.name, member);
+		for (const field of fields) methods.delete(field);
+		return fields.size + methods.size > 0 ? [{ name, fields: [...fields], methods }] : [];
+	});
+}
+
+export type Member = t.MemberExpression | t.OptionalMemberExpression;
+export const isMember = (node: t.Node): node is Member => node.type.endsWith("MemberExpression");
+
+/** @returns `this`, or names with dots between them; undefined for another expression */
+function pathOf(node: t.Node): string | undefined {
+	if (node.type === "ThisExpression") return "this";
+	if (isIdentifier(node)) return node.name;
+	return isMember(node) && !node.computed && pathOf(node.object)
+		? `${pathOf(node.object)}.${pathOf(node.property)}`
+		: undefined;
+}
+
+/** @returns the classes that may have a property of an object */
+export type Guess = (object: t.Node, name: string) => readonly Class[];
+
+/** An object is of a class that has all the properties which the function uses of it. */
+export function guessIn(node: t.FunctionDeclaration | t.ClassMethod, classes: readonly Class[]): Guess {
+	const used = new Map<string | undefined, string[]>();
+	const note = (object: t.Node, key: t.Node) => {
+		if (isIdentifier(key)) used.set(pathOf(object), [...(used.get(pathOf(object)) ?? []), key.name]);
+	};
+	traverseFast(node, (inner) => {
+		if (isMember(inner) && !inner.computed) note(inner.object, inner.property);
+		if (inner.type === "VariableDeclarator" && inner.id.type === "ObjectPattern" && inner.init)
+			for (const property of inner.id.properties) if ("key" in property) note(inner.init, property.key);
+	});
+	used.delete(undefined);
+	const has = ({ fields, methods }: Class, name: string) => methods.has(name) || fields.includes(name);
+	return (object, name) => {
+		const named = classes.filter((each) => has(each, name));
+		const fitting = named.filter((each) => used.get(pathOf(object))?.every((other) => has(each, other)));
+		const own = fitting.filter(({ methods }) => [...methods.values()].some((method) => method === node));
+		return [object.type === "ThisExpression" ? own : [], fitting].find(({ length }) => length > 0) ?? named;
+	};
+}

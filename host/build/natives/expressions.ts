@@ -1,0 +1,383 @@
+/** Translates expressions. Only the last instruction of an expression writes the register that its caller has chosen. */
+import type * as t from "@babel/types";
+import { isIdentifier, traverseFast } from "@babel/types";
+import { type Body, bytesOf, Label, type Operand, type Part, small, THIS, UNDEFINED, Untranslatable } from "./body";
+import { type Guess, isMember, type Member } from "./classes";
+import { operatorFor } from "./operators";
+
+type Call = t.CallExpression | t.OptionalCallExpression;
+
+type Access = { readonly object: t.Node; readonly property: t.Node };
+
+/** A variable or a property, whose object and key are computed. */
+interface Reference {
+	read(): Operand;
+	/** The register of a variable. */
+	readonly register?: number;
+	write(value: Operand): void;
+}
+
+/** The last of GUESSES in run.c. */
+const GUESS_MAX = 30;
+const ZERO = small(0) as Operand;
+const COMPARISONS = new Set(["<", "<=", ">", ">=", "===", "!=="]);
+
+export function refuse(node: t.Node): never {
+	throw new Untranslatable(`it has a ${node.type} of a kind that is not translated`);
+}
+
+function nameOf(key: t.Node): { name: string } {
+	if (!isIdentifier(key) || /\W/.test(key.name)) refuse(key);
+	return { name: key.name };
+}
+
+function changesVariable(nodes: readonly t.Node[]): boolean {
+	let isFound = false;
+	for (const node of nodes)
+		traverseFast(node, (inner) => {
+			isFound ||= inner.type === "AssignmentExpression" && isIdentifier(inner.left);
+			isFound ||= inner.type === "UpdateExpression" && isIdentifier(inner.argument);
+		});
+	return isFound;
+}
+
+export class Expressions {
+	private readonly body: Body;
+	private readonly guess: Guess;
+
+	constructor(body: Body, guess: Guess) {
+		this.body = body;
+		this.guess = guess;
+	}
+
+	/** @param to a register for the result @returns where the result is; no other new register stays in use */
+	value(node: t.Node, to?: number): Operand {
+		const { body } = this;
+		const { top } = body;
+		const result = this.compute(node, () => {
+			body.top = top;
+			return to ?? body.allocate();
+		});
+		body.top = top;
+		if (to !== undefined) return body.move(to, result);
+		return result < top ? result : body.move(body.allocate(), result);
+	}
+
+	/** Computes an expression whose value nothing reads. */
+	effect(node: t.Node): void {
+		const { body } = this;
+		const { top } = body;
+		this.compute(node.type === "UpdateExpression" ? { ...node, prefix: true } : node, () => {
+			body.top = top;
+			return body.allocate();
+		});
+		body.top = top;
+	}
+
+	/** Jumps if the expression is as true as `truth`. */
+	branch(node: t.Node, truth: boolean, target: Label): void {
+		const { body } = this;
+		const { top } = body;
+		const word = (holds: boolean) => (holds ? "IF" : "UNLESS");
+		if (node.type === "UnaryExpression" && node.operator === "!") this.branch(node.argument, !truth, target);
+		else if (node.type === "LogicalExpression" && node.operator !== "??") {
+			const [decides, next] = [node.operator === "||", new Label()];
+			this.branch(node.left, decides, decides === truth ? target : next);
+			this.branch(node.right, truth, target);
+			body.mark(next);
+		} else if (node.type === "BinaryExpression" && COMPARISONS.has(node.operator)) {
+			const relation = operatorFor(`a ${node.operator} b`) ?? "EQUAL";
+			const holds = truth !== (node.operator === "!==");
+			body.jump(target, `${word(holds)}_${relation}`, ...this.values([node.left, node.right]));
+		} else body.jump(target, `${word(truth)}_TRUE`, this.value(node));
+		body.top = top;
+	}
+
+	/** @returns a register with the value, which stays the same while the later expressions are computed */
+	object(node: t.Node, later: readonly t.Node[] = [], skip?: Label): number {
+		const { body } = this;
+		const isLink = skip !== undefined && node.type.startsWith("Optional") && !node.extra?.["parenthesized"];
+		const operand = isLink ? this.link(node as Member | Call, () => body.allocate(), skip) : this.kept(node, later);
+		return operand < 0 ? body.move(body.allocate(), operand) : operand;
+	}
+
+	/** @param kind "method" if the value is only called */
+	get(to: number, object: number, access: Access, kind: "get" | "method" = "get"): number {
+		const { name } = nameOf(access.property);
+		const place = this.body.program.listOf(kind, name, this.guess(access.object, name));
+		if (place === undefined) return this.emit("GET", to, object, ...this.keyOf(access));
+		return this.emit(kind === "get" ? "GETTER" : "METHOD", to, object, ...this.keyOf(access), { place });
+	}
+
+	/** @returns the name, and how many properties are likely to stand before it */
+	private keyOf({ object, property }: Access): Part[] {
+		const { name } = nameOf(property);
+		const places = this.guess(object, name).flatMap(({ fields }) =>
+			fields.includes(name) ? fields.indexOf(name) : [],
+		);
+		return [{ name }, places.length === 0 ? 0 : Math.min(GUESS_MAX, ...places)];
+	}
+
+	private kept(node: t.Node, later: readonly t.Node[]): Operand {
+		const { body } = this;
+		const { top } = body;
+		const operand = this.value(node);
+		return operand > THIS && operand < top && changesVariable(later) ? body.move(body.allocate(), operand) : operand;
+	}
+
+	private values(nodes: readonly t.Node[]): Operand[] {
+		return nodes.map((node, i) => this.kept(node, nodes.slice(i + 1)));
+	}
+
+	/** @param out frees the registers of the operands, and returns one for the result */
+	private compute(node: t.Node, out: () => number): Operand {
+		switch (node.type) {
+			case "ThisExpression":
+				return THIS;
+			case "Identifier":
+				return this.read(node.name, out);
+			case "NullLiteral":
+				return this.literal(null, out);
+			case "BooleanLiteral":
+			case "NumericLiteral":
+			case "StringLiteral":
+				return this.literal(node.value, out);
+			case "TemplateLiteral":
+				return this.template(node);
+			case "UnaryExpression":
+				return this.unary(node, out);
+			case "BinaryExpression":
+				if (COMPARISONS.has(node.operator)) return this.truth(node, out);
+				return this.operate(operatorFor(`a ${node.operator} b`) ?? refuse(node), [node.left, node.right], out);
+			case "LogicalExpression":
+				return this.logical(node);
+			case "ConditionalExpression":
+				return this.conditional(node);
+			case "SequenceExpression":
+				for (const first of node.expressions.slice(0, -1)) this.effect(first);
+				return this.compute(node.expressions[node.expressions.length - 1], out);
+			case "AssignmentExpression":
+				return this.assign(node);
+			case "UpdateExpression":
+				return this.update(node);
+			case "MemberExpression":
+			case "CallExpression":
+				return this.link(node, out);
+			case "OptionalMemberExpression":
+			case "OptionalCallExpression":
+				return this.chain(node);
+			case "NewExpression":
+				return this.invoke("NEW", [this.kept(node.callee, node.arguments), UNDEFINED], node.arguments, out);
+			default:
+				return refuse(node);
+		}
+	}
+
+	private emit(instruction: string, to: number, ...operands: Part[]): number {
+		this.body.emit(instruction, to, ...operands);
+		return to;
+	}
+
+	private constant(expression: string, out: () => number): number {
+		return this.emit("CONSTANT", out(), ...bytesOf(this.body.program.constant(expression), 2));
+	}
+
+	private literal(value: string | number | boolean | null, out: () => number): Operand {
+		const operand = small(value);
+		if (operand !== undefined) return operand;
+		if (typeof value !== "number") return this.constant(JSON.stringify(value), out);
+		if (!Object.is(value | 0, value)) return this.constant(Object.is(value, -0) ? "-0" : String(value), out);
+		const isShort = Math.abs(value) < 0x8000;
+		return this.emit(isShort ? "SHORT" : "INTEGER", out(), ...bytesOf(value, isShort ? 2 : 4));
+	}
+
+	private read(name: string, out: () => number): Operand {
+		const variable = this.body.variable(name);
+		if (variable?.isDeclared === false) throw new Untranslatable(`it reads ${name} before its declaration`);
+		if (variable !== undefined) return variable.register;
+		if (name === "undefined") return UNDEFINED;
+		if (name === "arguments") throw new Untranslatable("it has `arguments`");
+		if (this.body.program.kindOf(name) !== "variable") return this.constant(name, out);
+		const reader = this.constant(`() => ${name}`, () => this.body.allocate());
+		return this.emit("CALL", out(), reader, UNDEFINED, 0);
+	}
+
+	private template({ expressions, quasis }: t.TemplateLiteral): Operand {
+		const [text, part] = [this.body.allocate(), this.body.allocate()];
+		this.literal(quasis[0].value.cooked ?? "", () => text);
+		for (const [i, expression] of expressions.entries()) {
+			this.emit("ADD", text, text, this.emit("TO_STRING", part, this.value(expression, part), ZERO));
+			const { cooked } = quasis[i + 1].value;
+			if (!cooked) continue;
+			this.literal(cooked, () => part);
+			this.emit("ADD", text, text, part);
+		}
+		return text;
+	}
+
+	private operate(instruction: string, nodes: readonly t.Node[], out: () => number): number {
+		const [a, b = ZERO] = this.values(nodes);
+		return this.emit(instruction, out(), a, b);
+	}
+
+	private unary(node: t.UnaryExpression, out: () => number): Operand {
+		const { argument, operator } = node;
+		if (operator === "!") return this.truth(node, out);
+		if (operator === "-" && argument.type === "NumericLiteral") return this.literal(-argument.value, out);
+		if (operator === "void") {
+			this.effect(argument);
+			return UNDEFINED;
+		}
+		// `typeof` does not throw for a name that nothing declares.
+		if (operator === "typeof" && isIdentifier(argument) && !this.body.variable(argument.name)) refuse(node);
+		const instruction = operatorFor(operator === "typeof" ? "typeof a" : `${operator}a`);
+		return this.operate(instruction ?? refuse(node), [argument], out);
+	}
+
+	private truth(test: t.Node, out: () => number): number {
+		const [otherwise, end] = [new Label(), new Label()];
+		this.branch(test, false, otherwise);
+		const to = this.body.move(out(), small(true) as Operand);
+		this.body.jump(end);
+		this.body.mark(otherwise);
+		this.body.move(to, small(false) as Operand);
+		this.body.mark(end);
+		return to;
+	}
+
+	private conditional({ alternate, consequent, test }: t.ConditionalExpression): number {
+		const [otherwise, end] = [new Label(), new Label()];
+		this.branch(test, false, otherwise);
+		const to = this.value(consequent, this.body.allocate());
+		this.body.jump(end);
+		this.body.mark(otherwise);
+		this.value(alternate, to);
+		this.body.mark(end);
+		return to;
+	}
+
+	private logical({ left, operator, right }: t.LogicalExpression): number {
+		const [to, end] = [this.value(left, this.body.allocate()), new Label()];
+		this.body.jump(end, { "&&": "UNLESS_TRUE", "||": "IF_TRUE", "??": "UNLESS_NULLISH" }[operator], to);
+		this.value(right, to);
+		this.body.mark(end);
+		return to;
+	}
+
+	/** @param later what is computed before the reference is written */
+	private reference(node: t.Node, later: readonly t.Node[]): Reference {
+		const { body } = this;
+		if (node.type === "MemberExpression" && node.computed) {
+			const [object, key] = [this.object(node.object, [node.property, ...later]), this.kept(node.property, later)];
+			return {
+				read: () => this.emit("GET_AT", body.allocate(), object, key),
+				write: (value) => body.emit("SET_AT", object, key, value),
+			};
+		}
+		if (node.type === "MemberExpression") {
+			const object = this.object(node.object, later);
+			return {
+				read: () => this.get(body.allocate(), object, node),
+				write: (value) => body.emit("SET", value, object, ...this.keyOf(node)),
+			};
+		}
+		const variable = isIdentifier(node) ? body.variable(node.name) : undefined;
+		if (!variable?.isDeclared || variable.isConstant) throw new Untranslatable("it assigns to no variable of its own");
+		const { register } = variable;
+		return { register, read: () => this.kept(node, later), write: (value) => body.move(register, value) };
+	}
+
+	private assign(node: t.AssignmentExpression): Operand {
+		const { left, operator, right } = node;
+		const { read, register, write } = this.reference(left, [right]);
+		let result: Operand;
+		if (operator === "=") result = this.value(right, register);
+		else if (["&&=", "||=", "??="].includes(operator)) {
+			const end = new Label();
+			result = this.body.move(register ?? this.body.allocate(), read());
+			this.body.jump(end, { "&&=": "UNLESS_TRUE", "||=": "IF_TRUE" }[operator] ?? "UNLESS_NULLISH", result);
+			write(this.value(right, result));
+			this.body.mark(end);
+			return result;
+		} else {
+			const [a, b] = [read(), this.value(right)];
+			result = this.emit(operatorFor(`a ${operator.slice(0, -1)} b`) ?? refuse(node), register ?? a, a, b);
+		}
+		write(result);
+		return result;
+	}
+
+	private update({ argument, operator, prefix }: t.UpdateExpression): Operand {
+		const { read, register, write } = this.reference(argument, []);
+		const current = read();
+		const old = prefix ? current : this.emit("NUMERIC", this.body.allocate(), current, ZERO);
+		write(this.emit(operator === "++" ? "INCREMENT" : "DECREMENT", register ?? current, old, ZERO));
+		return old;
+	}
+
+	private chain(node: Member | Call): number {
+		const { body } = this;
+		const [to, skip, end] = [body.allocate(), new Label(), new Label()];
+		this.link(node, () => to, skip);
+		body.mark(end);
+		body.seldom(() => {
+			body.mark(skip);
+			body.move(to, UNDEFINED);
+			body.jump(end);
+		});
+		return to;
+	}
+
+	/** @param skip where a chain with `?.` goes on if it ends early */
+	private link(node: Member | Call, out: () => number, skip?: Label): number {
+		if (!isMember(node)) return this.intrinsic(node, out) ?? this.call(node, out, skip);
+		const object = this.receiver(node, [], skip);
+		const key = node.computed ? this.value(node.property) : undefined;
+		return key === undefined ? this.get(out(), object, node) : this.emit("GET_AT", out(), object, key);
+	}
+
+	private receiver(node: Member, later: readonly t.Node[], skip?: Label): number {
+		const object = this.object(node.object, [node.property, ...later], skip);
+		if (node.optional && skip) this.body.jump(skip, "IF_NULLISH", object);
+		return object;
+	}
+
+	/** @returns undefined unless it is a function of `Math` that has an instruction */
+	private intrinsic({ arguments: words, callee }: Call, out: () => number): number | undefined {
+		if (!isMember(callee) || callee.computed || !isIdentifier(callee.object, { name: "Math" })) return undefined;
+		const instruction = operatorFor(`Math.${nameOf(callee.property).name}(${["", "a", "a, b"][words.length]})`);
+		if (instruction === undefined || this.body.variable("Math")) return undefined;
+		const [first] = words;
+		if (instruction === "FLOOR" && first.type === "BinaryExpression" && first.operator === "/")
+			return this.operate("QUOTIENT", [first.left, first.right], out);
+		return this.operate(instruction, words, out);
+	}
+
+	private call(node: Call, out: () => number, skip?: Label): number {
+		const { body } = this;
+		const { arguments: words, callee } = node;
+		if (isIdentifier(callee) && !body.variable(callee.name)) {
+			const kind = body.program.kindOf(callee.name);
+			if (kind === "code") return this.invoke("CALL_CODE", [{ place: callee.name }], words, out);
+			if (kind === "native")
+				return this.invoke("CALL_NATIVE", bytesOf(body.program.constant(callee.name), 2), words, out);
+		}
+		if (callee.type.startsWith("Optional") && callee.extra?.["parenthesized"]) refuse(callee);
+		const receiver = isMember(callee) ? this.receiver(callee, words, skip) : UNDEFINED;
+		const target = isMember(callee) ? this.method(callee, receiver) : this.object(callee, words, skip);
+		if (node.optional && skip) body.jump(skip, "IF_NULLISH", target);
+		return this.invoke("CALL", [target, receiver], words, out);
+	}
+
+	private method(node: Member, object: number): number {
+		const to = this.body.allocate();
+		return node.computed
+			? this.emit("GET_AT", to, object, this.value(node.property))
+			: this.get(to, object, node, "method");
+	}
+
+	private invoke(instruction: string, head: readonly Part[], words: readonly t.Node[], out: () => number): number {
+		const operands = this.values(words);
+		return this.emit(instruction, out(), ...head, operands.length, ...operands);
+	}
+}
