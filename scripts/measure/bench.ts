@@ -1,12 +1,14 @@
 /**
  * `npm run bench`: measures what an entry costs on five whole nodes, and prints JSON lines. On Node.js it counts
- * entries per second. On the emulated board it counts instructions, which are the same in every run.
+ * entries per second. On the emulated board it counts instructions, which are the same in every run. Its first lines are
+ * those of the images of an ESP32, with a model of each chip's time.
  */
 
 import { InvalidArgumentError } from "commander";
 import { PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { buildBoard } from "../../host/build/emulated/build";
 import { EmulatedBoard } from "../../host/build/emulated/emulator";
+import { withSdk } from "../../host/build/moddable/build";
 import { EXTERNAL_MEMORY, WIDE_MEMORY } from "../../host/build/toolchain/memory";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
@@ -24,6 +26,8 @@ import { measureCatchUp, TURN_LINES } from "../../sim/bench/turns";
 import { measureWaits } from "../../sim/bench/waits";
 import { measureWear, WEAR_LOADS } from "../../sim/bench/wear";
 import { buildBounds, countBounds } from "./bounds";
+import { countGarbage } from "./chip/garbage";
+import { IMAGES, measureImage } from "./chip/measure";
 import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
@@ -40,6 +44,7 @@ const COMMANDS = 1_000_000;
 const STORE_PUTS = 60_000;
 const FILTER_LOOKUPS = 10_000_000;
 const CIPHER_ROUNDS = 10_000;
+const PROFILE_SYMBOLS = 20;
 const BOARD_TIMEOUT_MS = 600_000;
 /** No command may wait longer for a snapshot, in the time that a chip needs to erase a sector. */
 const WAIT_ERASES_MAX = 2;
@@ -122,7 +127,7 @@ const ENGINES = Object.freeze({
 	"": { translates: "hot" },
 	", interpreter": {},
 	", plain engine": { interpreter: "plain-run" },
-	", plain engine with natives": { interpreter: "plain-run", translates: "hot", asNatives: true },
+	", plain engine with natives": IMAGES.default,
 } as const);
 
 async function onBoard(
@@ -158,6 +163,17 @@ async function boundsBoard(): Promise<void> {
 		console.log(JSON.stringify({ bench: "bounds", runtime, ...worst, ...(await countBounds(elf, worst)) }));
 }
 
+/** @param symbols so many lines of a put's profile follow those of each image */
+async function benchChips(symbols = 0): Promise<void> {
+	for (const [image, how] of Object.entries(IMAGES)) {
+		const { entry, loads, profile } = await measureImage(how);
+		for (const load of loads) console.log(JSON.stringify({ bench: "chip", image, nodes: 5, ...load }));
+		console.log(JSON.stringify({ ...entry, runtime: `xs-board, ${image} image` }));
+		for (const line of profile.slice(0, symbols))
+			console.log(JSON.stringify({ bench: "chip profile", image, ...line }));
+	}
+}
+
 async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length);
 	const { places, total } = await sample("scripts/measure/firmware/entries.firmware.ts", interpreter ? "none" : "hot");
@@ -173,10 +189,12 @@ const {
 	board,
 	boot,
 	bounds,
+	chips,
 	cipher,
 	cluster,
 	entries,
 	etcdRaft,
+	garbage,
 	interpreter,
 	keys,
 	members,
@@ -201,6 +219,11 @@ const {
 		"--bounds",
 		"count the worst boots and turns on aged flash, with the engine that an ESP32 has; takes some minutes",
 	)
+	.option(
+		"--chips",
+		"measure only the images of an ESP32, by a model of each chip, and print where a put spends its time",
+	)
+	.option("--garbage", "count what 10,000 writes allocate in the engine of the SDK that $MODDABLE names")
 	.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
 	.option("--cluster", "print tables of what a client feels: with five boards, and with processes beside those of etcd")
 	.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
@@ -225,12 +248,14 @@ const {
 		board?: boolean;
 		boot?: boolean;
 		bounds?: boolean;
+		chips?: boolean;
 		cipher?: boolean;
 		cluster?: boolean;
 		members: number;
 		rounds: number;
 		entries: number;
 		etcdRaft?: boolean;
+		garbage?: boolean;
 		interpreter?: boolean;
 		keys?: boolean;
 		node?: boolean;
@@ -240,8 +265,13 @@ const {
 		wear?: boolean;
 	}>();
 const plan = { rounds, milliseconds: 1000 };
+const isApart = bounds || chips || garbage;
+const isSpecial = [boot, cipher, cluster, etcdRaft, keys, store, turns, waits, wear].some(Boolean);
 if (bounds) await boundsBoard();
-if (!bounds && (node || wear || !board)) {
+else if (chips) await benchChips(PROFILE_SYMBOLS);
+else if (garbage) process.exitCode = await withSdk(countGarbage);
+else if (!isSpecial && (board || !node)) await benchChips();
+if (!isApart && (node || wear || !board)) {
 	if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
 	else if (etcdRaft) await compareWithEtcdRaft(WARM_UP, entries, rounds);
 	else if (boot) bootNode();
@@ -253,7 +283,7 @@ if (!bounds && (node || wear || !board)) {
 	else if (wear) for (const load of WEAR_LOADS) console.log(measureWear(load));
 	else benchNode(entries);
 }
-if (!bounds && !wear && (board || !(node || etcdRaft))) {
+if (!isApart && !wear && (board || !(node || etcdRaft))) {
 	if (cluster) await compareClusters([() => startBoards(interpreter)], plan, console.log);
 	else if (boot) await onBoard("boot", BOOTS.length + 1);
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);

@@ -8,10 +8,14 @@ import { Datagrams } from "../../core/client/datagrams";
 import { Session } from "../../core/client/session";
 import { TransactionBuilder } from "../../core/client/transaction-builder";
 import { GRANT, PUT, REGISTER, TRANSACTION } from "../../core/command";
+import { SECRET_BYTES } from "../../core/journal/secret";
 import { DATAGRAM_BYTES, PROFILE_M } from "../../core/limits";
-import type { Network } from "../../core/ports";
+import type { Cipher, Network } from "../../core/ports";
 import { GREATER, TARGET_VERSION } from "../../core/program";
 import { DONE } from "../../core/reasons";
+import { ClientNetwork } from "../../core/secure/client-network";
+import { ClientSeal } from "../../core/secure/client-seal";
+import { clientKey } from "../../core/secure/keys";
 import {
 	OPERATION_GET,
 	OPERATION_KEEP_ALIVE,
@@ -25,7 +29,7 @@ import {
 	RESPONSE_REVISION,
 	RESPONSE_SESSION,
 } from "../../core/wire/client-messages";
-import { BenchCluster } from "./cluster";
+import { BenchCluster, type Sealing } from "./cluster";
 import type { Meter } from "./run";
 
 /**
@@ -50,9 +54,18 @@ const WARM_UP_BATCHES = 2;
 /** All keys from the first one on, as the end of a range. */
 const NO_END = 1;
 
-class BenchClient {
-	private readonly cluster = new BenchCluster(PROFILE_M, FLASH_BYTES, PAYLOAD_BYTES);
+/** The cluster's key is all zeros. */
+function sealOf(cipher: Cipher): ClientSeal {
+	const bytes = clientKey(cipher, { clusterHigh: 1, clusterLow: 2 }, { id: 1, bytes: new Uint8Array(SECRET_BYTES) });
+	return new ClientSeal(cipher, { random32: () => 1 }, { id: 1, user: 0, bytes });
+}
+
+export class BenchClient {
+	private readonly cluster: BenchCluster;
 	private readonly network: Network;
+	private readonly seal: ClientSeal | undefined;
+	/** The network for answers, which opens them if they are sealed. */
+	private readonly answers: Network;
 	private readonly datagrams = new Datagrams(1, 2, 3, 4, REQUEST_BYTES);
 	private readonly session = new Session(4);
 	private readonly call = new Call(REQUEST_BYTES);
@@ -63,8 +76,11 @@ class BenchClient {
 	private lease = 0;
 	private revision = 0;
 
-	constructor() {
+	constructor(sealing?: Sealing) {
+		this.cluster = new BenchCluster(PROFILE_M, FLASH_BYTES, PAYLOAD_BYTES, sealing);
 		this.network = this.cluster.addClient();
+		this.seal = sealing?.cipher && sealOf(sealing.cipher);
+		this.answers = this.seal ? new ClientNetwork(this.network, this.seal) : this.network;
 		// All keys of the cluster: "k" and a number.
 		this.cluster.run(256, 16);
 		const { call } = this;
@@ -79,16 +95,22 @@ class BenchClient {
 	private ask(column: number): number {
 		this.encode(0);
 		this.send(1);
+		if (this.seal && this.call.request === 1) {
+			// The answer is a ticket, and the request leaves again.
+			this.answers.receive(this.datagram);
+			this.cluster.serve();
+		}
 		this.drain(1, 0);
 		return this.datagrams.response.fields[column];
 	}
 
 	private encode(place: number): void {
-		const { call, datagrams } = this;
+		const { call, datagram, datagrams, seal } = this;
 		call.request++;
 		if (call.operation === OPERATION_WRITE) call.sequence++;
-		const length = datagrams.write(call, this.session, 0, this.cluster.leaderId, 0);
-		copy(this.batch, place * DATAGRAM_BYTES, datagrams.datagram, 0, length);
+		const plain = datagrams.write(call, this.session, 0, this.cluster.leaderId, 0);
+		const length = seal ? seal.seal(datagram, datagrams.datagram, plain) : plain;
+		copy(this.batch, place * DATAGRAM_BYTES, seal ? datagram : datagrams.datagram, 0, length);
 		this.lengths[place] = length;
 	}
 
@@ -104,10 +126,10 @@ class BenchClient {
 
 	/** Takes the answers, which must be as many as the requests. @param pairs how many pairs or events each has */
 	private drain(count: number, pairs: number): void {
-		const { datagram, datagrams, network } = this;
+		const { answers, datagram, datagrams } = this;
 		const { fields } = datagrams.response;
 		for (let place = 0; place < count; place++) {
-			const kind = datagrams.read(datagram, network.receive(datagram));
+			const kind = datagrams.read(datagram, answers.receive(datagram));
 			if (kind < 0 || fields[RESPONSE_REASON] !== DONE) throw new Error(`no answer, or ${fields[RESPONSE_REASON]}`);
 			if (pairs > 0 && fields[READ_RESPONSE_COUNT] !== pairs) throw new Error("an answer has another length");
 		}

@@ -1,0 +1,50 @@
+/**
+ * An entry, and then the loads of the chips' model, on five nodes with a key. A line tells how many marks the board has
+ * passed at a load's end. A mark stops the watchdog, and the second one starts the model.
+ */
+import { PROFILE_M } from "../../../core/limits";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher";
+import { exit, stopWatchdog as mark, print } from "../../../platform/qemu/board";
+import { BenchCluster } from "../../../sim/bench/cluster";
+import { BenchClient } from "../../../sim/bench/requests";
+import { FLASH_BYTES, measure, PAYLOAD_BYTES, SHAPES } from "../../../sim/bench/run";
+import { boardMeter } from "../firmware/meter";
+
+const PUTS = 32;
+const IDLE_SECONDS = 3;
+const STEP_MS = 150;
+
+export default function main(): void {
+	const sealing = { cipher: NATIVE_CIPHER, integrityOnly: false };
+	let marks = 0;
+	const ticks = () => {
+		mark();
+		return ++marks;
+	};
+	const tell = (load: string, count: number) => print(JSON.stringify({ load, count, marks }));
+	const between = (load: string, count: number, work: () => void) => {
+		ticks();
+		work();
+		ticks();
+		tell(load, count);
+	};
+	ticks();
+	// As bench.firmware.ts: without a key, and with its share of the snapshots. A tick is 1,000 instructions.
+	print(
+		measure(boardMeter(), SHAPES[0], 256, 1024, (ticks, n) => ({
+			instructions_per_entry: Math.round((1000 * ticks) / n),
+		})),
+	);
+	const [client, five] = [new BenchClient(sealing), new BenchCluster(PROFILE_M, FLASH_BYTES, PAYLOAD_BYTES, sealing)];
+	// The watch needs an event.
+	client.measure(boardMeter(), "put", 0, () => ({}));
+	for (const request of ["watch event", "get"])
+		tell(request, JSON.parse(client.measure({ ...boardMeter(), ticks }, request, 1, () => ({}))).requests);
+	between("idle second", IDLE_SECONDS, () => {
+		for (let ms = 0; ms < 1000 * IDLE_SECONDS; ms += STEP_MS) five.wait(STEP_MS);
+	});
+	five.run(PUTS, 1);
+	between("put", PUTS, () => five.run(PUTS, 1));
+	five.checkEqual();
+	exit(0);
+}

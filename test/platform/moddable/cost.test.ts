@@ -1,0 +1,37 @@
+/** What the default image of an ESP32 costs. `npm run bench -- --chips` prints the figures. */
+import assert from "node:assert/strict";
+import { IMAGES, measureImage } from "../../../scripts/measure/chip/measure";
+import { CHIP_MODELS, millisecondsOf } from "../../../scripts/measure/chip/model";
+import { describeXs } from "../../xs-tools";
+
+const MARGIN = 1.05;
+/** Instructions of an entry without a key, and the most that it may ever take. */
+const [ENTRY, ENTRY_MAX] = [591_663, 600_000];
+/** By load: instructions, and then the misses of the C3, C6, ESP32 and S3. */
+const COUNTS = {
+	put: [774_769, 10_771, 5_756, 6_314, 2_885],
+	get: [512_851, 7_661, 3_006, 3_601, 1_623],
+	"watch event": [149_440, 1_668, 962, 1_026, 527],
+	"idle second": [3_712_841, 46_963, 16_864, 21_374, 9_796],
+};
+
+describe("the model of the chips", () => {
+	it("takes a cycle for an instruction, and for a miss 84 clocks of the flash with four wires or 152 with two", () => {
+		const [c3, c6] = CHIP_MODELS;
+		assert.deepEqual([millisecondsOf(c3, 160_000, 0), millisecondsOf(c3, 0, 80_000)], [1, 152]);
+		assert.equal(millisecondsOf(c6, 0, 80_000), 84);
+	});
+});
+
+describeXs("the default image of an ESP32", () => {
+	it("needs at most 5 % more instructions and cache misses than were measured", async () => {
+		const { entry, loads } = await measureImage(IMAGES.default);
+		assert.ok(entry.instructions_per_entry <= Math.min(MARGIN * ENTRY, ENTRY_MAX), JSON.stringify(entry));
+		const counted = Object.fromEntries(
+			loads.map((each) => [each.load, [each.instructions, ...Object.values(each.cache_misses)]]),
+		);
+		for (const [load, counts] of Object.entries(COUNTS))
+			for (const [i, count] of counts.entries())
+				assert.ok(counted[load][i] > 0 && counted[load][i] <= MARGIN * count, `${load}: ${JSON.stringify(counted)}`);
+	});
+});
