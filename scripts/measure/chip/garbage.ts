@@ -7,7 +7,7 @@ import { must } from "../../../host/system/process";
 
 /** Prints a line of JSON. @returns an exit code: 1 if the writes have allocated */
 export async function countGarbage(sdk: string): Promise<number> {
-	const program = await buildForHost(sdk, "garbage", join(ROOT, "scripts/measure/chip/garbage.main.ts"), {});
+	const program = await buildForHost(sdk, "garbage", join(ROOT, "scripts/measure/chip/garbage.firmware.ts"), {});
 	const line = (await must(program, [])).trim();
 	console.log(line);
 	const { chunk_bytes_per_entry, slots_per_entry } = JSON.parse(line);

@@ -20,7 +20,7 @@ const LOADS = "scripts/measure/chip/loads.firmware.ts";
 const TIMEOUT_MS = 900_000;
 
 /** For one operation, over all five nodes. */
-export interface Modelled {
+interface Modelled {
 	readonly load: string;
 	readonly instructions: number;
 	/** Of those instructions. A chip needs a call of its library for each, which the model leaves out. */

@@ -13,14 +13,14 @@ import { builtFiles } from "./moddable/esp-idf-files";
 
 const BOARD = `stand-in-${process.pid}`;
 const FOLDER = join(BUILD, "esp32", BOARD);
-/** It copies $IDF_PATH/built into the project, and notes its flags. A project's modules are in $IDF_PATH/rules. */
+/** It copies $IDF_PATH/built into the project, and notes its flags. A project's modules are in $MODDABLE/rules. */
 const MCCONFIG = `#!/bin/sh
 name=empty
 while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; *.json) manifest=$1 ;; esac; shift; done
 work=$output/tmp/esp32/${BOARD}/release/$name
 mkdir -p "$work/xsProj-esp32c6"
 printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,512\\n' > "$work/makefile"
-[ ! -f "$IDF_PATH/rules" ] || cat "$IDF_PATH/rules" >> "$work/makefile"
+[ ! -f "$MODDABLE/rules" ] || cat "$MODDABLE/rules" >> "$work/makefile"
 [ $name = balsa ] || exit 0
 cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
 cp -R "$IDF_PATH/built" "$work/xsProj-esp32c6/build"
