@@ -12,7 +12,7 @@
 static inline xsType slotType(xsMachine* the, xsSlot* slot)
 {
 	if (__builtin_expect(slot->kind == XS_INTEGER_KIND, 1)) return xsIntegerType;
-	return __builtin_expect(slot->kind == XS_NUMBER_KIND, 1) ? (xsType)xsNumberType : fxTypeOf(the, slot);
+	return (xsType)(__builtin_expect(slot->kind == XS_NUMBER_KIND, 1) ? xsNumberType : fxTypeOf(the, slot));
 }
 #undef xsmcTypeOf
 #define xsmcTypeOf(SLOT) slotType(the, &(SLOT))
