@@ -2,6 +2,7 @@
 import { isVoting, ROLE_NONE } from "../../core/configuration";
 import { type MemberRow, type Membership, memberRoleName } from "../../platform/node/client/membership";
 import { addressName } from "../../platform/node/drivers/network";
+import { sharedNumbers } from "./backup/file";
 import { table } from "./status-table";
 
 /** The stage of a member: for example a learner that catches up. */
@@ -57,8 +58,7 @@ export function memberTable(membership: Membership): string[] {
 
 export function membersJson(membership: Membership): object {
 	const { commitIndex, configuration, lastIndex, leader, rows, term } = membership;
-	const { driftPerMille, electionMsMax, electionMsMin, heartbeatMs, index, leaseMs, level, quietAfterMs, stallMs } =
-		configuration;
+	const { index } = configuration;
 	return {
 		index,
 		isCommitted: commitIndex >= index,
@@ -77,13 +77,6 @@ export function membersJson(membership: Membership): object {
 			match: row.match,
 			stage: stageOf(membership, row),
 		})),
-		level,
-		heartbeatMs,
-		electionMsMin,
-		electionMsMax,
-		stallMs,
-		leaseMs,
-		driftPerMille,
-		quietAfterMs,
+		...sharedNumbers(configuration),
 	};
 }

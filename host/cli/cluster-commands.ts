@@ -1,6 +1,6 @@
 /** The commands node and net, for the boards and cables of the local cluster. */
 import { resolve } from "node:path";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { PINS } from "../cluster/flash-file";
 import type { ControlRequest } from "../cluster/requests";
 import { control } from "../connect/control";
@@ -50,9 +50,7 @@ export function addNodeCommands(balsa: Command, output: Output): void {
 	node
 		.command("add")
 		.argument("<member>", "id of the new board", memberId)
-		.addOption(
-			new Option("--host <port>", "use the process at this UDP port of the host instead of a board").argParser(port),
-		)
+		.option("--host <port>", "use the process at this UDP port of the host instead of a board", port)
 		.option("--witness", "it votes but keeps no state")
 		.description("Start another, empty board. It waits for `balsa member add`.")
 		.addHelpText("after", example("node add 6", "node add 6 --host 7106"))
@@ -84,8 +82,8 @@ export function addNodeCommands(balsa: Command, output: Output): void {
 /** Adds the options for links: all links, unless --from or --to is given. */
 function addLinkOptions(command: Command): Command {
 	return command
-		.addOption(new Option("--from <member>", "only frames from this member, 0 for the host").argParser(endpoint))
-		.addOption(new Option("--to <member>", "only frames to this member, 0 for the host").argParser(endpoint));
+		.option("--from <member>", "only frames from this member, 0 for the host", endpoint)
+		.option("--to <member>", "only frames to this member, 0 for the host", endpoint);
 }
 
 function linksOf(options: LinkOptions): LinkOptions {
@@ -142,7 +140,7 @@ export function addNetCommands(balsa: Command, output: Output): void {
 			);
 	addLinkOptions(net.command("delay"))
 		.argument("<ms>", "delay in milliseconds, 0 to 60000", milliseconds)
-		.addOption(new Option("--jitter <ms>", "add up to this many milliseconds at random").argParser(milliseconds))
+		.option("--jitter <ms>", "add up to this many milliseconds at random", milliseconds)
 		.description("Delay every frame.")
 		.addHelpText("after", example("net delay 20", "net delay 20 --jitter 10 --to 3"))
 		.action((time: number, { jitter, ...links }: LinkOptions & { jitter?: number }) => {

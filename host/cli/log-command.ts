@@ -1,17 +1,15 @@
 /** The command log. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { type ClusterEvent, ClusterLog } from "../admin/events";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
-import { targetOf } from "../connect/target";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
 import { milliseconds } from "../terminal/parse";
-import { ending } from "./keys/watch-command";
+import { untilEnded } from "./keys/watch-command";
 
-interface LogOptions extends ConnectionOptions {
+interface LogOptions extends JsonOptions {
 	follow?: boolean;
-	json?: boolean;
 	every: number;
 }
 
@@ -26,21 +24,15 @@ function print(output: Output, { json }: LogOptions, { event, node, text, timeMs
 }
 
 async function log(options: LogOptions, output: Output): Promise<void> {
-	const { members } = await targetOf(options);
-	await withClient(options, async (client) => {
-		const cluster = new ClusterLog(
-			client,
-			members.map(({ id }) => id),
-		);
-		const { ignore, signal } = ending();
-		try {
+	await withClient(options, async (client, { members }) => {
+		const ids = members.map(({ id }) => id);
+		const cluster = new ClusterLog(client, ids);
+		await untilEnded(async (signal) => {
 			do {
 				for (const event of await cluster.next()) print(output, options, event);
 				if (options.follow) await sleep(options.every, undefined, { signal }).catch(() => undefined);
 			} while (options.follow && !signal.aborted);
-		} finally {
-			ignore();
-		}
+		});
 	});
 }
 
@@ -49,11 +41,7 @@ export function addLogCommand(balsa: Command, output: Output): void {
 		.description("Print what happens in the cluster: boots, elections, snapshots and problems of all members.")
 		.option("--follow", "go on until Ctrl-C")
 		.option("--json", "print a line of JSON for each event")
-		.addOption(
-			new Option("--every <ms>", "how often to ask the members, in milliseconds")
-				.argParser(milliseconds)
-				.default(EVERY_MS),
-		)
+		.option("--every <ms>", "how often to ask the members, in milliseconds", milliseconds, EVERY_MS)
 		.addHelpText(
 			"after",
 			`

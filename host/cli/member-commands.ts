@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { type Configuration, isVoting, PRIORITY_MAX } from "../../core/configuration";
 import { UNREACHABLE } from "../../core/reasons";
 import { mixedLoopback, unusableAddress } from "../../core/text/address-check";
-import { BalsaClient, type Status } from "../../platform/node/client/client";
+import type { BalsaClient, Status } from "../../platform/node/client/client";
 import {
 	type Incarnation,
 	incarnationName,
@@ -17,18 +17,14 @@ import { Administration, type Priority } from "../admin/administration";
 import { GIVE_NEW_KEY, lacksKey } from "../admin/key-problems";
 import { membersJson, memberTable } from "../admin/member-table";
 import { MEMBER_PORT } from "../cluster/switch/addresses";
-import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
-import { resolveMember, type Target, targetOf } from "../connect/target";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
+import { resolveMember, type Target } from "../connect/target";
 import { failureOf, refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
 import { integer, type MemberAddress, type MemberName, memberAddress, memberId, memberName } from "../terminal/parse";
 
-interface MemberOptions extends ConnectionOptions {
-	json?: boolean;
-}
-
-interface NewcomerOptions extends MemberOptions {
+interface NewcomerOptions extends JsonOptions {
 	/** The id of this request; its value does not matter. */
 	address?: MemberAddress;
 	witness?: boolean;
@@ -38,7 +34,7 @@ interface AddOptions extends NewcomerOptions {
 	learner?: boolean;
 }
 
-interface SetOptions extends MemberOptions {
+interface SetOptions extends JsonOptions {
 	lease?: number;
 	quietAfter?: number;
 	level?: number;
@@ -73,27 +69,23 @@ interface Hands {
 
 /** Runs a command: prints its stages on stderr as they happen, and the members at the end. */
 async function run(
-	options: MemberOptions,
+	options: JsonOptions,
 	output: Output,
 	work: (hands: Hands) => Promise<{ membership: Membership; done: string }>,
 ): Promise<void> {
-	const target = await targetOf(options);
-	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
 	const stages: string[] = [];
 	const stage = (text: string) => {
 		stages.push(text);
 		output.error(text);
 	};
-	try {
+	await withClient(options, async (client, target) => {
 		const administration = new Administration(client, { timeoutMs: options.timeout, stage });
 		const { done, membership } = await work({ administration, client, target, output });
 		const warning = mixedLoopback(membership.configuration);
 		if (warning !== "") output.error(`balsa: warning: ${warning}`);
 		if (options.json) output.out(`${JSON.stringify({ done, stages, ...membersJson(membership) })}\n`);
 		else output.out(`done: ${done}\n`);
-	} finally {
-		client.destroy();
-	}
+	});
 }
 
 /** Warns of a node that cannot hear the leader: during a rotation, the old key still reaches both. */
@@ -198,15 +190,10 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 	command("list", LIST_TIMEOUT_MS)
 		.description("Print the members as the leader knows them, and how far each has copied the log.")
 		.addHelpText("after", example("member list", "member list --json"))
-		.action(async (options: MemberOptions) => {
-			const target = await targetOf(options);
-			const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
-			try {
-				const page = await new Administration(client, { timeoutMs: options.timeout, stage: () => {} }).page();
-				output.out(options.json ? `${JSON.stringify(membersJson(page))}\n` : `${memberTable(page).join("\n")}\n`);
-			} finally {
-				client.destroy();
-			}
+		.action(async (options: JsonOptions) => {
+			const quiet = { timeoutMs: options.timeout, stage: () => {} };
+			const page = await withClient(options, (client) => new Administration(client, quiet).page());
+			output.out(options.json ? `${JSON.stringify(membersJson(page))}\n` : `${memberTable(page).join("\n")}\n`);
 		});
 
 	command("add")
@@ -232,7 +219,7 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 		.argument("<member>", "ID, or ID.INCARNATION, of a learner", memberName)
 		.description("Let a learner vote once it has caught up.")
 		.addHelpText("after", `${STAGES}\n${example("member promote 6")}`)
-		.action((name: MemberName, options: MemberOptions) =>
+		.action((name: MemberName, options: JsonOptions) =>
 			run(options, output, async (hands) => {
 				const member = await memberOf(hands, name, true);
 				return { membership: await hands.administration.promote(member), done: `${incarnationName(member)} votes` };
@@ -245,7 +232,7 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 			"Remove a member. A leader commits its removal, then hands over. The removed incarnation can never rejoin.",
 		)
 		.addHelpText("after", example("member remove 6", "member remove 2.1"))
-		.action((name: MemberName, options: MemberOptions) =>
+		.action((name: MemberName, options: JsonOptions) =>
 			run(options, output, async (hands) => {
 				const member = await memberOf(hands, name, false);
 				return {
@@ -278,25 +265,17 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 		);
 
 	command("set")
-		.addOption(
-			new Option("--lease <ms>", "how long a leader may serve reads without asking the others, 0 for never").argParser(
-				leaseMs,
-			),
+		.option("--lease <ms>", "how long a leader may serve reads without asking the others, 0 for never", leaseMs)
+		.option("--quiet-after <ms>", "stop heartbeats after this long without work, 0 for never", quietMs)
+		.option(
+			"--level <n>",
+			"highest version of wire, commands and snapshots, which all members must speak; it can never be lowered",
+			level,
 		)
-		.addOption(
-			new Option("--quiet-after <ms>", "stop heartbeats after this long without work, 0 for never").argParser(quietMs),
-		)
-		.addOption(
-			new Option(
-				"--level <n>",
-				"highest version of wire, commands and snapshots, which all members must speak; it can never be lowered",
-			).argParser(level),
-		)
-		.addOption(
-			new Option(
-				"--priority <member=n>",
-				"preferred leaders: higher numbers lead when possible (0 to 3); may be given several times",
-			).argParser(priority),
+		.option(
+			"--priority <member=n>",
+			"preferred leaders: higher numbers lead when possible (0 to 3); may be given several times",
+			priority,
 		)
 		.description("Set values that all members share; they are part of the replicated configuration.")
 		.addHelpText("after", example("member set --quiet-after 1000", "member set --lease 0 --quiet-after 0"))

@@ -1,23 +1,19 @@
 /** The command status: one line for each member. */
 import type { Command } from "commander";
 import { DONE, UNREACHABLE } from "../../core/reasons";
-import { BalsaClient } from "../../platform/node/client/client";
+import type { BalsaClient } from "../../platform/node/client/client";
 import { levelNotes } from "../admin/level-note";
 import { pathNotes, takesNothing } from "../admin/path-notes";
 import { memberJson, peerJson } from "../admin/status-json";
 import { type Problem, problemsOf } from "../admin/status-problems";
 import { type Survey, survey } from "../admin/status-survey";
 import { STATUS_COLUMNS, table } from "../admin/status-table";
-import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
-import { targetOf } from "../connect/target";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
+import type { Target } from "../connect/target";
 import { failureOf, refused } from "../terminal/exit";
 import type { Output } from "../terminal/output";
 
 const TIMEOUT_MS = 1500;
-
-interface StatusOptions extends ConnectionOptions {
-	json?: boolean;
-}
 
 /** @returns the problems for both text and JSON: those that the statuses show, and those that only a survey finds */
 function allProblems({ isFull, leader, peers, rows }: Survey): Problem[] {
@@ -68,20 +64,14 @@ function textOf({ leader, peers, rows }: Survey, problems: readonly Problem[], a
 	return lines.join("\n");
 }
 
-async function status(options: StatusOptions, output: Output): Promise<void> {
-	const target = await targetOf(options);
-	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
-	try {
-		const found = await survey(client, target, options.timeout);
-		const problems = allProblems(found);
-		const advice = options.json ? [] : await levelNotes(client, found.peers);
-		output.out(`${options.json ? jsonOf(found, problems) : textOf(found, problems, advice)}\n`);
-		if (found.rows.every(({ answer }) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
-		const worst = problems.find(({ isOfCluster }) => isOfCluster);
-		if (worst !== undefined) throw refused(`${worst.name}: ${worst.text}`);
-	} finally {
-		client.destroy();
-	}
+async function status(client: BalsaClient, target: Target, options: JsonOptions, output: Output): Promise<void> {
+	const found = await survey(client, target, options.timeout);
+	const problems = allProblems(found);
+	const advice = options.json ? [] : await levelNotes(client, found.peers);
+	output.out(`${options.json ? jsonOf(found, problems) : textOf(found, problems, advice)}\n`);
+	if (found.rows.every(({ answer }) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
+	const worst = problems.find(({ isOfCluster }) => isOfCluster);
+	if (worst !== undefined) throw refused(`${worst.name}: ${worst.text}`);
 }
 
 export function addStatusCommand(balsa: Command, output: Output): void {
@@ -103,5 +93,5 @@ that applied the same index have different states (STATES_DIFFER). In JSON, each
 Example:
   balsa status --json`,
 		)
-		.action((options: StatusOptions) => status(options, output));
+		.action((options: JsonOptions) => withClient(options, (client, target) => status(client, target, options, output)));
 }

@@ -4,18 +4,16 @@ import { UNREACHABLE } from "../../core/reasons";
 import { WRITE_ROWS } from "../../core/wire/records";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { Traces, type WriteTrace } from "../admin/traces";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
-import { targetOf } from "../connect/target";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import { failureOf, refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import { check } from "../terminal/key-output";
 import type { Output } from "../terminal/output";
 import { integer } from "../terminal/parse";
 
-interface TraceOptions extends ConnectionOptions {
+interface TraceOptions extends JsonOptions {
 	id?: number;
 	next?: boolean;
-	json?: boolean;
 }
 
 const TIMEOUT_MS = 10_000;
@@ -57,8 +55,8 @@ async function trace(key: string | undefined, options: TraceOptions, output: Out
 	const { id, json, next } = options;
 	if (key !== undefined && id !== undefined) throw usage("give a key or --id, not both");
 	if (key === undefined && next) throw usage("--next needs a key");
-	const ids = (await targetOf(options)).members.map((member) => member.id);
-	await withClient(options, async (client) => {
+	await withClient(options, async (client, { members }) => {
+		const ids = members.map((member) => member.id);
 		const revision = key === undefined ? undefined : await revisionOf(client, key, next);
 		const writes = await new Traces(client).next(ids, Math.min(ANSWER_MS, options.timeout));
 		if (writes === undefined) throw failureOf(UNREACHABLE);

@@ -16,7 +16,7 @@ import { USERS_BEGIN, USERS_END } from "../../core/user-keys";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { writeSecretFile } from "../../platform/node/files/secret-file";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
+import { addConnectionOptions, type ConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import { targetOf } from "../connect/target";
 import { failureOf, refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
@@ -26,10 +26,6 @@ import type { Output } from "../terminal/output";
 interface AddOptions extends ConnectionOptions {
 	rights: number;
 	prefix: string;
-}
-
-interface ListOptions extends ConnectionOptions {
-	json?: boolean;
 }
 
 interface User {
@@ -147,7 +143,7 @@ export function addUserCommands(balsa: Command, output: Output): void {
 	addConnectionOptions(user.command("list"), TIMEOUT_MS)
 		.option("--json", "one line of JSON for each client")
 		.description("Show the clients that have a key of their own.")
-		.action(async (options: ListOptions) => {
+		.action(async (options: JsonOptions) => {
 			for (const { name, prefix, rights } of await withClient(options, (client) => usersOf(client, options.timeout))) {
 				const fields = { name, rights: rightsText(rights), prefix: escaped(prefix) };
 				output.out(options.json ? `${JSON.stringify(fields)}\n` : `${name}\t${fields.rights}\t${fields.prefix}\n`);

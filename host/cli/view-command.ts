@@ -1,12 +1,11 @@
 /** The command view: the cluster in a browser. */
 import type { Command } from "commander";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
-import { targetOf } from "../connect/target";
 import { refused } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
 import { listenAddress } from "./gateway-command";
-import { ending } from "./keys/watch-command";
+import { untilEnded } from "./keys/watch-command";
 
 interface ViewOptions extends ConnectionOptions {
 	listen?: string;
@@ -16,22 +15,17 @@ interface ViewOptions extends ConnectionOptions {
 const TIMEOUT_MS = 1500;
 
 async function view(options: ViewOptions, output: Output): Promise<void> {
-	const target = await targetOf(options);
 	const [{ Live }, { ViewServer }] = await Promise.all([import("../view/live"), import("../view/server")]);
-	await withClient(options, async (client) => {
+	await withClient(options, async (client, target) => {
 		const server = await ViewServer.open(options.listen).catch((error: Error) => {
 			throw refused(`NO_VIEW: ${error.message}; if the address is in use, give another with --listen`);
 		});
 		const live = new Live(client, target, options.prefix);
 		server.strike = live.emulated?.strike.bind(live.emulated);
-		const { ignore, signal } = ending();
-		output.out(`Open ${server.url}#live=${server.token}\n`);
-		try {
-			await live.run((events) => server.publish(events), signal);
-		} finally {
-			ignore();
-			server.close();
-		}
+		await untilEnded((signal) => {
+			output.out(`Open ${server.url}#live=${server.token}\n`);
+			return live.run((events) => server.publish(events), signal);
+		}).finally(() => server.close());
 	});
 }
 

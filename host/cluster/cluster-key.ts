@@ -19,6 +19,6 @@ export function ensureKey(folder: string, isWanted: boolean): string | undefined
 }
 
 /** @returns what a client of the running local cluster needs besides its addresses */
-export function keyOf({ secretFile }: ClusterState): { readonly key?: ClientSecret } {
+export function keyOf({ secretFile }: Pick<ClusterState, "secretFile">): { readonly key?: ClientSecret } {
 	return secretFile === undefined ? {} : { key: readClientFile(secretFile) };
 }

@@ -4,10 +4,14 @@ import { BalsaClient } from "../../platform/node/client/client";
 import { addressName } from "../../platform/node/drivers/network";
 import { failureOf } from "../terminal/exit";
 import { clusterAddresses, clusterId, milliseconds } from "../terminal/parse";
-import { type TargetOptions, targetOf } from "./target";
+import { type Target, type TargetOptions, targetOf } from "./target";
 
 export interface ConnectionOptions extends TargetOptions {
 	timeout: number;
+}
+
+export interface JsonOptions extends ConnectionOptions {
+	json?: boolean;
 }
 
 export function addConnectionOptions(command: Command, timeoutMs: number): Command {
@@ -28,20 +32,18 @@ export function addConnectionOptions(command: Command, timeoutMs: number): Comma
 				.env("BALSA_CLUSTER_ID"),
 		)
 		.addOption(new Option("--secret-file <file>", "the cluster's key, if it has one").env("BALSA_SECRET_FILE"))
-		.addOption(
-			new Option("--timeout <ms>", "how long to try, in milliseconds").argParser(milliseconds).default(timeoutMs),
-		);
+		.option("--timeout <ms>", "how long to try, in milliseconds", milliseconds, timeoutMs);
 }
 
 /** Runs `task` with a client of the cluster that the options name, and closes it afterwards. */
 export async function withClient<Result>(
 	options: ConnectionOptions,
-	task: (client: BalsaClient) => Promise<Result>,
+	task: (client: BalsaClient, target: Target) => Promise<Result>,
 ): Promise<Result> {
 	const target = await targetOf(options);
 	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
 	try {
-		return await task(client);
+		return await task(client, target);
 	} finally {
 		client.destroy();
 	}

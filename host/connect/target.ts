@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import type { ClusterId } from "../../platform/node/drivers/cluster-id";
 import { addressOf, type NamedEndpoint, noAddress, resolveAll, type Warn } from "../../platform/node/drivers/names";
 import type { Endpoint } from "../../platform/node/drivers/network";
-import { type ClientSecret, readClientFile } from "../../platform/node/files/secret-file";
+import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { keyOf } from "../cluster/cluster-key";
 import { CLUSTER_FOLDER, type ClusterState, isAlive, type MemberRecord, START, statePath } from "../cluster/state";
 import { refused, usage } from "../terminal/exit";
@@ -92,19 +92,15 @@ function resolveMembers(members: readonly MemberAddress[], warn: Warn | undefine
 	return resolved;
 }
 
-function keyFrom({ secretFile }: TargetOptions): Pick<Target, "key"> {
-	return secretFile === undefined ? {} : { key: readClientFile(secretFile) };
-}
-
 /** @returns the cluster that the options name; without its id, that of the local cluster */
 export async function targetOf(options: TargetOptions): Promise<Target> {
 	if (options.cluster === undefined) {
 		if (options.clusterId !== undefined) throw usage("--cluster-id needs --cluster");
-		return { ...localTarget(), ...keyFrom(options) };
+		return { ...localTarget(), ...keyOf(options) };
 	}
 	if (options.cluster === "mdns") {
 		const { discover } = await import("./mdns");
-		return { ...keyFrom(options), ...(await discover(options.clusterId)) };
+		return { ...keyOf(options), ...(await discover(options.clusterId)) };
 	}
 	const local = options.clusterId === undefined ? readState() : undefined;
 	if (options.clusterId === undefined && local === undefined)
@@ -112,7 +108,7 @@ export async function targetOf(options: TargetOptions): Promise<Target> {
 	const { clusterHigh, clusterLow } = (options.clusterId ?? local) as ClusterId;
 	return identified(options.cluster, {
 		...(local === undefined ? {} : keyOf(local)),
-		...keyFrom(options),
+		...keyOf(options),
 		clusterHigh,
 		clusterLow,
 		members: await resolveMembers(options.cluster, options.warn),

@@ -12,7 +12,7 @@ import type { Backend } from "./backend";
 import { unary } from "./calls";
 import { check, failureOf, toFailure, unimplemented } from "./failure";
 import type { Keys } from "./keys";
-import { readState } from "./kv/reads";
+import { type Query, readWithLatest } from "./kv/reads";
 
 /** The version of etcd whose API this is. Some clients choose by it what they ask for. */
 const ETCD_VERSION = "3.4.0";
@@ -28,6 +28,7 @@ const BACKUPS_MAX = 2;
 const PART_BYTES = 32 * 1024;
 
 const EVERY_KEY: Keys = Object.freeze({ from: new Uint8Array(0), to: new Uint8Array(0), isOne: false });
+const EVERYTHING: Query = Object.freeze({ keys: EVERY_KEY, parts: "pairs", limit: 0 });
 
 /** @returns the leader's status @throws Failure if no member leads */
 async function leaderOf(backend: Backend, timeoutMs: number): Promise<Status> {
@@ -97,7 +98,7 @@ export function maintenanceService(backend: Backend): UntypedServiceImplementati
 			return { header: headerOf(backend, found), hash: found["stateHash"] };
 		}),
 		HashKV: unary<{ readonly revision: number }>(async ({ revision }, timeoutMs) => {
-			const { answer, pairs } = await readState(backend.client, EVERY_KEY, Math.max(0, revision), 0, false, timeoutMs);
+			const { answer, pairs } = await readWithLatest(backend.client, EVERYTHING, Math.max(0, revision), timeoutMs);
 			return { header: backend.header(answer), hash: hashOf(pairs) };
 		}),
 		Snapshot: (call: ServerWritableStream<object, object>) => {

@@ -65,6 +65,12 @@ const LEAST: Bounds = Object.freeze({ ...DEFAULT_BOUNDS, entries: 0, crashes: 0 
 /** One change of the members, a crash and another election. */
 const CHANGE: Bounds = Object.freeze({ ...LEAST, changes: 1, crashes: 1 });
 
+/** @returns a scope in which the first node leads, and is asked to change the members */
+function changing(name: string, setting: Omit<Setting, "leader">, bounds: Partial<Bounds> = {}): Scope {
+	const { changes, members, ...rest } = setting;
+	return { name, bounds: { ...CHANGE, ...bounds, setting: { members, changes, leader: 0, ...rest } } };
+}
+
 /**
  * Small bounds that are searched completely, in seconds each. Each is wide in one direction and narrow in the others.
  */
@@ -80,64 +86,28 @@ export const SCOPES: readonly Scope[] = Object.freeze([
 	{ name: "terms", bounds: { ...LEAST, terms: 3, timeouts: 3, entries: 1, messages: 1 } },
 	{ name: "transfers", bounds: { ...LEAST, timeouts: 1, entries: 1, transfers: 1 } },
 	{ name: "aborts", bounds: { ...LEAST, timeouts: 1, heartbeats: 1, transfers: 1, messages: 1 } },
-	{ name: "member-add", bounds: { ...CHANGE, setting: { members: "vvl", changes: ["vvv"], leader: 0 } } },
-	{ name: "member-remove", bounds: { ...CHANGE, setting: { members: "vvv", changes: ["vv-"], leader: 0 } } },
-	{ name: "member-resign", bounds: { ...CHANGE, setting: { members: "vvv", changes: ["-vv"], leader: 0 } } },
-	{ name: "member-replace", bounds: { ...CHANGE, setting: { members: "vvl", changes: ["v-v"], leader: 0 } } },
-	{ name: "member-replace-leader", bounds: { ...CHANGE, setting: { members: "vvl", changes: ["-vv"], leader: 0 } } },
-	{
-		name: "member-heartbeat",
-		bounds: {
-			...CHANGE,
-			timeouts: 1,
-			heartbeats: 1,
-			crashes: 0,
-			setting: { members: "vvl", changes: ["-vv"], leader: 0 },
-		},
-	},
-	{
-		name: "member-twice",
-		bounds: {
-			...CHANGE,
-			timeouts: 1,
-			changes: 2,
-			crashes: 0,
-			setting: { members: "vvv", changes: ["vvl", "vll"], leader: 0 },
-		},
-	},
-	{
-		name: "member-rivals",
-		bounds: {
-			...CHANGE,
-			terms: 3,
-			timeouts: 3,
-			changes: 2,
-			messages: 1,
-			setting: { members: "vvl", changes: ["vvv", "-vl"], leader: 0 },
-		},
-	},
-	{
-		name: "member-among-the-dead",
-		bounds: {
-			...CHANGE,
-			timeouts: 2,
-			heartbeats: 1,
-			changes: 2,
-			crashes: 0,
-			setting: { members: "vvv", changes: ["v-v", "-vv", "vv-"], leader: 0, dead: 2 },
-		},
-	},
-	{
-		name: "member-replace-among-the-dead",
-		bounds: {
-			...CHANGE,
-			nodes: 4,
-			timeouts: 1,
-			crashes: 0,
-			messages: 2,
-			setting: { members: "vvvl", changes: ["v-vv", "--vv"], leader: 0, dead: 2 },
-		},
-	},
+	changing("member-add", { members: "vvl", changes: ["vvv"] }),
+	changing("member-remove", { members: "vvv", changes: ["vv-"] }),
+	changing("member-resign", { members: "vvv", changes: ["-vv"] }),
+	changing("member-replace", { members: "vvl", changes: ["v-v"] }),
+	changing("member-replace-leader", { members: "vvl", changes: ["-vv"] }),
+	changing("member-heartbeat", { members: "vvl", changes: ["-vv"] }, { timeouts: 1, heartbeats: 1, crashes: 0 }),
+	changing("member-twice", { members: "vvv", changes: ["vvl", "vll"] }, { timeouts: 1, changes: 2, crashes: 0 }),
+	changing(
+		"member-rivals",
+		{ members: "vvl", changes: ["vvv", "-vl"] },
+		{ terms: 3, timeouts: 3, changes: 2, messages: 1 },
+	),
+	changing(
+		"member-among-the-dead",
+		{ members: "vvv", changes: ["v-v", "-vv", "vv-"], dead: 2 },
+		{ timeouts: 2, heartbeats: 1, changes: 2, crashes: 0 },
+	),
+	changing(
+		"member-replace-among-the-dead",
+		{ members: "vvvl", changes: ["v-vv", "--vv"], dead: 2 },
+		{ nodes: 4, timeouts: 1, crashes: 0, messages: 2 },
+	),
 	{ name: "four", bounds: { ...LEAST, nodes: 4, terms: 1, messages: 3, duplicates: 1 } },
 ]);
 

@@ -40,7 +40,7 @@ export class Path {
 	step(from: Uint32Array, to: Uint32Array): void {
 		let isFound = false;
 		this.model.expand(from, (next) => {
-			if (isFound || !isEqual(this.symmetry.canonical(next), to)) return;
+			if (isFound || this.symmetry.canonical(next).some((word, at) => word !== to[at])) return;
 			isFound = true;
 			this.add(eventOf(this.model, from, next), this.model.orders[this.symmetry.order]);
 		});
@@ -99,9 +99,4 @@ function changeText(before: NodeState, after: NodeState): string {
 	else if (before.term !== after.term) text = ` → enters term ${after.term}`;
 	if (before.commitIndex < after.commitIndex) text += ` → commits up to ${after.commitIndex}`;
 	return text;
-}
-
-function isEqual(a: Uint32Array, b: Uint32Array): boolean {
-	for (let word = 0; word < a.length; word++) if (a[word] !== b[word]) return false;
-	return true;
 }

@@ -37,7 +37,7 @@ export function lead({ datagrams, histories, node }: Tables, nodes: number, row:
 
 	function settle(): void {
 		for (;;) {
-			const slot = writer();
+			const slot = row.subarray(0, nodes).findIndex((state) => states.at(state).isWriting);
 			if (slot >= 0) take(slot, (one) => one.persisted());
 			else if (flight.length > 0) {
 				const datagram = datagrams.table.at(flight.shift() as number);
@@ -47,12 +47,6 @@ export function lead({ datagrams, histories, node }: Tables, nodes: number, row:
 				});
 			} else return;
 		}
-	}
-
-	/** @returns the slot of a node with a write in flight, or -1 */
-	function writer(): number {
-		for (let slot = 0; slot < nodes; slot++) if (states.at(row[slot]).isWriting) return slot;
-		return -1;
 	}
 
 	take(leader, ({ raft }) => raft.tick(raft.electionDeadlineMs));

@@ -16,13 +16,6 @@ export function ordersOf(slots: number): number[][] {
 	return orders;
 }
 
-/** @returns the order that undoes `order` */
-export function inverse(order: readonly number[]): number[] {
-	const back: number[] = [];
-	for (let slot = 0; slot < order.length; slot++) back[order[slot]] = slot;
-	return back;
-}
-
 function renamed(slot: number, order: readonly number[]): number {
 	return slot === NOBODY ? NOBODY : order[slot];
 }

@@ -36,8 +36,6 @@ const NOWHERE = BASE_ADDRESS + 250;
 const BYTES_MAX = 40;
 
 export class Forger {
-	/** Number of forged datagrams. */
-	forged = 0;
 	private readonly world: World;
 	private readonly codec = new Codec();
 	private readonly fields = new Float64Array(COLUMNS_MAX);
@@ -70,7 +68,6 @@ export class Forger {
 		const end = frame.seal(bytes, at + length, frame.memberSeed);
 		node.network.arrive({ fromAddress: NOWHERE, fromPort: PORT, bytes: bytes.slice(0, end) });
 		this.world.wake(node, 0);
-		this.forged++;
 		return true;
 	}
 

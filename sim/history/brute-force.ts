@@ -5,7 +5,7 @@
  * those of `linearizability.ts`.
  */
 import { reasonName } from "../../core/reasons";
-import type { Operation, Pair } from "./history";
+import type { Answer, Operation, Pair } from "./history";
 import { ModelStore, type Told } from "./model-store";
 
 /**
@@ -48,22 +48,15 @@ function isWhatWasTold(operation: Operation, told: Told): boolean {
 	if (answer.revision !== model.revision) return false;
 	if (operation.operation === "range") {
 		// A page may be cut anywhere, because a datagram is full.
-		const isPrefix = answer.pairs.every((pair, i) => i < model.pairs.length && isSame(pair, model.pairs[i]));
+		const isPrefix = answer.pairs.every((pair, i) => pair.key === model.pairs[i]?.key && isAlike(pair, model.pairs[i]));
 		const isWhole = answer.pairs.length === model.pairs.length && !model.more;
 		return isPrefix && answer.more === !isWhole;
 	}
-	return (
-		answer.found === model.found &&
-		answer.value === model.value &&
-		answer.createRevision === model.createRevision &&
-		answer.modRevision === model.modRevision &&
-		answer.version === model.version
-	);
+	return answer.found === model.found && isAlike(answer, model);
 }
 
-function isSame(pair: Pair, other: Pair): boolean {
+function isAlike(pair: Pair | Answer, other: Pair | Answer): boolean {
 	return (
-		pair.key === other.key &&
 		pair.value === other.value &&
 		pair.createRevision === other.createRevision &&
 		pair.modRevision === other.modRevision &&

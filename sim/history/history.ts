@@ -165,9 +165,7 @@ export class History {
 
 	/** @returns the whole history, one line for each operation in the order of the calls */
 	toJsonLines(): string {
-		let text = "";
-		for (let i = 0; i < this.operations.length; i++) text += `${toJsonLine(this.operations[i])}\n`;
-		return text;
+		return this.operations.map((operation) => `${toJsonLine(operation)}\n`).join("");
 	}
 }
 

@@ -32,9 +32,7 @@ export class ModelStore {
 	copy(): ModelStore {
 		const copy = new ModelStore(this.first);
 		copy.revision = this.revision;
-		this.pairs.forEach((pair, key) => {
-			copy.pairs.set(key, pair);
-		});
+		for (const [key, pair] of this.pairs) copy.pairs.set(key, pair);
 		for (let i = 1; i < this.past.length; i++) copy.past.push(this.past[i]);
 		return copy;
 	}
@@ -115,17 +113,12 @@ export class ModelStore {
 	private range(asked: Asked, state: ReadonlyMap<string, Pair>): Told {
 		const keys = keysOf(state, asked);
 		const most = asked.limit === 0 ? keys.length : Math.min(asked.limit, keys.length);
-		const pairs: Pair[] = [];
-		for (let i = 0; i < most; i++) pairs.push(state.get(keys[i]) as Pair);
+		const pairs = keys.slice(0, most).map((key) => state.get(key) as Pair);
 		return { reason: DONE, answer: { ...NOTHING, revision: this.revision, pairs, more: most < keys.length } };
 	}
 }
 
 /** @returns the keys of an operation's range, in ascending order */
 function keysOf(state: ReadonlyMap<string, Pair>, asked: Asked): string[] {
-	const keys: string[] = [];
-	state.forEach((_, key) => {
-		if (isInRange(key, asked)) keys.push(key);
-	});
-	return keys.sort();
+	return [...state.keys()].filter((key) => isInRange(key, asked)).sort();
 }

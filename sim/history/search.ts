@@ -27,7 +27,7 @@ export class Search {
 	private readonly timeline: Timeline;
 	private readonly statements: Statements;
 	/** All written keys in ascending order, and their index in it. */
-	private readonly keys: string[] = [];
+	private readonly keys: string[];
 	private readonly keyAt = new Map<string, number>();
 	/** By key. */
 	private readonly states: KeyState[] = [];
@@ -48,10 +48,7 @@ export class Search {
 		this.statements = statements;
 		for (let slot = 0; slot <= timeline.last; slot++) this.addKey(timeline.writers[slot]);
 		for (let i = 0; i < timeline.unknown.length; i++) this.addKey(timeline.unknown[i]);
-		this.keyAt.forEach((_, key) => {
-			this.keys.push(key);
-		});
-		this.keys.sort();
+		this.keys = [...this.keyAt.keys()].sort();
 		for (let i = 0; i < this.keys.length; i++) {
 			this.keyAt.set(this.keys[i], i);
 			this.states.push(NEVER_WRITTEN);

@@ -127,12 +127,8 @@ export class Timeline {
 
 /** @returns a violation in the words "<operation> <what> <others>" */
 export function violation(operation: Operation, what: string, others: readonly Operation[]): Violation {
-	let message = `${describe(operation)} ${what}`;
-	const operations = [operation.id];
-	for (let i = 0; i < others.length; i++) {
-		message += `${i === 0 ? " " : ", "}${describe(others[i])}`;
-		operations.push(others[i].id);
-	}
+	const message = `${describe(operation)} ${what}${others.map((other) => ` ${describe(other)}`).join(",")}`;
+	const operations = [operation, ...others].map(({ id }) => id);
 	const isOfRange = operation.operation === "range" || operation.operation === "deleteRange";
 	return { message, key: isOfRange ? null : operation.key, operations };
 }

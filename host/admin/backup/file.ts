@@ -13,6 +13,7 @@
  * needs no new version, because readers ignore it.
  */
 import { crc32c } from "../../../core/bytes";
+import type { Configuration } from "../../../core/configuration";
 import type { Pair } from "../../../platform/node/client/client";
 import { hex32 } from "../../../platform/node/drivers/cluster-id";
 import { readLimited } from "../../../platform/node/files/limited-file";
@@ -41,6 +42,10 @@ export const SHARED_NUMBERS = [
 	"driftPerMille",
 	"quietAfterMs",
 ] as const;
+
+export function sharedNumbers(configuration: Configuration): Settings["configuration"] {
+	return Object.fromEntries(SHARED_NUMBERS.map((name) => [name, configuration[name]])) as Settings["configuration"];
+}
 
 /** What made the cluster. Backups of commit 2337fb36 lack the optional fields. */
 export interface Settings {

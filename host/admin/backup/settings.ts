@@ -5,7 +5,7 @@ import type { BalsaClient } from "../../../platform/node/client/client";
 import { addressName } from "../../../platform/node/drivers/network";
 import { PROFILES } from "../../../platform/node/member/profile";
 import { failureOf, refused } from "../../terminal/exit";
-import { type Settings, SHARED_NUMBERS } from "./file";
+import { type Settings, sharedNumbers } from "./file";
 
 /** @throws CommandFailure if the cluster does not answer */
 export async function readSettings(client: BalsaClient, timeoutMs: number): Promise<Settings> {
@@ -20,9 +20,7 @@ export async function readSettings(client: BalsaClient, timeoutMs: number): Prom
 	const profile = PROFILES.find((one) => limitsFingerprint(one.limits) === limits);
 	const { configuration, rows } = membership;
 	return {
-		configuration: Object.fromEntries(
-			SHARED_NUMBERS.map((name) => [name, configuration[name]]),
-		) as Settings["configuration"],
+		configuration: sharedNumbers(configuration),
 		members: rows.map(({ address, id, port }) => `${id}=${addressName(address)}:${port}`),
 		priorities: Object.fromEntries(rows.flatMap(({ id, priority = 0 }) => (priority > 0 ? [[id, priority]] : []))),
 		hasKey: status["keyId"] !== 0,

@@ -9,18 +9,17 @@ import type { Slots } from "../../../platform/node/client/firmware";
 import { readLimited } from "../../../platform/node/files/limited-file";
 import { hasApplication, type Image, imageName, imageOf } from "../../admin/update/image";
 import { MemberUpdate, TRIAL_SECONDS_MAX } from "../../admin/update/member-update";
-import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "../../connect/connection";
+import { addConnectionOptions, type JsonOptions, meetMembers, withClient } from "../../connect/connection";
 import { type Target, targetOf } from "../../connect/target";
 import { failureOf, refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
 import { addId, integer } from "../../terminal/parse";
 
-interface Options extends ConnectionOptions {
+interface Options extends JsonOptions {
 	only?: number[];
 	trial?: number;
 	check?: boolean;
-	json?: boolean;
 }
 
 /** Longer than a trial and a boot, so that the command sees a silent board return to its old image. */

@@ -1,5 +1,5 @@
 /** The commands put, delete and cas. */
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { example } from "../../terminal/help";
 import type { Input } from "../../terminal/input";
 import { printDeleted, printWrite } from "../../terminal/key-output";
@@ -25,11 +25,7 @@ To store a dash: printf - | balsa put key`;
 export function addKeyCommands(balsa: Command, output: Output, input: Input): void {
 	addKeyOptions(balsa.command("put <key> [value]"))
 		.description("Set a key. Prints the revision that the write made.")
-		.addOption(
-			new Option("--lease <id>", "attach the key to this lease: the key is deleted when the lease ends").argParser(
-				positive,
-			),
-		)
+		.option("--lease <id>", "attach the key to this lease: the key is deleted when the lease ends", positive)
 		.addHelpText(
 			"after",
 			`${STDIN_HELP}\n${example("put colour blue", "put picture < picture.bin", "put --hex 00ff 0102", "put leader me --lease 17", "put -- -key -value")}`,

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import { DONE, LEASE_NOT_FOUND } from "../../../core/reasons";
 import type { BalsaClient } from "../../../platform/node/client/client";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "../../connect/connection";
+import { addConnectionOptions, type JsonOptions, withClient } from "../../connect/connection";
 import { example } from "../../terminal/help";
 import { check, printDeleted } from "../../terminal/key-output";
 import { logOf, type Output } from "../../terminal/output";
@@ -15,8 +15,7 @@ function addOptions(command: Command): Command {
 	return addConnectionOptions(command, TIMEOUT_MS).option("--json", "print the fields as JSON");
 }
 
-interface TimeOptions extends ConnectionOptions {
-	json?: boolean;
+interface TimeOptions extends JsonOptions {
 	once?: boolean;
 }
 

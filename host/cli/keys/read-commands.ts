@@ -3,7 +3,6 @@ import { type Command, Option } from "commander";
 import { LINEARIZABLE, LOCAL } from "../../../core/client/node-calls";
 import { NO_LEADER, NOT_LEADER } from "../../../core/reasons";
 import { withClient } from "../../connect/connection";
-import { targetOf } from "../../connect/target";
 import { failureOf, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import { printCount, printRange, printValue } from "../../terminal/key-output";
@@ -46,8 +45,8 @@ When a limit leaves some out, a line on stderr says so, and with --json a last l
 
 function addReadOptions(command: Command): Command {
 	return command
-		.addOption(new Option("--rev <revision>", "read the state of this revision").argParser(positive))
-		.addOption(new Option("--limit <pairs>", "most pairs").argParser(integer(1, 1_000_000)))
+		.option("--rev <revision>", "read the state of this revision", positive)
+		.option("--limit <pairs>", "most pairs", integer(1, 1_000_000))
 		.addOption(new Option("--keys-only", "print no values").conflicts("countOnly"))
 		.option("--count-only", "print only how many keys there are");
 }
@@ -66,9 +65,10 @@ async function readRange(output: Output, from: Uint8Array, to: Uint8Array, optio
 async function getFromMember(output: Output, name: string, options: GetOptions): Promise<void> {
 	const where = key(name, options);
 	const how = options.local ? LOCAL : LINEARIZABLE;
-	const member = options.from ?? (await targetOf(options)).members[0].id;
-	const notBefore = options.notBefore ?? 0;
-	const answer = await withClient(options, (client) => client.getFrom(member, how, where, notBefore));
+	const { from, notBefore = 0 } = options;
+	const answer = await withClient(options, (client, { members }) =>
+		client.getFrom(from ?? members[0].id, how, where, notBefore),
+	);
 	const isLost = answer.reason === NO_LEADER || answer.reason === NOT_LEADER;
 	if (isLost && options.follower) throw failureOf(answer.reason, NO_FOLLOWER);
 	printValue(output, options, name, answer, options.local === true);
@@ -100,10 +100,8 @@ export function addReadCommands(balsa: Command, output: Output): void {
 			"--local",
 			"read the state of one member, however old it is; stderr shows its age, even if the key is missing",
 		)
-		.addOption(new Option("--from <member>", "id of that member (default: the first one)").argParser(memberId))
-		.addOption(
-			new Option("--not-before <revision>", "wait until that member has reached this revision").argParser(revision),
-		)
+		.option("--from <member>", "id of that member (default: the first one)", memberId)
+		.option("--not-before <revision>", "wait until that member has reached this revision", revision)
 		.addHelpText(
 			"after",
 			example(

@@ -25,17 +25,16 @@ interface WatchOptions extends KeyOptions, BoundsOptions {
 	prevValue?: boolean;
 }
 
-/** @returns a signal for Ctrl-C, `kill`, or a reader that has closed the pipe; and what ends the listening */
-export function ending(): { readonly signal: AbortSignal; readonly ignore: () => void } {
+/** Runs `work` with a signal for Ctrl-C, `kill`, or a reader that has closed the pipe. */
+export async function untilEnded(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
 	const controller = new AbortController();
 	const stop = (): void => controller.abort();
 	process.once("SIGINT", stop).once("SIGTERM", stop);
 	process.stdout.once("error", stop);
-	const ignore = (): void => {
+	await work(controller.signal).finally(() => {
 		process.off("SIGINT", stop).off("SIGTERM", stop);
 		process.stdout.off("error", stop);
-	};
-	return { signal: controller.signal, ignore };
+	});
 }
 
 function printEvent(output: Output, options: WatchOptions, event: WatchEvent): void {
@@ -63,19 +62,16 @@ async function watch(output: Output, options: WatchOptions, name: string): Promi
 		const revision = options.rev ?? present.revision + 1;
 		const ahead = revision > present.revision + 1 ? ` (the store is at ${present.revision})` : "";
 		// Ctrl-C may follow the line at once.
-		const { signal, ignore } = ending();
-		if (!options.json) output.error(`watching from revision ${revision} on${ahead}; Ctrl-C ends`);
-		try {
+		await untilEnded(async (signal) => {
+			if (!options.json) output.error(`watching from revision ${revision} on${ahead}; Ctrl-C ends`);
 			const onPlace = (hasPlace: boolean) =>
 				output.error(hasPlace ? "the watch has a place again" : `balsa: warning: ${NO_PLACE}`);
 			const wanted = { withBefore: options.prevValue === true, revision, signal, onPlace };
 			for await (const { events } of client.watch(from, to, wanted))
 				for (const event of events) printEvent(output, options, event);
-		} catch (error) {
+		}).catch((error) => {
 			throw error instanceof WatchFailure ? failureOfWatch(error) : error;
-		} finally {
-			ignore();
-		}
+		});
 	});
 }
 

@@ -1,6 +1,6 @@
 /** The commands flash inspect and flash verify: they show and check the image of a flash, and never write to it. */
 import { closeSync, constants } from "node:fs";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { Medium } from "../../../core/journal/medium/medium";
 import { READY } from "../../../core/journal/status";
 import { SUPERBLOCK_BYTES, Superblock } from "../../../core/journal/superblock";
@@ -46,13 +46,13 @@ export function addFlashCommands(balsa: Command, output: Output): void {
 		.command("flash")
 		.description("Look at the flash of a member that does not run: a file of `balsa serve`, or a copy of a board's.")
 		.addHelpText("after", example("flash inspect /var/lib/balsa/1.flash", "flash verify board.bin"));
-	const clusterOption = () =>
-		new Option("--cluster-id <hex>", "refuse the flash of another cluster").argParser(existingClusterId);
-	flash
-		.command("inspect")
-		.argument("<file>", "the flash; it is not written to")
+	const command = (name: string) =>
+		flash
+			.command(name)
+			.argument("<file>", "the flash; it is not written to")
+			.option("--cluster-id <hex>", "refuse the flash of another cluster", existingClusterId);
+	command("inspect")
 		.description("Show what a flash holds, and what the next boot would decide.")
-		.addOption(clusterOption())
 		.option("--records", "list each record of the log")
 		.option("--json", "print one line of JSON, with each record")
 		.addHelpText("after", example("flash inspect /var/lib/balsa/1.flash --records"))
@@ -61,11 +61,8 @@ export function addFlashCommands(balsa: Command, output: Output): void {
 			if (options.json) output.out(`${JSON.stringify({ path, ...report })}\n`);
 			else output.out(`${path}: ${reportText(report, options.records === true)}`);
 		});
-	flash
-		.command("verify")
-		.argument("<file>", "the flash; it is not written to")
+	command("verify")
 		.description("Check a flash: exit code 1 if something is damaged, or if the node could not start from it.")
-		.addOption(clusterOption())
 		.option("--json", "print one line of JSON")
 		.addHelpText("after", example("flash verify /var/lib/balsa/1.flash && echo whole"))
 		.action((path: string, options: FlashOptions) => {

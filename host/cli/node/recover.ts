@@ -5,7 +5,7 @@
 import { closeSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline/promises";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { NOBODY, ROLE_NONE } from "../../../core/configuration";
 import type { Identity } from "../../../core/journal/identity";
 import type { Journal } from "../../../core/journal/journal";
@@ -58,10 +58,6 @@ interface OpenFile {
 	readonly damage?: string;
 }
 
-function clusterOf({ journal }: Survivor): string {
-	return clusterIdText(journal);
-}
-
 /** Reads and locks a flash whose node does not run. The file is not written to. */
 function openFile(path: string): OpenFile {
 	const { bytes, file } = openFlash(path, constants.O_RDWR);
@@ -91,7 +87,7 @@ function describe({ damage, path, survivor }: OpenFile): { [name: string]: unkno
 	return {
 		path,
 		member: incarnationName(journal),
-		cluster: clusterOf(survivor),
+		cluster: clusterIdText(journal),
 		lastTerm: survivor.lastTerm,
 		lastIndex: survivor.lastIndex,
 		term: journal.term,
@@ -125,7 +121,7 @@ function survey(files: readonly OpenFile[], options: RecoverOptions, output: Out
 		typeof survivor !== "number" && survivor.keepsState ? [{ path, survivor }] : [],
 	);
 	const [most] = [...usable].sort((one, other) => (holdsMore(one.survivor, other.survivor) ? -1 : 1));
-	const clusters = new Set(usable.map(({ survivor }) => clusterOf(survivor)));
+	const clusters = new Set(usable.map(({ survivor }) => clusterIdText(survivor.journal)));
 	if (options.json)
 		output.out(`${JSON.stringify({ files: files.map(describe), most: clusters.size === 1 ? most.path : null })}\n`);
 	else
@@ -139,7 +135,7 @@ function survey(files: readonly OpenFile[], options: RecoverOptions, output: Out
 	if (options.json) return;
 	output.out(
 		"Nothing was written. First try to bring a majority of the old members back: nothing is lost then.\n" +
-			`If it is gone for good: balsa recover ${most.path} --force --cluster-id ${clusterOf(most.survivor)}\n`,
+			`If it is gone for good: balsa recover ${most.path} --force --cluster-id ${clusterIdText(most.survivor.journal)}\n`,
 	);
 }
 
@@ -193,7 +189,7 @@ async function recover(open: OpenFile, options: RecoverOptions, output: Output):
 	if (typeof survivor === "number") throw refused(`${statusName(survivor)}: ${adviceAbout(flash, survivor)}`);
 	if (!survivor.keepsState) throw refused(`NO_STATE: ${path} is of a witness or of a node that was never added`);
 	if (!options.json) print(output, open, false);
-	const oldCluster = clusterOf(survivor);
+	const oldCluster = clusterIdText(survivor.journal);
 	const own = readSecrets(flash);
 	const secrets = secretsOf(own, options);
 	await confirm(path, oldCluster, options);
@@ -255,10 +251,8 @@ export function addRecoverCommand(balsa: Command, output: Output): void {
 			"The last resort when a majority is lost for good: make a new cluster of one member from one flash file.",
 		)
 		.option("--force", "make the new cluster from the given file; without this option, only show what each file holds")
-		.addOption(
-			new Option("--cluster-id <hex>", "id of the old cluster, instead of typing it").argParser(existingClusterId),
-		)
-		.addOption(new Option("--address <host:port>", "address at which later members reach it").argParser(memberAddress))
+		.option("--cluster-id <hex>", "id of the old cluster, instead of typing it", existingClusterId)
+		.option("--address <host:port>", "address at which later members reach it", memberAddress)
 		.addOption(secretOption("the new cluster's key; by default it keeps the keys of the flash"))
 		.option("--json", "print one line of JSON")
 		.addHelpText(

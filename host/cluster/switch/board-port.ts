@@ -45,8 +45,6 @@ interface Waiting {
 export class BoardPort {
 	/** Frames for a board that is not connected or does not read. */
 	dropped = 0;
-	/** Connections that were closed because they did not send valid frames. */
-	broken = 0;
 	readonly path: string;
 	readonly #server: Server;
 	readonly #take: (frame: Buffer) => void;
@@ -128,9 +126,7 @@ export class BoardPort {
 		this.#socket = socket;
 		const reader = new FrameReader((frame) => this.#take(frame));
 		socket.on("data", (chunk: Buffer) => {
-			if (reader.push(chunk)) return;
-			this.broken += 1;
-			socket.destroy();
+			if (!reader.push(chunk)) socket.destroy();
 		});
 		const gone = () => {
 			if (this.#socket === socket) this.#socket = undefined;

@@ -22,10 +22,6 @@ export class OutsideTable {
 		this.#capacity = Math.min(capacity, OUTSIDE_LAST - OUTSIDE_FIRST + 1);
 	}
 
-	get size(): number {
-		return this.#byPort.size;
-	}
-
 	/**
 	 * @returns the process with this port; a new one gets a free address, or that of the least recently used process
 	 */

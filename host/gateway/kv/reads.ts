@@ -69,23 +69,16 @@ export async function readAt(client: BalsaClient, query: Query, revision: number
 }
 
 /** As `readAt`, but the answer always names the latest revision, as etcd's headers do. */
-async function readWithLatest(client: BalsaClient, query: Query, revision: number, timeoutMs: number): Promise<Read> {
+export async function readWithLatest(
+	client: BalsaClient,
+	query: Query,
+	revision: number,
+	timeoutMs: number,
+): Promise<Read> {
 	const read = await readAt(client, query, revisionOf(revision), timeoutMs);
 	if (revision <= 0 || query.keys.isOne) return read;
 	const latest = await client.get(query.keys.from, timeoutMs);
 	return { ...read, answer: latest.reason === KEY_NOT_FOUND ? latest : check(latest) };
-}
-
-/** Reads a range at one revision. @param revision 0 for the latest */
-export function readState(
-	client: BalsaClient,
-	keys: Keys,
-	revision: number,
-	limit: number,
-	keysOnly: boolean,
-	timeoutMs: number,
-): Promise<Read> {
-	return readWithLatest(client, { keys, parts: keysOnly ? "keys" : "pairs", limit }, revision, timeoutMs);
 }
 
 /** Answers a Range request. */

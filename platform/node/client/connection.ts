@@ -1,6 +1,7 @@
 /** A client of core/client with its UDP socket, its timer, and a promise for each call. */
 import { randomBytes } from "node:crypto";
 import type { Socket } from "node:dgram";
+import { once } from "node:events";
 import { performance } from "node:perf_hooks";
 import { membersOfAny } from "../../../core/client/administration";
 import type { Call } from "../../../core/client/call";
@@ -109,13 +110,9 @@ export class Connection {
 	/** @param options as `resolveOptions` returns them @returns a connection with its socket bound; `destroy` frees it */
 	static async open(options: ClientOptions, clock = new NodeClock()): Promise<Connection> {
 		const socket = directSocket();
-		await new Promise<void>((resolve, reject) => {
-			socket.once("error", reject);
-			socket.bind(0, () => {
-				socket.removeListener("error", reject);
-				resolve();
-			});
-		});
+		const bound = once(socket, "listening");
+		socket.bind(0);
+		await bound;
 		return new Connection(options, socket, clock);
 	}
 

@@ -130,26 +130,22 @@ export class Boards {
 
 	/** Waits until one member leads and all of `ids` follow it in its term. */
 	async leader(ids: readonly number[] = this.alive, termMin = 1, limitMs = ELECTION_MS_MAX): Promise<Leadership> {
-		const seen = await waitFor(
-			`members ${ids.join(" ")} to follow one leader of term ${termMin} or later`,
-			limitMs,
-			() => this.statuses(ids),
-			(statuses) => leadershipOf(statuses, ids, termMin) !== undefined,
-			describe,
-		);
-		return leadershipOf(seen, ids, termMin) as Leadership;
+		const expected = `members ${ids.join(" ")} to follow one leader of term ${termMin} or later`;
+		return this.#find(expected, limitMs, ids, (statuses) => leadershipOf(statuses, ids, termMin));
 	}
 
 	/** Waits until one of `ids` leads in `termMin` or later; the others need not know it yet. */
 	async elected(ids: readonly number[] = this.alive, termMin = 1, limitMs = ELECTION_MS_MAX): Promise<Leadership> {
-		const seen = await waitFor(
-			`one of members ${ids.join(" ")} to lead term ${termMin} or later`,
-			limitMs,
-			() => this.statuses(ids),
-			(statuses) => leads(statuses, termMin) !== undefined,
-			describe,
-		);
-		return leads(seen, termMin) as Leadership;
+		const expected = `one of members ${ids.join(" ")} to lead term ${termMin} or later`;
+		return this.#find(expected, limitMs, ids, (statuses) => leads(statuses, termMin));
+	}
+
+	/** Asks `ids` for their statuses until `find` finds something in them. */
+	async #find<Found>(expected: string, limitMs: number, ids: readonly number[], find: (statuses: Statuses) => Found) {
+		const ask = () => this.statuses(ids);
+		return find(
+			await waitFor(expected, limitMs, ask, (seen) => find(seen) !== undefined, describe),
+		) as NonNullable<Found>;
 	}
 
 	/**
@@ -158,13 +154,8 @@ export class Boards {
 	 */
 	async settle(ids: readonly number[] = this.alive): Promise<{ applied: number; hash: number }> {
 		this.consoles.check();
-		const seen = await waitFor(
-			`members ${ids.join(" ")} to have applied all there is`,
-			SETTLE_MS,
-			() => this.statuses(ids),
-			(statuses) => isSettled(statuses, ids),
-			describe,
-		);
+		const expected = `members ${ids.join(" ")} to have applied all there is`;
+		const seen = await this.#find(expected, SETTLE_MS, ids, (found) => (isSettled(found, ids) ? found : undefined));
 		const [{ appliedIndex, stateHash }] = seen.values();
 		for (const status of seen.values())
 			expect(status.stateHash === stateHash, "the same state hash on all members", describe(seen));

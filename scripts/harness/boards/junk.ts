@@ -1,35 +1,22 @@
 /** Creates thousands of datagrams that a member must drop, for floods. */
+
+import { DATAGRAM_BYTES } from "../../../core/limits";
 import { APPEND_RESPONSE } from "../../../core/raft/data/messages";
-import { Frame, HELLO_FLAG } from "../../../core/wire/frame";
+import { BODY_OFFSET, Frame, HELLO_FLAG, TAG_BYTES } from "../../../core/wire/frame";
+import type { Incarnation } from "../../../platform/node/client/membership";
+import type { ClusterId } from "../../../platform/node/drivers/cluster-id";
 import { Random } from "../../../sim/random";
 import type { Recorded } from "./recorded";
 
 /** Kinds of datagrams in a flood. */
-export type FloodKind = "random" | "mutated" | "other-cluster" | "wrong-tag" | "stranger";
+export const FLOOD_KINDS = Object.freeze(["random", "mutated", "other-cluster", "wrong-tag", "stranger"] as const);
+export type FloodKind = (typeof FLOOD_KINDS)[number];
 
-export const FLOOD_KINDS: readonly FloodKind[] = Object.freeze([
-	"random",
-	"mutated",
-	"other-cluster",
-	"wrong-tag",
-	"stranger",
-]);
-
-export interface FloodTarget {
-	readonly id: number;
-	readonly incarnation: number;
-}
-
-export interface FloodSource {
-	readonly clusterHigh: number;
-	readonly clusterLow: number;
+export interface FloodSource extends ClusterId {
 	readonly recorded: readonly Recorded[];
 	readonly seed: number;
 }
 
-const DATAGRAM_BYTES = 1472;
-const BODY_OFFSET = 10;
-const TAG_BYTES = 4;
 /** Every body begins with an array's head, followed by its kind. */
 const KIND_OFFSET = BODY_OFFSET + 1;
 /** No member has this id. */
@@ -37,7 +24,7 @@ const STRANGER_ID = 200;
 const MUTATIONS_MAX = 4;
 
 /** @returns `count` datagrams of one kind for one member, the same each time */
-export function junkFor(kind: FloodKind, target: FloodTarget, source: FloodSource, count: number): Uint8Array[] {
+export function junkFor(kind: FloodKind, target: Incarnation, source: FloodSource, count: number): Uint8Array[] {
 	const random = new Random(source.seed * 256 + target.id);
 	const own = source.recorded.filter(({ receiver }) => receiver === target.id);
 	const answers = source.recorded.filter(({ bytes }) => bytes[KIND_OFFSET] === APPEND_RESPONSE);
@@ -84,7 +71,7 @@ function reframed(random: Random, bytes: Uint8Array, clusterHigh: number, cluste
 }
 
 /** A valid datagram from a node that is not a member, with a message that such a node may not send. */
-function strange(random: Random, bytes: Uint8Array, source: FloodSource, target: FloodTarget): Uint8Array {
+function strange(random: Random, bytes: Uint8Array, source: FloodSource, target: Incarnation): Uint8Array {
 	const copy = new Uint8Array(DATAGRAM_BYTES);
 	copy.set(bytes);
 	const frame = new Frame(source.clusterHigh, source.clusterLow, STRANGER_ID, random.between(1, 9), 0);

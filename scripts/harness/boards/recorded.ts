@@ -1,13 +1,10 @@
 /** Datagrams of a running cluster, recorded by the switch, for tests that send them again. */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CLIENT_ID } from "../../../core/wire/frame";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
 import { pause } from "../../../host/cluster/expect";
 import { datagramsOf } from "../dissect";
 import type { Boards } from "./boards";
-
-const SENDER = 4;
-const RECEIVER = 7;
 
 export interface Recorded {
 	/** Id of the member that the datagram is for. */
@@ -24,8 +21,8 @@ export async function recordDatagrams(boards: Boards, milliseconds: number): Pro
 	await boards.cluster.request({ command: "net", action: "stop-recording" });
 	const found: Recorded[] = [];
 	for (const { payload } of datagramsOf(readFileSync(path))) {
-		if (payload[RECEIVER] === CLIENT_ID) continue;
-		found.push({ receiver: payload[RECEIVER], isOfMember: payload[SENDER] !== CLIENT_ID, bytes: payload });
+		if (payload[RECEIVER_AT] === CLIENT_ID) continue;
+		found.push({ receiver: payload[RECEIVER_AT], isOfMember: payload[SENDER_AT] !== CLIENT_ID, bytes: payload });
 	}
 	rmSync(path);
 	return found;

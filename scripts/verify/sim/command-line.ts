@@ -18,28 +18,14 @@ const EVIDENCE_FILE = "docs/evidence/seeds.jsonl";
 /** With `--engines` a seed gives another run, so it counts apart. */
 const ENGINES_EVIDENCE_FILE = "docs/evidence/engines.jsonl";
 
-export interface Request {
+/** The options as typed, with the ones that `parse` works out. */
+export interface Request extends Readonly<Values> {
 	readonly from: number;
 	/** Included. */
 	readonly to: number;
 	readonly isOneSeed: boolean;
 	readonly overrides: Overrides;
-	readonly jobs: number;
-	readonly secondsMax: number;
-	readonly keepGoing: boolean;
-	readonly verbose: boolean;
-	readonly json: boolean;
-	readonly history: string | null;
-	readonly open: boolean;
-	readonly shrink: boolean;
-	readonly coverage: boolean;
-	readonly evidence: boolean;
-	readonly resume: number | null;
-	readonly since: string | null;
-	readonly evidenceTable: boolean;
 	readonly evidenceFile: string;
-	readonly chunk: number;
-	readonly dirty: boolean;
 }
 
 interface Values {
@@ -177,11 +163,7 @@ export function parse(argv: readonly string[]): Request {
 		to: last,
 		isOneSeed,
 		overrides,
-		secondsMax: values.timeout,
 		evidenceFile: values.evidenceFile ?? (engines ? ENGINES_EVIDENCE_FILE : EVIDENCE_FILE),
-		history: values.history ?? null,
-		resume: values.resume ?? null,
-		since: values.since ?? null,
 	};
 }
 

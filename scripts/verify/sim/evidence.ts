@@ -116,14 +116,10 @@ export function relevant(lines: readonly EvidenceLine[], version: Version, since
 }
 
 /** The sum of the evidence for one version of the sources. */
-export interface EvidenceSum {
-	readonly sources: string;
+export interface EvidenceSum extends Pick<EvidenceLine, "sources" | "dirty" | "faults" | "failures"> {
 	/** The first commit with these sources. */
 	readonly commit: string;
-	readonly dirty: boolean;
 	readonly sums: Sums;
-	readonly faults: { readonly [fault: string]: number };
-	readonly failures: readonly { readonly seed: number; readonly property: string }[];
 }
 
 /** @returns a sum for each version of the sources, in the order of the file; each seed counts once in each sum */

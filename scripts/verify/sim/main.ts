@@ -27,11 +27,11 @@ export async function main(argv: readonly string[], bundled: () => Promise<Bundl
 	const pool = new Pool({
 		bundle: bundle.path,
 		jobs: request.isOneSeed && !request.shrink ? 1 : request.jobs,
-		secondsMax: request.secondsMax,
+		secondsMax: request.timeout,
 		print: console.log,
 	});
 	try {
-		if (request.evidence || request.resume !== null) return await gather(request, pool, bundle);
+		if (request.evidence || request.resume !== undefined) return await gather(request, pool, bundle);
 		return await look(request, pool, bundle);
 	} finally {
 		pool.stop();
@@ -48,7 +48,7 @@ async function look(request: Request, pool: Pool, bundle: Bundle): Promise<numbe
 		overrides,
 		keepGoing: request.keepGoing,
 		verbose: request.verbose,
-		history: history !== null,
+		history: history !== undefined,
 		marks: bundle.marks.length,
 		...(isOneSeed
 			? {}
@@ -56,7 +56,7 @@ async function look(request: Request, pool: Pool, bundle: Bundle): Promise<numbe
 	});
 	const { failures, totals } = outcome;
 	if (!isOneSeed) progress.end(totals.sums.seeds + failures.length);
-	if (history !== null && outcome.history !== null) writeFileSync(history, outcome.history);
+	if (history !== undefined && outcome.history !== null) writeFileSync(history, outcome.history);
 	if (json) printJson(request, outcome);
 	else {
 		if (failures.length === 0 || request.keepGoing) printTotals(totals);
@@ -110,14 +110,14 @@ async function smaller(request: Request, pool: Pool, bundle: Bundle, { failures 
 
 /** Runs ranges of seeds, and appends a line of evidence after each range. */
 async function gather(request: Request, pool: Pool, bundle: Bundle): Promise<number> {
-	const { chunk, dirty, evidenceFile, from, overrides, resume, since, to } = request;
+	const { chunk, dirty, evidenceFile, from, overrides, resume, since = null, to } = request;
 	const version = readVersion();
 	if (version.isDirty && !dirty) {
 		console.error("core/ or sim/ differ from the commit: commit first, or use --dirty, which the line will record");
 		return 2;
 	}
-	const done = resume === null ? [] : relevant(readEvidence(evidenceFile), version, since);
-	const ranges = resume === null ? missing(from, to, [], chunk) : missing(1, resume, done, chunk);
+	const done = resume === undefined ? [] : relevant(readEvidence(evidenceFile), version, since);
+	const ranges = resume === undefined ? missing(from, to, [], chunk) : missing(1, resume, done, chunk);
 	const all = ranges.reduce((sum, range) => sum + range.to - range.from + 1, 0);
 	const progress = new Progress(all);
 	let seeds = 0;

@@ -11,9 +11,9 @@ export interface Job {
 	/** Continue after a failure. */
 	readonly keepGoing: boolean;
 	/** Send each step as text. */
-	readonly verbose: boolean;
+	readonly verbose?: boolean;
 	/** Send the history of the last seed. */
-	readonly history: boolean;
+	readonly history?: boolean;
 	/** Number of marks. */
 	readonly marks: number;
 }

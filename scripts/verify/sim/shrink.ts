@@ -3,7 +3,6 @@
  * Such a change also changes the random numbers, so some neighbouring seeds are tried too: a failure that needed luck
  * may show again in one of them.
  */
-import type { FaultName } from "../../../sim/options/names";
 import { drawOptions, type Overrides } from "../../../sim/options/options";
 import type { Failure } from "./messages";
 import type { Sweep } from "./sweep";
@@ -67,14 +66,10 @@ function smaller({ overrides, seed }: Candidate): Overrides[] {
 	const steps: Overrides[] = [];
 	const half = Math.floor(faults.length / 2);
 	if (half > 1) steps.push({ ...base, only: faults.slice(half) }, { ...base, only: faults.slice(0, half) });
-	for (const fault of faults) steps.push({ ...base, only: allBut(faults, fault) });
+	for (const fault of faults) steps.push({ ...base, only: faults.filter((name) => name !== fault) });
 	for (let fewer = 1; fewer < nodes; fewer++) steps.push({ ...base, nodes: fewer });
 	for (let fewer = 1; fewer < clients; fewer++) steps.push({ ...base, clients: fewer });
 	for (const share of [0.5, 0.8])
 		if (durationMs > 500) steps.push({ ...base, durationMs: Math.ceil(durationMs * share) });
 	return steps;
-}
-
-function allBut(faults: readonly FaultName[], fault: FaultName): FaultName[] {
-	return faults.filter((name) => name !== fault);
 }

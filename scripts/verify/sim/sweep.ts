@@ -2,24 +2,14 @@
  * Distributes many seeds over all processes, in small ranges and in order. The result does not depend on the number of
  * processes: a failure counts only once all seeds before it are known.
  */
-import type { Overrides } from "../../../sim/options/options";
-import type { Done, Failure } from "./messages";
+import type { Done, Failure, Job } from "./messages";
 import type { Pool } from "./pool";
 import { Totals } from "./totals";
 
 /** A range takes a fraction of a second, so that all processes end at about the same time. */
 const SEEDS_A_RANGE = 10;
 
-export interface Sweep {
-	readonly from: number;
-	/** Included. */
-	readonly to: number;
-	readonly overrides: Overrides;
-	readonly keepGoing: boolean;
-	readonly verbose?: boolean;
-	readonly history?: boolean;
-	/** Number of marks that the bundle counts. */
-	readonly marks: number;
+export interface Sweep extends Job {
 	/** Called after each range. */
 	readonly onProgress?: (seeds: number, failures: number) => void;
 	/** Called for each failure as soon as it is known, not in the order of the seeds. */
@@ -35,7 +25,8 @@ export interface Outcome {
 }
 
 export async function sweep(pool: Pool, plan: Sweep): Promise<Outcome> {
-	const { from, history = false, keepGoing, marks, overrides, to, verbose = false } = plan;
+	const { onFailure, onProgress, ...whole } = plan;
+	const { from, keepGoing, to } = whole;
 	const done: Done[] = [];
 	let next = from;
 	let last = to;
@@ -44,24 +35,16 @@ export async function sweep(pool: Pool, plan: Sweep): Promise<Outcome> {
 	const work = async () => {
 		while (next <= last) {
 			const first = next;
-			const job = {
-				from: first,
-				to: Math.min(first + SEEDS_A_RANGE - 1, to),
-				overrides,
-				keepGoing,
-				verbose,
-				history,
-				marks,
-			};
+			const job = { ...whole, from: first, to: Math.min(first + SEEDS_A_RANGE - 1, to) };
 			next = job.to + 1;
 			const ended = await pool.run(job);
 			done[Math.floor((first - from) / SEEDS_A_RANGE)] = ended;
 			seeds += job.to - first + 1;
 			failed += ended.failures.length;
-			if (plan.onFailure !== undefined) ended.failures.forEach(plan.onFailure);
+			if (onFailure !== undefined) ended.failures.forEach(onFailure);
 			// Results after the first failure are ignored; results before it may hold an earlier failure.
 			if (!keepGoing && ended.failures.length > 0) last = Math.min(last, ended.failures[0].seed);
-			plan.onProgress?.(seeds, failed);
+			onProgress?.(seeds, failed);
 		}
 	};
 	await Promise.all(Array.from({ length: pool.size }, work));

@@ -4,30 +4,9 @@ import { Matrix, ROWS } from "../../../sim/faults/matrix";
 import type { FaultName } from "../../../sim/options/names";
 import type { Report } from "../../../sim/run/run";
 import { hashOfRuns } from "../../../sim/run/trace";
-import { NO_SERVICES, type Services } from "../../../sim/world/services";
+import { NO_SERVICES } from "../../../sim/world/services";
 
-export interface Sums extends Services {
-	seeds: number;
-	events: number;
-	messages: number;
-	attacks: number;
-	simulatedMs: number;
-	terms: number;
-	committed: number;
-	crashes: number;
-	snapshotsTaken: number;
-	snapshotsInstalled: number;
-	operationsDone: number;
-	operationsRefused: number;
-	operationsUnknown: number;
-	changesAsked: number;
-	changesAccepted: number;
-	changesCommitted: number;
-	changesAtRisk: number;
-	incarnationsBegun: number;
-}
-
-export const NO_SUMS: Sums = Object.freeze({
+const ZEROS = {
 	seeds: 0,
 	events: 0,
 	messages: 0,
@@ -47,7 +26,11 @@ export const NO_SUMS: Sums = Object.freeze({
 	changesAtRisk: 0,
 	incarnationsBegun: 0,
 	...NO_SERVICES,
-});
+};
+
+export type Sums = { -readonly [Name in keyof typeof ZEROS]: number };
+
+export const NO_SUMS: Sums = Object.freeze(ZEROS);
 
 const NAMES = Object.keys(NO_SUMS) as (keyof Sums)[];
 
@@ -78,16 +61,8 @@ export class Totals {
 		const { done, refused, unknown } = report.operations;
 		const { asked, accepted, atRisk, committed, renewed } = report.changes;
 		addSums(this.sums, {
+			...report,
 			seeds: 1,
-			events: report.events,
-			messages: report.messages,
-			attacks: report.attacks,
-			simulatedMs: report.simulatedMs,
-			terms: report.terms,
-			committed: report.committed,
-			crashes: report.crashes,
-			snapshotsTaken: report.snapshotsTaken,
-			snapshotsInstalled: report.snapshotsInstalled,
 			operationsDone: done,
 			operationsRefused: refused,
 			operationsUnknown: unknown,

@@ -8,7 +8,7 @@ import { type Bounds, DEFAULT_BOUNDS } from "../../../sim/explore/bounds";
 import { Exploration, explore } from "../../../sim/explore/explore";
 import { HUNT_BOUNDS, Hunt } from "../../../sim/explore/hunt";
 import { Model } from "../../../sim/explore/model";
-import { inverse, ordersOf } from "../../../sim/explore/renaming";
+import { ordersOf } from "../../../sim/explore/renaming";
 import { Symmetry } from "../../../sim/explore/symmetry";
 
 const SMALL: Bounds = { ...DEFAULT_BOUNDS, terms: 1, timeouts: 2, entries: 0, crashes: 1 };
@@ -169,7 +169,6 @@ describe("renaming the nodes", () => {
 			[2, 1, 0],
 		]);
 		assert.deepEqual(ordersOf(4)[0], [0, 1, 2, 3]);
-		for (const order of ordersOf(4)) assert.deepEqual(inverse(inverse(order)), order);
 	});
 
 	it("leaves one state for each class of renamed states", () => {

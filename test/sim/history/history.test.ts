@@ -3,7 +3,6 @@ import { Call } from "../../../core/client/call";
 import { BUSY, CONFLICT, DONE, OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { History, hexOf, NOTHING } from "../../../sim/history/history";
 import { randomHistory } from "../../../sim/history/random-history";
-import { readHistory } from "../../../sim/history/reader";
 import { Random } from "../../../sim/random";
 
 describe("sim/history/history", () => {
@@ -57,38 +56,16 @@ describe("sim/history/history", () => {
 		assert.equal(hexOf(bytes, 0, 0), "");
 	});
 
-	it("reads back from JSON lines what it wrote", () => {
+	it("writes each operation as one line of JSON", () => {
 		for (let seed = 1; seed <= 50; seed++) {
 			const shape = { clients: 4, keys: 3, unknownPermille: 200, refusedPermille: 100, initialRevision: 0, values: 0 };
 			const history = new History();
 			history.operations.push(...randomHistory(new Random(seed), { ...shape, operations: 40 }));
-			assert.deepEqual(readHistory(`${history.toJsonLines()}\n`), history.operations);
+			const lines = history.toJsonLines().trimEnd().split("\n");
+			assert.deepEqual(
+				lines.map((line) => JSON.parse(line)),
+				history.operations,
+			);
 		}
-	});
-
-	it("refuses a malformed line, and names it", () => {
-		const history = new History();
-		const id = history.begin(1, { operation: "get", key: "61" }, 0);
-		history.end(id, DONE, 2, { ...NOTHING, revision: 1 });
-		const good = JSON.parse(history.toJsonLines());
-		const wrong: [object, RegExp][] = [
-			[{ operation: "increment" }, /^Error: line 2: operation is none of put, get/],
-			[{ key: "6" }, /key is not in lower-case hex/],
-			[{ key: 61 }, /key is no string/],
-			[{ called: 1.5 }, /called is no integer/],
-			[{ call: -1 }, /call is no number/],
-			[{ returned: 0 }, /returned is not after called/],
-			[{ returned: null }, /known without a return/],
-			[{ outcome: "unknown" }, /an answer goes with the outcome done/],
-			[{ answer: null }, /an answer goes with the outcome done/],
-			[{ answer: [] }, /answer is no object/],
-			[{ answer: { ...good.answer, pairs: 1 } }, /pairs is no array/],
-			[{ answer: { ...good.answer, more: 0 } }, /more is no boolean/],
-			[{ answer: { ...good.answer, pairs: [{ key: "61" }] } }, /value is no string/],
-		];
-		for (const [change, message] of wrong)
-			assert.throws(() => readHistory(`${JSON.stringify(good)}\n${JSON.stringify({ ...good, ...change })}`), message);
-		assert.throws(() => readHistory("{"), /line 1/);
-		assert.throws(() => readHistory("3"), /the line is no object/);
 	});
 });

@@ -1,12 +1,13 @@
 /** Random requests of etcd's API. They have few keys, so that they meet often, and many numbers at the edges. */
 import { Random } from "../../../../sim/random";
+import { bytesOf } from "../etcd-pairs";
 import type { Call, Message } from "./server";
 
 /** etcd keeps the order of equal pairs only if it sorts at most twelve. */
-export const KEYS = ["\x01", "a", "a\0", "a/1", "a/2", "ab", "b", "b/1", "c", "\xff"].map(bytes);
-const ENDS = [...KEYS, ...["\0", "\0", "a0", "b0", "d", "\xff\xff"].map(bytes)];
-const VALUES = ["", "0", "1", "1", "10", "\0\xff", "x".repeat(70)].map(bytes);
-const NOTHING = bytes("");
+export const KEYS = ["\x01", "a", "a\0", "a/1", "a/2", "ab", "b", "b/1", "c", "\xff"].map(bytesOf);
+const ENDS = [...KEYS, ...["\0", "\0", "a0", "b0", "d", "\xff\xff"].map(bytesOf)];
+const VALUES = ["", "0", "1", "1", "10", "\0\xff", "x".repeat(70)].map(bytesOf);
+const NOTHING = bytesOf("");
 const EDGES = [-(2n ** 63n), -(2n ** 53n) - 1n, -2n, -1n, 0n, 2n ** 63n - 1n]
 	.concat([48n, 53n].flatMap((bits) => [-1n, 0n, 1n].map((step) => 2n ** bits + step)))
 	.map(String);
@@ -14,10 +15,6 @@ const EDGES = [-(2n ** 63n), -(2n ** 53n) - 1n, -2n, -1n, 0n, 2n ** 63n - 1n]
 export const LONG_SECONDS = 86_400;
 const LEASES_MAX = 4;
 const FIELDS = { VERSION: "version", CREATE: "create_revision", MOD: "mod_revision", VALUE: "value", LEASE: "lease" };
-
-function bytes(text: string): Buffer {
-	return Buffer.from(text, "latin1");
-}
 
 /** What the answers so far have told. */
 export interface Known {
@@ -136,7 +133,7 @@ export class RandomRequests {
 			Array.from({ length: this.pick(lengths) }, (_, at) => item(at));
 		const compare = items([0, 1, 17, 128], (at) => ({ ...this.#keys(50), result: "LESS", version: 1000 + at }));
 		const reads = items([0, 0, 0, 114, 127, 128], () => ({ request_range: { key: this.pick(KEYS) } }));
-		const deletions = items([0, 13, 15, 16], (at) => ({ request_delete_range: { key: bytes(`z${at}`) } }));
+		const deletions = items([0, 13, 15, 16], (at) => ({ request_delete_range: { key: bytesOf(`z${at}`) } }));
 		return { compare, success: [...deletions, { request_put: this.#put(true) }, ...reads] };
 	}
 
