@@ -9,10 +9,10 @@ const MARGIN = 1.05;
 const [ENTRY, ENTRY_MAX] = [591_663, 600_000];
 /** By load: instructions, and then the misses of the C3, C6, ESP32 and S3. */
 const COUNTS = {
-	put: [774_769, 10_771, 5_756, 6_314, 2_885],
-	get: [512_851, 7_661, 3_006, 3_601, 1_623],
-	"watch event": [149_440, 1_668, 962, 1_026, 527],
-	"idle second": [3_712_841, 46_963, 16_864, 21_374, 9_796],
+	put: [774_769, 10_640, 5_658, 6_315, 2_857],
+	get: [512_851, 7_631, 2_965, 3_605, 1_634],
+	"watch event": [149_440, 1_669, 943, 1_019, 523],
+	"idle second": [3_712_841, 46_372, 16_597, 21_370, 9_831],
 };
 
 describe("the model of the chips", () => {
