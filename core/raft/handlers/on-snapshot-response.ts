@@ -6,7 +6,7 @@ import {
 	SNAPSHOT_RESPONSE_OFFSET,
 	SNAPSHOT_RESPONSE_ROUND,
 } from "../data/messages";
-import { NO_PEER, WITNESS_PEER } from "../data/peer-kind";
+import { NO_PEER, WITNESS_PEER } from "../data/peer-slots";
 import { SNAPSHOT } from "../data/progress";
 import { LEADER } from "../data/role";
 import { ignore } from "../rules/credibility";
@@ -35,7 +35,7 @@ export function onSnapshotResponse(node: RaftState, message: Message): void {
 		if (node.snapshot.size > 0) startSnapshot(node, slot);
 		return;
 	}
-	if (progress.state[slot] !== SNAPSHOT && (node.slots.refusal.otherStates & (1 << slot)) !== 0) {
+	if (progress.state[slot] !== SNAPSHOT && (node.refusal.otherStates & (1 << slot)) !== 0) {
 		sendState(node, slot, fields[SNAPSHOT_RESPONSE_INDEX], fields[SNAPSHOT_RESPONSE_OFFSET]);
 		return;
 	}

@@ -15,7 +15,7 @@
  */
 import { NOBODY } from "../../configuration";
 import { EVENT_QUIET } from "../../events";
-import { NO_PEER } from "../data/peer-kind";
+import { NO_PEER } from "../data/peer-slots";
 import { REPLICATE } from "../data/progress";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
@@ -51,7 +51,7 @@ export function considerQuiescence(node: RaftState): void {
 function isIdle(node: RaftState): boolean {
 	const { configuration, log, progress } = node;
 	if (node.quiescence.leases.count > 0) return false;
-	if (node.change.isUnderWay || node.change.isWaiting || node.change.levels.isAsking) return false;
+	if (node.change.isUnderWay || node.change.isWaiting || node.levels.isAsking) return false;
 	if (node.commitIndex !== log.lastIndex || node.proposals.count > 0 || node.reads.count > 0) return false;
 	// A resting leader does not know whether it still leads, and a watch must not wait at one that does not.
 	if (node.quiescence.watches > 0) return false;

@@ -7,12 +7,20 @@ import type { Network } from "../../ports";
 import { ClientMessage, NONCE_HIGH, NONCE_LOW, REQUEST_NUMBER } from "../../wire/client-messages";
 import type { Codec } from "../../wire/codec";
 import { type Frame, TAG_BYTES } from "../../wire/frame";
-import type { Recorder } from "../recorder";
 
 /** Most bytes of a response besides its byte string, frame included. */
 const RESPONSE_OVERHEAD_BYTES = 112;
 /** Most bytes of the page or status in a response. */
 export const PAGE_BYTES = DATAGRAM_BYTES - RESPONSE_OVERHEAD_BYTES;
+
+/** What all parts of a node share that send datagrams. */
+export interface Outlet {
+	readonly network: Network;
+	readonly frame: Frame;
+	readonly codec: Codec;
+	/** Of DATAGRAM_BYTES. */
+	readonly buffer: Uint8Array;
+}
 
 export class Responder {
 	/** The last request, and the next response. */
@@ -26,16 +34,12 @@ export class Responder {
 	/** Requests received and responses sent since boot. */
 	requests = 0;
 	responses = 0;
-	/** For all parts of the node that serve clients; null if the node keeps no records. */
-	readonly recorder: Recorder | null;
 	private readonly network: Network;
 	private readonly frame: Frame;
 	private readonly codec: Codec;
 	private readonly buffer: Uint8Array;
 
-	/** @param buffer has DATAGRAM_BYTES, and the node's other senders use it too */
-	constructor(network: Network, frame: Frame, codec: Codec, buffer: Uint8Array, recorder: Recorder | null) {
-		this.recorder = recorder;
+	constructor({ buffer, codec, frame, network }: Outlet) {
 		this.network = network;
 		this.frame = frame;
 		this.codec = codec;
