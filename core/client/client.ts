@@ -32,7 +32,7 @@ import { Endpoints, NO_ENDPOINT } from "./endpoints";
 import type { Leader } from "./leader";
 import { type ClientLimits, isSlice, isWhole } from "./limits";
 import { Question } from "./question";
-import { onDeadline, onResponse, onSilence, onStatus } from "./retry-policy";
+import { onDeadline, onResponse, onSilence, onStatus, patienceMs } from "./retry-policy";
 import { TIMEOUT_MS } from "./timing";
 
 /** The limit of a request is a u16 on the wire. Its operation and its flags are bytes. */
@@ -244,7 +244,7 @@ export class Client {
 		call.hasAskedStatus = false;
 		call.phase = WAITING;
 		if (call.attempts++ === 0) call.sentMs = attempts.nowMs;
-		call.timerMs = attempts.nowMs + attempts.jitter.around(call.retryMs);
+		call.timerMs = attempts.nowMs + attempts.jitter.around(patienceMs(attempts, call));
 		if (call.operation === OPERATION_WATCH) call.timerMs += call.notBefore;
 		return true;
 	}

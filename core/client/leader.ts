@@ -14,7 +14,7 @@ export class Leader {
 	/** A bit by place: members that could not help since the last member that could. */
 	private asked = 0;
 	/** The highest term in any member's answer. */
-	private term = 0;
+	term = 0;
 	private readonly members: Endpoints;
 	private readonly jitter: Jitter;
 
@@ -30,12 +30,14 @@ export class Leader {
 
 	/**
 	 * Notes that the member at `place` could not help.
+	 * @param avoided a bit by place: members that are left out, unless no other is left
 	 * @returns another place; each is tried once before any is repeated, because some members may be dead for long
 	 */
-	another(place: number): number {
+	another(place: number, avoided = 0): number {
 		const count = this.members.count;
 		const all = (1 << count) - 1;
-		this.asked |= 1 << place;
+		this.asked |= avoided | (1 << place);
+		if (this.asked === all) this.asked = avoided | (1 << place);
 		if (this.asked === all) this.asked = count === 1 ? 0 : 1 << place;
 		let left = 0;
 		for (let at = 0; at < count; at++) if ((this.asked & (1 << at)) === 0) left++;

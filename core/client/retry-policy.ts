@@ -50,7 +50,9 @@ import { endReason } from "./paths";
 import {
 	HOPS_MAX,
 	NO_LEADER_REST_MS,
+	NO_LEADER_REST_MS_MIN,
 	RETRY_MS_MAX,
+	RETRY_MS_MIN,
 	SESSION_REST_MS,
 	TRANSFERRING_REST_MS,
 	WAIT_MS_MIN,
@@ -110,7 +112,7 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 		case NO_LEADER:
 			call.reason = NO_LEADER;
 			attempts.leader.lost(place);
-			attempts.rest(call, attempts.leader.another(place), NO_LEADER_REST_MS);
+			awaitElection(attempts, call, attempts.leader.another(place, spared(attempts, call)));
 			return;
 		case TRANSFERRING:
 			call.reason = reason;
@@ -141,14 +143,45 @@ function onNotLeader(attempts: Attempts, call: Call, response: ClientMessage, pl
 		return;
 	}
 	call.reason = NO_LEADER;
-	const hinted = attempts.leader.follow(place, response.fields[RESPONSE_LEADER], response.fields[RESPONSE_TERM]);
-	if (hinted !== NO_ENDPOINT && call.hops < HOPS_MAX) {
+	const term = response.fields[RESPONSE_TERM];
+	// The silences before an election say nothing about its winner.
+	if (term > attempts.leader.term) call.retryMs = RETRY_MS_MIN;
+	const hinted = attempts.leader.follow(place, response.fields[RESPONSE_LEADER], term);
+	if (hinted !== NO_ENDPOINT && (spared(attempts, call) & (1 << hinted)) !== 0) {
+		// Mark: a client gets a hint to a member that has just been silent
+		attempts.leader.lost(hinted);
+		awaitElection(attempts, call, place);
+	} else if (hinted !== NO_ENDPOINT && call.hops < HOPS_MAX) {
 		call.hops++;
 		attempts.ask(call, hinted);
 	} else {
 		// Mark: a client finds no leader, or follows hints in a circle
 		backOff(attempts, call, attempts.leader.another(place));
 	}
+}
+
+/**
+ * A silent member may be dead, or slow. So the call asks it again only after pauses that double, and meanwhile asks the
+ * others whether there is a new leader.
+ * @returns a bit by place: the members that the call must not ask yet
+ */
+function spared({ nowMs }: Attempts, call: Call): number {
+	// The pauses so far add up to one less than `retryMs`, and the jitter may have taken a quarter of the first.
+	return nowMs - call.sentMs < call.retryMs - RETRY_MS_MIN - RETRY_MS_MIN / 4 ? call.silent : 0;
+}
+
+/** Waits for a while, and then asks the member at `place` whether there is a leader. */
+function awaitElection(attempts: Attempts, call: Call, place: number): void {
+	const ms = Math.floor((attempts.nowMs - call.sentMs) / 8);
+	attempts.rest(call, place, Math.min(Math.max(ms, NO_LEADER_REST_MS_MIN), NO_LEADER_REST_MS));
+}
+
+/**
+ * @returns how long an attempt waits for its answer. While an election may be under way, the call must not spend it at a
+ * dead member. A late result still counts
+ */
+export function patienceMs({ nowMs }: Attempts, call: Call): number {
+	return call.reason === NO_LEADER && nowMs - call.sentMs < RETRY_MS_MAX ? RETRY_MS_MIN : call.retryMs;
 }
 
 /** Waits, longer each time, and then asks the member at `place`. */
@@ -172,7 +205,7 @@ export function onSilence(attempts: Attempts, call: Call): void {
 	// Mark: a client gets no answer from the member that it asked
 	attempts.leader.lost(call.target);
 	call.hops = 0;
-	attempts.ask(call, attempts.leader.another(call.target));
+	attempts.ask(call, attempts.leader.another(call.target, spared(attempts, call)));
 }
 
 /**

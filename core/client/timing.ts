@@ -6,7 +6,11 @@
 /** How long the client waits for the first attempt's answer. Each failed attempt doubles it, up to the maximum. */
 export const RETRY_MS_MIN = 250;
 export const RETRY_MS_MAX = 4000;
-/** Pause after NO_LEADER, a third of the shortest election timeout: short enough to find a new leader soon. */
+/**
+ * Pause of a client that waits for an election: an eighth of the time that it has waited, within these bounds. So it
+ * finds a new leader soon, and asks less often where there is none for long.
+ */
+export const NO_LEADER_REST_MS_MIN = 200;
 export const NO_LEADER_REST_MS = 400;
 /** Pause after TRANSFERRING. A transfer takes two exchanges of messages, and the old leader soon knows the next one. */
 export const TRANSFERRING_REST_MS = 50;

@@ -3,6 +3,7 @@
  */
 import { quorumValue } from "./data/quorum";
 import { advanceChange, advanceDraft } from "./rules/change";
+import { tell } from "./rules/listeners";
 import { confirmReads } from "./rules/read-index";
 import type { RaftState } from "./state";
 
@@ -12,13 +13,15 @@ import type { RaftState } from "./state";
  * §5.4.2, figure 8; pitfall 19).
  */
 export function advanceCommit(node: RaftState): void {
-	const match = node.progress.match;
+	const { progress } = node;
+	const { match } = progress;
 	let own = node.persistence.durableIndex;
 	if (own >= node.faultyIndex) own = node.faultyIndex - 1;
 	match[node.self] = own;
 	const index = quorumValue(match, node.voters, node.commitIndex);
 	if (index === node.commitIndex || index < node.termStartIndex) return;
 	node.commitIndex = index;
+	if (progress.listeners !== 0) tell(node, progress.listeners);
 	if (node.change.isUnderWay) advanceChange(node);
 	if (node.reads.unopened > 0) node.appendsDue = true;
 }

@@ -33,6 +33,7 @@ import { haveAsked, ignore } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
 import { heldSinceMs, servesFromLease } from "./rules/lease";
 import { hasEntries } from "./rules/levels";
+import { listen } from "./rules/listeners";
 import { refreshMembership } from "./rules/membership";
 import { admitOne } from "./rules/pace";
 import { admitUnknownPeer } from "./rules/peers";
@@ -159,6 +160,14 @@ export class Raft extends RaftState {
 	readHere(call: number): number {
 		wakeGroup(this);
 		return this.role === LEADER ? this.read(call) : addFollowerRead(this, call);
+	}
+
+	/**
+	 * Call this in each turn in which something waits for a commit. A follower then learns of each one at once.
+	 * @returns true if the caller must send what is in the outbox, before the next input
+	 */
+	awaitCommits(): boolean {
+		return listen(this);
 	}
 
 	/** Lets the next proposal pass while writers wait for a slow member. */

@@ -82,7 +82,7 @@ export function becomeFollower(node: RaftState, leader: number): void {
 		if (node.transfer.call !== NO_CALL) settleTransfer(node, leader);
 		noteLeader(node);
 	}
-	if (before !== FOLLOWER) restartElectionTimer(node);
+	if (before !== FOLLOWER || leader !== NOBODY) restartElectionTimer(node);
 	node.trace.event(EVENT_FOLLOWER, node.term, leader, before);
 }
 
@@ -105,6 +105,7 @@ export function hearLeader(node: RaftState, leader: number, round: number): bool
 		if (!mayFollow(node, leader, round)) return false;
 		becomeFollower(node, leader);
 		announceLevels(node, leader);
+		node.followerReads.listenAgainMs = 0;
 		if (node.answeredTerm !== node.term) node.answeredRound = 0;
 		node.answeredTerm = node.term;
 	}

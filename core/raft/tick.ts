@@ -20,6 +20,7 @@ import { observeRounds } from "./rules/catch-up";
 import { advanceChange, advanceDraft, dropDeparted } from "./rules/change";
 import { abandonFollowerReads, pingLeader } from "./rules/follower-reads";
 import { askLevels } from "./rules/levels";
+import { forgetListeners } from "./rules/listeners";
 import { paceWriters } from "./rules/pace";
 import { endPathRound, judgePath } from "./rules/paths";
 import { considerQuiescence } from "./rules/quiescence";
@@ -138,6 +139,7 @@ export function checkQuorum(node: RaftState): void {
 		if (node.transfer.sequence === 0) node.round++;
 		watchQuorum(node);
 		watchReads(node);
+		forgetListeners(node);
 		return;
 	}
 	// Mark: a leader without answers from a majority steps down

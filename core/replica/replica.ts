@@ -326,6 +326,7 @@ export class Replica {
 		}
 		const { nodeReads, queue, watches } = member.requests.reads;
 		const hasReads = nodeReads.count > 0;
+		if ((hasReads || watches.count > 0) && raft.awaitCommits()) member.sender.send();
 		if (hasReads) nodeReads.check();
 		if (queue.count > 0) queue.check();
 		if (watches.count > 0) watches.check();

@@ -55,6 +55,10 @@ export function unusableMembers(configuration: Configuration, membersMax: number
 	return "";
 }
 
+export function isLoopback(address: number): boolean {
+	return networkOf(address) === LOOPBACK;
+}
+
 /**
  * Looks for members at a loopback address beside others. Debian resolves its own host name to 127.0.1.1, and other
  * machines resolve it to another address.
@@ -66,7 +70,7 @@ export function mixedLoopback(configuration: Configuration): string {
 	let hasOthers = false;
 	for (let slot = 0; slot < count; slot++) {
 		if (ids[slot] === 0 || addresses[slot] === 0) continue;
-		if (networkOf(addresses[slot]) !== LOOPBACK) hasOthers = true;
+		if (!isLoopback(addresses[slot])) hasOthers = true;
 		else if (local === "") local = `member ${ids[slot]} is at ${dottedAddress(addresses[slot])}`;
 	}
 	if (local === "" || !hasOthers) return "";

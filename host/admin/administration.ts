@@ -27,6 +27,7 @@ import {
 	votingRole,
 } from "../../platform/node/client/membership";
 import { CommandFailure, EXIT_UNKNOWN, explanationOf, failureOf, refused } from "../terminal/exit";
+import { setNumbers } from "./timeouts";
 
 export interface AdministrationOptions {
 	/** Time limit of a command, from its first request to its end. */
@@ -169,7 +170,7 @@ export class Administration {
 			const areNumbers = names.every((name) => page.configuration[name] === numbers[name]);
 			if (areNumbers && wished.every((row) => row.isThere)) return "there";
 			return page.wish((rows, next) => {
-				Object.assign(next, numbers);
+				setNumbers(page.configuration, next, numbers);
 				for (const row of wished) rows.set(incarnationName(row), row);
 			});
 		});

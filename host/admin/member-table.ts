@@ -3,6 +3,7 @@ import { isVoting, ROLE_NONE } from "../../core/configuration";
 import { type MemberRow, type Membership, memberRoleName } from "../../platform/node/client/membership";
 import { addressName } from "../../platform/node/drivers/network";
 import { table } from "./status-table";
+import { TIMEOUTS } from "./timeouts";
 
 /** The stage of a member: for example a learner that catches up. */
 function stageOf(membership: Membership, row: MemberRow): string {
@@ -37,6 +38,7 @@ export function memberTable(membership: Membership): string[] {
 		]),
 	];
 	const numbers = [
+		...(configuration.electionMsMin === TIMEOUTS.hosts.electionMsMin ? ["timeouts of hosts"] : []),
 		...(configuration.leaseMs > 0 ? [`leases of ${configuration.leaseMs} ms`] : []),
 		...(configuration.quietAfterMs > 0 ? [`quiet after ${configuration.quietAfterMs} ms`] : []),
 	];

@@ -16,6 +16,7 @@ import { addressName, addressNumber } from "../../platform/node/drivers/network"
 import { Administration, type Priority } from "../admin/administration";
 import { GIVE_NEW_KEY, lacksKey } from "../admin/key-problems";
 import { membersJson, memberTable } from "../admin/member-table";
+import { TIMEOUTS, type TimeoutsName, timeoutsOption } from "../admin/timeouts";
 import { MEMBER_PORT } from "../cluster/switch/addresses";
 import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
 import { resolveMember, type Target, targetOf } from "../connect/target";
@@ -43,6 +44,7 @@ interface SetOptions extends MemberOptions {
 	quietAfter?: number;
 	level?: number;
 	priority?: Priority[];
+	timeouts?: TimeoutsName;
 }
 
 /** Time limit of a change: a board may have much to copy. */
@@ -298,6 +300,7 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 				"preferred leaders: higher numbers lead when possible (0 to 3); may be given several times",
 			).argParser(priority),
 		)
+		.addOption(timeoutsOption("a --lease above 733 ms needs those of boards, and sets them"))
 		.description("Set values that all members share; they are part of the replicated configuration.")
 		.addHelpText("after", example("member set --quiet-after 1000", "member set --lease 0 --quiet-after 0"))
 		.action((options: SetOptions) => {
@@ -305,13 +308,14 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 				...(options.lease === undefined ? {} : { leaseMs: options.lease }),
 				...(options.quietAfter === undefined ? {} : { quietAfterMs: options.quietAfter }),
 				...(options.level === undefined ? {} : { level: options.level }),
+				...(options.timeouts === undefined ? {} : TIMEOUTS[options.timeouts]),
 			};
 			const priorities = options.priority ?? [];
 			const names = [
 				...Object.entries(numbers).map(([name, value]) => `${name} ${value}`),
 				...priorities.map(({ id, priority }) => `priority ${priority} of ${id}`),
 			];
-			if (names.length === 0) throw usage("nothing to set: --lease, --quiet-after, --level or --priority");
+			if (names.length === 0) throw usage("nothing to set: --lease, --quiet-after, --level, --priority or --timeouts");
 			return run(options, output, async ({ administration }) => {
 				return { membership: await administration.set(numbers, priorities), done: names.join(", ") };
 			});

@@ -15,6 +15,7 @@ import {
 	type ClusterIdentity,
 	ensureIdentity,
 	nextIncarnation,
+	type Timeouts,
 	writeBoard,
 } from "./identity";
 import { checkTools, emulator } from "./machines/emulator";
@@ -46,6 +47,8 @@ export interface ClusterOptions {
 	readonly firmware: string | undefined;
 	/** Ids of the first members, 1 to 99. */
 	readonly members: readonly number[];
+	/** Of a new cluster; by default those of boards. */
+	readonly timeouts?: Timeouts | undefined;
 	/** Creates the flash content of a new member. */
 	readonly format: (member: NewMember) => Uint8Array;
 	/** Folder for flash images, logs and the state file; CLUSTER_FOLDER by default. */
@@ -115,7 +118,7 @@ export class Cluster {
 		let sockets: string | undefined;
 		try {
 			removeLeftovers(folder);
-			const identity = ensureIdentity(folder, options.members);
+			const identity = ensureIdentity(folder, options.members, options.timeouts);
 			sockets = mkdtempSync(join(tmpdir(), FOLDER_PREFIX));
 			checkSocketPath(join(sockets, "99.machine"));
 			const members = boardsOf(identity).filter((board) => board.isGone !== true);

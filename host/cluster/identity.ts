@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Configuration } from "../../core/configuration";
 import { BUILD } from "../../core/raft/data/levels";
 import { type ClusterId, randomClusterId } from "../../platform/node/drivers/cluster-id";
 import { writeWhole } from "../../platform/node/files/durable-file";
@@ -17,11 +18,15 @@ export interface BoardIncarnation {
 	readonly isGone?: true;
 }
 
+export type Timeouts = Pick<Configuration, "heartbeatMs" | "electionMsMin" | "electionMsMax">;
+
 export interface ClusterIdentity extends ClusterId {
 	/** Ids of the members in the first configuration. */
 	readonly members: readonly number[];
 	/** The level of the first configuration; undefined for level 1. */
 	readonly level?: number;
+	/** The timeouts of the first configuration; undefined for those of boards. */
+	readonly timeouts?: Timeouts | undefined;
 	/**
 	 * All boards so far, in their latest incarnations; undefined while there are only the first members in their first
 	 * incarnation.
@@ -52,10 +57,11 @@ export function writeBoard(folder: string, identity: ClusterIdentity, board: Boa
 }
 
 /**
+ * @param timeouts of a new cluster
  * @returns the folder's identity, or a new one, which is written to the folder
  * @throws Refusal if the folder belongs to a cluster with other members
  */
-export function ensureIdentity(folder: string, members: readonly number[]): ClusterIdentity {
+export function ensureIdentity(folder: string, members: readonly number[], timeouts?: Timeouts): ClusterIdentity {
 	const path = join(folder, "identity.json");
 	const found = read(path);
 	if (found !== undefined) {
@@ -67,7 +73,7 @@ export function ensureIdentity(folder: string, members: readonly number[]): Clus
 		);
 	}
 	// All boards of a new cluster get this build, so none has an old image to return to.
-	const identity = { ...randomClusterId(), members: [...members], level: BUILD.highest };
+	const identity = { ...randomClusterId(), members: [...members], level: BUILD.highest, ...(timeouts && { timeouts }) };
 	write(path, identity);
 	return identity;
 }

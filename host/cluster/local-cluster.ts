@@ -19,13 +19,13 @@ export const MEMBERS: readonly number[] = Object.freeze([1, 2, 3, 4, 5]);
  * incarnation
  */
 function partitionOf(member: NewMember, limits: Limits, secrets: Secrets): Uint8Array {
-	const { clusterHigh, clusterLow, level = FIRST_LEVEL, members } = member.cluster;
+	const { clusterHigh, clusterLow, level = FIRST_LEVEL, members, timeouts } = member.cluster;
 	const identity = { clusterHigh, clusterLow, id: member.id, incarnation: member.incarnation };
 	const bytes = limits.treeSectors === undefined ? undefined : PROFILE_F_PARTITION_BYTES;
 	const image = (first: Configuration) => formattedImage(identity, first, limits, bytes, 0, secrets);
 	if (member.isJoining) return image(joiningConfiguration(identity, member.isWitness));
 	const configuration = new Configuration(limits.members);
-	configuration.level = level;
+	Object.assign(configuration, { level }, timeouts);
 	for (const id of [...members].sort((a, b) => a - b))
 		configuration.add(
 			id,

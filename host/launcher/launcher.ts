@@ -4,6 +4,7 @@ import { join, relative, resolve } from "node:path";
 import { createLogUpdate } from "log-update";
 import { profileNamed } from "../../platform/node/member/profile";
 import { Refusal } from "../../platform/node/refusal";
+import { TIMEOUTS } from "../admin/timeouts";
 import type { LocalProfile } from "../build/board-options";
 import type { Cluster } from "../cluster/cluster";
 import { ensureKey } from "../cluster/cluster-key";
@@ -123,6 +124,7 @@ async function start(options: StartOptions): Promise<void> {
 		{
 			folder,
 			hasKey: key,
+			timeouts: TIMEOUTS[options.timeouts ?? (processes ? "hosts" : "boards")],
 			say: (id, text, console) => {
 				if (console) unusable.hear(id, text);
 				if (console && app !== undefined) crashes.hear(id, text);

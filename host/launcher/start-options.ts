@@ -1,5 +1,6 @@
 /** The options of `npm start` and `balsa start`. */
 import { type Command, Option } from "commander";
+import { type TimeoutsName, timeoutsOption } from "../admin/timeouts";
 import { INTERPRETER_HELP, LOCAL_PROFILES, type LocalProfile } from "../build/board-options";
 import { CLUSTER_FOLDER } from "../cluster/state";
 
@@ -10,6 +11,7 @@ export interface StartOptions {
 	readonly key: boolean;
 	readonly processes?: boolean;
 	readonly profile?: LocalProfile;
+	readonly timeouts?: TimeoutsName;
 }
 
 export function addStartOptions(command: Command): Command {
@@ -31,6 +33,7 @@ export function addStartOptions(command: Command): Command {
 		.addOption(
 			new Option("--processes", "run the members as processes, which need only Node.js").conflicts("interpreter"),
 		)
+		.addOption(timeoutsOption("a new cluster of --processes has those of hosts by default, and a cluster keeps its own"))
 		.hook("preAction", checkStartOptions);
 }
 

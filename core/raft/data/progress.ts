@@ -92,6 +92,10 @@ export class Progress {
 	readonly snapshotOffset: Float64Array;
 	/** How long a datagram to each peer may be. */
 	readonly paths: Paths;
+	/** rules/listeners.ts, a bit by slot: the listeners, those that lack the commit index, and those that asked lately. */
+	listeners = 0;
+	untold = 0;
+	askedToListen = 0;
 
 	constructor(slots: number, appendsInFlight: number) {
 		const columns = new Columns(slots, 53);

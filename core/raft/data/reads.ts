@@ -118,6 +118,8 @@ export class FollowerReads {
 	readonly index: Float64Array;
 	readonly acceptedMs: Float64Array;
 	head = 0;
+	/** From then on, the node asks its leader again to tell it of commits (rules/listeners.ts). */
+	listenAgainMs = 0;
 
 	/**
 	 * @param capacity calls at once

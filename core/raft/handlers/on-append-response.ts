@@ -14,6 +14,7 @@ import { NO_PEER } from "../data/peer-slots";
 import { PROBE, REPLICATE, SNAPSHOT } from "../data/progress";
 import { LEADER } from "../data/role";
 import { ignore } from "../rules/credibility";
+import { addListener } from "../rules/listeners";
 import { notePath } from "../rules/paths";
 import { sendTimeoutNowWhenReady } from "../rules/transfer";
 import type { RaftState } from "../state";
@@ -38,7 +39,8 @@ export function onAppendResponse(node: RaftState, message: Message): void {
 	}
 	switch (fields[APPEND_RESPONSE_STATUS]) {
 		case APPEND_ACCEPTED:
-			onAccepted(node, slot, index);
+			if (index === 0 && fields[APPEND_RESPONSE_ROUND] === 0) addListener(node, slot);
+			else onAccepted(node, slot, index);
 			return;
 		case APPEND_CONFLICT:
 			onConflict(node, slot, index, fields[APPEND_RESPONSE_HINT_TERM]);

@@ -37,6 +37,8 @@ export function onReadIndexResponse(node: RaftState, message: Message): void {
 	}
 	const isAsked = followerReads.asked > 0 && sender === node.leader;
 	if (!isAsked || fields[READ_INDEX_TOKEN] !== followerReads.token) return;
+	// Under a lease, no append comes with the response. An entry of the leader's term proves that the logs agree up to it.
+	if (index > node.commitIndex && node.log.agreesAt(index, node.term)) node.commitIndex = index;
 	followerReads.answered(index);
 	releaseFollowerReads(node);
 	if (followerReads.unasked > 0) askIndex(node);

@@ -19,9 +19,11 @@ import { NOBODY } from "../../configuration";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength } from "../../entry";
 import { EVENT_CONFIGURATION, EVENT_CONFIGURATION_CUT } from "../../events";
 import { LEVELS_AHEAD, speaks } from "../data/levels";
+import { FOLLOWER } from "../data/role";
 import type { RaftState } from "../state";
 import { freeUnusedSlots, isMemberAt, setPeers } from "./peers";
 import { priorityDelayOf } from "./priority";
+import { restartElectionTimer } from "./timers";
 
 /**
  * Called when the log has taken in entries and some hold configurations. The last of those is in force from now on.
@@ -227,6 +229,8 @@ export function refreshMembership(node: RaftState): void {
 	node.voters.take(configuration);
 	node.isBlank = configuration.isBlank();
 	node.priorityDelayMs = priorityDelayOf(node);
+	// The timeout of a follower depends on the members.
+	if (node.role === FOLLOWER && node.leader !== NOBODY && !node.isQuiesced) restartElectionTimer(node);
 	node.transfer.failedHandOvers = 0;
 	node.slots.changed = true;
 	setPeers(node);

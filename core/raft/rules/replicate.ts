@@ -5,7 +5,7 @@
 import { assert } from "../../assert";
 import { ENTRIES_BYTES_MAX } from "../data/paths";
 import { NO_PEER, WITNESS_PEER } from "../data/peer-slots";
-import { PROBE, SNAPSHOT } from "../data/progress";
+import { PROBE, REPLICATE, SNAPSHOT } from "../data/progress";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
 import { wakeGroup } from "./quiescence";
@@ -14,7 +14,10 @@ import { sendAppend } from "./send";
 import { startSnapshot } from "./snapshot";
 import { lastForWitness } from "./witness";
 
-/** Sends the entries of the turn. If reads wait, each peer also gets a new round, in an empty append if need be. */
+/**
+ * Sends the entries of the turn. If reads wait, each peer also gets a new round, and after a commit each listener gets
+ * the commit index (listeners.ts). Both go in an empty append if need be.
+ */
 export function sendAppends(node: RaftState): void {
 	assert(node.role === LEADER, "a node that does not lead sends appends");
 	node.appendsDue = false;
@@ -24,14 +27,18 @@ export function sendAppends(node: RaftState): void {
 		node.round++;
 		openReadRound(node);
 	}
-	const { peerKind } = node;
+	const { peerKind, progress } = node;
 	const { lastIndex } = node.log;
 	for (let slot = 0; slot < node.slots.count; slot++) {
 		const kind = peerKind[slot];
 		if (kind === NO_PEER) continue;
 		const end = kind === WITNESS_PEER ? lastForWitness(node) : lastIndex;
-		if (!sendEntries(node, slot, end) && reading && node.progress.state[slot] !== SNAPSHOT) sendEmptyAppend(node, slot);
+		if (sendEntries(node, slot, end)) continue;
+		// A peer that is probed gets the commit index with its next entries. Its answer would make the leader repeat them.
+		const isUntold = (progress.untold & (1 << slot)) !== 0 && progress.state[slot] === REPLICATE;
+		if (isUntold || (reading && progress.state[slot] !== SNAPSHOT)) sendEmptyAppend(node, slot);
 	}
+	progress.untold = 0;
 }
 
 /**

@@ -166,6 +166,16 @@ export function acknowledgeAppend(node: RaftState, leader: number, round: number
 	fields[row + APPEND_RESPONSE_HINT_TERM] = 0;
 }
 
+/** Asks the leader to tell each commit at once (rules/listeners.ts). The node's term must be durable. */
+export function requestCommits(node: RaftState): void {
+	const row = node.outbox.open(APPEND_RESPONSE, node.leader, node.term, 0);
+	const fields = node.outbox.fields;
+	fields[row + APPEND_RESPONSE_ROUND] = 0;
+	fields[row + APPEND_RESPONSE_STATUS] = APPEND_ACCEPTED;
+	fields[row + APPEND_RESPONSE_INDEX] = 0;
+	fields[row + APPEND_RESPONSE_HINT_TERM] = 0;
+}
+
 /**
  * Refuses an append.
  * @param round of the append; 0 for a leader of an older term

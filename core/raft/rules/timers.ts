@@ -1,13 +1,45 @@
 /** The timers of elections and of check-quorum, and the time in which a node grants no vote. */
+import { NOBODY, ROLE_VOTER } from "../../configuration";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
 
-/** Draws an election timeout and starts the timer. If two nodes draw the same one, they draw again (Raft §5.2). */
+/** The followers of a leader divide the range of timeouts into at least so many parts. */
+const PARTS = 6;
+
+/**
+ * Draws an election timeout and starts the timer. If two nodes draw the same one, they draw again (Raft §5.2).
+ *
+ * Each follower of a leader draws from a part of its own. So the first one stands soon after the leader's death, and
+ * does not split the vote with the next. It draws from the second half of its part, because the others may have heard
+ * the leader a little later, and would refuse. No timeout is shorter than `electionMsMin`, on which leases rest.
+ */
 export function restartElectionTimer(node: RaftState): void {
 	const configuration = node.configuration;
 	const range = configuration.electionMsMax - configuration.electionMsMin;
-	node.electionTimeoutMs = configuration.electionMsMin + node.random.below(range) + node.priorityDelayMs;
+	let drawnMs = node.random.below(range);
+	if (node.leader !== NOBODY) {
+		const ahead = votersAhead(node);
+		drawnMs = Math.floor(((2 * ahead + 1) * range + drawnMs) / (2 * Math.max(PARTS, ahead + 1)));
+	}
+	node.electionTimeoutMs = configuration.electionMsMin + drawnMs + node.priorityDelayMs;
 	node.electionDeadlineMs = node.nowMs + node.electionTimeoutMs;
+}
+
+/**
+ * @returns how many voters stand for election before this node when its leader dies: those of a higher priority, and
+ * those of its own whose ids come sooner after the leader's, in a circle
+ */
+function votersAhead({ configuration, leader, self, slots }: RaftState): number {
+	const { ids, priorities, roles } = configuration;
+	const first = slots.ids[leader];
+	const own = (slots.ids[self] - first) & 0xff;
+	let ahead = 0;
+	for (let slot = 0; slot < configuration.count; slot++) {
+		if (roles[slot] !== ROLE_VOTER || slot === leader) continue;
+		const lead = priorities[slot] - priorities[self];
+		if (lead > 0 || (lead === 0 && ((ids[slot] - first) & 0xff) < own)) ahead++;
+	}
+	return ahead;
 }
 
 /**

@@ -8,7 +8,7 @@ import type { Secrets } from "../../../core/journal/secret";
 import { STAYS_DOWN } from "../../../core/journal/superblock";
 import { BUILD } from "../../../core/raft/data/levels";
 import { fingerprintText, firstFingerprint, joiningConfiguration } from "../../../core/replica/format";
-import { mixedLoopback, unusableMembers } from "../../../core/text/address-check";
+import { isLoopback, mixedLoopback, unusableMembers } from "../../../core/text/address-check";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../../platform/node/drivers/cluster-id";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import { bytesWriter, inFolder, type WholeFile, writeFiles } from "../../../platform/node/files/durable-file";
@@ -16,6 +16,7 @@ import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { formattedImage } from "../../../platform/node/member/image";
 import { flashPath } from "../../../platform/node/member/member";
 import { PROFILES, profileNamed } from "../../../platform/node/member/profile";
+import { TIMEOUTS, type TimeoutsName, timeoutsOption } from "../../admin/timeouts";
 import { resolveMember } from "../../connect/target";
 import { refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
@@ -34,6 +35,8 @@ interface FormatOptions {
 	readonly witness?: boolean;
 	/** The level of a new cluster. */
 	readonly level: number;
+	/** Of a new cluster; chosen by `timeoutsOf` when not given. */
+	readonly timeouts?: TimeoutsName;
 	/** Name of a profile. */
 	readonly profile: string;
 	readonly data: string;
@@ -70,6 +73,8 @@ function checkFormat(options: FormatOptions): void {
 	if (join) {
 		if (peers !== undefined)
 			throw usage("--join and --peers exclude each other: a node that joins gets the members from the cluster");
+		if (options.timeouts !== undefined)
+			throw usage("--join and --timeouts exclude each other: a node that joins gets the timeouts from the cluster");
 		if (clusterId === undefined)
 			throw usage("--join needs --cluster-id: get it from `balsa member list` at that cluster");
 		return;
@@ -85,6 +90,18 @@ function checkFormat(options: FormatOptions): void {
 		throw usage(`MEMBER_LIMIT: ${peers.length} members are more than the ${members} that a node holds; name fewer`);
 }
 
+/** The first level that no release with only one kind of timeouts speaks. */
+const LEVEL_OF_TIMEOUTS = 3;
+
+/**
+ * All first members need the same timeouts. A board that formats itself takes those of boards, and so does an earlier
+ * release. So the shorter ones are the default only where neither can be a first member.
+ */
+function timeoutsOf({ level, profile }: FormatOptions, { addresses, count }: Configuration): TimeoutsName {
+	const hasNoBoard = profile === "L" || addresses.subarray(0, count).every(isLoopback);
+	return hasNoBoard && level >= LEVEL_OF_TIMEOUTS ? "hosts" : "boards";
+}
+
 /** @returns the first configuration of the flash */
 async function configurationOf(options: FormatOptions, identity: Identity): Promise<Configuration> {
 	if (options.join) return joiningConfiguration(identity, options.witness);
@@ -97,7 +114,7 @@ async function configurationOf(options: FormatOptions, identity: Identity): Prom
 	}
 	const problem = unusableMembers(configuration, members);
 	if (problem !== "") throw usage(problem);
-	return configuration;
+	return Object.assign(configuration, TIMEOUTS[options.timeouts ?? timeoutsOf(options, configuration)]);
 }
 
 /** Writes all flash files of a folder completely to disk, or none. */
@@ -156,6 +173,7 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 			integer(BUILD.lowest, BUILD.highest),
 			BUILD.highest,
 		)
+		.addOption(timeoutsOption("the same on all first members. By default hosts for profile L and on loopback, else boards"))
 		.option("--force", "replace an existing node; its data and its promises are deleted")
 		.addHelpText(
 			"after",

@@ -9,6 +9,7 @@
  *   propose N TEXT …             proposes each text at N in one turn (x*700 is 700 times x)
  *   read N                       a linearizable read at N
  *   read-here N                  a linearizable read that N serves, whether it leads or not
+ *   listen N                     a watch waits at N in this turn
  *   transfer N TARGET            N hands leadership over to TARGET, or to any member
  *   drain N | undrain N          N refuses leadership, or accepts it again
  *   deliver [COUNT]              the network delivers until it is empty
@@ -103,6 +104,10 @@ export class Scenario {
 				return this.call(this.member(words[0]), (raft, call) => raft.read(call));
 			case "read-here":
 				return this.call(this.member(words[0]), (raft, call) => raft.readHere(call));
+			case "listen":
+				this.member(words[0]).raft.awaitCommits();
+				this.cluster.work(this.member(words[0]));
+				return this.route();
 			case "transfer": {
 				const target = words[1] === "any" ? undefined : this.member(words[1]);
 				return this.call(this.member(words[0]), (raft, call) => {

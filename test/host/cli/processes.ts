@@ -51,7 +51,7 @@ export class Processes {
 		const ids = Array.from({ length: count }, (_, at) => at + 1);
 		const peers = ids.map((id) => `${id}=${cluster.address(id)}`).join(",");
 		for (const id of ids) {
-			const words = ["format", "--id", `${id}`, "--data", cluster.folder, "--peers", peers];
+			const words = ["format", "--id", `${id}`, "--data", cluster.folder, "--peers", peers, "--timeouts", "boards"];
 			const { code, error } = await balsa([...words, "--cluster-id", cluster.clusterId]);
 			if (code !== 0) throw new Error(error);
 		}

@@ -24,7 +24,7 @@ describe("balsa start --processes", () => {
 	}
 
 	async function start(): Promise<void> {
-		launcher = run("start", "--processes", "--folder", folder);
+		launcher = run("start", "--processes", "--folder", folder, "--timeouts", "boards");
 		await launcher.until(/^(Ready after|balsa)/m);
 		assert.match(launcher.output, /^Ready after/m);
 	}

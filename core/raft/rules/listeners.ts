@@ -1,0 +1,53 @@
+/**
+ * The commit index travels in the next append or heartbeat, so an entry costs one append and one response for each
+ * peer. A follower at which a watch or a read waits cannot wait that long. It becomes a listener: the leader sends it
+ * an empty append after each commit.
+ *
+ * The follower asks with an APPEND_RESPONSE that accepts index 0 in round 0. That is true of every log and answers no
+ * round, so it proves nothing, and a leader of an earlier release takes it for a late response. The request is a
+ * standing one, because a slow follower may get an entry only after its commit. The follower repeats it twice in each
+ * window of check-quorum, and the leader forgets a listener after a whole window without it. No window ends while the
+ * cluster is quiescent.
+ */
+import { NOBODY } from "../../configuration";
+import { FOLLOWER } from "../data/role";
+import type { RaftState } from "../state";
+import { requestCommits } from "./send";
+
+/**
+ * Called in each turn in which something waits for a commit at this node.
+ * @returns true if a request is in the outbox. It must leave before the next input, whose response would replace it
+ */
+export function listen(node: RaftState): boolean {
+	const { followerReads, nowMs } = node;
+	if (nowMs < followerReads.listenAgainMs || node.role !== FOLLOWER || node.leader === NOBODY) return false;
+	const { electionMsMin } = node.configuration;
+	// The leader takes any response as a sign that the peer hears it.
+	if (node.isQuiesced || nowMs - node.leaderHeardMs >= electionMsMin || node.persistence.afterTerm() > 0) return false;
+	followerReads.listenAgainMs = nowMs + (electionMsMin >> 1);
+	requestCommits(node);
+	return true;
+}
+
+/** A peer has asked. If it did not listen before, it may have missed the last commit. */
+export function addListener(node: RaftState, slot: number): void {
+	const { progress } = node;
+	const bit = 1 << slot;
+	progress.askedToListen |= bit;
+	if ((progress.listeners & bit) !== 0) return;
+	// Mark: a follower begins to listen for commits
+	progress.listeners |= bit;
+	tell(node, bit);
+}
+
+/** Makes the appends of this turn carry the commit index to these peers. @param peers a bit by slot */
+export function tell(node: RaftState, peers: number): void {
+	node.progress.untold |= peers;
+	node.appendsDue = true;
+}
+
+/** Called at the end of each window of check-quorum. */
+export function forgetListeners({ progress }: RaftState): void {
+	progress.listeners = progress.askedToListen;
+	progress.askedToListen = 0;
+}

@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { Configuration } from "../../core/configuration";
+import { cases } from "../cases";
+import { Site } from "./failover";
+
+const { electionMsMin } = new Configuration(1);
+
+const seeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
+
+describe("boards whose leader dies", () => {
+	for (const nodes of [3, 5])
+		it(`acknowledge the next write after a median of 1.3 shortest election timeouts at most, as ${nodes} members`, () => {
+			const runs = seeds(15).map((seed) => new Site(seed, nodes).failOver());
+			const times = runs.map(({ writeMs }) => writeMs).sort((one, other) => one - other);
+			assert.ok(times[7] <= 1.3 * electionMsMin, String(times));
+			for (const { elections, leaderMs, requests, writeMs } of runs) {
+				assert.equal(elections, 1);
+				// The client needs a pause and a few round trips, and asks about six times a second.
+				assert.ok(writeMs - leaderMs <= 400, `the client was ${writeMs - leaderMs} ms late`);
+				assert.ok(requests <= 14, `the client sent ${requests} requests`);
+			}
+		});
+
+	it("are found by a client as soon if another member is dead too", () => {
+		for (const seed of seeds(8)) {
+			const site = new Site(seed, 5);
+			site.w.crash(site.w.nodes.filter((node) => node !== site.w.leader())[seed % 4]);
+			const { leaderMs, writeMs } = site.failOver();
+			assert.ok(writeMs - leaderMs <= 700, `seed ${seed}: the client was ${writeMs - leaderMs} ms late`);
+		}
+	});
+});
+
+describe("boards whose leader lives", () => {
+	it("keep it although a fifth of all datagrams is lost, and each erase stalls them for the longest time", () => {
+		for (const seed of seeds(cases(10))) assert.equal(new Site(seed, 3, 2).endure(200, 60_000).elections, 0);
+	});
+});

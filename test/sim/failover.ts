@@ -1,0 +1,75 @@
+/** Boards whose leader dies, and boards whose leader lives through loss and stalls: what clients and voters then do. */
+import assert from "node:assert/strict";
+import { EVENT_CANDIDATE, EVENT_LEADER, EVENT_PRE_VOTE } from "../../core/events";
+import { BUILD } from "../../core/raft/data/levels";
+import { DONE } from "../../core/reasons";
+import { CALM } from "../../sim/options/links";
+import { World } from "../../sim/world/world";
+import { SimulatedClient } from "../core/client/simulated-client";
+import { ask, leaderOf, OPTIONS, started } from "../core/replica/asked-world";
+
+/** A flash chip's typical times, and a network like a good Wi-Fi. */
+const PROGRAM_MS = 1;
+const ERASE_MS = 45;
+const NETWORK = { ...CALM, delayMsMax: 8 };
+
+export class Site {
+	readonly w: World;
+	readonly clients: SimulatedClient[];
+	/** By kind: the times of the events since the clients' first writes. */
+	readonly #times = new Map<number, number[]>();
+	/** Datagrams of members since then. */
+	#ofMembers = 0;
+
+	constructor(seed: number, nodes: number, clients = 1) {
+		const w = started(new World({ ...OPTIONS, seed, nodes, level: BUILD.highest, network: NETWORK }));
+		this.w = w;
+		for (const { flash } of w.nodes) Object.assign(flash, { programMs: PROGRAM_MS, eraseMs: ERASE_MS });
+		this.clients = Array.from({ length: clients }, (_, at) => new SimulatedClient(w, at + 1, seed));
+		for (const client of this.clients) assert.equal(ask(w, (done) => client.put("key", "", done)).reason, DONE);
+		// So the next event falls anywhere between two heartbeats.
+		w.run(w.nowMs + w.random.below(600));
+		const nothing = () => {};
+		w.watcher = {
+			booted: nothing,
+			lostPower: nothing,
+			turned: nothing,
+			struck: nothing,
+			sent: () => this.#ofMembers++,
+			traced: (_, event) => this.#times.set(event, [...this.timesOf(event), w.nowMs]),
+		};
+	}
+
+	timesOf(event: number): readonly number[] {
+		return this.#times.get(event) ?? [];
+	}
+
+	/** Kills the leader, and each client writes. @returns milliseconds since the death, and the clients' datagrams */
+	failOver(): { preVoteMs: number; leaderMs: number; writeMs: number; requests: number; elections: number } {
+		const { clients, w } = this;
+		const { messages, nowMs } = w;
+		const ofMembers = this.#ofMembers;
+		let written = 0;
+		w.crash(leaderOf(w));
+		for (const client of clients) client.put("key", "", ({ reason }) => (written += reason === DONE ? 1 : 0));
+		w.runUntil(() => written === clients.length, nowMs + 10_000);
+		return {
+			preVoteMs: this.timesOf(EVENT_PRE_VOTE)[0] - nowMs,
+			leaderMs: this.timesOf(EVENT_LEADER)[0] - nowMs,
+			writeMs: w.nowMs - nowMs,
+			requests: w.messages - messages - (this.#ofMembers - ofMembers),
+			elections: this.timesOf(EVENT_CANDIDATE).length,
+		};
+	}
+
+	/** Clients write without a pause while datagrams are lost, and each erase takes as long as the configuration allows. */
+	endure(lossPermille: number, ms: number): { preVotes: number; elections: number } {
+		const { w } = this;
+		w.links.faults.lossPermille = lossPermille;
+		for (const { flash } of w.nodes) flash.eraseMs = flash.stallMsMax;
+		const write = (client: SimulatedClient): unknown => client.put("key", "x".repeat(400), () => write(client));
+		for (const client of this.clients) write(client);
+		w.run(w.nowMs + ms);
+		return { preVotes: this.timesOf(EVENT_PRE_VOTE).length, elections: this.timesOf(EVENT_CANDIDATE).length };
+	}
+}
