@@ -54,7 +54,7 @@ describe("the package", () => {
 
 	/** Prepares the data of three members. */
 	async function format(): Promise<void> {
-		const words = ["format", "--data", "data", "--cluster-id", CLUSTER_ID, "--peers", PEERS];
+		const words = ["format", "--data", "data", "--cluster-id", CLUSTER_ID, "--peers", PEERS, "--timeouts", "boards"];
 		// What `npx balsa` runs.
 		const balsa = join(folder, "node_modules/.bin/balsa");
 		await Promise.all(["1", "2", "3"].map((id) => run(balsa, [...words, "--id", id], { cwd: folder })));

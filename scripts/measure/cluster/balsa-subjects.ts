@@ -12,7 +12,7 @@ import { type Answer, BalsaClient } from "../../../platform/node/client/client";
 import { Boards } from "../../harness/boards/boards";
 import { balsa } from "../../harness/boards/command";
 import { freePort } from "../../harness/boards/host-process";
-import type { Caller, Subject } from "./subject";
+import type { Caller, Subject, Watched } from "./subject";
 
 const COMMAND = join(ROOT, "host/cli/balsa.mjs");
 const USE_LEASES = ["member", "set", "--lease", "1000"];
@@ -65,7 +65,7 @@ export async function startBoards(isInterpreted = false): Promise<Subject> {
 }
 
 /** Starts members of profile L. */
-export async function startProcesses(count: number): Promise<Subject> {
+export async function startProcesses(count: number): Promise<Watched> {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-bench-"));
 	const ports = await Promise.all(Array.from({ length: count }, freePort));
 	const members = ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
@@ -78,12 +78,17 @@ export async function startProcesses(count: number): Promise<Subject> {
 		spawnTied(process.execPath, [...serve, ...wordsOf(id)], { stdio: ["ignore", "ignore", "inherit"] }),
 	);
 	const ended = Promise.all(children.map((child) => once(child, "exit")));
+	const connect = () => BalsaClient.open({ ...CLUSTER, members });
 	return {
 		name: `${count} of Node.js`,
-		...clientsOf(
-			() => BalsaClient.open({ ...CLUSTER, members }),
-			(id) => children[id - 1].kill("SIGKILL"),
-		),
+		...clientsOf(connect, (id) => children[id - 1].kill("SIGKILL")),
+		watchAtFollower: async (key) => {
+			const finder = await connect();
+			const { member, revision } = await finder.get(key).finally(() => finder.destroy());
+			const client = await BalsaClient.open({ ...CLUSTER, members: [members[member % count]] });
+			const events = client.watch(key, undefined, { revision: revision + 1 });
+			return { next: () => events.next(), close: () => client.destroy() };
+		},
 		useLeases: async () =>
 			void (await must(process.execPath, [COMMAND, ...USE_LEASES, "--cluster", peers, ...CLUSTER_ID])),
 		stop: async () => {

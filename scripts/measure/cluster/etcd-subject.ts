@@ -1,8 +1,9 @@
 /** etcd for the benchmark: processes on loopback with its defaults, so with synchronous writes. Clients ask the leader. */
+import { once } from "node:events";
 import { waitFor } from "../../../host/cluster/expect";
 import { EtcdClient } from "../../harness/etcd-client";
 import { EtcdProgram, findEtcd } from "../../harness/etcd-program";
-import type { Caller, Subject } from "./subject";
+import type { Caller, Watched } from "./subject";
 
 const ELECTION_MS = 30_000;
 
@@ -38,11 +39,24 @@ async function leaderOf(servers: readonly EtcdProgram[]): Promise<EtcdProgram> {
 	return (await waitFor("a leader of etcd", ELECTION_MS, ask, (found) => found !== undefined)) as EtcdProgram;
 }
 
-export async function startEtcd(count: number): Promise<Subject> {
+export async function startEtcd(count: number): Promise<Watched> {
 	const servers = await EtcdProgram.startCluster(findEtcd(), count);
 	return {
 		name: `${count} of etcd`,
 		open: async () => open(await leaderOf(servers)),
+		watchAtFollower: async (key) => {
+			const client = await connect(servers[(await leaderOf(servers)) === servers[0] ? 1 : 0]);
+			const stream = client.stream("Watch.Watch");
+			// The stream fails when it is cancelled.
+			stream.on("error", () => {});
+			stream.write({ create_request: { key: Buffer.from(key) } });
+			await once(stream, "data");
+			const close = () => {
+				stream.cancel();
+				client.close();
+			};
+			return { next: () => once(stream, "data"), close };
+		},
 		killLeader: async () => {
 			const leader = await leaderOf(servers);
 			const caller = await open(servers[leader === servers[0] ? 1 : 0]);

@@ -17,3 +17,8 @@ export interface Subject {
 	killLeader(): Promise<Caller>;
 	stop(): Promise<void>;
 }
+
+export interface Watched extends Subject {
+	/** Resolves when the watch has begun. Its `next` resolves with the next event. */
+	watchAtFollower(key: string): Promise<{ next(): Promise<unknown>; close(): void }>;
+}

@@ -10,6 +10,7 @@ import { LEVEL_MUTANTS } from "./consensus/levels";
 import { MEMBERSHIP_MUTANTS } from "./consensus/membership";
 import { PACE_MUTANTS } from "./consensus/pace";
 import { PATH_MUTANTS } from "./consensus/paths";
+import { WAIT_MUTANTS } from "./consensus/waits";
 import { PROMISE_MUTANTS } from "./consensus/promises";
 import { READ_MUTANTS } from "./consensus/reads";
 import { REPLICATION_MUTANTS } from "./consensus/replication";
@@ -91,6 +92,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...MOVE_MUTANTS,
 	...USER_MUTANTS,
 	...APPLICATION_MUTANTS,
+	...WAIT_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 
 /** @throws {MutantDrift} if an edit does not fit the source, if an id occurs twice, or if a pitfall has no mutant */

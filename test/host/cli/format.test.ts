@@ -49,6 +49,20 @@ describe("balsa format", () => {
 		assert.equal(existsSync(join(folder, "1.flash")), false);
 	});
 
+	it("gives the timeouts of hosts only where no board and no earlier release can format a first member", async () => {
+		const fingerprint = async (peers: string, ...more: string[]) =>
+			(await format(peers, "--force", ...more)).out.match(/fingerprint (\w+)/)?.[1];
+		const defaults = [
+			["hosts", "1=127.0.0.1:1,2=127.0.0.1:2"],
+			["hosts", "1=10.0.0.1:1", "--profile", "L"],
+			["boards", "1=10.0.0.1:1"],
+			["boards", "1=127.0.0.1:1", "--level", "1"],
+		];
+		for (const [kind, peers, ...more] of defaults)
+			assert.equal(await fingerprint(peers, ...more), await fingerprint(peers, ...more, "--timeouts", kind), peers);
+		assert.notEqual(await fingerprint("1=10.0.0.1:1"), await fingerprint("1=10.0.0.1:1", "--timeouts", "hosts"));
+	});
+
 	it("accepts a host name with an underscore", async () => {
 		assert.match((await format("1=no_such_host.invalid:7000")).error, /the host name "no_such_host.invalid"/);
 	});

@@ -141,6 +141,20 @@ describe("balsa member", () => {
 		assertDone(await balsa("add", "4.1", "--address", cluster.address(4)), "done: 4.1 votes\n");
 	});
 
+	it("changes the timeouts, and keeps the leases within them", async () => {
+		assertDone(await balsa("set", "--lease", "900"), /^done/);
+		assertRefused(await balsa("set", "--lease", "0", "--timeouts", "hosts"), "BAD_CONFIGURATION");
+		assertDone(await balsa("set", "--lease", "733"), /^done/);
+		assertDone(await balsa("set", "--timeouts", "hosts"), /electionMsMin 750/);
+		assertRefused(await balsa("set", "--lease", "734", "--timeouts", "hosts"), "BAD_CONFIGURATION");
+		assert.equal((await list()).electionMsMin, 750);
+		// A script that sets such a lease works with a new cluster of either kind.
+		assertDone(await balsa("set", "--lease", "1000"), "done: leaseMs 1000\n");
+		const { electionMsMin, heartbeatMs, leaseMs } = await list();
+		assert.deepEqual([heartbeatMs, electionMsMin, leaseMs], [150, 1200, 1000]);
+		assertDone(await balsa("set", "--lease", "0"), /^done/);
+	});
+
 	it("sets values that all members share, and refuses contradictory ones", async () => {
 		assertDone(await balsa("set", "--lease", "900", "--quiet-after", "1000"), "done: leaseMs 900, quietAfterMs 1000\n");
 		const told = await list();
