@@ -48,9 +48,9 @@ import { type Call, WAITING } from "./call";
 import { NO_ENDPOINT } from "./endpoints";
 import { endReason } from "./paths";
 import {
+	ELECTION_REST_MS,
 	HOPS_MAX,
 	NO_LEADER_REST_MS,
-	NO_LEADER_REST_MS_MIN,
 	RETRY_MS_MAX,
 	RETRY_MS_MIN,
 	SESSION_REST_MS,
@@ -166,14 +166,14 @@ function onNotLeader(attempts: Attempts, call: Call, response: ClientMessage, pl
  * @returns a bit by place: the members that the call must not ask yet
  */
 function spared({ nowMs }: Attempts, call: Call): number {
-	// The pauses so far add up to one less than `retryMs`, and the jitter may have taken a quarter of the first.
+	// Doubling pauses add up to `retryMs` without the first one, of which the jitter may have taken a quarter.
 	return nowMs - call.sentMs < call.retryMs - RETRY_MS_MIN - RETRY_MS_MIN / 4 ? call.silent : 0;
 }
 
 /** Waits for a while, and then asks the member at `place` whether there is a leader. */
 function awaitElection(attempts: Attempts, call: Call, place: number): void {
-	const ms = Math.floor((attempts.nowMs - call.sentMs) / 8);
-	attempts.rest(call, place, Math.min(Math.max(ms, NO_LEADER_REST_MS_MIN), NO_LEADER_REST_MS));
+	const isSoon = call.silences > 0 && attempts.nowMs - call.sentMs < RETRY_MS_MAX;
+	attempts.rest(call, place, isSoon ? ELECTION_REST_MS : NO_LEADER_REST_MS);
 }
 
 /**

@@ -6,12 +6,10 @@
 /** How long the client waits for the first attempt's answer. Each failed attempt doubles it, up to the maximum. */
 export const RETRY_MS_MIN = 250;
 export const RETRY_MS_MAX = 4000;
-/**
- * Pause of a client that waits for an election: an eighth of the time that it has waited, within these bounds. So it
- * finds a new leader soon, and asks less often where there is none for long.
- */
-export const NO_LEADER_REST_MS_MIN = 200;
+/** Pause after NO_LEADER, a third of the shortest election timeout: short enough to find a new leader soon. */
 export const NO_LEADER_REST_MS = 400;
+/** The same in the first RETRY_MS_MAX of a call that has met a silent member: an election is then about to end. */
+export const ELECTION_REST_MS = 200;
 /** Pause after TRANSFERRING. A transfer takes two exchanges of messages, and the old leader soon knows the next one. */
 export const TRANSFERRING_REST_MS = 50;
 /** The wait of a watch that wants its answer at once. Before its first answer it has none (core/replica/kv/watches.ts). */

@@ -1,4 +1,4 @@
-/** `npm run bench -- --cluster --failover`: the two waits that users feel, as a table in Markdown. Clusters take turns. */
+/** `npm run bench -- --cluster --recovery`: the two waits that users feel, as a table in Markdown. Clusters take turns. */
 import { availableParallelism, loadavg } from "node:os";
 import { setTimeout } from "node:timers/promises";
 import { failOver } from "./load";

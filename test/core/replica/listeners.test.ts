@@ -34,8 +34,7 @@ class Site {
 	watch(member: number, waitMs = 2000): Watch {
 		const end = new ClientEnd(this.w, 0x80, () => undefined);
 		const watch = new Watch(end.client, 7, key, new Uint8Array(0), 0, 0);
-		watch.prefer(member);
-		watch.waitMs = waitMs;
+		Object.assign(watch, { place: member - 1, waitMs });
 		end.onEvents = () => {
 			while (watch.next()) this.eventsMs[watch.event.modRevision] = this.w.nowMs;
 		};
