@@ -152,14 +152,6 @@ export class Raft extends RaftState {
 		return this.role === LEADER ? this.read(call) : addFollowerRead(this, call);
 	}
 
-	/**
-	 * Call this in each turn in which something waits for a commit. A follower then learns of each one at once.
-	 * @returns true if the caller must send what is in the outbox, before the next input
-	 */
-	awaitCommits(): boolean {
-		return listen(this);
-	}
-
 	// Durability.
 
 	/** Takes all changes since the last write to `write`. @returns false while a write is under way */
@@ -298,6 +290,14 @@ export class Raft extends RaftState {
 	/** @returns when the leader opened the latest round that a quorum has answered; -Infinity if it remembers none */
 	heldSinceMs(): number {
 		return heldSinceMs(this);
+	}
+
+	/**
+	 * Call this in each turn in which something waits for a commit. A follower then learns of each one at once.
+	 * @returns true if the caller must send what is in the outbox, before the next input
+	 */
+	awaitCommits(): boolean {
+		return listen(this);
 	}
 
 	/** Lets the next proposal pass while writers wait for a slow member. */

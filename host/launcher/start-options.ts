@@ -33,7 +33,9 @@ export function addStartOptions(command: Command): Command {
 		.addOption(
 			new Option("--processes", "run the members as processes, which need only Node.js").conflicts("interpreter"),
 		)
-		.addOption(timeoutsOption("a new cluster of --processes has those of hosts by default, and a cluster keeps its own"))
+		.addOption(
+			timeoutsOption("a new cluster of --processes has those of hosts by default, and a cluster keeps its own"),
+		)
 		.hook("preAction", checkStartOptions);
 }
 

@@ -207,7 +207,10 @@ const {
 	.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
 	.option("--cluster", "print tables of what a client feels: with five boards, and with processes beside those of etcd")
 	.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
-	.option("--recovery", "with --cluster: only a watch at a follower and 15 deaths of a leader, with three processes of each kind")
+	.option(
+		"--recovery",
+		"with --cluster: only a watch at a follower and 15 deaths of a leader, with three processes of each kind",
+	)
 	.option(
 		"--rounds <n>",
 		"with --cluster or --etcd-raft: runs of each load, of which the best counts",

@@ -173,7 +173,9 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 			integer(BUILD.lowest, BUILD.highest),
 			BUILD.highest,
 		)
-		.addOption(timeoutsOption("the same on all first members. By default hosts for profile L and on loopback, else boards"))
+		.addOption(
+			timeoutsOption("the same on all first members. By default hosts for profile L and on loopback, else boards"),
+		)
 		.option("--force", "replace an existing node; its data and its promises are deleted")
 		.addHelpText(
 			"after",

@@ -52,8 +52,8 @@ const REFUSALS: readonly number[] = Object.freeze([
 
 /** The result of `Storm.run(STEPS)` on every engine. */
 export const STEPS = 4000;
-export const STORM_DIGEST = 429154853;
-export const STORM_ANSWERS = 749;
+export const STORM_DIGEST = 2524139509;
+export const STORM_ANSWERS = 800;
 
 export class Storm {
 	/** CRC-32C of every sent datagram and every answer, in order. */

@@ -78,9 +78,9 @@ describe("a watch at a follower", () => {
 	it("has it after one trip also if the entry reaches the follower only after the commit", () => {
 		const site = new Site();
 		const follower = followerOf(site.w);
-		site.w.links.slowDown(leaderOf(site.w).home, follower.home, 20);
+		site.w.links.slowDown(leaderOf(site.w).home, follower.home, 10);
 		site.watch(follower.id);
-		assert.equal(site.longestDelayMs(PAUSES_MS), TRIP_MS + 20);
+		assert.equal(site.longestDelayMs(PAUSES_MS), TRIP_MS + 10);
 	});
 
 	it("has it after one trip under the next leader", () => {

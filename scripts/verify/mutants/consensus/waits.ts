@@ -8,7 +8,11 @@ export const WAIT_MUTANTS: readonly Mutant[] = [
 		oracle: "S4",
 		why: "its entry may be of an earlier leader, and never committed",
 		edits: [
-			{ in: "onReadIndexResponse", find: "node.log.agreesAt(index, node.term)", replace: "index <= node.log.lastIndex" },
+			{
+				in: "onReadIndexResponse",
+				find: "node.log.agreesAt(index, node.term)",
+				replace: "index <= node.log.lastIndex",
+			},
 		],
 	},
 	{
