@@ -33,7 +33,7 @@ async function watchDelays(subject: Watched): Promise<number[]> {
 }
 
 function rowOf(name: string, wait: string, times: readonly number[]): string {
-	const sorted = times.toSorted((one, other) => one - other);
+	const sorted = [...times].sort((one, other) => one - other);
 	const figures = [sorted[sorted.length >> 1], sorted[0], sorted[sorted.length - 1]].map((ms) => ms.toFixed(1));
 	return `| ${[name, wait, times.length, ...figures].join(" | ")} |`;
 }
