@@ -138,7 +138,7 @@ export class Raft extends RaftState {
 	read(call: number): number {
 		if (this.role !== LEADER) return NOT_LEADER;
 		if (this.configuration.leaseMs > 0 && servesFromLease(this, call)) return DONE;
-		if (!this.reads.add(call)) return BUSY;
+		if (!this.reads.add(call, this.limits.reads)) return BUSY;
 		this.appendsDue = true;
 		return DONE;
 	}
@@ -201,7 +201,7 @@ export class Raft extends RaftState {
 		return this.outbox.take(this.persistence.durableSequence);
 	}
 
-	/** @returns true if a completion was taken to `completion`: its `call`, `reason` and, for a read, `index` */
+	/** @returns true if a completion was taken: then `completions` has its `call`, `reason` and, for a read, `index` */
 	takeCompletion(): boolean {
 		return this.completions.count > 0 && this.completions.take();
 	}

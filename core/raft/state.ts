@@ -87,8 +87,6 @@ export class RaftState {
 	readonly proposals: Proposals;
 	readonly reads: Reads;
 	readonly completions: Completions;
-	/** The completion that `takeCompletion` took. */
-	readonly completion: Completions;
 
 	// rules/membership.ts and rules/peers.ts.
 	readonly limits: Limits;
@@ -237,7 +235,6 @@ export class RaftState {
 		this.lease = new Lease(slots);
 		// Reads as a leader, reads left over from when it followed, and lease reads; a transfer and a change.
 		this.completions = new Completions(limits.proposals + 3 * limits.reads + 2);
-		this.completion = this.completions;
 		this.random = new Random(options.id, options.seed);
 		this.preVoteRound = Math.floor(this.random.next() / 2);
 		this.followerReads = new FollowerReads(limits.reads, this.preVoteRound);

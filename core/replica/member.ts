@@ -298,7 +298,7 @@ export class Member implements Driver {
 	/** Sends the results of completed calls to their clients. */
 	takeCompletions(): void {
 		const { raft } = this;
-		while (raft.takeCompletion()) this.requests.complete(raft.completion.call, raft.completion.reason);
+		while (raft.takeCompletion()) this.requests.complete(raft.completions.call, raft.completions.reason);
 	}
 
 	/**

@@ -297,7 +297,7 @@ export class Node implements Driver {
 	takeCompletions(): void {
 		const { raft } = this;
 		while (raft.takeCompletion())
-			this.happenings.push(answered(raft.completion.call, raft.completion.reason, raft.completion.index));
+			this.happenings.push(answered(raft.completions.call, raft.completions.reason, raft.completions.index));
 	}
 
 	private sendSlot(ringSlot: number): void {

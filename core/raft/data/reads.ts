@@ -24,23 +24,20 @@ export class Reads {
 	wasBusy = false;
 	hasMoved = false;
 
-	private readonly capacity: number;
-
 	/**
 	 * @param capacity the most calls of this node at once
 	 * @param slots peer slots: each follower may have one question under way
 	 */
 	constructor(capacity: number, slots: number) {
-		this.capacity = capacity;
 		this.call = new Float64Array(capacity + slots);
 		this.token = new Float64Array(capacity + slots);
 		this.index = new Float64Array(capacity + slots);
 		this.round = new Float64Array(capacity + slots);
 	}
 
-	/** @returns false if there is no room */
-	add(call: number): boolean {
-		if (this.count - this.remote === this.capacity) return false;
+	/** @param capacity as for the constructor @returns false if there is no room */
+	add(call: number, capacity: number): boolean {
+		if (this.count - this.remote === capacity) return false;
 		this.push(call);
 		return true;
 	}

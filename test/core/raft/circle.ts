@@ -207,7 +207,7 @@ class CircleDriver implements Driver {
 	}
 
 	takeCompletions(): void {
-		while (this.node.takeCompletion()) if (this.node.completion.reason === DONE) this.circle.answered++;
+		while (this.node.takeCompletion()) if (this.node.completions.reason === DONE) this.circle.answered++;
 	}
 }
 

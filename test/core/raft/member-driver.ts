@@ -61,6 +61,6 @@ export class MemberDriver implements Driver {
 		// A change completes when it is committed, which may be before anything is applied.
 		this.cluster.invariants.check(this.member);
 		while (raft.takeCompletion())
-			this.cluster.answer(this.member, raft.completion.call, raft.completion.reason, raft.completion.index);
+			this.cluster.answer(this.member, raft.completions.call, raft.completions.reason, raft.completions.index);
 	}
 }

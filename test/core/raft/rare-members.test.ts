@@ -122,7 +122,7 @@ describe("a leader that is asked to change the members", () => {
 		assert.equal(asked(leader, configurationOf(["1", "2"], leader.raft.configuration)), DONE);
 		hearVoters(leader.raft);
 		assert.ok(leader.raft.takeCompletion());
-		assert.deepEqual([leader.raft.completion.call, leader.raft.completion.reason], [77, LOG_FULL]);
+		assert.deepEqual([leader.raft.completions.call, leader.raft.completions.reason], [77, LOG_FULL]);
 		assert.deepEqual([log.lastIndex, leader.raft.configuration.index], [lastIndex, 0]);
 	});
 });

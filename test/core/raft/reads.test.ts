@@ -31,7 +31,7 @@ describe("a follower's question", () => {
 				for (let unopened = 0; unopened <= callsMax + 1; unopened++) {
 					const reads = new Reads(callsMax, 2);
 					for (let turn = 0; turn < turns; turn++) {
-						reads.add(9);
+						reads.add(9, callsMax);
 						reads.unopened = 0;
 						reads.pop();
 					}
@@ -39,7 +39,7 @@ describe("a follower's question", () => {
 					for (let call = 1; call <= callsMax + 1; call++) {
 						if (call === question + 1) assert.ok(reads.addRemote(1, 70));
 						if (call > callsMax) continue;
-						assert.ok(reads.add(call));
+						assert.ok(reads.add(call, callsMax));
 						left.push(call);
 					}
 					assert.equal(reads.addRemote(1, 71), false, "one question at a time");
