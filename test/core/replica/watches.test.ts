@@ -126,6 +126,7 @@ describe("a watch at a whole replica", () => {
 		const counts = [0, 0];
 		for (let waitMs = 0; waitMs < 60; waitMs++) {
 			const next = watch(client, followerOf(w), { revision: last + 1 + waitMs, waitMs });
+			w.run(w.nowMs + 20);
 			const revision = put(w, client, "a", String(waitMs));
 			const answer = answered(w, next);
 			const isToldAll = answer.revision === revision;
