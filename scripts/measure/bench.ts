@@ -252,7 +252,7 @@ if (bounds) await boundsBoard();
 if (!bounds && (node || wear || !board)) {
 	if (cluster && recovery) await compareWaits([() => startProcesses(3), () => startEtcd(3)], DEATHS, console.log);
 	else if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
-	else if (etcdRaft) await compareWithEtcdRaft(NODE_METER, WARM_UP, entries, rounds);
+	else if (etcdRaft) await compareWithEtcdRaft(WARM_UP, entries, rounds);
 	else if (boot) bootNode();
 	else if (cipher) cipherNode();
 	else if (keys) keysNode();

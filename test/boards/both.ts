@@ -28,7 +28,7 @@ export class Both {
 		await boards.leader();
 		const both = new Both(boards, await openGateway(boards), etcd);
 		// An empty etcd has revision 1, and an empty Balsa 0. Now both have 3.
-		await etcdctl(both.gatewayAddress, ["put", "first", "1"]);
+		await boards.client.put("first", "1");
 		await both.ask("put", "first", "2");
 		await both.ask("del", "first");
 		return both;
