@@ -105,6 +105,7 @@ export class Scenario {
 			case "read-here":
 				return this.call(this.member(words[0]), (raft, call) => raft.readHere(call));
 			case "listen":
+				this.member(words[0]).raft.setTime(this.cluster.nowMs);
 				this.member(words[0]).raft.awaitCommits();
 				this.cluster.work(this.member(words[0]));
 				return this.route();

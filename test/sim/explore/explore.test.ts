@@ -124,8 +124,8 @@ describe("exploration of a core with a known mistake", () => {
 	it("finds a read that is answered before a quorum has confirmed the leader", () => {
 		const { add } = Reads.prototype;
 		/** A read that waits for no round. */
-		function addConfirmed(this: Reads, call: number): boolean {
-			const isAdded = add.call(this, call);
+		function addConfirmed(this: Reads, call: number, capacity: number): boolean {
+			const isAdded = add.call(this, call, capacity);
 			this.unopened--;
 			return isAdded;
 		}
