@@ -8,6 +8,8 @@ export const RETRY_MS_MIN = 250;
 export const RETRY_MS_MAX = 4000;
 /** Pause after NO_LEADER, a third of the shortest election timeout: short enough to find a new leader soon. */
 export const NO_LEADER_REST_MS = 400;
+/** The same in the first RETRY_MS_MAX of a call that has met a silent member: an election is then about to end. */
+export const ELECTION_REST_MS = 200;
 /** Pause after TRANSFERRING. A transfer takes two exchanges of messages, and the old leader soon knows the next one. */
 export const TRANSFERRING_REST_MS = 50;
 /** The wait of a watch that wants its answer at once. Before its first answer it has none (core/replica/kv/watches.ts). */

@@ -4,6 +4,7 @@ import { type MemberRow, type Membership, memberRoleName } from "../../platform/
 import { addressName } from "../../platform/node/drivers/network";
 import { sharedNumbers } from "./backup/file";
 import { table } from "./status-table";
+import { TIMEOUTS } from "./timeouts";
 
 /** The stage of a member: for example a learner that catches up. */
 function stageOf(membership: Membership, row: MemberRow): string {
@@ -38,6 +39,7 @@ export function memberTable(membership: Membership): string[] {
 		]),
 	];
 	const numbers = [
+		...(configuration.electionMsMin === TIMEOUTS.hosts.electionMsMin ? ["timeouts of hosts"] : []),
 		...(configuration.leaseMs > 0 ? [`leases of ${configuration.leaseMs} ms`] : []),
 		...(configuration.quietAfterMs > 0 ? [`quiet after ${configuration.quietAfterMs} ms`] : []),
 	];
