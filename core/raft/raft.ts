@@ -33,6 +33,7 @@ import { haveAsked, ignore } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
 import { heldSinceMs, servesFromLease } from "./rules/lease";
 import { hasEntries } from "./rules/levels";
+import { listen } from "./rules/listeners";
 import { refreshMembership } from "./rules/membership";
 import { admitOne } from "./rules/pace";
 import { admitUnknownPeer } from "./rules/peers";
@@ -137,7 +138,7 @@ export class Raft extends RaftState {
 	read(call: number): number {
 		if (this.role !== LEADER) return NOT_LEADER;
 		if (this.configuration.leaseMs > 0 && servesFromLease(this, call)) return DONE;
-		if (!this.reads.add(call)) return BUSY;
+		if (!this.reads.add(call, this.limits.reads)) return BUSY;
 		this.appendsDue = true;
 		return DONE;
 	}
@@ -200,7 +201,7 @@ export class Raft extends RaftState {
 		return this.outbox.take(this.persistence.durableSequence);
 	}
 
-	/** @returns true if a completion was taken to `completion`: its `call`, `reason` and, for a read, `index` */
+	/** @returns true if a completion was taken: then `completions` has its `call`, `reason` and, for a read, `index` */
 	takeCompletion(): boolean {
 		return this.completions.count > 0 && this.completions.take();
 	}
@@ -289,6 +290,14 @@ export class Raft extends RaftState {
 	/** @returns when the leader opened the latest round that a quorum has answered; -Infinity if it remembers none */
 	heldSinceMs(): number {
 		return heldSinceMs(this);
+	}
+
+	/**
+	 * Call this in each turn in which something waits for a commit. A follower then learns of each one at once.
+	 * @returns true if the caller must send what is in the outbox, before the next input
+	 */
+	awaitCommits(): boolean {
+		return listen(this);
 	}
 
 	/** Lets the next proposal pass while writers wait for a slow member. */

@@ -31,6 +31,7 @@ import { IMAGES, measureImage } from "./chip/measure";
 import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
+import { compareWaits } from "./cluster/waits";
 import { compareWithEtcdRaft } from "./etcd-raft";
 import { sample } from "./samples";
 
@@ -39,6 +40,7 @@ const WARM_UP = 64_000;
 /** Batches of requests of each kind. */
 const BATCHES = 500;
 /** Of the measurement with `--keys`. */
+const DEATHS = 15;
 const COMMANDS = 1_000_000;
 /** Of the measurement with `--store`. */
 const STORE_PUTS = 60_000;
@@ -199,6 +201,7 @@ const {
 	keys,
 	members,
 	node,
+	recovery,
 	rounds,
 	store,
 	turns,
@@ -227,6 +230,10 @@ const {
 	.option("--cipher", "measure only the cryptography: calls, and on the board also entries of a cluster with a key")
 	.option("--cluster", "print tables of what a client feels: with five boards, and with processes beside those of etcd")
 	.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
+	.option(
+		"--recovery",
+		"with --cluster: only a watch at a follower and 15 deaths of a leader, with three processes of each kind",
+	)
 	.option(
 		"--rounds <n>",
 		"with --cluster or --etcd-raft: runs of each load, of which the best counts",
@@ -259,6 +266,7 @@ const {
 		interpreter?: boolean;
 		keys?: boolean;
 		node?: boolean;
+		recovery?: boolean;
 		store?: boolean;
 		turns?: boolean;
 		waits?: boolean;
@@ -266,13 +274,14 @@ const {
 	}>();
 const plan = { rounds, milliseconds: 1000 };
 const isApart = bounds || chips || garbage;
-const isSpecial = [boot, cipher, cluster, etcdRaft, keys, store, turns, waits, wear].some(Boolean);
+const isSpecial = [boot, cipher, cluster, etcdRaft, keys, recovery, store, turns, waits, wear].some(Boolean);
 if (bounds) await boundsBoard();
 else if (chips) await benchChips(PROFILE_SYMBOLS);
 else if (garbage) process.exitCode = await withSdk(countGarbage);
 else if (!isSpecial && (board || !node)) await benchChips();
 if (!isApart && (node || wear || !board)) {
-	if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
+	if (cluster && recovery) await compareWaits([() => startProcesses(3), () => startEtcd(3)], DEATHS, console.log);
+	else if (cluster) await compareClusters([() => startProcesses(members), () => startEtcd(members)], plan, console.log);
 	else if (etcdRaft) await compareWithEtcdRaft(WARM_UP, entries, rounds);
 	else if (boot) bootNode();
 	else if (cipher) cipherNode();
@@ -283,7 +292,7 @@ if (!isApart && (node || wear || !board)) {
 	else if (wear) for (const load of WEAR_LOADS) console.log(measureWear(load));
 	else benchNode(entries);
 }
-if (!isApart && !wear && (board || !(node || etcdRaft))) {
+if (!isApart && !wear && (board || !(node || etcdRaft || recovery))) {
 	if (cluster) await compareClusters([() => startBoards(interpreter)], plan, console.log);
 	else if (boot) await onBoard("boot", BOOTS.length + 1);
 	else if (cipher) await onBoard("cipher", CIPHER_LINES + 2 * SHAPES.length);

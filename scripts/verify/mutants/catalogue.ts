@@ -14,6 +14,7 @@ import { PROMISE_MUTANTS } from "./consensus/promises";
 import { READ_MUTANTS } from "./consensus/reads";
 import { REPLICATION_MUTANTS } from "./consensus/replication";
 import { TRUST_MUTANTS } from "./consensus/trust";
+import { WAIT_MUTANTS } from "./consensus/waits";
 import { WITNESS_MUTANTS } from "./consensus/witness";
 import { mutate } from "./edit";
 import { type Mutant, MutantDrift, rowOf } from "./mutant";
@@ -92,6 +93,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...MOVE_MUTANTS,
 	...USER_MUTANTS,
 	...APPLICATION_MUTANTS,
+	...WAIT_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 
 /** @throws {MutantDrift} if an edit does not fit the source, if an id occurs twice, or if a pitfall has no mutant */

@@ -210,6 +210,19 @@ describe("client: refusals", () => {
 		assert.deepEqual(asked(world), [1]);
 	});
 
+	it("asks a silent leader only after pauses that double, and meanwhile asks the member that names it", () => {
+		const world = warm();
+		world.cluster.override = (member) => (member === 1 ? SILENT : undefined);
+		world.get("key");
+		world.run(3000);
+		const times = new Set(world.sent.filter(({ member }) => member === 1).map(({ at }) => at));
+		assert.equal(times.size, 4, [...times].join());
+		world.cluster.leader = 5;
+		const { length } = world.sent;
+		world.run(300);
+		assert.ok(world.sent.slice(length).some(({ member }) => member === 5));
+	});
+
 	it("waits for an election to end without flooding the members, then finds the new leader", () => {
 		const world = warm();
 		world.cluster.leader = 0;

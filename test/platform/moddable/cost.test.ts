@@ -1,18 +1,23 @@
 /** What the default image of an ESP32 costs. `npm run bench -- --chips` prints the figures. */
 import assert from "node:assert/strict";
-import { IMAGES, measureImage } from "../../../scripts/measure/chip/measure";
+import { IMAGES, type Measured, measureImage } from "../../../scripts/measure/chip/measure";
 import { CHIP_MODELS, millisecondsOf } from "../../../scripts/measure/chip/model";
 import { describeXs } from "../../xs-tools";
 
 const MARGIN = 1.05;
 /** Instructions of an entry without a key, and the most that it may ever take. */
 const [ENTRY, ENTRY_MAX] = [591_663, 600_000];
-/** By load: instructions, and then the misses of the C3, C6, ESP32 and S3. */
+/** By load: instructions, and the misses of a C3. Those of the larger caches move by a fifth with the code's addresses. */
 const COUNTS = {
-	put: [774_769, 10_640, 5_658, 6_315, 2_857],
-	get: [512_851, 7_631, 2_965, 3_605, 1_634],
-	"watch event": [149_440, 1_669, 943, 1_019, 523],
-	"idle second": [3_712_841, 46_372, 16_597, 21_370, 9_831],
+	put: [774_343, 10_703],
+	get: [513_379, 7_743],
+	"watch event": [149_381, 1_646],
+	"idle second": [3_709_823, 46_786],
+};
+/** By load and chip: half of the modelled time of the first release. */
+const MILLISECONDS_MAX = {
+	put: { ESP32: 14.5, C3: 28.5, C6: 13.5, S3: 10.5 },
+	"idle second": { ESP32: 76.5, C3: 150, C6: 64, S3: 41.5 },
 };
 
 describe("the model of the chips", () => {
@@ -24,14 +29,26 @@ describe("the model of the chips", () => {
 });
 
 describeXs("the default image of an ESP32", () => {
-	it("needs at most 5 % more instructions and cache misses than were measured", async () => {
-		const { entry, loads } = await measureImage(IMAGES.default);
+	let measured: Measured;
+	const loadOf = (name: string) => measured.loads.find(({ load }) => load === name) ?? assert.fail(name);
+
+	before(async () => {
+		measured = await measureImage(IMAGES.default);
+	});
+
+	it("needs at most 5 % more instructions and cache misses than were measured", () => {
+		const { entry } = measured;
 		assert.ok(entry.instructions_per_entry <= Math.min(MARGIN * ENTRY, ENTRY_MAX), JSON.stringify(entry));
-		const counted = Object.fromEntries(
-			loads.map((each) => [each.load, [each.instructions, ...Object.values(each.cache_misses)]]),
-		);
-		for (const [load, counts] of Object.entries(COUNTS))
-			for (const [i, count] of counts.entries())
-				assert.ok(counted[load][i] > 0 && counted[load][i] <= MARGIN * count, `${load}: ${JSON.stringify(counted)}`);
+		for (const [name, counts] of Object.entries(COUNTS)) {
+			const load = loadOf(name);
+			for (const [i, counted] of [load.instructions, load.cache_misses["C3"]].entries())
+				assert.ok(counted > 0 && counted <= MARGIN * counts[i], JSON.stringify(load));
+		}
+	});
+
+	it("takes at most half of the first release's modelled time on each chip", () => {
+		for (const [name, limits] of Object.entries(MILLISECONDS_MAX))
+			for (const [chip, limit] of Object.entries(limits))
+				assert.ok(loadOf(name).modelled_milliseconds[chip] <= limit, JSON.stringify(loadOf(name)));
 	});
 });
