@@ -62,7 +62,7 @@ export class Configuration {
 	readonly roles: Uint8Array;
 	/** By slot: the role in the half that a joint configuration leaves; all ROLE_NONE if it is not joint. */
 	readonly outgoingRoles: Uint8Array;
-	/** By slot: higher numbers lead when possible, 0 to PRIORITY_MAX (core/raft/rules/priority.ts). */
+	/** By slot: higher numbers lead when possible, 0 to PRIORITY_MAX (core/raft/rules/successors.ts). */
 	readonly priorities: Uint8Array;
 	/** Address hints: IPv4 as an unsigned number, and UDP port. */
 	readonly addresses: Uint32Array;

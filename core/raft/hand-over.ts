@@ -109,7 +109,7 @@ const DOUBLINGS = 6;
 
 /**
  * Called with each heartbeat of a leader while a voter has a higher priority: hands over when it is time
- * (rules/priority.ts).
+ * (rules/successors.ts).
  */
 export function considerHandOver(node: RaftState): void {
 	const { change, configuration, nowMs, transfer } = node;

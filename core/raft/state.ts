@@ -173,7 +173,7 @@ export class RaftState {
 	answeredRound = 0;
 	/**
 	 * Milliseconds added to each election timeout: a member of a lower priority than others waits longer
-	 * (rules/priority.ts).
+	 * (rules/successors.ts).
 	 */
 	priorityDelayMs = 0;
 	/** True while no timer runs because there is nothing to do (rules/quiescence.ts). */

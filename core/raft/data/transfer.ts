@@ -16,7 +16,7 @@ export class Transfer {
 	/** Target of the last failed transfer, or NOBODY; and the time before which a draining leader does not try again. */
 	lastFailedTarget = NOBODY;
 	retryMs = -Infinity;
-	/** Leader: a bit by slot of preferred leaders that could lead now; and since when this is so (rules/priority.ts). */
+	/** Leader: a bit by slot of preferred leaders that could lead now; and since when this is so (rules/successors.ts). */
 	preferredPeers = 0;
 	stableSinceMs = 0;
 	/** Consecutive hand-overs to a preferred member that ended with no preferred member leading. */

@@ -22,7 +22,7 @@ import { LEVELS_AHEAD, speaks } from "../data/levels";
 import { FOLLOWER } from "../data/role";
 import type { RaftState } from "../state";
 import { freeUnusedSlots, isMemberAt, setPeers } from "./peers";
-import { priorityDelayOf } from "./priority";
+import { priorityDelayOf } from "./successors";
 import { restartElectionTimer } from "./timers";
 
 /**
