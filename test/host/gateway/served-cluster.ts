@@ -20,20 +20,20 @@ export class ServedCluster {
 
 	/** Opens one more gateway. */
 	async open(options: Partial<GatewayOptions> = {}): Promise<Gateway> {
-		const gateway = await Gateway.open({ cluster: this.#target, listen: "127.0.0.1:0", ...options });
+		const gateway = await Gateway.open({ cluster: this.target, listen: "127.0.0.1:0", ...options });
 		this.#gateways.push(gateway);
 		return gateway;
 	}
 
 	/** @returns the id of the leader */
 	async leader(): Promise<number> {
-		const client = await BalsaClient.open(this.#target);
+		const client = await BalsaClient.open(this.target);
 		const { leader } = await client.get("any");
 		client.destroy();
 		return leader;
 	}
 
-	get #target(): ClientOptions {
+	get target(): ClientOptions {
 		const members = [1, 2, 3].map((id) => ({ id, address: "127.0.0.1", port: this.cluster.port(id) }));
 		return { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members };
 	}

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Writers } from "../../../host/gateway/writers";
 import { EtcdClient } from "../../../scripts/harness/etcd-client";
 import { ServedCluster } from "./served-cluster";
 
 const CLIENTS = 50;
 
 describe("writes at the gateway", () => {
-	it("share a few sessions, happen once each, and leave no session behind", async () => {
+	it("happen once each, and leave no session behind", async () => {
 		const served = await ServedCluster.start();
 		const gateway = await served.open();
 		const client = new EtcdClient(`127.0.0.1:${gateway.port}`);
@@ -23,12 +24,25 @@ describe("writes at the gateway", () => {
 				kvs.map(({ version }) => version),
 				Array.from({ length: 10 }, () => CLIENTS / 10),
 			);
-			while (sessions() < 4) await sleep(10);
-			assert.equal(sessions(), 4);
+			while (sessions() < 1) await sleep(10);
 			await gateway.close();
 			while (sessions() > 0) await sleep(10);
 		} finally {
 			client.close();
+			await served.stop();
+		}
+	});
+
+	it("share four sessions, however many are under way", async () => {
+		const served = await ServedCluster.start();
+		const writers = new Writers(served.target);
+		try {
+			const put = (at: number) => writers.use((client) => client.put("key", `${at}`));
+			const answers = await Promise.all(Array.from({ length: 2 * CLIENTS }, (_, at) => put(at)));
+			assert.equal(new Set(answers.map(({ revision }) => revision)).size, 2 * CLIENTS);
+			assert.equal(served.cluster.members.get(await served.leader())?.running.store.sessions.count, 4);
+		} finally {
+			await writers.close();
 			await served.stop();
 		}
 	});
