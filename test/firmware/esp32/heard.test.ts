@@ -31,9 +31,10 @@ describe("the line about the members that a board hears", () => {
 		for (const node of world.nodes) if (node.replica === null) world.boot(node);
 		world.router.rotate(world.nodes);
 		world.run(world.nowMs + 24_000);
-		// The board that speaks first tells the others its address before they write to the old one.
-		const lines = world.nodes.map((node) => lineOf(node.id)).join("\n");
-		assert.match(lines, /datagrams for others [1-9]\d*, addresses moved [1-9]/);
+		const lines = world.nodes.map((node) => lineOf(node.id));
+		for (const line of lines) assert.match(line, /addresses moved [1-9]/);
+		// The order of the elections decides which board gets datagrams for others.
+		assert.match(lines.join("\n"), /datagrams for others [1-9]/);
 	});
 
 	it("reports that the node does not run if the board was never formatted", () => {
