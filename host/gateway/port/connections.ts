@@ -7,9 +7,11 @@ import type { Socket } from "node:net";
 
 const KIB = 1024;
 /** With what Node.js needs anyway, and with garbage, the process stays below 300 MB (`npm run gateway-flood`). */
-const BYTES_MAX = 140 * KIB * KIB;
+const BYTES_MAX = 116 * KIB * KIB;
 const SHORT_BYTES = BYTES_MAX / 2;
 const SHARE_BYTES = KIB * KIB;
+/** The part of equal connections that goes when memory is used up. A search for each one would take longer than its accept. */
+const CLOSED_AT_ONCE = 0.01;
 /** What each thing takes of the process's memory, rounded up. A socket may hold the unfinished head of a request. */
 export const COSTS = Object.freeze({ socket: 18 * KIB, tls: 34 * KIB, http2: 18 * KIB, call: 18 * KIB });
 
@@ -99,20 +101,32 @@ export class Connections {
 
 	#charged(bytes: number): void {
 		this.#bytes += bytes;
-		while (bytes > 0 && this.#bytes > BYTES_MAX) this.#close(this.#chooseVictim());
+		while (bytes > 0 && this.#bytes > BYTES_MAX) for (const { name } of this.#chooseVictims()) this.#close(name);
 	}
 
 	/**
-	 * @returns a connection of the address that holds most: its largest, if that is above its share. Otherwise the address
-	 * has too many, and the one in the middle goes. So old connections last, and a new one has time for its calls.
+	 * @returns connections of the address that holds most: its largest, if that is above its share. Otherwise the address
+	 * has too many of one size, and some in their middle go. So old connections last, a new one has time for its calls,
+	 * and a small one does not pay for those that hoard.
 	 */
-	#chooseVictim(): string {
-		const sums = new Map<unknown, number>();
-		for (const { bytes, peer } of this.#open.values())
-			sums.set(peer.remoteAddress, (sums.get(peer.remoteAddress) ?? 0) + bytes);
-		const [greediest] = [...sums].reduce((most, sum) => (sum[1] > most[1] ? sum : most));
-		const own = [...this.#open.values()].filter(({ peer }) => peer.remoteAddress === greediest);
+	#chooseVictims(): Connection[] {
+		const own = heaviest(this.#open.values(), ({ peer }) => peer.remoteAddress);
 		const largest = own.reduce((most, one) => (one.bytes > most.bytes ? one : most));
-		return (largest.bytes > SHARE_BYTES ? largest : own[own.length >> 1]).name;
+		if (largest.bytes > SHARE_BYTES) return [largest];
+		const alike = heaviest(own, ({ bytes }) => Math.clz32(bytes));
+		const middle = alike.length >> 1;
+		return alike.slice(middle, middle + Math.ceil(alike.length * CLOSED_AT_ONCE));
 	}
+}
+
+/** @returns the connections of the kind that holds most, in their order */
+function heaviest(connections: Iterable<Connection>, kindOf: (connection: Connection) => unknown): Connection[] {
+	const kinds = new Map<unknown, { bytes: number; members: Connection[] }>();
+	for (const connection of connections) {
+		const name = kindOf(connection);
+		const kind = kinds.get(name) ?? { bytes: 0, members: [] };
+		if (kind.members.push(connection) === 1) kinds.set(name, kind);
+		kind.bytes += connection.bytes;
+	}
+	return [...kinds.values()].reduce((most, kind) => (kind.bytes > most.bytes ? kind : most)).members;
 }

@@ -22,8 +22,9 @@ export class Inbox {
 		this.#dialect = dialect;
 		this.#connection = connection;
 		body.on("data", (more: Buffer) => {
-			// The copy also lets go of the socket's larger buffer.
-			if (!this.#isClosed) this.#keep(Buffer.concat([this.#bytes, more]));
+			// A copy also lets go of the socket's buffer, if that is much larger.
+			const needsCopy = this.#bytes.length > 0 || 2 * more.length < more.buffer.byteLength;
+			if (!this.#isClosed) this.#keep(needsCopy ? Buffer.concat([this.#bytes, more]) : more);
 			changed();
 		});
 		body.on("end", () => {

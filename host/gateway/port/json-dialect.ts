@@ -42,17 +42,22 @@ export class JsonDialect implements Dialect {
 	}
 
 	measure(bytes: Buffer, isAll: boolean): number | undefined {
+		// A single request is read in its turn, so bodies that never end cost little. An empty one is an empty request.
+		if (!this.#method.requestStream) return isAll ? bytes.length : undefined;
 		const length = this.#values.measure(bytes);
 		if (length > 0) return length;
-		// An empty body is an empty request, but not in a stream. Any other rest is a mistake that `frameOf` names.
-		return isAll && (!this.#method.requestStream || String(bytes).trim() !== "") ? bytes.length : undefined;
+		// A rest is a mistake that `frameOf` names.
+		return isAll && String(bytes).trim() !== "" ? bytes.length : undefined;
 	}
 
 	frameOf(message: Buffer): Buffer | Ending {
-		const code = this.#method.requestStream ? status.UNKNOWN : status.INVALID_ARGUMENT;
+		const { requestStream, resolvedRequestType } = this.#method;
+		const code = requestStream ? status.UNKNOWN : status.INVALID_ARGUMENT;
+		// As etcd does, this ignores what follows a single request.
+		const length = requestStream ? 0 : this.#values.measure(message);
 		if (this.#values.isUnfinished) return { code, details: "unexpected EOF" };
 		try {
-			const bytes = bytesOf(this.#method.resolvedRequestType as Type, String(message));
+			const bytes = bytesOf(resolvedRequestType as Type, message.toString("utf8", 0, length || message.length));
 			const frame = Buffer.concat([Buffer.alloc(FRAME_HEAD_BYTES), bytes]);
 			frame.writeUInt32BE(bytes.length, 1);
 			this.#hasBegun = true;

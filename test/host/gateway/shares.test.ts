@@ -87,9 +87,9 @@ describe("the memory of the gateway's connections", () => {
 	}
 
 	it("goes to small ones when it is short, and the largest is closed when it is used up", () => {
-		const [small, large] = [open(1000), open(80 * MIB)];
+		const [small, large] = [open(1000), open(66 * MIB)];
 		assert.deepEqual([connections.hasRoom(small), connections.hasRoom(large)], [true, false]);
-		const later = open(65 * MIB);
+		const later = open(54 * MIB);
 		assert.deepEqual([small.isOpen, large.isOpen, later.isOpen, connections.hasRoom(later)], [true, false, true, true]);
 	});
 
@@ -97,7 +97,15 @@ describe("the memory of the gateway's connections", () => {
 		const [old, elsewhere] = [open(1000), open(10 * MIB, "127.0.0.2")];
 		const many = Array.from({ length: 1000 }, () => open(MIB / 2));
 		assert.deepEqual([old.isOpen, elsewhere.isOpen, many[999].isOpen], [true, true, true]);
-		assert.ok(many.filter(({ isOpen }) => isOpen).length < 280);
+		assert.ok(many.filter(({ isOpen }) => isOpen).length < 232);
+	});
+
+	it("is taken from the many that hoard, and not from a small one among them", () => {
+		const hoard = () => Array.from({ length: 1000 }, () => open(MIB / 4));
+		hoard();
+		const small = open(COSTS.call);
+		assert.ok(hoard().some(({ isOpen }) => !isOpen));
+		assert.ok(small.isOpen);
 	});
 
 	it("comes back with each call, and a closed connection ends its calls", async () => {
