@@ -84,9 +84,11 @@ export class Work {
 	 * @returns true if it has left work to the next one
 	 */
 	end(wasOfInbox: boolean): boolean {
-		this.wasShort = this.left <= 0 || this.first + this.next > APPLYING;
+		const wasShort = this.left <= 0 || this.first + this.next > APPLYING;
+		this.wasShort = wasShort;
+		if (!wasShort) return false;
 		if (!wasOfInbox) this.first = this.next;
 		this.next = APPLYING;
-		return this.wasShort;
+		return true;
 	}
 }

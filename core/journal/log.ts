@@ -133,10 +133,12 @@ export class Log {
 		let term = firstTerm;
 		let to = at;
 		let count = 0;
-		while (to < end && (type === RECORD_PACKED || entryTerm(bytes, to) === firstTerm)) {
+		const limit = at + this.room;
+		while (to < end) {
+			const nextTerm = entryTerm(bytes, to);
 			const next = to + ENTRY_HEADER_BYTES + entryLength(bytes, to);
-			if (next - at > this.room) break;
-			term = entryTerm(bytes, to);
+			if (next > limit || (nextTerm !== firstTerm && type !== RECORD_PACKED)) break;
+			term = nextTerm;
 			to = next;
 			count++;
 		}
@@ -187,8 +189,10 @@ export class Log {
 		if (!this.program(body)) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);
 		this.headOffset = at + body + TRAILER_BYTES;
 		this.chain = name;
-		const rest = this.sectorSize - this.headOffset - OVERHEAD_BYTES;
-		this.room = Math.min(rest, this.roomMax);
+		// Math.min would cost a call.
+		let room = this.sectorSize - this.headOffset - OVERHEAD_BYTES;
+		if (room > this.roomMax) room = this.roomMax;
+		this.room = room;
 		if (type === RECORD_REPAIR) this.faulty.repaired(firstIndex, lastIndex, this.ring.headSequence, at);
 		else this.advance(type, count, firstIndex, term);
 	}

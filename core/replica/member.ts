@@ -341,7 +341,8 @@ export class Member implements Driver {
 	 */
 	upkeep(): boolean {
 		const { applier, journal, raft, snapshots, storage, work } = this;
-		const erases = storage.isOnFlash ? this.journalErases() : 0;
+		const { isOnFlash } = storage;
+		const erases = isOnFlash ? this.journalErases() : 0;
 		const erased = journal.medium.wantsErase && journal.prepare();
 		if (applier.hasLostCommand) this.dropCommand();
 		// Ask again after a snapshot's last step: an older snapshot may still hold a full log, and only another one frees it.
@@ -351,7 +352,7 @@ export class Member implements Driver {
 		if (mayStep && work.allows(SNAPSHOTTING)) this.stepSnapshot();
 		raft.setStorageBytes(journal.log.roomBytes());
 		const isBusy = more || erased || (raft.appliedIndex < raft.commitIndex && applier.isBehind);
-		return (storage.isOnFlash && storage.upkeep(this.journalErases() === erases)) || isBusy;
+		return (isOnFlash && storage.upkeep(this.journalErases() === erases)) || isBusy;
 	}
 
 	private journalErases(): number {

@@ -302,13 +302,14 @@ export class Replica {
 		raft.setTime(startMs);
 		work.left = work.perTurn;
 		const drained = !this.skipsInbox && this.drainInbox(member);
-		this.skipsInbox = work.left <= 0;
-		const { leaseClock } = member;
+		const wasOfInbox = work.left <= 0;
+		this.skipsInbox = wasOfInbox;
+		const { leaseClock, repair } = member;
 		// After a stall, handle the waiting datagrams before the timers: a leader that spoke in the meantime is not dead.
 		if (drained || this.busyTurns === BUSY_TURNS_MAX) {
 			raft.tick(startMs);
 			if (startMs >= leaseClock.nextMs) leaseClock.check();
-			if (startMs >= member.repair.dueMs) member.repair.check();
+			if (startMs >= repair.dueMs) repair.check();
 			this.busyTurns = 0;
 		} else {
 			// Mark: a turn ends with datagrams left
@@ -329,17 +330,23 @@ export class Replica {
 		}
 		const { nodeReads, queue, watches } = member.requests.reads;
 		const hasReads = nodeReads.count > 0;
-		if ((hasReads || watches.count > 0) && raft.awaitCommits()) member.sender.send();
-		if (hasReads) nodeReads.check();
-		if (queue.count > 0) queue.check();
-		if (watches.count > 0) watches.check();
-		if (work.end(this.skipsInbox)) this.upkeepDue = true;
-		if (this.upkeepDue || !drained || queue.count > 0) return 0;
+		const hasReaders = hasReads || queue.count > 0 || watches.count > 0;
+		if (hasReaders) {
+			if ((hasReads || watches.count > 0) && raft.awaitCommits()) member.sender.send();
+			if (hasReads) nodeReads.check();
+			if (queue.count > 0) queue.check();
+			if (watches.count > 0) watches.check();
+		}
+		if (work.end(wasOfInbox)) this.upkeepDue = true;
+		if (this.upkeepDue || !drained) return 0;
 		let deadlineMs = raft.nextDeadlineMs();
-		if (hasReads) deadlineMs = Math.min(deadlineMs, nodeReads.nextDeadlineMs());
+		if (hasReaders) {
+			if (queue.count > 0) return 0;
+			if (hasReads) deadlineMs = Math.min(deadlineMs, nodeReads.nextDeadlineMs());
+			if (watches.count > 0) deadlineMs = Math.min(deadlineMs, watches.nextDeadlineMs());
+		}
 		if (leaseClock.dueMs < deadlineMs) deadlineMs = leaseClock.dueMs;
-		if (member.repair.dueMs < deadlineMs) deadlineMs = member.repair.dueMs;
-		if (watches.count > 0) deadlineMs = Math.min(deadlineMs, watches.nextDeadlineMs());
+		if (repair.dueMs < deadlineMs) deadlineMs = repair.dueMs;
 		const idleMs = deadlineMs - endMs;
 		if (idleMs <= 0) return 0;
 		if (idleMs > IDLE_MS_MAX) return IDLE_MS_MAX;
@@ -349,12 +356,13 @@ export class Replica {
 	/** Handles datagrams for half of the turn's work. @returns true when the inbox is empty */
 	private drainInbox(member: Member): boolean {
 		const { frame, inbox, ports } = this;
+		const { network } = ports;
 		const { work } = member;
 		const reserve = work.left >> 1;
 		// Leases need the time at which each datagram was handled, not the time at which the turn began.
 		const leasing = member.raft.configuration.leaseMs > 0;
 		for (let i = 0; i < DATAGRAMS_PER_TURN && work.left > reserve; i++) {
-			const length = ports.network.receive(inbox);
+			const length = network.receive(inbox);
 			if (length === 0) return true;
 			work.left -= WORK_DATAGRAM;
 			if (length < 0) continue;

@@ -192,13 +192,13 @@ export class Arena implements Engine {
 		const version = keys.versions[slot];
 		const createRevision = keys.createRevisions[slot];
 		const leaseBefore = keys.leases[slot];
-		if (history.count === history.capacity || history.used + before > history.usedMax)
-			history.makeRoom(revision, before);
+		const { capacity } = history;
+		if (history.count === capacity || history.used + before > history.usedMax) history.makeRoom(revision, before);
 		if (history.compacted < revision) {
-			let event = history.first + history.count;
-			if (event >= history.capacity) event -= history.capacity;
-			const start = history.end + before > history.ringEnd ? history.ringStart : history.end;
-			const { numbers } = history;
+			const { count, end, numbers } = history;
+			let event = history.first + count;
+			if (event >= capacity) event -= capacity;
+			const start = end + before > history.ringEnd ? history.ringStart : end;
 			const row = event * EVENT_INTEGERS;
 			numbers[row] = revision;
 			numbers[row + EVENT_CREATE] = createRevision;
@@ -208,7 +208,7 @@ export class Arena implements Engine {
 			history.slots[event] = slot;
 			history.starts[event] = start;
 			history.lengths[event] = before;
-			history.count++;
+			history.count = count + 1;
 			history.used += before;
 			history.end = start + before;
 			if (length === before) exchange(keys.bytes, start, keys.offsets[slot], bytes, pair, length);

@@ -104,10 +104,10 @@ export class Applier {
 		const first = raft.appliedIndex + 1;
 		const last = raft.applicableIndex();
 		let end = last - first < most ? last : first + most - 1;
-		const { capacity, starts } = log;
+		const { bytes: cached, capacity, starts } = log;
 		let slot = first % capacity;
 		for (let index = first; index <= end; index++) {
-			let bytes = log.bytes;
+			let bytes = cached;
 			let at = 0;
 			if (index >= log.firstCached) at = starts[slot];
 			else {

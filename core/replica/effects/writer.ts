@@ -33,7 +33,7 @@ export class Writer {
 		const last = write.lastIndex;
 		if (first <= last) {
 			const start = log.starts[first % log.capacity];
-			if (log.starts[last % log.capacity] >= start) this.append(log, first, last, start);
+			if (first === last || log.starts[last % log.capacity] >= start) this.append(log, first, last, start);
 			else this.appendInTwo(log, first, last, start);
 			this.recorder?.note(RING_WRITES, raft.nowMs * 1000, first, last, write.lastTerm);
 		}

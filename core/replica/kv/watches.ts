@@ -137,6 +137,7 @@ export class Watches implements HistoryReader {
 	}
 
 	forgets(revision: number): void {
+		if (this.count === 0) return;
 		const { history, keys, work } = this.store;
 		for (let i = 0; i < this.count; i++) {
 			const call = this.waiting[i];
