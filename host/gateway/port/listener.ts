@@ -91,7 +91,7 @@ export class Listener {
 	}
 
 	/** Without TLS, the first bytes tell the version. */
-	#sniff(socket: Socket, earlier = Buffer.alloc(0)): void {
+	#sniff(socket: Socket, earlier: Buffer = Buffer.alloc(0)): void {
 		socket.once("data", (more: Buffer) => {
 			const first = earlier.length === 0 ? more : Buffer.concat([earlier, more]);
 			if (first.length < PREFACE.length) return this.#sniff(socket, first);
