@@ -131,7 +131,7 @@ export class Compaction {
 	}
 
 	/** @returns true if a merge reads the run at a place of the present stack */
-	private isInput(place: number): boolean {
+	isInput(place: number): boolean {
 		for (let level = 0; level < LAST_LEVEL; level++) {
 			const job = this.jobs[level];
 			if (job.output === NO_RUN) continue;

@@ -85,8 +85,9 @@ export abstract class Cursor {
 		const { numbers } = row;
 		row.work.left -= WORK_RECORD;
 		this.start = start;
-		this.end = readArray(bytes, start, bytes.length, row.view, 0, RECORD_INTEGERS, 2, row.widths, 0);
-		if (this.end < 0) assert(false, "a record of the LSM tree is not understood");
+		const end = readArray(bytes, start, bytes.length, row.view, 0, RECORD_INTEGERS, 2, row.widths, 0);
+		if (end < 0) assert(false, "a record of the LSM tree is not understood");
+		this.end = end;
 		this.key = numbers[KEY];
 		this.keyLength = numbers[KEY_LENGTH];
 		this.isTombstone = numbers[VERSION] === 0;

@@ -13,6 +13,8 @@ export class Memtable extends Cursor {
 	count = 0;
 	readonly countMax: number;
 	used = 0;
+	/** Counts what adds a record or moves the cursor, besides a merge. */
+	changes = 0;
 	/** The numbers of the records in the order of their keys, and the same memory for `search` of core/bytes. */
 	private readonly sorted: Uint16Array;
 	private readonly order: DataView;
@@ -30,6 +32,7 @@ export class Memtable extends Cursor {
 	}
 
 	clear(): void {
+		this.changes++;
 		this.count = 0;
 		this.used = 0;
 	}
@@ -47,6 +50,7 @@ export class Memtable extends Cursor {
 	 */
 	put(numbers: DataView, source: Uint8Array, pair: number, keyLength: number, length: number): number {
 		const { bytes, count, sorted, used } = this;
+		this.changes++;
 		bytes[used] = RECORD_ARRAY;
 		const at = writeIntegers(bytes, used + 1, bytes.length, numbers, 0, RECORD_INTEGERS);
 		copy(bytes, at, source, pair, length);
@@ -54,7 +58,7 @@ export class Memtable extends Cursor {
 		let number = count;
 		if (found >= 0) number = sorted[found];
 		else {
-			sorted.copyWithin(-found, -1 - found, count);
+			if (-found <= count) sorted.copyWithin(-found, -1 - found, count);
 			sorted[-1 - found] = number;
 			this.count = count + 1;
 		}
@@ -71,7 +75,9 @@ export class Memtable extends Cursor {
 	/** Goes to the record of a key. @returns false if there is none */
 	get(bytes: Uint8Array, key: number, keyLength: number): boolean {
 		const found = this.find(bytes, key, keyLength);
-		return found >= 0 && this.goTo(found);
+		if (found < 0) return false;
+		this.changes++;
+		return this.goTo(found);
 	}
 
 	/** Goes to the first record whose key is not below the given one. @returns false if there is none */

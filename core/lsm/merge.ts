@@ -1,7 +1,7 @@
 /**
  * Reads several runs as one: each key once, in ascending order, with its newest record. A tree has one set of cursors, and
  * so one block of RAM for each run. Reads, merges and transfers share them. Each of these keeps only a key between two of
- * its steps, and seeks again.
+ * its steps, and seeks again. That is free if nothing has used the tree in between.
  */
 import { compare } from "../bytes";
 import { WORK_RECORD, type Work } from "../work";
@@ -11,6 +11,9 @@ import type { Memtable } from "./memtable";
 import { ALL_TABLES, RunCursor } from "./run-cursor";
 import { RUNS_MAX, type Runs } from "./runs";
 import type { Tables } from "./tables";
+
+/** A search need not look for the end of its range after each one. */
+export const TOMBSTONES_AT_ONCE = 8;
 
 export class Merge {
 	/** The cursor at the record that `seek` or `next` has found. */
@@ -25,6 +28,9 @@ export class Merge {
 	private count = 0;
 	/** Id of the lease whose records are wanted; 0 for all records. */
 	private lease = 0;
+	/** Which runs the last seek has read, and the changes of stacks and memtable until then. */
+	private sources = -1;
+	private changes = 0;
 	readonly work: Work;
 
 	constructor(tables: Tables, runs: Runs, memtable: Memtable, row: Row) {
@@ -53,7 +59,16 @@ export class Merge {
 		keyLength: number,
 		lease = 0,
 	): boolean {
-		const { cursors, memtable } = this;
+		const { cursors, memtable, top } = this;
+		const sources = 2 * (first * (RUNS_MAX + 1) + count) + (hasMemtable ? 1 : 0);
+		const changes = this.runs.changes + (hasMemtable ? memtable.changes : 0);
+		if (sources === this.sources && changes === this.changes && lease === this.lease && this.count > 0)
+			if (compare(top.bytes, top.key, top.keyLength, bytes, key, keyLength) === 0) {
+				// Mark: a search in the LSM tree goes on where it has paused
+				return true;
+			}
+		this.sources = sources;
+		this.changes = changes;
 		const wanted = lease === 0 ? ALL_TABLES : leaseHash(lease, bytes);
 		this.lease = lease;
 		this.count = 0;
@@ -75,29 +90,36 @@ export class Merge {
 		if (lease !== 0 && top !== this.memtable)
 			while (isMore && top.lease !== lease && this.work.left > 0) isMore = top.nextOf(lease);
 		if (isMore) this.insert(top);
-		if (this.count > 0) this.top = this.queue[this.count - 1];
-		return this.count > 0;
+		const { count } = this;
+		if (count > 0) this.top = this.queue[count - 1];
+		return count > 0;
+	}
+
+	/** As `next`, and it passes the tombstones that follow, up to TOMBSTONES_AT_ONCE with the present one. */
+	passTombstones(): boolean {
+		for (let passed = 1; this.next(); passed++) if (passed === TOMBSTONES_AT_ONCE || !this.top.isTombstone) return true;
+		return false;
 	}
 
 	/** Puts a cursor into the queue. Of two at one key the older one moves on: its record is hidden. */
 	private insert(cursor: Cursor): void {
-		const { queue } = this;
+		const { count, queue } = this;
 		let moving = cursor;
-		let place = this.count;
-		while (place > 0) {
+		let place = count;
+		for (; place > 0; place--) {
 			const other = queue[place - 1];
 			const order = compare(moving.bytes, moving.key, moving.keyLength, other.bytes, other.key, other.keyLength);
 			if (order < 0) break;
-			if (order === 0) {
-				if (moving.age < other.age) {
-					queue[place - 1] = moving;
-					moving = other;
-				}
-				if (!moving.next()) return;
+			if (order === 0 && moving.age < other.age) {
+				queue[place] = moving;
+				moving = other;
+			} else queue[place] = other;
+			if (order === 0 && !moving.next()) {
+				for (let at = place; at <= count; at++) queue[at - 1] = queue[at];
+				return;
 			}
-			place--;
 		}
-		for (let at = this.count++; at > place; at--) queue[at] = queue[at - 1];
 		queue[place] = moving;
+		this.count = count + 1;
 	}
 }

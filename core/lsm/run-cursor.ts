@@ -52,7 +52,8 @@ export class RunCursor extends Cursor {
 	}
 
 	next(): boolean {
-		if (this.end < this.limit) this.read(this.end);
+		const { end } = this;
+		if (end < this.limit) this.read(end);
 		else if (this.nextBlock !== NO_BLOCK) this.enter(this.table, this.nextBlock);
 		else return this.enterWanted(this.table + 1);
 		return true;

@@ -1,6 +1,6 @@
 /**
- * Which sector belongs to which run. A run is a series of tables whose keys ascend, and it never changes once it is
- * complete. A stack is a state: its runs, the newest first. The present state has one, and so has each snapshot slot.
+ * Which sector belongs to which run. A run is a series of tables whose keys ascend. It never changes once a snapshot
+ * or a merge has it. A stack is a state: its runs, the newest first. The present state has one, and so has each snapshot slot.
  *
  *   sectors   | run 3 | run 0       | run 7 | erased | free, the longest free first | worn out |
  *
@@ -34,6 +34,8 @@ export class Runs {
 	erased = 0;
 	/** Erases since the format, without those that a power cut has made the node forget. */
 	erases = 0;
+	/** Counts the changes of stacks and of their runs. */
+	changes = 0;
 	/** By run: its first place in `sectors`, and its tables. */
 	readonly starts = new Uint16Array(RUN_NUMBERS);
 	readonly counts = new Uint16Array(RUN_NUMBERS);
@@ -126,6 +128,11 @@ export class Runs {
 		return NO_RUN;
 	}
 
+	/** @returns true if more than one stack holds a run */
+	isShared(run: number): boolean {
+		return this.holders[run] > 1;
+	}
+
 	hold(run: number): void {
 		this.holders[run]++;
 	}
@@ -175,6 +182,7 @@ export class Runs {
 		stacks.copyWithin(at + added, at + count, stack * RUNS_MAX + heights[stack]);
 		if (run !== NO_RUN) stacks[at] = run;
 		heights[stack] += added - count;
+		this.changes++;
 	}
 
 	clear(stack: number): void {

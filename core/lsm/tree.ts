@@ -15,12 +15,15 @@ import { type Cursor, RECORD_HEAD_BYTES_MAX, Row } from "./cursor";
 import { keyHash } from "./filter";
 import { Memtable } from "./memtable";
 import { Merge } from "./merge";
+import { ALL_TABLES } from "./run-cursor";
 import { RunWriter } from "./run-writer";
 import { LAST_LEVEL, PRESENT, RUNS_MAX, Runs, WORN_SECTORS_MAX } from "./runs";
 import { Tables, tableRoomBytes } from "./tables";
 
 /** Free sectors that merges leave to flushes. */
 const FLUSH_SECTORS = RUNS_MAX;
+/** The most flushes for which a command waits. No merge makes a stack lower than a run for each level. */
+const COMMAND_FLUSHES_MAX = RUNS_MAX - LAST_LEVEL;
 /** Sectors beside two whole states: for flushes before and during a full merge, and for those that wear out. */
 const SPARE_SECTORS = 2 * FLUSH_SECTORS + WORN_SECTORS_MAX;
 
@@ -63,6 +66,8 @@ export class Tree {
 	isLent = false;
 	/** Flushes for which the command that `admits` has refused waits; 0 if none waits. */
 	wantedFlushes = 0;
+	/** The runs that they make. */
+	private wantedRuns = 0;
 	/** Free sectors for which `makeRoom` was called in vain. */
 	private wantedSectors = 0;
 	private readonly limits: Limits;
@@ -93,8 +98,13 @@ export class Tree {
 		this.memtable.clear();
 		this.runs.clear(PRESENT);
 		this.liveBytes = 0;
-		this.wantedFlushes = 0;
+		this.want(0, 0);
 		this.wantedSectors = 0;
+	}
+
+	private want(flushes: number, runs: number): void {
+		this.wantedFlushes = flushes;
+		this.wantedRuns = runs;
 	}
 
 	/** @returns a cursor at a key's record, valid until the next call of the tree; null if the key is not live */
@@ -135,13 +145,13 @@ export class Tree {
 	/** As `Memtable.put`, and it makes room if there is none. The pair must not lie in the bytes of a cursor. */
 	put(numbers: DataView, source: Uint8Array, pair: number, keyLength: number, length: number): number {
 		const { memtable, runs } = this;
-		if (!memtable.hasRoom(1, RECORD_HEAD_BYTES_MAX + length)) this.flush();
+		if (!memtable.hasRoom(1, RECORD_HEAD_BYTES_MAX + length)) this.write(this.continuesNewest());
 		// Whatever the memtable holds can be flushed at once. Else a snapshot could wait for a merge, which waits for it.
 		while (memtable.count === 0 && (runs.heights[PRESENT] === RUNS_MAX || this.isCramped)) {
-			this.wantedFlushes = 1;
+			this.want(1, 1);
 			this.flushes++;
 			assert(this.step(true), "the LSM tree has no room for a command");
-			this.wantedFlushes = 0;
+			this.want(0, 0);
 		}
 		const bytes = memtable.put(numbers, source, pair, keyLength, length);
 		this.putBytes += bytes;
@@ -150,11 +160,27 @@ export class Tree {
 
 	/** Writes the memtable as a run of level 0, if it has a record. */
 	flush(): void {
+		if (this.memtable.count === 0) return;
+		this.write(false);
+		this.compaction.plan(FLUSHES_PER_MERGE);
+	}
+
+	/** @returns true if the memtable can be the next table of the newest run: its keys are higher, and nobody has kept the run */
+	private continuesNewest(): boolean {
+		const { compaction, memtable, merge, runs } = this;
+		const run = runs.stacks[0];
+		if (runs.heights[PRESENT] === 0 || runs.levels[run] > 0 || runs.counts[run] >= COMMAND_FLUSHES_MAX) return false;
+		if (runs.isShared(run) || compaction.isInput(0) || compaction.isWriting) return false;
+		memtable.goTo(0);
+		return !merge.lookup.seek(run, memtable.bytes, memtable.key, memtable.keyLength, ALL_TABLES);
+	}
+
+	/** Empties the memtable into a table. @param continues true if that goes to the newest run */
+	private write(continues: boolean): void {
 		const { memtable, runs, writer } = this;
-		if (memtable.count === 0) return;
 		assert(!this.isLent, "a flush while a snapshot comes in");
 		while (this.compaction.isWriting) this.compaction.step();
-		const run = runs.open(0);
+		const run = continues ? runs.stacks[0] : runs.open(0);
 		do {
 			for (let place = 0; memtable.goTo(place); place++)
 				if (
@@ -163,30 +189,33 @@ export class Tree {
 					assert(false, "the memtable does not fit a table");
 		} while (!writer.close(run));
 		writer.complete(run);
-		runs.splice(PRESENT, 0, 0, run);
+		if (continues) {
+			// Mark: a flush continues the newest run
+			runs.changes++;
+		} else runs.splice(PRESENT, 0, 0, run);
 		memtable.clear();
 		this.flushes++;
-		this.compaction.plan(FLUSHES_PER_MERGE);
 	}
 
 	/**
 	 * Says whether a command can put its records now without an erase or a merge. If not, the next steps make room for it.
 	 * @param bytes of all its records, at most
+	 * @param isSorted true if their keys ascend. Then all but the last flush make one run, so few merges must come first
 	 */
-	admits(records: number, bytes: number): boolean {
+	admits(records: number, bytes: number, isSorted = false): boolean {
 		const { memtable, runs } = this;
 		// `put` does not know yet how long a record's numbers are.
 		const fits = memtable.hasRoom(records, bytes + RECORD_HEAD_BYTES_MAX);
-		this.wantedFlushes = 0;
+		this.want(0, 0);
 		if (records === 0 || (fits && memtable.count > 0)) return true;
 		const room = memtable.bytes.length - RECORD_HEAD_BYTES_MAX - this.limits.keyBytes;
 		const needed = Math.max(Math.ceil(records / memtable.countMax), Math.ceil(bytes / room));
-		// No merge makes a stack lower than a run for each level.
-		const flushes = Math.min(needed, RUNS_MAX - LAST_LEVEL);
-		const hasRoom = runs.heights[PRESENT] + flushes <= RUNS_MAX && runs.free > flushes && !this.isCramped;
+		const flushes = Math.min(needed, COMMAND_FLUSHES_MAX);
+		const added = isSorted ? Math.min(flushes, 2) : flushes;
+		const hasRoom = runs.heights[PRESENT] + added <= RUNS_MAX && runs.free > flushes && !this.isCramped;
 		const mayFlush = runs.erased >= flushes && !this.isLent && !this.compaction.isWriting;
 		if (memtable.count === 0 && hasRoom && (fits || mayFlush)) return true;
-		this.wantedFlushes = flushes;
+		this.want(flushes, added);
 		return false;
 	}
 
@@ -281,6 +310,6 @@ export class Tree {
 		if (height > 0 && (isStuck || room < this.wantedSectors || this.isCramped)) {
 			// Mark: all runs of the LSM tree are merged, because room is short
 			compaction.beginFull();
-		} else compaction.plan(height + this.wantedFlushes > RUNS_MAX ? 1 : FLUSHES_PER_MERGE);
+		} else compaction.plan(height + this.wantedRuns > RUNS_MAX ? 1 : FLUSHES_PER_MERGE);
 	}
 }

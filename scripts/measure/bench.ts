@@ -159,10 +159,12 @@ async function onBoard(
 }
 
 async function boundsBoard(): Promise<void> {
-	const elf = await buildBounds();
-	const runtime = "xs-board, plain engine";
-	for (const worst of WORST_CASES)
-		console.log(JSON.stringify({ bench: "bounds", runtime, ...worst, ...(await countBounds(elf, worst)) }));
+	for (const image of ["default", "mcconfig"] as const) {
+		const elf = await buildBounds(image);
+		const runtime = `xs-board, ${image} image`;
+		for (const worst of WORST_CASES)
+			console.log(JSON.stringify({ bench: "bounds", runtime, ...worst, ...(await countBounds(elf, worst)) }));
+	}
 }
 
 /** @param symbols so many lines of a put's profile follow those of each image */

@@ -1,4 +1,4 @@
-/** Ages a flash on the host, and lets an emulated board with the engine of an ESP32 count its boot and its turns. */
+/** Ages a flash on the host, and lets an emulated board with the image of an ESP32 count its boot and its turns. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,13 +9,14 @@ import { writeFlash } from "../../host/cluster/flash-file";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { type WorstCase, worstFlashes } from "../../sim/bench/aging";
 import type { Bounds } from "../../sim/bench/bounds";
+import { IMAGES } from "./chip/measure";
 
 const BOARD_TIMEOUT_MS = 900_000;
 
 /** @returns the ELF file for `countBounds` */
-export async function buildBounds(): Promise<string> {
+export async function buildBounds(image: keyof typeof IMAGES): Promise<string> {
 	const entry = "scripts/measure/firmware/bounds.firmware.ts";
-	return (await buildBoard({ entry, name: "bounds", memory: WIDE_MEMORY, interpreter: "plain-run" })).path;
+	return (await buildBoard({ entry, name: `bounds-${image}`, memory: WIDE_MEMORY, ...IMAGES[image] })).path;
 }
 
 /** @returns instructions */

@@ -1,29 +1,33 @@
-/** The bounds of a boot and of a turn, in instructions of the engine that an ESP32 has. `npm run bench -- --bounds` has all cases. */
+/** The bounds of a boot and of a turn, in instructions of an ESP32's images. `npm run bench -- --bounds` has all cases. */
 import assert from "node:assert/strict";
 import { buildBounds, countBounds } from "../../scripts/measure/bounds";
 import { WORST_CASES } from "../../sim/bench/aging";
 
 const MILLION = 1_000_000;
-/** A boot applies one such command again as a whole, however long it is (decision 35). */
+/** A boot applies one such command again as a whole. A plain `mcconfig` is too slow for that (decision 35). */
 const LONG_COMMANDS = ["F, 10,000 tombstones", "F, a lease with 256 keys"];
-const CASES = ["M, single writes", "M, transactions of 16 puts", "F, transactions of 16 puts", ...LONG_COMMANDS];
+const CASES = {
+	mcconfig: ["M, single writes", "M, transactions of 16 puts", "F, transactions of 16 puts", ...LONG_COMMANDS],
+	default: LONG_COMMANDS,
+};
 
-describe("a board with the flashed engine and aged flash", () => {
-	let elf: string;
+for (const image of ["mcconfig", "default"] as const)
+	describe(`a board with the ${image} image and aged flash`, () => {
+		let elf: string;
 
-	before(async () => {
-		elf = await buildBounds();
-	});
-
-	for (const name of CASES)
-		it(`keeps the bounds of its boot and its turns: profile ${name}`, async () => {
-			const worst = WORST_CASES.find(({ load, profile }) => `${profile}, ${load}` === name);
-			assert.ok(worst);
-			const counted = await countBounds(elf, worst);
-			const text = JSON.stringify(counted);
-			assert.ok(counted.entries > 0 && counted.to_member <= 100 * MILLION, text);
-			assert.ok(counted.to_applied <= 250 * MILLION || LONG_COMMANDS.includes(name), text);
-			assert.ok(counted.longest_slice <= 25 * MILLION, text);
-			assert.ok(Math.max(...Object.values(counted.longest_turn)) <= 10 * MILLION, text);
+		before(async () => {
+			elf = await buildBounds(image);
 		});
-});
+
+		for (const name of CASES[image])
+			it(`keeps the bounds of its boot and its turns: profile ${name}`, async () => {
+				const worst = WORST_CASES.find(({ load, profile }) => `${profile}, ${load}` === name);
+				assert.ok(worst);
+				const counted = await countBounds(elf, worst);
+				const text = JSON.stringify(counted);
+				assert.ok(counted.entries > 0 && counted.to_member <= 100 * MILLION, text);
+				if (image === "default" || !LONG_COMMANDS.includes(name)) assert.ok(counted.to_applied <= 250 * MILLION, text);
+				assert.ok(counted.longest_slice <= 25 * MILLION, text);
+				assert.ok(Math.max(...Object.values(counted.longest_turn)) <= 10 * MILLION, text);
+			});
+	});

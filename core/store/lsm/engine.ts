@@ -161,7 +161,9 @@ export class TreeEngine implements Engine {
 
 	/** If not, the tree's next steps make room. */
 	hasRoom(puts: number, pairs: number, deletions: number): boolean {
-		return this.tree.admits(puts + deletions, pairs + puts * RECORD_HEAD_BYTES_MAX + deletions * this.tombstoneBytes);
+		const bytes = pairs + puts * RECORD_HEAD_BYTES_MAX + deletions * this.tombstoneBytes;
+		// Without puts, it is one range or one lease.
+		return this.tree.admits(puts + deletions, bytes, puts === 0);
 	}
 
 	/** A record on flash is never changed in its place. */

@@ -6,6 +6,7 @@
 import { compare, copy } from "../../bytes";
 import type { Limits } from "../../limits";
 import { type Cursor, keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
+import { TOMBSTONES_AT_ONCE } from "../../lsm/merge";
 import { PRESENT } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
 import { isUserKey } from "../../user-keys";
@@ -45,7 +46,7 @@ export class Records {
 	private mayPause = false;
 	isPaused = false;
 	private readonly gap: Gap;
-	/** Tombstones that the search has passed before its first key; and true if it has begun at the end of the gap. */
+	/** About how many tombstones the search has passed before its first key; and true if it has begun at the end of the gap. */
 	private leading = NOT_LEADING;
 	private isBehindGap = false;
 
@@ -139,8 +140,9 @@ export class Records {
 		if (hasFlushed && mayPause && work.left <= 0) return this.pause();
 		let isMore = this.isFresh || (hasFlushed ? this.seekAgain() : merge.next());
 		this.isFresh = false;
-		for (; isMore && range.reaches(merge.top.bytes, merge.top.key, merge.top.keyLength); isMore = merge.next()) {
+		for (; isMore; isMore = merge.top.isTombstone ? merge.passTombstones() : merge.next()) {
 			const { top } = merge;
+			if (!range.reaches(top.bytes, top.key, top.keyLength)) break;
 			if (work.left <= 0 && mayPause) {
 				this.noteGap(top, 1);
 				this.take(top, this.pairBytesMax);
@@ -148,7 +150,7 @@ export class Records {
 			}
 			mayPause = this.mayPause;
 			if (top.isTombstone) {
-				if (this.leading !== NOT_LEADING) this.leading++;
+				if (this.leading !== NOT_LEADING) this.leading += TOMBSTONES_AT_ONCE;
 				continue;
 			}
 			if (this.leading !== NOT_LEADING) this.noteGap(top, GAP_TOMBSTONES_MIN);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { manifestBytesMax, openRuns, readManifest, writeManifest } from "../../../core/lsm/manifest";
-import { LAST_LEVEL, PRESENT, SNAPSHOTS } from "../../../core/lsm/runs";
+import { LAST_LEVEL, PRESENT, RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs";
 import { FLASH_WORN_TEXT } from "../../../core/ports";
 import { measureFilter } from "../../../sim/bench/filter";
 import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
@@ -94,6 +94,65 @@ describe("core/lsm", () => {
 			const { operations } = flash;
 			shelf.put(key, value);
 			assert.equal(flash.operations, operations);
+		}
+	});
+
+	it("admits a long deletion with two free places in its stack, because the tombstones make one run", () => {
+		const shelf = filled();
+		const { compaction, runs } = shelf.tree;
+		shelf.settle();
+		while (runs.heights[PRESENT] < RUNS_MAX - 2) {
+			shelf.put(plain(KEYS), "last");
+			shelf.tree.flush();
+		}
+		const [{ merges }, keys] = [compaction, 80];
+		assert.ok(!shelf.tree.admits(keys, 40 * keys, true));
+		while (!shelf.tree.admits(keys, 40 * keys, true)) shelf.tree.writer.erase();
+		assert.ok(!shelf.tree.admits(keys, 40 * keys), "keys in any order need more places");
+		const { erases } = runs;
+		for (let key = 0; key < keys; key++) shelf.put(plain(key), null);
+		assert.deepEqual([compaction.merges, runs.erases, runs.heights[PRESENT]], [merges, erases, RUNS_MAX - 1]);
+		assert.ok(runs.counts[runs.stacks[0]] > 2);
+		for (let key = 0; key < 2 * keys; key++) assert.equal(shelf.get(plain(key)), shelf.twin.get(plain(key)));
+		shelf.tree.flush();
+		assert.deepEqual(restarted(shelf, manifestOf(shelf))?.scan(), shelf.expected());
+	});
+
+	it("continues no run that a snapshot has, or that has a higher key", () => {
+		const shelf = new Shelf();
+		const { runs } = shelf.tree;
+		const putFrom = (first: number, value: string) => {
+			for (let key = first; key < first + 60; key++) shelf.put(plain(key), value);
+		};
+		shelf.put(plain(0), "kept");
+		shelf.tree.flush();
+		runs.copy(PRESENT, SNAPSHOTS);
+		putFrom(1, "first");
+		putFrom(30, "second");
+		assert.deepEqual(shelf.scan("", SNAPSHOTS), [[plain(0), "kept"]]);
+		assert.deepEqual(shelf.scan(), shelf.expected());
+	});
+
+	it("goes on with a search without a read, unless the tree was used meanwhile", () => {
+		const shelf = filled();
+		const { work } = shelf.tree;
+		const meanwhile: { [what: string]: (key: string) => unknown } = {
+			nothing: () => {},
+			"a put": (key) => shelf.put(`${key} new`, "value"),
+			"a get from the memtable": () => shelf.get("z"),
+			"a flush": () => shelf.tree.flush(),
+			"a merge": () => shelf.tree.step(true),
+		};
+		for (const [what, use] of Object.entries(meanwhile)) {
+			shelf.put("z", what);
+			const [key] = shelf.expected()[100];
+			shelf.scan(key, PRESENT, 0);
+			use(key);
+			work.left = 100_000;
+			shelf.scan(key, PRESENT, 0);
+			if (what === "nothing") assert.equal(work.left, 100_000);
+			work.left = Infinity;
+			assert.deepEqual(shelf.scan(key), shelf.expected(key), what);
 		}
 	});
 

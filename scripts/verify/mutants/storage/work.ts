@@ -41,7 +41,7 @@ export const WORK_MUTANTS: readonly Mutant[] = [
 		name: "the memtable is flushed into the half-written table of a merge",
 		oracle: "S4",
 		why: "both runs lose keys",
-		edits: [{ in: "Tree.flush", find: "while (this.compaction.isWriting) this.compaction.step();", replace: "" }],
+		edits: [{ in: "Tree.write", find: "while (this.compaction.isWriting) this.compaction.step();", replace: "" }],
 	},
 	{
 		id: "210f",
@@ -76,5 +76,19 @@ export const WORK_MUTANTS: readonly Mutant[] = [
 		oracle: "B",
 		why: "after a power cut it applies its log for a minute",
 		edits: [{ in: "Snapshots.isDue", find: "this.journal.slotsMove", replace: "false" }],
+	},
+	{
+		id: "210j",
+		name: "a search goes on with its old cursors after the tree has changed",
+		oracle: "S4",
+		why: "it misses new keys, or reads freed tables",
+		edits: [{ in: "Merge.seek", find: "changes === this.changes", replace: "true" }],
+	},
+	{
+		id: "210k",
+		name: "a flush continues a run that a snapshot has",
+		oracle: "S4",
+		why: "a peer gets a snapshot with later changes",
+		edits: [{ in: "Tree.continuesNewest", find: "runs.isShared(run)", replace: "false" }],
 	},
 ];
