@@ -335,9 +335,10 @@ describe("a boot without enough memory", () => {
 			const image = flash.copy();
 			let left = allowed;
 			globalThis.Uint8Array = new Proxy(real, {
-				construct(target, values, self) {
+				construct(target, values) {
 					if (left-- === 0) throw new RangeError("Array buffer allocation failed");
-					return Reflect.construct(target, values, self);
+					// Arrays of the proxy would each have a shape of their own, and V8 would run all later tests slowly.
+					return Reflect.construct(target, values);
 				},
 			});
 			let status = "";
