@@ -15,6 +15,7 @@ import {
 	headValue,
 	NO_ROOM,
 	NOT_CANONICAL,
+	passArray,
 	putHead,
 	UNSIGNED_INTEGER,
 } from "./twin/cbor";
@@ -301,6 +302,18 @@ export function readArray(
 	return getArray(source, offset, limit, values, to, to + count, count, strings, widths, first);
 }
 
+/**
+ * Passes over arrays of unsigned integers and byte strings that stand one after the other, in deterministic CBOR.
+ * @returns the offset of the first one that has the integer `value` in a column, or is no such array; else `limit`
+ */
+export function findArray(source: Uint8Array, offset: number, limit: number, column: number, value: number): number {
+	check(source, offset, limit - offset);
+	if (!Number.isSafeInteger(value) || value < 0) throw new RangeError("not an unsigned integer");
+	let at = offset;
+	for (let end = at; end >= 0; end = passArray(source, at, limit, column, value)) at = end;
+	return at;
+}
+
 /** Bytes of a row of `readRecord`'s table. */
 export const SHAPE_BYTES = 16;
 
@@ -361,4 +374,35 @@ export function hash(seed: number, bytes: Uint8Array, offset: number, length: nu
 	h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
 	h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
 	return (h ^ (h >>> 16)) >>> 0;
+}
+
+/**
+ * Looks at the bits of a key in a Bloom filter. They follow from the key's hash by Marsaglia's xorshift.
+ * @param bits of the filter at `bytes[offset]`, from 1 to 32,768
+ * @param hashed from 0 to 2^31-1
+ * @param probes how many bits a key has
+ * @param sets true to set them
+ * @returns true if all are set
+ */
+export function probe(
+	bytes: Uint8Array,
+	offset: number,
+	bits: number,
+	hashed: number,
+	probes: number,
+	sets: boolean,
+): boolean {
+	if (!(bits >= 1 && bits <= 0x8000 && hashed >= 0 && hashed <= 0x7fffffff)) throw new RangeError("no such filter");
+	check(bytes, offset, (bits + 7) >> 3);
+	let mixed = hashed;
+	for (let left = probes; left > 0; left--) {
+		mixed ^= mixed << 13;
+		mixed ^= mixed >>> 17;
+		mixed ^= mixed << 5;
+		const bit = ((mixed & 0xffff) * bits) >> 16;
+		const at = offset + (bit >> 3);
+		if (sets) bytes[at] |= 1 << (bit & 7);
+		else if ((bytes[at] & (1 << (bit & 7))) === 0) return false;
+	}
+	return true;
 }

@@ -203,7 +203,8 @@ export const PROFILE_F: Limits = Object.freeze({
 	commandBytes: 1024,
 	logBytes: 7 * 1024,
 	logEntries: 256,
-	logReserveBytes: 1024,
+	// It also keeps the queue short: a boot applies all that has queued up before a snapshot.
+	logReserveBytes: 3 * 1024,
 	logReserveEntries: 16,
 	termRuns: 64,
 	appendsInFlight: 4,

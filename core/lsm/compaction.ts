@@ -52,6 +52,8 @@ export class Compaction {
 	merges = 0;
 	/** True while all runs are being merged into one. No other merge runs then. */
 	isFull = false;
+	/** True while a boot applies its log. Then a few flushes make room by a merge with each other, which is far shorter. */
+	isInHurry = false;
 	private readonly runs: Runs;
 	private readonly merge: Merge;
 	private readonly writer: RunWriter;
@@ -118,11 +120,29 @@ export class Compaction {
 		const count = end - first;
 		// A level below the first has two runs if the merge of the older one was given up.
 		if (level === 0 ? count < flushes : count === 0 || (count === 1 && !this.isOver(stacks[first]))) return;
+		const small = level === 0 && this.isInHurry ? this.smallRuns(first, end) : 0;
+		if (small > 1) {
+			// Mark: a boot merges only runs of level 0
+			return this.begin(0, first, small, 0);
+		}
 		const hasTarget = end < height && levels[stacks[end]] === level + 1 && !this.isInput(end);
 		// A full level takes nothing until its own merge has begun. So flushes cannot outrun the merges below them.
 		if (hasTarget && level + 1 < LAST_LEVEL && this.isOver(stacks[end])) return;
 		if (hasTarget || count > 1) this.begin(level, first, hasTarget ? count + 1 : count);
 		else levels[stacks[first]] = level + 1;
+	}
+
+	/**
+	 * Chooses among the runs at these places of the present stack: the first two, and each further one that is no larger
+	 * than those before it together.
+	 * @returns how many; 0 if they are as large as a full level 1
+	 */
+	private smallRuns(first: number, end: number): number {
+		const { counts, sectors, stacks } = this.runs;
+		let tables = 0;
+		let place = first;
+		while (place < end && (place < first + 2 || counts[stacks[place]] <= tables)) tables += counts[stacks[place++]];
+		return tables < levelTables(1, sectors.length) ? place - first : 0;
 	}
 
 	private isOver(run: number): boolean {
@@ -141,9 +161,9 @@ export class Compaction {
 		return false;
 	}
 
-	private begin(level: number, first: number, inputs: number): void {
+	private begin(level: number, first: number, inputs: number, target = level + 1): void {
 		const job = this.jobs[level];
-		job.output = this.runs.open(level + 1);
+		job.output = this.runs.open(target);
 		job.input = this.runs.stacks[first];
 		job.inputs = inputs;
 		job.keyLength = 0;

@@ -61,26 +61,8 @@ export abstract class Cursor {
 		return this.next();
 	}
 
-	/** Passes the records up to `limit` that lack a lease, at half the price of `read`: `end` is behind them then. */
-	protected passOthers(lease: number, limit: number): void {
-		const { bytes, row } = this;
-		const { numbers, view, widths } = row;
-		let at = this.end;
-		let passed = 0;
-		for (; at < limit; passed++) {
-			const end = readArray(bytes, at, limit, view, 0, RECORD_INTEGERS, 2, widths, 0);
-			if (end < 0 || numbers[LEASE] === lease) break;
-			at = end;
-		}
-		this.end = at;
-		row.work.left -= (passed * WORK_RECORD) >> 1;
-	}
-
-	/**
-	 * Goes to the record at `start`, whose bytes have passed a checksum or come from this node's memory.
-	 * @returns its numbers, valid until any cursor of the tree moves
-	 */
-	read(start: number): Float64Array {
+	/** Goes to the record at `start`, whose bytes have passed a checksum or come from this node's memory. */
+	protected read(start: number): void {
 		const { bytes, row } = this;
 		const { numbers } = row;
 		row.work.left -= WORK_RECORD;
@@ -92,7 +74,6 @@ export abstract class Cursor {
 		this.keyLength = numbers[KEY_LENGTH];
 		this.isTombstone = numbers[VERSION] === 0;
 		this.lease = numbers[LEASE];
-		return numbers;
 	}
 }
 

@@ -3,7 +3,7 @@
  * a key lie in one line, so a lookup reads 32 bytes of flash. A line ends with its own checksum: a rotten bit must not
  * hide a key. A table's filter also has the leases of its records.
  *
- * Filters stay on flash. Any other hash, line or bit hides the keys of old tables, and needs a new TABLE_VERSION.
+ * Filters stay on flash. Any other hash, line or bit (`probe` of core/bytes) hides the keys of old tables, and needs a new TABLE_VERSION.
  */
 import { hash } from "../bytes";
 
@@ -26,23 +26,4 @@ export function leaseHash(lease: number, bytes: Uint8Array): number {
 /** @returns offset of a key's line in a filter of so many lines */
 export function lineOf(keyHash: number, lines: number): number {
 	return ((keyHash >> 16) % lines) * LINE_BYTES;
-}
-
-/**
- * Looks at a key's bits in the line at `bytes[line]`. They follow from the hash by Marsaglia's xorshift.
- * @param sets true to set them
- * @returns true if all are set
- */
-export function probe(bytes: Uint8Array, line: number, keyHash: number, sets: boolean): boolean {
-	let mixed = keyHash;
-	for (let left = PROBES; left > 0; left--) {
-		mixed ^= mixed << 13;
-		mixed ^= mixed >>> 17;
-		mixed ^= mixed << 5;
-		const bit = ((mixed & 0xffff) * LINE_BITS) >> 16;
-		const at = line + (bit >> 3);
-		if (sets) bytes[at] |= 1 << (bit & 7);
-		else if ((bytes[at] & (1 << (bit & 7))) === 0) return false;
-	}
-	return true;
 }

@@ -85,14 +85,15 @@ export function openRuns(tree: Tree, stack: number): boolean {
 }
 
 /** As `openRuns`, in slices. */
-export function* openingRuns({ merge, runs, writer }: Tree, stack: number): Slices<boolean> {
+export function* openingRuns({ merge, runs, tables }: Tree, stack: number): Slices<boolean> {
+	const buffer = new Uint8Array(tables.dataBytes);
 	let read = 0;
 	for (let place = 0; place < runs.heights[stack]; place++) {
 		const run = runs.stacks[stack * RUNS_MAX + place];
 		let sum = 0;
 		for (let table = 0; table < runs.counts[run]; table++) {
 			if (++read % TABLES_PER_SLICE === 0) yield read / runs.tablesOf(stack);
-			const checksum = writer.check(runs.sectorOf(run, table));
+			const checksum = tables.check(runs.sectorOf(run, table), buffer);
 			if (checksum === DAMAGED) return false;
 			sum = (sum + checksum) >>> 0;
 		}

@@ -13,8 +13,8 @@ export class Memtable extends Cursor {
 	count = 0;
 	readonly countMax: number;
 	used = 0;
-	/** Counts what adds a record or moves the cursor, besides a merge. */
-	changes = 0;
+	/** Counts what moves the cursor, besides a merge. */
+	moves = 0;
 	/** The numbers of the records in the order of their keys, and the same memory for `search` of core/bytes. */
 	private readonly sorted: Uint16Array;
 	private readonly order: DataView;
@@ -32,7 +32,7 @@ export class Memtable extends Cursor {
 	}
 
 	clear(): void {
-		this.changes++;
+		this.moves++;
 		this.count = 0;
 		this.used = 0;
 	}
@@ -50,7 +50,6 @@ export class Memtable extends Cursor {
 	 */
 	put(numbers: DataView, source: Uint8Array, pair: number, keyLength: number, length: number): number {
 		const { bytes, count, sorted, used } = this;
-		this.changes++;
 		bytes[used] = RECORD_ARRAY;
 		const at = writeIntegers(bytes, used + 1, bytes.length, numbers, 0, RECORD_INTEGERS);
 		copy(bytes, at, source, pair, length);
@@ -76,7 +75,7 @@ export class Memtable extends Cursor {
 	get(bytes: Uint8Array, key: number, keyLength: number): boolean {
 		const found = this.find(bytes, key, keyLength);
 		if (found < 0) return false;
-		this.changes++;
+		this.moves++;
 		return this.goTo(found);
 	}
 

@@ -1,7 +1,7 @@
 /**
  * Reads several runs as one: each key once, in ascending order, with its newest record. A tree has one set of cursors, and
  * so one block of RAM for each run. Reads, merges and transfers share them. Each of these keeps only a key between two of
- * its steps, and seeks again. That is free if nothing has used the tree in between.
+ * its steps, and seeks again. That reads no flash if nothing but puts has used the tree in between.
  */
 import { compare } from "../bytes";
 import { WORK_RECORD, type Work } from "../work";
@@ -28,7 +28,7 @@ export class Merge {
 	private count = 0;
 	/** Id of the lease whose records are wanted; 0 for all records. */
 	private lease = 0;
-	/** Which runs the last seek has read, and the changes of stacks and memtable until then. */
+	/** Which runs the last seek has read, and the changes of stacks and the moves of the memtable until then. */
 	private sources = -1;
 	private changes = 0;
 	readonly work: Work;
@@ -61,10 +61,11 @@ export class Merge {
 	): boolean {
 		const { cursors, memtable, top } = this;
 		const sources = 2 * (first * (RUNS_MAX + 1) + count) + (hasMemtable ? 1 : 0);
-		const changes = this.runs.changes + (hasMemtable ? memtable.changes : 0);
+		const changes = this.runs.changes + (hasMemtable ? memtable.moves : 0);
 		if (sources === this.sources && changes === this.changes && lease === this.lease && this.count > 0)
 			if (compare(top.bytes, top.key, top.keyLength, bytes, key, keyLength) === 0) {
 				// Mark: a search in the LSM tree goes on where it has paused
+				if (hasMemtable) this.seekMemtable(bytes, key, keyLength);
 				return true;
 			}
 		this.sources = sources;
@@ -78,6 +79,15 @@ export class Merge {
 				this.insert(cursors[place]);
 		if (this.count > 0) this.top = this.queue[this.count - 1];
 		return this.count > 0;
+	}
+
+	/** Finds the records that were put since the last seek. The cursors of the runs stay. */
+	private seekMemtable(bytes: Uint8Array, key: number, keyLength: number): void {
+		const { count, memtable, queue } = this;
+		this.count = 0;
+		for (let place = 0; place < count; place++) if (queue[place] !== memtable) queue[this.count++] = queue[place];
+		if (memtable.seek(bytes, key, keyLength)) this.insert(memtable);
+		this.top = queue[this.count - 1];
 	}
 
 	/** Goes to the next key. @returns false after the last one */

@@ -1,7 +1,7 @@
 /** Reads the records of a run, with one block of it in RAM. */
 import { assert } from "../assert";
-import { compare } from "../bytes";
-import { Cursor, commonBytes, type Row } from "./cursor";
+import { compare, findArray } from "../bytes";
+import { Cursor, commonBytes, LEASE, type Row } from "./cursor";
 import type { Runs } from "./runs";
 import { BLOCK_HEAD_BYTES, CRC_BYTES, DAMAGED, TABLE_DAMAGED, type Tables } from "./tables";
 
@@ -13,6 +13,9 @@ export const ALL_TABLES = -1;
 
 /** @returns four bytes of a key from `prefix` on as a number, with zeros after its end. It never falls as keys ascend */
 function fenceOf(bytes: Uint8Array, key: number, keyLength: number, prefix: number): number {
+	const first = key + prefix;
+	if (prefix + FENCE_BYTES <= keyLength)
+		return ((bytes[first] << 24) | (bytes[first + 1] << 16) | (bytes[first + 2] << 8) | bytes[first + 3]) >>> 0;
 	let fence = 0;
 	for (let at = prefix; at < prefix + FENCE_BYTES; at++) fence = fence * 0x100 + (at < keyLength ? bytes[key + at] : 0);
 	return fence;
@@ -36,8 +39,13 @@ export class RunCursor extends Cursor {
 		this.runs = runs;
 	}
 
-	/** Goes to the first record of a block. A block that has rotted stops the node: its keys cannot be skipped. */
+	/** Goes to the first record of a block. */
 	private enter(table: number, offset: number): void {
+		this.read(this.load(table, offset));
+	}
+
+	/** Reads a block. If it has rotted, the node stops: its keys cannot be skipped. @returns offset of its first record */
+	private load(table: number, offset: number): number {
 		const { bytes, tables } = this;
 		const sector = this.runs.sectorOf(this.run, table);
 		const at = (this.age - 1) * tables.blockBytesMax;
@@ -48,7 +56,7 @@ export class RunCursor extends Cursor {
 		this.table = table;
 		this.nextBlock = tables.isLast ? NO_BLOCK : offset + length;
 		this.limit = at + length - CRC_BYTES;
-		this.read(at + BLOCK_HEAD_BYTES);
+		return at + BLOCK_HEAD_BYTES;
 	}
 
 	next(): boolean {
@@ -60,7 +68,15 @@ export class RunCursor extends Cursor {
 	}
 
 	override nextOf(lease: number): boolean {
-		this.passOthers(lease, this.limit);
+		const { bytes, table } = this;
+		const { work } = this.tables;
+		let at = this.end;
+		for (;;) {
+			at = findArray(bytes, at, this.limit, LEASE, lease);
+			if (at < this.limit || this.nextBlock === NO_BLOCK || work.left <= 0) break;
+			at = this.load(table, this.nextBlock);
+		}
+		this.end = at;
 		return this.next();
 	}
 
@@ -114,11 +130,12 @@ export class RunCursor extends Cursor {
 	 */
 	private tableOf(bytes: Uint8Array, key: number, keyLength: number): number {
 		const { run, runs } = this;
+		let high = runs.counts[run] - 1;
+		if (high === 0) return 0;
 		const { fences, sectors } = runs;
 		const start = runs.starts[run];
 		let low = 0;
-		let high = runs.counts[run] - 1;
-		const wanted = high === 0 ? 0 : fenceOf(bytes, key, keyLength, runs.prefixes[run]);
+		const wanted = fenceOf(bytes, key, keyLength, runs.prefixes[run]);
 		while (low < high) {
 			const middle = (low + high + 1) >> 1;
 			let order = fences[sectors[start + middle]] - wanted;

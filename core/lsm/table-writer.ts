@@ -1,7 +1,7 @@
 /** Writes a table (tables.ts) to an erased sector, block by block, and reads it back. */
-import { appendCrc32c, copy, crc32c, fill } from "../bytes";
+import { appendCrc32c, copy, crc32c, fill, probe } from "../bytes";
 import { commonBytes, keyHeadBytes } from "./cursor";
-import { keyHash, LINE_BYTES, leaseHash, lineOf, probe } from "./filter";
+import { keyHash, LINE_BITS, LINE_BYTES, leaseHash, lineOf, PROBES } from "./filter";
 import {
 	BLANK,
 	BLOCK_BYTES,
@@ -80,7 +80,7 @@ export class TableWriter {
 	}
 
 	private addToFilter(hashed: number): void {
-		probe(this.footer, this.filter + lineOf(hashed, this.tables.lines), hashed, true);
+		probe(this.footer, this.filter + lineOf(hashed, this.tables.lines), LINE_BITS, hashed, PROBES, true);
 	}
 
 	/** Programs the whole units of the open block, and opens the next one. @param flag LAST_BLOCK or 0 */

@@ -9,10 +9,10 @@
  * and filter only save reads: if one has rotted, a lookup reads the blocks. docs/flash-format.md has the details.
  */
 import { assert } from "../assert";
-import { CRC32C_RESIDUE, crc32c, isFilled, search } from "../bytes";
+import { CRC32C_RESIDUE, crc32c, isFilled, probe, search } from "../bytes";
 import type { Flash } from "../ports";
 import { WORK_BLOCK, type Work } from "../work";
-import { LINE_BYTES, lineOf, probe } from "./filter";
+import { LINE_BITS, LINE_BYTES, lineOf, PROBES } from "./filter";
 
 export const BLOCK_BYTES = 256;
 export const BLOCK_HEAD_BYTES = 2;
@@ -107,7 +107,8 @@ export class Tables {
 	 */
 	readBlock(sector: number, offset: number, target: Uint8Array, at: number): number {
 		const { flash } = this;
-		const place = this.placeOf(sector) + offset;
+		// Where blocks and filters are read, the calls of `placeOf` and `seedOf` would cost a sixth of the work.
+		const place = this.start + sector * flash.sectorSize + offset;
 		const room = this.dataBytes - offset;
 		this.work.left -= WORK_BLOCK;
 		let first = BLOCK_BYTES;
@@ -118,13 +119,13 @@ export class Tables {
 		if (length <= BLOCK_HEAD_BYTES + CRC_BYTES || length > room || length > this.blockBytesMax) return DAMAGED;
 		if (length > first) flash.read(place + first, target, at + first, length - first);
 		this.isLast = head >= LAST_BLOCK;
-		return crc32c(this.seedOf(place), target, at, length) === CRC32C_RESIDUE ? length : DAMAGED;
+		return crc32c((this.seed ^ place) >>> 0, target, at, length) === CRC32C_RESIDUE ? length : DAMAGED;
 	}
 
 	/** @returns false if the table surely has no key or lease with that hash */
 	mayHave(sector: number, hashed: number): boolean {
 		const offset = this.dataBytes + this.index.length + lineOf(hashed, this.lines);
-		return !this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, hashed, false);
+		return !this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, LINE_BITS, hashed, PROBES, false);
 	}
 
 	/** @returns offset of a block from which on the table has all of its keys that are not below the given one */
@@ -140,26 +141,38 @@ export class Tables {
 
 	/** Reads a piece that ends with its checksum into `index`. @returns false if it has rotted */
 	private load(sector: number, offset: number, length: number): boolean {
-		const place = this.placeOf(sector) + offset;
+		const { flash, index } = this;
+		const place = this.start + sector * flash.sectorSize + offset;
 		this.work.left -= WORK_BLOCK;
-		this.flash.read(place, this.index, 0, length);
-		return crc32c(this.footerSeedOf(place), this.index, 0, length) === CRC32C_RESIDUE;
+		flash.read(place, index, 0, length);
+		return crc32c(~(this.seed ^ place) >>> 0, index, 0, length) === CRC32C_RESIDUE;
 	}
 
 	/**
-	 * Reads all blocks of a table.
-	 * @param buffer of `blockBytesMax`
+	 * Reads all blocks of a table, as many at once as the buffer holds.
+	 * @param buffer of `blockBytesMax` or more
 	 * @returns the table's checksum, which is the CRC-32C of the checksums of its blocks; or DAMAGED
 	 */
 	check(sector: number, buffer: Uint8Array): number {
+		const { blockBytesMax, seed, work } = this;
+		let place = this.placeOf(sector);
+		const end = place + this.dataBytes;
 		let checksum = 0;
-		let offset = 0;
-		do {
-			const length = this.readBlock(sector, offset, buffer, 0);
-			if (length === DAMAGED) return DAMAGED;
-			checksum = crc32c(checksum, buffer, length - CRC_BYTES, CRC_BYTES);
-			offset += length;
-		} while (!this.isLast);
+		for (let at = 0, filled = 0, head = 0; head < LAST_BLOCK; ) {
+			if (at + blockBytesMax > filled && place - at + filled < end) {
+				filled = Math.min(buffer.length, end - place);
+				at = 0;
+				this.flash.read(place, buffer, 0, filled);
+			}
+			work.left -= WORK_BLOCK;
+			head = buffer[at] | (buffer[at + 1] << 8);
+			const length = head & ~LAST_BLOCK;
+			if (length <= BLOCK_HEAD_BYTES + CRC_BYTES || at + length > filled || length > blockBytesMax) return DAMAGED;
+			if (crc32c((seed ^ place) >>> 0, buffer, at, length) !== CRC32C_RESIDUE) return DAMAGED;
+			at += length;
+			place += length;
+			checksum = crc32c(checksum, buffer, at - CRC_BYTES, CRC_BYTES);
+		}
 		return checksum;
 	}
 

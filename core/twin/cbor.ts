@@ -102,3 +102,17 @@ export function getArray(
 	}
 	return inRange ? at : OUT_OF_RANGE;
 }
+
+/** @returns the offset after an array of integers and byte strings; below 0 if it is none, or has `value` in a column */
+export function passArray(source: Uint8Array, offset: number, limit: number, column: number, value: number): number {
+	if (headBytes(source, offset, limit, ARRAY) !== 1) return NOT_CANONICAL;
+	let at = offset + 1;
+	for (let k = 0; k < source[offset] - ARRAY; k++) {
+		const isString = at < limit && source[at] >= BYTE_STRING;
+		const bytes = headBytes(source, at, limit, isString ? BYTE_STRING : UNSIGNED_INTEGER);
+		const found = bytes < 0 ? NOT_CANONICAL : headValue(source, at, bytes);
+		at += isString ? bytes + found : bytes;
+		if (found < 0 || at > limit || (k === column && found === value && !isString)) return NOT_CANONICAL;
+	}
+	return at;
+}

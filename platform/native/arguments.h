@@ -59,6 +59,19 @@ static inline __attribute__((always_inline)) uint32_t sizeAt(xsMachine *the, int
 	return naturalAt(the, place) >= 0 ? (uint32_t)naturalAt(the, place) : otherSizeAt(the, place);
 }
 
+/* Returns an integer from 0 to 2^53 - 1. */
+static inline uint64_t safeIntegerAt(xsMachine *the, int place)
+{
+	double value;
+
+	if (naturalAt(the, place) >= 0)
+		return (uint64_t)naturalAt(the, place);
+	value = numberAt(the, place);
+	if (!(value >= 0 && value <= INTEGER_MAX) || (double)(uint64_t)value != value)
+		xsRangeError("not an unsigned integer");
+	return (uint64_t)value;
+}
+
 static inline __attribute__((always_inline)) struct Bytes bytesAt(xsMachine *the, int place, int writable)
 {
 	struct Bytes bytes;

@@ -259,19 +259,48 @@ void xs_bytes_hash(xsMachine *the)
 {
 	const uint8_t *at, *end;
 	struct Bytes part;
-	double seed;
+	uint64_t seed;
 	uint32_t hash;
 
 	takes(the, 4);
-	seed = numberAt(the, 0);
-	if (!(seed >= 0 && seed <= INTEGER_MAX) || (double)(uint64_t)seed != seed)
-		xsRangeError("not an unsigned integer");
+	seed = safeIntegerAt(the, 0);
 	part = partAt(the, 1, 3, 0, 0);
-	hash = (0x811c9dc5u ^ (uint32_t)(uint64_t)seed) * 0x01000193u;
-	hash = (hash ^ (uint32_t)((uint64_t)seed >> 32)) * 0x01000193u;
+	hash = (0x811c9dc5u ^ (uint32_t)seed) * 0x01000193u;
+	hash = (hash ^ (uint32_t)(seed >> 32)) * 0x01000193u;
 	for (at = part.data, end = at + part.size; at < end; at++)
 		hash = (hash ^ *at) * 0x01000193u;
 	hash = (hash ^ (hash >> 16)) * 0x85ebca6bu;
 	hash = (hash ^ (hash >> 13)) * 0xc2b2ae35u;
 	answer(the, (double)(hash ^ (hash >> 16)));
+}
+
+void xs_bytes_probe(xsMachine *the)
+{
+	uint32_t offset, bits, mixed, left;
+	struct Bytes bytes;
+	int sets;
+
+	takes(the, 6);
+	offset = sizeAt(the, 1);
+	bits = sizeAt(the, 2);
+	mixed = sizeAt(the, 3);
+	left = sizeAt(the, 4);
+	sets = xsmcToBoolean(xsArg(5));
+	bytes = bytesAt(the, 0, sets);
+	if (bits < 1 || bits > 0x8000)
+		xsRangeError("no such filter");
+	checkRange(the, offset, (bits + 7) >> 3, bytes.size);
+	for (; left > 0; left--) {
+		uint32_t bit;
+
+		mixed ^= mixed << 13;
+		mixed ^= mixed >> 17;
+		mixed ^= mixed << 5;
+		bit = ((mixed & 0xffff) * bits) >> 16;
+		if (sets)
+			bytes.data[offset + (bit >> 3)] |= (uint8_t)(1u << (bit & 7));
+		else if (!(bytes.data[offset + (bit >> 3)] >> (bit & 7) & 1))
+			break;
+	}
+	xsmcSetBoolean(xsResult, left == 0);
 }

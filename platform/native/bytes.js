@@ -15,10 +15,12 @@ export function appendCrc32c(seed, target, offset, length) @ "xs_bytes_appendCrc
 export function wrapFrame(seed, target, length, heads, offset, headBytes) @ "xs_bytes_wrapFrame";
 export function isFrame(seed, bytes, length, heads, offset, headBytes) @ "xs_bytes_isFrame";
 export function hash(seed, bytes, offset, length) @ "xs_bytes_hash";
+export function probe(bytes, offset, bits, hashed, probes, sets) @ "xs_bytes_probe";
 export function writeIntegers(target, offset, limit, values, from, count) @ "xs_bytes_writeIntegers";
 export function readIntegers(source, offset, limit, values, to, count) @ "xs_bytes_readIntegers";
 export function writeArray(target, offset, limit, values, from, count, strings, length) @ "xs_bytes_writeArray";
 export function readArray(source, offset, limit, values, to, count, strings, widths, first) @ "xs_bytes_readArray";
+export function findArray(source, offset, limit, column, value) @ "xs_bytes_findArray";
 export function readRecord(source, offset, limit, values, places, shapes) @ "xs_bytes_readRecord";
 
 export const CRC32C_RESIDUE = 0x48674bc7;

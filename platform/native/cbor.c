@@ -182,6 +182,27 @@ void xs_bytes_readArray(xsMachine *the)
 	answer(the, getArray(run.bytes.data, run.offset, run.limit, &shape, run.row, run.row + 8 * run.count));
 }
 
+void xs_bytes_findArray(xsMachine *the)
+{
+	uint32_t offset, limit, column;
+	const uint8_t *at, *after;
+	struct Bytes source;
+	uint64_t value;
+
+	takes(the, 5);
+	offset = sizeAt(the, 1);
+	limit = sizeAt(the, 2);
+	column = sizeAt(the, 3);
+	value = safeIntegerAt(the, 4);
+	source = bytesAt(the, 0, 0);
+	if (offset > limit || limit > source.size)
+		xsRangeError("outside the bytes");
+	at = source.data + offset;
+	while ((after = passArray(at, source.data + limit, column, value)) != NULL)
+		at = after;
+	xsmcSetInteger(xsResult, (xsIntegerValue)(at - source.data));
+}
+
 void xs_bytes_readRecord(xsMachine *the)
 {
 	uint32_t offset, limit, places;

@@ -115,4 +115,25 @@ static int32_t getArray(const uint8_t *bytes, uint32_t offset, uint32_t limit, c
 	return inRange ? (int32_t)(at - bytes) : OUT_OF_RANGE;
 }
 
+/* Returns the place after an array of integers and byte strings. Returns NULL if it is none, or has `value` in a column. */
+static const uint8_t *passArray(const uint8_t *at, const uint8_t *end, uint32_t column, uint64_t value)
+{
+	uint64_t count, found;
+	uint32_t k;
+
+	at = getHead(at, end, MAJOR_ARRAY, &count);
+	if (at == NULL || count >= 24)
+		return NULL;
+	for (k = 0; k < count; k++) {
+		int isString = at < end && *at >= MAJOR_BYTES;
+
+		at = getHead(at, end, isString ? MAJOR_BYTES : 0, &found);
+		if (at == NULL || (isString ? found > (uint64_t)(end - at) : k == column && found == value))
+			return NULL;
+		if (isString)
+			at += (size_t)found;
+	}
+	return at;
+}
+
 #endif

@@ -27,6 +27,8 @@ export interface WorstCase {
 	readonly profile: "M" | "F";
 	readonly load: "single writes" | "transactions of 16 puts" | "10,000 tombstones" | "a lease with 256 keys";
 	readonly level: number;
+	/** True for as many writes at once as the leader takes. Else one client waits for each answer. */
+	readonly isSaturated?: boolean;
 }
 
 export const WORST_CASES: readonly WorstCase[] = Object.freeze([
@@ -37,6 +39,10 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "10,000 tombstones", level: MOVING_SLOTS_LEVEL },
+	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
+	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
+	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
+	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	// Here a node takes its snapshots by the count of entries alone.
 	{ profile: "M", load: "single writes", level: FIRST_LEVEL },
 	{ profile: "M", load: "transactions of 16 puts", level: FIRST_LEVEL },
@@ -74,6 +80,7 @@ class Aging {
 		this.rig.register();
 		const { ring } = this.rig.voter.member.journal.log;
 		while (this.puts < limits.keys || ring.headSequence <= ring.sectors) this.put();
+		this.rig.isSaturated = worst.isSaturated ?? false;
 	}
 
 	private put(): void {

@@ -1,5 +1,6 @@
 /** How often the Bloom filters of tables err, beside their formula. */
-import { keyHash, LINE_BITS, LINE_BYTES, lineOf, PROBES, probe } from "../../core/lsm/filter";
+import { probe } from "../../core/bytes";
+import { keyHash, LINE_BITS, LINE_BYTES, lineOf, PROBES } from "../../core/lsm/filter";
 import { filterLines } from "../../core/lsm/tables";
 
 /** As in a table of profile F whose pairs have 39 bytes. */
@@ -42,7 +43,7 @@ export function measureFilter(lookups: number): FilterErrors {
 		for (let at = key.length - 1, rest = number; at >= 0; at--, rest = Math.floor(rest / 10))
 			key[at] = 48 + (rest % 10);
 		const hashed = keyHash(key, 0, key.length);
-		return probe(filter, lineOf(hashed, LINES), hashed, sets);
+		return probe(filter, lineOf(hashed, LINES), LINE_BITS, hashed, PROBES, sets);
 	};
 	let falseNegatives = 0;
 	let falsePositives = 0;

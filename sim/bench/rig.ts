@@ -105,6 +105,8 @@ export class Rig {
 	learner: RigNode | null = null;
 	/** Called after each round of turns. */
 	onTurn: (() => void) | null = null;
+	/** True if `run` waits for no answer. Then the voter always has as many commands as it takes, as from many clients. */
+	isSaturated = false;
 	readonly command = new Command();
 	/** The client's next request. */
 	readonly call = new Call(REQUEST_BYTES);
@@ -156,7 +158,7 @@ export class Rig {
 		command.sequence = 0;
 	}
 
-	/** Commits a command in a record of its own. */
+	/** Commits a command, in a record of its own unless the voter is saturated. */
 	run(operation: number, key: Uint8Array, value = key.subarray(0, 0)): void {
 		const { bytes, command, voter } = this;
 		command.operation = operation;
@@ -166,7 +168,7 @@ export class Rig {
 		const length = command.write(bytes, 0, bytes.length, key, value);
 		this.until(() => voter.replica.propose(bytes, 0, length) >= 0);
 		this.waiting++;
-		this.until(() => this.waiting === 0);
+		if (!this.isSaturated) this.until(() => this.waiting === 0);
 	}
 
 	/** Sends `call` to the voter, and waits for its answer. The cluster must have no key. */

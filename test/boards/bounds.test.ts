@@ -4,10 +4,15 @@ import { buildBounds, countBounds } from "../../scripts/measure/bounds";
 import { WORST_CASES } from "../../sim/bench/aging";
 
 const MILLION = 1_000_000;
-/** A boot applies one such command again as a whole. A plain `mcconfig` is too slow for that (decision 35). */
+/** A boot applies one such command again as a whole. */
 const LONG_COMMANDS = ["F, 10,000 tombstones", "F, a lease with 256 keys"];
 const CASES = {
-	mcconfig: ["M, single writes", "M, transactions of 16 puts", "F, transactions of 16 puts", ...LONG_COMMANDS],
+	mcconfig: [
+		"M, single writes",
+		"M, transactions of 16 puts",
+		"F, transactions of 16 puts, saturated",
+		...LONG_COMMANDS,
+	],
 	default: LONG_COMMANDS,
 };
 
@@ -21,12 +26,14 @@ for (const image of ["mcconfig", "default"] as const)
 
 		for (const name of CASES[image])
 			it(`keeps the bounds of its boot and its turns: profile ${name}`, async () => {
-				const worst = WORST_CASES.find(({ load, profile }) => `${profile}, ${load}` === name);
+				const worst = WORST_CASES.find(
+					(one) => `${one.profile}, ${one.load}${one.isSaturated ? ", saturated" : ""}` === name,
+				);
 				assert.ok(worst);
 				const counted = await countBounds(elf, worst);
 				const text = JSON.stringify(counted);
 				assert.ok(counted.entries > 0 && counted.to_member <= 100 * MILLION, text);
-				if (image === "default" || !LONG_COMMANDS.includes(name)) assert.ok(counted.to_applied <= 250 * MILLION, text);
+				assert.ok(counted.to_applied <= 250 * MILLION, text);
 				assert.ok(counted.longest_slice <= 25 * MILLION, text);
 				assert.ok(Math.max(...Object.values(counted.longest_turn)) <= 10 * MILLION, text);
 			});

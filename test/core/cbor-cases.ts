@@ -1,5 +1,6 @@
 /** Cases for the functions of core/bytes that write and read CBOR, as in bytes-cases.ts. */
 import {
+	findArray,
 	NO_ROOM,
 	NOT_CANONICAL,
 	OUT_OF_RANGE,
@@ -188,8 +189,29 @@ function records(): void {
 	throwsRangeError(() => readRecord(bytesOf("820100"), 0, 3, row, 10, shapes), "places outside the row");
 }
 
+function passes(): void {
+	// [1, 7, h'07'] at 1, [2, 2^32, h''] at 6, [3, h'07'] at 18, [4, 7] at 22
+	const bytes = bytesOf("ee" + "8301074107" + "83021b000000010000000040" + "82034107" + "820407");
+	equal(findArray(bytes, 1, 25, 1, 7), 1, "the first array");
+	equal(findArray(bytes, 6, 25, 1, 7), 22, "the last array");
+	equal(findArray(bytes, 1, 25, 1, 2 ** 32), 6, "a long integer");
+	equal(findArray(bytes, 1, 25, 0, 3), 18, "another column");
+	equal(findArray(bytes, 1, 25, 1, 1), 25, "the length of a string is no integer");
+	equal(findArray(bytes, 1, 25, 1, 0), 25, "all bits count");
+	equal(findArray(bytes, 6, 22, 1, 7), 22, "none before the limit");
+	equal(findArray(bytes, 6, 6, 1, 7), 6, "no bytes");
+	equal(findArray(bytes, 6, 21, 1, 7), 18, "a string that passes the limit");
+	equal(findArray(bytes, 1, 12, 1, 9), 6, "an integer that passes the limit");
+	for (const hex of ["01", "8120", "811801", "818100", "8261610000", `9818${"00".repeat(24)}`])
+		equal(findArray(bytesOf(`80${hex}`), 0, 1 + hex.length / 2, 1, 7), 1, hex);
+	throwsRangeError(() => findArray(bytes, 1, 26, 1, 7), "a limit past the end of the bytes");
+	throwsRangeError(() => findArray(bytes, 2, 1, 1, 7), "a limit before the offset");
+	throwsRangeError(() => findArray(bytes, 1, 25, 1, 0.5), "no integer");
+}
+
 export const CBOR_CASES: readonly Case[] = [
 	{ name: "writes and reads integers in their shortest form only", run: integers },
 	{ name: "writes and reads only arrays of the given shape", run: arrays },
 	{ name: "reads a record by the shape of its kind", run: records },
+	{ name: "finds the first array with an integer in a column", run: passes },
 ];

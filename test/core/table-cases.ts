@@ -1,8 +1,8 @@
 /** Cases for the functions of core/bytes that one table each needs, as in bytes-cases.ts. */
 
 import { writeStringHeader } from "../../core/byte-string";
-import { compare, copy, exchange, findEntries, gather, isFilled, search } from "../../core/bytes";
-import { bytesOf, type Case, equal, throwsRangeError } from "./bytes-cases";
+import { compare, copy, exchange, findEntries, gather, isFilled, probe, search } from "../../core/bytes";
+import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "./bytes-cases";
 
 const KEYS = 40;
 const KEY_BYTES = 60;
@@ -176,10 +176,25 @@ function entries(): void {
 	throwsRangeError(() => findEntries(long, 0, long.length, 0, 9, row, 0, 1, 0), "a limit that needs 17 bits");
 }
 
+function probes(): void {
+	const bytes = new Uint8Array(9);
+	equal(probe(bytes, 1, 60, 0x7fffffff, 6, false), false, "an empty filter");
+	equal(probe(bytes, 1, 60, 0x7fffffff, 6, true), true, "setting");
+	equal(probe(bytes, 1, 60, 12345, 3, true), true, "setting fewer bits");
+	equal(hexOf(bytes, 0, 9), "002400001823000400", "the bits that tables on flash have");
+	equal(probe(bytes, 1, 60, 0x7fffffff, 6, false), true, "a key that was set");
+	equal(probe(bytes, 1, 60, 12345, 6, false), false, "a key with a bit that is missing");
+	equal(hexOf(bytes, 0, 9), "002400001823000400", "looking changes nothing");
+	throwsRangeError(() => probe(bytes, 2, 60, 1, 6, false), "a filter past the end of the bytes");
+	throwsRangeError(() => probe(bytes, 0, 0, 1, 6, false), "no bits");
+	throwsRangeError(() => probe(bytes, 0, 8, 2 ** 31, 6, false), "a hash of 32 bits");
+}
+
 export const TABLE_CASES: readonly Case[] = [
 	{ name: "finds a key in a sorted index of pairs", run: searches },
 	{ name: "replaces bytes and keeps the old ones", run: exchanges },
 	{ name: "moves pieces together", run: gathers },
 	{ name: "moves many pieces together", run: gathersMany },
 	{ name: "finds entries that stand one after the other", run: entries },
+	{ name: "sets and finds the bits of a key in a filter", run: probes },
 ];

@@ -104,6 +104,9 @@ function describeUpdate(release: string, profile: string, hasKey: boolean): void
 	it("the release's member installs a snapshot of today's", async () => {
 		await cluster.serve(2, today);
 		await lead(3, old);
+		// A tree notes the tombstones that the second deletion passes, in the snapshots that the release opens later.
+		const puts = Array.from({ length: 60 }, (_, at) => `put q/${10 + at} x\n`).join("");
+		await cluster.done(old, "batch", `${puts}del q/ q/60\ndel q/ q/61\n`);
 		await sendSnapshot(1, old);
 	});
 

@@ -53,6 +53,7 @@ export class TreeStorage implements Storage {
 		this.stream = new SnapshotStream(member.journal, tree, slotsFor(limits.members), limits.keyBytes);
 		this.intake = new TreeIntake(member, tree);
 		this.erasesAtBoot = tree.runs.erases;
+		tree.compaction.isInHurry = true;
 	}
 
 	get isBlocked(): boolean {
@@ -135,7 +136,8 @@ export class TreeStorage implements Storage {
 		if (isStreaming && work.left <= 0 && !tree.isUrgent) return true;
 		const isNeeded = tree.isUrgent || tree.isLent || snapshots.opening;
 		// Merges would take most of the time in which a boot applies its log.
-		if (applier.isReplaying && !isNeeded) return isStreaming;
+		tree.compaction.isInHurry = applier.isReplaying;
+		if (tree.compaction.isInHurry && !isNeeded) return isStreaming;
 		return this.stepTree(isNeeded, mayErase) || isStreaming;
 	}
 

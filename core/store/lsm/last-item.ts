@@ -2,22 +2,24 @@
  * The store in a snapshot slot of a node with its keys on flash. It is the stream of ../snapshot.ts up to the keys. In
  * their place stands one last item, which names them:
  *
- *   | 0xff | totals (totals.ts) | manifest (core/lsm/manifest.ts) | leases u8 | length u16 | crc u32 |
+ *   | 0xff | totals (totals.ts) | gap (gap.ts) | manifest (core/lsm/manifest.ts) | rows u8 | length u16 | crc u32 |
+ *
+ * The totals have a row for each lease. The gap stands in the rows of unused leases, so builds that know none pass over it.
  *
  * No CBOR item begins with 0xff. The item can be found from the end of the stream: `length` counts all its bytes. Peers
  * never see it. They get the keys, which the node reads from its tables (core/replica/lsm/stream.ts).
  */
-import { appendCrc32c, CRC32C_RESIDUE, crc32c } from "../../bytes";
+import { appendCrc32c, CRC32C_RESIDUE, crc32c, fill } from "../../bytes";
 import type { Limits } from "../../limits";
 import { manifestBytesMax, readManifest, readNumber, writeManifest, writeNumber } from "../../lsm/manifest";
 import { PRESENT, type Runs } from "../../lsm/runs";
 import type { Manifest } from "../engine";
 import { type Leases, NO_LEASE } from "../leases";
 import type { Records } from "./records";
-import { type Totals, totalsBytes } from "./totals";
+import { LEASE_BYTES, type Totals, totalsBytes } from "./totals";
 
 const MARK = 0xff;
-/** Bytes of leases, length and checksum. */
+/** Bytes of rows, length and checksum. */
 const TRAILER_BYTES = 7;
 
 /** Begins the last item. The caller adds the leases. @returns the offset after what was written */
@@ -26,10 +28,10 @@ export function beginLastItem(totals: Totals, target: Uint8Array, offset: number
 	return totals.writeNumbers(target, offset + 1);
 }
 
-/** Ends the last item that begins at `start`, after so many leases. @returns the offset after it */
-export function endLastItem(runs: Runs, stack: number, leases: number, target: Uint8Array, start: number): number {
-	const at = writeManifest(runs, stack, target, start + 1 + totalsBytes(leases));
-	target[at] = leases;
+/** Ends the last item that begins at `start`, after so many rows. @returns the offset after it */
+export function endLastItem(runs: Runs, stack: number, rows: number, target: Uint8Array, start: number): number {
+	const at = writeManifest(runs, stack, target, start + 1 + totalsBytes(rows));
+	target[at] = rows;
 	const end = writeNumber(target, at + 1, 2, at + TRAILER_BYTES - start);
 	appendCrc32c(0, target, start, end - start);
 	return at + TRAILER_BYTES;
@@ -60,18 +62,24 @@ export class LastItem implements Manifest {
 	/** The stack whose manifest is written. */
 	stack = PRESENT;
 	private readonly records: Records;
+	private readonly rowsMax: number;
 
 	constructor(records: Records, limits: Limits) {
 		this.records = records;
+		this.rowsMax = limits.leases;
 		this.bytesMax = 1 + totalsBytes(limits.leases) + manifestBytesMax(limits.treeSectors ?? 0) + TRAILER_BYTES;
 	}
 
 	write(leases: Leases, target: Uint8Array, offset: number): number {
-		const { totals, tree } = this.records;
+		const { gap, totals, tree } = this.records;
 		let at = beginLastItem(totals, target, offset);
 		for (let place = leases.after(0); place !== NO_LEASE; place = leases.after(leases.ids[place]))
 			at = totals.writeLease(place, target, at);
-		return endLastItem(tree.runs, this.stack, leases.count, target, offset);
+		let rows = Math.ceil(gap.storedBytes / LEASE_BYTES);
+		if (leases.count + rows > this.rowsMax) rows = 0;
+		fill(target, at, rows * LEASE_BYTES, 0);
+		if (rows > 0) gap.write(target, at);
+		return endLastItem(tree.runs, this.stack, leases.count + rows, target, offset);
 	}
 
 	beginsAt(bytes: Uint8Array, offset: number): boolean {
@@ -84,6 +92,7 @@ export class LastItem implements Manifest {
 		if (!load) return true;
 		records.totals.read(bytes, start + 1, leases);
 		records.takeTotals();
+		records.gap.read(bytes, start + 1 + totalsBytes(leases), start + 1 + totalsBytes(bytes[end - TRAILER_BYTES]));
 		return holdRuns(records.tree.runs, PRESENT, bytes, start, end);
 	}
 }

@@ -3,18 +3,19 @@
  *
  *   bytes   | of `fetch` | of `next` | of a tombstone | pairs of the history (history.ts) |
  */
-import { compare, copy } from "../../bytes";
+import { compare, copy, readIntegers } from "../../bytes";
 import type { Limits } from "../../limits";
 import { type Cursor, keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
 import { TOMBSTONES_AT_ONCE } from "../../lsm/merge";
 import { PRESENT } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
 import { isUserKey } from "../../user-keys";
-import { WORK_TREE_PUT } from "../../work";
+import { WORK_RECORD, WORK_TREE_PUT } from "../../work";
 import { pairBytes } from "../capacity";
 import { type Keys, NO_VALUE } from "../keys";
 import { NO_LEASE } from "../leases";
 import type { Bookmark, Range } from "../range";
+import { Gap } from "./gap";
 import { Totals } from "./totals";
 
 /** Fewer tombstones are not worth forgetting the gap that is known. */
@@ -45,7 +46,7 @@ export class Records {
 	/** True if `next` stops when the turn's work is spent; and true once it has. The key that it found last comes next then. */
 	private mayPause = false;
 	isPaused = false;
-	private readonly gap: Gap;
+	readonly gap: Gap;
 	/** About how many tombstones the search has passed before its first key; and true if it has begun at the end of the gap. */
 	private leading = NOT_LEADING;
 	private isBehindGap = false;
@@ -73,14 +74,14 @@ export class Records {
 	}
 
 	private take(cursor: Cursor, pair: number): void {
-		const numbers = cursor.read(cursor.start);
-		for (let column = 0; column < RECORD_INTEGERS; column++) this.numbers[column] = numbers[column];
-		const from = cursor.key - keyHeadBytes(cursor.keyLength);
+		const { bytes, end, start } = cursor;
+		const from = readIntegers(bytes, start + 1, end, this.row, 0, RECORD_INTEGERS);
 		this.pair = pair;
-		this.pairLength = cursor.end - from;
+		this.pairLength = end - from;
 		this.keyLength = cursor.keyLength;
-		this.recordBytes = cursor.end - cursor.start;
-		copy(this.bytes, pair, cursor.bytes, from, this.pairLength);
+		this.recordBytes = end - start;
+		copy(this.bytes, pair, bytes, from, end - from);
+		this.tree.work.left -= WORK_RECORD;
 	}
 
 	/** Begins to read the live keys of a range with `next`. @param lease the place of a lease, or NO_LEASE for all keys */
@@ -234,42 +235,5 @@ export class Records {
 		this.keys.count = totals.count;
 		this.keys.used = totals.used;
 		this.tree.liveBytes = totals.recordBytes;
-	}
-}
-
-/**
- * One range in which a search has found only tombstones. A queue that is emptied from its front leaves thousands of them
- * until the last level is merged, and each search would pass them all again. It is no part of the state.
- */
-class Gap {
-	/** No key from the first one to before the end is live. Both stand in `bytes`; the end at `end`. */
-	readonly bytes: Uint8Array;
-	readonly end: number;
-	/** 0 while no such range is known. */
-	endLength = 0;
-	private firstLength = 0;
-
-	constructor(keyBytes: number) {
-		this.end = keyBytes;
-		this.bytes = new Uint8Array(2 * keyBytes);
-	}
-
-	/** @returns true if a search from this key on may begin at the end */
-	has(bytes: Uint8Array, key: number, length: number): boolean {
-		if (this.endLength === 0 || compare(bytes, key, length, this.bytes, 0, this.firstLength) < 0) return false;
-		return compare(bytes, key, length, this.bytes, this.end, this.endLength) <= 0;
-	}
-
-	/** Begins another range. Call `endAt` next. @returns false if the key is too long for that */
-	beginAt(bytes: Uint8Array, key: number, length: number): boolean {
-		if (length > this.end) return false;
-		copy(this.bytes, 0, bytes, key, length);
-		this.firstLength = length;
-		return true;
-	}
-
-	endAt(bytes: Uint8Array, key: number, length: number): void {
-		copy(this.bytes, this.end, bytes, key, length);
-		this.endLength = length;
 	}
 }

@@ -8,7 +8,7 @@ import { NO_LEASE } from "../leases";
 /** Bytes that are kept of the lowest key of a lease. */
 const HINT_BYTES = 16;
 /** Bytes of a lease: the number of its keys (u16), the length of the hint (u8), and the hint. */
-const LEASE_BYTES = 3 + HINT_BYTES;
+export const LEASE_BYTES = 3 + HINT_BYTES;
 /** Bytes of the numbers of all keys: four times u32. */
 const NUMBERS_BYTES = 16;
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { manifestBytesMax, openRuns, readManifest, writeManifest } from "../../../core/lsm/manifest";
 import { LAST_LEVEL, PRESENT, RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs";
 import { FLASH_WORN_TEXT } from "../../../core/ports";
+import { WORK_BLOCK } from "../../../core/work";
 import { measureFilter } from "../../../sim/bench/filter";
 import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
@@ -133,7 +134,7 @@ describe("core/lsm", () => {
 		assert.deepEqual(shelf.scan(), shelf.expected());
 	});
 
-	it("goes on with a search without a read, unless the tree was used meanwhile", () => {
+	it("goes on with a search without a read of flash, unless more than a put has used the tree meanwhile", () => {
 		const shelf = filled();
 		const { work } = shelf.tree;
 		const meanwhile: { [what: string]: (key: string) => unknown } = {
@@ -150,10 +151,33 @@ describe("core/lsm", () => {
 			use(key);
 			work.left = 100_000;
 			shelf.scan(key, PRESENT, 0);
-			if (what === "nothing") assert.equal(work.left, 100_000);
+			if (what === "nothing" || what === "a put") assert.ok(100_000 - work.left < WORK_BLOCK, what);
 			work.left = Infinity;
 			assert.deepEqual(shelf.scan(key), shelf.expected(key), what);
 		}
+	});
+
+	it("makes room in a hurry by merging flushes alone, until they are as large as a level", () => {
+		const shelf = filled(3000, new Shelf({ ...LIMITS, treeSectors: 400 }));
+		const { compaction, runs } = shelf.tree;
+		shelf.settle();
+		const deeper = () => [...runs.stacks.subarray(0, runs.heights[PRESENT])].filter((run) => runs.levels[run] > 0);
+		const before = deeper();
+		const { merges } = compaction;
+		compaction.isInHurry = true;
+		let put = 0;
+		const putUntil = (isDone: () => boolean) => {
+			while (!isDone()) {
+				const key = plain((37 * put++) % KEYS);
+				while (!shelf.admits(key, "value")) shelf.tree.step(true);
+				shelf.put(key, "value");
+			}
+		};
+		putUntil(() => compaction.merges > merges);
+		assert.deepEqual(deeper(), before);
+		putUntil(() => put > KEYS);
+		assert.notDeepEqual(deeper(), before);
+		assert.deepEqual(shelf.scan(), shelf.expected());
 	});
 
 	it("drops tombstones in the last run: keys that come and go leave nothing behind", () => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { PROFILE_F } from "../../../core/limits";
 import { Store } from "../../../core/store/store";
+import { WORK_RECORD } from "../../../core/work";
 import { Random } from "../../../sim/random";
 import { BalsaSubject } from "../../../sim/store/balsa-subject";
 import type { Answer, Command } from "../../../sim/store/commands";
@@ -102,6 +103,22 @@ describe("core/store/lsm", () => {
 			assert.equal(range?.pairs[0].key, name(number));
 		}
 	});
+
+	for (const leases of [0, 15, 16])
+		it(`passes those tombstones again after a start only if its leases leave no room for their range: ${leases}`, () => {
+			const both = new Both();
+			const name = (number: number) => `q${String(number).padStart(3, "0")}`;
+			const deleteBefore = (end: number) => both.answer({ kind: "deleteRange", key: "q", end: name(end) }).count;
+			for (let lease = 1; lease <= leases; lease++) both.answer({ kind: "grant", lease, seconds: 100 });
+			for (let number = 0; number < 400; number++) both.answer({ kind: "put", key: name(number), value: "", lease: 0 });
+			for (let end = 40; end <= 360; end += 40) deleteBefore(end);
+			both.answer({ kind: "put", key: name(300), value: "again", lease: 0 });
+			both.tree.store = new Machine(onFlash(LIMITS), both.tree.store).copy().store;
+			const { work } = both.tree.store;
+			work.left = 1e9;
+			assert.equal(deleteBefore(301), 1);
+			assert.equal(1e9 - work.left > 300 * WORK_RECORD, leases === 16, `${1e9 - work.left}`);
+		});
 
 	it("refuses a deletion and a transaction whose ranges have more than `commandKeys` keys, in both engines", () => {
 		const both = new Both();

@@ -81,8 +81,8 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Tables.mayHave",
-				find: "!this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, hashed, false)",
-				replace: "(this.load(sector, offset, LINE_BYTES), probe(this.index, 0, hashed, false))",
+				find: "!this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, LINE_BITS, hashed, PROBES, false)",
+				replace: "(this.load(sector, offset, LINE_BYTES), probe(this.index, 0, LINE_BITS, hashed, PROBES, false))",
 			},
 		],
 	},
@@ -94,7 +94,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Tables.readBlock",
-				find: "crc32c(this.seedOf(place), target, at, length) === CRC32C_RESIDUE",
+				find: "crc32c((this.seed ^ place) >>> 0, target, at, length) === CRC32C_RESIDUE",
 				replace: "true",
 			},
 		],
@@ -104,7 +104,12 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "a checksum does not depend on its place",
 		oracle: "S4",
 		why: "a misdirected table passes for the right one",
-		edits: [{ in: "Tables.seedOf", find: "this.seed ^ place", replace: "this.seed" }],
+		edits: [
+			{ in: "Tables.seedOf", find: "this.seed ^ place", replace: "this.seed" },
+			{ in: "Tables.readBlock", find: "this.seed ^ place", replace: "this.seed" },
+			{ in: "Tables.load", find: "this.seed ^ place", replace: "this.seed" },
+			{ in: "Tables.check", find: "seed ^ place", replace: "seed" },
+		],
 	},
 	{
 		id: "190l",

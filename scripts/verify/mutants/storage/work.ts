@@ -91,4 +91,11 @@ export const WORK_MUTANTS: readonly Mutant[] = [
 		why: "a peer gets a snapshot with later changes",
 		edits: [{ in: "Tree.continuesNewest", find: "runs.isShared(run)", replace: "false" }],
 	},
+	{
+		id: "210l",
+		name: "a search goes on without the records that were put meanwhile",
+		oracle: "S4",
+		why: "it misses new keys",
+		edits: [{ in: "Merge.seek", find: "if (hasMemtable) this.seekMemtable(bytes, key, keyLength);", replace: "" }],
+	},
 ];
