@@ -19,12 +19,17 @@ export async function buildBounds(image: keyof typeof IMAGES): Promise<string> {
 	return (await buildBoard({ entry, name: `bounds-${image}`, memory: WIDE_MEMORY, ...IMAGES[image] })).path;
 }
 
+/** Each image counts the same flashes, and to age one takes seconds. */
+const aged = new Map<WorstCase, Buffer>();
+
 /** @returns instructions */
 export async function countBounds(elf: string, worst: WorstCase): Promise<Bounds> {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-bounds-"));
 	try {
 		const flash = join(folder, "flash");
-		writeFlash(flash, Buffer.concat(worstFlashes(worst, NODE_CIPHER)));
+		const bytes = aged.get(worst) ?? Buffer.concat(worstFlashes(worst, NODE_CIPHER));
+		aged.set(worst, bytes);
+		writeFlash(flash, bytes);
 		const board = new EmulatedBoard({ elf, flash, deterministic: true, exitOnReset: true });
 		const code = await board.wait(BOARD_TIMEOUT_MS);
 		const line = board.output.split("\n").find((text) => text.startsWith("{"));

@@ -59,14 +59,17 @@ describe("five boards with the flashed engine and aged flash", () => {
 		await prepare("M", true);
 		const aging = new Aging(boards, PROFILE_M, PARTITION_BYTES);
 		const pairs: Pairs = new Map();
-		// The worst moment: nearly the most log that a snapshot leaves to apply. At level 2 that is some 2,100 entries.
-		const isYoung = ({ journal }: Aging["members"][number]) =>
-			journal.log.ring.headSequence <= journal.log.ring.sectors ||
-			journal.lastIndex - journal.snapshotIndex < 0.85 * PROFILE_M.snapshotEvery;
-		for (let put = 0; aging.members.some(isYoung); put++) {
-			const [key, value] = [keyOf(put % 240), `${put}`];
-			pairs.set(key, [value, aging.put(key, value)]);
-		}
+		let puts = 0;
+		const putWhile = (isYoung: (member: Aging["members"][number]) => boolean) => {
+			for (; aging.members.some(isYoung); puts++) {
+				const [key, value] = [keyOf(puts % 240), `${puts}`];
+				pairs.set(key, [value, aging.put(key, value)]);
+			}
+		};
+		putWhile(({ journal }) => journal.log.ring.headSequence <= journal.log.ring.sectors);
+		// The worst moment for all at once: nearly the most log that a snapshot leaves, which is some 2,100 entries.
+		aging.snapshot();
+		putWhile(({ journal }) => journal.lastIndex - journal.snapshotIndex < 0.85 * PROFILE_M.snapshotEvery);
 		aging.end();
 		await switchOn(boards);
 		const client = await boards.open(undefined, PATIENCE_MS);

@@ -10,7 +10,7 @@ import type { Member } from "../../../core/replica/member";
 import { expect } from "../../../host/cluster/expect";
 import { writeFlash } from "../../../host/cluster/flash-file";
 import { dotted, MEMBER_PORT } from "../../../host/cluster/switch/addresses";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { QUICK_CIPHER } from "../../../host/testing/cipher";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import { ImageFlash } from "../../../platform/node/member/image";
 import { Random } from "../../../sim/random";
@@ -76,7 +76,7 @@ export class Aging {
 				entropy: { random32: () => random.next() },
 				trace: { event: () => undefined },
 				gauges: { gauge: () => 0 },
-				cipher: NODE_CIPHER,
+				cipher: QUICK_CIPHER,
 			};
 			return { path: record.flash, flash, inbox, replica: new LsmReplica(ports, limits), dueMs: 0 };
 		});

@@ -4,7 +4,7 @@ import type { Bundle } from "./bundle";
 import type { Killer } from "./killers";
 import type { Mutant } from "./mutant";
 import type { Found, Results, Stage, Verdict } from "./results";
-import { bundleTests, runTests, runTestsInCopy, scenarios, type TestProgram, unitTests } from "./tests";
+import { bundleTests, narrowed, runTests, runTestsInCopy, scenarios, type TestProgram, unitTests } from "./tests";
 import { bundleExploration, bundleSimulator, look } from "./worlds";
 
 /** Number of seeds after which the simulator's verdict is saved, so that an interrupted run continues from there. */
@@ -73,7 +73,7 @@ export class Judge {
 		const killer = this.killers.get(mutant.id);
 		const tests = testsOf(stage, mutant).find(({ name }) => name === killer?.program);
 		if (killer === undefined || tests === undefined) return [];
-		return [this.testing(stage, { ...tests, only: killer.title })];
+		return [this.testing(stage, narrowed(tests, killer.title))];
 	}
 
 	private programs(stage: Stage, mutant: Mutant): Program[] {

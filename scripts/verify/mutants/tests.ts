@@ -22,6 +22,8 @@ const FOLDERS = [
 ] as const;
 const MOCHA = join(ROOT, "node_modules/mocha/bin/mocha.js");
 const SCENARIOS = "test/core/raft/scenario.test.ts";
+/** The start of a suite's title, as far as it is plain text. */
+const SUITE = /\bdescribe\(["`]([^"`$\\]*)/g;
 /** Tests of a folder that take this long will never end: the slowest takes ten seconds on an idle machine. */
 const SILENCE_SECONDS = 400;
 /** Always the same folder, so that the engine is compiled only once. It holds one mutant at a time. */
@@ -64,6 +66,14 @@ export function unitTests(mutant: Mutant | undefined): TestProgram[] {
 		files: filesIn(folder),
 		extra: "",
 	}));
+}
+
+/** @returns the program that runs only the test with a title. It has only the files whose suites begin as the title does */
+export function narrowed(program: TestProgram, title: string): TestProgram {
+	const mayHave = (file: string) =>
+		[...readFileSync(join(ROOT, file), "utf8").matchAll(SUITE)].some(([, start]) => title.startsWith(start));
+	const files = program.files.filter(mayHave);
+	return { ...program, files: files.length > 0 ? files : program.files, only: title };
 }
 
 /** @returns undefined if the program has none of the mutant's files */

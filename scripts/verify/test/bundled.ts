@@ -6,10 +6,10 @@
  * The lines of a stack trace are those of the bundle. `npx mocha FILE` shows those of the source.
  */
 import { spawnSync } from "node:child_process";
-import { rmSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { beside, FOR_NODE } from "../../../host/build/for-node.mjs";
+import { beside, FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
 import { BUILD, ROOT } from "../../../host/paths";
 
 const folder = join(BUILD, "bundles");
@@ -19,16 +19,19 @@ const imports = paths.map((path) => `import ${JSON.stringify(`./${path}`)};`);
 const stdin = { contents: imports.join("\n"), resolveDir: ROOT };
 // The simulator counts the fields of a node, so it needs them defined from the start, although that is slower.
 const definesFields = paths.some((path) => path.startsWith("test/sim/"));
-await build({
+const { outputFiles } = await build({
 	...FOR_NODE,
 	tsconfigRaw: { compilerOptions: { useDefineForClassFields: definesFields } },
 	stdin,
-	outfile,
+	absWorkingDir: ROOT,
+	write: false,
 	// The examples import the package by its name.
 	alias: { "balsa/core": join(ROOT, "host/exports/core.ts") },
 	packages: "external",
 	plugins: [beside(folder)],
 });
+mkdirSync(folder, { recursive: true });
+writeFileSync(outfile, withConstants(outputFiles[0].text));
 const mocha = join(ROOT, "node_modules/mocha/bin/mocha.js");
 const options = ["--no-config", "--reporter=list", "--timeout=0", "--forbid-pending"];
 const { status } = spawnSync(process.execPath, [mocha, ...options, outfile], { stdio: "inherit" });

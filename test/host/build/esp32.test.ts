@@ -13,6 +13,7 @@ import { builtFiles } from "./moddable/esp-idf-files";
 
 const BOARD = `stand-in-${process.pid}`;
 const FOLDER = join(BUILD, "esp32", BOARD);
+const PLAIN_FOLDER = `${FOLDER}-interpreter`;
 /** It copies $IDF_PATH/built into the project, and notes its flags. A project's modules are in $MODDABLE/rules. */
 const MCCONFIG = `#!/bin/sh
 name=empty
@@ -39,9 +40,9 @@ describe("the builds for an ESP32", () => {
 		mkdirSync(dirname(join(sdks, path)), { recursive: true });
 		writeFileSync(join(sdks, path), data, { mode: 0o755 });
 	}
-	function build(variables: NodeJS.ProcessEnv = {}) {
+	function build(variables: NodeJS.ProcessEnv = {}, ...options: string[]) {
 		const env = { ...process.env, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
-		const words = ["--import", "tsx", "scripts/build/esp32.ts", `esp32/${BOARD}`, "ledPin=2"];
+		const words = ["--import", "tsx", "scripts/build/esp32.ts", `esp32/${BOARD}`, "ledPin=2", ...options];
 		return spawnSync(process.execPath, words, { cwd: ROOT, env, encoding: "utf8", timeout: 120_000 });
 	}
 	beforeEach(() => {
@@ -58,7 +59,7 @@ describe("the builds for an ESP32", () => {
 		write("built/flasher_args.json", JSON.stringify({ flash_files: files }));
 	});
 	afterEach(() => {
-		for (const folder of [sdks, FOLDER]) rmSync(folder, { recursive: true, force: true });
+		for (const folder of [sdks, FOLDER, PLAIN_FOLDER]) rmSync(folder, { recursive: true, force: true });
 	});
 
 	it("ends with 3 and names the SDK that is missing", () => {
@@ -144,10 +145,12 @@ describe("the builds for an ESP32", () => {
 
 	for (const file of ["xs_esp32.bin", "bootloader/bootloader.bin"])
 		it(`fails if ESP-IDF has not built ${file}, though an earlier build has`, () => {
-			assert.equal(build().status, 0);
+			// The translation takes most of a build's time, and decides nothing here.
+			assert.equal(build({}, "--interpreter").status, 0);
+			assert.ok(existsSync(join(PLAIN_FOLDER, "xs_esp32.bin")));
 			rmSync(join(sdks, "built", file));
-			const { status, stderr, stdout } = build();
-			assert.deepEqual([status, stdout, existsSync(join(FOLDER, "xs_esp32.bin"))], [1, "", false]);
+			const { status, stderr, stdout } = build({}, "--interpreter");
+			assert.deepEqual([status, stdout, existsSync(join(PLAIN_FOLDER, "xs_esp32.bin"))], [1, "", false]);
 			assert.match(stderr, /NO_IMAGE/);
 		});
 });
