@@ -3,7 +3,8 @@
  * a key lie in one line, so a lookup reads 32 bytes of flash. A line ends with its own checksum: a rotten bit must not
  * hide a key. A table's filter also has the leases of its records.
  *
- * Filters stay on flash. Any other hash, line or bit (`probe` of core/bytes) hides the keys of old tables, and needs a new TABLE_VERSION.
+ * Filters stay on flash. Any other hash, line or bit (`probe` of core/bytes) hides the keys of old tables, and needs a new
+ * TABLE_VERSION.
  */
 import { hash } from "../bytes";
 
