@@ -77,6 +77,22 @@ describe("a boot with a wrapped ring", () => {
 		assert.equal(older.difference(opened(flash)), "");
 	});
 
+	it("reads that log if the ring is nearly full, and goes without a damaged sector of it", () => {
+		const { flash, journal, model } = aged(60);
+		const { ring } = journal.log;
+		while (ring.freeSectors > 0) {
+			const next = [entry(1, journal.lastIndex + 1, 0, 100)];
+			model.append(journal.lastIndex + 1, next);
+			append(journal, journal.lastIndex + 1, next);
+		}
+		const damaged = ring.tailSequence + 2;
+		const records = ring.placeOf(damaged) + SECTOR_HEADER_BYTES;
+		flash.bytes.fill(0, records, records + 200);
+		const booted = opened(flash);
+		assert.equal(model.difference(booted), "");
+		assert(booted.log.ring.keptSequence > damaged);
+	});
+
 	it("frees that log with the next snapshot", () => {
 		const journal = opened(aged(60).flash);
 		writeSnapshot(journal, journal.lastIndex, 1, stream(1, 200));
