@@ -111,6 +111,25 @@ for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
 			assert.equal(frames.length, 1);
 		});
 
+		it("the next user with an id gets no answer that was meant for the last one", () => {
+			const house = new House(level);
+			const { revision } = house.done(house.owner, put("door/1", "old"));
+			const watcher = house.guest(DOOR, 9);
+			watcher.call(read(messages.OPERATION_WATCH, 0, "door/1", "", revision + 1), () => undefined);
+			house.world.run(house.world.nowMs + 100);
+			watcher.vanish();
+			const window = userWith(DOOR.id, MAY_READ, "window/", 4);
+			house.done(house.owner, remove(recordKey(DOOR)));
+			house.done(house.owner, enter(window));
+			const next = house.guest(window, 9);
+			house.done(next, (client, call) => client.status(call, 1));
+			const frames: string[] = [];
+			next.listener = { sends: () => undefined, reads: (_guest, frame) => frames.push(frame) };
+			house.done(house.owner, put("door/1", "secret"));
+			house.world.run(house.world.nowMs + 500);
+			assert.deepEqual(frames, []);
+		});
+
 		it("a user cannot write in the session of another client", () => {
 			const house = new House(level);
 			const door = house.guest(DOOR);
