@@ -2,8 +2,11 @@ import assert from "node:assert/strict";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { Processes } from "./processes";
 
-/** A leader whose followers are dead says this after an election timeout. */
-const GIVES_UP = /gives up handing over/;
+/**
+ * A leader whose followers are dead says this after an election timeout. It begins no hand-over if none of them has
+ * answered it lately, as just after its election.
+ */
+const GIVES_UP = /gives up handing over|no longer leads term \d+: no majority answered/;
 
 describe("a member that is told to stop", () => {
 	let cluster: Processes | undefined;
