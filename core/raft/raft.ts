@@ -28,6 +28,7 @@ import { onChunkStored, onSnapshotInstalled, onSnapshotRejected } from "./handle
 import { receive } from "./receive";
 import { noteShared, noteStates } from "./refusal";
 import { askForVote, countOwnVote } from "./roles";
+import { resumeAppends } from "./rules/backlog";
 import { changeConfiguration } from "./rules/change";
 import { haveAsked, ignore } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
@@ -192,6 +193,14 @@ export class Raft extends RaftState {
 		this.appliedIndex = index;
 		if (this.reads.count > 0) releaseReads(this);
 		else if (this.followerReads.count > 0) releaseFollowerReads(this);
+	}
+
+	/**
+	 * Call this after applying while `hasDeferred` is true. Without it, the leader goes on with its next heartbeat.
+	 * @returns true if a response is in the outbox
+	 */
+	resumeAppends(): boolean {
+		return resumeAppends(this);
 	}
 
 	// Effects.

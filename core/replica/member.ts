@@ -345,6 +345,7 @@ export class Member implements Driver {
 		const erases = isOnFlash ? this.journalErases() : 0;
 		const erased = journal.medium.wantsErase && journal.prepare();
 		if (applier.hasLostCommand) this.dropCommand();
+		if (raft.hasDeferred && raft.resumeAppends()) this.sender.send();
 		// Ask again after a snapshot's last step: an older snapshot may still hold a full log, and only another one frees it.
 		const more =
 			snapshots.writing || snapshots.opening || snapshots.loader !== null || applier.isHashing || snapshots.isDue();

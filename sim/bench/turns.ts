@@ -5,6 +5,7 @@
 import { Command, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
 import { type Limits, PROFILE_F } from "../../core/limits";
+import { MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { DONE } from "../../core/reasons";
 import { formatNode } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
@@ -37,6 +38,7 @@ export interface Shape {
 	/** The role of the late member. */
 	readonly role?: number;
 	readonly valueBytes?: number;
+	readonly level?: number;
 }
 
 /** What one turn has done. Times are in microseconds. */
@@ -126,13 +128,20 @@ export class TimedCluster {
 
 	/** @param processor the time that the processor has worked, in microseconds */
 	constructor(flashBytes: number, processor: () => number, shape: Shape = {}) {
-		const { limits = PROFILE_F, role = ROLE_LEARNER, valueBytes = VALUE_BYTES, voters = 1 } = shape;
+		const {
+			level = MOVING_SLOTS_LEVEL,
+			limits = PROFILE_F,
+			role = ROLE_LEARNER,
+			valueBytes = VALUE_BYTES,
+			voters = 1,
+		} = shape;
 		const networks: BenchNetwork[] = [];
 		const { command, nodes } = this;
 		this.processor = processor;
 		this.value = new Uint8Array(valueBytes);
 		this.keys = Math.min(limits.keys, Math.floor((limits.liveBytes * 0.9) / (KEY_BYTES + valueBytes)));
 		const configuration = new Configuration(limits.members);
+		configuration.level = level;
 		for (let id = 1; id <= voters + 1; id++) configuration.add(id, 1, id > voters ? role : ROLE_VOTER, id, 1);
 		for (let id = 1; id <= voters + 1; id++) nodes.push(new TimedNode(id, flashBytes, networks, limits, configuration));
 		this.learner = nodes[voters];
@@ -237,6 +246,7 @@ export class TimedCluster {
 		const { member, replica } = this.leader;
 		const { raft } = this.learner.member;
 		const next = new Configuration(raft.limits.members);
+		next.level = member.raft.configuration.level;
 		for (let id = 1; id <= this.nodes.length; id++) next.add(id, 1, ROLE_VOTER, id, 1);
 		let isAsked = false;
 		return this.admit(perSecond, () => {

@@ -91,9 +91,10 @@ export class Log {
 	 * @param term of the leader: no entry may have a higher one
 	 * @param evictable the last entry that is durable, so that its bytes may leave the ring
 	 * @param snapshotIndex the last entry whose term may be forgotten
+	 * @param appliedIndex later entries leave the ring only if the others do not make room
 	 * @returns how many entries were appended, or MALFORMED if none were
 	 */
-	append(message: Message, term: number, evictable: number, snapshotIndex: number): number {
+	append(message: Message, term: number, evictable: number, snapshotIndex: number, appliedIndex = evictable): number {
 		const end = message.offset + message.length;
 		const lastBefore = this.lastIndex;
 		let source = message.offset;
@@ -109,7 +110,7 @@ export class Log {
 			if (stop > source) {
 				copy(this.bytes, this.tail - (stop - source), message.bytes, source, stop - source);
 				source = stop;
-			} else if (stop === NO_RUN || !this.makeRoom(message, source, evictable)) break;
+			} else if (stop === NO_RUN || !this.makeRoom(message, source, evictable, appliedIndex)) break;
 		}
 		return this.lastIndex - lastBefore;
 	}
@@ -389,10 +390,11 @@ export class Log {
 	}
 
 	/** Takes one step to make room for the entry at `source` of a message. @returns false if no step is left */
-	private makeRoom(message: Message, source: number, evictable: number): boolean {
+	private makeRoom(message: Message, source: number, evictable: number, appliedIndex: number): boolean {
 		// The header is complete: `stage` has read it, unless the ring already holds all the entries that it can.
 		const isFull = this.lastIndex - this.firstCached + 1 === this.capacity;
 		const length = isFull ? 0 : message.view.getUint16(source + 2, true);
-		return this.hasRoom(ENTRY_HEADER_BYTES + length, 0, 0) || this.evict(evictable);
+		if (this.hasRoom(ENTRY_HEADER_BYTES + length, 0, 0)) return true;
+		return this.evict(Math.min(appliedIndex, evictable)) || this.evict(evictable);
 	}
 }

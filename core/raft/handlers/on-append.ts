@@ -19,6 +19,7 @@ import {
 } from "../data/messages";
 import { RECORD_BYTES } from "../data/proposals";
 import { hearLeader } from "../roles";
+import { defersEntries } from "../rules/backlog";
 import { COMMITTED_ENTRY, contradict, doubt, ignore, isCredible } from "../rules/credibility";
 import { cutConfiguration, takeConfigurations } from "../rules/membership";
 import { leaveQuiescence } from "../rules/quiescence";
@@ -68,11 +69,17 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 	if (message.length > 0) {
 		// The leader has new entries, in the same round in which it asked all to quiesce.
 		if (node.isQuiesced) leaveQuiescence(node);
+		const { appliedIndex } = node;
+		if (appliedIndex < node.commitIndex && defersEntries(node, message.length)) {
+			refuseAppend(node, sender, round, APPEND_FULL, 0, 0);
+			return;
+		}
 		const evictable = node.persistence.durableIndex;
 		// All entries after one of this term have this term too.
 		const stored = previousTerm === node.term ? message.length : storedBytes(message, previousTerm);
 		let taken = 0;
-		if (stored <= node.storageBytes) taken = log.append(message, node.term, evictable, node.snapshot.index);
+		if (stored <= node.storageBytes)
+			taken = log.append(message, node.term, evictable, node.snapshot.index, appliedIndex);
 		if (taken === MALFORMED) {
 			ignore(node, message);
 			return;

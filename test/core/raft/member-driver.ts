@@ -46,6 +46,7 @@ export class MemberDriver implements Driver {
 
 	apply(): boolean {
 		const { raft } = this.member;
+		if (this.member.holdApplying) return false;
 		const first = raft.appliedIndex + 1;
 		while (raft.appliedIndex < raft.applicableIndex()) this.cluster.apply(this.member, raft.appliedIndex + 1);
 		return first <= raft.appliedIndex;

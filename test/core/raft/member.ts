@@ -82,6 +82,8 @@ export class Member {
 	/** While true, the disk starts no write. While `holdCompletion` is true, it completes none. */
 	holdWrites = false;
 	holdCompletion = false;
+	/** While true, the node applies nothing. */
+	holdApplying = false;
 	underWay: StoredWrite | undefined;
 	/** The incoming snapshot. */
 	incomingSnapshot: number[] = [];

@@ -53,11 +53,13 @@ describe("a member that is behind, while writers saturate the cluster", () => {
 	const often = withOftenSnapshots(PROFILE_F);
 	const cases: [string, number, Shape][] = [
 		["profile F", PROFILE_F_PARTITION_BYTES, {}],
+		["profile F at level 1", PROFILE_F_PARTITION_BYTES, { level: 1 }],
 		["profile F in 2 MiB", 2 * MIB, {}],
 		["profile F in 2 MiB, with long values", 2 * MIB, { valueBytes: 256 }],
 		["profile F, with a snapshot after 150 entries", PROFILE_F_PARTITION_BYTES, { limits: often }],
 		["profile F, with members that may help", PROFILE_F_PARTITION_BYTES, { limits: often, voters: 3 }],
 		["profile M", MIB, LONG],
+		["profile M at level 1", MIB, { ...LONG, level: 1 }],
 		["profile M with a short log, and members that may help", MIB / 4, { ...LONG, voters: 3 }],
 	];
 	for (const [name, flashBytes, shape] of cases)
@@ -96,6 +98,24 @@ describe("a member that is behind, while writers saturate the cluster", () => {
 	});
 });
 
+describe("a follower, while writers saturate the cluster", () => {
+	for (const [name, limits, flashBytes] of [
+		["M", PROFILE_M, MIB],
+		["F", PROFILE_F, PROFILE_F_PARTITION_BYTES],
+	] as const)
+		it(`never has more entries to apply than its RAM holds, and keeps up: profile ${name}`, () => {
+			const cluster = filled(flashBytes, { limits, role: ROLE_VOTER, voters: 2 }, 3000);
+			cluster.catchUp(10);
+			const { raft } = cluster.learner.member;
+			const end = cluster.now + 30 * SECOND;
+			cluster.write(Infinity, () => {
+				assert.ok(raft.log.lastIndex - raft.appliedIndex <= limits.logEntries);
+				return cluster.now > end;
+			});
+			assert.ok(cluster.catchUp(Infinity) < 20);
+		});
+});
+
 describe("writers, while a member is behind", () => {
 	it("get no refusal if they write little", () => {
 		const cluster = filled(PROFILE_F_PARTITION_BYTES, {});
@@ -115,6 +135,8 @@ describe("writers, while a member is behind", () => {
 		const cluster = filled(MIB, { limits: PROFILE_M }, 3000);
 		cluster.catchUp(10);
 		rateIn(cluster, 5);
+		// It must not be behind when it dies.
+		cluster.catchUp(Infinity);
 		const { snapshots } = cluster.leader.member;
 		const [{ refused }, { taken }] = [cluster, snapshots];
 		cluster.isCut = true;

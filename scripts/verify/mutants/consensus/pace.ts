@@ -51,4 +51,18 @@ export const PACE_MUTANTS: readonly Mutant[] = [
 		why: "the next snapshot comes before the hash, so no chunk ever leaves",
 		edits: [{ in: "sendHeartbeat", find: "awaitsHash(node, slot)", replace: "false" }],
 	},
+	{
+		id: "234h",
+		name: "a follower stores entries however many it has to apply",
+		oracle: "L",
+		why: "after a boot or an election it serves nobody until it has applied a whole log",
+		edits: [{ in: "onAppendRequest", find: "defersEntries(node, message.length)", replace: "false" }],
+	},
+	{
+		id: "234i",
+		name: "a follower that asks for entries again acknowledges those of an earlier term",
+		oracle: "S3",
+		why: "they may differ from the leader's, which then counts a copy that does not exist",
+		edits: [{ in: "resumeAppends", find: "log.lastTerm === node.term", replace: "true" }],
+	},
 ];
