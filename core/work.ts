@@ -34,7 +34,7 @@ export const WORK_BLOCK = 14;
 
 /** Budgets that a boot may need for the entries behind the snapshot. A tree gets fewer, because it must also merge. */
 export const REPLAY_TURNS_MAX = 21;
-export const TREE_REPLAY_TURNS_MAX = 12;
+export const TREE_REPLAY_TURNS_MAX = 11;
 
 /** The parts that take turns, in their order. */
 export const APPLYING = 0;

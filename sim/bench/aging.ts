@@ -11,7 +11,7 @@ import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { formatNode } from "../../core/replica/format";
 import { MemoryFlash } from "../flash/memory-flash";
 import { SECRET } from "../world/sealing";
-import { CLUSTER, fullValue, KEY_BYTES, keyOf, Rig, scatteredKey } from "./rig";
+import { CLUSTER, fullValue, KEY_BYTES, keyOf, Rig, type RigNode, scatteredKey } from "./rig";
 
 const SECTOR_BYTES = 4096;
 const M_PARTITION_BYTES = 1024 * 1024;
@@ -20,8 +20,11 @@ const LEASE_KEYS = 256;
 const PART_KEYS = 250;
 /** So many puts push an earlier record to the last level of a tree. */
 const AGING_PUTS = 6500;
-/** A load goes on for so many snapshots. What a tree has to merge differs from one to the next. */
+/** A load goes on for so many snapshots. What a tree has to merge differs from one to the next, and its worst is rare. */
 const SNAPSHOTS = 12;
+const TREE_SNAPSHOTS = 64;
+/** The part of its leader's work that a slow follower does in a turn. */
+const FOLLOWER_SPEED = 2 / 3;
 
 export interface WorstCase {
 	readonly profile: "M" | "F";
@@ -29,6 +32,10 @@ export interface WorstCase {
 	readonly level: number;
 	/** True for as many writes at once as the leader takes. Else one client waits for each answer. */
 	readonly isSaturated?: boolean;
+	/** True for the boot of a follower that was slower than its leader. */
+	readonly isFollower?: boolean;
+	/** True if the lease ends just before a snapshot is due. Else it ends halfway between two. */
+	readonly isLate?: boolean;
 }
 
 export const WORST_CASES: readonly WorstCase[] = Object.freeze([
@@ -43,6 +50,12 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
+	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
+	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
+	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
+	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
+	{ profile: "M", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL, isLate: true },
+	{ profile: "F", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL, isLate: true },
 	// Here a node takes its snapshots by the count of entries alone.
 	{ profile: "M", load: "single writes", level: FIRST_LEVEL },
 	{ profile: "M", load: "transactions of 16 puts", level: FIRST_LEVEL },
@@ -67,20 +80,28 @@ function formatted({ level, load, profile }: WorstCase, id: number): MemoryFlash
 
 class Aging {
 	private readonly limits: Limits;
-	private readonly flash: MemoryFlash;
+	private readonly voterFlash: MemoryFlash;
+	private readonly learnerFlash: MemoryFlash;
 	private readonly rig: Rig;
+	/** The node whose boot is to be long. */
+	private readonly node: RigNode;
 	private puts = 0;
 
 	constructor(worst: WorstCase, cipher: Cipher) {
 		const limits = LIMITS[worst.profile];
 		this.limits = limits;
-		this.flash = formatted(worst, 1);
-		this.rig = new Rig(limits, cipher, this.flash, () => 0);
-		this.rig.applyLog();
-		this.rig.register();
-		const { ring } = this.rig.voter.member.journal.log;
+		this.voterFlash = formatted(worst, 1);
+		this.learnerFlash = formatted(worst, 2);
+		const rig = new Rig(limits, cipher, this.voterFlash, () => 0);
+		this.rig = rig;
+		rig.applyLog();
+		rig.register();
+		this.node = worst.isFollower ? rig.startLearner(this.learnerFlash) : rig.voter;
+		const { journal, work } = this.node.member;
+		const { ring } = journal.log;
 		while (this.puts < limits.keys || ring.headSequence <= ring.sectors) this.put();
-		this.rig.isSaturated = worst.isSaturated ?? false;
+		rig.isSaturated = worst.isSaturated ?? false;
+		if (worst.isFollower) work.perTurn *= FOLLOWER_SPEED;
 	}
 
 	private put(): void {
@@ -99,16 +120,21 @@ class Aging {
 	}
 
 	/** Gives a lease old keys at even distances, from one of the first to one of the last, and ends it. */
-	private revoke(): void {
+	private revoke(isLate: boolean): void {
 		const { limits, rig } = this;
 		const distance = Math.floor((limits.keys - 1) / (LEASE_KEYS - 1));
 		rig.command.number = 0xffff;
 		rig.run(GRANT, new Uint8Array(0));
 		rig.command.number = rig.voter.member.raft.appliedIndex;
 		for (let key = 0; key < LEASE_KEYS; key++) rig.run(PUT_LEASED, keyOf(key * distance), fullValue(limits));
-		for (let put = 0; put < AGING_PUTS && distance > 1; put++) {
+		const { applier, storage, work } = rig.voter.member;
+		const moment = storage.replayTurnsMax * work.perTurn * (isLate ? 0.97 : 0.5);
+		const puts = distance > 1 ? AGING_PUTS : 0;
+		const isTime = () => applier.replayWork >= moment && applier.replayWork < moment * 1.03;
+		for (let put = 0; put < puts || !isTime(); put++) {
 			const number = (put * 5003) % limits.keys;
-			if (number % distance > 0) rig.run(PUT, keyOf(number), fullValue(limits));
+			if (distance === 1) rig.run(PUT_LEASED, keyOf(number), fullValue(limits));
+			else if (number % distance > 0) rig.run(PUT, keyOf(number), fullValue(limits));
 		}
 		rig.run(REVOKE, new Uint8Array(0));
 	}
@@ -119,22 +145,27 @@ class Aging {
 			this.rig.run(DELETE_RANGE, keyOf(0), keyOf(end));
 	}
 
+	private get isFollower(): boolean {
+		return this.node !== this.rig.voter;
+	}
+
 	/** @returns the work of applying the log of a flash, by the node's own account */
 	private replayWork(flash: MemoryFlash): number {
-		const rig = new Rig(this.limits, this.rig.cipher, flash.copy(), () => 0);
-		const { work } = rig.voter.member;
+		const rig = new Rig(this.limits, this.rig.cipher, (this.isFollower ? this.voterFlash : flash).copy(), () => 0);
+		const node = this.isFollower ? rig.startLearner(flash.copy()) : rig.voter;
+		const { work } = node.member;
 		let total = 0;
 		rig.onTurn = () => {
 			total += work.perTurn - work.left;
 		};
-		rig.applyLog();
+		rig.applyLog(node);
 		return total;
 	}
 
 	/** Runs a load until `isDone`. @returns the worst flash that a power cut leaves: before a snapshot ends, or at the end */
 	private worstOf(step: () => void, isDone: () => boolean): MemoryFlash {
-		const { flash, rig } = this;
-		const { snapshots } = rig.voter.member;
+		const flash = this.isFollower ? this.learnerFlash : this.voterFlash;
+		const { snapshots } = this.node.member;
 		let worst = flash;
 		let most = 0;
 		const consider = (cut: MemoryFlash): void => {
@@ -143,7 +174,7 @@ class Aging {
 		};
 		let { taken } = snapshots;
 		let cut = flash.copy();
-		rig.onTurn = () => {
+		this.rig.onTurn = () => {
 			if (snapshots.taken > taken) consider(cut);
 			if (snapshots.opening || snapshots.writing) cut = flash.copy();
 			taken = snapshots.taken;
@@ -154,17 +185,24 @@ class Aging {
 		return worst;
 	}
 
-	under(load: WorstCase["load"]): MemoryFlash {
-		const { snapshots } = this.rig.voter.member;
-		const last = snapshots.taken + SNAPSHOTS;
-		const hasLasted = () => snapshots.taken === last;
+	private under({ isLate = false, load }: WorstCase): MemoryFlash {
+		const { snapshots, storage } = this.node.member;
+		const last = snapshots.taken + (storage.isOnFlash ? TREE_SNAPSHOTS : SNAPSHOTS);
+		const hasLasted = () => snapshots.taken >= last;
 		if (load === "single writes") return this.worstOf(() => this.put(), hasLasted);
 		if (load === "transactions of 16 puts") return this.worstOf(() => this.transact(), hasLasted);
-		return this.worstOf(load === "10,000 tombstones" ? () => this.deleteInParts() : () => this.revoke(), () => true);
+		const step = load === "10,000 tombstones" ? () => this.deleteInParts() : () => this.revoke(isLate);
+		return this.worstOf(step, () => true);
+	}
+
+	/** @returns the flashes of the voter and of the learner */
+	flashesUnder(worst: WorstCase): MemoryFlash[] {
+		const cut = this.under(worst);
+		return this.isFollower ? [this.voterFlash, cut] : [cut, this.learnerFlash];
 	}
 }
 
-/** @returns the flashes of the voter and of the empty learner */
+/** @returns the flashes of the voter and of the learner, which is empty unless the case is a follower's */
 export function worstFlashes(worst: WorstCase, cipher: Cipher): readonly Uint8Array[] {
-	return [new Aging(worst, cipher).under(worst.load).bytes, formatted(worst, 2).bytes];
+	return new Aging(worst, cipher).flashesUnder(worst).map(({ bytes }) => bytes);
 }

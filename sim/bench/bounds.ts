@@ -4,19 +4,22 @@ import type { Limits } from "../../core/limits";
 import type { Cipher, Flash } from "../../core/ports";
 import { COUNT_ONLY } from "../../core/store/view";
 import { OPERATION_LEASE, OPERATION_RANGE, OPERATION_STATUS, OPERATION_WATCH } from "../../core/wire/client-messages";
-import { fullValue, KEY_BYTES, keyOf, Rig, RigNode, scatteredKey } from "./rig";
+import { fullValue, KEY_BYTES, keyOf, Rig, type RigNode, scatteredKey } from "./rig";
 
 /** Enough for a tree to merge below level 1. */
 const PUTS_MIN = 1200;
 
 /** All in the unit of the meter. */
-export interface Bounds {
+interface Boot {
 	/** Entries behind the snapshot. */
 	readonly entries: number;
 	/** From power to the first turn as a member, and until the log is applied. */
 	readonly to_member: number;
 	readonly to_applied: number;
 	readonly longest_slice: number;
+}
+
+export interface Bounds extends Boot {
 	readonly longest_turn: { readonly [work: string]: number };
 }
 
@@ -51,23 +54,28 @@ function write(rig: Rig): void {
 	for (let put = 0; put < PUTS_MIN || snapshots.taken === taken; put++) rig.run(PUT, scatteredKey(put, limits), value);
 }
 
-/** @param flashes of the voter and of the empty learner */
+/** Lets a node that has just started apply its log. */
+function finishBoot(rig: Rig, node: RigNode): Boot {
+	const { journal } = node.member;
+	const start = { entries: journal.lastIndex - journal.snapshotIndex, to_member: node.total };
+	const slice = node.takeLongest();
+	rig.applyLog(node);
+	return { ...start, to_applied: node.total, longest_slice: slice };
+}
+
+/** @param flashes of the voter and of the learner. If the learner has a log, the figures of the boot are its own */
 export function measureBounds(limits: Limits, cipher: Cipher, flashes: readonly Flash[], meter: () => number): Bounds {
 	const rig = new Rig(limits, cipher, flashes[0], meter);
 	const { voter } = rig;
-	const { journal, raft } = voter.member;
-	const boot = { entries: journal.lastIndex - journal.snapshotIndex, to_member: voter.total };
-	const slice = voter.takeLongest();
-	rig.applyLog();
-	const applied = voter.total;
+	const { raft } = voter.member;
+	const voterBoot = finishBoot(rig, voter);
 	const turns: { [work: string]: number } = { applying: voter.takeLongest() };
 	if (voter.replica.status.sealed === null) {
 		read(rig);
 		turns["reading"] = voter.takeLongest();
 	}
-	const learner = new RigNode(rig, 2, flashes[1], meter);
-	learner.takeLongest();
-	rig.learner = learner;
+	const learner = rig.startLearner(flashes[1]);
+	const learnerBoot = finishBoot(rig, learner);
 	rig.until(() => learner.member.store.appliedIndex === raft.appliedIndex && !learner.member.work.isMidway);
 	if (learner.member.store.stateHash() !== voter.member.store.stateHash()) throw new Error("the states differ");
 	turns["sending a snapshot"] = voter.takeLongest();
@@ -75,5 +83,5 @@ export function measureBounds(limits: Limits, cipher: Cipher, flashes: readonly 
 	rig.learner = null;
 	write(rig);
 	turns["writing"] = voter.takeLongest();
-	return { ...boot, to_applied: applied, longest_slice: slice, longest_turn: turns };
+	return { ...(learnerBoot.entries > 0 ? learnerBoot : voterBoot), longest_turn: turns };
 }

@@ -112,12 +112,14 @@ export class Rig {
 	readonly call = new Call(REQUEST_BYTES);
 	private readonly datagrams = new Datagrams(CLUSTER.clusterHigh, CLUSTER.clusterLow, 3, 4, REQUEST_BYTES);
 	private readonly bytes = new Uint8Array(DATAGRAM_BYTES);
+	private readonly meter: () => number;
 	private waiting = 0;
 
 	/** Starts the voter. @param meter counts work, such as instructions */
 	constructor(limits: Limits, cipher: Cipher, flash: Flash, meter: () => number) {
 		this.limits = limits;
 		this.cipher = cipher;
+		this.meter = meter;
 		for (let id = 1; id <= 3; id++) this.networks.push(new BenchNetwork(id, this.networks));
 		this.voter = new RigNode(this, 1, flash, meter);
 		this.voter.replica.application = {
@@ -140,11 +142,20 @@ export class Rig {
 		}
 	}
 
-	/** Waits until the voter leads and has applied its log. */
-	applyLog(): void {
-		const { raft } = this.voter.member;
+	startLearner(flash: Flash): RigNode {
+		this.learner = new RigNode(this, 2, flash, this.meter);
+		return this.learner;
+	}
+
+	/**
+	 * Waits until the voter leads and has applied its log, or until the learner has applied its own. The learner does that
+	 * alone, as if a heartbeat had committed all of it: the voter might send it a snapshot instead.
+	 */
+	applyLog(node = this.voter): void {
+		const { raft } = node.member;
 		const { lastIndex } = raft.log;
-		this.until(() => raft.appliedIndex > lastIndex);
+		if (node === this.voter) return this.until(() => raft.appliedIndex > lastIndex);
+		for (raft.commitIndex = lastIndex; raft.appliedIndex < lastIndex; this.onTurn?.()) node.turn();
 	}
 
 	/** Opens the session of the commands. */

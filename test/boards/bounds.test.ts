@@ -1,20 +1,25 @@
 /** The bounds of a boot and of a turn, in instructions of an ESP32's images. `npm run bench -- --bounds` has all cases. */
 import assert from "node:assert/strict";
 import { buildBounds, countBounds } from "../../scripts/measure/bounds";
-import { WORST_CASES } from "../../sim/bench/aging";
+import { WORST_CASES, type WorstCase } from "../../sim/bench/aging";
 
 const MILLION = 1_000_000;
-/** A boot applies one such command again as a whole. */
-const LONG_COMMANDS = ["F, 10,000 tombstones", "F, a lease with 256 keys"];
 const CASES = {
 	mcconfig: [
 		"M, single writes",
 		"M, transactions of 16 puts",
 		"F, transactions of 16 puts, saturated",
-		...LONG_COMMANDS,
+		"F, transactions of 16 puts, saturated, at a follower",
+		"F, 10,000 tombstones",
+		"F, a lease with 256 keys",
 	],
-	default: LONG_COMMANDS,
+	default: ["F, 10,000 tombstones", "F, a lease with 256 keys, late"],
 };
+
+const nameOf = ({ isFollower, isLate, isSaturated, load, profile }: WorstCase) =>
+	[profile, load, isSaturated && "saturated", isFollower && "at a follower", isLate && "late"]
+		.filter(Boolean)
+		.join(", ");
 
 for (const image of ["mcconfig", "default"] as const)
 	describe(`a board with the ${image} image and aged flash`, () => {
@@ -26,9 +31,7 @@ for (const image of ["mcconfig", "default"] as const)
 
 		for (const name of CASES[image])
 			it(`keeps the bounds of its boot and its turns: profile ${name}`, async () => {
-				const worst = WORST_CASES.find(
-					(one) => `${one.profile}, ${one.load}${one.isSaturated ? ", saturated" : ""}` === name,
-				);
+				const worst = WORST_CASES.find((one) => nameOf(one) === name);
 				assert.ok(worst);
 				const counted = await countBounds(elf, worst);
 				const text = JSON.stringify(counted);
