@@ -28,7 +28,6 @@ import { onChunkStored, onSnapshotInstalled, onSnapshotRejected } from "./handle
 import { receive } from "./receive";
 import { noteShared, noteStates } from "./refusal";
 import { askForVote, countOwnVote } from "./roles";
-import { resumeAppends } from "./rules/backlog";
 import { changeConfiguration } from "./rules/change";
 import { haveAsked, ignore } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
@@ -36,7 +35,7 @@ import { heldSinceMs, servesFromLease } from "./rules/lease";
 import { hasEntries } from "./rules/levels";
 import { listen } from "./rules/listeners";
 import { refreshMembership } from "./rules/membership";
-import { admitOne } from "./rules/pace";
+import { admitOne, resumeAppends } from "./rules/pace";
 import { admitUnknownPeer } from "./rules/peers";
 import { wakeGroup } from "./rules/quiescence";
 import { releaseReads } from "./rules/read-index";

@@ -119,7 +119,7 @@ export class RaftState {
 	commitIndex = 0;
 	/** All entries up to here are applied to the state machine. Only the caller moves it (`Raft.applied`). */
 	appliedIndex = 0;
-	/** rules/backlog.ts: true if the node has refused entries, and has not asked for them again. */
+	/** rules/pace.ts: true if the node has refused entries, and has not asked for them again. */
 	hasDeferred = false;
 	/** faulty.ts: the first entry after the snapshot whose content has rotted on flash; Infinity if all are whole. */
 	faultyIndex = Infinity;

@@ -19,9 +19,9 @@ import {
 } from "../data/messages";
 import { RECORD_BYTES } from "../data/proposals";
 import { hearLeader } from "../roles";
-import { defersEntries } from "../rules/backlog";
 import { COMMITTED_ENTRY, contradict, doubt, ignore, isCredible } from "../rules/credibility";
 import { cutConfiguration, takeConfigurations } from "../rules/membership";
+import { defersEntries } from "../rules/pace";
 import { leaveQuiescence } from "../rules/quiescence";
 import { acknowledgeAppend, refuseAppend, requestChunk } from "../rules/send";
 import type { RaftState } from "../state";

@@ -10,13 +10,18 @@
  * So the leader holds its snapshots back, and refuses proposals with BUSY that exceed a share of the member's progress.
  * It does so only for a member that answers and gains. A member that starts over again and again, or keeps the log full,
  * runs up a debt, and gets no help for a while. All is judged at heartbeats (docs/decisions/0034-members-catch-up.md).
+ *
+ * The leader sees only what a member has stored, and to store an entry costs less than to apply it. So a follower lets no
+ * more entries wait than a leader does, and refuses further ones as if its log were full.
  */
+import { NOBODY } from "../../configuration";
 import { INDEX_LAST } from "../data/claims";
 import { NO_PEER } from "../data/peer-slots";
 import { SNAPSHOT } from "../data/progress";
 import { RECORD_BYTES, STORAGE_RESERVE_BYTES } from "../data/proposals";
-import { LEADER } from "../data/role";
+import { FOLLOWER, LEADER } from "../data/role";
 import type { RaftState } from "../state";
+import { acknowledgeAppend } from "./send";
 import { awaitsHash } from "./snapshot";
 
 /**
@@ -148,4 +153,33 @@ export function holdsSnapshot(node: RaftState): boolean {
 /** Lets the next proposal pass. It is for the leader's own entries, which writers must not crowd out. */
 export function admitOne({ log, proposals }: RaftState): void {
 	if (proposals.lastAdmitted <= log.lastIndex) proposals.lastAdmitted = Math.min(log.lastIndex + 1, INDEX_LAST);
+}
+
+/**
+ * Says whether a follower that has committed entries to apply must do that first. Those that a boot has found do not
+ * count, so a new leader can commit meanwhile.
+ * @param bytes of the entries that have come
+ */
+export function defersEntries(node: RaftState, bytes: number): boolean {
+	const { limits, log } = node;
+	const first = Math.max(node.appliedIndex + 1, log.firstCached);
+	const waiting = first > log.lastIndex ? 0 : log.rangeBytes(first, log.lastIndex);
+	if (waiting + bytes <= limits.logBytes - limits.logReserveBytes) return false;
+	// Mark: a follower refuses entries until it has applied its own
+	node.hasDeferred = true;
+	return true;
+}
+
+/**
+ * Acknowledges the log again when all is applied. So the leader goes on before its next heartbeat.
+ * @returns true if the response is in the outbox
+ */
+export function resumeAppends(node: RaftState): boolean {
+	const { commitIndex, leader, log } = node;
+	if (node.appliedIndex < commitIndex) return false;
+	node.hasDeferred = false;
+	if (node.role !== FOLLOWER || leader === NOBODY) return false;
+	// Entries of an earlier term may differ from the leader's, unless they are committed.
+	acknowledgeAppend(node, leader, node.answeredRound, log.lastTerm === node.term ? log.lastIndex : commitIndex);
+	return true;
 }
