@@ -56,10 +56,12 @@ export class Scrubber {
 	/**
 	 * Reads the next piece: some 1,024 bytes. A repair takes room, which a crowded log needs for elections. Then this reads
 	 * only the snapshots: if a follower needs a rotten one, the log stays crowded until there is another (seed 781615).
+	 * @param isSending true while a member waits for the snapshot. It must not wait until a long log is read (seed 919313)
 	 * @returns WHOLE, ENTRIES_ROTTEN or SNAPSHOT_NEEDED
 	 */
-	step(): number {
+	step(isSending = false): number {
 		const { ring } = this.log;
+		if (isSending) return this.readSnapshot();
 		if (ring.isCrowded || this.sector > ring.headSequence) return this.readSnapshot();
 		if (this.sector < ring.keptSequence) this.enter(ring.keptSequence);
 		if (this.sector < ring.tailSequence && this.offset === SECTOR_HEADER_BYTES && !this.findLink())

@@ -21,6 +21,7 @@ import { LEADER } from "../raft/data/role";
 import type { Driver } from "../raft/effects";
 import { Raft } from "../raft/raft";
 import { recoverConfiguration, recoverEntries, recoverHardState, recoverSnapshot } from "../raft/recovery";
+import { sendsSnapshot } from "../raft/rules/pace";
 import { isReceivingSnapshot } from "../raft/rules/snapshot";
 import { type SlicedMachine, type StateMachine, sharedFingerprint } from "../state-machine";
 import { Store } from "../store/store";
@@ -330,7 +331,7 @@ export class Member implements Driver {
 		const isBusy = snapshots.writing || snapshots.opening || repair.dueMs !== Infinity || isReceivingSnapshot(raft);
 		// A state that may be wrong must not get into a snapshot.
 		if (isBusy || this.work.isMidway || raft.isBlank || comparison.isInDoubt()) return;
-		const found = journal.scrubber.step();
+		const found = journal.scrubber.step(sendsSnapshot(raft));
 		if (found === ENTRIES_ROTTEN) repair.refresh();
 		else if (found === SNAPSHOT_NEEDED) snapshots.take();
 	}

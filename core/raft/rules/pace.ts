@@ -150,6 +150,14 @@ export function holdsSnapshot(node: RaftState): boolean {
 	return false;
 }
 
+/** @returns true while the node sends its snapshot to a member that answers */
+export function sendsSnapshot(node: RaftState): boolean {
+	if (node.role !== LEADER) return false;
+	for (let slot = 0; slot < node.slots.count; slot++)
+		if (node.peerKind[slot] !== NO_PEER && node.progress.state[slot] === SNAPSHOT && answers(node, slot)) return true;
+	return false;
+}
+
 /** Lets the next proposal pass. It is for the leader's own entries, which writers must not crowd out. */
 export function admitOne({ log, proposals }: RaftState): void {
 	if (proposals.lastAdmitted <= log.lastIndex) proposals.lastAdmitted = Math.min(log.lastIndex + 1, INDEX_LAST);

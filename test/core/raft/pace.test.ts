@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { INDEX_LAST } from "../../../core/raft/data/claims";
 import { APPEND_REQUEST } from "../../../core/raft/data/messages";
 import { SNAPSHOT } from "../../../core/raft/data/progress";
-import { admitOne, holdsSnapshot, paceWriters } from "../../../core/raft/rules/pace";
+import { admitOne, holdsSnapshot, paceWriters, sendsSnapshot } from "../../../core/raft/rules/pace";
 import { BUSY, DONE } from "../../../core/reasons";
 import { World } from "./world";
 
@@ -53,6 +53,12 @@ describe("the pace of a leader", () => {
 		assert.deepEqual(transfer.beats(3, 1024).help, [true, true]);
 		assert.equal(holdsSnapshot(transfer.world.member(2).raft), false);
 		assert.deepEqual(transfer.beats(8, null).help, [false, false]);
+	});
+
+	it("knows whether it sends its snapshot to a member that answers", () => {
+		const transfer = new Transfer().beats(3, 0);
+		assert.deepEqual([sendsSnapshot(transfer.raft), sendsSnapshot(transfer.world.member(2).raft)], [true, false]);
+		assert.equal(sendsSnapshot(transfer.beats(8, null).raft), false);
 	});
 
 	it("frees the writers first when the member stands still, and later the snapshot", () => {

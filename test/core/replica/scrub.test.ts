@@ -84,6 +84,29 @@ describe("an idle node", () => {
 		});
 	}
 
+	// Seed 919313.
+	it("replaces a rotten snapshot that a member waits for, before it reads a long log", () => {
+		const { node, world } = withSnapshots();
+		const leader = world.leader()!;
+		world.crash(node);
+		for (let round = 0; round < 2; round++) {
+			for (let put = 0; put < 200; put++) world.put("key 0", "x".repeat(300));
+			takeSnapshot(world, leader);
+		}
+		const { journal, raft } = memberOf(leader);
+		const { passes } = journal.scrubber;
+		assert.ok(world.runUntil(() => journal.scrubber.passes > passes, world.nowMs + PASS_MS));
+		// No other member may send the snapshot in its place.
+		assert.ok(
+			world.nodes.every(
+				(other) => other === leader || other.replica?.member?.raft.snapshot.hash !== raft.snapshot.hash,
+			),
+		);
+		rotSnapshot(leader, true);
+		world.boot(node);
+		assert.ok(world.runUntil(() => hashOf(node) === hashOf(leader), world.nowMs + 20_000));
+	});
+
 	// Seed 781615: a follower needed the snapshot, and without it nothing was committed that would have freed the log.
 	it("finds a rotten snapshot although its log is crowded, and leaves the log alone", () => {
 		const { node } = withSnapshots();
