@@ -7,7 +7,7 @@
 
 import { DATAGRAM_BYTES } from "../../core/limits";
 import { APPEND_REQUEST, COLUMNS_MAX, SNAPSHOT_REQUEST } from "../../core/raft/data/messages";
-import { TICKET } from "../../core/secure/client-frames";
+import { FIRST_TICKET, TICKET } from "../../core/secure/client-frames";
 import { AUTHENTICATED } from "../../core/secure/handshake";
 import { Codec } from "../../core/wire/codec";
 import { Frame } from "../../core/wire/frame";
@@ -228,9 +228,11 @@ export async function attack(boards: Boards, options: AttackOptions, say: Say) {
 			.map((entry) => entry.join(" "))
 			.join(", ")}`,
 	);
-	say(`answers: ${answers.get(TICKET) ?? 0} tickets, ${answers.get(AUTHENTICATED) ?? 0} HELLOs and handshakes`);
+	// The recording may have caught a client's first request, whose replay gets a ticket of the other kind.
+	const tickets = (answers.get(TICKET) ?? 0) + (answers.get(FIRST_TICKET) ?? 0);
+	say(`answers: ${tickets} tickets, ${answers.get(AUTHENTICATED) ?? 0} HELLOs and handshakes`);
 	say(`clients kept ${Math.min(...percents)} to ${Math.max(...percents)} % of their throughput`);
-	const others = [...answers].filter(([first]) => first !== TICKET && first !== AUTHENTICATED);
+	const others = [...answers].filter(([first]) => ![TICKET, FIRST_TICKET, AUTHENTICATED].includes(first));
 	expect(others.length === 0, "no other answers", `by first byte: ${JSON.stringify(others)}`);
 	const costly = kinds.filter(({ percent }) => percent < options.keep);
 	expect(costly.length === 0, `clients to keep ${options.keep} %`, JSON.stringify(costly));
