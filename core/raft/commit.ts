@@ -20,6 +20,8 @@ export function advanceCommit(node: RaftState): void {
 	match[node.self] = own;
 	const index = quorumValue(match, node.voters, node.commitIndex);
 	if (index === node.commitIndex || index < node.termStartIndex) return;
+	// Learners have waited for the first commit of the term (`lastToSend`).
+	if (node.commitIndex < node.termStartIndex) node.appendsDue = true;
 	node.commitIndex = index;
 	if (progress.listeners !== 0) tell(node, progress.listeners);
 	if (node.change.isUnderWay) advanceChange(node);

@@ -8,7 +8,7 @@ import { EVENT_LOG_FULL, EVENT_QUORUM_LOST, EVENT_USED_UP } from "../events";
 import { NOT_LEADER, OUTCOME_UNKNOWN } from "../reasons";
 import { COUNTER_RESENDS } from "./data/counters";
 import { INDEX_MAX, TERM_MAX } from "./data/messages";
-import { NO_PEER, WITNESS_PEER } from "./data/peer-slots";
+import { NO_PEER } from "./data/peer-slots";
 import { PROBE, REPLICATE, SNAPSHOT } from "./data/progress";
 import { NO_CALL } from "./data/proposals";
 import { quorumValue } from "./data/quorum";
@@ -25,13 +25,12 @@ import { paceWriters } from "./rules/pace";
 import { endPathRound, judgePath } from "./rules/paths";
 import { considerQuiescence } from "./rules/quiescence";
 import { openReadRound, watchReads } from "./rules/read-index";
-import { sendEmptyAppend, sendEntries } from "./rules/replicate";
+import { lastToSend, sendEmptyAppend, sendEntries } from "./rules/replicate";
 import { sendAppend } from "./rules/send";
 import { askForOffset, awaitsHash, sendChunk } from "./rules/snapshot";
 import { mayCampaign } from "./rules/successors";
 import { restartElectionTimer, watchQuorum } from "./rules/timers";
 import { answerTransfer, transferLeadership, watchTransfer } from "./rules/transfer";
-import { lastForWitness } from "./rules/witness";
 import type { RaftState } from "./state";
 
 /**
@@ -73,8 +72,7 @@ export function heartbeat(node: RaftState): void {
  * heartbeat, the leader goes back to what the peer surely has (pitfalls 28, 30, 31).
  */
 function sendHeartbeat(node: RaftState, slot: number, isRound: boolean): void {
-	const { peerKind, progress } = node;
-	const end = peerKind[slot] === WITNESS_PEER ? lastForWitness(node) : node.log.lastIndex;
+	const { progress } = node;
 	const moved = progress.moved[slot] === 1;
 	progress.moved[slot] = 0;
 	const wasLate = progress.hasPaths && progress.paths.isLate(slot);
@@ -95,7 +93,7 @@ function sendHeartbeat(node: RaftState, slot: number, isRound: boolean): void {
 		progress.enterProbe(slot, progress.match[slot] + 1);
 		node.counters[COUNTER_RESENDS]++;
 	}
-	if (progress.state[slot] === REPLICATE && sendEntries(node, slot, end)) return;
+	if (progress.state[slot] === REPLICATE && sendEntries(node, slot, lastToSend(node, slot))) return;
 	sendEmptyAppend(node, slot);
 	if (progress.state[slot] === PROBE) progress.paused[slot] = 1;
 }

@@ -29,11 +29,11 @@ export function sendAppends(node: RaftState): void {
 	}
 	const { peerKind, progress } = node;
 	const { lastIndex } = node.log;
+	// Most turns need no call for each peer.
+	const sendsAll = !node.hasWitnesses && node.commitIndex >= node.termStartIndex;
 	for (let slot = 0; slot < node.slots.count; slot++) {
-		const kind = peerKind[slot];
-		if (kind === NO_PEER) continue;
-		const end = kind === WITNESS_PEER ? lastForWitness(node) : lastIndex;
-		if (sendEntries(node, slot, end)) continue;
+		if (peerKind[slot] === NO_PEER) continue;
+		if (sendEntries(node, slot, sendsAll ? lastIndex : lastToSend(node, slot))) continue;
 		// A peer that is probed gets the commit index with its next entries. Its answer would make the leader repeat them.
 		const isUntold = (progress.untold & (1 << slot)) !== 0 && progress.state[slot] === REPLICATE;
 		if (isUntold || (reading && progress.state[slot] !== SNAPSHOT)) sendEmptyAppend(node, slot);
@@ -42,7 +42,25 @@ export function sendAppends(node: RaftState): void {
 }
 
 /**
- * @param end the last entry that the peer may be sent (rules/witness.ts)
+ * A peer that cannot lead must not refuse its vote for an entry that no other node can commit. rules/witness.ts says
+ * that of witnesses. A learner is asked for its vote by a node that has an uncommitted promotion:
+ *
+ *   voter 1   1 P        has appended P, the promotion of 4, and needs three votes
+ *   voter 2   1          cannot have the vote of 1
+ *   voter 3   1 2        led term 2, and is lost
+ *   learner   1 2        would refuse 1 its vote
+ *
+ * So a learner is sent only committed entries until the leader has committed in its term. From then on, every majority
+ * has a voter whose log beats P.
+ * @returns the last entry that a peer may be sent
+ */
+export function lastToSend(node: RaftState, slot: number): number {
+	if (node.commitIndex < node.termStartIndex && node.voter[slot] === 0) return node.commitIndex;
+	return node.peerKind[slot] === WITNESS_PEER ? lastForWitness(node) : node.log.lastIndex;
+}
+
+/**
+ * @param end from `lastToSend`
  * @returns false if there was nothing to send, or it must wait for an answer or the next heartbeat
  */
 export function sendEntries(node: RaftState, slot: number, end: number): boolean {

@@ -20,7 +20,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
 		name: "a leader commits the last entry of an earlier term by counting copies",
 		oracle: "S3",
 		why: "off by one: the leader takes the entry before its first one for an entry of its term",
-		edits: [{ in: "advanceCommit", find: "node.termStartIndex", replace: "node.termStartIndex - 1" }],
+		edits: [{ in: "advanceCommit", find: "index < node.termStartIndex", replace: "index < node.termStartIndex - 1" }],
 	},
 	{
 		id: "20",

@@ -264,6 +264,13 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
 		],
 	},
 	{
+		id: "56c",
+		name: "a learner is sent the entries of a leader that has committed nothing in its term",
+		oracle: "L",
+		why: "if that leader is lost, the learner refuses its vote to a node that has its promotion, and never stands itself",
+		edits: [{ in: "lastToSend", find: "node.voter[slot] === 0", replace: "false" }],
+	},
+	{
 		id: "57",
 		name: "a change completes as done although the leader does not see its end",
 		oracle: "S5",
