@@ -16,6 +16,10 @@ export const WORK_DATAGRAM = 100;
 export const BYTES_PER_WORK_SHIFT = 2;
 /** An entry that is applied, with the change of one key in RAM. */
 export const WORK_ENTRY = 40;
+/** What a command costs more unless it overwrites a key in its place. */
+export const WORK_COMMAND = 30;
+/** A place in the table of sessions, when a session begins or ends. */
+export const WORK_SESSION = 2;
 /** An entry that is read from flash, and the search for the first one. */
 export const WORK_STORED_ENTRY = 14;
 export const WORK_STORED_SEARCH = 200;
@@ -31,10 +35,12 @@ export const WORK_TABLE_RECORD = 30;
 export const WORK_TREE_PUT = 130;
 /** In the LSM tree: a block, an index or a line of a filter that is read. */
 export const WORK_BLOCK = 14;
+/** In the LSM tree: what a boot keeps free for each key with a lease, because one entry may delete them all. */
+export const WORK_LEASED_KEY = 100;
 
 /** Budgets that a boot may need for the entries behind the snapshot. A tree gets fewer, because it must also merge. */
-export const REPLAY_TURNS_MAX = 21;
-export const TREE_REPLAY_TURNS_MAX = 11;
+export const REPLAY_TURNS_MAX = 20;
+export const TREE_REPLAY_TURNS_MAX = 10;
 
 /** The parts that take turns, in their order. */
 export const APPLYING = 0;

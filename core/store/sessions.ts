@@ -114,10 +114,9 @@ export class Sessions {
 	}
 
 	withNonce(nonceHigh: number, nonceLow: number): Session | undefined {
-		for (let at = 0; at < this.count; at++) {
-			const session = this.table[at];
-			if (session.nonceLow === nonceLow && session.nonceHigh === nonceHigh) return session;
-		}
+		const { count, table } = this;
+		for (let at = 0; at < count; at++)
+			if (table[at].nonceLow === nonceLow && table[at].nonceHigh === nonceHigh) return table[at];
 		return undefined;
 	}
 
@@ -216,13 +215,16 @@ export class Sessions {
 
 	/** @returns the session that a newcomer may replace once it is idle. The table must not be empty */
 	spare(): Session {
+		const { count, table } = this;
 		const standing = this.spareStanding();
 		let spare = -1;
-		for (let at = 0; at < this.count; at++) {
-			const session = this.table[at];
-			if (session.standing() <= standing && (spare < 0 || session.lastIndex < this.table[spare].lastIndex)) spare = at;
+		let oldest = Infinity;
+		for (let at = 0; at < count; at++) {
+			if (table[at].lastIndex >= oldest || table[at].standing() > standing) continue;
+			spare = at;
+			oldest = table[at].lastIndex;
 		}
-		return this.table[spare];
+		return table[spare];
 	}
 
 	/** @returns how many sessions that could be the `spare` one have had no command after an index */
@@ -236,9 +238,10 @@ export class Sessions {
 
 	/** @returns the highest standing of a spare session */
 	private spareStanding(): number {
-		let newcomers = 0;
-		for (let at = 0; at < this.count; at++) if (this.table[at].sequence < ESTABLISHED) newcomers++;
-		return newcomers * NEWCOMERS_SHARE < this.count ? ESTABLISHED : ESTABLISHED - 1;
+		const { count, table } = this;
+		let missing = count / NEWCOMERS_SHARE;
+		for (let at = count - 1; at >= 0 && missing > 0; at--) if (table[at].sequence < ESTABLISHED) missing--;
+		return missing > 0 ? ESTABLISHED : ESTABLISHED - 1;
 	}
 
 	/** @returns the place of the session to evict, by the rule at the top of this file; -1 if there is none */
@@ -261,11 +264,12 @@ export class Sessions {
 	}
 
 	private removeAt(place: number): void {
-		const gone = this.table[place];
+		const { table } = this;
+		const gone = table[place];
 		if (this.hasOpenings && gone.lastIndex > this.forgottenIndex) this.forgottenIndex = gone.lastIndex;
-		this.count -= 1;
-		for (let at = place; at < this.count; at++) this.table[at] = this.table[at + 1];
-		this.table[this.count] = gone;
+		const count = --this.count;
+		for (let at = place; at < count; at++) table[at] = table[at + 1];
+		table[count] = gone;
 		gone.id = FREE;
 		gone.kept = 0;
 	}

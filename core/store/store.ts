@@ -64,6 +64,7 @@ import {
 } from "../reasons";
 import { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
+import { WORK_COMMAND, WORK_SESSION } from "../work";
 import { Arena } from "./arena";
 import { Contents } from "./contents";
 import type { Engine } from "./engine";
@@ -184,6 +185,7 @@ export class Store extends Contents implements StateMachine {
 		if (start === offset) session.kept = 0;
 		else if (!this.sessions.advance(session, sequence, bytes[offset], index)) return this.replyWith(OUT_OF_ORDER);
 		if (operation === CLOSE) {
+			this.payForSessions();
 			this.sessions.close(session);
 			return this.replyWith(DONE);
 		}
@@ -217,7 +219,12 @@ export class Store extends Contents implements StateMachine {
 		return this.answer;
 	}
 
+	private payForSessions(): void {
+		this.work.left -= WORK_SESSION * this.limits.sessions;
+	}
+
 	private register(index: number): Reply {
+		this.payForSessions();
 		const session = this.sessions.register(index, this.command[NONCE_HIGH], this.command[NONCE_LOW]);
 		if (session === undefined) {
 			// Mark: no session can be evicted for a new one
@@ -231,6 +238,7 @@ export class Store extends Contents implements StateMachine {
 		const { appliedIndex: index, command: row, sessions } = this;
 		const operation = this.reader.read(bytes, offset, end - offset);
 		assert(operation > 0 && bytes[offset] === OPENING && this.hasOpenings, "a committed command is not understood");
+		this.payForSessions();
 		const since = operation === REGISTER ? index : row[SESSION];
 		const session = sessions.open(index, openingHigh(bytes, offset), openingLow(bytes, offset), since);
 		if (session === undefined) return this.replyWith(SESSION_EXPIRED);
@@ -256,6 +264,7 @@ export class Store extends Contents implements StateMachine {
 	 */
 	private execute(reply: Reply, operation: number, bytes: Uint8Array, end: number): void {
 		const { command: row, engine } = this;
+		this.work.left -= WORK_COMMAND;
 		reply.set(this.checkSizes(operation), this.revision);
 		if (reply.reason !== DONE) return;
 		if (has(operation, CHANGES_MANY_KEYS)) {

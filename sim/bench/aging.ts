@@ -3,8 +3,9 @@
  * snapshot takes longest to apply.
  */
 import { TransactionBuilder } from "../../core/client/transaction-builder";
-import { DELETE_RANGE, GRANT, PUT, PUT_LEASED, REVOKE, TRANSACTION } from "../../core/command";
+import { DELETE, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REVOKE, TRANSACTION } from "../../core/command";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
+import { OPENINGS_LEVEL } from "../../core/level";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import type { Cipher } from "../../core/ports";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
@@ -28,25 +29,34 @@ const FOLLOWER_SPEED = 2 / 3;
 
 export interface WorstCase {
 	readonly profile: "M" | "F";
-	readonly load: "single writes" | "transactions of 16 puts" | "10,000 tombstones" | "a lease with 256 keys";
+	readonly load:
+		| "single writes"
+		| "deletions and new keys"
+		| "a session for each write"
+		| "transactions of 16 puts"
+		| "10,000 tombstones"
+		| "a lease with 256 keys";
 	readonly level: number;
 	/** True for as many writes at once as the leader takes. Else one client waits for each answer. */
 	readonly isSaturated?: boolean;
 	/** True for the boot of a follower that was slower than its leader. */
 	readonly isFollower?: boolean;
-	/** True if the lease ends just before a snapshot is due. Else it ends halfway between two. */
-	readonly isLate?: boolean;
 }
 
 export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL },
+	{ profile: "M", load: "deletions and new keys", level: MOVING_SLOTS_LEVEL },
+	{ profile: "M", load: "a session for each write", level: OPENINGS_LEVEL },
 	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL },
 	{ profile: "M", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "deletions and new keys", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "a session for each write", level: OPENINGS_LEVEL },
 	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "10,000 tombstones", level: MOVING_SLOTS_LEVEL },
 	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
+	{ profile: "M", load: "deletions and new keys", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
@@ -54,8 +64,6 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
 	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
 	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
-	{ profile: "M", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL, isLate: true },
-	{ profile: "F", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL, isLate: true },
 	// Here a node takes its snapshots by the count of entries alone.
 	{ profile: "M", load: "single writes", level: FIRST_LEVEL },
 	{ profile: "M", load: "transactions of 16 puts", level: FIRST_LEVEL },
@@ -108,6 +116,15 @@ class Aging {
 		this.rig.run(PUT, scatteredKey(this.puts++, this.limits), fullValue(this.limits));
 	}
 
+	private renew(): void {
+		this.rig.run(DELETE, scatteredKey(this.puts, this.limits));
+		this.put();
+	}
+
+	private putOnce(): void {
+		this.rig.runOnce(PUT, scatteredKey(this.puts++, this.limits), fullValue(this.limits));
+	}
+
 	private transact(): void {
 		const builder = new TransactionBuilder(this.limits.commandBytes);
 		builder.begin();
@@ -119,19 +136,18 @@ class Aging {
 		this.rig.run(TRANSACTION, builder.bytes.subarray(builder.offset, builder.offset + builder.length));
 	}
 
-	/** Gives a lease old keys at even distances, from one of the first to one of the last, and ends it. */
-	private revoke(isLate: boolean): void {
+	/** Gives a lease old keys at even distances, from one of the first to one of the last, and ends it just before a snapshot is due. */
+	private revoke(): void {
 		const { limits, rig } = this;
 		const distance = Math.floor((limits.keys - 1) / (LEASE_KEYS - 1));
 		rig.command.number = 0xffff;
 		rig.run(GRANT, new Uint8Array(0));
 		rig.command.number = rig.voter.member.raft.appliedIndex;
 		for (let key = 0; key < LEASE_KEYS; key++) rig.run(PUT_LEASED, keyOf(key * distance), fullValue(limits));
-		const { applier, storage, work } = rig.voter.member;
-		const moment = storage.replayTurnsMax * work.perTurn * (isLate ? 0.97 : 0.5);
-		const puts = distance > 1 ? AGING_PUTS : 0;
+		const { applier, storage } = rig.voter.member;
+		const moment = storage.replayWorkMax * 0.97;
 		const isTime = () => applier.replayWork >= moment && applier.replayWork < moment * 1.03;
-		for (let put = 0; put < puts || !isTime(); put++) {
+		for (let put = 0; put < AGING_PUTS || !isTime(); put++) {
 			const number = (put * 5003) % limits.keys;
 			if (distance === 1) rig.run(PUT_LEASED, keyOf(number), fullValue(limits));
 			else if (number % distance > 0) rig.run(PUT, keyOf(number), fullValue(limits));
@@ -185,13 +201,21 @@ class Aging {
 		return worst;
 	}
 
-	private under({ isLate = false, load }: WorstCase): MemoryFlash {
+	/** Repeats a step. The search begins when the log holds nothing else. */
+	private worstOfMany(step: () => void): MemoryFlash {
 		const { snapshots, storage } = this.node.member;
-		const last = snapshots.taken + (storage.isOnFlash ? TREE_SNAPSHOTS : SNAPSHOTS);
-		const hasLasted = () => snapshots.taken >= last;
-		if (load === "single writes") return this.worstOf(() => this.put(), hasLasted);
-		if (load === "transactions of 16 puts") return this.worstOf(() => this.transact(), hasLasted);
-		const step = load === "10,000 tombstones" ? () => this.deleteInParts() : () => this.revoke(isLate);
+		const first = snapshots.taken + 2;
+		while (snapshots.taken < first) step();
+		const last = first + (storage.isOnFlash ? TREE_SNAPSHOTS : SNAPSHOTS);
+		return this.worstOf(step, () => snapshots.taken >= last);
+	}
+
+	private under({ load }: WorstCase): MemoryFlash {
+		if (load === "single writes") return this.worstOfMany(() => this.put());
+		if (load === "deletions and new keys") return this.worstOfMany(() => this.renew());
+		if (load === "a session for each write") return this.worstOfMany(() => this.putOnce());
+		if (load === "transactions of 16 puts") return this.worstOfMany(() => this.transact());
+		const step = load === "10,000 tombstones" ? () => this.deleteInParts() : () => this.revoke();
 		return this.worstOf(step, () => true);
 	}
 

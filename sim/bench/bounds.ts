@@ -47,11 +47,13 @@ function read(rig: Rig): void {
 
 function write(rig: Rig): void {
 	const { limits } = rig;
-	const { snapshots } = rig.voter.member;
+	const { snapshots, store } = rig.voter.member;
 	const { taken } = snapshots;
 	const value = fullValue(limits);
-	rig.register();
-	for (let put = 0; put < PUTS_MIN || snapshots.taken === taken; put++) rig.run(PUT, scatteredKey(put, limits), value);
+	if (!store.hasOpenings) rig.register();
+	for (let put = 0; put < PUTS_MIN || snapshots.taken === taken; put++)
+		if (store.hasOpenings) rig.runOnce(PUT, scatteredKey(put, limits), value);
+		else rig.run(PUT, scatteredKey(put, limits), value);
 }
 
 /** Lets a node that has just started apply its log. */

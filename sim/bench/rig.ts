@@ -8,6 +8,7 @@ import { Session } from "../../core/client/session";
 import { Command, REGISTER } from "../../core/command";
 import { STARTING } from "../../core/journal/status";
 import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
+import { OPENING_BYTES, writeOpening } from "../../core/opening";
 import type { Cipher, Flash } from "../../core/ports";
 import { DONE } from "../../core/reasons";
 import { LsmReplica } from "../../core/replica/lsm/replica";
@@ -114,6 +115,7 @@ export class Rig {
 	private readonly bytes = new Uint8Array(DATAGRAM_BYTES);
 	private readonly meter: () => number;
 	private waiting = 0;
+	private openings = 0;
 
 	/** Starts the voter. @param meter counts work, such as instructions */
 	constructor(limits: Limits, cipher: Cipher, flash: Flash, meter: () => number) {
@@ -169,14 +171,26 @@ export class Rig {
 		command.sequence = 0;
 	}
 
-	/** Commits a command, in a record of its own unless the voter is saturated. */
-	run(operation: number, key: Uint8Array, value = key.subarray(0, 0)): void {
+	/** As `run`, in a new session that the same entry opens and nobody closes. */
+	runOnce(operation: number, key: Uint8Array, value: Uint8Array): void {
+		const { bytes, command } = this;
+		command.session = this.voter.member.raft.appliedIndex;
+		command.sequence = 0;
+		writeOpening(bytes, 2, ++this.openings);
+		this.run(operation, key, value, OPENING_BYTES);
+	}
+
+	/**
+	 * Commits a command, in a record of its own unless the voter is saturated.
+	 * @param start bytes of an opening that is written already
+	 */
+	run(operation: number, key: Uint8Array, value = key.subarray(0, 0), start = 0): void {
 		const { bytes, command, voter } = this;
 		command.operation = operation;
 		command.keyLength = key.length;
 		command.valueLength = value.length;
 		command.sequence++;
-		const length = command.write(bytes, 0, bytes.length, key, value);
+		const length = command.write(bytes, start, bytes.length, key, value);
 		this.until(() => voter.replica.propose(bytes, 0, length) >= 0);
 		this.waiting++;
 		if (!this.isSaturated) this.until(() => this.waiting === 0);

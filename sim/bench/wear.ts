@@ -6,7 +6,9 @@ import { Command, PUT, REGISTER } from "../../core/command";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { gapEnd, movesMax } from "../../core/journal/slot-moves";
 import { ERASES_MAX } from "../../core/journal/wear";
+import { OPENINGS_LEVEL } from "../../core/level";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
+import { OPENING_BYTES, writeOpening } from "../../core/opening";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { formatNode } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
@@ -29,6 +31,8 @@ export interface WearLoad {
 	readonly valueBytes: number;
 	/** Each put is of one of so many keys, drawn at random. */
 	readonly keys: number;
+	/** True if each put opens a session of its own, as `balsa put` does. */
+	readonly opensSessions?: boolean;
 }
 
 const PROFILES = Object.freeze({
@@ -37,8 +41,8 @@ const PROFILES = Object.freeze({
 });
 
 /** The keys fill most of each store. */
-export const WEAR_LOADS: readonly WearLoad[] = Object.freeze(
-	(
+export const WEAR_LOADS: readonly WearLoad[] = Object.freeze([
+	...(
 		[
 			{ profile: "M", valueBytes: 8, keys: 200 },
 			{ profile: "M", valueBytes: 256, keys: 50 },
@@ -46,7 +50,8 @@ export const WEAR_LOADS: readonly WearLoad[] = Object.freeze(
 			{ profile: "F", valueBytes: 256, keys: 1200 },
 		] as const
 	).flatMap((load) => [FIRST_LEVEL, MOVING_SLOTS_LEVEL].map((level) => ({ ...load, level }))),
-);
+	{ profile: "M", valueBytes: 8, keys: 200, level: OPENINGS_LEVEL, opensSessions: true },
+]);
 
 /** A node that is a majority alone, and takes one put a second. */
 export class WearingNode {
@@ -110,7 +115,15 @@ export class WearingNode {
 		this.command.sequence++;
 		this.puts++;
 		this.nowMs += 1000;
-		this.propose();
+		this.propose(this.load.opensSessions ? this.open() : 0);
+	}
+
+	/** Makes the command the first of a new session. @returns the bytes of its opening */
+	private open(): number {
+		this.command.session = this.member.raft.appliedIndex;
+		this.command.sequence = 1;
+		writeOpening(this.bytes, 2, this.member.raft.appliedIndex);
+		return OPENING_BYTES;
 	}
 
 	/** Puts until the ring has gone round so often. */
@@ -129,9 +142,9 @@ export class WearingNode {
 		while (log.ring.headSequence < gapEnd(log.ring.layout, hardState)) this.put();
 	}
 
-	private propose(): void {
+	private propose(start = 0): void {
 		const { bytes, replica } = this;
-		const length = this.command.write(bytes, 0, bytes.length, this.key, this.value);
+		const length = this.command.write(bytes, start, bytes.length, this.key, this.value);
 		if (replica.propose(bytes, 0, length) < 0) throw new Error("a proposal was refused");
 		while (replica.turn() === 0 || this.isBehind(this.member));
 	}
@@ -181,6 +194,7 @@ export function measureWear(load: WearLoad): string {
 		level: load.level,
 		value_bytes: load.valueBytes,
 		keys: load.keys,
+		opens_sessions: load.opensSessions ?? false,
 		puts: node.puts,
 		years: rounded(Math.min(hardState, log, slots, tree)),
 		years_of_log: rounded(log),

@@ -7,19 +7,19 @@ const MILLION = 1_000_000;
 const CASES = {
 	mcconfig: [
 		"M, single writes",
+		"M, deletions and new keys, saturated",
+		"M, a session for each write",
 		"M, transactions of 16 puts",
 		"F, transactions of 16 puts, saturated",
 		"F, transactions of 16 puts, saturated, at a follower",
 		"F, 10,000 tombstones",
 		"F, a lease with 256 keys",
 	],
-	default: ["F, 10,000 tombstones", "F, a lease with 256 keys, late"],
+	default: ["F, 10,000 tombstones", "F, a lease with 256 keys"],
 };
 
-const nameOf = ({ isFollower, isLate, isSaturated, load, profile }: WorstCase) =>
-	[profile, load, isSaturated && "saturated", isFollower && "at a follower", isLate && "late"]
-		.filter(Boolean)
-		.join(", ");
+const nameOf = ({ isFollower, isSaturated, load, profile }: WorstCase) =>
+	[profile, load, isSaturated && "saturated", isFollower && "at a follower"].filter(Boolean).join(", ");
 
 for (const image of ["mcconfig", "default"] as const)
 	describe(`a board with the ${image} image and aged flash`, () => {

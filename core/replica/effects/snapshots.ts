@@ -58,8 +58,6 @@ export class Snapshots {
 	private readonly member: SnapshotParts;
 	private readonly journal: Journal;
 	private readonly storage: Storage;
-	/** A snapshot is due when a boot would need more work for the entries behind the last one. */
-	private readonly replayWorkMax: number;
 	/** Free bytes of the journal that the largest proposal needs. */
 	private readonly roomWanted: number;
 	/** A snapshot is due when the log has more runs of terms. It is half of the limit: the rest is for new leaders. */
@@ -96,7 +94,6 @@ export class Snapshots {
 		this.member = member;
 		this.journal = journal;
 		this.storage = storage;
-		this.replayWorkMax = storage.replayTurnsMax * member.work.perTurn;
 		this.roomWanted = STORAGE_RESERVE_BYTES + ENTRY_HEADER_BYTES + limits.commandBytes;
 		this.termRunsMost = limits.termRuns >> 1;
 		this.writer = new SnapshotWriter(member.machine, limits, journal.isWitness);
@@ -160,7 +157,7 @@ export class Snapshots {
 		// A log with too many terms has no room for a new leader's first entry: a snapshot lets it forget old terms.
 		const hasManyTerms = raft.log.terms.count > this.termRunsMost;
 		// Slots that stay in one place would wear out from so many snapshots.
-		const delaysBoot = applier.replayWork > this.replayWorkMax && this.journal.slotsMove;
+		const delaysBoot = applier.replayWork > this.storage.replayWorkMax && this.journal.slotsMove;
 		const isWanted = isCrowded || delaysBoot || behind >= raft.limits.snapshotEvery;
 		this.waiting = false;
 		if (isFull || hasManyTerms || (isWanted && !applier.isReplaying)) {

@@ -6,7 +6,7 @@
 import type { Journal } from "../../journal/journal";
 import type { TreeWear } from "../../journal/wear";
 import { DATAGRAM_BYTES } from "../../limits";
-import { REPLAY_TURNS_MAX } from "../../work";
+import { REPLAY_TURNS_MAX, type Work } from "../../work";
 import { type Intake, type IntakeParts, SlotIntake } from "../snapshot/intake";
 
 export interface Storage {
@@ -16,8 +16,8 @@ export interface Storage {
 	readonly isBlocked: boolean;
 	/** Bytes of entries that are worth reading from the journal at once: those that a turn does not apply are read again. */
 	readonly readBytes: number;
-	/** A snapshot is due when the entries behind the last one took the work of more turns. */
-	readonly replayTurnsMax: number;
+	/** A snapshot is due when the entries behind the last one took more work. */
+	readonly replayWorkMax: number;
 	/** The erases of the sectors with the state; null if there are none. */
 	readonly wear: TreeWear | null;
 	/** Takes a peer's snapshot in. */
@@ -48,10 +48,12 @@ export interface Storage {
 export class RamStorage implements Storage {
 	readonly isOnFlash = false;
 	readonly wantsSnapshot = false;
+	readonly replayWorkMax: number;
 	readonly intake: Intake;
 	private readonly journal: Journal;
 
-	constructor(member: IntakeParts) {
+	constructor(member: IntakeParts & { readonly work: Work }) {
+		this.replayWorkMax = REPLAY_TURNS_MAX * member.work.perTurn;
 		this.journal = member.journal;
 		this.intake = new SlotIntake(member);
 	}
@@ -62,10 +64,6 @@ export class RamStorage implements Storage {
 
 	get readBytes(): number {
 		return DATAGRAM_BYTES;
-	}
-
-	get replayTurnsMax(): number {
-		return REPLAY_TURNS_MAX;
 	}
 
 	get wear(): null {

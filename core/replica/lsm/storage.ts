@@ -15,7 +15,8 @@ import type { Tree } from "../../lsm/tree";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import type { TreeEngine } from "../../store/lsm/engine";
 import type { LastItem } from "../../store/lsm/last-item";
-import { MERGING, TREE_REPLAY_TURNS_MAX } from "../../work";
+import type { Totals } from "../../store/lsm/totals";
+import { MERGING, TREE_REPLAY_TURNS_MAX, WORK_LEASED_KEY } from "../../work";
 import type { Storage } from "../effects/storage";
 import type { Member } from "../member";
 import { TreeIntake } from "./intake";
@@ -31,12 +32,14 @@ export class TreeStorage implements Storage {
 	readonly isOnFlash = true;
 	/** A turn applies about so many bytes of small puts. */
 	readonly readBytes = 384;
-	readonly replayTurnsMax = TREE_REPLAY_TURNS_MAX;
 	readonly intake: TreeIntake;
 	readonly stream: SnapshotStream;
 	private readonly member: Member;
 	private readonly tree: Tree;
 	private readonly lastItem: LastItem;
+	private readonly totals: Totals;
+	/** The work that a boot may spend on entries. */
+	private readonly bootWork: number;
 	/** `Tree.putBytes` up to which the tree has had its steps. */
 	private pacedBytes = 0;
 	/** `Tree.putBytes` when the node was idle last. Until another record comes, the tree needs no pace. */
@@ -45,15 +48,22 @@ export class TreeStorage implements Storage {
 	private scrubbed = 0;
 	private readonly erasesAtBoot: number;
 
-	constructor(member: Member, { manifest, tree }: TreeEngine) {
+	constructor(member: Member, { manifest, records, tree }: TreeEngine) {
 		const { limits } = member.raft;
 		this.member = member;
 		this.tree = tree;
 		this.lastItem = manifest;
+		this.totals = records.totals;
+		this.bootWork = TREE_REPLAY_TURNS_MAX * member.work.perTurn;
 		this.stream = new SnapshotStream(member.journal, tree, slotsFor(limits.members), limits.keyBytes);
 		this.intake = new TreeIntake(member, tree);
 		this.erasesAtBoot = tree.runs.erases;
 		tree.compaction.isInHurry = true;
+	}
+
+	/** It leaves room for the end of the leases, but at most half: more snapshots would wear the flash out. */
+	get replayWorkMax(): number {
+		return Math.max(this.bootWork - WORK_LEASED_KEY * this.totals.leased, this.bootWork / 2);
 	}
 
 	get isBlocked(): boolean {

@@ -41,7 +41,7 @@ export class TreeEngine implements Engine {
 	readonly found = new Found();
 	readonly manifest: LastItem;
 	readonly tree: Tree;
-	private readonly records: Records;
+	readonly records: Records;
 	private readonly tombstoneBytes: number;
 	/** True if the key at hand is live. Then it is the one that `records` has found. */
 	private isLive = false;

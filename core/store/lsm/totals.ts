@@ -24,6 +24,8 @@ export class Totals {
 	recordBytes = 0;
 	/** The sum of their hashes modulo 2^32, as `Arena.hash` computes it from an arena. */
 	sum = 0;
+	/** Live keys that have a lease. */
+	leased = 0;
 	/**
 	 * By the place of a lease: how many keys it has, and a hint, which is a prefix that none of them is below. So a search
 	 * for the keys of a lease begins near the first, and ends with the last.
@@ -39,6 +41,7 @@ export class Totals {
 		this.used = 0;
 		this.recordBytes = 0;
 		this.sum = 0;
+		this.leased = 0;
 		this.leases.fill(0);
 	}
 
@@ -74,6 +77,7 @@ export class Totals {
 		this.used += sign * length;
 		this.recordBytes += sign * recordBytes;
 		if (lease === NO_LEASE) return;
+		this.leased += sign;
 		const { leases } = this;
 		const keys = this.keysOf(lease);
 		const hint = this.hintOf(lease);
@@ -105,5 +109,7 @@ export class Totals {
 		this.recordBytes = readNumber(bytes, offset + 8, 4);
 		this.sum = readNumber(bytes, offset + 12, 4);
 		copy(this.leases, LEASE_BYTES, bytes, offset + NUMBERS_BYTES, leases * LEASE_BYTES);
+		this.leased = 0;
+		for (let lease = 1; lease <= leases; lease++) this.leased += this.keysOf(lease);
 	}
 }

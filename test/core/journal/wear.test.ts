@@ -33,7 +33,7 @@ function putting(node: WearingNode, work: () => void): () => number {
 
 describe("the flash of profile M, at one small write a second", () => {
 	for (const load of WEAR_LOADS.filter(({ profile, valueBytes }) => profile === "M" && valueBytes < 256))
-		it(`has no sector with 100,000 erases in 15 years, at level ${load.level}`, () => {
+		it(`has no sector with 100,000 erases in 15 years, at level ${load.level}${load.opensSessions ? ", each in a new session" : ""}`, () => {
 			const years = countYears(new WearingNode(load));
 			assert.ok(Math.min(...Object.values(years)) >= 15 && years.log < 50, JSON.stringify(years));
 		});

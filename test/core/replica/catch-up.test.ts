@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { ROLE_VOTER } from "../../../core/configuration";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
+import { INDEX_LAST } from "../../../core/raft/data/claims";
 import { type Shape, TimedCluster } from "../../../sim/bench/turns";
 
 const MIB = 1024 * 1024;
@@ -135,9 +136,11 @@ describe("writers, while a member is behind", () => {
 		const cluster = filled(MIB, { limits: PROFILE_M }, 3000);
 		cluster.catchUp(10);
 		rateIn(cluster, 5);
-		// It must not be behind when it dies.
+		const { raft, snapshots } = cluster.leader.member;
+		// It must not be behind when it dies, so the leader must have stopped slowing the writers.
+		const deadline = cluster.now + 60 * SECOND;
 		cluster.catchUp(Infinity);
-		const { snapshots } = cluster.leader.member;
+		cluster.write(Infinity, () => raft.proposals.lastAdmitted === INDEX_LAST || cluster.now > deadline);
 		const [{ refused }, { taken }] = [cluster, snapshots];
 		cluster.isCut = true;
 		rateIn(cluster, 10);
