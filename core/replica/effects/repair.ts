@@ -169,7 +169,9 @@ export class Repair {
 		if (journal.termAt(index) !== term) return;
 		const limit = APPEND_OVERHEAD_BYTES + Math.min(message.fields[FETCH_BYTES], ENTRIES_BYTES_MAX);
 		let length = journal.read(index, buffer, APPEND_OVERHEAD_BYTES, limit);
-		if (length === 0) length = journal.read(index, buffer, APPEND_OVERHEAD_BYTES, buffer.length);
+		// An entry that is longer than that goes alone: a path may carry no more.
+		if (length === 0 && journal.read(index, buffer, APPEND_OVERHEAD_BYTES, buffer.length) > 0)
+			length = ENTRY_HEADER_BYTES + entryLength(buffer, APPEND_OVERHEAD_BYTES);
 		if (length === 0) {
 			this.lost(index);
 			return;

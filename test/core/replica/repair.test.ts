@@ -83,6 +83,20 @@ describe("rotten entries", () => {
 		assert.ok(areEqual(world));
 	});
 
+	// Seed 934431: if the first entry was longer than the node had asked for, each member sent a full datagram.
+	it("are repaired over a path that carries a long one, but few others with it", () => {
+		const world = new Compared(3);
+		world.put("long", "x".repeat(400));
+		const { lastIndex } = memberOf(leaderOf(world)).raft.log;
+		commands(world, 10);
+		const node = followerOf(world);
+		for (const other of world.nodes) world.links.narrowTo(other.home, node.home, 500);
+		rot(node, lastIndex);
+		restart(world, [node]);
+		assert.ok(world.runUntil(() => areEqual(world), world.nowMs + 10_000));
+		assert.equal(memberOf(node).repair.repaired, 1);
+	});
+
 	// Seed 684753: the node waited forever for the rest of the offered snapshot, while another member led.
 	it("come back with the leader's snapshot if a member had begun to send its own", () => {
 		const world = new Compared(3);
