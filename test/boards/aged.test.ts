@@ -67,9 +67,9 @@ describe("five boards with the flashed engine and aged flash", () => {
 			}
 		};
 		putWhile(({ journal }) => journal.log.ring.headSequence <= journal.log.ring.sectors);
-		// The worst moment for all at once: nearly the most log that a snapshot leaves, which is some 2,100 entries.
+		// The worst moment for all at once: nearly the most log that a snapshot leaves, which is some 2,000 entries.
 		aging.snapshot();
-		putWhile(({ journal }) => journal.lastIndex - journal.snapshotIndex < 0.85 * PROFILE_M.snapshotEvery);
+		putWhile(({ applier, storage }) => applier.replayWork < 0.95 * storage.replayWorkMax);
 		aging.end();
 		await switchOn(boards);
 		const client = await boards.open(undefined, PATIENCE_MS);
