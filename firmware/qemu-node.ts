@@ -38,7 +38,7 @@ export function announce({ journalStatus, member }: Replica, trace: ConsoleTrace
 }
 
 export function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts {
-	print(`firmware: ${counter(TRANSLATED_FUNCTIONS)} functions are translated to C`);
+	print(`firmware: ${counter(TRANSLATED_FUNCTIONS)} functions run as compact code`);
 	return {
 		network: new BoardNetwork(PORT),
 		flash: new BoardFlash(),

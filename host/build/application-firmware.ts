@@ -23,7 +23,7 @@ interface ApplicationOptions {
 	/** The main file of the program. */
 	readonly program: string;
 	readonly profile: LocalProfile;
-	/** No function is translated to C. */
+	/** The plain engine runs Balsa too, and not only the program. */
 	readonly isInterpreted?: boolean | undefined;
 }
 
@@ -41,7 +41,7 @@ export async function buildApplication(path: string, options: ApplicationOptions
 		name: basename(path, ".elf"),
 		folder: dirname(path),
 		memory: applicationMemory(JSON.parse(readFileSync(join(ROOT, manifest), "utf8")).creation),
-		translates: isInterpreted ? "none" : "hot",
+		isInterpreted,
 	};
 	// A new comment changes no code, but the lines that a stack names.
 	const lines = code.split("\n").map((_, at) => origin(at + 1));

@@ -14,10 +14,8 @@ export type BoardProfile = "M" | "F";
 export interface FirmwareOptions {
 	/** The cluster has a secret key. */
 	readonly hasKey?: boolean;
-	/** No function is translated to C. */
+	/** The image has no compact code, like that of a plain `mcconfig`. */
 	readonly isInterpreted?: boolean | undefined;
-	/** The engine is the one that an ESP32 has, and no function is translated. */
-	readonly isPlain?: boolean;
 	/** M by default. */
 	readonly profile?: LocalProfile | undefined;
 	/** Of the ELF file, without its suffix. */
@@ -26,7 +24,7 @@ export interface FirmwareOptions {
 
 /** @returns the path of the ELF file, which is built only if something has changed */
 export async function buildFirmware(report: (line: string) => void, options: FirmwareOptions): Promise<string> {
-	const { hasKey = false, isInterpreted = false, isPlain = false, profile = "M" } = options;
+	const { hasKey = false, isInterpreted = false, profile = "M" } = options;
 	const usual = {
 		A: { entry: "firmware/qemu-a.ts", name: "balsa-a", memory: KEYED_MEMORY },
 		F: { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm", memory: TREE_MEMORY },
@@ -36,16 +34,14 @@ export async function buildFirmware(report: (line: string) => void, options: Fir
 			memory: hasKey ? KEYED_MEMORY : BOARD_MEMORY,
 		},
 	}[profile];
-	const translates = isInterpreted || isPlain ? "none" : "hot";
-	const engine = isPlain ? ({ interpreter: "plain-run" } as const) : {};
-	const build = { ...usual, ...engine, name: options.name ?? usual.name, translates } as const;
+	const build = { ...usual, name: options.name ?? usual.name, isInterpreted };
 	const path = join(OUTPUTS.board, `${build.name}.elf`);
 	const line = await keptImage(path, build, async () => {
-		const { bytecodeBytes, flashBytes, preloadBytes, program, ramBytes, translation } = await buildBoard({
+		const { bytecodeBytes, flashBytes, preloadBytes, ramBytes, natives } = await buildBoard({
 			...build,
 			report,
 		});
-		return `flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}; ${translation.translated.length} of ${program.functions.length} functions translated to C`;
+		return `flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}; ${natives?.translated.length ?? 0} functions as compact code`;
 	});
 	report(`${relative(ROOT, path)}: ${line}`);
 	return path;

@@ -5,7 +5,7 @@ import { Option } from "commander";
 export const LOCAL_PROFILES = Object.freeze(["M", "F", "A"] as const);
 export type LocalProfile = (typeof LOCAL_PROFILES)[number];
 
-export const INTERPRETER_HELP = "interpret all bytecode, and translate no function to C";
+export const INTERPRETER_HELP = "run the plain engine, without compact code: slower, but with whole stack traces";
 
 /** @param whose says what has the profile, and what it is without the option */
 export function boardProfileOption(whose: string): Option {

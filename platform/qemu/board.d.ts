@@ -35,9 +35,8 @@ export const DATAGRAMS_DROPPED_SENDING: number;
 export const HEAP_FREE_MIN: number;
 export const RESET_REASON: number;
 export const COLLECTION_MICROSECONDS: number;
-/** The image's functions that run as C, and how often they have left the rest of a call to the interpreter. */
+/** The image's functions that run as compact code. */
 export const TRANSLATED_FUNCTIONS: number;
-export const TRANSLATED_EXITS: number;
 
 /** @returns the counter since boot */
 export function counter(which: number): number;

@@ -22,7 +22,6 @@ export const HEAP_FREE_MIN = 19;
 export const RESET_REASON = 20;
 export const COLLECTION_MICROSECONDS = 21;
 export const TRANSLATED_FUNCTIONS = 22;
-export const TRANSLATED_EXITS = 23;
 
 export function print(text) @ "board_print";
 export function exit(code) @ "board_exit";

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { buildBoard, buildHost, type Choice } from "../../host/build/emulated/build";
+import { type BuildOptions, buildBoard, buildHost } from "../../host/build/emulated/build";
 import { EmulatedBoard } from "../../host/build/emulated/emulator";
 import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
 import { BUILD, ROOT } from "../../host/paths";
@@ -19,7 +19,7 @@ export interface XsOptions {
 	/** Name of the result in build/xs-host or build/firmware. */
 	name: string;
 	sanitize?: boolean;
-	translates?: Choice;
+	chooses?: BuildOptions["chooses"];
 	report?: (line: string) => void;
 }
 
@@ -34,7 +34,7 @@ const TIMEOUT_MS = 300_000;
 export const SUM = /^xs: [1-9]\d* passing, 0 failing$/m;
 
 export async function runOnXs(options: XsOptions): Promise<XsResult> {
-	const { tests, target, name, sanitize = false, translates = "none", report = () => {} } = options;
+	const { tests, target, name, sanitize = false, chooses, report = () => {} } = options;
 	mkdirSync(BUILD, { recursive: true });
 	const folder = mkdtempSync(join(BUILD, "xs-"));
 	try {
@@ -43,7 +43,7 @@ export async function runOnXs(options: XsOptions): Promise<XsResult> {
 			JSON.stringify(`./${relative(folder, resolve(ROOT, path)).replace(/\.ts$/, "")}`);
 		const imports = tests.map((path) => `import ${specifier(path)};`).join("\n");
 		writeFileSync(entry, `${imports}\nexport { finish as default } from ${specifier("test/xs/harness.ts")};\n`);
-		const built = { entry, name, sanitize, translates, preload: false, memory: WIDE_MEMORY, report };
+		const built = { entry, name, sanitize, chooses, preload: false, memory: WIDE_MEMORY, report };
 		if (target === "host") {
 			const { path } = await buildHost(built);
 			const result = await run(path, [], { timeoutMs: TIMEOUT_MS, cwd: folder });

@@ -33,7 +33,6 @@ import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
 import { compareWaits } from "./cluster/waits";
 import { compareWithEtcdRaft } from "./etcd-raft";
-import { sample } from "./samples";
 
 const ENTRIES = 128_000;
 const WARM_UP = 64_000;
@@ -124,32 +123,24 @@ function cipherNode(): void {
 	for (const line of measureCipher(NODE_CIPHER, "node", clock, CIPHER_ROUNDS, unit)) console.log(line);
 }
 
-/** How the board runs the program, by the words that the lines have behind "xs-board". */
-const ENGINES = Object.freeze({
-	"": { translates: "hot" },
-	", interpreter": {},
-	", plain engine": { interpreter: "plain-run" },
-	", plain engine with natives": IMAGES.default,
-} as const);
-
 async function onBoard(
 	name: "bench" | "boot" | "cipher" | "keys" | "store" | "turns" | "waits",
 	expected: number,
-	engine: keyof typeof ENGINES = interpreter ? ", interpreter" : "",
+	isInterpreted = interpreter,
 ): Promise<void> {
 	const report = (line: string) => console.error(line);
 	const { path } = await buildBoard({
 		entry: `scripts/measure/firmware/${name}.firmware.ts`,
 		name,
 		memory: ["keys", "store", "turns"].includes(name) ? EXTERNAL_MEMORY : WIDE_MEMORY,
-		...ENGINES[engine],
+		isInterpreted,
 		report,
 	});
 	const board = new EmulatedBoard({ elf: path, deterministic: true, exitOnReset: true });
 	const code = await board.wait(BOARD_TIMEOUT_MS);
 	const lines = board.output.split("\n").filter((line) => line.startsWith("{"));
 	for (const line of lines) {
-		console.log(line.replace("xs-board", `xs-board${engine}`));
+		console.log(line.replace("xs-board", isInterpreted ? "xs-board, interpreter" : "xs-board"));
 		const { allocated = 0, logarithm = Infinity, longest_wait_erases = 0, ratio = 0 } = JSON.parse(line) as Checked;
 		if (allocated > 0) throw new Error("the store allocates in steady state");
 		if (ratio > logarithm) throw new Error("a cost grows faster than the logarithm of the number of keys");
@@ -180,13 +171,7 @@ async function benchChips(symbols = 0): Promise<void> {
 
 async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length);
-	const { places, total } = await sample("scripts/measure/firmware/entries.firmware.ts", interpreter ? "none" : "hot");
-	const harness = [...places].reduce((sum, [place, samples]) => (place.startsWith("sim/") ? sum + samples : sum), 0);
-	const percent = Math.round((1000 * harness) / total) / 10;
-	console.log(JSON.stringify({ bench: "harness", runtime: "xs-board", shape: "depth1", percent }));
-	if (!interpreter) await onBoard("bench", SHAPES.length + REQUESTS.length, ", interpreter");
-	await onBoard("bench", SHAPES.length + REQUESTS.length, ", plain engine");
-	await onBoard("bench", SHAPES.length + REQUESTS.length, ", plain engine with natives");
+	if (!interpreter) await onBoard("bench", SHAPES.length + REQUESTS.length, true);
 }
 
 const {
@@ -215,7 +200,7 @@ const {
 )
 	.option("--node", "measure only on Node.js")
 	.option("--board", "measure only on the emulated board")
-	.option("--interpreter", "measure boards that translate no function to C")
+	.option("--interpreter", "measure the plain engine, without compact code")
 	.option(
 		"--boot",
 		"measure how one node boots, with a full log or a snapshot, and what it costs to read the flash again while idle",

@@ -128,7 +128,7 @@ function onNode(json: boolean): void {
 	}
 }
 
-const { board, esp32, json, profile, pump, sealed, translated } = npmCommand(
+const { board, esp32, interpreter, json, profile, pump, sealed } = npmCommand(
 	"footprint",
 	"Prints how much memory a node takes at its start.",
 )
@@ -136,20 +136,21 @@ const { board, esp32, json, profile, pump, sealed, translated } = npmCommand(
 	.option("--sealed", "the node has the cluster's key (with --board)")
 	.addOption(boardProfileOption("with --board or --esp32").default("M"))
 	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of its manifest")
-	.option("--translated", "its functions are translated, as in the default image (with --esp32)")
+	.option("--interpreter", "the image is that of a plain `mcconfig` (with --esp32)")
+	.addOption(new Option("--translated", "the image has compact code, which is the default").conflicts("interpreter"))
 	.addOption(new Option("--pump <profile>", "as --esp32, with examples/pump and a full store").choices(["A", "M", "F"]))
 	.option("--json", "print a line of JSON for each profile")
 	.parse()
 	.opts<{
 		board?: boolean;
 		esp32?: boolean;
+		interpreter?: boolean;
 		json?: boolean;
 		profile: BoardProfile;
 		pump?: string;
 		sealed?: boolean;
-		translated?: boolean;
 	}>();
 if (pump !== undefined) console.log((await measurePump(pump)).join("\n"));
-else if (esp32) console.log((await measureEsp32(profile, translated)).join("\n"));
+else if (esp32) console.log((await measureEsp32(profile, interpreter)).join("\n"));
 else if (board) await onBoard(sealed === true, profile);
 else onNode(json === true);

@@ -52,7 +52,11 @@ function parse(): Options {
 		.option("--simulator-alone", "the same as --stages simulator", false)
 		.option("--jobs <count>", "number of mutants at the same time", number, availableParallelism())
 		.option("--json", "print the table as JSON", false)
-		.option("--translator", "the mutants of the translator to C, one at a time; --only takes a pattern of names", false)
+		.option(
+			"--translator",
+			"the mutants of the translator to compact code, one at a time; --only takes a pattern of names",
+			false,
+		)
 		.option("--record", "note the test that catches each mutant, so that it runs first from now on", false)
 		.option("--list", "only print the catalogue", false)
 		.parse()

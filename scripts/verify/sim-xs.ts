@@ -10,7 +10,7 @@ import { integer } from "../../host/terminal/parse";
 import type { XsTarget } from "../harness/run-on-xs";
 import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, fitsBoard } from "./sim-xs/compare";
 import { findDifference } from "./sim-xs/difference";
-import { MEMORY_NAMES, type MemoryName, nodeEngine, type Translating } from "./sim-xs/engines";
+import { MEMORY_NAMES, type MemoryName, nodeEngine } from "./sim-xs/engines";
 import type { Meter } from "./sim-xs/program";
 import { nativesEngine, testInXst, xstEngine } from "./sim-xs/sdk";
 
@@ -22,9 +22,7 @@ interface Options {
 	board?: boolean;
 	engine?: string;
 	memory?: MemoryName;
-	translated?: boolean;
-	exits?: number;
-	natives?: boolean;
+	interpreter?: boolean;
 	sdk?: boolean;
 	jobs: number;
 	json?: boolean;
@@ -55,19 +53,16 @@ const program = npmCommand(
 		]),
 	)
 	.addOption(
-		new Option("--translated", "translate every function to C; the first build takes minutes").conflicts("engine"),
-	)
-	.addOption(
-		new Option("--exits <builds>", "the same, but the C exits at random; each build takes its share of the seeds")
-			.argParser(integer(1, 1000))
-			.conflicts(["engine", "board", "translated"]),
-	)
-	.addOption(
-		new Option("--natives", "translate every function as for an ESP32, whose code has no exits").conflicts([
+		new Option("--interpreter", "run the plain engine, without compact code").conflicts([
 			"engine",
+			"natives",
 			"translated",
+			"exits",
 		]),
 	)
+	.addOption(new Option("--natives", "run compact code, which is the default").conflicts("engine"))
+	.addOption(new Option("--translated", "the same as --natives").conflicts("engine"))
+	.addOption(new Option("--exits <builds>", "the same as --natives").argParser(integer(1, 1000)).conflicts("engine"))
 	.addOption(
 		new Option("--sdk", "run in the engine of the SDK that $MODDABLE names, translated as for an ESP32").conflicts([
 			"engine",
@@ -76,6 +71,7 @@ const program = npmCommand(
 			"translated",
 			"exits",
 			"natives",
+			"interpreter",
 		]),
 	)
 	.option("--jobs <n>", "number of engines at the same time", integer(1, 64), availableParallelism())
@@ -136,19 +132,6 @@ async function compareInXst(
 	return passed;
 }
 
-/** @returns how each program is built, with the runs that it takes */
-function buildsOf(
-	{ exits, natives = false, translated }: Options,
-	expected: readonly Expected[],
-): [Translating, readonly Expected[]][] {
-	const all = { translates: "all", asNatives: natives } as const;
-	if (exits === undefined) return [[translated || natives ? all : {}, expected]];
-	return Array.from({ length: exits }, (_, build) => [
-		{ ...all, exitSeed: build + 1 },
-		expected.filter((_, i) => i % exits === build),
-	]);
-}
-
 async function main(options: Options): Promise<number> {
 	const { board = false, jobs, json = false, memory } = options;
 	if (board && memory === "ample") program.error("a board has no ample memory", { exitCode: 2 });
@@ -169,9 +152,7 @@ async function main(options: Options): Promise<number> {
 	let hasPassed = true;
 	if (options.engine !== undefined) hasPassed = await compareInXst(options.engine, options, expected, told);
 	else if (sdk !== undefined) await compareShare(nativesEngine(sdk), expected, told);
-	else
-		for (const [translating, share] of buildsOf(options, expected))
-			for (const name of names) await compareRuns(target, name, share, jobs, told, translating);
+	else for (const name of names) await compareRuns(target, name, expected, jobs, told, options.interpreter);
 	if (different.length > 0) await explain(different[0], json ? console.error : console.log);
 	if (json) console.log(JSON.stringify({ seeds: all.length, tooLong, equal, different: different.length }));
 	else console.log(`${equal} runs equal those of Node.js, ${different.length} differ`);

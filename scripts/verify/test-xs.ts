@@ -3,13 +3,12 @@
  *
  *   node --import tsx scripts/verify/test-xs.ts [--host] [--translated] [TEST.xs.ts...]
  *
- * `--host` leaves out the board. The hot functions run as C, and with `--translated` all do, which takes minutes to
- * compile. Without file names, all tests of test/xs run.
+ * `--host` leaves out the board. Balsa's functions run as compact code, and with `--translated` the tests' own do too.
+ * Without file names, all tests of test/xs run.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { hotFunctions } from "../../host/build/translator/hot-functions";
 import { ROOT } from "../../host/paths";
 import { runOnXs, type XsTarget } from "../harness/run-on-xs";
 
@@ -22,14 +21,12 @@ const { positionals, values } = parseArgs({
 const all = readdirSync(join(ROOT, FOLDER)).filter((name) => name.endsWith(".xs.ts"));
 const tests = positionals.length > 0 ? positionals : all.sort().map((name) => join(FOLDER, name));
 const targets: XsTarget[] = values.host ? ["host"] : ["host", "board"];
-const hot = hotFunctions();
-// The tests do not use every hot function, so the list is not checked here.
-const translates = (title: string) => values.translated || hot.has(title);
+const chooses = values.translated ? () => true : undefined;
 
 let failed = 0;
 let passed = 0;
 for (const target of targets) {
-	const result = await runOnXs({ tests, target, name: "tests", sanitize: target === "host", translates });
+	const result = await runOnXs({ tests, target, name: "tests", sanitize: target === "host", chooses });
 	const sum = /^xs: (\d+) passing, (\d+) failing$/m.exec(result.output);
 	passed += Number(sum?.[1] ?? 0);
 	failed += Number(sum?.[2] ?? 0) + (result.passed || Number(sum?.[2] ?? 0) > 0 ? 0 : 1);

@@ -50,7 +50,6 @@ export class Updates {
 			entry: "scripts/verify/updates.firmware.ts",
 			name: "editions",
 			memory: KEYED_MEMORY,
-			translates: "hot",
 		});
 		return new Updates(boards, readFileSync(path));
 	}

@@ -45,7 +45,7 @@ describe("five boards with the flashed engine and aged flash", () => {
 
 	/** Leaves the boards off, with an empty store. */
 	async function prepare(profile: BoardProfile, hasKey: boolean): Promise<void> {
-		const image = await buildFirmware(buildProgress, { hasKey, isPlain: true, name: `aged-${profile}`, profile });
+		const image = await buildFirmware(buildProgress, { hasKey, isInterpreted: true, name: `aged-${profile}`, profile });
 		boards = await Boards.start("aged", hasKey, profile, image);
 		await switchOff(boards);
 	}

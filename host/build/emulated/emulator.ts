@@ -1,37 +1,23 @@
 /** One emulated board as a process, for builds, tests and benchmarks. host/cluster has the launcher of clusters. */
 import type { ChildProcess } from "node:child_process";
 import { spawnTied } from "../../system/tied";
+import { CORTEX_M, type Machine, type Processor } from "../toolchain/processors";
 
-export interface BoardOptions {
-	elf: string;
-	/** A file of exactly 16 MiB for the flash; without it the flash is in memory and ends with the process. */
-	flash?: string;
-	/** Path of the unix socket that the Ethernet controller connects to; without it there is no network. */
-	network?: string;
-	/** Last byte of the MAC address, and of the IPv4 address: 1 to 99. */
-	id?: number;
+export interface BoardOptions extends Machine {
+	/** The one that the image was built for; CORTEX_M by default. */
+	processor?: Processor | undefined;
 	/** Time counts instructions, 1,000 per microsecond, so every run is the same. */
 	deterministic?: boolean;
 	/** A reset of the board ends the process instead. */
 	exitOnReset?: boolean;
 }
 
-/** @returns the arguments of qemu-system-arm; its standard output is the board's serial line */
+/** @returns the arguments of the processor's emulator; its standard output is the board's serial line */
 export function boardParameters(options: BoardOptions): string[] {
-	const id = (options.id ?? 1).toString(16).padStart(2, "0");
-	const { flash, network } = options;
 	return [
-		"-M",
-		flash === undefined ? "mps2-an500" : "mps2-an500,memory-backend=psram",
-		...(flash === undefined ? [] : ["-object", `memory-backend-file,id=psram,size=16M,mem-path=${flash},share=on`]),
-		...["-kernel", options.elf, "-display", "none", "-monitor", "none", "-serial", "stdio"],
+		...(options.processor ?? CORTEX_M).machine(options),
+		...["-display", "none", "-monitor", "none", "-serial", "stdio"],
 		...["-semihosting-config", "enable=on,target=native"],
-		...(network === undefined
-			? ["-net", "none"]
-			: [
-					...["-netdev", `stream,id=lan,server=off,addr.type=unix,addr.path=${network}`],
-					...["-net", `nic,netdev=lan,macaddr=52:54:00:00:00:${id}`],
-				]),
 		...(options.deterministic === true ? ["-icount", "shift=0,sleep=off", "-rtc", "clock=vm"] : []),
 		...(options.exitOnReset === true ? ["-no-reboot"] : []),
 	];
@@ -46,7 +32,8 @@ export class EmulatedBoard {
 	private ended: Promise<number | null>;
 
 	constructor(options: BoardOptions) {
-		this.process = spawnTied("qemu-system-arm", boardParameters(options), { stdio: ["ignore", "pipe", "pipe"] });
+		const { emulator } = options.processor ?? CORTEX_M;
+		this.process = spawnTied(emulator, boardParameters(options), { stdio: ["ignore", "pipe", "pipe"] });
 		const take = (text: string) => {
 			this.output += text;
 			this.changed();

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "
 import { join } from "node:path";
 import { BUILD, IS_INSTALLED, ROOT } from "../../paths";
 import { must } from "../../system/process";
-import { BOARD_COMPILER } from "../toolchain/engine";
+import { CORTEX_M } from "../toolchain/processors";
 
 /** The sources, and the programs that build them. An installed package has those in a bundle. */
 const INPUTS = [
@@ -21,7 +21,7 @@ function filesOf(path: string): string[] {
 
 async function hashOf(options: object, inputs: readonly string[]): Promise<string> {
 	const hash = createHash("sha256").update(JSON.stringify(options));
-	hash.update(await must(BOARD_COMPILER, ["--version"]));
+	hash.update(await must(`${CORTEX_M.tools}gcc`, ["--version"]));
 	for (const file of inputs.flatMap(filesOf)) hash.update(file).update(readFileSync(file));
 	return hash.digest("hex");
 }

@@ -1,54 +1,30 @@
 /** Lists what is compiled for the board, for the host and for the bytecode compiler, and with which options. */
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { BUILD, LWIP, MBEDTLS, NATIVE, QEMU, XS } from "../../paths";
-import { interpreterSource } from "./interpreter";
-import { type EngineMemory, FOUND_ROWS } from "./memory";
+import type { EngineMemory } from "./memory";
 import { compileObjects, type Source } from "./objects";
+import type { Processor } from "./processors";
 
-export const BOARD_COMPILER = "arm-none-eabi-gcc";
 export const HOST_COMPILER = "gcc";
 
 /** The engine without its parser. */
 const ENGINE_FILES =
-	"xsAll xsAPI xsArguments xsArray xsAtomics xsBigInt xsBoolean xsCommon xsDataView xsDate xsDebug xsError xsFunction xsGenerator xsGlobal xsJSON xsLockdown xsMapSet xsMarshall xsMath xsModule xsNumber xsObject xsProfile xsPromise xsProxy xsRegExp xsString xsSymbol xsdtoa xsmc xsre".split(
+	"xsAll xsAPI xsArguments xsArray xsAtomics xsBigInt xsBoolean xsCommon xsDataView xsDate xsDebug xsError xsFunction xsGenerator xsGlobal xsJSON xsLockdown xsMapSet xsMarshall xsMath xsModule xsNumber xsObject xsProfile xsPromise xsProxy xsRegExp xsRun xsString xsSymbol xsType xsdtoa xsmc xsre".split(
 		" ",
 	);
 /** Our wrappers, and the file of the engine that each includes. */
-const ENGINE_WRAPPERS = { memory: "xsMemory", forget: "xsType", defaults: "xsDefaults", builders: "xsProperty" };
+const ENGINE_WRAPPERS = { memory: "xsMemory", defaults: "xsDefaults", builders: "xsProperty" };
 const ENGINE_OWN = ["engine", "run", "stack", "preload", "colors", "natives"];
 const BYTECODE_COMPILER_FILES =
 	"xsBigInt xsCode xsCommon xsdtoa xsLexical xsre xsScope xsScript xsSourceMap xsSyntaxical xsTree".split(" ");
-const BOARD_OWN = [
-	"start",
-	"console",
-	"copy",
-	"clock",
-	"watchdog",
-	"entropy",
-	"flash",
-	"slots",
-	"loader",
-	"ethernet",
-	"datagrams",
-	"main",
-	"profile",
-];
-const LWIP_FILES = [
-	"core/def core/inet_chksum core/init core/ip core/mem core/memp core/netif core/pbuf core/timeouts core/udp",
-	"core/ipv4/etharp core/ipv4/icmp core/ipv4/ip4 core/ipv4/ip4_addr netif/ethernet",
-]
-	.join(" ")
-	.split(" ");
 
 export const MBEDTLS_FILES = "aes ccm cipher cipher_wrap constant_time hkdf md platform platform_util sha256".split(
 	" ",
 );
 
-const PROCESSOR = ["-mcpu=cortex-m7", "-mthumb", "-mfpu=fpv5-d16", "-mfloat-abi=hard"];
 const SECTIONS = ["-fno-common", "-ffunction-sections", "-fdata-sections"];
 const PLATFORM = [...["-DINCLUDE_XSPLATFORM", '-DXSPLATFORM="platform.h"', "-DmxCESU8=1"], `-I${join(QEMU, "engine")}`];
 const XS_HEADERS = ["includes", "platforms", "sources"].flatMap((folder) => ["-isystem", join(XS, folder)]);
-const LWIP_HEADERS = [`-I${join(QEMU, "board/lwip")}`, "-isystem", join(LWIP, "src/include")];
 const MBEDTLS_HEADERS = [
 	...['-DMBEDTLS_CONFIG_FILE="parts.h"', `-I${join(QEMU, "mbedtls")}`],
 	...["-isystem", join(MBEDTLS, "include")],
@@ -89,34 +65,15 @@ const cryptoSources = (natives: readonly string[], flags: readonly string[]): So
 			]
 		: [];
 
-/**
- * A file of platform/qemu/engine/interpreter: our interpreter; the same with samples of the line that runs, which the
- * image prints at its exit (profile.ts); or the engine's own, as an ESP32 has it. "sdk-run" is that too, but the engine
- * and the natives are compiled as the SDK does it.
- */
-export type Interpreter = "interpreter" | "profiled-run" | "plain-run" | "sdk-run";
-
-export interface BoardOptions {
-	/** Modules and built-ins go to a read-only heap in flash. */
-	preload: boolean;
-	interpreter: Interpreter;
-	memory: EngineMemory;
-}
-
-const engineSources = (flags: readonly string[], interpreter: Interpreter, memory: EngineMemory): Source[] => [
+const engineSources = (flags: readonly string[]): Source[] => [
 	...vendorSources(
 		ENGINE_FILES.map((name) => join(XS, "sources", `${name}.c`)),
 		flags,
 	),
 	...vendorSources(
-		[...Object.keys(ENGINE_WRAPPERS), `interpreter/${interpreter.replace("sdk", "plain")}`].map((name) =>
-			join(QEMU, "engine", `${name}.c`),
-		),
-		[...flags, `-DBALSA_FOUND_ROWS=${memory.foundRows ?? FOUND_ROWS}`, `-I${dirname(interpreterSource())}`],
-		[
-			...[QEMU, NATIVE, join(QEMU, "engine/interpreter/interpreter.c"), interpreterSource()],
-			...Object.values(ENGINE_WRAPPERS).map((name) => join(XS, "sources", `${name}.c`)),
-		],
+		Object.keys(ENGINE_WRAPPERS).map((name) => join(QEMU, "engine", `${name}.c`)),
+		flags,
+		[QEMU, ...Object.values(ENGINE_WRAPPERS).map((name) => join(XS, "sources", `${name}.c`))],
 	),
 ];
 
@@ -125,9 +82,9 @@ const engineOwn = ENGINE_OWN.map((name) => join(QEMU, "engine", `${name}.c`));
 /** The options of the SDK's make.esp32.mk that shape the code. */
 const LIKE_SDK = ["-Os", "-fno-inline-functions", "-fno-jump-tables", "-falign-functions=4"];
 
-export const boardFlags = (interpreter?: Interpreter): string[] => [
-	...PROCESSOR,
-	...(interpreter === "sdk-run" ? LIKE_SDK : ["-O2"]),
+export const boardFlags = ({ flags }: Processor): string[] => [
+	...flags,
+	...LIKE_SDK,
 	...SECTIONS,
 	...PLATFORM,
 	...ENGINE_DEFINES,
@@ -135,59 +92,46 @@ export const boardFlags = (interpreter?: Interpreter): string[] => [
 	"-DBALSA_PRELOAD=1",
 ];
 
-/** @param natives C files of native modules */
+/**
+ * @param preload true if modules and built-ins go to a read-only heap in flash
+ * @param natives C files of native modules
+ */
 export function boardObjects(
-	{ interpreter, memory, preload }: BoardOptions,
+	processor: Processor,
+	preload: boolean,
 	natives: readonly string[],
 	report: Report,
 ): Promise<string[]> {
-	const flags = boardFlags();
-	// Only our own code asks for the options, so all boards share the objects of the engine and of the network.
-	const own = [
-		...flags,
-		`-DBALSA_PRELOAD_MODULES=${preload ? 1 : 0}`,
-		...(interpreter === "profiled-run" ? ["-DBALSA_PROFILE=1"] : []),
-	];
+	const { drivers, library, tools } = processor;
+	const flags = boardFlags(processor);
 	return compileObjects({
 		title: "the engine and the board",
-		compiler: BOARD_COMPILER,
+		compiler: `${tools}gcc`,
 		report,
 		sources: [
-			...engineSources(boardFlags(interpreter), interpreter, memory),
-			...ownSources(engineOwn, own),
-			...ownSources(natives, [...boardFlags(interpreter), ...MBEDTLS_HEADERS]),
+			...engineSources(flags),
+			...ownSources(engineOwn, flags),
+			...ownSources(natives, [...flags, ...MBEDTLS_HEADERS]),
 			...cryptoSources(natives, flags),
-			...ownSources(
-				BOARD_OWN.map((name) => join(QEMU, "board", `${name}.c`)),
-				[...own, ...LWIP_HEADERS],
-			),
-			...vendorSources(
-				LWIP_FILES.map((name) => join(LWIP, "src", `${name}.c`)),
-				[...flags, ...LWIP_HEADERS],
-				[LWIP, join(QEMU, "board/lwip")],
-			),
+			...ownSources(drivers, [...flags, "-O2", `-DBALSA_PRELOAD_MODULES=${preload ? 1 : 0}`, ...library.flags]),
+			...vendorSources(library.sources, [...flags, "-O2", ...library.flags], [LWIP, join(QEMU, "board/lwip")]),
 		],
 	});
-}
-
-export interface HostOptions {
-	/** -fsanitize=address,undefined for our own C */
-	sanitize: boolean;
-	memory: EngineMemory;
 }
 
 export const hostFlags = (): string[] => ["-O2", "-g", ...SECTIONS, ...PLATFORM, ...ENGINE_DEFINES, ...XS_HEADERS];
 export const SANITIZERS = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all", "-fno-omit-frame-pointer"];
 
-export function hostObjects(options: HostOptions, natives: readonly string[], report: Report): Promise<string[]> {
+/** @param sanitize true to compile our own C with SANITIZERS */
+export function hostObjects(sanitize: boolean, natives: readonly string[], report: Report): Promise<string[]> {
 	const flags = hostFlags();
-	const own = options.sanitize ? [...flags, ...SANITIZERS] : flags;
+	const own = sanitize ? [...flags, ...SANITIZERS] : flags;
 	return compileObjects({
 		title: "the engine for this machine",
 		compiler: HOST_COMPILER,
 		report,
 		sources: [
-			...engineSources(flags, "interpreter", options.memory),
+			...engineSources(flags),
 			...ownSources(engineOwn, own),
 			...ownSources(natives, [...own, ...MBEDTLS_HEADERS]),
 			...cryptoSources(natives, flags),
@@ -217,8 +161,7 @@ export function imageObjects(
 	});
 }
 
-/** @param fuses false for bytecode without superinstructions */
-export function bytecodeCompilerObjects(fuses: boolean, report: Report): Promise<string[]> {
+export function bytecodeCompilerObjects(report: Report): Promise<string[]> {
 	const flags = ["-O1", "-fno-common", ...PLATFORM, "-DmxCompile=1", "-DmxParse=1", ...XS_HEADERS];
 	return compileObjects({
 		title: "the bytecode compiler",
@@ -229,24 +172,10 @@ export function bytecodeCompilerObjects(fuses: boolean, report: Report): Promise
 				BYTECODE_COMPILER_FILES.map((name) => join(XS, "sources", `${name}.c`)),
 				flags,
 			),
-			...ownSources(
-				["compiler", "fuse", "operands"].map((name) => join(QEMU, "compiler", `${name}.c`)),
-				[...flags, `-DBALSA_FUSES=${fuses ? 1 : 0}`],
-			),
+			...ownSources([join(QEMU, "compiler/compiler.c")], flags),
 		],
 	});
 }
-
-/** The board's linker line, without inputs. */
-export const BOARD_LINK = [
-	...PROCESSOR,
-	"--specs=nano.specs",
-	"-nostartfiles",
-	"-Wl,--gc-sections",
-	"-Wl,--no-warn-rwx-segments",
-	"-T",
-	join(QEMU, "board/link.ld"),
-];
 
 export const OUTPUTS = {
 	board: join(BUILD, "firmware"),

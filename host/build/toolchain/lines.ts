@@ -1,13 +1,14 @@
-/** Maps a position in the bytecode to a line of TypeScript: as a table of C, and for the translator. */
-import type { Origin } from "../translator/listing";
+/** Maps a position in the bytecode to a line of TypeScript, as a table of C. */
 import type { Bundle } from "./bundle";
 
 /** Upper bounds of the table's fields (platform/qemu/engine/image.h). */
 const OFFSET_END = 1 << 24;
 const LINE_END = 1 << 16;
 
-/** The code from `place` to that of the next row comes from one line. A place in the first module is its offset. */
-export interface LineRow extends Origin {
+/** The code from `place` to that of the next row comes from one line. */
+interface LineRow {
+	readonly file: string;
+	readonly line: number;
 	readonly place: number;
 }
 
@@ -32,17 +33,6 @@ export function readLines(rows: string, origins: ReadonlyMap<string, Bundle["ori
 		table.push({ place: modules.indexOf(name) * OFFSET_END + Number(offset), ...origin });
 	}
 	return table;
-}
-
-/** @returns the row that a place belongs to */
-export function rowAt(rows: readonly LineRow[], place: number): LineRow | undefined {
-	let [low, high] = [0, rows.length];
-	while (low < high) {
-		const middle = (low + high) >> 1;
-		if (rows[middle].place <= place) low = middle + 1;
-		else high = middle;
-	}
-	return rows[low - 1];
 }
 
 /** @returns the text of a C file */

@@ -9,23 +9,17 @@ export interface EngineMemory {
 	slots: number;
 	/** Bytes of chunks: buffers, arrays, strings. */
 	chunkBytes: number;
-	/** Slots of the engine's stack; each level of calls needs about 10. The last 20 or so are only for operands. */
+	/** Slots of the engine's stack; each level of calls needs about 10. */
 	stackSlots: number;
 	/** Number of names that can be created while the board runs. */
 	names: number;
-	/** Rows of the table of found properties (platform/qemu/engine/found.h), a power of two; FOUND_ROWS by default. */
-	foundRows?: number;
 	/** Board only: puts both pools in the place of the data flash, for programs that do not use that flash. */
 	isExternal?: boolean;
-	/** The pools of a real ESP32, whose engine has no table of found properties: that table does not count. */
-	isEsp32?: boolean;
 	/** The pools of a chip with more RAM than the first ESP32. */
 	isLarge?: boolean;
 }
 
 export const SLOT_BYTES = 16;
-export const FOUND_ROW_BYTES = 8;
-export const FOUND_ROWS = 1_024;
 export const POOL_BYTES_MAX = 98_304;
 export const POOLS_BYTES_MAX = 157_696;
 
@@ -35,17 +29,13 @@ export const BOARD_MEMORY: EngineMemory = {
 	chunkBytes: 96_256,
 	stackSlots: 512,
 	names: 64,
-	foundRows: 512,
 };
 
 /** The same memory for a node of profile S and a client in one program, which need more objects and shorter buffers. */
-export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chunkBytes: 83_968, foundRows: FOUND_ROWS };
+export const CLIENT_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_096, chunkBytes: 83_968 };
 
-/**
- * The same memory for a node with the cluster's key, which needs more of both pools. A smaller table of found properties
- * makes room for that.
- */
-export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_584, chunkBytes: 98_304, foundRows: 256 };
+/** The same memory for a node with the cluster's key, which needs more of both pools. */
+export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_584, chunkBytes: 98_304 };
 
 /** The same memory for a node of profile F, which has more objects than profile M, no arena, and deeper calls. */
 export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_352, chunkBytes: 83_968, stackSlots: 576 };
@@ -66,9 +56,9 @@ export function applicationMemory({ chunk, heap, stack }: Creation): EngineMemor
 export const WIDE_MEMORY: EngineMemory = {
 	slots: 65_536,
 	chunkBytes: 2_097_152,
-	stackSlots: 2_048,
+	// Without preloading, each name at the top level of the bundle takes a slot while the bundle loads.
+	stackSlots: 8_192,
 	names: 256,
-	foundRows: 4_096,
 };
 
 /** For stores of profile L: a board needs memory outside its processor for them. */
@@ -80,7 +70,6 @@ export function checkMemory(memory: EngineMemory): void {
 	const slotBytes = memory.slots * SLOT_BYTES;
 	if (slotBytes > POOL_BYTES_MAX || memory.chunkBytes > POOL_BYTES_MAX)
 		throw new Error(`a pool is over ${POOL_BYTES_MAX} bytes`);
-	const foundRows = memory.isEsp32 ? 0 : (memory.foundRows ?? FOUND_ROWS);
-	const bytes = slotBytes + memory.chunkBytes + foundRows * FOUND_ROW_BYTES;
+	const bytes = slotBytes + memory.chunkBytes;
 	if (bytes > POOLS_BYTES_MAX) throw new Error(`the pools are ${bytes} bytes, over ${POOLS_BYTES_MAX}`);
 }

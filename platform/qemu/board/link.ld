@@ -18,7 +18,7 @@ SECTIONS
 	/* The unwinder of libgcc needs the two symbols, and newer C libraries link it in. */
 	.ARM.exidx : { __exidx_start = .; *(.ARM.exidx*) __exidx_end = .; } > FLASH
 	.external (NOLOAD) : { *(.bss.external) } > EXTERNAL
-	.bss (NOLOAD) : { bssStart = .; *(.bss.found) *(.bss*) *(COMMON) . = ALIGN(8); bssEnd = .; } > RAM
+	.bss (NOLOAD) : { bssStart = .; *(.bss*) *(COMMON) . = ALIGN(8); bssEnd = .; } > RAM
 	dataLoad = LOADADDR(.data);
 	.data : { dataStart = .; *(.data*) *(.ramcode) . = ALIGN(8); dataEnd = .; } > RAM AT > FLASH
 	/* A section of its own, because the code must stay the same when the read-only heap is linked in. */

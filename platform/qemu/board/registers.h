@@ -9,7 +9,6 @@
 #define CODE_BASE 0x00000000u
 #define CODE_BYTES 0x00400000u
 #define TIMER0 0x40000000u
-#define TIMER1 0x40001000u
 #define DUAL_TIMER 0x40002000u
 #define UART0 0x40004000u
 #define WATCHDOG 0x40008000u
@@ -34,7 +33,6 @@
 #define MPU_RASR 0xe000eda0u
 
 #define TIMER0_INTERRUPT 8
-#define TIMER1_INTERRUPT 9
 #define DUAL_TIMER_INTERRUPT 10
 #define LAN9118_INTERRUPT 13
 #define TICKS_PER_MICROSECOND 25u
@@ -59,10 +57,6 @@ void clockInterrupt(void);
 void watchdogInitialize(void);
 void watchdogFeed(void);
 void protectCode(void);
-/* profile.c, in images for profiles */
-void profileInitialize(void);
-void profileInterrupt(void);
-void profilePrint(void);
 /* Semihosting, for building an image and for ending the emulator. */
 int semihost(int operation, void* arguments);
 

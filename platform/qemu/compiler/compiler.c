@@ -1,7 +1,7 @@
 /*
  * The bytecode compiler. It turns ES modules into one C file of constant tables for the engine in ../engine.
  *
- *   compiler OUTPUT.c OUTPUT.lines OUTPUT.listing NAME=PATH...
+ *   compiler OUTPUT.c OUTPUT.lines OUTPUT.names NAME=PATH...
  *
  * It links identifiers to the numbers that the board gives them: first those of the engine, then the names of this image
  * in order. So the code stays constant in flash, and the board need not remap or copy it. A function that is written as
@@ -11,9 +11,9 @@
  * The compiler compares the two streams, and writes a line "MODULE OFFSET LINE" to OUTPUT.lines for each place in the lean
  * code where the source line changes. Only the lean code goes to the board.
  *
- * OUTPUT.listing has the linked instructions of the first module, before they are fused, for host/build/translator.
+ * OUTPUT.names has a line "NUMBER NAME" for each identifier, because compact code refers to properties by these numbers.
  */
-#include "bytecode.h"
+#include "xsScript.h"
 
 #include "../engine/image.h"
 
@@ -63,6 +63,18 @@ __attribute__((noreturn)) static void fail(const char* name, const char* reason)
 {
 	fprintf(stderr, "compiler: %s: %s\n", name, reason);
 	exit(1);
+}
+
+static unsigned read16(const unsigned char* p) { return p[0] | (unsigned)p[1] << 8; }
+
+static unsigned instructionBytes(const unsigned char* p)
+{
+	int size = gxCodeSizes[*p];
+	if (size > 0) return (unsigned)size;
+	if (size == 0) return 1 + sizeof(txID);
+	if (size == -1) return 2u + p[1];
+	if (size == -2) return 3 + read16(p + 1);
+	return 5 + (read16(p + 1) | read16(p + 3) << 16);
 }
 
 static char* names[NAMES_MAX];
@@ -130,16 +142,10 @@ static void writeLines(FILE* file, const char* module, const txScript* lean, con
 	}
 }
 
-/* Writes "OFFSET INSTRUCTION BYTES [IDENTIFIER]" for each instruction. BYTES are in hexadecimal. */
-static void writeListing(FILE* file, const unsigned char* code, unsigned bytes)
+static void writeNumbers(FILE* file)
 {
-	for (const unsigned char* p = code; p < code + bytes; p += instructionBytes(p)) {
-		fprintf(file, "%u %s ", (unsigned)(p - code), gxCodeNames[*p]);
-		for (unsigned i = 0; i < instructionBytes(p); i++) fprintf(file, "%02x", p[i]);
-		unsigned id = gxCodeSizes[*p] == 0 ? read16(p + 1) : XS_NO_ID;
-		if (id != XS_NO_ID) fprintf(file, " %s", id < XS_ID_COUNT ? gxIDStrings[id] : names[id - XS_ID_COUNT]);
-		fputc('\n', file);
-	}
+	for (unsigned id = XS_SYMBOL_ID_COUNT; id < XS_ID_COUNT + nameCount; id++)
+		fprintf(file, "%u %s\n", id, id < XS_ID_COUNT ? gxIDStrings[id] : names[id - XS_ID_COUNT]);
 }
 
 static txScript* compileModule(const char* name, const char* path, txUnsigned flags)
@@ -226,13 +232,13 @@ static unsigned* linkSymbols(const txScript* script)
 int main(int argc, char** argv)
 {
 	if (argc <= FIRST_MODULE || argc - FIRST_MODULE > MODULES_MAX)
-		fail("usage", "compiler OUTPUT.c OUTPUT.lines OUTPUT.listing NAME=PATH...");
+		fail("usage", "compiler OUTPUT.c OUTPUT.lines OUTPUT.names NAME=PATH...");
 	FILE* file = fopen(argv[1], "w");
 	FILE* lines = fopen(argv[2], "w");
-	FILE* listing = fopen(argv[3], "w");
-	if (!file || !lines || !listing) fail(argv[1], strerror(errno));
+	FILE* numbers = fopen(argv[3], "w");
+	if (!file || !lines || !numbers) fail(argv[1], strerror(errno));
 	static unsigned hostCounts[MODULES_MAX], codeBytes[MODULES_MAX];
-	unsigned modules = (unsigned)argc - FIRST_MODULE, operands = 0;
+	unsigned modules = (unsigned)argc - FIRST_MODULE;
 	fprintf(file, "#include \"image.h\"\n");
 	for (unsigned i = 0; i < modules; i++) {
 		char* name = argv[i + FIRST_MODULE];
@@ -245,11 +251,6 @@ int main(int argc, char** argv)
 		linkName(name);
 		unsigned* ids = linkSymbols(lean);
 		linkCode((unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize, ids);
-		if (i == 0) writeListing(listing, (unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize);
-		unsigned most = operandsMax((unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize);
-		if (most == 0) fail(name, "an expression needs more than 255 slots of the stack");
-		if (most > operands) operands = most;
-		if (BALSA_FUSES && !fuse((unsigned char*)lean->codeBuffer, (unsigned)lean->codeSize)) fail(name, "no memory");
 		writeCode(file, i, lean);
 		hostCounts[i] = writeHosts(file, i, lean, ids);
 		codeBytes[i] = (unsigned)lean->codeSize;
@@ -257,7 +258,7 @@ int main(int argc, char** argv)
 		fxDeleteScript(lean);
 		fxDeleteScript(lined);
 	}
-	fprintf(file, "const unsigned imageOperandsMax = %u;\n", operands);
+	writeNumbers(numbers);
 	fprintf(file, "const unsigned imageFirstName = %d;\nconst unsigned imageNameCount = %u;\n", XS_ID_COUNT, nameCount);
 	fprintf(file, "const char* const imageNames[] = {\n");
 	for (unsigned i = 0; i < nameCount; i++) {
@@ -275,6 +276,6 @@ int main(int argc, char** argv)
 		printf("%s %u\n", argv[i + FIRST_MODULE], codeBytes[i]);
 	}
 	fprintf(file, "};\n");
-	if (fclose(file) || fclose(lines) || fclose(listing)) fail(argv[1], strerror(errno));
+	if (fclose(file) || fclose(lines) || fclose(numbers)) fail(argv[1], strerror(errno));
 	return 0;
 }

@@ -2,7 +2,6 @@
 #include "internal.h"
 
 #include "../board/board.h"
-#include "../translated/translated.h"
 
 txMachine* engineMachine;
 static txSize slotsTaken, chunkBytesTaken;
@@ -186,7 +185,6 @@ void engineStart(const void* image)
 		boardPrint("engine: no machine\n");
 		boardRestart();
 	}
-	if (engineMachine->keyCount > ENGINE_NAMES_MAX) fxAbort(engineMachine, XS_NO_MORE_KEYS_EXIT);
 	engineRunMain(engineMachine, 1);
 }
 
@@ -237,8 +235,7 @@ double engineCounter(unsigned counter)
 		return c->collections ? the->maximumHeapCount * (txSize)sizeof(txSlot) + the->maximumChunksSize - c->liveBytesPeak : 0;
 	case COUNTER_RESET_REASON: return boardResetReason();
 	case COUNTER_COLLECTION_MICROSECONDS: return (double)c->microseconds;
-	case COUNTER_TRANSLATED_FUNCTIONS: return translationCount;
-	case COUNTER_TRANSLATED_EXITS: return translatedExitCount;
+	case COUNTER_TRANSLATED_FUNCTIONS: return imageTranslatedCount;
 	default: return -1;
 	}
 }

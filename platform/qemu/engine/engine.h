@@ -32,7 +32,6 @@ enum {
 	COUNTER_RESET_REASON,
 	COUNTER_COLLECTION_MICROSECONDS,
 	COUNTER_TRANSLATED_FUNCTIONS,
-	COUNTER_TRANSLATED_EXITS,
 	COUNTER_COUNT
 };
 double engineCounter(unsigned counter);
@@ -63,8 +62,6 @@ typedef struct {
 	unsigned keyCount;
 } EnginePools;
 extern const EnginePools enginePools;
-/* Most names of properties and modules: found.h cannot tell more from one another. */
-enum { ENGINE_NAMES_MAX = 0x2000 };
 extern unsigned char engineSlotPool[];
 extern unsigned char engineChunkPool[];
 

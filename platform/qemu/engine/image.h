@@ -24,8 +24,8 @@ typedef struct {
 extern const ImageModule imageModules[];
 extern const unsigned imageModuleCount;
 
-/* Slots that the code may push between two tests of the stack's bound (../compiler/operands.c). */
-extern const unsigned imageOperandsMax;
+/* The number of functions that run as compact code. */
+extern const unsigned imageTranslatedCount;
 
 /* The names of this image, in order. The first one has the identifier `imageFirstName`. */
 extern const char* const imageNames[];

@@ -9,9 +9,6 @@
 #include "internal.h"
 
 #include "../board/board.h"
-#include "found.h"
-
-#include "../translated/translated.h"
 
 EngineCollections engineCollections;
 static uint64_t collectionBegan;
@@ -37,19 +34,7 @@ static void countCollection(txMachine* the, const char* format, ...)
 #undef mxReport
 #define mxReport 1
 #define fxReport countCollection
-/* The source reads this flag only where a collection begins, and the collector needs whole frames. */
-#define XS_COLLECTING_FLAG (translatedCompleteFrames(the), XS_COLLECTING_FLAG)
-#define fxNewSlot(THE) takeSlot(THE)
-txSlot* takeSlot(txMachine* the);
 #include "xsMemory.c"
-#undef fxNewSlot
-
-/* A new slot may become a property, or may have been one before it was freed. So the table of found.h must be cleared. */
-txSlot* fxNewSlot(txMachine* the)
-{
-	engineForget();
-	return takeSlot(the);
-}
 
 /*
  * When the engine shares a heap, it numbers the instances that are copied on a write, from 0 on. But 0 also means that an

@@ -5,7 +5,6 @@
 #include "internal.h"
 
 #include "../board/board.h"
-#include "../translated/translated.h"
 
 static const ImageLine* findLine(const txByte* code)
 {
@@ -26,15 +25,6 @@ static const ImageLine* findLine(const txByte* code)
 	return C_NULL;
 }
 
-#if defined(BALSA_PROFILE)
-/* Returns the row of the line table for the interpreter's place, which profiled-run.c stores; or -1. */
-int engineCurrentLine(void)
-{
-	const ImageLine* line = engineMachine ? findLine((const txByte*)engineMachine->place) : C_NULL;
-	return line ? (int)(line - imageLines) : -1;
-}
-#endif
-
 static txID functionName(txSlot* frame)
 {
 	txSlot* function = frame + 3;
@@ -47,11 +37,10 @@ static txID functionName(txSlot* frame)
  * Returns the place in the code that a frame has reached. The engine stores it in the frame above, as the address after
  * the call. For the uppermost frame it is in the machine, as the address of the instruction itself.
  */
-static const txByte* placeIn(txMachine* the, txSlot* frame, txSlot* above)
+static const txByte* placeIn(txMachine* the, txSlot* above)
 {
-	(void)frame;
-	if (!above) return translatedPlace(the->code);
-	return above->value.frame.code ? translatedPlace(above->value.frame.code) - 1 : C_NULL;
+	if (!above) return the->code;
+	return above->value.frame.code ? above->value.frame.code - 1 : C_NULL;
 }
 
 /* Replaces the engine's fxCaptureErrorStack. Its slots have the same shape. */
@@ -63,11 +52,10 @@ void engineCaptureStack(txMachine* the, txSlot* internal, txSlot* first)
 	slot->kind = XS_INSTANCE_KIND;
 	slot->value.instance.garbage = C_NULL;
 	slot->value.instance.prototype = C_NULL;
-	translatedCompleteFrames(the);
 	for (txSlot* frame = the->frame; frame && frame->next; above = frame, frame = frame->next) {
 		found |= frame == first;
 		if (!found) continue;
-		const ImageLine* line = findLine(placeIn(the, frame, above));
+		const ImageLine* line = findLine(placeIn(the, above));
 		txID name = functionName(frame);
 		if (!line && name == XS_NO_ID) continue;
 		txSlot* key = name != XS_NO_ID ? fxGetKey(the, name) : C_NULL;
@@ -84,10 +72,9 @@ void enginePrintStack(void)
 {
 	txMachine* the = engineMachine;
 	if (!the) return;
-	translatedCompleteFrames(the);
 	txSlot* above = C_NULL;
 	for (txSlot* frame = the->frame; frame && frame->next; above = frame, frame = frame->next) {
-		const ImageLine* line = findLine(placeIn(the, frame, above));
+		const ImageLine* line = findLine(placeIn(the, above));
 		txID name = functionName(frame);
 		txString text = name != XS_NO_ID ? fxGetKeyName(the, name) : C_NULL;
 		if (!line && !text) continue;

@@ -12,8 +12,8 @@ import { type Cache, CHIP_MODELS, LINE_BYTES, millisecondsOf } from "./model";
 
 /** What she flashes: the image of `npm run build:esp32` and `balsa esp32 build`, or that of a plain `mcconfig`. */
 export const IMAGES = Object.freeze({
-	default: { interpreter: "sdk-run", translates: "all", asNatives: true },
-	mcconfig: { interpreter: "sdk-run" },
+	default: { isInterpreted: false },
+	mcconfig: { isInterpreted: true },
 } as const);
 
 const LOADS = "scripts/measure/chip/loads.firmware.ts";

@@ -49,7 +49,7 @@ function clientsOf(
 	return { open, killLeader };
 }
 
-/** @param isInterpreted no function is translated to C */
+/** @param isInterpreted the boards have no compact code */
 export async function startBoards(isInterpreted = false): Promise<Subject> {
 	const image = isInterpreted ? await buildFirmware(buildProgress, { isInterpreted, name: "interpreted" }) : undefined;
 	const boards = await Boards.start("bench", false, "M", image);

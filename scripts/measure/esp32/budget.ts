@@ -43,20 +43,20 @@ export const STAND_INS: Plugin = {
 };
 
 /**
- * @param isTranslated true to translate the functions, as `npm run build:esp32` does
+ * @param isInterpreted true for the image of a plain `mcconfig`
  * @returns a line of JSON for each stage, and one for the pools
  * @throws Error if the firmware runs out of memory
  */
-export async function measureEsp32(profile: BoardProfile, isTranslated = false): Promise<string[]> {
+export async function measureEsp32(profile: BoardProfile, isInterpreted = false): Promise<string[]> {
 	const { manifest, name, shown } = BUILDS[profile];
 	const { chunk, heap, stack } = JSON.parse(readFileSync(join(ROOT, manifest), "utf8")).creation;
 	const pools = { slots: heap.initial, chunkBytes: chunk.initial };
 	const { path } = await buildBoard({
 		entry: join(import.meta.dirname, `${name}.firmware.ts`),
 		name: `esp32-${name}`,
-		memory: { ...KEYED_MEMORY, ...pools, stackSlots: stack, isEsp32: true },
+		memory: { ...KEYED_MEMORY, ...pools, stackSlots: stack },
 		plugins: [STAND_INS],
-		...(isTranslated ? { translates: "all", asNatives: true } : {}),
+		isInterpreted,
 	});
 	const output = await runOnBoard(path, new Uint8Array(profileNamed(profile).partitionBytes));
 	if (!shown.test(output)) throw new Error(`the firmware did not get through:\n${output}`);

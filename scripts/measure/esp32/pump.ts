@@ -46,7 +46,7 @@ export async function measurePump(profile: string): Promise<string[]> {
 	const { path } = await buildBoard({
 		entry: join(import.meta.dirname, "pump.firmware.ts"),
 		name: `esp32-pump-${profile}`,
-		memory: { ...KEYED_MEMORY, ...pools, isEsp32: true, isLarge: profile !== "A" },
+		memory: { ...KEYED_MEMORY, ...pools, isLarge: profile !== "A" },
 		plugins: [STAND_INS, namesOf(modules.balsa)],
 	});
 	const output = await runOnBoard(path, imageOf(profile));

@@ -78,7 +78,7 @@ export class Judge {
 
 	private programs(stage: Stage, mutant: Mutant): Program[] {
 		const { plan, results } = this;
-		if ("path" in mutant.edits) return stage === "tests" ? [translatorTests(mutant)] : [];
+		if ("path" in mutant.edits) return stage === "tests" ? [translatorTests()] : [];
 		if (stage === "simulator") return [{ stage, name: stage, ask: (asked) => askSimulator(asked, plan, results) }];
 		if (stage === "exploration") return [{ stage, name: stage, ask: (asked) => askExploration(asked, results) }];
 		return testsOf(stage, mutant).map((tests) => this.testing(stage, tests));
@@ -110,8 +110,8 @@ function testsOf(stage: Stage, mutant: Mutant): TestProgram[] {
 	return stage === "tests" ? unitTests(mutant) : [];
 }
 
-function translatorTests(mutant: Mutant): Program {
-	const name = `test/host/build/translator${mutant.name.startsWith("natives: ") ? "/natives.test.ts" : ""}`;
+function translatorTests(): Program {
+	const name = "test/host/build/translator";
 	return { stage: "tests", name, ask: (asked) => runTestsInCopy(asked, name) };
 }
 

@@ -1,16 +1,7 @@
 /** Compares whole runs inside XS with the same runs on Node.js. */
 import type { EngineMemory } from "../../../host/build/toolchain/memory";
 import type { XsTarget } from "../../harness/run-on-xs";
-import {
-	BOARD_CALLS_MAX,
-	type Engine,
-	EngineEnded,
-	type MemoryName,
-	memoryOf,
-	nodeEngine,
-	type Translating,
-	xsEngine,
-} from "./engines";
+import { BOARD_CALLS_MAX, type Engine, EngineEnded, type MemoryName, memoryOf, nodeEngine, xsEngine } from "./engines";
 import type { End, Meter } from "./program";
 
 export interface Comparison {
@@ -51,7 +42,7 @@ export async function compareRuns(
 	expected: readonly Expected[],
 	jobs: number,
 	told: (comparison: Comparison) => void,
-	translating: Translating = {},
+	isInterpreted = false,
 ): Promise<void> {
 	const groups = new Map<EngineMemory, Expected[]>();
 	for (const end of expected) {
@@ -59,7 +50,7 @@ export async function compareRuns(
 		groups.set(pools, [...(groups.get(pools) ?? []), end]);
 	}
 	for (const [pools, group] of groups) {
-		const engine = xsEngine(target, memory, pools, translating);
+		const engine = xsEngine(target, memory, pools, isInterpreted);
 		const shares = Array.from({ length: Math.min(jobs, group.length) }, (_, job) =>
 			group.filter((_, i) => i % jobs === job),
 		);

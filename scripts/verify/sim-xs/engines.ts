@@ -71,24 +71,19 @@ let programs = 0;
 /** Builds run one after the other, because they share the folder of objects. */
 let building: Promise<unknown> = Promise.resolve();
 
-/** Which functions run as C, and whether they exit at random. */
-export type Translating = Pick<BuildOptions, "translates" | "asNatives" | "exitSeed">;
-
 export function xsEngine(
 	target: XsTarget,
 	memoryName: MemoryName,
 	memory: EngineMemory,
-	translating: Translating = {},
+	isInterpreted = false,
 ): Engine {
-	const { asNatives, exitSeed, translates } = translating;
-	const how = `${translates === undefined ? "" : asNatives ? ", natives" : ", translated"}${exitSeed === undefined ? "" : `, exits ${exitSeed}`}`;
 	return {
-		name: `xs-${target} ${memoryName}${how}`,
+		name: `xs-${target} ${memoryName}${isInterpreted ? ", interpreter" : ""}`,
 		async ask(request, told = () => {}) {
 			mkdirSync(BUILD, { recursive: true });
 			const folder = mkdtempSync(join(BUILD, "sim-xs-"));
 			try {
-				const built = building.then(() => build(target, { ...translating, memory }, request, folder));
+				const built = building.then(() => build(target, { isInterpreted, memory }, request, folder));
 				building = built.catch(() => {});
 				const path = await built;
 				return await answerOf(target, path, told);

@@ -5,13 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildBoard } from "../../../host/build/emulated/build";
 import { EmulatedBoard } from "../../../host/build/emulated/emulator";
-import {
-	BOARD_MEMORY,
-	FOUND_ROW_BYTES,
-	FOUND_ROWS,
-	POOLS_BYTES_MAX,
-	SLOT_BYTES,
-} from "../../../host/build/toolchain/memory";
+import { BOARD_MEMORY, POOLS_BYTES_MAX, SLOT_BYTES } from "../../../host/build/toolchain/memory";
 import { describeXs } from "../../xs-tools";
 import { Peer } from "./peer";
 import { ECHO, ERASE, EXIT, FREEZE, HANG, MEASURE, OVERFLOW, RAISE, READ, RECURSE, THROW } from "./probe";
@@ -73,8 +67,7 @@ describeXs("a board under QEMU", () => {
 		const [, slots, chunkBytes] = /pools (\d+) (\d+)/.exec(board.output) ?? [];
 		const [, slotsUsed] = /used (\d+) (\d+)/.exec(board.output) ?? [];
 		assert(Number(slots) > BOARD_MEMORY.slots - 4 && Number(chunkBytes) > BOARD_MEMORY.chunkBytes - 256);
-		const foundBytes = (BOARD_MEMORY.foundRows ?? FOUND_ROWS) * FOUND_ROW_BYTES;
-		assert(Number(slots) * SLOT_BYTES + Number(chunkBytes) + foundBytes <= POOLS_BYTES_MAX);
+		assert(Number(slots) * SLOT_BYTES + Number(chunkBytes) <= POOLS_BYTES_MAX);
 		assert(Number(slotsUsed) < 200, "built-ins and modules are in flash");
 		assert.match(board.output, /flash 1048576 255 255/);
 	});
@@ -128,7 +121,7 @@ describeXs("a board under QEMU", () => {
 		peer.send(BOARD, command(RAISE));
 		await restarted(SOON_MS);
 		assert.match(board.output, /uncaught exception: RangeError: flash: a program cannot raise a bit/);
-		assert.match(board.output, frame("program", "platform/qemu/flash.ts"));
+		assert.match(board.output, /^ at program\$\d+ \(\)$/m, "compact code has a name, but no line");
 		assert.match(board.output, frame("raiseBit", "test/platform/qemu/probe.firmware.ts"));
 	});
 

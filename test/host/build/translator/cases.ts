@@ -131,8 +131,6 @@ function randomBody(random: Random): string {
 
 const returning = (expression: string) => `return ${expression};`;
 
-export const NUMERIC_CASES = BINARY.map((operator) => returning(`a ${operator} b`));
-
 /** @param randomCount number of random functions, which are the same in every run */
 export function allCases(randomCount: number): string[] {
 	const binary = BINARY.flatMap((operator) => PAIRS.map(([left, right]) => `${left} ${operator} ${right}`));

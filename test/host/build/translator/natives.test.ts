@@ -12,8 +12,6 @@ import { type Cases, runCases } from "./operands";
 import { assertLines, TestProgram, TRANSLATED } from "./programs";
 
 const RANDOM_FUNCTIONS = 150;
-const NATIVES = { ...TRANSLATED, asNatives: true };
-const ON_BOARD = { ...NATIVES, interpreter: "sdk-run" } as const;
 const SDK = findSdk();
 
 /** The forms that matter to a translator of syntax, and not to one of bytecode. */
@@ -121,12 +119,12 @@ describeXs("a translated native", () => {
 	});
 
 	it("agrees with V8 for each operator and operand, under the sanitizers", async () =>
-		assertLines(await program.run("host", { ...NATIVES, sanitize: true }), expected));
+		assertLines(await program.run("host", { ...TRANSLATED, sanitize: true }), expected));
 
 	if (SDK !== undefined)
 		it("agrees in the engine of the SDK that $MODDABLE names, frozen by its linker", async () => {
 			const interpreted = await program.runInSdk(SDK, () => false);
-			const lines = await program.runInSdk(SDK, NATIVES.translates);
+			const lines = await program.runInSdk(SDK, TRANSLATED.chooses);
 			// An operator for strings and objects has the interpreter's faults, such as 0 for "" × -1.
 			const isRight = (_: string, i: number) => interpreted[i] === expected[i];
 			assert.ok(expected.filter(isRight).length > 0.9 * expected.length);
@@ -135,13 +133,13 @@ describeXs("a translated native", () => {
 
 	it("finds the method and the getter of each frozen class, and calls a function in C", async () => {
 		const classes = new TestProgram("classes", CLASSES, "board.print(subject.sizes())");
-		assert.deepEqual(await classes.run("board", ON_BOARD), ["102,102,510,708,918,304,6"]);
+		assert.deepEqual(await classes.run("board", TRANSLATED), ["102,102,510,708,918,304,6"]);
 	});
 
 	it("survives the collector on the board's plain engine, and ends by name at the end of the stack", async () => {
 		const main = `for (let i = 0; i < 20; i++) if (subject.keeps({ field: i }) !== 2 * i) board.print("wrong");
 			subject.forever();`;
-		const [first] = await new TestProgram("collected", COLLECTED, main).run("board", ON_BOARD);
+		const [first] = await new TestProgram("collected", COLLECTED, main).run("board", TRANSLATED);
 		assert.equal(first, "engine: stack overflow");
 	});
 
@@ -150,7 +148,7 @@ describeXs("a translated native", () => {
 			changes();
 			board.print([new Made().field, guarded(), new Derived().size(), reads()].join());
 			board.print([reads, changes, Made, guarded, new Derived().size].map((run) => "constants" in run).join());`;
-		const lines = await new TestProgram("refused", REFUSED, main).run("host", NATIVES);
+		const lines = await new TestProgram("refused", REFUSED, main).run("host", TRANSLATED);
 		assert.deepEqual(lines, ["3,4,6,3", "true,false,false,false,false"]);
 	});
 });

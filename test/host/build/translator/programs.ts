@@ -14,7 +14,7 @@ import { WITHOUT_BOARD } from "../../../../scripts/verify/sim-xs/sdk";
 const MEMORY = { ...WIDE_MEMORY, slots: 16_384, chunkBytes: 262_144, isExternal: true };
 const TIMEOUT_MS = 300_000;
 
-export const TRANSLATED = Object.freeze({ translates: (title: string) => title.includes("/subject.js ") });
+export const TRANSLATED = Object.freeze({ chooses: (title: string) => title.includes("/subject.js ") });
 
 /** Fails with the first line that differs. */
 export function assertLines(lines: readonly string[], expected: readonly string[]): void {
@@ -44,13 +44,6 @@ export class TestProgram {
 			import * as subject from "./subject.js";
 			export default function main() { board.stopWatchdog(); ${main}; board.exit(0); }`,
 		);
-	}
-
-	/** @returns the names of the instructions in the translated functions */
-	async instructions(): Promise<Set<string>> {
-		const { program } = await buildHost({ entry: this.#entry, name: this.#name, memory: MEMORY });
-		const translated = program.functions.filter(({ title }) => TRANSLATED.translates(title));
-		return new Set(translated.flatMap(({ instructions }) => [...instructions.values()].map(({ name }) => name)));
 	}
 
 	/** As `run`, in the engine of a Moddable SDK. @param chooses the functions that become natives */

@@ -1,0 +1,69 @@
+/** The processors that QEMU emulates for us: how to compile and link for each, and how to run an image on it. */
+import { join } from "node:path";
+import { LWIP, QEMU } from "../../paths";
+
+export interface Machine {
+	readonly elf: string;
+	/** A file of exactly 16 MiB for the flash; without it the flash is in memory and ends with the process. */
+	readonly flash?: string | undefined;
+	/** Path of the unix socket that the Ethernet controller connects to; without it there is no network. */
+	readonly network?: string | undefined;
+	/** Last byte of the MAC address, and of the IPv4 address: 1 to 99. */
+	readonly id?: number | undefined;
+}
+
+export interface Processor {
+	/** For people, and for the field `runtime` of a benchmark. */
+	readonly name: string;
+	/** The names of its compiler and binary tools begin with this. */
+	readonly tools: string;
+	readonly flags: readonly string[];
+	/** The linker's options, without inputs. */
+	readonly link: readonly string[];
+	/** Our own C files: start-up and drivers. */
+	readonly drivers: readonly string[];
+	/** C files by other authors that the drivers need, and their headers. */
+	readonly library: { readonly sources: readonly string[]; readonly flags: readonly string[] };
+	readonly emulator: string;
+	/** @returns the emulator's arguments for the machine and its image */
+	machine(machine: Machine): string[];
+}
+
+const filesIn = (folder: string, names: string): string[] => names.split(" ").map((name) => join(folder, `${name}.c`));
+
+const ARM_FLAGS = ["-mcpu=cortex-m7", "-mthumb", "-mfpu=fpv5-d16", "-mfloat-abi=hard"];
+
+/** The emulated board of `balsa start`, with Ethernet and the timing of a flash chip. */
+export const CORTEX_M: Processor = {
+	name: "Cortex-M7",
+	tools: "arm-none-eabi-",
+	flags: ARM_FLAGS,
+	link: [...ARM_FLAGS, "--specs=nano.specs", "-T", join(QEMU, "board/link.ld")],
+	drivers: filesIn(
+		join(QEMU, "board"),
+		"start console copy clock watchdog entropy flash slots loader ethernet datagrams main",
+	),
+	library: {
+		sources: [
+			...filesIn(join(LWIP, "src/core"), "def inet_chksum init ip mem memp netif pbuf timeouts udp"),
+			...filesIn(join(LWIP, "src"), "core/ipv4/etharp core/ipv4/icmp core/ipv4/ip4 core/ipv4/ip4_addr netif/ethernet"),
+		],
+		flags: [`-I${join(QEMU, "board/lwip")}`, "-isystem", join(LWIP, "src/include")],
+	},
+	emulator: "qemu-system-arm",
+	machine: ({ elf, flash, id = 1, network }) => [
+		...(flash === undefined
+			? ["-M", "mps2-an500"]
+			: [
+					...["-M", "mps2-an500,memory-backend=psram"],
+					...["-object", `memory-backend-file,id=psram,size=16M,mem-path=${flash},share=on`],
+				]),
+		...["-kernel", elf],
+		...(network === undefined
+			? ["-net", "none"]
+			: [
+					...["-netdev", `stream,id=lan,server=off,addr.type=unix,addr.path=${network}`],
+					...["-net", `nic,netdev=lan,macaddr=52:54:00:00:00:${id.toString(16).padStart(2, "0")}`],
+				]),
+	],
+};
