@@ -4,14 +4,18 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { CORTEX_M, type Processor, RISCV } from "../host/build/toolchain/processors";
 import { XS } from "../host/paths";
 
-const TOOLS = ["qemu-system-arm", "arm-none-eabi-gcc", "gcc"];
+const hasTools = ({ emulator, tools }: Processor) =>
+	[emulator, `${tools}gcc`, "gcc"].every((tool) => spawnSync(tool, ["--version"]).status === 0);
 
-const isSetUp = existsSync(XS) && TOOLS.every((tool) => spawnSync(tool, ["--version"]).status === 0);
+const isSetUp = existsSync(XS) && hasTools(CORTEX_M);
 
 if (!isSetUp)
 	console.log("  Tests of XS, emulated boards and C code are skipped: `npm run setup` installs what they need.");
 
 export const describeXs = isSetUp ? describe : describe.skip;
+/** Only `npm test -- --all` and `npm run setup -- --riscv` install these tools. */
+export const describeRiscv = isSetUp && hasTools(RISCV) ? describe : describe.skip;
 export const itXs = isSetUp ? it : it.skip;

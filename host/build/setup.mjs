@@ -7,12 +7,12 @@ import { constants, mkdirSync, openSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setUpModules } from "./setup/modules.mjs";
-import { setUpPackages } from "./setup/packages.mjs";
+import { EXTRAS, setUpPackages } from "./setup/packages.mjs";
 import { setUpPrograms } from "./setup/programs.mjs";
 import { EXIT_ACTION_NEEDED, SetupFailure, say } from "./setup/run.mjs";
 import { setUpSources } from "./setup/vendor.mjs";
 
-const HELP = `usage: node host/build/setup.mjs [--help | --boards | --modules | --browser | --cache DIR]
+const HELP = `usage: node host/build/setup.mjs [--help | --boards | --modules | --browser | --riscv | --cache DIR]
 
 Installs what Balsa needs and is not there yet:
   Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
@@ -23,6 +23,7 @@ Installs what Balsa needs and is not there yet:
   other programs    for tests: Debian's etcd, Prometheus, and the checkers of ops/ (unpacked in build/)
 --boards leaves out all that is for tests. --modules installs only the node modules.
 --browser also installs chromium, for the tests of the page.
+--riscv also installs a compiler, picolibc and QEMU for the instruction set of the ESP32-C3 and C6 (1.5 GB).
 --cache is --boards for an installed package: it leaves out the node modules, and writes to DIR in place of build/.
 Nothing else of the system is touched. To remove all but the Debian packages, delete node_modules/ and build/.
 Behind a proxy, set http_proxy and https_proxy.
@@ -58,7 +59,7 @@ function takeLock(folder) {
 function setUpCache(folder) {
 	checkNodeVersion();
 	takeLock(join(folder, "setup"));
-	setUpPackages(false, false);
+	setUpPackages(false);
 	setUpSources(folder);
 }
 
@@ -66,7 +67,7 @@ function setUp(mode) {
 	const isForTests = mode !== "--boards";
 	checkNodeVersion();
 	takeLock(join(ROOT, "build", "setup"));
-	if (mode !== "--modules") setUpPackages(isForTests, mode === "--browser");
+	if (mode !== "--modules") setUpPackages(isForTests, EXTRAS[mode]);
 	setUpModules(ROOT, isForTests);
 	if (mode === "--modules") return;
 	setUpSources(join(ROOT, "build"));
@@ -77,7 +78,7 @@ const [argument, folder] = process.argv.slice(2);
 try {
 	if (argument === "--help") console.log(HELP);
 	else if (argument === "--cache" && folder !== undefined) setUpCache(resolve(folder));
-	else if ([undefined, "--boards", "--modules", "--browser"].includes(argument)) setUp(argument);
+	else if ([undefined, "--boards", "--modules", ...Object.keys(EXTRAS)].includes(argument)) setUp(argument);
 	else throw new SetupFailure(`unknown argument ${argument}; see --help`, EXIT_ACTION_NEEDED);
 } catch (error) {
 	if (!(error instanceof SetupFailure)) throw error;

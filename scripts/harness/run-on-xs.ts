@@ -4,13 +4,11 @@
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { type BuildOptions, buildBoard, buildHost } from "../../host/build/emulated/build";
-import { EmulatedBoard } from "../../host/build/emulated/emulator";
+import type { BuildOptions } from "../../host/build/emulated/build";
 import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
 import { BUILD, ROOT } from "../../host/paths";
 import { run } from "../../host/system/process";
-
-export type XsTarget = "host" | "board";
+import { buildFor, commandFor, type XsTarget } from "./xs-target";
 
 export interface XsOptions {
 	/** Paths of the files with tests. */
@@ -44,15 +42,9 @@ export async function runOnXs(options: XsOptions): Promise<XsResult> {
 		const imports = tests.map((path) => `import ${specifier(path)};`).join("\n");
 		writeFileSync(entry, `${imports}\nexport { finish as default } from ${specifier("test/xs/harness.ts")};\n`);
 		const built = { entry, name, sanitize, chooses, preload: false, memory: WIDE_MEMORY, report };
-		if (target === "host") {
-			const { path } = await buildHost(built);
-			const result = await run(path, [], { timeoutMs: TIMEOUT_MS, cwd: folder });
-			return { passed: result.code === 0 && SUM.test(result.output), output: result.output };
-		}
-		const { path } = await buildBoard(built);
-		const board = new EmulatedBoard({ elf: path, exitOnReset: true });
-		const code = await board.wait(TIMEOUT_MS);
-		return { passed: code === 0 && SUM.test(board.output), output: board.output };
+		const { path } = await buildFor(target, built);
+		const { code, output } = await run(...commandFor(target, path), { timeoutMs: TIMEOUT_MS, cwd: folder });
+		return { passed: code === 0 && SUM.test(output), output };
 	} finally {
 		rmSync(folder, { recursive: true, force: true });
 	}

@@ -1,15 +1,17 @@
 /**
  * `npm run bench`: measures what an entry costs on five whole nodes, and prints JSON lines. On Node.js it counts
- * entries per second. On the emulated board it counts instructions, which are the same in every run. Its first lines are
+ * entries per second. On an emulated RV32IMC it counts instructions, which are the same in every run. Its first lines are
  * those of the images of an ESP32, with a model of each chip's time.
  */
-
+import { spawnSync } from "node:child_process";
 import { InvalidArgumentError } from "commander";
 import { PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { buildBoard } from "../../host/build/emulated/build";
 import { EmulatedBoard } from "../../host/build/emulated/emulator";
 import { withSdk } from "../../host/build/moddable/build";
 import { EXTERNAL_MEMORY, WIDE_MEMORY } from "../../host/build/toolchain/memory";
+import { CORTEX_M, type Processor, RISCV } from "../../host/build/toolchain/processors";
+import { ROOT } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
@@ -123,24 +125,37 @@ function cipherNode(): void {
 	for (const line of measureCipher(NODE_CIPHER, "node", clock, CIPHER_ROUNDS, unit)) console.log(line);
 }
 
+let counting: Processor | undefined;
+
+/** Installs the tools for RV32IMC. Where that fails, the set-up says why, and the emulated board's Cortex-M counts. */
+function countingProcessor(): Processor {
+	const setUp = () => spawnSync("node", ["host/build/setup.mjs", "--riscv"], { cwd: ROOT, stdio: ["ignore", 2, 2] });
+	counting ??= setUp().status === 0 ? RISCV : CORTEX_M;
+	return counting;
+}
+
 async function onBoard(
 	name: "bench" | "boot" | "cipher" | "keys" | "store" | "turns" | "waits",
 	expected: number,
 	isInterpreted = interpreter,
 ): Promise<void> {
 	const report = (line: string) => console.error(line);
+	// Only the emulated board has the times of a flash chip.
+	const processor = name === "waits" ? CORTEX_M : countingProcessor();
 	const { path } = await buildBoard({
+		processor,
 		entry: `scripts/measure/firmware/${name}.firmware.ts`,
 		name,
 		memory: ["keys", "store", "turns"].includes(name) ? EXTERNAL_MEMORY : WIDE_MEMORY,
 		isInterpreted,
 		report,
 	});
-	const board = new EmulatedBoard({ elf: path, deterministic: true, exitOnReset: true });
+	const board = new EmulatedBoard({ elf: path, processor, deterministic: true, exitOnReset: true });
 	const code = await board.wait(BOARD_TIMEOUT_MS);
 	const lines = board.output.split("\n").filter((line) => line.startsWith("{"));
 	for (const line of lines) {
-		console.log(line.replace("xs-board", isInterpreted ? "xs-board, interpreter" : "xs-board"));
+		const runtime = isInterpreted ? "xs-board, interpreter" : "xs-board";
+		console.log(JSON.stringify({ ...JSON.parse(line.replace("xs-board", runtime)), processor: processor.name }));
 		const { allocated = 0, logarithm = Infinity, longest_wait_erases = 0, ratio = 0 } = JSON.parse(line) as Checked;
 		if (allocated > 0) throw new Error("the store allocates in steady state");
 		if (ratio > logarithm) throw new Error("a cost grows faster than the logarithm of the number of keys");
@@ -151,21 +166,27 @@ async function onBoard(
 
 async function boundsBoard(): Promise<void> {
 	for (const image of ["default", "mcconfig"] as const) {
-		const elf = await buildBounds(image);
-		const runtime = `xs-board, ${image} image`;
+		const counter = await buildBounds(image, countingProcessor());
+		const line = { bench: "bounds", runtime: `xs-board, ${image} image`, processor: counter.processor.name };
 		for (const worst of WORST_CASES)
-			console.log(JSON.stringify({ bench: "bounds", runtime, ...worst, ...(await countBounds(elf, worst)) }));
+			console.log(JSON.stringify({ ...line, ...worst, ...(await countBounds(counter, worst)) }));
 	}
 }
 
 /** @param symbols so many lines of a put's profile follow those of each image */
 async function benchChips(symbols = 0): Promise<void> {
+	if (countingProcessor() !== RISCV) return console.error("The model of the chips is left out: it needs RV32IMC.");
 	for (const [image, how] of Object.entries(IMAGES)) {
-		const { entry, loads, profile } = await measureImage(how);
+		const { entry, loads, profiles } = await measureImage(how);
 		for (const load of loads) console.log(JSON.stringify({ bench: "chip", image, nodes: 5, ...load }));
 		console.log(JSON.stringify({ ...entry, runtime: `xs-board, ${image} image` }));
-		for (const line of profile.slice(0, symbols))
+		for (const line of profiles[0].symbols.slice(0, symbols))
 			console.log(JSON.stringify({ bench: "chip profile", image, ...line }));
+		if (how.isInterpreted) continue;
+		const harness = profiles[0].functions.filter(({ symbol }) => symbol.startsWith("sim/"));
+		const percent =
+			Math.round(harness.reduce((sum, each) => sum + (1000 * each.instructions) / loads[0].instructions, 0)) / 10;
+		console.log(JSON.stringify({ bench: "harness", runtime: "xs-board", shape: "depth1", percent }));
 	}
 }
 
@@ -199,7 +220,7 @@ const {
 	"Prints a line of JSON for each runtime and shape. The figures are for all five nodes. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag.",
 )
 	.option("--node", "measure only on Node.js")
-	.option("--board", "measure only on the emulated board")
+	.option("--board", "measure only on an emulated processor")
 	.option("--interpreter", "measure the plain engine, without compact code")
 	.option(
 		"--boot",

@@ -1,10 +1,11 @@
-/** Ages a flash on the host, and lets an emulated board with the image of an ESP32 count its boot and its turns. */
+/** Ages a flash on the host, and lets an emulated processor with the image of an ESP32 count its boot and its turns. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildBoard } from "../../host/build/emulated/build";
 import { EmulatedBoard } from "../../host/build/emulated/emulator";
 import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
+import type { Processor } from "../../host/build/toolchain/processors";
 import { writeFlash } from "../../host/cluster/flash-file";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { type WorstCase, worstFlashes } from "../../sim/bench/aging";
@@ -13,24 +14,36 @@ import { IMAGES } from "./chip/measure";
 
 const BOARD_TIMEOUT_MS = 900_000;
 
-/** @returns the ELF file for `countBounds` */
-export async function buildBounds(image: keyof typeof IMAGES): Promise<string> {
+export interface Counter {
+	readonly elf: string;
+	readonly processor: Processor;
+}
+
+/** @returns the program for `countBounds` */
+export async function buildBounds(image: keyof typeof IMAGES, processor: Processor): Promise<Counter> {
 	const entry = "scripts/measure/firmware/bounds.firmware.ts";
-	return (await buildBoard({ entry, name: `bounds-${image}`, memory: WIDE_MEMORY, ...IMAGES[image] })).path;
+	const { path } = await buildBoard({
+		entry,
+		name: `bounds-${image}`,
+		memory: WIDE_MEMORY,
+		processor,
+		...IMAGES[image],
+	});
+	return { elf: path, processor };
 }
 
 /** Each image counts the same flashes, and to age one takes seconds. */
 const aged = new Map<WorstCase, Buffer>();
 
 /** @returns instructions */
-export async function countBounds(elf: string, worst: WorstCase): Promise<Bounds> {
+export async function countBounds(counter: Counter, worst: WorstCase): Promise<Bounds> {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-bounds-"));
 	try {
 		const flash = join(folder, "flash");
 		const bytes = aged.get(worst) ?? Buffer.concat(worstFlashes(worst, NODE_CIPHER));
 		aged.set(worst, bytes);
 		writeFlash(flash, bytes);
-		const board = new EmulatedBoard({ elf, flash, deterministic: true, exitOnReset: true });
+		const board = new EmulatedBoard({ ...counter, flash, deterministic: true, exitOnReset: true });
 		const code = await board.wait(BOARD_TIMEOUT_MS);
 		const line = board.output.split("\n").find((text) => text.startsWith("{"));
 		if (code !== 0 || line === undefined) throw new Error(`the board ended with ${code}:\n${board.output}`);

@@ -7,7 +7,7 @@ import { Option } from "commander";
 import { EXIT_NO_SDK, findSdk, NO_SDK } from "../../host/build/moddable/build";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
-import type { XsTarget } from "../harness/run-on-xs";
+import type { XsTarget } from "../harness/xs-target";
 import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, fitsBoard } from "./sim-xs/compare";
 import { findDifference } from "./sim-xs/difference";
 import { MEMORY_NAMES, type MemoryName, nodeEngine } from "./sim-xs/engines";
@@ -20,6 +20,7 @@ interface Options {
 	from?: number;
 	to?: number;
 	board?: boolean;
+	processor?: XsTarget;
 	engine?: string;
 	memory?: MemoryName;
 	interpreter?: boolean;
@@ -40,6 +41,14 @@ const program = npmCommand(
 	.option("--from <n>", "the first seed", seed)
 	.option("--to <n>", "the last seed", seed)
 	.option("--board", "run on the emulated board, which counts instructions, instead of this machine")
+	.addOption(
+		new Option(
+			"--processor <name>",
+			"as --board, with the instruction set of a chip; `npm run setup -- --NAME` prepares it",
+		)
+			.choices(["riscv"])
+			.conflicts(["board", "engine", "sdk"]),
+	)
 	.addOption(
 		new Option(
 			"--memory <name>",
@@ -97,7 +106,7 @@ function tell(comparison: Comparison, target: XsTarget, json: boolean): void {
 
 function inWords({ chunkBytesPeak, collections, microseconds, slotsPeak }: Meter, target: XsTarget): string {
 	// A board's clock counts instructions: one thousand take a microsecond.
-	const time = target === "board" ? `${microseconds} thousand instructions` : `${(microseconds / 1e6).toFixed(2)} s`;
+	const time = target === "host" ? `${(microseconds / 1e6).toFixed(2)} s` : `${microseconds} thousand instructions`;
 	return `${time}, ${collections} collections, at most ${slotsPeak} slots and ${chunkBytesPeak} chunk bytes`;
 }
 
@@ -133,14 +142,14 @@ async function compareInXst(
 }
 
 async function main(options: Options): Promise<number> {
-	const { board = false, jobs, json = false, memory } = options;
+	const { jobs, json = false, memory, processor: target = options.board ? "board" : "host" } = options;
+	const board = target !== "host";
 	if (board && memory === "ample") program.error("a board has no ample memory", { exitCode: 2 });
 	const sdk = options.sdk ? (findSdk() ?? program.error(NO_SDK, { exitCode: EXIT_NO_SDK })) : undefined;
 	const all = await expectedOf(seedsOf(options));
 	const expected = board ? all.filter(fitsBoard) : all;
 	const tooLong = all.length - expected.length;
 	if (tooLong > 0 && !json) console.log(`${tooLong} runs left out: they have more calls than a board has room for`);
-	const target = board ? "board" : "host";
 	const names: readonly MemoryName[] = memory !== undefined ? [memory] : board ? ["scarce"] : MEMORY_NAMES;
 	let equal = 0;
 	const different: Comparison[] = [];

@@ -10,7 +10,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../../host/paths";
-import { runOnXs, type XsTarget } from "../harness/run-on-xs";
+import { runOnXs } from "../harness/run-on-xs";
+import type { XsTarget } from "../harness/xs-target";
 
 const FOLDER = "test/xs";
 

@@ -1,6 +1,7 @@
 /** The bounds of a boot and of a turn, in instructions of an ESP32's images. `npm run bench -- --bounds` has all cases. */
 import assert from "node:assert/strict";
-import { buildBounds, countBounds } from "../../scripts/measure/bounds";
+import { CORTEX_M, RISCV } from "../../host/build/toolchain/processors";
+import { buildBounds, type Counter, countBounds } from "../../scripts/measure/bounds";
 import { WORST_CASES, type WorstCase } from "../../sim/bench/aging";
 
 const MILLION = 1_000_000;
@@ -21,19 +22,22 @@ const CASES = {
 const nameOf = ({ isFollower, isSaturated, load, profile }: WorstCase) =>
 	[profile, load, isSaturated && "saturated", isFollower && "at a follower"].filter(Boolean).join(", ");
 
-for (const image of ["mcconfig", "default"] as const)
-	describe(`a board with the ${image} image and aged flash`, () => {
-		let elf: string;
+for (const [image, processor] of [
+	["mcconfig", CORTEX_M],
+	["default", RISCV],
+] as const)
+	describe(`a ${processor.name} with the ${image} image and aged flash`, () => {
+		let counter: Counter;
 
 		before(async () => {
-			elf = await buildBounds(image);
+			counter = await buildBounds(image, processor);
 		});
 
 		for (const name of CASES[image])
 			it(`keeps the bounds of its boot and its turns: profile ${name}`, async () => {
 				const worst = WORST_CASES.find((one) => nameOf(one) === name);
 				assert.ok(worst);
-				const counted = await countBounds(elf, worst);
+				const counted = await countBounds(counter, worst);
 				const text = JSON.stringify(counted);
 				assert.ok(counted.entries > 0 && counted.to_member <= 100 * MILLION, text);
 				assert.ok(counted.to_applied <= 250 * MILLION, text);

@@ -2,13 +2,11 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { BUILD } from "../../paths";
+import { RISCV } from "../toolchain/processors";
 import { type Build, BuildFailed, run } from "./build";
 
-/** The path of the compiler, or undefined. `npm test -- --all` unpacks it, unless it is installed. */
-export const RISCV_COMPILER = [join(BUILD, "riscv/usr/bin"), ""]
-	.map((folder) => join(folder, "riscv64-unknown-elf-gcc"))
-	.find((path) => spawnSync(path, ["--version"]).status === 0);
+/** The name of the compiler, or undefined if it is not installed. */
+export const RISCV_COMPILER = [`${RISCV.tools}gcc`].find((name) => spawnSync(name, ["--version"]).status === 0);
 /** As the SDK compiles for each chip of RISC-V. The headers of the C library are Debian's, of newlib. */
 export const RISCV_FLAGS = "-march=rv32imc -mabi=ilp32 -Os -isystem /usr/include/newlib".split(" ");
 
@@ -28,7 +26,7 @@ const HEADERS = Object.freeze({
  */
 export function compileForRiscv(sdk: string, application: string, build: Build): number {
 	if (RISCV_COMPILER === undefined)
-		throw new BuildFailed("There is no compiler for RISC-V. Run `npm test -- --only riscv`, which fetches one.");
+		throw new BuildFailed("There is no compiler for RISC-V. Run `npm run setup -- --riscv`, which installs one.");
 	const folder = join(application, "riscv");
 	for (const [name, text] of Object.entries(HEADERS)) {
 		mkdirSync(dirname(join(folder, name)), { recursive: true });

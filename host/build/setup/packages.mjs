@@ -20,8 +20,15 @@ const FOR_TESTS = {
 	python3: () => runs("/usr/bin/python3", "-c", "import http.client"),
 };
 
-/** Only the tests of the page need a browser. */
-const BROWSER = { chromium: () => runs("chromium", "--version") };
+/** By option of the set-up: what only some tests need. */
+export const EXTRAS = {
+	"--browser": { chromium: () => runs("chromium", "--version") },
+	"--riscv": {
+		"qemu-system-misc": () => runs("qemu-system-riscv32", "--version"),
+		"gcc-riscv64-unknown-elf": () => runs("riscv64-unknown-elf-gcc", "-dumpversion"),
+		"picolibc-riscv64-unknown-elf": () => findsFile("riscv64-unknown-elf-gcc", "picolibc.specs"),
+	},
+};
 
 /** What installs each of them on macOS. */
 const ON_MACOS = {
@@ -36,6 +43,7 @@ const ON_MACOS = {
 	curl: "brew install curl",
 	python3: "xcode-select --install",
 	chromium: "brew install --cask chromium",
+	"qemu-system-misc": "brew install qemu",
 };
 
 function runs(...command) {
@@ -59,8 +67,8 @@ function missingPackages(wanted) {
  * Installs missing packages, if that needs no password.
  * @throws {SetupFailure} with the command to type, if it needs one
  */
-export function setUpPackages(isForTests, hasBrowser) {
-	const wanted = { ...PACKAGES, ...(isForTests && FOR_TESTS), ...(hasBrowser && BROWSER) };
+export function setUpPackages(isForTests, extra = {}) {
+	const wanted = { ...PACKAGES, ...(isForTests && FOR_TESTS), ...extra };
 	const missing = missingPackages(wanted);
 	if (missing.length === 0) return;
 	const names = missing.join(" ");
@@ -91,7 +99,9 @@ function adviceWithoutApt(missing) {
 	return [
 		`these are missing, and there is no apt-get to install them with (names as in Debian): ${missing.join(" ")}`,
 		"Install them, then start again. On macOS:",
-		...new Set(missing.map((name) => `  ${ON_MACOS[name]}`)),
+		...new Set(
+			missing.map((name) => `  ${ON_MACOS[name] ?? `(${name} needs Debian or Ubuntu, for example in a container)`}`),
+		),
 		"`balsa start --processes` runs a cluster without them.",
 	].join("\n");
 }

@@ -1,7 +1,7 @@
 /**
  * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run oracle`), a
  * client of it, and the checkers of ops/. They are unpacked and not installed, because the installed packages start
- * services. With the argument `riscv`, `go` or `patroni`, this program fetches that in their place.
+ * services. With the argument `go` or `patroni`, this program fetches that in their place.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -25,12 +25,6 @@ const FOLDERS = {
 };
 
 const ON_DEMAND = {
-	// The rest of these packages is mostly libraries and C++.
-	riscv: {
-		packages: ["gcc-riscv64-unknown-elf", "binutils-riscv64-unknown-elf"],
-		programs: { "riscv64-unknown-elf-gcc": "--version" },
-		others: /^usr\/lib\/(gcc\/[^/]+\/[^/]+\/(cc1|include|include-fixed)|[^/]+\/bin\/as)$/,
-	},
 	// With the sources of etcd/raft, for `npm run bench -- --etcd-raft`.
 	go: {
 		packages: [

@@ -135,7 +135,7 @@ export function hostObjects(sanitize: boolean, natives: readonly string[], repor
 			...ownSources(engineOwn, own),
 			...ownSources(natives, [...own, ...MBEDTLS_HEADERS]),
 			...cryptoSources(natives, flags),
-			...ownSources([join(QEMU, "host/main.c"), join(QEMU, "host/drivers.c")], own),
+			...ownSources([join(QEMU, "host/main.c"), join(QEMU, "bare/drivers.c")], own),
 		],
 	});
 }

@@ -67,3 +67,34 @@ export const CORTEX_M: Processor = {
 				]),
 	],
 };
+
+/** Where a bare processor has the flash file, from the start of its memory (platform/qemu/bare/link.ld). */
+const EXTERNAL_OFFSET = 0x100_0000;
+
+/** The linker's options for a processor without devices. */
+const bareLink = (memoryStart: number): string[] => [
+	...["--specs=picolibc.specs", `-Wl,--defsym=memoryStart=${memoryStart}`],
+	...["-T", join(QEMU, "bare/link.ld")],
+];
+
+/** The machine gets a copy of the flash file, so the file does not change. */
+const bareFlash = (memoryStart: number, flash: string | undefined): string[] =>
+	flash === undefined ? [] : ["-device", `loader,file=${flash},addr=${memoryStart + EXTERNAL_OFFSET},force-raw=on`];
+
+const RISCV_MEMORY = 0x8000_0000;
+
+/** The instruction set of the ESP32-C3 and C6, with doubles in software. `npm run setup -- --riscv` installs its tools. */
+export const RISCV: Processor = {
+	name: "RV32IMC",
+	tools: "riscv64-unknown-elf-",
+	flags: ["-march=rv32imc", "-mabi=ilp32", "--specs=picolibc.specs"],
+	// Debian has no libraries for rv32imc. Those for rv32im only lack the short forms of the same instructions.
+	link: ["-march=rv32im", "-mabi=ilp32", ...bareLink(RISCV_MEMORY)],
+	drivers: filesIn(QEMU, "bare/main bare/drivers riscv/processor"),
+	library: { sources: [], flags: [] },
+	emulator: "qemu-system-riscv32",
+	machine: ({ elf, flash }) => [
+		...["-M", "virt", "-cpu", "rv32,a=off,f=off,d=off", "-bios", "none", "-kernel", elf],
+		...bareFlash(RISCV_MEMORY, flash),
+	],
+};

@@ -1,6 +1,6 @@
 /*
- * The functions that the board's drivers offer to the engine and to each other. The host program has drivers of its own
- * (../host/drivers.c). Numbers have the units in their names.
+ * The functions that the board's drivers offer to the engine and to each other. A bare machine has drivers of its own
+ * (../bare). Numbers have the units in their names.
  */
 #ifndef BALSA_BOARD_H
 #define BALSA_BOARD_H

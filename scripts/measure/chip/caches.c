@@ -1,12 +1,15 @@
 /*
- * A plugin of QEMU. It counts the board's instructions, and sends each fetch and load from its flash through caches. Its
- * arguments are, in this order:
+ * A plugin of QEMU. It counts the processor's instructions, and sends each fetch and load from its flash through caches.
+ * Its arguments are, in this order:
  *
- *   out=FILE  mark=ADDRESS  code=SETS:WAYS  [data=SETS:WAYS]  code=…
+ *   out=FILE  mark=ADDRESS  rom=START:END  compact=START:END  code=SETS:WAYS  [data=SETS:WAYS]  code=…
  *
- * Each `code` begins a chip, and a `data` gives that chip a second cache. Whenever the board reaches the address, the
- * plugin writes a line: instructions, those with doubles, and the misses of each chip. At the end it writes, for each
- * line of the flash, its address, its instructions and the first chip's misses between the last two marks.
+ * The flash begins with the ROM, which needs no cache. Each `code` begins a chip, and a `data` gives that chip a second
+ * cache. Whenever the processor reaches the mark, the plugin writes what it has counted since the mark before:
+ *
+ *   at ADDRESS INSTRUCTIONS MISSES    for blocks of machine code, and for data; the misses are those of the first chip
+ *   for OFFSET INSTRUCTIONS MISSES    the same again, by the byte of the compact code that was read last
+ *   mark INSTRUCTIONS IN_ROM MISSES…  the sums, with the misses of each chip
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,17 +22,15 @@ void qemu_plugin_register_vcpu_tb_trans_cb(uint64_t id, void (*translated)(uint6
 void qemu_plugin_register_vcpu_tb_exec_cb(void *block, void (*runs)(unsigned, void *), int flags, void *data);
 void qemu_plugin_register_vcpu_mem_cb(void *instruction, void (*accesses)(unsigned, uint32_t, uint64_t, void *), int flags,
 	int kinds, void *data);
-void qemu_plugin_register_atexit_cb(uint64_t id, void (*ends)(uint64_t, void *), void *data);
 size_t qemu_plugin_tb_n_insns(void *block);
 uint64_t qemu_plugin_tb_vaddr(void *block);
 void *qemu_plugin_tb_get_insn(void *block, size_t index);
 size_t qemu_plugin_insn_size(void *instruction);
-void *qemu_plugin_insn_haddr(void *instruction);
 
-/* platform/qemu/board/link.ld has the flash. */
-enum { LINE_BYTES = 32, FLASH_LINES = (4 << 20) / LINE_BYTES, CHIPS_MAX = 8, READS_AND_WRITES = 3 };
+/* platform/qemu/bare/link.ld has the flash. */
+enum { LINE_BYTES = 32, FLASH_BYTES = 4 << 20, CHIPS_MAX = 8, READS_AND_WRITES = 3 };
 
-/* The board stops its watchdog with the first mark. */
+/* The program stops its watchdog with the first mark. */
 enum { FIRST_COUNTED = 2 };
 
 struct Cache {
@@ -43,16 +44,18 @@ static struct Chip {
 	uint64_t misses;
 } chips[CHIPS_MAX];
 
+/* Its bounds are offsets in the flash. */
 struct Block {
-	uint32_t first, last, instructions, doubles, isMark;
+	uint32_t start, end, instructions, isMark;
 };
 
+/* By offset in the flash, and in the compact code. */
 static struct Tally {
 	uint32_t instructions, misses;
-} running[FLASH_LINES], finished[FLASH_LINES];
+} inFlash[FLASH_BYTES], inCompact[FLASH_BYTES], *running = inCompact;
 
 static unsigned chipCount, marks;
-static uint64_t instructions, doubles, mark;
+static uint64_t instructions, inRom, mark, flash, romEnd, compactStart, compactEnd;
 static FILE *out;
 
 static inline int misses(const struct Cache *cache, uint32_t line)
@@ -68,23 +71,34 @@ static inline int misses(const struct Cache *cache, uint32_t line)
 	return 1;
 }
 
-static inline void touch(uint32_t line, int isData)
+static inline void touch(uint32_t offset, int isData, struct Tally *tally)
 {
 	for (struct Chip *chip = chips; chip < chips + chipCount; chip++)
-		if (misses(isData ? &chip->data : &chip->code, line)) {
+		if (misses(isData ? &chip->data : &chip->code, offset / LINE_BYTES)) {
 			chip->misses++;
-			running[line].misses += chip == chips;
+			if (chip == chips) tally->misses++, running->misses++;
+		}
+}
+
+static void writeTallies(const char *word, struct Tally *tallies, uint64_t count, uint64_t first)
+{
+	for (struct Tally *tally = tallies; tally < tallies + count; tally++)
+		if (tally->instructions > 0 || tally->misses > 0) {
+			fprintf(out, "%s %" PRIu64 " %u %u\n", word, first + (uint64_t)(tally - tallies), tally->instructions, tally->misses);
+			*tally = (struct Tally) { 0, 0 };
 		}
 }
 
 static void writeMark(void)
 {
 	marks++;
-	fprintf(out, "%" PRIu64 " %" PRIu64, instructions, doubles);
-	for (unsigned i = 0; i < chipCount; i++) fprintf(out, " %" PRIu64, chips[i].misses);
+	writeTallies("at", inFlash, FLASH_BYTES, flash);
+	writeTallies("for", inCompact, compactEnd - compactStart, 0);
+	fprintf(out, "mark %" PRIu64 " %" PRIu64, instructions, inRom);
+	instructions = inRom = 0;
+	for (struct Chip *chip = chips; chip < chips + chipCount; chip->misses = 0, chip++) fprintf(out, " %" PRIu64, chip->misses);
 	fputc('\n', out);
-	memcpy(finished, running, sizeof running);
-	memset(running, 0, sizeof running);
+	fflush(out);
 }
 
 static void runs(unsigned processor, void *data)
@@ -94,50 +108,34 @@ static void runs(unsigned processor, void *data)
 	if (block->isMark) writeMark();
 	if (marks < FIRST_COUNTED) return;
 	instructions += block->instructions;
-	doubles += block->doubles;
-	if (block->last >= FLASH_LINES) return;
-	running[block->first].instructions += block->instructions;
-	for (uint32_t line = block->first; line <= block->last; line++) touch(line, 0);
+	running->instructions += block->instructions;
+	inFlash[block->start].instructions += block->instructions;
+	if (flash + block->start < romEnd) inRom += block->instructions;
+	else for (uint32_t at = block->start & -LINE_BYTES; at < block->end; at += LINE_BYTES) touch(at, 0, inFlash + block->start);
 }
 
 static void accesses(unsigned processor, uint32_t kind, uint64_t address, void *data)
 {
-	if (marks >= FIRST_COUNTED && address / LINE_BYTES < FLASH_LINES) touch((uint32_t)(address / LINE_BYTES), 1);
-}
-
-/* Armv7-M, A6.4: data processing of the floating-point unit with double precision, except `vmov`. */
-static int computesDouble(const uint16_t *halves)
-{
-	int isMove = (halves[0] & 0xbf) == 0xb0 && (halves[1] & 0xc0) == 0x40;
-	return (halves[0] & 0xef00) == 0xee00 && (halves[1] & 0x0f10) == 0x0b00 && !isMove;
+	if (marks < FIRST_COUNTED || address - flash >= FLASH_BYTES) return;
+	if (address >= compactStart && address < compactEnd) running = inCompact + (address - compactStart);
+	touch((uint32_t)(address - flash), 1, inFlash + (address - flash));
 }
 
 static void translated(uint64_t id, void *code)
 {
-	struct Block *block = calloc(1, sizeof *block);
-	uint64_t start = qemu_plugin_tb_vaddr(code), end = start;
+	uint64_t start = qemu_plugin_tb_vaddr(code);
+	/* The emulator's own start-up lies outside. */
+	if (start - flash >= FLASH_BYTES) return;
+	struct Block *block = malloc(sizeof *block);
+	uint32_t offset = (uint32_t)(start - flash);
 
-	block->instructions = (uint32_t)qemu_plugin_tb_n_insns(code);
+	*block = (struct Block) { offset, offset, (uint32_t)qemu_plugin_tb_n_insns(code), start == mark };
 	for (size_t i = 0; i < block->instructions; i++) {
 		void *instruction = qemu_plugin_tb_get_insn(code, i);
-		const uint16_t *halves = qemu_plugin_insn_haddr(instruction);
-		size_t bytes = qemu_plugin_insn_size(instruction);
-		end += bytes;
-		block->doubles += bytes == 4 && halves && computesDouble(halves);
+		block->end += (uint32_t)qemu_plugin_insn_size(instruction);
 		qemu_plugin_register_vcpu_mem_cb(instruction, accesses, 0, READS_AND_WRITES, NULL);
 	}
-	block->first = (uint32_t)(start / LINE_BYTES);
-	block->last = (uint32_t)((end - 1) / LINE_BYTES);
-	block->isMark = start == mark;
 	qemu_plugin_register_vcpu_tb_exec_cb(code, runs, 0, block);
-}
-
-static void ends(uint64_t id, void *data)
-{
-	for (unsigned line = 0; line < FLASH_LINES; line++)
-		if (finished[line].instructions > 0 || finished[line].misses > 0)
-			fprintf(out, "line %u %u %u\n", line * LINE_BYTES, finished[line].instructions, finished[line].misses);
-	fclose(out);
 }
 
 int qemu_plugin_install(uint64_t id, void *information, int count, char **words)
@@ -146,6 +144,8 @@ int qemu_plugin_install(uint64_t id, void *information, int count, char **words)
 		struct Cache cache;
 		if (strncmp(words[i], "out=", 4) == 0) out = fopen(words[i] + 4, "w");
 		else if (sscanf(words[i], "mark=%" SCNu64, &mark) == 1) continue;
+		else if (sscanf(words[i], "rom=%" SCNu64 ":%" SCNu64, &flash, &romEnd) == 2) continue;
+		else if (sscanf(words[i], "compact=%" SCNu64 ":%" SCNu64, &compactStart, &compactEnd) == 2) continue;
 		else if (sscanf(words[i], "%*[a-z]=%u:%u", &cache.sets, &cache.ways) != 2 || chipCount == CHIPS_MAX) return 1;
 		else {
 			cache.tags = calloc(cache.sets * cache.ways, sizeof *cache.tags);
@@ -154,6 +154,5 @@ int qemu_plugin_install(uint64_t id, void *information, int count, char **words)
 		}
 	}
 	qemu_plugin_register_vcpu_tb_trans_cb(id, translated);
-	qemu_plugin_register_atexit_cb(id, ends, NULL);
 	return out == NULL;
 }

@@ -1,11 +1,13 @@
-/** Runs the code of a flashed image on the emulated board, and counts what the model of the chips needs. */
+/** Runs the code of a flashed image on RV32IMC, and counts what the model of the chips needs. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BuildOptions, buildBoard } from "../../../host/build/emulated/build";
 import { boardParameters } from "../../../host/build/emulated/emulator";
+import type { Natives } from "../../../host/build/natives/natives";
 import { inFolder } from "../../../host/build/toolchain/bytecode";
 import { HOST_COMPILER } from "../../../host/build/toolchain/engine";
 import { EXTERNAL_MEMORY } from "../../../host/build/toolchain/memory";
+import { RISCV } from "../../../host/build/toolchain/processors";
 import { ROOT } from "../../../host/paths";
 import { must } from "../../../host/system/process";
 import { type Cache, CHIP_MODELS, LINE_BYTES, millisecondsOf } from "./model";
@@ -23,18 +25,34 @@ const TIMEOUT_MS = 900_000;
 interface Modelled {
 	readonly load: string;
 	readonly instructions: number;
-	/** Of those instructions. A chip needs a call of its library for each, which the model leaves out. */
+	/** Those of the instructions that are in the compiler's library, which computes with doubles. */
 	readonly doubles: number;
 	readonly cache_misses: Readonly<Record<string, number>>;
 	readonly modelled_milliseconds: Readonly<Record<string, number>>;
 }
 
+/** What a part of the code costs an operation. The misses are those of the first chip. */
+export interface Share {
+	readonly symbol: string;
+	instructions: number;
+	misses: number;
+}
+
+/** Each list has all the costs, with the largest first. */
+export interface Profile {
+	readonly load: string;
+	/** By function or table of C. */
+	readonly symbols: readonly Share[];
+	/** By function of the compact code, with the C that it calls. */
+	readonly functions: readonly Share[];
+}
+
 export interface Measured {
 	/** The line of the benchmark for single entries without a key. */
 	readonly entry: { readonly instructions_per_entry: number };
+	/** A put comes first. */
 	readonly loads: readonly Modelled[];
-	/** Of a put on the first chip, with the dearest symbol first. */
-	readonly profile: readonly { symbol: string; instructions: number; misses: number }[];
+	readonly profiles: readonly Profile[];
 }
 
 interface Named {
@@ -43,7 +61,7 @@ interface Named {
 }
 
 async function buildPlugin(folder: string): Promise<string> {
-	const major = Number(/\d+/.exec(await must("qemu-system-arm", ["--version"]))?.[0]);
+	const major = Number(/\d+/.exec(await must(RISCV.emulator, ["--version"]))?.[0]);
 	const linking = process.platform === "darwin" ? ["-undefined", "dynamic_lookup"] : [];
 	const flags = ["-O2", "-Wall", "-Werror", "-shared", "-fPIC", `-DPLUGIN_VERSION=${major < 9 ? 1 : 2}`, ...linking];
 	await must(HOST_COMPILER, [...flags, join(ROOT, "scripts/measure/chip/caches.c"), "-o", join(folder, "caches.so")]);
@@ -52,7 +70,7 @@ async function buildPlugin(folder: string): Promise<string> {
 
 /** @returns them from the highest address down */
 async function symbolsOf(elf: string): Promise<Named[]> {
-	const lines = (await must("arm-none-eabi-nm", ["-n", "-r", elf])).matchAll(/^(\w+) \w (\S+)$/gm);
+	const lines = (await must(`${RISCV.tools}nm`, ["-n", "-r", elf])).matchAll(/^(\w+) \w (\S+)$/gm);
 	return Array.from(lines, ([, address, name]) => ({ address: Number.parseInt(address, 16), name }));
 }
 
@@ -68,41 +86,65 @@ function modelled(load: string, [instructions, doubles, ...misses]: readonly num
 	};
 }
 
-function profileOf(counted: string, symbols: readonly Named[], puts: number): Measured["profile"] {
-	const profile = new Map<string, [number, number]>();
-	for (const [, address, instructions, misses] of counted.matchAll(/^line (\d+) (\d+) (\d+)$/gm)) {
-		const name = symbols.find((symbol) => symbol.address < Number(address) + LINE_BYTES / 2)?.name ?? "";
-		const [before, missed] = profile.get(name) ?? [0, 0];
-		profile.set(name, [before + Number(instructions), missed + Number(misses)]);
+/** @returns them from the highest offset down */
+const functionsOf = (natives: Natives | undefined): Named[] =>
+	(natives?.translated ?? [])
+		.map((name, row) => ({
+			name,
+			address: Number(new RegExp(`xs_compact${row}\\(.*, (\\d+)`).exec(natives?.c ?? "")?.[1]),
+		}))
+		.reverse();
+
+/** @param lines of the plugin: address, instructions and misses @param count of operations */
+function sharesOf(lines: Iterable<readonly string[]>, names: readonly Named[], count: number): Share[] {
+	const shares = new Map<string, Share>();
+	for (const [, address, instructions, misses] of lines) {
+		const symbol = names.find((named) => named.address <= Number(address))?.name ?? "";
+		const share = shares.get(symbol) ?? { symbol, instructions: 0, misses: 0 };
+		share.instructions += Number(instructions);
+		share.misses += Number(misses);
+		shares.set(symbol, share);
 	}
-	const time = ([instructions, misses]: number[]) => millisecondsOf(CHIP_MODELS[0], instructions, misses);
-	const each = (sum: number) => Math.round(sum / puts);
-	return [...profile]
-		.sort(([, one], [, other]) => time(other) - time(one))
-		.map(([symbol, [instructions, misses]]) => ({ symbol, instructions: each(instructions), misses: each(misses) }));
+	const each = (sum: number) => Math.round(sum / count);
+	return [...shares.values()]
+		.sort((one, other) => other.instructions - one.instructions)
+		.map(({ instructions, misses, symbol }) => ({ symbol, instructions: each(instructions), misses: each(misses) }));
 }
 
-export async function measureImage(image: Partial<BuildOptions>): Promise<Measured> {
+function pluginWords(symbols: readonly Named[]): string[] {
+	const at = (wanted: string) => symbols.findIndex(({ name }) => name === wanted);
+	const addressOf = (name: string) => symbols[at(name)].address;
+	const shape = ({ kibibytes, ways }: Cache) => `${(1024 * kibibytes) / LINE_BYTES / ways}:${ways}`;
+	const compact = at("compactCode");
+	return [
+		...["out=counted.txt", `mark=${addressOf("board_stopWatchdog")}`],
+		`rom=${addressOf("memoryStart")}:${addressOf("romEnd")}`,
+		compact < 0 ? "compact=0:0" : `compact=${symbols[compact].address}:${symbols[compact - 1].address}`,
+		...CHIP_MODELS.flatMap(({ code, data }) => [`code=${shape(code)}`, ...(data ? [`data=${shape(data)}`] : [])]),
+	];
+}
+
+export function measureImage(image: Partial<BuildOptions>): Promise<Measured> {
 	return inFolder(async (folder) => {
-		const { path: elf } = await buildBoard({ entry: LOADS, name: "chip", folder, memory: EXTERNAL_MEMORY, ...image });
-		const symbols = await symbolsOf(elf);
-		const shape = ({ kibibytes, ways }: Cache) => `${(1024 * kibibytes) / LINE_BYTES / ways}:${ways}`;
-		const plugin = [
-			...[await buildPlugin(folder), "out=counted.txt"],
-			`mark=${symbols.find(({ name }) => name === "board_stopWatchdog")?.address}`,
-			...CHIP_MODELS.flatMap(({ code, data }) => [`code=${shape(code)}`, ...(data ? [`data=${shape(data)}`] : [])]),
-		];
-		const words = [...boardParameters({ elf, deterministic: true, exitOnReset: true }), "-plugin", plugin.join()];
-		const printed = await must("qemu-system-arm", words, { cwd: folder, timeoutMs: TIMEOUT_MS });
-		const counted = readFileSync(join(folder, "counted.txt"), "utf8");
-		const rows = counted.split("\n").map((line) => line.split(" ").map(Number));
-		const told = [...(printed.match(/^\{.*/gm) ?? [])].reverse().map((line) => JSON.parse(line));
-		const entry = told.pop();
+		const machine = { processor: RISCV, memory: EXTERNAL_MEMORY };
+		const { natives, path: elf } = await buildBoard({ entry: LOADS, name: "chip", folder, ...machine, ...image });
+		const [symbols, functions] = [await symbolsOf(elf), functionsOf(natives)];
+		const plugin = [await buildPlugin(folder), ...pluginWords(symbols)].join();
+		const words = [...boardParameters({ elf, processor: RISCV, deterministic: true }), "-plugin", plugin];
+		const printed = await must(RISCV.emulator, words, { cwd: folder, timeoutMs: TIMEOUT_MS });
+		const [entry, ...told] = (printed.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));
+		if (told.reverse()[0]?.load !== "put") throw new Error(`the processor did not get through:\n${printed}`);
+		// The tallies of each mark, and then its sums.
+		const parts = readFileSync(join(folder, "counted.txt"), "utf8").split(/^mark (.*)$/m);
 		const loads = told.map(({ count, load, marks }) => {
-			const between = rows[marks - 1].map((sum, column) => (sum - rows[marks - 2][column]) / count);
-			return modelled(load, between);
+			const sums = parts[2 * marks - 1].split(" ").map((sum) => Number(sum) / count);
+			return modelled(load, sums);
 		});
-		if (loads[0]?.load !== "put") throw new Error(`the board did not get through:\n${printed}`);
-		return { entry, loads, profile: profileOf(counted, symbols, told[0].count) };
+		const profiles = told.map(({ count, load, marks }) => ({
+			load,
+			symbols: sharesOf(parts[2 * marks - 2].matchAll(/^at (\d+) (\d+) (\d+)$/gm), symbols, count),
+			functions: sharesOf(parts[2 * marks - 2].matchAll(/^for (\d+) (\d+) (\d+)$/gm), functions, count),
+		}));
+		return { entry, loads, profiles };
 	});
 }

@@ -1,6 +1,6 @@
 /** Compares whole runs inside XS with the same runs on Node.js. */
 import type { EngineMemory } from "../../../host/build/toolchain/memory";
-import type { XsTarget } from "../../harness/run-on-xs";
+import type { XsTarget } from "../../harness/xs-target";
 import { BOARD_CALLS_MAX, type Engine, EngineEnded, type MemoryName, memoryOf, nodeEngine, xsEngine } from "./engines";
 import type { End, Meter } from "./program";
 

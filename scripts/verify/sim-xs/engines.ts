@@ -1,12 +1,11 @@
-/** The engines that can run a simulation: this process, and XS on this machine or on the emulated board. */
+/** The engines that can run a simulation: this process, and XS on this machine or on an emulated processor. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { type BuildOptions, buildBoard, buildHost } from "../../../host/build/emulated/build";
-import { boardParameters } from "../../../host/build/emulated/emulator";
+import type { BuildOptions } from "../../../host/build/emulated/build";
 import { type EngineMemory, WIDE_MEMORY } from "../../../host/build/toolchain/memory";
 import { BUILD, ROOT } from "../../../host/paths";
 import { run } from "../../../host/system/process";
-import type { XsTarget } from "../../harness/run-on-xs";
+import { buildFor, commandFor, isProgramLine, type XsTarget } from "../../harness/xs-target";
 import { METER, type Meter, perform, type Request } from "./program";
 
 /** Called for each run as it ends, with its line, and its cost if that is known. */
@@ -51,8 +50,6 @@ export function memoryOf(name: MemoryName, calls: number): EngineMemory {
 	return SCARCE.find(({ callsMax }) => name === "scarce" && calls <= callsMax)?.memory ?? AMPLE;
 }
 
-/** A line from the emulator itself. */
-const EMULATOR = /^qemu-system-arm: /;
 const TIMEOUT_MS = 3_600_000;
 
 export const nodeEngine: Engine = {
@@ -108,8 +105,7 @@ async function build(
 		`import { answer } from ${JSON.stringify(specifier)};\nexport default () => answer(${JSON.stringify(request)});\n`,
 	);
 	const name = `sim-xs-${process.pid}-${programs++}`;
-	const options = { ...given, entry, name, preload: false };
-	const { path } = await (target === "host" ? buildHost(options) : buildBoard(options));
+	const { path } = await buildFor(target, { ...given, entry, name, preload: false });
 	return path;
 }
 
@@ -117,7 +113,7 @@ async function answerOf(target: XsTarget, path: string, told: Told): Promise<str
 	const lines: string[] = [];
 	let rest = "";
 	const take = (line: string) => {
-		if (line === "" || EMULATOR.test(line)) return;
+		if (!isProgramLine(line)) return;
 		if (line.startsWith(METER)) return told(lines[lines.length - 1], JSON.parse(line.slice(METER.length)) as Meter);
 		lines.push(line);
 	};
@@ -126,10 +122,8 @@ async function answerOf(target: XsTarget, path: string, told: Told): Promise<str
 		rest = pieces.pop() ?? "";
 		pieces.forEach(take);
 	};
-	const board = boardParameters({ elf: path, exitOnReset: true, deterministic: true });
-	const [command, parameters] = target === "host" ? [path, []] : ["qemu-system-arm", board];
 	try {
-		const { code } = await run(command, parameters, { timeoutMs: TIMEOUT_MS, onOutput });
+		const { code } = await run(...commandFor(target, path), { timeoutMs: TIMEOUT_MS, onOutput });
 		if (code !== 0) throw new EngineEnded(`ended with ${code ?? "a signal"}: ${lines.slice(-20).join("\n")}`);
 		return lines;
 	} finally {

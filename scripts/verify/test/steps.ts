@@ -139,7 +139,7 @@ export const QUICK: readonly Phase[] = [
 
 const TOOLS: Lane = [
 	step("browser", "Chromium, for the page", ["node", "host/build/setup.mjs", "--browser"]),
-	step("riscv", "a compiler for RISC-V", ["node", "host/build/setup/programs.mjs", "riscv"]),
+	step("riscv", "a compiler and an emulator for RISC-V", ["node", "host/build/setup.mjs", "--riscv"]),
 	...(process.env["MODDABLE"] ? [WITH_SDK] : []),
 ];
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { IMAGES, type Measured, measureImage } from "../../../scripts/measure/chip/measure";
 import { CHIP_MODELS, millisecondsOf } from "../../../scripts/measure/chip/model";
-import { describeXs } from "../../xs-tools";
+import { describeRiscv } from "../../xs-tools";
 
 const MARGIN = 1.05;
 /** Instructions of an entry without a key, and the most that it may ever take. */
@@ -28,7 +28,7 @@ describe("the model of the chips", () => {
 	});
 });
 
-describeXs("the default image of an ESP32", () => {
+describeRiscv("the default image of an ESP32", () => {
 	let measured: Measured;
 	const loadOf = (name: string) => measured.loads.find(({ load }) => load === name) ?? assert.fail(name);
 

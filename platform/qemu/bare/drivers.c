@@ -1,52 +1,20 @@
-/* The drivers of the host program: flash in memory with the rules of NOR, no network, real time. */
-#include "../board/board.h"
+/* The drivers of a machine without devices: flash in memory with the rules of NOR, no network, no watchdog. */
+#include "bare.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
-#include <time.h>
-
-enum { FLASH_BYTES = 1 << 20, EXIT_RESTARTED = 70 };
 
 NetworkCounters networkCounters;
-static uint8_t flash[FLASH_BYTES];
+static uint8_t* flash;
+static uint32_t partitionBytes;
 
-void hostInitialize(void) { memset(flash, 0xff, sizeof flash); }
+void flashUse(uint8_t* memory, uint32_t bytes) { flash = memory, partitionBytes = bytes; }
 
-void boardPrint(const char* text)
-{
-	fputs(text, stdout);
-	fflush(stdout);
-}
-void boardExit(int code) { exit(code); }
-/* The host program cannot restart, so a restart counts as a failure. */
-void boardRestart(void) { exit(EXIT_RESTARTED); }
+void boardRestart(void) { boardExit(EXIT_RESTARTED); }
 void boardStopWatchdog(void) {}
-
-uint64_t boardMicroseconds(void)
-{
-	struct timespec now;
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-}
-uint32_t boardRandom32(void)
-{
-	uint32_t value = 0;
-	if (getrandom(&value, sizeof value, 0) != sizeof value) abort();
-	return value;
-}
-unsigned boardStackPeak(void) { return 0; }
 unsigned boardHeapUsed(void) { return 0; }
 unsigned boardResetReason(void) { return 0; }
 
-/* The engine's limit for the machine stack: one megabyte below the current frame. */
-char* fxCStackLimit(void)
-{
-	return (char*)__builtin_frame_address(0) - (1 << 20);
-}
-
-uint32_t flashBytes(void) { return FLASH_BYTES; }
+uint32_t flashBytes(void) { return partitionBytes; }
 void flashSetTimes(uint32_t page, uint32_t erase)
 {
 	(void)page;
@@ -54,7 +22,7 @@ void flashSetTimes(uint32_t page, uint32_t erase)
 }
 static const char* check(double offset, uint32_t length)
 {
-	if (!(offset >= 0 && offset + length <= FLASH_BYTES)) return "flash: outside the partition";
+	if (!(offset >= 0 && offset + length <= partitionBytes)) return "flash: outside the partition";
 	return offset == (double)(uint32_t)offset ? NULL : "flash: offset is not an integer";
 }
 const char* flashRead(double offset, uint8_t* target, uint32_t length)

@@ -1,0 +1,21 @@
+/** Where a test runs a program in XS: on this machine, on the emulated board, or on the processor of a chip. */
+import { type BuildOptions, type BuildResult, buildBoard, buildHost } from "../../host/build/emulated/build";
+import { boardParameters } from "../../host/build/emulated/emulator";
+import { CORTEX_M, RISCV } from "../../host/build/toolchain/processors";
+
+const PROCESSORS = Object.freeze({ board: CORTEX_M, riscv: RISCV });
+
+export type XsTarget = "host" | keyof typeof PROCESSORS;
+
+export const buildFor = (target: XsTarget, options: BuildOptions): Promise<BuildResult> =>
+	target === "host" ? buildHost(options) : buildBoard({ ...options, processor: PROCESSORS[target] });
+
+/** @param path of what `buildFor` has built @returns the command that runs it, and its arguments */
+export function commandFor(target: XsTarget, path: string): [string, string[]] {
+	if (target === "host") return [path, []];
+	const processor = PROCESSORS[target];
+	return [processor.emulator, boardParameters({ elf: path, processor, exitOnReset: true, deterministic: true })];
+}
+
+/** @returns false for an empty line, and for a warning of the emulator */
+export const isProgramLine = (line: string): boolean => line !== "" && !line.startsWith("qemu-system-");
