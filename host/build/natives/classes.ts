@@ -12,7 +12,9 @@ export interface Class {
 
 /** @returns the members of a class behind those of its ancestors; undefined if some of them are not known */
 function membersOf(node: t.Class | undefined, all: ReadonlyMap<string, t.Class>): t.Node[] | undefined {
-	if (node === undefined || node.body.body.some((member) => "computed" in member && member.computed)) return undefined;
+	const isUnknown = (member: t.Node) =>
+		("computed" in member && member.computed) || ("key" in member && member.key.type === "StringLiteral");
+	if (node === undefined || node.body.body.some(isUnknown)) return undefined;
 	const { body, superClass } = node;
 	const inherited = superClass ? membersOf(all.get(isIdentifier(superClass) ? superClass.name : ""), all) : [];
 	return inherited && [...inherited, ...body.body.filter((member) => !("static" in member && member.static))];

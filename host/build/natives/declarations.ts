@@ -4,6 +4,7 @@ import { getBindingIdentifiers, isClassExpression, isIdentifier, traverseFast } 
 import type { Bundle } from "../toolchain/bundle";
 import { assignedNames, programOf } from "../toolchain/source";
 import { type Class, describeClasses } from "./classes";
+import { Meaning } from "./meaning";
 
 export interface Declaration {
 	/** "FILE NAME" */
@@ -14,6 +15,8 @@ export interface Declaration {
 	readonly owner?: string;
 	/** The name that only the class itself has for itself: `const owner = class innerName {}`. */
 	readonly innerName?: string | undefined;
+	/** Why the program could notice a native in its place. */
+	readonly objection: string | undefined;
 }
 
 export interface Declarations {
@@ -23,6 +26,7 @@ export interface Declarations {
 	readonly constants: ReadonlySet<string>;
 	/** Names that are imported from Balsa's native modules. */
 	readonly natives: ReadonlySet<string>;
+	readonly meaning: Meaning;
 }
 
 /** Global names that translated code takes for constants. A board has them frozen. */
@@ -44,12 +48,28 @@ function classesOf(statement: t.Statement): [name: string, node: t.Class][] {
 	);
 }
 
+const namesOf = (statement: t.Statement) => Object.keys(getBindingIdentifiers(statement, false, true));
+
+/** @param natives the imports of Balsa's native modules @returns the names whose value only an assignment can change */
+function constantsOf({ body }: t.Program, natives: readonly t.Statement[], { changed }: Meaning): string[] {
+	// Another module may assign to a variable that it exports by name.
+	const isLive = (node: t.Statement) =>
+		node.type === "ImportDeclaration" &&
+		!natives.includes(node) &&
+		node.specifiers.some(({ type }) => type === "ImportSpecifier");
+	const declared = body.flatMap(namesOf);
+	// The program's own `Math` is no constant, so that its functions do not become instructions.
+	const own = body.flatMap((node) => (isLive(node) ? [] : namesOf(node))).filter((name) => name !== "Math");
+	return [...BUILT_IN.filter((name) => !changed.has(name) && !declared.includes(name)), ...own];
+}
+
 export function findDeclarations({ code, natives, origin }: Bundle): Declarations {
 	const program = programOf(code);
+	const meaning = new Meaning(program);
 	const assigned = assignedNames(program);
 	const classes = new Map(program.body.flatMap(classesOf).filter(([name]) => !assigned.has(name)));
 	const functions: Declaration[] = [];
-	const add = (node: Declaration["node"], key: t.Node, owner?: string) => {
+	const add = (node: Declaration["node"], key: t.Node, objection?: string, owner?: string) => {
 		if (node.async || node.generator || !isIdentifier(key)) return;
 		const { name } = key;
 		const title = `${origin(key.loc?.start.line ?? 0)?.file} ${name}`;
@@ -57,27 +77,28 @@ export function findDeclarations({ code, natives, origin }: Bundle): Declaration
 			title,
 			name,
 			node,
+			objection,
 			...(owner !== undefined && { owner, innerName: classes.get(owner)?.id?.name }),
 		});
 	};
 	for (const statement of program.body) {
 		// A function with `this` may be a constructor, and a native is none.
 		if (statement.type === "FunctionDeclaration" && statement.id && !hasThis(statement))
-			if (!assigned.has(statement.id.name)) add(statement, statement.id);
+			if (!assigned.has(statement.id.name))
+				add(statement, statement.id, meaning.objectionToFunction(statement.id.name));
 		for (const [owner, { body }] of classesOf(statement).filter(([name]) => classes.has(name)))
 			for (const member of body.body)
 				if (member.type === "ClassMethod" && !member.computed && !member.static && /^(method|get)$/.test(member.kind))
-					add(member, member.key, owner);
+					add(member, member.key, meaning.objectionToMember(member, owner, body), owner);
 	}
-	const namesOf = (statement: t.Statement) => Object.keys(getBindingIdentifiers(statement, false, true));
 	const imports = program.body.filter(
 		(node) => node.type === "ImportDeclaration" && natives.includes(node.source.value),
 	);
-	const constants = [...BUILT_IN, ...program.body.flatMap(namesOf)].filter((name) => !assigned.has(name));
 	return {
 		functions,
 		classes: describeClasses(classes),
-		constants: new Set(constants),
+		constants: new Set(constantsOf(program, imports, meaning).filter((name) => !assigned.has(name))),
 		natives: new Set(imports.flatMap(namesOf)),
+		meaning,
 	};
 }

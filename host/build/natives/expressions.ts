@@ -196,7 +196,7 @@ export class Expressions {
 		if (variable?.isDeclared === false) throw new Untranslatable(`it reads ${name} before its declaration`);
 		if (variable !== undefined) return variable.register;
 		if (name === "undefined") return UNDEFINED;
-		if (name === "arguments") throw new Untranslatable("it has `arguments`");
+		if (name === "arguments" || name === "eval") throw new Untranslatable(`it has \`${name}\``);
 		if (this.body.program.kindOf(name) !== "variable") return this.constant(name, out);
 		const reader = this.constant(`() => ${name}`, () => this.body.allocate());
 		return this.emit("CALL", out(), reader, UNDEFINED, 0);
@@ -347,6 +347,7 @@ export class Expressions {
 		if (!isMember(callee) || callee.computed || !isIdentifier(callee.object, { name: "Math" })) return undefined;
 		const instruction = operatorFor(`Math.${nameOf(callee.property).name}(${["", "a", "a, b"][words.length]})`);
 		if (instruction === undefined || this.body.variable("Math")) return undefined;
+		if (this.body.program.kindOf("Math") !== "constant") return undefined;
 		const [first] = words;
 		if (instruction === "FLOOR" && first.type === "BinaryExpression" && first.operator === "/")
 			return this.operate("QUOTIENT", [first.left, first.right], out);

@@ -33,7 +33,8 @@ const placeOf = ({ name, node, owner }: Declaration): string =>
 	node.type === "ClassMethod" ? `${owner} ${node.kind} ${name}` : name;
 
 /** The constants are read at the top level, where a class has its outer name. @throws Untranslatable */
-function codeOf({ innerName, node, owner = "" }: Declaration, program: Program): Part[] {
+function codeOf({ innerName, node, objection, owner = "" }: Declaration, program: Program): Part[] {
+	if (objection !== undefined) throw new Untranslatable(objection);
 	const outer = (name: string) => (name === innerName ? owner : name);
 	return translateFunction(node, {
 		classes: program.classes,
@@ -79,7 +80,8 @@ class Linker implements Program {
 	listOf(kind: string, name: string, classes: readonly Class[]): string | undefined {
 		const rows = classes.flatMap((each) => {
 			const method = each.methods.get(name);
-			const declaration = this.isFrozen && method?.kind === kind ? this.chosen.get(method) : undefined;
+			const isKnown = this.isFrozen && this.declarations.meaning.isFoundByClass(name, each.name);
+			const declaration = isKnown && method?.kind === kind ? this.chosen.get(method) : undefined;
 			return declaration ? [{ prototype: this.constant(`${each.name}.prototype`), place: placeOf(declaration) }] : [];
 		});
 		if (rows.length === 0) return undefined;

@@ -30,13 +30,20 @@ ALWAYS_INLINE txIndex lengthOf(const txSlot* array)
 	return (txIndex)array->next->value.dataView.size >> array->value.typedArray.dispatch->shift;
 }
 
+/* The prototype of a subclass is further from that of all typed arrays, and may have a `length` of its own. */
+ALWAYS_INLINE int isBuiltIn(txMachine* the, const txSlot* array)
+{
+	const txSlot* prototype = array->value.reference->value.instance.prototype;
+	return prototype && prototype->value.instance.prototype == mxTypedArrayPrototype.value.reference;
+}
+
 void compactGet(txMachine* the, const txSlot* object, txID id, txSlot* result)
 {
 	const txSlot* array = id == mxID(_length) ? internalOf(object) : C_NULL;
 	if (array && array->ID == XS_ARRAY_BEHAVIOR && array->value.array.length <= INT32_MAX)
 		return setInteger(result, (txInteger)array->value.array.length);
 	/* The third slot is its last one, unless it has properties of its own. */
-	if (array && array->kind == XS_TYPED_ARRAY_KIND && !array->next->next->next && bytesOf(array, 0))
+	if (array && array->kind == XS_TYPED_ARRAY_KIND && !array->next->next->next && bytesOf(array, 0) && isBuiltIn(the, object))
 		return setInteger(result, (txInteger)lengthOf(array));
 	compactPush(the, object);
 	fxGetID(the, id);

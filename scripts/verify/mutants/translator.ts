@@ -18,13 +18,12 @@ const NATIVES = [
 	natives("an operand follows its variable", "expressions.ts", " && changesVariable(later)", " && !later"),
 	natives("`?.` keeps its register", "expressions.ts", "body.move(to, UNDEFINED);"),
 	natives("a field does not hide a method", "classes.ts", "for (const field of fields) methods.delete(field);"),
-	natives(
-		"a variable is taken for a constant",
-		"declarations.ts",
-		"namesOf)].filter((name) => !assigned.has(name))",
-		"namesOf)]",
-	),
+	natives("a variable is taken for a constant", "declarations.ts", ".filter((name) => !assigned.has(name))"),
 	natives("a constructor is replaced", "declarations.ts", " && !hasThis(statement)"),
+	natives("a function that is a value is replaced", "meaning.ts", " && !isCalled(path)", " && !path"),
+	natives("a method that the top level uses is replaced", "meaning.ts", "if (this.early.has(owner))", "if (!owner)"),
+	natives("an own property does not hide a method", "meaning.ts", "!this.defined.has(name) && "),
+	nativesRuntime("a subclass loses its `length`", "objects.c", " && isBuiltIn(the, object)"),
 ];
 
 export const TRANSLATOR_MUTANTS: readonly Mutant[] = NATIVES.map((mutant, at) => ({

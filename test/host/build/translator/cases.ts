@@ -138,9 +138,12 @@ export function allCases(randomCount: number): string[] {
 	return [...[...binary, ...UNARY, ...VALUES, ...PROPERTIES].map(returning), ...HAZARDS, ...random];
 }
 
-/** @returns the text of a module whose exports are the `Cases` of operands.ts */
+/**
+ * Only the module's namespace leads to the cases. The translator would refuse a function that the module uses as a value,
+ * and the bundler would inline a short one that the module calls.
+ * @returns the text of a module whose exports are the `Cases` of operands.ts
+ */
 export function moduleOf(bodies: readonly string[]): string {
-	const functions = bodies.map((body, i) => `function case${i}(a, b) { ${body} }`);
-	const rows = bodies.map((body, i) => `[${JSON.stringify(body)}, case${i}],`);
-	return [HELPERS, ...functions, "export const cases = () => [", ...rows, "];\n"].join("\n");
+	const functions = bodies.map((body, i) => `export function case${i}(a, b) { ${body} }`);
+	return [HELPERS, ...functions, `export const texts = () => ${JSON.stringify(bodies)};\n`].join("\n");
 }

@@ -82,7 +82,7 @@ function translate(code: string) {
 describe("the translator to compact code", () => {
 	it("is tested with every instruction", () => {
 		const header = readFileSync(join(ROOT, "platform/moddable/translated/code.h"), "utf8");
-		const used = [moduleOf([...allCases(0), ...FORMS]), CLASSES]
+		const used = [moduleOf([...allCases(0), ...FORMS]).replaceAll("export ", ""), CLASSES]
 			.map((code) => translate(code).c.split("[] = {")[1])
 			.join();
 		// These only name the JavaScript for the branches.

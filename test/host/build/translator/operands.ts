@@ -5,8 +5,9 @@ type Any = any;
 type Case = (a: Any, b: Any) => unknown;
 
 export interface Cases {
-	/** By source text. A case that has no `b` in its text runs with only one `b`. */
-	cases(): readonly (readonly [text: string, run: Case])[];
+	readonly [name: `case${number}`]: Case;
+	/** The source of each case. A case that has no `b` in its text runs with only one `b`. */
+	texts(): readonly string[];
 	/** Calls a case, so that its caller is translated too. */
 	through(run: Case, a: unknown, b: unknown): unknown;
 }
@@ -29,7 +30,7 @@ class Point {
 	}
 }
 
-function numbers(): number[] {
+export function numbers(): number[] {
 	// XS keeps a whole number from a Float64Array as a double.
 	const doubles = Float64Array.of(0, 1, -1, 0x7fffffff);
 	const edges = [0x7fffffff, -0x7fffffff, -0x80000000 | 0, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53, -(2 ** 31) - 1];
@@ -58,41 +59,58 @@ function objects(): Any[] {
 	];
 }
 
-/** `runCases` makes them, because a board has the top level of a module in flash. */
-let bits: Float64Array;
-let words: Int32Array;
-const mix = (digest: number, word: number): number => ((Math.imul(digest, 0x01000193) ^ word) + (digest >>> 15)) | 0;
+/** A hash of values, which tells -0 from 0 and is the same on each engine. */
+export class Digest {
+	#hash = 0;
+	readonly #bits = new Float64Array(1);
+	readonly #words = new Int32Array(this.#bits.buffer);
+	readonly #known: readonly unknown[];
 
-function digestOf(digest: number, value: unknown, all: readonly unknown[]): number {
-	if (typeof value === "number" && !Number.isNaN(value)) {
-		bits[0] = value;
-		return mix(mix(digest, words[0]), words[1]);
+	/** @param known the objects that it can tell apart */
+	constructor(known: readonly unknown[]) {
+		this.#known = known;
 	}
-	if (typeof value === "object" || typeof value === "function") return mix(digest, all.indexOf(value));
-	const text = String(value);
-	let result = mix(digest, typeof value === "string" ? 1 : 2);
-	for (let i = 0; i < text.length && i < 24; i++) result = mix(result, text.charCodeAt(i));
-	return result;
+
+	#mix(word: number): this {
+		this.#hash = ((Math.imul(this.#hash, 0x01000193) ^ word) + (this.#hash >>> 15)) | 0;
+		return this;
+	}
+
+	add(value: unknown): this {
+		if (typeof value === "number" && !Number.isNaN(value)) {
+			this.#bits[0] = value;
+			return this.#mix(this.#words[0]).#mix(this.#words[1]).#mix(3);
+		}
+		if (typeof value === "object" || typeof value === "function") return this.#mix(this.#known.indexOf(value));
+		const text = String(value);
+		for (let i = 0; i < text.length && i < 24; i++) this.#mix(text.charCodeAt(i));
+		return this.#mix(typeof value === "string" ? 1 : 2);
+	}
+
+	toString(): string {
+		return (this.#hash >>> 0).toString(36);
+	}
 }
 
 /** Prints a line for each case, with a digest for each `a`. */
-export function runCases({ cases, through }: Cases, print: (line: string) => void): void {
-	bits = new Float64Array(1);
-	words = new Int32Array(bits.buffer);
-	for (const [text, run] of cases()) {
+export function runCases(cases: Cases, print: (line: string) => void): void {
+	for (const [i, text] of cases.texts().entries()) {
+		const run = cases[`case${i}`];
 		const all = [...numbers(), undefined, null, true, false, "", "1", "field", ...objects()];
 		const seconds = /\bb\b/.test(text) ? all : [undefined];
 		effects = 0;
-		const digests = all.map((a, row) =>
-			seconds.reduce((digest: number, b, column) => {
+		const digests = all.map((a, row) => {
+			const digest = new Digest(all);
+			for (const [column, b] of seconds.entries()) {
 				try {
-					const result = (row + column) % 2 === 0 ? run(a, b) : through(run, a, b);
-					return mix(digestOf(digest, result, all), effects);
+					digest.add((row + column) % 2 === 0 ? run(a, b) : cases.through(run, a, b));
 				} catch (error) {
-					return mix(digestOf(digest, (error as Error).name, all), effects);
+					digest.add((error as Error).name);
 				}
-			}, 0),
-		);
-		print(`${text.slice(0, 200)} gives ${digests.map((digest) => (digest >>> 0).toString(36)).join(" ")}`);
+				digest.add(effects);
+			}
+			return digest;
+		});
+		print(`${text.slice(0, 200)} gives ${digests.join(" ")}`);
 	}
 }
