@@ -5,6 +5,7 @@ import type { Bundle } from "../toolchain/bundle";
 import { assignedNames, programOf } from "../toolchain/source";
 import { type Class, describeClasses } from "./classes";
 import { Meaning } from "./meaning";
+import { PROBE, SELF_TEST_CODE } from "./self-test";
 
 export interface Declaration {
 	/** "FILE NAME" */
@@ -17,6 +18,7 @@ export interface Declaration {
 	readonly innerName?: string | undefined;
 	/** Why the program could notice a native in its place. */
 	readonly objection: string | undefined;
+	readonly isSelfTest: boolean;
 }
 
 export interface Declarations {
@@ -64,7 +66,7 @@ function constantsOf({ body }: t.Program, natives: readonly t.Statement[], { cha
 }
 
 export function findDeclarations({ code, natives, origin }: Bundle): Declarations {
-	const program = programOf(code);
+	const program = programOf(code + SELF_TEST_CODE);
 	const meaning = new Meaning(program);
 	const assigned = assignedNames(program);
 	const classes = new Map(program.body.flatMap(classesOf).filter(([name]) => !assigned.has(name)));
@@ -78,6 +80,7 @@ export function findDeclarations({ code, natives, origin }: Bundle): Declaration
 			name,
 			node,
 			objection,
+			isSelfTest: (node.start as number) >= code.length,
 			...(owner !== undefined && { owner, innerName: classes.get(owner)?.id?.name }),
 		});
 	};
@@ -98,7 +101,7 @@ export function findDeclarations({ code, natives, origin }: Bundle): Declaration
 		functions,
 		classes: describeClasses(classes),
 		constants: new Set(constantsOf(program, imports, meaning).filter((name) => !assigned.has(name))),
-		natives: new Set(imports.flatMap(namesOf)),
+		natives: new Set([...imports.flatMap(namesOf), PROBE]),
 		meaning,
 	};
 }

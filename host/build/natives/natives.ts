@@ -11,10 +11,11 @@ import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body
 import type { Class } from "./classes";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations";
 import { OPERATORS } from "./operators";
+import { PROBE_DECLARATION, SELF_TEST, SELF_TEST_CODE } from "./self-test";
 import { translateFunction } from "./statements";
 
 export interface Natives {
-	/** Of the natives, for the top level of the bundle. */
+	/** Of the natives and of their self-test, for the top level of the bundle. */
 	readonly declarations: string;
 	/** Statements in the scope of the bundle, which put the natives in the places of the functions. */
 	readonly install: string;
@@ -62,6 +63,8 @@ class Linker implements Program {
 		this.chosen = new Map(chosen.map((each) => [each.node, each]));
 		this.functions = new Set(chosen.map(placeOf));
 		this.isFrozen = isFrozen;
+		// `compactTestItself` expects it behind the operators.
+		this.constant(SELF_TEST);
 		// Each call of a method reads a prototype, so these stand together.
 		if (isFrozen) for (const { name } of this.classes) this.constant(`${name}.prototype`);
 	}
@@ -152,6 +155,7 @@ export function translateToNatives(bundle: Bundle, chooses: (title: string) => b
 	// A call needs to know whether its function is translated, so a trial comes first.
 	const trial = new Linker(declarations, [], false);
 	const chosen = declarations.functions.filter((each) => {
+		if (each.isSelfTest) return each.name !== SELF_TEST;
 		try {
 			return chooses(each.title) && codeOf(each, trial).length > 0;
 		} catch (error) {
@@ -164,5 +168,6 @@ export function translateToNatives(bundle: Bundle, chooses: (title: string) => b
 	const c = `${linesOfC(linker.blocks(), chosen).join("\n")}\n`;
 	const install = installLines(chosen, [...linker.constants.keys()]).join("\n");
 	const natives = chosen.map((each, row) => `function ${nativeName(each, row)}() @ "xs_compact${row}";`);
-	return { declarations: natives.join("\n"), install, c, translated: chosen.map(({ title }) => title), refused };
+	const translated = chosen.flatMap(({ isSelfTest, title }) => (isSelfTest ? [] : title));
+	return { declarations: [SELF_TEST_CODE, PROBE_DECLARATION, ...natives].join("\n"), install, c, translated, refused };
 }

@@ -71,3 +71,30 @@ void compactAsk(txMachine* the, int operator, const txSlot* a, const txSlot* b, 
 	compactPush(the, c);
 	compactEndCall(the, 3, result);
 }
+
+/* For the self-test: each digit of the result is something that a native reads from its frame. */
+void xs_compactProbe(txMachine* the)
+{
+	fxInteger(the, mxResult, 100 * mxArgc + 10 * fxToInteger(the, mxArgv(0)) + fxToInteger(the, mxArgv(1)));
+}
+
+void compactTestItself(txMachine* the)
+{
+	static const char failure[] = "SELF_TEST_FAILED: Balsa's compact code computes wrong results in this engine. "
+		"Build with --interpreter, or install the checked Moddable SDK that docs/esp32.md names.";
+	/* The test is the constant behind the operators. The engine's own macros call it, because ours are in doubt. */
+	mxPushUndefined();
+	mxPushSlot(constantAt(OP_SET_AT + 1));
+	mxCall();
+	mxRunCount(0);
+	if (fxToBoolean(the, the->stack)) return (void)mxPop();
+#ifndef BALSA_PLATFORM_H
+	/* Our own engine prints the exception when it aborts, but a release build of the SDK prints nothing. */
+	c_printf("%s\n", failure);
+#endif
+	/* The program could catch a `throw` and go on. Its hook `abort` can make even fxAbort return. */
+	for (;;) {
+		fxStringX(the, &mxException, (txString)failure);
+		fxAbort(the, XS_UNHANDLED_EXCEPTION_EXIT);
+	}
+}

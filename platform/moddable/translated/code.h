@@ -79,6 +79,9 @@ void compactEndNativeCall(txMachine* the, const txSlot* function, int count, txS
 /* Calls an operator's JavaScript. */
 void compactAsk(txMachine* the, int operator, const txSlot* a, const txSlot* b, const txSlot* c, txSlot* result);
 
+/* Runs the test of host/build/natives/self-test.ts, and stops the board if it fails. */
+void compactTestItself(txMachine* the);
+
 /* numbers.c: an operator for any operands. The result may have an operand's slot. */
 void compactOperate(txMachine* the, int operator, const txSlot* a, const txSlot* b, txSlot* result);
 /* Stores an integer if the number is one. */

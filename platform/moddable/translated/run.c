@@ -263,9 +263,11 @@ void compactEnter(txMachine* the, unsigned place)
 {
 	const txU1* function = compactCode + place;
 	int count = mxArgc < function[0] ? mxArgc : function[0];
-	if (!compactConstants)
+	if (!compactConstants) {
 		compactConstants = fxOrdinaryGetProperty(the, mxFunction->value.reference, compactConstantsId, 0, XS_OWN)
 			->value.reference->next;
+		compactTestItself(the);
+	}
 	/* A write that fails must throw, also in the engine's functions. */
 	the->frame->flag |= XS_STRICT_FLAG;
 	txSlot* registers = allocate(the, the->stack, function, FIRST_PARAMETER + count);

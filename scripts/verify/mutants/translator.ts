@@ -24,6 +24,7 @@ const NATIVES = [
 	natives("a method that the top level uses is replaced", "meaning.ts", "if (this.early.has(owner))", "if (!owner)"),
 	natives("an own property does not hide a method", "meaning.ts", "!this.defined.has(name) && "),
 	nativesRuntime("a subclass loses its `length`", "objects.c", " && isBuiltIn(the, object)"),
+	nativesRuntime("the self-test does not run", "run.c", "compactTestItself(the);"),
 ];
 
 export const TRANSLATOR_MUTANTS: readonly Mutant[] = NATIVES.map((mutant, at) => ({
