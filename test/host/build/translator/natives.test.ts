@@ -2,46 +2,15 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { findSdk } from "../../../../host/build/moddable/build";
 import { translateToNatives } from "../../../../host/build/natives/natives";
 import { ROOT } from "../../../../host/paths";
 import { describeXs } from "../../../xs-tools";
-import { allCases, moduleOf } from "./cases";
-import { type Cases, runCases } from "./operands";
+import { allCases, FORMS, moduleOf, PICKS } from "./cases";
+import { operatorComparison } from "./comparisons";
 import { assertLines, TestProgram, TRANSLATED } from "./programs";
 
-const RANDOM_FUNCTIONS = 150;
 const SDK = findSdk();
-
-/** The forms that matter to a translator of syntax, and not to one of bytecode. */
-const FORMS = [
-	...["min", "max", "imul"].map((name) => `return Math.${name}(a, b);`),
-	"return Math.floor(a / b);",
-	"return a == b;",
-	"return 'field' in a;",
-	"return a + 58 + 59 + -1 + -2 + 32767 + -32768 + 70000 + -2147483648 + 4294967296;",
-	"return a[0] - a[1];",
-	"if (!(a < b)) return 1; if (!(a >= b)) return 2; return 3;",
-	"if (a <= b || a > b) return 1; return (a < b || a >= b) === false;",
-	"let x = a; x ||= b; x &&= x + 1; x ??= 5; return x;",
-	"const o = fresh(a); o.field ??= b; o.list[0] &&= a; return o.field === o.list[0];",
-	"let x = a; x = b && x; return x;",
-	"let x = a; x = x++; return second(x, x = 3) + x;",
-	"const o = fresh(0); let i = 0; o.list[i++] = i; o.list[i] += i = 0; return o.list[0] * 10 + o.list[1] + a;",
-	"let o = fresh(1); const first = o; o.field = (o = fresh(2)).field + a; return first.field;",
-	"let x = 0; do { x++; if (x === 2) continue; if (a) break; } while (x < 3); while (x < 2) x += 5; return x;",
-	"let x = 0; for (let i = 0; i < 2; i++) { let y; x += y === undefined; y = a; } for (;;) if (++x > 3) return x;",
-	"let x = 0; switch (a) { case 0: x++; default: x += 2; case 1: x += 4; break; case 2: x = 9; } return x;",
-	"const x = 1; { const x = a; same(x); } return x;",
-	"return a?.field?.field.field ?? b?.[0] ?? a?.method(b);",
-	"return picks(a, b);",
-	"a || noted(false); return a && noted(false);",
-	// biome-ignore lint/suspicious/noTemplateCurlyInString: it is the text of a function.
-	"return `${typeof a}.${a === 1}`;",
-];
-
-const PICKS = "function picks({ field, total: other = field }, last = other) { return field === last; }";
 
 /** Each class must get its own methods, although the build finds them without a search. */
 const CLASSES = `
@@ -100,6 +69,7 @@ describe("the translator to compact code", () => {
 			"const x = 1; x = 2;",
 			"var x;",
 			"return arguments;",
+			"return eval(a);",
 			"a(...a);",
 			"a(() => 1);",
 		];
@@ -110,12 +80,10 @@ describe("the translator to compact code", () => {
 
 describeXs("a translated native", () => {
 	let program: TestProgram;
-	const expected: string[] = [];
+	let expected: readonly string[];
 
 	before(async () => {
-		const subject = PICKS + moduleOf([...allCases(RANDOM_FUNCTIONS), ...FORMS]);
-		program = new TestProgram("natives", subject, "runCases(subject, board.print)");
-		runCases((await import(pathToFileURL(program.subject).href)) as Cases, (line) => expected.push(line));
+		({ expected, program } = await operatorComparison());
 	});
 
 	it("agrees with V8 for each operator and operand, under the sanitizers", async () =>

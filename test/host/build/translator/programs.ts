@@ -6,6 +6,7 @@ import { type BuildOptions, buildBoard, buildHost } from "../../../../host/build
 import { boardParameters } from "../../../../host/build/emulated/emulator";
 import { buildForHost } from "../../../../host/build/moddable/host";
 import { WIDE_MEMORY } from "../../../../host/build/toolchain/memory";
+import { CORTEX_M } from "../../../../host/build/toolchain/processors";
 import { BUILD } from "../../../../host/paths";
 import { run } from "../../../../host/system/process";
 import { WITHOUT_BOARD } from "../../../../scripts/verify/sim-xs/sdk";
@@ -28,7 +29,7 @@ export class TestProgram {
 	readonly #entry: string;
 	readonly #name: string;
 
-	/** @param main statements that may use `subject`, `board` and `runCases` */
+	/** @param main statements that may use `subject`, `board`, `runCases` and `runPrograms` */
 	constructor(name: string, subject: string, main: string) {
 		// The folder is always the same, so unchanged C is not compiled again.
 		const folder = join(BUILD, "translator-tests", name);
@@ -41,6 +42,7 @@ export class TestProgram {
 			this.#entry,
 			`import * as board from "../../../platform/qemu/board";
 			import { runCases } from "../../../test/host/build/translator/operands";
+			import { runPrograms } from "../../../test/host/build/translator/random-runs";
 			import * as subject from "./subject.js";
 			export default function main() { board.stopWatchdog(); ${main}; board.exit(0); }`,
 		);
@@ -57,9 +59,10 @@ export class TestProgram {
 	async run(target: "host" | "board", options: Partial<BuildOptions> = {}): Promise<string[]> {
 		const build = target === "host" ? buildHost : buildBoard;
 		const { path } = await build({ entry: this.#entry, name: this.#name, memory: MEMORY, ...options });
-		const board = boardParameters({ elf: path, exitOnReset: true });
+		const { processor = CORTEX_M } = options;
+		const board = boardParameters({ elf: path, exitOnReset: true, processor });
 		const limit = { timeoutMs: TIMEOUT_MS };
-		const { output } = await (target === "host" ? run(path, [], limit) : run("qemu-system-arm", board, limit));
-		return output.split(/\r?\n/).filter((line) => line !== "" && !line.startsWith("qemu-system-arm: "));
+		const { output } = await (target === "host" ? run(path, [], limit) : run(processor.emulator, board, limit));
+		return output.split(/\r?\n/).filter((line) => line !== "" && !line.startsWith(`${processor.emulator}: `));
 	}
 }

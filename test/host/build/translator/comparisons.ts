@@ -1,0 +1,37 @@
+/**
+ * Programs for the compact code, each with the lines that it prints in V8. They run on any target, for example:
+ *
+ *   const { expected, program } = await randomComparison(1, 60);
+ *   assertLines(await program.run("board", { ...TRANSLATED, processor }), expected);
+ */
+import { pathToFileURL } from "node:url";
+import { allCases, FORMS, moduleOf, PICKS } from "./cases";
+import { runCases } from "./operands";
+import { TestProgram } from "./programs";
+import { randomModule } from "./random-programs";
+import { runPrograms } from "./random-runs";
+
+export interface Comparison {
+	readonly program: TestProgram;
+	readonly expected: readonly string[];
+}
+
+const RUNNERS = { runCases, runPrograms };
+const RANDOM_FUNCTIONS = 150;
+let imports = 0;
+
+async function compare(name: string, subject: string, runner: keyof typeof RUNNERS): Promise<Comparison> {
+	const program = new TestProgram(name, subject, `${runner}(subject, board.print)`);
+	const expected: string[] = [];
+	// Without the query, Node would return an earlier subject with the same path.
+	RUNNERS[runner](await import(`${pathToFileURL(program.subject)}?${imports++}`), (line) => expected.push(line));
+	return { program, expected };
+}
+
+/** Each operator and form of cases.ts, with each pair of the operands of operands.ts. */
+export const operatorComparison = (): Promise<Comparison> =>
+	compare("natives", PICKS + moduleOf([...allCases(RANDOM_FUNCTIONS), ...FORMS]), "runCases");
+
+/** Random programs with consecutive seeds. Each prints one line, which begins with its seed. */
+export const randomComparison = (firstSeed: number, count: number): Promise<Comparison> =>
+	compare("random", randomModule(firstSeed, count), "runPrograms");

@@ -1,0 +1,48 @@
+/**
+ * Random programs compute as compact code what they compute in V8. For other programs than the usual ones:
+ *
+ *   FIRST_SEED=5000 PROGRAMS=100 npx mocha test/host/build/translator/random.test.ts
+ */
+import assert from "node:assert/strict";
+import { findSdk } from "../../../../host/build/moddable/build";
+import { translateToNatives } from "../../../../host/build/natives/natives";
+import { describeXs } from "../../../xs-tools";
+import { randomComparison } from "./comparisons";
+import { assertLines, type TestProgram, TRANSLATED } from "./programs";
+import { randomModule } from "./random-programs";
+
+const FIRST_SEED = Number(process.env["FIRST_SEED"] ?? 1);
+const PROGRAMS = Number(process.env["PROGRAMS"] ?? 30);
+const SDK = findSdk();
+
+describeXs("a random program", () => {
+	let expected: readonly string[];
+	let program: TestProgram;
+
+	before(async () => {
+		({ expected, program } = await randomComparison(FIRST_SEED, PROGRAMS));
+	});
+
+	it("is translated, finds methods by their class, and both returns and throws", () => {
+		const code = randomModule(FIRST_SEED, PROGRAMS);
+		const { c, refused } = translateToNatives({ code, natives: [], origin: () => undefined }, () => true, true);
+		// A method with `super` is there to leave the compact code.
+		assert.deepEqual(
+			refused.filter((line) => !/ m\d: it has a Super /.test(line)),
+			[],
+		);
+		for (const instruction of ["METHOD", "GETTER"]) assert.ok(c.split(`OP_${instruction},`).length > PROGRAMS);
+		const [returns, throws] = ["=", "!"].map((end) => expected.join().split(end).length - 1);
+		assert.ok(returns > throws && throws > PROGRAMS, `${returns} runs return and ${throws} throw`);
+	});
+
+	it("agrees with V8 under the sanitizers", async () =>
+		assertLines(await program.run("host", { ...TRANSLATED, sanitize: true }), expected));
+
+	it("agrees with V8 on a board, where its classes are frozen", async () =>
+		assertLines(await program.run("board", TRANSLATED), expected));
+
+	if (SDK !== undefined)
+		it("agrees with V8 in the engine of the SDK that $MODDABLE names", async () =>
+			assertLines(await program.runInSdk(SDK, TRANSLATED.chooses), expected));
+});
