@@ -1,5 +1,11 @@
-/* How full the memory and the message queue of XS are. Only the engine's internal header has these fields. */
-#include "xsAll.h"
+/* How full the memory and the message queue of XS are. */
+
+/* With this, the public xs.h declares the platform's fields of a machine, such as its queue. */
+#ifndef INCLUDE_XSPLATFORM
+#define INCLUDE_XSPLATFORM
+#endif
+#include "../native/private-xs.h"
+#include "xsmc.h"
 
 #include "mc.xs.h"
 
@@ -7,19 +13,25 @@
 
 unsigned gaugeFreeMessages(void *machine)
 {
-	return uxQueueSpacesAvailable(((txMachine *)machine)->msgQueue);
+	return uxQueueSpacesAvailable(((xsMachine *)machine)->msgQueue);
 }
+
+#if BALSA_PRIVATE_XS
+#define POOL_BYTES(SLOTS, CHUNK_BYTES) ((double)the->SLOTS * (double)sizeof(xsSlot) + (double)the->CHUNK_BYTES)
+#else
+/* No public function measures the pools. A status shows 0 as "not measured". */
+#define POOL_BYTES(SLOTS, CHUNK_BYTES) 0
+#endif
 
 /* Garbage fills the pools between two collections, so only a collection tells what is in use. */
-void xs_balsa_heapUsedBytes(txMachine *the)
+void xs_balsa_heapUsedBytes(xsMachine *the)
 {
-	fxCollectGarbage(the);
-	mxResult->value.number = (txNumber)the->currentHeapCount * (txNumber)sizeof(txSlot) + (txNumber)the->currentChunksSize;
-	mxResult->kind = XS_NUMBER_KIND;
+	if (BALSA_PRIVATE_XS)
+		xsCollectGarbage();
+	xsmcSetNumber(xsResult, POOL_BYTES(currentHeapCount, currentChunksSize));
 }
 
-void xs_balsa_heapBytes(txMachine *the)
+void xs_balsa_heapBytes(xsMachine *the)
 {
-	mxResult->value.number = (txNumber)the->maximumHeapCount * (txNumber)sizeof(txSlot) + (txNumber)the->maximumChunksSize;
-	mxResult->kind = XS_NUMBER_KIND;
+	xsmcSetNumber(xsResult, POOL_BYTES(maximumHeapCount, maximumChunksSize));
 }

@@ -14,9 +14,11 @@
 #include "inline-xsmc.h"
 #include "range.h"
 
+#if BALSA_PRIVATE_XS
 /* A native counts its arguments once, with `takes`, so the engine need not count them at each access. */
 #undef xsArg
 #define xsArg(PLACE) (*mxArgv(PLACE))
+#endif
 
 #define INTEGER_MAX 9007199254740991.0 /* 2^53 - 1 */
 
@@ -41,7 +43,13 @@ static inline double numberAt(xsMachine *the, int place)
 /* Returns -1 unless the engine keeps the argument as an integer, and it is not negative. A chip has no doubles in hardware. */
 static inline __attribute__((always_inline)) int32_t naturalAt(xsMachine *the, int place)
 {
+#if BALSA_PRIVATE_XS
 	return xsArg(place).kind == XS_INTEGER_KIND && xsArg(place).value.integer >= 0 ? xsArg(place).value.integer : -1;
+#else
+	int32_t value = xsmcTypeOf(xsArg(place)) == xsIntegerType ? xsmcToInteger(xsArg(place)) : -1;
+
+	return value >= 0 ? value : -1;
+#endif
 }
 
 static __attribute__((noinline, unused)) uint32_t otherSizeAt(xsMachine *the, int place)

@@ -1,6 +1,6 @@
 /*
  * The engine's header for natives, with the functions that read arguments inline. This saves 19,000 instructions for each
- * entry that a cluster commits at depth 1. Include it in place of xsmc.h.
+ * entry that a cluster commits at depth 1. Include it in place of xsmc.h. For an unchecked engine it is just xsmc.h.
  */
 #ifndef BALSA_INLINE_XSMC_H
 #define BALSA_INLINE_XSMC_H
@@ -9,6 +9,7 @@
 
 #include "xsmc.h"
 
+#if BALSA_PRIVATE_XS
 static inline xsType slotType(xsMachine* the, xsSlot* slot)
 {
 	if (__builtin_expect(slot->kind == XS_INTEGER_KIND, 1)) return xsIntegerType;
@@ -62,5 +63,6 @@ static inline __attribute__((always_inline)) xsIntegerValue getBuffer(xsMachine*
 	return kind;
 }
 #define _xsmcGetBuffer getBuffer
+#endif
 
 #endif

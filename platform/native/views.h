@@ -2,8 +2,9 @@
 #ifndef BALSA_VIEWS_H
 #define BALSA_VIEWS_H
 
-#include "xsAll.h"
+#include "private-xs.h"
 
+#if BALSA_PRIVATE_XS
 /* Returns NULL if the view's buffer is detached, may change its size, or is in flash and is to be written. */
 static inline __attribute__((always_inline)) txByte* bytesOfView(const txSlot* view, txBoolean writes)
 {
@@ -12,5 +13,6 @@ static inline __attribute__((always_inline)) txByte* bytesOfView(const txSlot* v
 	if (writes && buffer->flag & XS_DONT_SET_FLAG) return C_NULL;
 	return buffer->value.arrayBuffer.address + view->value.dataView.offset;
 }
+#endif
 
 #endif

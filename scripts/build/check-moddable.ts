@@ -18,6 +18,7 @@ import {
 	ownWarnings,
 } from "../../host/build/moddable/findings";
 import { writePreload } from "../../host/build/moddable/preload";
+import { findUnchecked } from "../../host/build/moddable/release";
 import { compileForRiscv } from "../../host/build/moddable/riscv";
 import { writeSettings } from "../../host/build/moddable/sdkconfig";
 import { writeFirmware } from "../../host/build/moddable/translated";
@@ -94,7 +95,9 @@ async function check(sdk: string, scratch: string, applications: boolean): Promi
 		problems.push(...checkSettings(target, configure(sdk, scratch, MANIFEST, "balsa", target, SDKCONFIGPATH)));
 	}
 	checkModules("esp32", configure(sdk, scratch, MANIFEST, "balsa", "esp32"), problems);
-	await checkTranslated(sdk, scratch, problems);
+	const unchecked = findUnchecked(sdk);
+	if (unchecked === undefined) await checkTranslated(sdk, scratch, problems);
+	else console.error(`${unchecked} The check of the compact code is left out.`);
 	for (const [name, manifest] of applications ? Object.entries(APPLICATIONS) : [])
 		checkModules(`the application ${name}`, configure(sdk, scratch, manifest, name, "esp32"), problems);
 	for (const problem of problems) console.error(`\n${problem}`);

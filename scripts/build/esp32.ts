@@ -3,8 +3,9 @@
  * with 3 without the SDKs.
  */
 import { basename, join } from "node:path";
-import { EXIT_NO_SDK, findEspIdf, findSdk, withSdk } from "../../host/build/moddable/build";
+import { BuildFailed, EXIT_NO_SDK, findEspIdf, findSdk, withSdk } from "../../host/build/moddable/build";
 import { buildImage } from "../../host/build/moddable/firmware";
+import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release";
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";
 import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
 import { writeFirmware } from "../../host/build/moddable/translated";
@@ -18,19 +19,22 @@ const command = targetCommand(
 )
 	.addArgument(valuesArgument())
 	.addOption(interpreterOption().conflicts("translated"))
-	.option("--translated", "translate the functions to compact code, which is the default")
+	.option("--translated", "translate the functions to compact code, which is the default; fail with an unchecked SDK")
 	.parse();
 const [target, ...values] = command.args;
 const options = command.opts<Variant & { interpreter?: boolean; translated?: boolean }>();
 
-async function manifest(work: string): Promise<string> {
-	if (options.interpreter) return join(ROOT, manifestOf(options));
+async function writeManifest(work: string): Promise<string> {
 	await writeFirmware(join(work, "translated"), manifestOf(options));
 	return join(work, "translated/manifest.json");
 }
 
 async function build(sdk: string, scratch: string): Promise<number> {
 	const { flash, interpreter, profile, translated } = options;
+	const unchecked = findUnchecked(sdk);
+	if (unchecked !== undefined && translated) throw new BuildFailed(unchecked);
+	if (unchecked !== undefined) console.error(`${unchecked} ${PORTABLE_IMAGE}`);
+	const manifest = interpreter || unchecked !== undefined ? () => join(ROOT, manifestOf(options)) : writeManifest;
 	const kind = (translated && "translated") || (interpreter && "interpreter");
 	const words = [basename(target), profile === "F" && "f", kind, flash && `${flash}mb`];
 	const folder = join(BUILD, "esp32", words.filter(Boolean).join("-"));

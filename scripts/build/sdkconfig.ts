@@ -1,5 +1,6 @@
 /** `npm run sdkconfig`: merges the ESP-IDF settings of a target with Balsa's, and prints the command that builds with them. */
 import { withSdk } from "../../host/build/moddable/build";
+import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release";
 import { manifestOf, mcconfigLine, type Variant, writeSettings } from "../../host/build/moddable/sdkconfig";
 import { targetCommand } from "../../host/build/moddable/target-command";
 
@@ -11,6 +12,8 @@ const [target] = command.args;
 
 process.exitCode = await withSdk((sdk, scratch) => {
 	const variant = command.opts<Variant>();
+	const unchecked = findUnchecked(sdk);
+	if (unchecked !== undefined) console.error(`${unchecked} ${PORTABLE_IMAGE}`);
 	console.log(mcconfigLine(writeSettings(sdk, scratch, target, variant), target, manifestOf(variant)));
 	console.error("That command ends in a monitor, which holds the port. Leave it with Ctrl-] before `balsa adopt`.");
 	return 0;

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { cpus, tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { ROOT } from "../../paths";
+import { INSTALL_SDK } from "./release";
 
 /** Thrown when a tool is missing or fails; the message has the end of its output. */
 export class BuildFailed extends Error {
@@ -27,7 +28,7 @@ export interface Build {
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 const TAIL_LINES = 60;
 export const EXIT_NO_SDK = 3;
-export const NO_SDK = "NO_SDK: $MODDABLE does not name a Moddable SDK. docs/esp32.md says how to get one.";
+export const NO_SDK = `NO_SDK: $MODDABLE does not name a Moddable SDK. To get one, run ${INSTALL_SDK} (docs/esp32.md).`;
 const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 
 /** @returns the last lines of a tool's output */

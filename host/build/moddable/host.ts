@@ -3,7 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BUILD, MBEDTLS, NATIVE, QEMU, ROOT } from "../../paths";
 import { MBEDTLS_FILES } from "../toolchain/engine";
-import { makeForHost } from "./build";
+import { BuildFailed, makeForHost } from "./build";
+import { findUnchecked } from "./release";
 import { type Program, writeModules } from "./translated";
 
 /** The pools may grow, but they are small enough to be collected often. */
@@ -25,8 +26,11 @@ const CIPHER = [
  * The program may call the global functions `print` and `used`.
  * @param entry the path of the TypeScript file whose default export is called
  * @returns the program's path
+ * @throws BuildFailed also for a release of the SDK that is not checked
  */
 export async function buildForHost(sdk: string, name: string, entry: string, how: Omit<Program, "modules">) {
+	const unchecked = findUnchecked(sdk);
+	if (unchecked !== undefined) throw new BuildFailed(unchecked);
 	// The folder is always the same, so the engine is compiled only once.
 	const output = join(BUILD, "moddable-host");
 	const folder = join(output, "applications", name);
@@ -37,7 +41,7 @@ export async function buildForHost(sdk: string, name: string, entry: string, how
 		"platform/moddable/host/*": join(ROOT, "platform/moddable/host/*"),
 	};
 	const manifest = {
-		build: { NAME: name, C_INCLUDES: `-DMBEDTLS_CONFIG_FILE='"parts.h"'` },
+		build: { NAME: name, C_INCLUDES: `-DMBEDTLS_CONFIG_FILE='"parts.h"'\t-DBALSA_SDK_CHECKED=1` },
 		creation: CREATION,
 		modules: { ...modules, ...natives },
 		preload: ["core/bytes", "platform/native/crypto", ...preload],

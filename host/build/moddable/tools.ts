@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { BuildFailed, environmentOf, findEspIdf, findSdk } from "./build";
+import { INSTALL_SDK } from "./release";
 
-const GET_SDK = "`npm install -g xs-dev`, and then `xs-dev setup`";
 const GET_IDF = "`xs-dev setup --device esp32`";
 /** By name: how to get the program. */
 const PROGRAMS = Object.freeze({
@@ -41,7 +41,7 @@ export function buildTools(project: string): { sdk: string; environment: NodeJS.
 	const own = { ...inherited, PATH: [join(project, "node_modules/.bin"), inherited["PATH"]].join(delimiter) };
 	const environment = sdk === undefined ? own : environmentOf(sdk, own);
 	const problems = [
-		...(sdk === undefined ? [`the Moddable SDK, which $MODDABLE must name: ${GET_SDK}`] : []),
+		...(sdk === undefined ? [`the Moddable SDK, which $MODDABLE must name: ${INSTALL_SDK}`] : []),
 		...(idf === undefined ? [`ESP-IDF, which $IDF_PATH must name: ${GET_IDF}`] : []),
 		...Object.entries(PROGRAMS)
 			.filter(([name, advice]) => !isInPath(name, environment) && (idf !== undefined || !advice.includes(GET_IDF)))

@@ -7,6 +7,7 @@ import type { Command } from "commander";
 import { configure } from "../../build/moddable/build";
 import { buildImage, type Image } from "../../build/moddable/firmware";
 import { importedModules } from "../../build/moddable/imports";
+import { findUnchecked, PORTABLE_IMAGE } from "../../build/moddable/release";
 import { mcconfigLine, writeSettings } from "../../build/moddable/sdkconfig";
 import { addTarget, interpreterOption, valuesArgument } from "../../build/moddable/target-command";
 import { buildTools, flashTools } from "../../build/moddable/tools";
@@ -61,10 +62,12 @@ async function build(target: string, values: string[], options: BuildOptions, ou
 	// Only the partition table depends on the profile, and only F has another.
 	const profile = includedBy(manifest).includes("manifest-lsm.json") ? "F" : "M";
 	const { environment, sdk } = buildTools(process.cwd());
+	const unchecked = findUnchecked(sdk);
+	if (unchecked !== undefined) output.error(`${unchecked} ${PORTABLE_IMAGE}`);
 	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));
 	try {
 		const chosen = (work: string) =>
-			options.interpreter
+			options.interpreter || unchecked !== undefined
 				? manifest
 				: translated(manifest, configure(sdk, scratch, manifest, "project", target).makefile, work, output);
 		const order = { ...options, profile, target, values, environment, manifest: chosen } as const;

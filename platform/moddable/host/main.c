@@ -1,5 +1,10 @@
 /* Runs an application of the SDK on this machine, for checks: it calls the default export of the module `main`. */
-#include "xsAll.h"
+#include "../../native/private-xs.h"
+
+#if !BALSA_PRIVATE_XS
+#error "This program needs a checked Moddable SDK: run `xs-dev update --release 8.2.3`."
+#endif
+
 #include "xsmc.h"
 
 #include "mc.xs.h"

@@ -15,8 +15,9 @@
 
 #include "xsAll.h"
 
-#if !(XS_MAJOR_VERSION == 13 || XS_MAJOR_VERSION == 17)
-#error "Translated code reads the slots of XS 17. Use the SDK that docs/esp32.md names, or build with --interpreter."
+/* The condition of platform/native/private-xs.h, which a copy of this folder cannot include. */
+#if !(defined(BALSA_PLATFORM_H) || BALSA_SDK_CHECKED)
+#error "Compact code needs a checked Moddable SDK: run `xs-dev update --release 8.2.3`, and build with the whole command that Balsa prints (docs/esp32.md)."
 #endif
 
 #define ALWAYS_INLINE static inline __attribute__((always_inline))

@@ -7,6 +7,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
 import { BUILD, ROOT } from "../../../host/paths";
 import { pathWithoutLinux } from "../../other-system";
 import { builtFiles } from "./moddable/esp-idf-files";
@@ -25,7 +26,7 @@ printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -
 [ $name = balsa ] || exit 0
 cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
 cp -R "$IDF_PATH/built" "$work/xsProj-esp32c6/build"
-echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE, manifest $manifest"
+echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE, checked $BALSA_SDK_CHECKED, manifest $manifest"
 echo "# Built files"
 `;
 
@@ -33,6 +34,8 @@ echo "# Built files"
 const PYTHON = `#!/bin/sh
 case "$*" in *version) echo "esptool v5.2.0" ;; *dead*) echo "no answer"; exit 2 ;; *) ls xs_esp32.bin && echo "$*" >> "$IDF_PATH/flashed" ;; esac
 `;
+
+const UNCHECKED = new RegExp(`UNCHECKED_SDK: .*xs-dev update --release ${CHECKED_RELEASE}`);
 
 describe("the builds for an ESP32", () => {
 	let sdks = "";
@@ -48,6 +51,7 @@ describe("the builds for an ESP32", () => {
 	beforeEach(() => {
 		sdks = mkdtempSync(join(tmpdir(), "balsa-sdks-"));
 		for (const path of ["xs/includes/xsmc.h", "tools/idf.py"]) write(path, "");
+		write("tools/VERSION", `${CHECKED_RELEASE}\n`);
 		for (const host of ["lin", "mac"])
 			for (const tool of ["mcconfig", "xsl"]) write(`build/bin/${host}/release/${tool}`, MCCONFIG);
 		const { elf, image, partitionTable } = builtFiles();
@@ -74,8 +78,24 @@ describe("the builds for an ESP32", () => {
 		const { status, stderr, stdout } = build();
 		assert.equal(status, 0, stderr);
 		assert.match(stdout, /links for.*\nimage +1000 of.*\nstatic RAM +90000 .*write-flash 0x0 bootloader.bin 0x10000/s);
-		assert.match(readFileSync(join(FOLDER, "build.log"), "utf8"), /flags -march=rv32imac.*translated\/manifest.json/);
+		assert.match(
+			readFileSync(join(FOLDER, "build.log"), "utf8"),
+			/flags -march=rv32imac.*checked 1.*translated\/manifest.json/,
+		);
 		assert.deepEqual(readFileSync(join(FOLDER, "xs_esp32.bin")), builtFiles().image);
+	});
+
+	it("builds the portable image with an SDK that is not checked, or refuses --translated", () => {
+		write("tools/VERSION", `${CHECKED_RELEASE}0\n`);
+		const { status, stderr } = build({ BALSA_SDK_CHECKED: "1" });
+		assert.equal(status, 0, stderr);
+		assert.match(stderr, UNCHECKED);
+		const log = readFileSync(join(FOLDER, "build.log"), "utf8");
+		assert.ok(log.includes(`checked 0, manifest ${join(ROOT, "manifest.json")}`), log);
+		rmSync(join(sdks, "tools/VERSION"));
+		const refused = build({}, "--translated");
+		assert.deepEqual([refused.status, refused.stdout], [1, ""]);
+		assert.match(refused.stderr, UNCHECKED);
 	});
 
 	describe("of a project", () => {
@@ -92,7 +112,10 @@ describe("the builds for an ESP32", () => {
 			assert.match(balsa(BUILD_IT).stderr, /NO_MANIFEST: .*npm install/);
 			include(join(ROOT, "manifest-application.json"));
 			const { status, stderr } = balsa(BUILD_IT, { MODDABLE: "", PATH: "/nowhere" });
-			assert.match(stderr, /^balsa: NO_TOOLS: .*\$MODDABLE.*\n {2}tsc: .*\n {2}ninja: .*\n {2}idf.py: /s);
+			assert.match(
+				stderr,
+				/^balsa: NO_TOOLS: .*\$MODDABLE.*setup --release \d.*\n {2}tsc: .*\n {2}ninja: .*\n {2}idf.py: /s,
+			);
 			assert.deepEqual([status, existsSync(join(sdks, "project/build"))], [1, false]);
 			assert.match(balsa("flash /dev/null").stderr, /NO_IMAGE/);
 		});
@@ -119,7 +142,9 @@ describe("the builds for an ESP32", () => {
 			);
 			assert.deepEqual(Object.keys(modules), ["balsa", "core/reply", "*", "~"]);
 			assert.match(run("main.ts"), /is slower: .*main.ts needs the types of core\/reply.*project\/manifest.json/s);
-			assert.match(run("main.js", " --interpreter"), /manifest \S+\/project\/manifest.json/);
+			assert.match(run("main.js", " --interpreter"), /checked 1, manifest \S+\/project\/manifest.json/);
+			write("tools/VERSION", "9.5.0\n");
+			assert.match(run("main.js"), /UNCHECKED_SDK: .* is 9.5.0.*checked 0, manifest \S+\/project\/manifest.json/s);
 		});
 
 		it("run export.sh, take the partitions of the manifest's profile, and flash each board", () => {
@@ -129,7 +154,18 @@ describe("the builds for an ESP32", () => {
 			for (const port of ["one", "two", "dead"]) write(`project/${port}`, "");
 			include(join(ROOT, "manifest-application-f.json"));
 			const run = (line: string) => balsa(line, { PATH: path });
-			assert.match(run(`${BUILD_IT} ledPin=2 --print`).stdout, /SDKCONFIGPATH=.* mcconfig -m .* 'ledPin=2'\n$/);
+			const printed = run(`${BUILD_IT} ledPin=2 --print`).stdout;
+			assert.match(printed, /SDKCONFIGPATH=.* mcconfig -m .* 'ledPin=2'\n$/);
+			// A saved command notices that the SDK has been updated.
+			const env = { ...process.env, MODDABLE: sdks };
+			const saved = printed.replace(/mcconfig .*/, "printenv BALSA_SDK_CHECKED");
+			for (const [release, value] of [
+				["9.5.0", "0\n"],
+				[CHECKED_RELEASE, "1\n"],
+			]) {
+				write("tools/VERSION", `${release}\n`);
+				assert.equal(spawnSync("sh", ["-c", saved], { env, encoding: "utf8" }).stdout, value);
+			}
 			const { status, stderr } = run(BUILD_IT);
 			assert.equal(status, 0, stderr);
 			assert.match(readFileSync(join(sdks, "project/build/image/build.log"), "utf8"), /partitions-f.csv/);

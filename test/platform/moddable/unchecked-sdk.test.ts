@@ -1,0 +1,56 @@
+/** With a release of the Moddable SDK that is not checked, C reads no private structure of XS, or does not compile. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
+import { BUILD, QEMU, ROOT } from "../../../host/paths";
+import { describeXs } from "../../xs-tools";
+import { espHeaders } from "./esp-headers";
+
+const FOLDER = join(BUILD, "unchecked-sdk");
+const CONFIG = ["ESP_TASK_WDT_EN", "ESP_TASK_WDT_PANIC", "ESP_TASK_WDT_TIMEOUT_S=10", "IDF_TARGET_ESP32"]
+	.concat("BOOTLOADER_APP_ROLLBACK_ENABLE", "ESP_BROWNOUT_DET_LVL=7", "ESP_CONSOLE_UART_NUM=0")
+	.map((setting) => `-DCONFIG_${setting}`);
+
+const filesOf = (folder: string) =>
+	readdirSync(join(ROOT, folder)).flatMap((name) => (name.endsWith(".c") ? join(ROOT, folder, name) : []));
+
+/** @returns the compiler's options for the pinned engine, disguised as that of an SDK */
+function sdkFlags(checked: number): string[] {
+	mkdirSync(FOLDER, { recursive: true });
+	writeFileSync(join(FOLDER, "sdk.h"), `#include "${join(QEMU, "engine/platform.h")}"\n#undef BALSA_PLATFORM_H\n`);
+	const flags = espHeaders(FOLDER).map((flag) => flag.replace('"platform.h"', '"sdk.h"'));
+	return [...flags, "-DESP_PLATFORM", ...CONFIG, `-DBALSA_SDK_CHECKED=${checked}`];
+}
+
+const gcc = (...words: string[]) => spawnSync("gcc", words, { encoding: "utf8" });
+
+describeXs("the C of an ESP32, with an SDK that is not checked", () => {
+	it("compiles without the private headers of XS, which it uses with a checked SDK", () => {
+		const files = ["platform/moddable", "platform/native"].flatMap(filesOf);
+		const warnings = ["-Wall", "-Wextra", "-Wshadow", "-Wconversion", "-Werror"];
+		const { status, stderr } = gcc(...sdkFlags(0), ...warnings, "-fsyntax-only", ...files);
+		assert.equal(status, 0, stderr);
+		assert.doesNotMatch(gcc(...sdkFlags(0), "-M", ...files).stdout, /xs\/sources\//);
+		assert.match(gcc(...sdkFlags(1), "-M", join(ROOT, "platform/native/bytes.c")).stdout, /xs\/sources\/xsAll.h/);
+	});
+
+	it("refuses compact code, and names the command that installs the checked release", () => {
+		for (const file of [...filesOf("platform/moddable/translated"), ...filesOf("platform/moddable/host")]) {
+			const preprocess = (checked: number) => gcc(...sdkFlags(checked), "-E", "-o", join(FOLDER, "out.i"), file);
+			assert.ok(preprocess(0).stderr.includes(`xs-dev update --release ${CHECKED_RELEASE}`), file);
+			assert.equal(preprocess(1).status, 0, file);
+		}
+	});
+
+	it("is what a plain mcconfig builds", () => {
+		const { build } = JSON.parse(readFileSync(join(ROOT, "manifest-library.json"), "utf8")).platforms.esp32;
+		assert.equal(build["BALSA_SDK_CHECKED ?="], "0");
+		assert.match(build.C_INCLUDES, /^\S+\t-DBALSA_SDK_CHECKED=\$\(BALSA_SDK_CHECKED\)$/);
+	});
+
+	it("does not affect the emulated boards, which keep their fast paths", () => {
+		assert.match(gcc(...espHeaders(FOLDER), "-M", join(ROOT, "platform/native/bytes.c")).stdout, /xsAll.h/);
+	});
+});
