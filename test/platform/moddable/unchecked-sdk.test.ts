@@ -3,8 +3,13 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Plugin } from "esbuild";
+import { buildHost } from "../../../host/build/emulated/build";
 import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
-import { BUILD, QEMU, ROOT } from "../../../host/paths";
+import { compileObjects } from "../../../host/build/toolchain/objects";
+import { BUILD, NATIVE, QEMU, ROOT } from "../../../host/paths";
+import { must } from "../../../host/system/process";
+import { SUM } from "../../../scripts/harness/run-on-xs";
 import { describeXs } from "../../xs-tools";
 import { espHeaders } from "./esp-headers";
 
@@ -34,6 +39,30 @@ describeXs("the C of an ESP32, with an SDK that is not checked", () => {
 		assert.equal(status, 0, stderr);
 		assert.doesNotMatch(gcc(...sdkFlags(0), "-M", ...files).stdout, /xs\/sources\//);
 		assert.match(gcc(...sdkFlags(1), "-M", join(ROOT, "platform/native/bytes.c")).stdout, /xs\/sources\/xsAll.h/);
+	});
+
+	it("has natives that pass the cases of core/bytes", async () => {
+		const flags = [...sdkFlags(0), "-O0"];
+		const sources = ["bytes.c", "cbor.c"].map((name) => ({ path: join(NATIVE, name), flags, includes: [NATIVE] }));
+		const entry = join(FOLDER, "entry.ts");
+		const tests = join(ROOT, "test/xs");
+		writeFileSync(entry, `import "${tests}/bytes.xs";\nexport { finish as default } from "${tests}/harness";\n`);
+		// The module takes the place of the usual one, so that only these objects define its natives.
+		const portable = join(FOLDER, "portable");
+		const redirect: Plugin = {
+			name: "portable",
+			setup: ({ onResolve, resolve }) =>
+				onResolve({ filter: /\/bytes$/ }, ({ kind }) => resolve("./portable", { kind, resolveDir: FOLDER })),
+		};
+		const { path } = await buildHost({
+			entry,
+			name: "test-unchecked-sdk",
+			isInterpreted: true,
+			plugins: [redirect],
+			modules: [{ name: "portable", javascript: join(NATIVE, "bytes.js"), sources: [], replaces: [portable] }],
+			link: await compileObjects({ title: "natives", compiler: "gcc", sources, report: () => {} }),
+		});
+		assert.match(await must(path, []), SUM);
 	});
 
 	it("refuses compact code, and names the command that installs the checked release", () => {
