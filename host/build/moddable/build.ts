@@ -6,11 +6,15 @@ import { delimiter, join } from "node:path";
 import { ROOT } from "../../paths";
 import { INSTALL_SDK } from "./release";
 
-/** Thrown when a tool is missing or fails; the message has the end of its output. */
+/** Thrown when a tool is missing or fails; the message has the first errors of its output. */
 export class BuildFailed extends Error {
-	constructor(message: string) {
+	/** All that the tool has printed. */
+	readonly output: string;
+
+	constructor(message: string, output = "") {
 		super(message);
 		this.name = "BuildFailed";
+		this.output = output;
 	}
 }
 
@@ -26,23 +30,36 @@ export interface Build {
 }
 
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
-const TAIL_LINES = 60;
+/** How much of a tool's output a message shows. The command line of a compiler has thousands of characters. */
+const SHOWN = { lines: 30, linesAfterError: 3, characters: 400 };
+/** Of the compilers, the linker, CMake, Python and the SDK's tools. The errors of make and ninja only follow from them. */
+const ERROR =
+	/(^|\s)\w*error(:| TS\d)|^CMake Error|^Expected ESP IDF|undefined reference|multiple definition|overflowed by|(:|command) not found$/i;
 export const EXIT_NO_SDK = 3;
 export const NO_SDK = `NO_SDK: $MODDABLE does not name a Moddable SDK. To get one, run ${INSTALL_SDK} (docs/esp32.md).`;
 const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 
-/** @returns the last lines of a tool's output */
-export function tailOf(output: string): string {
-	return output.trimEnd().split("\n").slice(-TAIL_LINES).join("\n");
+/** @returns the first errors in a tool's output, each with the lines that follow it; or else its last lines */
+export function errorsOf(output: string): string {
+	// The linker of XS prints dozens of harmless warnings, such as "not frozen", in every build.
+	const lines = output.split("\n").filter((line) => line.trim() !== "" && !line.startsWith("### warning"));
+	const isError = lines.map((line) => ERROR.test(line));
+	const errors = lines.filter((_, at) => isError.slice(Math.max(0, at - SHOWN.linesAfterError), at + 1).includes(true));
+	const shown = errors.length > 0 ? errors.slice(0, SHOWN.lines) : lines.slice(-SHOWN.lines);
+	return shown.map((line) => line.slice(0, SHOWN.characters)).join("\n");
 }
 
 export function run(command: string, options: readonly string[], environment: NodeJS.ProcessEnv, cwd: string): string {
 	const result = spawnSync(command, options, { env: environment, cwd, encoding: "utf8", maxBuffer: OUTPUT_BYTES_MAX });
-	if (result.error !== undefined) throw new BuildFailed(`${command} cannot be run: ${result.error.message}`);
-	const output = `${result.stdout}${result.stderr}`;
+	const output = `${result.stdout ?? ""}${result.stderr ?? ""}`;
+	if (result.error !== undefined) throw new BuildFailed(`${command} cannot be run: ${result.error.message}`, output);
 	// Values for the firmware may be passwords and keys.
 	const words = options.filter((option) => !/^\w+=/.test(option)).join(" ");
-	if (result.status !== 0) throw new BuildFailed(`${command} ${words} ended with ${result.status}\n${tailOf(output)}`);
+	if (result.status !== 0)
+		throw new BuildFailed(
+			`${command} ${words} ended with ${result.status ?? result.signal}\n${errorsOf(output)}`,
+			output,
+		);
 	return output;
 }
 

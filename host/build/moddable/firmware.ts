@@ -4,7 +4,7 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { BuildFailed, environmentOf, run, tailOf, workIn } from "./build";
+import { BuildFailed, environmentOf, errorsOf, run, workIn } from "./build";
 import { chipOf } from "./chips";
 import { findDevice } from "./findings";
 import { judgeImage } from "./image";
@@ -45,11 +45,11 @@ function collect(built: string, folder: string): string[] {
 }
 
 /** @param work the folder of mcconfig's makefile */
-function judge(chip: string, work: string, folder: string, output: string): Image {
+function judge(chip: string, work: string, folder: string): Image {
 	const project = join(work, `xsProj-${chip}`);
 	const read = (file: string) => {
 		if (existsSync(join(project, file))) return readFileSync(join(project, file));
-		throw new BuildFailed(`${tailOf(output)}\nNO_IMAGE: ESP-IDF has not built ${file}. ${folder} has the whole log.`);
+		throw new BuildFailed(`NO_IMAGE: ESP-IDF has not built ${file}.`);
 	};
 	const lines = judgeImage(chip, {
 		image: read("build/xs_esp32.bin"),
@@ -64,7 +64,7 @@ function judge(chip: string, work: string, folder: string, output: string): Imag
 }
 
 /**
- * Replaces all that `folder` has.
+ * Replaces all that `folder` has. The output of the tools is in its build.log, also after a failure.
  * @throws BuildFailed then the folder has no files to flash
  */
 export async function buildImage(sdk: string, scratch: string, folder: string, order: Order): Promise<Image> {
@@ -72,9 +72,20 @@ export async function buildImage(sdk: string, scratch: string, folder: string, o
 	const output = join(folder, "work");
 	rmSync(folder, { recursive: true, force: true });
 	mkdirSync(output, { recursive: true });
-	const { chip, variables } = writeSettings(sdk, scratch, target, order, output);
-	const options = ["-m", "-t", "build", "-p", target, "-o", output, await order.manifest(output), ...values];
-	const printed = run("mcconfig", options, { ...environmentOf(sdk, environment), ...variables }, output);
-	writeFileSync(join(folder, "build.log"), printed);
-	return judge(chip, workIn(output, target), folder, printed);
+	const log = join(folder, "build.log");
+	let printed = "";
+	try {
+		const { chip, variables } = writeSettings(sdk, scratch, target, order, output);
+		const options = ["-m", "-t", "build", "-p", target, "-o", output, await order.manifest(output), ...values];
+		printed = run("mcconfig", options, { ...environmentOf(sdk, environment), ...variables }, output);
+		return judge(chip, workIn(output, target), folder);
+	} catch (error) {
+		if (!(error instanceof BuildFailed)) throw error;
+		// Only the output says why a file is missing although mcconfig has reported success.
+		const cause = error.message.startsWith("NO_IMAGE") && errorsOf(printed);
+		printed ||= error.output || `${error.message}\n`;
+		throw new BuildFailed([error.message, cause, `The whole log is in ${log}`].filter(Boolean).join("\n"));
+	} finally {
+		writeFileSync(log, printed);
+	}
 }

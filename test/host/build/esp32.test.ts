@@ -28,6 +28,8 @@ cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
 cp -R "$IDF_PATH/built" "$work/xsProj-esp32c6/build"
 echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE, checked $BALSA_SDK_CHECKED, manifest $manifest"
 echo "# Built files"
+[ -z "$PRINTS" ] || echo "$PRINTS"
+exit \${ENDS_WITH:-0}
 `;
 
 /** It has no board at a port that is named "dead". */
@@ -96,6 +98,22 @@ describe("the builds for an ESP32", () => {
 		const refused = build({}, "--translated");
 		assert.deepEqual([refused.status, refused.stdout], [1, ""]);
 		assert.match(refused.stderr, UNCHECKED);
+	});
+
+	it("keeps the log of a build that fails, and shows its first errors, whatever mcconfig reports", () => {
+		rmSync(join(sdks, "built/xs_esp32.bin"));
+		const noise = (line: string) => `${line}\n`.repeat(70);
+		const warnings = noise("### warning: main: RangeError: not frozen");
+		const error = "spi.c:7:1: error: unknown type name 'bus'\n    7 | bus b;\n";
+		const PRINTS = `${noise("cc -Werror=all error.c")}${error}${warnings}${noise("[9/900] Building")}`;
+		const log = join(PLAIN_FOLDER, "build.log");
+		for (const ENDS_WITH of ["0", "2"]) {
+			const { status, stderr } = build({ PRINTS, ENDS_WITH }, "--interpreter");
+			assert.equal(status, 1);
+			assert.ok(stderr.includes(error) && stderr.includes(log), stderr);
+			assert.doesNotMatch(stderr, /not frozen|Werror/);
+			assert.ok(readFileSync(log, "utf8").includes(PRINTS));
+		}
 	});
 
 	describe("of a project", () => {
