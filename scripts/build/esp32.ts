@@ -8,6 +8,7 @@ import { buildImage } from "../../host/build/moddable/firmware";
 import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release";
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";
 import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
+import { FLASH_BAUD } from "../../host/build/moddable/tools";
 import { writeFirmware } from "../../host/build/moddable/translated";
 import { BUILD, ROOT } from "../../host/paths";
 
@@ -40,7 +41,7 @@ async function build(sdk: string, scratch: string): Promise<number> {
 	const folder = join(BUILD, "esp32", words.filter(Boolean).join("-"));
 	console.error(`building in ${folder}; that takes some minutes`);
 	const { chip, files, lines } = await buildImage(sdk, scratch, folder, { ...options, target, values, manifest });
-	const esptool = `python -m esptool --chip ${chip} --port PORT write-flash ${files.join(" ")}`;
+	const esptool = `python -m esptool --chip ${chip} --port PORT --baud \${ESPTOOL_BAUD:-${FLASH_BAUD}} write-flash ${files.join(" ")}`;
 	console.log([`the firmware links for ${target}`, ...lines, `flash it    (cd "${folder}" && ${esptool})`].join("\n"));
 	return 0;
 }

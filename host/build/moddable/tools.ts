@@ -6,6 +6,8 @@ import { BuildFailed, environmentOf, findEspIdf, findSdk } from "./build";
 import { INSTALL_SDK } from "./release";
 
 const GET_IDF = "`xs-dev setup --device esp32`";
+/** For flashing, unless $ESPTOOL_BAUD names another rate. It is the default of ESP-IDF, and four times that of esptool. */
+export const FLASH_BAUD = "460800";
 /** By name: how to get the program. */
 const PROGRAMS = Object.freeze({
 	tsc: "`npm install --save-dev typescript` in the project",

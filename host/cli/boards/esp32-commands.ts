@@ -10,7 +10,7 @@ import { importedModules } from "../../build/moddable/imports";
 import { findUnchecked, PORTABLE_IMAGE } from "../../build/moddable/release";
 import { mcconfigLine, writeSettings } from "../../build/moddable/sdkconfig";
 import { addTarget, interpreterOption, valuesArgument } from "../../build/moddable/target-command";
-import { buildTools, flashTools } from "../../build/moddable/tools";
+import { buildTools, FLASH_BAUD, flashTools } from "../../build/moddable/tools";
 import { refused } from "../../terminal/exit";
 import { example, quoted } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
@@ -19,6 +19,7 @@ import type { Output } from "../../terminal/output";
 const FOLDER = "build/image";
 /** The `Image` of a build that has succeeded. */
 const NOTE = join(FOLDER, "image.json");
+const PORTS = "A board is /dev/ttyUSB* or /dev/ttyACM* on Linux, and /dev/cu.*usb* on macOS";
 
 interface BuildOptions {
 	flash?: string;
@@ -89,17 +90,20 @@ async function build(target: string, values: string[], options: BuildOptions, ou
 function flash(ports: readonly string[], options: { erase?: boolean }, output: Output): void {
 	if (!existsSync(NOTE)) throw refused(`NO_IMAGE: ${FOLDER} has no image: run \`balsa esp32 build TARGET\` first`);
 	const missing = ports.filter((port) => !existsSync(port));
-	if (missing.length > 0) throw refused(`NO_PORT: ${missing.join(", ")}: there is no such port. Check the cable`);
+	if (missing.length > 0)
+		throw refused(`NO_PORT: ${missing.join(", ")}: there is no such port. Check the cable. ${PORTS}`);
 	const { chip, files }: Image = JSON.parse(readFileSync(NOTE, "utf8"));
 	const env = flashTools();
-	const order = ["write-flash", ...(options.erase ? ["--erase-all"] : []), ...files];
+	const baud = env["ESPTOOL_BAUD"] || FLASH_BAUD;
+	const order = ["--baud", baud, "write-flash", ...(options.erase ? ["--erase-all"] : []), ...files];
 	for (const port of ports) {
 		output.error(`writing the image to ${port}`);
 		const words = ["-m", "esptool", "--chip", chip, "--port", resolve(port), ...order];
-		const { status, stderr, stdout } = spawnSync("python", words, { cwd: FOLDER, env, encoding: "utf8" });
+		// The progress of esptool is for people, so it goes to stderr.
+		const { status } = spawnSync("python", words, { cwd: FOLDER, env, stdio: ["ignore", 2, 2] });
 		if (status !== 0)
 			throw refused(
-				`NOT_FLASHED: ${port}: esptool has failed, and the ports after this one were not tried. Close other programs on the port, check your right to use it (group dialout), and run this command again\n${stdout}${stderr}`.trimEnd(),
+				`NOT_FLASHED: ${port}: esptool has failed, and the ports after this one were not tried. Close other programs on the port, check your right to use it (group dialout), and run this command again. If the transfer broke off, set ESPTOOL_BAUD=115200`,
 			);
 		output.out(`${port} has the image\n`);
 	}
@@ -122,6 +126,7 @@ export function addEsp32Commands(balsa: Command, output: Output): void {
 		.argument("<ports...>", "the boards' serial ports")
 		.option("--erase", "erase the whole flash first: for a board that had another firmware. A member loses all it has")
 		.description("Write the last build to boards, one after the other. A member keeps its journal, key and network.")
+		.addHelpText("after", `\n${PORTS}.\nThe rate is ${FLASH_BAUD} baud, unless $ESPTOOL_BAUD names another.`)
 		.addHelpText("after", example("esp32 flash /dev/ttyUSB*", "esp32 flash /dev/ttyUSB3 --erase"))
 		.action((ports: string[], options: { erase?: boolean }) => flash(ports, options, output));
 }

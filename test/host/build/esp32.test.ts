@@ -79,7 +79,10 @@ describe("the builds for an ESP32", () => {
 	it("gives a C6 its flags, prints the sizes, and leaves the files to flash", () => {
 		const { status, stderr, stdout } = build();
 		assert.equal(status, 0, stderr);
-		assert.match(stdout, /links for.*\nimage +1000 of.*\nstatic RAM +90000 .*write-flash 0x0 bootloader.bin 0x10000/s);
+		assert.match(
+			stdout,
+			/links for.*\nimage +1000 of.*\nstatic RAM +90000 .*460800\} write-flash 0x0 bootloader.bin 0x10000/s,
+		);
 		assert.match(
 			readFileSync(join(FOLDER, "build.log"), "utf8"),
 			/flags -march=rv32imac.*checked 1.*translated\/manifest.json/,
@@ -187,13 +190,16 @@ describe("the builds for an ESP32", () => {
 			const { status, stderr } = run(BUILD_IT);
 			assert.equal(status, 0, stderr);
 			assert.match(readFileSync(join(sdks, "project/build/image/build.log"), "utf8"), /partitions-f.csv/);
-			assert.match(run("flash one three").stderr, /NO_PORT: three/);
-			assert.equal(run("flash one two").stdout, "one has the image\ntwo has the image\n");
-			assert.match(run("flash one dead two --erase").stderr, /NOT_FLASHED: dead: .*\nno answer/);
+			assert.match(run("flash one three").stderr, /NO_PORT: three.*ttyACM.*macOS/);
+			const both = balsa("flash one two", { PATH: path, ESPTOOL_BAUD: "" });
+			assert.equal(both.stdout, "one has the image\ntwo has the image\n");
+			assert.match(both.stderr, /to one\nxs_esp32.bin\n.* to two\n/, "what esptool prints is shown");
+			const failed = balsa("flash one dead two --erase", { PATH: path, ESPTOOL_BAUD: "9600" });
+			assert.match(failed.stderr, /no answer\n.*NOT_FLASHED: dead: /);
 			const flashed = readFileSync(join(sdks, "flashed"), "utf8").replace(/\S*\/project\//g, "");
-			const call = (port: string, more = "") =>
-				`-m esptool --chip esp32c6 --port ${port} write-flash ${more}0x0 bootloader.bin 0x10000 xs_esp32.bin\n`;
-			assert.equal(flashed, call("one") + call("two") + call("one", "--erase-all "));
+			const call = (port: string, baud = 460800, more = "") =>
+				`-m esptool --chip esp32c6 --port ${port} --baud ${baud} write-flash ${more}0x0 bootloader.bin 0x10000 xs_esp32.bin\n`;
+			assert.equal(flashed, call("one") + call("two") + call("one", 9600, "--erase-all "));
 		});
 	});
 
