@@ -14,6 +14,7 @@ import {
 	findPartitions,
 	findPreloads,
 	findRainbow,
+	findStack,
 	ownModules,
 	ownWarnings,
 } from "../../host/build/moddable/findings";
@@ -45,7 +46,7 @@ const PASSED = "the settings are right and the modules compile; `npm run build:e
 function checkSettings(title: string, build: Build): string[] {
 	const makefile = readFileSync(build.makefile, "utf8");
 	const problems = [...findPreloads(makefile), ...findDevice(makefile, readFileSync(build.sdkconfig, "utf8"))];
-	problems.push(...findRainbow(readFileSync(join(build.makefile, "../mc.config.js"), "utf8")));
+	problems.push(...findStack(makefile), ...findRainbow(readFileSync(join(build.makefile, "../mc.config.js"), "utf8")));
 	console.log(`${title}: ${problems.length === 0 ? "its settings are right" : problems.join("; ")}`);
 	return problems;
 }

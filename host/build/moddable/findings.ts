@@ -1,5 +1,5 @@
 /** Requirements of a build for Moddable, checked in the output of the SDK's tools. All functions work on texts. */
-import { POOL_BYTES_MAX, POOLS_BYTES_MAX, SLOT_BYTES } from "../toolchain/memory";
+import { BOARD_MEMORY, POOL_BYTES_MAX, POOLS_BYTES_MAX, SLOT_BYTES, TREE_MEMORY } from "../toolchain/memory";
 
 /** Our own modules, by the folder at the beginning of their names. An application's program is `main`. */
 const OWN = /^((core|platform|firmware)\/|(main|balsa(-bundle|-install)?)$)/;
@@ -46,6 +46,21 @@ export function creationOf(makefile: string): string {
 	const { chunk, slots, stack } = creation(makefile);
 	const bytes = chunk + (slots + stack) * SLOT_BYTES;
 	return `XS memory: ${chunk} bytes of chunks, ${slots} slots, ${stack} slots of stack: ${bytes} bytes in all`;
+}
+
+/** @param makefile of a build that is not translated, because a bundle hides its modules */
+export function hasTree(makefile: string): boolean {
+	return ownModules(makefile).some((module) => module.startsWith("core/lsm/"));
+}
+
+/** An overflow while a member applies an entry stops every member, and again after each boot. @param makefile as for `hasTree` */
+export function findStack(makefile: string): string[] {
+	const { stack } = creation(makefile);
+	const [{ stackSlots }, user] = hasTree(makefile) ? [TREE_MEMORY, "profile F"] : [BOARD_MEMORY, "a member"];
+	if (stack >= stackSlots) return [];
+	return [
+		`the stack of XS has ${stack} slots, but ${user} needs ${stackSlots}: set "creation": { "stack": ${stackSlots} } in your manifest.json`,
+	];
 }
 
 /** @returns the values of an sdkconfig. mcconfig and Kconfig each have a way of their own to write "n". */

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
 import { configure } from "../../build/moddable/build";
+import { findStack, hasTree } from "../../build/moddable/findings";
 import { buildImage, type Image } from "../../build/moddable/firmware";
 import { importedModules } from "../../build/moddable/imports";
 import { findUnchecked, PORTABLE_IMAGE } from "../../build/moddable/release";
@@ -43,9 +44,17 @@ function includedBy(path: string, seen = new Set<string>()): string[] {
 	return [basename(path), ...own.flatMap((each) => includedBy(resolve(dirname(path), each), seen))];
 }
 
-/** @param makefile of the project's manifest @returns the manifest to build, in which Balsa is translated if it can be */
+/** Profile F is known to overflow a smaller stack. Other programs may run no member, and so need less. */
+function checkStack(makefile: string, output: Output): void {
+	for (const problem of findStack(makefile)) {
+		if (hasTree(makefile)) throw refused(`SMALL_STACK: ${problem}`);
+		output.error(`SMALL_STACK: ${problem}`);
+	}
+}
+
+/** @param makefile what mcconfig writes for the project's manifest @returns the manifest to build, in which Balsa is translated if it can be */
 async function translated(manifest: string, makefile: string, work: string, output: Output): Promise<string> {
-	const modules = importedModules(readFileSync(makefile, "utf8"));
+	const modules = importedModules(makefile);
 	if (typeof modules === "string") {
 		output.error(`Balsa's functions are not translated, so the image is slower: ${modules}`);
 		return manifest;
@@ -67,12 +76,18 @@ async function build(target: string, values: string[], options: BuildOptions, ou
 	if (unchecked !== undefined) output.error(`${unchecked} ${PORTABLE_IMAGE}`);
 	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));
 	try {
-		const chosen = (work: string) =>
-			options.interpreter || unchecked !== undefined
-				? manifest
-				: translated(manifest, configure(sdk, scratch, manifest, "project", target).makefile, work, output);
+		const checkedMakefile = () => {
+			const makefile = readFileSync(configure(sdk, scratch, manifest, "project", target).makefile, "utf8");
+			checkStack(makefile, output);
+			return makefile;
+		};
+		const chosen = (work: string) => {
+			const makefile = checkedMakefile();
+			return options.interpreter || unchecked !== undefined ? manifest : translated(manifest, makefile, work, output);
+		};
 		const order = { ...options, profile, target, values, environment, manifest: chosen } as const;
 		if (options.print) {
+			checkedMakefile();
 			const settings = writeSettings(sdk, scratch, target, order, resolve("build/sdkconfig"));
 			return output.out(`${[mcconfigLine(settings, target, "manifest.json"), ...values.map(quoted)].join(" ")}\n`);
 		}

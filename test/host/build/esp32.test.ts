@@ -21,7 +21,7 @@ name=empty
 while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; *.json) manifest=$1 ;; esac; shift; done
 work=$output/tmp/esp32/${BOARD}/release/$name
 mkdir -p "$work/xsProj-esp32c6"
-printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,512\\n' > "$work/makefile"
+printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,%s\\n' "\${STACK:-512}" > "$work/makefile"
 [ ! -f "$MODDABLE/rules" ] || cat "$MODDABLE/rules" >> "$work/makefile"
 [ $name = balsa ] || exit 0
 cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
@@ -166,6 +166,21 @@ describe("the builds for an ESP32", () => {
 			assert.match(run("main.js", " --interpreter"), /checked 1, manifest \S+\/project\/manifest.json/);
 			write("tools/VERSION", "9.5.0\n");
 			assert.match(run("main.js"), /UNCHECKED_SDK: .* is 9.5.0.*checked 0, manifest \S+\/project\/manifest.json/s);
+		});
+
+		it("refuse profile F with a stack of 512 slots, and warn of a stack that is too small for any member", () => {
+			const PATH = pathWithoutLinux(join(sdks, "path"), ["cat", "cp", "git", "mkdir"]);
+			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
+			include(join(ROOT, "manifest-lsm.json"));
+			const warned = balsa(`${BUILD_IT} --print`, { PATH, STACK: "384" });
+			assert.match(`${warned.status} ${warned.stderr}`, /^0 SMALL_STACK: .*"stack": 512/);
+			write("rules", "\nMODULES =\\\n\t$(MODULES_DIR)/core/lsm/tree.xsb\n\n");
+			for (const line of [BUILD_IT, `${BUILD_IT} --print`]) {
+				const { status, stderr } = balsa(line, { PATH });
+				assert.match(`${status} ${stderr}`, /^1 .*SMALL_STACK: .*has 512 slots.*"stack": 576/s);
+			}
+			const enough = balsa(`${BUILD_IT} --print`, { PATH, STACK: "576" });
+			assert.deepEqual([enough.status, enough.stderr], [0, ""]);
 		});
 
 		it("run export.sh, take the partitions of the manifest's profile, and flash each board", () => {
