@@ -1,0 +1,32 @@
+/** What a reader must learn before she installs the SDK or flashes a board. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { CHECKED_RELEASE } from "../../host/build/moddable/release";
+import { ROOT } from "./references";
+
+const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
+
+describe("the instructions for an ESP32", () => {
+	it("install the checked release of the SDK, and never the newest", () => {
+		const words = ["grep", "-E", "xs-dev (setup|update)", "--", "*.md", "*.html", "*.c", "*.h"];
+		const lines = execFileSync("git", words, { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
+		const other = new RegExp(`xs-dev (setup|update)(?! --device| --release ${CHECKED_RELEASE}\\b)`);
+		assert.deepEqual(
+			lines.filter((line) => other.test(line)),
+			[],
+		);
+		assert.ok(read("docs/esp32.md").includes(`xs-dev setup --release ${CHECKED_RELEASE}`));
+	});
+
+	it("name the ports, the pull-down and the option for updates before the tutorial flashes", () => {
+		const [before] = read("docs/tutorial.md").split("npx balsa esp32 flash");
+		for (const text of ["/dev/ttyACM", "/dev/cu.", "esp32c6_cdc", "pull-down", "strapping", "--flash 8"])
+			assert.ok(before.includes(text), text);
+	});
+
+	it("name a project's folder on the page that flashes", () => {
+		assert.match(read("host/site/flash/index.html"), /build\/image/);
+	});
+});
