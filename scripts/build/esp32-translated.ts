@@ -1,6 +1,5 @@
 /** `npm run build:translated`: writes the sources that `npm run build:esp32` builds, for an `mcconfig` of your own. */
 import { join, relative } from "node:path";
-import { CHECKED_BY_SHELL } from "../../host/build/moddable/release";
 import { writeFirmware } from "../../host/build/moddable/translated";
 import { BUILD } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
@@ -16,5 +15,4 @@ console.error(
 	`${translated.length} functions are translated, and ${refused.length} stay with the engine's interpreter.`,
 );
 console.error("Run this command again after each change of the sources.");
-const manifest = relative(process.cwd(), join(folder, "manifest.json"));
-console.log(`BALSA_SDK_CHECKED="${CHECKED_BY_SHELL}" mcconfig -m -p esp32 ${manifest}`);
+console.log(`mcconfig -m -p esp32 ${relative(process.cwd(), join(folder, "manifest.json"))}`);

@@ -1,7 +1,8 @@
 /**
  * The release of the Moddable SDK that Balsa was checked with. Compact code and the fast paths of the natives read private
- * structures of XS, which change between releases. C may use them only if BALSA_SDK_CHECKED is 1 in the environment of
- * mcconfig. manifest-library.json passes that variable to the compiler, after a tab, because mcconfig escapes spaces.
+ * structures of XS, which change between releases. C may use them only if BALSA_SDK_CHECKED is 1. mcconfig does not
+ * tell the compiler the release, so manifest-library.json lets the shell compare it at each compilation. That option has
+ * tabs between its words, because mcconfig escapes spaces.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,9 +10,6 @@ import { join } from "node:path";
 /** CONTRIBUTING.md says how to check another release. */
 export const CHECKED_RELEASE = "8.2.3";
 export const INSTALL_SDK = `\`npm install -g xs-dev\`, and then \`xs-dev setup --release ${CHECKED_RELEASE}\``;
-
-/** The value of BALSA_SDK_CHECKED in a printed command. The shell computes it, because a saved command outlives the SDK. */
-export const CHECKED_BY_SHELL = `$(grep -cxF ${CHECKED_RELEASE} "$MODDABLE/tools/VERSION")`;
 
 /** @returns undefined for the checked release; otherwise which release the SDK is, and how to get the checked one */
 export function findUnchecked(sdk: string): string | undefined {

@@ -39,6 +39,7 @@ export function compileForRiscv(sdk: string, application: string, build: Build):
 		"-D__ets__",
 		"-DESP32=4",
 		"-DESP_PLATFORM",
+		"-DBALSA_SDK_CHECKED=1",
 		"-Wall",
 		"-Wextra",
 		"-Werror",

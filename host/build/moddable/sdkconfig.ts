@@ -8,7 +8,6 @@ import { BUILD, ROOT } from "../../paths";
 import type { BoardProfile } from "../board-firmware";
 import { configure } from "./build";
 import { chipOf } from "./chips";
-import { CHECKED_BY_SHELL, findUnchecked } from "./release";
 
 const FILE = "sdkconfig.defaults";
 const OWN = join(ROOT, "platform/moddable/sdkconfig", FILE);
@@ -102,7 +101,6 @@ export function writeSettings(
 	const variables = {
 		...(flash !== undefined && { PARTITIONS_FILE: partitions }),
 		...(compilerFlags !== undefined && { C_FLAGS_SUBPLATFORM: compilerFlags }),
-		BALSA_SDK_CHECKED: findUnchecked(sdk) === undefined ? "1" : "0",
 		SDKCONFIGPATH: folder,
 	};
 	return { chip: target.chip, variables };
@@ -110,8 +108,7 @@ export function writeSettings(
 
 /** @returns the line for a shell that builds with these settings */
 export function mcconfigLine({ variables }: Settings, target: string, manifest: string): string {
-	const forShell = { ...variables, BALSA_SDK_CHECKED: CHECKED_BY_SHELL };
-	const assignments = Object.entries(forShell).map(([name, value]) => `${name}="${value}"`);
+	const assignments = Object.entries(variables).map(([name, value]) => `${name}="${value}"`);
 	return `${assignments.join(" ")} mcconfig -m -p ${target} ./${manifest}`;
 }
 

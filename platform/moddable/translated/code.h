@@ -17,7 +17,7 @@
 
 /* The condition of platform/native/private-xs.h, which a copy of this folder cannot include. */
 #if !(defined(BALSA_PLATFORM_H) || BALSA_SDK_CHECKED)
-#error "Compact code needs a checked Moddable SDK: run `xs-dev update --release 8.2.3`, and build with the whole command that Balsa prints (docs/esp32.md)."
+#error "Compact code needs a checked Moddable SDK: run `xs-dev update --release 8.2.3`, or build with --interpreter (docs/esp32.md)."
 #endif
 
 #define ALWAYS_INLINE static inline __attribute__((always_inline))

@@ -26,7 +26,7 @@ printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -
 [ $name = balsa ] || exit 0
 cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
 cp -R "$IDF_PATH/built" "$work/xsProj-esp32c6/build"
-echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE, checked $BALSA_SDK_CHECKED, manifest $manifest"
+echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE, manifest $manifest"
 echo "# Built files"
 [ -z "$PRINTS" ] || echo "$PRINTS"
 exit \${ENDS_WITH:-0}
@@ -83,20 +83,17 @@ describe("the builds for an ESP32", () => {
 			stdout,
 			/links for.*\nimage +1000 of.*\nstatic RAM +90000 .*460800\} write-flash 0x0 bootloader.bin 0x10000/s,
 		);
-		assert.match(
-			readFileSync(join(FOLDER, "build.log"), "utf8"),
-			/flags -march=rv32imac.*checked 1.*translated\/manifest.json/,
-		);
+		assert.match(readFileSync(join(FOLDER, "build.log"), "utf8"), /flags -march=rv32imac.*translated\/manifest.json/);
 		assert.deepEqual(readFileSync(join(FOLDER, "xs_esp32.bin")), builtFiles().image);
 	});
 
 	it("builds the portable image with an SDK that is not checked, or refuses --translated", () => {
 		write("tools/VERSION", `${CHECKED_RELEASE}0\n`);
-		const { status, stderr } = build({ BALSA_SDK_CHECKED: "1" });
+		const { status, stderr } = build();
 		assert.equal(status, 0, stderr);
 		assert.match(stderr, UNCHECKED);
 		const log = readFileSync(join(FOLDER, "build.log"), "utf8");
-		assert.ok(log.includes(`checked 0, manifest ${join(ROOT, "manifest.json")}`), log);
+		assert.ok(log.includes(`manifest ${join(ROOT, "manifest.json")}`), log);
 		rmSync(join(sdks, "tools/VERSION"));
 		const refused = build({}, "--translated");
 		assert.deepEqual([refused.status, refused.stdout], [1, ""]);
@@ -192,16 +189,6 @@ describe("the builds for an ESP32", () => {
 			const run = (line: string) => balsa(line, { PATH: path });
 			const printed = run(`${BUILD_IT} ledPin=2 --print`).stdout;
 			assert.match(printed, /SDKCONFIGPATH=.* mcconfig -m .* 'ledPin=2'\n$/);
-			// A saved command notices that the SDK has been updated.
-			const env = { ...process.env, MODDABLE: sdks };
-			const saved = printed.replace(/mcconfig .*/, "printenv BALSA_SDK_CHECKED");
-			for (const [release, value] of [
-				["9.5.0", "0\n"],
-				[CHECKED_RELEASE, "1\n"],
-			]) {
-				write("tools/VERSION", `${release}\n`);
-				assert.equal(spawnSync("sh", ["-c", saved], { env, encoding: "utf8" }).stdout, value);
-			}
 			const { status, stderr } = run(BUILD_IT);
 			assert.equal(status, 0, stderr);
 			assert.match(readFileSync(join(sdks, "project/build/image/build.log"), "utf8"), /partitions-f.csv/);

@@ -1,7 +1,7 @@
 /** With a release of the Moddable SDK that is not checked, C reads no private structure of XS, or does not compile. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { buildHost } from "../../../host/build/emulated/build";
@@ -73,10 +73,18 @@ describeXs("the C of an ESP32, with an SDK that is not checked", () => {
 		}
 	});
 
-	it("is what a plain mcconfig builds", () => {
+	it("is chosen by the manifest, so also for a plain mcconfig", () => {
 		const { build } = JSON.parse(readFileSync(join(ROOT, "manifest-library.json"), "utf8")).platforms.esp32;
-		assert.equal(build["BALSA_SDK_CHECKED ?="], "0");
-		assert.match(build.C_INCLUDES, /^\S+\t-DBALSA_SDK_CHECKED=\$\(BALSA_SDK_CHECKED\)$/);
+		const options = build.C_INCLUDES.replace(/\$\(\w+\)/g, FOLDER);
+		const isChecked = () =>
+			Number(spawnSync("sh", ["-c", `echo ${options}`], { encoding: "utf8" }).stdout.split("CHECKED=")[1]);
+		rmSync(join(FOLDER, "tools"), { force: true, recursive: true });
+		assert.equal(isChecked(), 0);
+		mkdirSync(join(FOLDER, "tools"), { recursive: true });
+		for (const release of ["9.5.0", `${CHECKED_RELEASE}0`, CHECKED_RELEASE]) {
+			writeFileSync(join(FOLDER, "tools/VERSION"), release);
+			assert.equal(isChecked(), Number(release === CHECKED_RELEASE), release);
+		}
 	});
 
 	it("does not affect the emulated boards, which keep their fast paths", () => {
