@@ -18,4 +18,5 @@ if (!isSetUp)
 export const describeXs = isSetUp ? describe : describe.skip;
 /** Only `npm test -- --all` and `npm run setup -- --riscv` install these tools. */
 export const describeRiscv = isSetUp && hasTools(RISCV) ? describe : describe.skip;
+export const itRiscv = isSetUp && hasTools(RISCV) ? it : it.skip;
 export const itXs = isSetUp ? it : it.skip;

@@ -20,8 +20,6 @@
 #define xsArg(PLACE) (*mxArgv(PLACE))
 #endif
 
-#define INTEGER_MAX 9007199254740991.0 /* 2^53 - 1 */
-
 static inline void takes(xsMachine *the, int count)
 {
 	if (xsmcArgc != count)
@@ -67,17 +65,31 @@ static inline __attribute__((always_inline)) uint32_t sizeAt(xsMachine *the, int
 	return naturalAt(the, place) >= 0 ? (uint32_t)naturalAt(the, place) : otherSizeAt(the, place);
 }
 
+/* Takes the two words of a double apart (IEEE 754), without the library. It must be an integer from 0 to 2^53 - 1. */
+static inline uint64_t integerOf(xsMachine *the, uint32_t low, uint32_t high)
+{
+	/* The sign stays in the exponent, so it is too large for a negative number. */
+	uint32_t exponent = (high >> 20) - 1023, top = (high & 0xfffff) | 0x100000;
+	uint64_t digits = (uint64_t)top << 32 | low;
+
+	if (exponent <= 20 && (top << exponent << 12 | low) == 0)
+		return top >> (20 - exponent);
+	if ((high << 1 | low) == 0)
+		return 0;
+	if (exponent > 52 || digits << 12 << exponent != 0)
+		xsRangeError("not an unsigned integer");
+	return digits >> (52 - exponent);
+}
+
 /* Returns an integer from 0 to 2^53 - 1. */
 static inline uint64_t safeIntegerAt(xsMachine *the, int place)
 {
-	double value;
+	union { double number; uint64_t bits; } value;
 
 	if (naturalAt(the, place) >= 0)
 		return (uint64_t)naturalAt(the, place);
-	value = numberAt(the, place);
-	if (!(value >= 0 && value <= INTEGER_MAX) || (double)(uint64_t)value != value)
-		xsRangeError("not an unsigned integer");
-	return (uint64_t)value;
+	value.number = numberAt(the, place);
+	return integerOf(the, (uint32_t)value.bits, (uint32_t)(value.bits >> 32));
 }
 
 static inline __attribute__((always_inline)) struct Bytes bytesAt(xsMachine *the, int place, int writable)
@@ -92,14 +104,7 @@ static inline __attribute__((always_inline)) struct Bytes bytesAt(xsMachine *the
 	return bytes;
 }
 
-/* Throws unless [offset, offset + length) lies inside `size` bytes; NaN fails every comparison. */
-static inline void check(xsMachine *the, double offset, double length, uint32_t size)
-{
-	if (!(offset >= 0 && length >= 0 && offset + length <= (double)size))
-		xsRangeError("outside the bytes");
-}
-
-/* The same for integers, which need no floating point. */
+/* Throws unless [offset, offset + length) lies inside `size` bytes. */
 static inline void checkRange(xsMachine *the, uint32_t offset, uint32_t length, uint32_t size)
 {
 	if (offset > size || length > size - offset)
@@ -121,29 +126,10 @@ static inline __attribute__((always_inline)) struct Bytes partAt(xsMachine *the,
 	return part;
 }
 
-/*
- * Reads a little-endian integer of 1, 2 or 4 bytes, which may not be aligned. Each copy has a constant length, so it
- * takes one instruction.
- */
-static inline uint32_t wordAt(const uint8_t *at, uint32_t size)
-{
-	uint16_t half;
-	uint32_t word;
-
-	if (size == 1)
-		return *at;
-	if (size == 2) {
-		memcpy(&half, at, 2);
-		return half;
-	}
-	memcpy(&word, at, 4);
-	return word;
-}
-
 /* Returns a number to the script. */
-static inline void answer(xsMachine *the, double value)
+static inline void answer(xsMachine *the, uint32_t value)
 {
-	if (value <= 2147483647.0)
+	if (value <= INT32_MAX)
 		xsmcSetInteger(xsResult, (xsIntegerValue)value);
 	else
 		xsmcSetNumber(xsResult, value);

@@ -16,9 +16,9 @@
 
 static uint8_t byteAt(xsMachine *the, int place)
 {
-	double value = numberAt(the, place);
+	uint32_t value = sizeAt(the, place);
 
-	if (!(value >= 0 && value <= 255))
+	if (value > 255)
 		xsRangeError("not a byte");
 	return (uint8_t)value;
 }
@@ -84,10 +84,10 @@ static uint32_t nextPieces(struct Bytes starts, struct Bytes lengths, uint32_t w
 	uint32_t count = lengths.size / 2, found = 0, place, k;
 
 	for (place = 0; place < count; place++) {
-		uint32_t start = wordAt(starts.data + place * width, width);
+		uint32_t start = integerAt(starts.data + place * width, width);
 
 		if (start < from || (found == PIECES_AT_ONCE && start > next[found - 1].start)
-				|| wordAt(lengths.data + 2 * place, 2) == 0)
+				|| integerAt(lengths.data + 2 * place, 2) == 0)
 			continue;
 		k = found < PIECES_AT_ONCE ? found++ : found - 1;
 		for (; k > 0 && next[k - 1].start > start; k--)
@@ -110,12 +110,12 @@ void xs_bytes_gather(xsMachine *the)
 	starts = bytesAt(the, 1, 1);
 	lengths = bytesAt(the, 2, 0);
 	width = starts.size > lengths.size ? 4 : 2;
-	check(the, 0, (double)(lengths.size / 2) * width, starts.size);
+	checkRange(the, 0, lengths.size / 2 * width, starts.size);
 	while ((found = nextPieces(starts, lengths, width, from, next)) > 0)
 		for (k = 0; k < found; k++) {
-			uint32_t length = wordAt(lengths.data + 2 * next[k].place, 2);
+			uint32_t length = integerAt(lengths.data + 2 * next[k].place, 2);
 
-			check(the, next[k].start, length, bytes.size);
+			checkRange(the, next[k].start, length, bytes.size);
 			memmove(bytes.data + end, bytes.data + next[k].start, length);
 			memcpy(starts.data + next[k].place * width, &end, width);
 			end += length;
@@ -126,37 +126,33 @@ void xs_bytes_gather(xsMachine *the)
 
 void xs_bytes_findEntries(xsMachine *the)
 {
-	double offset, limit, term, to, most, shift;
+	uint32_t at, limit, term, longest, to, most, shift, count;
 	struct Bytes bytes, starts;
-	uint32_t at, count, longest;
 
 	takes(the, 9);
-	offset = numberAt(the, 1);
-	limit = numberAt(the, 2);
-	term = numberAt(the, 3);
-	longest = (uint32_t)numberAt(the, 4);
-	to = numberAt(the, 6);
-	most = numberAt(the, 7);
-	shift = numberAt(the, 8);
+	at = sizeAt(the, 1);
+	limit = sizeAt(the, 2);
+	term = (uint32_t)safeIntegerAt(the, 3);
+	longest = sizeAt(the, 4);
+	to = sizeAt(the, 6);
+	most = sizeAt(the, 7);
+	shift = (uint32_t)(naturalAt(the, 8) >= 0 ? naturalAt(the, 8) : (int32_t)numberAt(the, 8));
 	bytes = bytesAt(the, 0, 0);
 	starts = bytesAt(the, 5, 1);
-	check(the, offset, limit - offset, bytes.size);
-	if (!(limit < 65536))
+	checkRange(the, at, limit - at, bytes.size);
+	if (limit > UINT16_MAX)
 		xsRangeError("outside the starts");
-	check(the, 2 * to, 2 * most, starts.size);
-	at = (uint32_t)offset;
-	for (count = 0; count < (uint32_t)most && at + ENTRY_HEADER_BYTES <= (uint32_t)limit; count++) {
+	checkRange(the, to, most, starts.size / 2);
+	for (count = 0; count < most && at + ENTRY_HEADER_BYTES <= limit; count++) {
 		const uint8_t *entry = bytes.data + at;
-		uint32_t end = at + ENTRY_HEADER_BYTES + wordAt(entry + 2, 2);
-		uint32_t start = at + (uint32_t)(int32_t)shift;
+		uint32_t length = integerAt(entry + 2, 2), end = at + ENTRY_HEADER_BYTES + length, start = at + shift;
 
-		if (entry[0] > ENTRY_COMMAND || wordAt(entry + 4, 4) != (uint32_t)term
-				|| wordAt(entry + 2, 2) > longest || end > (uint32_t)limit)
+		if (entry[0] > ENTRY_COMMAND || wordAt(entry + 4) != term || length > longest || end > limit)
 			break;
-		memcpy(starts.data + 2 * ((uint32_t)to + count), &start, 2);
+		memcpy(starts.data + 2 * (to + count), &start, 2);
 		at = end;
 	}
-	answer(the, count == 0 ? 0 : count * 65536.0 + at);
+	answer(the, count == 0 ? 0 : count << 16 | at);
 }
 
 void xs_bytes_isFilled(xsMachine *the)
@@ -168,12 +164,9 @@ void xs_bytes_isFilled(xsMachine *the)
 	part = partAt(the, 0, 2, 0, 0);
 	value = byteAt(the, 3);
 	xsmcSetFalse(xsResult);
-	for (; part.size >= 4; part.size -= 4, part.data += 4) {
-		uint32_t word;
-		memcpy(&word, part.data, 4);
-		if (word != value * 0x01010101u)
+	for (; part.size >= 4; part.size -= 4, part.data += 4)
+		if (wordAt(part.data) != value * 0x01010101u)
 			return;
-	}
 	for (; part.size > 0; part.size--)
 		if (*part.data++ != value)
 			return;
@@ -182,12 +175,9 @@ void xs_bytes_isFilled(xsMachine *the)
 
 static inline uint32_t seedOf(xsMachine *the)
 {
-	double seed;
+	uint64_t seed = safeIntegerAt(the, 0);
 
-	if (naturalAt(the, 0) >= 0)
-		return (uint32_t)naturalAt(the, 0);
-	seed = numberAt(the, 0);
-	if (!(seed >= 0 && seed <= 4294967295.0))
+	if (seed > UINT32_MAX)
 		xsRangeError("no CRC as seed");
 	return (uint32_t)seed;
 }
@@ -207,7 +197,7 @@ void xs_bytes_crc32c(xsMachine *the)
 {
 	struct Bytes part;
 
-	answer(the, (double)crcOf(the, 0, &part));
+	answer(the, crcOf(the, 0, &part));
 }
 
 void xs_bytes_appendCrc32c(xsMachine *the)
@@ -215,7 +205,7 @@ void xs_bytes_appendCrc32c(xsMachine *the)
 	struct Bytes part;
 	uint32_t crc = crcOf(the, 4, &part);
 
-	memcpy(part.data + part.size, &crc, 4);
+	putWord(part.data + part.size, crc);
 }
 
 /* Reads (seed, frame, length, heads, offset, headBytes), and returns the seed. `room` more bytes must follow the frame. */
@@ -241,8 +231,7 @@ void xs_bytes_wrapFrame(xsMachine *the)
 	uint32_t crc = frameOf(the, 4, &frame, &head);
 
 	memmove(frame.data, head.data, head.size);
-	crc = ~crcUpdate(~crc, frame.data, frame.size);
-	memcpy(frame.data + frame.size, &crc, 4);
+	putWord(frame.data + frame.size, ~crcUpdate(~crc, frame.data, frame.size));
 }
 
 void xs_bytes_isFrame(xsMachine *the)
@@ -271,7 +260,7 @@ void xs_bytes_hash(xsMachine *the)
 		hash = (hash ^ *at) * 0x01000193u;
 	hash = (hash ^ (hash >> 16)) * 0x85ebca6bu;
 	hash = (hash ^ (hash >> 13)) * 0xc2b2ae35u;
-	answer(the, (double)(hash ^ (hash >> 16)));
+	answer(the, hash ^ (hash >> 16));
 }
 
 void xs_bytes_probe(xsMachine *the)

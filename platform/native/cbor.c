@@ -1,8 +1,4 @@
-/*
- * The part of bytes.js that knows CBOR: it reads and writes integers, arrays and records, and searches pairs.
- *
- * Doubles are read with memcpy, because they may not be aligned.
- */
+/* The part of bytes.js that knows CBOR: it reads and writes integers, arrays and records, and searches pairs. */
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
@@ -19,7 +15,7 @@ static uint32_t elementAt(xsMachine *the, struct Bytes row, uint32_t index, uint
 {
 	if (index >= row.size / size)
 		xsRangeError("outside the bytes");
-	return wordAt(row.data + index * size, size);
+	return integerAt(row.data + index * size, size);
 }
 
 void xs_bytes_search(xsMachine *the)
@@ -68,29 +64,24 @@ struct Run {
 /* Takes (bytes, offset, limit, values, first, count[, strings]) of a call with `arguments`. */
 static struct Run runOf(xsMachine *the, int arguments, int writes)
 {
-	double offset, limit, first, count, strings;
 	struct Bytes values;
 	struct Run run;
+	uint32_t first;
 
 	takes(the, arguments);
-	offset = numberAt(the, 1);
-	limit = numberAt(the, 2);
-	first = numberAt(the, 4);
-	count = numberAt(the, 5);
-	strings = arguments == 6 ? 0 : numberAt(the, 6);
+	run.offset = sizeAt(the, 1);
+	run.limit = sizeAt(the, 2);
+	first = sizeAt(the, 4);
+	run.count = sizeAt(the, 5);
+	run.strings = arguments == 6 ? 0 : sizeAt(the, 6);
 	run.bytes = bytesAt(the, 0, writes);
 	values = bytesAt(the, 3, !writes);
-	check(the, offset, limit - offset, run.bytes.size);
-	if (!(strings >= 0 && (arguments == 6 || count + strings < 24)))
+	checkRange(the, run.offset, run.limit - run.offset, run.bytes.size);
+	if (arguments > 6 && run.count + run.strings >= 24)
 		xsRangeError("no array of this shape");
-	check(the, 8 * count, 0, values.size);
 	/* When reading, offset and length of each string go behind the integers. */
-	check(the, 8 * first, 8 * count + (writes ? 0 : 16 * strings), values.size);
-	run.offset = (uint32_t)offset;
-	run.limit = (uint32_t)limit;
-	run.row = values.data + (uint32_t)first * 8;
-	run.count = (uint32_t)count;
-	run.strings = (uint32_t)strings;
+	checkRange(the, first, run.count + (writes ? 0 : 2 * run.strings), values.size / 8);
+	run.row = values.data + first * 8;
 	return run;
 }
 
@@ -100,17 +91,8 @@ static uint8_t *putIntegers(xsMachine *the, const struct Run *run, uint8_t *at)
 	uint32_t k;
 
 	for (k = 0; k < run->count; k++) {
-		double value;
-		uint64_t integer = 0;
+		uint64_t integer = integerOf(the, wordAt(run->row + 8 * k), wordAt(run->row + 8 * k + 4));
 
-		memcpy(&value, run->row + 8 * k, 8);
-		/* The processor has an instruction that converts to 32 bits; 64 bits need a library call. */
-		if (value >= 0 && value <= 4294967295.0 && (double)(uint32_t)value == value)
-			integer = (uint32_t)value;
-		else if (value >= 0 && value <= INTEGER_MAX && (double)(uint64_t)value == value)
-			integer = (uint64_t)value;
-		else
-			xsRangeError("not an unsigned integer");
 		if (at != NULL)
 			at = putHead(at, run->bytes.data + run->limit, 0, integer);
 	}
@@ -122,7 +104,7 @@ void xs_bytes_writeIntegers(xsMachine *the)
 	struct Run run = runOf(the, 6, 1);
 	const uint8_t *at = putIntegers(the, &run, run.bytes.data + run.offset);
 
-	answer(the, at == NULL ? NO_ROOM : (double)(at - run.bytes.data));
+	xsmcSetInteger(xsResult, at == NULL ? NO_ROOM : (xsIntegerValue)(at - run.bytes.data));
 }
 
 void xs_bytes_readIntegers(xsMachine *the)
@@ -133,32 +115,32 @@ void xs_bytes_readIntegers(xsMachine *the)
 
 	for (; run.count > 0; run.count--) {
 		at = getHead(at, run.bytes.data + run.limit, 0, &value);
-		if (at == NULL || value > (uint64_t)INTEGER_MAX) {
+		if (at == NULL || value >> 53) {
 			xsmcSetInteger(xsResult, NOT_CANONICAL);
 			return;
 		}
 		run.row = putValue(run.row, value);
 	}
-	answer(the, (double)(at - run.bytes.data));
+	answer(the, (uint32_t)(at - run.bytes.data));
 }
 
 void xs_bytes_writeArray(xsMachine *the)
 {
 	struct Run run = runOf(the, 8, 1);
-	double length = numberAt(the, 7);
+	uint64_t length = safeIntegerAt(the, 7);
 	const uint8_t *end = run.bytes.data + run.limit;
 	uint8_t *at;
 
-	if (!(length >= 0 && length <= 4294967295.0))
+	if (length > UINT32_MAX)
 		xsRangeError("no array of this shape");
 	at = putHead(run.bytes.data + run.offset, end, MAJOR_ARRAY, run.count + run.strings);
 	at = putIntegers(the, &run, at);
 	if (at != NULL && run.strings > 0) {
-		at = putHead(at, end, MAJOR_BYTES, (uint32_t)length);
-		if (at != NULL && (double)(end - at) < length)
+		at = putHead(at, end, MAJOR_BYTES, length);
+		if (at != NULL && (uint64_t)(end - at) < length)
 			at = NULL;
 	}
-	answer(the, at == NULL ? NO_ROOM : (double)(at - run.bytes.data));
+	xsmcSetInteger(xsResult, at == NULL ? NO_ROOM : (xsIntegerValue)(at - run.bytes.data));
 }
 
 /* Returns the widths in bits of `count` integers, from `first` of the table on, after checking that each is valid. */
@@ -179,7 +161,7 @@ void xs_bytes_readArray(xsMachine *the)
 	const uint8_t *widths = widthsOf(the, bytesAt(the, 7, 0), sizeAt(the, 8), run.count);
 	struct Shape shape = { run.count, run.strings, widths };
 
-	answer(the, getArray(run.bytes.data, run.offset, run.limit, &shape, run.row, run.row + 8 * run.count));
+	xsmcSetInteger(xsResult, getArray(run.bytes.data, run.offset, run.limit, &shape, run.row, run.row + 8 * run.count));
 }
 
 void xs_bytes_findArray(xsMachine *the)

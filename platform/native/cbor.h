@@ -7,7 +7,8 @@
 
 #include <stddef.h>
 #include <stdint.h>
-#include <string.h>
+
+#include "range.h"
 
 #define NOT_CANONICAL (-1)
 #define OUT_OF_RANGE (-2)
@@ -64,13 +65,13 @@ static inline __attribute__((always_inline)) const uint8_t *getHead(const uint8_
 
 static uint8_t *putValue(uint8_t *row, uint64_t integer)
 {
-	/* The processor has an instruction that converts 32 bits; 64 bits need a library call. */
-	double value = (double)(uint32_t)integer;
+	/* To convert 32 bits is faster than to convert 64. */
+	union { double number; uint64_t bits; } value = { (uint32_t)integer };
 
 	if (integer > 0xffffffffu)
-		value += (double)(uint32_t)(integer >> 32) * 4294967296.0;
-
-	memcpy(row, &value, 8);
+		value.number += (double)(uint32_t)(integer >> 32) * 4294967296.0;
+	putWord(row, (uint32_t)value.bits);
+	putWord(row + 4, (uint32_t)(value.bits >> 32));
 	return row + 8;
 }
 

@@ -6,7 +6,8 @@
 #define BALSA_CRC32C_H
 
 #include <stdint.h>
-#include <string.h>
+
+#include "range.h"
 
 static const uint32_t crcTable[4][256] = {
 	{
@@ -158,9 +159,7 @@ static const uint32_t crcTable[4][256] = {
 static uint32_t crcUpdate(uint32_t crc, const uint8_t *at, uint32_t size)
 {
 	for (uint32_t rest = size > CRC_WORDS_ABOVE ? 3 : size; size > rest; size -= 4, at += 4) {
-		uint32_t word;
-		memcpy(&word, at, 4);
-		crc ^= word;
+		crc ^= wordAt(at);
 		crc = crcTable[3][crc & 0xff] ^ crcTable[2][crc >> 8 & 0xff] ^ crcTable[1][crc >> 16 & 0xff] ^
 			crcTable[0][crc >> 24];
 	}

@@ -133,18 +133,18 @@ void xs_crypto_authenticate(xsMachine *the)
 {
 	uint8_t hash[HASH_BYTES];
 	struct Bytes key, text;
-	double tagBytes;
+	uint32_t tagBytes;
 	uint8_t *tag;
 
 	takes(the, 7);
 	key = bytesAt(the, 0, 0);
 	text = partAt(the, 1, 3, 0, 0);
-	tagBytes = numberAt(the, 6);
-	if (!(tagBytes >= 0 && tagBytes <= HASH_BYTES))
+	tagBytes = sizeAt(the, 6);
+	if (tagBytes > HASH_BYTES)
 		xsRangeError("outside the bytes");
-	tag = rangeAt(the, 4, 1, (uint32_t)tagBytes);
+	tag = rangeAt(the, 4, 1, tagBytes);
 	if (succeeds(the, cipherHmac(key, text, hash)))
-		memcpy(tag, hash, (uint32_t)tagBytes);
+		memcpy(tag, hash, tagBytes);
 }
 
 void xs_crypto_derive(xsMachine *the)
@@ -161,13 +161,11 @@ void xs_crypto_derive(xsMachine *the)
 
 void xs_crypto_equals(xsMachine *the)
 {
-	double length;
+	uint32_t length;
 
 	takes(the, 5);
-	length = numberAt(the, 4);
-	if (!(length >= 0 && length <= 4294967295.0))
-		xsRangeError("outside the bytes");
-	if (mbedtls_ct_memcmp(rangeAt(the, 0, 0, (uint32_t)length), rangeAt(the, 2, 0, (uint32_t)length), (uint32_t)length) == 0)
+	length = sizeAt(the, 4);
+	if (mbedtls_ct_memcmp(rangeAt(the, 0, 0, length), rangeAt(the, 2, 0, length), length) == 0)
 		xsmcSetTrue(xsResult);
 	else
 		xsmcSetFalse(xsResult);

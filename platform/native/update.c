@@ -13,9 +13,10 @@ static bool isRestarting;
 
 static uint32_t unsignedAt(xsMachine *the, int place, uint32_t max)
 {
-	double number = numberAt(the, place);
+	uint64_t number = safeIntegerAt(the, place);
 
-	check(the, number, 0, max);
+	if (number > max)
+		xsRangeError("outside the bytes");
 	return (uint32_t)number;
 }
 
@@ -50,7 +51,7 @@ void xs_update_append(xsMachine *the)
 	struct Bytes chunk = partAt(the, 0, 2, 0, 0);
 	uint32_t offset = incoming.receivedBytes;
 
-	check(the, offset, chunk.size, incoming.bytes);
+	checkRange(the, offset, chunk.size, incoming.bytes);
 	incoming.receivedBytes += chunk.size;
 	answerWritten(the, slotsWrite(offset, chunk.data, chunk.size));
 }

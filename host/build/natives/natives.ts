@@ -23,6 +23,8 @@ export interface Natives {
 	readonly c: string;
 	/** Titles of the translated functions. */
 	readonly translated: readonly string[];
+	/** For each of them: its offset in the compact code. */
+	readonly offsets: readonly number[];
 	/** The chosen functions that stay with the engine's interpreter, each with the reason. */
 	readonly refused: readonly string[];
 }
@@ -95,14 +97,15 @@ class Linker implements Program {
 	}
 
 	/** @returns each function and list by its place. A list stands before its first method, in the same line of the cache */
-	blocks(): [string, Part[]][] {
-		const codes = Array.from(this.chosen, ([, each]): [string, Part[]] => [placeOf(each), codeOf(each, this)]);
+	blocks(): Block[] {
+		const codes = Array.from(this.chosen, ([, each]): Block => [placeOf(each), codeOf(each, this)]);
 		return codes.flatMap((code) => [...(this.lists.get(code[0]) ?? []), code]);
 	}
 }
 
-/** @returns the table of the code, and a function of C for each native */
-function linesOfC(blocks: readonly [string, Part[]][], chosen: readonly Declaration[]): string[] {
+type Block = readonly [place: string, parts: Part[]];
+
+function offsetsOf(blocks: readonly Block[]): Map<string, number> {
 	const offsets = new Map<string, number>();
 	// No function has the offset 0.
 	let size = 1;
@@ -110,6 +113,11 @@ function linesOfC(blocks: readonly [string, Part[]][], chosen: readonly Declarat
 		offsets.set(place, size);
 		size += sizeOf(parts);
 	}
+	return offsets;
+}
+
+/** @returns the table of the code, and a function of C for each native */
+function linesOfC(blocks: readonly Block[], offsets: Map<string, number>, chosen: readonly Declaration[]): string[] {
 	const textOf = (part: Part) => {
 		if (typeof part !== "object") return typeof part === "number" ? part & 0xff : part;
 		return "name" in part ? `NAME(xsID_${part.name})` : bytesOf(offsets.get(part.place) as number, 3);
@@ -165,9 +173,18 @@ export function translateToNatives(bundle: Bundle, chooses: (title: string) => b
 		}
 	});
 	const linker = new Linker(declarations, chosen, isPreloaded);
-	const c = `${linesOfC(linker.blocks(), chosen).join("\n")}\n`;
+	const blocks = linker.blocks();
+	const offsets = offsetsOf(blocks);
+	const c = `${linesOfC(blocks, offsets, chosen).join("\n")}\n`;
 	const install = installLines(chosen, [...linker.constants.keys()]).join("\n");
 	const natives = chosen.map((each, row) => `function ${nativeName(each, row)}() @ "xs_compact${row}";`);
-	const translated = chosen.flatMap(({ isSelfTest, title }) => (isSelfTest ? [] : title));
-	return { declarations: [SELF_TEST_CODE, PROBE_DECLARATION, ...natives].join("\n"), install, c, translated, refused };
+	const own = chosen.filter(({ isSelfTest }) => !isSelfTest);
+	return {
+		declarations: [SELF_TEST_CODE, PROBE_DECLARATION, ...natives].join("\n"),
+		install,
+		c,
+		translated: own.map(({ title }) => title),
+		offsets: own.map((each) => offsets.get(placeOf(each)) as number),
+		refused,
+	};
 }

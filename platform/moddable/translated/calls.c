@@ -4,15 +4,6 @@
 /* More than the head of a frame has in either version of the engine. */
 enum { HEAD_SLOTS = 8 };
 
-ALWAYS_INLINE void push(txMachine* the, const txSlot* value)
-{
-	txSlot* slot = --the->stack;
-	mxInitSlotKind(slot, value->kind);
-	slot->value = value->value;
-}
-
-void compactPush(txMachine* the, const txSlot* value) { push(the, value); }
-
 /* Without a receiver, it begins a `new`. */
 void compactBeginCall(txMachine* the, const txSlot* function, const txSlot* receiver, int count)
 {
@@ -66,9 +57,9 @@ void compactEndNativeCall(txMachine* the, const txSlot* function, int count, txS
 void compactAsk(txMachine* the, int operator, const txSlot* a, const txSlot* b, const txSlot* c, txSlot* result)
 {
 	compactBeginCall(the, constantAt((unsigned)operator), a, 3);
-	compactPush(the, a);
-	compactPush(the, b);
-	compactPush(the, c);
+	push(the, a);
+	push(the, b);
+	push(the, c);
 	compactEndCall(the, 3, result);
 }
 

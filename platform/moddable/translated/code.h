@@ -20,6 +20,11 @@
 #error "Compact code needs a checked Moddable SDK: run `xs-dev update --release 8.2.3`, or build with --interpreter (docs/esp32.md)."
 #endif
 
+/* A chip's C is compiled for size. That would cost each instruction of the compact code a jump, and each call a frame. */
+#ifndef __clang__
+#pragma GCC optimize("O2", "jump-tables", "no-schedule-insns", "reorder-blocks-algorithm=simple", "align-labels=1", "align-jumps=1", "align-loops=1")
+#endif
+
 #define ALWAYS_INLINE static inline __attribute__((always_inline))
 
 /* Each has the operands to, a, b. The first constants are the same operators in JavaScript (operators.ts). */
@@ -68,11 +73,17 @@ ALWAYS_INLINE const txSlot* constantAt(unsigned place) { return compactConstants
 ALWAYS_INLINE void setValue(txSlot* slot, const txSlot* from) { slot->kind = from->kind, slot->value = from->value; }
 ALWAYS_INLINE void setInteger(txSlot* slot, txInteger value) { slot->kind = XS_INTEGER_KIND, slot->value.integer = value; }
 
+ALWAYS_INLINE void push(txMachine* the, const txSlot* value)
+{
+	txSlot* slot = --the->stack;
+	mxInitSlotKind(slot, value->kind);
+	slot->value = value->value;
+}
+
 /* run.c: the body of each native. */
 void compactEnter(txMachine* the, unsigned place);
 
 /* calls.c: the engine does the work, and may collect or throw. The stack is afterwards as it was before. */
-void compactPush(txMachine* the, const txSlot* value);
 void compactBeginCall(txMachine* the, const txSlot* function, const txSlot* receiver, int count);
 void compactEndCall(txMachine* the, int count, txSlot* result);
 /* Only for Balsa's own natives: the interpreter does more for some of the engine's. */

@@ -45,7 +45,7 @@ void compactGet(txMachine* the, const txSlot* object, txID id, txSlot* result)
 	/* The third slot is its last one, unless it has properties of its own. */
 	if (array && array->kind == XS_TYPED_ARRAY_KIND && !array->next->next->next && bytesOf(array, 0) && isBuiltIn(the, object))
 		return setInteger(result, (txInteger)lengthOf(array));
-	compactPush(the, object);
+	push(the, object);
 	fxGetID(the, id);
 	setValue(result, the->stack++);
 }
@@ -53,17 +53,40 @@ void compactGet(txMachine* the, const txSlot* object, txID id, txSlot* result)
 void compactSet(txMachine* the, const txSlot* object, txID id, const txSlot* value)
 {
 	txSlot* stack = the->stack;
-	compactPush(the, value);
-	compactPush(the, object);
+	push(the, value);
+	push(the, object);
 	fxSetID(the, id);
 	the->stack = stack;
 }
 
 /* Returns the element of an array, unless it is a hole or an accessor. */
-static txSlot* itemAt(txMachine* the, txSlot* array, txInteger index)
+static txSlot* itemAt(txMachine* the, const txSlot* object, const txSlot* key)
 {
-	txSlot* item = array->ID == XS_ARRAY_BEHAVIOR && index >= 0 ? fxGetIndexProperty(the, array, (txIndex)index) : C_NULL;
+	txSlot* array = key->kind == XS_INTEGER_KIND && key->value.integer >= 0 ? internalOf(object) : C_NULL;
+	txSlot* item = array && array->ID == XS_ARRAY_BEHAVIOR ? fxGetIndexProperty(the, array, (txIndex)key->value.integer) : C_NULL;
 	return item && item->kind != XS_ACCESSOR_KIND ? item : C_NULL;
+}
+
+/* These functions make calls. They stand apart, so that an access to a typed array needs no frame on the machine stack. */
+static __attribute__((noinline)) void getItem(txMachine* the, const txSlot* object, const txSlot* key, txSlot* result)
+{
+	const txSlot* item = itemAt(the, object, key);
+	if (item) setValue(result, item);
+	else compactAsk(the, OP_GET_AT, object, key, key, result);
+}
+
+static __attribute__((noinline)) void setItem(txMachine* the, const txSlot* object, const txSlot* key, const txSlot* value)
+{
+	txSlot unused, *item = itemAt(the, object, key);
+	if (item && !(item->flag & READ_ONLY)) setValue(item, value);
+	else compactAsk(the, OP_SET_AT, object, key, value, &unused);
+}
+
+static __attribute__((noinline)) void setWord(txSlot* slot, txU4 word) { slot->kind = XS_NUMBER_KIND, slot->value.number = word; }
+static __attribute__((noinline)) void putNegative(Float64* element, txInteger integer) { *element = integer; }
+static __attribute__((noinline)) void putWord(Uint32* element, double number)
+{
+	*element = number >= 0 && number <= UINT32_MAX ? (txU4)number : (txU4)fxNumberToInteger(number);
 }
 
 void compactGetAt(txMachine* the, const txSlot* object, const txSlot* key, txSlot* result)
@@ -78,13 +101,23 @@ void compactGetAt(txMachine* the, const txSlot* object, const txSlot* key, txSlo
 		if (type == _Uint16Array) return setInteger(result, ((const Uint16*)bytes)[index]);
 		if (type == _Uint32Array || type == _Int32Array) {
 			txU4 word = ((const Uint32*)bytes)[index];
-			return word > INT32_MAX && type == _Uint32Array ? compactSetNumber(result, word) : setInteger(result, (txInteger)word);
+			return word > INT32_MAX && type == _Uint32Array ? setWord(result, word) : setInteger(result, (txInteger)word);
 		}
-	} else if (array) {
-		const txSlot* item = itemAt(the, array, index);
-		if (item) return setValue(result, item);
 	}
-	compactAsk(the, OP_GET_AT, object, key, key, result);
+	getItem(the, object, key, result);
+}
+
+/* Writes the bits of IEEE 754. The library takes twice as long, because no ESP32-C counts leading zeros in hardware. */
+ALWAYS_INLINE void putDouble(Uint32* words, txInteger integer)
+{
+	if (integer < 0) return putNegative((Float64*)words, integer);
+	if (integer == 0) return (void)(words[0] = words[1] = 0);
+	txU4 digits = (txU4)integer, exponent = 1023 + 31;
+#pragma GCC unroll 5
+	for (unsigned shift = 16; shift > 0; shift /= 2)
+		if (digits >> (32 - shift) == 0) digits <<= shift, exponent -= shift;
+	words[0] = digits << 21;
+	words[1] = exponent << 20 | digits << 1 >> 12;
 }
 
 void compactSetAt(txMachine* the, const txSlot* object, const txSlot* key, const txSlot* value)
@@ -96,19 +129,15 @@ void compactSetAt(txMachine* the, const txSlot* object, const txSlot* key, const
 		txID type = bytes && (txIndex)index < lengthOf(array) ? array->value.typedArray.dispatch->constructorID : XS_NO_ID;
 		if (value->kind == XS_INTEGER_KIND) {
 			txInteger integer = value->value.integer;
-			if (type == _Float64Array) return (void)(((Float64*)bytes)[index] = integer);
+			if (type == _Float64Array) return putDouble((Uint32*)bytes + 2 * index, integer);
 			if (type == _Uint8Array) return (void)(bytes[index] = (txU1)integer);
 			if (type == _Uint16Array) return (void)(((Uint16*)bytes)[index] = (txU2)integer);
 			if (type == _Uint32Array || type == _Int32Array) return (void)(((Uint32*)bytes)[index] = (txU4)integer);
 		} else if (value->kind == XS_NUMBER_KIND) {
 			double number = value->value.number;
 			if (type == _Float64Array) return (void)(((Float64*)bytes)[index] = number);
-			if (type == _Uint32Array && number >= 0 && number <= UINT32_MAX) return (void)(((Uint32*)bytes)[index] = (txU4)number);
+			if (type == _Uint32Array) return putWord((Uint32*)bytes + index, number);
 		}
-	} else if (array) {
-		txSlot* item = itemAt(the, array, index);
-		if (item && !(item->flag & READ_ONLY)) return setValue(item, value);
 	}
-	txSlot unused;
-	compactAsk(the, OP_SET_AT, object, key, value, &unused);
+	setItem(the, object, key, value);
 }

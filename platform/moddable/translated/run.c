@@ -23,16 +23,18 @@ static const txSlot smalls[64] = {
 
 /* The operands at an offset in the instruction. */
 #define REGISTER(AT) (registers + pc[AT])
-#define VALUE(AT) (((txS1)pc[AT] < 0 ? smalls + 64 : registers) + (txS1)pc[AT])
+#define VALUE(AT) (((txS1)pc[AT] < 0 ? lastSmall : registers) + (txS1)pc[AT])
 #define U2(AT) (pc[AT] | pc[(AT) + 1] << 8)
+#define S2(AT) (pc[AT] | (txS1)pc[(AT) + 1] * 256)
 #define PLACE(AT) (U2(AT) | pc[(AT) + 2] << 16)
 
+#define RARELY(CONDITION) __builtin_expect(!!(CONDITION), 0)
 #define NEXT(BYTES) goto* labels[*(pc += (BYTES))]
-#define BRANCH(CONDITION, BYTES) NEXT((CONDITION) ? (txS2)U2((BYTES) - 2) : (BYTES))
+#define BRANCH(CONDITION, BYTES) NEXT((CONDITION) ? S2((BYTES) - 2) : (BYTES))
 
 #define INTEGERS(AT, OTHERWISE) \
 	a = VALUE(AT), b = VALUE((AT) + 1); \
-	if (a->kind != XS_INTEGER_KIND || b->kind != XS_INTEGER_KIND) goto OTHERWISE; \
+	if (RARELY(a->kind != XS_INTEGER_KIND || b->kind != XS_INTEGER_KIND)) goto OTHERWISE; \
 	x = a->value.integer, y = b->value.integer
 
 /* HOLDS says that the result is an integer. -0 is none. */
@@ -46,46 +48,41 @@ static const txSlot smalls[64] = {
 	IF_##NAME: UNLESS_##OPPOSITE: INTEGERS(1, compare); \
 	BRANCH(x OPERATOR y, 5)
 
-/* True for an ordinary object in RAM, which has no copy. Its properties are just a list. One load has its flags and name. */
-ALWAYS_INLINE int isList(const txSlot* instance)
-{
-	const txSlot others = { .flag = XS_EXOTIC_FLAG | XS_MARK_FLAG, .ID = (txID)-1 };
-	return (instance->KIND_FLAG_ID & others.KIND_FLAG_ID) == 0;
-}
+/* An ordinary object in RAM without a copy has none of these flags and no name. Its properties are just a list. */
+static const txSlot notList = { .flag = XS_EXOTIC_FLAG | XS_MARK_FLAG, .ID = (txID)-1 };
 
 /* To pass a property of that list takes half the time of looking at it. A guess leads into this row of steps. */
 #define GUESSES(X) \
 	X(30) X(29) X(28) X(27) X(26) X(25) X(24) X(23) X(22) X(21) X(20) X(19) X(18) X(17) X(16) \
 	X(15) X(14) X(13) X(12) X(11) X(10) X(9) X(8) X(7) X(6) X(5) X(4) X(3) X(2) X(1) X(0)
-#define PASS(GUESS) pass##GUESS: if (!(slot = slot->next)) goto search;
-#define LABEL_OF_PASS(GUESS) [GUESS] = &&pass##GUESS,
+#define PASS(GUESS) __attribute__((fallthrough)); case GUESS: if (!(slot = slot->next)) break;
 
-/* Returns NULL if the list has no such name. */
-static __attribute__((noinline)) txSlot* find(txSlot* instance, txID id, unsigned guess)
+/* Returns the first slot with this name from `slot` on, or NULL. */
+ALWAYS_INLINE txSlot* find(txSlot* slot, txID id)
 {
-	static const void* const passes[] = { GUESSES(LABEL_OF_PASS) };
-	txSlot* slot = instance;
-	goto* passes[guess];
-	GUESSES(PASS)
-	do
-		if (slot->ID == id) return slot;
-	while ((slot = slot->next));
-search:
-	for (slot = instance->next; slot && slot->ID != id;) slot = slot->next;
+	while (slot && slot->ID != id) slot = slot->next;
 	return slot;
 }
 
-/* Returns NULL unless the object has a property with a value in its list. An internal slot may have any number as its name. */
-ALWAYS_INLINE txSlot* ownProperty(const txSlot* object, txID id, unsigned guess)
+/*
+ * Returns NULL unless the object has a property with a value in its list, and with none of the flags. An internal slot may
+ * have any number as its name.
+ */
+ALWAYS_INLINE txSlot* ownProperty(const txSlot* object, txU4 unlisted, txID id, unsigned guess, int flags)
 {
-	if (object->kind != XS_REFERENCE_KIND || !isList(object->value.reference)) return C_NULL;
-	txSlot* slot = find(object->value.reference, id, guess);
-	return !slot || slot->flag & XS_INTERNAL_FLAG || slot->kind == XS_ACCESSOR_KIND ? C_NULL : slot;
+	txSlot* slot = object->value.reference;
+	if (RARELY(object->kind != XS_REFERENCE_KIND || slot->KIND_FLAG_ID & unlisted)) return C_NULL;
+	switch (guess) {
+	default: __builtin_unreachable();
+	GUESSES(PASS)
+	}
+	if (RARELY(!slot || slot->ID != id) && !(slot = find(slot, id)) && !(slot = find(object->value.reference->next, id)))
+		return C_NULL;
+	return RARELY(slot->flag & (XS_INTERNAL_FLAG | flags) || slot->kind == XS_ACCESSOR_KIND) ? C_NULL : slot;
 }
 
-#define GET_PROPERTY \
-	if ((slot = ownProperty(REGISTER(2), U2(3), pc[5]))) setValue(REGISTER(1), slot); \
-	else compactGet(the, REGISTER(2), U2(3), REGISTER(1))
+/* The compiler cannot compute such a value again at each use, so it keeps it in a register. */
+#define KEPT(VALUE) ({ __auto_type kept = (VALUE); __asm("" : "+r"(kept)); kept; })
 
 /* Each row of the list has a prototype among the constants, and a place. Returns 0 if the object's class has no row. */
 ALWAYS_INLINE unsigned placeForClass(const txSlot* object, const txU1* pc)
@@ -117,8 +114,10 @@ ALWAYS_INLINE txSlot* allocate(txMachine* the, txSlot* top, const txU1* function
 static void run(txMachine* the, txSlot* registers, const txU1* pc)
 {
 #define LABEL(NAME) &&NAME,
-	static const void* const labels[] = { INSTRUCTIONS(LABEL) };
-	const txSlot *a, *b;
+	static const void* const labelTable[] = { INSTRUCTIONS(LABEL) };
+	const void* const* labels = KEPT(labelTable);
+	const txU4 unlisted = KEPT(notList.KIND_FLAG_ID);
+	const txSlot *const lastSmall = KEPT(smalls + 64), *a, *b;
 	txSlot *slot, scratch;
 	txInteger x, y, z;
 	NEXT(0);
@@ -181,7 +180,7 @@ MOVE:
 	setValue(REGISTER(1), VALUE(2));
 	NEXT(3);
 SHORT:
-	setInteger(REGISTER(1), (txS2)U2(2));
+	setInteger(REGISTER(1), S2(2));
 	NEXT(4);
 INTEGER:
 	setInteger(REGISTER(1), (txInteger)(U2(2) | (txU4)U2(4) << 16));
@@ -194,18 +193,27 @@ CONSTANT:
 METHOD: GETTER:
 	z = (txInteger)placeForClass(REGISTER(2), compactCode + PLACE(6));
 	if (z == 0) {
-		GET_PROPERTY;
-	} else if (*pc == OP_GETTER) {
+		/* The rest of the instruction is a GET, with three more bytes. */
+		y = 9;
+		goto get;
+	}
+	if (*pc == OP_GETTER) {
 		a = REGISTER(2), x = 0, y = 9;
 		goto enter;
-	} else slot = REGISTER(1), slot->kind = CODE_KIND, slot->value.integer = z;
+	}
+	slot = REGISTER(1), slot->kind = CODE_KIND, slot->value.integer = z;
 	NEXT(9);
 GET:
-	GET_PROPERTY;
-	NEXT(6);
+	y = 6;
+get:
+	if ((slot = ownProperty(REGISTER(2), unlisted, U2(3), pc[5], 0))) {
+		setValue(REGISTER(1), slot);
+		NEXT(y);
+	}
+	compactGet(the, REGISTER(2), U2(3), REGISTER(1));
+	NEXT(y);
 SET:
-	slot = ownProperty(REGISTER(2), U2(3), pc[5]);
-	if (slot && !(slot->flag & (XS_DONT_SET_FLAG | XS_MARK_FLAG))) setValue(slot, VALUE(1));
+	if ((slot = ownProperty(REGISTER(2), unlisted, U2(3), pc[5], XS_DONT_SET_FLAG | XS_MARK_FLAG))) setValue(slot, VALUE(1));
 	else compactSet(the, REGISTER(2), U2(3), VALUE(1));
 	NEXT(6);
 GET_AT:
@@ -253,7 +261,7 @@ CALL_NATIVE:
 leave:
 	x = pc[4];
 	compactBeginCall(the, b, a, x);
-	for (y = 5; y < 5 + x; y++) compactPush(the, VALUE(y));
+	for (y = 5; y < 5 + x; y++) push(the, VALUE(y));
 	if (*pc == OP_CALL_NATIVE) compactEndNativeCall(the, b, x, REGISTER(1));
 	else compactEndCall(the, x, REGISTER(1));
 	NEXT(5 + x);

@@ -56,7 +56,7 @@ static int judge(const struct pbuf* buffer)
 	return gateJudge(&gate, head, crc, sys_now());
 }
 
-static uint32_t wordAt(const uint8_t* bytes) { return (uint32_t)bytes[0] << 8 | bytes[1]; }
+static uint32_t bigEndianAt(const uint8_t* bytes) { return (uint32_t)bytes[0] << 8 | bytes[1]; }
 
 /*
  * The headers of Ethernet, IPv4 without options and UDP take 42 bytes. Any other frame passes here: lwIP looks at it, and
@@ -65,12 +65,12 @@ static uint32_t wordAt(const uint8_t* bytes) { return (uint32_t)bytes[0] << 8 | 
 int datagramIsWanted(const uint8_t* frame, uint32_t bytes)
 {
 	const uint8_t* payload = frame + 42;
-	if (bytes < 42 + GATE_HEAD_BYTES || wordAt(frame + 12) != 0x0800 || frame[14] != 0x45) return 1;
-	if (frame[23] != 17 || wordAt(frame + 20) & 0x3fff || wordAt(frame + 36) != openPort) return 1;
-	uint32_t length = wordAt(frame + 38) - 8;
+	if (bytes < 42 + GATE_HEAD_BYTES || bigEndianAt(frame + 12) != 0x0800 || frame[14] != 0x45) return 1;
+	if (frame[23] != 17 || bigEndianAt(frame + 20) & 0x3fff || bigEndianAt(frame + 36) != openPort) return 1;
+	uint32_t length = bigEndianAt(frame + 38) - 8;
 	if (length > bytes - 42) return 1;
-	uint32_t address = wordAt(frame + 26) << 16 | wordAt(frame + 28);
-	int isAdmitted = throttleAdmits(&throttle, address, (uint16_t)wordAt(frame + 34), sys_now());
+	uint32_t address = bigEndianAt(frame + 26) << 16 | bigEndianAt(frame + 28);
+	int isAdmitted = throttleAdmits(&throttle, address, (uint16_t)bigEndianAt(frame + 34), sys_now());
 	if (isAdmitted && gate.heads == 0) return 1;
 	int reason = isAdmitted ? gateHead(&gate, payload, length) : GATE_THROTTLED;
 	if (reason == 0 && !gateTagIsGood(crcUpdate(gateCrc(&gate, payload), payload, length))) reason = gateBadTag(&gate, payload, length);

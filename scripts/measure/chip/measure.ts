@@ -88,12 +88,7 @@ function modelled(load: string, [instructions, doubles, ...misses]: readonly num
 
 /** @returns them from the highest offset down */
 const functionsOf = (natives: Natives | undefined): Named[] =>
-	(natives?.translated ?? [])
-		.map((name, row) => ({
-			name,
-			address: Number(new RegExp(`xs_compact${row}\\(.*, (\\d+)`).exec(natives?.c ?? "")?.[1]),
-		}))
-		.reverse();
+	natives?.translated.map((name, row) => ({ name, address: natives.offsets[row] })).reverse() ?? [];
 
 /** @param lines of the plugin: address, instructions and misses @param count of operations */
 function sharesOf(lines: Iterable<readonly string[]>, names: readonly Named[], count: number): Share[] {

@@ -10,7 +10,7 @@ const nativesRuntime = inFolder("platform/moddable/translated");
 const NATIVES = [
 	nativesRuntime("an integer product loses -0", "run.c", " && (z != 0 || (x | y) >= 0)"),
 	nativesRuntime("an integer remainder loses -0", "run.c", "MODULO, x >= 0 && ", "MODULO, "),
-	nativesRuntime("a frozen property is written", "run.c", "(XS_DONT_SET_FLAG | XS_MARK_FLAG)", "XS_MARK_FLAG"),
+	nativesRuntime("a frozen property is written", "run.c", "XS_DONT_SET_FLAG | XS_MARK_FLAG", "XS_MARK_FLAG"),
 	nativesRuntime("a failed write does not throw", "run.c", "the->frame->flag |= XS_STRICT_FLAG;"),
 	nativesRuntime("registers keep old values", "run.c", "slot < top; slot++", "slot < top; slot += 9"),
 	nativesRuntime("a fraction becomes an integer", "numbers.c", "digits << 1 << exponent | "),

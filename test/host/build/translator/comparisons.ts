@@ -2,7 +2,7 @@
  * Programs for the compact code, each with the lines that it prints in V8. They run on any target, for example:
  *
  *   const { expected, program } = await randomComparison(1, 60);
- *   assertLines(await program.run("board", { ...TRANSLATED, processor }), expected);
+ *   assertLines(await program.run("riscv", TRANSLATED), expected);
  */
 import { pathToFileURL } from "node:url";
 import { allCases, FORMS, moduleOf, PICKS } from "./cases";

@@ -2,13 +2,12 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type BuildOptions, buildBoard, buildHost } from "../../../../host/build/emulated/build";
-import { boardParameters } from "../../../../host/build/emulated/emulator";
+import type { BuildOptions } from "../../../../host/build/emulated/build";
 import { buildForHost } from "../../../../host/build/moddable/host";
 import { WIDE_MEMORY } from "../../../../host/build/toolchain/memory";
-import { CORTEX_M } from "../../../../host/build/toolchain/processors";
 import { BUILD } from "../../../../host/paths";
 import { run } from "../../../../host/system/process";
+import { buildFor, commandFor, isProgramLine, type XsTarget } from "../../../../scripts/harness/xs-target";
 import { WITHOUT_BOARD } from "../../../../scripts/verify/sim-xs/sdk";
 
 /** So little memory that the collector runs often. */
@@ -56,13 +55,9 @@ export class TestProgram {
 	}
 
 	/** @returns the lines that the program prints */
-	async run(target: "host" | "board", options: Partial<BuildOptions> = {}): Promise<string[]> {
-		const build = target === "host" ? buildHost : buildBoard;
-		const { path } = await build({ entry: this.#entry, name: this.#name, memory: MEMORY, ...options });
-		const { processor = CORTEX_M } = options;
-		const board = boardParameters({ elf: path, exitOnReset: true, processor });
-		const limit = { timeoutMs: TIMEOUT_MS };
-		const { output } = await (target === "host" ? run(path, [], limit) : run(processor.emulator, board, limit));
-		return output.split(/\r?\n/).filter((line) => line !== "" && !line.startsWith(`${processor.emulator}: `));
+	async run(target: XsTarget, options: Partial<BuildOptions> = {}): Promise<string[]> {
+		const { path } = await buildFor(target, { entry: this.#entry, name: this.#name, memory: MEMORY, ...options });
+		const { output } = await run(...commandFor(target, path), { timeoutMs: TIMEOUT_MS });
+		return output.split(/\r?\n/).filter(isProgramLine);
 	}
 }

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { findSdk } from "../../../../host/build/moddable/build";
 import { translateToNatives } from "../../../../host/build/natives/natives";
-import { describeXs } from "../../../xs-tools";
+import { describeXs, itRiscv } from "../../../xs-tools";
 import { randomComparison } from "./comparisons";
 import { assertLines, type TestProgram, TRANSLATED } from "./programs";
 import { randomModule } from "./random-programs";
@@ -39,8 +39,9 @@ describeXs("a random program", () => {
 	it("agrees with V8 under the sanitizers", async () =>
 		assertLines(await program.run("host", { ...TRANSLATED, sanitize: true }), expected));
 
-	it("agrees with V8 on a board, where its classes are frozen", async () =>
-		assertLines(await program.run("board", TRANSLATED), expected));
+	itRiscv("agrees with V8 on RV32IMC, where its classes are frozen", async () =>
+		assertLines(await program.run("riscv", TRANSLATED), expected),
+	);
 
 	if (SDK !== undefined)
 		it("agrees with V8 in the engine of the SDK that $MODDABLE names", async () =>

@@ -9,7 +9,7 @@ import {
 	expectedOf,
 } from "../../../../scripts/verify/sim-xs/compare";
 import { type Engine, EngineEnded } from "../../../../scripts/verify/sim-xs/engines";
-import { describeXs } from "../../../xs-tools";
+import { describeXs, itRiscv } from "../../../xs-tools";
 
 const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1);
 
@@ -23,7 +23,7 @@ async function quickest(count: number): Promise<Expected[]> {
 	return rough.sort((a, b) => events(a) - events(b)).slice(0, count);
 }
 
-async function compared(target: "host" | "board", expected: readonly Expected[]): Promise<Comparison[]> {
+async function compared(target: "host" | "riscv", expected: readonly Expected[]): Promise<Comparison[]> {
 	const all: Comparison[] = [];
 	await compareRuns(target, "scarce", expected, 1, (comparison) => all.push(comparison));
 	return all;
@@ -36,11 +36,11 @@ describeXs("runs of the simulator inside XS", () => {
 		assert.equal(expected.length, 3);
 	});
 
-	for (const [target, count] of [
-		["host", 3],
-		["board", 1],
+	for (const [target, count, test] of [
+		["host", 3, it],
+		["riscv", 1, itRiscv],
 	] as const) {
-		it(`end as on Node.js, on the ${target}`, async () => {
+		test(`end as on Node.js, on the target ${target}`, async () => {
 			const comparisons = await compared(target, expected.slice(0, count));
 			assert.equal(comparisons.length, count);
 			for (const { expected: line, meter, told } of comparisons) {
