@@ -39,7 +39,7 @@ export interface Share {
 }
 
 /** Each list has all the costs, with the largest first. */
-export interface Profile {
+interface Profile {
 	readonly load: string;
 	/** By function or table of C. */
 	readonly symbols: readonly Share[];
