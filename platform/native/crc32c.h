@@ -6,6 +6,7 @@
 #define BALSA_CRC32C_H
 
 #include <stdint.h>
+#include <string.h>
 
 #include "range.h"
 

@@ -29,8 +29,15 @@ const TABLE = Object.freeze([1, 2, 3]);
 const BUFFER = new Uint8Array(4);
 const TURN_MS = 250;
 
-class Probe {
+/** A static field runs at the top level. In Probe it would keep the drivers from becoming compact code. */
+class Statics {
 	static shared = 1;
+	read(): number {
+		return Statics.shared;
+	}
+}
+
+class Probe {
 	private readonly network = new BoardNetwork(7000);
 	private readonly flash = new BoardFlash();
 	private readonly buffer = new Uint8Array(1472);
@@ -142,7 +149,7 @@ class Probe {
 	private freeze(): void {
 		let caught = 0;
 		try {
-			Probe.shared = 2;
+			Statics.shared = 2;
 		} catch {
 			caught += 1;
 		}
@@ -162,7 +169,7 @@ class Probe {
 			caught += 8;
 		}
 		this.buffer[0] = caught;
-		this.buffer[1] = Probe.shared + BUFFER[0] + TABLE[0];
+		this.buffer[1] = new Statics().read() + BUFFER[0] + TABLE[0];
 		this.reply(2);
 	}
 }
