@@ -165,6 +165,7 @@ describe("the package", () => {
 		symlinkSync(join(ROOT, "node_modules/esbuild"), join(folder, "node_modules/esbuild"));
 		writeFileSync(join(folder, "pump.test.js"), PUMP_TEST);
 		assert.equal((await run("node", ["pump.test.js"], { cwd: folder })).stdout, "one pump\n");
+		await run("node", ["node_modules/balsa/examples/greenhouse/main.test.mjs"], { cwd: folder });
 	});
 
 	it("has types that a strict TypeScript project checks", async () => {

@@ -9,9 +9,8 @@ import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { runJobs, seedRandom } from "../../platform/qemu/application/natives";
-import { digitalClass } from "../../platform/qemu/application/pins";
 import program from "../../platform/qemu/application/program";
-import { Timers } from "../../platform/qemu/application/timers";
+import { BoardWiring } from "../../platform/qemu/application/wiring";
 import { print, setTurn } from "../../platform/qemu/board";
 import { BoardClock } from "../../platform/qemu/clock";
 import { BoardEntropy } from "../../platform/qemu/entropy";
@@ -31,7 +30,8 @@ export class EmulatedBoard implements Host {
 	readonly firmware = NATIVE_FIRMWARE;
 	private readonly kind: typeof Replica;
 	private readonly runtime = new Runtime(this);
-	private readonly timers = new Timers();
+	private readonly wiring = new BoardWiring((line) => this.print(line));
+	private readonly timers = this.wiring.platform.timers;
 	private readonly events = new ConsoleTrace(print);
 	private readonly onUnhandled = (reason: unknown) => this.print(`nobody has caught ${messageOf(reason)}`);
 	/** What `trace` has got since its last line ended; null for nothing. */
@@ -74,7 +74,7 @@ export class EmulatedBoard implements Host {
 		return {
 			balsa: { default: BoardCluster, ClusterError },
 			"mc/config": { default: {} },
-			"pins/digital": { default: digitalClass() },
+			"./wiring": { default: this.wiring },
 			timer: { default: this.timers },
 		};
 	}
@@ -113,9 +113,10 @@ export class EmulatedBoard implements Host {
 		}
 		const runtimeMs = this.runtime.turn();
 		runJobs(onUnhandled);
+		const pollMs = this.wiring.poll();
 		timers.fire();
 		runJobs(onUnhandled);
 		if (this.traced !== null) this.trace("\n");
-		return this.isWoken ? 0 : Math.min(nodeMs, runtimeMs, timers.idleMs);
+		return this.isWoken ? 0 : Math.min(nodeMs, runtimeMs, pollMs, timers.idleMs);
 	}
 }

@@ -1,27 +1,75 @@
 /** How a user's program finds its modules, on an emulated board, in the test harness and in `balsa serve`. */
-import { dirname } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import type { BuildOptions, Plugin } from "esbuild";
 
 /** By name of a module that the host provides: the names of its exports. */
 export type Exported = Readonly<Record<string, readonly string[]>>;
 
-export const BOARD_EXPORTS: Exported = Object.freeze({
+const PROVIDED: Exported = Object.freeze({
 	balsa: ["default", "ClusterError"],
 	"mc/config": ["default"],
-	"pins/digital": ["default"],
 	timer: ["default"],
 });
 
-function providing(exported: Exported): Plugin {
+/** By name in the SDK: the file in platform/hardware/modules that is bundled with the program in its place. */
+const SIMULATED: Readonly<Record<string, string>> = Object.freeze({
+	"pins/digital": "pins-digital",
+	time: "time",
+	sntp: "sntp",
+	"embedded:provider/builtin": "provider",
+	...Object.fromEntries(
+		["analog", "digital", "i2c", "pwm", "serial", "smbus"].map((name) => [`embedded:io/${name}`, name]),
+	),
+});
+
+/** A module of its own, so that the devices are connected before the top level of the program runs. */
+const DEVICES = "./connect-devices";
+
+/** What every program may import. */
+export const BOARD_MODULES: readonly string[] = Object.keys({ ...PROVIDED, ...SIMULATED });
+
+/** @returns the folder of Balsa's sources. An installed package has this module in another place than a checkout */
+export function sourceRoot(folder = import.meta.dirname): string {
+	return existsSync(join(folder, "manifest-library.json")) ? folder : sourceRoot(dirname(folder));
+}
+
+/** @returns the file beside a program with its simulated devices, such as main.devices.ts; undefined if it has none */
+function devicesOf(mainFile: string): string | undefined {
+	return [".js", ".ts"].map((suffix) => `${mainFile.replace(/\.\w+$/, "")}.devices${suffix}`).find(existsSync);
+}
+
+/** @returns the text of a module that connects the devices, evaluates the program, and has its default export as `main` */
+export function bootOf(mainFile: string): string {
+	const devices = devicesOf(mainFile) === undefined ? "" : `import ${JSON.stringify(DEVICES)};`;
+	return `${devices} import * as program from ${JSON.stringify(`./${basename(mainFile)}`)};
+		const { default: main } = { ...program };`;
+}
+
+function providing(exported: Exported, hardware: string, mainFile: string): Plugin {
+	const folder = dirname(mainFile);
 	const namespace = "board";
+	// Without side effects, a module whose global the program never names stays out of the bundle.
+	const simulated = (name: string) => ({ path: join(hardware, `${name}.ts`), sideEffects: false });
 	return {
 		name: namespace,
 		setup(builder) {
-			builder.onResolve({ filter: /./ }, ({ path }) =>
-				Object.hasOwn(exported, path) ? { namespace, path } : undefined,
-			);
+			builder.onResolve({ filter: /./ }, ({ importer, path }) => {
+				if (path === join(hardware, "globals")) return simulated("globals");
+				if (path === DEVICES) return { namespace: "devices", path };
+				if (dirname(importer) === hardware)
+					return path === "./wiring" ? { namespace, path, sideEffects: false } : simulated(path);
+				if (Object.hasOwn(exported, path)) return { namespace, path };
+				// Her own time.js comes first, as it does in a manifest.
+				const isOwn = [".js", ".ts"].some((suffix) => existsSync(join(folder, path + suffix)));
+				return Object.hasOwn(SIMULATED, path) && !isOwn ? simulated(SIMULATED[path]) : undefined;
+			});
+			builder.onLoad({ filter: /./, namespace: "devices" }, () => ({
+				contents: `import connect from ${JSON.stringify(devicesOf(mainFile))}; connect($provided["./wiring"].default);`,
+				resolveDir: folder,
+			}));
 			builder.onLoad({ filter: /./, namespace }, ({ path }) => ({
-				contents: exported[path]
+				contents: (exported[path] ?? ["default"])
 					.map((name, at) => `const v${at} = $provided[${JSON.stringify(path)}].${name}; export { v${at} as ${name} };`)
 					.join("\n"),
 			}));
@@ -29,8 +77,19 @@ function providing(exported: Exported): Plugin {
 	};
 }
 
-/** @returns options of esbuild. The bundle takes the host's modules from a variable `$provided` */
-export function resolving(mainFile: string, exported: Exported): Pick<BuildOptions, "nodePaths" | "plugins"> {
-	// A manifest of Moddable names a module by its file, without "./".
-	return { nodePaths: [dirname(mainFile)], plugins: [providing(exported)] };
+/**
+ * @param others further modules that the host provides; they replace those of the same name
+ * @returns options of esbuild. The bundle takes the host's modules, and "./wiring", from a variable `$provided`
+ */
+export function resolving(
+	mainFile: string,
+	others: Exported = {},
+): Required<Pick<BuildOptions, "inject" | "nodePaths" | "plugins">> {
+	const hardware = join(sourceRoot(), "platform/hardware/modules");
+	return {
+		inject: [join(hardware, "globals")],
+		// A manifest of Moddable names a module by its file, without "./".
+		nodePaths: [dirname(mainFile)],
+		plugins: [providing({ ...PROVIDED, ...others }, hardware, mainFile)],
+	};
 }

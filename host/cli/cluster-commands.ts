@@ -1,7 +1,7 @@
 /** The commands node and net, for the boards and cables of the local cluster. */
 import { resolve } from "node:path";
-import type { Command } from "commander";
-import { PINS } from "../cluster/flash-file";
+import { type Command, InvalidArgumentError } from "commander";
+import { MILLIVOLTS_MAX, PINS } from "../cluster/flash-file";
 import type { ControlRequest } from "../cluster/requests";
 import { control } from "../connect/control";
 import { usage } from "../terminal/exit";
@@ -77,6 +77,22 @@ export function addNodeCommands(balsa: Command, output: Output): void {
 		.action((id: number, pin: number, level: number) =>
 			run(output, { command: "node", action: "pin", id, pin, level }),
 		);
+	node
+		.command("analog")
+		.argument("<member>", "id of the member", memberId)
+		.argument("<pin>", "number of the pin", integer(0, PINS - 1))
+		.argument("<volts>", "0 to 3.3", millivoltsOf)
+		.description("Give an analog input of the program of `balsa start --app` a voltage.")
+		.addHelpText("after", example("node analog 2 0 1.25"))
+		.action((id: number, pin: number, millivolts: number) =>
+			run(output, { command: "node", action: "analog", id, pin, millivolts }),
+		);
+}
+
+function millivoltsOf(volts: string): number {
+	const millivolts = /^\d+(\.\d+)?$/.test(volts) ? Math.round(1000 * Number(volts)) : Infinity;
+	if (millivolts > MILLIVOLTS_MAX) throw new InvalidArgumentError("It must be a number of volts from 0 to 3.3.");
+	return millivolts;
 }
 
 /** Adds the options for links: all links, unless --from or --to is given. */

@@ -2,9 +2,9 @@
 
 const START = "firmware: starts the application";
 const OWN = /^application:(?: (.*))?$/s;
-const PIN = /^pin (\d+) is ([01])$/;
+const PIN = /^pin (\d+) is ([01](?:\.\d+)?)$/;
 
-/** By pin: the level of each output that the program has opened. */
+/** By pin: the level of each output that the program has opened, or its duty cycle from 0 to 1. */
 export type PinLevels = Readonly<Record<number, number>>;
 
 /** @returns a line of the program without its mark, or that of a pin as it is; undefined for any other */

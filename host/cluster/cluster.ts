@@ -8,7 +8,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { makeFolder } from "../../platform/node/files/durable-file";
 import { Refusal } from "../../platform/node/refusal";
 import { ControlServer } from "./control-server";
-import { ensureFlash, releaseInputs, writeEraseTime, writeFlash, writeInput } from "./flash-file";
+import { ensureFlash, releaseInputs, writeEraseTime, writeFlash, writeInput, writeMillivolts } from "./flash-file";
 import {
 	type BoardIncarnation,
 	boardsOf,
@@ -164,6 +164,12 @@ export class Cluster {
 	setPin(id: number, pin: number, level: number): void {
 		this.#expectBoards("have pins");
 		writeInput(this.member(id).record.flash, pin, level);
+	}
+
+	/** Gives an analog input of a board's application a voltage, which stays until the cluster ends. */
+	setAnalog(id: number, pin: number, millivolts: number): void {
+		this.#expectBoards("have pins");
+		writeMillivolts(this.member(id).record.flash, pin, millivolts);
 	}
 
 	/** Carries out a request that came over the control socket. @returns one line for people */

@@ -16,6 +16,10 @@ const TORN_BYTE_OFFSET = CONTROL_OFFSET + 12;
 const SEED_OFFSET = CONTROL_OFFSET + 16;
 const SEED_BYTES = 16;
 const INPUTS_OFFSET = CONTROL_OFFSET + 32;
+const MILLIVOLTS_OFFSET = CONTROL_OFFSET + 96;
+const SECONDS_OFFSET = CONTROL_OFFSET + 224;
+/** The supply of a board, and so the most that an analog input may get. */
+export const MILLIVOLTS_MAX = 3300;
 /** The number of pins that a board has for its application. */
 export const PINS = 64;
 /** The longest erase that the core's timing allows. */
@@ -91,9 +95,19 @@ export function writeInput(path: string, pin: number, level: number): void {
 	writeAt(path, INPUTS_OFFSET + pin, Buffer.of(level + 1));
 }
 
-/** Leaves all inputs to their pull-up or pull-down. */
+/** Gives an analog input of the board's application a voltage. */
+export function writeMillivolts(path: string, pin: number, millivolts: number): void {
+	writeAt(path, MILLIVOLTS_OFFSET + 2 * pin, wordOf(millivolts + 1).subarray(0, 2));
+}
+
+/** Tells the board the host's time. Its application takes that at each boot. */
+export function writeTime(path: string): void {
+	writeWord(path, SECONDS_OFFSET, Math.round(Date.now() / 1000));
+}
+
+/** Leaves all inputs to their pull-up or pull-down, and the analog ones at 0 V. */
 export function releaseInputs(path: string): void {
-	writeAt(path, INPUTS_OFFSET, Buffer.alloc(PINS));
+	writeAt(path, INPUTS_OFFSET, Buffer.alloc(SECONDS_OFFSET - INPUTS_OFFSET));
 }
 
 function wordOf(value: number): Buffer {

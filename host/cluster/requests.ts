@@ -1,7 +1,7 @@
 /** Requests to a running cluster. */
 
 import { Refusal } from "../../platform/node/refusal";
-import { ERASE_MS_MAX, PINS } from "./flash-file";
+import { ERASE_MS_MAX, MILLIVOLTS_MAX, PINS } from "./flash-file";
 import type { Member } from "./member";
 import type { ClusterState } from "./state";
 import { dotted, OUTSIDE } from "./switch/addresses";
@@ -23,6 +23,7 @@ export type ControlRequest =
 	| { command: "node"; action: "attach"; id: number; port: number }
 	| { command: "node"; action: "erase-time"; id?: number; milliseconds: number }
 	| { command: "node"; action: "pin"; id: number; pin: number; level: number }
+	| { command: "node"; action: "analog"; id: number; pin: number; millivolts: number }
 	| { command: "net"; action: "cut"; from: number; to: number; oneWay?: boolean }
 	| { command: "net"; action: "isolate"; id: number }
 	| { command: "net"; action: "loss" | "duplicate" | "reorder"; percent: number; from?: number; to?: number }
@@ -44,6 +45,7 @@ interface Controlled {
 	removeBoard(id: number): Promise<void>;
 	setEraseTime(id: number | undefined, milliseconds: number): void;
 	setPin(id: number, pin: number, level: number): void;
+	setAnalog(id: number, pin: number, millivolts: number): void;
 	state(): ClusterState;
 }
 
@@ -68,6 +70,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = Object.freeze({
 	"node detach": ["id"],
 	"node erase-time": ["id?", "milliseconds"],
 	"node pin": ["id", "pin", "level"],
+	"node analog": ["id", "pin", "millivolts"],
 	"net cut": ["from", "to", "oneWay?"],
 	"net isolate": ["id"],
 	"net loss": ["percent", "from?", "to?"],
@@ -94,6 +97,7 @@ const CHECKS: Readonly<Record<string, (value: unknown) => boolean>> = Object.fre
 	bytes: (value) => isInteger(value, MTU_BYTES_MIN, MTU_BYTES_MAX),
 	pin: (value) => isInteger(value, 0, PINS - 1),
 	level: (value) => isInteger(value, 0, 1),
+	millivolts: (value) => isInteger(value, 0, MILLIVOLTS_MAX),
 	after: (value) => isInteger(value, 0, Number.MAX_SAFE_INTEGER),
 	percent: (value) => typeof value === "number" && value >= 0 && value <= 100,
 	oneWay: (value) => typeof value === "boolean",
@@ -194,6 +198,9 @@ async function carryOutNode(cluster: Controlled, request: ControlRequest & { com
 		case "pin":
 			cluster.setPin(id, request.pin, request.level);
 			return `input ${request.pin} of board ${id} is ${request.level}`;
+		case "analog":
+			cluster.setAnalog(id, request.pin, request.millivolts);
+			return `input ${request.pin} of board ${id} has ${request.millivolts / 1000} V`;
 		case "attach":
 			member.giveToHost();
 			cluster.ethernet.attach(id, request.port);

@@ -1,4 +1,5 @@
 /** `balsa/testing`: an application on simulated boards, in simulated time (docs/application.md). */
-export type { Board } from "../testing/board";
+export type { Connections, I2CDevice, SerialDevice } from "../../platform/hardware/wiring";
+export type { Board, Link } from "../testing/board";
 export { Boards, type BoardsOptions, type Rule } from "../testing/boards";
-export { type FaultOptions, RuleBroken, tryFaults } from "../testing/faults";
+export { type FaultOptions, RuleBroken, tryFaults } from "../testing/faults/try-faults";

@@ -1,29 +1,61 @@
 /** One simulated ESP32 with an application, as a test sees it. */
 import type { Cluster } from "../../core/application/cluster";
+import { checkOptions } from "../../core/application/data";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
+import { type Connections, type I2CDevice, type SerialDevice, Wiring } from "../../platform/hardware/wiring";
+import type { Random } from "../../sim/random";
+import { TICK_MS } from "./esp32/air";
 import type { Chip } from "./esp32/chip";
 import type { Modules } from "./esp32/firmware";
-import type { Timers } from "./esp32/timers";
+import { boardScope, explainGlobals } from "./language/globals";
+import { Flash } from "./language/preloading";
 import { type Boot, enter, libraryOf, on, type ProfileName } from "./library";
-import { Pins } from "./pins";
+import { observed } from "./observed";
 import type { Program } from "./program";
 
 const LINES_MAX = 1000;
 /** As platform/native/update.c waits before a restart. */
 const RESTART_MS = 100;
+/** A loop that waits for the clock takes a millisecond for so many readings. */
+const READINGS_PER_MS = 100;
+
+/** The state of a board's radio link. All that is left out is healthy. */
+export interface Link {
+	/** Added to each datagram from and to the board. */
+	readonly delayMs?: number;
+	/** The share of datagrams that is lost, from 0 to 1. */
+	readonly loss?: number;
+	/** The board sends, but receives nothing. */
+	readonly isDeaf?: boolean;
+	/** The board receives, but nothing that it sends arrives. */
+	readonly isMute?: boolean;
+}
 
 /** What all boards of a test share. */
 export interface Bench {
 	readonly profile: ProfileName;
 	readonly program: Program;
-	readonly modules: Readonly<Record<string, (board: Board) => unknown>>;
+	readonly modules: readonly (readonly [name: string, make: (board: Board) => unknown])[];
+	readonly links: Map<Board | null, Link>;
+	/** For `Math.random`. */
+	readonly random: Random;
+	/** The date at the start of the test, and `Time.ticks` at each boot. */
+	readonly startMs: number;
+	readonly ticks: number;
+	nowMs(): number;
 	onLine(board: Board, line: string): void;
 	onPin(): void;
-	/** The program has thrown an exception that would restart a real board. */
+	/** Something has happened that belongs in the timeline of a failure. */
+	onEvent(board: Board, text: string): void;
+	/** As `Observer.onWrite`. */
+	onWrite(board: Board, outcome: string): void;
+	/** A callback of the program has thrown. A real board prints that, and goes on. */
+	onThrown(where: string, thrown: unknown): void;
+	/** The program has thrown an exception that would restart a real board, or has misused the hardware. */
 	onCrash(error: unknown): void;
 }
 
-export class Board {
+export class Board implements Connections {
 	/** The id of its node, from 1 on. */
 	readonly id: number;
 	/** The last thousand lines of its console and of `trace`. */
@@ -31,8 +63,17 @@ export class Board {
 	/** The simulated hardware. It is no part of the stable interface. */
 	readonly chip: Chip;
 	readonly #bench: Bench;
-	readonly #pins = new Pins();
+	readonly #wiring: Wiring;
+	/** By name of each job that the program leads: its lease in milliseconds. */
+	readonly #jobs = new Map<string, number>();
+	/** By pin: the level as the test sees it. A write after `Timer.delay` waits in `#writes` until that time has come. */
+	readonly #levels = new Map<number, number>();
+	#writes: { readonly dueMs: number; readonly pin: number; readonly level: number }[] = [];
 	#boot: Boot = { modules: {}, globals: {} };
+	#flash = new Flash();
+	/** Starts the program; null once it has. */
+	#begin: (() => void) | null = null;
+	#readings = 0;
 	#partLine = "";
 	#startsTrial = false;
 
@@ -40,6 +81,16 @@ export class Board {
 		this.id = id;
 		this.chip = chip;
 		this.#bench = bench;
+		this.#wiring = new Wiring({
+			get timers() {
+				return chip.timers;
+			},
+			ticks: () => bench.ticks + this.#readClock().uptimeMs,
+			dateMs: () => bench.startMs + this.#readClock().turnMs,
+			isOnline: () => chip.address !== "",
+			onOutput: (pin, level) => this.#write(pin, level),
+			onMistake: (explanation) => bench.onCrash(new Error(`board ${id}: ${explanation}`)),
+		});
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
 		chip.start = (modules) => this.#start(modules);
 	}
@@ -51,19 +102,69 @@ export class Board {
 	/** The object that the program has made with `new Cluster()`. Give the promise of a call to `Boards.wait`. */
 	get cluster(): Cluster {
 		const boot = this.#boot;
+		if (this.isOn) on(boot, () => this.#begin?.());
 		const cluster = boot.globals["balsa"];
 		if (!this.isOn || cluster === undefined) throw new Error(`board ${this.id} is off, or has not made its Cluster`);
 		return entering(cluster as Cluster, boot);
 	}
 
-	/** @returns the level that the program has written to a pin: 0 or 1. It is 0 without power, and after a boot */
+	/** By name of each job for which the program is between `onStart` and `onStop`: its lease in milliseconds. */
+	get jobs(): ReadonlyMap<string, number> {
+		return this.isOn ? this.#jobs : new Map();
+	}
+
+	/** @returns 1 if the program drives a pin high, or with a duty cycle above 0. It is 0 without power, and after a boot */
 	pin(number: number): number {
-		return this.isOn ? (this.#pins.outputs.get(number) ?? 0) : 0;
+		return this.duty(number) > 0 ? 1 : 0;
+	}
+
+	/** @returns the share of the time for which the program drives a pin high, from 0 to 1 */
+	duty(number: number): number {
+		return this.isOn ? (this.#levels.get(number) ?? 0) : 0;
 	}
 
 	/** Drives an input, as a button or a sensor does. The level stays until the next call. */
 	setPin(number: number, level: number): void {
-		this.#pins.inputs.set(number, level ? 1 : 0);
+		this.#wiring.setPin(number, level);
+	}
+
+	/** Gives an analog input a voltage, which stays until the next call. */
+	setAnalog(number: number, volts: number): void {
+		if (!(volts >= 0 && volts <= 3.3)) throw new RangeError("an analog input takes a level from 0 to 3.3 volts");
+		this.#wiring.setAnalog(number, volts);
+	}
+
+	volts(number: number): number {
+		return this.#wiring.volts(number);
+	}
+
+	/** Connects a simulated device to the board's I2C buses. It stays through power cuts. @param device null disconnects it */
+	attachI2C(address: number, device: I2CDevice | null): void {
+		this.#wiring.attachI2C(address, device);
+	}
+
+	/** Connects a simulated device to a serial port. It stays through power cuts. @param device null disconnects it */
+	attachSerial(port: number, device: SerialDevice | null): void {
+		this.#wiring.attachSerial(port, device);
+	}
+
+	/** Sends bytes, or a text of ASCII, to a serial port. They are lost unless the program has opened it. */
+	sendSerial(port: number, data: ArrayLike<number> | string): void {
+		this.#wiring.sendSerial(port, data);
+	}
+
+	/** Makes the board's radio link slow, lossy or one-way, until the next call or `Boards.heal`. */
+	setLink(link: Link = {}): void {
+		checkOptions(link, { delayMs: "number", loss: "number", isDeaf: "boolean", isMute: "boolean" });
+		const { delayMs = 0, loss = 0 } = link;
+		if (!(delayMs >= 0 && loss >= 0 && loss <= 1)) throw new RangeError("delayMs must be 0 or more, and loss 0 to 1");
+		if (Object.values(link).some(Boolean)) this.#bench.links.set(this, link);
+		else this.#bench.links.delete(this);
+	}
+
+	/** Holds up the board's script for a time, while its pins keep their levels. */
+	pause(milliseconds: number): void {
+		this.chip.pause(milliseconds);
 	}
 
 	/** Types a line on the console. The answer comes to `lines` as time passes. */
@@ -91,37 +192,88 @@ export class Board {
 	/** Does what is due. `Boards` calls it. @returns false if nothing was */
 	run(): boolean {
 		enter(this.#boot);
-		return this.chip.run();
+		if (this.#writes.length > 0) this.#showWrites();
+		this.#readings = 0;
+		const hasRun = this.chip.run();
+		if (hasRun) this.#flash.check();
+		return hasRun;
+	}
+
+	#readClock(): Chip {
+		if (++this.#readings % READINGS_PER_MS === 0) this.chip.holdUp(1);
+		return this.chip;
+	}
+
+	#write(pin: number, level: number): void {
+		this.#writes.push({ dueMs: this.chip.turnMs, pin, level });
+		this.#showWrites();
+	}
+
+	#showWrites(): void {
+		const bench = this.#bench;
+		while (this.#writes.length > 0 && this.#writes[0].dueMs < bench.nowMs() + TICK_MS) {
+			const [{ level, pin }] = this.#writes.splice(0, 1);
+			if (this.isOn && level !== this.duty(pin)) bench.onEvent(this, `pin ${pin} is ${Number(level.toFixed(3))}`);
+			this.#levels.set(pin, level);
+			bench.onPin();
+		}
 	}
 
 	#start(modules: Modules): void {
-		const { onCrash, onPin, profile, program } = this.#bench;
-		const timer = modules["timer"] as Timers;
+		const { onCrash, program, random } = this.#bench;
+		const { timers } = this.chip;
 		const { restart } = modules["natives"] as { restart(): void };
 		const phase = this.#startsTrial ? PHASE_ON_TRIAL : 0;
 		const update = {
 			state: (which: number) => (which === FIRMWARE_PHASE ? phase : 0),
-			restart: () => timer.set(restart, RESTART_MS),
+			restart: () => timers.set(restart, RESTART_MS),
 			limitTrial: () => {},
 		};
-		const boot = { modules: { ...modules, update }, globals: {} };
+		const flash = new Flash();
 		this.#startsTrial = false;
-		this.#boot = boot;
-		enter(boot);
-		const provided = {
-			balsa: libraryOf(profile),
-			"mc/config": { default: modules["config"] },
-			"pins/digital": { default: this.#pins.boot(onPin) },
-			timer: { default: timer },
-			...Object.fromEntries(Object.entries(this.#bench.modules).map(([name, make]) => [name, { default: make(this) }])),
+		this.#boot = { modules: { ...modules, update }, globals: {} };
+		this.#flash = flash;
+		this.#writes = [];
+		for (const state of [this.#levels, this.#jobs]) state.clear();
+		this.#wiring.reset();
+		enter(this.#boot);
+		const provided = this.#provided(modules["config"], flash);
+		const scope = boardScope(random, { trace: (...texts: unknown[]) => this.#print(texts.join("")), $flash: flash });
+		this.#begin = () => {
+			this.#begin = null;
+			program.run(provided, scope).catch(onCrash);
 		};
-		const trace = (...texts: unknown[]) => this.#print(texts.join(""));
 		// In a turn of the board, so that what follows an `await` runs on this board too.
-		timer.set(() => program(provided, trace, Object.create(globalThis)).catch(onCrash));
+		timers.set(() => this.#begin?.());
+	}
+
+	#provided(config: unknown, flash: Flash): Record<string, Record<string, unknown>> {
+		const bench = this.#bench;
+		const library = libraryOf(bench.profile);
+		const cluster = observed(library["default"] as never, {
+			onMake: () => flash.refuse("new Cluster"),
+			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
+			onLead: (name, leaseMs) => {
+				if (leaseMs > 0) this.#jobs.set(name, leaseMs);
+				else this.#jobs.delete(name);
+				bench.onEvent(this, `${leaseMs > 0 ? "onStart" : "onStop"} of ${name}`);
+			},
+			onWrite: (call, outcome) => {
+				if (outcome !== "") bench.onEvent(this, `${call}: ${outcome}`);
+				bench.onWrite(this, outcome);
+			},
+		});
+		return {
+			balsa: { ...library, default: cluster },
+			"mc/config": { default: config },
+			timer: { default: flash.guarded(this.chip.timers, "a timer") },
+			"./wiring": { default: flash.guarded(this.#wiring, "pins, buses or the clock") },
+			...Object.fromEntries(bench.modules.map(([name, make]) => [name, { default: make(this) }])),
+		};
 	}
 
 	#print(text: string): void {
-		const lines = (this.#partLine + text).split(/\r?\n/);
+		const lines = (this.#partLine + explainGlobals(this.#bench.program.locate(text))).split(/\r?\n/);
 		this.#partLine = lines.pop() ?? "";
 		for (const line of lines) {
 			if (this.lines.push(line) > LINES_MAX) this.lines.shift();
@@ -137,6 +289,8 @@ function entering<Target extends object>(target: Target, boot: Boot): Target {
 		if (typeof member !== "function") return member;
 		return (...given: unknown[]) => {
 			const result = on(boot, () => member.apply(target, given));
+			// The test may await a call only after time has passed.
+			if (result instanceof Promise) result.catch(() => {});
 			return typeof result?.close === "function" ? entering(result, boot) : result;
 		};
 	};

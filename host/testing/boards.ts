@@ -1,20 +1,28 @@
 /** Simulated ESP32 boards that run one application, with the real firmware. The same seed gives the same run. */
+import { inspect } from "node:util";
 import { checkOptions, checkRange } from "../../core/application/data";
 import { DRIFT_PER_MILLE } from "../../core/configuration";
 import { PROFILE_A, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { Random } from "../../sim/random";
-import { BOARD_EXPORTS } from "../build/board-modules";
 import { type Bench, Board } from "./board";
 import { TICK_MS } from "./esp32/air";
 import { Chip } from "./esp32/chip";
+import { explainGlobals, renamedGlobals } from "./language/globals";
+import { preloading } from "./language/preloading";
 import type { ProfileName } from "./library";
 import { TestNetwork } from "./network";
-import { compileProgram, type Program } from "./program";
+import { compileProgram, type Program, programPath } from "./program";
+import { catchingRejections, reported } from "./rejections";
 
 const SSID = "test";
 const WAIT_MS = 60_000;
 /** The rule is asked after each write to a pin, and this often. */
 const RULE_MS = 100;
+/** How often the uncaught rejections are collected. */
+const REJECTIONS_MS = 1000;
+const START = "2026-01-01T00:00:00Z";
+/** The codes of a call that an outage has ended. A correct program may leave them uncaught. */
+const OUTAGES = ["OUTCOME_UNKNOWN", "NO_LEADER", "UNREACHABLE", "BUSY", "CLOSED"];
 
 /** Holds unless it returns false or throws. */
 export type Rule = (boards: Boards) => unknown;
@@ -32,7 +40,15 @@ export interface BoardsOptions {
 	/** Must always hold. Else `advance` throws. */
 	readonly rule?: Rule;
 	/** Stand-ins for other modules that the program imports: by name, a function that makes the default export at each boot. */
-	readonly modules?: Readonly<Record<string, (board: Board) => unknown>>;
+	readonly modules?: Readonly<Record<string, (board: Board, boards: Boards) => unknown>>;
+	/** Connects simulated devices and sets inputs. It is called once for each board, before its first boot. */
+	readonly wire?: (board: Board) => unknown;
+	/** The true time at the start, as `new Date` takes it. By default midnight UTC on 1 January 2026. */
+	readonly date?: Date | number | string;
+	/** `Time.ticks` at each boot, by default 0. It becomes negative at 2 ** 31. */
+	readonly ticks?: number;
+	/** Exceptions in callbacks and uncaught rejections fail the test, unless their name and message match this. */
+	readonly expectedErrors?: RegExp;
 	/** Gets each line of each board. */
 	readonly log?: (line: string) => void;
 }
@@ -45,6 +61,10 @@ export const BOARDS_OPTIONS = Object.freeze({
 	key: "boolean",
 	rule: "function",
 	modules: "object",
+	wire: "function",
+	date: "any",
+	ticks: "number",
+	expectedErrors: "object",
 	log: "function",
 });
 
@@ -56,18 +76,34 @@ function settled(): Promise<void> {
 	return new Promise((resolve) => process.nextTick(resolve));
 }
 
-export function programOf({ modules = {}, program }: BoardsOptions): Promise<Program> {
+/** @returns the answer of a rule or a condition @throws TypeError for a promise, which would always count as true */
+export function ask(rule: Rule, boards: Boards): unknown {
+	const answer = rule(boards);
+	if (typeof (answer as Promise<unknown> | undefined)?.then !== "function") return answer;
+	Promise.resolve(answer).catch(() => {});
+	throw new TypeError(`no time passes within a rule or a condition, so it cannot be async; use get for a key: ${rule}`);
+}
+
+export async function programOf({ modules = {}, program }: BoardsOptions): Promise<Program> {
 	if (typeof program !== "string" && !(program instanceof URL))
 		throw new TypeError("the option program must be the path or the URL of the application's main file");
 	const standIns = Object.fromEntries(Object.keys(modules).map((name) => [name, ["default"]]));
-	return compileProgram(program, { ...BOARD_EXPORTS, ...standIns }, "the option modules adds others");
+	const path = programPath(program);
+	const language = { define: renamedGlobals(), plugins: [preloading(path)] };
+	return compileProgram(path, "the option modules adds others", standIns, language);
 }
 
 export class Boards {
 	readonly all: readonly Board[];
 	/** The simulated network. It is no part of the stable interface. */
 	readonly network: TestNetwork;
-	readonly #rule: Rule | undefined;
+	/** An object for the test's own notes, such as the number of times that it has pressed a button. */
+	// biome-ignore lint/suspicious/noExplicitAny: the test decides what it holds
+	readonly notes: Record<string, any> = {};
+	/** How `tryFaults` follows the programs. It is no part of the stable interface. */
+	readonly hooks: Pick<Bench, "onEvent" | "onWrite"> = { onEvent() {}, onWrite() {} };
+	readonly #options: BoardsOptions;
+	readonly #program: Program;
 	readonly #random: Random;
 	#failure: { readonly error: unknown } | null = null;
 
@@ -79,7 +115,10 @@ export class Boards {
 
 	/** Use `Boards.start`. */
 	constructor(options: BoardsOptions, program: Program) {
-		const { boards = 3, key = true, log, modules = {}, profile = "A", seed = 1 } = options;
+		const { boards = 3, key = true, log, modules = {}, profile = "A", seed = 1, ticks = 0 } = options;
+		const startMs = new Date(options.date ?? START).getTime();
+		if (Number.isNaN(startMs)) throw new RangeError(`the option date must be a date, such as "${START}"`);
+		checkRange(ticks, "ticks", 0, 2 ** 32 - 1);
 		checkRange(boards, "boards", 1, PROFILE_A.members);
 		checkRange(seed, "seed", 0, Number.MAX_SAFE_INTEGER);
 		if (!["A", "M", "F"].includes(profile)) throw new RangeError("the option profile must be A, M or F");
@@ -88,7 +127,15 @@ export class Boards {
 		const bench: Bench = {
 			profile,
 			program,
-			modules,
+			modules: Object.entries(modules).map(([name, make]) => [name, (board: Board) => make(board, this)]),
+			links: network.links,
+			random: new Random(seed + 1),
+			startMs,
+			ticks,
+			nowMs: () => network.nowMs,
+			onEvent: (board, text) => this.hooks.onEvent(board, text),
+			onWrite: (board, outcome) => this.hooks.onWrite(board, outcome),
+			onThrown: (where, thrown) => this.#onThrown(where, thrown),
 			onLine: ({ id }, line) => log?.(`${(this.nowMs / 1000).toFixed(2)} s, board ${id}: ${line}`),
 			onPin: () => this.#askRule(),
 			onCrash: (error) => this.#fail(error),
@@ -96,7 +143,8 @@ export class Boards {
 		const ids = Array.from({ length: boards }, (_, at) => at + 1);
 		const members = ids.map((id) => `${id}=${network.subnet}.${10 + id}`).join();
 		const config = { ssid: SSID, cluster: "5d1c0a7be2f94c36", members, key: key ? "ab".repeat(32) : "" };
-		this.#rule = options.rule;
+		this.#options = options;
+		this.#program = program;
 		this.#random = random;
 		this.network = network;
 		this.all = network.boards = ids.map((id) => {
@@ -105,6 +153,7 @@ export class Boards {
 			chip.clockRate = 1 + random.between(-DRIFT_PER_MILLE, DRIFT_PER_MILLE) / 1000;
 			return new Board(id, chip, bench);
 		});
+		for (const board of this.all) options.wire?.(board);
 		for (const board of this.all) board.powerOn();
 	}
 
@@ -123,8 +172,9 @@ export class Boards {
 		this.network.apart = new Set(boards);
 	}
 
-	/** Ends a split. */
+	/** Ends a split, and makes each link healthy. */
 	heal(): void {
+		this.network.links.clear();
 		this.split();
 	}
 
@@ -151,7 +201,7 @@ export class Boards {
 
 	/** Lets time pass until a condition holds. @throws Error if it does not within that time */
 	async until(condition: (boards: Boards) => unknown, withinMs = WAIT_MS): Promise<void> {
-		if (!(await this.#run(() => Boolean(condition(this)), withinMs)))
+		if (!(await this.#run(() => Boolean(ask(condition, this)), withinMs)))
 			throw new Error(`after ${withinMs} ms this still does not hold: ${condition}`);
 	}
 
@@ -168,33 +218,62 @@ export class Boards {
 	async #run(isDone: () => boolean, milliseconds: number): Promise<boolean> {
 		if (!(milliseconds >= 0)) throw new RangeError("give the time as a number of milliseconds, 0 or more");
 		if (isAdvancing) throw new Error("time is passing already; await each call of advance, until and wait");
-		const { network } = this;
+		const onRejection = (reason: unknown) => this.#onThrown("nobody has caught", reason);
 		isAdvancing = true;
 		try {
-			await settled();
-			for (const endMs = network.nowMs + milliseconds; !isDone(); network.nowMs += TICK_MS) {
-				if (network.nowMs >= endMs) return false;
-				network.deliver();
-				for (const board of this.all) {
-					network.sender = board;
-					if (board.run()) await settled();
-				}
-				network.sender = null;
-				if (network.nowMs % RULE_MS === 0) this.#askRule();
-				if (this.#failure !== null) throw this.#failure.error;
-			}
-			return true;
+			const isEarly = await catchingRejections(onRejection, () => this.#tick(isDone, this.nowMs + milliseconds));
+			if (this.#failure !== null) throw this.#failure.error;
+			return isEarly;
+		} catch (error) {
+			throw this.#explained(error);
 		} finally {
 			isAdvancing = false;
 		}
 	}
 
+	async #tick(isDone: () => boolean, endMs: number): Promise<boolean> {
+		const { network } = this;
+		await settled();
+		for (; !isDone(); network.nowMs += TICK_MS) {
+			if (network.nowMs >= endMs) return false;
+			network.deliver();
+			for (const board of this.all) {
+				network.sender = board;
+				if (board.run()) await settled();
+			}
+			network.sender = null;
+			if (network.nowMs % RULE_MS === 0) this.#askRule();
+			if (network.nowMs % REJECTIONS_MS === 0) await reported();
+			if (this.#failure !== null) return false;
+		}
+		return true;
+	}
+
 	#askRule(): void {
+		const { rule } = this.#options;
 		try {
-			if (this.#rule?.(this) === false) throw new Error(`the rule does not hold at ${this.nowMs} ms: ${this.#rule}`);
+			if (rule && ask(rule, this) === false) throw new Error(`the rule does not hold at ${this.nowMs} ms: ${rule}`);
 		} catch (error) {
 			this.#fail(error);
 		}
+	}
+
+	#onThrown(where: string, thrown: unknown): void {
+		const text = thrown instanceof Error ? String(this.#explained(thrown)) : inspect(thrown);
+		const isOutage = text.startsWith("ClusterError") && OUTAGES.includes((thrown as { code: string }).code);
+		const { expectedErrors } = this.#options;
+		if (isOutage || (expectedErrors && text.search(expectedErrors) >= 0)) return;
+		const origin = thrown instanceof Error ? (thrown.stack?.match(/\n +at .*/)?.[0] ?? "") : "";
+		const advice = "If the program is meant to throw this, give the option expectedErrors";
+		this.#fail(new Error(`${where} ${text}${origin}\n${advice}`, { cause: thrown }));
+	}
+
+	/** Lets an error name her file and line, and say what to use in place of a global that is missing. @returns the same error */
+	#explained(error: unknown): unknown {
+		if (!(error instanceof Error)) return error;
+		Reflect.set(error, "stack", explainGlobals(this.#program.locate(error.stack ?? "")));
+		Reflect.set(error, "message", explainGlobals(error.message));
+		return error;
 	}
 
 	#fail(error: unknown): void {

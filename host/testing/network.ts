@@ -1,10 +1,11 @@
 /** The Wi-Fi network of a test, which can be split, and can lose and delay datagrams. */
 import type { Random } from "../../sim/random";
-import type { Board } from "./board";
+import type { Board, Link } from "./board";
 import { Air, type Datagram } from "./esp32/air";
 
 /** How late a datagram comes at most, in a network that loses some. */
 const DELAY_MS_MAX = 1500;
+const HEALTHY: Link = Object.freeze({});
 
 export class TestNetwork extends Air {
 	boards: readonly Board[] = [];
@@ -12,6 +13,8 @@ export class TestNetwork extends Air {
 	sender: Board | null = null;
 	/** Boards reach each other if both are in it, or neither. */
 	apart: ReadonlySet<Board> = new Set();
+	/** The links that are not healthy. */
+	readonly links = new Map<Board | null, Link>();
 	/** Of a thousand datagrams, so many are lost, and as many come late. */
 	lossPerMille = 0;
 	private late: { readonly dueMs: number; readonly board: Board; readonly datagram: Datagram }[] = [];
@@ -23,14 +26,25 @@ export class TestNetwork extends Air {
 	}
 
 	override send(datagram: Datagram): void {
-		const { apart, boards, devices, lossPerMille, random, sender } = this;
+		const { apart, boards, devices, links, sender } = this;
 		// The chips are the first devices.
 		for (let at = boards.length; at < devices.length; at++) devices[at].hear(datagram);
 		for (const board of boards) {
 			if (sender !== null && apart.has(board) !== apart.has(sender)) continue;
-			if (lossPerMille === 0 || !random.chance(2 * lossPerMille)) board.chip.hear(datagram);
-			else if (random.chance(500)) this.late.push({ dueMs: this.nowMs + random.below(DELAY_MS_MAX), board, datagram });
+			const isHealthy = links.size === 0 && this.lossPerMille === 0;
+			const delayMs = isHealthy ? 0 : this.delayMs(links.get(sender) ?? HEALTHY, links.get(board) ?? HEALTHY);
+			if (delayMs === 0) board.chip.hear(datagram);
+			else if (delayMs < Infinity) this.late.push({ dueMs: this.nowMs + delayMs, board, datagram });
 		}
+	}
+
+	/** @returns how long a datagram takes over two links; Infinity if it is lost */
+	private delayMs(from: Link, to: Link): number {
+		const { lossPerMille, random } = this;
+		if (from.isMute || to.isDeaf || [from, to].some(({ loss }) => loss && random.chance(1000 * loss))) return Infinity;
+		const delayMs = (from.delayMs ?? 0) + (to.delayMs ?? 0);
+		if (lossPerMille === 0 || !random.chance(2 * lossPerMille)) return delayMs;
+		return random.chance(500) ? delayMs + random.below(DELAY_MS_MAX) : Infinity;
 	}
 
 	/** Delivers the datagrams whose delay is over. */
@@ -40,10 +54,11 @@ export class TestNetwork extends Air {
 		this.late = this.late.filter(({ dueMs }) => dueMs > this.nowMs);
 	}
 
-	/** True if most boards have power and an address, and reach each other without losses. */
+	/** True if most boards have power and an address and reach each other, and no link loses or delays datagrams. */
 	get hasMajority(): boolean {
 		const joined = this.boards.filter(({ chip }) => chip.address !== "");
 		const apart = joined.filter((board) => this.apart.has(board)).length;
-		return this.lossPerMille === 0 && 2 * Math.max(apart, joined.length - apart) > this.boards.length;
+		const isHealthy = this.lossPerMille === 0 && this.links.size === 0;
+		return isHealthy && 2 * Math.max(apart, joined.length - apart) > this.boards.length;
 	}
 }

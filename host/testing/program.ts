@@ -1,33 +1,77 @@
 /** Compiles the file of an application, with all that it imports, into a function that a simulated board calls at each boot. */
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { SourceMap } from "node:module";
+import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
-import { build } from "esbuild";
-import { type Exported, resolving } from "../build/board-modules";
+import { type BuildOptions, build } from "esbuild";
+import { BOARD_MODULES, bootOf, type Exported, resolving } from "../build/board-modules";
 
 /** By name: the modules that the board provides, as namespaces. */
 type Provided = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
-/** Evaluates the program, and calls its default export as Moddable does. */
-export type Program = (provided: Provided, trace: (...texts: unknown[]) => void, globals: object) => Promise<void>;
 
-/** @param advice for a program that imports a module that is not there */
-export async function compileProgram(file: string | URL, exported: Exported, advice: string): Promise<Program> {
+export interface Program {
+	/**
+	 * Evaluates the program, and calls its default export as Moddable does.
+	 * @param scope has variables that hide the globals of Node.js
+	 */
+	run(provided: Provided, scope: object): Promise<void>;
+	/** @returns a text in which each frame of a stack trace names the file and the line that she wrote */
+	locate(text: string): string;
+}
+
+/** The name of the bundle in a stack trace. */
+const BUNDLE = "balsa-program";
+const POSITION = new RegExp(`${BUNDLE}:(\\d+):(\\d+)`, "g");
+
+/** @throws Error if there is no such file */
+export function programPath(file: string | URL): string {
 	const path = file instanceof URL ? fileURLToPath(file) : resolve(file);
 	if (!existsSync(path)) throw new Error(`there is no program ${path}; give the path of the application's main file`);
-	const contents = `import * as program from ${JSON.stringify(path)}; const { default: main } = { ...program };
-		if (typeof main === "function") await main();`;
+	return path;
+}
+
+/**
+ * @param advice for a program that imports a module that is not there
+ * @param others modules that the caller provides besides those of every board
+ */
+export async function compileProgram(
+	path: string,
+	advice: string,
+	others: Exported = {},
+	{ define = {}, plugins = [] }: Pick<BuildOptions, "define" | "plugins"> = {},
+): Promise<Program> {
+	const folder = dirname(path);
+	const resolution = resolving(path, others);
+	const contents = `${bootOf(path)} if (typeof main === "function") await main();`;
 	const { outputFiles } = await build({
-		stdin: { contents, resolveDir: "/" },
+		stdin: { contents, resolveDir: folder, sourcefile: "boot" },
+		banner: { js: 'with ($scope) return (async function () { "use strict";' },
+		footer: { js: "})();" },
 		bundle: true,
 		write: false,
 		format: "esm",
 		logLevel: "silent",
-		...resolving(path, exported),
+		sourcemap: "external",
+		outfile: resolve(folder, BUNDLE),
+		...resolution,
+		define,
+		plugins: [...resolution.plugins, ...plugins],
 	}).catch((error: Error) => {
-		const help = `a simulated board has ${Object.keys(exported).join(", ")}; ${advice}`;
+		const help = `a simulated board has ${[...BOARD_MODULES, ...Object.keys(others)].join(", ")}; ${advice}`;
 		throw new Error(`${error.message}${error.message.includes("Could not resolve") ? `\n${help}` : ""}`);
 	});
-	const text = `"use strict"; return (async () => {${outputFiles[0].text}\n})();`;
-	return compileFunction(text, ["$provided", "trace", "globalThis"], { filename: path }) as Program;
+	const [code, mapText] = [BUNDLE, ".map"].map(
+		(end) => outputFiles.find((file) => file.path.endsWith(end))?.text ?? "",
+	);
+	const map = new SourceMap(JSON.parse(mapText));
+	const originOf = (position: string, line: string, column: string) => {
+		const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
+		if (!("originalSource" in entry)) return position;
+		return `${resolve(folder, decodeURIComponent(entry.originalSource))}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
+	};
+	return {
+		run: compileFunction(code, ["$provided", "$scope"], { filename: BUNDLE }) as Program["run"],
+		locate: (text) => text.replace(POSITION, originOf),
+	};
 }

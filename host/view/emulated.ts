@@ -76,7 +76,9 @@ export class Emulated {
 	}
 
 	#showPins(id: number, { pins }: TapReply): void {
-		const on = Object.entries(pins[id]).flatMap(([pin, level]) => (level === 1 ? [`pin ${pin}`] : []));
+		const on = Object.entries(pins[id]).flatMap(([pin, level]) =>
+			level === 0 ? [] : [`pin ${pin}${level < 1 ? ` at ${Math.round(100 * level)} %` : ""}`],
+		);
 		if (on.join() === (this.#high.get(id) ?? "")) return;
 		this.#high.set(id, on.join());
 		this.#emit({ type: "outputs", ms: this.#now(), id, on });

@@ -4,7 +4,7 @@
  */
 import { npmCommand } from "../../host/terminal/npm-command";
 import { Boards } from "../../host/testing/boards";
-import { RuleBroken, tryFaults } from "../../host/testing/faults";
+import { RuleBroken, tryFaults } from "../../host/testing/faults/try-faults";
 
 const PIN = 4;
 const HOUR_MS = 3_600_000;

@@ -160,4 +160,16 @@ describe("the pump on five emulated boards", () => {
 		await writer.check(client);
 		assert.doesNotMatch(launcher.output, /uncaught|engine: /);
 	});
+
+	it("gives way to the greenhouse, whose fan follows the simulated thermometer", async () => {
+		await done("node", "analog", 1, 1, 3);
+		await done("update", join(ROOT, "examples/greenhouse/main.ts"), "--only", 1, "--trial", 0);
+		await launcher.until(/board 1: pin 5 is 0\.5\n/);
+	});
+
+	it("gives way to the table of cases, in which the board gives what a chip gives", async () => {
+		await done("update", join(ROOT, "test/platform/hardware/cases.js"), "--only", 2, "--trial", 0);
+		await launcher.until(/board 2: \d\d cases have run/);
+		assert.deepEqual(launcher.output.match(/differs: .*/g), null);
+	});
 });

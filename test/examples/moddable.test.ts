@@ -4,7 +4,6 @@ import { readFileSync } from "node:fs";
 import { TICK_MS } from "../../host/testing/esp32/air";
 import type { Chip } from "../../host/testing/esp32/chip";
 import { compileFirmware } from "../../host/testing/esp32/firmware";
-import { Pins } from "../../host/testing/pins";
 import { Bench, CLUSTER } from "../firmware/esp32/bench";
 
 const MEMBERS = "1=192.168.1.11 2=192.168.1.12 3=192.168.1.13";
@@ -17,14 +16,15 @@ describe("the examples for Moddable", () => {
 	});
 	afterEach(() => Reflect.deleteProperty(globalThis, "trace"));
 
-	/** Writes an example to each chip, and leaves journal and settings there. @returns by chip, its pins */
-	function flash({ air, chips }: Bench, folder: string): Map<Chip, Pins> {
+	/** Writes an example to each chip, and leaves journal and settings there. @returns by chip, the levels of its pins */
+	function flash({ air, chips }: Bench, folder: string): Map<Chip, number[]> {
 		const load = compileFirmware(`${folder}/main.js`);
 		const { config } = JSON.parse(readFileSync(new URL(`../../${folder}/manifest.json`, import.meta.url), "utf8"));
-		const all = new Map(chips.map((chip) => [chip, new Pins()]));
+		const all = new Map(chips.map((chip) => [chip, [] as number[]]));
 		for (const [chip, pins] of all) {
 			chip.config = { ...config, ssid: air.ssid, password: air.password };
-			chip.start = (modules) => (load({ ...modules, digital: pins.boot(() => {}) }, {})["default"] as () => void)();
+			const digital = { write: (pin: number, level: number) => (pins[pin] = Number(level)) };
+			chip.start = (modules) => (load({ ...modules, digital }, {})["default"] as () => void)();
 			chip.boot();
 		}
 		return all;
@@ -56,7 +56,7 @@ describe("the examples for Moddable", () => {
 			assert.match(bench.type(chip, `format ${CLUSTER} ${at + 1} ${MEMBERS}`, 4000), /restart to begin/);
 		}
 		const pins = flash(bench, "examples/moddable/led");
-		const lit = () => bench.chips.filter((chip) => chip.isOn && pins.get(chip)?.outputs.get(2) === 1);
+		const lit = () => bench.chips.filter((chip) => chip.isOn && pins.get(chip)?.[2] === 1);
 		const isOne = () => {
 			assert.ok(lit().length <= 1);
 			return lit().length === 1;

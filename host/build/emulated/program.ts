@@ -6,10 +6,10 @@
  * and may open pins and make its `Cluster`.
  */
 import { existsSync, statSync } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { type BuildFailure, build, formatMessagesSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
-import { BOARD_EXPORTS, resolving } from "../board-modules";
+import { BOARD_MODULES, bootOf, resolving } from "../board-modules";
 import { type Bundle, originsOf } from "../toolchain/bundle";
 
 function refusalOf(file: string, { errors }: BuildFailure): Refusal {
@@ -19,7 +19,7 @@ function refusalOf(file: string, { errors }: BuildFailure): Refusal {
 		{ kind: "error" },
 	).map((text) => text.replace(/^.*\[ERROR\] /, "").trimEnd());
 	const advice = errors.some(({ text }) => text.startsWith("Could not resolve"))
-		? `An emulated board has the modules ${Object.keys(BOARD_EXPORTS).join(", ")}, and your own files. Import only those`
+		? `An emulated board has the modules ${BOARD_MODULES.join(", ")}, and your own files. Import only those`
 		: "Correct the program";
 	return new Refusal("BAD_PROGRAM", `${file} does not compile.\n${told.join("\n")}\n${advice}, and repeat the command`);
 }
@@ -30,9 +30,7 @@ export async function bundleProgram(file: string): Promise<Pick<Bundle, "code" |
 	if (!existsSync(path) || !statSync(path).isFile())
 		throw new Refusal("NO_PROGRAM", `there is no file ${path}; give the main file of your program, such as main.js`);
 	const folder = dirname(path);
-	const contents = `import * as program from ${JSON.stringify(`./${basename(path)}`)};
-		const { default: main } = { ...program };
-		if (typeof main === "function") main();`;
+	const contents = `${bootOf(path)} if (typeof main === "function") main();`;
 	const { outputFiles } = await build({
 		stdin: { contents, resolveDir: folder, sourcefile: "boot" },
 		absWorkingDir: folder,
@@ -48,7 +46,7 @@ export async function bundleProgram(file: string): Promise<Pick<Bundle, "code" |
 		write: false,
 		outfile: "program.js",
 		logLevel: "silent",
-		...resolving(path, BOARD_EXPORTS),
+		...resolving(path),
 	}).catch((error: BuildFailure) => {
 		throw error.errors === undefined ? error : refusalOf(file, error);
 	});

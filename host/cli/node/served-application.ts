@@ -1,16 +1,15 @@
-/** `balsa serve --app`: runs the file of a board's application beside the member, with `Timer`, `trace` and pins that print. */
+/** `balsa serve --app`: runs the file of a board's application beside the member, with simulated hardware whose pins print. */
 import { Cluster } from "../../../core/application/cluster";
 import { ClusterError } from "../../../core/application/errors";
 import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
 import { messageOf } from "../../../firmware/esp32/text";
+import { Timers } from "../../../platform/hardware/timers";
+import { Wiring } from "../../../platform/hardware/wiring";
 import { NodeHost } from "../../../platform/node/member/application";
 import type { BalsaMember, MemberOptions } from "../../../platform/node/member/member";
 import { Refusal } from "../../../platform/node/refusal";
-import { BOARD_EXPORTS } from "../../build/board-modules";
 import type { Output } from "../../terminal/output";
-import { Timers } from "../../testing/esp32/timers";
-import { Pins } from "../../testing/pins";
-import { compileProgram, type Program } from "../../testing/program";
+import { compileProgram, type Program, programPath } from "../../testing/program";
 
 /** The resolution of the application's timers. */
 const STEP_MS = 10;
@@ -22,8 +21,11 @@ type Options = MemberOptions & Required<Pick<MemberOptions, "failed">>;
 class Application {
 	readonly #options: Options;
 	readonly #output: Output;
-	readonly #timers = new Timers();
 	readonly #startMs = performance.now();
+	readonly #timers = new Timers({
+		milliseconds: () => performance.now() - this.#startMs,
+		delay: (milliseconds) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds),
+	});
 	readonly #steps = setInterval(() => this.#step(), STEP_MS);
 	#host: NodeHost | null = null;
 
@@ -40,12 +42,11 @@ class Application {
 			const provided = {
 				balsa: { default: this.#clusterClass(resolve), ClusterError },
 				"mc/config": { default: {} },
-				"pins/digital": {
-					default: new Pins().boot((pin, level, isNew) => isNew && this.#print(`pin ${pin} is ${level}`)),
-				},
+				"./wiring": { default: this.#wiring() },
 				timer: { default: this.#timers },
 			};
-			program(provided, (...texts) => this.#output.out(texts.join("")), Object.create(globalThis)).then(
+			const trace = (...texts: unknown[]) => this.#output.out(program.locate(texts.join("")));
+			program.run(provided, { __proto__: null, trace, globalThis: Object.create(globalThis) }).then(
 				() => reject(new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends")),
 				(error) => (this.#host === null ? reject(error) : this.#fail(error)),
 			);
@@ -55,6 +56,17 @@ class Application {
 	close(): void {
 		clearInterval(this.#steps);
 		this.#host?.close();
+	}
+
+	#wiring(): Wiring {
+		return new Wiring({
+			timers: this.#timers,
+			ticks: () => Math.floor(performance.now() - this.#startMs),
+			dateMs: () => Date.now(),
+			zoneSeconds: (dateMs) => -60 * new Date(dateMs).getTimezoneOffset(),
+			onOutput: (pin, level, isNew) => isNew && this.#print(`pin ${pin} is ${level}`),
+			onMistake: (explanation) => this.#print(`mistake: ${explanation}`),
+		});
 	}
 
 	#clusterClass(made: (host: NodeHost) => void): unknown {
@@ -74,9 +86,8 @@ class Application {
 	}
 
 	#step(): void {
-		this.#timers.nowMs = performance.now() - this.#startMs;
 		try {
-			this.#timers.fire();
+			this.#timers.fire(STEP_MS);
 		} catch (error) {
 			this.#fail(error);
 		}
@@ -96,7 +107,7 @@ class Application {
 /** @returns a function like `BalsaMember.open`. An exception that would restart a board goes to `failed`, after each `onStop` */
 export function opener(file: string, output: Output): (options: Options) => Promise<Served> {
 	return async (options) => {
-		const program = await compileProgram(file, BOARD_EXPORTS, ADVICE).catch((error) => {
+		const program = await (async () => compileProgram(programPath(file), ADVICE))().catch((error) => {
 			throw new Refusal("BAD_PROGRAM", messageOf(error));
 		});
 		const application = new Application(options, output);

@@ -1,10 +1,10 @@
 /** An emulated board: QEMU with the firmware. */
-import { spawnSync } from "node:child_process";
+import { type ChildProcess, spawnSync } from "node:child_process";
 import { closeSync, constants } from "node:fs";
 import { openLocked } from "../../../platform/node/files/locked-file";
 import { Refusal } from "../../../platform/node/refusal";
 import { spawnTied } from "../../system/tied";
-import { writeSeed } from "../flash-file";
+import { writeSeed, writeTime } from "../flash-file";
 import { execute } from "../machine-protocol";
 import { macText } from "../switch/addresses";
 import { type Machine, memberOptions } from "./machine";
@@ -33,13 +33,26 @@ export function emulator(id: number, files: BoardFiles): Machine {
 			const lock = openLocked(files.flash, constants.O_RDWR);
 			try {
 				writeSeed(files.flash);
-				return spawnTied(EMULATOR, optionsOf(id, files), memberOptions(lock));
+				writeTime(files.flash);
+				return keepingTime(spawnTied(EMULATOR, optionsOf(id, files), memberOptions(lock)), files.flash);
 			} finally {
 				closeSync(lock);
 			}
 		},
 		setFrozen: (isFrozen) => execute(files.machine, isFrozen ? "stop" : "cont"),
 	};
+}
+
+/** A board may restart by itself, and then needs the time again. @returns the process */
+function keepingTime(qemu: ChildProcess, flash: string): ChildProcess {
+	const timer = setInterval(() => {
+		try {
+			writeTime(flash);
+		} catch {
+			// Somebody has removed the file. The board's next start says so.
+		}
+	}, 1000).unref();
+	return qemu.once("close", () => clearInterval(timer));
 }
 
 function optionsOf(id: number, { firmware, flash, machine, network }: BoardFiles): string[] {

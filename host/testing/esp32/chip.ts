@@ -1,14 +1,14 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
+import { Timers } from "../../../platform/hardware/timers";
 import type * as Natives from "../../../platform/moddable/natives";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
 import { PowerCut } from "../../../sim/flash/memory-flash";
 import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
-import type { Air, Datagram } from "./air";
+import { type Air, type Datagram, TICK_MS } from "./air";
 import { type FirmwareName, type Modules, startFirmware } from "./firmware";
 import { Radio } from "./radio";
-import { Timers } from "./timers";
 
 /** `esp_reset_reason_t` */
 const POWER_ON = 1;
@@ -33,6 +33,12 @@ export class Chip {
 	start = (modules: Modules) => startFirmware(this.profile, modules);
 	/** How fast the clock runs from the next boot on; 1 is right. */
 	clockRate = 1;
+	/** The timers of this boot. */
+	timers = this.newTimers();
+	/** The chip's own clock, since its boot. */
+	uptimeMs = 0;
+	/** The time of the air at which this turn has arrived. It is ahead after the script has held the chip up. */
+	turnMs = 0;
 	/** The power fails during the write after so many. */
 	writesLeft = Infinity;
 	/** Gets the output of the serial line. */
@@ -40,13 +46,12 @@ export class Chip {
 	private readonly air: Air;
 	private readonly random: Random;
 	private input: number[] = [];
-	private timers = new Timers();
 	private radio: Radio;
 	/** The last byte of the address that the router gives. */
 	private host: number;
 	private rate = 1;
 	private bootMs = 0;
-	/** Nothing runs until then, because the flash works. */
+	/** Nothing runs until then, because the flash works or the script is held up. */
 	private busyUntilMs = 0;
 	private isRestarting = false;
 
@@ -93,7 +98,11 @@ export class Chip {
 		this.isRestarting = false;
 		this.bootMs = this.air.nowMs;
 		this.input = [];
-		this.timers = new Timers();
+		this.timers = this.newTimers();
+		this.uptimeMs = 0;
+		this.turnMs = this.bootMs;
+		// The flash may still be busy, but a pause has ended.
+		this.busyUntilMs = Math.min(this.busyUntilMs, this.bootMs + this.flash.busyMs);
 		this.radio = new Radio(this.air, this.host);
 		this.rate = this.clockRate;
 		this.untilCut(() => this.start({ ...this.modules(), natives: this.natives(resetReason) }));
@@ -108,20 +117,36 @@ export class Chip {
 		this.radio.hear(datagram);
 	}
 
+	/** Lets nothing run for a time. */
+	pause(milliseconds: number): void {
+		this.busyUntilMs = Math.max(this.busyUntilMs, this.air.nowMs + milliseconds);
+	}
+
+	/** Lets time pass within a turn, as a script does that computes or waits. */
+	holdUp(milliseconds: number): void {
+		this.uptimeMs += milliseconds;
+		this.turnMs += milliseconds / this.rate;
+	}
+
 	/** @returns false if nothing was due */
 	run(): boolean {
 		const { nowMs } = this.air;
 		if (!this.isOn || nowMs < this.busyUntilMs) return false;
-		this.timers.nowMs = Math.floor((nowMs - this.bootMs) * this.rate);
-		if (!this.timers.isDue && !this.radio.hasWork) return false;
+		this.uptimeMs = Math.max(this.uptimeMs, Math.floor((nowMs - this.bootMs) * this.rate));
+		this.turnMs = nowMs;
+		if (this.timers.idleMs > 0 && !this.radio.hasWork) return false;
 		this.flash.busyMs = 0;
 		this.untilCut(() => {
 			this.radio.run();
-			this.timers.fire();
+			this.timers.fire(TICK_MS);
 		});
-		this.busyUntilMs = nowMs + this.flash.busyMs;
+		this.busyUntilMs = this.turnMs + this.flash.busyMs;
 		if (this.isRestarting) this.boot(SOFTWARE);
 		return true;
+	}
+
+	private newTimers(): Timers {
+		return new Timers({ milliseconds: () => this.uptimeMs, delay: (milliseconds) => this.holdUp(milliseconds) });
 	}
 
 	/** The firmware may catch the cut and run on, but it can no longer write or print. Other exceptions fail the test. */
@@ -174,7 +199,7 @@ export class Chip {
 		const { flash } = this;
 		return {
 			...this.radio.natives(),
-			milliseconds: () => this.timers.nowMs,
+			milliseconds: () => this.uptimeMs,
 			random32: () => this.random.next(),
 			macAddress: (target) => target.set(Buffer.from(this.mac, "hex")),
 			chipName: () => "esp32c3",

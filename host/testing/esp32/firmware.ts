@@ -1,8 +1,8 @@
 /** The ESP32's firmware on Node.js: all of its TypeScript, over natives and modules of the SDK that the caller gives. */
-import { existsSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
+import { sourceRoot } from "../../build/board-modules";
 
 /** By the last part of their names. */
 export type Modules = Readonly<Record<string, unknown>>;
@@ -13,14 +13,9 @@ const ENTRIES = Object.freeze({ M: "firmware/main.ts", F: "firmware/main-lsm.ts"
 export type FirmwareName = keyof typeof ENTRIES;
 const loaders = new Map<FirmwareName, Load>();
 
-/** @returns the folder of Balsa's sources. An installed package has this module in another place than a checkout */
-function rootFrom(folder: string): string {
-	return existsSync(join(folder, "manifest-library.json")) ? folder : rootFrom(dirname(folder));
-}
-
 /** @param entry path from the root of the sources */
 export function compileFirmware(entry: string): Load {
-	const root = rootFrom(import.meta.dirname);
+	const root = sourceRoot();
 	const [bundle] = buildSync({
 		entryPoints: [entry],
 		absWorkingDir: root,

@@ -38,3 +38,14 @@ void application_inputLevel(txMachine* the)
 	unsigned input = pin < sizeof CONTROL->inputs ? CONTROL->inputs[pin] : 0;
 	fxInteger(the, mxResult, input == INPUT_LOW ? 0 : input == INPUT_HIGH ? 1 : -1);
 }
+
+void application_inputMillivolts(txMachine* the)
+{
+	txUnsigned pin = fxToUnsigned(the, mxArgv(0));
+	fxInteger(the, mxResult, pin < sizeof CONTROL->inputs ? CONTROL->millivolts[pin] - 1 : -1);
+}
+
+void application_hostSeconds(txMachine* the)
+{
+	fxUnsigned(the, mxResult, CONTROL->seconds);
+}

@@ -11,3 +11,9 @@ export function seedRandom(): void;
 
 /** @returns the level that the host gives a pin: 0 or 1; -1 while it gives none */
 export function inputLevel(pin: number): number;
+
+/** @returns the millivolts that the host gives a pin; -1 while it gives none */
+export function inputMillivolts(pin: number): number;
+
+/** @returns the host's time in seconds since 1970, up to a second old */
+export function hostSeconds(): number;

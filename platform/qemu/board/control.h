@@ -20,6 +20,10 @@ typedef struct {
 	volatile uint32_t seed[4];
 	/* +32: by pin, the level of an input of an application */
 	volatile uint8_t inputs[64];
+	/* +96: by pin, one more than the millivolts at an analog input of an application */
+	volatile uint16_t millivolts[64];
+	/* +224: the host's time, in seconds since 1970 */
+	volatile uint32_t seconds;
 } Control;
 
 enum { INPUT_LOW = 1, INPUT_HIGH = 2 };

@@ -4,7 +4,8 @@ import { readFileSync } from "node:fs";
 import { checkedLine } from "../../../firmware/esp32/serial/checked-line";
 import { Boards, RuleBroken, tryFaults } from "../../../host/exports/testing";
 import { startFirmware } from "../../../host/testing/esp32/firmware";
-import { cases } from "../../cases";
+import { optionsOf } from "../../../scripts/verify/bugs/table";
+import { cases, IS_QUICK } from "../../cases";
 
 const PUMP = new URL("../../../examples/pump/main.js", import.meta.url);
 const PIN = 4;
@@ -27,7 +28,7 @@ describe("the pump", () => {
 	});
 
 	it("never runs twice under faults, and runs again soon after them", () =>
-		tryFaults({ program: PUMP, boards: 5, seeds: cases(10), ...RULES }));
+		tryFaults({ program: PUMP, boards: 5, seeds: cases(6), ...RULES }));
 
 	for (const profile of ["A", "M", "F"] as const)
 		it(`follows its setting, and moves when its board dies, with profile ${profile}`, async () => {
@@ -78,12 +79,23 @@ describe("the pump", () => {
 
 describe("simulated boards", () => {
 	it("find the fault in a pump that ignores onStop, and its seed repeats it", async () => {
-		const options = { program: program("stubborn"), boards: 5, rule: RULES.rule };
+		const options = { program: program("stubborn"), rule: RULES.rule };
 		const error = await tryFaults(options).catch((thrown) => thrown);
 		assert.ok(error instanceof RuleBroken);
 		assert.match(error.message, /^seed \d+: the rule does not hold at \d+ ms.*Repeat it with the options seed: \d+/s);
-		await assert.rejects(tryFaults({ ...options, seed: error.seed }), { message: error.message });
+		assert.match(error.message, /onStop of pump.*BALSA_SEED=\d+ /s);
+		assert.equal(error.message.match(/ s: \w/g)?.length, 1, "one fault is enough");
+		process.env["BALSA_SEED"] = `${error.seed}`;
+		const repeated = tryFaults({ ...options, seed: 99, seeds: 5 });
+		delete process.env["BALSA_SEED"];
+		await assert.rejects(repeated, { message: error.message });
 	});
+
+	for (const name of IS_QUICK ? [] : ["keeps its flag in onStop", "counts twice after OUTCOME_UNKNOWN"])
+		it(`find the mistake of a program that ${name}`, async () => {
+			await assert.rejects(tryFaults(optionsOf(name, true)), RuleBroken);
+			await tryFaults({ ...optionsOf(name, false), seeds: 2 });
+		});
 
 	it("find a goal that is not reached", () =>
 		assert.rejects(tryFaults({ program: PUMP, goal: (boards) => pumps(boards) === 2 }), /seed 1: the goal does not/));

@@ -116,6 +116,13 @@ describe("an application on Node.js", () => {
 		assert.deepEqual([await levelAtStart, await pump.ended], ["0", 0]);
 	});
 
+	it("gives what a chip gives in each case of the table", async () => {
+		const served = serve(join(ROOT, "test/platform/hardware/cases.js"));
+		await until(() => served.output.includes("cases have run"));
+		process.emit("SIGTERM");
+		assert.deepEqual([served.output.match(/differs: .*/g), await served.ended], [null, 0]);
+	});
+
 	it("runs onStop and ends the member after an exception in a timer", async () => {
 		const onStart = "onStart: () => Timer.set(() => { throw new Error('dry'); })";
 		const served = serveText(`new Cluster().lead("valve", { ${onStart}, onStop: () => trace("shut\\n") });`);

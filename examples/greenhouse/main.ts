@@ -1,0 +1,64 @@
+// One board of the cluster runs the greenhouse: the fan follows the temperature, and dry soil gets water in the morning.
+import Cluster from "balsa";
+import SNTP from "sntp";
+import Time from "time";
+import Timer from "timer";
+
+const WATERING_HOUR = 6;
+const WATERING_MINUTES = 10;
+/** The probe's reading rises as the soil dries. */
+const DRY = 2500;
+
+/** A chip's clock begins in 1970 at each boot. It drifts too, so ask again each hour. */
+function askTime(): void {
+	new SNTP({ host: "pool.ntp.org" }, (message, seconds) => {
+		if (message === SNTP.time) Time.set(seconds as number);
+		if (message !== SNTP.retry) Timer.set(askTime, message === SNTP.time ? 3_600_000 : 5000);
+	});
+}
+
+function isWateringTime(now: Date): boolean {
+	return now.getFullYear() >= 2025 && now.getHours() === WATERING_HOUR && now.getMinutes() < WATERING_MINUTES;
+}
+
+export default function main(): void {
+	const { Analog, Digital, PWM, SMBus } = device.io;
+	const thermometer = new SMBus({ data: 6, clock: 7, address: 0x48, hz: 100_000 });
+	const soil = new Analog({ pin: 0 });
+	const fan = new PWM({ pin: 5, hz: 25_000, resolution: 8 });
+	const valve = new Digital({ pin: 4, mode: Digital.Output });
+	const cluster = new Cluster();
+	let isMine = false;
+
+	/** @returns 0 at the temperature of the key greenhouse/celsius, and 1 at ten degrees above it */
+	function fanShare(): number {
+		try {
+			// A TMP102 has the temperature in register 0, in steps of 1/256 degree.
+			const celsius = ((thermometer.readUint16(0, true) << 16) >> 16) / 256;
+			const wanted = Number(cluster.get("greenhouse/celsius") ?? 25);
+			return Math.max(0, Math.min((celsius - wanted) / 10, 1));
+		} catch {
+			// Without the sensor, too much air does less harm than too little.
+			return 1;
+		}
+	}
+
+	function drive(): void {
+		fan.write(isMine ? Math.round(255 * fanShare()) : 0);
+		valve.write(isMine && isWateringTime(new Date()) && soil.read() > DRY ? 1 : 0);
+	}
+
+	Time.timezone = 3600;
+	Timer.set(askTime, 1000);
+	Timer.repeat(drive, 1000);
+	cluster.lead("greenhouse", {
+		onStart() {
+			isMine = true;
+			drive();
+		},
+		onStop() {
+			isMine = false;
+			drive();
+		},
+	});
+}

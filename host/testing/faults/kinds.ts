@@ -1,0 +1,173 @@
+/** The faults of `tryFaults`. Each does something to the boards, and lets time pass. */
+import type { Random } from "../../../sim/random";
+import type { Board } from "../board";
+import { type Stage, seconds } from "./stage";
+
+export type Fault = (stage: Stage, random: Random) => Promise<void>;
+
+/** A call of `Cluster` gives up after 10 s. */
+const CALL_MS = 10_500;
+/** The others need up to so long after a lease has ended, if they must elect a leader first. */
+const TAKEOVER_MS = 6000;
+
+function some({ boards }: Stage, random: Random): Board[] {
+	return random.shuffle([...boards.all]).slice(0, random.between(1, Math.ceil(boards.all.length / 2)));
+}
+
+function named(...boards: Board[]): string {
+	return `board ${boards.map(({ id }) => id).join(", ")}`;
+}
+
+/** @param begin returns what it did, in words @returns a fault that often still lasts when the next one comes */
+function lasting(begin: (stage: Stage, random: Random) => string): Fault {
+	return async (stage, random) => {
+		const pause = () => stage.pass(random.chance(250) ? stage.goalMs + 1000 : random.below(6000));
+		stage.tell(begin(stage, random));
+		await pause();
+		if (random.chance(400)) return;
+		stage.repair();
+		await pause();
+	};
+}
+
+/** The board may or may not have stopped its job by then, but it still has its lease. */
+function underLease(leaseMs: number, random: Random): number {
+	return leaseMs - random.between(500, 2000);
+}
+
+/** Another board has taken the job by then. */
+function overLease(leaseMs: number, random: Random): number {
+	return leaseMs + TAKEOVER_MS + random.below(3000);
+}
+
+function aroundLease(leaseMs: number, random: Random): number {
+	return random.chance(300) ? underLease(leaseMs, random) : leaseMs + random.below(TAKEOVER_MS + 3000);
+}
+
+/** @param begin returns what it did, in words @returns a fault that hits the board that leads, and ends by itself */
+function aimed(begin: (board: Board, stage: Stage, random: Random) => string, durationOf = aroundLease): Fault {
+	return async (stage, random) => {
+		const { board, leaseMs } = await stage.leader(random);
+		const durationMs = durationOf(leaseMs, random);
+		stage.tell(`${named(board)}: ${begin(board, stage, random)} for ${seconds(durationMs)}`);
+		await stage.pass(durationMs);
+		stage.repair();
+		await stage.pass(random.below(3000));
+	};
+}
+
+function cutOff(board: Board, { boards }: Stage): string {
+	boards.split(board);
+	return "cut off from the others";
+}
+
+/**
+ * @param outcome "" for the moment at which a write begins, or "done"
+ * @returns a fault that hits the next board that writes. Without a write it does nothing
+ */
+function atWrite(outcome: string, hit: (board: Board) => string, durationMs: number): Fault {
+	return async (stage, random) => {
+		const { hooks } = stage.boards;
+		let isHit = false;
+		await stage.leader(random);
+		hooks.onWrite = (board, reached) => {
+			if (isHit || reached !== outcome) return;
+			isHit = true;
+			stage.tell(`${named(board)}: ${hit(board)}`);
+		};
+		await stage.pass(5000, () => isHit);
+		hooks.onWrite = () => {};
+		if (isHit) await stage.pass(durationMs);
+		stage.repair();
+	};
+}
+
+const pauseLeader: Fault = async (stage, random) => {
+	const { board, leaseMs } = await stage.leader(random);
+	const durationMs = Math.min(aroundLease(leaseMs, random), stage.pauseMs);
+	stage.tell(`${named(board)}: its script is held up for ${seconds(durationMs)}`);
+	board.pause(durationMs);
+	await stage.pass(durationMs + random.below(3000));
+};
+
+const brownOuts: Fault = async (stage, random) => {
+	const { board } = await stage.leader(random);
+	const boots = random.between(2, 5);
+	for (let boot = 1; boot <= boots; boot++) {
+		stage.tell(`${named(board)}: a brown-out restarts it`);
+		board.powerOn();
+		await stage.pass(random.between(100, 4000));
+	}
+};
+
+/** Each run has it, because it finds the most mistakes. */
+export const TAKEOVER: Fault = aimed(cutOff, overLease);
+
+export const KINDS: readonly Fault[] = [
+	aimed(cutOff, underLease),
+	aimed(cutOff),
+	aimed((board) => {
+		board.cutPower();
+		return "the power fails";
+	}),
+	aimed((board, _, random) => {
+		const isDeaf = random.chance(500);
+		board.setLink({ isDeaf, isMute: !isDeaf });
+		return isDeaf ? "its radio is deaf" : "nothing that it sends arrives";
+	}),
+	aimed((board, _, random) => {
+		const [delayMs, percent] = [random.between(50, 800), random.below(50)];
+		board.setLink({ delayMs, loss: percent / 100 });
+		return `its link has ${delayMs} ms of delay and ${percent} % of loss`;
+	}),
+	pauseLeader,
+	brownOuts,
+	atWrite(
+		"",
+		(board) => {
+			board.setLink({ isDeaf: true });
+			return "its radio turns deaf as it begins a write";
+		},
+		CALL_MS,
+	),
+	atWrite(
+		"done",
+		(board) => {
+			board.cutPower();
+			return "the power fails right after a write";
+		},
+		1000,
+	),
+	lasting((stage, random) => {
+		const chosen = some(stage, random);
+		for (const board of chosen) board.cutPower();
+		return `${named(...chosen)}: the power fails`;
+	}),
+	lasting((stage, random) => {
+		const chosen = some(stage, random);
+		for (const { chip } of chosen) chip.writesLeft = random.below(4);
+		return `${named(...chosen)}: the power will fail during a write to flash`;
+	}),
+	lasting((stage, random) => {
+		const chosen = some(stage, random);
+		stage.boards.split(...chosen);
+		return `${named(...chosen)}: split from the others`;
+	}),
+	lasting(({ boards }) => {
+		for (const board of boards.all) board.powerOn();
+		return "all boards restart";
+	}),
+	lasting(({ boards }) => {
+		boards.setWifi(false);
+		for (const board of boards.all) board.powerOn();
+		return "all boards restart, and the network is late";
+	}),
+	lasting(({ boards }) => {
+		boards.renumber();
+		return "all boards get other addresses";
+	}),
+	lasting(({ boards }, random) => {
+		boards.network.lossPerMille = random.between(50, 300);
+		return `the network loses and delays ${boards.network.lossPerMille / 5} % of the datagrams`;
+	}),
+];

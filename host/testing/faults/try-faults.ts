@@ -1,0 +1,124 @@
+/** Runs an application under faults, once for each seed, and reports the faults that a failure needs. */
+import { relative } from "node:path";
+import { checkOptions, checkRange } from "../../../core/application/data";
+import { Random } from "../../../sim/random";
+import { BOARDS_OPTIONS, Boards, type BoardsOptions, programOf } from "../boards";
+import type { Program } from "../program";
+import { type Fault, KINDS, TAKEOVER } from "./kinds";
+import { Stage, type StageOptions } from "./stage";
+
+const SEEDS = 20;
+const FAULTS = 6;
+/** A longer plan is not shrunk, because each of its faults would cost another run. */
+const SHRUNK_FAULTS_MAX = 30;
+
+export interface FaultOptions extends BoardsOptions, StageOptions {
+	/** How many seeds to run, from `seed` on. By default 20; or 1 if `seed` is given. */
+	readonly seeds?: number;
+	/** Faults in each run, by default 6. */
+	readonly faults?: number;
+}
+
+/** A run has failed. Its message has the faults that led to that, and the command that repeats the run. */
+export class RuleBroken extends Error {
+	override readonly name = "RuleBroken";
+	readonly seed: number;
+
+	constructor(seed: number, story: readonly string[], cause: unknown) {
+		const what = cause instanceof Error ? cause.message : String(cause);
+		const again = `Repeat it with the options seed: ${seed}, log: console.log, or with: BALSA_SEED=${seed} ${command()}`;
+		super([`seed ${seed}: ${what}`, ...story, again].join("\n"), { cause });
+		this.seed = seed;
+	}
+}
+
+/** @returns the command that has started this test */
+function command(): string {
+	if (process.env["npm_lifecycle_event"] === "test") return "npm test";
+	const [file = "", ...words] = process.argv.slice(1);
+	const quoted = (word: string) => (/^[\w./=:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+	return ["node", ...process.execArgv, relative(".", file), ...words].map(quoted).join(" ");
+}
+
+/** Each fault has random numbers of its own, so that it stays the same when another one is left out. */
+type Plan = readonly { readonly fault: Fault; readonly seed: number }[];
+
+interface Failure {
+	readonly error: unknown;
+	readonly timeline: readonly string[];
+	/** The faults that had begun. */
+	readonly plan: Plan;
+}
+
+/** No kind comes a second time before all have come, so that few seeds try them all. */
+function planOf(seed: number, count: number): Plan {
+	const random = new Random(~seed);
+	const faults = [TAKEOVER];
+	while (faults.length < count) faults.push(...random.shuffle([...KINDS]));
+	return random.shuffle(faults.slice(0, count)).map((fault) => ({ fault, seed: random.next() }));
+}
+
+async function run(options: FaultOptions, program: Program, seed: number, plan: Plan): Promise<Failure | null> {
+	const boards = new Boards({ ...options, seed }, program);
+	const stage = new Stage(boards, seed, options);
+	let begun = 0;
+	try {
+		// A board that loses power during its very first format needs a person.
+		await boards.until(() => boards.all.every(({ chip }) => chip.nvs.has("identity")));
+		await stage.pass(new Random(seed).below(8000));
+		for (const step of plan) {
+			begun++;
+			await step.fault(stage, new Random(step.seed));
+		}
+		await stage.finish();
+		return null;
+	} catch (error) {
+		return { error, timeline: stage.timeline, plan: plan.slice(0, begun) };
+	}
+}
+
+/** Leaves out each fault without which the run still fails in the same way. */
+async function shrunk(failure: Failure, repeat: (plan: Plan) => Promise<Failure | null>): Promise<Failure> {
+	const kindOf = ({ error }: Failure) => String(error).split("\n")[0].replace(/\d+/g, "");
+	let smallest = failure;
+	for (const step of failure.plan.length > SHRUNK_FAULTS_MAX ? [] : failure.plan) {
+		if (!smallest.plan.includes(step)) continue;
+		const smaller = await repeat(smallest.plan.filter((other) => other !== step));
+		if (smaller !== null && kindOf(smaller) === kindOf(failure)) smallest = smaller;
+	}
+	return smallest;
+}
+
+/** @returns the first seed and the number of seeds. The variable BALSA_SEED comes before the options */
+function seedsOf({ seed, seeds }: FaultOptions): [number, number] {
+	const chosen = process.env["BALSA_SEED"];
+	if (!chosen) return [seed ?? 1, seeds ?? (seed === undefined ? SEEDS : 1)];
+	checkRange(Number(chosen), "BALSA_SEED", 0, Number.MAX_SAFE_INTEGER);
+	return [Number(chosen), 1];
+}
+
+/**
+ * Runs a program under faults. They cut off, slow down and restart the board that leads, hit boards that write, cut power,
+ * split the network and change addresses. Clocks drift.
+ * @throws RuleBroken for the first seed in which a rule or the goal does not hold, or the program throws
+ */
+export async function tryFaults(options: FaultOptions): Promise<void> {
+	checkOptions(options, {
+		...BOARDS_OPTIONS,
+		...{ seeds: "number", faults: "number", goalMs: "number", pauseMs: "number" },
+		...{ goal: "function", workload: "function", atEnd: "function" },
+	});
+	const { faults = FAULTS, goalMs = 0, pauseMs = 0 } = options;
+	const [first, seeds] = seedsOf(options);
+	checkRange(seeds, "seeds", 1, 1e9);
+	checkRange(faults, "faults", 0, 1e6);
+	checkRange(goalMs, "goalMs", 0, 1e9);
+	checkRange(pauseMs, "pauseMs", 0, 1e9);
+	const program = await programOf(options);
+	for (let seed = first; seed < first + seeds; seed++) {
+		const failure = await run(options, program, seed, planOf(seed, faults));
+		if (failure === null) continue;
+		const { error, timeline } = await shrunk(failure, (plan) => run({ ...options, log() {} }, program, seed, plan));
+		throw new RuleBroken(seed, timeline, error);
+	}
+}

@@ -1,0 +1,130 @@
+/**
+ * What the SDK's linker does to the modules that a manifest preloads. It runs their top level on the build machine, where no
+ * hardware is, and puts what they made into flash. A board copies a plain object or an array to RAM when it changes one, but
+ * it cannot change a map, a set, a buffer, a function or a regular expression (xslSlot.c).
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname, extname, join } from "node:path";
+import { type Plugin, transform } from "esbuild";
+
+const ADVICE = "make it in the default export, or take the module out of `preload` in manifest.json";
+
+/** @returns the names of the modules that the manifest beside a program preloads */
+function preloadedBy(folder: string): string[] {
+	const path = join(folder, "manifest.json");
+	if (!existsSync(path)) return [];
+	try {
+		return [JSON.parse(readFileSync(path, "utf8").trimStart()).preload ?? []].flat();
+	} catch (error) {
+		throw new Error(`${path} is no manifest: ${(error as Error).message}. Correct it, and run the test again`);
+	}
+}
+
+/** esbuild prints each declaration of the top level at the start of a line. */
+const DECLARATION = /^(?:export )?(?:const|let|var|class|(?:async )?function\*?) ([\w$]+)/gm;
+
+/** @returns the text of a module that tells `$flash` when it begins and what it has made. No line moves */
+async function marked(path: string): Promise<string> {
+	const text = readFileSync(path, "utf8").replace(/^\uFEFF/, "");
+	const loader = extname(path) === ".ts" ? "ts" : "js";
+	const { code } = await transform(text, { loader });
+	const awaits = await transform(text, { loader, supported: { "top-level-await": false } }).then(
+		() => "",
+		() => '$flash.refuse("await");',
+	);
+	// A line of a long text may look like a declaration.
+	const made = [...code.matchAll(DECLARATION)].map(([, name]) => `${name}: typeof ${name} !== "undefined" && ${name}`);
+	return `$flash.begin(${JSON.stringify(basename(path))});${awaits}${text}\n;$flash.end({ ${made.join(", ")} });`;
+}
+
+/** @returns a plugin of esbuild that marks the preloaded modules of a program, and the files that they import */
+export function preloading(mainFile: string): Plugin {
+	const folder = dirname(mainFile);
+	const names = preloadedBy(folder);
+	const stemOf = (path: string) => path.replace(/\.[jt]s$/, "");
+	const stems = new Set(names.map((name) => join(folder, name)));
+	return {
+		name: "preloading",
+		setup(builder) {
+			builder.onResolve({ filter: /./ }, ({ importer, path }) => {
+				if (stems.has(stemOf(importer)))
+					stems.add(stemOf(join(path.startsWith(".") ? dirname(importer) : folder, path)));
+				return undefined;
+			});
+			builder.onLoad({ filter: /\.[jt]s$/, namespace: "file" }, async ({ path }) => {
+				try {
+					return stems.has(stemOf(path)) ? { contents: await marked(path), loader: "default" } : undefined;
+				} catch {
+					// esbuild has the better message for a syntax error.
+					return undefined;
+				}
+			});
+		},
+	};
+}
+
+/** The objects that one boot has in flash. */
+export class Flash {
+	/** The file whose top level runs now; "" for none. */
+	#module = "";
+	readonly #seen = new Set<unknown>();
+	/** V8 cannot freeze the bytes of a buffer, so `check` compares them with a copy. */
+	readonly #buffers: { readonly name: string; readonly bytes: Uint8Array; readonly copy: Uint8Array }[] = [];
+
+	begin(module: string): void {
+		this.#module = module;
+	}
+
+	end(variables: Readonly<Record<string, unknown>>): void {
+		for (const [name, value] of Object.entries(variables)) this.#freeze(value, `${name} of ${this.#module}`);
+		this.#module = "";
+	}
+
+	/** @throws Error at the top level of a preloaded module */
+	refuse(what: string): void {
+		if (this.#module === "") return;
+		throw new Error(
+			`${this.#module} is preloaded, so its top level runs at the build and cannot use ${what}; ${ADVICE}`,
+		);
+	}
+
+	/** @returns the object for the program, which a preloaded module cannot use at its top level */
+	guarded<Target extends object>(target: Target, what: string): Target {
+		const get = (_: Target, name: string | symbol) => {
+			this.refuse(what);
+			const member = Reflect.get(target, name);
+			return typeof member === "function" ? member.bind(target) : member;
+		};
+		return new Proxy(target, { get });
+	}
+
+	/** @throws TypeError if the program has changed a buffer */
+	check(): void {
+		for (const { bytes, copy, name } of this.#buffers) if (Buffer.compare(bytes, copy) !== 0) throw readOnly(name);
+	}
+
+	#freeze(value: unknown, name: string): void {
+		if (Object(value) !== value || this.#seen.has(value)) return;
+		this.#seen.add(value);
+		if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
+			const bytes = new Uint8Array(value instanceof ArrayBuffer ? value : value.buffer);
+			this.#buffers.push({ name, bytes, copy: bytes.slice() });
+			return;
+		}
+		const properties = Object.values(Object.getOwnPropertyDescriptors(value));
+		const items = value instanceof Map || value instanceof Set ? [...value.values()] : [];
+		for (const inner of [...properties.map((property) => property.value), ...items]) this.#freeze(inner, name);
+		if ([Map, Set, WeakMap, WeakSet].some((kind) => value instanceof kind))
+			for (const method of ["set", "add", "delete", "clear"])
+				Reflect.defineProperty(value as object, method, {
+					value() {
+						throw readOnly(name);
+					},
+				});
+		else if (typeof value === "function" || value instanceof RegExp) Object.freeze(value);
+	}
+}
+
+function readOnly(name: string): TypeError {
+	return new TypeError(`${name} is preloaded into flash, where a board cannot change it; ${ADVICE}`);
+}

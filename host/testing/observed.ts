@@ -1,0 +1,78 @@
+/** The class `Cluster` of a simulated board. It tells the harness what the program does with it. */
+import type { LeadOptions } from "../../core/application/campaign";
+import type { Cluster } from "../../core/application/cluster";
+import type { ClusterOptions } from "../../core/application/options";
+
+type ClusterClass = new (options?: ClusterOptions) => Cluster;
+type Callback = (...given: never[]) => unknown;
+
+export interface Observer {
+	/** Comes before the constructor does anything. */
+	onMake(): void;
+	/** A callback has thrown, or its promise was rejected. */
+	onThrown(callback: string, thrown: unknown): void;
+	/** @param leaseMs 0 when the board stops leading */
+	onLead(name: string, leaseMs: number): void;
+	/** @param outcome "" when the write begins, "done" when it has succeeded, and else the code of its error */
+	onWrite(call: string, outcome: string): void;
+}
+
+const LEASE_SECONDS = 5;
+
+/** A wrong argument stays as it is, so that the real class refuses it. */
+function watched<Given extends Callback>(observer: Observer, name: string, callback: Given, first = () => {}): Given {
+	if (typeof callback !== "function") return callback;
+	return function (this: unknown, ...given: never[]) {
+		first();
+		try {
+			const result = callback.apply(this, given);
+			if (result instanceof Promise) result.catch((thrown) => observer.onThrown(name, thrown));
+			return result;
+		} catch (thrown) {
+			observer.onThrown(name, thrown);
+			throw thrown;
+		}
+	} as Given;
+}
+
+export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
+	class Observed extends Real {
+		constructor(options?: ClusterOptions) {
+			observer.onMake();
+			super(options);
+		}
+
+		override watch(prefix: never, onChange: never, ...rest: unknown[]): { close(): void } {
+			return super.watch(prefix, watched(observer, "the callback of watch", onChange), ...(rest as []));
+		}
+
+		override lead(name: string, options: LeadOptions): ReturnType<Cluster["lead"]> {
+			if (typeof options?.onStart !== "function" || typeof options.onStop !== "function")
+				return super.lead(name, options);
+			const leaseMs = 1000 * (options.seconds ?? LEASE_SECONDS);
+			const changed = (callback: "onStart" | "onStop", milliseconds: number) =>
+				watched(
+					observer,
+					callback,
+					(...given: never[]) => Reflect.apply(options[callback], options, given),
+					() => observer.onLead(String(name), milliseconds),
+				);
+			const callbacks = { onStart: changed("onStart", leaseMs), onStop: changed("onStop", 0) };
+			return super.lead(name, Object.assign(Object.create(options), options, callbacks));
+		}
+	}
+	for (const verb of ["put", "delete", "transaction", "propose"] as const)
+		Reflect.set(Observed.prototype, verb, async function (this: Cluster, ...given: unknown[]) {
+			const call = verb !== "propose" && typeof given[0] === "string" ? `${verb} ${given[0]}` : verb;
+			observer.onWrite(call, "");
+			try {
+				const result = await Reflect.apply(Real.prototype[verb], this, given);
+				observer.onWrite(call, "done");
+				return result;
+			} catch (error) {
+				observer.onWrite(call, (error as { code?: string }).code ?? String(error));
+				throw error;
+			}
+		});
+	return Observed;
+}

@@ -1,0 +1,3 @@
+/** The bundler gives these to a program that uses their names. */
+export { default as Date } from "./date";
+export { default as device } from "./provider";

@@ -1,0 +1,83 @@
+/** The SDK's module `embedded:io/i2c`, as its _i2c.c behaves on an ESP32. */
+import type { I2CDevice } from "../wiring";
+import { type Bytes, bytesOf, checkRange, freePin, giveBack, Io, type Options, take } from "./io";
+import wiring from "./wiring";
+
+export interface I2COptions extends Options {
+	readonly data: number;
+	readonly clock: number;
+	readonly address: number;
+	readonly hz: number;
+}
+
+const opened = new Set<I2C>();
+
+export default class I2C extends Io {
+	readonly #data: number;
+	readonly #clock: number;
+	readonly #address: number;
+
+	constructor(options: I2COptions) {
+		super(options, "buffer");
+		for (const name of ["data", "clock", "address", "hz"] as const)
+			if (options[name] === undefined) throw new RangeError(`${name} required: I2C needs data, clock, address and hz`);
+		this.#data = Number(options.data);
+		this.#clock = Number(options.clock);
+		this.#address = checkRange(options.address | 0, "address", 0, 127);
+		checkRange(options.hz | 0, "hz", 1, 20_000_000);
+		const others = this.#onSameBus();
+		if (others.length === 0) take(freePin(options.data), freePin(options.clock));
+		if (others.some((other) => other.#address === this.#address))
+			throw new RangeError("duplicate address: this device is open already; close it first");
+		opened.add(this);
+	}
+
+	/** @param into a buffer to fill, or a number of bytes @returns the number of bytes in the first case, else a new buffer */
+	read(into: Bytes | number): ArrayBufferLike | number {
+		return this.#read(into, "read");
+	}
+
+	/** @returns 1 if no device answers an empty write, which is the way to probe an address */
+	write(buffer: Bytes): number | undefined {
+		const bytes = bytesOf(buffer).slice();
+		this.checkOpen();
+		if (bytes.length === 0) return wiring.i2cDevice(this.#address) === null ? 1 : undefined;
+		this.#ask("write", (device) => device.write?.(bytes));
+		return undefined;
+	}
+
+	writeRead(buffer: Bytes, into: Bytes | number): ArrayBufferLike | number {
+		const bytes = bytesOf(buffer).slice();
+		this.#ask("writeRead", (device) => device.write?.(bytes));
+		return this.#read(into, "writeRead");
+	}
+
+	#read(into: Bytes | number, verb: string): ArrayBufferLike | number {
+		const bytes = typeof into === "object" ? bytesOf(into) : new Uint8Array(into | 0);
+		const answer = this.#ask(verb, (device) => device.read?.(bytes.length)) ?? [];
+		// A line that the device does not drive is pulled up.
+		for (let at = 0; at < bytes.length; at++) bytes[at] = answer[at] ?? 0xff;
+		return typeof into === "object" ? bytes.length : bytes.buffer;
+	}
+
+	#ask<Result>(verb: string, question: (device: I2CDevice) => Result): Result {
+		this.checkOpen();
+		const device = wiring.i2cDevice(this.#address);
+		const subject = `${verb} failed: the I2C address 0x${this.#address.toString(16)}`;
+		if (device === null) throw new Error(`${subject} has no simulated device; connect one with attachI2C`);
+		try {
+			return question(device);
+		} catch (error) {
+			throw new Error(`${subject} does not acknowledge, because its device has thrown ${error}`);
+		}
+	}
+
+	#onSameBus(): I2C[] {
+		return [...opened].filter((other) => other.#data === this.#data && other.#clock === this.#clock);
+	}
+
+	protected onClose(): void {
+		opened.delete(this);
+		if (this.#onSameBus().length === 0) giveBack(this.#data, this.#clock);
+	}
+}

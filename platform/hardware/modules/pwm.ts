@@ -1,0 +1,70 @@
+/** The SDK's module `embedded:io/pwm`, as its _pwm.c behaves on an ESP32. */
+import { checkRange, freePin, giveBack, Io, type Options, take } from "./io";
+import wiring from "./wiring";
+
+/** The SDK uses four of the chip's channels. */
+const CHANNELS = 4;
+/** The counter needs this clock for `hz` cycles of 2 ** `resolution` steps. */
+const CLOCK_HZ_MAX = 80_000_000;
+/** The lowest frequency of an ESP32 or C6, for resolutions from 8 bits on. */
+const LOWEST_HZ = [65, 33, 17, 9, 5, 3, 2];
+
+interface PwmOptions extends Options {
+	readonly pin?: number;
+	readonly hz?: number;
+	readonly resolution?: number;
+	/** An open output, which the new one replaces. */
+	readonly from?: PWM;
+}
+
+let channels = 0;
+
+export default class PWM extends Io {
+	readonly #pin: number;
+	readonly #hz: number;
+	readonly #resolution: number;
+	/** The steps of a cycle for which the pin is high. */
+	#steps = 0;
+
+	constructor(options: PwmOptions) {
+		super(options, "number");
+		const { from, hz = from?.hz ?? 1024, resolution = from?.resolution ?? 10 } = options;
+		this.#pin = from ? from.#pin : freePin(options.pin);
+		this.#resolution = checkRange(resolution | 0, "resolution", 1, 20);
+		const highestHz = Math.floor(CLOCK_HZ_MAX / 2 ** this.#resolution);
+		this.#hz = checkRange(hz | 0, "hz for this resolution", LOWEST_HZ[this.#resolution - 8] ?? 1, highestHz);
+		if (!from && channels === CHANNELS) throw new Error(`no ledc channel: only ${CHANNELS} PWM outputs can be open`);
+		from?.close();
+		channels++;
+		take(this.#pin);
+		this.#drive(from ? from.#steps : 0);
+	}
+
+	get hz(): number {
+		this.checkOpen();
+		return this.#hz;
+	}
+
+	get resolution(): number {
+		this.checkOpen();
+		return this.#resolution;
+	}
+
+	write(value: number): void {
+		const most = 2 ** this.resolution - 1;
+		const steps = checkRange(value | 0, "value", 0, most);
+		// The largest value keeps the pin high for the whole cycle.
+		this.#drive(steps === most ? most + 1 : steps);
+	}
+
+	#drive(steps: number): void {
+		this.#steps = steps;
+		wiring.drive(this.#pin, Math.min(steps / 2 ** this.#resolution, 1));
+	}
+
+	protected onClose(): void {
+		channels--;
+		wiring.release(this.#pin);
+		giveBack(this.#pin);
+	}
+}

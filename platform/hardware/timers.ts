@@ -1,0 +1,97 @@
+/** The SDK's module `timer`, as its modTimer.c behaves on an ESP32. */
+
+interface Timer {
+	readonly callback: (timer: Timer) => void;
+	dueMs: number;
+	/** 0 for a timer that ends after its next call. */
+	repeatMs: number;
+	/** True if the timer was due when `fire` began, and has not been called since. */
+	isFiring: boolean;
+}
+
+export interface TimerClock {
+	/** Since the boot. */
+	milliseconds(): number;
+	/** Holds up the whole board. */
+	delay(milliseconds: number): void;
+}
+
+export class Timers {
+	readonly #clock: TimerClock;
+	/** null is a timer that was cleared. Only `fire` removes it, because callbacks clear timers too. */
+	readonly #timers: (Timer | null)[] = [];
+
+	constructor(clock: TimerClock) {
+		this.#clock = clock;
+	}
+
+	set(callback: Timer["callback"], delayMs = 0, repeatMs = 0): Timer {
+		if (typeof callback !== "function") throw new TypeError("a timer needs a function as its first argument");
+		const timer = { callback, dueMs: 0, repeatMs: 0, isFiring: false };
+		this.#timers.push(timer);
+		this.schedule(timer, delayMs, repeatMs);
+		return timer;
+	}
+
+	repeat(callback: Timer["callback"], repeatMs: number): Timer {
+		return this.set(callback, repeatMs, repeatMs);
+	}
+
+	/** @param times the delay, and the interval after it. Without both, the timer waits until it is scheduled again */
+	schedule(timer: Timer, ...times: number[]): void {
+		if (!timer || !this.#timers.includes(timer)) throw new Error("the timer has ended; set a new one");
+		const isPaused = times.length === 0;
+		// As in the SDK, a text such as a key's value counts as its number.
+		timer.dueMs = isPaused ? Infinity : this.#clock.milliseconds() + (times[0] | 0);
+		timer.repeatMs = isPaused ? -1 : times[1] | 0;
+		if (isPaused) timer.isFiring = false;
+	}
+
+	clear(timer: Timer | null = null): void {
+		const at = this.#timers.indexOf(timer);
+		if (at >= 0) this.#timers[at] = null;
+	}
+
+	delay(delayMs: number): void {
+		this.#clock.delay(Math.max(0, delayMs | 0));
+	}
+
+	/**
+	 * Calls each timer that is due. A timer that is set meanwhile waits for the next call.
+	 * @param callsMax how often a repeating timer that is behind may be called, for a caller that comes only now and then
+	 */
+	fire(callsMax = 1): void {
+		const timers = this.#timers;
+		const nowMs = this.#clock.milliseconds();
+		for (let at = 0; at < timers.length; at++) {
+			const timer = timers[at];
+			if (timer !== null && timer.dueMs <= nowMs) timer.isFiring = true;
+		}
+		for (let at = 0; at < timers.length; at++)
+			for (let calls = 0; calls < callsMax && timers[at]?.isFiring; calls++) this.#call(at, nowMs);
+		for (let at = timers.indexOf(null); at >= 0; at = timers.indexOf(null)) timers.splice(at, 1);
+	}
+
+	#call(at: number, nowMs: number): void {
+		const timer = this.#timers[at] as Timer;
+		const { callback } = timer;
+		// The interval counts from when the call was due, so a repeating timer does not drift.
+		const nextMs = timer.dueMs + timer.repeatMs;
+		timer.dueMs = nextMs;
+		timer.isFiring = false;
+		try {
+			callback(timer);
+		} finally {
+			// This also ends a timer whose callback has scheduled it again without an interval.
+			if (timer.repeatMs === 0) this.#timers[at] = null;
+		}
+		timer.isFiring = timer.dueMs === nextMs && nextMs <= nowMs;
+	}
+
+	/** Milliseconds until the next timer is due, or Infinity. */
+	get idleMs(): number {
+		let dueMs = Infinity;
+		for (let at = 0; at < this.#timers.length; at++) dueMs = Math.min(dueMs, this.#timers[at]?.dueMs ?? Infinity);
+		return dueMs - this.#clock.milliseconds();
+	}
+}

@@ -1,0 +1,150 @@
+/**
+ * What is connected to a simulated board: the levels at its pins, and the devices on its buses.
+ *
+ *   her program ── modules/* (the SDK's classes) ── Wiring ── a test, an emulated board or `balsa serve`
+ *
+ * The modules are bundled with her program, so each boot has new ones, and a module that she does not import takes no memory.
+ */
+import type { Timers } from "./timers";
+
+/** A simulated I2C chip. An exception in one of its functions counts as a missing acknowledgement. */
+export interface I2CDevice {
+	/** Gets the bytes of one write. */
+	write?(bytes: Uint8Array): void;
+	/** @returns the bytes of one read */
+	read?(count: number): ArrayLike<number>;
+}
+
+/** A simulated device at a serial port. It answers with `sendSerial`. */
+export interface SerialDevice {
+	/** Gets the bytes that the program has sent, in pieces of any size. */
+	write(bytes: Uint8Array): void;
+}
+
+/** What runs the program. */
+export interface Platform {
+	/** The timers of this boot. */
+	readonly timers: Timers;
+	/** `Time.ticks`, before it wraps. */
+	ticks(): number;
+	/** The true time, in milliseconds since 1970. */
+	dateMs(): number;
+	/** Seconds east of UTC at a time, until the program sets a time zone. By default 0. */
+	zoneSeconds?(dateMs: number): number;
+	/** True if a time server can be reached. By default it always can. */
+	isOnline?(): boolean;
+	/** Follows each write to an output. @param level 0 to 1 @param isNew false if the pin had this level already */
+	onOutput(pin: number, level: number, isNew: boolean): void;
+	/** The program has done something that a chip accepts in silence, and that cannot have been meant. */
+	onMistake(explanation: string): void;
+}
+
+/** What simulated devices see of a board. A board of `balsa/testing` has it too. */
+export interface Connections {
+	/** Connects a device to the board's I2C buses. @param device null disconnects it */
+	attachI2C(address: number, device: I2CDevice | null): void;
+	/** Connects a device to a serial port. @param device null disconnects it */
+	attachSerial(port: number, device: SerialDevice | null): void;
+	/** Sends bytes, or a text of ASCII, to a serial port. They are lost unless the program has opened it. */
+	sendSerial(port: number, data: ArrayLike<number> | string): void;
+	/** Drives a digital input. */
+	setPin(number: number, level: number): void;
+	/** Gives an analog input a voltage. */
+	setAnalog(number: number, volts: number): void;
+	/** @returns the voltage at an analog input. A device can take what it measures from a free pin, as from a knob */
+	volts(number: number): number;
+	/** @returns the share of the time for which the program drives a pin high, from 0 to 1 */
+	duty(number: number): number;
+}
+
+function call(listener: () => void): void {
+	listener();
+}
+
+export class Wiring implements Connections {
+	readonly platform: Platform;
+	/** By pin: the level from 0 to 1 that the program drives. */
+	readonly #outputs = new Map<number, number>();
+	readonly #i2cDevices = new Map<number, I2CDevice | null>();
+	readonly #serialDevices = new Map<number, SerialDevice | null>();
+	/** By port: what takes the bytes for the program. */
+	readonly #receivers = new Map<number, ((bytes: Uint8Array) => void) | null>();
+	/** They are called after each change of a digital input. */
+	readonly listeners = new Set<() => void>();
+	readonly #levels = new Map<number, number>();
+	readonly #volts = new Map<number, number>();
+
+	constructor(platform: Platform) {
+		this.platform = platform;
+	}
+
+	/** Forgets what the program has done, as a boot does. Inputs and devices stay. */
+	reset(): void {
+		this.#outputs.clear();
+		this.#receivers.clear();
+		this.listeners.clear();
+	}
+
+	setPin(number: number, level: number): void {
+		this.#levels.set(number, level ? 1 : 0);
+		this.notify();
+	}
+
+	protected notify(): void {
+		this.listeners.forEach(call);
+	}
+
+	setAnalog(number: number, volts: number): void {
+		this.#volts.set(number, volts);
+	}
+
+	attachI2C(address: number, device: I2CDevice | null): void {
+		this.#i2cDevices.set(address, device);
+	}
+
+	attachSerial(port: number, device: SerialDevice | null): void {
+		this.#serialDevices.set(port, device);
+	}
+
+	sendSerial(port: number, data: ArrayLike<number> | string): void {
+		const bytes = typeof data === "string" ? Array.from(data, (letter) => letter.charCodeAt(0)) : data;
+		this.#receivers.get(port)?.(Uint8Array.from(bytes));
+	}
+
+	/** @returns the level of a digital input */
+	level(number: number, isPulledUp: boolean): number {
+		return this.#levels.get(number) ?? (isPulledUp ? 1 : 0);
+	}
+
+	volts(number: number): number {
+		return this.#volts.get(number) ?? 0;
+	}
+
+	duty(number: number): number {
+		return this.#outputs.get(number) ?? 0;
+	}
+
+	drive(number: number, level: number): void {
+		const isNew = this.#outputs.get(number) !== level;
+		this.#outputs.set(number, level);
+		this.platform.onOutput(number, level, isNew);
+	}
+
+	/** Stops driving a pin. It then counts as low, as with the pull-down resistor that the tutorial asks for. */
+	release(number: number): void {
+		if (this.duty(number) > 0) this.drive(number, 0);
+	}
+
+	i2cDevice(address: number): I2CDevice | null {
+		return this.#i2cDevices.get(address) ?? null;
+	}
+
+	/** @param receiver gets the bytes that arrive at the port; null closes it */
+	listenToSerial(port: number, receiver: ((bytes: Uint8Array) => void) | null): void {
+		this.#receivers.set(port, receiver);
+	}
+
+	transmit(port: number, bytes: Uint8Array): void {
+		this.#serialDevices.get(port)?.write(bytes);
+	}
+}

@@ -1,0 +1,36 @@
+/** `npm run bugs`: prints how often `tryFaults`, with its default options, finds each mistake of bugs/programs.js. */
+import { RuleBroken, tryFaults } from "../../host/exports/testing";
+import { npmCommand } from "../../host/terminal/npm-command";
+import { integer } from "../../host/terminal/parse";
+import { optionsOf, TESTS } from "./bugs/table";
+
+/** As many as `tryFaults` runs by default. */
+const SEEDS = 20;
+
+/** @returns the failure, or null */
+function attempt(name: string, hasBug: boolean, seed: number): Promise<RuleBroken | null> {
+	return tryFaults({ ...optionsOf(name, hasBug), seed, seeds: SEEDS }).then(
+		() => null,
+		(error) => (error instanceof RuleBroken ? error : Promise.reject(error)),
+	);
+}
+
+const { only, runs } = npmCommand("bugs", "Lets tryFaults look for the mistakes of small programs, and try their corrections.")
+	.option("--runs <count>", "runs with each mistake, from different first seeds", integer(1, 1000), 20)
+	.option("--only <text>", "only the programs whose name has this text", "")
+	.parse()
+	.opts<{ only: string; runs: number }>();
+
+console.log("| the program | found in runs | seeds needed, on average | corrected |\n|---|---|---|---|");
+for (const name of Object.keys(TESTS).filter((each) => each.includes(only))) {
+	const needed: number[] = [];
+	for (let first = 1; first <= 1000 * runs; first += 1000) {
+		const failure = await attempt(name, true, first);
+		if (failure !== null) needed.push(failure.seed - first + 1);
+	}
+	const wrong = await attempt(name, false, 1);
+	const average = (needed.reduce((sum, each) => sum + each, 0) / needed.length).toFixed(1);
+	console.log(`| ${name} | ${needed.length} of ${runs} | ${average} | ${wrong === null ? "passes" : "FAILS"} |`);
+	if (wrong !== null) console.error(wrong.message);
+	if (wrong !== null || needed.length < 0.95 * runs) process.exitCode = 1;
+}
