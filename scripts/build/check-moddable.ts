@@ -3,7 +3,7 @@
  * far as that works without ESP-IDF: manifest, settings, types, bytecode, preload. `npm run build:esp32` links an image.
  * This command ends with 1 after a problem, and with 3 without an SDK.
  */
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Build } from "../../host/build/moddable/build";
 import { configure, preload, withSdk } from "../../host/build/moddable/build";
@@ -31,12 +31,14 @@ const LIBRARY = join(ROOT, "manifest-library.json");
 const LSM = join(ROOT, "manifest-lsm.json");
 const PROFILE_F = join(ROOT, "manifest-profile-f.json");
 const APPLICATION = join(ROOT, "firmware/application/manifest.json");
+const GREENHOUSE = join(ROOT, "examples/greenhouse/manifest.json");
 /** By name. */
 const APPLICATIONS = Object.freeze({
 	"balsa-f": PROFILE_F,
 	"balsa-application": join(ROOT, "examples/moddable/manifest.json"),
 	"balsa-pump": join(ROOT, "examples/pump/manifest.json"),
 	"balsa-led": join(ROOT, "examples/moddable/led/manifest.json"),
+	...(existsSync(GREENHOUSE) && { "balsa-greenhouse": GREENHOUSE }),
 });
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
 const BOARDS = ["esp32c3_cdc", "xiao_esp32c3", "xiao_esp32s3", "esp32c6", "m5stack_core2", "esp32s3", "wrover_kit"];

@@ -95,12 +95,12 @@ export async function writeModules(folder: string, program: Program) {
 	return { natives, fields: { modules: { ...standIns, "*": own }, preload } };
 }
 
-/** @returns the paths of Balsa's modules for an ESP32, except for those with natives */
+/** @returns the paths of Balsa's modules for an ESP32, except for those with natives and the one that starts an application */
 function ownSources(): string[] {
-	const natives = NATIVE_MODULES.map(({ javascript }) => javascript);
+	const kept = [...NATIVE_MODULES.map(({ javascript }) => javascript), join(ROOT, "firmware/application/start.js")];
 	return ["core", "firmware", "platform/moddable", "platform/native"]
 		.flatMap((part) => readdirSync(join(ROOT, part), { recursive: true }).map((name) => join(ROOT, part, `${name}`)))
-		.filter((path) => /(?<!\.d)\.[jt]s$/.test(path) && !natives.includes(path));
+		.filter((path) => /(?<!\.d)\.[jt]s$/.test(path) && !kept.includes(path));
 }
 
 /**

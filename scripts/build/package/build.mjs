@@ -3,7 +3,7 @@
  * runs this program before it packs, so it prints nothing on stdout.
  */
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
@@ -16,6 +16,9 @@ rmSync(FOLDER, { recursive: true, force: true });
 const compiler = join(ROOT, "node_modules", ".bin", "tsc");
 const { status } = spawnSync(compiler, ["-p", join(import.meta.dirname, "tsconfig.json")], { stdio: ["ignore", 2, 2] });
 if (status !== 0) process.exit(1);
+// This copy imports declarations in place of sources, so the options of a user's compiler do not apply to Balsa's code.
+const BOARD_TYPES = "firmware/application/types/balsa.d.ts";
+cpSync(join(ROOT, BOARD_TYPES), join(FOLDER, BOARD_TYPES));
 // TypeScript leaves imports without a suffix as they are, and its rules for Node.js need it.
 for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"))) {
 	const path = join(FOLDER, name);

@@ -1,0 +1,66 @@
+/** How an ESP32 starts an application, and what its manifests add. */
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setImmediate as settle } from "node:timers/promises";
+import { compileFunction } from "node:vm";
+import { configure, findSdk } from "../../../host/build/moddable/build";
+import { ROOT } from "../../../host/paths";
+
+const SDK = findSdk();
+const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
+
+/** Runs the first module of the manifest. @returns the messages of what its timers throw, which restarts a board */
+async function restartsOf(importMain: () => Promise<object>): Promise<string[]> {
+	const text = read(`${JSON.parse(read("firmware/application/manifest.json")).creation.main}.js`)
+		.replace('import Timer from "timer";', "")
+		.replace('import("main")', "importMain()")
+		.replace("export default", "return");
+	const thrown: string[] = [];
+	const set = (callback: () => void) => assert.throws(callback, (error: Error) => thrown.push(error.message) > 0);
+	compileFunction(text, ["Timer", "importMain"])({ set }, importMain)();
+	await settle();
+	return thrown;
+}
+
+describe("an application on an ESP32", () => {
+	it("gets the call of its default export, if it has one, when its top level has ended", async () => {
+		let calls = 0;
+		assert.deepEqual([await restartsOf(async () => ({ default: () => calls++ })), calls], [[], 1]);
+		assert.deepEqual(await restartsOf(async () => ({})), []);
+	});
+
+	it("restarts the board if its top level or its default export throws", async () => {
+		assert.deepEqual(await restartsOf(async () => assert.fail("top")), ["top"]);
+		assert.deepEqual(await restartsOf(async () => ({ default: () => assert.fail("default") })), ["default"]);
+	});
+
+	it("does not restart the board if the promise of its default export rejects", async () => {
+		const outage = Promise.reject(new Error("NO_LEADER"));
+		outage.catch(() => {});
+		assert.deepEqual(await restartsOf(async () => ({ default: () => outage })), []);
+	});
+
+	it("leaves the Wi-Fi to Balsa with manifest-io.json", () =>
+		assert.ok(JSON.parse(read("manifest-io.json")).modules["~"].includes("$(BUILD)/devices/esp32/setup/network")));
+
+	(SDK === undefined ? it.skip : it)("gets the SDK's hardware and clock from manifest-io.json, in either order", () => {
+		const folder = mkdtempSync(join(tmpdir(), "balsa-io-"));
+		const manifests = ["manifest-application.json", "manifest-io.json"].map((name) => join(ROOT, name));
+		const classes = ["digital", "analog", "pwm", "i2c", "smbus", "serial"].map((name) => `~.embedded/io/${name}`);
+		try {
+			for (const target of ["esp32", "esp32/esp32c6"]) {
+				writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: manifests.reverse() }));
+				const build = configure(SDK as string, folder, join(folder, "manifest.json"), "io", target);
+				const makefile = readFileSync(build.makefile, "utf8");
+				for (const name of [...classes, "~.embedded/provider/builtin", "system", "time", "sntp"])
+					assert.ok(makefile.includes(`$(MODULES_DIR)/${name}.xsb:`), name);
+				assert.doesNotMatch(makefile, /setup\/network/);
+				assert.match(makefile, /^CREATION = -c 77696,.*,firmware\/application\/start,/m);
+			}
+		} finally {
+			rmSync(folder, { recursive: true });
+		}
+	});
+});
