@@ -79,3 +79,8 @@ export const EVENT_TRANSFER_END = 33;
 export const EVENT_DRAIN = 34;
 /** A node quiesces because the cluster is idle, or wakes: the term, 1 or 0, slot of the leader. */
 export const EVENT_QUIET = 35;
+/**
+ * A callback of the application has thrown: which callback and which kind of error (core/text/thrown.ts), and how many
+ * callbacks have thrown since the boot.
+ */
+export const EVENT_EXCEPTION = 36;

@@ -15,6 +15,7 @@ import { TIMEOUT_MS } from "../client/timing";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
+import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
 import { rangeOf } from "./copy";
 import { guarded } from "./errors";
 import { Chore, Lease } from "./lease";
@@ -126,7 +127,8 @@ export class Campaign extends Chore implements Activity, Leadership {
 	/** A function of its own, because XS allocates the variables of a closure as soon as it enters their function. */
 	private tell(isStart: boolean): void {
 		const { options, runtime, token } = this;
-		guarded(runtime.host, isStart ? "onStart" : "onStop", () => (isStart ? options.onStart(token) : options.onStop()));
+		if (isStart) guarded(runtime, CALLBACK_START, "onStart", () => options.onStart(token));
+		else guarded(runtime, CALLBACK_STOP, "onStop", () => options.onStop());
 	}
 
 	begin(client: Client, call: number): number {

@@ -1,6 +1,14 @@
 /** How a call of `Cluster` fails, and what becomes of an exception in a callback. */
+import { EVENT_EXCEPTION } from "../events";
 import { DONE, OUTCOME_UNKNOWN, reasonName } from "../reasons";
-import type { Host } from "./host";
+import { ERROR_NAMES } from "../text/thrown";
+import type { Runtime } from "./runtime";
+
+/** The innermost frames of a stack that the console gets. */
+const FRAMES_MAX = 6;
+/** The first exceptions of a boot are events. After them, one in each pause is. */
+const EVENTS_AT_ONCE = 8;
+const EVENT_PAUSE_MS = 60_000;
 
 /** In place of a reason of core/reasons.ts: the application has closed its `Cluster`. */
 export const CLOSED = -1;
@@ -27,16 +35,34 @@ export function isLasting(reason: number): boolean {
 	return reason > DONE && reason < 200;
 }
 
-/** Runs a callback of the application. Prints what it throws, or what its promise rejects with. */
-export function guarded(host: Host, name: string, callback: () => unknown): void {
-	const report = (error: unknown) =>
-		host.print(`${name} has thrown ${error instanceof Error ? `${error.name}: ${error.message}` : textOf(error)}`);
+/**
+ * Runs a callback of the application. Reports what it throws, or what its promise rejects with.
+ * @param kind a CALLBACK of core/text/thrown.ts
+ * @param name of the callback, for the console
+ */
+export function guarded(runtime: Runtime, kind: number, name: string, callback: () => unknown): void {
 	try {
 		const result = callback();
-		if (result instanceof Promise) result.catch(report);
+		if (result instanceof Promise) result.catch((error) => report(runtime, kind, name, error));
 	} catch (error) {
-		report(error);
+		report(runtime, kind, name, error);
 	}
+}
+
+/** Prints the exception with its stack, and notes an event for `balsa log`. */
+function report(runtime: Runtime, kind: number, name: string, thrown: unknown): void {
+	const { host, nowMs } = runtime;
+	const error = thrown instanceof Error ? thrown : null;
+	host.print(`${name} has thrown ${error === null ? textOf(thrown) : `${error.name}: ${error.message}`}`);
+	const lines = String(error?.stack).split("\n");
+	const frames = lines.map((line) => line.trim()).filter((line) => line.startsWith("at "));
+	for (const frame of frames.slice(0, FRAMES_MAX)) host.print(`  ${frame}`);
+
+	// A callback that throws each time must not push the elections out of the node's short ring of events.
+	if (++runtime.exceptions > EVENTS_AT_ONCE && nowMs < runtime.exceptionEventMs + EVENT_PAUSE_MS) return;
+	runtime.exceptionEventMs = nowMs;
+	const errorKind = Math.max(0, ERROR_NAMES.indexOf(error?.name ?? ""));
+	host.node?.member?.raft.trace.event(EVENT_EXCEPTION, kind, errorKind, runtime.exceptions);
 }
 
 /** Not every object can become a string. */

@@ -20,6 +20,9 @@ export class Runtime {
 	readonly host: Host;
 	readonly calls: Calls;
 	readonly copy: Copy;
+	/** How many callbacks of the application have thrown, and when the last event about that was noted. */
+	exceptions = 0;
+	exceptionEventMs = 0;
 	private readonly activities: Activity[] = [];
 
 	constructor(host: Host) {

@@ -5,6 +5,7 @@
 import { nextKey } from "../client/recipes/names";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
+import { CALLBACK_WATCH } from "../text/thrown";
 import { rangeOf } from "./copy";
 import { textFrom, valueAt } from "./data";
 import { guarded } from "./errors";
@@ -94,6 +95,6 @@ export class Watcher implements Activity {
 			this.known.add(key);
 			value = valueAt(store.keys.bytes, store.view.found.valueOffset, store.view.found.valueLength, this.asBytes);
 		}
-		guarded(this.runtime.host, `the watch of ${name}`, () => this.onChange(name, value as never));
+		guarded(this.runtime, CALLBACK_WATCH, `the watch of ${name}`, () => this.onChange(name, value as never));
 	}
 }

@@ -12,6 +12,7 @@ import {
 	EVENT_CONTRADICTION,
 	EVENT_DIFFERS,
 	EVENT_DRAIN,
+	EVENT_EXCEPTION,
 	EVENT_FAR,
 	EVENT_FAULTY,
 	EVENT_FOLLOWER,
@@ -70,6 +71,7 @@ import { SECOND_LEADER } from "../raft/rules/credibility";
 import { reasonName } from "../reasons";
 import { roleName } from "../wire/status";
 import { dottedAddress } from "./address-check";
+import { CALLBACK_NAMES, ERROR_NAMES } from "./thrown";
 
 const MESSAGES: { readonly [kind: number]: string } = Object.freeze({
 	[PRE_VOTE_REQUEST]: "pre-vote request",
@@ -176,6 +178,8 @@ const SENTENCES: { readonly [event: string]: (a: number, b: number, c: number, i
 	[EVENT_TRANSFER_END]: (a, b) => `gives up handing over, and still leads term ${a}: ${reasonName(b)}`,
 	[EVENT_QUIET]: (a, b) => (b === 1 ? `quiesces in term ${a}: there is nothing to do` : `wakes in term ${a}`),
 	[EVENT_DRAIN]: (_a, b) => (b === 1 ? "refuses to lead from now on" : "may lead again"),
+	[EVENT_EXCEPTION]: (a, b, c) =>
+		`has caught ${ERROR_NAMES[b] ?? "Error"} in ${CALLBACK_NAMES[a] ?? "a callback"} of its program; its console has the stack (exception ${c} since its boot)`,
 });
 
 /**

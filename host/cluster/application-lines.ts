@@ -2,6 +2,7 @@
 
 const START = "firmware: starts the application";
 const OWN = /^application:(?: (.*))?$/s;
+const FRAME = /^application: +at /;
 const PIN = /^pin (\d+) is ([01])$/;
 
 /** By pin: the level of each output that the program has opened. */
@@ -30,7 +31,8 @@ export class ApplicationOutput {
 		const pin = PIN.exec(line);
 		if (pin !== null) return this.#set(Number(pin[1]), Number(pin[2]));
 		if (line === START) return this.reset();
-		this.lastLine = applicationText(line) ?? this.lastLine;
+		// The exception says more than the last frame of its stack.
+		if (!FRAME.test(line)) this.lastLine = applicationText(line) ?? this.lastLine;
 		this.#say(line);
 	}
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import type { Cluster } from "../../../core/application/cluster";
 import { textFrom } from "../../../core/application/data";
+import { EVENT_EXCEPTION } from "../../../core/events";
 import { PROFILE_A } from "../../../core/limits";
 import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { Counter } from "../../../examples/counter";
@@ -156,7 +157,21 @@ describe("Cluster", () => {
 		for (const value of ["{", "7"]) await plant.wait(cluster.put("a", value));
 		await plant.until(() => leadership.token > 0);
 		assert.deepEqual(values, [7]);
-		assert.match(lines.sort().join("\n"), /^onStart has thrown Error: later\nthe watch of a has thrown SyntaxError.*$/);
+		const firstLines = lines.filter((line) => !line.startsWith("  at ")).sort();
+		assert.match(firstLines.join("\n"), /^onStart has thrown Error: later\nthe watch of a has thrown SyntaxError.*$/);
+		assert.match(lines[lines.indexOf(firstLines[0]) + 1], /^ {2}at .*onStart .*cluster\.test\.ts:\d+/);
+	});
+
+	it("notes the first exceptions as events, and then one a minute", async () => {
+		const plant = new Plant(1);
+		const [{ cluster, events }] = await plant.elect();
+		const counts = () => events.flatMap(([event, , , count]) => (event === EVENT_EXCEPTION ? count : []));
+		cluster.watch("a", () => Promise.reject("no error"));
+		for (let put = 1; put <= 12; put++) {
+			if (put === 11) await plant.advance(60_000);
+			await plant.wait(cluster.put("a", `${put}`));
+		}
+		assert.deepEqual(counts(), [1, 2, 3, 4, 5, 6, 7, 8, 11]);
 	});
 
 	it("ends an ephemeral key with its board, and puts it again when the board returns", async () => {

@@ -43,6 +43,8 @@ export class Station implements Host, Network {
 	isRunning = true;
 	inbox: Datagram[] = [];
 	readonly lines: string[] = [];
+	/** Each event of the node, with its three numbers. */
+	readonly events: number[][] = [];
 	readonly flash = new MemoryFlash(256 * 1024, 4096);
 	readonly id: number;
 	readonly limits: Limits;
@@ -67,7 +69,8 @@ export class Station implements Host, Network {
 	boot(): void {
 		const { clock, entropy, flash } = this;
 		const { machine, workPerTurn = 4000 } = this.plant.shape;
-		const silent = { trace: { event() {} }, gauges: { gauge: () => 0 } };
+		const trace = { event: (...numbers: number[]) => this.events.push(numbers) };
+		const silent = { trace, gauges: { gauge: () => 0 } };
 		this.isRunning = true;
 		this.inbox = [];
 		this.runtime = new Runtime(this);

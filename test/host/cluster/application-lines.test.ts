@@ -30,6 +30,12 @@ describe("the console of a board with an application", () => {
 	it("keeps the file in a line of a stack", () =>
 		assert.deepEqual(told("at open (./valve.js:5)"), ["3 at open (./valve.js:5)"]));
 
+	it("keeps an exception as the last line, and not a frame of its stack", () => {
+		const output = new ApplicationOutput(() => {});
+		for (const line of ["onStop has thrown 7", "  at onStop (./main.js:9)"]) output.hear(`application: ${line}`);
+		assert.equal(output.lastLine, "onStop has thrown 7");
+	});
+
 	it("ends the start with the stack when a majority has crashed twice", () => {
 		const crashes = new Crashes();
 		for (const id of [1, 2, 3, 4, 5, 1, 2, 3]) {

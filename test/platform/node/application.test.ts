@@ -123,6 +123,15 @@ describe("an application on Node.js", () => {
 		assert.match(served.output, /shut\nbalsa: STOPPED: dry$/);
 	});
 
+	it("prints the stack of an exception in a callback, and tells `balsa log`", async () => {
+		const served = serveText('new Cluster().lead("gate", { onStart: () => misspelt, onStop() {} });');
+		await until(() => served.output.includes("has thrown"));
+		assert.match(served.output, /^onStart has thrown ReferenceError: misspelt is not defined\n {2}at .*onStart/m);
+		assert.match((await balsa("log")).out, /member 1 has caught ReferenceError in onStart of its program/);
+		process.emit("SIGTERM");
+		await served.ended;
+	});
+
 	it("refuses a program that cannot run", async () => {
 		for (const [text, refusal] of [
 			['import "wifi";', /BAD_PROGRAM: .*"wifi".*program for Node.js/s],

@@ -1,0 +1,16 @@
+/** The numbers in EVENT_EXCEPTION, which has no room for a text. They are on the wire, so add new ones at the end. */
+
+export const CALLBACK_START = 0;
+export const CALLBACK_STOP = 1;
+export const CALLBACK_WATCH = 2;
+export const CALLBACK_NAMES: readonly string[] = Object.freeze(["onStart", "onStop", "the callback of a watch"]);
+
+/** The first also stands for every error that is not listed, and for a thrown value that is no error. */
+export const ERROR_NAMES: readonly string[] = Object.freeze([
+	"Error",
+	"ReferenceError",
+	"TypeError",
+	"RangeError",
+	"SyntaxError",
+	"ClusterError",
+]);
