@@ -37,6 +37,11 @@ export function announce({ journalStatus, member }: Replica, trace: ConsoleTrace
 	print(`node ${id}.${incarnation}, boot ${bootEpoch}, term ${term}, log to ${lastIndex}`);
 }
 
+/** @returns the id of this board's node, which is the last byte of its address */
+export function boardId(): number {
+	return address() % 0x100;
+}
+
 export function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts {
 	print(`firmware: ${counter(TRANSLATED_FUNCTIONS)} functions run as compact code`);
 	return {
@@ -48,7 +53,7 @@ export function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts
 		gauges: new BoardGauges(),
 		cipher: NATIVE_CIPHER,
 		firmware: NATIVE_FIRMWARE,
-		id: address() % 0x100,
+		id: boardId(),
 		startsInSlices,
 	};
 }

@@ -37,6 +37,7 @@ export class Cluster {
 	readonly #hasStore: boolean;
 	#presence: Presence | null = null;
 	#isClosed = false;
+	#hasToldBlank = false;
 
 	/** @param hasStore false if the node has a state machine of the application */
 	constructor(runtime: Runtime, hasStore: boolean) {
@@ -44,9 +45,14 @@ export class Cluster {
 		this.#hasStore = hasStore;
 	}
 
-	/** The id of this board's node; 0 until the node runs. */
+	/** The id of this board's node, from the start of the program on. It is 0 on a blank board, until that is adopted. */
 	get id(): number {
-		return this.#runtime.host.node?.member?.journal.id ?? 0;
+		const { host } = this.#runtime;
+		if (host.id === 0 && !this.#hasToldBlank) {
+			this.#hasToldBlank = true;
+			host.print("cluster.id is 0, because this board is no member yet; `balsa adopt` gives it an id");
+		}
+		return host.id;
 	}
 
 	/** False while this board has no copy of the store: until it is adopted, and after a start until it has caught up. */

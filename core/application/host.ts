@@ -11,6 +11,8 @@ import type { Replica } from "../replica/replica";
  * latest when the time that it returned is over, also while there is no node.
  */
 export interface Host {
+	/** The id of the node, also before the node runs; 0 on a blank board. */
+	readonly id: number;
 	/** null until the node has been made, and after it has ended. */
 	readonly node: Replica | null;
 	readonly limits: Limits;

@@ -1,4 +1,5 @@
 /** The whole firmware of an ESP32, as the host of an application. */
+import config from "mc/config";
 import Timer from "timer";
 import type { Host } from "../../core/application/host";
 import type { ClusterOptions } from "../../core/application/options";
@@ -9,11 +10,15 @@ import { Superblock } from "../../core/journal/superblock";
 import type { Limits } from "../../core/limits";
 import type { NodePorts } from "../../core/replica/node-ports";
 import type { Replica } from "../../core/replica/replica";
+import { between, type Slices } from "../../core/slices";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { Board } from "../esp32/board";
-import { checkJournalVersion } from "../esp32/journal-owner";
+import { firstBoot } from "../esp32/first-boot";
+import { parseIdentity } from "../esp32/identity";
+import { checkJournalVersion, journalOwner } from "../esp32/journal-owner";
+import { NEW_BOARD } from "../esp32/settings";
 import { messageOf } from "../esp32/text";
 import { firmwareBeside } from "./firmware";
 
@@ -21,6 +26,8 @@ import { firmwareBeside } from "./firmware";
 const REPEAT_MS = 60_000;
 
 export class ApplicationBoard extends Board implements Host {
+	/** A board takes another id only with a restart. */
+	id = this.storedId();
 	readonly clock = new DeviceClock();
 	readonly entropy = new DeviceEntropy();
 	readonly firmware = NATIVE_FIRMWARE;
@@ -32,6 +39,25 @@ export class ApplicationBoard extends Board implements Host {
 	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions) {
 		super(kind, limits);
 		this.options = options;
+	}
+
+	/** @returns the id in the journal, or the id that this boot will give a new board by the values of its build, or 0 */
+	private storedId(): number {
+		try {
+			const owner = journalOwner(this.flash);
+			if (owner !== null) return owner.id;
+			const { cluster, members, node } = firstBoot(config);
+			return this.settings.admit(null, this.mac) === NEW_BOARD ? parseIdentity(cluster, node, members, this.mac).id : 0;
+		} catch {
+			// Most builds have no such values. For any other cause, the start of the node prints it.
+			return 0;
+		}
+	}
+
+	override *wipe(mac: string): Slices<string> {
+		const line = yield* between(0, 1, super.wipe(mac));
+		this.id = 0;
+		return line;
 	}
 
 	override get address(): string {

@@ -17,13 +17,14 @@ import { BoardClock } from "../../platform/qemu/clock";
 import { BoardEntropy } from "../../platform/qemu/entropy";
 import { firmwareBeside } from "../application/firmware";
 import { messageOf } from "../esp32/text";
-import { announce, portsOf } from "../qemu-node";
+import { announce, boardId, portsOf } from "../qemu-node";
 import { ConsoleTrace } from "../shared/events";
 
 /** A program may wait for something before it makes its `Cluster`. After this time the console says what is missing. */
 const CLUSTER_MS = 3000;
 
 export class EmulatedBoard implements Host {
+	readonly id = boardId();
 	node: Replica | null = null;
 	readonly limits: Limits;
 	readonly clock = new BoardClock();

@@ -14,6 +14,7 @@ const TURN_MS = 20;
 
 /** The program of one board. The world makes the node's network, so the program calls from an address of its own. */
 class Board implements Host {
+	readonly id: number;
 	readonly limits: Limits;
 	readonly clock: Clock;
 	readonly entropy: Entropy;
@@ -29,6 +30,7 @@ class Board implements Host {
 	/** @param pumping ids of the boards whose pump runs */
 	constructor(stage: Stage, node: SimulatedNode, pumping: Set<number>) {
 		const { world } = stage;
+		this.id = node.id;
 		this.stage = stage;
 		this.simulated = node;
 		this.pumping = pumping;

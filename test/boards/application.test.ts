@@ -33,7 +33,11 @@ const timer = Timer.repeat(() => {
 	Timer.clear(timer);
 	cluster.declareUnhealthy("the sensor is low");
 }, 100);
-trace("edition ", edition, "\\n");
+trace("edition ", edition, " on ", cluster.id, "\\n");
+const watch = cluster.watch("pump/mode", function onMode() {
+	watch.close();
+	misspelt();
+});
 Promise.reject(new Error("this"));
 `;
 
@@ -141,9 +145,11 @@ describe("the pump on five emulated boards", () => {
 	it("takes the changed program, one board after the other", async () => {
 		await done("update", join(folder, "main.js"), "--trial", 0);
 		for (const id of MEMBERS) {
-			await launcher.until(new RegExp(`board ${id}: edition 2 ü\n`));
+			await launcher.until(new RegExp(`board ${id}: edition 2 ü on ${id}\n`));
+			await launcher.until(new RegExp(`board ${id}: +at onMode \\(.*main\\.js:\\d+`));
 			await launcher.until(new RegExp(`board ${id}: nobody has caught this\n`));
 		}
+		assert.match(await done("log"), /member \d has caught ReferenceError in the callback of a watch/);
 		await pumpBut();
 		assert.ok(hasApplication(imageOf(readFileSync(join(folder, "update.elf"))) ?? assert.fail("no image")));
 	});

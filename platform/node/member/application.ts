@@ -25,6 +25,7 @@ export interface NodeClusterOptions extends ClusterOptions {
 }
 
 export class NodeHost implements Host {
+	readonly id: number;
 	readonly limits: Limits;
 	readonly clock = new NodeClock();
 	readonly entropy = new NodeEntropy();
@@ -40,6 +41,7 @@ export class NodeHost implements Host {
 	constructor(options: MemberOptions, print: (line: string) => void) {
 		const path = flashPath(options.data, options.id);
 		if (!existsSync(path)) throw new Refusal("NO_DATA", `${path} does not exist; create it with \`balsa format\``);
+		this.id = options.id;
 		this.limits = profileOfFile(path).limits;
 		this.print = print;
 		this.opened = this.#open(options);

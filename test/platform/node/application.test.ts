@@ -72,6 +72,7 @@ describe("an application on Node.js", () => {
 		assert.throws(() => new Cluster(), /needs the option member/);
 		assert.throws(() => new Cluster({ member: { ...memberOf(2), id: 9 } }), /NO_DATA/);
 		const twin = new Cluster({ member: memberOf(2) });
+		assert.equal(twin.id, 2);
 		const put = twin.put("a", "1");
 		await assert.rejects(twin.opened, /LOCKED/);
 		await assert.rejects(put, (error) => error instanceof ClusterError && error.code === "CLOSED");

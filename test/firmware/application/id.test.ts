@@ -1,0 +1,31 @@
+/** `cluster.id` in the first lines of a program, long before the node of an ESP32 runs. */
+import assert from "node:assert/strict";
+import { Boards } from "../../../host/exports/testing";
+
+const program = new URL("./id.program.js", import.meta.url);
+const told = (lines: readonly string[]) => lines.filter((line) => /^(id|cluster\.id) /.test(line));
+
+describe("cluster.id on an ESP32", () => {
+	it("comes from the values of the build at the first boot, and later from the journal", async () => {
+		const boards = await Boards.start({ program, boards: 2 });
+		const [, board] = boards.all;
+		await boards.until(() => told(board.lines).length > 0 && board.cluster.isReady);
+		board.chip.config = {};
+		board.powerOn();
+		await boards.advance(100);
+		assert.deepEqual(told(board.lines), ["id 2 2", "id 2 2"]);
+	});
+
+	it("is 0 on a blank board, whose console says so once", async () => {
+		const boards = await Boards.start({ program, boards: 1 });
+		const [board] = boards.all;
+		await boards.until(() => told(board.lines).length > 0 && board.cluster.isReady);
+		board.type(`wipe ${board.chip.mac}`);
+		await boards.until(() => board.cluster.id === 0);
+		await boards.advance(100);
+		board.lines.length = 0;
+		board.powerOn();
+		await boards.advance(100);
+		assert.match(told(board.lines).sort().join("\n"), /^cluster\.id is 0, because .*balsa adopt.*\nid 0 0$/);
+	});
+});
