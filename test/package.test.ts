@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { VERSION } from "../host/paths";
 import { BoardsInProcesses } from "./boards-in-processes";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -27,6 +28,43 @@ export type Parts = [BalsaClient, Answer, Replica, Flash, BalsaMember, MemberOpt
 export const keys: number = PROFILE_M.keys;
 // @ts-expect-error A key is text or bytes.
 export const wrong = (client: BalsaClient) => client.get(5);
+`;
+
+/** A program that uses each module of a board. */
+const HARDWARE = `
+import Analog from "embedded:io/analog";
+import Digital from "embedded:io/digital";
+import I2C from "embedded:io/i2c";
+import PWM from "embedded:io/pwm";
+import Serial from "embedded:io/serial";
+import SMBus from "embedded:io/smbus";
+import builtin from "embedded:provider/builtin";
+import Cluster, { ClusterError, type Leadership } from "balsa";
+import { DUTY } from "limits";
+import config from "mc/config";
+import Pin from "pins/digital";
+import SNTP from "sntp";
+import Time from "time";
+import Timer from "timer";
+
+export default function main(): void {
+	const cluster: Cluster = new Cluster({ commands: { level: () => new Analog({ pin: 0 }).read() } });
+	const fan = new PWM({ pin: 5, hz: 25_000 });
+	const leadership: Leadership = cluster.lead("fan", { onStart: () => fan.write(DUTY), onStop: () => fan.close() });
+	const sensor = new SMBus({ ...device.I2C.default, hz: 100_000, address: 0x48 });
+	new I2C({ ...builtin.I2C.default, hz: 100_000, address: 0x49 }).write(Uint8Array.of(1));
+	new Serial({ baud: 9600, port: 1, receive: 2, onReadable() { this.read(); } });
+	new device.io.Digital({ pin: 9, mode: Digital.InputPullUp, edge: Digital.Falling, onReadable: () => Pin.write(4, 1) });
+	new SNTP({ host: config.sntp }, (message, seconds) => message === SNTP.time && Time.set(seconds ?? 0));
+	Timer.repeat(() => trace(sensor.readUint16(0, true), leadership.token, Time.ticks), 1000);
+	cluster.put("a", "1").catch((error) => error instanceof ClusterError && trace(error.code));
+	// @ts-expect-error Only Node.js has it.
+	cluster.stop();
+	// @ts-expect-error A board has no such global.
+	setTimeout(() => {});
+	// @ts-expect-error A pin is a number.
+	new device.io.Analog({ pin: "0" });
+}
 `;
 
 /** The test of an application, in plain JavaScript. */
@@ -165,6 +203,29 @@ describe("the package", () => {
 		symlinkSync(join(ROOT, "node_modules/esbuild"), join(folder, "node_modules/esbuild"));
 		writeFileSync(join(folder, "pump.test.js"), PUMP_TEST);
 		assert.equal((await run("node", ["pump.test.js"], { cwd: folder })).stdout, "one pump\n");
+	});
+
+	it("writes projects whose programs have the types of a board, in TypeScript and in JavaScript", async () => {
+		const PATH = `${join(ROOT, "node_modules/.bin")}:${process.env["PATH"]}`;
+		const type = (cwd: string, line: string) =>
+			run("sh", ["-c", line], { cwd, env: { ...process.env, PATH } }).catch(({ stderr, stdout }) =>
+				assert.fail(stdout + stderr),
+			);
+		// In place of `npm install`.
+		symlinkSync(join(ROOT, "node_modules/@moddable"), join(folder, "node_modules/@moddable"));
+		const [typed, plain] = ["typed", "plain"].map((name) => join(folder, name));
+		for (const project of [typed, plain]) {
+			mkdirSync(project);
+			symlinkSync(join(folder, "node_modules"), join(project, "node_modules"));
+			writeFileSync(join(project, `balsa-${VERSION}.tgz`), "");
+		}
+		await type(plain, "node_modules/.bin/balsa new . && tsc -p jsconfig.json --checkJs");
+		writeFileSync(join(typed, "hardware.ts"), HARDWARE);
+		writeFileSync(join(typed, "limits.ts"), "export const DUTY = 9;");
+		await type(typed, "node_modules/.bin/balsa new . --typescript && tsc --noUncheckedIndexedAccess");
+		// The other tests of a new project are the same as for JavaScript, which test/boards/install.test.ts runs.
+		const { stdout } = await type(typed, "node --test-name-pattern='loses power' main.test.mjs");
+		assert.match(stdout, /pass 1\n. fail 0/);
 	});
 
 	it("has types that a strict TypeScript project checks", async () => {

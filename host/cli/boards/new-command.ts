@@ -8,8 +8,8 @@ import { refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
 
-/** The Moddable SDK compiles Balsa's modules with the project's compiler. This is the version of our package.json. */
-const TYPESCRIPT = "7.0.2";
+/** The Moddable SDK compiles Balsa's modules with the project's compiler. These are the versions of our package.json. */
+const TOOLS = { "@moddable/typings": "5.6.0", typescript: "7.0.2" };
 const PACKAGE = `balsa-${VERSION}.tgz`;
 const TEST = "node --test main.test.mjs";
 
@@ -18,26 +18,33 @@ function json(value: object): string {
 }
 
 /** @returns by name, the files that make the application. The project must have none of them yet */
-function applicationFiles(name: string): Record<string, string> {
+function applicationFiles(name: string, main: string): Record<string, string> {
 	const read = (file: string) => readFileSync(join(ROOT, "examples/pump", file), "utf8");
 	const include = ["./node_modules/balsa/manifest-application.json"];
 	return {
-		"main.js": read("main.js"),
-		"main.test.mjs": read("main.test.mjs"),
+		// The pump is also strict TypeScript. Its test stays JavaScript, which Node.js 20 runs as it is.
+		[main]: read("main.js"),
+		"main.test.mjs": read("main.test.mjs").replaceAll("main.js", main),
 		"manifest.json": json({ ...JSON.parse(read("manifest.json")), build: { NAME: name }, include }),
 	};
 }
 
 /** @returns by name, the files of which the project may have its own */
-function projectFiles(name: string): Record<string, string> {
+function projectFiles(name: string, main: string): Record<string, string> {
+	const isTyped = main.endsWith(".ts");
 	return {
 		"package.json": json({
 			name,
 			private: true,
 			type: "module",
-			scripts: { test: TEST, start: "balsa start --app main.js" },
+			scripts: { test: isTyped ? `tsc && ${TEST}` : TEST, start: `balsa start --app ${main}` },
 			dependencies: { balsa: `file:${PACKAGE}` },
-			devDependencies: { typescript: TYPESCRIPT },
+			devDependencies: TOOLS,
+		}),
+		[isTyped ? "tsconfig.json" : "jsconfig.json"]: json({
+			extends: "./node_modules/balsa/tsconfig-application.json",
+			include: [isTyped ? "**/*.ts" : "**/*.js"],
+			exclude: ["build", "node_modules", "**/*.test.*"],
 		}),
 		".gitignore": ["/node_modules/", "/build/", "/cluster.key", "/cluster.env", ""].join("\n"),
 	};
@@ -52,7 +59,7 @@ function pack(folder: string): void {
 	if (status !== 0) throw refused(`NOT_PACKED: npm could not make ${PACKAGE}:\n${error?.message ?? stderr.trimEnd()}`);
 }
 
-function write(given: string, output: Output): void {
+function write(given: string, main: string, output: Output): void {
 	if (given === "") throw usage("name a folder, or . for this one");
 	const folder = resolve(given);
 	// A link that leads nowhere counts too.
@@ -62,22 +69,28 @@ function write(given: string, output: Output): void {
 			.toLowerCase()
 			.match(/[a-z0-9]+/g)
 			?.join("-") ?? "pump";
-	const application = applicationFiles(name);
+	const application = applicationFiles(name, main);
 	try {
 		mkdirSync(folder, { recursive: true });
 	} catch (error) {
 		throw refused(`NO_FOLDER: ${given} cannot be a folder: ${(error as Error).message}. Name another`);
 	}
-	const taken = Object.keys(application).filter(has);
+	// The SDK would take both main.js and main.ts as the module "main".
+	const taken = [...new Set(["main.js", "main.ts", ...Object.keys(application)])].filter(has);
 	if (taken.length > 0)
 		throw refused(`EXISTS: ${given} has ${taken.join(", ")} already, so nothing was written. Name another folder`);
 	const hasOwn = has("package.json");
 	const hasBalsa = hasOwn && existsSync(join(folder, "node_modules/balsa"));
 	if (!hasBalsa && !has(PACKAGE)) pack(folder);
-	const files = Object.entries({ ...application, ...projectFiles(name) }).filter(([file]) => !has(file));
+	const files = Object.entries({ ...application, ...projectFiles(name, main) }).filter(([file]) => !has(file));
 	for (const [file, text] of files) writeFileSync(join(folder, file), text, { flag: "wx" });
+	const lacking = Object.entries(TOOLS).filter(([tool]) => !has(`node_modules/${tool}`));
+	const installs = [
+		...(hasBalsa ? [] : [`npm install ./${PACKAGE}`]),
+		...(lacking.length === 0 ? [] : [`npm install --save-dev ${lacking.map((tool) => tool.join("@")).join(" ")}`]),
+	];
 	const steps = hasOwn
-		? [...(hasBalsa ? [] : [`npm install ./${PACKAGE}`]), TEST, "npx balsa start --app main.js"]
+		? [...installs, TEST, `npx balsa start --app ${main}`]
 		: ["npm install", "npm test", "npm start"];
 	output.out(`wrote ${files.map(([file]) => file).join(", ")}. Next, in ${folder}:\n  ${steps.join("\n  ")}\n`);
 }
@@ -86,7 +99,10 @@ export function addNewCommand(balsa: Command, output: Output): void {
 	balsa
 		.command("new")
 		.argument("<folder>", "it is made if it does not exist")
+		.option("--typescript", "write the program as main.ts; `npm test` then also checks its types")
 		.description("Write a project: a program for the boards, its manifest and its test. No file is overwritten.")
-		.addHelpText("after", example("new pump"))
-		.action((folder: string) => write(folder, output));
+		.addHelpText("after", example("new pump", "new pump --typescript"))
+		.action((folder: string, options: { typescript?: boolean }) =>
+			write(folder, options.typescript ? "main.ts" : "main.js", output),
+		);
 }

@@ -26,7 +26,10 @@ describe("balsa new", () => {
 		mkdirSync(join(folder, "node_modules/balsa"), { recursive: true });
 		for (const file of ["package.json", ".gitignore"]) writeFileSync(join(folder, file), "hers");
 		const { out } = await runCommand(["new", folder]);
-		assert.match(out, /^wrote main.js, main.test.mjs, manifest.json\. .*\n {2}node --test main.test.mjs\n/);
+		assert.match(
+			out,
+			/^wrote main.js, main.test.mjs, manifest.json, jsconfig.json\. .*\n.*--save-dev.*\n {2}node --test main.test.mjs\n/,
+		);
 		assert.deepEqual([read("package.json"), read(".gitignore")], ["hers", "hers"]);
 		assert.equal(read("main.js"), read("examples/pump/main.js", ROOT));
 	});
@@ -36,6 +39,12 @@ describe("balsa new", () => {
 		await runCommand(["new", folder]);
 		const { dependencies, devDependencies } = JSON.parse(read("package.json"));
 		assert.equal(read(dependencies.balsa.replace("file:", "")), "hers");
-		assert.equal(devDependencies.typescript, JSON.parse(read("package.json", ROOT)).devDependencies.typescript);
+		for (const tool of ["typescript", "@moddable/typings"])
+			assert.equal(devDependencies[tool], JSON.parse(read("package.json", ROOT)).devDependencies[tool]);
+	});
+
+	it("writes no main.ts beside a main.js", async () => {
+		writeFileSync(join(folder, "main.js"), "hers");
+		assert.match((await runCommand(["new", folder, "--typescript"])).error, /EXISTS: .* has main.js already/);
 	});
 });
