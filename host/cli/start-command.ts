@@ -21,7 +21,7 @@ export function addStartCommand(balsa: Command): void {
 			"after",
 			`
 The first start installs QEMU and the compilers, or names them, and builds the firmware. The other commands find this
-cluster by themselves.
+cluster by themselves. A project has a cluster of its own, which commands find in the project's folder and below it.
 ${example("start", "start --app main.js", "start --processes")}`,
 		)
 		.action(async (options: StartOptions) => {

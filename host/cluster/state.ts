@@ -41,7 +41,7 @@ export interface ClusterState extends ClusterId {
 	readonly members: readonly MemberRecord[];
 }
 
-/** The folder with everything that a local cluster stores. */
+/** The folder with everything that a local cluster stores, unless it belongs to a project (project.ts). */
 export const CLUSTER_FOLDER = join(DATA, "cluster");
 /** What a person types to start it. */
 export const START = IS_INSTALLED ? "`balsa start`" : "`npm start`";

@@ -7,7 +7,8 @@ import { addressOf, type NamedEndpoint, noAddress, resolveAll, type Warn } from 
 import type { Endpoint } from "../../platform/node/drivers/network";
 import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { keyOf } from "../cluster/cluster-key";
-import { CLUSTER_FOLDER, type ClusterState, isAlive, type MemberRecord, START, statePath } from "../cluster/state";
+import { currentFolder } from "../cluster/project";
+import { type ClusterState, isAlive, type MemberRecord, START, statePath } from "../cluster/state";
 import { refused, usage } from "../terminal/exit";
 import type { MemberAddress } from "../terminal/parse";
 import { identified } from "./identify";
@@ -28,7 +29,7 @@ export interface Target extends ClusterId {
 const STATE_PATH_VARIABLE = "BALSA_STATE";
 
 function readState(): ClusterState | undefined {
-	const path = process.env[STATE_PATH_VARIABLE] ?? statePath(CLUSTER_FOLDER);
+	const path = process.env[STATE_PATH_VARIABLE] ?? statePath(currentFolder());
 	let text: string;
 	try {
 		text = readFileSync(path, "utf8");

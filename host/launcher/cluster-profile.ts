@@ -6,6 +6,7 @@ import { profileOfFile } from "../../platform/node/member/profile";
 import { Refusal } from "../../platform/node/refusal";
 import type { LocalProfile } from "../build/board-options";
 import { FLASH_FILE_BYTES } from "../cluster/flash-file";
+import type { Project } from "../cluster/project";
 import { formatOf, OLD_FORMAT } from "../migration/old-member";
 
 /**
@@ -30,5 +31,18 @@ export function profileIn(folder: string, wanted: LocalProfile | undefined, usua
 	throw new Refusal(
 		"OTHER_PROFILE",
 		`${folder} holds a cluster of profile ${found}; nothing was written. Leave out --profile, or give another --folder for a new cluster of profile ${wanted}`,
+	);
+}
+
+/**
+ * @returns the profile of the project's manifest, unless the user has asked for another
+ * @throws Refusal like `profileIn`, also if the manifest has changed its profile since the cluster began
+ */
+export function profileOfProject(project: Project, wanted: LocalProfile | undefined): LocalProfile {
+	const found = profileIn(project.folder, wanted, project.profile);
+	if (wanted !== undefined || found === project.profile) return found;
+	throw new Refusal(
+		"OTHER_PROFILE",
+		`${project.folder} holds a cluster of profile ${found}, but manifest.json has profile ${project.profile}; nothing was written. Give --profile ${found} to start that cluster, or move its folder away to get a new one`,
 	);
 }

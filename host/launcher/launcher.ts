@@ -1,7 +1,8 @@
 /** Builds the firmware, boots five members, waits for their leader, and shows what they do until Ctrl-C. */
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { createLogUpdate } from "log-update";
+import { makeFolder } from "../../platform/node/files/durable-file";
 import { profileNamed } from "../../platform/node/member/profile";
 import { Refusal } from "../../platform/node/refusal";
 import { TIMEOUTS } from "../admin/timeouts";
@@ -11,12 +12,13 @@ import { ensureKey } from "../cluster/cluster-key";
 import { waitFor } from "../cluster/expect";
 import { MEMBERS, startLocalCluster } from "../cluster/local-cluster";
 import { checkTools } from "../cluster/machines/emulator";
-import { lockFolder } from "../cluster/state";
+import { hasCluster, type Project, projectAround } from "../cluster/project";
+import { CLUSTER_FOLDER, lockFolder, START } from "../cluster/state";
 import { IS_INSTALLED, ROOT } from "../paths";
 import { onEnding } from "../system/ending";
 import { must } from "../system/process";
 import { PROCESS_LOG } from "../terminal/output";
-import { profileIn } from "./cluster-profile";
+import { profileIn, profileOfProject } from "./cluster-profile";
 import { Crashes } from "./screen/crashes";
 import { closingLine, leaderOf, screen, statusLine, summary, whatToType } from "./screen/screen";
 import { UnusableFlash } from "./screen/unusable-flash";
@@ -27,7 +29,6 @@ const LEADER_MS = 30_000;
 /** Refreshes the screen at most ten times a second. */
 const FRAME_MS = 100;
 const STATUS_LINE_MS = 5000;
-const GOODBYE = "The boards have ended.";
 
 const { stdout } = process;
 const isTerminal = stdout.isTTY === true;
@@ -36,6 +37,7 @@ const draw = createLogUpdate(stdout);
 let cluster: Cluster | undefined;
 let timer: NodeJS.Timeout | undefined;
 let isEnding = false;
+let goodbye = "The boards have ended.";
 
 function print(line: string): void {
 	PROCESS_LOG.out(`${line}\n`);
@@ -93,7 +95,7 @@ export async function buildUpdate(folder: string, program: string): Promise<stri
 }
 
 /** @returns the path of the firmware */
-async function build({ app, folder, interpreter, key }: StartOptions, profile: LocalProfile): Promise<string> {
+async function build({ app, interpreter, key }: StartOptions, folder: string, profile: LocalProfile): Promise<string> {
 	const { buildApplication, buildFirmware, buildProgress } = await builders();
 	say("Building the firmware of the boards …");
 	if (app !== undefined) {
@@ -107,15 +109,31 @@ async function build({ app, folder, interpreter, key }: StartOptions, profile: L
 	return buildFirmware(buildProgress, { hasKey, isInterpreted: interpreter, profile });
 }
 
-async function start(options: StartOptions): Promise<void> {
-	const { app, folder, key, processes } = options;
+/** Makes the folder of a project's first cluster, and says where the data of the cluster outside projects is. */
+function beginProject({ folder }: Project): void {
+	makeFolder(folder);
+	// The cluster's key must get neither into a commit nor into a package.
+	writeFileSync(join(folder, ".gitignore"), "*\n");
+	if (!hasCluster(CLUSTER_FOLDER)) return;
+	const note = `This project gets a new cluster of its own. Your earlier cluster keeps its keys in ${CLUSTER_FOLDER}. To use it, type ${START} and the other commands outside a project.`;
+	print(note);
+	// The screen scrolls the note away.
+	if (isTerminal) goodbye += ` ${note}`;
+}
+
+async function start(options: StartOptions, typedIn: string): Promise<void> {
+	const { app, key, processes } = options;
+	const project = options.folder === undefined ? projectAround(typedIn) : undefined;
+	const folder = options.folder ?? project?.folder ?? CLUSTER_FOLDER;
+	if (project !== undefined && !hasCluster(folder)) beginProject(project);
 	const shownFolder = IS_INSTALLED ? resolve(folder) : relative(process.cwd(), resolve(folder)) || ".";
 	const startMs = performance.now();
 	if (!isTerminal) watch.onEvent = (line) => print(line);
 	const unusable = new UnusableFlash();
 	const crashes = new Crashes();
-	const profile = profileIn(folder, options.profile, app === undefined ? "M" : "A");
-	const firmware = processes ? undefined : await build(options, profile);
+	const usual = app === undefined ? "M" : "A";
+	const profile = project ? profileOfProject(project, options.profile) : profileIn(folder, options.profile, usual);
+	const firmware = processes ? undefined : await build(options, folder, profile);
 	// The first run of `balsa` makes its bundle, which takes a second.
 	await must(process.execPath, [join(ROOT, "host/cli/balsa.mjs"), "--help"]);
 	say(processes ? "Starting five processes in the place of boards …" : "Booting five boards …");
@@ -170,10 +188,11 @@ async function end(code: number, line: string): Promise<void> {
 /**
  * Returns when the cluster serves. The cluster runs on, and its end is the end of this process.
  * @param name of the command, for errors
+ * @param typedIn the folder in which the person has typed the command
  */
-export function launch(name: string, options: StartOptions): Promise<void> {
-	onEnding(() => void end(0, GOODBYE));
+export function launch(name: string, options: StartOptions, typedIn = "."): Promise<void> {
+	onEnding(() => void end(0, goodbye));
 	// The terminal is gone, so Ctrl-C cannot end the boards.
-	stdout.on("error", () => void end(0, GOODBYE));
-	return start(options).catch((error: Error) => end(1, `${name}: ${error.message}`));
+	stdout.on("error", () => void end(0, goodbye));
+	return start(options, typedIn).catch((error: Error) => end(1, `${name}: ${error.message}`));
 }

@@ -6,7 +6,7 @@ import { CLUSTER_FOLDER } from "../cluster/state";
 
 export interface StartOptions {
 	readonly app?: string;
-	readonly folder: string;
+	readonly folder?: string;
 	readonly interpreter?: boolean;
 	readonly key: boolean;
 	readonly processes?: boolean;
@@ -19,15 +19,14 @@ export function addStartOptions(command: Command): Command {
 		.option("--app <file>", "run this program on each board, beside its node (docs/application.md)")
 		.option(
 			"--folder <dir>",
-			"folder that keeps the boards' data for the next start; remove it to start a new cluster. `balsa` finds a cluster in another folder by BALSA_STATE=DIR/state.json",
-			CLUSTER_FOLDER,
+			`folder that keeps the boards' data for the next start; remove it to start a new cluster. \`balsa\` finds a cluster in another folder by BALSA_STATE=DIR/state.json (default: build/cluster in a project, else ${CLUSTER_FOLDER})`,
 		)
 		.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
 		.option("--interpreter", INTERPRETER_HELP)
 		.addOption(
 			new Option(
 				"--profile <name>",
-				"M has 256 keys in RAM, F 10,000 on flash, and A 136 beside a program; a new cluster has M by default, or A with --app, and keeps its profile",
+				"M has 256 keys in RAM, F 10,000 on flash, and A 136 beside a program; a new cluster has that of the project's manifest, else M, or A with --app, and keeps its profile",
 			).choices(LOCAL_PROFILES),
 		)
 		.addOption(

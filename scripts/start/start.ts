@@ -9,6 +9,6 @@ const command = npmCommand("start", "Boots five emulated boards as one cluster a
 const typedIn = (process.env["npm_lifecycle_event"] === "start" && process.env["INIT_CWD"]) || ".";
 await addStartOptions(command)
 	.action(({ app, ...options }: StartOptions) =>
-		launch("npm start", app === undefined ? options : { ...options, app: resolve(typedIn, app) }),
+		launch("npm start", app === undefined ? options : { ...options, app: resolve(typedIn, app) }, typedIn),
 	)
 	.parseAsync();

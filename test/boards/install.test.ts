@@ -99,7 +99,8 @@ describe("an installed Balsa", () => {
 		const started = new Program("sh", ["-c", `cd "$0" && ${direct(start)}`, project], environment);
 		launcher = started;
 		await started.until(() => /^Ready after/m.test(started.output) || started.child.exitCode !== null);
-		assert.equal(membersIn(join(project, "data/balsa/cluster")).length, 5, started.output);
+		const cluster = existsSync(join(project, "manifest.json")) ? "build/cluster" : "data/balsa/cluster";
+		assert.equal(membersIn(join(project, cluster)).length, 5, started.output);
 		await task(type, started);
 		started.child.kill("SIGKILL");
 		await started.until(() => membersIn(project).length === 0);
@@ -123,7 +124,12 @@ describe("an installed Balsa", () => {
 		await assert.rejects(typeBlock(project, "npm test"), { stdout: /the rule does not hold/ });
 		writeFileSync(main, sound);
 
+		// What the README's `balsa start` has left.
+		const earlier = join(project, "data/balsa/cluster");
+		mkdirSync(earlier, { recursive: true });
+		writeFileSync(join(earlier, "identity.json"), "{}");
 		await withBoards(project, blockWith("balsa start")[0], environment, async (type, started) => {
+			assert.ok(started.output.includes(`Your earlier cluster keeps its keys in ${earlier}.`), started.output);
 			const [elect, off, auto, kill, start] = blockWith("balsa elect");
 			const pumps = () => pumpsIn(started.output);
 			await started.until(() => pumps().length === 1);

@@ -17,7 +17,7 @@ import { type Backup, backupText, fieldsOf, readBackup, SHARED_NUMBERS } from ".
 import { Progress } from "../../../host/admin/backup/progress";
 import { takeBackup } from "../../../host/admin/backup/state";
 import { FLASH_FILE_BYTES, writeFlash } from "../../../host/cluster/flash-file";
-import { profileIn } from "../../../host/launcher/cluster-profile";
+import { profileIn, profileOfProject } from "../../../host/launcher/cluster-profile";
 import type { Pair } from "../../../platform/node/client/answers";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
@@ -215,5 +215,10 @@ describe("profile F in the commands", () => {
 			writeFlash(join(boards, "flash", "2.flash"), image);
 			assert.equal(profileIn(boards, undefined), formatted.name);
 			assert.throws(() => profileIn(boards, wanted), { code: "OTHER_PROFILE" });
+
+			const project = { folder: boards, profile: "A" } as const;
+			assert.equal(profileOfProject({ folder: join(folder, "none"), profile: "F" }, undefined), "F");
+			assert.throws(() => profileOfProject(project, undefined), /but manifest.json has profile A/);
+			assert.equal(profileOfProject(project, profileIn(boards, undefined)), formatted.name);
 		});
 });

@@ -1,0 +1,54 @@
+/** Which local cluster a command means. test/boards/install.test.ts starts that of a project. */
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { currentFolder, projectAround } from "../../../host/cluster/project";
+import { CLUSTER_FOLDER } from "../../../host/cluster/state";
+import { ROOT } from "../../../host/paths";
+
+describe("a project", () => {
+	const before = process.cwd();
+	let root: string;
+	beforeEach(() => {
+		root = realpathSync(mkdtempSync(join(tmpdir(), "balsa-project-")));
+	});
+	afterEach(() => {
+		process.chdir(before);
+		rmSync(root, { recursive: true });
+	});
+
+	function write(file: string, text: string): void {
+		mkdirSync(dirname(join(root, file)), { recursive: true });
+		writeFileSync(join(root, file), text);
+	}
+
+	it("has the profile of the manifest that it includes, also through another one or with a mistake in its JSON", () => {
+		write("parts/base.json", '{ "include": ["../manifest.json", "$(BALSA)/manifest-application-f.json"] }');
+		for (const [text, profile] of [
+			['{ "include": ["./node_modules/balsa/manifest-application.json"] }', "A"],
+			['\ufeff{ "include": "./node_modules/balsa/manifest-application-m.json", }', "M"],
+			['{ "include": ["./missing.json", "./parts/base.json"] }', "F"],
+		]) {
+			write("manifest.json", text);
+			assert.deepEqual(projectAround(root), { folder: join(root, "build/cluster"), profile });
+		}
+	});
+
+	it("is neither Balsa's checkout nor a folder with another kind of manifest", () => {
+		write("manifest.json", '{ "name": "a web page" }');
+		mkdirSync(join(root, "odd/manifest.json"), { recursive: true });
+		for (const folder of [ROOT, root, join(root, "odd")]) assert.equal(projectAround(folder), undefined);
+	});
+
+	it("gets the commands in its folder and below it, once it has a cluster", () => {
+		write("pump/manifest.json", '{ "include": ["../manifest-application.json"] }');
+		write("pump/page/manifest.json", "{}");
+		process.chdir(join(root, "pump/page"));
+		assert.equal(currentFolder(), CLUSTER_FOLDER);
+		write("pump/build/cluster/identity.json", "{}");
+		assert.equal(currentFolder(), join(root, "pump/build/cluster"));
+		process.chdir(root);
+		assert.equal(currentFolder(), CLUSTER_FOLDER);
+	});
+});
