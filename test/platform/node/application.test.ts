@@ -72,6 +72,7 @@ describe("an application on Node.js", () => {
 		assert.throws(() => new Cluster(), /needs the option member/);
 		assert.throws(() => new Cluster({ member: { ...memberOf(2), id: 9 } }), /NO_DATA/);
 		const twin = new Cluster({ member: memberOf(2) });
+		assert.equal(twin.id, 2);
 		const put = twin.put("a", "1");
 		await assert.rejects(twin.opened, /LOCKED/);
 		await assert.rejects(put, (error) => error instanceof ClusterError && error.code === "CLOSED");
@@ -128,6 +129,15 @@ describe("an application on Node.js", () => {
 		const served = serveText(`new Cluster().lead("valve", { ${onStart}, onStop: () => trace("shut\\n") });`);
 		assert.equal(await served.ended, 1);
 		assert.match(served.output, /shut\nbalsa: STOPPED: dry$/);
+	});
+
+	it("prints the stack of an exception in a callback, and tells `balsa log`", async () => {
+		const served = serveText('new Cluster().lead("gate", { onStart: () => misspelt, onStop() {} });');
+		await until(() => served.output.includes("has thrown"));
+		assert.match(served.output, /^onStart has thrown ReferenceError: misspelt is not defined\n {2}at .*onStart/m);
+		assert.match((await balsa("log")).out, /member 1 has caught ReferenceError in onStart of its program/);
+		process.emit("SIGTERM");
+		await served.ended;
 	});
 
 	it("refuses a program that cannot run", async () => {
