@@ -68,14 +68,17 @@ function cutOff(board: Board, { boards }: Stage): string {
 function atWrite(outcome: string, hit: (board: Board) => string, durationMs: number): Fault {
 	return async (stage, random) => {
 		const { hooks } = stage.boards;
+		// The first write of a board may have to open a session, and then nothing of the write itself is under way.
+		const writers = new Set<Board>();
 		let isHit = false;
 		await stage.leader(random);
 		hooks.onWrite = (board, reached) => {
-			if (isHit || reached !== outcome) return;
+			if (reached === "done") writers.add(board);
+			if (isHit || reached !== outcome || !writers.has(board)) return;
 			isHit = true;
 			stage.tell(`${named(board)}: ${hit(board)}`);
 		};
-		await stage.pass(5000, () => isHit);
+		await stage.pass(CALL_MS, () => isHit);
 		hooks.onWrite = () => {};
 		if (isHit) await stage.pass(durationMs);
 		stage.repair();
@@ -103,6 +106,16 @@ const brownOuts: Fault = async (stage, random) => {
 /** Each run has it, because it finds the most mistakes. */
 export const TAKEOVER: Fault = aimed(cutOff, overLease);
 
+/** Each run with a workload has it, because few other faults end a call with OUTCOME_UNKNOWN. */
+export const LOST_ANSWER: Fault = atWrite(
+	"",
+	(board) => {
+		board.setLink({ isDeaf: true });
+		return "its radio turns deaf as it begins a write";
+	},
+	CALL_MS,
+);
+
 export const KINDS: readonly Fault[] = [
 	aimed(cutOff, underLease),
 	aimed(cutOff),
@@ -122,14 +135,7 @@ export const KINDS: readonly Fault[] = [
 	}),
 	pauseLeader,
 	brownOuts,
-	atWrite(
-		"",
-		(board) => {
-			board.setLink({ isDeaf: true });
-			return "its radio turns deaf as it begins a write";
-		},
-		CALL_MS,
-	),
+	LOST_ANSWER,
 	atWrite(
 		"done",
 		(board) => {

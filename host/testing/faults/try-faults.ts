@@ -4,7 +4,7 @@ import { checkOptions, checkRange } from "../../../core/application/data";
 import { Random } from "../../../sim/random";
 import { BOARDS_OPTIONS, Boards, type BoardsOptions, programOf } from "../boards";
 import type { Program } from "../program";
-import { type Fault, KINDS, TAKEOVER } from "./kinds";
+import { type Fault, KINDS, LOST_ANSWER, TAKEOVER } from "./kinds";
 import { Stage, type StageOptions } from "./stage";
 
 const SEEDS = 20;
@@ -51,9 +51,9 @@ interface Failure {
 }
 
 /** No kind comes a second time before all have come, so that few seeds try them all. */
-function planOf(seed: number, count: number): Plan {
+function planOf(seed: number, count: number, hasWorkload: boolean): Plan {
 	const random = new Random(~seed);
-	const faults = [TAKEOVER];
+	const faults = hasWorkload ? [TAKEOVER, LOST_ANSWER] : [TAKEOVER];
 	while (faults.length < count) faults.push(...random.shuffle([...KINDS]));
 	return random.shuffle(faults.slice(0, count)).map((fault) => ({ fault, seed: random.next() }));
 }
@@ -116,7 +116,7 @@ export async function tryFaults(options: FaultOptions): Promise<void> {
 	checkRange(pauseMs, "pauseMs", 0, 1e9);
 	const program = await programOf(options);
 	for (let seed = first; seed < first + seeds; seed++) {
-		const failure = await run(options, program, seed, planOf(seed, faults));
+		const failure = await run(options, program, seed, planOf(seed, faults, options.workload !== undefined));
 		if (failure === null) continue;
 		const { error, timeline } = await shrunk(failure, (plan) => run({ ...options, log() {} }, program, seed, plan));
 		throw new RuleBroken(seed, timeline, error);

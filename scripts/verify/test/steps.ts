@@ -92,6 +92,7 @@ const ONLY_WITH_ALL = [
 const STATIC: Lane = [
 	step("types", "all but the page", tool("tsc", "--noEmit")),
 	step("page-types", "the page", tool("tsc", "-p", "host/site/view")),
+	step("board-types", "a program in TypeScript for a board", tool("tsc", "-p", "examples/greenhouse")),
 	step("lint", "lint and format", tool("biome", "check", ".")),
 	step("unused", "no unused exports, files or dependencies", tool("knip", "--no-progress")),
 ];
