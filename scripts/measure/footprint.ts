@@ -24,6 +24,7 @@ import { formattedImage, ImageFlash } from "../../platform/node/member/image";
 import { PROFILES, profileNamed } from "../../platform/node/member/profile";
 import { measureEsp32 } from "./esp32/budget";
 import { measurePump } from "./esp32/pump";
+import { measureStack } from "./esp32/stack/measure";
 
 const HEADER_BYTES = 8;
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
@@ -80,12 +81,13 @@ function footprint(limits: Limits, partitionBytes: number): Map<string, number> 
 }
 
 /** Boots twice with one flash: the first boot fills the node, the second one finds it full. */
-async function onBoard(sealed: boolean, profile: BoardProfile): Promise<void> {
+async function onBoard(sealed: boolean, profile: BoardProfile, isInterpreted?: boolean): Promise<void> {
 	const { limits, partitionBytes } = profileNamed(profile);
 	const hasTree = profile === "F";
 	const memory = hasTree ? TREE_MEMORY : sealed ? KEYED_MEMORY : BOARD_MEMORY;
 	const name = hasTree ? "footprint-lsm" : "footprint";
-	const { path } = await buildBoard({ entry: `scripts/measure/firmware/${name}.firmware.ts`, name, memory });
+	const entry = `scripts/measure/firmware/${name}.firmware.ts`;
+	const { path } = await buildBoard({ entry, name, memory, isInterpreted });
 	const folder = mkdtempSync(join(tmpdir(), "balsa-footprint-"));
 	const flash = join(folder, "flash");
 	try {
@@ -115,6 +117,12 @@ async function onBoard(sealed: boolean, profile: BoardProfile): Promise<void> {
 	}
 }
 
+async function printStack(isInterpreted?: boolean): Promise<void> {
+	const { peakBytes, stages } = await measureStack(isInterpreted);
+	for (const line of [...stages, { stage: "the deepest call and the deepest collection", peakBytes }])
+		console.log(JSON.stringify(line));
+}
+
 function onNode(json: boolean): void {
 	for (const { limits, name, partitionBytes } of [{ ...PROFILES[0], name: "S", limits: PROFILE_S }, ...PROFILES]) {
 		const parts = [...footprint(limits, partitionBytes)].sort((a, b) => b[1] - a[1]);
@@ -128,7 +136,7 @@ function onNode(json: boolean): void {
 	}
 }
 
-const { board, esp32, interpreter, json, profile, pump, sealed } = npmCommand(
+const { board, esp32, interpreter, json, profile, pump, sealed, stack } = npmCommand(
 	"footprint",
 	"Prints how much memory a node takes at its start.",
 )
@@ -136,9 +144,10 @@ const { board, esp32, interpreter, json, profile, pump, sealed } = npmCommand(
 	.option("--sealed", "the node has the cluster's key (with --board)")
 	.addOption(boardProfileOption("with --board or --esp32").default("M"))
 	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of its manifest")
-	.option("--interpreter", "the image is that of a plain `mcconfig` (with --esp32)")
+	.option("--interpreter", "measure the plain engine, without compact code (with --board, --esp32, --pump or --stack)")
 	.addOption(new Option("--translated", "the image has compact code, which is the default").conflicts("interpreter"))
 	.addOption(new Option("--pump <profile>", "as --esp32, with examples/pump and a full store").choices(["A", "M", "F"]))
+	.option("--stack", "run the whole firmware and an application on RV32IMC, and print the peak of the machine stack")
 	.option("--json", "print a line of JSON for each profile")
 	.parse()
 	.opts<{
@@ -149,8 +158,10 @@ const { board, esp32, interpreter, json, profile, pump, sealed } = npmCommand(
 		profile: BoardProfile;
 		pump?: string;
 		sealed?: boolean;
+		stack?: boolean;
 	}>();
-if (pump !== undefined) console.log((await measurePump(pump)).join("\n"));
+if (stack) await printStack(interpreter);
+else if (pump !== undefined) console.log((await measurePump(pump, interpreter)).join("\n"));
 else if (esp32) console.log((await measureEsp32(profile, interpreter)).join("\n"));
-else if (board) await onBoard(sealed === true, profile);
+else if (board) await onBoard(sealed === true, profile, interpreter);
 else onNode(json === true);

@@ -7,7 +7,8 @@ import { report } from "../firmware/footprint.firmware";
 import { state } from "./stand-ins";
 
 export const CLUSTER = "5d1c0a7be2f94c36";
-const STEP_MS = 20;
+export const KEY = "ab".repeat(32);
+export const STEP_MS = 20;
 
 export function run(milliseconds: number): void {
 	const chip = state();
@@ -32,22 +33,26 @@ function request(...words: string[]): void {
 	type(`${checkedLine(["1", "", ...words])}\r`);
 }
 
-/** Leaves a node that hears no leader. */
-export function runBoard(): void {
+/** @returns the members 1 to `count`, as the console takes them */
+export function membersText(count: number): string {
+	return Array.from({ length: count }, (_, at) => `${at + 1}=192.168.100.10${at + 1}`).join();
+}
+
+/** Makes a blank board node 1 of a cluster with a key, and boots it. */
+export function adopt(members: number): void {
 	stopWatchdog();
 	flashSetTimes(0, 0);
 	type("wipe 000000000000\rsyslog 192.168.100.2\rrestart\r");
 	request("wifi", "s".repeat(32), "p".repeat(63));
-	request(
-		"prepare",
-		CLUSTER,
-		"1",
-		[1, 2, 3, 4, 5, 6, 7].map((id) => `${id}=192.168.100.10${id}`).join(),
-		"ab".repeat(32),
-	);
+	request("prepare", CLUSTER, "1", membersText(members), KEY);
 	report("a blank board is prepared");
 	request("commit", CLUSTER);
 	run(6000);
+}
+
+/** Leaves a node that hears no leader. */
+export function runBoard(members = 7): void {
+	adopt(members);
 	report("a node with a key looks for six others");
 
 	state().multicast = "\0\0\0\0\0\x01\0\0\0\0\0\0\x06_balsa\x04_udp\x05local\0\0\x0c\0\x01";

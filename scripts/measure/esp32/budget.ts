@@ -7,6 +7,7 @@ import type { BoardProfile } from "../../../host/build/board-firmware";
 import { buildBoard } from "../../../host/build/emulated/build";
 import { EmulatedBoard } from "../../../host/build/emulated/emulator";
 import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
+import type { Processor } from "../../../host/build/toolchain/processors";
 import { writeFlash } from "../../../host/cluster/flash-file";
 import { ROOT } from "../../../host/paths";
 import { profileNamed } from "../../../platform/node/member/profile";
@@ -22,25 +23,26 @@ const BUILDS = Object.freeze({
 	F: { manifest: "manifest-profile-f.json", name: "budget-lsm", shown: /running: 1\.1.*key 1, check.*longest lines"/s },
 });
 
-function standInFor(module: string): string {
+function standInFor(module: string, natives: string): string {
 	if (module !== "natives") return `import { SDK } from "./stand-ins"; export default SDK["${module}"];`;
 	const names =
 		readFileSync(join(ROOT, "platform/moddable/natives.js"), "utf8").match(/(?<=^export function )\w+/gm) ?? [];
-	return `import { native } from "./stand-ins"; ${names.map((name) => `export const ${name} = native("${name}");`).join("")}`;
+	return `import { native } from "${natives}"; ${names.map((name) => `export const ${name} = native("${name}");`).join("")}`;
 }
 
-export const STAND_INS: Plugin = {
+/** @param natives the module whose function `native` gives the natives of an ESP32 */
+export const standIns = (natives = "./stand-ins"): Plugin => ({
 	name: "stand-ins",
 	setup(builder) {
 		const namespace = "stand-in";
 		builder.onResolve({ filter: /\/natives$/ }, () => ({ namespace, path: "natives" }));
 		builder.onResolve({ filter: /^(embedded:|mc\/|pins\/|timer$)/ }, ({ path }) => ({ namespace, path }));
 		builder.onLoad({ filter: /./, namespace }, ({ path }) => ({
-			contents: standInFor(path),
+			contents: standInFor(path, natives),
 			resolveDir: import.meta.dirname,
 		}));
 	},
-};
+});
 
 /**
  * @param isInterpreted true for the image of a plain `mcconfig`
@@ -55,7 +57,7 @@ export async function measureEsp32(profile: BoardProfile, isInterpreted = false)
 		entry: join(import.meta.dirname, `${name}.firmware.ts`),
 		name: `esp32-${name}`,
 		memory: { ...KEYED_MEMORY, ...pools, stackSlots: stack },
-		plugins: [STAND_INS],
+		plugins: [standIns()],
 		isInterpreted,
 	});
 	const output = await runOnBoard(path, new Uint8Array(profileNamed(profile).partitionBytes));
@@ -64,12 +66,12 @@ export async function measureEsp32(profile: BoardProfile, isInterpreted = false)
 }
 
 /** Runs a firmware to its end. @returns what it has printed */
-export async function runOnBoard(elf: string, partition: Uint8Array): Promise<string> {
+export async function runOnBoard(elf: string, partition: Uint8Array, processor?: Processor): Promise<string> {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-budget-"));
 	try {
 		const flash = join(folder, "flash");
 		writeFlash(flash, partition);
-		const board = new EmulatedBoard({ elf, flash, exitOnReset: true });
+		const board = new EmulatedBoard({ elf, flash, processor, exitOnReset: true });
 		await board.wait(TIMEOUT_MS);
 		return board.output;
 	} finally {

@@ -9,7 +9,7 @@ import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory";
 import { ROOT } from "../../../host/paths";
 import { formattedImage } from "../../../platform/node/member/image";
 import { profileNamed } from "../../../platform/node/member/profile";
-import { runOnBoard, STAND_INS } from "./budget";
+import { runOnBoard, standIns } from "./budget";
 
 const FREE_BYTES_MIN = 24 * 1024;
 const KEYS_MIN = 128;
@@ -36,10 +36,11 @@ function imageOf(profile: string): Uint8Array {
 }
 
 /**
+ * @param isInterpreted true for the image of a plain `mcconfig`
  * @returns a line of JSON for each stage, and one for the pools
  * @throws Error if less than 24 KiB are free, or if the board allocates while nothing changes
  */
-export async function measurePump(profile: string): Promise<string[]> {
+export async function measurePump(profile: string, isInterpreted = false): Promise<string[]> {
 	const manifest = `manifest-application${profile === "A" ? "" : `-${profile.toLowerCase()}`}.json`;
 	const { creation, modules } = JSON.parse(readFileSync(join(ROOT, manifest), "utf8"));
 	const pools = { slots: creation.heap.initial, chunkBytes: creation.chunk.initial, stackSlots: creation.stack };
@@ -47,7 +48,8 @@ export async function measurePump(profile: string): Promise<string[]> {
 		entry: join(import.meta.dirname, "pump.firmware.ts"),
 		name: `esp32-pump-${profile}`,
 		memory: { ...KEYED_MEMORY, ...pools, isLarge: profile !== "A" },
-		plugins: [STAND_INS, namesOf(modules.balsa)],
+		plugins: [standIns(), namesOf(modules.balsa)],
+		isInterpreted,
 	});
 	const output = await runOnBoard(path, imageOf(profile));
 	const lines = output.match(/^\{.*/gm) ?? [];

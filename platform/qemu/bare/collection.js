@@ -1,0 +1,2 @@
+/* Documented in collection.d.ts. */
+export function measureCollection() @ "xs_measureCollection";
