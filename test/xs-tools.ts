@@ -16,7 +16,7 @@ if (!isSetUp)
 	console.log("  Tests of XS, emulated boards and C code are skipped: `npm run setup` installs what they need.");
 
 export const describeXs = isSetUp ? describe : describe.skip;
-/** Only `npm test -- --all` and `npm run setup -- --riscv` install these tools. */
-export const describeRiscv = isSetUp && hasTools(RISCV) ? describe : describe.skip;
-export const itRiscv = isSetUp && hasTools(RISCV) ? it : it.skip;
+/** A plain `npm run setup` does not install the tools for the processor of a chip. */
+export const describeOn = (processor: Processor) => (isSetUp && hasTools(processor) ? describe : describe.skip);
+export const describeRiscv = describeOn(RISCV);
 export const itXs = isSetUp ? it : it.skip;

@@ -12,7 +12,7 @@ import { setUpPrograms } from "./setup/programs.mjs";
 import { EXIT_ACTION_NEEDED, SetupFailure, say } from "./setup/run.mjs";
 import { setUpSources } from "./setup/vendor.mjs";
 
-const HELP = `usage: node host/build/setup.mjs [--help | --boards | --modules | --browser | --riscv | --cache DIR]
+const HELP = `usage: node host/build/setup.mjs [--help | --boards | --modules | --browser | --riscv | --xtensa | --cache DIR]
 
 Installs what Balsa needs and is not there yet:
   Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
@@ -24,6 +24,7 @@ Installs what Balsa needs and is not there yet:
 --boards leaves out all that is for tests. --modules installs only the node modules.
 --browser also installs chromium, for the tests of the page.
 --riscv also installs a compiler, picolibc and QEMU for the instruction set of the ESP32-C3 and C6 (1.5 GB).
+--xtensa also installs the same for an Xtensa lx106 (0.4 GB).
 --cache is --boards for an installed package: it leaves out the node modules, and writes to DIR in place of build/.
 Nothing else of the system is touched. To remove all but the Debian packages, delete node_modules/ and build/.
 Behind a proxy, set http_proxy and https_proxy.

@@ -1,9 +1,10 @@
 /** Where a test runs a program in XS: on this machine, on the emulated board, or on the processor of a chip. */
 import { type BuildOptions, type BuildResult, buildBoard, buildHost } from "../../host/build/emulated/build";
 import { boardParameters } from "../../host/build/emulated/emulator";
-import { CORTEX_M, RISCV } from "../../host/build/toolchain/processors";
+import { CORTEX_M, RISCV, XTENSA } from "../../host/build/toolchain/processors";
+import { run } from "../../host/system/process";
 
-const PROCESSORS = Object.freeze({ board: CORTEX_M, riscv: RISCV });
+export const PROCESSORS = Object.freeze({ board: CORTEX_M, riscv: RISCV, xtensa: XTENSA });
 
 export type XsTarget = "host" | keyof typeof PROCESSORS;
 
@@ -19,3 +20,10 @@ export function commandFor(target: XsTarget, path: string): [string, string[]] {
 
 /** @returns false for an empty line, and for a warning of the emulator */
 export const isProgramLine = (line: string): boolean => line !== "" && !line.startsWith("qemu-system-");
+
+/** Builds a program and runs it. @returns the lines that it prints */
+export async function linesOf(target: XsTarget, options: BuildOptions): Promise<string[]> {
+	const { path } = await buildFor(target, options);
+	const { output } = await run(...commandFor(target, path), { timeoutMs: 300_000 });
+	return output.split(/\r?\n/).filter(isProgramLine);
+}

@@ -46,7 +46,7 @@ const program = npmCommand(
 			"--processor <name>",
 			"as --board, with the instruction set of a chip; `npm run setup -- --NAME` prepares it",
 		)
-			.choices(["riscv"])
+			.choices(["riscv", "xtensa"])
 			.conflicts(["board", "engine", "sdk"]),
 	)
 	.addOption(

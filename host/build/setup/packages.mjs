@@ -28,6 +28,11 @@ export const EXTRAS = {
 		"gcc-riscv64-unknown-elf": () => runs("riscv64-unknown-elf-gcc", "-dumpversion"),
 		"picolibc-riscv64-unknown-elf": () => findsFile("riscv64-unknown-elf-gcc", "picolibc.specs"),
 	},
+	"--xtensa": {
+		"qemu-system-misc": () => runs("qemu-system-xtensa", "--version"),
+		"gcc-xtensa-lx106": () => runs("xtensa-lx106-elf-gcc", "-dumpversion"),
+		"picolibc-xtensa-lx106-elf": () => findsFile("xtensa-lx106-elf-gcc", "libc.a"),
+	},
 };
 
 /** What installs each of them on macOS. */

@@ -73,7 +73,7 @@ const EXTERNAL_OFFSET = 0x100_0000;
 
 /** The linker's options for a processor without devices. */
 const bareLink = (memoryStart: number): string[] => [
-	...["--specs=picolibc.specs", `-Wl,--defsym=memoryStart=${memoryStart}`],
+	`-Wl,--defsym=memoryStart=${memoryStart}`,
 	...["-T", join(QEMU, "bare/link.ld")],
 ];
 
@@ -89,12 +89,33 @@ export const RISCV: Processor = {
 	tools: "riscv64-unknown-elf-",
 	flags: ["-march=rv32imc", "-mabi=ilp32", "--specs=picolibc.specs"],
 	// Debian has no libraries for rv32imc. Those for rv32im only lack the short forms of the same instructions.
-	link: ["-march=rv32im", "-mabi=ilp32", ...bareLink(RISCV_MEMORY)],
-	drivers: filesIn(QEMU, "bare/main bare/drivers riscv/processor"),
+	link: ["-march=rv32im", "-mabi=ilp32", "--specs=picolibc.specs", ...bareLink(RISCV_MEMORY)],
+	drivers: filesIn(QEMU, "bare/main bare/drivers bare/rounding riscv/processor"),
 	library: { sources: [], flags: [] },
 	emulator: "qemu-system-riscv32",
 	machine: ({ elf, flash }) => [
 		...["-M", "virt", "-cpu", "rv32,a=off,f=off,d=off", "-bios", "none", "-kernel", elf],
 		...bareFlash(RISCV_MEMORY, flash),
+	],
+};
+
+const XTENSA_MEMORY = 0x6000_0000;
+
+/**
+ * The only Xtensa for which Debian has a compiler. It traps on an unaligned access, but lacks the register windows of the
+ * ESP32 and S3. `npm run setup -- --xtensa` installs its tools.
+ */
+export const XTENSA: Processor = {
+	name: "Xtensa lx106",
+	tools: "xtensa-lx106-elf-",
+	flags: ["-mlongcalls", "-mtext-section-literals"],
+	link: bareLink(XTENSA_MEMORY),
+	drivers: filesIn(QEMU, "bare/main bare/drivers bare/rounding xtensa/processor xtensa/arithmetic"),
+	library: { sources: [], flags: [] },
+	emulator: "qemu-system-xtensa",
+	// With -kernel, the processor would not start at the entry.
+	machine: ({ elf, flash }) => [
+		...["-M", "sim", "-cpu", "lx106", "-device", `loader,file=${elf},cpu-num=0`],
+		...bareFlash(XTENSA_MEMORY, flash),
 	],
 };

@@ -1,5 +1,5 @@
 /*
- * A bare machine has only a processor, memory and a console: the host program, and the processor of ../riscv.
+ * A bare machine has only a processor, memory and a console: the host program, and the processors of ../riscv and ../xtensa.
  * It runs tests and benchmarks.
  */
 #ifndef BALSA_BARE_H

@@ -13,7 +13,7 @@ ENTRY(_start)
 SECTIONS
 {
 	/* An ESP32 has the compiler's library, with its arithmetic of doubles, in ROM. The model of the chips needs that range. */
-	.text : { KEEP(*(.start)) *libgcc.a:*(.text*) . = ALIGN(32); romEnd = .; *(.literal* .text*) } > FLASH
+	.text : { KEEP(*(.start)) *libgcc.a:*(.literal* .text*) . = ALIGN(32); romEnd = .; *(.literal* .text*) } > FLASH
 	.rodata : { *(.rodata* .srodata*) . = ALIGN(8); } > FLASH
 	/* Building the read-only heap needs a stack below it. */
 	ASSERT(. < ORIGIN(PRELOAD) - 256K, "no room for the stack that builds the read-only heap")

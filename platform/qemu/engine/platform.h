@@ -58,6 +58,12 @@
 	})
 #endif
 
+#if defined(__XTENSA__)
+/* The processor traps on an unaligned access, which the engine would make in bytecode and in a DataView. */
+#define mxUnalignedAccess 0
+#define c_read32(POINTER) (((const struct __attribute__((packed, may_alias)) { uint32_t word; }*)(POINTER))->word)
+#endif
+
 #if defined(BALSA_PRELOAD)
 /* While the read-only heap is built, all memory that the engine allocates must become a part of it. */
 extern void* engineAllocate(size_t bytes);

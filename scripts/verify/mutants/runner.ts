@@ -10,6 +10,9 @@ import { bundleExploration, bundleSimulator, look } from "./worlds";
 /** Number of seeds after which the simulator's verdict is saved, so that an interrupted run continues from there. */
 const SEEDS_A_STEP = 200;
 
+/** The first is `npm run check:riscv`, so the report shows which mistakes that check notices by itself. */
+const TRANSLATOR_TESTS = ["test/processors", "test/host/build/translator"];
+
 export interface Plan {
 	readonly stages: readonly Stage[];
 	/** Largest number of simulator seeds for each mutant. */
@@ -78,7 +81,7 @@ export class Judge {
 
 	private programs(stage: Stage, mutant: Mutant): Program[] {
 		const { plan, results } = this;
-		if ("path" in mutant.edits) return stage === "tests" ? [translatorTests()] : [];
+		if ("path" in mutant.edits) return stage === "tests" ? TRANSLATOR_TESTS.map(testingInCopy) : [];
 		if (stage === "simulator") return [{ stage, name: stage, ask: (asked) => askSimulator(asked, plan, results) }];
 		if (stage === "exploration") return [{ stage, name: stage, ask: (asked) => askExploration(asked, results) }];
 		return testsOf(stage, mutant).map((tests) => this.testing(stage, tests));
@@ -110,8 +113,7 @@ function testsOf(stage: Stage, mutant: Mutant): TestProgram[] {
 	return stage === "tests" ? unitTests(mutant) : [];
 }
 
-function translatorTests(): Program {
-	const name = "test/host/build/translator";
+function testingInCopy(name: string): Program {
 	return { stage: "tests", name, ask: (asked) => runTestsInCopy(asked, name) };
 }
 

@@ -57,6 +57,8 @@ export const COVERED = "core/raft/";
 const FLOODS = ["boards/attack", "boards/bench", "boards/flood"];
 /** It needs the git history, and says so if it is skipped. */
 const WITH_RELEASES = "release/mixed";
+/** `npm run check:riscv` */
+const ON_RISCV = "processors/";
 /** They begin first, so that none of them runs alone at the end. */
 const LONGEST_WITH_BOARDS = [
 	"boards/install",
@@ -78,6 +80,7 @@ const ONLY_WITH_ALL = [
 	"package",
 	"platform/moddable/",
 	"platform/qemu/",
+	ON_RISCV,
 	"host/build/esp32",
 	"host/build/translator/",
 	"host/cluster/cluster",
@@ -148,8 +151,9 @@ const ON_THE_HOST: Lane = [
 	step(
 		"host",
 		"drivers, commands, gateway, page, golden files and single boards",
-		inTwo(files([""], [...COMPUTING, "boards/", WITH_RELEASES])),
+		inTwo(files([""], [...COMPUTING, "boards/", WITH_RELEASES, ON_RISCV])),
 	),
+	step("check-riscv", "compact code on RV32IMC agrees with V8", mocha("--forbid-pending", ...files([ON_RISCV]))),
 	step("releases", "each release, built from the history, with today's code", mocha(...files([WITH_RELEASES]))),
 	step("footprint", "a full node of profile M fits the memory of a real board", script("measure/footprint", "--board")),
 	step("footprint-sealed", "so does a node with a key", script("measure/footprint", "--board", "--sealed")),

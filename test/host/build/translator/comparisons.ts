@@ -1,7 +1,7 @@
 /**
  * Programs for the compact code, each with the lines that it prints in V8. They run on any target, for example:
  *
- *   const { expected, program } = await randomComparison(1, 60);
+ *   const { expected, program } = await randomComparison();
  *   assertLines(await program.run("riscv", TRANSLATED), expected);
  */
 import { pathToFileURL } from "node:url";
@@ -15,6 +15,9 @@ export interface Comparison {
 	readonly program: TestProgram;
 	readonly expected: readonly string[];
 }
+
+export const FIRST_SEED = Number(process.env["FIRST_SEED"] ?? 1);
+export const PROGRAMS = Number(process.env["PROGRAMS"] ?? 30);
 
 const RUNNERS = { runCases, runPrograms };
 const RANDOM_FUNCTIONS = 150;
@@ -33,5 +36,5 @@ export const operatorComparison = (): Promise<Comparison> =>
 	compare("natives", PICKS + moduleOf([...allCases(RANDOM_FUNCTIONS), ...FORMS]), "runCases");
 
 /** Random programs with consecutive seeds. Each prints one line, which begins with its seed. */
-export const randomComparison = (firstSeed: number, count: number): Promise<Comparison> =>
-	compare("random", randomModule(firstSeed, count), "runPrograms");
+export const randomComparison = (): Promise<Comparison> =>
+	compare("random", randomModule(FIRST_SEED, PROGRAMS), "runPrograms");

@@ -61,55 +61,67 @@ function objects(): Any[] {
 
 /** A hash of values, which tells -0 from 0 and is the same on each engine. */
 export class Digest {
-	#hash = 0;
-	readonly #bits = new Float64Array(1);
-	readonly #words = new Int32Array(this.#bits.buffer);
-	readonly #known: readonly unknown[];
+	private hash = 0;
+	private readonly bits = new Float64Array(1);
+	private readonly words = new Int32Array(this.bits.buffer);
+	private readonly known: readonly unknown[];
 
 	/** @param known the objects that it can tell apart */
 	constructor(known: readonly unknown[]) {
-		this.#known = known;
+		this.known = known;
 	}
 
-	#mix(word: number): this {
-		this.#hash = ((Math.imul(this.#hash, 0x01000193) ^ word) + (this.#hash >>> 15)) | 0;
+	/** Uses only integers, because the processor of a chip needs hundreds of instructions for an operation on doubles. */
+	mix(word: number): this {
+		const { hash } = this;
+		this.hash = Math.imul(hash ^ (hash >>> 15) ^ word, 0x01000193) ^ 0x2545f491;
 		return this;
 	}
 
+	/** The last word tells the type. */
 	add(value: unknown): this {
-		if (typeof value === "number" && !Number.isNaN(value)) {
-			this.#bits[0] = value;
-			return this.#mix(this.#words[0]).#mix(this.#words[1]).#mix(3);
+		if (value === true || value === false) return this.mix(value ? 4 : 5);
+		if (value === undefined) return this.mix(6);
+		if (typeof value === "number") {
+			if (value === (value | 0) && value !== 0) return this.mix(value).mix(1);
+			if (Number.isNaN(value)) return this.mix(2);
+			this.bits[0] = value;
+			return this.mix(this.words[0]).mix(this.words[1]).mix(3);
 		}
-		if (typeof value === "object" || typeof value === "function") return this.#mix(this.#known.indexOf(value));
-		const text = String(value);
-		for (let i = 0; i < text.length && i < 24; i++) this.#mix(text.charCodeAt(i));
-		return this.#mix(typeof value === "string" ? 1 : 2);
+		if (typeof value !== "string") return this.mix(this.known.indexOf(value)).mix(value === null ? 7 : 8);
+		for (let i = 0; i < value.length && i < 24; i++) this.mix(value.charCodeAt(i));
+		return this.mix(9);
 	}
 
-	toString(): string {
-		return (this.#hash >>> 0).toString(36);
+	/** @returns the hash of the values since the last call */
+	take(): number {
+		const { hash } = this;
+		this.hash = 0;
+		return hash;
 	}
 }
 
 /** Prints a line for each case, with a digest for each `a`. */
 export function runCases(cases: Cases, print: (line: string) => void): void {
+	const primitives = [...numbers(), undefined, null, true, false, "", "1", "field"];
 	for (const [i, text] of cases.texts().entries()) {
 		const run = cases[`case${i}`];
-		const all = [...numbers(), undefined, null, true, false, "", "1", "field", ...objects()];
+		const all = primitives.concat(objects());
 		const seconds = /\bb\b/.test(text) ? all : [undefined];
+		const digest = new Digest(all);
 		effects = 0;
 		const digests = all.map((a, row) => {
-			const digest = new Digest(all);
-			for (const [column, b] of seconds.entries()) {
+			// An iterator would cost an emulated processor more than the case.
+			for (let column = 0; column < seconds.length; column++) {
+				const b = seconds[column];
 				try {
-					digest.add((row + column) % 2 === 0 ? run(a, b) : cases.through(run, a, b));
+					digest.add((row + column) & 1 ? cases.through(run, a, b) : run(a, b));
 				} catch (error) {
 					digest.add((error as Error).name);
 				}
-				digest.add(effects);
+				digest.mix(effects);
 			}
-			return digest;
+			return digest.take();
 		});
 		print(`${text.slice(0, 200)} gives ${digests.join(" ")}`);
 	}

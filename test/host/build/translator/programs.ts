@@ -1,4 +1,4 @@
-/** Builds and runs programs of a module `subject.js` and an entry. Only the functions of the subject are translated. */
+/** Builds and runs programs of a module `subject.js` and an entry. The functions of the subject are translated. */
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,14 +7,17 @@ import { buildForHost } from "../../../../host/build/moddable/host";
 import { WIDE_MEMORY } from "../../../../host/build/toolchain/memory";
 import { BUILD } from "../../../../host/paths";
 import { run } from "../../../../host/system/process";
-import { buildFor, commandFor, isProgramLine, type XsTarget } from "../../../../scripts/harness/xs-target";
+import { linesOf, type XsTarget } from "../../../../scripts/harness/xs-target";
 import { WITHOUT_BOARD } from "../../../../scripts/verify/sim-xs/sdk";
 
 /** So little memory that the collector runs often. */
 const MEMORY = { ...WIDE_MEMORY, slots: 16_384, chunkBytes: 262_144, isExternal: true };
 const TIMEOUT_MS = 300_000;
 
-export const TRANSLATED = Object.freeze({ chooses: (title: string) => title.includes("/subject.js ") });
+/** In the interpreter, the digest would take most of an emulated processor's time. */
+export const TRANSLATED = Object.freeze({
+	chooses: (title: string) => /\/subject\.js |\/operands\.ts (add|mix)$/.test(title),
+});
 
 /** Fails with the first line that differs. */
 export function assertLines(lines: readonly string[], expected: readonly string[]): void {
@@ -55,9 +58,7 @@ export class TestProgram {
 	}
 
 	/** @returns the lines that the program prints */
-	async run(target: XsTarget, options: Partial<BuildOptions> = {}): Promise<string[]> {
-		const { path } = await buildFor(target, { entry: this.#entry, name: this.#name, memory: MEMORY, ...options });
-		const { output } = await run(...commandFor(target, path), { timeoutMs: TIMEOUT_MS });
-		return output.split(/\r?\n/).filter(isProgramLine);
+	run(target: XsTarget, options: Partial<BuildOptions> = {}): Promise<string[]> {
+		return linesOf(target, { entry: this.#entry, name: `${this.#name}-${target}`, memory: MEMORY, ...options });
 	}
 }

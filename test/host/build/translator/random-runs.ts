@@ -52,7 +52,7 @@ function runOnce({ begin, frozen }: RandomModule, { classes, run, seed }: Random
 		for (const field of [x, y, late, list.length]) digest.add(field);
 		for (let i = 0; i < 6; i++) digest.add(row[i]).add(list[i]);
 	}
-	return `${end}${digest}`;
+	return `${end}${digest.take()}`;
 }
 
 /** Prints a line for each program. It has a digest for each run, behind `=` if the run returned and `!` if it threw. */

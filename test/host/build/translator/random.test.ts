@@ -6,13 +6,11 @@
 import assert from "node:assert/strict";
 import { findSdk } from "../../../../host/build/moddable/build";
 import { translateToNatives } from "../../../../host/build/natives/natives";
-import { describeXs, itRiscv } from "../../../xs-tools";
-import { randomComparison } from "./comparisons";
+import { describeXs } from "../../../xs-tools";
+import { FIRST_SEED, PROGRAMS, randomComparison } from "./comparisons";
 import { assertLines, type TestProgram, TRANSLATED } from "./programs";
 import { randomModule } from "./random-programs";
 
-const FIRST_SEED = Number(process.env["FIRST_SEED"] ?? 1);
-const PROGRAMS = Number(process.env["PROGRAMS"] ?? 30);
 const SDK = findSdk();
 
 describeXs("a random program", () => {
@@ -20,7 +18,7 @@ describeXs("a random program", () => {
 	let program: TestProgram;
 
 	before(async () => {
-		({ expected, program } = await randomComparison(FIRST_SEED, PROGRAMS));
+		({ expected, program } = await randomComparison());
 	});
 
 	it("is translated, finds methods by their class, and both returns and throws", () => {
@@ -38,10 +36,6 @@ describeXs("a random program", () => {
 
 	it("agrees with V8 under the sanitizers", async () =>
 		assertLines(await program.run("host", { ...TRANSLATED, sanitize: true }), expected));
-
-	itRiscv("agrees with V8 on RV32IMC, where its classes are frozen", async () =>
-		assertLines(await program.run("riscv", TRANSLATED), expected),
-	);
 
 	if (SDK !== undefined)
 		it("agrees with V8 in the engine of the SDK that $MODDABLE names", async () =>

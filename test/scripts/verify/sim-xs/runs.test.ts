@@ -1,62 +1,16 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { ROOT } from "../../../../host/paths";
-import {
-	type Comparison,
-	compareRuns,
-	compareShare,
-	type Expected,
-	expectedOf,
-} from "../../../../scripts/verify/sim-xs/compare";
-import { type Engine, EngineEnded } from "../../../../scripts/verify/sim-xs/engines";
-import { describeXs, itRiscv } from "../../../xs-tools";
+import { type Comparison, compareShare, expectedOf } from "../../../../scripts/verify/sim-xs/compare";
+import { type Engine, EngineEnded, nodeEngine } from "../../../../scripts/verify/sim-xs/engines";
+import { itXs } from "../../../xs-tools";
 
-const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1);
-
-/** Quick but demanding runs: those with the fewest events among the runs with crashes and commits. */
-async function quickest(count: number): Promise<Expected[]> {
-	const rough = (await expectedOf(SEEDS)).filter(({ line }) => {
-		const { committed, crashes } = JSON.parse(line) as { committed?: number; crashes?: number };
-		return (committed ?? 0) >= 50 && (crashes ?? 0) > 0;
-	});
-	const events = ({ line }: Expected) => (JSON.parse(line) as { events: number }).events;
-	return rough.sort((a, b) => events(a) - events(b)).slice(0, count);
-}
-
-async function compared(target: "host" | "riscv", expected: readonly Expected[]): Promise<Comparison[]> {
-	const all: Comparison[] = [];
-	await compareRuns(target, "scarce", expected, 1, (comparison) => all.push(comparison));
-	return all;
-}
-
-describeXs("runs of the simulator inside XS", () => {
-	let expected: Expected[];
-	before(async () => {
-		expected = await quickest(3);
-		assert.equal(expected.length, 3);
-	});
-
-	for (const [target, count, test] of [
-		["host", 3, it],
-		["riscv", 1, itRiscv],
-	] as const) {
-		test(`end as on Node.js, on the target ${target}`, async () => {
-			const comparisons = await compared(target, expected.slice(0, count));
-			assert.equal(comparisons.length, count);
-			for (const { expected: line, meter, told } of comparisons) {
-				assert.equal(told, line);
-				assert.ok(meter !== null && meter.microseconds > 0);
-			}
-			// Otherwise the engine's garbage collection was not tested.
-			assert.ok(comparisons.some(({ meter }) => meter !== null && meter.collections > 0));
-		});
-	}
-
-	it("are reported as different if Node.js ends in another way", async () => {
-		const [first, second] = expected;
-		const [comparison] = await compared("host", [{ ...second, seed: first.seed }]);
-		assert.equal(comparison.isEqual, false);
-		assert.equal(comparison.told, first.line);
+describe("a run in another engine", () => {
+	it("is reported as different if Node.js ends in another way", async () => {
+		const [first, second] = await expectedOf([10, 12]);
+		const all: Comparison[] = [];
+		await compareShare(nodeEngine, [{ ...second, seed: first.seed }], (comparison) => all.push(comparison));
+		assert.deepEqual([all[0].isEqual, all[0].told], [false, first.line]);
 	});
 });
 
@@ -107,6 +61,12 @@ describe("npm run sim:xs", () => {
 			encoding: "utf8",
 			timeout: 300_000,
 		});
+
+	itXs("runs compact code with scarce memory, collects garbage, and ends as Node.js does", () => {
+		const { status, stderr, stdout } = run("--natives", "--seed", "3", "--memory", "scarce");
+		assert.equal(status, 0, stdout + stderr);
+		assert.match(stdout, /^seed 3 xs-host scarce: \w+ equal, .* [1-9]\d* collections/m);
+	});
 
 	it("prints its help", () => {
 		const { status, stdout } = run("--help");
