@@ -25,7 +25,8 @@ function counting(add) {
 }
 
 const number = async () => Number((await cluster.read("count")) ?? 0);
-const swap = (from) => cluster.transaction({ when: { count: from ? `${from}` : undefined }, put: { count: `${from + 1}` } });
+const swap = (from) =>
+	cluster.transaction({ when: { count: from ? `${from}` : undefined }, put: { count: `${from + 1}` } });
 
 const PROGRAMS = {
 	"ignores onStop"() {
@@ -135,7 +136,6 @@ const PROGRAMS = {
 	},
 
 	"misspells a name in onStop"() {
-		// biome-ignore lint/correctness/noUndeclaredVariables: that is the mistake
 		cluster.lead("job", { onStart: on, onStop: () => off() ?? (hasBug && tracee("stopped\n")) });
 	},
 };

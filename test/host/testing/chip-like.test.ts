@@ -53,7 +53,10 @@ describe("a simulated board", () => {
 
 	it("refuses a rule or a condition that is async", async () => {
 		await assert.rejects(traced(IDLE, { rule: async () => false }), /cannot be async/);
-		await assert.rejects((await start(IDLE)).until(async () => false), /cannot be async/);
+		await assert.rejects(
+			(await start(IDLE)).until(async () => false),
+			/cannot be async/,
+		);
 	});
 
 	it("fails a test for an exception in a callback, with her line of TypeScript, unless the test expects it", async () => {
@@ -63,7 +66,9 @@ describe("a simulated board", () => {
 	});
 
 	it("names her line in the stack of an exception in a timer", () =>
-		assert.rejects(traced(`${IMPORTS}\n\nTimer.set(() => null.a);`), (error: Error) => /main\.js:3:/.test(`${error.stack}`)));
+		assert.rejects(traced(`${IMPORTS}\n\nTimer.set(() => null.a);`), (error: Error) =>
+			/main\.js:3:/.test(`${error.stack}`),
+		));
 
 	it("fails a test for an uncaught rejection, but not for a call that an outage has ended", async () => {
 		const listeners = process.listeners("unhandledRejection");

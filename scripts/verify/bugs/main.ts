@@ -1,8 +1,8 @@
-/** `npm run bugs`: prints how often `tryFaults`, with its default options, finds each mistake of bugs/programs.js. */
-import { RuleBroken, tryFaults } from "../../host/exports/testing";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { optionsOf, TESTS } from "./bugs/table";
+/** `npm run bugs`: prints how often `tryFaults`, with its default options, finds each mistake of programs.js. */
+import { RuleBroken, tryFaults } from "../../../host/exports/testing";
+import { npmCommand } from "../../../host/terminal/npm-command";
+import { integer } from "../../../host/terminal/parse";
+import { optionsOf, TESTS } from "./table";
 
 /** As many as `tryFaults` runs by default. */
 const SEEDS = 20;
@@ -15,7 +15,10 @@ function attempt(name: string, hasBug: boolean, seed: number): Promise<RuleBroke
 	);
 }
 
-const { only, runs } = npmCommand("bugs", "Lets tryFaults look for the mistakes of small programs, and try their corrections.")
+const { only, runs } = npmCommand(
+	"bugs",
+	"Lets tryFaults look for the mistakes of small programs, and try their corrections.",
+)
 	.option("--runs <count>", "runs with each mistake, from different first seeds", integer(1, 1000), 20)
 	.option("--only <text>", "only the programs whose name has this text", "")
 	.parse()
