@@ -126,10 +126,18 @@ static void freeze(txSlot* slot)
 	}
 }
 
-static void freezeHeap(txMachine* the)
+/* The collector writes a mark before each string that a program has computed. It must leave those in flash alone. */
+static void makeStringsConstant(txSlot* slot)
+{
+	if (slot->kind == XS_STRING_KIND) slot->kind = XS_STRING_X_KIND;
+	else if (slot->kind == XS_ARRAY_KIND && slot->value.array.address)
+		for (txIndex i = 0; i < fxGetIndexSize(engineMachine, slot); i++) makeStringsConstant(slot->value.array.address + i);
+}
+
+static void forEachSlot(txMachine* the, void (*visit)(txSlot*))
 {
 	for (txSlot* heap = the->firstHeap; heap; heap = heap->next)
-		for (txSlot* slot = heap + 1; slot < heap->value.reference; slot++) freeze(slot);
+		for (txSlot* slot = heap + 1; slot < heap->value.reference; slot++) visit(slot);
 }
 
 /* The global object caches the properties that were looked up. Fill the cache now, because it cannot be written later. */
@@ -168,10 +176,12 @@ unsigned enginePreload(void* arena, unsigned bytes)
 	if (!engineMachine) boardExit(1);
 	engineRunMain(engineMachine, 0);
 	fillGlobalCache(engineMachine);
-	freezeHeap(engineMachine);
+	forEachSlot(engineMachine, freeze);
 	engineTakeFirstAlias(engineMachine);
 	if (engineMachine->stackTop - engineMachine->stack > PRELOAD_STACK_KEPT) boardExit(1);
 	fxShareMachine(engineMachine);
+	/* Not earlier: the collection in fxShareMachine would free such strings. */
+	forEachSlot(engineMachine, makeStringsConstant);
 	engineColor(engineMachine);
 	header->magic = MAGIC;
 	header->bytes = (uint32_t)(arenaNext - (unsigned char*)arena);
