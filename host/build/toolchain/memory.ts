@@ -47,9 +47,14 @@ interface Creation {
 	readonly stack: number;
 }
 
-/** @returns the memory that an application has on an ESP32. Its manifest says for which chips that is too much */
+/** An emulated board has the classes of its simulated hardware in RAM. A chip has the SDK's classes in flash. */
+const SIMULATED_HARDWARE = { slots: 2_048, chunkBytes: 12_288 };
+
+/** @returns the memory that an application has on an ESP32, and room for the simulated hardware */
 export function applicationMemory({ chunk, heap, stack }: Creation): EngineMemory {
-	return { ...KEYED_MEMORY, slots: heap.initial, chunkBytes: chunk.initial, stackSlots: stack, isLarge: true };
+	const slots = heap.initial + SIMULATED_HARDWARE.slots;
+	const chunkBytes = chunk.initial + SIMULATED_HARDWARE.chunkBytes;
+	return { ...KEYED_MEMORY, slots, chunkBytes, stackSlots: stack, isLarge: true };
 }
 
 /** For tests and benchmarks that run several nodes at once: an emulated board has room for them, an ESP32 does not. */

@@ -25,22 +25,12 @@ const REPLACEMENTS: Readonly<Record<string, string>> = Object.freeze({
 	Buffer: "Uint8Array",
 });
 
-/** What XS adds to the standard classes. */
-const EXTENSIONS = Object.freeze({
-	fromString: (text: string) => Uint8Array.from(Buffer.from(String(text))).buffer,
-	fromArrayBuffer: (buffer: ArrayBuffer) => Buffer.from(buffer).toString(),
-});
-
 /** @returns the option `define` of esbuild */
 export function renamedGlobals(): Record<string, string> {
 	const foreign = Object.getOwnPropertyNames(globalThis).filter(
 		(name) => /^[a-z]\w*$/i.test(name) && !STANDARD.includes(name) && name !== "trace" && name !== "device",
 	);
-	return {
-		...Object.fromEntries(foreign.map((name) => [name, name + SUFFIX])),
-		"ArrayBuffer.fromString": "$xs.fromString",
-		"String.fromArrayBuffer": "$xs.fromArrayBuffer",
-	};
+	return Object.fromEntries(foreign.map((name) => [name, name + SUFFIX]));
 }
 
 /** `Math` of XS, with random numbers that the seed repeats. */
@@ -61,7 +51,7 @@ export function boardScope(random: Random, own: object): object {
 	const globals: Record<string, unknown> = Object.fromEntries(
 		STANDARD.map((name) => [name, Reflect.get(globalThis, name)]),
 	);
-	Object.assign(globals, { globalThis: globals, Math: mathOf(random), $xs: EXTENSIONS }, own);
+	Object.assign(globals, { globalThis: globals, Math: mathOf(random) }, own);
 	// The program may add a global itself, such as its own setTimeout.
 	const nameOf = (name: string | symbol) => String(name).replace(SUFFIX, "");
 	return new Proxy(globals, {
