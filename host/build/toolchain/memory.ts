@@ -47,14 +47,17 @@ interface Creation {
 	readonly stack: number;
 }
 
-/** An emulated board has the classes of its simulated hardware in RAM. A chip has the SDK's classes in flash. */
-const SIMULATED_HARDWARE = { slots: 2_048, chunkBytes: 12_288 };
+/**
+ * A chip has the SDK's classes in flash. An emulated board has its simulated ones in RAM, and each name at their top level
+ * takes a slot of the stack while the program starts.
+ */
+const SIMULATED_HARDWARE = { slots: 2_048, chunkBytes: 12_288, stackSlots: 256 };
 
 /** @returns the memory that an application has on an ESP32, and room for the simulated hardware */
 export function applicationMemory({ chunk, heap, stack }: Creation): EngineMemory {
 	const slots = heap.initial + SIMULATED_HARDWARE.slots;
 	const chunkBytes = chunk.initial + SIMULATED_HARDWARE.chunkBytes;
-	return { ...KEYED_MEMORY, slots, chunkBytes, stackSlots: stack, isLarge: true };
+	return { ...KEYED_MEMORY, slots, chunkBytes, stackSlots: stack + SIMULATED_HARDWARE.stackSlots, isLarge: true };
 }
 
 /** For tests and benchmarks that run several nodes at once: an emulated board has room for them, an ESP32 does not. */
