@@ -84,9 +84,10 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 export function resolving(
 	mainFile: string,
 	others: Exported = {},
-): Required<Pick<BuildOptions, "inject" | "nodePaths" | "plugins">> {
+): Required<Pick<BuildOptions, "define" | "inject" | "nodePaths" | "plugins">> {
 	const hardware = join(sourceRoot(), "platform/hardware/modules");
 	return {
+		define: { "ArrayBuffer.fromString": "$fromString", "String.fromArrayBuffer": "$fromArrayBuffer" },
 		inject: [join(hardware, "globals")],
 		// A manifest of Moddable names a module by its file, without "./".
 		nodePaths: [dirname(mainFile)],

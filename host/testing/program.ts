@@ -24,12 +24,6 @@ export interface Program {
 const BUNDLE = "balsa-program";
 const POSITION = new RegExp(`${BUNDLE}:(\\d+):(\\d+)`, "g");
 
-/** What XS adds to the standard classes. */
-const EXTENSIONS = Object.freeze({
-	fromString: (text: string) => Uint8Array.from(Buffer.from(String(text))).buffer,
-	fromArrayBuffer: (buffer: ArrayBuffer) => Buffer.from(buffer).toString(),
-});
-
 /** @throws Error if there is no such file */
 export function programPath(file: string | URL): string {
 	const path = file instanceof URL ? fileURLToPath(file) : resolve(file);
@@ -61,7 +55,7 @@ export async function compileProgram(
 		sourcemap: "external",
 		outfile: resolve(folder, BUNDLE),
 		...resolution,
-		define: { ...define, "ArrayBuffer.fromString": "$xs.fromString", "String.fromArrayBuffer": "$xs.fromArrayBuffer" },
+		define: { ...resolution.define, ...define },
 		plugins: [...resolution.plugins, ...plugins],
 	}).catch((error: Error) => {
 		const help = `a simulated board has ${[...BOARD_MODULES, ...Object.keys(others)].join(", ")}; ${advice}`;
@@ -76,9 +70,8 @@ export async function compileProgram(
 		if (!("originalSource" in entry)) return position;
 		return `${resolve(folder, decodeURIComponent(entry.originalSource))}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
 	};
-	const evaluate = compileFunction(code, ["$provided", "$scope", "$xs"], { filename: BUNDLE });
 	return {
-		run: (provided, scope) => evaluate(provided, scope, EXTENSIONS),
+		run: compileFunction(code, ["$provided", "$scope"], { filename: BUNDLE }) as Program["run"],
 		locate: (text) => text.replace(POSITION, originOf),
 	};
 }
