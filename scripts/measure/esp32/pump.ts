@@ -48,7 +48,7 @@ export async function measurePump(profile: string, isInterpreted = false): Promi
 		entry: join(import.meta.dirname, "pump.firmware.ts"),
 		name: `esp32-pump-${profile}`,
 		memory: { ...KEYED_MEMORY, ...pools, isLarge: profile !== "A" },
-		plugins: [standIns(), namesOf(modules.balsa)],
+		plugins: [standIns(), namesOf(modules.balsa[0])],
 		isInterpreted,
 	});
 	const output = await runOnBoard(path, imageOf(profile));
