@@ -77,15 +77,18 @@ async function run(options: FaultOptions, program: Program, seed: number, plan: 
 	}
 }
 
-/** Leaves out each fault without which the run still fails in the same way. */
-async function shrunk(failure: Failure, repeat: (plan: Plan) => Promise<Failure | null>): Promise<Failure> {
+/** Looks for one fault of the plan that fails in the same way by itself. Else it leaves out each fault that is not needed. */
+async function shrunk(failure: Failure, plan: Plan, repeat: (plan: Plan) => Promise<Failure | null>): Promise<Failure> {
 	const kindOf = ({ error }: Failure) => String(error).split("\n")[0].replace(/\d+/g, "");
+	const again = async (smaller: Plan) => {
+		const other = await repeat(smaller);
+		return other !== null && kindOf(other) === kindOf(failure) ? other : null;
+	};
+	if (plan.length > SHRUNK_FAULTS_MAX) return failure;
 	let smallest = failure;
-	for (const step of failure.plan.length > SHRUNK_FAULTS_MAX ? [] : failure.plan) {
-		if (!smallest.plan.includes(step)) continue;
-		const smaller = await repeat(smallest.plan.filter((other) => other !== step));
-		if (smaller !== null && kindOf(smaller) === kindOf(failure)) smallest = smaller;
-	}
+	for (const step of plan) if (smallest.plan.length > 1) smallest = (await again([step])) ?? smallest;
+	for (const step of smallest.plan)
+		if (smallest.plan.includes(step)) smallest = (await again(smallest.plan.filter((one) => one !== step))) ?? smallest;
 	return smallest;
 }
 
@@ -116,9 +119,12 @@ export async function tryFaults(options: FaultOptions): Promise<void> {
 	checkRange(pauseMs, "pauseMs", 0, 1e9);
 	const program = await programOf(options);
 	for (let seed = first; seed < first + seeds; seed++) {
-		const failure = await run(options, program, seed, planOf(seed, faults, options.workload !== undefined));
+		const plan = planOf(seed, faults, options.workload !== undefined);
+		const failure = await run(options, program, seed, plan);
 		if (failure === null) continue;
-		const { error, timeline } = await shrunk(failure, (plan) => run({ ...options, log() {} }, program, seed, plan));
+		const { error, timeline } = await shrunk(failure, plan, (fewer) =>
+			run({ ...options, log() {} }, program, seed, fewer),
+		);
 		throw new RuleBroken(seed, timeline, error);
 	}
 }

@@ -84,7 +84,7 @@ describe("simulated boards", () => {
 		assert.ok(error instanceof RuleBroken);
 		assert.match(error.message, /^seed \d+: the rule does not hold at \d+ ms.*Repeat it with the options seed: \d+/s);
 		assert.match(error.message, /onStop of pump.*BALSA_SEED=\d+ /s);
-		assert.equal(error.message.match(/ s: \w/g)?.length, 1, "one fault is enough");
+		assert.equal(error.message.match(/ s: (?! |power and network are back)/g)?.length, 1, error.message);
 		process.env["BALSA_SEED"] = `${error.seed}`;
 		const repeated = tryFaults({ ...options, seed: 99, seeds: 5 });
 		delete process.env["BALSA_SEED"];
