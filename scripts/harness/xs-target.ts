@@ -24,6 +24,7 @@ export const isProgramLine = (line: string): boolean => line !== "" && !line.sta
 /** Builds a program and runs it. @returns the lines that it prints */
 export async function linesOf(target: XsTarget, options: BuildOptions): Promise<string[]> {
 	const { path } = await buildFor(target, options);
-	const { output } = await run(...commandFor(target, path), { timeoutMs: 300_000 });
+	const { isTimedOut, output } = await run(...commandFor(target, path));
+	if (isTimedOut) throw new Error(`${path} did not end in time. Its last output was:\n${output.slice(-1000)}`);
 	return output.split(/\r?\n/).filter(isProgramLine);
 }
