@@ -159,7 +159,7 @@ describe("Cluster", () => {
 		assert.deepEqual(values, [7]);
 		const firstLines = lines.filter((line) => !line.startsWith("  at ")).sort();
 		assert.match(firstLines.join("\n"), /^onStart has thrown Error: later\nthe watch of a has thrown SyntaxError.*$/);
-		assert.match(lines[lines.indexOf(firstLines[0]) + 1], /^ {2}at .*onStart .*cluster\.test\.ts:\d+/);
+		assert.match(lines[lines.indexOf(firstLines[0]) + 1], /^ {2}at .*onStart .*:\d+:\d+\)$/);
 	});
 
 	it("notes the first exceptions as events, and then one a minute", async () => {
