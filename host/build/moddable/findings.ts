@@ -24,12 +24,12 @@ export function ownModules(makefile: string): string[] {
 	return modules.filter((module) => OWN.test(module)).sort();
 }
 
-/** Each of our modules must lie in flash; otherwise it costs RAM and time at each start. */
+/** Each of our modules must lie in flash; otherwise it costs RAM and time at each start. A program's `main` need not. */
 export function findPreloads(makefile: string): string[] {
 	const modules = ownModules(makefile);
 	if (modules.length === 0) return ["no module of ours is in the build"];
 	const preloads = new Set(listed(makefile, "PRELOADS", /-p (.*)\.xsb/g));
-	const missing = modules.filter((module) => !preloads.has(module));
+	const missing = modules.filter((module) => module !== "main" && !preloads.has(module));
 	if (missing.length === 0) return [];
 	return [`not preloaded (npm run check:moddable -- --write-preload): ${missing.join(", ")}`];
 }

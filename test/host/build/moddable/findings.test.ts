@@ -58,6 +58,8 @@ describe("what a build for Moddable must hold", () => {
 		assert.deepEqual(findPreloads(makefile(FIXED, ALL)), []);
 		assert.match(findPreloads(makefile(FIXED, ["timer", "firmware/main"]))[0], /not preloaded.*core\/raft\/raft$/);
 		assert.equal(findPreloads("").length, 1);
+		const withProgram = makefile(FIXED, ALL).replace("firmware/main.xsb", "main.xsb");
+		assert.deepEqual([ownModules(withProgram), findPreloads(withProgram)], [["core/raft/raft", "main"], []]);
 	});
 
 	it("has a fixed memory size that fits an ESP32", () => {
