@@ -19,6 +19,7 @@ const M_PARTITION_BYTES = 1024 * 1024;
 /** The most keys of a lease, and of the part that one command deletes. */
 const LEASE_KEYS = 256;
 const PART_KEYS = 250;
+const LEASE_SECONDS = 0xffff;
 /** So many puts push an earlier record to the last level of a tree. */
 const AGING_PUTS = 6500;
 /** A load goes on for so many snapshots. What a tree has to merge differs from one to the next, and its worst is rare. */
@@ -35,7 +36,9 @@ export interface WorstCase {
 		| "a session for each write"
 		| "transactions of 16 puts"
 		| "10,000 tombstones"
-		| "a lease with 256 keys";
+		| "a lease with 256 keys"
+		| "16 leases that expire"
+		| "16 leases that are revoked";
 	readonly level: number;
 	/** True for as many writes at once as the leader takes. Else one client waits for each answer. */
 	readonly isSaturated?: boolean;
@@ -55,6 +58,10 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "10,000 tombstones", level: MOVING_SLOTS_LEVEL },
+	{ profile: "M", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "16 leases that are revoked", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL, isFollower: true },
 	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	{ profile: "M", load: "deletions and new keys", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
@@ -136,23 +143,51 @@ class Aging {
 		this.rig.run(TRANSACTION, builder.bytes.subarray(builder.offset, builder.offset + builder.length));
 	}
 
-	/** Gives a lease old keys at even distances, from one of the first to one of the last, and ends it just before a snapshot is due. */
-	private revoke(): void {
+	/**
+	 * Gives each lease old keys at even distances, from one of the first to one of the last, and writes until a snapshot is
+	 * almost due.
+	 * @returns the ids of the leases
+	 */
+	private ageLeases(count: number): number[] {
 		const { limits, rig } = this;
-		const distance = Math.floor((limits.keys - 1) / (LEASE_KEYS - 1));
-		rig.command.number = 0xffff;
-		rig.run(GRANT, new Uint8Array(0));
-		rig.command.number = rig.voter.member.raft.appliedIndex;
-		for (let key = 0; key < LEASE_KEYS; key++) rig.run(PUT_LEASED, keyOf(key * distance), fullValue(limits));
-		const { applier, storage } = rig.voter.member;
+		const keys = Math.min(LEASE_KEYS, limits.keys / count);
+		const distance = Math.floor((limits.keys - count) / (keys - 1));
+		const ids: number[] = [];
+		const put = (number: number): void => {
+			rig.command.number = ids[number % distance] ?? 0;
+			rig.run(rig.command.number === 0 ? PUT : PUT_LEASED, keyOf(number), fullValue(limits));
+		};
+		for (let lease = 0; lease < count; lease++) {
+			rig.command.number = LEASE_SECONDS;
+			rig.run(GRANT, new Uint8Array(0));
+			ids.push(rig.voter.member.raft.appliedIndex);
+			for (let key = 0; key < keys; key++) put(key * distance + lease);
+		}
+		const { applier, storage } = this.node.member;
 		const moment = storage.replayWorkMax * 0.97;
 		const isTime = () => applier.replayWork >= moment && applier.replayWork < moment * 1.03;
-		for (let put = 0; put < AGING_PUTS || !isTime(); put++) {
-			const number = (put * 5003) % limits.keys;
-			if (distance === 1) rig.run(PUT_LEASED, keyOf(number), fullValue(limits));
-			else if (number % distance > 0) rig.run(PUT, keyOf(number), fullValue(limits));
+		for (let puts = 0; puts < AGING_PUTS || !isTime(); puts++) {
+			const number = (puts * 5003) % limits.keys;
+			if (distance === count || number % distance >= count) put(number);
 		}
-		rig.run(REVOKE, new Uint8Array(0));
+		return ids;
+	}
+
+	/** Ends so many leases at once. @returns the worst flash meanwhile */
+	private endLeases(count: number, areRevoked: boolean): MemoryFlash {
+		const { rig } = this;
+		const ids = this.ageLeases(count);
+		const { leases } = this.node.member.store;
+		const end = (): void => {
+			rig.isSaturated = true;
+			if (!areRevoked) rig.nowMs += 2 * LEASE_SECONDS * 1000;
+			for (const id of areRevoked ? ids : []) {
+				rig.command.number = id;
+				rig.run(REVOKE, new Uint8Array(0));
+			}
+			rig.until(() => leases.count === 0);
+		};
+		return this.worstOf(end, () => true);
 	}
 
 	/** Deletes all keys before one, in parts: each part passes the tombstones of those before it. */
@@ -215,8 +250,12 @@ class Aging {
 		if (load === "deletions and new keys") return this.worstOfMany(() => this.renew());
 		if (load === "a session for each write") return this.worstOfMany(() => this.putOnce());
 		if (load === "transactions of 16 puts") return this.worstOfMany(() => this.transact());
-		const step = load === "10,000 tombstones" ? () => this.deleteInParts() : () => this.revoke();
-		return this.worstOf(step, () => true);
+		if (load === "a lease with 256 keys") return this.endLeases(1, true);
+		if (load !== "10,000 tombstones") return this.endLeases(this.limits.leases, load === "16 leases that are revoked");
+		return this.worstOf(
+			() => this.deleteInParts(),
+			() => true,
+		);
 	}
 
 	/** @returns the flashes of the voter and of the learner */
