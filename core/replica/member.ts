@@ -16,7 +16,7 @@ import type { TreeWear } from "../journal/wear";
 import { DATAGRAM_BYTES, type Limits } from "../limits";
 import type { Clock, Network } from "../ports";
 import type { Build } from "../raft/data/levels";
-import { FETCH_REQUEST, FETCH_RESPONSE, HELLO, HELLO_NONCE, Message } from "../raft/data/messages";
+import { APPEND_REQUEST, FETCH_REQUEST, FETCH_RESPONSE, HELLO, HELLO_NONCE, Message } from "../raft/data/messages";
 import { LEADER } from "../raft/data/role";
 import type { Driver } from "../raft/effects";
 import { Raft } from "../raft/raft";
@@ -235,6 +235,7 @@ export class Member implements Driver {
 			return;
 		}
 		message.sender = slot;
+		if (kind === APPEND_REQUEST) this.storage.leaseEnds?.screen(message);
 		raft.receive(message);
 		if (raft.incoming.chunkPending) this.snapshots.takeChunk(message);
 		// Before the next datagram: its sender may have another slot now.

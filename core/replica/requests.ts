@@ -47,6 +47,7 @@ import { Answers } from "./calls/answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
 import { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
+import type { Storage } from "./effects/storage";
 import { Reads } from "./kv/reads";
 import { Registrations } from "./kv/registrations";
 import type { Application, NodePorts } from "./node-ports";
@@ -58,6 +59,7 @@ interface RequestParts {
 	readonly machine: StateMachine;
 	readonly responder: Responder;
 	readonly recorder: Recorder | null;
+	readonly storage: Storage;
 	readonly work: Work;
 }
 
@@ -81,9 +83,10 @@ export class Requests {
 	private readonly store: Store | null;
 	private readonly registrations: Registrations | null;
 
-	constructor({ machine, raft, recorder, responder, work }: RequestParts, ports: NodePorts) {
+	constructor({ machine, raft, recorder, responder, storage, work }: RequestParts, ports: NodePorts) {
 		const { limits } = raft;
 		this.answers = new Answers(raft, machine, ports.network, responder, recorder);
+		this.answers.leaseEnds = storage.leaseEnds;
 		this.calls = this.answers.calls;
 		this.raft = raft;
 		this.machine = machine;
@@ -124,6 +127,7 @@ export class Requests {
 		let reason = this.machine.check(bytes, offset, length);
 		if (reason === DONE && this.isWorn && this.sparesFlash(bytes, offset, length)) reason = FLASH_WORN;
 		if (reason === DONE && answers.admission !== null) reason = answers.admission.screen(bytes);
+		if (reason === DONE && answers.leaseEnds?.admitsCommand() === false) reason = BUSY;
 		if (reason !== DONE) this.refuseWrite(reason);
 		else if (registrations?.concerns(bytes)) registrations.receive(bytes);
 		else this.append(bytes, offset, length);
@@ -203,11 +207,12 @@ export class Requests {
 	}
 
 	propose(bytes: Uint8Array, offset: number, length: number): number {
-		const { admission } = this.answers;
+		const { admission, leaseEnds } = this.answers;
 		let checked = this.machine.check(bytes, offset, length);
 		if (checked === DONE && admission !== null) checked = admission.screenKeys(bytes, 0, false);
 		if (checked !== DONE) return -checked;
 		if (this.isWorn && this.sparesFlash(bytes, offset, length)) return -FLASH_WORN;
+		if (leaseEnds?.admitsCommand() === false) return -BUSY;
 		const call = this.calls.openLocal(OPERATION_WRITE);
 		if (call === NO_CALL) return -BUSY;
 		const reason = this.raft.propose(ENTRY_COMMAND, bytes, offset, length, call);

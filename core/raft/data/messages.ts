@@ -233,6 +233,8 @@ export class Message {
 	readonly view: DataView;
 	offset = 0;
 	length = 0;
+	/** True if the caller has cut entries off an append, because it must apply others first (core/replica/lsm/lease-ends.ts). */
+	isCut = false;
 
 	/** @param bytes the buffer that datagrams are received into */
 	constructor(bytes: Uint8Array) {

@@ -112,7 +112,11 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 		commitIndex = matchIndex;
 	}
 	if (commitIndex > node.commitIndex) node.commitIndex = commitIndex;
-	acknowledgeAppend(node, sender, round, matchIndex);
+	if (message.isCut) {
+		// After an acknowledgement the leader would take the rest for sent, until its next heartbeat.
+		node.hasDeferred = true;
+		refuseAppend(node, sender, round, APPEND_FULL, 0, 0);
+	} else acknowledgeAppend(node, sender, round, matchIndex);
 }
 
 /** @returns bytes that the entries of a message need in the journal, where each further term begins another record */

@@ -24,6 +24,7 @@ import {
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
 } from "../../wire/client-messages";
+import type { LeaseEnds } from "../effects/storage";
 import type { Recorder } from "../recorder";
 import { Calls } from "./calls";
 import { leaderAgeMs } from "./node-reads";
@@ -48,6 +49,8 @@ interface Users {
 export class Answers {
 	/** null unless the cluster has a key and replicates the store. */
 	admission: Users | null = null;
+	/** null unless the node keeps its keys on flash. */
+	leaseEnds: LeaseEnds | null = null;
 	readonly calls: Calls;
 	readonly responder: Responder;
 	/** The request that the responder has decoded. */

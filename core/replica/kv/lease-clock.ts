@@ -91,7 +91,11 @@ export class LeaseClock {
 		const { leases, raft } = this;
 		this.changes = leases.changes;
 		this.dueMs = Infinity;
-		for (let place = 1; place < leases.ids.length; place++) {
+		const places = leases.ids.length - 1;
+		// Where leases end one at a time, the low places must not always come first.
+		const last = this.answers.leaseEnds?.expiredPlace ?? NO_LEASE;
+		for (let step = 0; step < places; step++) {
+			const place = ((last + step) % places) + 1;
 			const id = leases.ids[place];
 			if (id === 0) continue;
 			if (this.times[2 * place] !== id) this.restart(place);
@@ -99,14 +103,19 @@ export class LeaseClock {
 			let dueMs = this.times[2 * place + 1] - this.noteMs(place);
 			if (dueMs <= raft.nowMs) {
 				const leftMs = this.times[2 * place + 1] - raft.nowMs;
-				const reason =
-					leftMs <= 0 ? this.propose(EXPIRE, id, 0) : this.propose(CHECKPOINT, id, Math.ceil(leftMs / 1000));
+				const reason = leftMs <= 0 ? this.expire(place) : this.propose(CHECKPOINT, id, Math.ceil(leftMs / 1000));
 				if (reason === DONE) continue;
 				// Mark: the leader finds no room for an entry about a lease
 				dueMs = raft.nowMs + raft.configuration.heartbeatMs;
 			}
 			if (dueMs < this.dueMs) this.dueMs = dueMs;
 		}
+	}
+
+	/** @returns as `propose`. Until it is DONE, a keep-alive may still renew the lease */
+	private expire(place: number): number {
+		if (this.answers.leaseEnds?.admits(EXPIRE, place) === false) return BUSY;
+		return this.propose(EXPIRE, this.leases.ids[place], 0);
 	}
 
 	/**

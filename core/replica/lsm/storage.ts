@@ -20,6 +20,7 @@ import { MERGING, TREE_REPLAY_TURNS_MAX, WORK_LEASED_KEY } from "../../work";
 import type { Storage } from "../effects/storage";
 import type { Member } from "../member";
 import { TreeIntake } from "./intake";
+import { TreeLeaseEnds } from "./lease-ends";
 import { SnapshotStream } from "./stream";
 
 /**
@@ -34,6 +35,7 @@ export class TreeStorage implements Storage {
 	readonly readBytes = 384;
 	readonly intake: TreeIntake;
 	readonly stream: SnapshotStream;
+	readonly leaseEnds: TreeLeaseEnds;
 	private readonly member: Member;
 	private readonly tree: Tree;
 	private readonly lastItem: LastItem;
@@ -48,7 +50,8 @@ export class TreeStorage implements Storage {
 	private scrubbed = 0;
 	private readonly erasesAtBoot: number;
 
-	constructor(member: Member, { manifest, records, tree }: TreeEngine) {
+	constructor(member: Member, engine: TreeEngine) {
+		const { manifest, records, tree } = engine;
 		const { limits } = member.raft;
 		this.member = member;
 		this.tree = tree;
@@ -57,6 +60,7 @@ export class TreeStorage implements Storage {
 		this.bootWork = TREE_REPLAY_TURNS_MAX * member.work.perTurn;
 		this.stream = new SnapshotStream(member.journal, tree, slotsFor(limits.members), limits.keyBytes);
 		this.intake = new TreeIntake(member, tree);
+		this.leaseEnds = new TreeLeaseEnds(member, engine);
 		this.erasesAtBoot = tree.runs.erases;
 		tree.compaction.isInHurry = true;
 	}
@@ -116,6 +120,7 @@ export class TreeStorage implements Storage {
 	/** Gives consensus the size of the stream that peers get, in place of that of the slot. */
 	followSnapshot(hash?: number): void {
 		const { member, stream } = this;
+		this.leaseEnds.followSnapshot();
 		stream.open(member.inbox);
 		if (hash !== undefined) {
 			stream.hash = hash;
