@@ -38,7 +38,8 @@ export interface WorstCase {
 		| "10,000 tombstones"
 		| "a lease with 256 keys"
 		| "16 leases that expire"
-		| "16 leases that are revoked";
+		| "16 leases that are revoked"
+		| "16 leases with writes between their ends";
 	readonly level: number;
 	/** True for as many writes at once as the leader takes. Else one client waits for each answer. */
 	readonly isSaturated?: boolean;
@@ -61,6 +62,7 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "M", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "16 leases that are revoked", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "16 leases with writes between their ends", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL, isFollower: true },
 	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	{ profile: "M", load: "deletions and new keys", level: MOVING_SLOTS_LEVEL, isSaturated: true },
@@ -143,13 +145,11 @@ class Aging {
 		this.rig.run(TRANSACTION, builder.bytes.subarray(builder.offset, builder.offset + builder.length));
 	}
 
-	/**
-	 * Gives each lease old keys at even distances, from one of the first to one of the last, and writes until a snapshot is
-	 * almost due.
-	 * @returns the ids of the leases
-	 */
-	private ageLeases(count: number): number[] {
+	/** Gives each lease old keys at even distances, from one of the first to one of the last, and ends all leases. */
+	private endLeases(load: WorstCase["load"]): MemoryFlash {
 		const { limits, rig } = this;
+		const { applier, storage, store } = this.node.member;
+		const count = load === "a lease with 256 keys" ? 1 : limits.leases;
 		const keys = Math.min(LEASE_KEYS, limits.keys / count);
 		const distance = Math.floor((limits.keys - count) / (keys - 1));
 		const ids: number[] = [];
@@ -157,35 +157,32 @@ class Aging {
 			rig.command.number = ids[number % distance] ?? 0;
 			rig.run(rig.command.number === 0 ? PUT : PUT_LEASED, keyOf(number), fullValue(limits));
 		};
+		let puts = 0;
+		const writeUntilSnapshotIsNear = (): void => {
+			for (; puts < AGING_PUTS || Math.abs(applier.replayWork / storage.replayWorkMax - 0.97) > 0.03; puts++) {
+				const number = (puts * 5003) % limits.keys;
+				if (distance === count || number % distance >= count) put(number);
+			}
+		};
 		for (let lease = 0; lease < count; lease++) {
 			rig.command.number = LEASE_SECONDS;
 			rig.run(GRANT, new Uint8Array(0));
 			ids.push(rig.voter.member.raft.appliedIndex);
 			for (let key = 0; key < keys; key++) put(key * distance + lease);
 		}
-		const { applier, storage } = this.node.member;
-		const moment = storage.replayWorkMax * 0.97;
-		const isTime = () => applier.replayWork >= moment && applier.replayWork < moment * 1.03;
-		for (let puts = 0; puts < AGING_PUTS || !isTime(); puts++) {
-			const number = (puts * 5003) % limits.keys;
-			if (distance === count || number % distance >= count) put(number);
-		}
-		return ids;
-	}
-
-	/** Ends so many leases at once. @returns the worst flash meanwhile */
-	private endLeases(count: number, areRevoked: boolean): MemoryFlash {
-		const { rig } = this;
-		const ids = this.ageLeases(count);
-		const { leases } = this.node.member.store;
-		const end = (): void => {
-			rig.isSaturated = true;
-			if (!areRevoked) rig.nowMs += 2 * LEASE_SECONDS * 1000;
-			for (const id of areRevoked ? ids : []) {
+		writeUntilSnapshotIsNear();
+		const revoke = (): void => {
+			rig.isSaturated = load === "16 leases that are revoked";
+			for (const id of ids) {
+				if (!rig.isSaturated) writeUntilSnapshotIsNear();
 				rig.command.number = id;
 				rig.run(REVOKE, new Uint8Array(0));
 			}
-			rig.until(() => leases.count === 0);
+		};
+		const end = (): void => {
+			if (load === "16 leases that expire") rig.nowMs += 2 * LEASE_SECONDS * 1000;
+			else revoke();
+			rig.until(() => store.leases.count === 0);
 		};
 		return this.worstOf(end, () => true);
 	}
@@ -250,12 +247,9 @@ class Aging {
 		if (load === "deletions and new keys") return this.worstOfMany(() => this.renew());
 		if (load === "a session for each write") return this.worstOfMany(() => this.putOnce());
 		if (load === "transactions of 16 puts") return this.worstOfMany(() => this.transact());
-		if (load === "a lease with 256 keys") return this.endLeases(1, true);
-		if (load !== "10,000 tombstones") return this.endLeases(this.limits.leases, load === "16 leases that are revoked");
-		return this.worstOf(
-			() => this.deleteInParts(),
-			() => true,
-		);
+		if (load !== "10,000 tombstones") return this.endLeases(load);
+		const step = () => this.deleteInParts();
+		return this.worstOf(step, () => true);
 	}
 
 	/** @returns the flashes of the voter and of the learner */

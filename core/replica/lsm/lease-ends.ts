@@ -1,12 +1,12 @@
 /**
  * Keeps the ends of leases apart in the log of a tree. Such an entry has a few bytes, but it may read the whole tree, and a
  * boot has time for only one of them (docs/decisions/0035-the-work-of-a-turn.md). So the next end enters the log when the
- * last one is applied, and when the snapshot that its work has made due is on flash:
+ * last one is applied, and a large one only close behind a snapshot:
  *
- *   … snapshot ── puts ── END ── puts ── snapshot ── END ── …
+ *   … puts ── snapshot ── END ── snapshot ── END ── snapshot ── puts ── small end ── puts ── small end …
  *
- * The number of keys does not tell the cost, because the search also passes the keys that the lease had earlier. So the
- * rule goes by the work that was done. Each member has its own snapshots, so a follower keeps the rule too.
+ * A lease with few keys may be costly too, because the search passes the keys that it had earlier. So the work that ends
+ * have really taken counts as well. Each member has its own snapshots, so a follower keeps the rule too.
  */
 import { ENDING_LEASE, ENDS_LEASE, EXPIRE, has, NUMBER, REVOKE } from "../../command";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength, entryTerm, entryType } from "../../entry";
@@ -15,7 +15,7 @@ import { LEADER } from "../../raft/data/role";
 import { sendsSnapshot } from "../../raft/rules/pace";
 import { NO_LEASE } from "../../store/leases";
 import type { TreeEngine } from "../../store/lsm/engine";
-import { WORK_LEASED_KEY } from "../../work";
+import { TREE_REPLAY_TURNS_MAX, WORK_LEASED_KEY } from "../../work";
 import type { LeaseEnds } from "../effects/storage";
 import type { Member } from "../member";
 
@@ -28,6 +28,8 @@ const RETRY_BEATS = 2;
 
 export class TreeLeaseEnds implements LeaseEnds {
 	expiredPlace = NO_LEASE;
+	/** True if an end waits for a snapshot that would not be due without it. */
+	wantsSnapshot = false;
 	private readonly member: Member;
 	private readonly engine: TreeEngine;
 	/** The end that this node has admitted last as a leader: its index, and EXPIRE or REVOKE. */
@@ -37,6 +39,8 @@ export class TreeLeaseEnds implements LeaseEnds {
 	private yieldsUntilMs = 0;
 	/** When ends stop waiting for the next snapshot; Infinity until one has waited. */
 	private waitsUntilMs = Infinity;
+	/** Until this time, no end asks for a further snapshot: busy writers would always get in behind it first. */
+	private servedUntilMs = 0;
 
 	constructor(member: Member, engine: TreeEngine) {
 		this.member = member;
@@ -45,6 +49,9 @@ export class TreeLeaseEnds implements LeaseEnds {
 
 	/** Notes that a boot would begin with another snapshot. */
 	followSnapshot(): void {
+		const { configuration, nowMs } = this.member.raft;
+		this.servedUntilMs = this.wantsSnapshot ? nowMs + configuration.electionMsMax : 0;
+		this.wantsSnapshot = false;
 		this.engine.leaseWork = 0;
 		this.waitsUntilMs = Infinity;
 	}
@@ -115,15 +122,22 @@ export class TreeLeaseEnds implements LeaseEnds {
 		return place !== NO_LEASE && this.engine.keysOfLease(place) > 0;
 	}
 
-	/** @returns true if the end of a lease must wait for a snapshot that is due */
+	/** @returns true if the end of a lease must wait for a snapshot */
 	private awaitsSnapshot(place: number): boolean {
 		const { engine } = this;
 		const { applier, raft, snapshots, storage, work } = this.member;
+		const reserve = WORK_LEASED_KEY * engine.keysOfLease(place);
 		// Busy writers make a snapshot due most of the time, and the lease of a lock must not wait for them.
-		if (engine.leaseWork + WORK_LEASED_KEY * engine.keysOfLease(place) <= work.perTurn) return false;
-		if (!snapshots.writing && applier.replayWork <= storage.replayWorkMax) return false;
+		if (engine.leaseWork + reserve <= work.perTurn) return false;
 		// No snapshot comes until the transfer has ended.
 		if (sendsSnapshot(raft)) return false;
+		// Scattered keys need twice the reserve, and the largest lease all that a boot has.
+		const room = Math.max(TREE_REPLAY_TURNS_MAX * work.perTurn - 2 * reserve, work.perTurn / 2);
+		if (applier.replayWork > room && raft.nowMs >= this.servedUntilMs) {
+			this.wantsSnapshot = true;
+			snapshots.waiting = true;
+		}
+		if (!snapshots.writing && applier.replayWork <= storage.replayWorkMax) return false;
 		this.waitsUntilMs = Math.min(this.waitsUntilMs, raft.nowMs + SNAPSHOT_TIMEOUTS * raft.configuration.electionMsMax);
 		return raft.nowMs < this.waitsUntilMs;
 	}

@@ -67,6 +67,7 @@ export class TreeStorage implements Storage {
 
 	/** It leaves room for the end of the leases, but at most half: more snapshots would wear the flash out. */
 	get replayWorkMax(): number {
+		if (this.leaseEnds.wantsSnapshot) return 0;
 		return Math.max(this.bootWork - WORK_LEASED_KEY * this.totals.leased, this.bootWork / 2);
 	}
 

@@ -298,4 +298,51 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 			},
 		],
 	},
+	{
+		id: "191g",
+		name: "the leader admits the end of a lease while another is under way",
+		oracle: "B",
+		why: "a boot must apply them all",
+		edits: [
+			{
+				in: "TreeLeaseEnds.admits",
+				find: "raft.appliedIndex < Math.min(this.index, raft.log.lastIndex)",
+				replace: "false",
+			},
+		],
+	},
+	{
+		id: "191h",
+		name: "a follower stores the end of a lease while it has others to apply",
+		oracle: "B",
+		why: "its boot must apply them all",
+		edits: [
+			{
+				in: "TreeLeaseEnds.screen",
+				find: "raft.appliedIndex < Math.min(fields[APPEND_COMMIT_INDEX], previous)",
+				replace: "false",
+			},
+		],
+	},
+	{
+		id: "191i",
+		name: "the end of a large lease asks for no snapshot",
+		oracle: "B",
+		why: "a boot has no time for it and for the writes before it",
+		edits: [{ in: "TreeLeaseEnds.awaitsSnapshot", find: "applier.replayWork > room", replace: "false" }],
+	},
+	{
+		id: "191j",
+		name: "the end of a lease waits for a snapshot however long that takes",
+		oracle: "L",
+		why: "leases never end while a snapshot is held back",
+		edits: [{ in: "TreeLeaseEnds.awaitsSnapshot", find: "raft.nowMs < this.waitsUntilMs", replace: "true" }],
+	},
+	{
+		id: "191k",
+		name: "expiries do not yield to a revocation",
+		oracle: "L",
+		why: "its client gives up while many leases expire",
+		edits: [{ in: "TreeLeaseEnds.admits", find: "raft.nowMs < this.yieldsUntilMs", replace: "false" }],
+	},
 ];
