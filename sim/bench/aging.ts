@@ -19,6 +19,8 @@ const M_PARTITION_BYTES = 1024 * 1024;
 /** The most keys of a lease, and of the part that one command deletes. */
 const LEASE_KEYS = 256;
 const PART_KEYS = 250;
+/** The most keys of a lease whose end the leader never holds back. */
+const SMALL_LEASE_KEYS = 2;
 const LEASE_SECONDS = 0xffff;
 /** So many puts push an earlier record to the last level of a tree. */
 const AGING_PUTS = 6500;
@@ -39,6 +41,7 @@ export interface WorstCase {
 		| "a lease with 256 keys"
 		| "16 leases that expire"
 		| "16 leases that are revoked"
+		| "16 small leases that are revoked"
 		| "16 leases with writes between their ends";
 	readonly level: number;
 	/** True for as many writes at once as the leader takes. Else one client waits for each answer. */
@@ -62,6 +65,7 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "M", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "16 leases that are revoked", level: MOVING_SLOTS_LEVEL },
+	{ profile: "F", load: "16 small leases that are revoked", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "16 leases with writes between their ends", level: MOVING_SLOTS_LEVEL },
 	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL, isFollower: true },
 	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
@@ -73,6 +77,9 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
 	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
 	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
+	// These two miss the bound (docs/decisions/0035-the-work-of-a-turn.md, "Limits").
+	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL, isSaturated: true },
+	{ profile: "F", load: "10,000 tombstones", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	// Here a node takes its snapshots by the count of entries alone.
 	{ profile: "M", load: "single writes", level: FIRST_LEVEL },
 	{ profile: "M", load: "transactions of 16 puts", level: FIRST_LEVEL },
@@ -146,11 +153,12 @@ class Aging {
 	}
 
 	/** Gives each lease old keys at even distances, from one of the first to one of the last, and ends all leases. */
-	private endLeases(load: WorstCase["load"]): MemoryFlash {
+	private endLeases({ isSaturated, load }: WorstCase): MemoryFlash {
 		const { limits, rig } = this;
-		const { applier, storage, store } = this.node.member;
+		const { applier, requests, storage, store } = this.node.member;
 		const count = load === "a lease with 256 keys" ? 1 : limits.leases;
-		const keys = Math.min(LEASE_KEYS, limits.keys / count);
+		const keys =
+			load === "16 small leases that are revoked" ? SMALL_LEASE_KEYS : Math.min(LEASE_KEYS, limits.keys / count);
 		const distance = Math.floor((limits.keys - count) / (keys - 1));
 		const ids: number[] = [];
 		const put = (number: number): void => {
@@ -158,12 +166,14 @@ class Aging {
 			rig.run(rig.command.number === 0 ? PUT : PUT_LEASED, keyOf(number), fullValue(limits));
 		};
 		let puts = 0;
-		const writeUntilSnapshotIsNear = (): void => {
-			for (; puts < AGING_PUTS || Math.abs(applier.replayWork / storage.replayWorkMax - 0.97) > 0.03; puts++) {
-				const number = (puts * 5003) % limits.keys;
-				if (distance === count || number % distance >= count) put(number);
-			}
+		const write = (): void => {
+			const number = (puts++ * 5003) % limits.keys;
+			if (distance === count || number % distance >= count) put(number);
 		};
+		const writeUntilSnapshotIsNear = (): void => {
+			while (puts < AGING_PUTS || Math.abs(applier.replayWork / storage.replayWorkMax - 0.97) > 0.03) write();
+		};
+		rig.isSaturated = false;
 		for (let lease = 0; lease < count; lease++) {
 			rig.command.number = LEASE_SECONDS;
 			rig.run(GRANT, new Uint8Array(0));
@@ -172,7 +182,7 @@ class Aging {
 		}
 		writeUntilSnapshotIsNear();
 		const revoke = (): void => {
-			rig.isSaturated = load === "16 leases that are revoked";
+			rig.isSaturated = load.endsWith("are revoked");
 			for (const id of ids) {
 				if (!rig.isSaturated) writeUntilSnapshotIsNear();
 				rig.command.number = id;
@@ -182,6 +192,12 @@ class Aging {
 		const end = (): void => {
 			if (load === "16 leases that expire") rig.nowMs += 2 * LEASE_SECONDS * 1000;
 			else revoke();
+			while (isSaturated && store.leases.count > 0) {
+				rig.isSaturated = true;
+				// The leader needs a free call for an expiry.
+				rig.until(() => requests.calls.count < limits.proposals - 1);
+				write();
+			}
 			rig.until(() => store.leases.count === 0);
 		};
 		return this.worstOf(end, () => true);
@@ -191,6 +207,7 @@ class Aging {
 	private deleteInParts(): void {
 		for (let end = PART_KEYS; end <= this.limits.keys; end += PART_KEYS)
 			this.rig.run(DELETE_RANGE, keyOf(0), keyOf(end));
+		this.rig.until(() => this.node.member.store.keys.count === 0);
 	}
 
 	private get isFollower(): boolean {
@@ -242,12 +259,13 @@ class Aging {
 		return this.worstOf(step, () => snapshots.taken >= last);
 	}
 
-	private under({ load }: WorstCase): MemoryFlash {
+	private under(worst: WorstCase): MemoryFlash {
+		const { load } = worst;
 		if (load === "single writes") return this.worstOfMany(() => this.put());
 		if (load === "deletions and new keys") return this.worstOfMany(() => this.renew());
 		if (load === "a session for each write") return this.worstOfMany(() => this.putOnce());
 		if (load === "transactions of 16 puts") return this.worstOfMany(() => this.transact());
-		if (load !== "10,000 tombstones") return this.endLeases(load);
+		if (load !== "10,000 tombstones") return this.endLeases(worst);
 		const step = () => this.deleteInParts();
 		return this.worstOf(step, () => true);
 	}
