@@ -3,7 +3,7 @@
  * or another attempt after a pause. Each attempt carries the same request number, session, sequence number and
  * bytes. So the store applies a write once, however many copies arrive (Raft thesis §6.3).
  */
-import { CLOSE, REGISTER, REVOKE } from "../command";
+import { CLOSE, REGISTER } from "../command";
 import {
 	BUSY,
 	CHANGE_UNDER_WAY,
@@ -124,9 +124,8 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 		case NOT_READY:
 			// Mark: a client gets the answer that the leader is busy or its log is full
 			call.reason = reason;
-			// With ever longer pauses, each later client would get a free session first, or its turn to end a lease.
-			if (reason === BUSY && (call.operation === OPERATION_REGISTER || call.command === REVOKE))
-				attempts.rest(call, place, SESSION_REST_MS);
+			// With ever longer pauses, each later client would get a free session first.
+			if (reason === BUSY && call.operation === OPERATION_REGISTER) attempts.rest(call, place, SESSION_REST_MS);
 			else backOff(attempts, call, place);
 			return;
 		default:

@@ -14,7 +14,7 @@ export const ELECTION_REST_MS = 200;
 export const TRANSFERRING_REST_MS = 50;
 /** The wait of a watch that wants its answer at once. Before its first answer it has none (core/replica/kv/watches.ts). */
 export const WAIT_MS_MIN = 1;
-/** Pause of a client that waits for a place among the sessions, or for its turn to revoke a lease. */
+/** Pause of a client that waits for a place among the sessions. */
 export const SESSION_REST_MS = 125;
 /** Leader hints that the client follows before it pauses: two members may name each other. */
 export const HOPS_MAX = 3;

@@ -43,11 +43,10 @@ import type { Work } from "../work";
 import { answerFirmwareOrder } from "./admin/firmware-orders";
 import type { KeyOrders } from "./admin/key-orders";
 import { Members } from "./admin/members";
-import { Answers } from "./calls/answers";
+import { Answers, type LeaseEnds } from "./calls/answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
 import { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
-import type { Storage } from "./effects/storage";
 import { Reads } from "./kv/reads";
 import { Registrations } from "./kv/registrations";
 import type { Application, NodePorts } from "./node-ports";
@@ -59,7 +58,7 @@ interface RequestParts {
 	readonly machine: StateMachine;
 	readonly responder: Responder;
 	readonly recorder: Recorder | null;
-	readonly storage: Storage;
+	readonly storage: { readonly leaseEnds: LeaseEnds | null };
 	readonly work: Work;
 }
 
@@ -127,7 +126,6 @@ export class Requests {
 		let reason = this.machine.check(bytes, offset, length);
 		if (reason === DONE && this.isWorn && this.sparesFlash(bytes, offset, length)) reason = FLASH_WORN;
 		if (reason === DONE && answers.admission !== null) reason = answers.admission.screen(bytes);
-		if (reason === DONE && answers.leaseEnds?.admitsCommand() === false) reason = BUSY;
 		if (reason !== DONE) this.refuseWrite(reason);
 		else if (registrations?.concerns(bytes)) registrations.receive(bytes);
 		else this.append(bytes, offset, length);
@@ -142,7 +140,9 @@ export class Requests {
 			return this.refuseWrite(BUSY);
 		}
 		answers.recorder?.arrived(call, raft.nowMs);
-		const reason = raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
+		const reason =
+			answers.leaseEnds?.propose(bytes, offset, length, call) ??
+			raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
 		if (reason === DONE) return;
 		this.calls.close(call);
 		this.refuseWrite(reason);
@@ -209,13 +209,14 @@ export class Requests {
 	propose(bytes: Uint8Array, offset: number, length: number): number {
 		const { admission, leaseEnds } = this.answers;
 		let checked = this.machine.check(bytes, offset, length);
+		if (checked === DONE && leaseEnds !== null) checked = leaseEnds.keepLocalOrder(bytes, offset, length);
 		if (checked === DONE && admission !== null) checked = admission.screenKeys(bytes, 0, false);
 		if (checked !== DONE) return -checked;
 		if (this.isWorn && this.sparesFlash(bytes, offset, length)) return -FLASH_WORN;
-		if (leaseEnds?.admitsCommand() === false) return -BUSY;
 		const call = this.calls.openLocal(OPERATION_WRITE);
 		if (call === NO_CALL) return -BUSY;
-		const reason = this.raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
+		const reason =
+			leaseEnds?.propose(bytes, offset, length, call) ?? this.raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
 		if (reason === DONE) return call;
 		this.calls.close(call);
 		return -reason;

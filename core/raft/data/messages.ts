@@ -233,7 +233,7 @@ export class Message {
 	readonly view: DataView;
 	offset = 0;
 	length = 0;
-	/** True if the caller has cut entries off an append, because it must apply others first (core/replica/lsm/lease-ends.ts). */
+	/** True if the caller has cut the last entries off an append, and wants them again later (core/replica/lsm/lease-ends.ts). */
 	isCut = false;
 
 	/** @param bytes the buffer that datagrams are received into */

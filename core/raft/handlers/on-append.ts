@@ -113,7 +113,8 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 	}
 	if (commitIndex > node.commitIndex) node.commitIndex = commitIndex;
 	if (message.isCut) {
-		// After an acknowledgement the leader would take the rest for sent, until its next heartbeat.
+		// A cut append is one that the leader could have sent, so only the answer differs. After an acknowledgement, the
+		// leader would not repeat the rest before its next heartbeat. `resumeAppends` acknowledges what was taken.
 		node.hasDeferred = true;
 		refuseAppend(node, sender, round, APPEND_FULL, 0, 0);
 	} else acknowledgeAppend(node, sender, round, matchIndex);

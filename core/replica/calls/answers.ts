@@ -2,6 +2,7 @@
 import { NO_ROOM } from "../../bytes";
 import { NOBODY } from "../../configuration";
 import type { Network } from "../../ports";
+import type { Message } from "../../raft/data/messages";
 import { NO_CALL } from "../../raft/data/proposals";
 import type { Raft } from "../../raft/raft";
 import { DONE, FORBIDDEN, NO_LEADER, NOT_LEADER, STATE_DIFFERS } from "../../reasons";
@@ -24,7 +25,6 @@ import {
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
 } from "../../wire/client-messages";
-import type { LeaseEnds } from "../effects/storage";
 import type { Recorder } from "../recorder";
 import { Calls } from "./calls";
 import { leaderAgeMs } from "./node-reads";
@@ -44,6 +44,22 @@ interface Users {
 	addresses(call: number): boolean;
 	screen(bytes: Uint8Array): number;
 	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean): number;
+}
+
+/** The leader's queue for the ends of large leases. lsm/lease-ends.ts explains it. */
+export interface LeaseEnds {
+	/** Commands in the queue. */
+	readonly count: number;
+	/** Proposes a command, or queues it. @returns as `Raft.propose` */
+	propose(bytes: Uint8Array, offset: number, length: number, call: number): number;
+	/** @returns true if the end of the lease with this id is in the queue */
+	holds(id: number): boolean;
+	/** Proposes all queued commands now, before one that must not overtake them. @returns as `Raft.propose` */
+	flush(): number;
+	/** As `flush`, but only if a command of the application would overtake an earlier one of the application. */
+	keepLocalOrder(bytes: Uint8Array, offset: number, length: number): number;
+	/** At a follower: cuts an append off before an end that must wait. */
+	screen(message: Message): void;
 }
 
 export class Answers {

@@ -12,7 +12,7 @@ import { CallStrings } from "./call-strings";
 /** The call came from a client, in a datagram. */
 export const ORIGIN_CLIENT = 1;
 /** The call came from the application on this node. `Application.answered` tells its end. */
-const ORIGIN_LOCAL = 2;
+export const ORIGIN_LOCAL = 2;
 /** The leader itself ends a lease or notes its remaining time (lease-clock.ts). */
 export const ORIGIN_LEADER = 3;
 /** The leader itself ends a session (registrations.ts). Nobody waits for that. */

@@ -6,21 +6,9 @@
 import type { Journal } from "../../journal/journal";
 import type { TreeWear } from "../../journal/wear";
 import { DATAGRAM_BYTES } from "../../limits";
-import type { Message } from "../../raft/data/messages";
 import { REPLAY_TURNS_MAX, type Work } from "../../work";
+import type { LeaseEnds } from "../calls/answers";
 import { type Intake, type IntakeParts, SlotIntake } from "../snapshot/intake";
-
-/** Says when the end of a lease may enter the log (lsm/lease-ends.ts). A caller that gets true proposes it at once. */
-export interface LeaseEnds {
-	/** The place of the lease whose expiry was admitted last. */
-	readonly expiredPlace: number;
-	/** At the leader. @param operation EXPIRE or REVOKE @param place of the lease */
-	admits(operation: number, place: number): boolean;
-	/** As `admits`, for any command that the store has just checked. */
-	admitsCommand(): boolean;
-	/** At a follower: cuts an append off before an end that must wait. */
-	screen(message: Message): void;
-}
 
 export interface Storage {
 	/** If true, the state machine must admit each entry, and each upkeep of the member includes that of the storage. */
@@ -31,7 +19,7 @@ export interface Storage {
 	readonly readBytes: number;
 	/** A snapshot is due when the entries behind the last one took more work. */
 	readonly replayWorkMax: number;
-	/** null if the ends of all leases together do not delay a boot. */
+	/** null if a boot has time for the ends of all leases together. */
 	readonly leaseEnds: LeaseEnds | null;
 	/** The erases of the sectors with the state; null if there are none. */
 	readonly wear: TreeWear | null;

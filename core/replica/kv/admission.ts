@@ -250,6 +250,8 @@ export class Admission {
 		// `balsa user` writes a record with these two commands, and the gateway has neither.
 		if (operation !== DELETE && operation !== COMPARE_AND_PUT) return FORBIDDEN;
 		if (operation !== DELETE && !isSoundRecord(bytes, row[VALUE_OFFSET], row[VALUE_LENGTH])) return BAD_REQUEST;
+		// A queued revocation was judged by the rights that its user has now.
+		if ((this.answers.leaseEnds?.flush() ?? DONE) !== DONE) return BUSY;
 		this.awaitIndex(this.raft.log.lastIndex + 1);
 		return DONE;
 	}
@@ -275,7 +277,8 @@ export class Admission {
 
 	/** Notes that the next entry attaches a key to a lease. @returns DONE, or BUSY if it must wait */
 	private attach(lease: number, user: number): number {
-		if (!this.isLeaseSettled(lease, user)) return BUSY;
+		// A queued revocation was judged by the keys that its lease has now.
+		if (!this.isLeaseSettled(lease, user) || this.answers.leaseEnds?.holds(lease) === true) return BUSY;
 		const at = 2 * (lease % LEASE_NOTES);
 		this.attached[at] = this.raft.log.lastIndex + 1;
 		this.attached[at + 1] = user;

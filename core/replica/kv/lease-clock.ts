@@ -43,7 +43,7 @@ import { ORIGIN_LEADER } from "../calls/calls";
 import type { NodePorts } from "../node-ports";
 
 /** Entries of the leader about leases that are under way at once. Clients need the rest of the log. */
-const ENTRIES_MAX = 4;
+export const ENTRIES_MAX = 4;
 /** Only the remaining time of leases that live longer than this is noted in the log. */
 const NOTED_SECONDS_MIN = 300;
 /** Returned by `keepAlive` when the request must wait until an entry about the lease is applied. */
@@ -91,11 +91,7 @@ export class LeaseClock {
 		const { leases, raft } = this;
 		this.changes = leases.changes;
 		this.dueMs = Infinity;
-		const places = leases.ids.length - 1;
-		// Where leases end one at a time, the low places must not always come first.
-		const last = this.answers.leaseEnds?.expiredPlace ?? NO_LEASE;
-		for (let step = 0; step < places; step++) {
-			const place = ((last + step) % places) + 1;
+		for (let place = 1; place < leases.ids.length; place++) {
 			const id = leases.ids[place];
 			if (id === 0) continue;
 			if (this.times[2 * place] !== id) this.restart(place);
@@ -103,19 +99,14 @@ export class LeaseClock {
 			let dueMs = this.times[2 * place + 1] - this.noteMs(place);
 			if (dueMs <= raft.nowMs) {
 				const leftMs = this.times[2 * place + 1] - raft.nowMs;
-				const reason = leftMs <= 0 ? this.expire(place) : this.propose(CHECKPOINT, id, Math.ceil(leftMs / 1000));
+				const reason =
+					leftMs <= 0 ? this.propose(EXPIRE, id, 0) : this.propose(CHECKPOINT, id, Math.ceil(leftMs / 1000));
 				if (reason === DONE) continue;
 				// Mark: the leader finds no room for an entry about a lease
 				dueMs = raft.nowMs + raft.configuration.heartbeatMs;
 			}
 			if (dueMs < this.dueMs) this.dueMs = dueMs;
 		}
-	}
-
-	/** @returns as `propose`. Until it is DONE, a keep-alive may still renew the lease */
-	private expire(place: number): number {
-		if (this.answers.leaseEnds?.admits(EXPIRE, place) === false) return BUSY;
-		return this.propose(EXPIRE, this.leases.ids[place], 0);
 	}
 
 	/**
@@ -220,7 +211,8 @@ export class LeaseClock {
 		row.setFloat64(16, seconds, true);
 		const length = writeArray(page, 0, page.length, row, 0, operation === EXPIRE ? 2 : 3, 0, 0);
 		this.raft.admitNextProposal();
-		const reason = this.raft.propose(ENTRY_COMMAND, page, 0, length, call);
+		const reason =
+			this.answers.leaseEnds?.propose(page, 0, length, call) ?? this.raft.propose(ENTRY_COMMAND, page, 0, length, call);
 		if (reason !== DONE) {
 			this.answers.calls.close(call);
 			return reason;

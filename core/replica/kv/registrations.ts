@@ -208,6 +208,8 @@ export class Registrations {
 		const waiting = this.promised - opened;
 		const lacking = count + waiting + 1 - table.length;
 		if (lacking <= 0) return DONE;
+		// The session of a queued revocation looks idle, but must stay.
+		if ((this.answers.leaseEnds?.count ?? 0) > 0) return BUSY;
 		const isPatient = raft.nowMs < this.patientUntilMs;
 		const idleIndex = Math.max(isPatient ? 0 : this.idleIndex, raft.log.lastIndex - store.limits.sessionProtection);
 		if (store.sessions.spares(idleIndex) < lacking) {

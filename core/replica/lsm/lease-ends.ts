@@ -1,106 +1,198 @@
 /**
- * Keeps the ends of leases apart in the log of a tree. Such an entry has a few bytes, but it may read the whole tree, and a
- * boot has time for only one of them (docs/decisions/0035-the-work-of-a-turn.md). So the next end enters the log when the
- * last one is applied, and a large one only close behind a snapshot:
+ * Keeps the ends of large leases apart in the log of a node with its keys on flash. An EXPIRE or REVOKE entry has only a few
+ * bytes, but to apply it may read the whole tree, and a boot has time for only one such entry
+ * (docs/decisions/0035-the-work-of-a-turn.md). So a snapshot must come between two of them:
  *
- *   … puts ── snapshot ── END ── snapshot ── END ── snapshot ── puts ── small end ── puts ── small end …
+ *   … puts ── snapshot ── END ── snapshot ── END ── snapshot ── puts …
  *
- * A lease with few keys may be costly too, because the search passes the keys that it had earlier. So the work that ends
- * have really taken counts as well. Each member has its own snapshots, so a follower keeps the rule too.
+ * The leader keeps these commands in a queue, and proposes the next one when a boot would have time for it. Their callers
+ * notice only the delay. Each member takes its own snapshots, so a follower defers such an entry by the same rule.
  */
-import { ENDING_LEASE, ENDS_LEASE, EXPIRE, has, NUMBER, REVOKE } from "../../command";
+import { copy } from "../../bytes";
+import { CLOSE, ENDING_LEASE, ENDS_LEASE, EXPIRE, has, NUMBER } from "../../command";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength, entryTerm, entryType } from "../../entry";
 import { APPEND_COMMIT_INDEX, APPEND_PREVIOUS_INDEX, type Message } from "../../raft/data/messages";
 import { LEADER } from "../../raft/data/role";
 import { sendsSnapshot } from "../../raft/rules/pace";
+import { BUSY, DONE, NOT_LEADER } from "../../reasons";
 import { NO_LEASE } from "../../store/leases";
 import type { TreeEngine } from "../../store/lsm/engine";
 import { TREE_REPLAY_TURNS_MAX, WORK_LEASED_KEY } from "../../work";
-import type { LeaseEnds } from "../effects/storage";
+import type { LeaseEnds } from "../calls/answers";
+import { ORIGIN_LOCAL } from "../calls/calls";
+import { ENTRIES_MAX } from "../kv/lease-clock";
 import type { Member } from "../member";
 
-/** A longer command ends no lease: an opening of a session and four integers have fewer bytes. */
-const END_BYTES_MAX = 48;
-/** Election timeouts for which ends wait for one snapshot. It may be held back for long, and leases must end. */
+/** No command that ends a lease or a session is longer, even with the opening of a session before it. */
+const COMMAND_BYTES_MAX = 40;
+/** A lease is small if so many of its size fit the work of one turn. On a board, a small lease has one or two keys. */
+const SMALL_LEASES_PER_TURN = 15;
+/** An end waits at most so many election timeouts for a snapshot, because leases must end even if none can be taken. */
 const SNAPSHOT_TIMEOUTS = 2;
-/** Heartbeats within which the leader and its clients ask again. */
-const RETRY_BEATS = 2;
 
 export class TreeLeaseEnds implements LeaseEnds {
-	expiredPlace = NO_LEASE;
-	/** True if an end waits for a snapshot that would not be due without it. */
+	count = 0;
+	/** True if an end waits for a snapshot that would not be due otherwise. */
 	wantsSnapshot = false;
-	private readonly member: Member;
-	private readonly engine: TreeEngine;
-	/** The end that this node has admitted last as a leader: its index, and EXPIRE or REVOKE. */
-	private index = 0;
-	private operation = 0;
-	/** Until this time, the other one of the two operations comes first. */
-	private yieldsUntilMs = 0;
+	/** The queue is a ring. Each slot has a command, its length, its call, and the id of the lease that it ends or 0. */
+	private readonly commands: Uint8Array;
+	private readonly lengths: Uint8Array;
+	private readonly calls: Uint16Array;
+	private readonly ids: Float64Array;
+	private head = 0;
+	/** The term in which the queued commands were accepted. */
+	private term = 0;
+	/** How many of them the application on this node has proposed. */
+	private localCount = 0;
+	/** The log index of the last command that has left the queue in this term. */
+	private lastIndex = 0;
 	/** When ends stop waiting for the next snapshot; Infinity until one has waited. */
 	private waitsUntilMs = Infinity;
-	/** Until this time, no end asks for a further snapshot: busy writers would always get in behind it first. */
-	private servedUntilMs = 0;
+	private readonly member: Member;
+	private readonly engine: TreeEngine;
 
 	constructor(member: Member, engine: TreeEngine) {
+		// A revocation of each lease, and the expiries that the leader has under way.
+		const slots = member.raft.limits.leases + ENTRIES_MAX;
 		this.member = member;
 		this.engine = engine;
+		this.commands = new Uint8Array(slots * COMMAND_BYTES_MAX);
+		this.lengths = new Uint8Array(slots);
+		this.calls = new Uint16Array(slots);
+		this.ids = new Float64Array(slots);
 	}
 
-	/** Notes that a boot would begin with another snapshot. */
+	/** Call this when the node has a new snapshot. */
 	followSnapshot(): void {
-		const { configuration, nowMs } = this.member.raft;
-		this.servedUntilMs = this.wantsSnapshot ? nowMs + configuration.electionMsMax : 0;
 		this.wantsSnapshot = false;
-		this.engine.leaseWork = 0;
 		this.waitsUntilMs = Infinity;
 	}
 
-	admitsCommand(): boolean {
-		const { leases, reader } = this.member.store;
-		return reader.row[0] !== REVOKE || this.admits(REVOKE, leases.find(reader.row[NUMBER]));
+	// At the leader.
+
+	propose(bytes: Uint8Array, offset: number, length: number, call: number): number {
+		const { raft, requests, snapshots } = this.member;
+		const { proposals } = raft;
+		if (raft.role !== LEADER || !proposals.isOpen() || !this.mustQueue(bytes, offset, length))
+			return raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
+		this.dropIfDeposed();
+		if (this.count === this.calls.length) return BUSY;
+		const slot = (this.head + this.count++) % this.calls.length;
+		copy(this.commands, slot * COMMAND_BYTES_MAX, bytes, offset, length);
+		this.lengths[slot] = length;
+		this.calls[slot] = call;
+		this.ids[slot] = this.leaseEndedBy(bytes, offset, length);
+		if (requests.calls.origins[call] === ORIGIN_LOCAL) this.localCount++;
+		snapshots.waiting = true;
+		return DONE;
 	}
 
-	admits(operation: number, place: number): boolean {
-		const { journal, raft } = this.member;
-		// Without moving slots no snapshot is taken for the sake of a boot, so to wait would gain nothing.
-		if (!journal.slotsMove || raft.role !== LEADER) return true;
-		// An earlier leader may have left an end in the log, or the keys of this lease.
-		if (raft.appliedIndex < raft.termStartIndex) return false;
-		if (!this.hasKeys(place)) return true;
-		const isRepeated = operation === this.operation;
-		const isUnderWay = raft.appliedIndex < Math.min(this.index, raft.log.lastIndex);
-		if (isUnderWay || this.awaitsSnapshot(place) || (isRepeated && raft.nowMs < this.yieldsUntilMs)) {
-			// Expiries and revocations take turns, so that neither starves the other.
-			if (!isRepeated) this.yieldsUntilMs = raft.nowMs + RETRY_BEATS * raft.configuration.heartbeatMs;
-			return false;
-		}
-		this.index = raft.log.lastIndex + 1;
-		this.operation = operation;
-		this.yieldsUntilMs = 0;
-		if (operation === EXPIRE) this.expiredPlace = place;
-		return true;
+	keepLocalOrder(bytes: Uint8Array, offset: number, length: number): number {
+		return this.localCount === 0 || this.mustQueue(bytes, offset, length) ? DONE : this.flush();
+	}
+
+	holds(id: number): boolean {
+		return this.count > 0 && this.ids.indexOf(id) >= 0;
+	}
+
+	flush(): number {
+		let reason = DONE;
+		this.dropIfDeposed();
+		while (this.count > 0 && reason === DONE) reason = this.proposeFirst();
+		return reason;
 	}
 
 	/**
-	 * An end waits only for what this node can do without further entries. An earlier end that is not known to be committed
-	 * may need the entries behind this one to become so.
+	 * Proposes the first command of the queue if its time has come. Call this after a snapshot's step in the same turn: then
+	 * no writer can use up the time that a new snapshot has won.
+	 * @returns true if the node needs another turn at once
+	 */
+	upkeep(): boolean {
+		const { raft, snapshots } = this.member;
+		if (this.count === 0) return false;
+		if (this.dropIfDeposed()) return true;
+		// The wait may end by time alone, so each turn must look again.
+		snapshots.waiting = true;
+		// The entries of an earlier leader may have an end too.
+		if (raft.appliedIndex < Math.max(this.lastIndex, raft.termStartIndex)) return false;
+		const { wantsSnapshot } = this;
+		const id = this.ids[this.head];
+		if (this.isLarge(id) && this.awaitsSnapshot(id)) return this.wantsSnapshot !== wantsSnapshot;
+		return this.proposeFirst() === DONE;
+	}
+
+	/** A CLOSE must not overtake a revocation: the store would refuse to open the revocation's session (decision 40). */
+	private mustQueue(bytes: Uint8Array, offset: number, length: number): boolean {
+		if (this.isLarge(this.leaseEndedBy(bytes, offset, length))) return true;
+		return (
+			this.count > 0 && length <= COMMAND_BYTES_MAX && this.member.store.reader.read(bytes, offset, length) === CLOSE
+		);
+	}
+
+	/** @returns as `Raft.propose`. A command that is refused stays in the queue */
+	private proposeFirst(): number {
+		const { raft } = this.member;
+		const { head } = this;
+		raft.admitNextProposal();
+		const reason = raft.propose(
+			ENTRY_COMMAND,
+			this.commands,
+			head * COMMAND_BYTES_MAX,
+			this.lengths[head],
+			this.calls[head],
+		);
+		if (reason !== DONE) return reason;
+		this.lastIndex = raft.log.lastIndex;
+		this.removeFirst();
+		return DONE;
+	}
+
+	/**
+	 * Refuses all queued commands if their term is over. An expiry must never enter the log in a later term, because another
+	 * leader may have kept its lease alive meanwhile.
+	 * @returns true if the term is over
+	 */
+	private dropIfDeposed(): boolean {
+		const { raft } = this.member;
+		if (raft.role === LEADER && raft.term === this.term) return false;
+		while (this.count > 0) raft.completions.add(this.removeFirst(), NOT_LEADER, 0);
+		this.term = raft.term;
+		this.lastIndex = 0;
+		return true;
+	}
+
+	/** @returns the call of the removed command */
+	private removeFirst(): number {
+		const call = this.calls[this.head];
+		if (this.member.requests.calls.origins[call] === ORIGIN_LOCAL) this.localCount--;
+		this.ids[this.head] = 0;
+		this.head = (this.head + 1) % this.calls.length;
+		this.count--;
+		return call;
+	}
+
+	// At a follower.
+
+	/**
+	 * The follower waits only for what it can do without further entries: to apply what is committed, and to take a snapshot.
+	 * It must not wait for an uncommitted entry, because a new leader commits that only together with a later one.
 	 */
 	screen(message: Message): void {
-		const { journal, raft, storage, store } = this.member;
+		const { raft, storage, store } = this.member;
 		const { bytes, fields, offset } = message;
 		const end = offset + message.length;
 		message.isCut = false;
-		if (store.leases.count === 0 || !journal.slotsMove || storage.isBlocked || raft.faultyIndex !== Infinity) return;
+		// A node that waits for a snapshot or a repair from its peers cannot apply, but its log must still count for the quorum.
+		if (store.leases.count === 0 || storage.isBlocked || raft.faultyIndex !== Infinity) return;
 		let previous = fields[APPEND_PREVIOUS_INDEX];
 		for (let at = offset; at + ENTRY_HEADER_BYTES <= end; previous++) {
 			const length = entryLength(bytes, at);
 			const next = at + ENTRY_HEADER_BYTES + length;
-			const mayEnd = length <= END_BYTES_MAX && next <= end && entryType(bytes, at) === ENTRY_COMMAND;
-			const place = mayEnd ? this.leaseEndedBy(bytes, at + ENTRY_HEADER_BYTES, length) : NO_LEASE;
-			if (this.hasKeys(place) && !raft.log.agreesAt(previous + 1, entryTerm(bytes, at))) {
+			const isCommand = next <= end && entryType(bytes, at) === ENTRY_COMMAND;
+			const id = isCommand ? this.leaseEndedBy(bytes, at + ENTRY_HEADER_BYTES, length) : 0;
+			if (this.isLarge(id) && !raft.log.agreesAt(previous + 1, entryTerm(bytes, at))) {
 				const isBehind = raft.appliedIndex < Math.min(fields[APPEND_COMMIT_INDEX], previous);
-				if (isBehind || this.awaitsSnapshot(place)) {
+				if (isBehind || this.awaitsSnapshot(id)) {
 					message.length = at - offset;
 					message.isCut = true;
 					return;
@@ -110,30 +202,36 @@ export class TreeLeaseEnds implements LeaseEnds {
 		}
 	}
 
-	/** @returns the place of the lease that a command ends, or NO_LEASE */
+	// The rule.
+
+	/** @returns the id of the lease that a command ends, or 0 */
 	private leaseEndedBy(bytes: Uint8Array, offset: number, length: number): number {
-		const { leases, reader } = this.member.store;
+		if (length > COMMAND_BYTES_MAX) return 0;
+		const { reader } = this.member.store;
 		const operation = reader.read(bytes, offset, length);
-		if (!has(operation, ENDS_LEASE)) return NO_LEASE;
-		return leases.find(reader.row[operation === EXPIRE ? ENDING_LEASE : NUMBER]);
+		return has(operation, ENDS_LEASE) ? reader.row[operation === EXPIRE ? ENDING_LEASE : NUMBER] : 0;
 	}
 
-	private hasKeys(place: number): boolean {
-		return place !== NO_LEASE && this.engine.keysOfLease(place) > 0;
+	/** @returns the work of ending a lease whose keys are close together; 0 if there is no such lease */
+	private workOf(id: number): number {
+		const place = this.member.store.leases.find(id);
+		return place === NO_LEASE ? 0 : WORK_LEASED_KEY * this.engine.keysOfLease(place);
 	}
 
-	/** @returns true if the end of a lease must wait for a snapshot */
-	private awaitsSnapshot(place: number): boolean {
-		const { engine } = this;
+	/** At level 1 a node takes no snapshot for the sake of its boot. To wait would gain nothing, so no lease is large there. */
+	private isLarge(id: number): boolean {
+		const { journal, work } = this.member;
+		return id !== 0 && journal.slotsMove && SMALL_LEASES_PER_TURN * this.workOf(id) > work.perTurn;
+	}
+
+	/** Orders a snapshot if a boot would have no time for the end of a lease. @returns true while the end must wait */
+	private awaitsSnapshot(id: number): boolean {
 		const { applier, raft, snapshots, storage, work } = this.member;
-		const reserve = WORK_LEASED_KEY * engine.keysOfLease(place);
-		// Busy writers make a snapshot due most of the time, and the lease of a lock must not wait for them.
-		if (engine.leaseWork + reserve <= work.perTurn) return false;
-		// No snapshot comes until the transfer has ended.
+		// A leader takes no snapshot while it sends one.
 		if (sendsSnapshot(raft)) return false;
-		// Scattered keys need twice the reserve, and the largest lease all that a boot has.
-		const room = Math.max(TREE_REPLAY_TURNS_MAX * work.perTurn - 2 * reserve, work.perTurn / 2);
-		if (applier.replayWork > room && raft.nowMs >= this.servedUntilMs) {
+		// Scattered keys take twice the work. Half a turn is always allowed, so that a few entries cause no further snapshot.
+		const room = Math.max(TREE_REPLAY_TURNS_MAX * work.perTurn - 2 * this.workOf(id), work.perTurn / 2);
+		if (applier.replayWork > room) {
 			this.wantsSnapshot = true;
 			snapshots.waiting = true;
 		}

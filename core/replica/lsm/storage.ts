@@ -144,6 +144,7 @@ export class TreeStorage implements Storage {
 	upkeep(mayErase: boolean): boolean {
 		const { applier, raft, snapshots, work } = this.member;
 		const { tree } = this;
+		if (this.leaseEnds.upkeep()) return true;
 		// A command that has begun counts on the room that the tree had then.
 		if (work.isMidway || !work.allows(MERGING)) return false;
 		// An incoming snapshot has stopped, and keeps the tree from a command.

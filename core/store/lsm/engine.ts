@@ -22,7 +22,6 @@ import { capacityBytes, pairBytes } from "../capacity";
 import type { Engine } from "../engine";
 import { EVENT_CREATE, Found, History } from "../history";
 import { Keys, keyBytes, NONE, VERSION_MAX } from "../keys";
-import { NO_LEASE } from "../leases";
 import type { Bookmark, Range } from "../range";
 import { Store } from "../store";
 import { LastItem } from "./last-item";
@@ -43,8 +42,6 @@ export class TreeEngine implements Engine {
 	readonly manifest: LastItem;
 	readonly tree: Tree;
 	readonly records: Records;
-	/** The work that the ends of leases have taken. The node clears it with each snapshot. */
-	leaseWork = 0;
 	private readonly tombstoneBytes: number;
 	/** True if the key at hand is live. Then it is the one that `records` has found. */
 	private isLive = false;
@@ -204,13 +201,10 @@ export class TreeEngine implements Engine {
 
 	removeRange(range: Range, lease: number, revision: number, bookmark: Bookmark): number {
 		const { records } = this;
-		const { work } = this.tree;
-		const { left } = work;
 		let removed = 0;
 		bookmark.resume(range);
 		for (records.begin(range, lease, true); records.next(); removed++) this.remove(revision);
 		records.mark(bookmark);
-		if (lease !== NO_LEASE) this.leaseWork += left - work.left;
 		return removed;
 	}
 

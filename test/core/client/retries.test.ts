@@ -1,5 +1,4 @@
 import { strict as assert } from "node:assert";
-import { revoke } from "../../../core/client/store-calls";
 import { HOPS_MAX, RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../../../core/client/timing";
 import * as reasons from "../../../core/reasons";
 import { OPERATION_GET, OPERATION_WRITE } from "../../../core/wire/client-messages";
@@ -269,14 +268,6 @@ describe("client: refusals", () => {
 			const gaps = world.sent.slice(1).map(({ at }, i) => at - world.sent[i].at);
 			assert.ok(gaps[0] >= 187 && gaps[1] >= 375 && gaps[2] >= 750, gaps.join(" "));
 		});
-
-	it("repeats a revocation after BUSY with pauses that do not grow", () => {
-		const world = warm();
-		world.cluster.override = () => ({ reason: BUSY });
-		world.call((client, call) => revoke(client, call, 7));
-		world.run(2000);
-		assert.ok(asked(world).length >= 12, `${asked(world).length} attempts`);
-	});
 
 	for (const reason of [reasons.RECOVERING, reasons.UNFORMATTED, OUTCOME_UNKNOWN])
 		it(`asks another member after ${reasons.reasonName(reason)}`, () => {

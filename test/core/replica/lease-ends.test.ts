@@ -1,13 +1,25 @@
 import assert from "node:assert/strict";
-import { CommandReader, ENDS_LEASE, GRANT, has, PUT, PUT_LEASED, REVOKE } from "../../../core/command";
+import { revoke } from "../../../core/client/store-calls";
+import { CommandReader, DELETE, ENDS_LEASE, GRANT, has, PUT, PUT_LEASED, REVOKE } from "../../../core/command";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
+import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
 import { MOVING_SLOTS_LEVEL } from "../../../core/raft/data/levels";
+import { NO_CALL } from "../../../core/raft/data/proposals";
+import { transferLeadership } from "../../../core/raft/rules/transfer";
+import { BUSY, DONE } from "../../../core/reasons";
 import { formatNode } from "../../../core/replica/format";
-import { OPERATION_WRITE } from "../../../core/wire/client-messages";
+import type { Member } from "../../../core/replica/member";
+import { WORK_PER_TURN } from "../../../core/work";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { CLUSTER, keyOf, Rig, type RigNode } from "../../../sim/bench/rig";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { SECRET } from "../../../sim/world/sealing";
+import { World } from "../../../sim/world/world";
+import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
+import { encode } from "../store/machine";
+import { ask, followerOf, leaderOf, OPTIONS, started } from "./asked-world";
+import { Grants } from "./leasing-world";
 
 const SECONDS = 100;
 const LARGE = 256;
@@ -19,7 +31,7 @@ function formatted(id: number): MemoryFlash {
 	configuration.level = MOVING_SLOTS_LEVEL;
 	configuration.add(1, 1, ROLE_VOTER, 1, 1);
 	configuration.add(2, 1, ROLE_LEARNER, 2, 1);
-	formatNode(flash, PROFILE_F, { ...CLUSTER, id }, configuration, 0, []);
+	formatNode(flash, PROFILE_F, { ...CLUSTER, id }, configuration, 0, [SECRET]);
 	return flash;
 }
 
@@ -40,7 +52,7 @@ class Leases {
 		rig.applyLog();
 		rig.register();
 		this.follower = rig.startLearner(formatted(2));
-		for (const size of sizes) this.grant(size, SECONDS);
+		for (const size of sizes) this.grant(size);
 		rig.until(() => this.follower.member.raft.appliedIndex === raft.appliedIndex);
 		this.follower.member.work.perTurn /= 2;
 		const propose = raft.propose.bind(raft);
@@ -57,20 +69,26 @@ class Leases {
 		};
 	}
 
-	grant(keys: number, seconds: number): number {
+	private grant(keys: number): void {
 		const { ids, rig } = this;
-		rig.command.number = seconds;
+		rig.command.number = SECONDS;
 		rig.run(GRANT, NOTHING);
 		const id = this.leader.raft.appliedIndex;
 		rig.command.number = id;
 		ids.push(id);
 		for (let key = 0; key < keys; key++) rig.run(PUT_LEASED, keyOf(key * 16 + ids.length));
-		return id;
 	}
 
 	revoke(id: number): void {
 		this.rig.command.number = id;
 		this.rig.run(REVOKE, NOTHING);
+	}
+
+	/** @returns as `Replica.propose`, for the next command of the rig's session */
+	propose(operation: number, number: number, key = ""): number {
+		const { command, voter } = this.rig;
+		const bytes = encode({ operation, number, session: command.session, sequence: ++command.sequence }, key);
+		return voter.replica.propose(bytes, 0, bytes.length);
 	}
 
 	expire(): void {
@@ -82,25 +100,76 @@ class Leases {
 	}
 }
 
-describe("the ends of leases in a tree", () => {
+/** Three voters of profile F whose work takes the time of a board, with leases of so many keys each. */
+class Boards {
+	readonly world: World;
+	readonly ids: number[] = [];
+	#clients = 0;
+
+	constructor(sizes: readonly number[]) {
+		const pace = { workPerTurn: WORK_PER_TURN, startsInSlices: true } as const;
+		const flashBytes = PROFILE_F_PARTITION_BYTES;
+		this.world = started(
+			new World({ ...OPTIONS, nodes: 3, level: OPENINGS_LEVEL, limits: PROFILE_F, flashBytes, pace }),
+		);
+		const grants = new Grants(this.world);
+		for (const [at, size] of sizes.entries()) {
+			this.ids.push(grants.grant(SECONDS));
+			for (let key = 0; key < size; key++) grants.attach(this.ids[at], `${1000 + key}/${at}`);
+		}
+	}
+
+	get leader(): Member {
+		const member = leaderOf(this.world).replica?.member;
+		assert.ok(member);
+		return member;
+	}
+
+	client(): SimulatedClient {
+		return new SimulatedClient(this.world, ++this.#clients, 1);
+	}
+
+	/** Lets a new client revoke each lease. @returns a list to which their answers are added as they come */
+	revoke(ids: readonly number[]): SimulatedAnswer[] {
+		const answers: SimulatedAnswer[] = [];
+		for (const id of ids)
+			this.client().call(
+				(client, call) => revoke(client, call, id),
+				(answer) => answers.push(answer),
+			);
+		return answers;
+	}
+
+	until(isSo: () => boolean): void {
+		assert.ok(this.world.runUntil(isSo, this.world.nowMs + 2000 * SECONDS));
+	}
+}
+
+/** Keeps a node from taking snapshots, so that the end of a large lease waits as long as it may. */
+function holdSnapshots({ applier, comparison, storage }: Member): void {
+	comparison.isInDoubt = () => true;
+	applier.replayWork += storage.replayWorkMax + 1;
+}
+
+describe("the ends of large leases in a tree", () => {
 	const sizes = [LARGE, LARGE, LARGE, LARGE];
 
-	it("leave a boot one of them when leases expire together", () => {
+	it("leave a boot only one of them when the leases expire together", () => {
 		const leases = new Leases(sizes);
 		leases.expire();
 		leases.awaitEnds();
 		assert.deepEqual(leases.most, [1, 1]);
 	});
 
-	it("leave a boot one of them when leases are revoked together", () => {
+	it("leave a boot only one of them when the application proposes all revocations at once", () => {
 		const leases = new Leases(sizes);
-		leases.rig.isSaturated = true;
-		for (const id of leases.ids) leases.revoke(id);
+		leases.rig.voter.replica.application = { answered: (_call, reason) => assert.equal(reason, DONE) };
+		for (const id of leases.ids) assert.ok(leases.propose(REVOKE, id) > 0);
 		leases.awaitEnds();
 		assert.deepEqual(leases.most, [1, 1]);
 	});
 
-	it("leave the boot of a follower one of them under a leader that admits all at once", () => {
+	it("leave the boot of a follower only one of them under a released leader, which has no queue", () => {
 		const leases = new Leases(sizes);
 		leases.leader.requests.answers.leaseEnds = null;
 		leases.expire();
@@ -108,49 +177,102 @@ describe("the ends of leases in a tree", () => {
 		assert.deepEqual([...leases.most, leases.follower.member.snapshots.installed], [4, 1, 0]);
 	});
 
-	it("keep a client's revocation out of the log while another end is under way", () => {
-		const { ends, ids, rig } = new Leases([LARGE, LARGE]);
-		rig.isSaturated = true;
-		rig.command.number = ids[0];
-		rig.run(REVOKE, NOTHING);
-		rig.call.take(1, OPERATION_WRITE, REVOKE, Infinity);
-		rig.call.expected = ids[1];
-		rig.ask();
-		assert.equal(ends.length, 1);
-	});
-
-	it("come right behind a snapshot if they are large, and wait for none if they are small", () => {
-		const leases = new Leases([LARGE, 1]);
+	it("come right behind a snapshot", () => {
+		const leases = new Leases([LARGE]);
 		const { applier, raft, snapshots } = leases.leader;
-		for (let key = 5000; !snapshots.opening; key++) leases.rig.run(PUT, keyOf(key));
 		const { taken } = snapshots;
-		leases.rig.isSaturated = true;
-		leases.revoke(leases.ids[1]);
-		assert.equal(snapshots.taken, taken);
-		leases.rig.isSaturated = false;
-		leases.rig.until(() => snapshots.taken > taken);
-		while (applier.replayWork < 8000) leases.rig.run(PUT, keyOf(5000));
-		leases.rig.isSaturated = true;
+		while (snapshots.taken === taken || applier.replayWork < 8000) leases.rig.run(PUT, keyOf(5000));
+		const { lastIndex } = raft.log;
 		leases.revoke(leases.ids[0]);
-		assert.equal(leases.ends[1], raft.snapshot.index + 1);
+		assert.ok(raft.snapshot.index >= lastIndex);
+		assert.equal(snapshots.taken, taken + 2);
 	});
 
-	it("come after two election timeouts if no snapshot can be taken", () => {
+	it("wait two election timeouts in all if no snapshot can be taken", () => {
 		const leases = new Leases(sizes);
-		const { comparison, raft, store } = leases.leader;
-		comparison.isInDoubt = () => true;
+		const { raft, store } = leases.leader;
+		holdSnapshots(leases.leader);
 		leases.expire();
 		const startMs = leases.rig.nowMs;
 		leases.rig.until(() => store.leases.count === 0);
-		assert.ok(leases.rig.nowMs - startMs < 3 * raft.configuration.electionMsMax);
+		assert.equal(Math.floor((leases.rig.nowMs - startMs) / raft.configuration.electionMsMax), 2);
 	});
 
-	it("let a revocation in between expiries", () => {
-		const leases = new Leases(sizes);
-		const id = leases.grant(1, 100 * SECONDS);
+	it("keep their order among the commands of the application", () => {
+		const leases = new Leases([8, 1, 8]);
+		const reasons: number[] = [];
+		leases.rig.voter.replica.application = { answered: (_call, reason) => reasons.push(reason) };
+		for (const id of leases.ids) assert.ok(leases.propose(REVOKE, id) > 0);
+		assert.ok(leases.propose(PUT, 0, "key") > 0);
+		leases.awaitEnds();
+		assert.deepEqual(reasons, [DONE, DONE, DONE, DONE]);
+	});
+
+	it("are overtaken neither by a key for their lease nor by a change of a user", () => {
+		const leases = new Leases([8]);
+		const { leaseEnds } = leases.leader.storage;
+		holdSnapshots(leases.leader);
 		leases.expire();
-		leases.rig.until(() => leases.ends.length > 0);
-		leases.revoke(id);
-		assert.equal(leases.leader.store.leases.count, 3);
+		leases.rig.until(() => leaseEnds?.count === 1);
+		assert.equal(leases.propose(PUT_LEASED, leases.ids[0], "key"), -BUSY);
+		assert.ok(leases.propose(DELETE, 0, "\0u\0\x01") > 0);
+		assert.deepEqual(leases.ends, [leases.leader.raft.log.lastIndex - 1]);
+	});
+
+	for (const isReleased of [false, true])
+		it(`answer 16 clients within their timeout under a leader ${isReleased ? "without" : "with"} a queue`, () => {
+			const boards = new Boards(new Array(16).fill(100));
+			if (isReleased) boards.leader.requests.answers.leaseEnds = null;
+			const answers = boards.revoke(boards.ids);
+			boards.until(() => answers.length === 16);
+			assert.deepEqual(new Set(answers.map(({ reason }) => reason)), new Set([DONE]));
+		});
+
+	it("do not delay the end of a lock's lease while they wait", () => {
+		const boards = new Boards([8, 1]);
+		holdSnapshots(boards.leader);
+		const large = boards.revoke([boards.ids[0]]);
+		boards.until(() => boards.leader.storage.leaseEnds?.count === 1);
+		const small = boards.revoke([boards.ids[1]]);
+		const startMs = boards.world.nowMs;
+		boards.until(() => small.length > 0);
+		assert.deepEqual([small[0].reason, large.length], [DONE, 0]);
+		assert.ok(small[0].atMs - startMs < 50);
+	});
+
+	for (const how of ["close", "abandon"])
+		it(`keep their sessions while other clients ${how} theirs`, () => {
+			const boards = new Boards([8]);
+			const { world } = boards;
+			holdSnapshots(boards.leader);
+			const answers = boards.revoke(boards.ids);
+			boards.until(() => boards.leader.storage.leaseEnds?.count === 1);
+			while (answers.length === 0) {
+				const client = boards.client();
+				const put = () => assert.equal(ask(world, (answered) => client.put("key", "", answered)).reason, DONE);
+				put();
+				if (how === "abandon") continue;
+				put();
+				assert.equal(ask(world, (answered) => client.close(answered)).reason, DONE);
+			}
+			assert.equal(answers[0].reason, DONE);
+		});
+
+	it("leave the queue with their leader's term, because a new leader gives each lease its full time", () => {
+		const boards = new Boards([8]);
+		const { leader, world } = boards;
+		const first = leaderOf(world);
+		holdSnapshots(leader);
+		boards.until(() => leader.storage.leaseEnds?.count === 1);
+		for (const next of [followerOf(world), first]) {
+			const { raft } = boards.leader;
+			transferLeadership(raft, raft.configuration.slotOf(next.id), NO_CALL);
+			world.wake(leaderOf(world), 0);
+			boards.until(() => world.leader() === next);
+			world.run(world.nowMs + 500);
+		}
+		const startMs = world.nowMs;
+		boards.until(() => leader.store.leases.count === 0);
+		assert.equal(Math.floor((world.nowMs - startMs) / (1000 * SECONDS)), 1);
 	});
 });

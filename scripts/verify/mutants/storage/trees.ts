@@ -300,14 +300,14 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 	},
 	{
 		id: "191g",
-		name: "the leader admits the end of a lease while another is under way",
+		name: "the leader proposes the end of a lease while another is under way",
 		oracle: "B",
 		why: "a boot must apply them all",
 		edits: [
 			{
-				in: "TreeLeaseEnds.admits",
-				find: "raft.appliedIndex < Math.min(this.index, raft.log.lastIndex)",
-				replace: "false",
+				in: "TreeLeaseEnds.upkeep",
+				find: "Math.max(this.lastIndex, raft.termStartIndex)",
+				replace: "raft.termStartIndex",
 			},
 		],
 	},
@@ -340,9 +340,9 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 	},
 	{
 		id: "191k",
-		name: "expiries do not yield to a revocation",
-		oracle: "L",
-		why: "its client gives up while many leases expire",
-		edits: [{ in: "TreeLeaseEnds.admits", find: "raft.nowMs < this.yieldsUntilMs", replace: "false" }],
+		name: "a queued expiry outlives its leader's term",
+		oracle: "S4",
+		why: "it ends a lease that a later leader has kept alive",
+		edits: [{ in: "TreeLeaseEnds.dropIfDeposed", find: "this.count > 0", replace: "false" }],
 	},
 ];
