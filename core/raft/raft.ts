@@ -209,6 +209,11 @@ export class Raft extends RaftState {
 		return this.outbox.take(this.persistence.durableSequence);
 	}
 
+	/** Refuses a call that the caller has accepted but never proposed. `takeCompletion` gives it back like any other. */
+	refuseCall(call: number, reason: number): void {
+		this.completions.add(call, reason, 0);
+	}
+
 	/** @returns true if a completion was taken: then `completions` has its `call`, `reason` and, for a read, `index` */
 	takeCompletion(): boolean {
 		return this.completions.count > 0 && this.completions.take();

@@ -155,7 +155,7 @@ export class TreeLeaseEnds implements LeaseEnds {
 	private dropIfDeposed(): boolean {
 		const { raft } = this.member;
 		if (raft.role === LEADER && raft.term === this.term) return false;
-		while (this.count > 0) raft.completions.add(this.removeFirst(), NOT_LEADER, 0);
+		while (this.count > 0) raft.refuseCall(this.removeFirst(), NOT_LEADER);
 		this.term = raft.term;
 		this.lastIndex = 0;
 		return true;

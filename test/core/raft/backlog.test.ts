@@ -54,6 +54,30 @@ describe("a follower that applies slowly", () => {
 		assert.equal(world.member(3).raft.hasDeferred, false);
 	});
 
+	it("commits no entry that was cut off an append, and gets it again without a heartbeat", () => {
+		const world = new World(3);
+		world.elect(1);
+		const { raft } = world.member(3);
+		const { lastIndex } = raft.log;
+		const receive = raft.receive.bind(raft);
+		let isCutting = true;
+		raft.receive = (message) => {
+			message.isCut = isCutting && message.length > 0;
+			if (message.isCut) message.length = 0;
+			receive(message);
+			message.isCut = false;
+		};
+		write(world, 1, 2);
+		world.heartbeat(1);
+		const leader = world.member(1).raft;
+		assert.equal(leader.commitIndex, lastIndex + 2);
+		assert.deepEqual([raft.commitIndex, leader.progress.match[2]], [lastIndex, lastIndex]);
+		isCutting = false;
+		assert.equal(resume(world), true);
+		world.settle();
+		assert.equal(raft.log.lastIndex, lastIndex + 2);
+	});
+
 	it("acknowledges to a new leader only what is committed", () => {
 		const world = lagging();
 		const { raft } = world.member(3);
