@@ -14,7 +14,7 @@ const names = readdirSync(folder)
 	.filter((name) => name.endsWith(".txt"))
 	.sort((one, other) => Number(other.startsWith(first)) - Number(one.startsWith(first)) || (one < other ? -1 : 1));
 
-/** Events of whole replicas; the tests of core/replica cover them. */
+/** Events of whole replicas; the tests of core/replica and core/application cover them. */
 const OF_REPLICAS: readonly number[] = [
 	events.EVENT_ADDRESS,
 	events.EVENT_AMNESIA,
@@ -22,6 +22,7 @@ const OF_REPLICAS: readonly number[] = [
 	events.EVENT_DIFFERS,
 	events.EVENT_REFUSAL,
 	events.EVENT_REBUILT,
+	events.EVENT_EXCEPTION,
 ];
 
 describe("scenarios", () => {
