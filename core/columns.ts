@@ -18,15 +18,16 @@ export class Columns {
 		this.length = length;
 	}
 
-	float64(): Float64Array {
-		return new Float64Array(this.buffer, this.take(8), this.length);
+	/** @param each elements of the array for each element of the others */
+	float64(each = 1): Float64Array {
+		return new Float64Array(this.buffer, this.take(8 * each), each * this.length);
 	}
 
 	uint32(): Uint32Array {
 		return new Uint32Array(this.buffer, this.take(4), this.length);
 	}
 
-	/** @param each elements of the array for each element of the others */
+	/** @param each as for `float64` */
 	uint16(each = 1): Uint16Array {
 		return new Uint16Array(this.buffer, this.take(2 * each), each * this.length);
 	}

@@ -1,6 +1,7 @@
 /** The calls of an application, which wait in a line for a leader and for room in the client. The line allocates nothing. */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
+import { RETRY_MS_MAX, RETRY_MS_MIN } from "../client/timing";
 import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
 import type { Store } from "../store/store";
 import type { Host } from "./host";
@@ -15,6 +16,11 @@ export abstract class Request {
 	number = 0;
 	deadlineMs = 0;
 
+	/** True for Balsa's own requests. They go before all others, and do not count. */
+	get isUrgent(): boolean {
+		return false;
+	}
+
 	/** Calls a verb of the client. @returns as the verb; BUSY to be asked again later */
 	abstract begin(client: Client, call: number): number;
 	/**
@@ -26,6 +32,7 @@ export abstract class Request {
 
 export class Calls {
 	readonly link: Link;
+	/** How many calls of the application wait. */
 	count = 0;
 	/** When `turn` must be called next. */
 	dueMs = Infinity;
@@ -38,16 +45,15 @@ export class Calls {
 		this.link = new Link(host, this);
 	}
 
-	/** @param isUrgent true to go before all others */
-	add(request: Request, deadlineMs: number, isUrgent = false): void {
-		let last = isUrgent ? null : this.first;
+	add(request: Request, deadlineMs: number): void {
+		let last = request.isUrgent ? null : this.first;
 		while (last?.next) last = last.next;
 		request.number = 0;
 		request.deadlineMs = deadlineMs;
 		request.next = last === null ? this.first : null;
 		if (last === null) this.first = request;
 		else last.next = request;
-		this.count++;
+		if (!request.isUrgent) this.count++;
 	}
 
 	private end(request: Request, reason: number, call: Call | null): void {
@@ -55,13 +61,14 @@ export class Calls {
 		while (before !== null && before.next !== request) before = before.next;
 		if (before === null) this.first = request.next;
 		else before.next = request.next;
-		this.count--;
+		if (!request.isUrgent) this.count--;
 		request.end(reason, call);
 	}
 
 	/** Ends the requests that have their answer. */
 	settle(client: Client): void {
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
+			if (call.member !== 0) followRoundTrip(client, this.nowMs - call.sentMs);
 			let request = this.first;
 			while (request !== null && request.number !== call.call) request = request.next;
 			if (request === null) continue;
@@ -111,6 +118,15 @@ export class Calls {
 		else if (reason !== BUSY) this.end(request, reason, null);
 		return reason !== BUSY;
 	}
+}
+
+/**
+ * Lets the client repeat a request after two round trips at the latest, so that a lossy link gets many attempts within a
+ * lease. A slow answer may be that of a repetition, so the estimate rises slowly, and falls at once.
+ */
+function followRoundTrip({ attempts }: Client, tookMs: number): void {
+	const fittingMs = Math.min(Math.max(2 * tookMs, RETRY_MS_MIN), RETRY_MS_MAX);
+	attempts.patienceMsMax = Math.min(fittingMs, (3 * attempts.patienceMsMax + fittingMs) >> 2);
 }
 
 /** A write in a session that the store has forgotten would end as OUTCOME_UNKNOWN. The own store shows that beforehand. */

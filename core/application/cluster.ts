@@ -1,20 +1,21 @@
 /** What an application sees of Balsa (docs/application.md). It is the same on every platform; a `Host` has the rest. */
+import type { Client } from "../client/client";
 import { propose } from "../client/commands";
 import { TIMEOUT_MS } from "../client/timing";
 import { TRANSACTION } from "../command";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../ports";
-import { BUSY, DONE } from "../reasons";
+import { BUSY, DONE, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
 import { Campaign, type Leadership, type LeadOptions, PLACE_BYTES } from "./campaign";
 import { bytesFrom, checkOptions, checkRange, type Data, keyFrom, textFrom, valueAt, valueFrom } from "./data";
-import { CLOSED, ClusterError } from "./errors";
-import { SECONDS_MAX, SECONDS_MIN } from "./lease";
-import { Presence } from "./presence";
+import { CLOSED, ClusterError, isLasting } from "./errors";
+import { LastBoot, SECONDS_MAX, SECONDS_MIN } from "./lease";
+import { Presence, UNWRITTEN } from "./presence";
 import { type Order, Promised } from "./promised";
 import type { Runtime } from "./runtime";
 import { programOf, type Transaction } from "./transaction";
 import { type OnChange, Watcher } from "./watcher";
 
-const LEAD_SECONDS = 5;
+export const LEAD_SECONDS = 5;
 /** Calls that may wait at once. Each takes about a kilobyte of a board's memory. */
 const CALLS_MAX = 8;
 
@@ -43,6 +44,7 @@ export class Cluster {
 	constructor(runtime: Runtime, hasStore: boolean) {
 		this.#runtime = runtime;
 		this.#hasStore = hasStore;
+		if (hasStore) runtime.begin(new LastBoot(runtime));
 	}
 
 	/** The id of this board's node, from the start of the program on. It is 0 on a blank board, until that is adopted. */
@@ -77,9 +79,8 @@ export class Cluster {
 	watch(prefix: Data, onChange: OnChange<never>, options = {}): { close(): void } {
 		this.#check("watch", true);
 		if (typeof onChange !== "function") throw new TypeError("watch needs a function as its second argument");
-		const watcher = new Watcher(this.#runtime, bytesFrom(prefix, "the prefix"), onChange, wantsBytes(options));
-		this.#runtime.begin(watcher);
-		return watcher;
+		const runtime = this.#runtime;
+		return runtime.begin(new Watcher(runtime, bytesFrom(prefix, "the prefix"), onChange, wantsBytes(options)));
 	}
 
 	/** Reads linearizably: the value includes every write that had ended before. @returns undefined if the key is missing */
@@ -95,33 +96,39 @@ export class Cluster {
 		});
 	}
 
-	/** Sets a key. With `ephemeral`, the cluster deletes it some ten seconds after this board has died. */
+	/**
+	 * Sets a key. With `ephemeral`, the cluster deletes it some ten seconds after this board has died. Until then the board
+	 * puts it again whenever it is missing, also if this call has failed in an outage.
+	 */
 	async put(key: Data, value: Data, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
 		const [name, bytes] = [this.#key(key, "put"), valueFrom(value, this.#runtime.host.limits)];
 		checkOptions(options, { ephemeral: "boolean" });
-		const presence = options.ephemeral ? this.#present() : null;
-		let lease = 0;
+		const subject = subjectOf("put", name);
+		const put = (client: Client, call: number, lease = 0) =>
+			client.put(call, name, 0, name.length, bytes, 0, bytes.length, lease);
+		if (!options.ephemeral) return this.#change([name], { subject, verb: put, result() {} });
+		this.#presence ??= this.#runtime.begin(new Presence(this.#runtime));
+		const presence = this.#presence;
+		const { lease } = presence;
 		return this.#call({
-			subject: subjectOf("put", name),
-			verb: (client, call) => {
-				if (presence !== null && this.#runtime.nowMs >= presence.lease.untilMs) return BUSY;
-				lease = presence?.lease.id ?? 0;
-				return client.put(call, name, 0, name.length, bytes, 0, bytes.length, lease);
+			subject,
+			verb: (client, call) => (this.#runtime.nowMs < lease.untilMs ? put(client, call, lease.id) : BUSY),
+			result: ({ revision }) => presence.keep(name, bytes, revision),
+			failed(reason) {
+				const goesOn = !isLasting(reason) || reason === LEASE_NOT_FOUND;
+				if (goesOn) presence.keep(name, bytes, UNWRITTEN);
+				return goesOn;
 			},
-			result: () => (presence === null ? this.#presence?.forget(name) : presence.keep(name, bytes, lease)),
 		});
 	}
 
 	/** @returns false if the key did not exist */
 	async delete(key: Data): Promise<boolean> {
 		const name = this.#key(key, "delete");
-		return this.#call({
+		return this.#change([name], {
 			subject: subjectOf("deletion", name),
 			verb: (client, call) => client.delete(call, name, 0, name.length),
-			result: ({ reason }) => {
-				this.#presence?.forget(name);
-				return reason === DONE;
-			},
+			result: ({ reason }) => reason === DONE,
 		});
 	}
 
@@ -129,13 +136,10 @@ export class Cluster {
 	async transaction(transaction: Transaction): Promise<boolean> {
 		this.#check("transaction", true);
 		const { changed, program } = programOf(transaction, this.#runtime.host.limits);
-		return this.#call({
+		return this.#change(changed, {
 			subject: "the transaction",
 			verb: (client, call) => client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
-			result: ({ holds }) => {
-				if (holds) for (const key of changed) this.#presence?.forget(key);
-				return holds;
-			},
+			result: ({ holds }) => holds,
 		});
 	}
 
@@ -150,9 +154,7 @@ export class Cluster {
 		const { label = "", seconds = LEAD_SECONDS } = options;
 		checkRange(seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
 		valueFrom(label, limits);
-		const campaign = new Campaign(this.#runtime, bytes, seconds, options);
-		this.#runtime.begin(campaign);
-		return campaign;
+		return this.#runtime.begin(new Campaign(this.#runtime, bytes, seconds, options));
 	}
 
 	/** Sends a command to the application's own state machine, which may get it twice. @returns the revision of its reply */
@@ -211,12 +213,22 @@ export class Cluster {
 		return keyFrom(key, this.#runtime.host.limits);
 	}
 
-	#present(): Presence {
-		if (this.#presence === null) {
-			this.#presence = new Presence(this.#runtime);
-			this.#runtime.begin(this.#presence);
-		}
-		return this.#presence;
+	/** Makes a call that sets or deletes keys. Once that may have happened, none of them is ephemeral any more. */
+	#change<Result>(keys: readonly Uint8Array[], order: Order<Result>): Promise<Result> {
+		const forget = () => {
+			for (const key of keys) this.#presence?.forget(key);
+		};
+		return this.#call({
+			...order,
+			result(call) {
+				if (call.command !== TRANSACTION || call.holds) forget();
+				return order.result(call);
+			},
+			failed(reason) {
+				if (reason === OUTCOME_UNKNOWN) forget();
+				return false;
+			},
+		});
 	}
 
 	#call<Result>(order: Order<Result>): Promise<Result> {

@@ -20,13 +20,17 @@ export class ClusterError extends Error {
 	/** True if the write may have been applied, or may still be. False if it surely was not. */
 	readonly mayHaveHappened: boolean;
 
-	/** @param subject the call, in words */
-	constructor(reason: number, subject: string) {
+	/**
+	 * @param subject the call, in words
+	 * @param goesOn true if the board keeps trying
+	 */
+	constructor(reason: number, subject: string, goesOn = false) {
 		const code = reason === CLOSED ? "CLOSED" : reasonName(reason);
 		const isUnknown = reason === OUTCOME_UNKNOWN;
-		super(`${code}: ${subject} ${isUnknown ? "may have happened; read to find out" : "did not happen"}`);
+		const outcome = isUnknown ? "may have happened; read to find out" : "did not happen";
+		super(`${code}: ${subject} ${goesOn ? "is late; the board keeps trying" : outcome}`);
 		this.code = code;
-		this.mayHaveHappened = isUnknown;
+		this.mayHaveHappened = isUnknown || goesOn;
 	}
 }
 
@@ -39,14 +43,28 @@ export function isLasting(reason: number): boolean {
  * Runs a callback of the application. Reports what it throws, or what its promise rejects with.
  * @param kind a CALLBACK of core/text/thrown.ts
  * @param name of the callback, for the console
+ * @param onEnd learns whether it has succeeded: at once, or when its promise has settled
  */
-export function guarded(runtime: Runtime, kind: number, name: string, callback: () => unknown): void {
-	try {
-		const result = callback();
-		if (result instanceof Promise) result.catch((error) => report(runtime, kind, name, error));
-	} catch (error) {
+export function guarded(
+	runtime: Runtime,
+	kind: number,
+	name: string,
+	callback: () => unknown,
+	onEnd?: (hasSucceeded: boolean) => void,
+): void {
+	const succeed = () => onEnd?.(true);
+	const fail = (error: unknown) => {
 		report(runtime, kind, name, error);
+		onEnd?.(false);
+	};
+	let result: unknown;
+	try {
+		result = callback();
+	} catch (error) {
+		return fail(error);
 	}
+	if (result instanceof Promise) result.then(succeed, fail);
+	else succeed();
 }
 
 /** Prints the exception with its stack, and notes an event for `balsa log`. */

@@ -20,6 +20,8 @@ export interface Host {
 	readonly entropy: Entropy;
 	/** Missing on a platform without updates over the air. */
 	readonly firmware?: Firmware;
+	/** A text that outlasts a power cut, at first "". Neither call throws. Without it, the leases of a boot must expire. */
+	readonly note?: { read(): string; write(text: string): void };
 	/** Prints one line for the operator. */
 	print(line: string): void;
 	/** Asks for a turn of the node and of the runtime, soon after the caller has returned. */

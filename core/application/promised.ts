@@ -13,6 +13,8 @@ export interface Order<Result> {
 	readonly verb: Verb;
 	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the bytes of the answer are gone. */
 	result(call: Call): Result;
+	/** Learns of any other end. @returns true if the board keeps trying */
+	failed?(reason: number): boolean;
 }
 
 export class Promised<Result> extends Request implements Activity {
@@ -53,7 +55,8 @@ export class Promised<Result> extends Request implements Activity {
 			return;
 		}
 		this.isOver = true;
-		this.reject(new ClusterError(this.isClosed && call === null ? CLOSED : reason, this.order.subject));
+		const goesOn = !this.isClosed && this.order.failed?.(reason);
+		this.reject(new ClusterError(this.isClosed && call === null ? CLOSED : reason, this.order.subject, goesOn));
 	}
 
 	turn(nowMs: number): number {

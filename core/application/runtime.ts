@@ -3,14 +3,19 @@ import type { Network } from "../ports";
 import type { Store } from "../store/store";
 import { Calls } from "./calls";
 import { Copy } from "./copy";
+import { HandOver } from "./hand-over";
 import type { Host } from "./host";
 
 const IDLE_MS_MAX = 60_000;
+/** The longest time for which the end of a board or a process waits for the promise of an `onStop`. */
+const STOP_MS_MAX = 10_000;
 
 /** A watch, a campaign, or anything else that lasts. */
 export interface Activity {
 	/** True once it needs no more turns. */
 	readonly isOver: boolean;
+	/** True while the promise of an `onStop` is awaited. */
+	readonly isStopping?: boolean;
 	/** @param store as `Copy.look` @returns the time at which it needs its next turn at the latest, or Infinity */
 	turn(nowMs: number, store: Store | null): number;
 	close(): void;
@@ -23,7 +28,8 @@ export class Runtime {
 	/** How many callbacks of the application have thrown, and when the last event about that was noted. */
 	exceptions = 0;
 	exceptionEventMs = 0;
-	private readonly activities: Activity[] = [];
+	readonly activities: Activity[] = [];
+	private readonly handOver = new HandOver();
 
 	constructor(host: Host) {
 		this.host = host;
@@ -47,14 +53,32 @@ export class Runtime {
 		return this.calls.link;
 	}
 
-	begin(activity: Activity): void {
+	begin<Begun extends Activity>(activity: Begun): Begun {
 		this.activities.push(activity);
 		this.host.wake();
+		return activity;
 	}
 
 	/** Closes all activities. Each campaign that leads gets its `onStop`. */
 	closeAll(): void {
 		for (const activity of this.activities.slice()) activity.close();
+	}
+
+	/** Closes all activities, and calls back when each `onStop` has ended. */
+	windDown(then: () => void): void {
+		const endMs = this.nowMs + STOP_MS_MAX;
+		const waiter = {
+			isOver: false,
+			close() {},
+			turn: (nowMs: number) => {
+				waiter.isOver = nowMs >= endMs || !this.activities.some(({ isStopping }) => isStopping);
+				if (waiter.isOver) then();
+				return endMs;
+			},
+		};
+		this.closeAll();
+		waiter.turn(this.nowMs);
+		if (!waiter.isOver) this.begin(waiter);
 	}
 
 	/** While nothing changes, it allocates nothing. @returns milliseconds until the next turn at the latest */
@@ -69,6 +93,8 @@ export class Runtime {
 			if (activities[at].isOver) activities.splice(at--, 1);
 		}
 		calls.turn(store);
+		const member = this.host.node?.member;
+		if (member && this.handOver.turn(member.raft)) this.host.wake();
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));
 	}
 }

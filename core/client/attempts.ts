@@ -12,7 +12,7 @@ import { Leader } from "./leader";
 import { type ClientLimits, COMMAND_OVERHEAD_BYTES } from "./limits";
 import { Paths } from "./paths";
 import { Session } from "./session";
-import { Jitter, RETRY_MS_MIN } from "./timing";
+import { Jitter, RETRY_MS_MAX, RETRY_MS_MIN } from "./timing";
 
 /** Writes that go one at a time before a client tries again to get a window. */
 const WRITES_ALONE = 64;
@@ -26,6 +26,8 @@ export class Attempts {
 	readonly session: Session;
 	readonly jitter: Jitter;
 	nowMs = 0;
+	/** Each silence doubles the wait for the next answer, up to this time. */
+	patienceMsMax = RETRY_MS_MAX;
 	/** Valid answers that no call waits for: duplicates, late answers, and answers to abandoned attempts. */
 	lateAnswers = 0;
 	private readonly members: Endpoints;

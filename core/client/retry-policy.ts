@@ -193,7 +193,7 @@ function backOff(attempts: Attempts, call: Call, place: number): void {
 /** The asked member did not answer this attempt in time: it is down, cut off or slow. */
 export function onSilence(attempts: Attempts, call: Call): void {
 	if (attempts.hold(call)) return;
-	call.retryMs = Math.min(2 * call.retryMs, RETRY_MS_MAX);
+	call.retryMs = Math.min(2 * call.retryMs, attempts.patienceMsMax);
 	attempts.paths.silent(call);
 	// The member has had its time to wait. Now it must answer at once.
 	if (call.operation === OPERATION_WATCH) call.notBefore = Math.min(call.notBefore, WAIT_MS_MIN);

@@ -21,13 +21,13 @@ import { advanceCommit } from "./commit";
 import { INDEX_LAST } from "./data/claims";
 import type { Message } from "./data/messages";
 import { NO_CALL, STORAGE_RESERVE_BYTES } from "./data/proposals";
-import { CANDIDATE, LEADER } from "./data/role";
+import { CANDIDATE, LEADER, STEP_DOWN_QUORUM } from "./data/role";
 import { noteFaulty } from "./faulty";
 import { drain, firstDrainOrder, followDrainOrder } from "./hand-over";
 import { onChunkStored, onSnapshotInstalled, onSnapshotRejected } from "./handlers/on-snapshot";
 import { receive } from "./receive";
 import { noteShared, noteStates } from "./refusal";
-import { askForVote, countOwnVote } from "./roles";
+import { askForVote, becomeFollower, countOwnVote, stepDown } from "./roles";
 import { changeConfiguration } from "./rules/change";
 import { haveAsked, ignore } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
@@ -352,6 +352,13 @@ export class Raft extends RaftState {
 		return transferLeadership(this, target, call);
 	}
 
+	/** Makes a leader a follower at once, for one whose link is too bad for a transfer. */
+	stepAside(): void {
+		if (this.role !== LEADER) return;
+		stepDown(this, STEP_DOWN_QUORUM);
+		becomeFollower(this, NOBODY);
+	}
+
 	drain(): void {
 		drain(this, true);
 	}
@@ -428,6 +435,7 @@ export class Raft extends RaftState {
 	}
 
 	bootConfirmed(slot: number, boot: number): void {
+		if (boot !== this.claims.bootOf(slot)) this.progress.catchUp.wasAway[slot] = 1;
 		this.claims.confirmBoot(slot, boot);
 	}
 

@@ -8,37 +8,74 @@ import { snapshotSectors } from "../../core/journal/medium/layout";
 import { READY } from "../../core/journal/status";
 import { Superblock } from "../../core/journal/superblock";
 import type { Limits } from "../../core/limits";
+import { FIRMWARE_RECEIVED_BYTES } from "../../core/ports";
 import type { NodePorts } from "../../core/replica/node-ports";
 import type { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
-import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
+import { consoleFlush, restart } from "../../platform/moddable/natives";
 import { Board } from "../esp32/board";
+import { CALM_MS } from "../esp32/crashes";
 import { firstBoot } from "../esp32/first-boot";
 import { parseIdentity } from "../esp32/identity";
 import { checkJournalVersion, journalOwner } from "../esp32/journal-owner";
 import { NEW_BOARD } from "../esp32/settings";
 import { messageOf } from "../esp32/text";
 import { firmwareBeside } from "./firmware";
+import { crashesOfBoot, isRescue, noteIfPossible, noteNeeds } from "./rescue";
 
 /** A repeating timer is not freed after its call, so each turn can schedule the next one. */
 const REPEAT_MS = 60_000;
+/** The key of `Host.note` among the settings. */
+const NOTE = "leases";
 
 export class ApplicationBoard extends Board implements Host {
 	/** A board takes another id only with a restart. */
 	id = this.storedId();
 	readonly clock = new DeviceClock();
 	readonly entropy = new DeviceEntropy();
-	readonly firmware = NATIVE_FIRMWARE;
 	readonly runtime = new Runtime(this);
+	readonly firmware = firmwareBeside(this.runtime, Timer);
 	private readonly options: ClusterOptions;
+	/** True if an exception has ended the program's jobs, but not this boot. Most boots never need the field. */
+	declare private hasFailed?: true;
 	/** The application has a timer of its own, because its `onStop` must also come when the node has ended. */
 	private readonly timer = Timer.set(() => this.turn(), 0, REPEAT_MS);
 
 	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions) {
-		super(kind, limits);
+		super(kind, limits, crashesOfBoot);
 		this.options = options;
+	}
+
+	get note(): NonNullable<Host["note"]> {
+		return { read: () => this.crashes.store.read(NOTE), write: (text) => noteIfPossible(NOTE, text) };
+	}
+
+	override start(): void {
+		super.start();
+		if (!isRescue()) return noteNeeds(this.options);
+		this.print(`the program has crashed too often, and is left out for ${CALM_MS / 1000} s; an update can replace it`);
+	}
+
+	/** A program that runs would crash again during a pause, and the radio would never start. */
+	protected override get pauseMs(): number {
+		return isRescue() ? this.crashes.laterPauseMs : 0;
+	}
+
+	protected override onCalm(): void {
+		if (isRescue() || this.hasFailed) this.retryProgram(0);
+		else super.onCalm();
+	}
+
+	/** Restarts the board, unless an update is under way. @param receivedBefore of its image, at the last look */
+	private retryProgram(receivedBefore: number): void {
+		const received = this.firmware.state(FIRMWARE_RECEIVED_BYTES);
+		if (received !== receivedBefore) return void Timer.set(() => this.retryProgram(received), CALM_MS);
+		this.print("the board restarts to try its program again");
+		this.crashes.planRetry();
+		consoleFlush();
+		restart();
 	}
 
 	/** @returns the id in the journal, or the id that this boot will give a new board by the values of its build, or 0 */
@@ -75,7 +112,7 @@ export class ApplicationBoard extends Board implements Host {
 		// The journal of a larger profile would open, and its log would give this node another state than the others.
 		if (isFormatted && superblock.snapshotSectors !== snapshotSectors(ports.flash, this.limits))
 			throw new Error("OTHER_LIMITS: the journal is of another profile; build with its manifest, or `wipe` this board");
-		const shared = { network: this.runtime.share(ports.network), firmware: firmwareBeside(this.runtime, Timer) };
+		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware };
 		return new this.kind({ ...ports, ...shared }, this.limits, this.options.machine);
 	}
 
@@ -107,14 +144,22 @@ export class ApplicationBoard extends Board implements Host {
 	}
 
 	override restart(): void {
-		this.runtime.closeAll();
-		super.restart();
+		this.runtime.windDown(() => super.restart());
 	}
 
-	/** A `put` that nobody awaits fails in every outage, and that must not restart the board. */
 	protected override onAbort(reason: string, thrown: unknown): unknown {
-		if (reason !== "unhandled rejection") return super.onAbort(reason, thrown);
-		this.print(`nobody has caught ${messageOf(thrown)}`);
+		// A `put` that nobody awaits fails in every outage, and that must not restart the board.
+		if (reason === "unhandled rejection") this.print(`nobody has caught ${messageOf(thrown)}`);
+		else if (reason === "unhandled exception" && this.crashes.isLooping && !isRescue()) this.survive(thrown);
+		else return super.onAbort(reason, thrown);
 		return false;
+	}
+
+	/** Keeps the member running, so that an update can reach it. Other boards take the jobs. */
+	private survive(thrown: unknown): void {
+		if (this.hasFailed) return;
+		this.hasFailed = true;
+		this.print(`the program has crashed too often, so its jobs end and the board stays on: ${messageOf(thrown)}`);
+		this.runtime.closeAll();
 	}
 }

@@ -1,18 +1,19 @@
 /** The port `Firmware` of a node beside an application. */
 import type { Runtime } from "../../core/application/runtime";
-import type { Firmware } from "../../core/ports";
+import { FIRMWARE_PHASE, type Firmware, PHASE_RESTARTING } from "../../core/ports";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 
 /**
- * Before an update restarts the board, each campaign gets its `onStop`, and the next board need not wait for the lease.
+ * Before an update restarts the board, each `onStop` runs to its end, and the next board need not wait for the lease.
  * @param timers the application's callbacks must not run within a turn of the node
  */
 export function firmwareBeside(runtime: Runtime, timers: { set(callback: () => void): unknown }): Firmware {
-	return {
-		...NATIVE_FIRMWARE,
-		restart() {
-			NATIVE_FIRMWARE.restart();
-			timers.set(() => runtime.closeAll());
-		},
+	// What it inherits stays in flash.
+	const firmware: Firmware = Object.create(NATIVE_FIRMWARE);
+	const restart = () => {
+		const state = (column: number) => (column === FIRMWARE_PHASE ? PHASE_RESTARTING : NATIVE_FIRMWARE.state(column));
+		Object.defineProperty(firmware, "state", { value: state, configurable: true });
+		timers.set(() => runtime.windDown(() => NATIVE_FIRMWARE.restart()));
 	};
+	return Object.defineProperty(firmware, "restart", { value: restart });
 }

@@ -4,9 +4,12 @@
  * The SDK's own start refuses such a module. With MODDEF_MAIN_ASYNC it takes one, but then ignores what the module throws
  * (`setStepDoneRejected` in xsHosts.c). A broken update would neither say why nor return to the old image.
  */
+import Cluster from "balsa";
+import { beginsRescue } from "firmware/application/rescue";
 import Timer from "timer";
 
 export default function start() {
+	if (beginsRescue()) return void new Cluster();
 	import("main")
 		.then(({ default: main }) => {
 			// Do not return its promise: a `put` that it awaits fails in every outage, and that must not restart the board.

@@ -7,7 +7,6 @@ import { Runtime } from "../../core/application/runtime";
 import { STARTING } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
-import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { runJobs, seedRandom } from "../../platform/qemu/application/natives";
 import program from "../../platform/qemu/application/program";
 import { BoardWiring } from "../../platform/qemu/application/wiring";
@@ -28,11 +27,11 @@ export class EmulatedBoard implements Host {
 	readonly limits: Limits;
 	readonly clock = new BoardClock();
 	readonly entropy = new BoardEntropy();
-	readonly firmware = NATIVE_FIRMWARE;
 	private readonly kind: typeof Replica;
 	private readonly runtime = new Runtime(this);
 	private readonly wiring = new BoardWiring((line) => this.print(line));
 	private readonly timers = this.wiring.platform.timers;
+	readonly firmware = firmwareBeside(this.runtime, this.timers);
 	private readonly events = new ConsoleTrace(print);
 	private readonly onUnhandled = (reason: unknown) => this.print(`nobody has caught ${messageOf(reason)}`);
 	/** What `trace` has got since its last line ended; null for nothing. */
@@ -84,7 +83,7 @@ export class EmulatedBoard implements Host {
 		if (this.node !== null) throw new Error("a board has only one Cluster; pass the first one around");
 		checkClusterOptions(options);
 		const ports = portsOf(this.events, true);
-		const shared = { network: this.runtime.share(ports.network), firmware: firmwareBeside(this.runtime, this.timers) };
+		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware };
 		this.node = new this.kind({ ...ports, ...shared }, this.limits, options.machine);
 		this.wake();
 	}

@@ -9,7 +9,8 @@ import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
 import { isOfAnotherVersion, STARTING, UNFORMATTED } from "../../core/journal/status";
 import { type Limits, PROFILE_M } from "../../core/limits";
-import { FIRMWARE_PHASE, type Flash, type Network, PHASE_ON_TRIAL, type Trace } from "../../core/ports";
+import type { Flash, Network, Trace } from "../../core/ports";
+import type { Member } from "../../core/replica/member";
 import type { NodePorts } from "../../core/replica/node-ports";
 import { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
@@ -26,20 +27,19 @@ import {
 	milliseconds,
 	multicastJoin,
 	random32,
-	resetReason,
 	restart,
 } from "../../platform/moddable/natives";
 import { DeviceNetwork } from "../../platform/moddable/network";
-import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { Station } from "../../platform/moddable/station";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { ConsoleTrace } from "../shared/events";
-import { CALM_MS, Crashes } from "./crashes";
+import { countBoot } from "./boot-count";
+import { CALM_MS, type Crashes } from "./crashes";
 import { Discovery } from "./discovery";
 import { firstBoot } from "./first-boot";
 import { checkNew, formatJoiner, formatMember } from "./format";
-import { heardLine, progressOf } from "./heard";
+import { heardLine, hearsNobody, progressOf } from "./heard";
 import { drawCluster, formatCluster, formatMac, parseMac } from "./identity";
 import { journalOwner, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
@@ -56,6 +56,8 @@ import { messageOf } from "./text";
 const STEP_MS = 20;
 /** The longest sleep of the replica. One turn a minute costs nothing. */
 const TURN_MS_MAX = 60_000;
+/** An access point may forget its clients without telling them. So a board that has heard no member for this time joins again. */
+const SILENCE_MS = 120_000;
 
 interface Globals {
 	/** XS calls it before it restarts the board, with the reason and the thrown value. */
@@ -87,7 +89,7 @@ export class Board implements Actions {
 	readonly limits: Limits;
 	protected readonly kind: typeof Replica;
 	station: Station | null = null;
-	private readonly crashes: Crashes;
+	protected readonly crashes: Crashes;
 	private readonly task = new Task();
 	private readonly serial = new Serial(this, this.task);
 	private readonly discovery = new Discovery(this);
@@ -95,6 +97,8 @@ export class Board implements Actions {
 	private panel: Panel | null = null;
 	/** The address that the last step saw. */
 	private lastAddress = "";
+	/** When the board next asks whether it hears any member. */
+	private listenMs = SILENCE_MS;
 	private openedFlash: DeviceFlash | null = null;
 	/** The node's state, as `show` prints it. */
 	private state = "starting";
@@ -106,7 +110,7 @@ export class Board implements Actions {
 	private isAborting = false;
 
 	/** @param kind the class that runs these limits */
-	constructor(kind = Replica, limits = PROFILE_M) {
+	constructor(kind = Replica, limits = PROFILE_M, crashesOfBoot = countBoot) {
 		this.kind = kind;
 		this.limits = limits;
 		const mac = new Uint8Array(6);
@@ -114,9 +118,8 @@ export class Board implements Actions {
 		this.mac = formatMac(mac);
 		// Before the store opens, which fails if another firmware has left its own there.
 		(globalThis as Globals).abort = (reason, thrown) => this.onAbort(reason, thrown);
-		const store = new DeviceTextStore();
-		this.settings = new Settings(store);
-		this.crashes = new Crashes(store, resetReason(), NATIVE_FIRMWARE.state(FIRMWARE_PHASE) === PHASE_ON_TRIAL);
+		this.crashes = crashesOfBoot();
+		this.settings = new Settings(this.crashes.store);
 	}
 
 	get address(): string {
@@ -136,13 +139,23 @@ export class Board implements Actions {
 			this.print(`no LED and no button: ${messageOf(error)}`);
 		}
 		Timer.set(() => this.step(), STEP_MS, STEP_MS);
-		const { count, pauseMs } = this.crashes;
+		const { count } = this.crashes;
+		const { pauseMs } = this;
 		if (pauseMs > 0) {
 			this.state = `pauses for ${pauseMs / 1000} s after ${count} crashes in a row; \`restart\` tries at once`;
 			this.print(`node ${this.state}`);
 		}
 		Timer.set(() => this.startWhenFree(), pauseMs);
-		Timer.set(() => this.crashes.calm(), pauseMs + CALM_MS);
+		Timer.set(() => this.onCalm(), pauseMs + CALM_MS);
+	}
+
+	protected get pauseMs(): number {
+		return this.crashes.pauseMs;
+	}
+
+	/** The board has run for CALM_MS without a crash. */
+	protected onCalm(): void {
+		this.crashes.calm();
 	}
 
 	private startWhenFree(): void {
@@ -221,12 +234,21 @@ export class Board implements Actions {
 		if (member === null) return this.panel?.show(LIGHT_NO_NODE, nowMs);
 		// The SDK's engine would copy a literal "" each time.
 		if (address) this.discovery.step(member, nowMs);
+		if (address && nowMs >= this.listenMs) this.rejoinIfAlone(member, nowMs);
 		if (leader === 0) this.panel?.show(LIGHT_NO_LEADER, nowMs);
 		else this.panel?.show(leader === member.journal.id ? LIGHT_LEADER : LIGHT_FOLLOWER, nowMs);
 	}
 
+	private rejoinIfAlone(member: Member, nowMs: number): void {
+		this.listenMs = nowMs + SILENCE_MS;
+		if (this.station === null || !hearsNobody(member, SILENCE_MS)) return;
+		this.print(`no member was heard for ${SILENCE_MS / 1000} s, so the board joins the network again`);
+		this.station.rejoin();
+	}
+
 	private onAddress(address: string): void {
 		this.lastAddress = address;
+		this.listenMs = milliseconds() + SILENCE_MS;
 		if (address === "") return this.print("left the network");
 		if (!multicastJoin()) this.print("mDNS does not work: lwIP refuses its socket or its group");
 		this.discovery.announce();

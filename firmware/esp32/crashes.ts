@@ -5,7 +5,7 @@
 import { RESETS } from "../../core/text/resets";
 import { isLater, type TextStore } from "./settings";
 
-/** After so many crashes in a row, the board waits CALM_MS before it starts radio and node. */
+/** So many crashes in a row are a loop. */
 const CRASHES_MAX = 5;
 /** A node that has run so long has ended the row. */
 export const CALM_MS = 300_000;
@@ -18,7 +18,7 @@ export class Crashes {
 	/** Why the board started, in words; and how many crashes in a row came before. */
 	readonly reason: string;
 	readonly count: number;
-	private readonly store: TextStore;
+	readonly store: TextStore;
 
 	/**
 	 * Counts this boot. It writes to the store only around crashes and planned restarts.
@@ -33,9 +33,18 @@ export class Crashes {
 		this.note(isCrash ? String(this.count) : "");
 	}
 
+	get isLooping(): boolean {
+		return this.count >= CRASHES_MAX;
+	}
+
 	/** Milliseconds for which the board runs only its console. */
 	get pauseMs(): number {
-		return this.count < CRASHES_MAX ? 0 : CALM_MS;
+		return this.isLooping ? CALM_MS : 0;
+	}
+
+	/** As `pauseMs`, for a board that has already left its program out of each boot of the loop. */
+	get laterPauseMs(): number {
+		return this.count >= 2 * CRASHES_MAX ? CALM_MS : 0;
 	}
 
 	/** Call it when the node has run for CALM_MS. */
@@ -48,7 +57,13 @@ export class Crashes {
 		this.note(PLANNED);
 	}
 
-	private note(text: string): void {
-		if (this.store.read(KEY) !== text && !isLater(this.store)) this.store.write(KEY, text);
+	/** Call it before a restart that tries the program again. One more crash is then a loop. */
+	planRetry(): void {
+		this.note(String(CRASHES_MAX - 2));
+	}
+
+	/** Writes a text unless it is there already, or a later version has written the settings. */
+	note(text: string, key = KEY): void {
+		if (this.store.read(key) !== text && !isLater(this.store)) this.store.write(key, text);
 	}
 }

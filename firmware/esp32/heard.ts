@@ -4,6 +4,7 @@ import { STARTING } from "../../core/journal/status";
 import { NO_PEER } from "../../core/raft/data/peer-slots";
 import { LEADER } from "../../core/raft/data/role";
 import { leaderAgeMs } from "../../core/replica/calls/node-reads";
+import type { Member } from "../../core/replica/member";
 import type { Replica } from "../../core/replica/replica";
 
 /** @returns a line for the console */
@@ -27,6 +28,12 @@ export function heardLine(replica: Replica): string {
 	if (raft.leader !== NOBODY)
 		return `node ${raft.slots.ids[raft.leader]} leads, heard ${leaderAgeMs(raft)} ms ago; ${counts}`;
 	return `no leader, ${answering} of ${others} members answered; ${counts}`;
+}
+
+/** True if neither a leader nor any other member was heard in that time, although the cluster is not quiescent. */
+export function hearsNobody({ addresses, raft }: Member, withinMs: number): boolean {
+	if (raft.role === LEADER || raft.isQuiesced) return false;
+	return raft.nowMs - raft.leaderHeardMs >= withinMs && addresses.answeredWithin(withinMs) === 0;
 }
 
 /** @returns how far a node is that reads its flash or applies its log, to follow its state; else "" */

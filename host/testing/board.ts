@@ -53,6 +53,8 @@ export interface Bench {
 	onThrown(where: string, thrown: unknown): void;
 	/** The program has thrown an exception that would restart a real board, or has misused the hardware. */
 	onCrash(error: unknown): void;
+	/** True if the test allows this exception. */
+	isExpected(thrown: unknown): boolean;
 }
 
 export class Board implements Connections {
@@ -194,9 +196,22 @@ export class Board implements Connections {
 		enter(this.#boot);
 		if (this.#writes.length > 0) this.#showWrites();
 		this.#readings = 0;
-		const hasRun = this.chip.run();
-		if (hasRun) this.#flash.check();
-		return hasRun;
+		try {
+			if (!this.chip.run()) return false;
+		} catch (thrown) {
+			this.#abort(thrown);
+		}
+		this.#flash.check();
+		return true;
+	}
+
+	/** An exception that nobody catches fails the test. If the test expects it, the firmware gets it as on a chip. */
+	#abort(thrown: unknown): void {
+		if (!this.#bench.isExpected(thrown)) throw thrown;
+		const hook = this.#boot.globals["abort"] as ((reason: string, thrown: unknown) => unknown) | undefined;
+		if (hook?.("unhandled exception", thrown) === false) return;
+		this.#bench.onEvent(this, "an exception restarts the board");
+		this.chip.crash();
 	}
 
 	#readClock(): Chip {
@@ -220,7 +235,7 @@ export class Board implements Connections {
 	}
 
 	#start(modules: Modules): void {
-		const { onCrash, program, random } = this.#bench;
+		const { profile, program, random } = this.#bench;
 		const { timers } = this.chip;
 		const { restart } = modules["natives"] as { restart(): void };
 		const phase = this.#startsTrial ? PHASE_ON_TRIAL : 0;
@@ -241,7 +256,16 @@ export class Board implements Connections {
 		const scope = boardScope(random, { trace: (...texts: unknown[]) => this.#print(texts.join("")), $flash: flash });
 		this.#begin = () => {
 			this.#begin = null;
-			program.run(provided, scope).catch(onCrash);
+			// As firmware/application/start.js.
+			const { beginsRescue, default: Cluster } = libraryOf(profile) as {
+				beginsRescue(): boolean;
+				default: new () => object;
+			};
+			if (beginsRescue()) return void new Cluster();
+			program.run(provided, scope).catch((thrown) => {
+				if (!this.#bench.isExpected(thrown)) return this.#bench.onCrash(thrown);
+				timers.set(() => this.#abort(thrown));
+			});
 		};
 		// In a turn of the board, so that what follows an `await` runs on this board too.
 		timers.set(() => this.#begin?.());
@@ -264,7 +288,7 @@ export class Board implements Connections {
 			},
 		});
 		return {
-			balsa: { ...library, default: cluster },
+			balsa: { default: cluster, ClusterError: library["ClusterError"] },
 			"mc/config": { default: config },
 			timer: { default: flash.guarded(this.chip.timers, "a timer") },
 			"./wiring": { default: flash.guarded(this.#wiring, "pins, buses or the clock") },

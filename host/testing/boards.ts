@@ -47,7 +47,7 @@ export interface BoardsOptions {
 	readonly date?: Date | number | string;
 	/** `Time.ticks` at each boot, by default 0. It becomes negative at 2 ** 31. */
 	readonly ticks?: number;
-	/** Exceptions in callbacks and uncaught rejections fail the test, unless their name and message match this. */
+	/** An exception fails the test unless its name and message match this. One in a timer then restarts the board. */
 	readonly expectedErrors?: RegExp;
 	/** Gets each line of each board. */
 	readonly log?: (line: string) => void;
@@ -139,6 +139,7 @@ export class Boards {
 			onLine: ({ id }, line) => log?.(`${(this.nowMs / 1000).toFixed(2)} s, board ${id}: ${line}`),
 			onPin: () => this.#askRule(),
 			onCrash: (error) => this.#fail(error),
+			isExpected: (thrown) => this.#isExpected(this.#textOf(thrown)),
 		};
 		const ids = Array.from({ length: boards }, (_, at) => at + 1);
 		const members = ids.map((id) => `${id}=${network.subnet}.${10 + id}`).join();
@@ -259,13 +260,21 @@ export class Boards {
 	}
 
 	#onThrown(where: string, thrown: unknown): void {
-		const text = thrown instanceof Error ? String(this.#explained(thrown)) : inspect(thrown);
+		const text = this.#textOf(thrown);
 		const isOutage = text.startsWith("ClusterError") && OUTAGES.includes((thrown as { code: string }).code);
-		const { expectedErrors } = this.#options;
-		if (isOutage || (expectedErrors && text.search(expectedErrors) >= 0)) return;
+		if (isOutage || this.#isExpected(text)) return;
 		const origin = thrown instanceof Error ? (thrown.stack?.match(/\n +at .*/)?.[0] ?? "") : "";
 		const advice = "If the program is meant to throw this, give the option expectedErrors";
 		this.#fail(new Error(`${where} ${text}${origin}\n${advice}`, { cause: thrown }));
+	}
+
+	#textOf(thrown: unknown): string {
+		return thrown instanceof Error ? String(this.#explained(thrown)) : inspect(thrown);
+	}
+
+	#isExpected(text: string): boolean {
+		const { expectedErrors } = this.#options;
+		return expectedErrors !== undefined && text.search(expectedErrors) >= 0;
 	}
 
 	/** Lets an error name her file and line, and say what to use in place of a global that is missing. @returns the same error */

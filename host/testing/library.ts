@@ -52,11 +52,11 @@ function constructed(module: string): unknown {
 	return new Proxy(Object, { construct: (_, given) => Reflect.construct(running.modules[module] as never, given) });
 }
 
-/** Call `enter` first. @returns the exports of the module */
+/** Call `enter` first. @returns the exports of the module, and `beginsRescue` */
 export function libraryOf(profile: ProfileName): Record<string, unknown> {
 	const library =
 		libraries.get(profile) ??
-		compileFirmware(`firmware/application/profile-${profile.toLowerCase()}.js`)(
+		compileFirmware(`firmware/application/profile-${profile.toLowerCase()}.js`, "firmware/application/rescue.ts")(
 			{
 				config: mirrored(() => running.modules["config"] as object),
 				crypto: QUICK_CIPHER,

@@ -1,6 +1,6 @@
 /** The class `Cluster` of a simulated board. It tells the harness what the program does with it. */
 import type { LeadOptions } from "../../core/application/campaign";
-import type { Cluster } from "../../core/application/cluster";
+import { type Cluster, LEAD_SECONDS } from "../../core/application/cluster";
 import type { ClusterOptions } from "../../core/application/options";
 
 type ClusterClass = new (options?: ClusterOptions) => Cluster;
@@ -16,8 +16,6 @@ export interface Observer {
 	/** @param outcome "" when the write begins, "done" when it has succeeded, and else the code of its error */
 	onWrite(call: string, outcome: string): void;
 }
-
-const LEASE_SECONDS = 5;
 
 /** A wrong argument stays as it is, so that the real class refuses it. */
 function watched<Given extends Callback>(observer: Observer, name: string, callback: Given, first = () => {}): Given {
@@ -49,7 +47,7 @@ export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
 		override lead(name: string, options: LeadOptions): ReturnType<Cluster["lead"]> {
 			if (typeof options?.onStart !== "function" || typeof options.onStop !== "function")
 				return super.lead(name, options);
-			const leaseMs = 1000 * (options.seconds ?? LEASE_SECONDS);
+			const leaseMs = 1000 * (options.seconds ?? LEAD_SECONDS);
 			const changed = (callback: "onStart" | "onStop", milliseconds: number) =>
 				watched(
 					observer,

@@ -14,8 +14,9 @@ export interface Program {
 	/**
 	 * Evaluates the program, and calls its default export as Moddable does.
 	 * @param scope has variables that hide the globals of Node.js
+	 * @returns what the default export has returned. A board does not wait for that
 	 */
-	run(provided: Provided, scope: object): Promise<void>;
+	run(provided: Provided, scope: object): Promise<{ readonly result: unknown }>;
 	/** @returns a text in which each frame of a stack trace names the file and the line that she wrote */
 	locate(text: string): string;
 }
@@ -43,11 +44,11 @@ export async function compileProgram(
 ): Promise<Program> {
 	const folder = dirname(path);
 	const resolution = resolving(path, others);
-	const contents = `${bootOf(path)} if (typeof main === "function") await main();`;
+	const contents = `${bootOf(path)} $started.result = typeof main === "function" ? main() : undefined;`;
 	const { outputFiles } = await build({
 		stdin: { contents, resolveDir: folder, sourcefile: "boot" },
-		banner: { js: 'with ($scope) return (async function () { "use strict";' },
-		footer: { js: "})();" },
+		banner: { js: 'with ($scope) return (async function ($started) { "use strict";' },
+		footer: { js: "return $started; })({});" },
 		bundle: true,
 		write: false,
 		format: "esm",

@@ -53,6 +53,11 @@ export class Station implements Radio {
 		if (ssid === this.ssid && password === this.password) return;
 		this.ssid = ssid;
 		this.password = password;
+		this.rejoin();
+	}
+
+	/** Leaves the network, and joins it again. */
+	rejoin(): void {
 		this.joinedAddress = "";
 		this.reconnector.leave(milliseconds());
 		Timer.schedule(this.timer, 0, 1);

@@ -1,10 +1,12 @@
 /**
  * `npm run pumps`: runs examples/pump on five simulated boards with a key, under random faults. There must never be two pumps,
- * and there must be one within the lease and three election timeouts after a majority can talk again.
+ * and there must be one within the lease and three election timeouts after a majority can talk again. With `--sick`, a
+ * minority of the boards is sick instead (sick/site.ts).
  */
 import { npmCommand } from "../../host/terminal/npm-command";
 import { Boards } from "../../host/testing/boards";
 import { RuleBroken, tryFaults } from "../../host/testing/faults/try-faults";
+import { trySickBoards } from "./sick/site";
 
 const PIN = 4;
 const HOUR_MS = 3_600_000;
@@ -40,12 +42,36 @@ async function sweep(first: number, seeds: number, isLoud: boolean): Promise<voi
 	process.exitCode = failures === 0 ? 0 : 1;
 }
 
-const { hour, log, seed, seeds } = npmCommand("pumps", "Runs the pump on five simulated boards under random faults.")
+async function sweepSick(first: number, seeds: number, isLoud: boolean): Promise<void> {
+	let [failures, writes, gapMs, writeMs] = [0, 0, 0, 0];
+	for (let seed = first; seed < first + seeds; seed++) {
+		try {
+			const outcome = await trySickBoards(seed, isLoud ? console.log : undefined);
+			writes += outcome.writes;
+			gapMs = Math.max(gapMs, outcome.longestGapMs);
+			writeMs = Math.max(writeMs, outcome.slowestWriteMs);
+		} catch (error) {
+			console.log((error as Error).message);
+			failures++;
+		}
+	}
+	console.log(
+		`the longest time without a pump was ${gapMs} ms, and the slowest of ${writes} writes took ${writeMs} ms`,
+	);
+	console.log(`${failures} of ${seeds} seeds have failed`);
+	process.exitCode = failures === 0 ? 0 : 1;
+}
+
+const { hour, log, seed, seeds, sick } = npmCommand(
+	"pumps",
+	"Runs the pump on five simulated boards under random faults.",
+)
 	.option("--seeds <count>", "how many seeds", Number, 2000)
 	.option("--seed <number>", "the first one", Number, 1)
 	.option("--log", "print the faults and the boards' lines")
+	.option("--sick", "make a minority slow, lossy, one-way, rebooting or crashing, while the others write")
 	.option("--hour", "only measure how long a simulated hour without faults takes")
 	.parse()
-	.opts<{ hour?: boolean; log?: boolean; seed: number; seeds: number }>();
+	.opts<{ hour?: boolean; log?: boolean; seed: number; seeds: number; sick?: boolean }>();
 if (hour) await timeHour();
-else await sweep(seed, seeds, log === true);
+else await (sick ? sweepSick : sweep)(seed, seeds, log === true);

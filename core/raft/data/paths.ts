@@ -11,8 +11,12 @@
  * some time has passed. A doubled size is on trial: one loss ends the trial, and the next trial waits twice as
  * long. So a path that is permanently small costs about one loss a minute.
  *
+ * A weak radio link loses datagrams of any length, and shorter ones would only slow the peer down. So while heartbeats
+ * get lost too, it takes many more losses in a row, and the size stays at what every path carries.
+ *
  * An entry cannot be divided, so an entry of any length is sent alone. A chunk is never shorter than a minimum.
  */
+import { Columns } from "../../columns";
 import { ENTRY_HEADER_BYTES } from "../../entry";
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../limits";
 
@@ -24,30 +28,34 @@ const ENTRIES_BYTES_MIN = ENTRY_HEADER_BYTES;
 export const CHUNK_BYTES_MIN = 256;
 /** Losses after which the leader gives up a size. One loss alone may be chance. */
 const LOSSES = 2;
+const LOSSES_IN_DOUBT = 8;
 /** Datagrams of more than half the size that must arrive before the leader doubles the size. */
 const ARRIVALS = 8;
 /** A trial waits for the longest election timeout, and after failed trials for up to 2^5 times as long. */
 const BACK_OFF_MAX = 5;
 /** The highest value of `unanswered`. */
 const UNANSWERED_MAX = 255;
-/** Columns of a slot's row. The watched datagram: its last entry, 0 if none is watched, and its bytes. */
+/** Columns of a slot's wide row. The last entry of the watched datagram, 0 if none is watched. */
 const TRIED_LAST = 0;
-const TRIED_BYTES = 1;
-/** 1: the watched datagram holds, or may hold, more than one entry. */
-const TRIED_DIVISIBLE = 2;
+/** In milliseconds: from when the size may be doubled, and until when losses are in doubt. */
+const GROW_MS = 1;
+const DOUBT_MS = 2;
+const WIDE_COLUMNS = 3;
+/** Columns of a slot's row. The bytes of the watched datagram; and 1 if it holds, or may hold, more than one entry. */
+const TRIED_BYTES = 0;
+const TRIED_DIVISIBLE = 1;
 /** Bytes that were unanswered at the last heartbeat, 0 for none; and 1 if they could be divided. */
-const LATE_BYTES = 3;
-const LATE_DIVISIBLE = 4;
+const LATE_BYTES = 2;
+const LATE_DIVISIBLE = 3;
 /** Losses since a datagram arrived or the size changed. */
-const LOST = 5;
+const LOST = 4;
 /** Datagrams of more than half the size that have arrived since the size changed. */
-const ARRIVED = 6;
-/** The time from which the size may be doubled, in milliseconds; and the number of failed trials. */
-const GROW_MS = 7;
-const BACK_OFF = 8;
+const ARRIVED = 5;
+/** The number of failed trials. */
+const BACK_OFF = 6;
 /** 1: the size was just doubled and is on trial. */
-const ON_TRIAL = 9;
-const COLUMNS = 10;
+const ON_TRIAL = 7;
+const COLUMNS = 8;
 
 export class Paths {
 	/** By slot: the most bytes of entries, or of a chunk, in one datagram. */
@@ -56,12 +64,16 @@ export class Paths {
 	readonly unanswered: Uint8Array;
 	/** Round of the last heartbeat. */
 	round = 0;
-	private readonly rows: Float64Array;
+	private readonly wide: Float64Array;
+	private readonly rows: Uint16Array;
 
 	constructor(slots: number) {
-		this.bytes = new Uint16Array(slots);
-		this.unanswered = new Uint8Array(slots);
-		this.rows = new Float64Array(slots * COLUMNS);
+		const columns = new Columns(slots, 8 * WIDE_COLUMNS + 2 * COLUMNS + 3);
+		this.wide = columns.float64(WIDE_COLUMNS);
+		this.rows = columns.uint16(COLUMNS);
+		this.bytes = columns.uint16();
+		this.unanswered = columns.uint8();
+		columns.end();
 		for (let slot = 0; slot < slots; slot++) this.reset(slot);
 	}
 
@@ -69,27 +81,28 @@ export class Paths {
 	reset(slot: number): void {
 		this.bytes[slot] = ENTRIES_BYTES_MAX;
 		this.unanswered[slot] = 0;
+		this.wide.fill(0, slot * WIDE_COLUMNS, (slot + 1) * WIDE_COLUMNS);
 		this.rows.fill(0, slot * COLUMNS, (slot + 1) * COLUMNS);
 	}
 
 	/** Watches a datagram with entries up to `last`. */
 	tried(slot: number, last: number, bytes: number, isDivisible: boolean): void {
 		const row = slot * COLUMNS;
-		this.rows[row + TRIED_LAST] = last;
+		this.wide[slot * WIDE_COLUMNS + TRIED_LAST] = last;
 		this.rows[row + TRIED_BYTES] = bytes;
 		this.rows[row + TRIED_DIVISIBLE] = isDivisible ? 1 : 0;
 	}
 
 	/** Watches a datagram that follows others, if none is watched and this one is long enough to test the size. */
 	follows(slot: number, last: number, bytes: number): void {
-		if (this.rows[slot * COLUMNS + TRIED_LAST] === 0 && 2 * bytes > this.bytes[slot])
+		if (this.wide[slot * WIDE_COLUMNS + TRIED_LAST] === 0 && 2 * bytes > this.bytes[slot])
 			this.tried(slot, last, bytes, true);
 	}
 
 	/** Entries that were unanswered have been answered or no longer matter: they do not count as a loss. */
 	calm(slot: number): void {
 		const row = slot * COLUMNS;
-		this.rows[row + TRIED_LAST] = 0;
+		this.wide[slot * WIDE_COLUMNS + TRIED_LAST] = 0;
 		this.rows[row + LATE_BYTES] = 0;
 		this.rows[row + LOST] = 0;
 		this.unanswered[slot] = 0;
@@ -98,7 +111,7 @@ export class Paths {
 	/** @returns bytes of the watched datagram if the peer has all its entries, else 0 */
 	triedWithin(slot: number, index: number): number {
 		const row = slot * COLUMNS;
-		const last = this.rows[row + TRIED_LAST];
+		const last = this.wide[slot * WIDE_COLUMNS + TRIED_LAST];
 		return last > 0 && last <= index ? this.rows[row + TRIED_BYTES] : 0;
 	}
 
@@ -112,13 +125,19 @@ export class Paths {
 	/** Notes at a heartbeat whether the watched datagram is unanswered. */
 	lateTried(slot: number, match: number): void {
 		const row = slot * COLUMNS;
-		const isLate = this.rows[row + TRIED_LAST] > match;
+		const isLate = this.wide[slot * WIDE_COLUMNS + TRIED_LAST] > match;
 		this.late(slot, isLate ? this.rows[row + TRIED_BYTES] : 0, this.rows[row + TRIED_DIVISIBLE] === 1);
 	}
 
 	/** @returns true if something was unanswered at the last heartbeat */
 	isLate(slot: number): boolean {
 		return this.rows[slot * COLUMNS + LATE_BYTES] > 0;
+	}
+
+	/** The peer has not answered the last heartbeat. If that happens twice within `lastsMs`, the doubt begins. */
+	doubt(slot: number, nowMs: number, lastsMs: number): void {
+		const at = slot * WIDE_COLUMNS + DOUBT_MS;
+		this.wide[at] = this.wide[at] === 0 || this.wide[at] < nowMs - lastsMs ? nowMs : nowMs + lastsMs;
 	}
 
 	/**
@@ -134,8 +153,10 @@ export class Paths {
 		const bytes = Math.min(rows[row + LATE_BYTES], before);
 		const isTrial = rows[row + ON_TRIAL] === 1 && 2 * bytes > before;
 		rows[row + LOST]++;
-		if (rows[row + LATE_DIVISIBLE] === 0 || (!isTrial && rows[row + LOST] < LOSSES)) return 0;
-		const half = Math.max(Math.floor((isTrial ? before : bytes) / 2), ENTRIES_BYTES_MIN);
+		const isInDoubt = nowMs < this.wide[slot * WIDE_COLUMNS + DOUBT_MS];
+		const needed = isInDoubt ? LOSSES_IN_DOUBT : isTrial ? 1 : LOSSES;
+		if (rows[row + LATE_DIVISIBLE] === 0 || rows[row + LOST] < needed) return 0;
+		const half = Math.max(Math.floor((isTrial ? before : bytes) / 2), isInDoubt ? CHUNK_BYTES_MIN : ENTRIES_BYTES_MIN);
 		if (half >= before) return 0;
 		if (isTrial && rows[row + BACK_OFF] < BACK_OFF_MAX) rows[row + BACK_OFF]++;
 		this.set(slot, half, nowMs + restMs * (1 << rows[row + BACK_OFF]), false);
@@ -150,10 +171,10 @@ export class Paths {
 		const { rows } = this;
 		const row = slot * COLUMNS;
 		const before = this.bytes[slot];
-		rows[row + TRIED_LAST] = 0;
+		this.wide[slot * WIDE_COLUMNS + TRIED_LAST] = 0;
 		if (2 * bytes <= before) return false;
 		rows[row + ARRIVED]++;
-		if (rows[row + ARRIVED] < ARRIVALS || nowMs < rows[row + GROW_MS]) return false;
+		if (rows[row + ARRIVED] < ARRIVALS || nowMs < this.wide[slot * WIDE_COLUMNS + GROW_MS]) return false;
 		if (before < ENTRIES_BYTES_MAX) {
 			const double = Math.min(2 * before, ENTRIES_BYTES_MAX);
 			this.set(slot, double, nowMs + restMs * (1 << rows[row + BACK_OFF]), true);
@@ -169,10 +190,10 @@ export class Paths {
 		this.bytes[slot] = bytes;
 		this.rows[row + LOST] = 0;
 		this.rows[row + ARRIVED] = 0;
-		this.rows[row + GROW_MS] = growMs;
+		this.wide[slot * WIDE_COLUMNS + GROW_MS] = growMs;
 		this.rows[row + ON_TRIAL] = isTrial ? 1 : 0;
 		this.rows[row + LATE_BYTES] = 0;
-		this.rows[row + TRIED_LAST] = 0;
+		this.wide[slot * WIDE_COLUMNS + TRIED_LAST] = 0;
 	}
 
 	/** @returns true if the size to some peer is reduced or on trial, or some peer left a datagram unanswered */

@@ -31,15 +31,18 @@ class CatchUp {
 	readonly stillBeats: Uint8Array;
 	/** By slot: heartbeats until the leader has forgiven the help that the peer has wasted. */
 	readonly debt: Uint16Array;
+	/** By slot: 1 from the beginning of a term, or a restart or long silence of the peer, until it has caught up. */
+	readonly wasAway: Uint8Array;
 
 	constructor(slots: number) {
-		const columns = new Columns(slots, 35);
+		const columns = new Columns(slots, 36);
 		this.goal = columns.float64();
 		this.startMs = columns.float64();
 		this.tookMs = columns.float64();
 		this.position = columns.float64();
 		this.debt = columns.uint16();
 		this.stillBeats = columns.uint8();
+		this.wasAway = columns.uint8();
 		columns.end();
 	}
 
@@ -51,6 +54,7 @@ class CatchUp {
 		this.position[slot] = 0;
 		this.stillBeats[slot] = 0xff;
 		this.debt[slot] = 0;
+		this.wasAway[slot] = 1;
 	}
 
 	/** @param match the peer holds all entries up to this index */

@@ -1,5 +1,5 @@
 /**
- * A member that is behind always catches up, however fast clients write. Two things could starve it. Each snapshot of the
+ * A member that was away always catches up, however fast clients write. Two things could starve it. Each snapshot of the
  * leader restarts a transfer, and frees the log before the older snapshot. And a member is no faster than its leader, so
  * it gains nothing while writers keep the leader busy.
  *
@@ -10,6 +10,9 @@
  * So the leader holds its snapshots back, and refuses proposals with BUSY that exceed a share of the member's progress.
  * It does so only for a member that answers and gains. A member that starts over again and again, or keeps the log full,
  * runs up a debt, and gets no help for a while. All is judged at heartbeats (docs/decisions/0034-members-catch-up.md).
+ *
+ * Writers wait only for a member that was away. One that falls behind while it answers has a weak link or a slow flash. It
+ * would slow them for good, which a dead member does not. So it only gets the snapshots held back.
  *
  * The leader sees only what a member has stored, and to store an entry costs less than to apply it. So a follower lets no
  * more entries wait than a leader does, and refuses further ones as if its log were full.
@@ -30,6 +33,8 @@ import { awaitsHash } from "./snapshot";
  */
 const PACE_BEATS = 16;
 const HOLD_BEATS = 64;
+/** A member was away if it has been silent for the longest election timeout; or for so many, if it was behind before. */
+const AWAY_TIMEOUTS = 4;
 /** Writers earn one entry for so many that the member acknowledges, or for so many bytes of a snapshot. */
 const ENTRIES_PER_WRITE = 4;
 const BYTES_PER_WRITE = 1024;
@@ -37,7 +42,7 @@ const BYTES_PER_WRITE = 1024;
 const WRITES_MIN = 2;
 /** In one heartbeat, writers may use this part of a log that no snapshot frees. So it lasts for hundreds. */
 const ROOM_SHARE = 1 / 64;
-/** Debts, in heartbeats until they are forgiven: for a transfer that fails, and for a heartbeat with a full log. */
+/** Debts, in heartbeats until they are forgiven: for a transfer that fails or a return that slows writers, and for a heartbeat with a full log. */
 const DEBT_OF_SETBACK = 400;
 const DEBT_OF_FULL_LOG = 8;
 /** A member with a higher debt gets no help. */
@@ -51,6 +56,7 @@ export function paceWriters(node: RaftState): void {
 	for (let slot = 0; slot < node.slots.count; slot++) {
 		if (node.peerKind[slot] === NO_PEER) continue;
 		const share = observeGain(node, slot);
+		observeAbsence(node, slot);
 		if (!slowsWriters(node, slot)) continue;
 		earned = Math.min(earned, share + WRITES_MIN);
 		if (!needsOldLog(node, slot)) continue;
@@ -84,6 +90,18 @@ function observeGain(node: RaftState, slot: number): number {
 	return before <= 0 ? Math.max(before - now, 0) / BYTES_PER_WRITE : 0;
 }
 
+/** A lossy link is often silent for a moment, so only a long silence counts. `Raft.bootConfirmed` notes a restart. */
+function observeAbsence(node: RaftState, slot: number): void {
+	const { catchUp, contactMs } = node.progress;
+	const timeouts = isBehind(node, slot, contactMs[slot]) ? AWAY_TIMEOUTS : 1;
+	if (node.nowMs - contactMs[slot] > timeouts * node.configuration.electionMsMax) catchUp.wasAway[slot] = 1;
+	else if (catchUp.wasAway[slot] === 1 && catchUp.tookMs[slot] !== Infinity && !isBehind(node, slot)) {
+		catchUp.wasAway[slot] = 0;
+		// A member that restarts again and again must not slow the writers each time.
+		if (node.proposals.lastAdmitted < INDEX_LAST) charge(node, slot, DEBT_OF_SETBACK);
+	}
+}
+
 /** A debt that grows too high goes to the top, so that writers have a long time for themselves. */
 function charge({ progress }: RaftState, slot: number, beats: number): void {
 	const { debt } = progress.catchUp;
@@ -93,10 +111,10 @@ function charge({ progress }: RaftState, slot: number, beats: number): void {
 }
 
 /** True if the peer needs more than an election timeout for the entries that the log had at some moment. */
-function isBehind({ configuration, nowMs, progress }: RaftState, slot: number): boolean {
-	const { startMs, tookMs } = progress.catchUp;
-	const { electionMsMin } = configuration;
-	return nowMs - startMs[slot] > electionMsMin || (tookMs[slot] > electionMsMin && tookMs[slot] !== Infinity);
+function isBehind(node: RaftState, slot: number, atMs = node.nowMs): boolean {
+	const { startMs, tookMs } = node.progress.catchUp;
+	const { electionMsMin } = node.configuration;
+	return atMs - startMs[slot] > electionMsMin || (tookMs[slot] > electionMsMin && tookMs[slot] !== Infinity);
 }
 
 /** A peer that dies is no longer heard by the time that it is behind. So it never slows a writer. */
@@ -108,7 +126,7 @@ function answers({ configuration, nowMs, progress }: RaftState, slot: number): b
 }
 
 function slowsWriters(node: RaftState, slot: number): boolean {
-	return isBehind(node, slot) && isGaining(node, slot, PACE_BEATS);
+	return node.progress.catchUp.wasAway[slot] === 1 && isBehind(node, slot) && isGaining(node, slot, PACE_BEATS);
 }
 
 function isGaining(node: RaftState, slot: number, beats: number): boolean {

@@ -15,7 +15,8 @@ export function judgePath(node: RaftState, slot: number, hasMoved: boolean): voi
 	const { progress } = node;
 	const { paths } = progress;
 	if (hasMoved) paths.calm(slot);
-	else if (paths.isLate(slot) && progress.round[slot] >= paths.round) {
+	else if (progress.round[slot] < paths.round) paths.doubt(slot, node.nowMs, node.configuration.electionMsMax);
+	else if (paths.isLate(slot)) {
 		// Mark: a peer answers heartbeats but acknowledges no entries
 		const lost = paths.lost(slot, node.nowMs, node.configuration.electionMsMax);
 		if (lost > 0) {

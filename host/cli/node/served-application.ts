@@ -46,8 +46,13 @@ class Application {
 				timer: { default: this.#timers },
 			};
 			const trace = (...texts: unknown[]) => this.#output.out(program.locate(texts.join("")));
-			program.run(provided, { __proto__: null, trace, globalThis: Object.create(globalThis) }).then(
-				() => reject(new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends")),
+			const ended = program.run(provided, { __proto__: null, trace, globalThis: Object.create(globalThis) });
+			// As on a board, the rejection of an async default export does not end a member that runs.
+			const onRejected = (error: unknown) => (this.#host === null ? reject(error) : Promise.reject(error));
+			const refuse = () =>
+				reject(new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends"));
+			ended.then(
+				({ result }) => Promise.resolve(result).then(refuse, onRejected),
 				(error) => (this.#host === null ? reject(error) : this.#fail(error)),
 			);
 		});

@@ -89,6 +89,16 @@ export class Chip {
 		this.radio.onChanged();
 	}
 
+	/** Lets the access point forget the chip without telling it. */
+	forget(): void {
+		this.radio.isForgotten = true;
+	}
+
+	/** Restarts the chip as a crash does. */
+	crash(): void {
+		this.boot(SOFTWARE);
+	}
+
 	cutPower(): void {
 		this.flash.isOff = true;
 	}

@@ -13,11 +13,12 @@ const ENTRIES = Object.freeze({ M: "firmware/main.ts", F: "firmware/main-lsm.ts"
 export type FirmwareName = keyof typeof ENTRIES;
 const loaders = new Map<FirmwareName, Load>();
 
-/** @param entry path from the root of the sources */
-export function compileFirmware(entry: string): Load {
+/** @param entry path from the root of the sources @param others paths of files whose named exports are added */
+export function compileFirmware(entry: string, ...others: string[]): Load {
 	const root = sourceRoot();
+	const exports = [entry, ...others].map((path) => `export * from "./${path}";`);
 	const [bundle] = buildSync({
-		entryPoints: [entry],
+		stdin: { contents: `export { default } from "./${entry}"; ${exports.join("")}`, resolveDir: root },
 		absWorkingDir: root,
 		nodePaths: [root],
 		bundle: true,

@@ -22,6 +22,8 @@ class Socket {
 export class Radio {
 	connection = IDLE;
 	address = "";
+	/** True if the access point has forgotten this station without telling it. Nothing passes until it joins again. */
+	isForgotten = false;
 	onChanged = () => {};
 	private onReadable = () => {};
 	private wanted = { SSID: "", password: "", endMs: 0 };
@@ -42,6 +44,7 @@ export class Radio {
 	connect(options: { SSID: string; password?: string }): void {
 		if (this.connection === CONNECTING) throw new Error("already connecting");
 		this.connection = CONNECTING;
+		this.isForgotten = false;
 		this.wanted = { password: "", ...options, endMs: this.air.nowMs + JOIN_MS };
 	}
 
@@ -70,7 +73,7 @@ export class Radio {
 	}
 
 	hear(datagram: Datagram): void {
-		if (this.address === "") return;
+		if (this.address === "" || this.isForgotten) return;
 		const { own } = this;
 		if (datagram.from === own || (datagram.to !== own && datagram.to !== MDNS_GROUP)) return;
 		// The rings of the drivers hold about so many.
@@ -84,7 +87,7 @@ export class Radio {
 	private sender(socket: Socket) {
 		return (to: number, toPort: number, buffer: Uint8Array, length: number) => {
 			if (toPort < 1 || toPort > 65535) throw new RangeError("invalid port");
-			if (this.address === "" || socket.port === 0) return;
+			if (this.address === "" || this.isForgotten || socket.port === 0) return;
 			this.air.send({
 				from: this.own,
 				fromPort: socket.port,

@@ -13,6 +13,7 @@ import { NodeClock } from "../drivers/clock";
 import { NodeEntropy } from "../drivers/entropy";
 import { Refusal } from "../refusal";
 import { BalsaMember, flashPath, type MemberOptions } from "./member";
+import { NoteFile } from "./note-file";
 import { profileOfFile } from "./profile";
 
 /** How long a planned stop waits until the cluster has revoked the leases. Otherwise they end by themselves. */
@@ -31,6 +32,7 @@ export class NodeHost implements Host {
 	readonly entropy = new NodeEntropy();
 	readonly runtime = new Runtime(this);
 	readonly print: (line: string) => void;
+	readonly note: NoteFile;
 	/** Rejects as `BalsaMember.open` does. */
 	readonly opened: Promise<BalsaMember>;
 	readonly #alarm = new Alarm(() => this.wake());
@@ -44,6 +46,7 @@ export class NodeHost implements Host {
 		this.id = options.id;
 		this.limits = profileOfFile(path).limits;
 		this.print = print;
+		this.note = new NoteFile(path);
 		this.opened = this.#open(options);
 	}
 
@@ -58,8 +61,8 @@ export class NodeHost implements Host {
 
 	/** Runs each `onStop`, and lets other members take over the application's tasks and the leadership. */
 	async resign(): Promise<void> {
+		await new Promise<void>((resolve) => this.runtime.windDown(resolve));
 		const endMs = this.runtime.nowMs + FAREWELL_MS;
-		this.runtime.closeAll();
 		while (!this.runtime.isIdle && this.runtime.nowMs < endMs) await sleep(FAREWELL_LOOK_MS);
 		await this.#member?.resign();
 	}

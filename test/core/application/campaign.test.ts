@@ -110,6 +110,169 @@ describe("lead", () => {
 		assert.ok(plant.nowMs > answeredMs + 3500 && plant.nowMs <= answeredMs + 4020, `${plant.nowMs - answeredMs} ms`);
 	});
 
+	it("gives way if its renewals arrive, but their answers do not", async () => {
+		const { first, handedOver, plant, pumps } = await line();
+		plant.dropAnswers(first);
+		await plant.until(() => !pumps.running.has(first.id));
+		await plant.advance(500);
+		assert.deepEqual(pumps.events, handedOver);
+	});
+
+	it("has one chance of two seconds to renew its lease after an election", async () => {
+		const { first, leader, plant, pumps, second } = await line();
+		await pumps.stand(leader);
+		plant.passes = () => false;
+		await plant.advance(20_000);
+		plant.isolate(first);
+		await plant.elect();
+		plant.dropAnswers(first);
+		await plant.until(() => first.runtime.calls.link.hasLeader);
+		const electedMs = plant.nowMs;
+		await plant.until(() => pumps.running.size > 0);
+		assert.deepEqual([...pumps.running], [second.id]);
+		assert.ok(plant.nowMs - electedMs >= 2000 && plant.nowMs - electedMs < 2500, `${plant.nowMs - electedMs} ms`);
+	});
+
+	it("counts an answer that takes longer than its repetitions", async () => {
+		const { first, plant, pumps } = await line();
+		plant.slow(first, 900);
+		await plant.advance(30_000);
+		assert.deepEqual(pumps.events, [`+${first.id}`]);
+	});
+
+	it("repeats a renewal four times a second on a quick link, and less often on a slow one", async () => {
+		for (const [delayMs, least, most] of [
+			[0, 7, 10],
+			[500, 3, 5],
+		]) {
+			const { first, plant } = await line();
+			plant.slow(first, delayMs);
+			await plant.advance(20_000);
+			const times: number[] = [];
+			plant.passes = ({ bytes, from, to }) => {
+				if (from === first.id && bytes[SENDER_AT] === CLIENT_ID) times.push(plant.nowMs);
+				return to !== first.id || bytes[RECEIVER_AT] !== CLIENT_ID;
+			};
+			await plant.advance(3500);
+			const count = new Set(times.filter((ms) => ms < times[0] + 2000)).size;
+			assert.ok(count >= least && count <= most, `${count} with ${delayMs} ms`);
+		}
+	});
+
+	it("pauses ever longer after each onStart that fails, up to a minute, and begins anew after a success", async () => {
+		const plant = new Plant(1);
+		const [{ cluster }] = await plant.elect();
+		const times: number[] = [];
+		let stops = 0;
+		const onStart = () => assert.ok(times.push(plant.nowMs) === 9);
+		cluster.lead("pump", { onStart, onStop: () => stops++ });
+		await plant.until(() => times.length === 9, 200_000);
+		await plant.wait(cluster.delete(placesOf(plant.stations[0])[0]));
+		await plant.until(() => times.length === 11);
+		const pauses = times.slice(1).map((ms, at) => Math.floor((ms - times[at]) / 1000));
+		assert.deepEqual([pauses, stops], [[1, 2, 4, 8, 16, 32, 60, 60, 0, 1], 11]);
+	});
+
+	it("ignores the rejection of an onStart whose leadership is over", async () => {
+		const plant = new Plant(1);
+		const [station] = await plant.elect();
+		const rejections: ((error: Error) => void)[] = [];
+		const onStart = () => new Promise((_, reject) => rejections.push(reject));
+		const leadership = station.cluster.lead("pump", { onStart, onStop() {} });
+		await plant.until(() => leadership.token > 0);
+		await plant.wait(station.cluster.delete(placesOf(station)[0]));
+		await plant.until(() => rejections.length === 2);
+		rejections[0](new Error("late"));
+		await plant.advance(100);
+		assert.ok(leadership.token > 0);
+	});
+
+	for (const hasOtherJob of [false, true])
+		it(`awaits an onStop that never ends for its seconds, ${hasOtherJob ? "beside" : "without"} another job`, async () => {
+			const plant = new Plant(3);
+			const [, first, second] = await plant.elect();
+			const leadership = first.cluster.lead("pump", { seconds: 7, onStart() {}, onStop: () => new Promise(() => {}) });
+			const other = first.cluster.lead("fan", { seconds: hasOtherJob ? 7 : 8, onStart() {}, onStop() {} });
+			await plant.advance(600);
+			const pumps = new Pumps(plant);
+			await pumps.stand(second);
+			const { token } = other;
+			leadership.close();
+			leadership.close();
+			await plant.advance(6990);
+			assert.equal(pumps.running.size, 0);
+			await plant.advance(400);
+			assert.deepEqual([pumps.running.size, token > 0, other.token], [1, true, token]);
+		});
+
+	it("does not start again on the same board before its onStop has ended", async () => {
+		const plant = new Plant(1);
+		const [station] = await plant.elect();
+		let end = () => {};
+		const leadership = station.cluster.lead("pump", {
+			onStart() {},
+			onStop: () => new Promise<void>((r) => (end = r)),
+		});
+		await plant.until(() => leadership.token > 0);
+		await plant.wait(station.cluster.delete(placesOf(station)[0]));
+		await plant.advance(2000);
+		assert.equal(leadership.token, 0);
+		end();
+		await plant.until(() => leadership.token > 0, 200);
+	});
+
+	it("lets the end of a board wait ten seconds at most", async () => {
+		const plant = new Plant(1);
+		const [{ cluster, runtime }] = await plant.elect();
+		const leadership = cluster.lead("pump", { seconds: 60, onStart() {}, onStop: () => new Promise(() => {}) });
+		await plant.until(() => leadership.token > 0);
+		const waits: number[] = [];
+		const startMs = plant.nowMs;
+		runtime.windDown(() => waits.push(plant.nowMs - startMs));
+		await plant.advance(12_000);
+		assert.deepEqual(waits, [10_000]);
+	});
+
+	it("excludes a second campaign of the same board, and leaves no lease behind", async () => {
+		const plant = new Plant(1);
+		const [station] = await plant.elect();
+		const both = [1, 2].map(() => station.cluster.lead("pump", { onStart() {}, onStop() {} }));
+		await plant.advance(1000);
+		assert.equal(both.filter(({ token }) => token > 0).length, 1);
+		station.cluster.close();
+		await plant.advance(500);
+		assert.deepEqual([station.member.store.leases.count, station.runtime.isIdle], [0, true]);
+	});
+
+	it("leaves no key behind if another campaign takes its lease over at once", async () => {
+		const { first, handedOver, leadership, plant, pumps } = await line();
+		leadership.close();
+		first.cluster.lead("fan", { onStart() {}, onStop() {} });
+		await plant.advance(600);
+		assert.deepEqual(pumps.events, handedOver);
+	});
+
+	it("revokes the leases of its last boot", async () => {
+		const { first, plant, pumps, second } = await line();
+		await plant.wait(first.cluster.put("here", "", { ephemeral: true }));
+		pumps.running.clear();
+		first.boot();
+		await plant.advance(1000);
+		assert.deepEqual([[...pumps.running], second.member.store.leases.count], [[second.id], 1]);
+	});
+
+	for (const [what, change] of Object.entries({
+		"another journal": (text: string) => `9${text}`,
+		"a boot that this journal has not had": (text: string) => text.replace(" 1 ", " 2 "),
+	}))
+		it(`revokes no lease from the note of ${what}`, async () => {
+			const { first, leader, plant } = await line();
+			first.noted = change(first.noted);
+			first.boot();
+			await plant.advance(1000);
+			assert.deepEqual([leader.member.store.leases.count, first.noted], [2, ""]);
+		});
+
 	it("hands over at once when it is closed", async () => {
 		const { handedOver, leadership, plant, pumps } = await line();
 		leadership.close();

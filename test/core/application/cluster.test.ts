@@ -153,9 +153,10 @@ describe("Cluster", () => {
 		const [{ cluster, lines }] = await plant.elect();
 		const values: unknown[] = [];
 		cluster.watch("a", (_, value) => values.push(JSON.parse(value ?? "")));
-		const leadership = cluster.lead("p", { onStart: () => Promise.reject(new Error("later")), onStop() {} });
+		const onStop = () => leadership.close();
+		const leadership = cluster.lead("p", { onStart: () => Promise.reject(new Error("later")), onStop });
 		for (const value of ["{", "7"]) await plant.wait(cluster.put("a", value));
-		await plant.until(() => leadership.token > 0);
+		await plant.until(() => lines.some((line) => line.startsWith("onStart")));
 		assert.deepEqual(values, [7]);
 		const firstLines = lines.filter((line) => !line.startsWith("  at ")).sort();
 		assert.match(firstLines.join("\n"), /^onStart has thrown Error: later\nthe watch of a has thrown SyntaxError.*$/);

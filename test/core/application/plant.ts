@@ -11,6 +11,7 @@ import { formatNode, joiningConfiguration } from "../../../core/replica/format";
 import type { Member } from "../../../core/replica/member";
 import { Replica } from "../../../core/replica/replica";
 import type { StateMachine } from "../../../core/state-machine";
+import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { Random } from "../../../sim/random";
@@ -46,6 +47,9 @@ export class Station implements Host, Network {
 	/** Each event of the node, with its three numbers. */
 	readonly events: number[][] = [];
 	readonly flash = new MemoryFlash(256 * 1024, 4096);
+	/** It outlasts a boot. */
+	noted = "";
+	readonly note = { read: () => this.noted, write: (text: string) => void (this.noted = text) };
 	readonly id: number;
 	readonly limits: Limits;
 	readonly clock = { milliseconds: () => this.plant.nowMs };
@@ -126,6 +130,19 @@ export class Plant {
 
 	isolate({ id }: Station): void {
 		this.passes = ({ from, to }) => from !== id && to !== id;
+	}
+
+	/** Delays each datagram from and to a station. */
+	slow({ id }: Station, delayMs: number): void {
+		this.passes = (datagram) => {
+			if (datagram.from === id || datagram.to === id) datagram.dueMs = this.nowMs + delayMs;
+			return true;
+		};
+	}
+
+	/** Gives a station's client no answers, while its requests arrive and its node follows. */
+	dropAnswers({ id }: Station): void {
+		this.passes = ({ bytes, to }) => to !== id || bytes[RECEIVER_AT] !== CLIENT_ID;
 	}
 
 	heal(): void {

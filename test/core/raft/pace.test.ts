@@ -40,6 +40,14 @@ class Transfer {
 		return this;
 	}
 
+	/** The member has just had the whole log. */
+	catchUp(): this {
+		const { catchUp } = this.raft.progress;
+		catchUp.startMs[SLOT] = this.raft.nowMs;
+		catchUp.tookMs[SLOT] = 0;
+		return this.beats(1, 1024);
+	}
+
 	/** Whether the leader holds its snapshot back, and whether it slows its writers. */
 	get help(): boolean[] {
 		return [holdsSnapshot(this.raft), this.raft.proposals.lastAdmitted < INDEX_LAST];
@@ -103,6 +111,23 @@ describe("the pace of a leader", () => {
 		assert.equal(holdsSnapshot(raft), true);
 		raft.storageBytes = 0;
 		assert.equal(holdsSnapshot(raft), false);
+	});
+
+	it("slows no writer for a member that falls behind while it answers, unless it is then away for long", () => {
+		const transfer = new Transfer().catchUp();
+		assert.deepEqual(transfer.beats(20, 1024).help, [true, false]);
+		assert.deepEqual(transfer.beats(63, null).beats(3, 1024).help, [true, false]);
+		assert.deepEqual(transfer.beats(65, null).beats(3, 1024).help, [true, true]);
+	});
+
+	it("slows them for a member that has restarted, but not each time", () => {
+		const transfer = new Transfer();
+		const isHelped = (boot: number) => {
+			transfer.catchUp().raft.bootConfirmed(SLOT, boot);
+			transfer.raft.progress.catchUp.startMs.fill(-Infinity);
+			return transfer.beats(3, 1024).help[1];
+		};
+		assert.deepEqual([7, 7, 8, 9, 10].map(isHelped), [true, false, true, true, false]);
 	});
 
 	it("admits the leader's own entry when writers get BUSY", () => {

@@ -32,6 +32,16 @@ function askForRaise(world: World): void {
 	assert.equal(world.cluster.change(leader, 50, next, leader.raft.configuration.index), DONE);
 }
 
+describe("an order to step aside", () => {
+	it("makes a leader a follower of nobody, and leaves a follower its leader", () => {
+		const world = led();
+		const [leader, follower] = [world.member(1).raft, world.member(2).raft];
+		leader.stepAside();
+		follower.stepAside();
+		assert.deepEqual([leader.role, leader.leader, follower.leader], [FOLLOWER, NOBODY, 0]);
+	});
+});
+
 describe("orders to drain", () => {
 	it("are followed once and in order, and a late copy of a superseded order has no effect", () => {
 		const { raft } = led().member(2);

@@ -255,6 +255,19 @@ describe("whole replicas on paths with a small MTU", () => {
 		assert.equal(w.rowOf(node)[PEER_UNANSWERED], 0);
 	});
 
+	it("keeps long datagrams for a peer whose link loses three in ten of any length", () => {
+		const w = new NarrowWorld();
+		const node = w.follower();
+		w.crash(node);
+		w.put(400, 400);
+		w.boot(node);
+		w.links.faults.lossPermille = 300;
+		let least = ENTRIES_BYTES_MAX;
+		for (let step = 0; step < 200 && w.leader() !== undefined; step++, w.run(w.nowMs + 100))
+			least = Math.min(least, w.bytesTo(node));
+		assert.ok(least >= ENTRIES_BYTES_MAX >> 1, `${least} bytes`);
+	});
+
 	it("does not take a loss of one datagram in five for a narrow path: the size soon is the full one again", () => {
 		const w = new NarrowWorld();
 		const node = w.follower();

@@ -12,14 +12,19 @@ const SDK = findSdk();
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
 /** Runs the first module of the manifest. @returns the messages of what its timers throw, which restarts a board */
-async function restartsOf(importMain: () => Promise<object>): Promise<string[]> {
+async function restartsOf(importMain: () => Promise<object>, Cluster?: new () => object): Promise<string[]> {
 	const text = read(`${JSON.parse(read("firmware/application/manifest.json")).creation.main}.js`)
-		.replace('import Timer from "timer";', "")
+		.replace(/^import .*/gm, "")
 		.replace('import("main")', "importMain()")
 		.replace("export default", "return");
 	const thrown: string[] = [];
 	const set = (callback: () => void) => assert.throws(callback, (error: Error) => thrown.push(error.message) > 0);
-	compileFunction(text, ["Timer", "importMain"])({ set }, importMain)();
+	compileFunction(text, ["Timer", "importMain", "beginsRescue", "Cluster"])(
+		{ set },
+		importMain,
+		() => !!Cluster,
+		Cluster,
+	)();
 	await settle();
 	return thrown;
 }
@@ -40,6 +45,14 @@ describe("an application on an ESP32", () => {
 		const outage = Promise.reject(new Error("NO_LEADER"));
 		outage.catch(() => {});
 		assert.deepEqual(await restartsOf(async () => ({ default: () => outage })), []);
+	});
+
+	it("is left out of a rescue, in which the member runs alone", async () => {
+		let members = 0;
+		class Cluster {
+			readonly number = ++members;
+		}
+		assert.deepEqual([await restartsOf(async () => assert.fail("top"), Cluster), members], [[], 1]);
 	});
 
 	it("leaves the Wi-Fi to Balsa with manifest-io.json", () =>

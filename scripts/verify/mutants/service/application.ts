@@ -24,8 +24,8 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Lease.ended",
-				find: "this.untilMs = call.sentMs + reliedMs;",
-				replace: "this.untilMs = this.runtime.nowMs + reliedMs;",
+				find: "call.sentMs + this.reliedMs;",
+				replace: "this.runtime.nowMs + this.reliedMs;",
 			},
 		],
 	},
@@ -34,7 +34,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board relies on its lease to the last millisecond",
 		oracle: "S5",
 		why: "an erase delays its turn, and `onStop` with it",
-		edits: [{ in: "Lease.ended", find: "this.seconds * 1000 - MARGIN_MS", replace: "this.seconds * 1000" }],
+		edits: [{ in: "Lease.reliedMs", find: "this.seconds * 1000 - MARGIN_MS", replace: "this.seconds * 1000" }],
 	},
 	{
 		id: "330e",
@@ -55,7 +55,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board gives up its lease without `onStop`",
 		oracle: "S5",
 		why: "the next board starts at once",
-		edits: [{ in: "Campaign.close", find: "this.stop();", replace: "this.token = 0;" }],
+		edits: [{ in: "Campaign.beginStop", find: "options.onStop()", replace: "0" }],
 	},
 	{
 		id: "330h",
@@ -63,6 +63,34 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		oracle: "L",
 		why: "it never sees that it is first, and no other board can lead",
 		edits: [{ in: "Lease.turn", find: "member.machine.revision < this.revision", replace: "false" }],
+	},
+	{
+		id: "330i",
+		name: "a board renews a lease on which it can no longer rely",
+		oracle: "L",
+		why: "it has stopped its job, and no other board can start",
+		edits: [{ in: "Lease.givesWay", find: "raft.term <= this.term", replace: "false" }],
+	},
+	{
+		id: "330j",
+		name: "a board revokes its lease while `onStop` is under way",
+		oracle: "S5",
+		why: "the next board starts beside it",
+		edits: [{ in: "Campaign.start", find: "this.lease.jobs++;", replace: "" }],
+	},
+	{
+		id: "330k",
+		name: "two campaigns of one board share a key",
+		oracle: "S5",
+		why: "both lead",
+		edits: [{ in: "Lease.hold", find: "!isTaken(one)", replace: "true" }],
+	},
+	{
+		id: "330l",
+		name: "a board revokes the leases in the note of another journal",
+		oracle: "S5",
+		why: "their ids may be those of another board's leases",
+		edits: [{ in: "notedLeases", find: "owner === ownerOf(journal)", replace: "true" }],
 	},
 	{
 		id: "331",

@@ -1,0 +1,88 @@
+/**
+ * A Raft leader with a slow or lossy link makes the calls of all boards slow, while a dead one costs a single election. So a
+ * leader hands over if more than a fifth of its heartbeats lack the answers of a majority when the next one leaves. If its
+ * link is too bad for that, it steps down.
+ *
+ * It cannot tell its own link from a network that is bad everywhere. So a node that got its leadership by a transfer, or has
+ * given it away before, waits longer, until it has seen a good stretch.
+ */
+import { NOBODY } from "../configuration";
+import { REPLICATE } from "../raft/data/progress";
+import { NO_CALL } from "../raft/data/proposals";
+import { isQuorum } from "../raft/data/quorum";
+import { LEADER } from "../raft/data/role";
+import type { Raft } from "../raft/raft";
+import { mayLead } from "../raft/rules/successors";
+
+/** A late heartbeat adds so much to the score, and a prompt one takes 1 away. */
+const LATE = 4;
+/** Prompt heartbeats in a row that are a good stretch. As many late ones take the score from 0 to its limit. */
+const STRETCH = 16;
+const SCORE_MAX = LATE * STRETCH;
+/** How far below 0 the score begins at least and at most, if it does: with the default heartbeat, a minute and an hour. */
+const CREDIT_MIN = 1600;
+const CREDIT_MAX = 60 * CREDIT_MIN;
+/** In place of a score: the node has begun to hand over. */
+const LEAVING = Infinity;
+
+export class HandOver {
+	private term = 0;
+	/** The round of the last heartbeat, and when the next one is due. */
+	private round = 0;
+	private nextMs = 0;
+	private score = 0;
+	private promptInRow = 0;
+	private credit = 0;
+
+	/** Call it after each turn of the node. @returns true if the node needs another turn */
+	turn(raft: Raft): boolean {
+		if (raft.role !== LEADER || raft.heartbeatDeadlineMs === this.nextMs) return false;
+		if (raft.term !== this.term) this.score = -Math.max(this.credit, raft.transfer.obeyed === 0 ? 0 : CREDIT_MIN);
+		else if (this.score !== LEAVING) this.count(isFollowed(raft, this.round));
+		this.term = raft.term;
+		this.round = raft.round;
+		this.nextMs = raft.heartbeatDeadlineMs;
+		return this.score >= SCORE_MAX && raft.transfer.target === NOBODY && this.leave(raft);
+	}
+
+	private leave(raft: Raft): boolean {
+		if (this.score === LEAVING) {
+			raft.stepAside();
+			return true;
+		}
+		const target = successorOf(raft);
+		if (target === NOBODY) return false;
+		this.score = LEAVING;
+		this.credit = Math.min(Math.max(2 * this.credit, CREDIT_MIN), CREDIT_MAX);
+		raft.transferLeadership(target, NO_CALL);
+		return true;
+	}
+
+	private count(isPrompt: boolean): void {
+		this.promptInRow = isPrompt ? Math.min(this.promptInRow + 1, STRETCH) : 0;
+		if (!isPrompt) this.score = Math.min(this.score + LATE, SCORE_MAX);
+		else if (this.promptInRow === STRETCH) this.score = this.credit = 0;
+		else if (this.score > 0) this.score--;
+	}
+}
+
+/** True if a majority has answered that round, and has lost no entries that the leader must send again. */
+function isFollowed({ configuration, progress, self, voters }: Raft, round: number): boolean {
+	let following = 1 << self;
+	for (let slot = 0; slot < configuration.count; slot++)
+		if (progress.round[slot] >= round && progress.state[slot] === REPLICATE) following |= 1 << slot;
+	return isQuorum(following, voters);
+}
+
+/** @returns the voter that has answered the latest round; NOBODY if the others would be no majority without this node */
+function successorOf(raft: Raft): number {
+	const { configuration, nowMs, progress, self } = raft;
+	let heard = 0;
+	let best = NOBODY;
+	for (let slot = 0; slot < configuration.count; slot++) {
+		if (slot === self || nowMs - progress.contactMs[slot] >= configuration.electionMsMin) continue;
+		heard |= 1 << slot;
+		if (mayLead(raft, slot) && (best === NOBODY || progress.round[slot] > progress.round[best])) best = slot;
+	}
+	return isQuorum(heard, raft.voters) ? best : NOBODY;
+}

@@ -1,0 +1,30 @@
+/**
+ * A board notes the ids of its leases outside the cluster, because the store does not know whose they are. To revoke the
+ * lease of another board could start a job twice. So a note counts only for a later boot of the same journal:
+ *
+ *   CLUSTER.ID.INCARNATION BOOT LEASE…
+ */
+import type { Journal } from "../journal/journal";
+import type { Host } from "./host";
+
+function ownerOf({ clusterHigh, clusterLow, id, incarnation }: Journal): string {
+	return [clusterHigh, clusterLow, id, incarnation].join(".");
+}
+
+/** @param ids 0 is left out */
+export function noteLeases({ node, note }: Host, ids: readonly number[]): void {
+	const journal = node?.member?.journal;
+	if (journal) note?.write([ownerOf(journal), journal.bootEpoch, ...ids.filter(Boolean)].join(" "));
+}
+
+/** @returns the leases that an earlier boot has noted */
+export function notedLeases({ node, note }: Host): number[] {
+	const journal = node?.member?.journal;
+	const [owner, boot, ...ids] = (note?.read() ?? "").trim().split(" ");
+	if (!journal || owner === "") return [];
+	if (owner === ownerOf(journal) && Number(boot) < journal.bootEpoch)
+		return ids.map(Number).filter((id) => Number.isSafeInteger(id) && id > 0);
+	// A new journal with the same identity would reach that boot later.
+	note?.write("");
+	return [];
+}

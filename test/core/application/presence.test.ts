@@ -1,0 +1,87 @@
+/** Ephemeral keys: the board puts one again whenever it is missing, until its own program sets or deletes it. */
+import assert from "node:assert/strict";
+import type { Cluster } from "../../../core/application/cluster";
+import { PROFILE_A } from "../../../core/limits";
+import { Plant } from "./plant";
+
+const EPHEMERAL = { ephemeral: true };
+
+async function present() {
+	const plant = new Plant(3);
+	const [{ cluster: other, member }, station] = await plant.elect();
+	await plant.wait(station.cluster.put("here", "1", EPHEMERAL));
+	/** @returns the value a second after another board has deleted the key */
+	const afterDeletion = async () => {
+		await plant.wait(other.delete("here"));
+		await plant.advance(1000);
+		return other.get("here");
+	};
+	return { plant, other, member, station, afterDeletion };
+}
+
+describe("an ephemeral key", () => {
+	const CALLS: [string, (cluster: Cluster) => Promise<unknown>, string | undefined][] = [
+		["a put", (cluster) => cluster.put("here", "2"), undefined],
+		["a deletion", (cluster) => cluster.delete("here"), undefined],
+		["a transaction", (cluster) => cluster.transaction({ put: { here: "2" } }), undefined],
+		["a transaction that does not hold", (cluster) => cluster.transaction({ when: { a: "" }, delete: ["here"] }), "1"],
+		["an ephemeral put", (cluster) => cluster.put("here", "2", EPHEMERAL), "2"],
+		["a put of another key", (cluster) => cluster.put("there", "2"), "1"],
+	];
+	for (const [name, call, expected] of CALLS)
+		it(`${expected ? "returns" : "does not return"} after ${name} of its own board`, async () => {
+			const { afterDeletion, plant, station } = await present();
+			await plant.wait(call(station.cluster));
+			assert.equal(await afterDeletion(), expected);
+		});
+
+	it("does not return after a deletion of its own board whose answer was lost", async () => {
+		const { other, plant, station } = await present();
+		plant.dropAnswers(station);
+		await assert.rejects(plant.wait(station.cluster.delete("here")), { code: "OUTCOME_UNKNOWN" });
+		plant.heal();
+		await plant.advance(15_000);
+		assert.equal(other.get("here"), undefined);
+	});
+
+	it("costs no entry while it exists, and one when it returns", async () => {
+		const { afterDeletion, member, plant } = await present();
+		const { lastIndex } = member.raft.log;
+		await plant.advance(30_000);
+		assert.equal(member.raft.log.lastIndex, lastIndex);
+		await afterDeletion();
+		const before = member.raft.log.lastIndex;
+		assert.deepEqual([await afterDeletion(), member.raft.log.lastIndex - before], ["1", 2]);
+	});
+
+	it("does not replace a value that another board puts right after its deletion", async () => {
+		const { other, plant, station } = await present();
+		plant.slow(station, 200);
+		await plant.wait(other.delete("here"));
+		await plant.advance(380);
+		await plant.wait(other.put("here", "mine"));
+		await plant.advance(3000);
+		assert.equal(other.get("here"), "mine");
+	});
+
+	it("gets the value of a put that an outage has failed, also over another one", async () => {
+		const { other, plant, station } = await present();
+		plant.isolate(station);
+		await plant.advance(3000);
+		await plant.wait(other.put("here", "mine"));
+		const late = plant.wait(station.cluster.put("here", "2", EPHEMERAL));
+		await assert.rejects(late, { mayHaveHappened: true, message: /is late; the board keeps trying/ });
+		plant.heal();
+		await plant.until(() => other.get("here") === "2", 4000);
+	});
+
+	it("is not tried again if the store has refused it", async () => {
+		const plant = new Plant(1, { limits: { ...PROFILE_A, keys: 1 } });
+		const [{ cluster }] = await plant.elect();
+		await plant.wait(cluster.put("a", ""));
+		await assert.rejects(plant.wait(cluster.put("here", "", EPHEMERAL)), { code: "NO_SPACE", mayHaveHappened: false });
+		await plant.wait(cluster.delete("a"));
+		await plant.advance(2000);
+		assert.equal(cluster.get("here"), undefined);
+	});
+});

@@ -1,0 +1,299 @@
+/** The job keeps running, and the healthy boards keep writing, while other boards are sick but not dead. */
+import assert from "node:assert/strict";
+import type { Cluster } from "../../../core/application/cluster";
+import type { Board } from "../../../host/testing/board";
+import { Boards, type BoardsOptions } from "../../../host/testing/boards";
+import { raftLeaderOf, trySickBoards } from "../../../scripts/verify/sick/site";
+
+const PIN = 4;
+const MINUTE = 60_000;
+const program = new URL("./any.program.js", import.meta.url);
+
+interface Parts {
+	Cluster: new (options?: object) => Cluster;
+	Timer: { set(callback: () => void, ms: number): void; repeat(callback: () => void, ms: number): void };
+	pump: { write(level: number): void };
+}
+type Behaviour = (parts: Parts, board: Board) => unknown;
+
+function start(behave: Behaviour, options: Partial<BoardsOptions> = {}): Promise<Boards> {
+	const modules = { behaviour: (board: Board) => (parts: Parts) => behave(parts, board) };
+	return Boards.start({ program, key: false, modules, rule: (boards) => boards.high(PIN).length <= 1, ...options });
+}
+
+function pumping(options: object = {}): Behaviour {
+	return ({ Cluster, pump }) =>
+		new Cluster().lead("pump", { onStart: () => pump.write(1), onStop: () => pump.write(0), ...options });
+}
+
+const hasPump = (boards: Boards) => boards.high(PIN).length === 1;
+const idle: Behaviour = ({ Cluster }) => new Cluster();
+
+async function settled(behave: Behaviour, options: Partial<BoardsOptions> = {}): Promise<Boards> {
+	const boards = await start(behave, options);
+	await boards.advance(5000);
+	return boards;
+}
+
+/** @returns for how many of so many seconds no pump runs */
+async function dryIn(boards: Boards, seconds: number): Promise<number> {
+	let dry = 0;
+	for (let step = 0; step < 10 * seconds; step++) {
+		await boards.advance(100);
+		if (!hasPump(boards)) dry++;
+	}
+	return dry / 10;
+}
+
+/** Lets boards write in a loop. @returns how many writes they commit, and the time of the slowest */
+async function writeFor(boards: Boards, writers: readonly Board[], ms: number, value = "1") {
+	const endMs = boards.nowMs + ms;
+	const result = { count: 0, slowestMs: 0 };
+	const next = (board: Board, startMs = boards.nowMs) =>
+		board.cluster.put(`sensor/${board.id}`, value).then(() => {
+			result.count++;
+			result.slowestMs = Math.max(result.slowestMs, boards.nowMs - startMs);
+			if (boards.nowMs < endMs) next(board);
+		});
+	for (const board of writers) next(board);
+	await boards.advance(ms);
+	return { ...result };
+}
+
+describe("a job on a bad site", () => {
+	for (const delayMs of [400, 800, 1200, 3000])
+		it(`stops for a lease and an election at most if its board gets ${delayMs} ms of delay each way`, async () => {
+			const boards = await settled(pumping());
+			boards.high(PIN)[0].setLink({ delayMs });
+			const dry = await dryIn(boards, 60);
+			assert.ok(dry <= 5 + 2.4, `${dry} s`);
+		});
+
+	it("runs with 400 ms of delay between any two boards", async () => {
+		for (const seconds of [5, 60]) {
+			const boards = await start(pumping({ seconds }), { boards: 5 });
+			for (const board of boards.all) board.setLink({ delayMs: 200 });
+			await boards.until(hasPump);
+			assert.ok((await dryIn(boards, 120)) <= (seconds === 60 ? 0 : 12), `seconds: ${seconds}`);
+		}
+	});
+
+	for (const isAsync of [false, true])
+		it(`goes to another board if onStart ${isAsync ? "rejects" : "throws"}`, async () => {
+			const calls: string[] = [];
+			let broken: Board | undefined;
+			const behave: Behaviour = (parts, board) => {
+				const onStart = () => {
+					broken ??= board;
+					calls.push(board === broken ? "fails" : "starts");
+					if (board === broken) throw new Error("no relay");
+					parts.pump.write(1);
+				};
+				pumping({ onStart: isAsync ? async () => onStart() : onStart, onStop: () => calls.push("stops") })(
+					parts,
+					board,
+				);
+			};
+			const boards = await settled(behave, { expectedErrors: /no relay/ });
+			await boards.advance(MINUTE);
+			assert.deepEqual([calls, hasPump(boards)], [["fails", "stops", "starts"], true]);
+		});
+
+	it("is not delayed by a standby that browns out, and finds a lease", async () => {
+		const boards = await settled(pumping({ seconds: 120 }));
+		const [standby, other] = boards.all.filter((board) => board.pin(PIN) === 0);
+		for (let boot = 0; boot < 25; boot++) {
+			standby.powerOn();
+			await boards.advance(4000);
+		}
+		other.cluster.lead("fan", { onStart() {}, onStop() {} });
+		await boards.until(() => other.jobs.has("fan"), 1000);
+	});
+
+	it("moves as soon as its board has booted again, however long its lease is", async () => {
+		const boards = await settled(pumping({ seconds: 120 }));
+		boards.high(PIN)[0].powerOn();
+		await boards.until(hasPump, 6000);
+		for (const board of boards.all) board.powerOn();
+		await boards.until(hasPump, 6000);
+	});
+
+	it("shares its board's lease with other jobs", async () => {
+		const names = ["a", "b", "c", "d", "e"];
+		const jobs = (boards: Boards) => boards.all.flatMap((board) => [...board.jobs.keys()]).sort();
+		const behave: Behaviour = ({ Cluster }) => {
+			const cluster = new Cluster();
+			for (const name of names) cluster.lead(name, { onStart() {}, onStop() {} });
+		};
+		const boards = await settled(behave, { boards: 5 });
+		await boards.wait(boards.all[0].cluster.put("here", "1", { ephemeral: true }));
+		assert.deepEqual(jobs(boards), names);
+	});
+
+	it("runs in eight seeds with a sick minority", async () => {
+		for (let seed = 1; seed <= 8; seed++) assert.ok((await trySickBoards(seed)).writes > 20);
+	});
+});
+
+describe("a planned handover", () => {
+	const rampingDown: Behaviour = (parts, board) => {
+		const onStop = () => new Promise<void>((resolve) => parts.Timer.set(resolve, 400)).then(() => parts.pump.write(0));
+		pumping({ onStop })(parts, board);
+	};
+
+	for (const [name, stop] of [
+		["close", (board: Board) => board.cluster.close()],
+		["a restart from the console", (board: Board) => board.type("restart")],
+	] as const)
+		it(`awaits an asynchronous onStop: ${name}`, async () => {
+			const boards = await settled(rampingDown);
+			const [first] = boards.high(PIN);
+			stop(first);
+			await boards.advance(350);
+			assert.deepEqual(boards.high(PIN), [first]);
+			await boards.until(() => hasPump(boards) && first.pin(PIN) === 0, 6000);
+		});
+
+	it("awaits it before an image on trial gives up", async () => {
+		const boards = await start(rampingDown, { boards: 1 });
+		const [board] = boards.all;
+		await boards.until(hasPump);
+		board.powerOn({ isOnTrial: true });
+		await boards.until(hasPump);
+		const restarts = () => board.lines.filter((line) => line.includes("started by software")).length;
+		assert.deepEqual([board.cluster.declareUnhealthy("test"), board.cluster.declareUnhealthy("again")], [true, false]);
+		await boards.advance(350);
+		assert.deepEqual([board.pin(PIN), restarts()], [1, 0]);
+		await boards.until(() => restarts() > 0, 500);
+	});
+});
+
+describe("a board that is out of reach", () => {
+	const crashing =
+		(afterMs: number, isBad: () => boolean, options?: object): Behaviour =>
+		({ Cluster, pump, Timer }) => {
+			const crash = () => assert.ok(!isBad(), "bad program");
+			if (afterMs === 0) crash();
+			new Cluster(options).lead("pump", { onStart: () => pump.write(1), onStop: () => pump.write(0) });
+			Timer.repeat(crash, afterMs || MINUTE);
+		};
+	const areReady = ({ all }: Boards) => all.every(({ chip, cluster }) => chip.address !== "" && cluster.isReady);
+	const said = ({ all }: Boards, pattern: RegExp) => all.every(({ lines }) => lines.some((line) => pattern.test(line)));
+
+	for (const afterMs of [70_000, 0])
+		it(`runs its member without a program that crashes after ${afterMs} ms, and then tries it again`, async () => {
+			let isBad = false;
+			const boards = await settled(
+				crashing(afterMs, () => isBad),
+				{ expectedErrors: /bad program/ },
+			);
+			isBad = true;
+			for (const board of boards.all) board.powerOn();
+			await boards.until(() => said(boards, /left out for 300 s/), 7 * MINUTE);
+			await boards.advance(10_000);
+			for (let minute = 0; minute < 4; minute++, await boards.advance(MINUTE)) assert.ok(areReady(boards));
+			for (const { lines } of boards.all) lines.length = 0;
+			await boards.until(() => said(boards, /left out for 300 s/), 3 * MINUTE);
+			isBad = false;
+			await boards.until(hasPump, 6 * MINUTE);
+		});
+
+	it("starts a new image at once", async () => {
+		let isBad = true;
+		const boards = await start(
+			crashing(2000, () => isBad),
+			{ boards: 1, expectedErrors: /bad program/ },
+		);
+		await boards.until(() => said(boards, /left out/));
+		isBad = false;
+		boards.all[0].powerOn({ isOnTrial: true });
+		await boards.until(hasPump, 10_000);
+	});
+
+	it("outlives the exceptions of a program that brings its own radio, and ends its jobs", async () => {
+		const boards = await start(
+			crashing(8000, () => true, { radio: { address: "" } }),
+			{ boards: 1, expectedErrors: /bad program/ },
+		);
+		const [board] = boards.all;
+		await boards.until(() => said(boards, /its jobs end and the board stays on/));
+		board.lines.length = 0;
+		await boards.advance(4 * MINUTE);
+		assert.deepEqual([board.lines.filter((line) => /started by/.test(line)), board.pin(PIN)], [[], 0]);
+		await boards.until(hasPump, 2 * MINUTE);
+	});
+
+	it("joins again if the access point has forgotten it", async () => {
+		const boards = await settled(pumping());
+		for (const { chip } of boards.all) chip.forget();
+		await boards.advance(10_000);
+		assert.ok(!hasPump(boards));
+		await boards.until(hasPump, 4 * MINUTE);
+	});
+
+	it("stays in the network while it hears another member, even without a majority", async () => {
+		const boards = await settled(idle, { boards: 5 });
+		for (const board of boards.all.slice(2)) board.cutPower();
+		await boards.advance(5 * MINUTE);
+		assert.ok(boards.all.every(({ lines }) => !lines.includes("left the network")));
+	});
+});
+
+describe("an ephemeral key", () => {
+	const announcing: Behaviour = ({ Cluster }, { id }) => new Cluster().put(`here/${id}`, "1", { ephemeral: true });
+
+	it("appears although the router was late", async () => {
+		const errors: { code: string; mayHaveHappened: boolean }[] = [];
+		const boards = await start((parts, board) =>
+			Promise.resolve(announcing(parts, board)).catch((e) => errors.push(e)),
+		);
+		boards.setWifi(false);
+		await boards.advance(45_000);
+		boards.setWifi(true);
+		await boards.until(({ all }) => all.every(({ id }) => all[0].cluster.get(`here/${id}`) === "1"));
+		assert.deepEqual([errors.length, errors[0].code, errors[0].mayHaveHappened], [3, "NO_LEADER", true]);
+	});
+
+	it("returns at once when another board deletes it, and never replaces another board's value", async () => {
+		const boards = await settled(announcing);
+		const [owner, other] = boards.all;
+		await boards.wait(other.cluster.delete("here/1"));
+		await boards.until(() => other.cluster.get("here/1") === "1", 1000);
+		await boards.wait(other.cluster.put("here/1", "mine"));
+		boards.split(owner);
+		await boards.advance(20_000);
+		boards.heal();
+		await boards.advance(20_000);
+		assert.equal(other.cluster.get("here/1"), "mine");
+	});
+});
+
+describe("the writes of healthy boards", () => {
+	it("may be eight at once while the board leads", async () => {
+		const boards = await settled(pumping());
+		const [board] = boards.high(PIN);
+		assert.ok((await writeFor(boards, Array(8).fill(board), 5000)).count > 50);
+	});
+
+	const ILLS: Record<string, (board: Board) => void> = {
+		dead: (board) => board.cutPower(),
+		"100 ms of delay": (board) => board.setLink({ delayMs: 100 }),
+		"30 % of loss": (board) => board.setLink({ loss: 0.3 }),
+	};
+
+	for (const role of ["follower", "leader"])
+		it(`are nearly as many with a weak ${role} as with a dead one, and the weak one catches up`, async () => {
+			const counts: Record<string, number> = {};
+			for (const [name, befall] of Object.entries(ILLS)) {
+				const boards = await settled(idle, { boards: 5 });
+				const leader = raftLeaderOf(boards);
+				const weak = role === "leader" ? leader : (boards.all.find((board) => board !== leader) as Board);
+				const others = boards.all.filter((board) => board !== weak);
+				befall(weak);
+				counts[name] = (await writeFor(boards, others, MINUTE)).count;
+				assert.ok(counts[name] >= 0.8 * counts["dead"], JSON.stringify(counts));
+				await boards.wait(others[0].cluster.put("last", "1"));
+				if (weak.isOn) await boards.until(() => weak.cluster.get("last") === "1");
+			}
+		});
+});
