@@ -6,7 +6,7 @@ import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons";
 import { keepAlive } from "../leases";
 import { grant, revoke } from "../store-calls";
 import { RETRY_MS_MIN } from "../timing";
-import { type Driver, insist, type Patience } from "./driver";
+import { ask, type Driver, insist, type Patience, type Verb } from "./driver";
 
 /** The lease is kept alive each time when this part of its time is over, so that two attempts may fail. */
 const PART = 3;
@@ -36,15 +36,14 @@ export class KeptLease {
 		);
 	}
 
-	/** @returns undefined if the patience ended first @throws RecipeFailure for a refusal that cannot pass */
-	static async begin(driver: Driver, seconds: number, patience: Patience): Promise<KeptLease | undefined> {
+	/**
+	 * @returns undefined if the patience ended first
+	 * @throws RecipeFailure for a refusal that cannot pass; without patience, for every refusal
+	 */
+	static async begin(driver: Driver, seconds: number, patience?: Patience): Promise<KeptLease | undefined> {
 		// A lease that was granted to a lost answer ends by itself.
-		const { lease, reason, sentMs } = await insist(
-			driver,
-			(client, call) => grant(client, call, seconds),
-			DONE,
-			patience,
-		);
+		const verb: Verb = (client, call) => grant(client, call, seconds);
+		const { lease, reason, sentMs } = await (patience ? insist(driver, verb, DONE, patience) : ask(driver, verb));
 		return reason === DONE ? new KeptLease(driver, lease, seconds, sentMs) : undefined;
 	}
 

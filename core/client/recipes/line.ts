@@ -33,6 +33,8 @@ export interface LineOptions extends WaitOptions {
 	 * be unable to reach the cluster before it has lost what it had.
 	 */
 	readonly seconds?: number;
+	/** With false, the call throws if the cluster grants no lease: because it does not serve, or has none left. */
+	readonly keepTrying?: boolean;
 }
 
 /** The place at the front of a line: a lock that is held, or an election that is won. */
@@ -106,11 +108,11 @@ export class Line {
 	 */
 	async stand(kind: string, value: Uint8Array, options: LineOptions): Promise<Ownership | undefined> {
 		const wait = new Wait(this.driver, options);
-		const { seconds = SECONDS } = options;
+		const { keepTrying = true, seconds = SECONDS } = options;
 		if (seconds === 0 || !isWhole(seconds, U32_MAX))
 			throw new RecipeFailure(BAD_REQUEST, `seconds must be a whole number from 1 to ${U32_MAX}`);
 		for (;;) {
-			const lease = await KeptLease.begin(this.driver, seconds, wait);
+			const lease = await KeptLease.begin(this.driver, seconds, keepTrying ? wait : undefined);
 			if (lease === undefined) return undefined;
 			let owned: Ownership | undefined;
 			try {

@@ -30,6 +30,8 @@ export interface HoldOptions extends ConnectionOptions {
 	ttl: number;
 	grace: number;
 	wait?: number;
+	keepTrying?: boolean;
+	endAll?: boolean;
 }
 
 /** For the help of both commands. */
@@ -38,18 +40,27 @@ COMMAND has the fencing token in BALSA_TOKEN and the key that exists meanwhile i
 COMMAND, it lasts until Ctrl-C.
 
 COMMAND and all processes that it has started end before the release: they get SIGTERM, and SIGKILL after --grace. This
-happens when COMMAND's first process ends, when balsa gets SIGTERM or SIGHUP, and when it is lost, for example because no
-member can be reached. A daemon that begins its own session (setsid) runs on.
+happens on a signal, and when it is lost, for example because no member can be reached. If COMMAND exits by itself, what it
+has started runs on, unless you give --end-all. A daemon that begins its own session (setsid) always runs on.
 After SIGKILL of balsa, others wait until --ttl is over. COMMAND's process group is killed too, except at a terminal:
 there COMMAND runs on, beside the next holder.
 
-Exit codes: that of COMMAND; 1 if the time of --wait was over first; ${EXIT_LOST} if it was lost.`;
+Exit codes: that of COMMAND; 1 if --wait was over first, or the cluster did not serve within --timeout; ${EXIT_LOST} if it was lost.`;
 
 export function addHoldOptions(command: Command): Command {
 	return addConnectionOptions(command, TIMEOUT_MS)
 		.option("--ttl <seconds>", "how long others wait if this machine dies", integer(1, SECONDS_MAX), 10)
 		.option("--grace <ms>", "how long the command may take to end, before it gets SIGKILL", milliseconds, GRACE_MS)
-		.option("--wait <ms>", "give up after this time; without it, wait as long as it takes", milliseconds);
+		.option("--wait <ms>", "give up after this time; without it, wait as long as others have it", milliseconds)
+		.option(
+			"--keep-trying",
+			"also wait while the cluster is off or has no free lease; --wait without --timeout does too",
+		)
+		.option("--end-all", "when the command exits, end the processes that it has left behind")
+		.hook("preAction", () => {
+			if (command.getOptionValue("wait") !== undefined && command.getOptionValueSource("timeout") === "default")
+				command.setOptionValue("keepTrying", true);
+		});
 }
 
 /** Ctrl-C and `kill`, from now until `ignore`. */
@@ -83,23 +94,25 @@ function lost(what: string): CommandFailure {
 	);
 }
 
-/** Runs a command until all its processes have ended. @throws CommandFailure with its exit code, unless that is 0 */
+/** Runs a command until it has ended. @throws CommandFailure with its exit code, unless that is 0 */
 async function run(
 	words: readonly string[],
 	owned: Ownership,
 	what: string,
 	signals: Signals,
-	graceMs: number,
+	{ endAll, grace }: HoldOptions,
 ): Promise<void> {
 	const job = new Job(words, { BALSA_TOKEN: String(owned.token), BALSA_KEY: Buffer.from(owned.key).toString() });
 	let ending: Promise<void> | undefined;
-	const end = (signal: NodeJS.Signals) => (ending ??= job.end(signal, graceMs));
+	const end = (signal: NodeJS.Signals) => (ending ??= job.end(signal, grace));
 	let isLost = false;
+	let isSignalled = false;
 	void owned.ended.then(() => {
 		isLost = true;
 		return end("SIGTERM");
 	});
 	signals.hear = (signal) => {
+		isSignalled = true;
 		if (ENDING.includes(signal) && ending === undefined) void end(signal);
 		// A terminal tells all programs in the foreground by itself.
 		else if (ENDING.includes(signal) || !job.isAtTerminal) job.signal(signal);
@@ -107,7 +120,8 @@ async function run(
 	const [code, signal] = await job.exited.catch((error: Error) => {
 		throw new CommandFailure(EXIT_NOT_FOUND, `the command does not start: ${error.message}`);
 	});
-	await end("SIGTERM");
+	if (endAll || isLost || isSignalled || signal !== null) await end("SIGTERM");
+	else job.leave();
 	if (isLost) throw lost(what);
 	const exitCode = code ?? EXIT_SIGNAL + (signal === null ? 0 : constants.signals[signal]);
 	if (exitCode !== 0) throw new CommandFailure(exitCode, "");
@@ -142,10 +156,11 @@ export async function hold(
 	let delay = DONE;
 	const wait = {
 		onDelay: (reason: number) => {
-			if (delay === DONE && options.wait === undefined)
+			if (delay === DONE && options.wait === undefined && options.keepTrying)
 				log.error(`balsa: note: ${reasonName(reason)}; still trying for ${what} (--wait limits that)`);
 			delay = reason;
 		},
+		keepTrying: options.keepTrying === true,
 		seconds: options.ttl,
 		stop: signals.first,
 		...(options.wait === undefined ? {} : { waitMs: options.wait }),
@@ -159,7 +174,7 @@ export async function hold(
 			throw refused(`TAKEN: another program has ${what}; try again, or wait longer (--wait)`);
 		}
 		try {
-			if (words.length > 0) return await run(words, owned, what, signals, options.grace);
+			if (words.length > 0) return await run(words, owned, what, signals, options);
 			log.out(`${what}: token ${owned.token}, key ${Buffer.from(owned.key).toString()}\n`);
 			const signal = await Promise.race([signals.first, owned.ended]);
 			if (signal === undefined) throw lost(what);

@@ -39,6 +39,7 @@ export class Job {
 	readonly #guard: ChildProcess | undefined;
 	/** The processes of the last look. They stay known when their parents end. */
 	#known = new Set<number>();
+	#isLeftAlone = false;
 
 	constructor([program, ...words]: readonly string[], variables: NodeJS.ProcessEnv) {
 		const env = { ...process.env, ...variables, BALSA_JOB: this.#mark };
@@ -49,6 +50,7 @@ export class Job {
 
 	/** Sends a signal to all processes. @param signal 0 only looks @returns false if none is left */
 	signal(signal: NodeJS.Signals | 0): boolean {
+		if (this.#isLeftAlone) return false;
 		const all = livingProcesses();
 		const own = all.find(({ pid }) => pid === process.pid);
 		const members = this.isAtTerminal
@@ -70,6 +72,12 @@ export class Job {
 		const killMs = performance.now() + graceMs;
 		for (let isLeft = this.signal(signal); isLeft; isLeft = this.signal(performance.now() < killMs ? 0 : "SIGKILL"))
 			await sleep(LOOK_MS);
+		this.leave();
+	}
+
+	/** Lets the remaining processes run on: they get no more signals, not even when this process ends. */
+	leave(): void {
+		this.#isLeftAlone = true;
 		this.#guard?.kill("SIGKILL");
 	}
 

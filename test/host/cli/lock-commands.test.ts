@@ -111,10 +111,19 @@ describe("balsa lock and elect", () => {
 		return livingProcesses().some(({ pid }) => pid === Number(readFileSync(file, "utf8")));
 	}
 
-	it("end what the command has left behind, and keep its exit code", async () => {
-		const file = join(cluster.folder, "left");
-		assert.equal((await run("lock", ...family(file, "exit 7"))).code, 7);
-		assert.equal(lives(file), false);
+	it("let a server run on that the command has started, also when they have ended themselves", async () => {
+		const file = join(cluster.folder, "server");
+		assert.deepEqual(await once(start("lock", ...family(file, "exit 7")), "close"), [7, null]);
+		await sleep(200);
+		assert.equal(lives(file), true);
+		process.kill(Number(readFileSync(file, "utf8")), "SIGKILL");
+	});
+
+	it("end what the command has left behind on request, or if it was killed, and keep its exit code", async () => {
+		const [left, orphan] = ["left", "orphan"].map((name) => join(cluster.folder, name));
+		assert.equal((await run("lock", "--end-all", ...family(left, "exit 7"))).code, 7);
+		assert.equal((await run("lock", ...family(orphan, "kill -9 $$"))).code, 128 + 9);
+		assert.deepEqual([lives(left), lives(orphan)], [false, false]);
 	});
 
 	it("end all processes of the command when the lock is lost", async () => {
@@ -173,11 +182,20 @@ describe("balsa lock and elect", () => {
 		assert.ok([0, 128 + 15].includes((await ended)[0]));
 	});
 
-	it("wait for a cluster that is off, and say why", async () => {
+	it("give up after --timeout if the cluster is off", async () => {
+		const off = ["--cluster", `1=${cluster.address(1)}`, "--cluster-id", "0ba15a00000000ff", "--timeout", "200"];
+		const commands = ["lock job", "lock --shared job", "lock --wait 3600000 job", "elect job me"];
+		const all = Promise.all(commands.map((words) => runCommand([...words.split(" "), ...off, "--", "true"])));
+		const outcomes = await Promise.race([all, sleep(20_000, undefined, { ref: false })]);
+		assert.ok(outcomes !== undefined, "they still wait");
+		for (const { code, error } of outcomes) assert.match(`${code} ${error}`, /^1 balsa: UNREACHABLE/);
+	});
+
+	it("wait for a cluster that is off on request, and say why", async () => {
 		cluster.crash(1);
-		const impatient = await run("lock", "--timeout", "200", "--wait", "600", "job", "--", "true");
+		const impatient = await run("lock", "--keep-trying", "--timeout", "200", "--wait", "600", "job", "--", "true");
 		assert.match(`${impatient.code} ${impatient.error}`, /^1 balsa: UNREACHABLE/);
-		const waiting = start("lock", "--timeout", "200", "job", "--", "echo", "done");
+		const waiting = start("lock", "--keep-trying", "--timeout", "200", "job", "--", "echo", "done");
 		const ended = once(waiting, "close");
 		await until(() => waiting.text() !== "");
 		await cluster.boot(1);
