@@ -5,6 +5,7 @@ import { DONE } from "../../core/reasons";
 import {
 	MAY_ADMINISTER,
 	MAY_READ,
+	MAY_READ_LOCALLY,
 	MAY_WRITE,
 	PREFIX_AT,
 	PREFIX_LENGTH_AT,
@@ -12,10 +13,11 @@ import {
 	SALT_BYTES,
 } from "../../core/replica/kv/users";
 import { keyOfUser } from "../../core/secure/keys";
-import { USERS_BEGIN, USERS_END } from "../../core/user-keys";
+import { USERS_BEGIN } from "../../core/user-keys";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { writeSecretFile } from "../../platform/node/files/secret-file";
+import { isRecord, readUsers } from "../admin/backup/users";
 import { addConnectionOptions, type ConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import { targetOf } from "../connect/target";
 import { failureOf, refused, usage } from "../terminal/exit";
@@ -42,15 +44,18 @@ const TIMEOUT_MS = 10_000;
 const ID_MAX = 0xffff;
 const PREFIX_MAX = 48;
 const NAME_MAX = 48;
-const RIGHTS = { read: MAY_READ, write: MAY_WRITE, admin: MAY_ADMINISTER };
+const RIGHTS = { read: MAY_READ, write: MAY_WRITE, admin: MAY_ADMINISTER, local: MAY_READ_LOCALLY };
 
 function rightsOf(text: string): number {
 	let rights = 0;
 	for (const word of text.split(",")) {
 		const right = Object.hasOwn(RIGHTS, word) ? RIGHTS[word as keyof typeof RIGHTS] : undefined;
-		if (right === undefined) throw new InvalidArgumentError("It must be read, write, or admin, separated by commas.");
+		if (right === undefined)
+			throw new InvalidArgumentError("It must be read, write, admin or local, separated by commas.");
 		rights |= right;
 	}
+	if ((rights & MAY_READ_LOCALLY) !== 0 && (rights & (MAY_READ | MAY_ADMINISTER)) === 0)
+		throw new InvalidArgumentError("The right local goes with read or admin.");
 	return rights;
 }
 
@@ -70,9 +75,7 @@ function encode({ name, prefix, rights, salt }: Omit<User, "id" | "revision">): 
 }
 
 async function usersOf(client: BalsaClient, timeout: number): Promise<User[]> {
-	const answer = await client.range(Uint8Array.from(USERS_BEGIN), Uint8Array.from(USERS_END), {}, timeout);
-	if (answer.reason !== DONE) throw failureOf(answer.reason);
-	return answer.pairs.map(({ key, modRevision, value }) => {
+	return (await readUsers(client, timeout)).filter(isRecord).map(({ key, modRevision, value }) => {
 		const bytes = Buffer.from(value);
 		const end = PREFIX_AT + bytes[PREFIX_LENGTH_AT];
 		return {
@@ -114,7 +117,7 @@ async function add(client: BalsaClient, name: string, path: string, options: Add
 	const users = await usersOf(client, options.timeout);
 	if (users.some((user) => user.name === name))
 		throw refused(`USER_EXISTS: "${name}" has a key already; \`balsa user rotate\` gives it another one`);
-	const ids = new Set(users.map(({ id }) => id));
+	const ids = new Set((await readUsers(client, options.timeout)).map(({ key }) => key[2] * 256 + key[3]));
 	let id = 1;
 	while (ids.has(id)) id++;
 	if (id > ID_MAX) throw refused("TOO_MANY: every id is in use");
@@ -127,7 +130,12 @@ export function addUserCommands(balsa: Command, output: Output): void {
 	addConnectionOptions(user.command("add"), TIMEOUT_MS)
 		.argument("<name>", "what people call the client")
 		.argument("<file>", "file for its key, which must not exist")
-		.option("--rights <rights>", "read, write or admin, separated by commas", rightsOf, MAY_READ)
+		.option(
+			"--rights <rights>",
+			"read, write, admin or local (get --local without a leader), separated by commas",
+			rightsOf,
+			MAY_READ,
+		)
 		.option("--prefix <text>", "the client may use only keys that begin with it", "")
 		.description("Make a key for a client. It takes the file as its --secret-file.")
 		.addHelpText(

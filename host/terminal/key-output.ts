@@ -33,7 +33,7 @@ const TOO_LONG =
 	"no answer in time, although a member answers shorter datagrams: the path to it may lose what is longer than its MTU (docs/esp32.md); read the key to find out";
 
 const DELETES_USERS =
-	"below level 3 this would delete the users too, so nothing was deleted. Name a prefix, or raise the level (docs/update.md)";
+	"below level 3 this would delete the users too, so nothing was deleted. Use `balsa delete`, which leaves them out, or raise the level (docs/update.md)";
 
 /** @throws CommandFailure for a call whose reason is not DONE */
 export function check(answer: Answer): void {

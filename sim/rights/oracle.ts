@@ -60,7 +60,7 @@ export class Oracle implements Listener {
 	sends({ user }: Guest, call: Call): void {
 		if (call.operation !== OPERATION_WRITE) return;
 		const subject = call.command === REVOKE ? call.expected : textOf(call.bytes, 0, call.firstLength);
-		const name = [call.session, call.sequence, call.command, subject].join();
+		const name = nameOf(call.session, call.sequence, call.command, subject);
 		this.authors.set(name, [...(this.authors.get(name) ?? []), user]);
 	}
 
@@ -96,7 +96,7 @@ export class Oracle implements Listener {
 		const { row } = this.reader;
 		const key = COMMANDS[operation].strings === 0 ? "" : textOf(bytes, row[KEY_OFFSET], row[KEY_LENGTH]);
 		const subject = operation === REVOKE ? row[NUMBER] : key;
-		return this.authors.get([row[SESSION], row[SEQUENCE], operation, subject].join()) ?? [];
+		return this.authors.get(nameOf(row[SESSION], row[SEQUENCE], operation, subject)) ?? [];
 	}
 
 	private judgeSession(store: Store, authors: readonly User[]): void {
@@ -123,6 +123,11 @@ export class Oracle implements Listener {
 			else if (now !== undefined) this.written.add(now.value);
 		}
 	}
+}
+
+/** Tells commands apart. A leader may let a deletion begin at the key 01 in place of 00, so those have one name. */
+function nameOf(session: number, sequence: number, operation: number, subject: number | string): string {
+	return [session, sequence, operation, subject].join().replaceAll("\x01", "\0");
 }
 
 function may({ prefix, rights }: User, right: number, key: string): boolean {

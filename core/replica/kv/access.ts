@@ -47,7 +47,7 @@ import {
 	REQUEST_OPERATION,
 } from "../../wire/client-messages";
 import type { Answers } from "../calls/answers";
-import { MAY_ADMINISTER, MAY_READ, MAY_WRITE, PREFIX_AT, PREFIX_LENGTH_AT, SALT_AT } from "./users";
+import { MAY_ADMINISTER, MAY_READ, MAY_READ_LOCALLY, MAY_WRITE, PREFIX_AT, PREFIX_LENGTH_AT, SALT_AT } from "./users";
 
 /** In place of the length of an end: the range has none. */
 const OPEN = -1;
@@ -103,6 +103,12 @@ export class Guard {
 		return (this.rights & MAY_ADMINISTER) !== 0;
 	}
 
+	/** @returns true if the client may make this read at a member that has no leader */
+	readsAlone(operation: number): boolean {
+		const isLocal = operation === OPERATION_LOCAL_GET || operation === OPERATION_LOCAL_RANGE;
+		return isLocal && (this.rights & MAY_READ_LOCALLY) !== 0;
+	}
+
 	get hasPrefix(): boolean {
 		return this.prefixLength > 0;
 	}
@@ -114,6 +120,12 @@ export class Guard {
 		return mayReachUsers(range.bytes, range.offset, range.length) && range.reaches(key, 0, key.length);
 	}
 
+	/** @returns true if a range that has an end reaches the key 01 */
+	passesZeroKeys(range: Range): boolean {
+		this.key[2] = 1;
+		return range.reaches(this.key, 2, 1);
+	}
+
 	/** @returns true if the store has a record. It uses the store's range */
 	hasUsers(): boolean {
 		const { key } = this;
@@ -122,6 +134,16 @@ export class Guard {
 		range.setOpen();
 		view.seek(range, 0, NO_LEASE);
 		return view.next() && mayReachUsers(this.bytes, view.found.keyOffset, view.found.keyLength);
+	}
+
+	/** @returns true if a key that is no record begins with a zero byte. It uses the store's range */
+	hasZeroKey(): boolean {
+		const { range, view } = this.store;
+		range.set(this.key, 0, 1, 0, 0);
+		range.setOpen();
+		range.hideUsers();
+		view.seek(range, 0, NO_LEASE);
+		return view.next() && this.bytes[view.found.keyOffset] === 0;
 	}
 
 	/**

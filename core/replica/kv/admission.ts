@@ -61,6 +61,8 @@ import { isSoundRecord } from "./users";
 
 /** Leases share so many notes of who has attached a key last, by their ids. */
 const LEASE_NOTES = 8;
+/** In place of an index: any entry of the log may be the one. */
+const ANY_ENTRY = -1;
 
 export class Admission {
 	readonly guard: Guard;
@@ -70,6 +72,8 @@ export class Admission {
 	private settledIndex: number;
 	/** Pairs: the index of the last entry that attaches a key to a lease, and its user. */
 	private readonly attached = new Float64Array(2 * LEASE_NOTES);
+	/** No entry after this one puts a key that begins with a zero byte. */
+	private zeroKeyIndex = 0;
 	/** By call, for a read or a watch: `Guard.caller` of its user; 0 for the cluster's key. */
 	private readonly readers: Uint32Array;
 	/** The order that the leader has confirmed, and until when its repetition is obeyed. */
@@ -107,7 +111,8 @@ export class Admission {
 		// The network has just found the client, but a key may have been derived since.
 		if (guard.find(user) < 0 || !answers.responder.receive(bytes, length - TAG_BYTES)) return false;
 		const operation = answers.request.fields[REQUEST_OPERATION];
-		if (!this.isSettled() || (operation === OPERATION_WATCH && raft.leader === NOBODY)) {
+		const knowsRights = this.isSettled() || guard.readsAlone(operation);
+		if (!knowsRights || (operation === OPERATION_WATCH && raft.leader === NOBODY)) {
 			// Mark: a user asks a node that does not know the present rights
 			if (!isAboutNode(operation)) answers.refuse(raft.role === LEADER ? NOT_READY : answers.whyNotLeader());
 		} else if (!guard.allows(answers.request, bytes)) answers.refuse(FORBIDDEN);
@@ -168,8 +173,8 @@ export class Admission {
 
 	/** Makes a user's local read a confirmed one: a node that is cut off cannot know that the user was removed. */
 	fitRead(): void {
-		if (this.visitors.user === 0) return;
 		const { fields } = this.answers.request;
+		if (this.visitors.user === 0 || this.guard.readsAlone(fields[REQUEST_OPERATION])) return;
 		if (fields[REQUEST_OPERATION] === OPERATION_LOCAL_GET) fields[REQUEST_OPERATION] = OPERATION_FOLLOWER_GET;
 		if (fields[REQUEST_OPERATION] === OPERATION_LOCAL_RANGE) fields[REQUEST_OPERATION] = OPERATION_FOLLOWER_RANGE;
 	}
@@ -221,7 +226,7 @@ export class Admission {
 			if (mayOpen) return BUSY;
 			if (session !== undefined) this.guestSession = session.id;
 		}
-		return this.screenKeys(bytes, this.visitors.user, session === undefined ? !mayOpen : session.hasOwner);
+		return this.screenKeys(bytes, this.visitors.user, session === undefined ? !mayOpen : session.hasOwner, true);
 	}
 
 	/** A session from below level 3 has no owner. Only its client knows its nonce. */
@@ -233,18 +238,20 @@ export class Admission {
 	/**
 	 * As `screen`, for the keys and leases of a command. It notes what later commands must wait for.
 	 * @param sparesUsers true if the store will pass over the users' records
+	 * @param mayEdit true if the bytes are the node's own copy of the command
 	 */
-	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean): number {
+	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean, mayEdit = false): number {
 		const { range, reader } = this.guard.store;
 		const { row } = reader;
 		const operation = row[0];
-		if (operation === TRANSACTION) return this.screenProgram(bytes, user, sparesUsers);
+		if (operation === TRANSACTION) return this.screenProgram(bytes, user, sparesUsers, mayEdit);
 		if (operation === REVOKE) return this.isLeaseSettled(row[NUMBER], user) ? DONE : BUSY;
 		if (COMMANDS[operation].strings === 0) return DONE;
 		if (operation === DELETE_RANGE && row[VALUE_LENGTH] > 0) {
 			range.set(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]);
-			return sparesUsers ? DONE : this.screenRange();
+			return sparesUsers ? DONE : this.screenRange(mayEdit);
 		}
+		if (bytes[row[KEY_OFFSET]] === 0) this.zeroKeyIndex = ANY_ENTRY;
 		if (!isUserKey(bytes, row[KEY_OFFSET], row[KEY_LENGTH]))
 			return operation === PUT_LEASED ? this.attach(row[NUMBER], user) : DONE;
 		// `balsa user` writes a record with these two commands, and the gateway has neither.
@@ -256,23 +263,44 @@ export class Admission {
 		return DONE;
 	}
 
-	private screenProgram(bytes: Uint8Array, user: number, sparesUsers: boolean): number {
+	private screenProgram(bytes: Uint8Array, user: number, sparesUsers: boolean, mayEdit: boolean): number {
 		const { range, transaction } = this.guard.store;
 		const { fields, items } = transaction;
 		let reason = DONE;
+		let hasZeroKey = false;
 		for (let item = transaction.comparisons; item < items && reason === DONE; item++) {
-			if (transaction.locate(item, range)) reason = sparesUsers ? DONE : this.screenRange();
+			if (transaction.locate(item, range)) reason = sparesUsers ? DONE : this.screenRange(mayEdit);
 			else if (isUserKey(bytes, fields[KEY], fields[KEY + 1])) reason = FORBIDDEN;
 			else if (fields[KIND] === TRANSACTION_PUT && fields[LEASE_ID] !== 0) reason = this.attach(fields[LEASE_ID], user);
+			if (fields[KIND] === TRANSACTION_PUT && bytes[fields[KEY]] === 0) hasZeroKey = true;
 		}
+		// Noted last, so that a transaction does not wait for itself.
+		if (hasZeroKey && reason === DONE) this.zeroKeyIndex = ANY_ENTRY;
 		return reason;
 	}
 
-	/** Refuses to delete the store's `range` if that would delete users too. */
-	private screenRange(): number {
-		if (!this.guard.coversUsers(this.guard.store.range)) return DONE;
-		if (!this.isSettled() || this.guard.store.appliedIndex === 0) return NOT_READY;
-		return this.guard.hasUsers() ? LEVEL_NOT_SPOKEN : DONE;
+	/**
+	 * Keeps the users out of the deletion of the store's `range`. Older members would delete them, so the entry itself must
+	 * leave them out. A deletion from the first key on then begins at 01, which is the same if only records lie before:
+	 *
+	 *   keys    00 75 00 01   00 75 00 02   door   light
+	 *   asked   [00 ......................................
+	 *   entry                             [01 ............
+	 */
+	private screenRange(mayEdit: boolean): number {
+		const { guard } = this;
+		const { range } = guard.store;
+		if (!guard.coversUsers(range)) return DONE;
+		if (!this.isSettled() || guard.store.appliedIndex === 0) return NOT_READY;
+		const { bytes, length, offset } = range;
+		const mayMove = mayEdit && length === 1 && guard.passesZeroKeys(range);
+		if (!guard.hasUsers()) return DONE;
+		if (!mayMove) return LEVEL_NOT_SPOKEN;
+		if (this.zeroKeyIndex === ANY_ENTRY) this.zeroKeyIndex = this.raft.log.lastIndex;
+		if (!this.hasApplied(this.zeroKeyIndex)) return BUSY;
+		if (guard.hasZeroKey()) return LEVEL_NOT_SPOKEN;
+		bytes[offset] = 1;
+		return DONE;
 	}
 
 	/** Notes that the next entry attaches a key to a lease. @returns DONE, or BUSY if it must wait */

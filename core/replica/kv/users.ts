@@ -8,10 +8,12 @@
  * A client with another salt has another key. So removing a client, or changing its salt, ends its old key.
  */
 
-/** Bits of the rights. An administrator may do everything. */
+/** Bits of the rights. An administrator has the first three. */
 export const MAY_READ = 1;
 export const MAY_WRITE = 2;
 export const MAY_ADMINISTER = 4;
+/** With the right to read: a member answers local reads without its leader, so also if it has missed the user's removal. */
+export const MAY_READ_LOCALLY = 8;
 
 export const SALT_AT = 1;
 export const SALT_BYTES = 8;

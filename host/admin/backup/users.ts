@@ -1,11 +1,17 @@
 /** The records of clients with keys of their own (core/replica/kv/users.ts). A backup has them among its keys. */
 import { DONE } from "../../../core/reasons";
+import { PREFIX_AT, PREFIX_LENGTH_AT } from "../../../core/replica/kv/users";
 import { isUserKey, USERS_BEGIN, USERS_END } from "../../../core/user-keys";
 import type { BalsaClient, Pair } from "../../../platform/node/client/client";
 import { failureOf } from "../../terminal/exit";
 
 export function isUser({ key }: Pair): boolean {
 	return isUserKey(key, 0, key.length);
+}
+
+/** @returns false for a value that a program of 0.1.0 has stored under such a key, unless it looks like a record */
+export function isRecord({ value }: Pair): boolean {
+	return value.length >= PREFIX_AT && value.length >= PREFIX_AT + value[PREFIX_LENGTH_AT];
 }
 
 /** Other ranges and watches do not show them. */

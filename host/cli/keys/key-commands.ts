@@ -15,6 +15,7 @@ import {
 	revision,
 	valueFrom,
 } from "./key-input";
+import { checkReserved, deleteKeys } from "./reserved";
 import { writeOnce } from "./writes";
 
 const STDIN_HELP = `
@@ -33,7 +34,9 @@ export function addKeyCommands(balsa: Command, output: Output, input: Input): vo
 		.action(async (name: string, text: string | undefined, options: KeyOptions & { lease?: number }) => {
 			const [where, value] = [key(name, options), await valueFrom(text, options, input)];
 			const { lease } = options;
-			printWrite(output, options, await writeOnce(options, (client) => client.put(where, value, undefined, lease)));
+			const answer = await writeOnce(options, (client) => client.put(where, value, undefined, lease));
+			checkReserved(where, answer);
+			printWrite(output, options, answer);
 		});
 	addBoundsOptions(addKeyOptions(balsa.command("delete <key>")))
 		.description("Delete a key, or many in one revision. Prints the revision that the deletion made.")
@@ -41,7 +44,7 @@ export function addKeyCommands(balsa: Command, output: Output, input: Input): vo
 		.action(async (name: string, options: KeyOptions & BoundsOptions) => {
 			const [from, to] = boundsOf(name, options);
 			if (options.prefix || options.fromKey)
-				return printDeleted(output, options, await writeOnce(options, (client) => client.deleteRange(from, to)));
+				return printDeleted(output, options, await writeOnce(options, (client) => deleteKeys(client, from, to)));
 			printWrite(output, options, await writeOnce(options, (client) => client.delete(from)));
 		});
 	addKeyOptions(balsa.command("cas <key>").argument("<revision>", "the revision, 0 for no such key", revision))
@@ -51,6 +54,7 @@ export function addKeyCommands(balsa: Command, output: Output, input: Input): vo
 		.action(async (name: string, expected: number, text: string | undefined, options: KeyOptions) => {
 			const [where, value] = [key(name, options), await valueFrom(text, options, input)];
 			const answer = await writeOnce(options, (client) => client.compareAndPut(where, expected, value));
+			checkReserved(where, answer);
 			printWrite(output, options, answer);
 		});
 }

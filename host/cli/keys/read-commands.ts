@@ -2,7 +2,9 @@
 import { type Command, Option } from "commander";
 import { LINEARIZABLE, LOCAL } from "../../../core/client/node-calls";
 import { NO_LEADER, NOT_LEADER } from "../../../core/reasons";
+import type { Answer, BalsaClient } from "../../../platform/node/client/client";
 import { withClient } from "../../connect/connection";
+import type { Target } from "../../connect/target";
 import { failureOf, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import { printCount, printRange, printValue } from "../../terminal/key-output";
@@ -19,6 +21,7 @@ import {
 	positive,
 	revision,
 } from "./key-input";
+import { checkReserved, hidesValues, RESERVED } from "./reserved";
 
 /** What to read of a range, and of which revision. */
 interface ReadOptions extends KeyOptions {
@@ -38,6 +41,9 @@ interface GetOptions extends ReadOptions, BoundsOptions {
 const NO_FOLLOWER =
 	"the member does not follow a leader, so it does not know whether its state is current: it may be removed or isolated. Read from another member, or without --follower; `balsa member list` shows the members";
 
+const NOT_ALONE =
+	"the member has no leader, so it cannot know that this client's key is still valid. Use the cluster's key, or a key with the right local (docs/security.md)";
+
 const RANGE_HELP = `
 Each pair is one line: in keys and values a backslash is \\\\, a tab \\t, a line end \\n, a carriage return \\r, and
 each byte of another control character, or that is no UTF-8, \\xHH. --hex and --json have their own forms.
@@ -54,11 +60,26 @@ function addReadOptions(command: Command): Command {
 async function readRange(output: Output, from: Uint8Array, to: Uint8Array, options: ReadOptions): Promise<void> {
 	const { countOnly, keysOnly, limit, rev } = options;
 	if (countOnly && limit !== undefined) throw usage("--count-only counts all keys: leave out --limit");
-	if (countOnly) printCount(output, options, await withClient(options, (client) => client.count(from, to, rev)));
-	else {
+	await withClient(options, async (client, target) => {
 		const wanted = { keysOnly: keysOnly === true, limit: limit ?? 0, revision: rev ?? 0 };
-		printRange(output, options, await withClient(options, (client) => client.range(from, to, wanted)));
-	}
+		if (countOnly) printCount(output, options, await client.count(from, to, rev));
+		else printRange(output, options, await client.range(from, to, wanted));
+		if (target.key !== undefined && (await hidesValues(client, from, to)))
+			output.error(`balsa: warning: values are left out: ${RESERVED}`);
+	});
+}
+
+/** Reads one key. @throws CommandFailure if it is reserved */
+function readKey(
+	options: GetOptions,
+	where: Uint8Array,
+	read: (client: BalsaClient, target: Target) => Promise<Answer>,
+): Promise<Answer> {
+	return withClient(options, async (client, target) => {
+		const answer = await read(client, target);
+		if (target.key !== undefined) checkReserved(where, answer);
+		return answer;
+	});
 }
 
 /** Reads a key from one member. */
@@ -66,11 +87,12 @@ async function getFromMember(output: Output, name: string, options: GetOptions):
 	const where = key(name, options);
 	const how = options.local ? LOCAL : LINEARIZABLE;
 	const { from, notBefore = 0 } = options;
-	const answer = await withClient(options, (client, { members }) =>
+	const answer = await readKey(options, where, (client, { members }) =>
 		client.getFrom(from ?? members[0].id, how, where, notBefore),
 	);
 	const isLost = answer.reason === NO_LEADER || answer.reason === NOT_LEADER;
 	if (isLost && options.follower) throw failureOf(answer.reason, NO_FOLLOWER);
+	if (isLost) throw failureOf(answer.reason, NOT_ALONE);
 	printValue(output, options, name, answer, options.local === true);
 }
 
@@ -87,7 +109,7 @@ async function get(output: Output, name: string, options: GetOptions): Promise<v
 		throw usage("--from and --not-before go with --local or --follower");
 	if (isRange) return readRange(output, ...boundsOf(name, options), options);
 	const where = key(name, options);
-	printValue(output, options, name, await withClient(options, (client) => client.getAt(where, rev ?? 0)), false);
+	printValue(output, options, name, await readKey(options, where, (client) => client.getAt(where, rev ?? 0)), false);
 }
 
 export function addReadCommands(balsa: Command, output: Output): void {

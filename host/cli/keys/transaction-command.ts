@@ -9,6 +9,7 @@ import { type Input, readAll } from "../../terminal/input";
 import { check, printTransaction } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
 import { addKeyOptions, type KeyOptions, positive } from "./key-input";
+import { transact } from "./reserved";
 import { parseTransaction } from "./transaction-text";
 import { writeOnce } from "./writes";
 
@@ -51,7 +52,7 @@ export function addTransactionCommands(balsa: Command, output: Output, input: In
 		)
 		.action(async (file: string | undefined, options: KeyOptions) => {
 			const { comparisons, elses, thens } = parseTransaction(await textFrom(file, input), options.hex === true);
-			const answer = await writeOnce(options, (client) => client.transact(comparisons, thens, elses));
+			const answer = await writeOnce(options, (client) => transact(client, comparisons, thens, elses));
 			if (answer.reason === BAD_REQUEST)
 				throw failureOf(BAD_REQUEST, "two requests of one part change the same key; a revision has one state of a key");
 			if (answer.reason === REQUEST_TOO_LARGE)

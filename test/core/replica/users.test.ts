@@ -7,7 +7,7 @@ import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
 import { BAD_REQUEST, DONE, FORBIDDEN, isRefusal, KEY_NOT_FOUND, LEVEL_NOT_SPOKEN } from "../../../core/reasons";
-import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/kv/users";
+import { MAY_ADMINISTER, MAY_READ, MAY_READ_LOCALLY, MAY_WRITE } from "../../../core/replica/kv/users";
 import { USERS_BEGIN, USERS_END } from "../../../core/user-keys";
 import * as messages from "../../../core/wire/client-messages";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
@@ -183,6 +183,52 @@ for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
 					assert.equal(house.ask(guest, verb).reason, level === FIRST_LEVEL ? LEVEL_NOT_SPOKEN : DONE);
 			assert.equal(house.count(owner, ALL, ALL), level === FIRST_LEVEL ? 2 : 0);
 			assert.deepEqual([house.count(owner, ...RECORDS), house.count(anywhere, ...RECORDS)], [3, 3], "a backup asks so");
+		});
+
+		it("the deletion of all keys keeps the users", () => {
+			const house = new House(level);
+			const { owner } = house;
+			for (const guest of [owner, house.guest(ANYWHERE)])
+				for (const verb of [removeRange(ALL, ALL), change([ALL, ALL]), removeRange(ALL, "e")]) {
+					for (const key of ["\x01", "door/1"]) house.done(owner, put(key, "x"));
+					house.done(guest, verb);
+					assert.deepEqual([house.count(owner, ALL, ALL), house.count(owner, ...RECORDS)], [0, 3]);
+				}
+		});
+
+		it("the deletion of all keys does not overlook a key before the records that is still in the log", () => {
+			const house = new House(level);
+			const anywhere = house.guest(ANYWHERE);
+			house.done(anywhere, put("door/1", "x"));
+			const { raft } = leaderOf(house.world).replica?.member ?? assert.fail();
+			for (const verb of [put("\0a", "x"), change({ key: "\0a", value: "x" })]) {
+				house.owner.call(verb, () => undefined);
+				house.world.runUntil(() => raft.log.lastIndex > raft.appliedIndex, Infinity);
+				const { reason } = house.ask(anywhere, removeRange(ALL, ALL));
+				assert.equal(house.count(anywhere, ALL, ALL), reason === DONE ? 0 : 2);
+				house.world.run(house.world.nowMs + 100);
+				house.ask(house.owner, remove("\0a"));
+			}
+		});
+
+		it("a user with the right to read locally needs no leader for that, even after a boot", () => {
+			const house = new House(level);
+			const { owner, world } = house;
+			const user = userWith(4, MAY_READ | MAY_READ_LOCALLY, "door/", 4);
+			house.done(owner, enter(user));
+			for (let at = 0; at < 40; at++) house.done(owner, put("door/1", `${at}`));
+			const [panel, door] = [house.guest(user), house.guest(DOOR)];
+			const check = () => {
+				house.done(panel, read(messages.OPERATION_LOCAL_GET, 0, "door/1"));
+				house.done(panel, read(messages.OPERATION_LOCAL_RANGE, 0, "door/", "door0"));
+				assert.equal(house.ask(panel, read(messages.OPERATION_LOCAL_GET, 0, "safe/1")).reason, FORBIDDEN);
+				assert.ok(isRefusal(house.ask(door, read(messages.OPERATION_LOCAL_GET, 0, "door/1")).reason));
+			};
+			isolate(world, world.nodes[0], true);
+			check();
+			stopAll(world);
+			world.boot(world.nodes[0]);
+			check();
 		});
 
 		it("only the commands of `balsa user` change a record, and none gives an administrator a prefix", () => {

@@ -1,0 +1,56 @@
+/** What scripts of 0.1.0 did with keys, on a cluster that has a key, a user and level 1. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { HostCluster } from "./host-cluster";
+import { type Outcome, runCommand } from "./in-process";
+
+describe("keys beside the records of users", () => {
+	let cluster: HostCluster;
+	const file = (name: string) => join(cluster.folder, name);
+	const run = (line: string): Promise<Outcome> =>
+		cluster.balsa(...line.split(" ").map((word) => word.replace("''", "")), "--secret-file", file("key"));
+	const done = async (line: string): Promise<string> => {
+		const { code, error, out } = await run(line);
+		assert.equal(code, 0, error);
+		return out;
+	};
+
+	before(async () => {
+		// Only a cluster without a key takes a value under a reserved key, as each did in 0.1.0.
+		cluster = await HostCluster.start(1);
+		assert.equal((await cluster.balsa("put", "--hex", "0075abcd", "beef")).code, 0);
+		cluster.crash(1);
+		writeFileSync(file("key"), "a5".repeat(32));
+		await runCommand(["provision", file("1.flash"), "--secret-file", file("key")]);
+		await cluster.boot(1);
+		await done(`user add door ${file("door.key")}`);
+	});
+	after(() => cluster.stop());
+
+	it("are deleted all at once, whatever their bytes, and the users stay", async () => {
+		writeFileSync(file("txn"), '\ndel --prefix ""\n');
+		for (const keys of [["61"], ["0001", "007501", "0075000100", "0076", "61"]])
+			for (const line of ["delete --prefix ''", "delete --from-key --hex 0000", `txn ${file("txn")}`]) {
+				for (const key of keys) await done(`put --hex ${key} 00`);
+				assert.match(await done(line), new RegExp(`^(${keys.length} keys? deleted|SUCCESS)`));
+				assert.equal(await done("get --prefix '' --count-only"), "0\n");
+				assert.equal(await done("user list"), "door\tread\t\n");
+			}
+	});
+
+	it("are named where a reserved key hides a value, with a command that prints it", async () => {
+		for (const line of ["get --hex 0075abcd", "put --hex 0075abcd 00", "range", "get --prefix --hex 00"]) {
+			const { error } = await run(line);
+			const [, command] = /four bytes that begin with 00 75.*`balsa (range [^`]*)`/.exec(error) ?? assert.fail(line);
+			assert.match(await done(command), /^0075abcd\tbeef$/m);
+		}
+		await done("delete --hex 0075abcd");
+		assert.equal((await run("range")).error, "");
+	});
+
+	it("can be opened to local reads by a right that goes with read", async () => {
+		assert.match(await done(`user add panel ${file("panel.key")} --rights read,local`), /may read,local/);
+		assert.equal((await run(`user add lamp ${file("lamp.key")} --rights write,local`)).code, 2);
+	});
+});
