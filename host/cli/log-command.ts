@@ -6,7 +6,7 @@ import { addConnectionOptions, type JsonOptions, withClient } from "../connect/c
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
 import { milliseconds } from "../terminal/parse";
-import { untilEnded } from "./keys/watch-command";
+import { untilEnded, untilRead } from "./keys/watch-command";
 
 interface LogOptions extends JsonOptions {
 	follow?: boolean;
@@ -30,6 +30,7 @@ async function log(options: LogOptions, output: Output): Promise<void> {
 		await untilEnded(async (signal) => {
 			do {
 				for (const event of await cluster.next()) print(output, options, event);
+				await untilRead(output, signal);
 				if (options.follow) await sleep(options.every, undefined, { signal }).catch(() => undefined);
 			} while (options.follow && !signal.aborted);
 		});

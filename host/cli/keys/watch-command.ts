@@ -37,6 +37,19 @@ export async function untilEnded(work: (signal: AbortSignal) => Promise<void>): 
 	});
 }
 
+/** Waits for a slow reader, because lines would pile up in memory. The signal ends the wait. */
+export function untilRead(output: Output, signal: AbortSignal): Promise<void> {
+	return new Promise((resolve) => {
+		const end = () => {
+			signal.removeEventListener("abort", end);
+			resolve();
+		};
+		signal.addEventListener("abort", end);
+		if (signal.aborted || output.drained === undefined) end();
+		else void output.drained().then(end);
+	});
+}
+
 function printEvent(output: Output, options: WatchOptions, event: WatchEvent): void {
 	const { before, createRevision, isDeletion, key, lease, modRevision, value, version } = event;
 	const isHex = options.hex === true;
@@ -67,8 +80,10 @@ async function watch(output: Output, options: WatchOptions, name: string): Promi
 			const onPlace = (hasPlace: boolean) =>
 				output.error(hasPlace ? "the watch has a place again" : `balsa: warning: ${NO_PLACE}`);
 			const wanted = { withBefore: options.prevValue === true, revision, signal, onPlace };
-			for await (const { events } of client.watch(from, to, wanted))
+			for await (const { events } of client.watch(from, to, wanted)) {
 				for (const event of events) printEvent(output, options, event);
+				await untilRead(output, signal);
+			}
 		}).catch((error) => {
 			throw error instanceof WatchFailure ? failureOfWatch(error) : error;
 		});
@@ -89,7 +104,7 @@ export function addWatchCommand(balsa: Command, output: Output): void {
 			"after",
 			`
 Columns are separated by tabs, with the same escapes as in \`balsa range\`. No change is left out or printed twice, also
-when members fail. If the watch was away for longer than the history lasts, it ends as COMPACTED.
+when members fail. If the watch was away, or its reader paused, for longer than the history lasts, it ends as COMPACTED.
 ${example("watch colour", "watch devices/ --prefix --prev-value", "watch '' --prefix --rev 1 --json")}`,
 		)
 		.action(async (name: string, options: WatchOptions) => watch(output, options, name));

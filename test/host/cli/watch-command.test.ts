@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { main } from "../../../host/cli/main";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
@@ -105,5 +106,26 @@ describe("balsa watch", () => {
 		const { code, error } = await cluster.balsa("watch", "colour", "--rev", "1");
 		assert.equal(code, 1);
 		assert.match(error, /COMPACTED: the history begins at revision (\d+): read the keys, or watch with --rev \1\n$/);
+	});
+
+	it("asks for no more while its reader has stopped, loses nothing, and still ends on a signal", async () => {
+		const { revision } = JSON.parse((await cluster.balsa("put", "slow", "0", "--json")).out);
+		for (const value of ["1", "2"]) await cluster.balsa("put", "slow", value);
+		const lines: string[] = [];
+		let read = () => {};
+		const output = {
+			out: (line: string) => void lines.push(line),
+			error: () => {},
+			drained: () => new Promise<void>((resolve) => (read = resolve)),
+		};
+		const ended = main(watchWords(cluster, ["slow", "--rev", `${revision}`]), output);
+		for (const count of [1, 2]) {
+			read();
+			while (lines.length < count) await sleep(20);
+			await sleep(100);
+			assert.deepEqual([lines.length, lines.at(-1)], [count, `${revision + count - 1}\tput\tslow\t${count - 1}\n`]);
+		}
+		process.listeners("SIGTERM").at(-1)?.("SIGTERM");
+		assert.equal(await ended, 0);
 	});
 });
