@@ -87,7 +87,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	OTHER_LIMITS:
 		"the member has other limits than the others, so it refuses to serve; ask another, and give it the others' build and `balsa format --profile`",
 	OTHER_MEMBERS:
-		"the member was formatted with other members than the others, so it refuses to serve; ask another, and format it again",
+		"the member was formatted with other members, timeouts or another level than the others, so it refuses to serve; ask another. Balsa 0.1.0 formats at level 1, and later releases at level 3. Formatting erases a member's keys, so if it has ever served, stop it and copy its flash first. Then format it with the others' --peers, and with --level 1 if 0.1.0 has formatted or runs one of them",
 	STATE_DIFFERS:
 		"the member's state differs from that of most members, so it refuses to serve until it is repaired; ask another, and see `balsa status`",
 	OTHER_KEY:

@@ -45,7 +45,7 @@ interface FormatOptions {
 	/** The member does not return by itself when it may have forgotten a promise. */
 	readonly staysDown?: boolean;
 	/** File with the cluster's key. */
-	readonly secretFile?: string;
+	readonly secretFile?: string | undefined;
 	/** Replace an existing flash. */
 	readonly force?: boolean;
 }
@@ -59,6 +59,21 @@ export function profileOption(subject: string): Option {
 /** @returns the option that gives a key to the flash that a command makes. Clients read the same variable */
 export function secretOption(help: string): Option {
 	return new Option("--secret-file <file>", help).env("BALSA_SECRET_FILE");
+}
+
+/**
+ * A shell of a client has the variable too, and 0.1.0 did not read it for a new flash.
+ * @returns the file with the key for a new flash; undefined if the variable names anything but a cluster's key
+ */
+export function secretFileOf(command: Command, output: Output): string | undefined {
+	const path: string | undefined = command.getOptionValue("secretFile");
+	try {
+		if (path !== undefined && command.getOptionValueSource("secretFile") === "env") readSecretFile(path);
+		return path;
+	} catch (error) {
+		output.error(`balsa: warning: BALSA_SECRET_FILE is not used, because of ${(error as Error).message}`);
+		return undefined;
+	}
 }
 
 /** @returns the key that a new flash has, in words */
@@ -117,6 +132,12 @@ async function configurationOf(options: FormatOptions, identity: Identity): Prom
 	return Object.assign(configuration, TIMEOUTS[options.timeouts ?? timeoutsOf(options, configuration)]);
 }
 
+/** The same command line gives another level with 0.1.0, and then the members refuse each other. */
+function levelText({ count, level }: Configuration): string {
+	if (count === 1 || level === BUILD.lowest) return "";
+	return `. It includes level ${level}: if Balsa 0.1.0 formats or runs another member, give --level ${BUILD.lowest}`;
+}
+
 /** Writes all flash files of a folder completely to disk, or none. */
 export function writeImages(data: string, images: readonly Omit<WholeFile, "mayReplace">[], mayReplace: boolean): void {
 	const taken = mayReplace ? undefined : images.find(({ path }) => existsSync(path));
@@ -138,7 +159,7 @@ async function format(options: FormatOptions, output: Output): Promise<void> {
 	writeImages(options.data, [{ path, write: bytesWriter(image) }], options.force === true);
 	const fingerprint = fingerprintText(firstFingerprint(configuration));
 	const count = configuration.count === 1 ? "1 member" : `${configuration.count} members`;
-	const members = `${count}, fingerprint ${fingerprint}: it must be the same on all`;
+	const members = `${count}, fingerprint ${fingerprint}: it must be the same on all${levelText(configuration)}`;
 	const whose = options.join ? "to be added with `balsa member add`" : members;
 	const warning = mixedLoopback(configuration);
 	if (warning !== "") output.error(`balsa: warning: ${warning}`);
@@ -169,7 +190,7 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 		)
 		.option(
 			"--level <n>",
-			"the level of a new cluster; 1 if an earlier version has formatted the other members",
+			"the level of a new cluster; 1 if Balsa 0.1.0 has formatted the other members",
 			integer(BUILD.lowest, BUILD.highest),
 			BUILD.highest,
 		)
@@ -184,8 +205,8 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 				"format --id 6 --data /var/lib/balsa --cluster-id 8f0c9a3b5d17e642 --join",
 			),
 		)
-		.action(async (options: FormatOptions) => {
+		.action(async (options: FormatOptions, command: Command) => {
 			checkFormat(options);
-			await format(options, output);
+			await format({ ...options, secretFile: secretFileOf(command, output) }, output);
 		});
 }

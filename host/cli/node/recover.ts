@@ -18,7 +18,7 @@ import { incarnationName } from "../../../platform/node/client/membership";
 import { type ClusterId, clusterIdText, randomClusterId } from "../../../platform/node/drivers/cluster-id";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import { bytesWriter, type WholeFile, writeFiles } from "../../../platform/node/files/durable-file";
-import { readClientFile, readSecretFile } from "../../../platform/node/files/secret-file";
+import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { firstRevision } from "../../../platform/node/member/first-revision";
 import { ImageFlash } from "../../../platform/node/member/image";
 import { adviceAbout } from "../../../platform/node/member/later-format";
@@ -34,13 +34,13 @@ import { example } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
 import { existingClusterId, type MemberAddress, memberAddress } from "../../terminal/parse";
 import { openFlash } from "./flash/open";
-import { keyText, secretOption } from "./format";
+import { keyText, secretFileOf, secretOption } from "./format";
 
 interface RecoverOptions {
 	force?: boolean;
 	clusterId?: ClusterId;
 	address?: MemberAddress;
-	secretFile?: string;
+	secretFile?: string | undefined;
 	json?: boolean;
 }
 
@@ -237,12 +237,6 @@ function recoverBoards(folder: string, survivor: Survivor, identity: Identity): 
 	}
 }
 
-/** @returns true if BALSA_SECRET_FILE names the key of a client, which says nothing about the key of the cluster */
-function hasClientVariable(command: Command): boolean {
-	if (command.getOptionValueSource("secretFile") !== "env") return false;
-	return readClientFile(command.getOptionValue("secretFile")).user !== undefined;
-}
-
 export function addRecoverCommand(balsa: Command, output: Output): void {
 	balsa
 		.command("recover")
@@ -264,7 +258,7 @@ ${example("recover a/1.flash b/3.flash", "recover b/3.flash --force --cluster-id
 		)
 		.action(async (paths: string[], options: RecoverOptions, command: Command) => {
 			if (options.force && paths.length !== 1) throw usage("--force takes one file: the one that holds the most");
-			if (options.force && hasClientVariable(command)) delete options.secretFile;
+			if (options.force) options.secretFile = secretFileOf(command, output);
 			const files: OpenFile[] = [];
 			try {
 				for (const path of paths) files.push(openFile(path));

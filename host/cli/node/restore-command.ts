@@ -19,14 +19,14 @@ import { refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
 import { type MemberAddress, peerAddresses } from "../../terminal/parse";
-import { keyText, profileOption, secretOption, writeImages } from "./format";
+import { keyText, profileOption, secretFileOf, secretOption, writeImages } from "./format";
 
 interface RestoreOptions {
 	readonly peers: readonly MemberAddress[];
 	readonly data: string;
 	/** Name of the profile that the user has asked for. */
 	readonly profile: string | undefined;
-	readonly secretFile?: string;
+	readonly secretFile?: string | undefined;
 	/** False after --no-key. */
 	readonly key: boolean;
 	readonly force?: boolean;
@@ -127,6 +127,11 @@ ${example("restore cluster.balsa --data new --peers 1=10.0.0.1:7070,2=10.0.0.2:7
 		.action((path: string, options: RestoreOptions, command: Command) => {
 			const isTyped = (name: string) => command.getOptionValueSource(name) === "cli";
 			if (!options.key && isTyped("secretFile")) throw usage("--secret-file and --no-key exclude each other");
-			return restore(path, { ...options, profile: isTyped("profile") ? options.profile : undefined }, output);
+			const secretFile = options.key ? secretFileOf(command, output) : undefined;
+			return restore(
+				path,
+				{ ...options, secretFile, profile: isTyped("profile") ? options.profile : undefined },
+				output,
+			);
 		});
 }

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { OTHER_MEMBERS } from "../../../core/reasons";
+import { explanationOf } from "../../../host/terminal/exit";
 import { NodeFlash } from "../../../platform/node/drivers/flash";
 import { type Outcome, runCommand } from "./in-process";
 
@@ -61,6 +63,12 @@ describe("balsa format", () => {
 		for (const [kind, peers, ...more] of defaults)
 			assert.equal(await fingerprint(peers, ...more), await fingerprint(peers, ...more, "--timeouts", kind), peers);
 		assert.notEqual(await fingerprint("1=10.0.0.1:1"), await fingerprint("1=10.0.0.1:1", "--timeouts", "hosts"));
+	});
+
+	it("names the level, and so does a member that the others refuse", async () => {
+		assert.match((await format("1=127.0.0.1:1,2=127.0.0.1:2")).out, /level 3.*0\.1\.0.*--level 1/);
+		assert.match((await format("1=127.0.0.1:1,2=127.0.0.1:2", "--force", "--level", "1")).out, /the same on all\n$/);
+		assert.match(explanationOf(OTHER_MEMBERS) ?? "", /0\.1\.0 formats at level 1.* level 3.*--level 1/);
 	});
 
 	it("accepts a host name with an underscore", async () => {

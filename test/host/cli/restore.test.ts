@@ -93,6 +93,19 @@ describe("a new cluster from old data", () => {
 		assert.match(changed.error, /the old flash has no key, and the new one has the key of/);
 	});
 
+	it("passes over a variable that names no key of a cluster, and says so", async () => {
+		const keyless = scratch.write("keyless", backupText({ ...readBackupFile(WITH_SETTINGS), hasKey: false }));
+		for (const file of [golden.path("door-second.key"), scratch.path("missing.key")]) {
+			for (const words of [format(), recover(), restore(keyless)]) {
+				const { error, secrets } = made(await withVariable(file, words));
+				assert.deepEqual(secrets, []);
+				assert.match(error, /warning: BALSA_SECRET_FILE is not used/);
+			}
+			assert.match((await withVariable(file, restore(WITH_SETTINGS))).error, /NO_KEY: .* is of a cluster with a key/);
+			assert.equal((await runCommand([...format(), "--secret-file", file])).code, 1);
+		}
+	});
+
 	it("begins above each earlier one: of the same backup, of a newer one, and of the same flash", async () => {
 		const backup = readBackupFile(WITH_SETTINGS);
 		let last = backup.revision;
