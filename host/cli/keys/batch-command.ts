@@ -9,7 +9,7 @@ import { example } from "../../terminal/help";
 import { type Input, readAll } from "../../terminal/input";
 import { line } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
-import { addKeyOptions, type KeyOptions } from "./key-input";
+import { addTextOptions, type TextOptions, warnerOf } from "./transaction-command";
 import { parseWrites, type WriteLine } from "./transaction-text";
 import { writeOnce } from "./writes";
 
@@ -65,14 +65,14 @@ async function sendAll(
 }
 
 export function addBatchCommand(balsa: Command, output: Output, input: Input): void {
-	addKeyOptions(balsa.command("batch [file]"))
+	addTextOptions(balsa.command("batch [file]"))
 		.description("Make many writes, in their order and without waiting for each. Without a file, it reads stdin.")
 		.addHelpText("after", `${FORMAT}\n${example("batch settings.txt")}`)
-		.action(async (file: string | undefined, options: KeyOptions) => {
+		.action(async (file: string | undefined, options: TextOptions) => {
 			const text = await textFrom(file, input);
-			const lines = () => parseWrites(text, options.hex === true);
+			const isHex = options.hex === true;
 			let count = 0;
-			for (const _ of lines()) count++;
+			for (const _ of parseWrites(text, isHex, warnerOf(options, output))) count++;
 			if (count === 0) return;
 			const print = async ({ number }: WriteLine, { reason, revision }: Answer) => {
 				const fields = { line: number, outcome: reasonName(reason), ...(reason === DONE ? { revision } : {}) };
@@ -80,7 +80,7 @@ export function addBatchCommand(balsa: Command, output: Output, input: Input): v
 				else output.out(`${Object.values(fields).join("\t")}\n`);
 				await output.drained?.();
 			};
-			const worst = await writeOnce(options, (client) => sendAll(client, lines(), print));
+			const worst = await writeOnce(options, (client) => sendAll(client, parseWrites(text, isHex), print));
 			if (hasFailed(worst)) throw failureOf(worst.reason);
 		});
 }

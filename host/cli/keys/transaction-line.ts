@@ -25,12 +25,17 @@ function isQuoted(word: string): boolean {
 	return word.startsWith('"') || word.startsWith("'");
 }
 
-/** Errors name the line. */
+/** Gets a message about a line that is valid, but may not mean what its author sees. It may throw. */
+export type Warn = (message: string) => void;
+
+/** Errors and warnings name the line. */
 export class Line {
 	readonly text: string;
 	/** From 1 on. */
 	readonly number: number;
 	private readonly isHex: boolean;
+	/** Why the line may not mean what its author sees; "" if there is no reason. */
+	private doubt = "";
 
 	constructor(text: string, number: number, isHex: boolean) {
 		this.text = text.trim();
@@ -38,9 +43,26 @@ export class Line {
 		this.isHex = isHex;
 	}
 
+	/** A doubt is the likelier cause, so it comes first. */
 	wrong(what: string): Error {
+		return usage(this.about(this.doubt === "" ? what : `${this.doubt}; ${what}`));
+	}
+
+	private about(what: string): string {
 		const shown = this.text.length > SHOWN_LENGTH_MAX ? `${this.text.slice(0, SHOWN_LENGTH_MAX)}…` : this.text;
-		return usage(`line ${this.number}: ${what}: ${shown}`);
+		return `line ${this.number}: ${what}: ${shown}`;
+	}
+
+	/** Release 0.1.0 took such lines as they stand, so they are no errors. */
+	suspect(doubt: string): void {
+		this.doubt ||= doubt;
+	}
+
+	/** @returns what the parser makes of the line, after a warning if it has a doubt */
+	read<Result>(parse: (line: Line) => Result, warn: Warn | undefined): Result {
+		const result = parse(this);
+		if (this.doubt !== "") warn?.(this.about(this.doubt));
+		return result;
 	}
 
 	/** Runs a parser of the command line, and names the line if it refuses. */
@@ -76,15 +98,15 @@ export class Line {
 		return this.try(() => parse(raw));
 	}
 
-	/** Refuses words that would become other bytes than a person sees, or means. */
+	/** Suspects words that become other bytes than a person sees, or means. */
 	checkBare(words: readonly string[]): void {
 		const bare = words.filter((word) => !isQuoted(word)).join(" ");
 		if (OTHER_QUOTES.test(bare))
-			throw this.wrong('typographic quotes do not quote; use straight "quotes", around them if they are data');
+			this.suspect('typographic quotes do not quote; use straight "quotes", around them if they are data');
 		const [invisible] = INVISIBLE.exec(bare) ?? [];
 		if (invisible === undefined) return;
 		const code = invisible.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
-		throw this.wrong(`a word has the invisible character U+${code}; remove it, or put the word in quotes`);
+		this.suspect(`a word has the invisible character U+${code}; remove it, or put the word in quotes`);
 	}
 
 	/** @param at where a comment may begin @returns true if the rest of the line is one */

@@ -15,7 +15,7 @@ import { withPrefix } from "../../../platform/node/client/data";
 import type { Comparison, Operation } from "../../../platform/node/client/transaction";
 import { positive } from "./key-input";
 import { linesOf } from "./text-lines";
-import { type Line, QUOTED } from "./transaction-line";
+import { Line, QUOTED, type Warn } from "./transaction-line";
 
 export interface TransactionText {
 	readonly comparisons: readonly Comparison[];
@@ -24,7 +24,7 @@ export interface TransactionText {
 }
 
 const COMPARISON = new RegExp(
-	`^(\\w+)\\s*\\((\\s*(?:${QUOTED})\\s*|[^()"']+)\\)\\s*(!=|=|<|>)(?![=<>])\\s*(${QUOTED}|[^\\s"']+)(?=\\s|$)`,
+	`^(\\w+)\\s*\\((\\s*(?:${QUOTED})\\s*|[^()"']+)\\)\\s*(!=|=|<|>)\\s*(${QUOTED}|[^\\s"']+)(?=\\s|$)`,
 );
 // A user's word looks things up in these tables. An object would also find `constructor`.
 const TARGETS: ReadonlyMap<string, Comparison["target"]> = new Map([
@@ -59,7 +59,11 @@ function comparisonOf(line: Line): Comparison {
 		);
 	}
 	line.checkBare([inner.trim(), word]);
-	const about = { key: line.data(inner.trim()), relation: relation as Comparison["relation"] };
+	// Release 0.1.0 refused spaces before the bracket and around quotes, and took other spaces as part of the key.
+	const key = line.text.startsWith(`${name}(`) && !/["']/.test(inner) ? inner : inner.trim();
+	if (key !== inner.trim()) line.suspect("the spaces belong to the key; remove them, or put the key in quotes");
+	if (/^[=<>]/.test(word)) line.suspect(`the relation is ${relation}, and the value begins with ${word[0]}`);
+	const about = { key: line.data(key), relation: relation as Comparison["relation"] };
 	if (about.key.length === 0) throw line.wrong("a key has at least one byte");
 	return target === "value"
 		? { ...about, target, than: line.data(word) }
@@ -75,8 +79,12 @@ interface Request {
 }
 
 /** A put may have any word with one dash, such as -5 or -inf. Elsewhere a mistyped option would become a range's end. */
-function isOption(word: string, kind: string): boolean {
-	return KNOWN_OPTION.test(word) || (kind === "put" ? /^--[a-z]/i : /^--?[a-z]/i).test(word);
+function isOption(line: Line, word: string, kind: string): boolean {
+	if (!KNOWN_OPTION.test(word)) return (kind === "put" ? /^--[a-z]/i : /^--?[a-z]/i).test(word);
+	// As a range's end, a long dash would let a deletion reach nearly all later keys.
+	if (word.startsWith("-") || kind.startsWith("del")) return true;
+	line.suspect(`${word} is data, because options begin with two hyphens`);
+	return false;
 }
 
 function requestOf(line: Line, [first = "", ...rest]: readonly string[]): Request {
@@ -87,7 +95,7 @@ function requestOf(line: Line, [first = "", ...rest]: readonly string[]): Reques
 	const options = new Map<string, string>();
 	for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
 		if (word === "--") data.push(...rest.splice(0));
-		else if (isOption(word, kind)) {
+		else if (isOption(line, word, kind)) {
 			const [, name, equals] = KNOWN_OPTION.exec(word) ?? [];
 			if (name === undefined || !word.startsWith(`--${name}`) || (equals && !TAKES_NUMBER.test(`--${name}`)))
 				throw line.wrong(`Unknown option '${word}'; options begin with two hyphens, and such data needs quotes`);
@@ -105,9 +113,34 @@ function isWhole(line: Line, words: readonly string[]): boolean {
 	return options.has("prefix") || options.has("from-key") || line.raw(data[0]) >= "$";
 }
 
-function operationOf(line: Line): Operation {
+/** @returns the range of a line such as `del a #b`, which has no comment; undefined if it is no whole range */
+function rangeWithHash({ number, text }: Line): Request | undefined {
+	// A copy, because the words of a comment must cause no warning.
+	const line = new Line(text, number, false);
+	try {
+		const request = requestOf(
+			line,
+			line.words(() => false),
+		);
+		return request.data.length === 2 ? request : undefined;
+	} catch {
+		return undefined;
+	}
+}
+
+function requestIn(line: Line): Request {
 	const words = line.words((before) => isWhole(line, before));
-	const { data, kind, options } = requestOf(line, words);
+	const request = requestOf(line, words);
+	const { data, kind, options } = request;
+	const mayGoOn = kind !== "put" && data.length === 1 && !options.has("prefix") && !options.has("from-key");
+	const range = mayGoOn && line.text.includes("#") ? rangeWithHash(line) : undefined;
+	if (range !== undefined)
+		line.suspect(`${range.data[1]} is the end of a range; a comment needs # and a space before its text`);
+	return range ?? request;
+}
+
+function operationOf(line: Line): Operation {
+	const { data, kind, options } = requestIn(line);
 	const numberOf = (name: string) => (options.has(name) ? line.number48(options.get(name) ?? "", positive) : 0);
 	if (kind === "put") {
 		if (data.length !== 2) throw line.wrong("put takes a key and a value; quote what has spaces");
@@ -141,7 +174,7 @@ function keysOf(
 }
 
 /** @param isHex keys and values are hexadecimal digits @throws CommandFailure that names the wrong line */
-export function parseTransaction(text: Uint8Array, isHex: boolean): TransactionText {
+export function parseTransaction(text: Uint8Array, isHex: boolean, warn?: Warn): TransactionText {
 	const comparisons: Comparison[] = [];
 	const lists: [Operation[], Operation[]] = [[], []];
 	let part = 0;
@@ -152,8 +185,8 @@ export function parseTransaction(text: Uint8Array, isHex: boolean): TransactionT
 		// Empty lines before the first comparison, as below a heading, end no part.
 		if (!isBegun && TARGETS.has(line.text.split("(", 1)[0].trim().toLowerCase())) part = 0;
 		isBegun = true;
-		if (part === 0) comparisons.push(comparisonOf(line));
-		else if (part <= 2) lists[part - 1].push(operationOf(line));
+		if (part === 0) comparisons.push(line.read(comparisonOf, warn));
+		else if (part <= 2) lists[part - 1].push(line.read(operationOf, warn));
 		else throw line.wrong("a transaction has three parts, and an empty line ends each");
 	}
 	return { comparisons, thens: lists[0], elses: lists[1] };
@@ -166,10 +199,10 @@ export interface WriteLine {
 }
 
 /** Reads a put or del from each line that is not empty or a comment. @throws CommandFailure that names the wrong line */
-export function* parseWrites(text: Uint8Array, isHex: boolean): Generator<WriteLine> {
+export function* parseWrites(text: Uint8Array, isHex: boolean, warn?: Warn): Generator<WriteLine> {
 	for (const line of linesOf(text, isHex)) {
 		if (line.text === "" || line.isComment()) continue;
-		const write = operationOf(line);
+		const write = line.read(operationOf, warn);
 		if (write.kind === "get") throw line.wrong("only put and del can stand here");
 		yield { number: line.number, write };
 	}

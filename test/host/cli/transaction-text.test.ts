@@ -109,6 +109,9 @@ describe("balsa txn: the text of a transaction", () => {
 	it("keeps as data what only looks like a comment, an option, a quote or a line end", () => {
 		for (const [line, quoted] of [
 			["put colour #ff0000", 'put colour "#ff0000"'],
+			["del a # b", "del a"],
+			["del a #it's", "del a"],
+			["del --prefix a #b", "del --prefix a"],
 			["put # #", 'put "#" "#"'],
 			["del #a #z", 'del "#a" "#z"'],
 			["put --lease 7 -- --prefix -inf", 'put --lease=7 "--prefix" "-inf"'],
@@ -116,6 +119,31 @@ describe("balsa txn: the text of a transaction", () => {
 			['put modem "AT\r"\n', 'put modem "AT\\r"'],
 		])
 			assert.deepEqual([...parseWrites(Buffer.from(line), false)], [...parseWrites(Buffer.from(quoted), false)]);
+	});
+
+	for (const [line, quoted, doubt] of [
+		["\nput k «bonjour»", '\nput k "«bonjour»"', /^line 2: typographic quotes/],
+		["\nput k `date`", '\nput k "`date`"', /typographic quotes/],
+		["\ndel “a b”", '\ndel "“a" "b”"', /typographic quotes/],
+		["version(“owner”) = 0", 'version("“owner”") = 0', /^line 1: typographic quotes/],
+		["\nput k \u200fa", '\nput k "\u200fa"', /invisible character U\+200F/],
+		["version(ow\u00adner) = 0", 'version("ow\u00adner") = 0', /invisible character U\+00AD/],
+		["\ndel a #b", '\ndel a "#b"', /#b is the end of a range/],
+		["\nget a # --limit=2", '\nget a "#" --limit=2', /# is the end of a range/],
+		["\nput k —limit", '\nput k "—limit"', /options begin with two hyphens/],
+		["value(a)==x", 'value(a) = "=x"', /the value begins with =/],
+		["version( a ) = 0", 'version(" a ") = 0', /spaces belong to the key/],
+	] as const)
+		it(`reads ${JSON.stringify(line)} as 0.1.0 did, and warns`, () => {
+			const warnings: string[] = [];
+			const warn = (text: string) => void warnings.push(text);
+			const [typed, meant] = [line, quoted].map((text) => parseTransaction(Buffer.from(text), false, warn));
+			assert.deepEqual([typed, warnings.length], [meant, 1]);
+			assert.match(warnings[0], doubt);
+		});
+
+	it("has no warning for what stands in a comment", () => {
+		assert.equal([...parseWrites(Buffer.from("del a # the «old» one"), false, assert.fail)].length, 1);
 	});
 
 	it("is decoded in parts that may end anywhere, and line by line", () => {
@@ -148,12 +176,9 @@ describe("balsa txn: the text of a transaction", () => {
 		["constructor(a) = 1", /^line 1: not a comparison/],
 		["\nconstructor a", /^line 2: not a request/],
 		["\n__proto__ a", /^line 2: not a request/],
-		["value(a) >=x", /^line 1: not a comparison/],
-		["version(“owner”) = 0", /^line 1: typographic quotes/],
+		["value(a) >= x", /^line 1: not a comparison/],
 		["value(a) = ‘x y’", /^line 1: typographic quotes/],
-		["\nput a „x“", /^line 2: typographic quotes/],
-		["\ndel “a b”", /^line 2: typographic quotes/],
-		["version(owner\u200b) = 0", /^line 1: a word has the invisible character U\+200B/],
+		["\nput a „x y“", /^line 2: typographic quotes/],
 		["\ndel room/ —prefix", /^line 2: Unknown option '—prefix'/],
 		["\ndel -prefix room/", /^line 2: Unknown option '-prefix'/],
 		["\ndel -r room/", /^line 2: Unknown option '-r'/],
