@@ -24,6 +24,7 @@ const ETCD: { readonly [name: string]: readonly [code: number, text: string] } =
 	NO_LEADER: [status.UNAVAILABLE, "no leader"],
 	NO_SPACE: [status.RESOURCE_EXHAUSTED, "mvcc: database space exceeded"],
 	NO_SUCH_MEMBER: [status.NOT_FOUND, "member not found"],
+	NOT_A_VOTER: [status.FAILED_PRECONDITION, "bad leader transferee"],
 	NOT_CAUGHT_UP: [status.FAILED_PRECONDITION, "can only promote a learner member which is in sync with leader"],
 	OUTCOME_UNKNOWN: [status.UNAVAILABLE, "request timed out"],
 	QUORUM_AT_RISK: [status.FAILED_PRECONDITION, "re-configuration failed due to not enough started members"],

@@ -67,10 +67,10 @@ export class Gateway {
 			const scheme = tls === undefined ? "http" : "https";
 			const clientUrl = options.clientUrl ?? `${scheme}://${listen.replace(/:\d+$/, "")}:${listener.port}`;
 			addServices(router, backend, clientUrl);
+			const names = [listen, hostname(), clientUrl.replace(/^\w+:\/\/|\/.*$/g, "")].map(hostOf);
 			// With TLS, a client checks the name itself. On a network, the gateway cannot know all its names.
-			if (tls === undefined && listener.isLoopback)
-				router.hostNames = [listen, hostname(), clientUrl.replace(/^\w+:\/\/|\/.*$/g, "")].map(hostOf);
-			const probes = listenMetrics === undefined ? undefined : await Probes.open(backend, listenMetrics);
+			if (tls === undefined && listener.isLoopback) router.hostNames = names;
+			const probes = listenMetrics === undefined ? undefined : await Probes.open(backend, listenMetrics, names);
 			const telemetry = otlpEndpoint === undefined ? undefined : new Telemetry(backend, otlpEndpoint);
 			return new Gateway(backend, listener, probes, telemetry);
 		} catch (error) {

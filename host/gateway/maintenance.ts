@@ -2,7 +2,7 @@
 import type { ServerWritableStream, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { crc32c } from "../../core/bytes";
 import { LEADER } from "../../core/raft/data/role";
-import { BUSY, NO_LEADER, STATE_DIFFERS } from "../../core/reasons";
+import { BUSY, NO_LEADER, NOT_A_VOTER, STATE_DIFFERS } from "../../core/reasons";
 import type { Pair, Status } from "../../platform/node/client/client";
 import { backupText } from "../admin/backup/file";
 import { Progress } from "../admin/backup/progress";
@@ -26,6 +26,8 @@ const BACKUP_MS = 10_000;
 const BACKUPS_MAX = 2;
 /** etcd sends parts of this size, too. */
 const PART_BYTES = 32 * 1024;
+
+const MEMBER_ID_MAX = 255;
 
 const EVERY_KEY: Keys = Object.freeze({ from: new Uint8Array(0), to: new Uint8Array(0), isOne: false });
 const EVERYTHING: Query = Object.freeze({ keys: EVERY_KEY, parts: "pairs", limit: 0 });
@@ -108,8 +110,9 @@ export function maintenanceService(backend: Backend): UntypedServiceImplementati
 				.catch((error) => call.emit("error", toFailure(error)))
 				.finally(() => backups--);
 		},
-		MoveLeader: unary<{ readonly targetID: number }>(async ({ targetID }, timeoutMs) => ({
-			header: backend.header(check(await backend.client.transfer(targetID, timeoutMs))),
-		})),
+		MoveLeader: unary<{ readonly targetID: number }>(async ({ targetID }, timeoutMs) => {
+			if (targetID > MEMBER_ID_MAX) throw failureOf(NOT_A_VOTER);
+			return { header: backend.header(check(await backend.client.transfer(targetID, timeoutMs))) };
+		}),
 	};
 }

@@ -10,6 +10,8 @@ import { requireKey } from "./reads";
 const LIST_MAX = 128;
 /** Comparisons and operations at all depths. etcd's limit alone lets nested lists hold tens of thousands. */
 const ITEMS_MAX = 512;
+/** protobufjs writes 100 levels of messages. A nested transaction takes two, and the keys of a read three more. */
+const DEPTH_MAX = 48;
 /** No command has room for a longer key, and the gateway compares the keys of a transaction often. */
 const KEY_BYTES_MAX = 1024;
 
@@ -46,16 +48,16 @@ function validateComparison({ key, range_end, result, target }: CompareRequest):
 }
 
 /** @param most items of each list @returns the number of its items at all depths */
-function validateItems({ compare, failure, success }: TransactionRequest, most: number): number {
+function validateItems({ compare, failure, success }: TransactionRequest, most: number, depth = 0): number {
 	const longest = Math.max(compare.length, success.length, failure.length);
-	if (longest > most) throw failureOf(TOO_MANY_OPERATIONS);
+	if (longest > most || depth > DEPTH_MAX) throw failureOf(TOO_MANY_OPERATIONS);
 	compare.forEach(validateComparison);
 	let items = compare.length + success.length + failure.length;
 	for (const { request_delete_range, request_put, request_range, request_txn } of [...success, ...failure]) {
 		if (request_range) validateRange(request_range);
 		else if (request_put) validatePut(request_put);
 		else if (request_delete_range) validateKeys(request_delete_range.key, request_delete_range.range_end);
-		else if (request_txn) items += validateItems(request_txn, most - longest);
+		else if (request_txn) items += validateItems(request_txn, most - longest, depth + 1);
 		// These are etcd's words for an empty operation.
 		else throw failureOf(KEY_NOT_FOUND);
 		if (items > ITEMS_MAX) throw failureOf(TOO_MANY_OPERATIONS);

@@ -76,7 +76,7 @@ export function electionService(backend: Backend): UntypedServiceImplementation 
 	return {
 		Campaign: unary<CampaignRequest>(async ({ lease, name, value }, timeoutMs, ended) => {
 			const found = await stand(backend, name, lease, value, ended);
-			const leader = { name, key: Buffer.from(found.key), rev: found.createRevision, lease };
+			const leader = { name, key: Buffer.from(found.key), rev: found.createRevision, lease: found.lease };
 			if (value.equals(found.value)) return { header: backend.header(await backend.present()), leader };
 			// The candidate was in the line before, with another value.
 			const put = (key: Uint8Array) => ({ kind: "put", key, value, lease }) as const;

@@ -17,6 +17,9 @@ import { check, Failure, failureOf } from "../failure";
 import { leaseOf } from "../keys";
 import type { Line, Places } from "../lines";
 
+/** The time of the lease that etcd grants to a request without one. */
+export const OWN_LEASE_SECONDS = 60;
+
 /** @returns the beginning of the keys of a line */
 export function prefixOf(name: Uint8Array): Uint8Array {
 	return Buffer.concat([name, Buffer.from("/")]);
@@ -40,8 +43,29 @@ async function untilFirst(line: Line, key: Buffer, ended: AbortSignal): Promise<
 	});
 }
 
+/** As etcd does for a request without a lease: it grants one, and keeps it alive only while the client waits. */
+async function withOwnLease(backend: Backend, wait: (lease: number) => Promise<Pair>): Promise<Pair> {
+	const { lease } = check(await backend.write((writer) => writer.grant(OWN_LEASE_SECONDS)));
+	const keepAlive = () => backend.client.keepAlive(lease).catch(() => undefined);
+	const timer = setInterval(keepAlive, (OWN_LEASE_SECONDS * 1000) / 3).unref();
+	try {
+		return await wait(lease);
+	} catch (error) {
+		await endOwnLease(backend, lease);
+		throw error;
+	} finally {
+		clearInterval(timer);
+	}
+}
+
+/** A cluster has few leases. If this fails, the lease ends by itself. */
+export async function endOwnLease(backend: Backend, lease: number): Promise<void> {
+	await backend.write((writer) => writer.revoke(lease)).catch(() => undefined);
+}
+
 /**
  * Stands in a line until the client is at its front. A client that is in the line already keeps its place.
+ * @param lease 0 for a new one
  * @param ended ends the wait when the client gives up: then its key goes
  * @returns the client's key
  * @throws Failure if the lease has ended
@@ -53,8 +77,7 @@ export async function stand(
 	value: Uint8Array,
 	ended: AbortSignal,
 ): Promise<Pair> {
-	if (lease === 0)
-		throw new Failure(status.INVALID_ARGUMENT, "NO_LEASE: the request names no lease; grant one, and keep it alive");
+	if (lease === 0) return withOwnLease(backend, (own) => stand(backend, name, own, value, ended));
 	const key = Buffer.concat([prefixOf(name), Buffer.from(leaseOf(lease).toString(16))]);
 	const isNew = { key, target: "createRevision", relation: "=", than: 0 } as const;
 	const own = await backend.lines.use(prefixOf(name), async (line) => {

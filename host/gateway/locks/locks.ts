@@ -5,7 +5,7 @@ import type { Backend } from "../backend";
 import { unary } from "../calls";
 import { check } from "../failure";
 import { requireKey } from "../kv/reads";
-import { stand } from "./line";
+import { endOwnLease, OWN_LEASE_SECONDS, stand } from "./line";
 
 interface LockRequest {
 	readonly name: Buffer;
@@ -13,15 +13,24 @@ interface LockRequest {
 }
 
 export function lockService(backend: Backend): UntypedServiceImplementation {
+	/** By the key of a lock: the lease that this gateway has granted for it. */
+	const ownLeases = new Map<string, number>();
 	return {
 		Lock: unary<LockRequest>(async ({ lease, name }, _timeoutMs, ended) => {
-			const { key } = await stand(backend, name, lease, Buffer.alloc(0), ended);
+			const { key, lease: held } = await stand(backend, name, lease, Buffer.alloc(0), ended);
+			if (lease === 0) {
+				ownLeases.set(key.join(), held);
+				setTimeout(() => ownLeases.delete(key.join()), OWN_LEASE_SECONDS * 1000).unref();
+			}
 			return { header: backend.header(await backend.present()), key };
 		}),
 		Unlock: unary<{ readonly key: Buffer }>(async ({ key }, timeoutMs) => {
 			requireKey(key);
 			const answer = await backend.write((client) => client.deleteRange(key, nextKey(key), timeoutMs));
-			return { header: backend.header(check(answer)) };
+			const header = backend.header(check(answer));
+			const own = ownLeases.get(key.join());
+			if (own !== undefined) await endOwnLease(backend, own);
+			return { header };
 		}),
 	};
 }

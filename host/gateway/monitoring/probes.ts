@@ -8,8 +8,10 @@
  */
 import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
 import type { Backend } from "../backend";
 import { toFailure } from "../failure";
+import { hostOf, isLoopback, refusalOf } from "../json/browsers";
 import { ANSWER_MS, healthPage, servingCheck } from "./health";
 import { Metrics } from "./metrics";
 import { whyNotReady } from "./readiness";
@@ -19,24 +21,33 @@ export class Probes {
 	readonly #metrics: Metrics;
 	readonly #server: Server;
 	readonly #whyNotServing: () => Promise<string>;
+	/** On a network, the gateway cannot know all its names. */
+	#hostNames: readonly string[] | undefined;
 
 	private constructor(backend: Backend) {
 		this.#backend = backend;
 		this.#metrics = new Metrics(backend);
 		this.#whyNotServing = servingCheck(backend);
-		this.#server = createServer(({ url = "" }, response) => {
+		this.#server = createServer(({ headers, url = "" }, response) => {
+			const refusal = refusalOf(headers, this.#hostNames);
+			if (refusal !== undefined) return void response.writeHead(refusal[0]).end(`${refusal[1]}\n`);
 			this.#answer(url, response).catch((error) => {
 				response.writeHead(500).end(`${toFailure(error).details}\n`);
 			});
 		});
 	}
 
-	/** @param listen HOST:PORT @throws Error of the system if it cannot listen there */
-	static async open(backend: Backend, listen: string): Promise<Probes> {
+	/**
+	 * @param listen HOST:PORT
+	 * @param names other host names of the gateway
+	 * @throws Error of the system if it cannot listen there
+	 */
+	static async open(backend: Backend, listen: string, names: readonly string[]): Promise<Probes> {
 		const probes = new Probes(backend);
 		const [, host, port] = /^\[?(.*?)\]?:(\d+)$/.exec(listen) ?? [];
 		probes.#server.listen(Number(port), host);
 		await once(probes.#server, "listening");
+		if (isLoopback((probes.#server.address() as AddressInfo).address)) probes.#hostNames = [...names, hostOf(listen)];
 		return probes;
 	}
 

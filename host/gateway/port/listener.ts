@@ -10,7 +10,7 @@ import {
 } from "node:http2";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type TlsOptions } from "node:tls";
-import { hostOf } from "../json/browsers";
+import { hostOf, isLoopback } from "../json/browsers";
 import { COSTS } from "./connections";
 import type { Wire } from "./dialect";
 import type { Router } from "./router";
@@ -74,7 +74,7 @@ export class Listener {
 
 	/** True if only programs of this machine reach it. */
 	get isLoopback(): boolean {
-		return this.#servers.every((server) => /^(127\.|::1$)/.test((server.address() as AddressInfo).address));
+		return this.#servers.every((server) => isLoopback((server.address() as AddressInfo).address));
 	}
 
 	close(): void {

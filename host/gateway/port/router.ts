@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { Server, type ServiceDefinition, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
 import type { Method, Root } from "protobufjs";
-import { isOfPage, isStrangeHost } from "../json/browsers";
+import { refusalOf } from "../json/browsers";
 import { errorOf } from "../json/errors";
 import { describe } from "../json/mapping";
 import { routeOf } from "../json/routes";
@@ -62,9 +62,8 @@ export class Router {
 		connection.admit(wire.out, 2 * (wire.path.length + Object.entries(wire.headers).join().length));
 		if (stream !== undefined && wire.headers["content-type"]?.startsWith("application/grpc"))
 			return this.#takeGrpc(connection, wire, grpcDialect(stream, wire.headers));
-		if (isOfPage(wire.headers)) return reply(wire, 403, "FROM_A_PAGE: pages in a browser may not use the gateway");
-		if (this.hostNames !== undefined && isStrangeHost(wire.headers, this.hostNames))
-			return reply(wire, 421, "UNKNOWN_HOST: use localhost, or name this host in --advertise-client-urls");
+		const refusal = refusalOf(wire.headers, this.hostNames);
+		if (refusal !== undefined) return reply(wire, ...refusal);
 		const [path] = wire.path.split("?");
 		const page = this.#offer.pages.get(path);
 		if (page === undefined) this.#takeJson(connection, wire, path);

@@ -83,6 +83,7 @@ describeEtcdctl("the gateway's JSON API beside etcd's", () => {
 		await same("/v3/kv/range", { key: A }, { "grpc-timeout": "1n" });
 		await same("/v3/kv/range", { key: A }, { "grpc-timeout": "soon" });
 		await same("/v3/cluster/member/remove", { ID: 77 });
+		await same("/v3/maintenance/transfer-leadership", { targetID: 77 });
 		for (const route of ["GET /v3/kv/put", "/v3/nothing", "/v3/kv/put/", "/version", "GET /health"])
 			await same(route, "");
 	});

@@ -51,6 +51,50 @@ describe("the gateway's JSON API", () => {
 		}
 	});
 
+	it("grants a lease to a lock or a candidate without one, and an unlock frees that lease", async () => {
+		const leases = async () => (await post("lease/leases", {})).leases?.length ?? 0;
+		const before = await leases();
+		const { key } = await post("lock/lock", { name: base64("unleased") });
+		const [{ lease }] = (await post("kv/range", { key })).kvs;
+		assert.equal((await post("lease/timetolive", { ID: lease })).grantedTTL, "60");
+		await post("lock/unlock", { key });
+		assert.equal((await post("lock/lock", { name: base64("n".repeat(200)) })).code, 3);
+		assert.equal(await leases(), before);
+		const { leader } = await post("election/campaign", { name: base64("unleased"), value: A });
+		assert.equal((await post("kv/range", { key: leader.key })).kvs[0].lease, leader.lease);
+		await post("lease/revoke", { ID: leader.lease });
+	});
+
+	it("refuses an unknown successor of the leader with etcd's code and words", async () => {
+		for (const targetID of [77, 257, "18446744073709551615"]) {
+			const { code, message } = await post("maintenance/transfer-leadership", { targetID });
+			assert.deepEqual([code, message], [9, "etcdserver: bad leader transferee"]);
+		}
+	});
+
+	it("refuses a transaction before it is applied, if its answer would be nested too deep", async () => {
+		const key = base64("deep");
+		const nested = (depth: number, value: string): object => ({
+			success:
+				depth > 0
+					? [{ request_txn: nested(depth - 1, value) }]
+					: [{ request_put: { key, value } }, { request_range: { key } }],
+		});
+		assert.equal((await post("kv/txn", nested(48, A))).succeeded, true);
+		for (const depth of [49, 50, 60]) assert.equal((await post("kv/txn", nested(depth, B))).code, 3, `${depth}`);
+		assert.equal((await post("kv/range", { key })).kvs[0].value, A);
+	});
+
+	it("keeps pages and strange host names away from the port for monitoring too", async () => {
+		const at = `127.0.0.1:${(await served.open({ listenMetrics: "127.0.0.1:0" })).metricsPort}`;
+		const headers = [{ origin: "http://page.invalid" }, { host: "page.invalid" }, { host: "localhost:2381" }];
+		const answers = await Promise.all(headers.map((each) => ask(at, "GET /metrics", "", each)));
+		assert.deepEqual(
+			answers.map(({ code }) => code),
+			[403, 421, 200],
+		);
+	});
+
 	(existsSync(MODULES) ? it : it.skip)("lets python3-etcd3gw put, get, watch and lock", async () => {
 		const words = ["-B", join(import.meta.dirname, "with-etcd3gw.py"), address.split(":")[1]];
 		const { stdout } = await promisify(execFile)("/usr/bin/python3", words, { env: { PYTHONPATH: MODULES } });
