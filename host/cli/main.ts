@@ -117,10 +117,13 @@ export function program(output: Output, input: Input): Command {
 	return balsa;
 }
 
-/** An empty `BALSA_CLUSTER=` in a shell or a unit file counts as not set. */
-function unsetEmptyVariables(): void {
-	for (const name of Object.keys(process.env))
-		if (name.startsWith("BALSA_") && process.env[name] === "") delete process.env[name];
+/** An empty `BALSA_CLUSTER=` in a shell or a unit file counts as not set. A shell keeps the CR of a file with CRLF. */
+function cleanVariables(): void {
+	for (const name of Object.keys(process.env).filter((each) => each.startsWith("BALSA_"))) {
+		const value = process.env[name]?.replace(/\r+$/, "");
+		if (value) process.env[name] = value;
+		else delete process.env[name];
+	}
 }
 
 /**
@@ -133,7 +136,7 @@ export async function main(
 	output: Output = PROCESS_OUTPUT,
 	input: Input = PROCESS_INPUT,
 ): Promise<number> {
-	unsetEmptyVariables();
+	cleanVariables();
 	try {
 		await program(output, input).parseAsync(words, { from: "user" });
 		return EXIT_DONE;

@@ -1,12 +1,13 @@
 /** The cluster that the flash images in a folder belong to. */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Configuration } from "../../core/configuration";
 import { BUILD } from "../../core/raft/data/levels";
 import { type ClusterId, randomClusterId } from "../../platform/node/drivers/cluster-id";
 import { writeWhole } from "../../platform/node/files/durable-file";
 import { Refusal } from "../../platform/node/refusal";
+import { readJson } from "../system/text-file";
 
 /** A board in one of its incarnations. */
 export interface BoardIncarnation {
@@ -69,7 +70,7 @@ export function ensureIdentity(folder: string, members: readonly number[], timeo
 		const both = `${found.members.join(" ")}, not ${members.join(" ")}`;
 		throw new Refusal(
 			"OTHER_CLUSTER",
-			`${folder} holds a cluster of the members ${both}: remove it to start a new cluster`,
+			`${folder} holds a cluster of the members ${both}: start it with those members, or give another --folder for a new cluster`,
 		);
 	}
 	// All boards of a new cluster get this build, so none has an old image to return to.
@@ -104,16 +105,17 @@ function write(path: string, identity: ClusterIdentity): void {
 	writeWhole(path, (file) => writeFileSync(file, `${JSON.stringify(identity)}\n`));
 }
 
+function isIdentity(found: ClusterIdentity | null): found is ClusterIdentity {
+	if (found === null || !Array.isArray(found.members) || !Array.isArray(found.boards ?? [])) return false;
+	const boards = boardsOf(found).flatMap((board) => [board?.id, board?.incarnation]);
+	return [found.clusterHigh, found.clusterLow, found.level ?? 1, ...found.members, ...boards].every(Number.isInteger);
+}
+
 function read(path: string): ClusterIdentity | undefined {
-	let text: string;
-	try {
-		text = readFileSync(path, "utf8");
-	} catch {
-		return undefined;
-	}
-	try {
-		return JSON.parse(text);
-	} catch {
-		throw new Refusal("BAD_IDENTITY", `${path} is not readable: remove its folder to start a new cluster`);
-	}
+	const found = readJson<ClusterIdentity>(path, "the identity of a cluster");
+	if (found === undefined || isIdentity(found)) return found;
+	throw new Refusal(
+		"BAD_IDENTITY",
+		`${path} does not hold the id and the members of a cluster as JSON; nothing was written. Correct it, or put back a copy. Its folder has the boards' flash and key, so do not delete that: move it aside to start a new cluster. \`balsa recover\` can save the keys from a copy of a flash file (docs/recovery.md)`,
+	);
 }

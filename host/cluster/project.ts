@@ -1,6 +1,7 @@
 /** A user's project: a folder whose manifest.json includes an application manifest of Balsa. It has its own local cluster. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { readText } from "../system/text-file";
 import { CLUSTER_FOLDER } from "./state";
 
 type ProfileName = "A" | "M" | "F";
@@ -16,13 +17,11 @@ const PROFILES = new Map<string, ProfileName>([
 	["manifest-application-m.json", "M"],
 	["manifest-application-f.json", "F"],
 ]);
-const MANIFEST_BYTES_MAX = 1024 * 1024;
 
 /** Every command looks at any manifest.json above it, so no such file may be an error. @returns "" if it cannot be read */
 function textOf(path: string): string {
 	try {
-		const stats = statSync(path);
-		return stats.isFile() && stats.size <= MANIFEST_BYTES_MAX ? readFileSync(path, "utf8") : "";
+		return statSync(path).isFile() ? readText(path, "a manifest") : "";
 	} catch {
 		return "";
 	}

@@ -1,9 +1,10 @@
 /** The state file: describes the running cluster to the `balsa` command. */
-import { closeSync, constants, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, constants, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterId } from "../../platform/node/drivers/cluster-id";
 import { openLocked } from "../../platform/node/files/locked-file";
 import { DATA, IS_INSTALLED } from "../paths";
+import { readJson } from "../system/text-file";
 
 /**
  * running; paused: its process is stopped but its clock continues; frozen: its machine and clock are stopped; off;
@@ -82,7 +83,7 @@ export function writeState(folder: string, state: ClusterState): void {
 /** @returns undefined if there is no state file, or an incomplete one */
 export function readState(folder: string): ClusterState | undefined {
 	try {
-		return JSON.parse(readFileSync(statePath(folder), "utf8"));
+		return readJson<ClusterState>(statePath(folder), "a state file") ?? undefined;
 	} catch {
 		return undefined;
 	}

@@ -1,7 +1,6 @@
 /**
  * Finds the cluster that a command connects to: the one on the command line, or else the local cluster.
  */
-import { readFileSync } from "node:fs";
 import type { ClusterId } from "../../platform/node/drivers/cluster-id";
 import { addressOf, type NamedEndpoint, noAddress, resolveAll, type Warn } from "../../platform/node/drivers/names";
 import type { Endpoint } from "../../platform/node/drivers/network";
@@ -9,6 +8,7 @@ import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { keyOf } from "../cluster/cluster-key";
 import { currentFolder } from "../cluster/project";
 import { type ClusterState, isAlive, type MemberRecord, START, statePath } from "../cluster/state";
+import { readJson } from "../system/text-file";
 import { refused, usage } from "../terminal/exit";
 import type { MemberAddress } from "../terminal/parse";
 import { identified } from "./identify";
@@ -30,19 +30,11 @@ const STATE_PATH_VARIABLE = "BALSA_STATE";
 
 function readState(): ClusterState | undefined {
 	const path = process.env[STATE_PATH_VARIABLE] ?? statePath(currentFolder());
-	let text: string;
-	try {
-		text = readFileSync(path, "utf8");
-	} catch {
-		return undefined;
-	}
-	try {
-		const state: ClusterState = JSON.parse(text);
-		const numbers = [state.clusterHigh, state.clusterLow, state.pid];
-		if (numbers.every(Number.isInteger) && state.members.length > 0) return state;
-	} catch {
-		// The message is the same as for a file with other content.
-	}
+	const state = readJson<ClusterState>(path, "a state file");
+	if (state === undefined) return undefined;
+	const members = Array.isArray(state?.members) ? state.members : [];
+	const numbers = [state?.clusterHigh, state?.clusterLow, state?.pid, ...members.map((member) => member?.id)];
+	if (state !== null && members.length > 0 && numbers.every(Number.isInteger)) return state;
 	throw refused(`${path} does not describe a cluster: start it again with ${START}`);
 }
 

@@ -1,6 +1,6 @@
 /** TLS for the gateway's clients, with the files that `etcd` takes. */
 import type { TlsOptions } from "node:tls";
-import { readLimited } from "../../platform/node/files/limited-file";
+import { readText } from "../system/text-file";
 
 /** All public authorities together take a quarter of a MiB. */
 const PEM_BYTES_MAX = 4 * 1024 * 1024;
@@ -14,7 +14,8 @@ export interface TlsFiles {
 }
 
 function readPem(path: string): Buffer {
-	return readLimited(path, PEM_BYTES_MAX, "a file for TLS");
+	// Node.js takes an empty string for a missing option, and an empty buffer for a wrong file.
+	return Buffer.from(readText(path, "a file for TLS", PEM_BYTES_MAX));
 }
 
 /** @throws Error if a file cannot be read */

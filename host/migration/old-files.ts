@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { incarnationName } from "../../platform/node/client/membership";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import { readLimited } from "../../platform/node/files/limited-file";
 import { Refusal } from "../../platform/node/refusal";
 import { isAlive } from "../cluster/state";
+import { readText } from "../system/text-file";
 import { Unreadable } from "./items";
 import { formatOf, OLD_FORMAT, type OldMember, readOldMember } from "./old-member";
 
@@ -25,7 +25,7 @@ const NOTE_BYTES_MAX = 64 * 1024;
 
 /** @returns the text of a lock file, or of the launcher's record of its boards */
 export function readNote(path: string): string {
-	return readLimited(path, NOTE_BYTES_MAX, "such a file").toString();
+	return readText(path, "such a file", NOTE_BYTES_MAX);
 }
 
 /** @param path a flash file, the --data of `balsa serve`, or the folder of `npm start` */

@@ -19,6 +19,7 @@ import { hex32 } from "../../../platform/node/drivers/cluster-id";
 import { readLimited } from "../../../platform/node/files/limited-file";
 import type { StoreState } from "../../../platform/node/member/restored-image";
 import { Refusal } from "../../../platform/node/refusal";
+import { decoded, markedEncoding } from "../../system/text-file";
 import { field } from "../../terminal/key-output";
 import { isUser } from "./users";
 
@@ -26,7 +27,6 @@ import { isUser } from "./users";
 export const BACKUP_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION = 1;
 const CHECKSUM_DIGITS = 8;
-const LINE_END = 0x0a;
 /** etcdctl expects pages of a database, and then a checksum of 32 bytes. */
 const PAGE_BYTES = 512;
 const REST_BYTES = 32;
@@ -101,31 +101,49 @@ function checkVersion({ balsaBackup: version }: Fields, path: string): void {
 		throw new Refusal("UNKNOWN_VERSION", `${path} is a backup of version ${version}: take a newer Balsa`);
 }
 
+/** @returns the checksum after a line; undefined if the line does not begin with it */
+function checksumAfter(before: number, line: string, isLast: boolean): number | undefined {
+	const json = Buffer.from(line.slice(CHECKSUM_DIGITS + 1), "latin1");
+	if (json.length === 0) return undefined;
+	let checksum = crc32c(before, json, 0, json.length);
+	// An editor may have removed the spaces at the end of the file.
+	for (let spaces = 0; spaces < (isLast ? PAGE_BYTES : 1); spaces++) {
+		if (line.startsWith(`${hex32(checksum)} `)) return checksum;
+		checksum = crc32c(checksum, Buffer.from(" "), 0, 1);
+	}
+	return undefined;
+}
+
 /**
- * Checks the lines of a file.
+ * Checks the lines of a file. The checksums cover all data, so a byte order mark, line ends and empty lines do not matter.
  * @returns their JSON
  * @throws Refusal that names the first line which is not as written; or UNKNOWN_VERSION, whatever follows the first line
  */
 export function* linesOf(bytes: Uint8Array, path: string): Generator<Fields> {
-	let checksum = 0;
-	for (let at = 0, number = 1; at < bytes.length; number++) {
-		const end = bytes.indexOf(LINE_END, at);
-		const where = `${path}: line ${number}, which begins at byte ${at},`;
-		if (end < 0) throw new Refusal("CUT_SHORT", `${where} has no end: take another backup, this one is not whole`);
-		const start = at + CHECKSUM_DIGITS + 1;
-		if (end > start) checksum = crc32c(checksum, bytes, start, end - start);
-		const isWhole = Buffer.from(bytes.subarray(at, start)).toString("latin1") === `${hex32(checksum)} `;
-		if (end <= start || !isWhole)
+	// One character for each byte.
+	const text = Buffer.from(markedEncoding(bytes) === undefined ? bytes : Buffer.from(decoded(bytes))).toString(
+		"latin1",
+	);
+	const dataEnd = text.trimEnd().length;
+	let checksum: number | undefined = 0;
+	let number = 0;
+	for (const { 0: line, index } of text.matchAll(/[^\r\n]+/g)) {
+		if (/^[ \t]+$/.test(line)) continue;
+		const where = `${path}: line ${++number}, which begins at byte ${index},`;
+		const end = index + line.length;
+		checksum = checksumAfter(checksum, line, end >= dataEnd);
+		if (checksum === undefined && end === text.length)
+			throw new Refusal("CUT_SHORT", `${where} has no end: take another backup, this one is not whole`);
+		if (checksum === undefined)
 			throw new Refusal(
 				number === 1 ? "NO_BACKUP" : "DAMAGED",
 				number === 1
 					? `${path} does not begin like a backup: give a file from \`balsa backup\`, or another copy of it`
 					: `${where} is damaged, or one before it is missing: take another copy of the file`,
 			);
-		const fields: Fields = JSON.parse(Buffer.from(bytes.subarray(start, end)).toString());
+		const fields: Fields = JSON.parse(Buffer.from(line.slice(CHECKSUM_DIGITS + 1), "latin1").toString());
 		if (number === 1) checkVersion(fields, path);
 		yield fields;
-		at = end + 1;
 	}
 }
 

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
+import { readLimited } from "../../../platform/node/files/limited-file";
 import { configure } from "../../build/moddable/build";
 import { findStack, hasTree } from "../../build/moddable/findings";
 import { buildImage, type Image } from "../../build/moddable/firmware";
@@ -12,6 +13,7 @@ import { findUnchecked, PORTABLE_IMAGE } from "../../build/moddable/release";
 import { mcconfigLine, writeSettings } from "../../build/moddable/sdkconfig";
 import { addTarget, interpreterOption, valuesArgument } from "../../build/moddable/target-command";
 import { buildTools, FLASH_BAUD, flashTools } from "../../build/moddable/tools";
+import { JSON_BYTES_MAX, markedEncoding, readJson } from "../../system/text-file";
 import { refused } from "../../terminal/exit";
 import { example, quoted } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
@@ -34,9 +36,14 @@ function includedBy(path: string, seen = new Set<string>()): string[] {
 	const advice = seen.size === 0 ? "go to the folder of a project; `balsa new` writes one" : "run `npm install`";
 	if (!existsSync(path)) throw refused(`NO_MANIFEST: ${path} does not exist: ${advice}`);
 	seen.add(path);
+	const bytes = readLimited(path, JSON_BYTES_MAX, "a manifest");
+	if (markedEncoding(bytes) !== undefined)
+		throw refused(
+			`BAD_MANIFEST: ${path} begins with a byte order mark, which the SDK's mcconfig does not read: save it as UTF-8 without one`,
+		);
 	let paths: string[];
 	try {
-		paths = [JSON.parse(readFileSync(path, "utf8")).include ?? []].flat();
+		paths = [JSON.parse(bytes.toString()).include ?? []].flat();
 	} catch (error) {
 		throw refused(`BAD_MANIFEST: ${path} is not a manifest in JSON: ${(error as Error).message}`);
 	}
@@ -103,11 +110,13 @@ async function build(target: string, values: string[], options: BuildOptions, ou
 }
 
 function flash(ports: readonly string[], options: { erase?: boolean }, output: Output): void {
-	if (!existsSync(NOTE)) throw refused(`NO_IMAGE: ${FOLDER} has no image: run \`balsa esp32 build TARGET\` first`);
+	const image = readJson<Image>(NOTE, "the note of a build");
+	if (!Array.isArray(image?.files))
+		throw refused(`NO_IMAGE: ${FOLDER} has no image: run \`balsa esp32 build TARGET\` first`);
 	const missing = ports.filter((port) => !existsSync(port));
 	if (missing.length > 0)
 		throw refused(`NO_PORT: ${missing.join(", ")}: there is no such port. Check the cable. ${PORTS}`);
-	const { chip, files }: Image = JSON.parse(readFileSync(NOTE, "utf8"));
+	const { chip, files } = image;
 	const env = flashTools();
 	const baud = env["ESPTOOL_BAUD"] || FLASH_BAUD;
 	const order = ["--baud", baud, "write-flash", ...(options.erase ? ["--erase-all"] : []), ...files];

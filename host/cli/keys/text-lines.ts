@@ -1,5 +1,6 @@
 /** The lines of a text as editors and shells save it: UTF-8 or UTF-16, with LF, CR LF or CR. */
 import { REQUEST_TOO_LARGE } from "../../../core/reasons";
+import { markedEncoding } from "../../system/text-file";
 import { failureOf, usage } from "../../terminal/exit";
 import { Line, QUOTED } from "./transaction-line";
 
@@ -8,13 +9,8 @@ const PART_BYTES = 65_536;
 /** A request has at most 1,280 bytes, and no byte of it takes more than four characters. */
 const LINE_LENGTH_MAX = 65_536;
 
-function encodingOf([first, second]: Uint8Array): string {
-	if (first === 0xff && second === 0xfe) return "utf-16le";
-	return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
-}
-
 function* partsOf(bytes: Uint8Array): Generator<string> {
-	const decoder = new TextDecoder(encodingOf(bytes), { fatal: true });
+	const decoder = new TextDecoder(markedEncoding(bytes), { fatal: true });
 	try {
 		for (let at = 0; at < bytes.length; at += PART_BYTES)
 			yield decoder.decode(bytes.subarray(at, at + PART_BYTES), { stream: at + PART_BYTES < bytes.length });

@@ -85,7 +85,10 @@ describe("balsa backup and restore", () => {
 		const bytes = readFileSync(path);
 		const lines = bytes.toString().split("\n");
 		for (let at = 0; at < bytes.length; at++) {
-			assert.throws(() => readBackup(bytes.subarray(0, at), "file"), /^Refusal: (NO_BACKUP|DAMAGED|CUT_SHORT): file/);
+			const readCut = () => readBackup(bytes.subarray(0, at), "file");
+			// Only spaces and a line end follow the last brace.
+			if (at > bytes.lastIndexOf("}")) assert.deepEqual(readCut(), readBackup(bytes, "file"));
+			else assert.throws(readCut, /^Refusal: (NO_BACKUP|DAMAGED|CUT_SHORT): file/);
 			const damaged = Buffer.from(bytes);
 			damaged[at] ^= 1 << (at % 8);
 			assert.throws(() => readBackup(damaged, "file"), /^Refusal: (NO_BACKUP|DAMAGED|CUT_SHORT): file/);

@@ -1,0 +1,105 @@
+/** Files as editors and other systems save them, and files that are damaged or far too large. */
+import assert from "node:assert/strict";
+import { readFileSync, truncateSync } from "node:fs";
+import { readBackup } from "../../../host/admin/backup/file";
+import { ensureIdentity } from "../../../host/cluster/identity";
+import { projectAround } from "../../../host/cluster/project";
+import { readState } from "../../../host/cluster/state";
+import { localTarget } from "../../../host/connect/target";
+import { credentialsOf } from "../../../host/gateway/credentials";
+import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden";
+import { CLUSTER_ID, PEERS } from "../../stored/samples";
+import { runCommand } from "./in-process";
+
+/** @param text ends with a line end */
+function variantsOf(text: string): Buffer[] {
+	const windows = `\ufeff${text.replaceAll("\n", "\r\n")}`;
+	const texts = [windows, windows.slice(1), `\ufeff${text}`, text.slice(0, -1), `${text}\n`, `${windows}\r\n`];
+	const trimmed = [text.trimEnd(), `${text.trimEnd()}\n`].map((each) => Buffer.from(each));
+	const wide = [Buffer.from(windows, "utf16le"), Buffer.from(windows, "utf16le").swap16()];
+	return [...texts.map((each) => Buffer.from(each)), ...trimmed, ...wide];
+}
+
+describe("files that were saved in another way", () => {
+	const scratch = new Scratch();
+	const [variables, folder] = [{ ...process.env }, process.cwd()];
+	afterEach(() => {
+		process.chdir(folder);
+		for (const name of ["BALSA_STATE", "BALSA_SECRET_FILE"])
+			if (variables[name] === undefined) delete process.env[name];
+			else process.env[name] = variables[name];
+	});
+	const huge = (name: string) => {
+		const path = scratch.write(name, "");
+		truncateSync(path, 400_000_000);
+		return path;
+	};
+
+	it("a backup has the same data", () => {
+		const bytes = Buffer.from(golden.bytes("rotated.balsa"));
+		for (const variant of variantsOf(bytes.toString()))
+			assert.deepEqual(readBackup(variant, ""), readBackup(bytes, ""));
+	});
+
+	it("identity.json names the same cluster", () => {
+		const identity = ensureIdentity(scratch.folder, [1, 2, 3]);
+		for (const variant of variantsOf(readFileSync(scratch.path("identity.json"), "utf8"))) {
+			scratch.write("identity.json", variant);
+			assert.deepEqual(ensureIdentity(scratch.folder, [1, 2, 3]), identity);
+		}
+	});
+
+	it("a damaged identity.json is named, and the advice keeps flash and key", () => {
+		const ids = '"clusterHigh":1,"clusterLow":2';
+		const others = ['{"members":[1]}', `{${ids},"members":"1"}`, `{${ids},"members":[1],"boards":[null]}`];
+		const refusal = { code: "BAD_IDENTITY", message: /identity\.json .*flash and key.*move/ };
+		for (const text of ["", "{", "{}", "null", "[]", ...others]) {
+			scratch.write("identity.json", text);
+			assert.throws(() => ensureIdentity(scratch.folder, [1]), refusal, text);
+		}
+		huge("identity.json");
+		assert.throws(() => ensureIdentity(scratch.folder, [1]), { code: "TOO_LARGE" });
+	});
+
+	it("state.json describes the same cluster, and has a limit", () => {
+		const state = { clusterHigh: 1, clusterLow: 2, pid: process.pid, members: [{ id: 1 }] };
+		process.env["BALSA_STATE"] = scratch.path("state.json");
+		for (const variant of variantsOf(`${JSON.stringify(state, undefined, "\t")}\n`)) {
+			scratch.write("state.json", variant);
+			assert.deepEqual([readState(scratch.folder), localTarget().clusterLow], [state, 2]);
+		}
+		huge("state.json");
+		assert.throws(localTarget, { code: "TOO_LARGE" });
+	});
+
+	it("a manifest names the same project, and a build names what the SDK cannot read", async () => {
+		const text = '{\n"include": ["balsa/manifest-application-f.json"]\n}\n';
+		const build = async () => (await runCommand(["esp32", "build", "esp32/c6"])).error;
+		process.chdir(scratch.folder);
+		for (const variant of variantsOf(text)) {
+			scratch.write("manifest.json", variant);
+			assert.equal(projectAround(scratch.folder)?.profile, "F");
+			assert.match(await build(), variant[0] === 0x7b ? /NO_MANIFEST: .*-f\.json/ : /BAD_MANIFEST: .*byte order mark/);
+		}
+		huge("manifest.json");
+		assert.match(await build(), /TOO_LARGE: .*manifest\.json/);
+	});
+
+	it("the files for TLS have the same text", () => {
+		const text = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+		for (const variant of variantsOf(text)) {
+			const file = scratch.write("file.pem", variant);
+			const { ca } = credentialsOf({ certFile: file, keyFile: file, trustedCaFile: file });
+			assert.equal(String(ca).replaceAll("\r", "").replace(/\n*$/, "\n"), text);
+		}
+	});
+
+	it("cluster.env with CRLF sets the same variables", async () => {
+		process.env["BALSA_SECRET_FILE"] = `${golden.path("second.key")}\r`;
+		process.env["BALSA_STATE"] = "\r";
+		const words = ["format", "--id", "1", "--peers", PEERS, "--cluster-id", CLUSTER_ID, "--data", scratch.folder];
+		const { error, out } = await runCommand(words);
+		assert.match(out, /, key \d/, error);
+		assert.equal(process.env["BALSA_STATE"], undefined);
+	});
+});
