@@ -174,12 +174,12 @@ describe("balsa backup and restore", () => {
 		await client.put("a0", "changed");
 		await client.put("a00", "new");
 		await client.delete("colour");
-		// Only whole lines count, so these are all kinds of cuts.
+		// Only whole lines count, with or without their line end, so these are all kinds of cuts.
 		const ends = [...left.keys()].filter((at) => left[at] === 0x0a);
 		for (const length of [0, ...ends.flatMap((at) => [at, at + 1, at + 5])]) {
 			writeFileSync(`${path}.partial`, left.subarray(0, length));
 			const { error } = await cluster.balsa("backup", path);
-			assert.equal(error.includes("continuing from revision"), length > ends[0], error);
+			assert.equal(error.includes("continuing from revision"), length >= ends[0], error);
 			await expectCurrent(client);
 		}
 		client.destroy();
