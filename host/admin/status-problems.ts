@@ -102,7 +102,7 @@ function statesDiffer(group: readonly Heard[]): Problem {
 		name: "STATES_DIFFER",
 		members: group.map(({ id }) => id),
 		isOfCluster: true,
-		text: `members ${together(group)} have applied the same ${group[0].status.appliedIndex} entries and hold different states (${hashes}). The member that differs repairs its state by itself; if this lasts for a minute, run the same version on all, and replace the members that differ from the majority (\`balsa member replace\`, docs/operate.md)`,
+		text: `members ${together(group)} have applied the same ${group[0].status.appliedIndex} entries and hold different states (${hashes}). The member that differs repairs its state by itself; if this lasts for a minute, run the same version on all. A member that is replaced loses its state, so copy its flash, and then replace the members that differ from the majority (\`balsa member replace\`, docs/operate.md)`,
 	};
 }
 

@@ -118,7 +118,7 @@ async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands
 	if (incarnation === undefined)
 		throw failureOf(
 			UNREACHABLE,
-			`${where.address}:${where.port} does not answer as member ${id} of this cluster: \`balsa format --join\` prepares it, with the same --secret-file if the cluster has a key; ${id}.INCARNATION adds it without asking it`,
+			`${where.address}:${where.port} does not answer as member ${id} of this cluster: \`balsa format --join\` prepares a new one, with the same --secret-file if the cluster has a key; ${id}.INCARNATION adds it without asking it`,
 		);
 	if (status !== undefined && options.witness && status.witness !== 1)
 		throw refused(`NOT_A_WITNESS: ${incarnationName({ id, incarnation })} was formatted to keep the state`);
@@ -161,7 +161,7 @@ async function replacedOf({ administration }: Hands, name: MemberName, place: Pl
 	if (old !== undefined) return old;
 	if (found.length === 0) throw refused(`NO_SUCH_MEMBER: ${name.id} is not a member`);
 	throw refused(
-		`SAME_INCARNATION: ${incarnationName(place)} cannot replace itself: \`balsa node renew ${name.id}\` creates its next incarnation`,
+		`SAME_INCARNATION: ${incarnationName(place)} cannot replace itself. Its next incarnation begins with a blank flash, so first make a backup of the cluster (\`balsa backup\`). Then \`balsa node renew ${name.id}\` creates it`,
 	);
 }
 

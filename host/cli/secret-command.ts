@@ -60,7 +60,10 @@ async function keysOf(client: BalsaClient, id: number): Promise<{ readonly curre
 	const { reason, status } = await client.status(id, MEMBER_MS);
 	if (status === undefined) throw failureAt(id, reason);
 	const current = status["keyId"];
-	if (current === 0) throw refused("NO_KEY: this cluster has no key; format its members with one (docs/security.md)");
+	if (current === 0)
+		throw refused(
+			"NO_KEY: this cluster has no key. Stop its members, and give each one with `balsa provision`, which keeps their data (docs/security.md)",
+		);
 	return { current, other: status["otherKeyId"] };
 }
 

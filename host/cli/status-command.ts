@@ -27,7 +27,7 @@ function allProblems({ isFull, leader, peers, rows }: Survey): Problem[] {
 		add(
 			"NO_SPACE",
 			asked.filter(({ status }) => status !== undefined && status["witness"] !== 1).map(({ id }) => id),
-			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: delete keys (docs/store.md)`,
+			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: save them with \`balsa backup\`, then delete keys (docs/store.md)`,
 		);
 	const silent = asked.filter(({ status }) => status === undefined).map(({ id }) => id);
 	if (silent.length > 0)

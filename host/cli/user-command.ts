@@ -107,7 +107,10 @@ async function save(client: BalsaClient, user: User, path: string, options: Conn
 	writeSecretFile(path, { id: key.id, user: user.id, bytes });
 	const { reason } = await client.compareAndPut(keyOf(user.id), user.revision, encode(user), options.timeout);
 	if (reason !== DONE)
-		throw failureOf(reason, `${path} may not work: another change came first, or no answer. Delete it and try again`);
+		throw failureOf(
+			reason,
+			`${path} may not work: another change came first, or no answer. It is the only copy of that key, so keep it, and try again with another file`,
+		);
 }
 
 async function add(client: BalsaClient, name: string, path: string, options: AddOptions): Promise<void> {

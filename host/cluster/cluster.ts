@@ -225,7 +225,10 @@ export class Cluster {
 		if (id > MEMBERS_MAX)
 			throw new Refusal("OUT_OF_RANGE", `a board's id is its address on the cable, ${MEMBERS_MAX} at most`);
 		if (this.#members.size >= BOARDS_MAX)
-			throw new Refusal("TOO_MANY_BOARDS", `${BOARDS_MAX} boards run already: remove one first`);
+			throw new Refusal(
+				"TOO_MANY_BOARDS",
+				`${BOARDS_MAX} boards run already, which is the most that a local cluster has`,
+			);
 		await this.ethernet.add(id);
 		const kind = isWitness ? { isWitness } : {};
 		const next: BoardIncarnation = { id, incarnation: nextIncarnation(this.#identity, id), ...kind };

@@ -19,7 +19,7 @@ export function addStartOptions(command: Command): Command {
 		.option("--app <file>", "run this program on each board, beside its node (docs/application.md)")
 		.option(
 			"--folder <dir>",
-			`folder that keeps the boards' data for the next start; remove it to start a new cluster. \`balsa\` finds a cluster in another folder by BALSA_STATE=DIR/state.json (default: build/cluster in a project, else ${CLUSTER_FOLDER})`,
+			`folder that keeps the boards' data for the next start; another folder starts a new cluster. \`balsa\` finds a cluster in another folder by BALSA_STATE=DIR/state.json (default: build/cluster in a project, else ${CLUSTER_FOLDER})`,
 		)
 		.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
 		.option("--interpreter", INTERPRETER_HELP)

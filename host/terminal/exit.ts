@@ -34,7 +34,8 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	BAD_REQUEST: "the member does not take this request: run the same version of the command and of the members",
 	KEY_TOO_LARGE: `the key is longer than the cluster allows (profile M: ${PROFILE_M.keyBytes} bytes, A and F: ${PROFILE_F.keyBytes}); use a shorter one`,
 	VALUE_TOO_LARGE: `the value is longer than the cluster allows (profile M: ${PROFILE_M.valueBytes} bytes, A and F: ${PROFILE_F.valueBytes}); divide it among keys`,
-	NO_SPACE: "the store is full; delete keys, which is still possible, then try again",
+	NO_SPACE:
+		"the store is full. `balsa backup` saves what it holds; then delete keys, which is still possible, and try again",
 	CONFLICT: "the key is at another revision; read it again, then compare with that",
 	KEY_NOT_FOUND: "there is no such key; `balsa range` lists those that there are",
 	SESSION_EXPIRED: "the session was closed to make room for others; type the command again, it opens a new session",
@@ -45,7 +46,8 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	COMPACTED: "the store no longer has that revision; read a later one, or leave the revision out",
 	FUTURE_REVISION: "the store has not reached that revision; leave it out to read the current one",
 	LEASE_NOT_FOUND: "the lease has ended, and its keys with it; grant a new one",
-	LEASE_LIMIT: "every lease is in use; revoke one, or try again when one has ended",
+	LEASE_LIMIT:
+		"every lease is in use; try again when one has ended. A lease's keys end with it, so save those that `balsa lease ttl` lists before you revoke one",
 	TOO_MANY_OPERATIONS: `the command has more parts than the cluster allows, or its ranges have more keys (profile F: ${PROFILE_F.commandKeys}); divide it`,
 	FORBIDDEN: "this client's key has no right to do that; `balsa user list` shows the rights of each",
 	UNFORMATTED:
@@ -58,7 +60,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 		"another member is at this address and port; nothing was changed. `balsa member list` shows which: give another address, or remove that member first",
 	NOT_A_VOTER: "there is no such voter that could lead; `balsa member list` shows the voters",
 	INDEX_LIMIT:
-		"the log has reached its last index, so the cluster accepts no more writes; read its data (`balsa range`), and format a new cluster",
+		"the log has reached its last index, so the cluster accepts no more writes; save its keys (`balsa range --json`), and format a new cluster in other folders",
 	NOT_LEADER: "the member does not lead, and names no leader; `balsa status` shows which one does",
 	NO_LEADER:
 		"the members that answer have no leader; an election takes some seconds. `balsa status` shows who answers: a majority of the voters must. If it is gone for good: docs/recovery.md",
@@ -85,7 +87,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	NO_STATE: "the member is a witness, which keeps no state; ask another",
 	LEADER_SILENT: "the member hears its leader but gets no answer or entries from it; ask another member",
 	OTHER_LIMITS:
-		"the member has other limits than the others, so it refuses to serve; ask another, and give it the others' build and `balsa format --profile`",
+		"the member has other limits than the others, so it refuses to serve; ask another, and give it the others' build. Formatting erases a member's keys, so copy its flash before you change its profile with `balsa format --profile`",
 	OTHER_MEMBERS:
 		"the member was formatted with other members, timeouts or another level than the others, so it refuses to serve; ask another. Balsa 0.1.0 formats at level 1, and later releases at level 3. Formatting erases a member's keys, so if it has ever served, stop it and copy its flash first. Then format it with the others' --peers, and with --level 1 if 0.1.0 has formatted or runs one of them",
 	STATE_DIFFERS:

@@ -142,7 +142,9 @@ function levelText({ count, level }: Configuration): string {
 export function writeImages(data: string, images: readonly Omit<WholeFile, "mayReplace">[], mayReplace: boolean): void {
 	const taken = mayReplace ? undefined : images.find(({ path }) => existsSync(path));
 	if (taken !== undefined)
-		throw refused(`FORMATTED: ${taken.path} exists already; --force deletes its data and its promises`);
+		throw refused(
+			`FORMATTED: ${taken.path} exists already, with a member's keys and votes. Give another --data, or copy the file first: --force deletes its data and its promises`,
+		);
 	inFolder(data, () => writeFiles(images.map((image) => ({ ...image, mayReplace }))));
 }
 

@@ -77,13 +77,15 @@ function profileFor(state: StoreState, wanted: string | undefined, isOfBoards: b
 	const choices = roomy.map(({ name }) => `--profile ${name}${name === HOSTS_ONLY ? " (for `balsa serve` only)" : ""}`);
 	const bytes = state.pairs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 	throw refused(
-		`NO_SPACE: ${state.pairs.length} keys with ${bytes} bytes do not fit ${tried.map(profileNamed).map(limitsText).join(" or ")}; nothing was written. Give ${choices.join(" or ")}, or delete keys with the old release`,
+		`NO_SPACE: ${state.pairs.length} keys with ${bytes} bytes do not fit ${tried.map(profileNamed).map(limitsText).join(" or ")}; nothing was written. Give ${choices.join(" or ")}, or copy the flash files and then delete keys with the old release`,
 	);
 }
 
 function forBoards(state: StoreState): string {
 	const fits = storeOf(state, profileNamed("F")) !== undefined;
-	return fits ? "For boards, give --profile F" : "For boards, first delete keys with the old release";
+	return fits
+		? "For boards, give --profile F"
+		: "For boards, copy the flash files and then delete keys with the old release";
 }
 
 function migrate(paths: readonly string[], options: MigrateOptions, output: Output): void {

@@ -35,7 +35,9 @@ function writeKey(path: string, flash: NodeFlash, secret: Secret): string {
 	const superblock = new Superblock();
 	// A power cut during a renewal of the key records may have left only copy 1.
 	if (!superblock.loadOld(medium) && superblock.load(medium) !== READY)
-		throw refused(`BAD_FLASH: ${path} does not say whose it is; format it`);
+		throw refused(
+			`BAD_FLASH: ${path} does not say whose it is. Check the name. Formatting erases all that the file holds, so copy it before you format it`,
+		);
 	if (!changeSecrets(medium, [secret]))
 		throw refused(`NO_SPACE: ${path} does not read back the key; check the disk, and repeat the command`);
 	return `member ${superblock.id}.${superblock.incarnation}`;

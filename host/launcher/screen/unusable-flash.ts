@@ -25,7 +25,7 @@ export class UnusableFlash {
 		const advice =
 			reason === "UNKNOWN_FORMAT"
 				? "which a newer Balsa wrote: run that version, or give another --folder"
-				: `which another version may have written; remove ${folder}`;
+				: `which another version may have written. ${folder} has their keys, so keep it: run that version, or give another --folder`;
 		throw new Refusal(reason, `boards ${ids.join(", ")} cannot use their flash, ${advice} for a new, empty cluster`);
 	}
 }

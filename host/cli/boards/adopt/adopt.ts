@@ -58,6 +58,9 @@ function checkMembers(boards: readonly BoardState[], cluster: string, secretFile
 	);
 }
 
+export const ERASE =
+	"Erasing loses the board's journal, key and settings, or another firmware's data. `python -m esptool read-flash 0 ALL board.bin` saves them. Then run `balsa esp32 flash --erase`, and this command again (docs/esp32.md)";
+
 export function checkNetworks(boards: readonly BoardState[], { network }: SetUp): void {
 	refuseAny(
 		"NO_NETWORK",
@@ -72,11 +75,7 @@ async function survey(lines: readonly BoardLine[], adoption: Adoption): Promise<
 	const twice = boards.filter((board) => boards.some((other) => other !== board && other.mac === board.mac));
 	refuseAny("SAME_BOARD", twice, "these ports lead to one board. Name each board once");
 	const used = boards.filter(({ admission }) => admission !== "ADMITTED" && !FREE.includes(admission));
-	refuseAny(
-		"NOT_BLANK",
-		used,
-		`${used.map(({ admission }) => admission).join(", ")}. If nothing there is needed, erase the whole flash, and flash Balsa again (docs/esp32.md)`,
-	);
+	refuseAny("NOT_BLANK", used, `${used.map(({ admission }) => admission).join(", ")}. ${ERASE}`);
 	checkNetworks(boards, adoption);
 	const cluster = boards.find(({ admission }) => admission === "ADMITTED")?.cluster;
 	if (cluster !== undefined) checkMembers(boards, cluster, adoption.secretFile);

@@ -19,7 +19,7 @@ import { Administration } from "../../../admin/administration";
 import type { Target } from "../../../connect/target";
 import { CommandFailure, refused } from "../../../terminal/exit";
 import type { MemberName } from "../../../terminal/parse";
-import { checkNetworks, FREE, joinNetwork, keyWord, type SetUp } from "./adopt";
+import { checkNetworks, ERASE, FREE, joinNetwork, keyWord, type SetUp } from "./adopt";
 import { BoardLine, type BoardState } from "./board-line";
 
 export interface Arrival extends SetUp {
@@ -34,8 +34,6 @@ export interface Arrival extends SetUp {
 
 /** Each change has a time limit of its own. */
 type Administer = () => Administration;
-
-const ERASE = "If nothing there is needed, run `balsa esp32 flash --erase`, and this command again";
 
 /** @returns true if an earlier run has started the board's node @throws CommandFailure if the board is in other use */
 function hasStarted(board: BoardState, page: Membership, { member, target }: Arrival): boolean {

@@ -15,7 +15,7 @@ describe("story: boards that cannot use their flash", () => {
 		assert.throws(() => unusable.check(5, "build/cluster"), {
 			code: "GEOMETRY_DIFFERS",
 			message:
-				/^GEOMETRY_DIFFERS: boards 1, 2, 5 cannot use their flash, .* remove build\/cluster for a new, empty cluster$/,
+				/^GEOMETRY_DIFFERS: boards 1, 2, 5 cannot use their flash, .* build\/cluster has their keys, so keep it: .* --folder for a new, empty cluster$/,
 		});
 	});
 });
