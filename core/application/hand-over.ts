@@ -24,6 +24,8 @@ const CREDIT_MIN = 1600;
 const CREDIT_MAX = 60 * CREDIT_MIN;
 /** In place of a score: the node has begun to hand over. */
 const LEAVING = Infinity;
+/** In place of a count: the node was chosen as the quickest, and has not had one prompt heartbeat. So all links are slow. */
+const NEVER = -1;
 
 export class HandOver {
 	private term = 0;
@@ -37,12 +39,17 @@ export class HandOver {
 	/** Call it after each turn of the node. @returns true if the node needs another turn */
 	turn(raft: Raft): boolean {
 		if (raft.role !== LEADER || raft.heartbeatDeadlineMs === this.nextMs) return false;
-		if (raft.term !== this.term) this.score = -Math.max(this.credit, raft.transfer.obeyed === 0 ? 0 : CREDIT_MIN);
+		if (raft.term !== this.term) this.beginTerm(raft.transfer.obeyed !== 0);
 		else if (this.score !== LEAVING) this.count(isFollowed(raft, this.round));
 		this.term = raft.term;
 		this.round = raft.round;
 		this.nextMs = raft.heartbeatDeadlineMs;
 		return this.score >= SCORE_MAX && raft.transfer.target === NOBODY && this.leave(raft);
+	}
+
+	private beginTerm(isByTransfer: boolean): void {
+		this.score = -Math.max(this.credit, isByTransfer ? CREDIT_MIN : 0);
+		this.promptInRow = isByTransfer ? NEVER : 0;
 	}
 
 	private leave(raft: Raft): boolean {
@@ -59,6 +66,7 @@ export class HandOver {
 	}
 
 	private count(isPrompt: boolean): void {
+		if (!isPrompt && this.promptInRow === NEVER) return;
 		this.promptInRow = isPrompt ? Math.min(this.promptInRow + 1, STRETCH) : 0;
 		if (!isPrompt) this.score = Math.min(this.score + LATE, SCORE_MAX);
 		else if (this.promptInRow === STRETCH) this.score = this.credit = 0;

@@ -19,7 +19,7 @@ import { Board } from "../esp32/board";
 import { CALM_MS } from "../esp32/crashes";
 import { firstBoot } from "../esp32/first-boot";
 import { parseIdentity } from "../esp32/identity";
-import { checkJournalVersion, journalOwner } from "../esp32/journal-owner";
+import { checkJournalVersion, journalOwner, WIPING } from "../esp32/journal-owner";
 import { NEW_BOARD } from "../esp32/settings";
 import { messageOf } from "../esp32/text";
 import { firmwareBeside } from "./firmware";
@@ -111,7 +111,7 @@ export class ApplicationBoard extends Board implements Host {
 		const isFormatted = checkJournalVersion(ports.flash, superblock) === READY;
 		// The journal of a larger profile would open, and its log would give this node another state than the others.
 		if (isFormatted && superblock.snapshotSectors !== snapshotSectors(ports.flash, this.limits))
-			throw new Error("OTHER_LIMITS: the journal is of another profile; build with its manifest, or `wipe` this board");
+			throw new Error(`OTHER_LIMITS: the journal is of another profile; build with its manifest. ${WIPING}`);
 		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware };
 		return new this.kind({ ...ports, ...shared }, this.limits, this.options.machine);
 	}

@@ -30,7 +30,7 @@ export interface Seat {
 
 function checkBlank({ flash, settings }: Seat): void {
 	settings.checkVersion();
-	if (settings.adoption !== null) throw new Error("`balsa adopt` has begun here: run it again, or `wipe` this board");
+	if (settings.adoption !== null) throw new Error(`\`balsa adopt\` has begun here: run it again. ${WIPING}`);
 	if (journalOwner(flash) !== null) throw new Error("the journal is not blank");
 }
 

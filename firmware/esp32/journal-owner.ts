@@ -5,6 +5,10 @@ import { isOfAnotherVersion, READY, statusName, UNFORMATTED, UNKNOWN_FORMAT } fr
 import { SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
 import type { Flash } from "../../core/ports";
 
+/** Follows the better way out in an error. */
+export const WIPING =
+	"Else save the flash with `esptool read-flash`, and then `wipe` this board, which erases its data";
+
 /** @param status why a node does not run although its journal has an owner @returns its name, perhaps with advice */
 export function statusWords(status: number): string {
 	return `${statusName(status)}${isOfAnotherVersion(status) ? "; flash a newer Balsa" : ""}`;
@@ -16,7 +20,7 @@ export function checkJournalVersion(flash: Flash, superblock = new Superblock())
 	if (status !== UNKNOWN_FORMAT) return status;
 	const { later } = superblock;
 	if (later !== "") throw new Error(`UNKNOWN_FORMAT: the journal has ${later}; flash a newer Balsa`);
-	throw new Error("UNKNOWN_FORMAT: an earlier Balsa wrote the journal; `balsa migrate` converts it, `wipe` erases it");
+	throw new Error(`UNKNOWN_FORMAT: an earlier Balsa wrote the journal; \`balsa migrate\` converts it. ${WIPING}`);
 }
 
 /** @returns null when the flash is blank; throws an Error with the name of the journal's status when it is damaged */
@@ -25,6 +29,6 @@ export function journalOwner(flash: Flash): Identity | null {
 	const status = checkJournalVersion(flash, superblock);
 	if (status === UNFORMATTED) return null;
 	if (status !== READY)
-		throw new Error(`${statusName(status)}; if this board had another firmware, \`wipe\` erases its data`);
+		throw new Error(`${statusName(status)}; if this board had another firmware, flash that again. ${WIPING}`);
 	return superblock;
 }

@@ -3,10 +3,13 @@
  * hardware is, and puts what they made into flash. A board copies a plain object or an array to RAM when it changes one, but
  * it cannot change a map, a set, a buffer, a function or a regular expression (xslSlot.c).
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import { type Plugin, transform } from "esbuild";
+import { readText } from "../../system/text-file";
 
+/** Far more than the flash of a board holds. */
+const MODULE_BYTES_MAX = 32 * 1024 * 1024;
 const ADVICE = "make it in the default export, or take the module out of `preload` in manifest.json";
 
 /** @returns the names of the modules that the manifest beside a program preloads */
@@ -14,7 +17,7 @@ function preloadedBy(folder: string): string[] {
 	const path = join(folder, "manifest.json");
 	if (!existsSync(path)) return [];
 	try {
-		return [JSON.parse(readFileSync(path, "utf8").trimStart()).preload ?? []].flat();
+		return [JSON.parse(readText(path, "a manifest")).preload ?? []].flat();
 	} catch (error) {
 		throw new Error(`${path} is no manifest: ${(error as Error).message}. Correct it, and run the test again`);
 	}
@@ -25,7 +28,7 @@ const DECLARATION = /^(?:export )?(?:const|let|var|class|(?:async )?function\*?)
 
 /** @returns the text of a module that tells `$flash` when it begins and what it has made. No line moves */
 async function marked(path: string): Promise<string> {
-	const text = readFileSync(path, "utf8").replace(/^\uFEFF/, "");
+	const text = readText(path, "a module", MODULE_BYTES_MAX);
 	const loader = extname(path) === ".ts" ? "ts" : "js";
 	const { code } = await transform(text, { loader });
 	const awaits = await transform(text, { loader, supported: { "top-level-await": false } }).then(

@@ -64,7 +64,7 @@ export class NodeFlash implements Flash {
 			if (size < this.size)
 				throw new Refusal(
 					"BAD_FLASH",
-					`${path} has ${size} bytes, and a flash has ${this.size}: it was cut short. Format a later incarnation and let \`balsa member replace\` take it in`,
+					`${path} has ${size} bytes, and a flash has ${this.size}: it was cut short. Formatting erases the keys that it still has, so copy it first. Then format a later incarnation and let \`balsa member replace\` take it in`,
 				);
 			if (options.durable !== false) {
 				// The program that made the file may not have synced it and its name.

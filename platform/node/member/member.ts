@@ -122,7 +122,10 @@ export class BalsaMember {
 		const path = flashPath(options.data, options.id);
 		const { limits, partitionBytes } = profileOfFile(path);
 		if (limits.treeSectors !== undefined && options.machine !== undefined)
-			throw new Refusal("OTHER_PROFILE", `${path} is of profile F, which holds only the store: format it with M or L`);
+			throw new Refusal(
+				"OTHER_PROFILE",
+				`${path} is of profile F, which holds only the store. Keep this file with its keys, and format another one with M or L`,
+			);
 		const flash = new NodeFlash(path, { size: partitionBytes });
 		let network: NodeNetwork | undefined;
 		const clock = new NodeClock();

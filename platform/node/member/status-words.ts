@@ -21,7 +21,7 @@ import {
 } from "../../../core/journal/status";
 
 const RENEW =
-	"format a later incarnation of this member and add it with `balsa member replace`; the other members have the data";
+	"formatting erases this member's keys, so copy its flash first. If a majority of the other members runs, they have the data: format a later incarnation of this member and add it with `balsa member replace`";
 
 /** For a node that is asked over the network: its status does not say which format it found. */
 export const NEWER_OR_OLD =
@@ -33,7 +33,7 @@ const ADVICE: { readonly [status: number]: string } = Object.freeze({
 	// `adviceAbout` of later-format.ts has other words for a newer format.
 	[UNKNOWN_FORMAT]:
 		"commit de8e51d wrote this flash: stop all members, and `balsa migrate` carries their keys over (docs/migration.md)",
-	[SUPERBLOCK_DAMAGED]: `the flash does not say whose it is. If a format was cut off and the node never ran, format it again. Otherwise ${RENEW}`,
+	[SUPERBLOCK_DAMAGED]: `the flash does not say whose it is. If a format was cut off and the node never ran, it has no keys to save: format it again. Otherwise ${RENEW}`,
 	[FOREIGN_IDENTITY]: `the flash belongs to another node: give each node its own. If that is lost, ${RENEW}`,
 	[GEOMETRY_DIFFERS]: "the flash was formatted with another size or profile: run the build that formatted it",
 	[HARD_STATE_DAMAGED]: `it may have forgotten a vote: ${RENEW}`,

@@ -63,13 +63,20 @@ describe("a Raft leader beside an application", () => {
 		assert.deepEqual(await termsIn(plant, 20_000), []);
 	});
 
-	it("changes ever more seldom in a network that is slow everywhere, and is quick again after a good stretch", async () => {
+	it("changes once in a network that is slow everywhere", async () => {
 		const plant = new Plant(3);
 		await plant.elect();
 		plant.passes = (datagram) => Boolean((datagram.dueMs = plant.nowMs + 100));
-		const terms = await termsIn(plant, 600_000);
+		assert.deepEqual(await termsIn(plant, 300_000), [2]);
+	});
+
+	it("changes ever more seldom in a network that is lossy everywhere, and is quick again after a good stretch", async () => {
+		const plant = new Plant(3);
+		await plant.elect();
+		plant.passes = () => plant.nowMs % 900 >= 450;
+		const terms = await termsIn(plant, 900_000);
 		const gaps = terms.slice(1).map((seconds, at) => seconds - terms[at]);
-		assert.ok(terms.length < 9 && Math.min(...gaps) >= 60 && Math.max(...gaps) >= 120, String(terms));
+		assert.ok(Math.min(...gaps) >= 60 && Math.max(...gaps) >= 240, String(terms));
 		plant.heal();
 		await plant.advance(3000);
 		plant.slow((await plant.elect())[0], 100);

@@ -73,8 +73,8 @@ describe("a job on a bad site", () => {
 		for (const seconds of [5, 60]) {
 			const boards = await start(pumping({ seconds }), { boards: 5 });
 			for (const board of boards.all) board.setLink({ delayMs: 200 });
-			await boards.until(hasPump);
-			assert.ok((await dryIn(boards, 120)) <= (seconds === 60 ? 0 : 12), `seconds: ${seconds}`);
+			await boards.advance(30_000);
+			assert.equal(await dryIn(boards, 120), 0, `seconds: ${seconds}`);
 		}
 	});
 
