@@ -15,7 +15,7 @@ import {
 	parsePort,
 	warningOf,
 } from "./identity";
-import { journalOwner } from "./journal-owner";
+import { journalOwner, WIPING } from "./journal-owner";
 import { keysLine } from "./key";
 import { NEW_BOARD, type Settings } from "./settings";
 

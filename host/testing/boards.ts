@@ -8,6 +8,7 @@ import { type Bench, Board } from "./board";
 import { TICK_MS } from "./esp32/air";
 import { Chip } from "./esp32/chip";
 import { explainGlobals, renamedGlobals } from "./language/globals";
+import { checkingIncludes } from "./language/manifest";
 import { preloading } from "./language/preloading";
 import type { ProfileName } from "./library";
 import { TestNetwork } from "./network";
@@ -89,7 +90,7 @@ export async function programOf({ modules = {}, program }: BoardsOptions): Promi
 		throw new TypeError("the option program must be the path or the URL of the application's main file");
 	const standIns = Object.fromEntries(Object.keys(modules).map((name) => [name, ["default"]]));
 	const path = programPath(program);
-	const language = { define: renamedGlobals(), plugins: [preloading(path)] };
+	const language = { define: renamedGlobals(), plugins: [preloading(path), checkingIncludes(path)] };
 	return compileProgram(path, "the option modules adds others", standIns, language);
 }
 

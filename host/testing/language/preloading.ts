@@ -3,25 +3,14 @@
  * hardware is, and puts what they made into flash. A board copies a plain object or an array to RAM when it changes one, but
  * it cannot change a map, a set, a buffer, a function or a regular expression (xslSlot.c).
  */
-import { existsSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import { type Plugin, transform } from "esbuild";
 import { readText } from "../../system/text-file";
+import { listedBeside } from "./manifest";
 
 /** Far more than the flash of a board holds. */
 const MODULE_BYTES_MAX = 32 * 1024 * 1024;
 const ADVICE = "make it in the default export, or take the module out of `preload` in manifest.json";
-
-/** @returns the names of the modules that the manifest beside a program preloads */
-function preloadedBy(folder: string): string[] {
-	const path = join(folder, "manifest.json");
-	if (!existsSync(path)) return [];
-	try {
-		return [JSON.parse(readText(path, "a manifest")).preload ?? []].flat();
-	} catch (error) {
-		throw new Error(`${path} is no manifest: ${(error as Error).message}. Correct it, and run the test again`);
-	}
-}
 
 /** esbuild prints each declaration of the top level at the start of a line. */
 const DECLARATION = /^(?:export )?(?:const|let|var|class|(?:async )?function\*?) ([\w$]+)/gm;
@@ -43,7 +32,7 @@ async function marked(path: string): Promise<string> {
 /** @returns a plugin of esbuild that marks the preloaded modules of a program, and the files that they import */
 export function preloading(mainFile: string): Plugin {
 	const folder = dirname(mainFile);
-	const names = preloadedBy(folder);
+	const names = listedBeside(mainFile, "preload");
 	const stemOf = (path: string) => path.replace(/\.[jt]s$/, "");
 	const stems = new Set(names.map((name) => join(folder, name)));
 	return {

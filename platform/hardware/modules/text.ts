@@ -6,8 +6,8 @@ export function fromString(text: string): ArrayBuffer {
 		.buffer;
 }
 
-export function fromArrayBuffer(buffer: ArrayBuffer): string {
+export function fromArrayBuffer(buffer: ArrayBuffer, offset?: number, length?: number): string {
 	return decodeURIComponent(
-		Array.from(new Uint8Array(buffer), (byte) => `%${byte.toString(16).padStart(2, "0")}`).join(""),
+		Array.from(new Uint8Array(buffer, offset, length), (byte) => `%${byte.toString(16).padStart(2, "0")}`).join(""),
 	);
 }

@@ -1,0 +1,35 @@
+/** The manifest.json beside a program says what its image will have. */
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import type { Plugin } from "esbuild";
+import { readText } from "../../system/text-file";
+
+/** esbuild names each file of a bundle in a comment. These stand in for the modules that manifest-io.json brings. */
+const OF_IO = /^\s*\/\/ .*hardware\/modules\/(analog|digital|i2c|provider|pwm|serial|smbus|sntp)\.ts$/m;
+
+/** @returns a list of the manifest beside a program; empty if there is no manifest */
+export function listedBeside(mainFile: string, list: "include" | "preload"): string[] {
+	const path = join(dirname(mainFile), "manifest.json");
+	if (!existsSync(path)) return [];
+	try {
+		return [JSON.parse(readText(path, "a manifest"))[list] ?? []].flat();
+	} catch (error) {
+		throw new Error(`${path} is no manifest: ${(error as Error).message}. Correct it, and run the test again`);
+	}
+}
+
+/** Refuses a program that uses hardware which its image would lack. Any further include may bring it, so that passes. */
+export function checkingIncludes(mainFile: string): Plugin {
+	const includes = listedBeside(mainFile, "include").map((path) => basename(String(path)));
+	const lacksIo = includes.length === 1 && /^manifest-application(-[mf])?\.json$/.test(includes[0]);
+	return {
+		name: "includes",
+		setup: (builder) =>
+			builder.onEnd(({ outputFiles = [] }) => {
+				const [, name] = (lacksIo && outputFiles.map(({ text }) => OF_IO.exec(text)).find(Boolean)) || [];
+				if (name === undefined) return;
+				const text = `a chip would lack ${name === "provider" ? "device" : name}: add "./node_modules/balsa/manifest-io.json" to the include of manifest.json`;
+				return { errors: [{ text }] };
+			}),
+	};
+}
