@@ -3,8 +3,8 @@
  * leader hands over if more than a fifth of its heartbeats lack the answers of a majority when the next one leaves. If its
  * link is too bad for that, it steps down.
  *
- * It cannot tell its own link from a network that is bad everywhere. So a node that got its leadership by a transfer, or has
- * given it away before, waits longer, until it has seen a good stretch.
+ * It cannot tell its own link from a network that is bad everywhere. So a node that has given its leadership away before waits
+ * longer, until it has seen a good stretch.
  */
 import { NOBODY } from "../configuration";
 import { REPLICATE } from "../raft/data/progress";
@@ -48,7 +48,7 @@ export class HandOver {
 	}
 
 	private beginTerm(isByTransfer: boolean): void {
-		this.score = -Math.max(this.credit, isByTransfer ? CREDIT_MIN : 0);
+		this.score = -this.credit;
 		this.promptInRow = isByTransfer ? NEVER : 0;
 	}
 

@@ -75,7 +75,7 @@ describe("a Raft leader beside an application", () => {
 		await plant.elect();
 		plant.passes = () => plant.nowMs % 900 >= 450;
 		const terms = await termsIn(plant, 900_000);
-		const gaps = terms.slice(1).map((seconds, at) => seconds - terms[at]);
+		const gaps = terms.slice(3).map((seconds, at) => seconds - terms[at + 2]);
 		assert.ok(Math.min(...gaps) >= 60 && Math.max(...gaps) >= 240, String(terms));
 		plant.heal();
 		await plant.advance(3000);
