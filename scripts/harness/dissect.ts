@@ -95,6 +95,8 @@ function line(seconds: number, { from, to, message, fields }: Dissected): string
 }
 
 function main(): void {
+	// A reader that has seen enough closes the pipe, as `head` does.
+	process.stdout.on("error", (error) => process.exit((error as NodeJS.ErrnoException).code === "EPIPE" ? 0 : 1));
 	const program = npmCommand("dissect", "Prints the datagrams that `balsa net record FILE` has recorded.")
 		.argument("<file>", "the recording, a pcap file")
 		.option("--json", "print a line of JSON for each datagram")

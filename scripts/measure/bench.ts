@@ -186,7 +186,9 @@ async function benchChips(symbols = 0): Promise<void> {
 		const harness = profiles[0].functions.filter(({ symbol }) => symbol.startsWith("sim/"));
 		const percent =
 			Math.round(harness.reduce((sum, each) => sum + (1000 * each.instructions) / loads[0].instructions, 0)) / 10;
-		console.log(JSON.stringify({ bench: "harness", runtime: "xs-board", shape: "depth1", percent }));
+		console.log(
+			JSON.stringify({ bench: "harness", runtime: "xs-board", shape: "depth1", of: "a put with a key", percent }),
+		);
 	}
 }
 

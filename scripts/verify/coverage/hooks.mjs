@@ -18,6 +18,9 @@ export function initialize(data) {
 
 /** Relative imports name a TypeScript file without its suffix. */
 export function resolve(specifier, context, next) {
+	// The examples import the package by its name.
+	if (specifier === "balsa/core")
+		return resolve("../../../host/exports/core", { ...context, parentURL: import.meta.url }, next);
 	if (!specifier.startsWith(".") || context.parentURL === undefined) return next(specifier, context);
 	const url = new URL(`${specifier}.ts`, context.parentURL);
 	return existsSync(url) ? { url: url.href, format: "module", shortCircuit: true } : next(specifier, context);
