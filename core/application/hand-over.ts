@@ -38,7 +38,8 @@ export class HandOver {
 
 	/** Call it after each turn of the node. @returns true if the node needs another turn */
 	turn(raft: Raft): boolean {
-		if (raft.role !== LEADER || raft.heartbeatDeadlineMs === this.nextMs) return false;
+		if (raft.role !== LEADER) return this.score === LEAVING && this.stepAside(raft);
+		if (raft.heartbeatDeadlineMs === this.nextMs) return false;
 		if (raft.term !== this.term) this.beginTerm(raft.transfer.obeyed !== 0);
 		else if (this.score !== LEAVING) this.count(isFollowed(raft, this.round));
 		this.term = raft.term;
@@ -53,15 +54,18 @@ export class HandOver {
 	}
 
 	private leave(raft: Raft): boolean {
-		if (this.score === LEAVING) {
-			raft.stepAside();
-			return true;
-		}
+		if (this.score === LEAVING) return this.stepAside(raft);
 		const target = successorOf(raft);
 		if (target === NOBODY) return false;
 		this.score = LEAVING;
 		this.credit = Math.min(Math.max(2 * this.credit, CREDIT_MIN), CREDIT_MAX);
 		raft.transferLeadership(target, NO_CALL);
+		return true;
+	}
+
+	private stepAside(raft: Raft): true {
+		this.score = 0;
+		raft.stepAside();
 		return true;
 	}
 

@@ -352,11 +352,13 @@ export class Raft extends RaftState {
 		return transferLeadership(this, target, call);
 	}
 
-	/** Makes a leader a follower at once, for one whose link is too bad for a transfer. */
+	/** For a node with a bad link: it stops leading at once, and lets the others stand first in the next election. */
 	stepAside(): void {
-		if (this.role !== LEADER) return;
-		stepDown(this, STEP_DOWN_QUORUM);
-		becomeFollower(this, NOBODY);
+		if (this.role === LEADER) {
+			stepDown(this, STEP_DOWN_QUORUM);
+			becomeFollower(this, NOBODY);
+		}
+		this.electionDeadlineMs += 2 * this.configuration.electionMsMax;
 	}
 
 	drain(): void {

@@ -55,6 +55,17 @@ describe("a Raft leader beside an application", () => {
 		assert.deepEqual([leads(leader), plant.stations.some(leads)], [false, true]);
 	});
 
+	it("does not stand first in the next election if it loses its majority during the transfer", async () => {
+		const plant = new Plant(3);
+		const [leader] = await plant.elect();
+		const { raft } = leader.member;
+		plant.slow(leader, 200);
+		await plant.until(() => raft.transfer.target >= 0);
+		plant.passes = () => false;
+		await plant.until(() => !leads(leader));
+		assert.ok(raft.electionDeadlineMs - plant.nowMs > 4800);
+	});
+
 	it("stays if the others are no majority without it", async () => {
 		const plant = new Plant(3);
 		const [, slow, dead] = await plant.elect();

@@ -33,12 +33,13 @@ function askForRaise(world: World): void {
 }
 
 describe("an order to step aside", () => {
-	it("makes a leader a follower of nobody, and leaves a follower its leader", () => {
+	it("makes a leader a follower of nobody, leaves a follower its leader, and puts off the election of both", () => {
 		const world = led();
 		const [leader, follower] = [world.member(1).raft, world.member(2).raft];
 		leader.stepAside();
 		follower.stepAside();
 		assert.deepEqual([leader.role, leader.leader, follower.leader], [FOLLOWER, NOBODY, 0]);
+		for (const { electionDeadlineMs, nowMs } of [leader, follower]) assert.ok(electionDeadlineMs - nowMs > 4800);
 	});
 });
 
