@@ -6,7 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { VERSION } from "../host/paths";
+import { Program } from "./boards/program";
 import { BoardsInProcesses } from "./boards-in-processes";
+import { HAS_MOSQUITTO, Mosquitto } from "./host/mqtt/mosquitto";
 
 const ROOT = join(import.meta.dirname, "..");
 const CLUSTER_ID = "8f0c9a3b5d17e642";
@@ -145,6 +147,19 @@ describe("the package", () => {
 		const ended = once(child, "exit");
 		child.kill("SIGTERM");
 		assert.deepEqual(await ended, [0, null]);
+	});
+
+	(HAS_MOSQUITTO ? it : it.skip)("has a bridge to MQTT, with the library that it needs", async () => {
+		const broker = await Mosquitto.start(folder);
+		const words = ["mqtt", broker.url, "--cluster", "1=127.0.0.1:7401", "--cluster-id", CLUSTER_ID];
+		const bridge = new Program(join(folder, "node_modules/.bin/balsa"), words);
+		try {
+			await bridge.until(() => /^connected to mqtt:/m.test(bridge.output) || bridge.child.exitCode !== null);
+		} finally {
+			bridge.child.kill("SIGTERM");
+			await bridge.ended().finally(() => broker.kill());
+		}
+		assert.equal(bridge.child.exitCode, 0, bridge.output);
 	});
 
 	/** Runs an example in three processes. */

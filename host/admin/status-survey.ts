@@ -10,8 +10,8 @@ import { BalsaClient, type Peer, type StatusAnswer } from "../../platform/node/c
 import { Connection } from "../../platform/node/client/connection";
 import { addressName, type Endpoint } from "../../platform/node/drivers/network";
 import type { Target } from "../connect/target";
-import { leaderOf } from "./path-notes";
-import { HEARD_MS } from "./status-problems";
+import { leaderOf, pathNotes, takesNothing } from "./path-notes";
+import { HEARD_MS, type Problem, problemsOf } from "./status-problems";
 
 /** Time limit for a question to a node that does not run. */
 const SILENT_MS = 1000;
@@ -108,4 +108,28 @@ export async function survey(client: BalsaClient, target: Target, timeoutMs: num
 	if (leader === 0) return { rows, leader, peers: [], isFull: false };
 	const [{ peers }, metrics] = await Promise.all([client.peers(leader), client.metrics(leader)]);
 	return { rows, leader, peers, isFull: metrics?.samples.some(([metric]) => metric === METRIC_STORE_FULL) === true };
+}
+
+/** @returns the problems: those that the statuses show, and those that only a survey finds */
+export function allProblems({ isFull, leader, peers, rows }: Survey): Problem[] {
+	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
+	const problems = problemsOf(asked, peers);
+	const add = (name: string, members: number[], text: string) =>
+		problems.push({ name, members, text, isOfCluster: false });
+	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);
+	const led = asked.find(({ id }) => id === leader)?.status;
+	if (isFull && led !== undefined)
+		add(
+			"NO_SPACE",
+			asked.filter(({ status }) => status !== undefined && status["witness"] !== 1).map(({ id }) => id),
+			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: save them with \`balsa backup\`, then delete keys (docs/store.md)`,
+		);
+	const silent = asked.filter(({ status }) => status === undefined).map(({ id }) => id);
+	if (silent.length > 0)
+		add(
+			"NO_ANSWER",
+			silent,
+			`check the power, the network and the key of member ${silent.join(" and ")} (docs/operate.md)`,
+		);
+	return problems;
 }

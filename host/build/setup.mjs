@@ -20,7 +20,7 @@ Installs what Balsa needs and is not there yet:
                     (as root or with a sudo that asks nothing; else, or without apt, the lines to type are printed)
   node modules      as package-lock.json names them (node_modules/); for tests: its devDependencies
   XS, lwIP, mbedTLS C sources, pinned by hash (build/vendor/)
-  other programs    for tests: Debian's etcd, Prometheus, and the checkers of ops/ (unpacked in build/)
+  other programs    for tests: Debian's etcd, Mosquitto, Prometheus, and the checkers of ops/ (unpacked in build/)
 --boards leaves out all that is for tests. --modules installs only the node modules.
 --browser also installs chromium, for the tests of the page.
 --riscv also installs a compiler, picolibc and QEMU for the instruction set of the ESP32-C3 and C6 (1.5 GB).

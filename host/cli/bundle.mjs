@@ -1,7 +1,7 @@
 /**
  * The `balsa` command as one file, `build/balsa/command.cjs`. Compiling its TypeScript takes six times as long as most
- * commands run, so this happens only after a source has changed. The gateway and the launcher have files of their own,
- * because reading them takes longer than most commands, too.
+ * commands run, so this happens only after a source has changed. The gateway, the bridge to MQTT and the launcher have
+ * files of their own, because reading them takes longer than most commands, too.
  *
  * The files are CommonJS, because Node.js 20 takes V8's bytecode from a cache only for scripts.
  */
@@ -18,7 +18,11 @@ const FOLDER = join(ROOT, "build", "balsa");
 const BUNDLE = join(FOLDER, "command.cjs");
 const MAIN = join(ROOT, "host/cli/main.ts");
 /** The parts that the command loads on demand. Each has the name of its source. */
-const APART = { gateway: "host/gateway/gateway.ts", launcher: "host/launcher/launcher.ts" };
+const APART = {
+	bridge: "host/mqtt/bridge.ts",
+	gateway: "host/gateway/gateway.ts",
+	launcher: "host/launcher/launcher.ts",
+};
 /** They build the firmware: esbuild is a native program, and Babel would make each bundling slower. */
 export const NOT_BUNDLED = ["@babel/parser", "@babel/types", "esbuild"];
 /** The bundle's last line, and then its bytecode. That line has a hash of the bundle: V8 compares only the length. */

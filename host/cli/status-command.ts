@@ -5,8 +5,8 @@ import type { BalsaClient } from "../../platform/node/client/client";
 import { levelNotes } from "../admin/level-note";
 import { pathNotes, takesNothing } from "../admin/path-notes";
 import { memberJson, peerJson } from "../admin/status-json";
-import { type Problem, problemsOf } from "../admin/status-problems";
-import { type Survey, survey } from "../admin/status-survey";
+import type { Problem } from "../admin/status-problems";
+import { allProblems, type Survey, survey } from "../admin/status-survey";
 import { STATUS_COLUMNS, table } from "../admin/status-table";
 import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import type { Target } from "../connect/target";
@@ -14,30 +14,6 @@ import { failureOf, refused } from "../terminal/exit";
 import type { Output } from "../terminal/output";
 
 const TIMEOUT_MS = 1500;
-
-/** @returns the problems for both text and JSON: those that the statuses show, and those that only a survey finds */
-function allProblems({ isFull, leader, peers, rows }: Survey): Problem[] {
-	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
-	const problems = problemsOf(asked, peers);
-	const add = (name: string, members: number[], text: string) =>
-		problems.push({ name, members, text, isOfCluster: false });
-	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);
-	const led = asked.find(({ id }) => id === leader)?.status;
-	if (isFull && led !== undefined)
-		add(
-			"NO_SPACE",
-			asked.filter(({ status }) => status !== undefined && status["witness"] !== 1).map(({ id }) => id),
-			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: save them with \`balsa backup\`, then delete keys (docs/store.md)`,
-		);
-	const silent = asked.filter(({ status }) => status === undefined).map(({ id }) => id);
-	if (silent.length > 0)
-		add(
-			"NO_ANSWER",
-			silent,
-			`check the power, the network and the key of member ${silent.join(" and ")} (docs/operate.md)`,
-		);
-	return problems;
-}
 
 function jsonOf({ leader, peers, rows }: Survey, problems: readonly Problem[]): string {
 	const members = rows.map(({ answer, member }) => ({

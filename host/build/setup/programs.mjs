@@ -1,7 +1,7 @@
 /**
  * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run oracle`), a
- * client of it, and the checkers of ops/. They are unpacked and not installed, because the installed packages start
- * services. With the argument `go` or `patroni`, this program fetches that in their place.
+ * client of it, an MQTT broker, and the checkers of ops/. They are unpacked and not installed, because the installed
+ * packages start services. With the argument `go` or `patroni`, this program fetches that in their place.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -16,6 +16,13 @@ import { ask, run, SetupFailure, say } from "./run.mjs";
 const FOLDERS = {
 	etcd: { packages: ["etcd-client", "etcd-server"], programs: { etcd: "--version", etcdctl: "version" } },
 	etcd3gw: { packages: ["python3-etcd3gw"], hasNeeds: true, programs: {}, others: /^usr\/lib$/ },
+	// Its program is in sbin, and needs libraries that few machines have.
+	mosquitto: {
+		packages: ["mosquitto"],
+		hasNeeds: true,
+		programs: {},
+		others: /^(usr\/)?(s?bin|lib)\/(mosquitto\w*|[^/]+-linux-[^/]+)$/,
+	},
 	prometheus: { packages: ["prometheus", "promtool"], programs: { prometheus: "--version", promtool: "--version" } },
 	systemd: {
 		packages: ["systemd", "libsystemd-shared", "libapparmor1", "libip4tc2", "libkmod2"],

@@ -70,7 +70,7 @@ const LONGEST_WITH_BOARDS = [
 	"boards/demo",
 ];
 
-/** Only `--all` runs these. They compile C, need a browser or etcd, install the package, or simulate for long. */
+/** Only `--all` runs these. They compile C, need a browser, etcd or a broker, install the package, or simulate for long. */
 const ONLY_WITH_ALL = [
 	"core/journal/wear",
 	"core/replica/catch-up",
@@ -85,6 +85,7 @@ const ONLY_WITH_ALL = [
 	"host/build/translator/",
 	"host/cluster/cluster",
 	"host/gateway/",
+	"host/mqtt/bridge",
 	"scripts/harness/run-on-xs",
 	"scripts/verify/sim/command",
 	"scripts/verify/sim-xs/runs",
@@ -150,7 +151,7 @@ const TOOLS: Lane = [
 const ON_THE_HOST: Lane = [
 	step(
 		"host",
-		"drivers, commands, gateway, page, golden files and single boards",
+		"drivers, commands, gateway, MQTT, page, golden files and single boards",
 		inTwo(files([""], [...COMPUTING, "boards/", WITH_RELEASES, ON_RISCV])),
 	),
 	step("check-riscv", "compact code on RV32IMC agrees with V8", mocha("--forbid-pending", ...files([ON_RISCV]))),

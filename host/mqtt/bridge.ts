@@ -1,0 +1,119 @@
+/** `balsa mqtt`: wires the cluster to the broker. Only this command loads the MQTT library. */
+import { FORBIDDEN } from "../../core/reasons";
+import { type BalsaClient, withPrefix } from "../../platform/node/client/client";
+import type { Target } from "../connect/target";
+import { Health } from "../overview/health";
+import { Writer } from "../overview/writer";
+import { failureOf } from "../terminal/exit";
+import { Broker, type BrokerOptions } from "./broker";
+import { Commands } from "./commands";
+import { Discovery } from "./discovery";
+import type { Entity } from "./entities";
+import { follow, pause } from "./follow";
+import { Publisher } from "./publisher";
+import { Retained } from "./retained";
+import { Topics } from "./topics";
+
+export interface BridgeOptions extends Pick<BrokerOptions, "url" | "login" | "say" | "warn"> {
+	readonly topic: string;
+	readonly prefix: string;
+	/** undefined: Home Assistant is told nothing. */
+	readonly discoveryPrefix: string | undefined;
+	readonly entities: readonly Entity[];
+	readonly isReadOnly: boolean;
+	readonly timeoutMs: number;
+}
+
+const HEALTH_MS = 2000;
+
+export class Bridge {
+	readonly #client: BalsaClient;
+	readonly #options: BridgeOptions;
+	readonly #health: Health;
+	readonly #topics: Topics;
+	readonly #retained = new Retained();
+	readonly #publisher: Publisher;
+	readonly #broker: Broker;
+	/** What was not read yet. Until then, the topics of an earlier run are the best that there is. */
+	readonly #unknown = new Set(["keys", "boards"]);
+	/** Why the keys may be out of date; "" if they are current. */
+	#outage = "";
+
+	constructor(client: BalsaClient, target: Target, options: BridgeOptions) {
+		const { discoveryPrefix, entities, isReadOnly, prefix, timeoutMs, warn } = options;
+		const topics = new Topics(options.topic);
+		const retained = this.#retained;
+		const discovery = discoveryPrefix === undefined ? undefined : new Discovery(discoveryPrefix, topics);
+		const commands = new Commands(new Writer(client, timeoutMs), prefix, entities);
+		const onCommand = (levels: string, payload: Buffer, isRetained: boolean) =>
+			void commands
+				.obey(levels, payload, isRetained)
+				.catch((error: Error) => warn(`${topics.commands}${levels}: ${error.message}`));
+		const filters = [...topics.retained, ...(discovery ? [discovery.filter] : [])];
+		this.#client = client;
+		this.#options = options;
+		this.#health = new Health(client, target);
+		this.#topics = topics;
+		this.#publisher = new Publisher(retained, topics, discovery);
+		this.#broker = new Broker({ ...options, topics, retained, filters, onCommand: isReadOnly ? undefined : onCommand });
+		retained.set(topics.status, "online");
+		retained.set(topics.cluster, "offline");
+		if (discovery) for (const entity of entities) retained.set(...discovery.key(entity));
+	}
+
+	/** Runs until the signal. @throws CommandFailure if the cluster or the broker refuses the bridge from the start */
+	async run(outer: AbortSignal): Promise<void> {
+		const ended = new AbortController();
+		const { signal } = ended;
+		const end = () => ended.abort();
+		outer.addEventListener("abort", end);
+		const connected = this.#broker.run(signal);
+		// The end does not wait for a cluster that is silent.
+		try {
+			await Promise.race([connected, this.#followKeys(signal), this.#followBoards(signal)]);
+		} finally {
+			end();
+			await connected;
+		}
+	}
+
+	async #followKeys(signal: AbortSignal): Promise<void> {
+		const { prefix } = this.#options;
+		const { reason } = await this.#client.rangePage(...withPrefix(prefix), { limit: 1, keysOnly: true });
+		if (reason === FORBIDDEN)
+			throw failureOf(reason, "this client's key may not read these keys; give its prefix with --prefix");
+		await follow(
+			this.#client,
+			prefix,
+			{
+				onAll: (pairs) => {
+					this.#publisher.setKeys(pairs);
+					this.#know("keys");
+					this.#setOutage("");
+				},
+				onChanges: (events) => this.#publisher.changeKeys(events),
+				onLost: (why) => this.#setOutage(why),
+			},
+			signal,
+		);
+	}
+
+	async #followBoards(signal: AbortSignal): Promise<void> {
+		for (; !signal.aborted; await pause(HEALTH_MS, signal)) {
+			const boards = await this.#health.ask();
+			this.#publisher.setBoards(boards);
+			if (boards.some(({ role }) => role === "leader")) this.#know("boards");
+		}
+	}
+
+	#know(what: string): void {
+		if (this.#unknown.delete(what) && this.#unknown.size === 0) this.#retained.complete();
+	}
+
+	#setOutage(why: string): void {
+		if (why !== "" && why !== this.#outage) this.#options.warn(`${why}. The bridge keeps trying`);
+		if (why === "" && this.#outage !== "") this.#options.say("the topics follow the cluster again");
+		this.#outage = why;
+		this.#retained.set(this.#topics.cluster, why === "" ? "online" : "offline");
+	}
+}

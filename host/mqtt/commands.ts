@@ -1,0 +1,31 @@
+/** Turns the messages on command topics into writes. */
+import type { Writer } from "../overview/writer";
+import { type Entity, objectionTo } from "./entities";
+import { keyAt } from "./topics";
+
+export class Commands {
+	readonly #writer: Writer;
+	readonly #prefix: Buffer;
+	readonly #entities: readonly Entity[];
+
+	constructor(writer: Writer, prefix: string, entities: readonly Entity[]) {
+		this.#writer = writer;
+		this.#prefix = Buffer.from(prefix);
+		this.#entities = entities;
+	}
+
+	/** @param levels of the topic that name the key @throws Error that says why the command failed */
+	async obey(levels: string, payload: Buffer, isRetained: boolean): Promise<void> {
+		// This is how a client removes a retained message.
+		if (payload.length === 0) return;
+		if (isRetained) throw new Error("a retained command may be old, so it is ignored; publish it without retain");
+		const key = keyAt(levels);
+		if (key === undefined) throw new Error("the topic names no key; spell the key as its state topic does");
+		if (!key.subarray(0, this.#prefix.length).equals(this.#prefix))
+			throw new Error(`the key does not begin with "${this.#prefix}"; change it or --prefix`);
+		const entity = this.#entities.find((each) => key.equals(Buffer.from(each.key)));
+		const objection = entity && objectionTo(entity, payload.toString());
+		if (objection !== undefined) throw new Error(objection);
+		await this.#writer.put(key, payload);
+	}
+}

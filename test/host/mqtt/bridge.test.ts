@@ -1,0 +1,302 @@
+/** `balsa mqtt` as a process, between Mosquitto and three members that have a key. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { DONE } from "../../../core/reasons";
+import { waitFor } from "../../../host/cluster/expect";
+import { ROOT, VERSION } from "../../../host/paths";
+import { BalsaClient, type Data } from "../../../platform/node/client/client";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
+import { Program } from "../../boards/program";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto";
+
+const WAIT_MS = 60_000;
+const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
+const IDS = [1, 2, 3];
+/** The example of the manual. */
+const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqtt.md"), "utf8")) ?? [];
+
+(HAS_MOSQUITTO ? describe : describe.skip)("balsa mqtt", () => {
+	let cluster: HostCluster;
+	let client: BalsaClient;
+	let broker: Mosquitto;
+	let bridge: Program;
+	const programs: Program[] = [];
+	const brokers: Mosquitto[] = [];
+	const file = (name: string) => join(cluster.folder, name);
+
+	/** Names only two members, so that it must find the third. Later options replace earlier ones. */
+	function start(url: string, ...more: string[]): Program {
+		const members = [1, 2].map((id) => `${id}=${cluster.address(id)}`).join();
+		const words = ["--cluster", members, "--cluster-id", CLUSTER_ID, "--secret-file", file("key"), ...more];
+		programs.unshift(new Program(process.execPath, ["host/cli/balsa.mjs", "mqtt", url, ...words]));
+		return programs[0];
+	}
+
+	function startBridge(): void {
+		bridge = start(broker.url, "--prefix", "pump/", "--entities", file("entities.json"), "--timeout", `${WAIT_MS}`);
+	}
+
+	async function kill(program: Program, signal: NodeJS.Signals = "SIGKILL"): Promise<number | string> {
+		program.child.kill(signal);
+		return program.ended();
+	}
+
+	async function put(key: Data, value: Data, lease = 0): Promise<void> {
+		assert.equal((await client.put(key, value, WAIT_MS, lease)).reason, DONE);
+	}
+
+	const get = async (key: Data) => Buffer.from((await client.get(key)).value).toString("latin1");
+
+	/** Waits until the topics below `start` are exactly these. */
+	async function see(start: string, topics: Record<string, string>): Promise<void> {
+		const wanted = Object.fromEntries(Object.entries(topics).map(([name, payload]) => [start + name, payload]));
+		const ask = () => broker.retained(start.endsWith("/") ? `${start}#` : start);
+		await waitFor(JSON.stringify(wanted), WAIT_MS, ask, (seen) => isDeepStrictEqual(seen, wanted), JSON.stringify);
+	}
+
+	const seeOne = (topic: string, payload: string) => see(topic, { "": payload });
+
+	/** Sends a command, and waits for the warning about it. */
+	async function refuse(topic: string, payload: string | Buffer, why: RegExp, by = bridge): Promise<void> {
+		const { length } = by.output;
+		await broker.publish(topic, payload);
+		await by.until(() => by.output.slice(length).includes(`warning: ${topic}: `));
+		assert.match(by.output.slice(length), why);
+	}
+
+	async function reset(): Promise<void> {
+		assert.equal((await client.deleteRange("pump/", "pump0")).reason, DONE);
+		await put("pump/mode", "auto");
+		await see("balsa/state/", { "pump/mode": "auto" });
+	}
+
+	before(async () => {
+		cluster = await HostCluster.start(3, 0, undefined, [SECRET]);
+		writeFileSync(file("key"), "a5".repeat(32));
+		// As Notepad saves it.
+		writeFileSync(file("entities.json"), `\ufeff${ENTITIES.replaceAll("\n", "\r\n")}`);
+		const members = IDS.map((id) => ({ id, address: "127.0.0.1", port: cluster.port(id) }));
+		const { clusterHigh, clusterLow } = parseClusterId(CLUSTER_ID) ?? assert.fail();
+		client = await BalsaClient.open({ clusterHigh, clusterLow, members, key: SECRET, timeoutMs: WAIT_MS });
+		broker = await Mosquitto.start(cluster.folder);
+		brokers.push(broker);
+		await put("safe/code", "swordfish");
+		startBridge();
+		await seeOne("balsa/cluster", "online");
+	});
+	beforeEach(reset);
+	after(async () => {
+		await Promise.all([...programs.map((program) => kill(program)), ...brokers.map((each) => each.kill())]);
+		client.destroy();
+		cluster.stop();
+	});
+
+	it("publishes the keys of its prefix, and turns commands into writes in their order", async () => {
+		const sender = await broker.client();
+		for (let speed = 1; speed <= 30; speed++) sender.publish("balsa/set/pump/speed", `${speed}`);
+		await see("balsa/state/", { "pump/mode": "auto", "pump/speed": "30" });
+		assert.equal((await client.get("pump/speed")).version, 30);
+		await client.delete("pump/mode");
+		await see("balsa/state/", { "pump/speed": "30" });
+	});
+
+	it("gives each key a topic of its own, whatever its bytes", async () => {
+		const keys = {
+			"pump/%23": "pump/#",
+			"pump/%2523": "pump/%23",
+			"pump/%2B/a": "pump/+/a",
+			"pump/%00%0A%FF": Buffer.from("pump/\0\n\xff", "latin1"),
+			"pump/%EF%BF%BF": "pump/\uffff",
+			"pump//../tür": "pump//../tür",
+			[`pump/${"k".repeat(59)}`]: `pump/${"k".repeat(59)}`,
+		};
+		const payloadOf = (levels: string) => `\0\xff${encodeURI(levels)}`.padEnd(256, "v");
+		for (const levels of Object.keys(keys))
+			await broker.publish(`balsa/set/${levels}`, Buffer.from(payloadOf(levels), "latin1"));
+		const topics = Object.fromEntries(Object.keys(keys).map((levels) => [levels, payloadOf(levels)]));
+		await see("balsa/state/", { "pump/mode": "auto", ...topics });
+		for (const [levels, key] of Object.entries(keys)) assert.equal(await get(key), payloadOf(levels));
+	});
+
+	it("says why it refuses a command, and changes nothing", async () => {
+		await put("pump/alive", "1", (await client.grant(300)).lease);
+		const { revision } = await client.get("pump/mode");
+		await refuse("balsa/set/safe/code", "1", /does not begin with "pump\/"/);
+		await refuse("balsa/set/pump/%6Dode", "off", /names no key/);
+		await refuse("balsa/set/pump/mode", "ON", /send one of auto, off/);
+		await refuse("balsa/set/pump/speed", "101", /from 0 to 100/);
+		await refuse("balsa/set/pump/pressure", "1", /sensor/);
+		await refuse("balsa/set/pump/alive", "2", /KEY_HAS_A_LEASE/);
+		await refuse("balsa/set/pump/w000000000001", "me", /KEY_OF_A_JOB/);
+		await refuse("balsa/set/pump/note", Buffer.alloc(100_000, 1), /TOO_LARGE/);
+		assert.equal((await client.get("pump/mode")).revision, revision);
+	});
+
+	it("names the holder of a job, which is the oldest candidate", async () => {
+		const [first, second] = [await client.grant(300), await client.grant(300)];
+		await put("pump/w00000000000b", "board 2", first.lease);
+		await put("pump/w00000000000a", "board 1", second.lease);
+		await put("pump/mode", "off");
+		await see("balsa/state/", { "pump/mode": "off" });
+		await see("balsa/lead/", { pump: "board 2" });
+		await client.revoke(first.lease);
+		await see("balsa/lead/", { pump: "board 1" });
+		await client.revoke(second.lease);
+		await see("balsa/lead/", { pump: "nobody" });
+	});
+
+	it("announces the boards, the job and the declared keys to Home Assistant", async () => {
+		await put("pump/w00000000000a", "board 1");
+		const ask = () => broker.retained("homeassistant/#");
+		const found = await waitFor("8 entities", WAIT_MS, ask, (seen) => Object.keys(seen).length === 8, JSON.stringify);
+		const check = (component: string, object: string, fields: object) =>
+			assert.deepEqual(JSON.parse(found[`homeassistant/${component}/balsa-balsa/${object}/config`]), {
+				unique_id: `balsa-balsa-${object}`,
+				device: { identifiers: ["balsa-balsa"], name: "balsa", model: "Balsa cluster" },
+				origin: { name: "balsa mqtt", sw_version: VERSION },
+				availability: [{ topic: "balsa/status" }, { topic: "balsa/cluster" }],
+				availability_mode: "all",
+				...fields,
+			});
+		const state = (key: string) => ({ state_topic: `balsa/state/${key}`, value_template: "{{ value or 'None' }}" });
+		const control = (key: string) => ({ ...state(key), command_topic: `balsa/set/${key}`, qos: 1 });
+		check("switch", "key-pump_2Fmode", {
+			...control("pump/mode"),
+			name: "Pump",
+			payload_on: "auto",
+			payload_off: "off",
+		});
+		const range = { min: 0, max: 100, step: 5, unit_of_measurement: "%" };
+		check("number", "key-pump_2Fspeed", { ...control("pump/speed"), name: "Speed", ...range });
+		check("select", "key-pump_2Fsource", { ...control("pump/source"), name: "pump/source", options: ["well", "tank"] });
+		check("sensor", "key-pump_2Fpressure", { ...state("pump/pressure"), name: "Pressure", unit_of_measurement: "bar" });
+		check("sensor", "lead-pump", { name: "Holder of pump", state_topic: "balsa/lead/pump" });
+		check("binary_sensor", "board-3", {
+			name: "Board 3",
+			device_class: "problem",
+			entity_category: "diagnostic",
+			state_topic: "balsa/board/3",
+			json_attributes_topic: "balsa/board/3",
+			value_template: "{{ 'OFF' if value_json.isHealthy else 'ON' }}",
+			availability: [{ topic: "balsa/status" }],
+		});
+	});
+
+	it("repairs what another client publishes on its topics", async () => {
+		await broker.publish("balsa/state/pump/mode", "wrong", true);
+		await broker.publish("balsa/state/pump/invented", "1", true);
+		await see("balsa/state/", { "pump/mode": "auto" });
+	});
+
+	it("after its own death removes stale topics, and obeys no command that is retained or was sent meanwhile", async () => {
+		await put("pump/old", "1");
+		await seeOne("balsa/state/pump/old", "1");
+		await broker.publish("balsa/set/pump/mode", "off", true);
+		await bridge.until(/set\/pump\/mode: a retained command/);
+		await kill(bridge);
+		await seeOne("balsa/status", "offline");
+		await client.delete("pump/old");
+		await put("pump/new", "2");
+		await broker.publish("balsa/set/pump/missed", "1");
+		await broker.publish("homeassistant/switch/balsa-balsa/key-gone/config", "{}", true);
+		await broker.publish("homeassistant/switch/other/lamp/config", "{}", true);
+		startBridge();
+		await bridge.until(/set\/pump\/mode: a retained command/);
+		await broker.publish("balsa/set/pump/mode", "", true);
+		await broker.publish("balsa/set/pump/last", "3");
+		await see("balsa/state/", { "pump/mode": "auto", "pump/new": "2", "pump/last": "3" });
+		await see("homeassistant/switch/balsa-balsa/key-gone/", {});
+		await seeOne("homeassistant/switch/other/lamp/config", "{}");
+		await seeOne("balsa/status", "online");
+	});
+
+	it("publishes everything again to a broker that was killed", async () => {
+		await put("pump/old", "1");
+		await broker.kill();
+		await bridge.until(/NO_BROKER/);
+		await client.delete("pump/old");
+		await put("pump/new", "2");
+		await broker.boot();
+		await see("balsa/state/", { "pump/mode": "auto", "pump/new": "2" });
+		await seeOne("balsa/status", "online");
+		assert.equal(Object.keys(await broker.retained("homeassistant/switch/#")).length, 1);
+		await broker.publish("balsa/set/pump/mode", "off");
+		await seeOne("balsa/state/pump/mode", "off");
+	});
+
+	it("goes on after the death of the Raft leader, and reports that board", async () => {
+		const { leader } = await client.get("pump/mode");
+		cluster.crash(leader);
+		await put("pump/new", "2");
+		await broker.publish("balsa/set/pump/mode", "off");
+		await see("balsa/state/", { "pump/mode": "off", "pump/new": "2" });
+		await seeOne(`balsa/board/${leader}`, '{"isHealthy":false,"role":"silent","problems":["NO_ANSWER"]}');
+		await cluster.boot(leader);
+	});
+
+	it("tells when the cluster is down, keeps the last values, and drops the commands of that time", async () => {
+		await kill(bridge);
+		for (const id of IDS) cluster.crash(id);
+		bridge = start(broker.url, "--prefix", "pump/", "--timeout", "1000");
+		await bridge.until(/UNREACHABLE/);
+		await seeOne("balsa/status", "online");
+		await seeOne("balsa/cluster", "offline");
+		await see("balsa/state/", { "pump/mode": "auto" });
+		await refuse("balsa/set/pump/mode", "off", /UNREACHABLE/);
+		await Promise.all(IDS.map((id) => cluster.boot(id)));
+		await seeOne("balsa/cluster", "online");
+		await put("pump/new", "2");
+		await see("balsa/state/", { "pump/mode": "auto", "pump/new": "2" });
+		for (const id of IDS) cluster.crash(id);
+		await seeOne("balsa/cluster", "offline");
+		await Promise.all(IDS.map((id) => cluster.boot(id)));
+	});
+
+	it("has only the rights of its key, takes no command with --read-only, and says goodbye", async () => {
+		const user = ["user", "add", "guest", file("guest.key"), "--rights", "read", "--prefix", "pump/"];
+		assert.equal((await cluster.balsa(...user, "--secret-file", file("key"), "--timeout", `${WAIT_MS}`)).code, 0);
+		const words = ["--no-discovery", "--timeout", `${WAIT_MS}`];
+		const asGuest = [...words, "--secret-file", file("guest.key")];
+		const greedy = start(broker.url, ...asGuest, "--topic", "greedy");
+		const guest = start(broker.url, ...asGuest, "--topic", "guest", "--prefix", "pump/");
+		const reader = start(broker.url, ...words, "--topic", "a/reader", "--read-only");
+		assert.equal(await greedy.ended(), 1);
+		assert.match(greedy.output, /FORBIDDEN: .* --prefix/);
+		await seeOne("a/reader/state/safe/code", "swordfish");
+		await broker.publish("a/reader/set/pump/mode", "off");
+		await see("guest/state/", { "pump/mode": "auto" });
+		await refuse("guest/set/pump/mode", "off", /FORBIDDEN/, guest);
+		assert.deepEqual([await kill(guest, "SIGTERM"), await kill(reader, "SIGINT")], [0, 0]);
+		assert.deepEqual(await broker.retained("guest/status"), { "guest/status": "offline" });
+		assert.deepEqual(await broker.retained("homeassistant/+/balsa-guest/#"), {});
+		assert.equal(await get("pump/mode"), "auto");
+	});
+
+	it("logs in with a password and a certificate, and ends if the password is wrong or the broker a stranger", async () => {
+		const [cert, key] = [file("cert.pem"), file("key.pem")];
+		const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=broker";
+		const names = ["-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", cert];
+		execFileSync("openssl", [...request.split(" "), ...names], { stdio: "pipe" });
+		const secure = await Mosquitto.start(cluster.folder, [
+			...[`cafile ${cert}`, `certfile ${cert}`, `keyfile ${key}`, "require_certificate true"],
+			`password_file ${passwordFile(cluster.folder, "balsa", "correct horse")}`,
+		]);
+		brokers.push(secure);
+		writeFileSync(file("right"), "correct horse\r\n");
+		writeFileSync(file("wrong"), "horse\n");
+		const login = (password: string, ...more: string[]) =>
+			start(
+				secure.url.replace("mqtt", "mqtts"),
+				...["--username", "balsa", "--password-file", file(password), "--cert-file", cert, "--key-file", key, ...more],
+			);
+		const [right, wrong, wary] = [login("right", "--ca-file", cert), login("wrong", "--ca-file", cert), login("right")];
+		await right.until(/^connected to mqtts:/m);
+		assert.deepEqual([await wrong.ended(), await wary.ended()], [1, 1]);
+		assert.match(wrong.output, /NO_BROKER: .*Not authorized; check --username/);
+		assert.match(wary.output, /NO_BROKER: .*self.signed certificate; check the address, --ca-file/);
+	});
+});
