@@ -124,6 +124,7 @@ describe("the package", () => {
 		try {
 			const [line] = await Promise.race([once(child.stdout, "data"), once(child.stderr, "data")]);
 			assert.match(await (await fetch(String(line).replace("Open ", ""))).text(), /<title>Balsa/);
+			assert.equal((await fetch(new URL("overview.js", String(line).replace("Open ", "")))).status, 200);
 		} finally {
 			child.kill("SIGTERM");
 		}

@@ -13,7 +13,10 @@ const CONTAINED = ["preact", "@fontsource-variable/inter"];
 const git = spawnSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: ROOT, encoding: "utf8" });
 const { outputFiles } = await build({
 	absWorkingDir: join(ROOT, "host/site/view"),
-	entryPoints: ["index.html", "main.tsx", "worker.ts", "style.css"],
+	entryPoints: [
+		...["index.html", "main.tsx", "worker.ts", "style.css"],
+		...["index.html", "main.tsx", "style.css"].map((name) => ({ in: `overview/${name}`, out: "overview" })),
+	],
 	outdir: FOLDER,
 	bundle: true,
 	minify: true,

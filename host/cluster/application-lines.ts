@@ -20,6 +20,7 @@ export function applicationText(line: string): string | undefined {
 export class ApplicationOutput {
 	readonly pins: Record<number, number> = {};
 	lastLine = "";
+	hasStarted = false;
 	readonly #say: (line: string) => void;
 
 	/** @param say gets the console's lines; of a pin it gets each change, also those that a reset makes */
@@ -30,6 +31,7 @@ export class ApplicationOutput {
 	hear(line: string): void {
 		const pin = PIN.exec(line);
 		if (pin !== null) return this.#set(Number(pin[1]), Number(pin[2]));
+		this.hasStarted ||= line === START;
 		if (line === START) return this.reset();
 		// The exception says more than the last frame of its stack.
 		if (!FRAME.test(line)) this.lastLine = applicationText(line) ?? this.lastLine;

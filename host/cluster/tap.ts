@@ -36,6 +36,7 @@ export interface TapReply extends Tapped {
 	readonly cuts: readonly (readonly [from: number, to: number])[];
 	/** By id. */
 	readonly pins: Readonly<Record<number, PinLevels>>;
+	readonly hasApplication: boolean;
 }
 
 export class Tap {
@@ -64,7 +65,7 @@ export class Tap {
 	}
 
 	/** @param after the `number` of the last reply, or 0 */
-	since(after: number): Omit<TapReply, "members" | "cuts" | "pins"> {
+	since(after: number): Omit<TapReply, "members" | "cuts" | "pins" | "hasApplication"> {
 		this.#askedMs = Math.round(performance.now());
 		const isNew = ({ number }: Tapped) => number > after;
 		return {

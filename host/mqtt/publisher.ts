@@ -1,6 +1,6 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
-import type { BoardHealth } from "../overview/health";
+import type { BoardHealth } from "../../sim/stream/overview";
 import { isOfJob, jobsOf } from "../overview/jobs";
 import type { Discovery, Message } from "./discovery";
 import type { Retained } from "./retained";

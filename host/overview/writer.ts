@@ -48,6 +48,7 @@ export class Writer {
 		if (reason !== DONE) throw failureOf(reason);
 		if (holds) return;
 		if (revision === undefined) throw refused("KEY_HAS_A_LEASE: a board or a program owns this key; choose another");
+		if (revision === 0) throw failureOf(CONFLICT, "the key exists already; change its value in the list");
 		throw failureOf(CONFLICT, "the key has changed meanwhile, or has a lease. Look at its value, and try again");
 	}
 }

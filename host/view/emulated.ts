@@ -1,9 +1,9 @@
-/** What only emulated boards offer, through their launcher: datagrams, consoles, flash, and the palette. */
+/** What only emulated boards offer, through their launcher: datagrams, consoles, flash, pins, and the palette. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Refusal } from "../../platform/node/refusal";
 import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault } from "../../sim/options/palette";
 import type { DatagramKind, Emit, TermRun } from "../../sim/stream/stream";
-import { applicationText } from "../cluster/application-lines";
+import { applicationText, type PinLevels } from "../cluster/application-lines";
 import { writeTornByte } from "../cluster/flash-file";
 import type { MemberRecord } from "../cluster/state";
 import type { TappedDatagram, TapReply } from "../cluster/tap";
@@ -23,6 +23,29 @@ const HEARTBEAT_BYTES_MAX = 48;
 function guessKind({ bytes, from, to }: TappedDatagram, roleOf: (id: number) => string): DatagramKind {
 	if (roleOf(from) === "leader") return bytes > HEARTBEAT_BYTES_MAX ? "append" : "heartbeat";
 	return [from, to].some((id) => roleOf(id).endsWith("candidate")) ? "vote" : "answer";
+}
+
+function outputsOn(levels: PinLevels): string[] {
+	return Object.entries(levels).flatMap(([pin, level]) =>
+		level === 0 ? [] : [`pin ${pin}${level < 1 ? ` at ${Math.round(100 * level)} %` : ""}`],
+	);
+}
+
+/** @returns by id, the outputs that are on; undefined if no board has an application */
+export async function applicationOutputs(): Promise<Record<number, string[]> | undefined> {
+	const { hasApplication, pins }: TapReply = JSON.parse(
+		await control({ command: "tap", after: Number.MAX_SAFE_INTEGER }),
+	);
+	if (!hasApplication) return undefined;
+	return Object.fromEntries(Object.entries(pins).map(([id, levels]) => [id, outputsOn(levels)]));
+}
+
+/** Sets a digital or an analog input. The launcher checks the numbers. @returns its answer @throws its refusal */
+export function setInput(query: URLSearchParams): Promise<string> {
+	const number = (name: string) => Number(query.get(name) || Number.NaN);
+	const input = { command: "node", id: number("node"), pin: number("pin") } as const;
+	if (query.has("level")) return control({ ...input, action: "pin", level: number("level") });
+	return control({ ...input, action: "analog", millivolts: number("millivolts") });
 }
 
 export class Emulated {
@@ -76,9 +99,7 @@ export class Emulated {
 	}
 
 	#showPins(id: number, { pins }: TapReply): void {
-		const on = Object.entries(pins[id]).flatMap(([pin, level]) =>
-			level === 0 ? [] : [`pin ${pin}${level < 1 ? ` at ${Math.round(100 * level)} %` : ""}`],
-		);
+		const on = outputsOn(pins[id]);
 		if (on.join() === (this.#high.get(id) ?? "")) return;
 		this.#high.set(id, on.join());
 		this.#emit({ type: "outputs", ms: this.#now(), id, on });

@@ -12,6 +12,9 @@ const TYPES = {
 	"main.js": "text/javascript",
 	"worker.js": "text/javascript",
 	"style.css": "text/css",
+	"overview.html": "text/html",
+	"overview.js": "text/javascript",
+	"overview.css": "text/css",
 	"licences.txt": "text/plain",
 };
 

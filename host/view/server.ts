@@ -1,14 +1,17 @@
 /**
  * Serves the page, and the stream of a cluster as server-sent events. Other users and other web pages can reach a port on
- * loopback too. So the stream and the palette demand a random token, which only the printed link has.
+ * loopback too. So all but the files demand a random token, which only the printed link has. It is no cookie, so a browser
+ * never adds it to the request of another page.
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { isPaletteFault, type PaletteFault } from "../../sim/options/palette";
+import type { KeysReply } from "../../sim/stream/overview";
 import { KEPT_EVENTS, type StreamEvent, trackOf } from "../../sim/stream/stream";
 import { pageFiles } from "./files";
+import type { Overview } from "./overview";
 
 const LOOPBACK = "127.0.0.1:0";
 /** A new viewer gets so many events of the past. */
@@ -17,10 +20,40 @@ const BACKLOG_EVENTS = 10_000;
 const UNREAD_BYTES_MAX = 32 * 1024 * 1024;
 const CONNECTIONS_MAX = 64;
 
+const ROUTES = ["GET /events", "GET /keys", "GET /boards", "POST /strike", "POST /input", "POST /value"];
+
+type Reply = readonly [status: number, body: string | Buffer, type?: string];
+
+const NO_PAGE: Reply = [404, "There is no such page."];
+
+export function newToken(): string {
+	return randomBytes(16).toString("hex");
+}
+
+function hasToken(query: URLSearchParams, token: string | undefined): boolean {
+	const given = Buffer.from(query.get("token") ?? "");
+	return token !== undefined && given.length === token.length && timingSafeEqual(given, Buffer.from(token));
+}
+
+/** A browser names the origin of each POST. A proxy may change the host, but then the browser's own verdict counts. */
+function isOfOtherPage({ headers }: IncomingMessage): boolean {
+	const { host, origin } = headers;
+	return origin !== undefined && origin !== `http://${host}` && headers["sec-fetch-site"] !== "same-origin";
+}
+
+function json(content: object): Reply {
+	return [200, JSON.stringify(content), "application/json"];
+}
+
 export class ViewServer {
-	readonly token = randomBytes(16).toString("hex");
-	/** Causes a fault. Without it, no request changes anything. */
+	readonly token = newToken();
+	/** Does all that `token` does, and changes values too. Without it, no request changes a value. */
+	writeToken: string | undefined;
+	overview: Overview | undefined;
+	/** Causes a fault on emulated boards. */
 	strike: ((fault: PaletteFault, node: number) => Promise<void>) | undefined;
+	/** Sets an input of an emulated board. */
+	setInput: ((query: URLSearchParams) => Promise<string>) | undefined;
 	readonly #files = pageFiles();
 	// An import would load the module at the start of every command in the bundle.
 	readonly #server = process
@@ -60,27 +93,54 @@ export class ViewServer {
 		this.#server.closeAllConnections();
 	}
 
-	async #answer({ method, url = "" }: IncomingMessage, response: ServerResponse): Promise<void> {
-		const end = (status: number, body: string | Buffer, type = "text/plain") =>
-			void response
-				.writeHead(status, { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" })
-				.end(body);
+	async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+		const reply = await this.#route(request, response).catch((error: Error): Reply => [409, error.message]);
+		if (reply === undefined) return;
+		const [status, body, type = "text/plain"] = reply;
+		const headers = { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" };
+		response.writeHead(status, { ...headers, "x-content-type-options": "nosniff" }).end(body);
+	}
+
+	/** @returns undefined for the stream, which has no end */
+	async #route(request: IncomingMessage, response: ServerResponse): Promise<Reply | undefined> {
+		const { method, url = "" } = request;
 		const [path, search] = url.split("?");
 		const query = new URLSearchParams(search);
+		if (method === "GET" && path === "/" && (await this.#opensOnOverview())) {
+			// The browser keeps the token, which follows "#".
+			response.setHeader("location", "overview.html");
+			return [302, ""];
+		}
+		// Another page could lay its own buttons over a frame.
+		if (path === "/overview.html") response.setHeader("x-frame-options", "DENY");
 		const file = this.#files.get(path.slice(1) || "index.html");
-		if (method === "GET" && file !== undefined) return end(200, file.bytes, file.type);
-		if (!["GET /events", "POST /strike"].includes(`${method} ${path}`)) return end(404, "There is no such page.");
-		const token = Buffer.from(query.get("token") ?? "");
-		if (token.length !== this.token.length || !timingSafeEqual(token, Buffer.from(this.token)))
-			return end(403, "The token is wrong. Open the link that `balsa view` has printed.");
-		if (path === "/events") return this.#admit(response);
-		if (this.strike === undefined) return end(403, "Only the emulated boards of `npm start` have a palette.");
+		if (method === "GET" && file !== undefined) return [200, file.bytes, file.type];
+		if (!ROUTES.includes(`${method} ${path}`)) return NO_PAGE;
+		const mayWrite = hasToken(query, this.writeToken);
+		if (!mayWrite && !hasToken(query, this.token))
+			return [403, "The token is wrong. Open the link that `balsa view` has printed."];
+		if (path === "/events") return void this.#admit(response);
+		if (path === "/strike") return this.#strike(query);
+		if (path === "/input")
+			return this.setInput ? [200, await this.setInput(query)] : [403, "Only emulated boards have inputs to set."];
+		if (this.overview === undefined) return NO_PAGE;
+		if (path === "/keys") return json({ ...(await this.overview.keys()), mayWrite } satisfies KeysReply);
+		if (path === "/boards") return json(await this.overview.boards());
+		if (!mayWrite) return [403, "This link changes no value. Open the first link of `balsa view --allow-writes`."];
+		if (isOfOtherPage(request)) return [403, "Only the page of `balsa view` may change a value."];
+		return put(this.overview, query);
+	}
+
+	async #opensOnOverview(): Promise<boolean> {
+		return this.writeToken !== undefined || (await this.overview?.hasApplication()) === true;
+	}
+
+	async #strike(query: URLSearchParams): Promise<Reply> {
+		if (this.strike === undefined) return [403, "Only the emulated boards of `npm start` have a palette."];
 		const fault = query.get("fault") ?? "";
-		if (!isPaletteFault(fault)) return end(400, "The palette has no such fault.");
-		await this.strike(fault, Number(query.get("node"))).then(
-			() => end(200, ""),
-			(error: Error) => end(409, error.message),
-		);
+		if (!isPaletteFault(fault)) return [400, "The palette has no such fault."];
+		await this.strike(fault, Number(query.get("node")));
+		return [200, ""];
 	}
 
 	#admit(viewer: ServerResponse): void {
@@ -92,6 +152,14 @@ export class ViewServer {
 			.map((event) => (event.type === "begin" ? { ...event, ms: this.#backlog[0].ms } : event));
 		send(viewer, [...older, ...this.#backlog]);
 	}
+}
+
+async function put(overview: Overview, query: URLSearchParams): Promise<Reply> {
+	const [key, value, revision] = [query.get("key") ?? "", query.get("value"), query.get("revision") ?? ""];
+	if (!/^([0-9a-f]{2})+$/.test(key) || value === null || !/^\d{1,14}$/.test(revision))
+		return [400, "Give a key in hexadecimal, a value, and the revision that the key has now."];
+	await overview.put(Buffer.from(key, "hex"), value, Number(revision));
+	return [200, ""];
 }
 
 function send(viewer: ServerResponse, events: readonly StreamEvent[]): void {

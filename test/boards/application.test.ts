@@ -5,12 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasApplication, imageOf } from "../../host/admin/update/image";
 import { main } from "../../host/cli/main";
+import { waitFor } from "../../host/cluster/expect";
 import { MEMBERS } from "../../host/cluster/local-cluster";
 import { statePath } from "../../host/cluster/state";
 import { localTarget } from "../../host/connect/target";
-import { ROOT } from "../../host/paths";
+import { BUILD, ROOT } from "../../host/paths";
 import { BalsaClient } from "../../platform/node/client/client";
 import { Writer } from "../../scripts/harness/boards/writer";
+import { CHROMIUM, launch, newPage, visit } from "../../scripts/harness/browser";
+import { HAS_MOSQUITTO, Mosquitto } from "../host/mqtt/mosquitto";
+import { button, see } from "../host/site/panes";
 import { Program } from "./program";
 
 const PUMP = join(ROOT, "examples/pump/main.js");
@@ -64,6 +68,15 @@ describe("the pump on five emulated boards", () => {
 		return text;
 	}
 
+	function command(...words: string[]): Program {
+		return new Program(process.execPath, ["host/cli/balsa.mjs", ...words, "--timeout", `${PATIENCE_MS}`]);
+	}
+
+	async function end(program: Program): Promise<void> {
+		program.child.kill("SIGTERM");
+		await program.ended();
+	}
+
 	/** @returns the board whose pin is high, after checking that there never were two; 0 for none */
 	function pumping(): number {
 		const high = new Set<number>();
@@ -97,8 +110,7 @@ describe("the pump on five emulated boards", () => {
 	after(async () => {
 		writer?.stop();
 		client?.destroy();
-		launcher.child.kill("SIGTERM");
-		await launcher.ended();
+		await end(launcher);
 		rmSync(folder, { recursive: true, force: true });
 	});
 
@@ -111,6 +123,58 @@ describe("the pump on five emulated boards", () => {
 		await done("put", "pump/mode", "auto");
 		await pumpBut();
 	});
+
+	(HAS_MOSQUITTO ? it : it.skip)(
+		"obeys a message of an MQTT broker, which learns which board has the job",
+		async () => {
+			const broker = await Mosquitto.start(folder);
+			const bridge = command("mqtt", broker.url, "--prefix", "pump/");
+			try {
+				await bridge.until(/^connected/m);
+				await broker.publish("balsa/set/pump/mode", "off");
+				await launcher.until(() => pumping() === 0);
+				await broker.publish("balsa/set/pump/mode", "auto");
+				await pumpBut();
+				const holder = async () => (await broker.retained("balsa/lead/pump"))["balsa/lead/pump"];
+				await waitFor("the board that pumps", PATIENCE_MS, holder, (label) => label === `board ${pumping()}`);
+			} finally {
+				await end(bridge).finally(() => broker.kill());
+			}
+		},
+	);
+
+	(CHROMIUM === undefined ? it.skip : it)(
+		"has a page that shows the pump, and sets the inputs of a board",
+		async () => {
+			// No job has this prefix, so only the launcher tells of the application.
+			const view = command("view", "--prefix", "pump/mode");
+			const browser = await launch();
+			try {
+				await view.until(/\n/);
+				const page = await newPage(browser, { viewport: { width: 360, height: 740 } });
+				await visit(page, view.output.slice("Open ".length));
+				await see(page, "[aria-label=Boards] li:has-text('pin 4 is on')");
+				const post = async (path: string) => (await fetch(new URL(path, page.url()), { method: "POST" })).status;
+				assert.equal(await post("input?node=3&pin=9&level=1"), 403);
+				assert.equal(await post(`input?node=3&pin=64&level=1&token=${page.url().split("live=")[1]}`), 409);
+				await page.locator("select").selectOption("3");
+				await page.getByLabel("Pin").fill("9");
+				await page.getByLabel("Volts").fill("1.25");
+				for (const [name, answer] of Object.entries({
+					"Set analog": "has 1.25 V",
+					"Set low": "is 0",
+					"Set high": "is 1",
+				})) {
+					await button(page, name).click();
+					// These are the launcher's words, as `balsa node pin` prints them.
+					await see(page, `[role=status]:text-is('input 9 of board 3 ${answer}')`);
+				}
+				await page.screenshot({ path: join(BUILD, "screenshots", "overview-emulated.png"), fullPage: true });
+			} finally {
+				await Promise.all([browser.close(), end(view)]);
+			}
+		},
+	);
 
 	it("moves to another board when its board dies", async () => {
 		const id = await pumpBut();

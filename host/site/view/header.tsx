@@ -65,6 +65,7 @@ export function Header({ player }: Props) {
 				</button>
 			</div>
 			<nav aria-label="Stories">
+				{live.current && <a href={`overview.html${live.current}`}>Overview</a>}
 				{live.current && (
 					<a href={live.current} aria-current={player.isLive}>
 						Live cluster

@@ -37,7 +37,14 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqt
 	}
 
 	function startBridge(): void {
-		bridge = start(broker.url, "--prefix", "pump/", "--entities", file("entities.json"), "--timeout", `${WAIT_MS}`);
+		const files = ["--entities", file("entities.json"), "--secret-file", file("bridge.key")];
+		bridge = start(broker.url, "--prefix", "pump/", ...files, "--timeout", `${WAIT_MS}`);
+	}
+
+	async function addUser(name: string, rights: string): Promise<void> {
+		const words = ["user", "add", name, file(`${name}.key`), "--rights", rights, "--prefix", "pump/"];
+		const { code, error } = await cluster.balsa(...words, "--secret-file", file("key"), "--timeout", `${WAIT_MS}`);
+		assert.equal(code, 0, error);
 	}
 
 	async function kill(program: Program, signal: NodeJS.Signals = "SIGKILL"): Promise<number | string> {
@@ -85,6 +92,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqt
 		broker = await Mosquitto.start(cluster.folder);
 		brokers.push(broker);
 		await put("safe/code", "swordfish");
+		await addUser("bridge", "read,write");
 		startBridge();
 		await seeOne("balsa/cluster", "online");
 	});
@@ -257,8 +265,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqt
 	});
 
 	it("has only the rights of its key, takes no command with --read-only, and says goodbye", async () => {
-		const user = ["user", "add", "guest", file("guest.key"), "--rights", "read", "--prefix", "pump/"];
-		assert.equal((await cluster.balsa(...user, "--secret-file", file("key"), "--timeout", `${WAIT_MS}`)).code, 0);
+		await addUser("guest", "read");
 		const words = ["--no-discovery", "--timeout", `${WAIT_MS}`];
 		const asGuest = [...words, "--secret-file", file("guest.key")];
 		const greedy = start(broker.url, ...asGuest, "--topic", "greedy");

@@ -10,7 +10,7 @@ export function Palette({ player }: Props) {
 	if (!mayStrike)
 		return (
 			<p class="hint">
-				{player.isLive ? "The page changes nothing in this cluster." : "A story brings its own faults."} Cause your own
+				{player.isLive ? "The page causes no faults in this cluster." : "A story brings its own faults."} Cause your own
 				in the <a href={linkText({ source: PLAYGROUND })}>playground</a>.
 			</p>
 		);
