@@ -39,7 +39,7 @@ export class Retained {
 		this.#leftovers = undefined;
 	}
 
-	/** Takes a message that the broker has on a topic of the bridge. One that is wrong will be replaced. */
+	/** Takes a message that the broker has on a topic of the bridge. A wrong payload will be replaced. */
 	hear(topic: string, payload: Buffer): void {
 		const wanted = this.#wanted.get(topic);
 		if (payload.equals(wanted ?? NOTHING)) return;
