@@ -11,8 +11,8 @@
  * It does so only for a member that answers and gains. A member that starts over again and again, or keeps the log full,
  * runs up a debt, and gets no help for a while. All is judged at heartbeats (docs/decisions/0034-members-catch-up.md).
  *
- * Writers wait only for a member that was away. One that falls behind while it answers has a weak link or a slow flash. It
- * would slow them for good, which a dead member does not. So it only gets the snapshots held back.
+ * Writers wait only for a member that was away. A member that falls behind while it answers has a weak link or a slow flash.
+ * It would slow them for good, which a dead member does not. So it only gets the snapshots held back.
  *
  * The leader sees only what a member has stored, and to store an entry costs less than to apply it. So a follower lets no
  * more entries wait than a leader does, and refuses further ones as if its log were full.

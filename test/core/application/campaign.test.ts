@@ -159,7 +159,7 @@ describe("lead", () => {
 		}
 	});
 
-	it("pauses ever longer after each onStart that fails, up to a minute, and begins anew after a success", async () => {
+	it("pauses ever longer after each onStart that fails, up to a minute, and from the start after a success", async () => {
 		const plant = new Plant(1);
 		const [{ cluster }] = await plant.elect();
 		const times: number[] = [];
