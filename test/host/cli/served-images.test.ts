@@ -22,7 +22,7 @@ function write(folder: string): void {
 		const served = livedMember(kind);
 		const { journal } = served.member;
 		assert.ok(journal.snapshotIndex > 0 && journal.lastIndex > journal.snapshotIndex + 40);
-		if (kind === "f") assert.ok(served.tombstones() > 100, `${served.tombstones()} tombstones`);
+		if (kind.startsWith("f")) assert.ok(served.tombstones() > 100, `${served.tombstones()} tombstones`);
 		if (kind.startsWith("m")) assert.ok(journal.log.ring.headSequence > journal.log.ring.sectors);
 		writeFileSync(join(folder, `${kind}.gz`), gzipSync(served.flash, { level: 9 }));
 		writeFileSync(join(folder, `${kind}.json.gz`), gzipSync(JSON.stringify(served.content()), { level: 9 }));
@@ -44,7 +44,7 @@ describe("a member on the flash of a released commit", () => {
 	it("has the images of the first release", () => assert.ok(folders.includes("commit-2337fb36")));
 
 	for (const folder of folders)
-		for (const kind of NAMES)
+		for (const kind of NAMES.filter((name) => existsSync(join(FOLDER, folder, `${name}.gz`))))
 			it(`serves every key, revision and lease of ${folder}/${kind}, and goes on`, () => {
 				const read = (suffix: string) => gunzipSync(readFileSync(join(FOLDER, folder, kind + suffix)));
 				const recorded: Content = JSON.parse(read(".json.gz").toString());

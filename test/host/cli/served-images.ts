@@ -21,6 +21,10 @@ export const KINDS = Object.freeze({
 	"m-keyed": { limits: PROFILE_M, flashBytes: PARTITION_BYTES, cipher: NODE_CIPHER },
 	l: { limits: PROFILE_L, flashBytes: 16 * PARTITION_BYTES },
 	f: { limits: PROFILE_F, flashBytes: PROFILE_F_PARTITION_BYTES },
+	// From level 2 on, the snapshot slots move, which is version 4 of the journal.
+	"m-level-2": { limits: PROFILE_M, flashBytes: PARTITION_BYTES, level: 2 },
+	"m-level-3": { limits: PROFILE_M, flashBytes: PARTITION_BYTES, level: 3, cipher: NODE_CIPHER },
+	"f-level-3": { limits: PROFILE_F, flashBytes: PROFILE_F_PARTITION_BYTES, level: 3 },
 });
 export type Kind = keyof typeof KINDS;
 
@@ -132,12 +136,13 @@ export function livedMember(kind: Kind): Served {
 	const served = new Served(kind);
 	const name = (number: number) => `key/${String(number).padStart(4, "0")}`;
 	const leases = [0, 1, 2].map((number) => served.grant(LEASE_SECONDS + number));
-	const keys = { m: 200, "m-keyed": 200, l: 600, f: 1500 }[kind];
+	const keys = { l: 600, f: 1500 }[kind[0]] ?? 200;
 	for (let key = 0; key < keys; key++) served.put(name((key * 7) % keys), `first ${key}`, leases[key % 40] ?? 0);
 	const { journal, snapshots } = served.member;
 	const { ring } = journal.log;
+	const isYoung = () => ("level" in KINDS[kind] ? journal.hardState.moves < 3 : ring.headSequence < ring.sectors + 10);
 	// Long values that compress well keep the image small.
-	for (let put = 0; kind.startsWith("m") && ring.headSequence < ring.sectors + 10; put++)
+	for (let put = 0; kind.startsWith("m") && isYoung(); put++)
 		served.put(`long/${put % 8}`, `${put}`.padEnd(500, "."));
 	for (let key = 0; key < keys / 3; key++) served.delete(name(key));
 	snapshots.take();

@@ -34,8 +34,9 @@ const CONSOLE_LINES = [
 function optionLines(command: string, option: Option): string[] {
 	const { argChoices = [], defaultValue, envVar, long, mandatory, required, short } = option;
 	const place = `${command} ${long}`;
-	// A time limit is tuning, which a release may correct.
-	const hasDefault = defaultValue !== undefined && required && long !== "--timeout";
+	// A time limit is tuning, which a release may correct. A path in the checkout differs from machine to machine.
+	const hasDefault =
+		defaultValue !== undefined && required && long !== "--timeout" && !`${defaultValue}`.startsWith(ROOT);
 	return [
 		`${place}${required ? " VALUE" : ""}`,
 		...argChoices.map((choice) => `${place} ${choice}`),

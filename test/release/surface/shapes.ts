@@ -33,6 +33,9 @@ const INTERNAL: { readonly [name: string]: readonly string[] } = {
 	Store: [],
 };
 
+/** Only `Boards.start` makes these. Their constructors take parts of the simulation that no export gives. */
+const MADE_BY_BALSA = ["Board", "Boards"];
+
 function reverse(way: Way): Way {
 	return way === "gives" ? "takes" : "gives";
 }
@@ -129,7 +132,8 @@ export class Shapes {
 		if (this.#open.has(type.id)) return "object";
 		this.#open.add(type.id);
 		const calls = this.#checker.getSignaturesOfType(type, SignatureKind.Call);
-		const constructors = this.#checker.getSignaturesOfType(type, SignatureKind.Construct);
+		const isMade = MADE_BY_BALSA.includes(type.getSymbol()?.name ?? "");
+		const constructors = isMade ? [] : this.#checker.getSignaturesOfType(type, SignatureKind.Construct);
 		const signatures = [...calls, ...constructors].filter(({ declaration }) => !isHidden(declaration));
 		this.#signatures(place, way, signatures);
 		this.#members(`${place}.`, way, type);
