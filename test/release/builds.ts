@@ -4,9 +4,13 @@ import { existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync } from "no
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { main } from "../../host/cli/main";
+import type { Release } from "./released";
 
 const ROOT = join(import.meta.dirname, "../..");
 const FOLDER = join(ROOT, "build", "releases");
+
+/** True for `npm run check:releases`. `npm test -- --all` has time only for a part of the tests with releases. */
+export const IS_WHOLE = Boolean(process.env["BALSA_ALL_RELEASES"]);
 
 export interface Build {
 	/** The command, for a process of its own. */
@@ -26,20 +30,33 @@ export function todaysBuild(): Promise<Build> {
 	return buildIn(ROOT);
 }
 
-export function isInHistory(release: string): boolean {
-	return spawnSync("git", ["cat-file", "-e", `${release}^{commit}`], { cwd: ROOT }).status === 0;
+/** Declares tests that need these releases, or one skipped test if git lacks one of them. */
+export function inHistory(releases: readonly Release[], declare: () => void): void {
+	const lacks = ({ commit }: Release) => spawnSync("git", ["cat-file", "-e", commit], { cwd: ROOT }).status !== 0;
+	const missing = releases.find(lacks);
+	if (missing === undefined) return declare();
+	const reason = `${missing.commit} is not in this clone's history, so nothing ran with it: \`git fetch --unshallow\` gets it`;
+	it(reason, function () {
+		// Most reporters do not print the title of a skipped test.
+		console.log(`\nskipped: ${reason}`);
+		this.skip();
+	});
 }
 
-export function releasedBuild(release: string): Promise<Build> {
-	const root = join(FOLDER, release);
+/** @returns a folder of that name in build/releases, with the files of the commit */
+export function checkOut(commit: string, name = commit): string {
+	const root = join(FOLDER, name);
 	if (!existsSync(root)) {
 		mkdirSync(FOLDER, { recursive: true });
 		// An interrupted run must not leave half of the sources under that name.
 		const draft = mkdtempSync(`${root}-`);
-		const paths = [release, ".", ":!docs", ":!test"];
-		const input = execFileSync("git", ["archive", ...paths], { cwd: ROOT, maxBuffer: Infinity });
+		const input = execFileSync("git", ["archive", commit], { cwd: ROOT, maxBuffer: Infinity });
 		execFileSync("tar", ["-xf", "-", "-C", draft], { input });
 		renameSync(draft, root);
 	}
-	return buildIn(root);
+	return root;
+}
+
+export function releasedBuild({ commit }: Release): Promise<Build> {
+	return buildIn(checkOut(commit));
 }

@@ -1,9 +1,10 @@
 /**
  * Today's code keeps the public surface and the wire of each release: docs/compatibility.md.
- * `BALSA_RELEASE=NAME npx mocha test/release/lists.test.ts` adds the lists of a new release.
+ * `BALSA_RELEASE=COMMIT npx mocha test/release/lists.test.ts` adds the lists of a new release.
  */
 import assert from "node:assert/strict";
-import { listOf, releases, sums, writeList } from "./released";
+import { VERSION } from "../../host/paths";
+import { listOf, RELEASES, sums, writeList } from "./released";
 import { losses } from "./surface/losses";
 import { moduleLines } from "./surface/modules";
 import { programLines } from "./surface/programs";
@@ -15,38 +16,43 @@ function isOfModules(line: string): boolean {
 	return /^(export|manifest|type) /.test(line);
 }
 
-function assertNone(lost: readonly string[], release: string): void {
+function assertNone(lost: readonly string[], version: string): void {
 	const advice = "Keep the old form, and add the new one beside it (docs/compatibility.md)";
-	if (lost.length > 0) assert.fail(`programs of ${release} rely on these lines. ${advice}:\n${lost.join("\n")}`);
+	if (lost.length > 0) assert.fail(`programs of ${version} rely on these lines. ${advice}:\n${lost.join("\n")}`);
 }
 
 describe("the lists of the releases", () => {
 	it("are never rewritten", () => {
 		const { found, noted } = sums();
-		assert.ok(releases().includes("2337fb36"));
 		assert.deepEqual(found, noted);
+	});
+
+	it("are those of the table in docs/compatibility.md, and today's version is a later one", () => {
+		const listed = new Set(sums().noted.map((line) => /(\w+)\.\w+\.txt$/.exec(line)?.[1]));
+		assert.deepEqual(new Set(RELEASES.map(({ commit }) => commit)), listed);
+		for (const { version } of RELEASES) assert.ok(VERSION.localeCompare(version, "en", { numeric: true }) > 0, version);
 	});
 
 	it("today's code writes and reads the datagrams of each", () => {
 		const today = wireLines();
-		for (const release of releases()) {
-			const lost = listOf(release, "wire").filter((line) => !today.includes(line));
-			assertNone(lost, release);
+		for (const { commit, version } of RELEASES) {
+			const lost = listOf(commit, "wire").filter((line) => !today.includes(line));
+			assertNone(lost, version);
 		}
 	});
 
 	it("today's modules have the exports and types of each", () => {
-		for (const release of releases()) {
-			const released = listOf(release, "surface").filter(isOfModules);
-			assertNone(losses(released, moduleLines(released)), release);
+		for (const { commit, version } of RELEASES) {
+			const released = listOf(commit, "surface").filter(isOfModules);
+			assertNone(losses(released, moduleLines(released)), version);
 		}
 	});
 
 	it("today's programs have the commands, outputs and routes of each", async () => {
 		const today = await programLines();
-		for (const release of releases()) {
-			const released = listOf(release, "surface").filter((line) => !isOfModules(line));
-			assertNone(losses(released, today), release);
+		for (const { commit, version } of RELEASES) {
+			const released = listOf(commit, "surface").filter((line) => !isOfModules(line));
+			assertNone(losses(released, today), version);
 		}
 	});
 

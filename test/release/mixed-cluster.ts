@@ -95,17 +95,18 @@ export class MixedCluster {
 		if (child?.kill(signal)) await once(child, "close");
 	}
 
-	#words(command: string): string[] {
+	/** @returns the words of a command, and the options that name this cluster */
+	words(command: string): string[] {
 		return [...command.split(" "), "--cluster", this.#peers, ...this.#named];
 	}
 
 	begin(build: Build, command: string): Running {
-		return begin(build, this.#words(command));
+		return begin(build, this.words(command));
 	}
 
 	/** @returns the output of a command that must succeed */
 	done(build: Build, command: string, input?: string): Promise<string> {
-		return done(build, this.#words(command), input);
+		return done(build, this.words(command), input);
 	}
 
 	async json(build: Build, command: string, input?: string) {
@@ -130,6 +131,12 @@ export class MixedCluster {
 		});
 		assert.equal(new Set(all.map(({ stateHash }) => stateHash)).size, 1, JSON.stringify(all));
 		return all;
+	}
+
+	/** Makes that member the leader. */
+	async lead(id: number, client: Build): Promise<void> {
+		if ((await this.agree(client))[0].leader !== id) await this.done(client, `transfer ${id}`);
+		assert.equal((await this.agree(client))[0].leader, id);
 	}
 
 	async stop(): Promise<void> {

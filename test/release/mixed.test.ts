@@ -3,12 +3,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BUILD } from "../../core/raft/data/levels";
-import { type Build, isInHistory, releasedBuild, todaysBuild } from "./builds";
+import { type Build, IS_WHOLE, inHistory, releasedBuild, todaysBuild } from "./builds";
 import { done, IDS, MixedCluster, until } from "./mixed-cluster";
-import { releases } from "./released";
+import { RELEASES, type Release } from "./released";
 
-/** The highest level of each release. */
-const LEVELS: { readonly [release: string]: number } = { "2337fb36": 1 };
 /** The longest value of each profile. Long values fill the log soonest. */
 const VALUE_BYTES: { readonly [profile: string]: number } = { F: 256, M: 512 };
 
@@ -52,16 +50,11 @@ async function useAll(cluster: MixedCluster, client: Build, other: Build): Promi
 	assert.equal((await json("member list")).members.length, IDS.length);
 }
 
-function describeUpdate(release: string, profile: string, hasKey: boolean): void {
+function describeUpdate(release: Release, profile: string, hasKey: boolean): void {
 	const raise = `member set --level ${BUILD.highest}`;
 	let old: Build;
 	let today: Build;
 	let cluster: MixedCluster;
-
-	async function lead(id: number, client: Build): Promise<void> {
-		if ((await cluster.agree(client))[0].leader !== id) await cluster.done(client, `transfer ${id}`);
-		assert.equal((await cluster.agree(client))[0].leader, id);
-	}
 
 	/** Stops a member until the leader's log has moved on, and checks what it has after its return. */
 	async function sendSnapshot(id: number, build: Build): Promise<void> {
@@ -93,9 +86,9 @@ function describeUpdate(release: string, profile: string, hasKey: boolean): void
 
 	it("each build leads a mixed cluster, for the command of the other", async () => {
 		await cluster.serve(3, today);
-		await lead(3, old);
+		await cluster.lead(3, old);
 		await useAll(cluster, old, today);
-		await lead(1, today);
+		await cluster.lead(1, today);
 		await useAll(cluster, today, old);
 	});
 
@@ -103,18 +96,18 @@ function describeUpdate(release: string, profile: string, hasKey: boolean): void
 
 	it("the release's member installs a snapshot of today's", async () => {
 		await cluster.serve(2, today);
-		await lead(3, old);
+		await cluster.lead(3, old);
 		// A tree notes the tombstones that the second deletion passes, in the snapshots that the release opens later.
 		const puts = Array.from({ length: 60 }, (_, at) => `put q/${10 + at} x\n`).join("");
 		await cluster.done(old, "batch", `${puts}del q/ q/60\ndel q/ q/61\n`);
 		await sendSnapshot(1, old);
 	});
 
-	if (LEVELS[release] < BUILD.highest)
+	if (release.level < BUILD.highest)
 		it("the level is not raised while a member runs the release", async () => {
 			const { code, error } = await cluster.begin(today, raise).ended;
 			assert.deepEqual([code, error.split(": ")[1]], [1, "LEVEL_NOT_SPOKEN"]);
-			assert.equal((await cluster.json(old, "member list")).level, 1);
+			assert.equal((await cluster.json(old, "member list")).level, release.level);
 		});
 
 	it("members return to the release with the flash that today's code wrote", async () => {
@@ -140,7 +133,7 @@ function describeUpdate(release: string, profile: string, hasKey: boolean): void
 
 	it("the release's command works with today's members", () => useAll(cluster, old, today));
 
-	if (LEVELS[release] < BUILD.highest) {
+	if (release.level < BUILD.highest) {
 		it("and at today's highest level", async () => {
 			await cluster.done(today, raise);
 			assert.equal((await cluster.json(old, "member list")).level, BUILD.highest);
@@ -159,17 +152,68 @@ function describeUpdate(release: string, profile: string, hasKey: boolean): void
 	}
 }
 
-for (const release of releases()) {
-	if (!isInHistory(release)) {
-		const reason = `${release} is not in this clone's history, so nothing ran with it: \`git fetch --unshallow\` gets it`;
-		// Most reporters do not print the title of a skipped test.
-		describe(`release ${release}`, () =>
-			it(reason, function () {
-				console.log(`\nskipped: ${reason}`);
-				this.skip();
-			}));
-		continue;
-	}
-	describe(`release ${release} with today's code: profile M, with a key`, () => describeUpdate(release, "M", true));
-	describe(`release ${release} with today's code: profile F, without a key`, () => describeUpdate(release, "F", false));
+/** @returns each way to give so many members one of the builds, without regard to their order */
+function mixes(builds: readonly Build[], members: number): Build[][] {
+	if (members === 0) return [[]];
+	return builds.flatMap((build, at) => mixes(builds.slice(at), members - 1).map((others) => [build, ...others]));
 }
+
+function describeMixes(): void {
+	const written: string[] = [];
+	let running: readonly Build[] = [];
+	let round = 0;
+	let builds: Build[];
+	let cluster: MixedCluster;
+
+	/** Restarts the members whose build changes. Each member then leads for one write, and has all earlier writes. */
+	async function run(mix: readonly Build[]): Promise<void> {
+		await Promise.all(IDS.map((id, at) => mix[at] === running[at] || cluster.serve(id, mix[at])));
+		running = mix;
+		round++;
+		for (const id of IDS) {
+			const client = builds[(id + round) % builds.length];
+			await cluster.lead(id, client);
+			written.push(`mix/${100 + written.length}`);
+			await cluster.done(client, `put ${written.at(-1)} x`);
+			assert.equal(await cluster.done(client, "get mix/ --prefix --keys-only"), `${written.join("\n")}\n`);
+		}
+	}
+
+	before(async () => {
+		builds = [];
+		for (const release of RELEASES) builds.push(await releasedBuild(release));
+		builds.push(await todaysBuild());
+		cluster = await MixedCluster.format(builds[0], "M", true);
+	});
+
+	after(() => cluster?.stop());
+
+	it("each mix of builds keeps every write, whichever member leads", async () => {
+		for (const mix of mixes(builds, IDS.length)) await run(mix);
+	});
+
+	it("each build opens the flash of the others", async () => {
+		for (const shift of [0, 1, 0]) await run(IDS.map((id) => builds[(id + shift) % builds.length]));
+	});
+
+	it("three builds serve each kind of request to the command of each", async () => {
+		for (const [at, client] of builds.entries()) await useAll(cluster, client, builds.at(at - 1) as Build);
+	});
+
+	it("the last release and today's code work at its highest level, and open each other's flash", async () => {
+		const [last, today] = builds.slice(-2);
+		await run([last, today, last]);
+		await cluster.done(last, `member set --level ${RELEASES.at(-1)?.level}`);
+		await run([last, today, last]);
+		await run([today, last, today]);
+	});
+}
+
+describe("all releases with today's code", () => inHistory(RELEASES, describeMixes));
+
+for (const release of IS_WHOLE ? RELEASES : RELEASES.slice(0, 1))
+	describe(`release ${release.version} with today's code:`, () =>
+		inHistory([release], () => {
+			describe("profile M, with a key", () => describeUpdate(release, "M", true));
+			describe("profile F, without a key", () => describeUpdate(release, "F", false));
+		}));

@@ -9,7 +9,7 @@ import { bytesOf, decode } from "../text";
 
 /** As in host/site/flash/manifest.json: ESP Web Tools compares them. */
 const FIRMWARE = "Balsa";
-const VERSION = "0.1.0";
+const VERSION = "0.3.0";
 const HEADER = "IMPROV\x01";
 
 const TYPE_STATE = 1;

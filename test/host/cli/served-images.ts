@@ -142,8 +142,7 @@ export function livedMember(kind: Kind): Served {
 	const { ring } = journal.log;
 	const isYoung = () => ("level" in KINDS[kind] ? journal.hardState.moves < 3 : ring.headSequence < ring.sectors + 10);
 	// Long values that compress well keep the image small.
-	for (let put = 0; kind.startsWith("m") && isYoung(); put++)
-		served.put(`long/${put % 8}`, `${put}`.padEnd(500, "."));
+	for (let put = 0; kind.startsWith("m") && isYoung(); put++) served.put(`long/${put % 8}`, `${put}`.padEnd(500, "."));
 	for (let key = 0; key < keys / 3; key++) served.delete(name(key));
 	snapshots.take();
 	for (let put = 0, { taken } = snapshots; snapshots.taken === taken; put++) served.put("count", `${put}`);
