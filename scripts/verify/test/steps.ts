@@ -55,8 +55,8 @@ const COMPUTING = ["core/", "sim/"];
 export const COVERED = "core/raft/";
 /** These tests keep both processors busy, and some fail if an election begins. So no other boards run beside them. */
 const FLOODS = ["boards/attack", "boards/bench", "boards/flood"];
-/** It needs the git history, and says so if it is skipped. */
-const WITH_RELEASES = "release/mixed";
+/** They need the git history, and say so if they are skipped. `npm run check:releases` runs more of their tests. */
+const WITH_RELEASES = ["release/behaviour/", "release/mixed"];
 /** `npm run check:riscv` */
 const ON_RISCV = "processors/";
 /** They begin first, so that none of them runs alone at the end. */
@@ -124,7 +124,7 @@ export const QUICK: readonly Phase[] = [
 				step(
 					"host",
 					"commands, drivers, the ESP32's firmware, golden files and the public surface",
-					quick(inTwo(files([""], [...COMPUTING, "boards/", WITH_RELEASES, ...ONLY_WITH_ALL]))),
+					quick(inTwo(files([""], [...COMPUTING, "boards/", ...WITH_RELEASES, ...ONLY_WITH_ALL]))),
 				),
 				step("boards", "five boards serve after their leader's death", mocha(...files(["boards/failover"]))),
 			],
@@ -151,10 +151,10 @@ const ON_THE_HOST: Lane = [
 	step(
 		"host",
 		"drivers, commands, gateway, page, golden files and single boards",
-		inTwo(files([""], [...COMPUTING, "boards/", WITH_RELEASES, ON_RISCV])),
+		inTwo(files([""], [...COMPUTING, "boards/", ...WITH_RELEASES, ON_RISCV])),
 	),
 	step("check-riscv", "compact code on RV32IMC agrees with V8", mocha("--forbid-pending", ...files([ON_RISCV]))),
-	step("releases", "each release, built from the history, with today's code", mocha(...files([WITH_RELEASES]))),
+	step("releases", "each release, built from the history, with today's code", mocha(...files(WITH_RELEASES))),
 	step("footprint", "a full node of profile M fits the memory of a real board", script("measure/footprint", "--board")),
 	step("footprint-sealed", "so does a node with a key", script("measure/footprint", "--board", "--sealed")),
 	FOOTPRINT_ESP32,

@@ -1,0 +1,85 @@
+/**
+ * A checkout of a release in which each public module is today's. So the release's tests and examples use today's code.
+ * Their helpers, such as a fake cluster or the code that formats a flash, remain those of the release.
+ */
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { BUILD, ROOT } from "../../../host/paths";
+import { checkOut } from "../builds";
+import { RELEASES, type Release } from "../released";
+
+const CLIENT = ["client", "commands", "optimistic", "store-calls", "transaction-builder"];
+const RECIPES = ["barrier", "cached-value", "call-promises", "counter", "driver", "election", "lock", "queue"];
+
+/** Each public module: its path today, and then its other paths in releases. */
+const PUBLIC = [
+	["core/limits.ts"],
+	["host/cli/balsa.mjs", "scripts/cli/balsa.mjs"],
+	["host/cli/main.ts", "scripts/cli/main.ts"],
+	["host/exports/application.ts"],
+	["host/exports/testing.ts"],
+	["host/gateway/gateway.ts", "scripts/gateway/gateway.ts"],
+	["platform/node/client/client.ts", "platform/node/client.ts"],
+	["platform/node/member/member.ts", "platform/node/member.ts"],
+	["platform/node/refusal.ts"],
+	["scripts/build/package/make.mjs"],
+	...CLIENT.map((name) => [`core/client/${name}.ts`]),
+	...RECIPES.map((name) => [`core/client/recipes/${name}.ts`]),
+];
+
+/** Where releases have tests of public behaviour that need no XS, no emulator and no browser. */
+const TESTS =
+	/^(examples\/|test\/(package|examples|platform\/node|core\/client|\w+\/(cli(?!\/adopt)|gateway|testing)))\b.*\.test\./;
+
+/** The first line of a module that passes today's on. */
+const MARK = "// Today's code.\n";
+
+function passOn(path: string): string {
+	const from = `from ${JSON.stringify(join(ROOT, path))};\n`;
+	const hasDefault = /\bas default\b/.test(readFileSync(join(ROOT, path), "utf8"));
+	return `${MARK}export * ${from}${hasDefault ? `export { default } ${from}` : ""}`;
+}
+
+function link(target: string, path: string): void {
+	mkdirSync(dirname(path), { recursive: true });
+	rmSync(path, { force: true });
+	symlinkSync(target, path);
+}
+
+/** @returns the root of the checkout */
+export function graft(release: Release): string {
+	const root = checkOut(release.commit, `${release.commit}-grafted`);
+	for (const paths of PUBLIC) {
+		const found = paths.map((path) => join(root, path)).filter(existsSync);
+		// Otherwise the release would silently be tested against itself.
+		assert.ok(found.length > 0 || release !== RELEASES.at(-1), `add the path that ${paths[0]} has in the release`);
+		for (const path of found) writeFileSync(path, passOn(paths[0]));
+	}
+	link(join(ROOT, "node_modules"), join(root, "node_modules"));
+	for (const programs of ["etcd", "etcd3gw"]) link(join(BUILD, programs), join(root, "build", programs));
+	// The examples import the package by its name.
+	const entries = join(ROOT, "host/exports");
+	const paths = { balsa: [join(entries, "application.ts")], "balsa/*": [join(entries, "*.ts")] };
+	writeFileSync(join(root, "tsconfig.json"), JSON.stringify({ compilerOptions: { target: "es2022", paths } }));
+	return root;
+}
+
+/** @returns true if the file or one of its helpers in test/ imports or starts a public module */
+function usesToday(root: string, file: string, seen = new Set<string>()): boolean {
+	if (seen.has(file) || !existsSync(join(root, file))) return false;
+	seen.add(file);
+	const text = readFileSync(join(root, file), "utf8").replace(/^import type .*/gm, "");
+	if (!/^(test|examples)\//.test(file)) return text.startsWith(MARK);
+	if (/^import .* from "balsa\b|"scripts\/build\/package\/make\.mjs"/m.test(text)) return true;
+	const named = Array.from(text.matchAll(/"(\.\.?\/[\w./-]+)"/g), ([, path]) => join(dirname(file), path));
+	return named.some((path) => usesToday(root, path.endsWith(".mjs") ? path : `${path}.ts`, seen));
+}
+
+/** @returns the files of tests that use today's code, by their path in a grafted checkout */
+export function testsIn(root: string): string[] {
+	return ["examples", "test"]
+		.flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((name) => `${folder}/${name}`))
+		.filter((file) => TESTS.test(file) && usesToday(root, file))
+		.sort();
+}

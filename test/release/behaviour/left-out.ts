@@ -1,0 +1,73 @@
+/**
+ * The tests of releases that do not run with today's code. A test belongs here only if it expects a wrong result that was
+ * corrected, or if it needs something internal (docs/compatibility.md). For any other failure, change today's code.
+ */
+
+interface Group {
+	readonly why: string;
+	/** The versions that have the test, and a part of its title or the path of a whole file. */
+	readonly tests: readonly (readonly [versions: string, title: string])[];
+}
+
+const CORRECTED: readonly Group[] = [
+	{
+		why: "Restore and recover added a fixed step, so two clusters of one backup gave out the same revisions and tokens.",
+		tests: [
+			["0.1.0", "members, under a new id and with higher revisions"],
+			["0.1.0", "recovers by force what the tables and the log hold"],
+			["0.1.0", "continues from the flash of one of three members"],
+		],
+	},
+	{
+		why: "Restore made a cluster of profile M from the backup of a larger profile.",
+		tests: [["0.1.0", "does not restore into a profile that is too small"]],
+	},
+	{
+		why: "The gateway's first write had revision 1, which etcd's clients take for an empty store.",
+		tests: [["0.1.0", "serves etcd's API until SIGTERM, and names the cluster"]],
+	},
+	{
+		why: "The gateway refused a transaction that etcd accepts: a put and a deletion without an end in the unused branch.",
+		tests: [["0.1.0", "random commands as the model of the store does"]],
+	},
+	{
+		why: "After a normal end of its command, lock killed a server that the command had started. Now --end-all does.",
+		tests: [["0.2.0", "end what the command has left behind, and keep its exit code"]],
+	},
+	{
+		why: "Lock waited forever for a cluster that is off, in spite of --timeout. Now --keep-trying does.",
+		tests: [["0.2.0", "wait for a cluster that is off, and say why"]],
+	},
+];
+
+const INTERNAL: readonly Group[] = [
+	{
+		why: "They reach into a running member, or replace its clock.",
+		tests: [
+			["0.1.0", "reads all 64 events of a ring in their order"],
+			["0.1.0", "restores a full store into a tree"],
+			["0.1.0 0.2.0", "show after an hour how long the flash lasts"],
+		],
+	},
+	{
+		why: "They pin tuning: the pace of retries, and how many sessions a gateway opens.",
+		tests: [
+			["0.1.0", "produces the same bytes on every engine"],
+			["0.1.0", "share a few sessions, happen once each"],
+		],
+	},
+	{
+		why: "It needs the library cborg, which is no longer installed. 0.2.0 has the same tests.",
+		tests: [["0.1.0", "test/core/client/transaction-builder.test.ts"]],
+	},
+	{
+		why: "It knows the name of a temporary file.",
+		tests: [["0.1.0", "keeps the old flash when it is interrupted"]],
+	},
+	{
+		why: "It asks the name service, and these tests stay on loopback.",
+		tests: [["0.1.0 0.2.0", "accepts a host name with an underscore"]],
+	},
+];
+
+export const LEFT_OUT = [...CORRECTED, ...INTERNAL];
