@@ -28,9 +28,9 @@ const PUBLIC = [
 	...RECIPES.map((name) => [`core/client/recipes/${name}.ts`]),
 ];
 
-/** Where releases have tests of public behaviour that need no XS, no emulator and no browser. */
+/** Where releases have tests of public behaviour that need no XS, no emulator and no browser. The bundler is internal. */
 const TESTS =
-	/^(examples\/|test\/(package|examples|platform\/node|core\/client|\w+\/(cli(?!\/adopt)|gateway|testing)))\b.*\.test\./;
+	/^(examples\/|test\/(package|examples|platform\/node|core\/client|\w+\/(cli(?!\/adopt|\/bundle)|gateway|testing)))\b.*\.test\./;
 
 /** The first line of a module that passes today's on. */
 const MARK = "// Today's code.\n";

@@ -38,6 +38,14 @@ const CORRECTED: readonly Group[] = [
 		why: "Lock waited forever for a cluster that is off, in spite of --timeout. Now --keep-trying does.",
 		tests: [["0.2.0", "wait for a cluster that is off, and say why"]],
 	},
+	{
+		why: "A whole line of a backup counted as cut short if only its line end was missing.",
+		tests: [["0.1.0 0.2.0", "continues from any part of what an interrupted backup left"]],
+	},
+	{
+		why: "The package of 0.2.0 had the version 0.1.0 in its name.",
+		tests: [["0.2.0", "names the package beside the project"]],
+	},
 ];
 
 const INTERNAL: readonly Group[] = [
@@ -45,7 +53,7 @@ const INTERNAL: readonly Group[] = [
 		why: "They reach into a running member, or replace its clock.",
 		tests: [
 			["0.1.0", "reads all 64 events of a ring in their order"],
-			["0.1.0", "restores a full store into a tree"],
+			["0.1.0 0.2.0", "restores a full store into a tree"],
 			["0.1.0 0.2.0", "show after an hour how long the flash lasts"],
 		],
 	},
@@ -59,6 +67,10 @@ const INTERNAL: readonly Group[] = [
 	{
 		why: "It needs the library cborg, which is no longer installed. 0.2.0 has the same tests.",
 		tests: [["0.1.0", "test/core/client/transaction-builder.test.ts"]],
+	},
+	{
+		why: "It compares a text for people, which now also names jsconfig.json.",
+		tests: [["0.2.0", "keeps the files and the Balsa that a project has"]],
 	},
 	{
 		why: "It knows the name of a temporary file.",

@@ -22,9 +22,10 @@ function wordsFor(file: string, titles: readonly string[]): string[] {
 	return [...MOCHA, ...(pattern === "" ? [] : ["--invert", "--grep", pattern]), file];
 }
 
-function run(root: string, words: readonly string[]): void {
-	// The test of the package in 0.1.0 expects no other packages, and the optional ones are for later commands.
-	const env = { ...process.env, npm_config_omit: "optional" };
+function run(root: string, file: string, titles: readonly string[]): void {
+	// In 0.1.0 that test expects no other packages. Only later commands need the optional ones.
+	const env = { ...process.env, ...(file === "test/package.test.ts" && { npm_config_omit: "optional" }) };
+	const words = wordsFor(file, titles);
 	const options = { cwd: root, env, encoding: "utf8", timeout: FILE_MS_MAX, killSignal: "SIGKILL" } as const;
 	const { status, stderr, stdout } = spawnSync(process.execPath, ["--import", "tsx", ...words], options);
 	const advice = "Change today's code. If it has corrected a wrong result, list the test in left-out.ts";
@@ -43,7 +44,7 @@ function describeTests(release: Release): void {
 	});
 
 	for (const file of files.filter((each) => !titles.includes(each)))
-		if (IS_WHOLE || IN_EACH_RUN.test(file)) it(file, () => run(root, wordsFor(file, titles)));
+		if (IS_WHOLE || IN_EACH_RUN.test(file)) it(file, () => run(root, file, titles));
 }
 
 for (const release of RELEASES)
