@@ -23,8 +23,11 @@ function wordsFor(file: string, titles: readonly string[]): string[] {
 }
 
 function run(root: string, file: string, titles: readonly string[]): void {
-	// In 0.1.0 that test expects no other packages. Only later commands need the optional ones.
-	const env = { ...process.env, ...(file === "test/package.test.ts" && { npm_config_omit: "optional" }) };
+	const env = { ...process.env };
+	// The release's tests then run a tenth of their random cases.
+	if (!IS_WHOLE) env["BALSA_QUICK"] = "1";
+	// In 0.1.0 this test expects no other packages. Only later commands need the optional ones.
+	if (file === "test/package.test.ts") env["npm_config_omit"] = "optional";
 	const words = wordsFor(file, titles);
 	const options = { cwd: root, env, encoding: "utf8", timeout: FILE_MS_MAX, killSignal: "SIGKILL" } as const;
 	const { status, stderr, stdout } = spawnSync(process.execPath, ["--import", "tsx", ...words], options);
