@@ -13,18 +13,20 @@ import type { Client } from "../client/client";
 import { EXCLUDING, isPlace } from "../client/recipes/line";
 import { keyOf, SORTABLE_BYTES, sortable } from "../client/recipes/names";
 import { DELETE } from "../command";
+import type { Limits } from "../limits";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../reasons";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
 import { Chore } from "./chore";
 import { rangeOf } from "./copy";
+import { checkRange } from "./data";
 import { guarded } from "./errors";
-import { Lease } from "./lease";
+import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
 import type { Activity, Runtime } from "./runtime";
 
 /** Bytes that a key of the line has after its name: a slash, its kind, and the id of its lease. */
-export const PLACE_BYTES = 2 + SORTABLE_BYTES;
+const PLACE_BYTES = 2 + SORTABLE_BYTES;
 
 /** After a failed `onStart` the board stays out of the line for a pause, which each further failure doubles. */
 const PAUSE_MS_MIN = 1000;
@@ -53,6 +55,16 @@ export interface Leadership {
 	readonly token: number;
 	/** Ends the campaign. If this board leads, `onStop` runs first, and the next board starts at once. */
 	close(): void;
+}
+
+/** Checks what `lead` and `share` have in common. @returns the seconds of the lease */
+export function checkCampaign(verb: string, name: Uint8Array, options: LeadOptions, { keyBytes }: Limits): number {
+	if (name.length + PLACE_BYTES > keyBytes)
+		throw new RangeError(`the name for ${verb} must have at most ${keyBytes - PLACE_BYTES} bytes`);
+	if (!options.onStart || !options.onStop) throw new TypeError(`${verb} needs the options onStart and onStop`);
+	const { seconds = LEASE_SECONDS } = options;
+	checkRange(seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
+	return seconds;
 }
 
 export class Campaign extends Chore implements Activity, Leadership {
@@ -99,6 +111,21 @@ export class Campaign extends Chore implements Activity, Leadership {
 
 	protected get subject(): string {
 		return "lead";
+	}
+
+	/** The kind of its place in the line. */
+	protected get kind(): string {
+		return EXCLUDING;
+	}
+
+	/** How much the older places may take together while this board leads. */
+	protected get room(): number {
+		return 0;
+	}
+
+	/** @returns how much the place takes that the store's view has found */
+	protected amountOf(_store: Store): number {
+		return 1;
 	}
 
 	/** True if a key may be in the line that does not end with its lease. */
@@ -152,18 +179,21 @@ export class Campaign extends Chore implements Activity, Leadership {
 		this.isFirst = false;
 	}
 
-	/** Looks whether the own key is the oldest of the line. */
-	private look({ keys, revision, view }: Store): void {
+	/** Looks whether the own key is the oldest of the line, or the older ones leave room for it. */
+	private look(store: Store): void {
+		const { keys, revision, view } = store;
 		const { key, name, place } = this;
 		this.lookedAt = revision;
 		const { found } = view;
 		const isOwn = view.get(key, 0, key.length, 0) && found.createRevision === place && found.lease === this.keyLease;
 		if (!isOwn) return this.leave();
 		if (this.isFirst) return;
+		let { room } = this;
 		for (view.seek(rangeOf(keyOf(name, "/")), 0, NO_LEASE); view.next(); ) {
 			if (found.keyLength !== key.length || found.createRevision >= place) continue;
 			// Its name decides. Somebody may have overwritten it without its lease, and its board then puts it again.
-			if (isPlace(keys.bytes.subarray(found.keyOffset, found.keyOffset + key.length))) return;
+			if (isPlace(keys.bytes.subarray(found.keyOffset, found.keyOffset + key.length))) room -= this.amountOf(store);
+			if (room < 0) return;
 		}
 		this.isFirst = true;
 	}
@@ -208,7 +238,7 @@ export class Campaign extends Chore implements Activity, Leadership {
 		this.keyLease = this.lease.id;
 		// Without a lease the key would stay forever.
 		if (this.keyLease === 0) return LEASE_NOT_FOUND;
-		const key = keyOf(this.name, `/${EXCLUDING}${sortable(this.keyLease)}`);
+		const key = keyOf(this.name, `/${this.kind}${sortable(this.keyLease)}`);
 		const label = keyOf(this.options.label ?? `board ${this.runtime.host.node?.frame.id}`, "");
 		this.key = key;
 		return client.put(call, key, 0, key.length, label, 0, label.length, this.keyLease);

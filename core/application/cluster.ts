@@ -1,23 +1,20 @@
 /** What an application sees of Balsa (docs/application.md). It is the same on every platform; a `Host` has the rest. */
 import type { Client } from "../client/client";
 import { propose } from "../client/commands";
-import { TIMEOUT_MS } from "../client/timing";
 import { TRANSACTION } from "../command";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../ports";
 import { BUSY, DONE, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
-import { Campaign, type Leadership, type LeadOptions, PLACE_BYTES } from "./campaign";
-import { bytesFrom, checkOptions, checkRange, type Data, keyFrom, textFrom, valueAt, valueFrom } from "./data";
+import { Campaign, checkCampaign, type Leadership, type LeadOptions } from "./campaign";
+import { keysWith } from "./copy";
+import { bytesFrom, checkOptions, type Data, keyFrom, textFrom, valueAt, valueFrom } from "./data";
 import { CLOSED, ClusterError, isLasting } from "./errors";
-import { LastBoot, SECONDS_MAX, SECONDS_MIN } from "./lease";
+import { LastBoot } from "./lease";
 import { Presence, UNWRITTEN } from "./presence";
-import { type Order, Promised } from "./promised";
+import { type Order, promise } from "./promised";
 import type { Runtime } from "./runtime";
 import { programOf, type Transaction } from "./transaction";
-import { type OnChange, Watcher } from "./watcher";
-
-export const LEAD_SECONDS = 5;
-/** Calls that may wait at once. Each takes about a kilobyte of a board's memory. */
-const CALLS_MAX = 8;
+import { until } from "./waiting";
+import { isHidden, type OnChange, Watcher } from "./watcher";
 
 /** Asks for values as a Uint8Array in place of a string. */
 export interface AsBytes {
@@ -47,6 +44,13 @@ export class Cluster {
 		if (hasStore) runtime.begin(new LastBoot(runtime));
 	}
 
+	/** Gives the module `balsa/recipes` what is behind a `Cluster`. It is no part of the stable interface. */
+	static runtimeOf(cluster: Cluster, verb: string): Runtime {
+		if (!(cluster instanceof Cluster)) throw new TypeError(`${verb} needs the Cluster as its first argument`);
+		cluster.#check(verb, true);
+		return cluster.#runtime;
+	}
+
 	/** The id of this board's node, from the start of the program on. It is 0 on a blank board, until that is adopted. */
 	get id(): number {
 		const { host } = this.#runtime;
@@ -62,6 +66,13 @@ export class Cluster {
 		return this.#runtime.copy.finish() !== null;
 	}
 
+	/** Waits, however long it takes, until this board has an id and its first copy of the store. @returns the id */
+	async ready(): Promise<number> {
+		this.#check("ready", true);
+		await until(this.#runtime, "ready", (store) => store !== null);
+		return this.id;
+	}
+
 	/** @returns the value in this board's copy, which may be behind; undefined if the key is missing or the board not ready */
 	get(key: Data): string | undefined;
 	get(key: Data, options: AsBytes): Uint8Array | undefined;
@@ -71,6 +82,26 @@ export class Cluster {
 		if (store === null || !store.view.get(bytes, 0, bytes.length, 0)) return undefined;
 		const { valueLength, valueOffset } = store.view.found;
 		return valueAt(store.keys.bytes, valueOffset, valueLength, asBytes);
+	}
+
+	/**
+	 * Gives the keys with a prefix and their values from this board's copy, in the order of their bytes. It reads one key at a
+	 * time, so a loop sees one state of the store only if it does not `await`.
+	 * @example for (const [key, value] of cluster.list("sensors/")) trace(key, " is ", value, "\n");
+	 */
+	list(prefix: Data): Iterable<[string, string]>;
+	list(prefix: Data, options: AsBytes): Iterable<[string, Uint8Array]>;
+	list(prefix: Data, options = {}): Iterable<[string, string | Uint8Array]> {
+		this.#check("list", true);
+		return this.#pairs(bytesFrom(prefix, "the prefix"), wantsBytes(options));
+	}
+
+	*#pairs(prefix: Uint8Array, asBytes: boolean): Iterable<[string, string | Uint8Array]> {
+		for (const { keys, view } of keysWith(prefix, () => this.#runtime.copy.finish())) {
+			const { keyLength, keyOffset, valueLength, valueOffset } = view.found;
+			const key = textFrom(keys.bytes, keyOffset, keyLength);
+			if (!isHidden(key)) yield [key, valueAt(keys.bytes, valueOffset, valueLength, asBytes)];
+		}
 	}
 
 	/** Tells the present values of the keys with a prefix, and then each change, from this board's copy. */
@@ -88,7 +119,7 @@ export class Cluster {
 	read(key: Data, options: AsBytes): Promise<Uint8Array | undefined>;
 	async read(key: Data, options = {}): Promise<string | Uint8Array | undefined> {
 		const [bytes, asBytes] = [this.#key(key, "read"), wantsBytes(options)];
-		return this.#call({
+		return promise(this.#runtime, {
 			subject: subjectOf("read", bytes),
 			verb: (client, call) => client.get(call, bytes, 0, bytes.length),
 			result: ({ answer, answerLength, answerOffset, reason }) =>
@@ -110,7 +141,7 @@ export class Cluster {
 		this.#presence ??= this.#runtime.begin(new Presence(this.#runtime));
 		const presence = this.#presence;
 		const { lease } = presence;
-		return this.#call({
+		return promise(this.#runtime, {
 			subject,
 			verb: (client, call) => (this.#runtime.nowMs < lease.untilMs ? put(client, call, lease.id) : BUSY),
 			result: ({ revision }) => presence.keep(name, bytes, revision),
@@ -147,13 +178,9 @@ export class Cluster {
 	lead(name: Data, options: LeadOptions): Leadership {
 		const { limits } = this.#runtime.host;
 		const bytes = this.#key(name, "lead");
-		if (bytes.length + PLACE_BYTES > limits.keyBytes)
-			throw new RangeError(`the name for lead must have at most ${limits.keyBytes - PLACE_BYTES} bytes`);
 		checkOptions(options, { seconds: "number", label: "string", onStart: "function", onStop: "function" });
-		if (!options.onStart || !options.onStop) throw new TypeError("lead needs the options onStart and onStop");
-		const { label = "", seconds = LEAD_SECONDS } = options;
-		checkRange(seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
-		valueFrom(label, limits);
+		const seconds = checkCampaign("lead", bytes, options, limits);
+		valueFrom(options.label ?? "", limits);
 		return this.#runtime.begin(new Campaign(this.#runtime, bytes, seconds, options));
 	}
 
@@ -161,7 +188,7 @@ export class Cluster {
 	async propose(command: Data): Promise<number> {
 		this.#check("propose", false);
 		const bytes = bytesFrom(command, "the command");
-		return this.#call({
+		return promise(this.#runtime, {
 			subject: "the command",
 			verb: (client, call) => propose(client, call, bytes, 0, bytes.length),
 			result: ({ revision }) => revision,
@@ -172,7 +199,7 @@ export class Cluster {
 	async query(question: Data): Promise<Uint8Array> {
 		this.#check("query", false);
 		const bytes = bytesFrom(question, "the question");
-		return this.#call({
+		return promise(this.#runtime, {
 			subject: "the query",
 			verb: (client, call) => client.get(call, bytes, 0, bytes.length),
 			result: ({ answer, answerLength, answerOffset }) => answer.slice(answerOffset, answerOffset + answerLength),
@@ -218,7 +245,7 @@ export class Cluster {
 		const forget = () => {
 			for (const key of keys) this.#presence?.forget(key);
 		};
-		return this.#call({
+		return promise(this.#runtime, {
 			...order,
 			result(call) {
 				if (call.command !== TRANSACTION || call.holds) forget();
@@ -229,14 +256,5 @@ export class Cluster {
 				return false;
 			},
 		});
-	}
-
-	#call<Result>(order: Order<Result>): Promise<Result> {
-		const runtime = this.#runtime;
-		if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, order.subject);
-		const request = new Promised(runtime, order);
-		runtime.calls.add(request, runtime.nowMs + TIMEOUT_MS);
-		runtime.begin(request);
-		return request.promise;
 	}
 }

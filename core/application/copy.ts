@@ -1,6 +1,8 @@
 /** The store of the own node, as far as an application may see it: whole, and never older than what it has seen. */
+import { nextKey } from "../client/recipes/names";
 import { prefixEnd } from "../client/store-calls";
 import { DONE } from "../reasons";
+import { NO_LEASE } from "../store/leases";
 import { Range } from "../store/range";
 import { Store } from "../store/store";
 import type { Host } from "./host";
@@ -48,4 +50,20 @@ export function rangeOf(prefix: Uint8Array): Range {
 	range.endLength = prefixEnd(range.endBytes, prefix, 0, prefix.length);
 	range.hideUsers();
 	return range;
+}
+
+/**
+ * Goes through the keys with a prefix. Each key has a search of its own, because the caller may read the store in between.
+ * @returns for each key the store, whose view has found it
+ */
+export function* keysWith(prefix: Uint8Array, storeOf: () => Store | null): Iterable<Store> {
+	const rest = rangeOf(prefix);
+	for (let store = storeOf(); store !== null; store = storeOf()) {
+		const { keys, view } = store;
+		view.seek(rest, 0, NO_LEASE);
+		if (!view.next()) return;
+		rest.bytes = nextKey(keys.bytes.subarray(view.found.keyOffset, view.found.keyOffset + view.found.keyLength));
+		rest.length = rest.bytes.length;
+		yield store;
+	}
 }

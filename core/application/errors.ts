@@ -1,6 +1,6 @@
 /** How a call of `Cluster` fails, and what becomes of an exception in a callback. */
 import { EVENT_EXCEPTION } from "../events";
-import { DONE, OUTCOME_UNKNOWN, reasonName } from "../reasons";
+import { DONE, OUTCOME_UNKNOWN, reasonName, SESSION_LIMIT } from "../reasons";
 import { ERROR_NAMES } from "../text/thrown";
 import type { Runtime } from "./runtime";
 
@@ -19,6 +19,7 @@ export class ClusterError extends Error {
 	readonly code: string;
 	/** True if the write may have been applied, or may still be. False if it surely was not. */
 	readonly mayHaveHappened: boolean;
+	readonly #reason: number;
 
 	/**
 	 * @param subject the call, in words
@@ -31,6 +32,12 @@ export class ClusterError extends Error {
 		super(`${code}: ${subject} ${goesOn ? "is late; the board keeps trying" : outcome}`);
 		this.code = code;
 		this.mayHaveHappened = isUnknown || goesOn;
+		this.#reason = reason;
+	}
+
+	/** True if the cause is an outage or a crowd, so that the same call can succeed later. */
+	get isPassing(): boolean {
+		return this.#reason === SESSION_LIMIT || (this.#reason !== CLOSED && !isLasting(this.#reason));
 	}
 }
 

@@ -26,6 +26,8 @@ import type { Activity, Runtime } from "./runtime";
 
 /** The board gives up so long before the cluster may. That is how late its turn may come. */
 const MARGIN_MS = 1000;
+/** The time of a lease unless the program chooses another. */
+export const LEASE_SECONDS = 5;
 export const SECONDS_MIN = 3;
 export const SECONDS_MAX = 300;
 /** The board renews so many times within the time for which it relies on one answer. */

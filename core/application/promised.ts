@@ -2,10 +2,14 @@
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import type { Verb } from "../client/recipes/driver";
-import { DONE, KEY_NOT_FOUND } from "../reasons";
+import { TIMEOUT_MS } from "../client/timing";
+import { BUSY, DONE, KEY_NOT_FOUND } from "../reasons";
 import { Request } from "./calls";
 import { CLOSED, ClusterError } from "./errors";
 import type { Activity, Runtime } from "./runtime";
+
+/** Calls that may wait at once. Each takes about a kilobyte of a board's memory. */
+export const CALLS_MAX = 8;
 
 export interface Order<Result> {
 	/** The call in words, for its error. */
@@ -17,7 +21,15 @@ export interface Order<Result> {
 	failed?(reason: number): boolean;
 }
 
-export class Promised<Result> extends Request implements Activity {
+/** Makes a call. @throws ClusterError BUSY if too many calls wait */
+export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise<Result> {
+	if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, order.subject);
+	const request = new Promised(runtime, order);
+	runtime.calls.add(request, runtime.nowMs + TIMEOUT_MS);
+	return runtime.begin(request).promise;
+}
+
+class Promised<Result> extends Request implements Activity {
 	isOver = false;
 	readonly promise: Promise<Result>;
 	private readonly runtime: Runtime;

@@ -24,30 +24,59 @@ function check(reason: number): void {
 	if (reason !== DONE) throw new ClusterError(reason, "the transaction");
 }
 
-/** @returns the program, and the keys that it changes */
-export function programOf(transaction: Transaction, limits: Limits): { program: Uint8Array; changed: Uint8Array[] } {
+/** A transaction that is being written. The recipes give one to `Cluster.transaction`, because they need revisions and leases. */
+export class Draft implements Transaction {
+	declare readonly leading?: never;
+	readonly builder: TransactionBuilder;
+	/** The keys that it changes. */
+	readonly changed: Uint8Array[] = [];
+
+	constructor(limits: Limits) {
+		this.builder = new TransactionBuilder(limits.commandBytes - COMMAND_OVERHEAD_BYTES);
+	}
+
+	/** Adds a condition. @param target of core/program.ts @param expected a value for TARGET_VALUE, else a number */
+	expect(key: Uint8Array, target: number, expected: number | Uint8Array): this {
+		const { builder } = this;
+		if (typeof expected === "number") check(builder.compare(target, EQUAL, expected, key, 0, key.length));
+		else check(builder.compare(target, EQUAL, 0, key, 0, key.length, key, 0, 0, expected, 0, expected.length));
+		return this;
+	}
+
+	set(key: Uint8Array, value: Uint8Array, lease = 0): this {
+		check(this.builder.put(lease, key, 0, key.length, value, 0, value.length));
+		this.changed.push(key);
+		return this;
+	}
+
+	remove(key: Uint8Array): this {
+		check(this.builder.delete(key, 0, key.length));
+		this.changed.push(key);
+		return this;
+	}
+}
+
+function draftOf(transaction: Transaction, limits: Limits): Draft {
 	checkOptions(transaction, { when: "object", leading: "object", put: "object", delete: "object" });
 	const { leading, put = {}, when = {} } = transaction;
-	const builder = new TransactionBuilder(limits.commandBytes - COMMAND_OVERHEAD_BYTES);
+	const draft = new Draft(limits);
 	if (leading !== undefined) {
 		if (!(leading instanceof Campaign)) throw new TypeError("the option leading must be what lead has returned");
-		const { key, token } = leading;
-		check(builder.compare(TARGET_CREATE_REVISION, EQUAL, token || NO_REVISION, key, 0, key.length));
+		draft.expect(leading.key, TARGET_CREATE_REVISION, leading.token || NO_REVISION);
 	}
 	for (const [name, data] of Object.entries(when)) {
-		const key = keyFrom(name, limits);
-		const value = valueFrom(data === undefined ? "" : data, limits);
-		const target = data === undefined ? TARGET_VERSION : TARGET_VALUE;
-		check(builder.compare(target, EQUAL, 0, key, 0, key.length, key, 0, 0, value, 0, value.length));
+		if (data === undefined) draft.expect(keyFrom(name, limits), TARGET_VERSION, 0);
+		else draft.expect(keyFrom(name, limits), TARGET_VALUE, valueFrom(data, limits));
 	}
 	if (!Array.isArray(transaction.delete ?? [])) throw new TypeError("the option delete must be an array of keys");
-	const changed = (transaction.delete ?? []).map((name) => keyFrom(name, limits));
-	for (const key of changed) check(builder.delete(key, 0, key.length));
-	for (const [name, data] of Object.entries(put)) {
-		const [key, value] = [keyFrom(name, limits), valueFrom(data, limits)];
-		check(builder.put(0, key, 0, key.length, value, 0, value.length));
-		changed.push(key);
-	}
+	for (const name of transaction.delete ?? []) draft.remove(keyFrom(name, limits));
+	for (const [name, data] of Object.entries(put)) draft.set(keyFrom(name, limits), valueFrom(data, limits));
+	return draft;
+}
+
+/** @returns the program, and the keys that it changes */
+export function programOf(transaction: Transaction, limits: Limits): { program: Uint8Array; changed: Uint8Array[] } {
+	const { builder, changed } = transaction instanceof Draft ? transaction : draftOf(transaction, limits);
 	builder.finish();
 	return { program: builder.bytes.slice(builder.offset, builder.offset + builder.length), changed };
 }

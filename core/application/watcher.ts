@@ -2,11 +2,9 @@
  * One `Cluster.watch`. It reads the history of the own store, so it costs the cluster nothing. If the history no longer
  * reaches the last revision that it has told, it tells the difference to the present keys.
  */
-import { nextKey } from "../client/recipes/names";
-import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import { CALLBACK_WATCH } from "../text/thrown";
-import { rangeOf } from "./copy";
+import { keysWith, rangeOf } from "./copy";
 import { textFrom, valueAt } from "./data";
 import { guarded } from "./errors";
 import { KeySet } from "./key-set";
@@ -19,7 +17,7 @@ const NOTHING = -1;
 export type OnChange<Value = string> = (key: string, value: Value | undefined) => unknown;
 
 /** @returns true for the record of a client's key, and for a place in the line of `lead` or of a lock */
-function isHidden(key: string): boolean {
+export function isHidden(key: string): boolean {
 	return key.charCodeAt(0) === 0 || /\/[wr][0-9a-f]{12}$/.test(key);
 }
 
@@ -75,12 +73,8 @@ export class Watcher implements Activity {
 		this.known.forEach((key) => {
 			if (!view.get(key, 0, key.length, 0)) this.tell(key, null);
 		});
-		// A callback may read the store, so each key needs a search of its own.
-		const rest = rangeOf(this.prefix);
-		for (view.seek(rest, 0, NO_LEASE); view.next(); view.seek(rest, 0, NO_LEASE)) {
+		for (const _ of keysWith(this.prefix, () => store)) {
 			const key = keys.bytes.slice(found.keyOffset, found.keyOffset + found.keyLength);
-			rest.bytes = nextKey(key);
-			rest.length = rest.bytes.length;
 			if (found.modRevision > this.revision) this.tell(key, store);
 		}
 	}

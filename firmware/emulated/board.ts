@@ -3,6 +3,7 @@ import { Cluster } from "../../core/application/cluster";
 import { ClusterError } from "../../core/application/errors";
 import type { Host } from "../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
+import * as recipes from "../../core/application/recipes/all";
 import { Runtime } from "../../core/application/runtime";
 import { STARTING } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";
@@ -73,6 +74,7 @@ export class EmulatedBoard implements Host {
 		}
 		return {
 			balsa: { default: BoardCluster, ClusterError },
+			"balsa/recipes": recipes,
 			"mc/config": { default: {} },
 			"./wiring": { default: this.wiring },
 			timer: { default: this.timers },

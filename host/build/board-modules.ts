@@ -2,12 +2,14 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { BuildOptions, Plugin } from "esbuild";
+import * as recipes from "../../core/application/recipes/all";
 
 /** By name of a module that the host provides: the names of its exports. */
 export type Exported = Readonly<Record<string, readonly string[]>>;
 
 const PROVIDED: Exported = Object.freeze({
 	balsa: ["default", "ClusterError"],
+	"balsa/recipes": Object.keys(recipes),
 	"mc/config": ["default"],
 	timer: ["default"],
 });

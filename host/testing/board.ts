@@ -10,7 +10,7 @@ import type { Modules } from "./esp32/firmware";
 import { boardScope, explainGlobals } from "./language/globals";
 import { Flash } from "./language/preloading";
 import { type Boot, enter, libraryOf, on, type ProfileName } from "./library";
-import { observed } from "./observed";
+import { type Observer, observed, observedRecipes } from "./observed";
 import type { Program } from "./program";
 
 const LINES_MAX = 1000;
@@ -274,7 +274,7 @@ export class Board implements Connections {
 	#provided(config: unknown, flash: Flash): Record<string, Record<string, unknown>> {
 		const bench = this.#bench;
 		const library = libraryOf(bench.profile);
-		const cluster = observed(library["default"] as never, {
+		const observer: Observer = {
 			onMake: () => flash.refuse("new Cluster"),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
 			onLead: (name, leaseMs) => {
@@ -286,9 +286,10 @@ export class Board implements Connections {
 				if (outcome !== "") bench.onEvent(this, `${call}: ${outcome}`);
 				bench.onWrite(this, outcome);
 			},
-		});
+		};
 		return {
-			balsa: { default: cluster, ClusterError: library["ClusterError"] },
+			balsa: { default: observed(library["default"] as never, observer), ClusterError: library["ClusterError"] },
+			"balsa/recipes": observedRecipes(library as never, observer),
 			"mc/config": { default: config },
 			timer: { default: flash.guarded(this.chip.timers, "a timer") },
 			"./wiring": { default: flash.guarded(this.#wiring, "pins, buses or the clock") },

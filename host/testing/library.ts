@@ -52,11 +52,15 @@ function constructed(module: string): unknown {
 	return new Proxy(Object, { construct: (_, given) => Reflect.construct(running.modules[module] as never, given) });
 }
 
-/** Call `enter` first. @returns the exports of the module, and `beginsRescue` */
+/** Call `enter` first. @returns the exports of the module and of "balsa/recipes", and `beginsRescue` */
 export function libraryOf(profile: ProfileName): Record<string, unknown> {
 	const library =
 		libraries.get(profile) ??
-		compileFirmware(`firmware/application/profile-${profile.toLowerCase()}.js`, "firmware/application/rescue.ts")(
+		compileFirmware(
+			`firmware/application/profile-${profile.toLowerCase()}.js`,
+			"firmware/application/rescue.ts",
+			"firmware/application/recipes.js",
+		)(
 			{
 				config: mirrored(() => running.modules["config"] as object),
 				crypto: QUICK_CIPHER,

@@ -1,7 +1,9 @@
 /** The class `Cluster` of a simulated board. It tells the harness what the program does with it. */
 import type { LeadOptions } from "../../core/application/campaign";
-import { type Cluster, LEAD_SECONDS } from "../../core/application/cluster";
+import type { Cluster } from "../../core/application/cluster";
+import { LEASE_SECONDS } from "../../core/application/lease";
 import type { ClusterOptions } from "../../core/application/options";
+import type * as recipes from "../../core/application/recipes/all";
 
 type ClusterClass = new (options?: ClusterOptions) => Cluster;
 type Callback = (...given: never[]) => unknown;
@@ -33,6 +35,30 @@ function watched<Given extends Callback>(observer: Observer, name: string, callb
 	} as Given;
 }
 
+/** @returns the options of `lead` or `share`, with callbacks that tell the observer */
+function observedJob(observer: Observer, name: string, options: LeadOptions): LeadOptions {
+	if (typeof options?.onStart !== "function" || typeof options.onStop !== "function") return options;
+	const leaseMs = 1000 * (options.seconds ?? LEASE_SECONDS);
+	const changed = (callback: "onStart" | "onStop", milliseconds: number) =>
+		watched(
+			observer,
+			callback,
+			(...given: never[]) => Reflect.apply(options[callback], options, given),
+			() => observer.onLead(String(name), milliseconds),
+		);
+	const callbacks = { onStart: changed("onStart", leaseMs), onStop: changed("onStop", 0) };
+	return Object.assign(Object.create(options), options, callbacks);
+}
+
+/** @returns the module "balsa/recipes". Its writes need no observing, because they go through `Cluster.transaction` */
+export function observedRecipes(real: typeof recipes, observer: Observer): typeof recipes {
+	return {
+		...real,
+		share: (cluster, name, options) =>
+			real.share(cluster, name, observedJob(observer, String(name), options) as typeof options),
+	};
+}
+
 export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
 	class Observed extends Real {
 		constructor(options?: ClusterOptions) {
@@ -45,18 +71,7 @@ export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
 		}
 
 		override lead(name: string, options: LeadOptions): ReturnType<Cluster["lead"]> {
-			if (typeof options?.onStart !== "function" || typeof options.onStop !== "function")
-				return super.lead(name, options);
-			const leaseMs = 1000 * (options.seconds ?? LEAD_SECONDS);
-			const changed = (callback: "onStart" | "onStop", milliseconds: number) =>
-				watched(
-					observer,
-					callback,
-					(...given: never[]) => Reflect.apply(options[callback], options, given),
-					() => observer.onLead(String(name), milliseconds),
-				);
-			const callbacks = { onStart: changed("onStart", leaseMs), onStop: changed("onStop", 0) };
-			return super.lead(name, Object.assign(Object.create(options), options, callbacks));
+			return super.lead(name, observedJob(observer, name, options));
 		}
 	}
 	for (const verb of ["put", "delete", "transaction", "propose"] as const)

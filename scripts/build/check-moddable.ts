@@ -37,6 +37,7 @@ const APPLICATIONS = Object.freeze({
 	"balsa-f": PROFILE_F,
 	"balsa-application": join(ROOT, "examples/moddable/manifest.json"),
 	"balsa-pump": join(ROOT, "examples/pump/manifest.json"),
+	"balsa-door": join(ROOT, "examples/door/manifest.json"),
 	"balsa-led": join(ROOT, "examples/moddable/led/manifest.json"),
 	...(existsSync(GREENHOUSE) && { "balsa-greenhouse": GREENHOUSE }),
 });

@@ -2,6 +2,7 @@
 import { Cluster } from "../../../core/application/cluster";
 import { ClusterError } from "../../../core/application/errors";
 import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
+import * as recipes from "../../../core/application/recipes/all";
 import { messageOf } from "../../../firmware/esp32/text";
 import { Timers } from "../../../platform/hardware/timers";
 import { Wiring } from "../../../platform/hardware/wiring";
@@ -41,6 +42,7 @@ class Application {
 		return new Promise((resolve, reject) => {
 			const provided = {
 				balsa: { default: this.#clusterClass(resolve), ClusterError },
+				"balsa/recipes": recipes,
 				"mc/config": { default: {} },
 				"./wiring": { default: this.#wiring() },
 				timer: { default: this.#timers },

@@ -1,5 +1,5 @@
 /** One run of `tryFaults`: lets time pass under the workload, checks the goal, and keeps the timeline. */
-import { LEAD_SECONDS } from "../../../core/application/cluster";
+import { LEASE_SECONDS } from "../../../core/application/lease";
 import { Random } from "../../../sim/random";
 import type { Board } from "../board";
 import { ask, type Boards, type Rule } from "../boards";
@@ -11,7 +11,7 @@ const WORKLOAD_MS_MAX = 2000;
 const REJOIN_MS = 60_000;
 /** How many of the programs' last events the timeline has. */
 const EVENTS = 10;
-const LEASE_MS = 1000 * LEAD_SECONDS;
+const LEASE_MS = 1000 * LEASE_SECONDS;
 
 export interface StageOptions {
 	/** Must hold whenever most boards have been able to talk for `goalMs`, and no fault has come in that time. */

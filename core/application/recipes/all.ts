@@ -1,0 +1,5 @@
+/** The module "balsa/recipes" (docs/programs.md). A program takes memory for a recipe only when it uses that recipe. */
+
+export { type Item, type ItemChanges, Queue, type QueueOptions } from "./queue";
+export { type ShareOptions, share } from "./share";
+export { add, update } from "./update";

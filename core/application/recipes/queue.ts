@@ -1,0 +1,230 @@
+/**
+ * A queue whose item stays in the store until a board has finished it. A board takes an item by a claim under its lease, so
+ * the item returns when the board dies or is cut off:
+ *
+ *   jobs/00000000002a         pushed when the store had revision 42, so the keys sort by age
+ *   jobs/00000000002a/taken   its claim, which names the board
+ *   jobs/00000000002f         the next item that `take` gives
+ */
+import { bytesOf, endsSortable, keyOf, SORTABLE_BYTES, sortable } from "../../client/recipes/names";
+import { TARGET_MOD_REVISION, TARGET_VALUE } from "../../program";
+import { NO_SPACE } from "../../reasons";
+import type { Store } from "../../store/store";
+import type { AsBytes, Cluster } from "../cluster";
+import { keysWith } from "../copy";
+import { checkOptions, checkRange, type Data, keyFrom, textFrom, valueAt, valueFrom } from "../data";
+import { CLOSED, ClusterError } from "../errors";
+import { LEASE_SECONDS, type Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
+import type { Draft } from "../transaction";
+import { until } from "../waiting";
+import { adding, planUpdate } from "./update";
+import { Writer } from "./writer";
+
+const CLAIM = "/taken";
+/** Bytes that the key of a claim has after the name of its queue. */
+const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;
+const CAPACITY = 32;
+/** After a claim has failed; and after the store had no room for it, because each such refusal wears the flash. */
+const PAUSE_MS = 500;
+const FULL_PAUSE_MS = 10_000;
+
+export interface QueueOptions {
+	/** How long an item stays away after its board has died: 3 to 300, by default 5. */
+	readonly seconds?: number;
+	/** With so many items `push` rejects with NO_SPACE, by default 32. A queue that fills the store has no room for a claim. */
+	readonly capacity?: number;
+}
+
+/** What `Item.finish` changes in the same transaction. */
+export interface ItemChanges {
+	/** By key of a counter: the whole number to add. */
+	readonly add?: Readonly<Record<string, number>>;
+	readonly put?: Readonly<Record<string, Data>>;
+}
+
+/** What `Queue.take` gives. Call `finish` or `release`, or the board keeps the item for as long as it has its lease. */
+export interface Item<Value = string> {
+	readonly value: Value;
+	/** False once this board has given the item up, or can no longer rely on its lease. Another board may then get the item. */
+	readonly isHeld: boolean;
+	/**
+	 * Removes the item and makes the changes, all or nothing. It waits as long as an outage lasts.
+	 * @returns false if the item had returned to the queue; then nothing has changed
+	 */
+	finish(changes?: ItemChanges): Promise<boolean>;
+	/** Returns the item to its place in the queue. */
+	release(): Promise<void>;
+}
+
+class Claim<Value> implements Item<Value> {
+	readonly value: Value;
+	readonly #writer: Writer;
+	readonly #key: Uint8Array;
+	readonly #lease: Lease;
+	/** 0 once the item is given up. */
+	#leaseId: number;
+	/** The value of the claim. It tells this claim from a later one of the same item. */
+	readonly #mark: Uint8Array;
+
+	/** Adds the claim to a draft. */
+	constructor(writer: Writer, draft: Draft, key: Uint8Array, value: Value, lease: Lease) {
+		const { entropy, id } = writer.runtime.host;
+		this.value = value;
+		this.#writer = writer;
+		this.#key = key;
+		this.#lease = lease;
+		this.#leaseId = lease.id;
+		this.#mark = bytesOf(`board ${id} ${entropy.random32().toString(36)}`);
+		draft.expect(keyOf(key, CLAIM), TARGET_MOD_REVISION, 0).set(keyOf(key, CLAIM), this.#mark, lease.id);
+	}
+
+	get isHeld(): boolean {
+		const lease = this.#lease;
+		return this.#leaseId !== 0 && lease.id === this.#leaseId && this.#writer.runtime.nowMs < lease.untilMs;
+	}
+
+	async finish(changes: ItemChanges = {}): Promise<boolean> {
+		checkOptions(changes, { add: "object", put: "object" });
+		const { limits } = this.#writer.runtime.host;
+		const puts = Object.entries(changes.put ?? {}).map(([key, data]) => [
+			keyFrom(key, limits),
+			valueFrom(data, limits),
+		]);
+		const sums = Object.entries(changes.add ?? {}).map(
+			([key, amount]) => [keyFrom(key, limits), adding(amount)] as const,
+		);
+		return this.#end("finishing the item", async (draft) => {
+			draft.remove(this.#key);
+			for (const [key, value] of puts) draft.set(key, value);
+			for (const [key, change] of sums) await planUpdate(this.#writer, draft, key, change);
+		});
+	}
+
+	async release(): Promise<void> {
+		await this.#end("releasing the item", async () => {});
+	}
+
+	/** Deletes the claim. @returns false if it was gone */
+	async #end(subject: string, addChanges: (draft: Draft) => Promise<void>): Promise<boolean> {
+		const claim = keyOf(this.#key, CLAIM);
+		const isEnded = await this.#writer.write(subject, async (draft) => {
+			const { value } = await this.#writer.read(claim);
+			if (value?.join() !== this.#mark.join()) return undefined;
+			await addChanges(draft.expect(claim, TARGET_VALUE, this.#mark).remove(claim));
+			return true;
+		});
+		this.#leaseId = 0;
+		return isEnded === true;
+	}
+}
+
+/**
+ * A queue that all boards share. Each item is finished exactly once, but several boards may have begun it.
+ * @example
+ * const jobs = new Queue(cluster, "jobs");
+ * await jobs.push("water bed 3");
+ * const item = await jobs.take();
+ * await item.finish({ add: { "jobs-done": 1 } });
+ */
+export class Queue {
+	readonly #writer: Writer;
+	readonly #prefix: Uint8Array;
+	readonly #seconds: number;
+	readonly #capacity: number;
+
+	/** @param name the keys of the queue begin with it and a slash */
+	constructor(cluster: Cluster, name: Data, options: QueueOptions = {}) {
+		this.#writer = Writer.of(cluster, "Queue");
+		const { limits } = this.#writer.runtime.host;
+		const bytes = keyFrom(name, limits);
+		if (bytes.length + OWN_BYTES > limits.keyBytes)
+			throw new RangeError(`the name of a queue must have at most ${limits.keyBytes - OWN_BYTES} bytes`);
+		checkOptions(options, { seconds: "number", capacity: "number" });
+		this.#prefix = keyOf(bytes, "/");
+		this.#seconds = options.seconds ?? LEASE_SECONDS;
+		this.#capacity = options.capacity ?? CAPACITY;
+		checkRange(this.#seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
+		checkRange(this.#capacity, "capacity", 1, limits.keys);
+	}
+
+	/** Adds an item at the end, exactly once. It waits as long as an outage lasts. */
+	async push(value: Data): Promise<void> {
+		const writer = this.#writer;
+		const bytes = valueFrom(value, writer.runtime.host.limits);
+		const subject = `the push to ${textFrom(this.#prefix, 0, this.#prefix.length - 1)}`;
+		writer.checkRoom(subject);
+		await writer.write(subject, async (draft) => {
+			const key = keyOf(this.#prefix, sortable((await writer.read(this.#prefix)).revision));
+			let count = 0;
+			for (const _ of this.#items(writer.runtime.copy.finish())) count++;
+			if (count >= this.#capacity) throw new ClusterError(NO_SPACE, subject);
+			draft.expect(key, TARGET_MOD_REVISION, 0).set(key, bytes);
+			return true;
+		});
+	}
+
+	/** Takes the oldest item that no board holds. It waits until there is one, also through outages. */
+	take(): Promise<Item>;
+	take(options: AsBytes): Promise<Item<Uint8Array>>;
+	async take(options: { readonly bytes?: boolean } = {}): Promise<Item<string | Uint8Array>> {
+		checkOptions(options, { bytes: "boolean" });
+		const writer = this.#writer;
+		for (let hasTold = false; ; ) {
+			if (writer.isOver) throw new ClusterError(CLOSED, "take");
+			const lease = await this.#untilFree();
+			try {
+				const item = await writer.write("take", (draft) => this.#claim(draft, lease, options.bytes === true));
+				// An outage may have come between the claim and its answer. The next renewal tells whether the lease has survived.
+				await until(writer.runtime, "take", () => writer.runtime.nowMs < lease.untilMs);
+				if (item?.isHeld) return item;
+			} catch (error) {
+				if (!(error instanceof ClusterError) || writer.isOver) throw error;
+				const isFull = error.code === "NO_SPACE";
+				if (isFull && !hasTold) writer.runtime.host.print("take waits for room in the cluster: NO_SPACE");
+				hasTold ||= isFull;
+				await writer.pause(isFull ? FULL_PAUSE_MS : PAUSE_MS);
+			}
+		}
+	}
+
+	/** Waits until the board has its lease, and its copy has an item without a claim. */
+	async #untilFree(): Promise<Lease> {
+		const { runtime } = this.#writer;
+		const lease = this.#writer.lease(this.#seconds);
+		let emptyAt = -1;
+		await until(runtime, "take", (store) => {
+			if (store === null || store.revision === emptyAt || runtime.nowMs >= lease.untilMs) return false;
+			emptyAt = store.revision;
+			return this.#oldestFree(store) !== undefined;
+		});
+		return lease;
+	}
+
+	async #claim(draft: Draft, lease: Lease, asBytes: boolean): Promise<Item<string | Uint8Array> | undefined> {
+		const writer = this.#writer;
+		const store = writer.runtime.copy.finish();
+		const key = this.#oldestFree(store);
+		// Without a lease the claim would stay forever.
+		if (store === null || key === undefined || writer.runtime.nowMs >= lease.untilMs) return undefined;
+		store.view.get(key, 0, key.length, 0);
+		const { modRevision, valueLength, valueOffset } = store.view.found;
+		const value = valueAt(store.keys.bytes, valueOffset, valueLength, asBytes);
+		return new Claim(writer, draft.expect(key, TARGET_MOD_REVISION, modRevision), key, value, lease);
+	}
+
+	#oldestFree(store: Store | null): Uint8Array | undefined {
+		for (const key of this.#items(store)) {
+			const claim = keyOf(key, CLAIM);
+			if (!store?.view.get(claim, 0, claim.length, 0)) return key;
+		}
+		return undefined;
+	}
+
+	/** @returns the keys of the items, the oldest first. Other keys may have a name below the queue's */
+	*#items(store: Store | null): Iterable<Uint8Array> {
+		for (const { keys, view } of keysWith(this.#prefix, () => store)) {
+			const key = keys.bytes.slice(view.found.keyOffset, view.found.keyOffset + view.found.keyLength);
+			if (key.length === this.#prefix.length + SORTABLE_BYTES && endsSortable(key)) yield key;
+		}
+	}
+}

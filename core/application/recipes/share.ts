@@ -1,0 +1,79 @@
+/**
+ * A budget that boards share. It is the line of `lead`, in which each place has an amount as its value:
+ *
+ *   fuse/r00000000002a = 16   has its share
+ *   fuse/r000000000031 = 16   has its share, because 16 + 16 is within the total of 32
+ *   fuse/r000000000033 = 10   waits
+ *
+ * The older places can only go, so a copy that is behind never shows too little (../campaign.ts).
+ */
+import { SHARING } from "../../client/recipes/line";
+import { SORTABLE_BYTES } from "../../client/recipes/names";
+import type { Store } from "../../store/store";
+import { Campaign, checkCampaign, type Leadership, type LeadOptions } from "../campaign";
+import { Cluster } from "../cluster";
+import { checkOptions, checkRange, type Data, keyFrom, textFrom } from "../data";
+import type { Runtime } from "../runtime";
+
+export interface ShareOptions extends Omit<LeadOptions, "label"> {
+	/** What all boards may have together: a whole number. Give the same on each board. */
+	readonly total: number;
+	/** What this board needs: a whole number up to `total`. By default 1, which makes the budget a semaphore. */
+	readonly amount?: number;
+}
+
+class Share extends Campaign {
+	private readonly left: number;
+
+	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: LeadOptions, left: number) {
+		super(runtime, name, seconds, options);
+		this.left = left;
+	}
+
+	protected override get subject(): string {
+		return "share";
+	}
+
+	protected override get kind(): string {
+		return SHARING;
+	}
+
+	protected override get room(): number {
+		return this.left;
+	}
+
+	/** A place of `lead` or of a lock takes everything, and so does one whose value somebody has overwritten with words. */
+	protected override amountOf({ keys, view: { found } }: Store): number {
+		const kind = textFrom(keys.bytes, found.keyOffset + found.keyLength - SORTABLE_BYTES - 1, 1);
+		const text = textFrom(keys.bytes, found.valueOffset, found.valueLength);
+		return kind === SHARING && /^\d+$/.test(text) ? Number(text) : Infinity;
+	}
+}
+
+/**
+ * Asks for a part of a budget until `close()`. The amounts of all boards between `onStart` and `onStop` never exceed the
+ * total, within the bounds of `lead`. Boards get their shares in the order in which they have asked.
+ * @example const mine = share(cluster, "fuse", { total: 32, amount: 16, onStart: switchOn, onStop: switchOff });
+ */
+export function share(cluster: Cluster, name: Data, options: ShareOptions): Leadership {
+	const runtime = Cluster.runtimeOf(cluster, "share");
+	const { limits } = runtime.host;
+	const bytes = keyFrom(name, limits);
+	checkOptions(options, {
+		total: "number",
+		amount: "number",
+		seconds: "number",
+		onStart: "function",
+		onStop: "function",
+	});
+	const seconds = checkCampaign("share", bytes, options, limits);
+	const { amount = 1, total } = options;
+	checkRange(total, "total", 1, Number.MAX_SAFE_INTEGER);
+	checkRange(amount, "amount", 1, total);
+	const own = {
+		label: String(amount),
+		onStart: (token: number) => options.onStart(token),
+		onStop: () => options.onStop(),
+	};
+	return runtime.begin(new Share(runtime, bytes, seconds, own, total - amount));
+}

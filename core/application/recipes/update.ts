@@ -1,0 +1,76 @@
+/** Changes of a value that depend on that value: `update`, and `add` for counters. */
+import { TARGET_MOD_REVISION } from "../../program";
+import type { AsBytes, Cluster } from "../cluster";
+import { checkOptions, type Data, keyFrom, textFrom, valueFrom } from "../data";
+import type { Draft } from "../transaction";
+import { Writer } from "./writer";
+
+/** Reads a key, and lets the draft replace its value unless it has changed by then. @returns what `change` has returned */
+export async function planUpdate<Next extends Data | undefined>(
+	writer: Writer,
+	draft: Draft,
+	key: Uint8Array,
+	change: (value: Uint8Array | undefined) => Next,
+): Promise<{ readonly next: Next }> {
+	const { modRevision, value } = await writer.read(key);
+	const next = change(value);
+	draft.expect(key, TARGET_MOD_REVISION, modRevision);
+	if (next === undefined) draft.remove(key);
+	else draft.set(key, valueFrom(next, writer.runtime.host.limits));
+	return { next };
+}
+
+/**
+ * Replaces a value by a function of that value, exactly once. It waits as long as an outage lasts.
+ * @param change gets undefined for a missing key, and returns undefined to delete the key. It runs again after a conflict
+ * with another writer, so it must have no effects. If it throws, nothing changes
+ * @returns the new value
+ * @example await update(cluster, "mode", (mode) => (mode === "on" ? "off" : "on"));
+ */
+export function update<Next extends Data | undefined>(
+	cluster: Cluster,
+	key: Data,
+	change: (value: string | undefined) => Next,
+): Promise<Next>;
+export function update<Next extends Data | undefined>(
+	cluster: Cluster,
+	key: Data,
+	change: (value: Uint8Array | undefined) => Next,
+	options: AsBytes,
+): Promise<Next>;
+export async function update(
+	cluster: Cluster,
+	key: Data,
+	change: (value: never) => Data | undefined,
+	options: { readonly bytes?: boolean } = {},
+): Promise<Data | undefined> {
+	const writer = Writer.of(cluster, "update");
+	const name = keyFrom(key, writer.runtime.host.limits);
+	if (typeof change !== "function") throw new TypeError("update needs a function as its third argument");
+	checkOptions(options, { bytes: "boolean" });
+	const changeBytes = (value: Uint8Array | undefined) =>
+		change((options.bytes || value === undefined ? value : textFrom(value, 0, value.length)) as never);
+	const subject = `the update of ${textFrom(name, 0, name.length)}`;
+	writer.checkRoom(subject);
+	return (await writer.write(subject, (draft) => planUpdate(writer, draft, name, changeBytes)))?.next;
+}
+
+/** @returns the change that adds to a counter, whose value is decimal digits as for the recipe `Counter` */
+export function adding(amount: number): (value: Uint8Array | undefined) => string {
+	if (!Number.isSafeInteger(amount)) throw new RangeError("the amount for a counter must be a whole number");
+	return (value) => {
+		const text = value === undefined ? "0" : textFrom(value, 0, value.length);
+		const sum = Number(text) + amount;
+		if (/^-?\d+$/.test(text) && Number.isSafeInteger(Number(text)) && Number.isSafeInteger(sum)) return String(sum);
+		throw new RangeError(`${amount} cannot be added to the counter's value "${text}"; put a whole number there`);
+	};
+}
+
+/**
+ * Adds a whole number to a counter, exactly once. A missing key counts as 0. It waits as long as an outage lasts.
+ * @returns the sum
+ * @example const visitor = await add(cluster, "visitors");
+ */
+export async function add(cluster: Cluster, key: Data, amount = 1): Promise<number> {
+	return Number(await update(cluster, key, adding(amount), { bytes: true }));
+}
