@@ -1,6 +1,7 @@
 /** The store of the own node, as far as an application may see it: whole, and never older than what it has seen. */
 import { nextKey } from "../client/recipes/names";
 import { prefixEnd } from "../client/store-calls";
+import { NOBODY } from "../configuration";
 import { DONE } from "../reasons";
 import { NO_LEASE } from "../store/leases";
 import { Range } from "../store/range";
@@ -12,23 +13,32 @@ const TURNS_MAX = 1000;
 
 export class Copy {
 	private readonly host: Host;
-	/** The highest revision so far. A node that rebuilds its state goes back for a while. */
-	private revision = 0;
+	/** The highest revision so far, -1 before the first copy. A node that rebuilds its state goes back for a while. */
+	private revision = -1;
 
 	constructor(host: Host) {
 		this.host = host;
 	}
 
-	/** @returns the store; null while it is half changed or behind, and on a node that has none */
-	look(): Store | null {
+	/** @returns the store, however old; null while it is half changed, and on a node that has none */
+	committed(): Store | null {
 		const member = this.host.node?.member ?? null;
 		if (member === null) return null;
-		const { applier, machine, raft, work } = member;
-		if (!(machine instanceof Store) || work.isMidway || machine.revision < this.revision) return null;
-		// A boot begins with the last snapshot, whose values may be days old.
-		if (applier.isReplaying || raft.isBlank || raft.isWitness || raft.refusal.reason !== DONE) return null;
-		this.revision = machine.revision;
-		return machine;
+		const { machine, raft, work } = member;
+		if (!(machine instanceof Store) || work.isMidway) return null;
+		return raft.isBlank || raft.isWitness || raft.refusal.reason !== DONE ? null : machine;
+	}
+
+	/** As `committed`, but also null while the store is behind. */
+	look(): Store | null {
+		const store = this.committed();
+		const member = this.host.node?.member;
+		if (store === null || !member || store.revision < this.revision) return null;
+		// A boot begins with the last snapshot, whose values may be days old. That holds also if no entry follows the snapshot.
+		const isUnconfirmed = this.revision < 0 && store.revision > 0 && member.raft.leader === NOBODY;
+		if (member.applier.isReplaying || isUnconfirmed) return null;
+		this.revision = store.revision;
+		return store;
 	}
 
 	/** As `look`, but first lets the node finish a change that is half done. Never call it within a turn of the node. */

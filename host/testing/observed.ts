@@ -54,6 +54,11 @@ function observedJob(observer: Observer, name: string, options: LeadOptions): Le
 export function observedRecipes(real: typeof recipes, observer: Observer): typeof recipes {
 	return {
 		...real,
+		lastKnown(cluster, prefix, options) {
+			const onChange = options?.onChange?.bind?.(options);
+			const told = onChange ? { ...options, onChange: watched(observer, "onChange of lastKnown", onChange) } : options;
+			return real.lastKnown(cluster, prefix, told);
+		},
 		share: (cluster, name, options) =>
 			real.share(cluster, name, observedJob(observer, String(name), options) as typeof options),
 	};

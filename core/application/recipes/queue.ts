@@ -17,7 +17,7 @@ import { CLOSED, ClusterError } from "../errors";
 import { LEASE_SECONDS, type Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
 import type { Draft } from "../transaction";
 import { until } from "../waiting";
-import { adding, planUpdate } from "./update";
+import { adding, planUpdate } from "./values";
 import { Writer } from "./writer";
 
 const CLAIM = "/taken";

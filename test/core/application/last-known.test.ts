@@ -1,0 +1,83 @@
+/** The recipe `lastKnown`: only committed values, their age, and the wear of the flash. */
+import assert from "node:assert/strict";
+import { lastKnown } from "../../../core/application/recipes/all";
+import { Plant } from "./plant";
+
+async function withSetting() {
+	const plant = new Plant(3);
+	const [leader, follower] = await plant.elect();
+	const told: boolean[] = [];
+	lastKnown(leader.cluster, "s/");
+	const known = lastKnown(follower.cluster, "s/", { onChange: () => told.push(known.isCurrent) });
+	await plant.wait(leader.cluster.put("s/a", "old"));
+	await plant.advance(1000);
+	return { plant, leader, follower, known, told };
+}
+
+describe("lastKnown", () => {
+	it("never gives a value that is in the board's log and was not committed", async () => {
+		const { leader, plant } = await withSetting();
+		plant.isolate(leader);
+		const { lastIndex } = leader.member.journal;
+		leader.cluster.put("s/a", "lost").catch(() => {});
+		await plant.advance(25_000);
+		assert.ok(leader.member.journal.lastIndex > lastIndex);
+		leader.boot();
+		const known = lastKnown(leader.cluster, "s/");
+		await plant.advance(3000);
+		assert.deepEqual([known.get("s/a"), known.isCurrent, known.ageMs], ["old", false, Infinity]);
+		plant.heal();
+		await plant.until(() => known.isCurrent);
+		assert.equal(known.get("s/a"), "old");
+		assert.throws(() => known.get("t/a"), RangeError);
+	});
+
+	it("tells when its board is cut off and when it has caught up, and counts the time between", async () => {
+		const { follower, known, leader, plant, told } = await withSetting();
+		told.length = 0;
+		plant.isolate(follower);
+		await plant.wait(leader.cluster.put("s/a", "new"));
+		await plant.advance(30_000);
+		assert.deepEqual([told, known.get("s/a"), follower.cluster.isReady], [[false], "old", true]);
+		assert.ok(known.ageMs >= 30_000 && known.ageMs < 33_000, `${known.ageMs}`);
+		plant.heal();
+		await plant.until(() => known.isCurrent);
+		assert.deepEqual([told.at(-1), known.get("s/a")], [true, "new"]);
+	});
+
+	it("does not call a copy current that hears the leader and lacks its entries", async () => {
+		const { follower, known, leader, plant } = await withSetting();
+		follower.member.applier.apply = () => false;
+		await plant.wait(leader.cluster.put("s/a", "new"));
+		await plant.advance(11_000);
+		assert.deepEqual([known.get("s/a"), known.isCurrent], ["old", false]);
+	});
+
+	it("saves a deletion, and takes no snapshot for other keys or for a boot", async () => {
+		const { follower, leader, plant } = await withSetting();
+		await plant.wait(leader.cluster.put("s/b", "1"));
+		await plant.advance(25_000);
+		await plant.wait(leader.cluster.delete("s/a"));
+		await plant.advance(25_000);
+		plant.isolate(follower);
+		follower.boot();
+		const known = lastKnown(follower.cluster, "s/");
+		await plant.advance(3000);
+		assert.deepEqual([known.get("s/a"), known.get("s/b")], [undefined, "1"]);
+		plant.heal();
+		await plant.wait(leader.cluster.put("other", "1"));
+		await plant.advance(30_000);
+		assert.equal(follower.member.snapshots.taken, 0);
+	});
+
+	it("takes sixteen snapshots in a row, and then one in a quarter of an hour", async () => {
+		const plant = new Plant(1);
+		const [{ cluster, member }] = await plant.elect();
+		lastKnown(cluster, "s/");
+		for (let change = 0; change < 40; change++) {
+			await plant.wait(cluster.put("s/a", String(change)));
+			await plant.advance(30_000);
+		}
+		assert.equal(member.snapshots.taken, 17);
+	});
+});
