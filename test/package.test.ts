@@ -206,6 +206,12 @@ describe("the package", () => {
 		await run("node", ["node_modules/balsa/examples/greenhouse/main.test.mjs"], { cwd: folder });
 	});
 
+	it("passes the tests of the examples with recipes and with clients, for one seed", async () => {
+		const env = { ...process.env, BALSA_SEED: "1" };
+		for (const name of ["chargers", "door", "sensor"])
+			await run("node", [`node_modules/balsa/examples/${name}/main.test.mjs`], { cwd: folder, env });
+	});
+
 	it("writes projects whose programs have the types of a board, in TypeScript and in JavaScript", async () => {
 		const PATH = `${join(ROOT, "node_modules/.bin")}:${process.env["PATH"]}`;
 		const type = (cwd: string, line: string) =>

@@ -4,7 +4,7 @@ import type { Client } from "../client/client";
 import { RETRY_MS_MAX, RETRY_MS_MIN } from "../client/timing";
 import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
 import type { Store } from "../store/store";
-import type { Host } from "./host";
+import type { Host, Route } from "./host";
 import { Link } from "./link";
 
 /** Each refused registration is an entry, which ages the sessions that are in its way (core/store/sessions.ts). */
@@ -31,7 +31,7 @@ export abstract class Request {
 }
 
 export class Calls {
-	readonly link: Link;
+	readonly link: Route;
 	/** How many calls of the application wait. */
 	count = 0;
 	/** When `turn` must be called next. */
@@ -42,7 +42,7 @@ export class Calls {
 	private nowMs = 0;
 
 	constructor(host: Host) {
-		this.link = new Link(host, this);
+		this.link = host.remote?.link ?? new Link(host, this);
 	}
 
 	add(request: Request, deadlineMs: number): void {
@@ -83,7 +83,7 @@ export class Calls {
 	tick(nowMs: number): void {
 		const { link } = this;
 		this.nowMs = nowMs;
-		link.follow();
+		link.follow?.();
 		if (link.client === null) return;
 		link.client.tick(nowMs);
 		this.settle(link.client);

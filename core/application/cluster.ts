@@ -16,6 +16,9 @@ import { programOf, type Transaction } from "./transaction";
 import { until } from "./waiting";
 import { isHidden, type OnChange, Watcher } from "./watcher";
 
+/** A week. */
+const SLEEP_MS_MAX = 604_800_000;
+
 /** Asks for values as a Uint8Array in place of a string. */
 export interface AsBytes {
 	readonly bytes: true;
@@ -41,13 +44,14 @@ export class Cluster {
 	constructor(runtime: Runtime, hasStore: boolean) {
 		this.#runtime = runtime;
 		this.#hasStore = hasStore;
-		if (hasStore) runtime.begin(new LastBoot(runtime));
+		if (hasStore && !runtime.host.remote) runtime.begin(new LastBoot(runtime));
 	}
 
 	/** Gives the module `balsa/recipes` what is behind a `Cluster`. It is no part of the stable interface. */
-	static runtimeOf(cluster: Cluster, verb: string): Runtime {
+	static runtimeOf(cluster: Cluster, verb: string, needsCopy = true): Runtime {
 		if (!(cluster instanceof Cluster)) throw new TypeError(`${verb} needs the Cluster as its first argument`);
 		cluster.#check(verb, true);
+		if (needsCopy) cluster.#checkCopy(verb);
 		return cluster.#runtime;
 	}
 
@@ -66,10 +70,15 @@ export class Cluster {
 		return this.#runtime.copy.finish() !== null;
 	}
 
-	/** Waits, however long it takes, until this board has an id and its first copy of the store. @returns the id */
+	/**
+	 * Waits, however long it takes, until this board has an id and its first copy of the store. A board that is only a client
+	 * waits for its id and the network.
+	 * @returns the id
+	 */
 	async ready(): Promise<number> {
 		this.#check("ready", true);
-		await until(this.#runtime, "ready", (store) => store !== null);
+		const { remote } = this.#runtime.host;
+		await until(this.#runtime, "ready", (store) => remote?.link.hasLeader ?? store !== null);
 		return this.id;
 	}
 
@@ -78,6 +87,7 @@ export class Cluster {
 	get(key: Data, options: AsBytes): Uint8Array | undefined;
 	get(key: Data, options = {}): string | Uint8Array | undefined {
 		const [bytes, asBytes] = [this.#key(key, "get"), wantsBytes(options)];
+		this.#checkCopy("get");
 		const store = this.#runtime.copy.finish();
 		if (store === null || !store.view.get(bytes, 0, bytes.length, 0)) return undefined;
 		const { valueLength, valueOffset } = store.view.found;
@@ -93,6 +103,7 @@ export class Cluster {
 	list(prefix: Data, options: AsBytes): Iterable<[string, Uint8Array]>;
 	list(prefix: Data, options = {}): Iterable<[string, string | Uint8Array]> {
 		this.#check("list", true);
+		this.#checkCopy("list");
 		return this.#pairs(bytesFrom(prefix, "the prefix"), wantsBytes(options));
 	}
 
@@ -109,6 +120,7 @@ export class Cluster {
 	watch(prefix: Data, onChange: OnChange<Uint8Array>, options: AsBytes): { close(): void };
 	watch(prefix: Data, onChange: OnChange<never>, options = {}): { close(): void } {
 		this.#check("watch", true);
+		this.#checkCopy("watch");
 		if (typeof onChange !== "function") throw new TypeError("watch needs a function as its second argument");
 		const runtime = this.#runtime;
 		return runtime.begin(new Watcher(runtime, bytesFrom(prefix, "the prefix"), onChange, wantsBytes(options)));
@@ -138,6 +150,7 @@ export class Cluster {
 		const put = (client: Client, call: number, lease = 0) =>
 			client.put(call, name, 0, name.length, bytes, 0, bytes.length, lease);
 		if (!options.ephemeral) return this.#change([name], { subject, verb: put, result() {} });
+		this.#checkCopy("an ephemeral key");
 		this.#presence ??= this.#runtime.begin(new Presence(this.#runtime));
 		const presence = this.#presence;
 		const { lease } = presence;
@@ -178,6 +191,7 @@ export class Cluster {
 	lead(name: Data, options: LeadOptions): Leadership {
 		const { limits } = this.#runtime.host;
 		const bytes = this.#key(name, "lead");
+		this.#checkCopy("lead");
 		checkOptions(options, { seconds: "number", label: "string", onStart: "function", onStop: "function" });
 		const seconds = checkCampaign("lead", bytes, options, limits);
 		valueFrom(options.label ?? "", limits);
@@ -223,6 +237,20 @@ export class Cluster {
 		return true;
 	}
 
+	/**
+	 * Puts a board that is only a client into deep sleep. Then the program starts again from its beginning, so await each write
+	 * before. The board stays awake until it has been adopted.
+	 * @example await cluster.put("sensors/cellar", "12.5").finally(() => cluster.sleep(60_000));
+	 */
+	sleep(milliseconds: number): void {
+		const { remote } = this.#runtime.host;
+		if (!remote) throw new TypeError("a member must stay awake; build this program with manifest-client.json");
+		if (!(Number.isInteger(milliseconds) && milliseconds >= 1 && milliseconds <= SLEEP_MS_MAX))
+			throw new RangeError(`sleep takes a whole number of milliseconds from 1 to ${SLEEP_MS_MAX}`);
+		this.close();
+		remote.sleep(milliseconds);
+	}
+
 	/** Ends all watches, campaigns and ephemeral keys. Calls that have not left reject with CLOSED. The node goes on. */
 	close(): void {
 		this.#isClosed = true;
@@ -233,6 +261,11 @@ export class Cluster {
 		if (this.#isClosed) throw new ClusterError(CLOSED, verb);
 		if (needsStore !== this.#hasStore)
 			throw new TypeError(`${verb} works only ${needsStore ? "without" : "with"} the option machine`);
+	}
+
+	#checkCopy(verb: string): void {
+		if (this.#runtime.host.remote)
+			throw new TypeError(`${verb} needs a copy of the store, which a board that is only a client lacks; use read`);
 	}
 
 	#key(key: Data, verb: string): Uint8Array {

@@ -74,8 +74,9 @@ class Promised<Result> extends Request implements Activity {
 	turn(nowMs: number): number {
 		const { answer, deadlineMs } = this;
 		if (answer === null) return Infinity;
-		const revision = this.runtime.host.node?.member?.machine.revision ?? 0;
-		if (revision < answer.revision && nowMs < deadlineMs) return deadlineMs;
+		const { node, remote } = this.runtime.host;
+		const revision = node?.member?.machine.revision ?? 0;
+		if (!remote && revision < answer.revision && nowMs < deadlineMs) return deadlineMs;
 		this.isOver = true;
 		this.resolve(answer.result);
 		return Infinity;

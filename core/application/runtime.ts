@@ -5,6 +5,7 @@ import { Calls } from "./calls";
 import { Copy } from "./copy";
 import { HandOver } from "./hand-over";
 import type { Host } from "./host";
+import type { Link } from "./link";
 
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which the end of a board or a process waits for the promise of an `onStop`. */
@@ -49,8 +50,9 @@ export class Runtime {
 
 	/** @returns the network for the node, which shares the driver with the application's client */
 	share(driver: Network): Network {
-		this.calls.link.network = driver;
-		return this.calls.link;
+		const link = this.calls.link as Link;
+		link.network = driver;
+		return link;
 	}
 
 	begin<Begun extends Activity>(activity: Begun): Begun {

@@ -37,7 +37,7 @@ const SERVICE = "_balsa._udp.local";
 /** 224.0.0.251 */
 const GROUP = 0xe00000fb;
 const PORT = 5353;
-const FLAG_RESPONSE = 0x8000;
+export const FLAG_RESPONSE = 0x8000;
 const FLAG_AUTHORITY = 0x0400;
 const CACHE_FLUSH = 0x8000;
 /** How long a record is valid: for a cache (§10), and for a program that asks once (§6.7). */
@@ -70,12 +70,22 @@ function send(address: number, port: number, message: string): void {
 	multicastSend(address, port, bytes, bytes.length);
 }
 
-function instanceOf(member: Member, id = member.journal.id): string {
-	return `${id}-${formatCluster(member.journal)}.${SERVICE}`;
+function instanceOf({ journal }: Member): string {
+	return `${journal.id}-${formatCluster(journal)}.${SERVICE}`;
 }
 
-/** Follows the rumour in a response of another member. */
-function readResponse(reader: DnsReader, records: number, member: Member): void {
+/** Asks all boards of the network for their records. */
+export function askForMembers(): void {
+	send(GROUP, PORT, shorts(0, 0, 1, 0, 0, 0) + encodeName(SERVICE) + shorts(TYPE_PTR, CLASS_INTERNET));
+}
+
+/** Reads the records of a response. @param found gets each member of this cluster that the response names */
+export function readMembers(
+	reader: DnsReader,
+	records: number,
+	cluster: string,
+	found: (id: number, port: number) => void,
+): void {
 	for (let record = 0; record < Math.min(records, NAMES_MAX); record++) {
 		const name = reader.name();
 		const type = reader.short();
@@ -83,15 +93,22 @@ function readResponse(reader: DnsReader, records: number, member: Member): void 
 		reader.at += 6;
 		const end = reader.short() + reader.at;
 		const id = Number.parseInt(name, 10);
-		if (type === TYPE_SRV && id > 0 && name === instanceOf(member, id)) {
+		if (type === TYPE_SRV && id > 0 && name === `${id}-${cluster}.${SERVICE}`) {
 			// Priority and weight.
 			reader.at += 4;
 			const port = reader.short();
-			const slot = member.raft.configuration.slotOf(id);
-			if (slot !== NOBODY && port > 0) member.hello.rumour(slot, endpointOf(multicastAddress(), port));
+			if (port > 0) found(id, port);
 		}
 		reader.at = end;
 	}
+}
+
+/** Follows the rumour in a response of another member. */
+function readResponse(reader: DnsReader, records: number, member: Member): void {
+	readMembers(reader, records, formatCluster(member.journal), (id, port) => {
+		const slot = member.raft.configuration.slotOf(id);
+		if (slot !== NOBODY) member.hello.rumour(slot, endpointOf(multicastAddress(), port));
+	});
 }
 
 /**
@@ -145,7 +162,7 @@ export class Discovery {
 		else if (nowMs < this.searchMs) return;
 		else {
 			this.searchIntervalMs = Math.min(2 * this.searchIntervalMs, SEARCH_MS_MAX);
-			send(GROUP, PORT, shorts(0, 0, 1, 0, 0, 0) + encodeName(SERVICE) + shorts(TYPE_PTR, CLASS_INTERNET));
+			askForMembers();
 		}
 		this.searchMs = nowMs + this.searchIntervalMs;
 	}

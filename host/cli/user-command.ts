@@ -1,23 +1,13 @@
 /** The command user: gives clients keys with rights of their own. */
 import { randomBytes } from "node:crypto";
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import { DONE } from "../../core/reasons";
-import {
-	MAY_ADMINISTER,
-	MAY_READ,
-	MAY_READ_LOCALLY,
-	MAY_WRITE,
-	PREFIX_AT,
-	PREFIX_LENGTH_AT,
-	SALT_AT,
-	SALT_BYTES,
-} from "../../core/replica/kv/users";
+import { MAY_ADMINISTER, MAY_READ, SALT_BYTES } from "../../core/replica/kv/users";
 import { keyOfUser } from "../../core/secure/keys";
-import { USERS_BEGIN } from "../../core/user-keys";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { writeSecretFile } from "../../platform/node/files/secret-file";
-import { isRecord, readUsers } from "../admin/backup/users";
+import { checkLengths, encode, freeId, keyOf, RIGHTS, rightsOf, type User, usersOf } from "../admin/user-records";
 import { addConnectionOptions, type ConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import { targetOf } from "../connect/target";
 import { failureOf, refused, usage } from "../terminal/exit";
@@ -30,64 +20,12 @@ interface AddOptions extends ConnectionOptions {
 	prefix: string;
 }
 
-interface User {
-	readonly id: number;
-	readonly name: string;
-	readonly rights: number;
-	readonly prefix: Buffer;
-	readonly salt: Buffer;
-	/** Modification revision of its key in the store. */
-	readonly revision: number;
-}
-
 const TIMEOUT_MS = 10_000;
-const ID_MAX = 0xffff;
-const PREFIX_MAX = 48;
-const NAME_MAX = 48;
-const RIGHTS = { read: MAY_READ, write: MAY_WRITE, admin: MAY_ADMINISTER, local: MAY_READ_LOCALLY };
-
-function rightsOf(text: string): number {
-	let rights = 0;
-	for (const word of text.split(",")) {
-		const right = Object.hasOwn(RIGHTS, word) ? RIGHTS[word as keyof typeof RIGHTS] : undefined;
-		if (right === undefined)
-			throw new InvalidArgumentError("It must be read, write, admin or local, separated by commas.");
-		rights |= right;
-	}
-	if ((rights & MAY_READ_LOCALLY) !== 0 && (rights & (MAY_READ | MAY_ADMINISTER)) === 0)
-		throw new InvalidArgumentError("The right local goes with read or admin.");
-	return rights;
-}
-
 function rightsText(rights: number): string {
 	return Object.entries(RIGHTS)
 		.filter(([, right]) => (rights & right) !== 0)
 		.map(([name]) => name)
 		.join(",");
-}
-
-function keyOf(id: number): Uint8Array {
-	return Uint8Array.of(...USERS_BEGIN, id >>> 8, id);
-}
-
-function encode({ name, prefix, rights, salt }: Omit<User, "id" | "revision">): Uint8Array {
-	return Buffer.concat([Uint8Array.of(rights), salt, Uint8Array.of(prefix.length), prefix, Buffer.from(name)]);
-}
-
-async function usersOf(client: BalsaClient, timeout: number): Promise<User[]> {
-	return (await readUsers(client, timeout)).filter(isRecord).map(({ key, modRevision, value }) => {
-		const bytes = Buffer.from(value);
-		const end = PREFIX_AT + bytes[PREFIX_LENGTH_AT];
-		return {
-			id: key[2] * 256 + key[3],
-			name: bytes.toString("utf8", end),
-			rights: bytes[0],
-			// An older version stored a prefix for an administrator, which never held.
-			prefix: bytes.subarray(PREFIX_AT, (bytes[0] & MAY_ADMINISTER) === 0 ? end : PREFIX_AT),
-			salt: bytes.subarray(SALT_AT, SALT_AT + SALT_BYTES),
-			revision: modRevision,
-		};
-	});
 }
 
 async function userNamed(client: BalsaClient, name: string, timeout: number): Promise<User> {
@@ -115,15 +53,11 @@ async function save(client: BalsaClient, user: User, path: string, options: Conn
 
 async function add(client: BalsaClient, name: string, path: string, options: AddOptions): Promise<void> {
 	const prefix = Buffer.from(options.prefix);
-	if (prefix.length > PREFIX_MAX || Buffer.byteLength(name) > NAME_MAX)
-		throw refused(`TOO_LONG: name and prefix have at most ${NAME_MAX} bytes each`);
+	checkLengths(name, prefix);
 	const users = await usersOf(client, options.timeout);
 	if (users.some((user) => user.name === name))
 		throw refused(`USER_EXISTS: "${name}" has a key already; \`balsa user rotate\` gives it another one`);
-	const ids = new Set((await readUsers(client, options.timeout)).map(({ key }) => key[2] * 256 + key[3]));
-	let id = 1;
-	while (ids.has(id)) id++;
-	if (id > ID_MAX) throw refused("TOO_MANY: every id is in use");
+	const id = await freeId(client, options.timeout);
 	const { rights } = options;
 	await save(client, { id, name, rights, prefix, salt: randomBytes(SALT_BYTES), revision: 0 }, path, options);
 }

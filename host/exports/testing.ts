@@ -2,4 +2,5 @@
 export type { Connections, I2CDevice, SerialDevice } from "../../platform/hardware/wiring";
 export type { Board, Link } from "../testing/board";
 export { Boards, type BoardsOptions, type Rule } from "../testing/boards";
+export type { ClientsOptions } from "../testing/clients";
 export { type FaultOptions, RuleBroken, tryFaults } from "../testing/faults/try-faults";

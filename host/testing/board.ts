@@ -1,6 +1,7 @@
 /** One simulated ESP32 with an application, as a test sees it. */
 import type { Cluster } from "../../core/application/cluster";
 import { checkOptions } from "../../core/application/data";
+import type { Runtime } from "../../core/application/runtime";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
 import { type Connections, type I2CDevice, type SerialDevice, Wiring } from "../../platform/hardware/wiring";
 import type { Random } from "../../sim/random";
@@ -9,7 +10,7 @@ import type { Chip } from "./esp32/chip";
 import type { Modules } from "./esp32/firmware";
 import { boardScope, explainGlobals } from "./language/globals";
 import { Flash } from "./language/preloading";
-import { type Boot, enter, libraryOf, on, type ProfileName } from "./library";
+import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
 import { type Observer, observed, observedRecipes } from "./observed";
 import type { Program } from "./program";
 
@@ -33,7 +34,7 @@ export interface Link {
 
 /** What all boards of a test share. */
 export interface Bench {
-	readonly profile: ProfileName;
+	readonly profile: LibraryName;
 	readonly program: Program;
 	readonly modules: readonly (readonly [name: string, make: (board: Board) => unknown])[];
 	readonly links: Map<Board | null, Link>;
@@ -58,7 +59,7 @@ export interface Bench {
 }
 
 export class Board implements Connections {
-	/** The id of its node, from 1 on. */
+	/** The id of its node, from 1 on. A board that is only a client has the id of its key, from 101 on. */
 	readonly id: number;
 	/** The last thousand lines of its console and of `trace`. */
 	readonly lines: string[] = [];
@@ -101,6 +102,11 @@ export class Board implements Connections {
 		return this.chip.isOn;
 	}
 
+	/** True while a board that is only a client is in deep sleep. `isOn` is false then. */
+	get isAsleep(): boolean {
+		return this.chip.wakeMs < Infinity;
+	}
+
 	/** The object that the program has made with `new Cluster()`. Give the promise of a call to `Boards.wait`. */
 	get cluster(): Cluster {
 		const boot = this.#boot;
@@ -108,6 +114,12 @@ export class Board implements Connections {
 		const cluster = boot.globals["balsa"];
 		if (!this.isOn || cluster === undefined) throw new Error(`board ${this.id} is off, or has not made its Cluster`);
 		return entering(cluster as Cluster, boot);
+	}
+
+	/** Does something with what is behind the board's `Cluster`. It is no part of the stable interface. */
+	inside<Result>(act: (runtime: Runtime) => Result): Result {
+		const Own = libraryOf(this.#bench.profile)["default"] as typeof Cluster;
+		return on(this.#boot, () => act(Own.runtimeOf(this.#boot.globals["balsa"] as Cluster, "the test", false)));
 	}
 
 	/** By name of each job for which the program is between `onStart` and `onStop`: its lease in milliseconds. */

@@ -5,6 +5,7 @@ import { DRIFT_PER_MILLE } from "../../core/configuration";
 import { PROFILE_A, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { Random } from "../../sim/random";
 import { type Bench, Board } from "./board";
+import { type ClientsOptions, checkClients, enrol, FIRST_CLIENT } from "./clients";
 import { TICK_MS } from "./esp32/air";
 import { Chip } from "./esp32/chip";
 import { explainGlobals, renamedGlobals } from "./language/globals";
@@ -15,6 +16,8 @@ import { compileProgram, type Program, programPath } from "./program";
 import { catchingRejections, reported } from "./rejections";
 
 const SSID = "test";
+const CLUSTER = "5d1c0a7be2f94c36";
+const KEY = "ab".repeat(32);
 const WAIT_MS = 60_000;
 /** The rule is asked after each write to a pin, and this often. */
 const RULE_MS = 100;
@@ -32,6 +35,8 @@ export interface BoardsOptions {
 	readonly program: string | URL;
 	/** 1 to 7, by default 3. */
 	readonly boards?: number;
+	/** Further boards that are only clients, with a program of their own. */
+	readonly clients?: ClientsOptions;
 	readonly seed?: number;
 	/** As the manifest that the application includes; by default A. */
 	readonly profile?: ProfileName;
@@ -56,6 +61,7 @@ export interface BoardsOptions {
 export const BOARDS_OPTIONS = Object.freeze({
 	program: "any",
 	boards: "number",
+	clients: "object",
 	seed: "number",
 	profile: "string",
 	key: "boolean",
@@ -84,7 +90,17 @@ export function ask(rule: Rule, boards: Boards): unknown {
 	throw new TypeError(`no time passes within a rule or a condition, so it cannot be async; use get for a key: ${rule}`);
 }
 
-export async function programOf({ modules = {}, program }: BoardsOptions): Promise<Program> {
+/** The program of the members, and that of the boards that are only clients. */
+export type Programs = readonly [Program, Program?];
+
+export async function programsOf(options: BoardsOptions): Promise<Programs> {
+	const { clients } = options;
+	if (clients === undefined) return [await programOf(options)];
+	checkClients(clients, options.key !== false);
+	return [await programOf(options), await programOf({ ...options, program: clients.program })];
+}
+
+async function programOf({ modules = {}, program }: BoardsOptions): Promise<Program> {
 	if (typeof program !== "string" && !(program instanceof URL))
 		throw new TypeError("the option program must be the path or the URL of the application's main file");
 	const standIns = Object.fromEntries(Object.keys(modules).map((name) => [name, ["default"]]));
@@ -94,7 +110,10 @@ export async function programOf({ modules = {}, program }: BoardsOptions): Promi
 }
 
 export class Boards {
+	/** The members. */
 	readonly all: readonly Board[];
+	/** The boards that are only clients. */
+	readonly clients: readonly Board[];
 	/** The simulated network. It is no part of the stable interface. */
 	readonly network: TestNetwork;
 	/** An object for the test's own notes, such as the number of times that it has pressed a button. */
@@ -103,18 +122,21 @@ export class Boards {
 	/** How `tryFaults` follows the programs. It is no part of the stable interface. */
 	readonly hooks: Pick<Bench, "onEvent" | "onWrite"> = { onEvent() {}, onWrite() {} };
 	readonly #options: BoardsOptions;
-	readonly #program: Program;
+	readonly #programs: Programs;
 	readonly #random: Random;
 	#failure: { readonly error: unknown } | null = null;
 
-	/** Makes a cluster of new boards, and switches them on. No time has passed yet. */
+	/** Makes a cluster of new boards, and switches them on. No time has passed yet, except to adopt clients. */
 	static async start(options: BoardsOptions): Promise<Boards> {
 		checkOptions(options, BOARDS_OPTIONS);
-		return new Boards(options, await programOf(options));
+		const boards = new Boards(options, await programsOf(options));
+		await boards.adoptClients();
+		return boards;
 	}
 
 	/** Use `Boards.start`. */
-	constructor(options: BoardsOptions, program: Program) {
+	constructor(options: BoardsOptions, programs: Programs) {
+		const [program, clientProgram = program] = programs;
 		const { boards = 3, key = true, log, modules = {}, profile = "A", seed = 1, ticks = 0 } = options;
 		const startMs = new Date(options.date ?? START).getTime();
 		if (Number.isNaN(startMs)) throw new RangeError(`the option date must be a date, such as "${START}"`);
@@ -143,19 +165,37 @@ export class Boards {
 		};
 		const ids = Array.from({ length: boards }, (_, at) => at + 1);
 		const members = ids.map((id) => `${id}=${network.subnet}.${10 + id}`).join();
-		const config = { ssid: SSID, cluster: "5d1c0a7be2f94c36", members, key: key ? "ab".repeat(32) : "" };
+		const config = { ssid: SSID, cluster: CLUSTER, members, key: key ? KEY : "" };
 		this.#options = options;
-		this.#program = program;
+		this.#programs = programs;
 		this.#random = random;
 		this.network = network;
-		this.all = network.boards = ids.map((id) => {
+		this.all = network.members = ids.map((id) => {
 			const chip = new Chip(network, id, random.next(), profile === "F" ? PROFILE_F_PARTITION_BYTES : undefined);
 			chip.config = { ...config, node: String(id) };
 			chip.clockRate = 1 + random.between(-DRIFT_PER_MILLE, DRIFT_PER_MILLE) / 1000;
 			return new Board(id, chip, bench);
 		});
-		for (const board of this.all) options.wire?.(board);
+		this.clients = Array.from({ length: options.clients ? (options.clients.boards ?? 1) : 0 }, (_, at) => {
+			const chip = new Chip(network, FIRST_CLIENT + at, random.next());
+			chip.clockRate = 1 + random.between(-DRIFT_PER_MILLE, DRIFT_PER_MILLE) / 1000;
+			return new Board(FIRST_CLIENT + at, chip, { ...bench, profile: "client", program: clientProgram });
+		});
+		network.boards = [...this.all, ...this.clients];
+		for (const board of network.boards) options.wire?.(board);
 		for (const board of this.all) board.powerOn();
+	}
+
+	/** Gives each client its key, and switches them on. `start` calls it. It is no part of the stable interface. */
+	async adoptClients(): Promise<void> {
+		const { clients, profile = "A" } = this.#options;
+		if (clients === undefined) return;
+		const [member] = this.all;
+		await this.until(() => this.all.every(({ chip }) => chip.address !== "" && chip.nvs.has("identity")));
+		const site = { ssid: SSID, cluster: CLUSTER, key: KEY, members: this.all, profile };
+		await this.wait(member.cluster.ready());
+		for (const board of this.clients) await this.wait(enrol(board, clients, site));
+		for (const board of this.clients) board.powerOn();
 	}
 
 	/** Simulated milliseconds since the start. */
@@ -165,7 +205,7 @@ export class Boards {
 
 	/** @returns the boards whose program has set this pin to 1 */
 	high(pin: number): Board[] {
-		return this.all.filter((board) => board.pin(pin) === 1);
+		return this.network.boards.filter((board) => board.pin(pin) === 1);
 	}
 
 	/** Splits the network: these boards reach only each other. */
@@ -182,17 +222,13 @@ export class Boards {
 	/** Switches the access point off or on. The boards join it again after a pause of up to 30 s. */
 	setWifi(isOn: boolean): void {
 		this.network.ssid = isOn ? SSID : "";
-		if (!isOn) this.#disconnect(() => undefined);
+		if (!isOn) for (const board of this.network.boards) board.disconnect();
 	}
 
-	/** Gives all boards other addresses, as a new router does. */
+	/** Gives all members other addresses, as a new router does. */
 	renumber(): void {
 		const hosts = this.#random.shuffle(Array.from({ length: 2 * this.all.length }, (_, at) => 11 + at));
-		this.#disconnect((at) => hosts[at]);
-	}
-
-	#disconnect(hostOf: (at: number) => number | undefined): void {
-		for (const [at, board] of this.all.entries()) board.disconnect(hostOf(at));
+		for (const [at, board] of this.all.entries()) board.disconnect(hosts[at]);
 	}
 
 	/** Lets time pass, in steps of 10 ms. @throws what a program throws, or Error if the rule is broken */
@@ -238,7 +274,7 @@ export class Boards {
 		for (; !isDone(); network.nowMs += TICK_MS) {
 			if (network.nowMs >= endMs) return false;
 			network.deliver();
-			for (const board of this.all) {
+			for (const board of network.boards) {
 				network.sender = board;
 				if (board.run()) await settled();
 			}
@@ -280,7 +316,11 @@ export class Boards {
 	/** Lets an error name her file and line, and say what to use in place of a global that is missing. @returns the same error */
 	#explained(error: unknown): unknown {
 		if (!(error instanceof Error)) return error;
-		Reflect.set(error, "stack", explainGlobals(this.#program.locate(error.stack ?? "")));
+		Reflect.set(
+			error,
+			"stack",
+			explainGlobals(this.#programs.reduce((text, one) => one?.locate(text) ?? text, error.stack ?? "")),
+		);
 		Reflect.set(error, "message", explainGlobals(error.message));
 		return error;
 	}

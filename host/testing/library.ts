@@ -7,6 +7,8 @@ import { QUICK_CIPHER } from "./cipher";
 import { compileFirmware, type Modules } from "./esp32/firmware";
 
 export type ProfileName = "A" | "M" | "F";
+/** The profile of a member, or the firmware of a board that is only a client. */
+export type LibraryName = ProfileName | "client";
 
 /** One boot of one board. */
 export interface Boot {
@@ -16,7 +18,7 @@ export interface Boot {
 
 type Functions = Record<string, (...parameters: unknown[]) => unknown>;
 
-const libraries = new Map<ProfileName, Record<string, unknown>>();
+const libraries = new Map<LibraryName, Record<string, unknown>>();
 let running: Boot;
 
 /** Lets the library act on this board from now on. */
@@ -52,14 +54,15 @@ function constructed(module: string): unknown {
 	return new Proxy(Object, { construct: (_, given) => Reflect.construct(running.modules[module] as never, given) });
 }
 
-/** Call `enter` first. @returns the exports of the module and of "balsa/recipes", and `beginsRescue` */
-export function libraryOf(profile: ProfileName): Record<string, unknown> {
+/** Call `enter` first. @returns the exports of the module and of "balsa/recipes", `beginsRescue` and `promise` */
+export function libraryOf(profile: LibraryName): Record<string, unknown> {
 	const library =
 		libraries.get(profile) ??
 		compileFirmware(
 			`firmware/application/profile-${profile.toLowerCase()}.js`,
 			"firmware/application/rescue.ts",
 			"firmware/application/recipes.js",
+			"core/application/promised.ts",
 		)(
 			{
 				config: mirrored(() => running.modules["config"] as object),

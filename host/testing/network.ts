@@ -8,7 +8,9 @@ const DELAY_MS_MAX = 1500;
 const HEALTHY: Link = Object.freeze({});
 
 export class TestNetwork extends Air {
+	/** The members, and behind them the boards that are only clients. */
 	boards: readonly Board[] = [];
+	members: readonly Board[] = [];
 	/** The board that runs now; null for a device that is none, and that reaches all boards. */
 	sender: Board | null = null;
 	/** Boards reach each other if both are in it, or neither. */
@@ -54,11 +56,11 @@ export class TestNetwork extends Air {
 		this.late = this.late.filter(({ dueMs }) => dueMs > this.nowMs);
 	}
 
-	/** True if most boards have power and an address and reach each other, and no link loses or delays datagrams. */
+	/** True if most members have power and an address and reach each other, and no link loses or delays datagrams. */
 	get hasMajority(): boolean {
-		const joined = this.boards.filter(({ chip }) => chip.address !== "");
+		const joined = this.members.filter(({ chip }) => chip.address !== "");
 		const apart = joined.filter((board) => this.apart.has(board)).length;
 		const isHealthy = this.lossPerMille === 0 && this.links.size === 0;
-		return isHealthy && 2 * Math.max(apart, joined.length - apart) > this.boards.length;
+		return isHealthy && 2 * Math.max(apart, joined.length - apart) > this.members.length;
 	}
 }

@@ -23,7 +23,8 @@ export interface Program {
 
 /** The name of the bundle in a stack trace. */
 const BUNDLE = "balsa-program";
-const POSITION = new RegExp(`${BUNDLE}:(\\d+):(\\d+)`, "g");
+/** Each bundle has a number in its name, because the members and the clients of a test have different programs. */
+let bundles = 0;
 
 /** @throws Error if there is no such file */
 export function programPath(file: string | URL): string {
@@ -71,8 +72,9 @@ export async function compileProgram(
 		if (!("originalSource" in entry)) return position;
 		return `${resolve(folder, decodeURIComponent(entry.originalSource))}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
 	};
+	const filename = `${BUNDLE}-${++bundles}`;
 	return {
-		run: compileFunction(code, ["$provided", "$scope"], { filename: BUNDLE }) as Program["run"],
-		locate: (text) => text.replace(POSITION, originOf),
+		run: compileFunction(code, ["$provided", "$scope"], { filename }) as Program["run"],
+		locate: (text) => text.replace(new RegExp(`${filename}:(\\d+):(\\d+)`, "g"), originOf),
 	};
 }

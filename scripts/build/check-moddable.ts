@@ -38,6 +38,7 @@ const APPLICATIONS = Object.freeze({
 	"balsa-application": join(ROOT, "examples/moddable/manifest.json"),
 	"balsa-pump": join(ROOT, "examples/pump/manifest.json"),
 	"balsa-door": join(ROOT, "examples/door/manifest.json"),
+	"balsa-sensor": join(ROOT, "examples/sensor/manifest.json"),
 	"balsa-led": join(ROOT, "examples/moddable/led/manifest.json"),
 	...(existsSync(GREENHOUSE) && { "balsa-greenhouse": GREENHOUSE }),
 });

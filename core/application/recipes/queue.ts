@@ -134,7 +134,7 @@ export class Queue {
 
 	/** @param name the keys of the queue begin with it and a slash */
 	constructor(cluster: Cluster, name: Data, options: QueueOptions = {}) {
-		this.#writer = Writer.of(cluster, "Queue");
+		this.#writer = Writer.of(cluster, "Queue", true);
 		const { limits } = this.#writer.runtime.host;
 		const bytes = keyFrom(name, limits);
 		if (bytes.length + OWN_BYTES > limits.keyBytes)

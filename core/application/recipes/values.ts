@@ -44,7 +44,7 @@ export async function update(
 	change: (value: never) => Data | undefined,
 	options: { readonly bytes?: boolean } = {},
 ): Promise<Data | undefined> {
-	const writer = Writer.of(cluster, "update");
+	const writer = Writer.of(cluster, "update", false);
 	const name = keyFrom(key, writer.runtime.host.limits);
 	if (typeof change !== "function") throw new TypeError("update needs a function as its third argument");
 	checkOptions(options, { bytes: "boolean" });

@@ -54,8 +54,8 @@ export class Writer implements Activity {
 	}
 
 	/** @returns the board's one writer */
-	static of(cluster: Cluster, verb: string): Writer {
-		const runtime = Cluster.runtimeOf(cluster, verb);
+	static of(cluster: Cluster, verb: string, needsCopy: boolean): Writer {
+		const runtime = Cluster.runtimeOf(cluster, verb, needsCopy);
 		const found = runtime.activities.find((one) => one instanceof Writer) as Writer | undefined;
 		return found ?? runtime.begin(new Writer(cluster, runtime));
 	}
@@ -112,8 +112,9 @@ export class Writer implements Activity {
 	}
 
 	private async attempts<Result>(subject: string, plan: Plan<Result>): Promise<Result | undefined> {
-		const { entropy, limits } = this.runtime.host;
-		const key = bytesOf(`balsa/receipt/${await this.cluster.ready()}`);
+		const { entropy, limits, remote } = this.runtime.host;
+		const id = await this.cluster.ready();
+		const key = bytesOf(remote ? `${remote.prefix}receipt/c${id}` : `balsa/receipt/${id}`);
 		const stamp = entropy.random32().toString(36) + entropy.random32().toString(36);
 		let result: Result | undefined;
 		try {

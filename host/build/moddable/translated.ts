@@ -17,6 +17,7 @@ const NATIVE_MODULES: readonly NativeModule[] = Object.entries({
 	"platform/native/crypto": "platform/native/crypto",
 	"platform/native/update": "platform/native/update",
 	"platform/moddable/natives": "platform/moddable/natives",
+	"platform/moddable/sleep/natives": "platform/moddable/sleep/natives",
 }).map(([name, path]) => ({
 	name,
 	javascript: join(ROOT, `${path}.js`),

@@ -3,21 +3,27 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { PROFILE_M } from "../../../core/limits";
+import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/kv/users";
 import type { Endpoint } from "../../../platform/node/drivers/network";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
+import { rightsOf } from "../../admin/user-records";
 import { addConnectionOptions } from "../../connect/connection";
-import { type TargetOptions, targetOf } from "../../connect/target";
+import { type Target, type TargetOptions, targetOf } from "../../connect/target";
 import { usage } from "../../terminal/exit";
 import { example, quoted } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
 import { type MemberName, memberId, memberName, milliseconds } from "../../terminal/parse";
 import { adopt, type SetUp } from "./adopt/adopt";
 import type { BoardState } from "./adopt/board-line";
+import { adoptClient } from "./adopt/client";
 import { adoptNewcomer } from "./adopt/newcomer";
 
 interface AdoptOptions extends TargetOptions {
 	add?: MemberName;
 	replace?: number;
+	client?: string;
+	rights?: number;
+	prefix?: string;
 	ssid?: string;
 	password?: string;
 	secretFile: string;
@@ -49,12 +55,35 @@ async function makeCluster(ports: string[], { secretFile }: AdoptOptions, setUp:
 	return { cluster: boards[0].cluster, secretFile: resolve(secretFile), members: boards.map(memberOf) };
 }
 
-async function addBoard(ports: string[], member: MemberName, options: AdoptOptions, setUp: SetUp): Promise<Adopted> {
-	const { cluster, clusterId, secretFile } = options;
-	if (ports.length > 1) throw usage("--add and --replace take one board at a time");
+function runningCluster({ cluster, clusterId }: AdoptOptions): Promise<Target> {
 	if (cluster === undefined)
 		throw usage("name the running cluster: `source cluster.env`, or --cluster and --cluster-id");
-	const target = await targetOf({ cluster, ...(clusterId && { clusterId }) });
+	return targetOf({ cluster, ...(clusterId && { clusterId }) });
+}
+
+/** @returns what the command prints */
+async function addClient(ports: string[], name: string, options: AdoptOptions, setUp: SetUp): Promise<string> {
+	const { prefix = "", rights = MAY_READ | MAY_WRITE } = options;
+	if (ports.length > 1) throw usage("--client takes one board at a time, because each gets a key of its own");
+	if ((rights & MAY_ADMINISTER) !== 0) throw usage("a board needs no right admin; give --rights read,write");
+	const [target, secret] = [await runningCluster(options), readSecretFile(options.secretFile)];
+	const { cluster, id, mac, path } = await adoptClient({
+		...setUp,
+		port: ports[0],
+		target,
+		secret,
+		name,
+		rights,
+		prefix,
+	});
+	if (options.json) return JSON.stringify({ cluster, client: { id, name, mac, path } });
+	return `# client ${id} is the board ${mac} at ${path}`;
+}
+
+async function addBoard(ports: string[], member: MemberName, options: AdoptOptions, setUp: SetUp): Promise<Adopted> {
+	const { secretFile } = options;
+	if (ports.length > 1) throw usage("--add and --replace take one board at a time");
+	const target = await runningCluster(options);
 	const secret = secretFile === SECRET_FILE && !existsSync(secretFile) ? undefined : readSecretFile(secretFile);
 	const replaces = options.replace !== undefined;
 	const board = await adoptNewcomer({ ...setUp, port: ports[0], target, secret, member, replaces });
@@ -74,6 +103,9 @@ async function run(ports: string[], options: AdoptOptions, output: Output): Prom
 	const { password = "", ssid, timeout } = options;
 	const network = ssid === undefined ? null : { ssid, password };
 	const setUp = { network, timeoutMs: timeout, retryMs: RETRY_MS, report: output.error };
+	if (options.client !== undefined) return output.out(`${await addClient(ports, options.client, options, setUp)}\n`);
+	if (options.rights !== undefined || options.prefix !== undefined)
+		throw usage("--rights and --prefix go with --client");
 	const member = options.replace === undefined ? options.add : { id: options.replace };
 	const adopted = await (member ? addBoard(ports, member, options, setUp) : makeCluster(ports, options, setUp));
 	if (options.json) output.out(`${JSON.stringify(adopted)}\n`);
@@ -94,6 +126,14 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 				.argParser(memberId)
 				.conflicts("add"),
 		)
+		.addOption(
+			new Option("--client <name>", "set up one board that is only a client, with a key of this name").conflicts([
+				"add",
+				"replace",
+			]),
+		)
+		.option("--rights <rights>", "with --client: read or write; by default both", rightsOf)
+		.option("--prefix <text>", "with --client: the board may use only keys that begin with it")
 		.option("--ssid <name>", "the Wi-Fi network; without it, the boards keep the one that they have")
 		.addOption(
 			new Option("--password <text>", "its password; other users can see an option, but not the variable").env(
@@ -112,6 +152,7 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 			example(
 				"adopt /dev/ttyUSB* --ssid barn > cluster.env",
 				"adopt /dev/ttyUSB0 --ssid barn --replace 2 >> cluster.env",
+				"adopt /dev/ttyUSB0 --ssid barn --client cellar --prefix sensors/",
 			),
 		)
 		.action((ports: string[], options: AdoptOptions) => run(ports, options, output));

@@ -1,6 +1,7 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
 import { Timers } from "../../../platform/hardware/timers";
 import type * as Natives from "../../../platform/moddable/natives";
+import type * as Sleep from "../../../platform/moddable/sleep/natives";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
 import { PowerCut } from "../../../sim/flash/memory-flash";
@@ -13,6 +14,7 @@ import { Radio } from "./radio";
 /** `esp_reset_reason_t` */
 const POWER_ON = 1;
 const SOFTWARE = 3;
+const DEEP_SLEEP = 8;
 /** As in console.c. */
 const INPUT_BYTES = 1024;
 const ERASE_MS = 45;
@@ -41,6 +43,8 @@ export class Chip {
 	turnMs = 0;
 	/** The power fails during the write after so many. */
 	writesLeft = Infinity;
+	/** When the chip wakes from deep sleep; Infinity while it is not in it. */
+	wakeMs = Infinity;
 	/** Gets the output of the serial line. */
 	onOutput: (bytes: Buffer) => void = () => {};
 	private readonly air: Air;
@@ -55,12 +59,12 @@ export class Chip {
 	private busyUntilMs = 0;
 	private isRestarting = false;
 
-	/** The chip is off until `boot`. @param number 1 to 9: the end of its MAC; its address ends in 10 more */
+	/** The chip is off until `boot`. @param number 1 to 240: the end of its MAC; its address ends in 10 more */
 	constructor(air: Air, number: number, seed = number, partitionBytes = PARTITION_BYTES) {
 		this.flash = new SimulatedFlash(partitionBytes, 4096);
 		this.air = air;
 		this.host = 10 + number;
-		this.mac = `240ac400000${number}`;
+		this.mac = `240ac4000${String(number).padStart(3, "0")}`;
 		this.random = new Random(seed);
 		this.radio = new Radio(air, 0);
 		this.flash.eraseMs = ERASE_MS;
@@ -101,10 +105,12 @@ export class Chip {
 
 	cutPower(): void {
 		this.flash.isOff = true;
+		this.wakeMs = Infinity;
 	}
 
 	boot(resetReason = POWER_ON): void {
 		this.flash.powerOn();
+		this.wakeMs = Infinity;
 		this.isRestarting = false;
 		this.bootMs = this.air.nowMs;
 		this.input = [];
@@ -141,6 +147,7 @@ export class Chip {
 	/** @returns false if nothing was due */
 	run(): boolean {
 		const { nowMs } = this.air;
+		if (nowMs >= this.wakeMs) this.boot(DEEP_SLEEP);
 		if (!this.isOn || nowMs < this.busyUntilMs) return false;
 		this.uptimeMs = Math.max(this.uptimeMs, Math.floor((nowMs - this.bootMs) * this.rate));
 		this.turnMs = nowMs;
@@ -205,7 +212,7 @@ export class Chip {
 		};
 	}
 
-	private natives(resetReason: number): typeof Natives {
+	private natives(resetReason: number): typeof Natives & typeof Sleep {
 		const { flash } = this;
 		return {
 			...this.radio.natives(),
@@ -216,6 +223,11 @@ export class Chip {
 			restart: () => {
 				this.isRestarting = true;
 				this.cutPower();
+				throw new PowerCut();
+			},
+			deepSleep: (milliseconds) => {
+				this.cutPower();
+				this.wakeMs = this.turnMs + milliseconds / this.rate;
 				throw new PowerCut();
 			},
 			resetReason: () => resetReason,

@@ -84,6 +84,7 @@ export class Stage {
 			board.chip.writesLeft = Infinity;
 			if (!board.isOn) board.powerOn();
 		}
+		for (const board of boards.clients) if (!board.isOn && !board.isAsleep) board.powerOn();
 	}
 
 	/**

@@ -2,8 +2,7 @@
 import { relative } from "node:path";
 import { checkOptions, checkRange } from "../../../core/application/data";
 import { Random } from "../../../sim/random";
-import { BOARDS_OPTIONS, Boards, type BoardsOptions, programOf } from "../boards";
-import type { Program } from "../program";
+import { BOARDS_OPTIONS, Boards, type BoardsOptions, type Programs, programsOf } from "../boards";
 import { type Fault, KINDS, LOST_ANSWER, TAKEOVER } from "./kinds";
 import { Stage, type StageOptions } from "./stage";
 
@@ -58,13 +57,14 @@ function planOf(seed: number, count: number, hasWorkload: boolean): Plan {
 	return random.shuffle(faults.slice(0, count)).map((fault) => ({ fault, seed: random.next() }));
 }
 
-async function run(options: FaultOptions, program: Program, seed: number, plan: Plan): Promise<Failure | null> {
-	const boards = new Boards({ ...options, seed }, program);
+async function run(options: FaultOptions, programs: Programs, seed: number, plan: Plan): Promise<Failure | null> {
+	const boards = new Boards({ ...options, seed }, programs);
 	const stage = new Stage(boards, seed, options);
 	let begun = 0;
 	try {
 		// A board that loses power during its very first format needs a person.
 		await boards.until(() => boards.all.every(({ chip }) => chip.nvs.has("identity")));
+		await boards.adoptClients();
 		await stage.pass(new Random(seed).below(8000));
 		for (const step of plan) {
 			begun++;
@@ -117,13 +117,13 @@ export async function tryFaults(options: FaultOptions): Promise<void> {
 	checkRange(faults, "faults", 0, 1e6);
 	checkRange(goalMs, "goalMs", 0, 1e9);
 	checkRange(pauseMs, "pauseMs", 0, 1e9);
-	const program = await programOf(options);
+	const programs = await programsOf(options);
 	for (let seed = first; seed < first + seeds; seed++) {
 		const plan = planOf(seed, faults, options.workload !== undefined);
-		const failure = await run(options, program, seed, plan);
+		const failure = await run(options, programs, seed, plan);
 		if (failure === null) continue;
 		const { error, timeline } = await shrunk(failure, plan, (fewer) =>
-			run({ ...options, log() {} }, program, seed, fewer),
+			run({ ...options, log() {} }, programs, seed, fewer),
 		);
 		throw new RuleBroken(seed, timeline, error);
 	}

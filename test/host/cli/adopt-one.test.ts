@@ -3,16 +3,20 @@ import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Cluster } from "../../../core/application/cluster";
 import { DEFAULT_PORT } from "../../../firmware/esp32/identity";
-import { adopt } from "../../../host/cli/boards/adopt/adopt";
+import { adopt, keyWord } from "../../../host/cli/boards/adopt/adopt";
 import type { Air, Datagram } from "../../../host/testing/esp32/air";
 import { compileFirmware } from "../../../host/testing/esp32/firmware";
 import { addressName, addressNumber } from "../../../platform/node/drivers/network";
+import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { Desk } from "../../../scripts/harness/esp32/desk";
 import { describeXs } from "../../xs-tools";
 import { runCommand } from "./in-process";
 
-const CHIPS = 5;
+/** The last one is only a client. */
+const CHIPS = 6;
 
 /** Gives each chip a socket at its own address, which is one of the loopback network. So commands reach the chips. */
 async function bridge(air: Air): Promise<Socket[]> {
@@ -32,6 +36,12 @@ async function bridge(air: Air): Promise<Socket[]> {
 		return socket;
 	});
 	return Promise.all(sockets);
+}
+
+/** Writes the board's id and sleeps, also if the write has failed. */
+function sense(cluster: Cluster): void {
+	const sleep = () => cluster.sleep(1000);
+	cluster.put("sensors/cellar", String(cluster.id)).then(sleep, sleep);
 }
 
 // Only Linux has more than one loopback address.
@@ -55,8 +65,12 @@ async function bridge(air: Air): Promise<Socket[]> {
 		desk = await Desk.open(CHIPS);
 		sockets = await bridge(desk.air);
 		const load = compileFirmware("firmware/application/profile-a.js");
-		for (const { chip } of desk.cables) {
-			chip.start = (modules) => new (load(modules, {})["default"] as new () => object)();
+		const loadClient = compileFirmware("firmware/application/profile-client.js");
+		for (const [at, { chip }] of desk.cables.entries()) {
+			chip.start = (modules) => {
+				if (at < CHIPS - 1) new (load(modules, {})["default"] as new () => object)();
+				else sense(new (loadClient(modules, {})["default"] as new () => Cluster)());
+			};
 			chip.boot();
 		}
 		const { ports, secretFile } = desk.adoption;
@@ -76,6 +90,23 @@ async function bridge(air: Air): Promise<Socket[]> {
 		assert.match((await adoptOne(3, "--replace", "2")).error, /NOT_BLANK: .*node 3 /);
 		assert.equal((await adoptOne(4, desk.cables[4].path, "--add", "4")).code, 2);
 		assert.equal(desk.cables[3].chip.flash.operations, 0);
+	});
+
+	it("gives a client a key of its own, with which it writes; a second run after a reset gives another", async () => {
+		assert.match((await adoptOne(4, "--client", "cellar")).error, /NOT_A_CLIENT: .*manifest-client.json/);
+		assert.equal((await adoptOne(CHIPS, "--prefix", "sensors/")).code, 2);
+		for (const prefix of ["sensors/", "sensors/c"]) {
+			await balsa("delete", "sensors/cellar");
+			desk.cables[CHIPS - 1].chip.boot();
+			const { error, out } = await adoptOne(CHIPS, "--client", "cellar", "--prefix", prefix);
+			assert.match(out, /^# client 1 is the board /, error);
+			assert.equal((await balsa("user", "list")).out, `cellar\tread,write\t${prefix}\n`);
+			for (let look = 0; look < 2000 && desk.cables[CHIPS - 1].chip.wakeMs === Infinity; look++) await sleep(10);
+			assert.equal((await balsa("get", "sensors/cellar")).out, "1\n");
+		}
+		assert.ok(
+			![...desk.cables[CHIPS - 1].chip.nvs.values()].join().includes(keyWord(readSecretFile(desk.adoption.secretFile))),
+		);
 	});
 
 	it("adds a board, which then has the keys; a second run prints the same", async () => {

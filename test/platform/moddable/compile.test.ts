@@ -13,7 +13,7 @@ import { ROOT } from "../../../host/paths";
 import { describeXs } from "../../xs-tools";
 import { espHeaders } from "./esp-headers";
 
-const FOLDERS = ["platform/moddable", "platform/native"].map((folder) => join(ROOT, folder));
+const FOLDERS = ["platform/moddable", "platform/moddable/sleep", "platform/native"].map((folder) => join(ROOT, folder));
 const WARNINGS = ["-Wall", "-Wextra", "-Wshadow", "-Wconversion", "-Werror"];
 const WATCHDOG = ["ESP_TASK_WDT_EN", "ESP_TASK_WDT_PANIC", "ESP_TASK_WDT_TIMEOUT_S=10"];
 const UPDATES = "BOOTLOADER_APP_ROLLBACK_ENABLE";

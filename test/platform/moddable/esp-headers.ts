@@ -15,7 +15,9 @@ const HEADERS = [
 	"mc.xs.h",
 	"sdkconfig.h",
 	"xsHost.h",
-	...["heap_caps", "mac", "partition", "random", "system", "task_wdt", "timer", "wifi"].map((name) => `esp_${name}.h`),
+	...["heap_caps", "mac", "partition", "random", "sleep", "system", "task_wdt", "timer", "wifi"].map(
+		(name) => `esp_${name}.h`,
+	),
 ];
 
 /** Writes these headers into a folder. @returns the compiler's options for them, and for those of lwIP and XS */

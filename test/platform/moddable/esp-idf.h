@@ -21,6 +21,8 @@ int64_t esp_timer_get_time(void);
 uint32_t esp_random(void);
 esp_err_t esp_read_mac(uint8_t *mac, int type);
 esp_err_t esp_wifi_set_ps(int type);
+esp_err_t esp_wifi_stop(void);
+void esp_deep_sleep(uint64_t microseconds);
 void esp_restart(void);
 unsigned esp_reset_reason(void);
 esp_err_t esp_task_wdt_reset(void);

@@ -1,0 +1,86 @@
+/** The serial line of a board that is only a client. It takes the requests of `balsa adopt --client` (../../esp32/serial/adoption.ts). */
+import { consoleOpen, consoleRead, consoleWrite } from "../../../platform/moddable/natives";
+import { formatCluster } from "../../esp32/identity";
+import { CHECKED, checkedLine, checkedWords } from "../../esp32/serial/checked-line";
+import { LineReader } from "../../esp32/serial/line";
+import { checkNetwork, type Settings, type TextStore } from "../../esp32/settings";
+import { messageOf } from "../../esp32/text";
+import { CLIENT, CONTACTS, ENROLMENT, parseContacts, parseEnrolment } from "./enrolment";
+
+const READ_BYTES = 256;
+
+export interface Adoptee {
+	readonly mac: string;
+	readonly address: string;
+	readonly settings: Settings;
+	readonly store: TextStore;
+	setNetwork(ssid: string, password: string): void;
+	/** A request has come, and more may follow. */
+	stayAwake(): void;
+	/** The last request has come. The board restarts if it has a new key. */
+	commit(): void;
+}
+
+/** @returns the cluster and the client's id, or nothing if the board has no key */
+function enrolmentWords({ store }: Adoptee): string[] {
+	try {
+		const enrolment = parseEnrolment(store.read(ENROLMENT));
+		return [formatCluster(enrolment), String(enrolment.key.user)];
+	} catch {
+		return [];
+	}
+}
+
+function execute(board: Adoptee, command: string, [first = "", second = ""]: readonly string[]): void {
+	board.settings.checkVersion();
+	if (command === "wifi") {
+		checkNetwork(first, second);
+		board.setNetwork(first, second);
+	} else if (command === "enrol") {
+		parseEnrolment(first);
+		parseContacts(second);
+		board.store.write(CONTACTS, second);
+		board.store.write(ENROLMENT, first);
+	} else if (command === "commit") board.commit();
+	else if (command !== "state") throw new Error("this board is only a client; adopt it with --client");
+}
+
+/** @returns "" for a line that needs no response */
+function respond(board: Adoptee, line: string): string {
+	if (!line.startsWith(CHECKED)) return "this board is only a client, and has no commands; see `balsa adopt --client`";
+	const [number, mac, command, ...rest] = checkedWords(line);
+	// A terminal that echoes sends the board its own responses.
+	if (command === undefined || mac === "done" || mac === "refused") return "";
+	try {
+		if (mac !== "" && mac !== board.mac) throw new Error(`this is the board ${board.mac}, not ${mac}`);
+		board.stayAwake();
+		execute(board, command, rest);
+		const { address, settings } = board;
+		const network = [settings.ssid, address, String(settings.port)];
+		return checkedLine([number, "done", board.mac, ...network, "0", CLIENT, ...enrolmentWords(board)]);
+	} catch (error) {
+		return checkedLine([number, "refused", messageOf(error)]);
+	}
+}
+
+export class ClientConsole {
+	private readonly isOpen = consoleOpen();
+	private readonly typed = new Uint8Array(READ_BYTES);
+	private readonly lines: LineReader;
+
+	constructor(board: Adoptee) {
+		this.lines = new LineReader((line) => this.print(respond(board, line)), consoleWrite);
+	}
+
+	/** Handles the bytes that have come. Without any, it allocates nothing. */
+	step(): void {
+		const count = consoleRead(this.typed);
+		for (let at = 0; at < count; at++) this.lines.push(this.typed[at]);
+	}
+
+	/** In a debug build, the line goes to the debugger. */
+	print(line: string): void {
+		if (!this.isOpen) (globalThis as { trace?: (text: string) => void }).trace?.(`${line}\n`);
+		else if (line !== "") consoleWrite(`${line}\r\n`);
+	}
+}

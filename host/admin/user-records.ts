@@ -1,0 +1,82 @@
+/** The records of clients with keys of their own, as `balsa user` and `balsa adopt --client` read and write them. */
+import { InvalidArgumentError } from "commander";
+import {
+	MAY_ADMINISTER,
+	MAY_READ,
+	MAY_READ_LOCALLY,
+	MAY_WRITE,
+	PREFIX_AT,
+	PREFIX_LENGTH_AT,
+	SALT_AT,
+	SALT_BYTES,
+} from "../../core/replica/kv/users";
+import { USERS_BEGIN } from "../../core/user-keys";
+import type { BalsaClient } from "../../platform/node/client/client";
+import { refused } from "../terminal/exit";
+import { isRecord, readUsers } from "./backup/users";
+
+export interface User {
+	readonly id: number;
+	readonly name: string;
+	readonly rights: number;
+	readonly prefix: Buffer;
+	readonly salt: Buffer;
+	/** Modification revision of its key in the store. */
+	readonly revision: number;
+}
+
+const ID_MAX = 0xffff;
+const PREFIX_MAX = 48;
+const NAME_MAX = 48;
+export const RIGHTS = { read: MAY_READ, write: MAY_WRITE, admin: MAY_ADMINISTER, local: MAY_READ_LOCALLY };
+
+export function rightsOf(text: string): number {
+	let rights = 0;
+	for (const word of text.split(",")) {
+		const right = Object.hasOwn(RIGHTS, word) ? RIGHTS[word as keyof typeof RIGHTS] : undefined;
+		if (right === undefined)
+			throw new InvalidArgumentError("It must be read, write, admin or local, separated by commas.");
+		rights |= right;
+	}
+	if ((rights & MAY_READ_LOCALLY) !== 0 && (rights & (MAY_READ | MAY_ADMINISTER)) === 0)
+		throw new InvalidArgumentError("The right local goes with read or admin.");
+	return rights;
+}
+
+export function keyOf(id: number): Uint8Array {
+	return Uint8Array.of(...USERS_BEGIN, id >>> 8, id);
+}
+
+export function encode({ name, prefix, rights, salt }: Omit<User, "id" | "revision">): Uint8Array {
+	return Buffer.concat([Uint8Array.of(rights), salt, Uint8Array.of(prefix.length), prefix, Buffer.from(name)]);
+}
+
+export async function usersOf(client: BalsaClient, timeout: number): Promise<User[]> {
+	return (await readUsers(client, timeout)).filter(isRecord).map(({ key, modRevision, value }) => {
+		const bytes = Buffer.from(value);
+		const end = PREFIX_AT + bytes[PREFIX_LENGTH_AT];
+		return {
+			id: key[2] * 256 + key[3],
+			name: bytes.toString("utf8", end),
+			rights: bytes[0],
+			// An older version stored a prefix for an administrator, which never held.
+			prefix: bytes.subarray(PREFIX_AT, (bytes[0] & MAY_ADMINISTER) === 0 ? end : PREFIX_AT),
+			salt: bytes.subarray(SALT_AT, SALT_AT + SALT_BYTES),
+			revision: modRevision,
+		};
+	});
+}
+
+export function checkLengths(name: string, prefix: Buffer): void {
+	if (prefix.length > PREFIX_MAX || Buffer.byteLength(name) > NAME_MAX)
+		throw refused(`TOO_LONG: name and prefix have at most ${NAME_MAX} bytes each`);
+}
+
+/** @returns the lowest id that no client has */
+export async function freeId(client: BalsaClient, timeout: number): Promise<number> {
+	const ids = new Set((await readUsers(client, timeout)).map(({ key }) => key[2] * 256 + key[3]));
+	let id = 1;
+	while (ids.has(id)) id++;
+	if (id > ID_MAX) throw refused("TOO_MANY: every id is in use");
+	return id;
+}

@@ -1,0 +1,75 @@
+/**
+ * Sets up the board at a serial port as a client of a running cluster. The board gets its key before the cluster gets the
+ * record of that key, so an interrupted run leaves no key that works and that nobody has.
+ */
+import { randomBytes } from "node:crypto";
+import { DONE } from "../../../../core/reasons";
+import { SALT_BYTES } from "../../../../core/replica/kv/users";
+import { keyOfUser } from "../../../../core/secure/keys";
+import { CLIENT, enrolmentText } from "../../../../firmware/application/client/enrolment";
+import { BalsaClient } from "../../../../platform/node/client/client";
+import { NODE_CIPHER } from "../../../../platform/node/drivers/cipher";
+import { clusterIdText } from "../../../../platform/node/drivers/cluster-id";
+import type { ClientSecret } from "../../../../platform/node/files/secret-file";
+import { checkLengths, encode, freeId, keyOf, usersOf } from "../../../admin/user-records";
+import type { Target } from "../../../connect/target";
+import { failureOf, refused } from "../../../terminal/exit";
+import { checkNetworks, joinNetwork, keyWord, type SetUp } from "./adopt";
+import { BoardLine, type BoardState } from "./board-line";
+
+export interface NewClient extends SetUp {
+	readonly port: string;
+	readonly target: Target;
+	/** The cluster's key. The board never gets it. */
+	readonly secret: ClientSecret;
+	readonly name: string;
+	readonly rights: number;
+	readonly prefix: string;
+}
+
+/** @returns the id of the board's key, and the revision of its record, which is 0 for a new one */
+async function placeOf(client: BalsaClient, board: BoardState, { name, target, timeoutMs }: NewClient) {
+	const user = (await usersOf(client, timeoutMs)).find((one) => one.name === name);
+	if (user === undefined) return { id: await freeId(client, timeoutMs), revision: 0 };
+	if (board.cluster === clusterIdText(target) && board.id === user.id) return user;
+	throw refused(
+		`USER_EXISTS: "${name}" has a key already; give another name, or end that key with \`balsa user remove\``,
+	);
+}
+
+/**
+ * A second run gives the same board a new key, with the rights of that run.
+ * @throws CommandFailure by name
+ */
+export async function adoptClient(arrival: NewClient): Promise<BoardState> {
+	const { name, port, report, rights, secret, target, timeoutMs } = arrival;
+	const [prefix, salt] = [Buffer.from(arrival.prefix), randomBytes(SALT_BYTES)];
+	checkLengths(name, prefix);
+	if (secret.user) throw refused("NO_KEY: keys of clients are made with the cluster's key: --secret-file");
+	const client = await BalsaClient.open({ ...target, key: secret, timeoutMs });
+	const line = new BoardLine(port, arrival);
+	try {
+		report("asking the board for its state, and the cluster for its clients");
+		const found = await line.ask("state");
+		if (found.admission !== CLIENT)
+			throw refused(`NOT_A_CLIENT: ${port} has the firmware of a member. Build its program with manifest-client.json`);
+		checkNetworks([found], arrival);
+		const { id, revision } = await placeOf(client, found, arrival);
+		await joinNetwork([line], arrival);
+		report(`giving the board the key of "${name}"`);
+		const key = keyWord({ id: secret.id, bytes: keyOfUser(NODE_CIPHER, target, secret, id, salt) });
+		const contacts = target.members.map((member) => `${member.id}=${member.address}:${member.port}`).join();
+		await line.ask("enrol", enrolmentText(clusterIdText(target), id, key, arrival.prefix), contacts);
+		const { reason } = await client.compareAndPut(
+			keyOf(id),
+			revision,
+			encode({ name, prefix, rights, salt }),
+			timeoutMs,
+		);
+		if (reason !== DONE) throw failureOf(reason, "the board's key may not work yet; run this command again");
+		return await line.ask("commit");
+	} finally {
+		line.close();
+		client.destroy();
+	}
+}

@@ -1,0 +1,1 @@
+export function deepSleep(milliseconds) @ "xs_balsa_deepSleep";
