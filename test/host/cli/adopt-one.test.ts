@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../../core/application/cluster";
 import { DEFAULT_PORT } from "../../../firmware/esp32/identity";
@@ -93,20 +94,21 @@ function sense(cluster: Cluster): void {
 	});
 
 	it("gives a client a key of its own, with which it writes; a second run after a reset gives another", async () => {
+		const cable = desk.cables[CHIPS - 1];
 		assert.match((await adoptOne(4, "--client", "cellar")).error, /NOT_A_CLIENT: .*manifest-client.json/);
 		assert.equal((await adoptOne(CHIPS, "--prefix", "sensors/")).code, 2);
 		for (const prefix of ["sensors/", "sensors/c"]) {
 			await balsa("delete", "sensors/cellar");
-			desk.cables[CHIPS - 1].chip.boot();
+			cable.plug();
 			const { error, out } = await adoptOne(CHIPS, "--client", "cellar", "--prefix", prefix);
 			assert.match(out, /^# client 1 is the board /, error);
 			assert.equal((await balsa("user", "list")).out, `cellar\tread,write\t${prefix}\n`);
-			for (let look = 0; look < 2000 && desk.cables[CHIPS - 1].chip.wakeMs === Infinity; look++) await sleep(10);
+			// A chip that sleeps takes its port with it.
+			for (let look = 0; look < 3000 && existsSync(cable.path); look++) await sleep(10);
+			assert.equal(existsSync(cable.path), false);
 			assert.equal((await balsa("get", "sensors/cellar")).out, "1\n");
 		}
-		assert.ok(
-			![...desk.cables[CHIPS - 1].chip.nvs.values()].join().includes(keyWord(readSecretFile(desk.adoption.secretFile))),
-		);
+		assert.ok(![...cable.chip.nvs.values()].join().includes(keyWord(readSecretFile(desk.adoption.secretFile))));
 	});
 
 	it("adds a board, which then has the keys; a second run prints the same", async () => {
