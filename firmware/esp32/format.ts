@@ -15,7 +15,7 @@ import {
 	parsePort,
 	warningOf,
 } from "./identity";
-import { journalOwner } from "./journal-owner";
+import { journalOwner, WIPING } from "./journal-owner";
 import { keysLine } from "./key";
 import { NEW_BOARD, type Settings } from "./settings";
 
@@ -30,7 +30,7 @@ export interface Seat {
 
 function checkBlank({ flash, settings }: Seat): void {
 	settings.checkVersion();
-	if (settings.adoption !== null) throw new Error("`balsa adopt` has begun here: run it again, or `wipe` this board");
+	if (settings.adoption !== null) throw new Error(`\`balsa adopt\` has begun here: run it again. ${WIPING}`);
 	if (journalOwner(flash) !== null) throw new Error("the journal is not blank");
 }
 
