@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { QEMU, ROOT } from "../paths";
 import type { LocalProfile } from "./board-options";
-import { type BuildOptions, buildBoard } from "./emulated/build";
+import { type BuildOptions, buildBoard, isBalsa } from "./emulated/build";
 import { keptImage } from "./emulated/kept-image";
 import { bundleProgram } from "./emulated/program";
 import type { NativeModule } from "./toolchain/bundle";
@@ -18,6 +18,14 @@ const NATIVES: NativeModule = {
 	sources: [join(FOLDER, "natives.c")],
 	replaces: [join(FOLDER, "natives")],
 };
+
+/** Code that seldom runs stays with the interpreter. With compact code for all, the image would not fit the slot of an update. */
+const SELDOM = [
+	...["cluster", "data", "errors", "recipes/", "transaction", "watcher"].map((name) => `core/application/${name}`),
+	...["admin/", "boot/", "bystander", "format", "status/"].map((name) => `core/replica/${name}`),
+	...["catch-up", "change", "levels", "transfer", "witness"].map((name) => `core/raft/rules/${name}`),
+	...["core/client/transaction-builder", "core/journal/boot/", "core/text/", "platform/hardware/"],
+];
 
 interface ApplicationOptions {
 	/** The main file of the program. */
@@ -50,7 +58,8 @@ export async function buildApplication(path: string, options: ApplicationOptions
 			const javascript = join(folder, "program.js");
 			writeFileSync(javascript, code);
 			const own = { name: "program", javascript, origin, sources: [], replaces: [join(FOLDER, "program")] };
-			return `bytecode ${(await buildBoard({ ...build, modules: [NATIVES, own], report })).bytecodeBytes}`;
+			const chooses = (title: string) => isBalsa(title) && !SELDOM.some((path) => title.startsWith(path));
+			return `bytecode ${(await buildBoard({ ...build, chooses, modules: [NATIVES, own], report })).bytecodeBytes}`;
 		}),
 	);
 }

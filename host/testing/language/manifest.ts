@@ -21,7 +21,7 @@ export function listedBeside(mainFile: string, list: "include" | "preload"): str
 /** Refuses a program that uses hardware which its image would lack. Any further include may bring it, so that passes. */
 export function checkingIncludes(mainFile: string): Plugin {
 	const includes = listedBeside(mainFile, "include").map((path) => basename(String(path)));
-	const lacksIo = includes.length === 1 && /^manifest-application(-[mf])?\.json$/.test(includes[0]);
+	const lacksIo = includes.length === 1 && /^manifest-(application(-[mf])?|client)\.json$/.test(includes[0]);
 	return {
 		name: "includes",
 		setup: (builder) =>
