@@ -17,8 +17,8 @@ import { CLOSED, ClusterError } from "../errors";
 import { LEASE_SECONDS, type Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
 import type { Draft } from "../transaction";
 import { until } from "../waiting";
+import { Receipts } from "./receipts";
 import { adding, planUpdate } from "./values";
-import { Writer } from "./writer";
 
 const CLAIM = "/taken";
 /** Bytes that the key of a claim has after the name of its queue. */
@@ -58,7 +58,7 @@ export interface Item<Value = string> {
 
 class Claim<Value> implements Item<Value> {
 	readonly value: Value;
-	readonly #writer: Writer;
+	readonly #receipts: Receipts;
 	readonly #key: Uint8Array;
 	readonly #lease: Lease;
 	/** 0 once the item is given up. */
@@ -67,10 +67,10 @@ class Claim<Value> implements Item<Value> {
 	readonly #mark: Uint8Array;
 
 	/** Adds the claim to a draft. */
-	constructor(writer: Writer, draft: Draft, key: Uint8Array, value: Value, lease: Lease) {
-		const { entropy, id } = writer.runtime.host;
+	constructor(receipts: Receipts, draft: Draft, key: Uint8Array, value: Value, lease: Lease) {
+		const { entropy, id } = receipts.runtime.host;
 		this.value = value;
-		this.#writer = writer;
+		this.#receipts = receipts;
 		this.#key = key;
 		this.#lease = lease;
 		this.#leaseId = lease.id;
@@ -80,12 +80,12 @@ class Claim<Value> implements Item<Value> {
 
 	get isHeld(): boolean {
 		const lease = this.#lease;
-		return this.#leaseId !== 0 && lease.id === this.#leaseId && this.#writer.runtime.nowMs < lease.untilMs;
+		return this.#leaseId !== 0 && lease.id === this.#leaseId && this.#receipts.runtime.nowMs < lease.untilMs;
 	}
 
 	async finish(changes: ItemChanges = {}): Promise<boolean> {
 		checkOptions(changes, { add: "object", put: "object" });
-		const { limits } = this.#writer.runtime.host;
+		const { limits } = this.#receipts.runtime.host;
 		const puts = Object.entries(changes.put ?? {}).map(([key, data]) => [
 			keyFrom(key, limits),
 			valueFrom(data, limits),
@@ -96,7 +96,7 @@ class Claim<Value> implements Item<Value> {
 		return this.#end("finishing the item", async (draft) => {
 			draft.remove(this.#key);
 			for (const [key, value] of puts) draft.set(key, value);
-			for (const [key, change] of sums) await planUpdate(this.#writer, draft, key, change);
+			for (const [key, change] of sums) await planUpdate(this.#receipts, draft, key, change);
 		});
 	}
 
@@ -107,8 +107,8 @@ class Claim<Value> implements Item<Value> {
 	/** Deletes the claim. @returns false if it was gone */
 	async #end(subject: string, addChanges: (draft: Draft) => Promise<void>): Promise<boolean> {
 		const claim = keyOf(this.#key, CLAIM);
-		const isEnded = await this.#writer.write(subject, async (draft) => {
-			const { value } = await this.#writer.read(claim);
+		const isEnded = await this.#receipts.write(subject, async (draft) => {
+			const { value } = await this.#receipts.read(claim);
 			if (value?.join() !== this.#mark.join()) return undefined;
 			await addChanges(draft.expect(claim, TARGET_VALUE, this.#mark).remove(claim));
 			return true;
@@ -127,15 +127,15 @@ class Claim<Value> implements Item<Value> {
  * await item.finish({ add: { "jobs-done": 1 } });
  */
 export class Queue {
-	readonly #writer: Writer;
+	readonly #receipts: Receipts;
 	readonly #prefix: Uint8Array;
 	readonly #seconds: number;
 	readonly #capacity: number;
 
 	/** @param name the keys of the queue begin with it and a slash */
 	constructor(cluster: Cluster, name: Data, options: QueueOptions = {}) {
-		this.#writer = Writer.of(cluster, "Queue", true);
-		const { limits } = this.#writer.runtime.host;
+		this.#receipts = Receipts.of(cluster, "Queue", true);
+		const { limits } = this.#receipts.runtime.host;
 		const bytes = keyFrom(name, limits);
 		if (bytes.length + OWN_BYTES > limits.keyBytes)
 			throw new RangeError(`the name of a queue must have at most ${limits.keyBytes - OWN_BYTES} bytes`);
@@ -149,14 +149,14 @@ export class Queue {
 
 	/** Adds an item at the end, exactly once. It waits as long as an outage lasts. */
 	async push(value: Data): Promise<void> {
-		const writer = this.#writer;
-		const bytes = valueFrom(value, writer.runtime.host.limits);
+		const receipts = this.#receipts;
+		const bytes = valueFrom(value, receipts.runtime.host.limits);
 		const subject = `the push to ${textFrom(this.#prefix, 0, this.#prefix.length - 1)}`;
-		writer.checkRoom(subject);
-		await writer.write(subject, async (draft) => {
-			const key = keyOf(this.#prefix, sortable((await writer.read(this.#prefix)).revision));
+		receipts.checkRoom(subject);
+		await receipts.write(subject, async (draft) => {
+			const key = keyOf(this.#prefix, sortable((await receipts.read(this.#prefix)).revision));
 			let count = 0;
-			for (const _ of this.#items(writer.runtime.copy.finish())) count++;
+			for (const _ of this.#items(receipts.runtime.copy.finish())) count++;
 			if (count >= this.#capacity) throw new ClusterError(NO_SPACE, subject);
 			draft.expect(key, TARGET_MOD_REVISION, 0).set(key, bytes);
 			return true;
@@ -168,29 +168,29 @@ export class Queue {
 	take(options: AsBytes): Promise<Item<Uint8Array>>;
 	async take(options: { readonly bytes?: boolean } = {}): Promise<Item<string | Uint8Array>> {
 		checkOptions(options, { bytes: "boolean" });
-		const writer = this.#writer;
+		const receipts = this.#receipts;
 		for (let hasTold = false; ; ) {
-			if (writer.isOver) throw new ClusterError(CLOSED, "take");
+			if (receipts.isOver) throw new ClusterError(CLOSED, "take");
 			const lease = await this.#untilFree();
 			try {
-				const item = await writer.write("take", (draft) => this.#claim(draft, lease, options.bytes === true));
+				const item = await receipts.write("take", (draft) => this.#claim(draft, lease, options.bytes === true));
 				// An outage may have come between the claim and its answer. The next renewal tells whether the lease has survived.
-				await until(writer.runtime, "take", () => writer.runtime.nowMs < lease.untilMs);
+				await until(receipts.runtime, "take", () => receipts.runtime.nowMs < lease.untilMs);
 				if (item?.isHeld) return item;
 			} catch (error) {
-				if (!(error instanceof ClusterError) || writer.isOver) throw error;
+				if (!(error instanceof ClusterError) || receipts.isOver) throw error;
 				const isFull = error.code === "NO_SPACE";
-				if (isFull && !hasTold) writer.runtime.host.print("take waits for room in the cluster: NO_SPACE");
+				if (isFull && !hasTold) receipts.runtime.host.print("take waits for room in the cluster: NO_SPACE");
 				hasTold ||= isFull;
-				await writer.pause(isFull ? FULL_PAUSE_MS : PAUSE_MS);
+				await receipts.pause(isFull ? FULL_PAUSE_MS : PAUSE_MS);
 			}
 		}
 	}
 
 	/** Waits until the board has its lease, and its copy has an item without a claim. */
 	async #untilFree(): Promise<Lease> {
-		const { runtime } = this.#writer;
-		const lease = this.#writer.lease(this.#seconds);
+		const { runtime } = this.#receipts;
+		const lease = this.#receipts.lease(this.#seconds);
 		let emptyAt = -1;
 		await until(runtime, "take", (store) => {
 			if (store === null || store.revision === emptyAt || runtime.nowMs >= lease.untilMs) return false;
@@ -201,15 +201,15 @@ export class Queue {
 	}
 
 	async #claim(draft: Draft, lease: Lease, asBytes: boolean): Promise<Item<string | Uint8Array> | undefined> {
-		const writer = this.#writer;
-		const store = writer.runtime.copy.finish();
+		const receipts = this.#receipts;
+		const store = receipts.runtime.copy.finish();
 		const key = this.#oldestFree(store);
 		// Without a lease the claim would stay forever.
-		if (store === null || key === undefined || writer.runtime.nowMs >= lease.untilMs) return undefined;
+		if (store === null || key === undefined || receipts.runtime.nowMs >= lease.untilMs) return undefined;
 		store.view.get(key, 0, key.length, 0);
 		const { modRevision, valueLength, valueOffset } = store.view.found;
 		const value = valueAt(store.keys.bytes, valueOffset, valueLength, asBytes);
-		return new Claim(writer, draft.expect(key, TARGET_MOD_REVISION, modRevision), key, value, lease);
+		return new Claim(receipts, draft.expect(key, TARGET_MOD_REVISION, modRevision), key, value, lease);
 	}
 
 	#oldestFree(store: Store | null): Uint8Array | undefined {

@@ -3,27 +3,27 @@ import { TARGET_MOD_REVISION } from "../../program";
 import type { AsBytes, Cluster } from "../cluster";
 import { checkOptions, type Data, keyFrom, textFrom, valueFrom } from "../data";
 import type { Draft } from "../transaction";
-import { Writer } from "./writer";
+import { Receipts } from "./receipts";
 
 /** Reads a key, and lets the draft replace its value unless it has changed by then. @returns what `change` has returned */
 export async function planUpdate<Next extends Data | undefined>(
-	writer: Writer,
+	receipts: Receipts,
 	draft: Draft,
 	key: Uint8Array,
 	change: (value: Uint8Array | undefined) => Next,
 ): Promise<{ readonly next: Next }> {
-	const { modRevision, value } = await writer.read(key);
+	const { modRevision, value } = await receipts.read(key);
 	const next = change(value);
 	draft.expect(key, TARGET_MOD_REVISION, modRevision);
 	if (next === undefined) draft.remove(key);
-	else draft.set(key, valueFrom(next, writer.runtime.host.limits));
+	else draft.set(key, valueFrom(next, receipts.runtime.host.limits));
 	return { next };
 }
 
 /**
  * Replaces a value by a function of that value, exactly once. It waits as long as an outage lasts.
  * @param change gets undefined for a missing key, and returns undefined to delete the key. It runs again after a conflict
- * with another writer, so it must have no effects. If it throws, nothing changes
+ * with another board, so it must have no effects. If it throws, nothing changes
  * @returns the new value
  * @example await update(cluster, "mode", (mode) => (mode === "on" ? "off" : "on"));
  */
@@ -44,15 +44,15 @@ export async function update(
 	change: (value: never) => Data | undefined,
 	options: { readonly bytes?: boolean } = {},
 ): Promise<Data | undefined> {
-	const writer = Writer.of(cluster, "update", false);
-	const name = keyFrom(key, writer.runtime.host.limits);
+	const receipts = Receipts.of(cluster, "update", false);
+	const name = keyFrom(key, receipts.runtime.host.limits);
 	if (typeof change !== "function") throw new TypeError("update needs a function as its third argument");
 	checkOptions(options, { bytes: "boolean" });
 	const changeBytes = (value: Uint8Array | undefined) =>
 		change((options.bytes || value === undefined ? value : textFrom(value, 0, value.length)) as never);
 	const subject = `the update of ${textFrom(name, 0, name.length)}`;
-	writer.checkRoom(subject);
-	return (await writer.write(subject, (draft) => planUpdate(writer, draft, name, changeBytes)))?.next;
+	receipts.checkRoom(subject);
+	return (await receipts.write(subject, (draft) => planUpdate(receipts, draft, name, changeBytes)))?.next;
 }
 
 /** @returns the change that adds to a counter, whose value is decimal digits as for the recipe `Counter` */

@@ -98,7 +98,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "it sees some keys of a transaction",
 		edits: [
-			{ in: "Copy.look", find: "work.isMidway", replace: "false" },
+			{ in: "Copy.committed", find: "work.isMidway", replace: "false" },
 			{ in: "Copy.finish", find: "turns < TURNS_MAX", replace: "false" },
 		],
 	},
@@ -107,6 +107,6 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "an application sees the store while a boot replays the log",
 		oracle: "S5",
 		why: "it acts on values that were replaced long ago",
-		edits: [{ in: "Copy.look", find: "applier.isReplaying", replace: "false" }],
+		edits: [{ in: "Copy.look", find: "member.applier.isReplaying", replace: "false" }],
 	},
 ];

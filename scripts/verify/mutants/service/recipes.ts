@@ -99,7 +99,7 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		why: "both have it",
 		edits: [
 			{
-				in: "Queue.take",
+				in: "client/recipes/Queue.take",
 				find: "await this.remove(key, reader.modRevision, wait)",
 				replace: "(await this.remove(key, reader.modRevision, wait)) || true",
 			},
@@ -110,7 +110,13 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		name: "a queue takes the keys of another one whose name begins with its own",
 		oracle: "S5",
 		why: "a range ends only where the name ends",
-		edits: [{ in: "Queue.take", find: "key.length !== this.keyBytes", replace: "key.length < this.from.length" }],
+		edits: [
+			{
+				in: "client/recipes/Queue.take",
+				find: "key.length !== this.keyBytes",
+				replace: "key.length < this.from.length",
+			},
+		],
 	},
 	{
 		id: "153",

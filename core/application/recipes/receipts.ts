@@ -37,7 +37,7 @@ export interface Reading {
 /** Reads what a write depends on, and adds conditions and changes to the draft. @returns undefined to give the write up */
 type Plan<Result> = (draft: Draft) => Promise<Result | undefined>;
 
-export class Writer implements Activity {
+export class Receipts implements Activity {
 	isOver = false;
 	readonly runtime: Runtime;
 	private readonly cluster: Cluster;
@@ -53,11 +53,11 @@ export class Writer implements Activity {
 		this.runtime = runtime;
 	}
 
-	/** @returns the board's one writer */
-	static of(cluster: Cluster, verb: string, needsCopy: boolean): Writer {
+	/** @returns the one object of the board */
+	static of(cluster: Cluster, verb: string, needsCopy: boolean): Receipts {
 		const runtime = Cluster.runtimeOf(cluster, verb, needsCopy);
-		const found = runtime.activities.find((one) => one instanceof Writer) as Writer | undefined;
-		return found ?? runtime.begin(new Writer(cluster, runtime));
+		const found = runtime.activities.find((one) => one instanceof Receipts) as Receipts | undefined;
+		return found ?? runtime.begin(new Receipts(cluster, runtime));
 	}
 
 	turn(): number {
@@ -69,7 +69,7 @@ export class Writer implements Activity {
 		this.isOver = true;
 	}
 
-	/** @returns the board's lease of this time. The writer keeps it, because a lease for each use would cost two more writes */
+	/** @returns the board's lease of this time. It is kept until the close, because a lease for each use would cost two more writes */
 	lease(seconds: number): Lease {
 		const { leases, runtime } = this;
 		return leases.find((lease) => lease.seconds === seconds) ?? leases[leases.push(Lease.hold(runtime, seconds)) - 1];
@@ -121,7 +121,7 @@ export class Writer implements Activity {
 			for (;;) {
 				const { modRevision, value } = await this.read(key);
 				if (value !== undefined && textFrom(value, 0, value.length) === stamp) return result;
-				// The receipt may now be that of a later writer.
+				// The receipt may now be that of a write after the close.
 				if (this.isOver) throw new ClusterError(CLOSED, subject);
 				this.isInDoubt = false;
 				const draft = new Draft(limits).expect(key, TARGET_MOD_REVISION, modRevision).set(key, bytesOf(stamp));
@@ -143,7 +143,7 @@ export class Writer implements Activity {
 		} catch (error) {
 			if (error instanceof ClusterError && error.mayHaveHappened) this.isInDoubt = true;
 			// A refusal says nothing about an earlier copy. The receipt will.
-			else if (this.isInDoubt && !mayPass(error)) return false;
+			else if (this.isInDoubt && !isOutage(error)) return false;
 			throw error;
 		}
 	}
@@ -154,7 +154,7 @@ export class Writer implements Activity {
 			try {
 				return await call();
 			} catch (error) {
-				if (!mayPass(error) || this.isOver) throw error;
+				if (!isOutage(error) || this.isOver) throw error;
 			}
 			await this.pause(PAUSE_MS);
 		}
@@ -166,6 +166,6 @@ export class Writer implements Activity {
 }
 
 /** @returns true for the error of an outage */
-function mayPass(error: unknown): boolean {
+function isOutage(error: unknown): boolean {
 	return error instanceof ClusterError && error.isPassing;
 }
