@@ -15,9 +15,8 @@ const CASES = {
 		"F, transactions of 16 puts, saturated, at a follower",
 		"F, 10,000 tombstones",
 		"F, a lease with 256 keys",
-		"F, 16 leases that expire",
 	],
-	default: ["F, 10,000 tombstones", "F, a lease with 256 keys"],
+	default: ["F, 10,000 tombstones", "F, 16 leases that expire"],
 };
 
 const nameOf = ({ isFollower, isSaturated, load, profile }: WorstCase) =>

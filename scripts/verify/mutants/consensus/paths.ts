@@ -17,7 +17,7 @@ export const PATH_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Paths.arrived",
-				find: "if (rows[row + ARRIVED] < ARRIVALS || nowMs < rows[row + GROW_MS]) return false;",
+				find: "if (rows[row + ARRIVED] < ARRIVALS || nowMs < this.wide[slot * WIDE_COLUMNS + GROW_MS]) return false;",
 				replace: "return false;",
 			},
 		],
@@ -72,8 +72,8 @@ export const PATH_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "judgePath",
-				find: "paths.isLate(place) && progress.round[place] >= paths.round",
-				replace: "paths.isLate(place)",
+				find: "progress.round[slot] < paths.round",
+				replace: "false",
 			},
 		],
 	},

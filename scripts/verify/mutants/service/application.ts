@@ -24,8 +24,8 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Lease.ended",
-				find: "call.sentMs + this.reliedMs;",
-				replace: "this.runtime.nowMs + this.reliedMs;",
+				find: "this.untilMs = this.renewsUntilMs = call.sentMs + this.reliedMs;",
+				replace: "this.untilMs = this.renewsUntilMs = this.runtime.nowMs + this.reliedMs;",
 			},
 		],
 	},
