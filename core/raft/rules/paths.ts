@@ -8,6 +8,9 @@ import { WITNESS_PEER } from "../data/peer-slots";
 import { PROBE, SNAPSHOT } from "../data/progress";
 import type { RaftState } from "../state";
 
+/** A peer that has missed its first heartbeat was heard less than so many ago. */
+const SILENT_BEATS = 2.5;
+
 /**
  * Called before each heartbeat to a peer: judges what was unanswered at the last one, and notes what is unanswered now.
  */
@@ -15,7 +18,7 @@ export function judgePath(node: RaftState, slot: number, hasMoved: boolean): voi
 	const { progress } = node;
 	const { paths } = progress;
 	if (hasMoved) paths.calm(slot);
-	else if (progress.round[slot] < paths.round) paths.doubt(slot, node.nowMs, node.configuration.electionMsMax);
+	else if (progress.round[slot] < paths.round) noteSilence(node, slot);
 	else if (paths.isLate(slot)) {
 		// Mark: a peer answers heartbeats but acknowledges no entries
 		const lost = paths.lost(slot, node.nowMs, node.configuration.electionMsMax);
@@ -31,6 +34,12 @@ export function judgePath(node: RaftState, slot: number, hasMoved: boolean): voi
 	} else if (state === PROBE) paths.lateTried(slot, progress.match[slot]);
 	else noteFlight(node, slot);
 	if (paths.isLate(slot)) progress.hasPaths = true;
+}
+
+/** Only the beginning of a silence counts, so a peer that was off does not seem to have a lossy link. */
+function noteSilence({ configuration, nowMs, progress }: RaftState, slot: number): void {
+	const isNew = nowMs - progress.contactMs[slot] < SILENT_BEATS * configuration.heartbeatMs;
+	if (isNew) progress.paths.doubt(slot, nowMs, configuration.electionMsMax);
 }
 
 /** Called after the heartbeats to all peers. The next heartbeat judges by the responses to these. */

@@ -175,16 +175,18 @@ describe("odd arguments of an application's cluster", () => {
 		delete: { key: "k" },
 		get: { key: "k", options: { bytes: true } },
 		lead: { name: "n", options: { seconds: 3, label: "", onStart: nothing, onStop: nothing } },
+		list: { prefix: "k", options: { bytes: true } },
 		propose: { command: "c" },
 		put: { key: "k", value: "v", options: { ephemeral: false } },
 		query: { question: "q" },
 		read: { key: "k", options: { bytes: true } },
+		sleep: { milliseconds: 1 },
 		transaction: { transaction: { when: { k: "v" }, leading: undefined, put: { k: "v" }, delete: ["d"] } },
 		watch: { prefix: "k", onChange: nothing, options: { bytes: true } },
 	};
 
 	it("never harm a good call", async () => {
-		assert.deepEqual([...Object.keys(SAMPLES), "close"].sort(), methodsOf(Cluster));
+		assert.deepEqual([...Object.keys(SAMPLES), "close", "ready"].sort(), methodsOf(Cluster));
 		const plant = new Plant(1);
 		const [{ cluster }] = await plant.elect();
 		const random = new Random(34);
