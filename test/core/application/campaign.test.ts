@@ -311,16 +311,14 @@ describe("lead", () => {
 
 	it("does not start from a copy that is older than the answer about its lease", async () => {
 		const { first, handedOver, leader, plant, pumps } = await line();
-		// The first board's client gets through, but its node hears nothing new.
-		const holdsBack = (isAnswered: boolean) => {
-			const { raft } = first.member;
-			raft.applicableIndex = () => raft.appliedIndex;
-			plant.passes = ({ bytes, to }) => isAnswered || to !== first.id || bytes[RECEIVER_AT] !== CLIENT_ID;
-		};
-		holdsBack(false);
+		// An election gives the first board a chance to renew. Its client then gets through, but its node applies nothing new.
+		const { raft } = first.member;
+		raft.applicableIndex = () => raft.appliedIndex;
+		plant.passes = () => false;
 		await plant.until(() => pumps.running.size === 0);
+		plant.isolate(first);
 		await plant.wait(leader.cluster.delete(placesOf(leader)[0]));
-		holdsBack(true);
+		plant.heal();
 		await plant.advance(3000);
 		assert.deepEqual(pumps.events, handedOver);
 	});
