@@ -7,7 +7,7 @@ import { BUSY, DONE, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
 import { Campaign, checkCampaign, type Leadership, type LeadOptions } from "./campaign";
 import { keysWith } from "./copy";
 import { bytesFrom, checkOptions, type Data, keyFrom, textFrom, valueAt, valueFrom } from "./data";
-import { CLOSED, ClusterError, isLasting } from "./errors";
+import { CLOSED, ClusterError, isPassing } from "./errors";
 import { LastBoot } from "./lease";
 import { Presence, UNWRITTEN } from "./presence";
 import { type Order, promise } from "./promised";
@@ -159,7 +159,7 @@ export class Cluster {
 			verb: (client, call) => (this.#runtime.nowMs < lease.untilMs ? put(client, call, lease.id) : BUSY),
 			result: ({ revision }) => presence.keep(name, bytes, revision),
 			failed(reason) {
-				const goesOn = !isLasting(reason) || reason === LEASE_NOT_FOUND;
+				const goesOn = isPassing(reason) || reason === LEASE_NOT_FOUND;
 				if (goesOn) presence.keep(name, bytes, UNWRITTEN);
 				return goesOn;
 			},

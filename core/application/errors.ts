@@ -37,13 +37,18 @@ export class ClusterError extends Error {
 
 	/** True if the cause is an outage or a crowd, so that the same call can succeed later. */
 	get isPassing(): boolean {
-		return this.#reason === SESSION_LIMIT || (this.#reason !== CLOSED && !isLasting(this.#reason));
+		return isPassing(this.#reason);
 	}
 }
 
 /** @returns true if the cluster has refused a call, and would do so again until its state changes */
 export function isLasting(reason: number): boolean {
 	return reason > DONE && reason < 200;
+}
+
+/** @returns true if the same call can succeed later, although the program changes nothing. Sessions make room by themselves */
+export function isPassing(reason: number): boolean {
+	return reason === SESSION_LIMIT || (reason !== CLOSED && !isLasting(reason));
 }
 
 /**

@@ -20,7 +20,7 @@ import type { Member } from "../replica/member";
 import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import { Chore } from "./chore";
-import { isLasting } from "./errors";
+import { isPassing } from "./errors";
 import { notedLeases, noteLeases } from "./lease-notes";
 import type { Activity, Runtime } from "./runtime";
 
@@ -135,7 +135,7 @@ export class Lease extends Chore implements Activity {
 	}
 
 	protected ended(reason: number, call: Call | null): void {
-		const isRevoked = call?.command === REVOKE && (reason === DONE || isLasting(reason));
+		const isRevoked = call?.command === REVOKE && (reason === DONE || !isPassing(reason));
 		if (isRevoked || reason === LEASE_NOT_FOUND) return this.forget();
 		if (reason !== DONE || call === null || this.isEnding) return;
 		this.untilMs = this.renewsUntilMs = call.sentMs + this.reliedMs;

@@ -85,6 +85,7 @@ export class Presence extends Chore implements Activity {
 		const builder = new TransactionBuilder(host.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
 		builder.compare(TARGET_VERSION, EQUAL, 0, key, 0, key.length);
 		const fits = builder.put(id, key, 0, key.length, value, 0, value.length) === DONE;
+		// A transaction has the key twice. The largest pairs of profile L do not fit, and are put without the condition.
 		return fits ? transact(client, call, builder) : client.put(call, key, 0, key.length, value, 0, value.length, id);
 	}
 

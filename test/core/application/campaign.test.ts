@@ -252,6 +252,19 @@ describe("lead", () => {
 		assert.deepEqual(pumps.events, handedOver);
 	});
 
+	it("keeps trying to revoke its lease while there is no room for its session", async () => {
+		const plant = new Plant(1);
+		const [{ cluster, member }] = await plant.elect();
+		const leadership = cluster.lead("pump", { seconds: 300, onStart() {}, onStop() {} });
+		await plant.until(() => leadership.token > 0);
+		const admit = plant.refuseSessions();
+		leadership.close();
+		await plant.advance(15_000);
+		assert.equal(member.store.leases.count, 1);
+		admit();
+		await plant.until(() => member.store.leases.count === 0, 70_000);
+	});
+
 	it("revokes the leases of its last boot", async () => {
 		const { first, plant, pumps, second } = await line();
 		await plant.wait(first.cluster.put("here", "", { ephemeral: true }));

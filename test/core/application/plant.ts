@@ -145,6 +145,18 @@ export class Plant {
 		this.passes = ({ bytes, to }) => to !== id || bytes[RECEIVER_AT] !== CLIENT_ID;
 	}
 
+	/** Ends every session in each store, and leaves no room for another until the returned function is called. */
+	refuseSessions(): () => void {
+		const all = this.stations.map(({ member }) => member.store.sessions);
+		for (const sessions of all) {
+			sessions.clear();
+			sessions.register = () => undefined;
+		}
+		return () => {
+			for (const sessions of all) Reflect.deleteProperty(sessions, "register");
+		};
+	}
+
 	heal(): void {
 		this.passes = () => true;
 	}

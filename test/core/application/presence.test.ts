@@ -1,7 +1,9 @@
 /** Ephemeral keys: the board puts one again whenever it is missing, until its own program sets or deletes it. */
 import assert from "node:assert/strict";
 import type { Cluster } from "../../../core/application/cluster";
+import { TIMEOUT_MS } from "../../../core/client/timing";
 import { PROFILE_A } from "../../../core/limits";
+import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { Plant } from "./plant";
 
 const EPHEMERAL = { ephemeral: true };
@@ -71,6 +73,22 @@ describe("an ephemeral key", () => {
 		await plant.wait(other.put("here", "mine"));
 		const late = plant.wait(station.cluster.put("here", "2", EPHEMERAL));
 		await assert.rejects(late, { mayHaveHappened: true, message: /is late; the board keeps trying/ });
+		plant.heal();
+		await plant.until(() => other.get("here") === "2", 4000);
+	});
+
+	it("gets the value of a put that has found no room for its session", async () => {
+		const { other, plant, station } = await present();
+		const admit = plant.refuseSessions();
+		// A call ends with this refusal only if that arrives just before its deadline.
+		const dueMs = plant.nowMs + TIMEOUT_MS - 20;
+		plant.passes = (datagram) => {
+			if (datagram.bytes[RECEIVER_AT] === CLIENT_ID) datagram.dueMs = dueMs;
+			return true;
+		};
+		const late = plant.wait(station.cluster.put("here", "2", EPHEMERAL));
+		await assert.rejects(late, { code: "SESSION_LIMIT", message: /is late; the board keeps trying/ });
+		admit();
 		plant.heal();
 		await plant.until(() => other.get("here") === "2", 4000);
 	});
