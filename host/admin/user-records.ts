@@ -1,15 +1,5 @@
 /** The records of clients with keys of their own, as `balsa user` and `balsa adopt --client` read and write them. */
-import { InvalidArgumentError } from "commander";
-import {
-	MAY_ADMINISTER,
-	MAY_READ,
-	MAY_READ_LOCALLY,
-	MAY_WRITE,
-	PREFIX_AT,
-	PREFIX_LENGTH_AT,
-	SALT_AT,
-	SALT_BYTES,
-} from "../../core/replica/kv/users";
+import { MAY_ADMINISTER, PREFIX_AT, PREFIX_LENGTH_AT, SALT_AT, SALT_BYTES } from "../../core/replica/kv/users";
 import { USERS_BEGIN } from "../../core/user-keys";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { refused } from "../terminal/exit";
@@ -28,20 +18,6 @@ export interface User {
 const ID_MAX = 0xffff;
 const PREFIX_MAX = 48;
 const NAME_MAX = 48;
-export const RIGHTS = { read: MAY_READ, write: MAY_WRITE, admin: MAY_ADMINISTER, local: MAY_READ_LOCALLY };
-
-export function rightsOf(text: string): number {
-	let rights = 0;
-	for (const word of text.split(",")) {
-		const right = Object.hasOwn(RIGHTS, word) ? RIGHTS[word as keyof typeof RIGHTS] : undefined;
-		if (right === undefined)
-			throw new InvalidArgumentError("It must be read, write, admin or local, separated by commas.");
-		rights |= right;
-	}
-	if ((rights & MAY_READ_LOCALLY) !== 0 && (rights & (MAY_READ | MAY_ADMINISTER)) === 0)
-		throw new InvalidArgumentError("The right local goes with read or admin.");
-	return rights;
-}
 
 export function keyOf(id: number): Uint8Array {
 	return Uint8Array.of(...USERS_BEGIN, id >>> 8, id);

@@ -7,13 +7,14 @@ import { keyOfUser } from "../../core/secure/keys";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { writeSecretFile } from "../../platform/node/files/secret-file";
-import { checkLengths, encode, freeId, keyOf, RIGHTS, rightsOf, type User, usersOf } from "../admin/user-records";
+import { checkLengths, encode, freeId, keyOf, type User, usersOf } from "../admin/user-records";
 import { addConnectionOptions, type ConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import { targetOf } from "../connect/target";
 import { failureOf, refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import { escaped } from "../terminal/key-output";
 import type { Output } from "../terminal/output";
+import { rightsOf, rightsText } from "./rights";
 
 interface AddOptions extends ConnectionOptions {
 	rights: number;
@@ -21,12 +22,6 @@ interface AddOptions extends ConnectionOptions {
 }
 
 const TIMEOUT_MS = 10_000;
-function rightsText(rights: number): string {
-	return Object.entries(RIGHTS)
-		.filter(([, right]) => (rights & right) !== 0)
-		.map(([name]) => name)
-		.join(",");
-}
 
 async function userNamed(client: BalsaClient, name: string, timeout: number): Promise<User> {
 	const found = (await usersOf(client, timeout)).find((user) => user.name === name);
