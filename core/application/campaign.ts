@@ -10,8 +10,8 @@
 import { compare } from "../bytes";
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
-import { EXCLUDING, isPlace } from "../client/recipes/line";
-import { keyOf, SORTABLE_BYTES, sortable } from "../client/recipes/names";
+import { EXCLUDING, isPlace, PLACE_BYTES } from "../client/recipes/line";
+import { keyOf, sortable } from "../client/recipes/names";
 import { DELETE } from "../command";
 import type { Limits } from "../limits";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../reasons";
@@ -24,9 +24,6 @@ import { checkRange } from "./data";
 import { guarded } from "./errors";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
 import type { Activity, Runtime } from "./runtime";
-
-/** Bytes that a key of the line has after its name: a slash, its kind, and the id of its lease. */
-const PLACE_BYTES = 2 + SORTABLE_BYTES;
 
 /** After a failed `onStart` the board stays out of the line for a pause, which each further failure doubles. */
 const PAUSE_MS_MIN = 1000;

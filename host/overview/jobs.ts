@@ -1,10 +1,7 @@
 /** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/recipes/line.ts). */
-import { EXCLUDING, isPlace } from "../../core/client/recipes/line";
-import { SORTABLE_BYTES } from "../../core/client/recipes/names";
+import { EXCLUDING, isPlace, PLACE_BYTES } from "../../core/client/recipes/line";
 import type { Pair } from "../../platform/node/client/client";
 
-/** Bytes of a key after the name of its line: a slash, its kind, and the id of its lease. */
-const PLACE_BYTES = 2 + SORTABLE_BYTES;
 const SLASH = 0x2f;
 
 export interface Job {

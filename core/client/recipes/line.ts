@@ -25,6 +25,8 @@ const EXCLUDING_CODE = 0x77;
 const SHARING_CODE = 0x72;
 /** Bytes of a key after the name and the slash: the kind and the id of its lease. */
 const OWN_BYTES = 1 + SORTABLE_BYTES;
+/** The same with the slash. */
+export const PLACE_BYTES = 1 + OWN_BYTES;
 const SECONDS = 10;
 
 export interface LineOptions extends WaitOptions {
