@@ -49,11 +49,13 @@ class Scenario {
 	private leadership!: Leadership;
 	private callBytes = 0;
 	private collectionBytes = 0;
+	/** Since the last boot, or since a member that was cut off has returned. */
 	private callbacks = 0;
 	/** True if a callback of this stage began while a command was half applied. Its `get` then runs turns of the node. */
 	private hasRunMidway = false;
 
 	boot(): void {
+		this.callbacks = 0;
 		const commands = { resign: () => this.leadership.close() };
 		this.board = new ApplicationBoard(LsmReplica, this.limits, { commands });
 		this.leadership = startProgram(new Cluster(this.board.runtime, true), () => {
@@ -115,6 +117,7 @@ class Scenario {
 		// The journal would keep the entries until its ring wraps.
 		raft.compacted(raft.snapshot.index);
 		socketOf(follower).isCut = false;
+		this.callbacks = 0;
 		const behind = this.member(follower);
 		yield* until(() => behind.snapshots.installed > 0 && behind.raft.appliedIndex === raft.appliedIndex);
 	}
@@ -129,8 +132,7 @@ class Scenario {
 	}
 
 	private *untilCallback(): Steps {
-		const { callbacks } = this;
-		yield* until(() => this.callbacks > callbacks);
+		yield* until(() => this.callbacks > 0);
 	}
 
 	*steps(): Steps {
