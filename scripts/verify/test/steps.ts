@@ -106,6 +106,8 @@ const FIRMWARE = step("firmware", "for the emulated board", [
 	"tsx",
 	"host/build/board-firmware.ts",
 ]);
+/** Beside the other tests, its build can take longer than a test waits for `npm start`. */
+const FIRMWARE_F = step("firmware-f", "the same for profile F", [...FIRMWARE.command, "--profile", "F"]);
 const FOOTPRINT_ESP32 = step(
 	"footprint-esp32",
 	"the whole firmware of an ESP32 fits its memory",
@@ -196,7 +198,7 @@ const SWEEPS: Lane = [
 ];
 
 export const ALL: readonly Phase[] = [
-	{ lanes: [STATIC, [...TOOLS, FIRMWARE]] },
+	{ lanes: [STATIC, [...TOOLS, FIRMWARE, FIRMWARE_F]] },
 	{
 		lanes: [ON_THE_HOST, WITH_BOARDS],
 		last: [step("floods", "five boards: floods, attacks and the benchmark", mocha(...files(FLOODS)))],
