@@ -187,7 +187,7 @@ describeXs("cluster of boards", () => {
 		truncateSync(flash, 4096);
 		const cut = await ask(cluster, { command: "node", action: "start", id: 1 });
 		assert.equal(cut.error, "BAD_FLASH");
-		assert.match(cut.message ?? "", /has 4096 bytes, not 16777216: `balsa node renew`/);
+		assert.match(cut.message ?? "", /has 4096 bytes, not 16777216\. .* so copy it\. Then `balsa node renew`/);
 		rmSync(flash);
 		const gone = await ask(cluster, { command: "node", action: "start", id: 1 });
 		assert.equal(gone.error, "NO_FLASH");

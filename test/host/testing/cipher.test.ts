@@ -12,11 +12,17 @@ describe("the cipher of simulated boards", () => {
 			const [key, head, text] = [random.below(5), 10 * random.below(3), bytesOf(length + 3)];
 			const frame = bytesOf(head + 13 + length + 8);
 			const expected = frame.slice();
-			QUICK_CIPHER.seal(keys, key, frame, head, head, head + 13, text, 3, length);
 			NODE_CIPHER.seal(keys, key, expected, head, head, head + 13, text, 3, length);
+			const opens = () => {
+				const copy = expected.slice();
+				assert.ok(QUICK_CIPHER.open(keys, key, copy, head, head, head + 13, length, 2));
+				assert.deepEqual(copy.slice(2, 2 + length), text.slice(3));
+			};
+			// It computes the text now, and remembers that of a short frame once it has sealed that itself.
+			opens();
+			QUICK_CIPHER.seal(keys, key, frame, head, head, head + 13, text, 3, length);
 			assert.deepEqual(frame, expected);
-			assert.ok(QUICK_CIPHER.open(keys, key, frame, head, head, head + 13, length, 2));
-			assert.deepEqual(frame.slice(2, 2 + length), text.slice(3));
+			opens();
 			expected[random.below(expected.length)] ^= 1 << random.below(8);
 			assert.ok(!QUICK_CIPHER.open(keys, key, expected, head, head, head + 13, length, 2));
 		}
