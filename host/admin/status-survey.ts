@@ -73,7 +73,7 @@ async function askOthers(
 	const source = rows.find(({ member }) => member.id === leader) ?? rows.find(runs);
 	if (source === undefined) return [];
 	const isOther = (id: number) => rows.every(({ member }) => member.id !== id);
-	const { peers } = await client.peers(source.member.id);
+	const { peers } = await client.peers(source.member.id, timeoutMs);
 	// The question for the addresses would wake a cluster that rests.
 	if (!peers.some(({ id }) => isOther(id))) return [];
 	const others = (await membersAt(target, source.member, timeoutMs)).filter(({ id }) => isOther(id));
@@ -88,25 +88,31 @@ async function askOthers(
 }
 
 /** Followers name their leader for a while after its death. A later answer shows whether they still hear it. */
-async function askAgain(client: BalsaClient, rows: readonly Surveyed[], sinceMs: number): Promise<Surveyed[]> {
+async function askAgain(
+	client: BalsaClient,
+	rows: readonly Surveyed[],
+	sinceMs: number,
+	timeoutMs: number,
+): Promise<Surveyed[]> {
 	await sleep(Math.max(0, sinceMs + 2 * HEARD_MS - performance.now()));
 	return Promise.all(
 		rows.map(async (row) => {
-			const answer = runs(row) ? await client.status(row.member.id) : row.answer;
+			const answer = runs(row) ? await client.status(row.member.id, timeoutMs) : row.answer;
 			return answer.reason === DONE ? { ...row, answer } : row;
 		}),
 	);
 }
 
+/** @param timeoutMs limits each question, because any member can die between two of them */
 export async function survey(client: BalsaClient, target: Target, timeoutMs: number): Promise<Survey> {
 	const startMs = performance.now();
 	let rows = await Promise.all(target.members.map((member) => ask(client, member, timeoutMs)));
 	rows.push(...(await askOthers(client, target, rows, timeoutMs)));
 	if (leaderAmong(rows) === 0 && rows.some((row) => runs(row) && row.answer.status?.["leader"] !== 0))
-		rows = await askAgain(client, rows, startMs);
+		rows = await askAgain(client, rows, startMs, timeoutMs);
 	const leader = leaderAmong(rows);
 	if (leader === 0) return { rows, leader, peers: [], isFull: false };
-	const [{ peers }, metrics] = await Promise.all([client.peers(leader), client.metrics(leader)]);
+	const [{ peers }, metrics] = await Promise.all([client.peers(leader, timeoutMs), client.metrics(leader, timeoutMs)]);
 	return { rows, leader, peers, isFull: metrics?.samples.some(([metric]) => metric === METRIC_STORE_FULL) === true };
 }
 
