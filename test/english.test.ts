@@ -19,8 +19,8 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
 	[/(^|[.;:] |^\W+)(Who|Whom|One that|One who) (?![^.]*\?)/, "name the subject"],
 ];
 
-/** Word lists, texts by other authors, and recorded evidence. */
-const EXCLUDED = /^(LICENSE|package-lock\.json|docs\/evidence\/|test\/english\.test\.ts|test\/scenarios\/)/;
+/** Word lists, and texts by other authors. */
+const EXCLUDED = /^(LICENSE|package-lock\.json|test\/english\.test\.ts|test\/scenarios\/)/;
 
 function textsOf(path: string): { readonly line: number; readonly text: string }[] {
 	const lines = readFileSync(join(ROOT, path), "utf8").split("\n");

@@ -3,8 +3,8 @@
  * is slow, torn or damaged. Then every acknowledged write must be there, and all states must be equal. The boards must
  * allocate nothing, as in the first minute.
  */
-import { appendFileSync } from "node:fs";
-import { join } from "node:path";
+import { appendFileSync, mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
 import { PROFILE_M } from "../../core/limits";
 import { expect, pause } from "../../host/cluster/expect";
@@ -30,7 +30,7 @@ interface Options {
 	readonly evidence?: boolean;
 }
 
-const EVIDENCE = join(import.meta.dirname, "../../docs/evidence/soak.jsonl");
+const EVIDENCE = join(import.meta.dirname, "../../build/evidence/soak.jsonl");
 const HOUR_MS = 3_600_000;
 const WRITERS = 4;
 const FAULT_MS_MIN = 1000;
@@ -153,7 +153,7 @@ if (isProgram(import.meta.filename)) {
 	)
 		.requiredOption("--hours <h>", "how long, for example 2 or 0.1", hours)
 		.option("--pause <ms>", "how long each of the four writers waits after a write", integer(0, 1000), 0)
-		.option("--evidence", "append the report to docs/evidence/soak.jsonl")
+		.option("--evidence", "append the report to build/evidence/soak.jsonl")
 		.option("--seed <n>", "decides the faults", integer(0, SEED_MAX), Math.floor(Math.random() * SEED_MAX));
 	await runProgram<Options>(command, async (options, say) => {
 		say(`${options.hours} hours, seed ${options.seed}`);
@@ -170,7 +170,10 @@ if (isProgram(import.meta.filename)) {
 		say(
 			`Bytes of the heaps, garbage included: ${report.firstHeapBytes.join(" ")} before, ${report.lastHeapBytes.join(" ")} after.`,
 		);
-		if (version !== undefined) appendFileSync(EVIDENCE, `${JSON.stringify({ ...version, ...report })}\n`);
+		if (version !== undefined) {
+			mkdirSync(dirname(EVIDENCE), { recursive: true });
+			appendFileSync(EVIDENCE, `${JSON.stringify({ ...version, ...report })}\n`);
+		}
 		return report;
 	});
 }

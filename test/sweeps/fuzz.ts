@@ -17,7 +17,7 @@ const TESTS = "../../test/core/fuzz/targets";
 const { SEALED_TARGETS, TARGETS } = (await import(TESTS)) as typeof import("../../test/core/fuzz/targets");
 
 const RANGE = 1_000_000;
-const EVIDENCE = join(import.meta.dirname, "../../docs/evidence/fuzz.jsonl");
+const EVIDENCE = join(import.meta.dirname, "../../build/evidence/fuzz.jsonl");
 /** Number of ranges for one line of evidence. */
 const RANGES_A_LINE = 10;
 const SHARES = 1000;
@@ -89,7 +89,7 @@ const program = npmCommand(
 	)
 	.option("--sealed", "give a node that has a key forged datagrams instead; it must obey none")
 	.option("--json", "print only a line of JSON at the end")
-	.option("--evidence", "append the result to docs/evidence/fuzz.jsonl; needs sources without uncommitted changes")
+	.option("--evidence", "append the result to build/evidence/fuzz.jsonl; needs sources without uncommitted changes")
 	.parse();
 
 const options = program.opts<Options>();

@@ -23,7 +23,7 @@ type CutCase = NonNullable<ReturnType<typeof caseNamed>>;
 const LIVES_MAX = 1_000_000;
 /** Number of lives for one line of evidence. */
 const LIVES_A_LINE = 10;
-const EVIDENCE = join(import.meta.dirname, "../../docs/evidence/power-cuts.jsonl");
+const EVIDENCE = join(import.meta.dirname, "../../build/evidence/power-cuts.jsonl");
 
 interface Line extends Sums {
 	readonly commit: string;
@@ -56,7 +56,7 @@ const program = npmCommand(
 	.option("--to <n>", "the last life (default: 9 after the first)", integer(1, LIVES_MAX))
 	.option("--resume <to>", "run the lives from 1 to this one that have no evidence yet", integer(1, LIVES_MAX))
 	.option("--case <name>", "run only this case: life/operation/cut, or life/operation/cut/operation/cut", named)
-	.option("--evidence", `append a line to docs/evidence/power-cuts.jsonl after each ${LIVES_A_LINE} lives`)
+	.option("--evidence", `append a line to build/evidence/power-cuts.jsonl after each ${LIVES_A_LINE} lives`)
 	.option("--json", "print only a line of JSON at the end, or for the failure")
 	.parse();
 const options = program.opts<Options>();

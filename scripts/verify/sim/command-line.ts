@@ -14,9 +14,9 @@ const SEEDS = 1000;
 const COVERAGE_SEEDS = 5000;
 /** What `--evidence` and `--resume` check before they write a line. */
 const EVIDENCE_SEEDS = 5000;
-const EVIDENCE_FILE = "docs/evidence/seeds.jsonl";
+const EVIDENCE_FILE = "build/evidence/seeds.jsonl";
 /** With `--engines` a seed gives another run, so it counts apart. */
-const ENGINES_EVIDENCE_FILE = "docs/evidence/engines.jsonl";
+const ENGINES_EVIDENCE_FILE = "build/evidence/engines.jsonl";
 
 /** The options as typed, with the ones that `parse` works out. */
 export interface Request extends Readonly<Values> {

@@ -156,8 +156,8 @@ describe("npm run sim", () => {
 
 	it("keeps the evidence of mixed engines in a file of its own", () => {
 		const request = parse(["node", "sim", "--engines", "--evidence"]);
-		assert.deepEqual([request.evidenceFile, request.overrides], ["docs/evidence/engines.jsonl", { engines: true }]);
-		assert.equal(parse(["node", "sim", "--evidence"]).evidenceFile, "docs/evidence/seeds.jsonl");
+		assert.deepEqual([request.evidenceFile, request.overrides], ["build/evidence/engines.jsonl", { engines: true }]);
+		assert.equal(parse(["node", "sim", "--evidence"]).evidenceFile, "build/evidence/seeds.jsonl");
 	});
 
 	it("refuses invalid arguments with exit code 2, and lists the faults", () => {
