@@ -124,7 +124,7 @@ describe("an installed Balsa", () => {
 		await assert.rejects(typeBlock(project, "npm test"), { stdout: /the rule does not hold/ });
 		writeFileSync(main, sound);
 
-		// What the README's `balsa start` has left.
+		// What the `balsa start` of docs/install.md has left.
 		const earlier = join(project, "data/balsa/cluster");
 		mkdirSync(earlier, { recursive: true });
 		writeFileSync(join(earlier, "identity.json"), "{}");

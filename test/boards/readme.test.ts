@@ -1,4 +1,4 @@
-/** The commands of README.md, as a newcomer types them, with the boards of `npm start`. */
+/** The commands of README.md and docs/first-cluster.md, as a newcomer types them, with the boards of `npm start`. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,11 +8,12 @@ import { ROOT } from "../../host/paths";
 import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";
 
-const blockWith = blocksOf("README.md");
+const inReadme = blocksOf("README.md");
+const inFirstCluster = blocksOf("docs/first-cluster.md");
 /** test/boards/install.test.ts runs the third line, which takes long. */
-const [START, STOP] = blockWith("npm start -- --app");
+const [START, STOP] = inReadme("npm start -- --app");
 
-describe("README.md", () => {
+describe("README.md and docs/first-cluster.md", () => {
 	const folder = mkdtempSync(join(tmpdir(), "bs-"));
 	const programs: Program[] = [];
 	let start: Program;
@@ -46,7 +47,7 @@ describe("README.md", () => {
 
 	it("begins with the pump, which runs until its second command", async () => {
 		assert.equal(
-			`${blockWith("new Cluster()").join("\n")}\n`,
+			`${inReadme("new Cluster()").join("\n")}\n`,
 			readFileSync(join(ROOT, "examples/pump/main.js"), "utf8"),
 		);
 		await start.until(() => pumpsIn(start.output).length === 1);
@@ -55,7 +56,7 @@ describe("README.md", () => {
 	});
 
 	it("shows a watch, a lock of two programs, and a board that loses its power meanwhile", async () => {
-		const terminals = blockWith("# Terminal 1")
+		const terminals = inFirstCluster("# Terminal 1")
 			.join("\n")
 			.split(/^# Terminal.*\n/m)
 			.slice(1)
@@ -69,7 +70,7 @@ describe("README.md", () => {
 		for (const order of orders) await carryOut(order);
 		assert.equal(waiting.output, "");
 		for (const program of [owner, waiting]) assert.equal(await program.ended(), 0, program.output);
-		const expected = blockWith("\tput\tlight");
+		const expected = inFirstCluster("\tput\tlight");
 		await watching.until(() => watching.output.split("\n").length > expected.length);
 		// Revisions depend on what was written before.
 		const withoutRevisions = (text: string) => text.trim().replace(/\d+/g, "N");
@@ -78,7 +79,7 @@ describe("README.md", () => {
 	});
 
 	it("has commands that work in their order", async () => {
-		for (const line of blockWith("./balsa --help")) {
+		for (const line of inFirstCluster("./balsa --help")) {
 			// These run until Ctrl-C.
 			const first = line.includes(" watch ") ? /^watching from revision/m : /^etcd's API at port/m;
 			if (!/ (watch|gateway) /.test(line)) {
