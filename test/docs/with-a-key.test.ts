@@ -12,11 +12,11 @@ import { ROOT } from "./references";
 
 const PATH = /^(\.\/\w+|a|b|new|[\w/-]+\.(key|balsa|flash))$/;
 
-/** @returns the commands in the blocks of a section, without those of a transcript */
+/** @returns the commands in the blocks of a section, also those inside a list of steps, without those of a transcript */
 function commandsOf(page: string, title: string): string[] {
 	const sections = readFileSync(join(ROOT, "docs", page), "utf8").split(/\n##? /);
 	const section = sections.find((text) => text.replace(/^# /, "").startsWith(`${title}\n`)) ?? "";
-	const lines = Array.from(section.matchAll(/^balsa (.*)$/gm), ([, line]) => line);
+	const lines = Array.from(section.matchAll(/^ *balsa (.*)$/gm), ([, line]) => line);
 	assert.ok(lines.length > 0, `${page} has no commands under "${title}"`);
 	return lines;
 }
@@ -26,7 +26,7 @@ describe("the pages, for a cluster with a key", () => {
 	let clusterId = CLUSTER_ID;
 	const path = (name: string) => join(cluster.folder, name);
 	/** By the last digit of an address in a page: the member whose port stands for it. */
-	const places: { [digit: string]: number } = { 1: 1, 2: 2, 3: 3, 6: 4 };
+	const membersByDigit: { [digit: string]: number } = { 1: 1, 2: 2, 3: 3, 6: 4 };
 
 	before(async () => {
 		cluster = await HostCluster.start(2, 2, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
@@ -41,7 +41,7 @@ describe("the pages, for a cluster with a key", () => {
 	/** Runs one command; `serve` runs in this process. @returns what it prints */
 	async function type(line: string): Promise<string> {
 		const words = line
-			.replace(/192\.168\.1\.1(\d):\d+/g, (_, digit) => cluster.address(places[digit]))
+			.replace(/192\.168\.1\.1(\d):\d+/g, (_, digit) => cluster.address(membersByDigit[digit]))
 			.replace(/8f0c9a3b5d17e642|NEW/, clusterId)
 			.split(" ")
 			.map((word) => (PATH.test(word) ? path(word) : word));
@@ -70,18 +70,20 @@ describe("the pages, for a cluster with a key", () => {
 	it("members.md adds a process", async () =>
 		assert.match(await follow("members.md", "A process on the host"), /^done: 6\.1 votes$/m));
 
+	it("members.md replaces a dead process", async () => {
+		cluster.crash(6);
+		assert.match(await follow("members.md", "Replace a process"), /^done: 6\.2 has replaced 6\.1$/m);
+	});
+
 	it("witnesses.md adds a witness", async () =>
-		assert.match(await follow("witnesses.md", "Two boards and a helper"), /^done: 3\.1 votes$/m));
+		assert.match(await follow("witnesses.md", "Add a witness"), /^done: 3\.1 votes$/m));
 
 	it("operate.md makes a backup, and a new cluster of it", async () => {
 		const [backup, verify] = commandsOf("operate.md", "Back up");
 		await type(`${backup} ${AT}`);
 		assert.match(await type(verify), /whole/);
 		stopAll();
-		await follow("operate.md", "Restore a backup");
-		for (const id of [1, 2, 3]) await type(`serve --id ${id} --data new --peers ${id}=192.168.1.1${id}:7000`);
-		const third = "--cluster 3=192.168.1.13:7000 --cluster-id NEW";
-		assert.equal(await type(`get colour ${third} --secret-file cluster.key`), "blue\n");
+		assert.match(await follow("operate.md", "Restore a backup"), /\nblue\n$/);
 	});
 
 	it("recovery.md goes on with one survivor, and gives a client its key again", async () => {
