@@ -56,7 +56,7 @@ export class Draft implements Transaction {
 	}
 }
 
-function draftOf(transaction: Transaction, limits: Limits): Draft {
+export function draftOf(transaction: Transaction, limits: Limits): Draft {
 	checkOptions(transaction, { when: "object", leading: "object", put: "object", delete: "object" });
 	const { leading, put = {}, when = {} } = transaction;
 	const draft = new Draft(limits);
