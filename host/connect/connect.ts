@@ -1,0 +1,90 @@
+/** The way for a Node.js program to get a `Cluster` without being a member (docs/client.md). */
+import { checkOptions, checkRange } from "../../core/application/data";
+import { ClusterError } from "../../core/application/errors";
+import { members } from "../../core/client/administration";
+import { TIMEOUT_MS } from "../../core/client/timing";
+import { UNREACHABLE } from "../../core/reasons";
+import { membersOf } from "../../platform/node/client/answers";
+import { type ClientOptions, resolveOptions } from "../../platform/node/client/client-options";
+import { Connection } from "../../platform/node/client/connection";
+import { RemoteCluster } from "../../platform/node/client/remote-cluster";
+import { RemoteHost } from "../../platform/node/client/remote-host";
+import { addressName } from "../../platform/node/drivers/network";
+import type { FindOptions } from "./find";
+
+const TIMEOUT_MS_MAX = 3_600_000;
+
+export interface ConnectOptions extends FindOptions {
+	/** How long `connect` and each later call try before they reject, in milliseconds. By default 10,000. */
+	readonly timeoutMs?: number | undefined;
+	/** The prefix to which the client key is limited. Only `update` and `add` need it, to store their receipt there. */
+	readonly prefix?: string | undefined;
+	/** True if the cluster runs a state machine of your own. Then `propose` and `query` replace the calls of the store. */
+	readonly machine?: boolean | undefined;
+	/** Gets each line about a problem that no promise reports, such as an exception in a callback. By default stderr does. */
+	readonly warn?: ((line: string) => void) | undefined;
+}
+
+const OPTION_TYPES: Readonly<Record<keyof ConnectOptions, string>> = Object.freeze({
+	members: "string",
+	clusterId: "string",
+	keyFile: "string",
+	timeoutMs: "number",
+	prefix: "string",
+	machine: "boolean",
+	warn: "function",
+});
+
+/**
+ * Connects to a cluster as a client, and waits until its Raft leader answers. Without options, it finds the cluster and its
+ * key as the `balsa` command does: from the variables that `source cluster.env` sets, or else the cluster of `balsa start`.
+ * @returns a `Cluster`, which keeps the process alive until you call its `close`
+ * @throws TypeError or RangeError for a wrong option
+ * @throws Error with the `code` NO_CLUSTER if it cannot find out where the cluster is, or NO_KEY for a wrong key file
+ * @throws ClusterError if no leader answers in time
+ * @example
+ * const cluster = await connect();
+ * await cluster.put("mode", "auto");
+ * console.log(await cluster.read("mode"));
+ * await cluster.close();
+ */
+export async function connect(options: ConnectOptions = {}): Promise<RemoteCluster> {
+	checkOptions(options, OPTION_TYPES);
+	const { machine, prefix = "balsa/", timeoutMs = TIMEOUT_MS } = options;
+	const warn = options.warn ?? ((line) => console.error(`balsa: ${line}`));
+	checkRange(timeoutMs, "timeoutMs", 1, TIMEOUT_MS_MAX);
+	const { find } = await import("./find");
+	const target = await resolveOptions({ ...(await find(options, warn)), timeoutMs, warn });
+	const connection = await Connection.open(target);
+	try {
+		await meetLeader(connection, target);
+	} catch (error) {
+		connection.destroy();
+		throw error;
+	}
+	return new RemoteCluster(new RemoteHost(connection, prefix), !machine);
+}
+
+/** Asks the leader for the members, so that the client can go on when the members that it was given are down. */
+async function meetLeader(connection: Connection, target: ClientOptions): Promise<void> {
+	const { membership, reason } = await connection.call(undefined, members, membersOf);
+	if (membership === undefined) throw failureOf(reason, target);
+	// The addresses that members use for each other may not work from here, so they never replace a given one.
+	for (const { address, id, port } of membership.rows)
+		if (address !== 0 && !target.members.some((given) => given.id === id))
+			connection.learn(target.locate?.(id) ?? { id, address: addressName(address), port });
+}
+
+function failureOf(reason: number, target: ClientOptions): ClusterError {
+	const error = new ClusterError(reason, "connect");
+	const addresses = target.members.map(({ address, port }) => `${address}:${port}`).join(", ");
+	const key = target.key === undefined ? "has a key: give the option keyFile" : "does not accept this key";
+	const advice =
+		reason === UNREACHABLE
+			? `Check that the members run, and check their addresses and the cluster id. Members are also silent if the cluster ${key}`
+			: "A majority of the voters must run; `balsa status` shows which members do";
+	error.message = `${error.code}: cannot connect to the cluster at ${addresses} within ${target.timeoutMs} ms. ${advice}`;
+	// Node.js prints the stack of an uncaught error, and the stack has a copy of the message.
+	Error.captureStackTrace(error, failureOf);
+	return error;
+}
