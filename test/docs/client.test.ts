@@ -1,0 +1,106 @@
+/** Runs the examples of `connect`, from its pages and from its docstrings, against members on loopback. */
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { Counter } from "../../examples/counter";
+import * as recipes from "../../host/exports/application-recipes";
+import * as client from "../../host/exports/client";
+import { secretText } from "../../platform/node/files/secret-file";
+import { BalsaMember } from "../../platform/node/member/member";
+import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster";
+import { withVariables } from "../host/connect/variables";
+import { ROOT } from "./references";
+
+const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
+
+function blocksOf(page: string): string[] {
+	return Array.from(readFileSync(join(ROOT, page), "utf8").matchAll(/^```js\n(.*?)^```/gms), ([, code]) => code);
+}
+
+function examplesOf(source: string): string[] {
+	const examples = readFileSync(join(ROOT, source), "utf8").matchAll(/@example\s(.*?)\*\//gs);
+	return Array.from(examples, ([, code]) => code.replace(/^\s*\* /gm, ""));
+}
+
+/** Makes an example with addresses of a site use the members of the test. */
+function localized(code: string, members: HostCluster): string {
+	const local = code
+		.replace("10.0.0.5,10.0.0.6", members.address(1))
+		.replace('"10.0.0.5", port: 7000', `"127.0.0.1", port: ${members.port(1)}`)
+		.replace("8f0c9a3b5d17e642", CLUSTER_ID)
+		.replace("0x8f0c9a3b", `0x${CLUSTER_ID.slice(0, 8)}`)
+		.replace("0x5d17e642", `0x${CLUSTER_ID.slice(8)}`)
+		.replace('"cluster.key"', JSON.stringify(join(members.folder, "cluster.key")));
+	assert.doesNotMatch(local, /10\.0\./);
+	return local;
+}
+
+function variablesOf(members: HostCluster): Record<string, string> {
+	return { BALSA_CLUSTER: `1=${members.address(1)}`, BALSA_CLUSTER_ID: CLUSTER_ID, BALSA_SECRET_FILE: "" };
+}
+
+/** Runs an example, which may use a connected `cluster`. @returns the lines that it has printed */
+function run(code: string, members: HostCluster, options: client.ConnectOptions = {}): Promise<string[]> {
+	return withVariables(variablesOf(members), async () => {
+		const lines: string[] = [];
+		const cluster = await client.connect({ ...options, warn: assert.fail });
+		const console = { log: (...words: unknown[]) => lines.push(words.join(" ")) };
+		const scope = { ...recipes, ...client, cluster, console, process: { once() {} } };
+		const body = localized(code, members).replace(/^import (\{.*\}) from "balsa\/(\w+)";/gm, "const $1 = modules.$2;");
+		const example = new AsyncFunction("modules", ...Object.keys(scope), `{${body}}`);
+		await example({ client, recipes }, ...Object.values(scope)).finally(() => cluster.close());
+		return lines;
+	});
+}
+
+describe("the examples of connect", () => {
+	let members: HostCluster;
+	afterEach(() => members.stop());
+
+	it("run, in the pages and in the docstrings", async () => {
+		members = await HostCluster.start(1);
+		const pages = ["client", "recipes", "store"].flatMap((name) => blocksOf(`docs/${name}.md`));
+		const docstrings = ["host/connect/connect.ts", "platform/node/client/remote-cluster.ts"].flatMap(examplesOf);
+		assert.ok(docstrings.length >= 7);
+		const lines: string[] = [];
+		for (const code of [...pages, ...docstrings])
+			if (!code.includes("keyFile")) lines.push(...(await run(code, members)));
+		assert.match(lines.join("\n"), /^auto\nsensors\/cellar is 12\.5\n.*written at revision \d+/s);
+		assert.doesNotMatch(lines.join("\n"), /nothing has changed|read the key/);
+	});
+
+	it("run with a key file", async () => {
+		const secret = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
+		members = await HostCluster.start(1, 0, undefined, [secret]);
+		const keyFile = join(members.folder, "cluster.key");
+		writeFileSync(keyFile, secretText(secret));
+		await run(blocksOf("docs/client.md").find((code) => code.includes("keyFile")) ?? assert.fail(), members, {
+			keyFile,
+		});
+	});
+
+	it("run with a state machine of one's own", async () => {
+		members = await HostCluster.start(1);
+		members.crash(1);
+		const peers = [{ id: 1, address: "127.0.0.1", port: members.port(1) }];
+		members.members.set(1, await BalsaMember.open({ id: 1, peers, data: members.folder, machine: new Counter() }));
+		const [code] = blocksOf("docs/state-machine.md");
+		assert.deepEqual(await run(`${code}console.log(total, low, high);`, members, { machine: true }), ["5 5 0"]);
+	});
+
+	it("let the process end after `close`, also with a watch and a job", async () => {
+		members = await HostCluster.start(1);
+		const script = join(members.folder, "script.mjs");
+		const lasting = `cluster.watch("", () => {});
+			await new Promise((onStart) => cluster.lead("job", { seconds: 300, onStart, onStop() {} }));`;
+		const code = blocksOf("docs/client.md")[0]
+			.replace("balsa/client", join(ROOT, "host/exports/client.ts"))
+			.replace("await cluster.close();", `${lasting}$&`);
+		writeFileSync(script, code);
+		const options = { cwd: ROOT, env: { ...process.env, ...variablesOf(members) }, timeout: 45_000 };
+		const output = await promisify(execFile)(process.execPath, ["--import", "tsx", script], options);
+		assert.deepEqual(output, { stdout: "auto\n", stderr: "" });
+	});
+});
