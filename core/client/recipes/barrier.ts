@@ -9,7 +9,7 @@ import { ask, checkDriver, type Driver, insist } from "./driver";
 import { bytesOf } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
-/** Without news, the program looks again after this time. */
+/** If the watch reports no change for this long, the program reads the key again. */
 const CHECK_MS = 30_000;
 
 export class Barrier {
@@ -35,7 +35,10 @@ export class Barrier {
 		await ask(driver, (client, call) => client.delete(call, key, 0, key.length), KEY_NOT_FOUND);
 	}
 
-	/** Waits until the barrier is open. @returns false if the wait ended first */
+	/**
+	 * Waits until the barrier is open.
+	 * @returns false if the wait ended first
+	 */
 	async pass(options: WaitOptions = {}): Promise<boolean> {
 		const { driver, key } = this;
 		const wait = new Wait(driver, options);
@@ -46,7 +49,7 @@ export class Barrier {
 				KEY_NOT_FOUND,
 				wait,
 			);
-			// With another create revision, the barrier was opened and closed again meanwhile.
+			// A later create revision shows that the barrier was opened and closed again meanwhile.
 			if (reason === KEY_NOT_FOUND || (closedAt > 0 && createRevision > closedAt)) return true;
 			if (wait.isOver) return false;
 			closedAt = createRevision;

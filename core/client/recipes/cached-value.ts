@@ -1,5 +1,5 @@
 /**
- * A value that every program can read at any time without asking the cluster, because a watch keeps it fresh: a setting.
+ * A local copy of one key, such as a setting. A watch keeps the copy fresh, so reading it needs no request to the cluster.
  *
  *   const colour = await CachedValue.open(driver, "colour", (value) => paint(value));
  *
@@ -12,7 +12,7 @@ import { ask, type CallAnswer, checkDriver, type Driver, insist, RecipeFailure }
 import { bytesOf } from "./names";
 import { Wait } from "./wait";
 
-/** Without a change, the value is confirmed after this time. */
+/** If the watch reports no change for this long, the key is read again, so that `ageMs` stays small. */
 const CONFIRM_MS = 10_000;
 
 export class CachedValue {
@@ -23,8 +23,9 @@ export class CachedValue {
 	private readonly driver: Driver;
 	private readonly key: Uint8Array;
 	private readonly onChange: (value: Uint8Array | undefined) => void;
-	/** The revision of the last read, and a time at which its value was not older than that. */
+	/** The store's revision at the last read. */
 	private revision = 0;
+	/** When the last read was sent. The value includes every write that had ended by then. */
 	private readMs = 0;
 	private isOpen = true;
 	private stop: () => void = () => undefined;
@@ -51,16 +52,16 @@ export class CachedValue {
 		const cached = new CachedValue(driver, bytesOf(key, "key"), onChange);
 		const name = cached.key;
 		cached.take(await ask(driver, (client, call) => client.get(call, name, 0, name.length), KEY_NOT_FOUND));
-		cached.tell();
+		cached.notify();
 		cached.keep().catch((error) => {
-			// The value only gets older now. A driver that is closed rejects calls, which needs no word.
+			// Nothing refreshes the value from here on. The rejection of a closed driver is expected, so it is not reported.
 			cached.close();
 			if (error instanceof RecipeFailure) driver.report?.(error);
 		});
 		return cached;
 	}
 
-	/** @returns how old the value may be, in milliseconds: then it was surely the present one */
+	/** @returns the milliseconds since the value was last known to be the present one */
 	ageMs(): number {
 		return this.driver.nowMs() - this.readMs;
 	}
@@ -85,11 +86,11 @@ export class CachedValue {
 			if (!this.isOpen) return;
 			const { modRevision } = this;
 			this.take(answer);
-			if (this.modRevision !== modRevision) this.tell();
+			if (this.modRevision !== modRevision) this.notify();
 		}
 	}
 
-	private tell(): void {
+	private notify(): void {
 		const report = (error: unknown) => this.driver.report?.(error);
 		try {
 			const result: unknown = this.onChange(this.value);

@@ -13,7 +13,7 @@ import type { Client } from "../client";
 import type { CallAnswer, Driver, Verb } from "./driver";
 
 export abstract class CallPromises implements Driver {
-	/** A board's program sets it, to print such errors. */
+	/** Gets errors that nobody awaits, such as those of a callback. A board's program sets it, to print them. */
 	report?: (error: unknown) => void;
 	protected readonly client: Client;
 	private readonly waiting = new Map<number, (answer: CallAnswer) => void>();
@@ -46,7 +46,7 @@ export abstract class CallPromises implements Driver {
 		return answered;
 	}
 
-	/** Gives each answered call to its caller. It must follow every input of the client. */
+	/** Resolves the promise of each answered call. Call it after every input to the client. */
 	protected settle(): void {
 		for (let call = this.client.nextAnswer(); call !== null; call = this.client.nextAnswer()) {
 			this.waiting.get(call.call)?.(copyOf(call));

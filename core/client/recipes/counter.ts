@@ -1,5 +1,5 @@
 /**
- * A number that several programs change, and of which no change is lost. `balsa get` shows it.
+ * A number that several programs can change without losing an update. It is stored as decimal digits, so `balsa get` shows it.
  *
  * What it guarantees: each `add` that resolves was counted once, and its result is what the number was right then. What it
  * does not: after OUTCOME_UNKNOWN, the change may have been counted or not.
@@ -23,7 +23,10 @@ export class Counter {
 		return (await this.find()).number;
 	}
 
-	/** Adds a whole number, which may be negative. @returns the sum */
+	/**
+	 * Adds a whole number, which may be negative.
+	 * @returns the sum
+	 */
 	async add(amount = 1): Promise<number> {
 		if (!Number.isSafeInteger(amount)) throw new RangeError("amount must be a whole number");
 		const { driver, key } = this;
@@ -52,7 +55,10 @@ export class Counter {
 	}
 }
 
-/** @returns the number in decimal digits @throws RangeError for another value, which no counter wrote */
+/**
+ * Parses decimal digits.
+ * @throws RangeError for any other value, which no counter has written
+ */
 function numberOf(value: Uint8Array): number {
 	const text = String.fromCharCode.apply(null, Array.from(value));
 	const number = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;

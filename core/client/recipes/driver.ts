@@ -1,6 +1,6 @@
 /**
- * What the recipes need of the client's driver: time, and the answer to a call as a promise. `client.driver` is the one of
- * Node.js. A board has `BoardDriver` (core/replica/board-driver.ts).
+ * The driver gives the recipes a clock, and the answer to each call as a promise. On Node.js it is `client.driver`, and on a
+ * board it is `BoardDriver` (core/replica/board-driver.ts). This file also has the loops with which recipes retry calls.
  *
  * Recipes wait for minutes and act seldom. So they are asynchronous functions, which allocate some objects for each step.
  * A node's own work stays free of allocations.
@@ -18,7 +18,10 @@ import {
 import type { Client } from "../client";
 import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../timing";
 
-/** Begins a call of core/client. @returns DONE, or the reason why no answer will follow */
+/**
+ * Begins a call of core/client.
+ * @returns DONE, or the reason why no answer will follow
+ */
 export type Verb = (client: Client, call: number) => number;
 
 /** Fields of a call (core/client/call.ts), copied from records that are reused. All are 0 after an immediate refusal. */
@@ -30,7 +33,7 @@ export interface CallAnswer {
 	/** For a transaction, 1 if its comparisons held. */
 	readonly version: number;
 	readonly lease: number;
-	/** A driver may leave it out. Then recipes read `createRevision`, which has the same number after a keep-alive. */
+	/** The time to live after a keep-alive. If a driver leaves it out, recipes read it from `createRevision`. */
 	readonly leaseSeconds?: number;
 	readonly more: boolean;
 	/** When the request was sent for the first time, by `nowMs`. */
@@ -42,7 +45,10 @@ export interface Driver {
 	/** Whole milliseconds by the client's clock. */
 	nowMs(): number;
 	sleep(ms: number): Promise<void>;
-	/** Makes a call. @param timeoutMs undefined for the client's usual one */
+	/**
+	 * Makes a call.
+	 * @param timeoutMs undefined for the client's usual one
+	 */
 	call(timeoutMs: number | undefined, verb: Verb): Promise<CallAnswer>;
 	/** Gets an error that nobody awaits, such as one of a callback. */
 	report?: (error: unknown) => void;
@@ -53,7 +59,7 @@ export function checkDriver(driver: Driver): void {
 	if (typeof driver?.call !== "function") throw new TypeError("driver must be a Driver, such as client.driver");
 }
 
-/** A recipe cannot do its work. */
+/** The error of a recipe that cannot do its work. */
 export class RecipeFailure extends Error {
 	/** A number of core/reasons.ts. After OUTCOME_UNKNOWN, the change may have happened. */
 	readonly reason: number;
@@ -66,8 +72,9 @@ export class RecipeFailure extends Error {
 	}
 }
 
-/** For how long a call is made again while its refusal can pass. */
+/** Decides how long a call is retried after temporary refusals (`mayPass`). */
 export interface Patience {
+	/** @returns the milliseconds that are left for retries */
 	leftMs(): number;
 	/** Gets the reason of each answer. */
 	hear?(reason: number): void;
@@ -75,14 +82,14 @@ export interface Patience {
 
 const IMPATIENT: Patience = Object.freeze({ leftMs: () => 0 });
 
-/** @returns true for a refusal that can pass by itself: the cluster does not serve, or others have all sessions or leases */
+/** @returns true for a temporary refusal: the cluster is unavailable, or all sessions or leases are in use */
 export function mayPass(reason: number): boolean {
 	return reason >= NOT_LEADER || reason === SESSION_EXPIRED || reason === SESSION_LIMIT || reason === LEASE_LIMIT;
 }
 
 /**
- * Makes a call until no refusal that can pass answers it, or the patience ends. An unknown outcome always gets a second
- * call. That is usual for the first write after a long rest, because the session may have expired.
+ * Retries a call while it gets temporary refusals and the patience lasts. If the first attempt has an unknown outcome, there
+ * is always a second one. That is common for the first write after a long pause, because the session may have expired.
  */
 async function repeat(driver: Driver, verb: Verb, patience: Patience): Promise<CallAnswer> {
 	let pauseMs = RETRY_MS_MIN;
@@ -94,7 +101,7 @@ async function repeat(driver: Driver, verb: Verb, patience: Patience): Promise<C
 		if (isFirst && reason === OUTCOME_UNKNOWN) continue;
 		if (!mayPass(reason) || patience.leftMs() <= 0) return answer;
 		await driver.sleep(Math.min(pauseMs, patience.leftMs()));
-		// The store's own refusals are entries of the log, which wear the flash.
+		// Back off after a refusal by the store, because each one is a log entry and wears the flash.
 		if (reason < NOT_LEADER) pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX);
 		const leftMs = patience.leftMs();
 		if (leftMs <= 0) return answer;
@@ -103,10 +110,10 @@ async function repeat(driver: Driver, verb: Verb, patience: Patience): Promise<C
 }
 
 /**
- * Makes a call that may happen twice: a read, or a write that changes nothing the second time.
- * @param allowed a reason that is no failure, besides DONE
+ * Makes an idempotent call, and retries it: a read, or a write that changes nothing the second time.
+ * @param allowed a reason besides DONE that counts as success
  * @returns the last answer, which is a refusal if the patience has ended
- * @throws RecipeFailure for a refusal that cannot pass
+ * @throws RecipeFailure for a permanent refusal
  */
 export async function insist(driver: Driver, verb: Verb, allowed: number, patience: Patience): Promise<CallAnswer> {
 	const answer = await repeat(driver, verb, patience);
@@ -115,7 +122,10 @@ export async function insist(driver: Driver, verb: Verb, allowed: number, patien
 	return answer;
 }
 
-/** As `insist`, without patience. @throws RecipeFailure for every refusal */
+/**
+ * Makes an idempotent call as `insist` does, but does not wait for a temporary refusal to end.
+ * @throws RecipeFailure for every refusal
+ */
 export async function ask(driver: Driver, verb: Verb, allowed = DONE): Promise<CallAnswer> {
 	const answer = await repeat(driver, verb, IMPATIENT);
 	if (answer.reason !== DONE && answer.reason !== allowed) throw new RecipeFailure(answer.reason);
@@ -123,9 +133,9 @@ export async function ask(driver: Driver, verb: Verb, allowed = DONE): Promise<C
 }
 
 /**
- * Makes a write that holds only at a revision of its key, which it changes: a compare-and-put or a transaction. So it
- * happens at most once. If its outcome is unknown, it makes the call again: when that one holds, the first one did not
- * happen, and no longer can.
+ * Makes a conditional write: a compare-and-put, or a transaction that compares the revision of a key that it changes. Such a
+ * write is applied at most once, so it is safe to retry after an unknown outcome. If the condition of the retry holds, the
+ * first attempt was not applied, and can no longer be.
  * @returns false if another program was faster
  * @throws RecipeFailure if it was refused, or with OUTCOME_UNKNOWN
  */

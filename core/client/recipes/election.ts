@@ -1,10 +1,10 @@
 /**
- * The election of a leader for tasks of your own. It has nothing to do with which member leads the cluster.
+ * Elects one program to do a job. This has nothing to do with which member is the Raft leader.
  *
  *   const won = await new Election(driver, "led").campaign("kitchen");
  *
- * It is a lock whose holders have a name that others can read, with the same guarantees and limits (lock.ts). There may
- * be a moment with two programs that believe to lead. The older one has the smaller token.
+ * An election is a lock whose holder publishes a value, and it has the guarantees and limits of a lock (lock.ts). For a
+ * moment, two programs may both believe that they have won. The earlier winner has the smaller token.
  */
 import { ask, type Driver } from "./driver";
 import { EXCLUDING, Line, type LineOptions, type Ownership, type Place } from "./line";
@@ -20,9 +20,13 @@ export class Election {
 		this.line = new Line(driver, name);
 	}
 
-	/** Waits until this candidate leads. @param value what others see of it @returns undefined if the wait ended first */
+	/**
+	 * Waits until this candidate leads.
+	 * @param value what `leader` returns to others
+	 * @returns undefined if the wait ended first
+	 */
 	async campaign(value: string | Uint8Array, options: LineOptions = {}): Promise<Ownership | undefined> {
-		return this.line.stand(EXCLUDING, bytesOf(value, "value"), options);
+		return this.line.acquire(EXCLUDING, bytesOf(value, "value"), options);
 	}
 
 	/**
@@ -30,8 +34,8 @@ export class Election {
 	 * @throws RecipeFailure if the cluster does not answer
 	 */
 	async leader(): Promise<Place | undefined> {
-		const places = await this.line.places((verb) => ask(this.driver, verb));
-		if (places.length === 0) return undefined;
-		return places.reduce((first, place) => (place.token < first.token ? place : first));
+		const waiters = await this.line.waiters((verb) => ask(this.driver, verb));
+		if (waiters.length === 0) return undefined;
+		return waiters.reduce((first, waiter) => (waiter.token < first.token ? waiter : first));
 	}
 }

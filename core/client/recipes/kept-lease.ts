@@ -8,7 +8,7 @@ import { grant, revoke } from "../store-calls";
 import { RETRY_MS_MIN } from "../timing";
 import { ask, type Driver, insist, type Patience, type Verb } from "./driver";
 
-/** The lease is kept alive each time when this part of its time is over, so that two attempts may fail. */
+/** The holder sends a keep-alive after each third of the time to live, so that two of them may fail. */
 const PART = 3;
 
 export class KeptLease {
@@ -37,11 +37,12 @@ export class KeptLease {
 	}
 
 	/**
+	 * Gets a lease from the cluster, and begins to keep it alive.
 	 * @returns undefined if the patience ended first
-	 * @throws RecipeFailure for a refusal that cannot pass; without patience, for every refusal
+	 * @throws RecipeFailure for a permanent refusal; without patience, for every refusal
 	 */
 	static async begin(driver: Driver, seconds: number, patience?: Patience): Promise<KeptLease | undefined> {
-		// A lease that was granted to a lost answer ends by itself.
+		// Retrying is safe: if the answer to a grant is lost, nobody renews that lease, and it expires.
 		const verb: Verb = (client, call) => grant(client, call, seconds);
 		const { lease, reason, sentMs } = await (patience ? insist(driver, verb, DONE, patience) : ask(driver, verb));
 		return reason === DONE ? new KeptLease(driver, lease, seconds, sentMs) : undefined;
@@ -55,7 +56,7 @@ export class KeptLease {
 		return this.untilMs - this.driver.nowMs();
 	}
 
-	/** Looks at a key as often as the lease is kept alive, and ends the lease when the key of that create revision is gone. */
+	/** Reads a key as often as the lease is renewed, and ends the lease if the key was deleted or created again. */
 	async endWith(key: Uint8Array, createRevision: number): Promise<void> {
 		const { driver, partMs } = this;
 		for (await driver.sleep(partMs); this.isAlive(); await driver.sleep(partMs)) {

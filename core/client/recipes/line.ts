@@ -1,12 +1,12 @@
 /**
- * A line of programs that want the same thing, one after the other. Each has a key under the name of the thing, attached
- * to a lease of its own:
+ * The wait queue behind locks and elections, called a "line" here to distinguish it from the recipe `Queue`. Each waiter
+ * (the type `Place`) has a key under the name of the lock, attached to a lease of its own:
  *
- *   printer/w00000000002a   created at revision 7    has it, and 7 is its token
+ *   printer/w00000000002a   created at revision 7    holds the lock, and 7 is its token
  *   printer/w000000000031   created at revision 9    waits for the key above to go
  *   printer/w000000000033   created at revision 12   waits for the key above to go
  *
- * The key with the lowest create revision has the thing. Each of the others watches only its predecessor, so one change
+ * The waiter with the lowest create revision holds the lock. Each other waiter watches only its predecessor, so one change
  * wakes one program. etcd's package `concurrency` does the same.
  */
 import { U32_MAX } from "../../command";
@@ -18,28 +18,29 @@ import { KeptLease } from "./kept-lease";
 import { bytesOf, endsSortable, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
-/** Kinds of places. A sharing one waits only for excluding ones. */
+/** The letter in the key of a waiter that wants the lock alone. It waits for all earlier waiters. */
 export const EXCLUDING = "w";
+/** The letter in the key of a waiter that shares the lock. It waits only for earlier exclusive waiters. */
 export const SHARING = "r";
 const EXCLUDING_CODE = 0x77;
 const SHARING_CODE = 0x72;
 /** Bytes of a key after the name and the slash: the kind and the id of its lease. */
 const OWN_BYTES = 1 + SORTABLE_BYTES;
-/** The same with the slash. */
+/** Bytes of a waiter's key after the name, including the slash. */
 export const PLACE_BYTES = 1 + OWN_BYTES;
 const SECONDS = 10;
 
 export interface LineOptions extends WaitOptions {
 	/**
 	 * How long others wait after this program has died, in seconds, by default 10. It is also how long this program may
-	 * be unable to reach the cluster before it has lost what it had.
+	 * be unable to reach the cluster before it loses the lock.
 	 */
 	readonly seconds?: number;
-	/** With false, the call throws if the cluster grants no lease: because it does not serve, or has none left. */
+	/** With false, the call throws if the cluster grants no lease, because it is unavailable or has none left. */
 	readonly keepTrying?: boolean;
 }
 
-/** The place at the front of a line: a lock that is held, or an election that is won. */
+/** A lock that is held, or an election that is won. */
 export class Ownership {
 	/** The key that exists as long as this ownership. */
 	readonly key: Uint8Array;
@@ -57,11 +58,11 @@ export class Ownership {
 		this.key = key;
 		this.token = token;
 		this.lease = lease;
-		// Somebody may delete the key, and then the next one has the thing. A driver that is closed rejects calls.
+		// If somebody deletes the key, the next waiter gets the lock. The promise rejects when the driver is closed.
 		lease.endWith(key, token).catch(() => undefined);
 	}
 
-	/** True while this program may rely on the ownership, by its own clock. It may be paused right after the question. */
+	/** Returns true while the lease is alive by this program's clock. The program may be paused right after the call. */
 	isHeld(): boolean {
 		return this.lease.isAlive();
 	}
@@ -71,13 +72,13 @@ export class Ownership {
 		return this.lease.ended;
 	}
 
-	/** Lets the next one have it. If the cluster does not answer, the next one waits until the lease has ended. */
+	/** Passes the lock to the next waiter. If the cluster does not answer, that waiter must wait until the lease expires. */
 	async release(): Promise<void> {
 		await this.lease.end();
 	}
 }
 
-/** A key in a line. */
+/** The holder of a lock or election, or a waiter for it. */
 export interface Place {
 	readonly key: Uint8Array;
 	readonly token: number;
@@ -89,9 +90,11 @@ export interface Place {
 export class Line {
 	private readonly driver: Driver;
 	private readonly name: string | Uint8Array;
-	/** The keys of the line are those from `from` to `to` exclusive, and with `keyBytes` bytes. */
+	/** The start of the range that has the waiters' keys. */
 	private readonly from: Uint8Array;
+	/** The end of that range, exclusive. */
 	private readonly to: Uint8Array;
+	/** The length of a waiter's key. */
 	private readonly keyBytes: number;
 
 	constructor(driver: Driver, name: string | Uint8Array) {
@@ -104,11 +107,11 @@ export class Line {
 	}
 
 	/**
-	 * Waits for the front of the line.
+	 * Joins the queue, and waits until this program holds the lock.
 	 * @returns undefined if the wait ended first
-	 * @throws RecipeFailure for a refusal that cannot pass
+	 * @throws RecipeFailure for a permanent refusal
 	 */
-	async stand(kind: string, value: Uint8Array, options: LineOptions): Promise<Ownership | undefined> {
+	async acquire(kind: string, value: Uint8Array, options: LineOptions): Promise<Ownership | undefined> {
 		const wait = new Wait(this.driver, options);
 		const { keepTrying = true, seconds = SECONDS } = options;
 		if (seconds === 0 || !isWhole(seconds, U32_MAX))
@@ -118,16 +121,16 @@ export class Line {
 			if (lease === undefined) return undefined;
 			let owned: Ownership | undefined;
 			try {
-				owned = await this.standWith(lease, kind, value, wait, seconds * 1000);
+				owned = await this.acquireWith(lease, kind, value, wait, seconds * 1000);
 			} finally {
 				if (owned === undefined) await lease.end();
 			}
 			if (owned !== undefined || wait.isOver) return owned;
-			// The lease ended while this program waited. It begins again at the end of the line.
+			// The lease ended while this program waited. It joins the queue again, at the end.
 		}
 	}
 
-	private async standWith(
+	private async acquireWith(
 		lease: KeptLease,
 		kind: string,
 		value: Uint8Array,
@@ -146,11 +149,11 @@ export class Line {
 			client.put(call, key, 0, key.length, value, 0, value.length, lease.id),
 		);
 		while (token > 0 && lease.isAlive()) {
-			const places = await this.places(repeat);
-			if (!places.some((place) => place.token === token)) return undefined;
-			const ahead = places.filter((place) => place.token < token && (kind === EXCLUDING || excludes(place, key)));
+			const waiters = await this.waiters(repeat);
+			if (!waiters.some((waiter) => waiter.token === token)) return undefined;
+			const ahead = waiters.filter((waiter) => waiter.token < token && (kind === EXCLUDING || excludes(waiter, key)));
 			if (ahead.length === 0) return new Ownership(key, token, lease);
-			const last = ahead.reduce((latest, place) => (place.token > latest.token ? place : latest));
+			const last = ahead.reduce((latest, waiter) => (waiter.token > latest.token ? waiter : latest));
 			if (wait.isOver) return undefined;
 			await wait.forChange(last.key, bytesOf(""), last.revision + 1, checkMs);
 		}
@@ -158,12 +161,12 @@ export class Line {
 	}
 
 	/**
-	 * Reads the whole line. Its pages may be of different revisions: a later key never stands before an earlier one, and
-	 * the watch of a key begins at the revision of its page.
+	 * Reads the holder and all waiters. The pages may be of different revisions. That is safe, because a new waiter never
+	 * gets ahead of an existing one, and because the watch of a key begins at the revision of its page.
 	 * @param read makes a call
-	 * @returns nothing if a read fails: a part of the line would show the wrong front
+	 * @returns an empty array if a read fails, because a part of the queue could show the wrong holder
 	 */
-	async places(read: (verb: Verb) => Promise<CallAnswer>): Promise<Place[]> {
+	async waiters(read: (verb: Verb) => Promise<CallAnswer>): Promise<Place[]> {
 		const { keyBytes, to } = this;
 		const found: Place[] = [];
 		const reader = new PageReader();
@@ -177,7 +180,7 @@ export class Line {
 			while (reader.next(value) === PAGE_PAIR) {
 				const key = value.slice(reader.keyOffset, reader.keyOffset + reader.keyLength);
 				from = nextKey(key);
-				// Other keys may have a name below this one: "printer/tray" has a line of its own, or is a setting.
+				// Other keys may have the same prefix: "printer/tray" can be another lock, or a setting.
 				if (key.length !== keyBytes || !isPlace(key)) continue;
 				const content = value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
 				found.push({ key, token: reader.createRevision, value: content, revision });
@@ -187,13 +190,19 @@ export class Line {
 	}
 }
 
-/** @param key of the length that the places of its line have */
+/**
+ * Checks whether a key is that of a waiter.
+ * @param key has the length of the waiters' keys under its name
+ */
 export function isPlace(key: Uint8Array): boolean {
 	const kind = key[key.length - OWN_BYTES];
 	return (kind === EXCLUDING_CODE || kind === SHARING_CODE) && endsSortable(key);
 }
 
-/** @param key of the same line */
-function excludes(place: Place, key: Uint8Array): boolean {
-	return place.key[key.length - OWN_BYTES] === EXCLUDING_CODE;
+/**
+ * Checks whether a waiter wants the lock alone.
+ * @param key of any waiter for the same lock
+ */
+function excludes(waiter: Place, key: Uint8Array): boolean {
+	return waiter.key[key.length - OWN_BYTES] === EXCLUDING_CODE;
 }

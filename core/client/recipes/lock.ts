@@ -23,16 +23,19 @@ export class Lock {
 		this.line = new Line(driver, name);
 	}
 
-	/** Waits until nobody else has the lock. @returns undefined if the wait ended first */
+	/**
+	 * Waits until nobody else has the lock.
+	 * @returns undefined if the wait ended first
+	 */
 	acquire(options: LineOptions = {}): Promise<Ownership | undefined> {
-		return this.line.stand(EXCLUDING, bytesOf(""), options);
+		return this.line.acquire(EXCLUDING, bytesOf(""), options);
 	}
 
 	/**
-	 * Waits until nobody has the lock alone, or asked for that earlier. Others may share it.
+	 * Waits for the lock, which other programs may share. Only exclusive holders and earlier exclusive waiters delay it.
 	 * @returns undefined if the wait ended first
 	 */
 	acquireShared(options: LineOptions = {}): Promise<Ownership | undefined> {
-		return this.line.stand(SHARING, bytesOf(""), options);
+		return this.line.acquire(SHARING, bytesOf(""), options);
 	}
 }

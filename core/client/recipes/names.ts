@@ -1,7 +1,8 @@
 /** Text and keys as bytes. Not every engine has a TextEncoder. */
 
 /**
- * @param name of the argument
+ * Converts a key or a value to bytes.
+ * @param name of the argument, for the error
  * @returns bytes as they are, and text as UTF-8
  * @throws TypeError for anything else; URIError for half of a surrogate pair
  */
@@ -19,7 +20,7 @@ export function bytesOf(data: string | Uint8Array, name = "name"): Uint8Array {
 	return bytes.slice(0, length);
 }
 
-/** @returns the key that has a name and then these characters */
+/** @returns the key that consists of `name` followed by `end` */
 export function keyOf(name: string | Uint8Array, end: string): Uint8Array {
 	const [first, last] = [bytesOf(name), bytesOf(end)];
 	const key = new Uint8Array(first.length + last.length);
@@ -28,7 +29,7 @@ export function keyOf(name: string | Uint8Array, end: string): Uint8Array {
 	return key;
 }
 
-/** Characters of `sortable`. */
+/** The length of what `sortable` returns. */
 export const SORTABLE_BYTES = 12;
 
 /** @returns a number of 48 bits as hexadecimal digits that sort like the numbers */
@@ -36,7 +37,7 @@ export function sortable(number: number): string {
 	return number.toString(16).padStart(SORTABLE_BYTES, "0");
 }
 
-/** @returns true if a key ends with what `sortable` makes. Any other key of the same length is not one of a recipe */
+/** @returns true if a key ends with digits as `sortable` returns them. Other keys do not belong to a recipe */
 export function endsSortable(key: Uint8Array): boolean {
 	for (let at = key.length - SORTABLE_BYTES; at < key.length; at++)
 		if (!((key[at] >= 0x30 && key[at] <= 0x39) || (key[at] >= 0x61 && key[at] <= 0x66))) return false;

@@ -14,7 +14,7 @@ import { ask, change, checkDriver, type Driver, insist, mayPass, RecipeFailure, 
 import { bytesOf, endsSortable, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
-/** Without news, the program looks again after this time. */
+/** If the watch reports no change for this long, the program reads the queue again. */
 const CHECK_MS = 30_000;
 /** Bytes of a transaction besides its two keys. */
 const PROGRAM_BYTES = 64;
@@ -22,9 +22,11 @@ const PROGRAM_BYTES = 64;
 export class Queue {
 	private readonly driver: Driver;
 	private readonly name: Uint8Array;
-	/** The queue's keys are those from `from` to `to` exclusive, and with `keyBytes` bytes. */
+	/** The start of the range that has the queue's keys. */
 	private readonly from: Uint8Array;
+	/** The end of that range, exclusive. */
 	private readonly to: Uint8Array;
+	/** The length of each of the queue's keys. */
 	private readonly keyBytes: number;
 	private readonly builder: TransactionBuilder;
 
@@ -44,10 +46,10 @@ export class Queue {
 		const { driver, from } = this;
 		const bytes = bytesOf(value, "value");
 		for (;;) {
-			// The key names the revision before the push, so it is higher than those of all values that are there:
+			// The key ends with the store's revision before the push, so it sorts after the keys of all earlier values:
 			//
-			//   jobs/00000000002a   pushed at revision 43 or later
-			//   jobs/00000000002f   began when revision 47 was reached
+			//   jobs/00000000002a   its push read revision 42
+			//   jobs/00000000002f   its push read revision 47
 			const { revision } = await ask(driver, (client, call) => client.get(call, from, 0, from.length), KEY_NOT_FOUND);
 			const key = keyOf(this.name, `/${sortable(revision)}`);
 			const isPushed = await change(driver, (client, call) =>
@@ -58,7 +60,10 @@ export class Queue {
 		}
 	}
 
-	/** Takes the oldest value, and waits for one if there is none. @returns undefined if the wait ended first */
+	/**
+	 * Takes the oldest value, and waits for one if there is none.
+	 * @returns undefined if the wait ended first
+	 */
 	async take(options: WaitOptions = {}): Promise<Uint8Array | undefined> {
 		const { driver, to } = this;
 		const wait = new Wait(driver, options);
@@ -81,7 +86,7 @@ export class Queue {
 				continue;
 			}
 			const key = value.slice(reader.keyOffset, reader.keyOffset + reader.keyLength);
-			// Another queue, or a setting, may have a name below this one.
+			// Another queue, or a setting, may have keys with the same prefix.
 			if (key.length !== this.keyBytes || !endsSortable(key)) {
 				from = nextKey(key);
 				continue;

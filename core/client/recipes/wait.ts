@@ -1,12 +1,12 @@
-/** How long a program waits for a change, for recipes that read the present state after it. */
+/** Lets a recipe wait, within a time limit, until keys may have changed. The recipe then reads the keys again. */
 import { COMPACTED, DONE } from "../../reasons";
 import { OPERATION_WATCH } from "../../wire/client-messages";
 import { RETRY_MS_MIN } from "../timing";
 import { type Driver, mayPass, type Patience, RecipeFailure } from "./driver";
 
-/** How long one member waits. Then another one is asked, so a member that is cut off delays the news only this long. */
+/** How long one member holds a watch request. Then a random member is asked, in case the last one is cut off. */
 const TURN_MS = 2000;
-/** How long after that its answer may take. */
+/** How much longer the client waits for the member's answer. */
 const ANSWER_MS = 3 * RETRY_MS_MIN;
 
 export interface WaitOptions {
@@ -14,7 +14,7 @@ export interface WaitOptions {
 	readonly waitMs?: number;
 	/** When this resolves or rejects, the wait ends. */
 	readonly stop?: Promise<unknown>;
-	/** Gets the reason when a refusal that can pass begins to delay the program, and DONE when that has passed. */
+	/** Gets the reason when a temporary refusal begins to delay the program, and DONE when the delay is over. */
 	readonly onDelay?: (reason: number) => void;
 }
 
@@ -23,7 +23,7 @@ export class Wait implements Patience {
 	private readonly onDelay: WaitOptions["onDelay"];
 	private endMs: number;
 	private delay = DONE;
-	/** Ends the present `forChange`. A race with `stop` would leave something behind in that promise each time. */
+	/** Ends the present `forChange`. `Promise.race` with `stop` would leak a callback in that promise each time. */
 	private wake: (() => void) | undefined;
 
 	/** @throws TypeError that names a wrong option */
@@ -75,7 +75,7 @@ export class Wait implements Patience {
  * Waits until a key or range may have changed, at most for a time. It is not exact: if the history does not cover the
  * wait, it returns without a change.
  * @param end as for `Watch`: empty for the one key
- * @param revision the first one that the caller has not seen
+ * @param revision the first revision that the caller has not seen
  */
 async function changed(
 	driver: Driver,
@@ -90,9 +90,9 @@ async function changed(
 		const turnMs = Math.min(endMs - driver.nowMs(), TURN_MS);
 		if (turnMs <= 0) return;
 		const answer = await driver.call(turnMs + ANSWER_MS, (client, call) => {
-			const place = client.attempts.jitter.below(client.members.count);
+			const index = client.attempts.jitter.below(client.members.count);
 			const range = client.question(OPERATION_WATCH).withFirst(key, 0, key.length).withSecond(end, 0, end.length);
-			return client.ask(call, range.waitingFor(turnMs).at(first), place);
+			return client.ask(call, range.waitingFor(turnMs).at(first), index);
 		});
 		if (answer.reason === COMPACTED || answer.value.length > 0) return;
 		if (answer.reason === DONE) first = answer.revision + 1;

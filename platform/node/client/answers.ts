@@ -30,10 +30,11 @@ export interface Answer {
 	readonly value: Uint8Array;
 	/** Id of the leader that the answering node knows, 0 for none. */
 	readonly leader: number;
-	/** For a read from one member: milliseconds since it heard a leader, and the last log index in its state. */
+	/** For a read from one member: milliseconds since that member last heard from a leader. */
 	readonly ageMs: number;
+	/** For a read from one member: the index of the last log entry that the member has applied. */
 	readonly index: number;
-	/** True when a member answers short datagrams and not this request: see core/client/paths.ts. */
+	/** True if the network seems to drop long datagrams: a member answers short ones, but not this request. */
 	readonly isTooLong: boolean;
 	/** If the time ran out: why the last attempt failed, a number of core/reasons.ts. */
 	readonly lastRefusal: number;
@@ -87,7 +88,7 @@ export interface MembersAnswer extends Answer {
 	readonly membership?: Membership;
 }
 
-/** The answer to a call that succeeds without a member. */
+/** The answer to a call that succeeds without asking any member. */
 export const EMPTY_ANSWER: Answer = {
 	reason: DONE,
 	member: 0,
@@ -111,13 +112,19 @@ export function refusal(reason: number): Answer {
 	return { ...EMPTY_ANSWER, reason };
 }
 
-/** @returns the answer to a call with a wrong number @throws any other error again */
+/**
+ * Turns a BadNumber into the answer BAD_REQUEST.
+ * @throws any other error again
+ */
 export function badRequest(error: unknown): Answer {
 	if (!(error instanceof BadNumber)) throw error;
 	return { ...refusal(BAD_REQUEST), problem: error.message };
 }
 
-/** Copies a call's answer, because its record and datagram are reused. @param nonceLow of the client */
+/**
+ * Copies a call's answer, because its record and datagram are reused.
+ * @param nonceLow of the client
+ */
 export function answerOf(call: Call, nonceLow: number): Answer {
 	return {
 		reason: call.reason,
@@ -139,7 +146,7 @@ export function answerOf(call: Call, nonceLow: number): Answer {
 	};
 }
 
-/** @returns the number of keys in an answer, which has it in place of a version */
+/** @returns the number of keys in an answer. The wire carries it in the field `version`, which is therefore cleared */
 export function countOf(call: Call | undefined): { count: number; version: number } {
 	return { count: call?.reason === DONE ? call.count : 0, version: 0 };
 }
@@ -163,7 +170,7 @@ export function pairsOf(call: Call): Pair[] {
 	return pairs;
 }
 
-/** Reads an answer that is a sequence of integers, as far as it is one. */
+/** Decodes an answer that is a sequence of integers. It stops at the first item that is not an integer. */
 export function integersOf(call: Call): number[] {
 	const integers: number[] = [];
 	const number = new DataView(new ArrayBuffer(8));
@@ -195,7 +202,10 @@ export function peersOf(call: Call): Peer[] {
 	return rowsOf(integersOf(call), PEER_NAMES.length).map((row) => named(PEER_NAMES, row));
 }
 
-/** Reads the members in an answer. @throws Error when they are not encoded as they should be */
+/**
+ * Reads the members in an answer.
+ * @throws Error when they are not encoded as they should be
+ */
 export function membersOf(call: Call | undefined): { membership?: Membership } {
 	if (call?.reason !== DONE) return {};
 	const page = new MembersPage(MEMBERS_MAX);

@@ -1,20 +1,21 @@
 /**
- * Keeps the writes of a busy session together. A record costs each member a synchronous write, however few entries it
- * has. If each answer lets the next write go at once, the leader writes the first one alone, and the window stays in pieces:
+ * Batches the writes of a busy session. Each journal record costs every member a synchronous write, however few entries it
+ * has. If the client sent a new write as soon as each answer arrived, the leader would store the first write of each window
+ * of 16 in a record of its own:
  *
  *   each at once   1 │ 2 … 16 │ 17 │ 18 … 32 │      two records or more for each window
  *   in bursts      1 … 16 │ 17 … 32 │               one
  *
- * So a write that follows an answer waits for the answers to the session's other writes. TCP avoids its "silly window
- * syndrome" in the same way (RFC 1122 §4.2.3.4). Any other write goes at once, and takes the waiting ones along. Reads never
- * wait. For core/client this is only a datagram that the network delays.
+ * So a write that follows an answer is held until the session's other writes are answered. TCP avoids its "silly window
+ * syndrome" in the same way (RFC 1122 §4.2.3.4). Any other write is sent at once, together with the held writes. Reads are
+ * never held. To core/client, a held write looks like a datagram that the network has delayed.
  */
 import type { Attempts } from "../../../core/client/attempts";
 import { ANSWERED, type Call, WAITING } from "../../../core/client/call";
 
 export class Burst {
 	readonly #attempts: Attempts;
-	/** Each sends one datagram. */
+	/** The held writes. Each function sends one datagram. */
 	readonly #sends: (() => void)[] = [];
 	/** True from the answer to a write until the end of that turn of the event loop. */
 	#isGathering = false;
@@ -29,7 +30,7 @@ export class Burst {
 		this.#isGathering = true;
 		setImmediate(() => {
 			this.#isGathering = false;
-			// The client counts the writes that wait here as sent.
+			// The client counts the held writes as sent, so this is true when all others are answered.
 			if (this.#writesIn(WAITING) <= this.#sends.length) this.release();
 		});
 	}
@@ -41,7 +42,7 @@ export class Burst {
 		if (!this.#isGathering || call.attempts > 1) this.release();
 	}
 
-	/** Sends all that wait. */
+	/** Sends all held writes. */
 	release(): void {
 		for (const send of this.#sends.splice(0)) send();
 	}

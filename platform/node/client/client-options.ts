@@ -9,9 +9,9 @@ import type { ClientSecret } from "../files/secret-file";
 import { MEMBERS_MAX } from "./membership";
 
 export interface ClientOptions extends ClusterId {
-	/** Each has an IPv4 address or a host name. */
+	/** The members to ask. Each has an IPv4 address or a host name. */
 	readonly members: readonly NamedEndpoint[];
-	/** If the cluster has a key: that key, or the client's own. */
+	/** The cluster key or a client key, if the cluster has a key. */
 	readonly key?: ClientSecret | undefined;
 	/** Longest time from a call to its answer, by default 10,000. */
 	readonly timeoutMs?: number;
@@ -20,11 +20,11 @@ export interface ClientOptions extends ClusterId {
 	 * These are the ones that members use for each other, so they must work from here too.
 	 */
 	readonly locate?: (id: number) => Endpoint | undefined;
-	/** Hears of a trouble that ends no call, such as a host name that is gone. By default `process.emitWarning` does. */
+	/** Gets problems that fail no call, such as a host name that stops resolving. By default `process.emitWarning`. */
 	readonly warn?: Warn | undefined;
 }
 
-/** A half that was made with `|` or `<<` has a sign. */
+/** Checks half of a cluster id. It may be negative, because `|` and `<<` return signed numbers. */
 function halfOf(value: number, name: string): number {
 	return wholeOf(value, name, -(2 ** 31), U32_MAX) >>> 0;
 }
@@ -42,7 +42,8 @@ function keyOf(key: ClientSecret): ClientSecret {
 }
 
 /**
- * @returns a checked copy of the options, whose host names are looked up
+ * Checks the options, and looks up their host names.
+ * @returns a copy of the options
  * @throws TypeError or RangeError that names the option; Error if no member has an address
  */
 export async function resolveOptions(options: ClientOptions): Promise<ClientOptions> {

@@ -33,14 +33,17 @@ export const LIMITS: ClientLimits = Object.freeze({
 	reads: 256,
 	requestBytes: 1280,
 });
-/** Timeout of the question for the address of an unknown leader. */
+/** Timeout of the request that asks for the address of an unknown leader. */
 const MEET_MS = 1000;
 /** A timer stands still while the host sleeps. So none is longer than this, and the client soon notices that it woke. */
 export const TIMER_MS_MAX = 200;
-/** In place of the port of a member whose name has no address. The client sends nothing there. */
+/** The port of a member whose host name has no address. The client sends nothing there. */
 const NO_PORT = 0;
 
-/** Begins a call of core/client. @returns DONE, or the reason why no answer will follow */
+/**
+ * Begins a call of core/client.
+ * @returns DONE, or the reason why no answer will follow
+ */
 export type Verb = (client: Client, call: number) => number;
 
 /** @returns what seals the datagrams of a client of the cluster */
@@ -49,7 +52,7 @@ function sealOf(cluster: ClusterId, { bytes, id, user = 0 }: ClientSecret): Clie
 	return new ClientSeal(NODE_CIPHER, new NodeEntropy(), { id, user, bytes: own });
 }
 
-/** @returns the first bytes in a Buffer of their own. A small one comes from a pool */
+/** @returns a copy of the first `length` bytes. Node.js takes small Buffers from a pool, which is fast */
 function copyOf(bytes: Uint8Array, length: number): Buffer {
 	const buffer = Buffer.allocUnsafe(length);
 	buffer.set(bytes.subarray(0, length));
@@ -75,7 +78,7 @@ export class Connection {
 	readonly #locate: ClientOptions["locate"];
 	#isLearning = false;
 	readonly #names: Names;
-	/** Hears of a trouble that ends no call. */
+	/** Gets problems that fail no call. */
 	readonly warn: Warn;
 	readonly #clock: NodeClock;
 	#jumps = 0;
@@ -97,7 +100,7 @@ export class Connection {
 		this.#members = options.members;
 		this.#locate = options.locate;
 		this.warn = options.warn ?? WARN;
-		this.#names = new Names((member) => this.#place(member), this.warn);
+		this.#names = new Names((member) => this.#setAddress(member), this.warn);
 		for (const member of options.members) this.learn(member);
 		this.#defaultTimeoutMs = options.timeoutMs ?? this.#client.timeoutMs;
 		this.#socket = socket;
@@ -107,7 +110,10 @@ export class Connection {
 		socket.on("error", () => {});
 	}
 
-	/** @param options as `resolveOptions` returns them @returns a connection with its socket bound; `destroy` frees it */
+	/**
+	 * @param options as `resolveOptions` returns them
+	 * @returns a connection with its socket bound; `destroy` frees it
+	 */
 	static async open(options: ClientOptions, clock = new NodeClock()): Promise<Connection> {
 		const socket = directSocket();
 		const bound = once(socket, "listening");
@@ -116,12 +122,12 @@ export class Connection {
 		return new Connection(options, socket, clock);
 	}
 
-	/** @returns whole milliseconds as by `performance.now()`, and the time for which the host has slept since `open` */
+	/** @returns whole milliseconds: `performance.now()` plus the time for which the host has slept since `open` */
 	now(): number {
 		return Math.floor(performance.now() + this.#clock.sleptMs());
 	}
 
-	/** @returns a time by `now` as one by `performance.now()` */
+	/** Converts a time by the clock of `now` to the clock of `performance.now()`. */
 	withoutSleep(ms: number): number {
 		return Math.floor(ms - this.#clock.sleptMs());
 	}
@@ -130,7 +136,7 @@ export class Connection {
 		return this.#isOpen;
 	}
 
-	/** How often the wall clock alone has jumped ahead. Somebody has set it, or the host does not tell of its sleep. */
+	/** How often the wall clock has jumped ahead of `now`: somebody has set it, or the host has slept without reporting it. */
 	get jumps(): number {
 		if (this.#clock.stood()) this.#jumps++;
 		return this.#jumps;
@@ -140,17 +146,17 @@ export class Connection {
 	learn(given: NamedEndpoint): void {
 		const member = endpointOf(given, "member", NO_PORT);
 		if (!this.#makeRoom(member.id)) return;
-		this.#place(member);
+		this.#setAddress(member);
 		this.#names.set(member);
 	}
 
-	#place(member: Endpoint): void {
+	#setAddress(member: Endpoint): void {
 		this.#client.members.set(member.id, addressNumber(member.address), hasAddress(member) ? member.port : NO_PORT);
 	}
 
 	/**
-	 * Gives a new member the place of the one that was learned least recently, once former members have filled the list.
-	 * @returns false if the options have named so many that there is no place
+	 * Finds a slot for a member. If the table is full, it evicts the member that was learned least recently.
+	 * @returns false if members from the options fill all slots, because those are never evicted
 	 */
 	#makeRoom(id: number): boolean {
 		const { members } = this.#client;
@@ -229,7 +235,7 @@ export class Connection {
 	}
 
 	/**
-	 * Lets a watch take its turn.
+	 * Lets a watch send its next request, if that is due.
 	 * @param answered gets the next answer to its call
 	 * @returns milliseconds until its next turn, Infinity if it waits for the answer; undefined if the connection is closed
 	 */
@@ -264,7 +270,7 @@ export class Connection {
 		this.#drain();
 	}
 
-	/** Sends a plain frame, which the socket may keep for a while. It is sealed only now, so that its number is the latest. */
+	/** Sends a frame that nobody else will change. It is sealed only here, so that frames leave in the order of their numbers. */
 	#send(frame: Buffer, address: string, port: number): void {
 		if (port === NO_PORT) return;
 		if (this.#seal === undefined) this.#socket.send(frame, port, address);
@@ -286,10 +292,10 @@ export class Connection {
 			this.#burst.add(call, () => this.#send(frame, addressName(sendAddress), sendPort));
 		}
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
-			// A short timeout ends a call before its first repetition.
+			// No member has answered. With a short timeout, that happens before the client has tried a second member.
 			if (call.member === 0 && call.attempts > 0 && this.#isOpen) {
 				this.#doubt(1 << call.target);
-				// Otherwise each later call that is as short would go to a dead leader too.
+				// Otherwise every later call with such a timeout would go to the same dead leader.
 				client.leader.lost(call.target);
 			}
 			const answered = this.#waiting.get(call.call);
@@ -301,10 +307,13 @@ export class Connection {
 		if (this.#isOpen && waitMs < Infinity) this.#alarm.set(Math.max(0, Math.min(waitMs, TIMER_MS_MAX)));
 	}
 
-	/** Looks up the names of silent members again. @param places a bit for each */
-	#doubt(places: number): void {
+	/**
+	 * Looks up the names of silent members again.
+	 * @param silent one bit for each index in the table of members
+	 */
+	#doubt(silent: number): void {
 		const { count, ids } = this.#client.members;
-		for (let place = 0; place < count; place++) if ((places & (1 << place)) !== 0) this.#names.doubt(ids[place]);
+		for (let index = 0; index < count; index++) if ((silent & (1 << index)) !== 0) this.#names.doubt(ids[index]);
 	}
 
 	#ask(locate: (id: number) => Endpoint | undefined, id: number): void {

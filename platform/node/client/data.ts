@@ -13,7 +13,11 @@ function isByte(item: unknown): boolean {
 	return typeof item === "number" && (item & 0xff) === item;
 }
 
-/** @param name of the argument @throws TypeError that names it */
+/**
+ * Converts a key or a value to bytes.
+ * @param name of the argument
+ * @throws TypeError that names it
+ */
 export function bytesOf(data: Data, name = "key"): Uint8Array {
 	if (typeof data === "string") return new TextEncoder().encode(data);
 	if (data instanceof Uint8Array) return data;

@@ -16,7 +16,7 @@ export interface FirmwareOrder {
 	readonly chunk?: Uint8Array;
 }
 
-/** The FIRMWARE numbers of core/ports.ts. */
+/** The state of a member's firmware slots. The FIRMWARE constants of core/ports.ts explain the fields. */
 export interface Slots {
 	readonly running: number;
 	readonly phase: number;
@@ -31,7 +31,7 @@ export interface FirmwareAnswer extends Answer {
 	readonly slots?: Slots;
 }
 
-/** Two of the longest integers of CBOR. */
+/** Room for two CBOR integers of nine bytes each. */
 const HEAD_BYTES_MAX = 18;
 
 export async function orderFirmware(

@@ -53,7 +53,7 @@ export async function keepLeaseAlive(
 	);
 }
 
-/** Reads the time of a lease, and all its keys. A key that comes or goes between two pages may be missing. */
+/** Reads the remaining time of a lease, and all its keys. A key that comes or goes between two pages may be missing. */
 export async function readLease(connection: Connection, lease: number, timeoutMs?: number): Promise<LeaseAnswer> {
 	const keys: Uint8Array[] = [];
 	let start: Uint8Array = new Uint8Array(0);

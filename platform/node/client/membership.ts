@@ -20,9 +20,11 @@ export interface Incarnation {
 	readonly incarnation: number;
 }
 
+/** A node with its network address. */
 export interface Place extends Incarnation {
-	/** Where other members reach it: IPv4 address as an unsigned number, and UDP port. */
+	/** The IPv4 address at which other members reach it, as an unsigned number. */
 	readonly address: number;
+	/** Its UDP port. */
 	readonly port: number;
 }
 
@@ -38,7 +40,7 @@ export interface MemberRow extends Place {
 	readonly outgoingRole: number;
 	/** Members with a higher priority are preferred as leaders. 0 by default. */
 	readonly priority?: number;
-	/** The last entry that the member surely has. */
+	/** The index of the last entry that the member is known to have (Raft's matchIndex). */
 	readonly match: number;
 }
 
@@ -70,7 +72,7 @@ export function incarnationName({ id, incarnation }: Incarnation): string {
 	return `${id}.${incarnation}`;
 }
 
-/** Edits members by their names (`incarnationName`), and the numbers that all members share. */
+/** Changes the members, whose keys are from `incarnationName`, and the cluster's settings in `numbers`. */
 export type Edit = (next: Map<string, MemberRow>, numbers: Configuration) => void;
 
 export class Membership {
@@ -78,8 +80,9 @@ export class Membership {
 	readonly configuration: Configuration;
 	readonly commitIndex: number;
 	readonly lastIndex: number;
-	/** Id of the leader that reported the members, and its term. */
+	/** Id of the leader that reported the members. */
 	readonly leader: number;
+	/** That leader's term. */
 	readonly term: number;
 
 	constructor(page: MembersPage, leader: number, term: number) {
@@ -89,15 +92,15 @@ export class Membership {
 		this.leader = leader;
 		this.term = term;
 		const { addresses, count, ids, incarnations, outgoingRoles, ports, priorities, roles } = page.configuration;
-		this.rows = Array.from({ length: count }, (_, place) => ({
-			id: ids[place],
-			incarnation: incarnations[place],
-			role: roles[place],
-			outgoingRole: outgoingRoles[place],
-			address: addresses[place],
-			port: ports[place],
-			priority: priorities[place],
-			match: page.matches[place],
+		this.rows = Array.from({ length: count }, (_, index) => ({
+			id: ids[index],
+			incarnation: incarnations[index],
+			role: roles[index],
+			outgoingRole: outgoingRoles[index],
+			address: addresses[index],
+			port: ports[index],
+			priority: priorities[index],
+			match: page.matches[index],
 		}));
 	}
 
@@ -115,13 +118,16 @@ export class Membership {
 		return this.rows.filter((row) => row.id === id);
 	}
 
-	/** @returns true for the incarnation that leads: of two, the one that votes */
+	/** @returns true if this is the leader. If the leader's id has two incarnations, the one that votes leads */
 	leads(member: Incarnation): boolean {
 		const row = this.find(member);
 		return row !== undefined && this.leader === member.id && (isVoting(row.role) || isVoting(row.outgoingRole));
 	}
 
-	/** Edits the members. @returns the configuration to send back to the leader as a change of this one */
+	/**
+	 * Edits the members.
+	 * @returns the configuration to send back to the leader as a change of this one
+	 */
 	wish(edit: Edit): Configuration {
 		const rows = new Map(this.rows.filter((row) => row.role !== ROLE_NONE).map((row) => [incarnationName(row), row]));
 		const next = new Configuration(MEMBERS_MAX + 1);

@@ -74,7 +74,7 @@ class View {
 	}
 
 	async #pairs(from: Uint8Array, to: Uint8Array): Promise<readonly Pair[]> {
-		// Nothing was ever written, and revision 0 would mean the latest.
+		// At revision 0 the store is empty. A request cannot ask for it, because there 0 means the latest revision.
 		if (this.#revision === 0) return [];
 		const answer = await readRange(this.#connection, from, to, { revision: this.#revision }, this.#timeoutMs);
 		if (answer.reason !== DONE) throw new Ended(answer);

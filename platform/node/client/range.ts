@@ -7,7 +7,7 @@ import type { Connection } from "./connection";
 import { nextKey } from "./data";
 
 export interface RangeOptions {
-	/** The most pairs, by default all; of a page, as many as a datagram holds. */
+	/** The largest number of pairs to return. By default all, or for one page as many as a datagram holds. */
 	readonly limit?: number;
 	/** The revision at which to read, by default the latest. */
 	readonly revision?: number;
@@ -15,14 +15,22 @@ export interface RangeOptions {
 	readonly keysOnly?: boolean;
 }
 
-/** @param options a number is the limit, 0 for none @throws TypeError */
+/**
+ * Accepts both forms of the options.
+ * @param options a number is the limit, 0 for none
+ * @throws TypeError
+ */
 export function rangeOptions(options: RangeOptions | number): RangeOptions {
 	if (typeof options === "number") return { limit: options };
 	checkType(options, "options", "object");
 	return options;
 }
 
-/** @returns the options with checked numbers @param owner stands before their names @throws BadNumber */
+/**
+ * Checks the numbers among the options.
+ * @param owner the prefix for their names in an error
+ * @throws BadNumber
+ */
 export function checkedRange({ keysOnly = false, limit, revision }: RangeOptions, owner = ""): RangeOptions {
 	return {
 		keysOnly,
@@ -83,7 +91,10 @@ export async function readRange(
 	return readPages(connection, from, to, options, false, timeoutMs);
 }
 
-/** @param isPinned all pages are of the revision of the first one; else each is of the latest */
+/**
+ * Reads all pages.
+ * @param isPinned true to read them at the revision of the first page; false to read each at the latest
+ */
 async function readPages(
 	connection: Connection,
 	from: Uint8Array,
@@ -110,7 +121,7 @@ async function readPages(
 }
 
 /**
- * Counts the keys of a range. A cluster that may keep its keys on flash counts them in parts. All parts are of the
+ * Counts the keys of a range. A cluster with its keys on flash counts a large range in parts. All parts are of the
  * revision of the first one, and the count begins again if that is compacted meanwhile.
  * @param revision 0 for the latest
  */

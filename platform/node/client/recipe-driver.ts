@@ -12,14 +12,14 @@ export class RecipeDriver implements Driver {
 		this.#connection = connection;
 	}
 
-	/** Unlike `performance.now()`, it counts the time for which the host sleeps. */
+	/** Returns the time in milliseconds. Unlike `performance.now()`, it counts the time for which the host sleeps. */
 	nowMs(): number {
 		return this.#connection.now();
 	}
 
 	/**
-	 * Waits by `nowMs`. The wait ends early when the client is closed. It also does if the host may have slept for an unknown
-	 * time, so that a holder asks the cluster.
+	 * Waits by `nowMs`. The wait ends early when the client is closed. It also ends early if the host may have slept for an
+	 * unknown time, so that the holder of a lock asks the cluster whether its lease is still alive.
 	 */
 	async sleep(ms: number): Promise<void> {
 		const connection = this.#connection;

@@ -1,4 +1,4 @@
-/** Reads what a node records about itself: its metrics and its rings (core/wire/records.ts). */
+/** Reads what a node records about itself: its metrics, and its ring buffers of events and writes (core/wire/records.ts). */
 import { askNode } from "../../../core/client/node-calls";
 import { DONE } from "../../../core/reasons";
 import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
@@ -17,17 +17,18 @@ export interface NodeMetrics {
 /** How far a ring was read. */
 export interface RingPosition {
 	readonly boot: number;
-	/** Rows that the ring has taken in that boot. */
+	/** How many rows were added to the ring in that boot. */
 	readonly taken: number;
 }
 
 export interface Ring extends RingPosition {
-	/** When the node booted, in milliseconds since 1970 by this machine's clock, and how far that may be off. */
+	/** When the node booted, in milliseconds since 1970 by this machine's clock. */
 	readonly bootMs: number;
+	/** How far `bootMs` may be off. */
 	readonly errorMs: number;
 	/** The oldest first. */
 	readonly rows: readonly (readonly number[])[];
-	/** Rows before these that the ring has forgotten. */
+	/** How many earlier rows were overwritten before they could be read. */
 	readonly missed: number;
 }
 
@@ -40,7 +41,7 @@ async function ask(connection: Connection, member: number, operation: number, li
 	return integers;
 }
 
-/** As `BalsaClient.metrics`. */
+/** Reads a member's status and metrics, for `BalsaClient.metrics`. */
 export async function readMetrics(
 	connection: Connection,
 	member: number,
@@ -67,7 +68,7 @@ async function readPage(connection: Connection, member: number, ring: number, sk
 	return { boot, bootMs, errorMs, taken, rows: rowsOf(rest, ROW_COLUMNS) };
 }
 
-/** As `BalsaClient.records`. */
+/** Reads a member's latest events or writes, for `BalsaClient.records`. */
 export async function readRing(
 	connection: Connection,
 	member: number,

@@ -91,7 +91,10 @@ export class RemoteCampaign implements Activity, Leadership {
 		return false;
 	}
 
-	/** Waits for the job, holds it, and releases it. @returns false if `onStart` has failed */
+	/**
+	 * Waits for the job, holds it, and releases it.
+	 * @returns false if `onStart` has failed
+	 */
 	async #campaign(): Promise<boolean> {
 		const election = new Election(new CautiousDriver(this.#host.connection), this.#name);
 		const label = this.#options.label ?? `${hostname()} ${process.pid}`;
@@ -101,7 +104,10 @@ export class RemoteCampaign implements Activity, Leadership {
 		return hasSucceeded;
 	}
 
-	/** Runs `onStart`, and `onStop` when the job ends. @returns false if `onStart` has failed */
+	/**
+	 * Runs `onStart`, and `onStop` when the job ends.
+	 * @returns false if `onStart` has failed
+	 */
 	async #hold({ ended, key, token }: Ownership): Promise<boolean> {
 		const interrupted = this.#interruption();
 		let hasSucceeded = true;

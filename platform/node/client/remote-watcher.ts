@@ -72,7 +72,10 @@ export class RemoteWatcher implements Activity {
 		this.close();
 	}
 
-	/** Reads the keys, and then follows their changes. @returns why the read has failed, or DONE after `close` */
+	/**
+	 * Reads the keys, and then follows their changes.
+	 * @returns why the read has failed, or DONE after `close`
+	 */
 	async #follow(): Promise<number> {
 		const { connection } = this.#host;
 		const [from, to] = withPrefix(this.#prefix);

@@ -1,13 +1,13 @@
-/** What a host knows of each column of a status. A board needs only the numbers of core/wire/status.ts. */
+/** The names and metrics for the columns of a member's status. A board needs only the numbers of core/wire/status.ts. */
 import * as wire from "../../../core/wire/status";
 
 export interface StatusColumn {
 	readonly column: number;
-	/** In `BalsaClient.status` and in JSON. */
+	/** The column's name in `BalsaClient.status` and in JSON. */
 	readonly name: string;
-	/** The widest value. A status is never divided, so all columns together must fit a short datagram. */
+	/** The bits of the largest value. A status is sent in one piece, so all columns together must fit a short datagram. */
 	readonly bits: number;
-	/** If Prometheus gets the number as it is: its name after `balsa_`, which ends in `_total` for a counter. */
+	/** If the column is exported to Prometheus unchanged: the metric's name after `balsa_`, and its help text. */
 	readonly metric?: readonly [name: string, help: string];
 	/** The reason of the dropped datagrams that the column counts. */
 	readonly drop?: string;

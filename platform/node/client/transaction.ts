@@ -30,14 +30,15 @@ const TARGETS = Object.freeze({
 });
 const RELATIONS = Object.freeze({ "=": EQUAL, "!=": NOT_EQUAL, "<": LESS, ">": GREATER });
 
-/** The key before which a range ends, empty for no end. Without it, the key alone is meant. */
+/** One key, or with `to` the range from `key` up to `to`, exclusive. An empty `to` means that the range has no end. */
 interface Keys {
 	readonly key: Data;
 	readonly to?: Data;
 }
 
 /**
- * Holds for a key, or for every key of a range. A missing key has only zeros and no value. `count` is the number of keys.
+ * A condition that must hold for a key, or for every key of a range. A missing key has no value, and 0 for each number.
+ * The target `count` is the number of keys.
  */
 export type Comparison = Keys & { readonly relation: keyof typeof RELATIONS } & (
 		| { readonly target: Exclude<keyof typeof TARGETS, "value">; readonly than: number }
@@ -57,7 +58,10 @@ export interface TransactionAnswer extends Answer {
 	readonly reads: readonly RangeAnswer[];
 }
 
-/** @returns key and end as core/program.ts has them: a program has no empty key @param name of the item */
+/**
+ * Converts bounds to the format of core/program.ts, where a zero byte replaces an empty key.
+ * @param name for errors
+ */
 function boundsOf(keys: Keys, name: string): [key: Uint8Array, end: Uint8Array] {
 	checkType(keys, name, "object");
 	const key = bytesOf(keys.key, `${name}.key`);
@@ -87,7 +91,7 @@ function addOperation(builder: TransactionBuilder, operation: Operation, name: s
 	const [key, end] = boundsOf(operation, name);
 	if (operation.kind === "delete") return builder.delete(key, 0, key.length, end, 0, end.length);
 	if (operation.kind === "get") {
-		// The read comes after the write, which must not happen if the read cannot.
+		// The read is made after the transaction. Check its options now, so that wrong ones prevent the write.
 		checkedRange({ ...operation, revision: 0 }, `${name}.`);
 		return DONE;
 	}
@@ -98,7 +102,7 @@ function addOperation(builder: TransactionBuilder, operation: Operation, name: s
 
 /**
  * Writes a transaction.
- * @returns DONE, or the reason why it has no room
+ * @returns DONE, or the reason why it does not fit a request
  * @throws TypeError or BadNumber that names what is wrong
  */
 function build(

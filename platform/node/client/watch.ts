@@ -11,20 +11,20 @@ import { bytesOf, type Data, NO_END } from "./data";
 export interface WatchOptions {
 	/** The first revision wanted; by default, changes from now on. After a read, that is the read's revision + 1. */
 	readonly revision?: number;
-	/** Each event has what the key was before. */
+	/** Adds the key's previous state to each event. */
 	readonly withBefore?: boolean;
 	readonly withoutPuts?: boolean;
 	readonly withoutDeletions?: boolean;
 	readonly withoutValues?: boolean;
-	/** Also yields revisions without events: whatever changed up to them was yielded before. */
+	/** Also yields revisions without events, to show that all changes up to that revision have been yielded. */
 	readonly withProgress?: boolean;
-	/** The caller has followed this cluster up to `revision`. So the watch may pass forgotten changes of other keys. */
+	/** Set it if you have all changes before `revision`. The watch may then skip compacted changes of other keys. */
 	readonly isResumed?: boolean;
 	/** Id of the member that is asked first; by default, any. */
 	readonly member?: number;
 	/**
-	 * Hears `false` when no member has a place for the watch, which then waits for one, and `true` when it has one again.
-	 * Without it, the client's `warn` hears of the wait.
+	 * Is called with `false` when no member has a free watch slot, so that the watch must wait, and with `true` when the watch
+	 * has a slot again. Without this option, the client's `warn` reports the wait.
 	 */
 	readonly onPlace?: (hasPlace: boolean) => void;
 	/** Ends the iterator, also while it waits. */
@@ -62,10 +62,10 @@ export class WatchFailure extends Error {
 }
 
 export const NO_PLACE =
-	"WATCH_LIMIT: no member has a place for this watch, or the client has too many; it tells nothing until a place is free. End other watches, or watch through `balsa gateway`";
+	"WATCH_LIMIT: no member has a slot for this watch, or the client has too many; it reports nothing until a slot is free. End other watches, or watch through `balsa gateway`";
 
 const NOTHING = new Uint8Array(0);
-/** In place of a page: the member was silent, or the watch got no place. */
+/** Stands for a missing page: the member was silent, or had no free watch slot. */
 const NO_ANSWER: readonly WatchEvent[] = Object.freeze([]);
 
 /** @returns the flags of core/watch-flags.ts */
@@ -78,7 +78,11 @@ function flagsOf(options: WatchOptions): number {
 	);
 }
 
-/** @returns the first revision wanted, 0 for changes from now on @throws WatchFailure BAD_REQUEST */
+/**
+ * Checks the option `revision`.
+ * @returns 0 for changes from now on
+ * @throws WatchFailure BAD_REQUEST
+ */
 function firstOf({ revision }: WatchOptions): number {
 	try {
 		return wholeOf(revision ?? 0, "revision");
@@ -114,17 +118,17 @@ export async function* watchRange(
 	const { watch } = pages;
 	const stop = (): void => pages.stop();
 	signal?.addEventListener("abort", stop);
-	const onPlace = options.onPlace || ((hasPlace: boolean) => hasPlace || connection.warn(NO_PLACE));
-	let hasPlace = true;
+	const onPlace = options.onPlace || ((hasSlot: boolean) => hasSlot || connection.warn(NO_PLACE));
+	let hasSlot = true;
 	let events: WatchEvent[] = [];
 	try {
 		while (signal?.aborted !== true) {
 			const page = await pages.next();
 			if (page === undefined) return;
 			if (watch.reason !== DONE) throw new WatchFailure(watch);
-			if (hasPlace === watch.isWithoutPlace) {
-				hasPlace = !hasPlace;
-				onPlace(hasPlace);
+			if (hasSlot === watch.isWithoutPlace) {
+				hasSlot = !hasSlot;
+				onPlace(hasSlot);
 			}
 			if (page === NO_ANSWER) continue;
 			for (const event of page) {
@@ -162,7 +166,10 @@ class Pages {
 		this.watch.prefer(options.member ?? 0);
 	}
 
-	/** Asks for the next answer. @returns its events; undefined if the watch was stopped or the client is closed */
+	/**
+	 * Asks for the next answer.
+	 * @returns its events; undefined if the watch was stopped or the client is closed
+	 */
 	next(): Promise<readonly WatchEvent[] | undefined> {
 		return new Promise((resolve) => {
 			this.#found = resolve;
@@ -177,11 +184,11 @@ class Pages {
 
 	#ask(): void {
 		const { watch } = this;
-		const wasWithoutPlace = watch.isWithoutPlace;
+		const wasWithoutSlot = watch.isWithoutPlace;
 		const pauseMs = this.#connection.turn(watch, this.#call, (call) => this.#answered(call));
 		if (pauseMs === undefined) this.#found(undefined);
 		else if (watch.reason !== DONE) this.#found([]);
-		else if (watch.isWithoutPlace && !wasWithoutPlace) this.#found(NO_ANSWER);
+		else if (watch.isWithoutPlace && !wasWithoutSlot) this.#found(NO_ANSWER);
 		// The client's socket keeps the process alive, not this pause.
 		else if (pauseMs < Number.POSITIVE_INFINITY) setTimeout(() => this.#ask(), pauseMs).unref();
 	}

@@ -7,7 +7,7 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		name: "a program takes a lock when only one other stands before it",
 		oracle: "S5",
 		why: "that one has the lock",
-		edits: [{ in: "Line.standWith", find: "ahead.length === 0", replace: "ahead.length <= 1" }],
+		edits: [{ in: "Line.acquireWith", find: "ahead.length === 0", replace: "ahead.length <= 1" }],
 	},
 	{
 		id: "150b",
@@ -15,18 +15,18 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "readers see what a writer has half done",
 		edits: [
-			{ in: "Line.standWith", find: "kind === EXCLUDING || excludes(place, key)", replace: "kind === EXCLUDING" },
+			{ in: "Line.acquireWith", find: "kind === EXCLUDING || excludes(waiter, key)", replace: "kind === EXCLUDING" },
 		],
 	},
 	{
 		id: "150c",
-		name: "a program takes a lock although its own place in the line is gone",
+		name: "a program takes a lock although its own key in the wait queue is gone",
 		oracle: "S5",
 		why: "its token is no longer valid, and the next one takes the lock too",
 		edits: [
 			{
-				in: "Line.standWith",
-				find: "!places.some((place) => place.token === token)",
+				in: "Line.acquireWith",
+				find: "!waiters.some((waiter) => waiter.token === token)",
 				replace: "false",
 			},
 		],
@@ -55,8 +55,8 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		id: "150f",
 		name: "an election names the last candidate as the leader",
 		oracle: "S5",
-		why: "the first one in the line leads",
-		edits: [{ in: "Election.leader", find: "place.token < first.token", replace: "place.token > first.token" }],
+		why: "the first waiter leads",
+		edits: [{ in: "Election.leader", find: "waiter.token < first.token", replace: "waiter.token > first.token" }],
 	},
 	{
 		id: "150g",
@@ -69,7 +69,7 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		id: "150h",
 		name: "a program gives up a lock when all leases are in use",
 		oracle: "L",
-		why: "after a restart of all boards, their old leases still have those places",
+		why: "after a restart of all boards, their old leases still fill the lease slots",
 		edits: [{ in: "recipes/mayPass", find: "reason === LEASE_LIMIT", replace: "false" }],
 	},
 	{
@@ -133,7 +133,7 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 	},
 	{
 		id: "154",
-		name: "a cached value does not tell that its key was deleted",
+		name: "a cached value does not report that its key was deleted",
 		oracle: "S5",
 		why: "the program goes on with a setting that no longer exists",
 		edits: [
