@@ -1,10 +1,10 @@
 /**
- * Bulk work over bytes. This is the TypeScript twin. Boards replace it with `platform/native/bytes`
- * by module name, because an interpreter needs some 500 instructions for every byte that it
- * touches. The same tests run on both twins, on V8 and on XS.
+ * Bulk operations on byte arrays. They exist twice, as "twins" that behave the same. This file is the TypeScript twin.
+ * A board's build replaces it with the C twin, `platform/native/bytes`, because an interpreter needs some 500
+ * instructions for every byte that it touches. The same tests run on both twins, on V8 and on XS.
  *
- * Offsets and lengths are in bytes and must lie inside the arrays. A violation is the caller's
- * mistake and throws RangeError in both twins. The native twin allocates nothing.
+ * Offsets and lengths are in bytes and must lie inside the arrays. A violation is the caller's mistake and throws
+ * RangeError in both twins. The C twin allocates nothing.
  */
 
 import {
@@ -29,12 +29,13 @@ import { check, compare, copy } from "./twin/ranges";
 export { compare, copy, exchange, fill, isFilled } from "./twin/ranges";
 
 /**
- * Finds a key in a sorted index. What it finds are pairs that begin with their key, as a CBOR byte string of at most
- * 255 bytes.
- * @param order numbers of pairs in ascending order of their keys: little-endian integers of 16 bits
- * @param count how many of them are in use
- * @param starts by number, where the pair begins in `pairs`: as many integers as `order` has, of 16 or of 32 bits
- * @returns the key's place in `order`; -1 minus the place where it would stand if there is no such key
+ * Finds a key by binary search among numbered key-value pairs. Each pair begins with its key, as a CBOR byte string of
+ * at most 255 bytes.
+ * @param order the numbers of the pairs, sorted by key: little-endian integers of 16 bits
+ * @param count how many elements of `order` are in use
+ * @param starts the offset of each pair in `pairs`, by the pair's number: as many integers as `order` has, of 16 or of
+ * 32 bits
+ * @returns the key's index in `order`; if the key is missing, -1 minus the index at which it would be inserted
  */
 export function search(
 	order: DataView,
@@ -64,11 +65,12 @@ export function search(
 }
 
 /**
- * Moves pieces of `bytes` together, in the order of their places, so that the first one begins at 0.
- * @param starts where each piece begins, now and afterwards: little-endian integers of 16 bits, or of 32 if there are
- * as many as in `lengths` but in twice the room
- * @param lengths how long each piece is, in 16 bits; 0 for none, whose start does not change
- * @returns where the last piece ends
+ * Compacts `bytes`: moves the pieces that are in use to the start of the array, without gaps and in the order of their
+ * offsets.
+ * @param starts the offset of each piece, which this function updates: little-endian integers of 16 bits, or of 32 bits
+ * if the view is twice as long as `lengths`
+ * @param lengths the length of each piece, in 16 bits; a piece of length 0 is unused, and its start does not change
+ * @returns the offset after the last piece
  */
 export function gather(bytes: Uint8Array, starts: DataView, lengths: DataView): number {
 	const isWide = starts.byteLength > lengths.byteLength;
@@ -90,12 +92,12 @@ export function gather(bytes: Uint8Array, starts: DataView, lengths: DataView): 
 }
 
 /**
- * Finds entries (core/entry.ts) that stand one after the other: no-ops and commands of one term. It stops at any other
- * entry, at one whose payload is longer than `longest`, and at one that does not end before `limit`.
+ * Finds the offsets of consecutive log entries (core/entry.ts) that are no-ops or commands of one term. It stops at any
+ * other entry, at an entry whose payload is longer than `longest`, and at an entry that reaches beyond `limit`.
  * @param limit the offset in `bytes` that must not be passed, below 65,536
- * @param starts receives where each entry begins, plus `shift`: little-endian integers of 16 bits, from index `to` on
- * @param most the most entries
- * @returns 65,536 times the number of entries, plus the offset after the last one; 0 for none
+ * @param starts receives the offset of each entry plus `shift`: little-endian integers of 16 bits, from index `to` on
+ * @param most the maximum number of entries to find
+ * @returns 65,536 times the number of entries, plus the offset after the last entry; 0 if there is none
  */
 export function findEntries(
 	bytes: Uint8Array,
@@ -148,7 +150,10 @@ export function appendCrc32c(seed: number, target: Uint8Array, offset: number, l
 /** The result of `crc32c` for any bytes followed by their CRC. Damage that the CRC detects gives another result. */
 export const CRC32C_RESIDUE = 0x48674bc7;
 
-/** Makes a frame of `target[0, length)`: copies its head from `heads[offset, +headBytes)`, then `appendCrc32c`. */
+/**
+ * Turns `target[0, length)` into a frame: copies the header from `heads[offset, +headBytes)` to its start, and appends
+ * the CRC.
+ */
 export function wrapFrame(
 	seed: number,
 	target: Uint8Array,
@@ -161,7 +166,7 @@ export function wrapFrame(
 	appendCrc32c(seed, target, 0, length);
 }
 
-/** @returns true if `wrapFrame` has made `bytes[0, length)`, CRC included, with that seed and that head */
+/** @returns true if `bytes[0, length)`, CRC included, is a frame that `wrapFrame` has made with this seed and header */
 export function isFrame(
 	seed: number,
 	bytes: Uint8Array,
@@ -176,11 +181,11 @@ export function isFrame(
 	);
 }
 
-/** Returned by `readRecord`: the record's kind has no shape. */
+/** Returned by `readRecord`: the table of shapes has no row for the record's kind. */
 export const UNKNOWN_KIND = -3;
 function checkValues(values: DataView, from: number, count: number): void {
 	if (!(from >= 0 && count >= 0)) throw new RangeError("outside the values");
-	// This throws RangeError beyond the view, and V8 does it without the call that `byteLength` needs.
+	// Reading the last byte throws RangeError if it lies beyond the view. On V8 that is cheaper than `byteLength`.
 	if (from + count > 0) values.getUint8(8 * (from + count) - 1);
 }
 
@@ -241,9 +246,9 @@ export function readIntegers(
 
 /**
  * Writes the start of one array of `count` unsigned integers, as `writeIntegers` does, and `strings` byte strings. It
- * stops after the head of the first string, whose `length` bytes the caller writes at the returned offset. All
- * heads are definite and in their shortest form.
- * @param count and strings, together less than 24
+ * stops after the head of the first string, whose `length` bytes the caller writes at the returned offset. All heads
+ * are definite and in their shortest form.
+ * @param count `count + strings` must be less than 24
  * @param length of the first string; ignored if there is none
  * @returns the offset after the written bytes, or NO_ROOM if they and the string do not fit
  */
@@ -303,8 +308,9 @@ export function readArray(
 }
 
 /**
- * Passes over arrays of unsigned integers and byte strings that stand one after the other, in deterministic CBOR.
- * @returns the offset of the first one that has the integer `value` in a column, or is no such array; else `limit`
+ * Searches consecutive arrays of unsigned integers and byte strings, in deterministic CBOR, for the integer `value` at
+ * the index `column`.
+ * @returns the offset of the first array that matches, or of the first item that is not such an array; else `limit`
  */
 export function findArray(source: Uint8Array, offset: number, limit: number, column: number, value: number): number {
 	check(source, offset, limit - offset);
@@ -318,13 +324,12 @@ export function findArray(source: Uint8Array, offset: number, limit: number, col
 export const SHAPE_BYTES = 16;
 
 /**
- * Reads the one array that fills `source[offset, limit)`, in deterministic CBOR. Its first integer
- * is its kind, below 24, and decides its shape. One call does all the work of a decoder, because on an interpreter
- * every look into a table costs as much as reading some twenty integers here.
- * @param values receives the integers from index 0, and from index `places` the offset and length of
- * each string
- * @param shapes SHAPE_BYTES for each kind: the number of integers including the kind, the number of byte
- * strings, then the bits of each integer's field as `readArray` takes them; 0 integers: the kind does not exist
+ * Reads the one array that fills `source[offset, limit)`, in deterministic CBOR. Its first integer is its kind, below
+ * 24, and decides its shape. One call does all the work of a decoder, because on an interpreter every table lookup
+ * costs as much as reading some twenty integers here.
+ * @param values receives the integers from index 0, and from index `stringsIndex` the offset and length of each string
+ * @param shapes SHAPE_BYTES for each kind: the number of integers including the kind, the number of byte strings, then
+ * the bits of each integer's field as `readArray` takes them; 0 integers: the kind does not exist
  * @returns the kind, or NOT_CANONICAL, OUT_OF_RANGE or UNKNOWN_KIND; then `values` may be partly written
  */
 export function readRecord(
@@ -377,12 +382,13 @@ export function hash(seed: number, bytes: Uint8Array, offset: number, length: nu
 }
 
 /**
- * Looks at the bits of a key in a Bloom filter. They follow from the key's hash by Marsaglia's xorshift.
- * @param bits of the filter at `bytes[offset]`, from 1 to 32,768
- * @param hashed from 0 to 2^31-1
+ * Tests or sets the bits of a key in a Bloom filter. The bit numbers are derived from the key's hash by Marsaglia's
+ * xorshift.
+ * @param bits size of the filter that begins at `bytes[offset]`, from 1 to 32,768
+ * @param hashed the key's hash, from 0 to 2^31-1
  * @param probes how many bits a key has
- * @param sets true to set them
- * @returns true if all are set
+ * @param sets true to set the bits, false to test them
+ * @returns true if all of the key's bits are set
  */
 export function probe(
 	bytes: Uint8Array,

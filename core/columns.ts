@@ -1,6 +1,6 @@
 /**
- * Typed arrays of one length, in one buffer. On XS, an array with a buffer of its own needs three slots and eight bytes
- * more, and a node has hundreds of arrays.
+ * Cuts several typed arrays of the same length, the columns of a table, out of one buffer. This saves RAM: on XS, an
+ * array with its own buffer needs three more heap slots and eight more bytes, and a node has hundreds of arrays.
  */
 import { assert } from "./assert";
 
@@ -10,15 +10,19 @@ export class Columns {
 	private at = 0;
 
 	/**
-	 * @param length elements of each array
-	 * @param bytes of an element of each array together; take the arrays with the widest elements first
+	 * Allocates the buffer. Take the arrays with the widest elements first, so that all of them are aligned.
+	 * @param length rows of the table, which is the length of each array
+	 * @param bytes size of one row: the element sizes of all arrays added up
 	 */
 	constructor(length: number, bytes: number) {
 		this.buffer = new ArrayBuffer(length * bytes);
 		this.length = length;
 	}
 
-	/** @param each elements of the array for each element of the others */
+	/**
+	 * Takes the next array.
+	 * @param each elements for each row
+	 */
 	float64(each = 1): Float64Array {
 		return new Float64Array(this.buffer, this.take(8 * each), each * this.length);
 	}
@@ -27,7 +31,10 @@ export class Columns {
 		return new Uint32Array(this.buffer, this.take(4), this.length);
 	}
 
-	/** @param each as for `float64` */
+	/**
+	 * Takes the next array.
+	 * @param each elements for each row
+	 */
 	uint16(each = 1): Uint16Array {
 		return new Uint16Array(this.buffer, this.take(2 * each), each * this.length);
 	}
@@ -36,7 +43,10 @@ export class Columns {
 		return new Uint8Array(this.buffer, this.take(1), this.length);
 	}
 
-	/** @returns where the next array begins, whose elements have `bytes` */
+	/**
+	 * Reserves the next array, which has `bytes` for each row.
+	 * @returns its offset in the buffer
+	 */
 	private take(bytes: number): number {
 		const start = this.at;
 		this.at += this.length * bytes;

@@ -1,7 +1,7 @@
 /**
- * The replicated configuration: the members, and the numbers that all members must share
- * because the outcome of a command, a lease or an election depends on them. A node uses it as soon as it is
- * in the log, and it rolls back with the log (Raft §6).
+ * The replicated configuration: the members, and the settings that all members must share because the outcome of a
+ * command, a lease or an election depends on them. A node uses a configuration as soon as it is in the log, and rolls
+ * it back if the log is truncated (Raft §6).
  */
 
 import { assert } from "./assert";
@@ -13,7 +13,7 @@ export const ROLE_NONE = 0;
 export const ROLE_VOTER = 1;
 /** Receives the log but counts in no quorum (thesis §4.2.1). */
 export const ROLE_LEARNER = 2;
-/** Votes and acknowledges by index and term but keeps no state (decision 11). */
+/** Votes, and acknowledges entries by index and term, but keeps no state and never leads (decision 11). */
 export const ROLE_WITNESS = 3;
 /** Receives what a witness receives but counts in no quorum. A new witness joins and catches up in this role. */
 export const ROLE_WITNESS_LEARNER = 4;
@@ -24,32 +24,35 @@ export const PRIORITY_MAX = 3;
 /** The longest election timeout: one hour. */
 const ELECTION_MS_MAX = 3_600_000;
 
-/** How far a board's clock may run too fast or too slow, in thousandths. A cheap oscillator errs by a tenth of it. */
+/**
+ * How far a board's clock may run too fast or too slow, in thousandths. A cheap oscillator drifts by a tenth of this.
+ */
 export const DRIFT_PER_MILLE = 10;
 
-/** In place of a slot: no member. */
+/** The slot number that means "no member". */
 export const NOBODY = -1;
 
 /** Incarnations are u16, so id and incarnation fit into one number, which sorts by id first. */
 const INCARNATIONS = 0x10000;
 
 /**
- * Computes the number of peer slots of a node. A slot must mean the same node for as long as anything refers to it. So
- * there is one for each member, one for the node itself in case it is removed, and one for an unknown peer that sends a
- * message before the log says which node it is.
+ * Computes how many peer slots a node needs. A slot must mean the same node for as long as anything refers to it. So
+ * there is a slot for each member, one for the node itself in case it is removed, and one for an unknown peer whose
+ * message arrives before the log entry that adds it.
  */
 export function slotsFor(members: number): number {
 	return members + 2;
 }
 
 /**
- * Members in arrays by slot. The consensus core refers to a member by its slot; people, datagrams and flash refer to it
- * by its id. When people write a configuration and when it is encoded, members stand in ascending
- * order of (id, incarnation). Inside a node a member keeps its slot, and slots between members may be
- * free: their id is 0.
+ * A configuration, with its members in arrays that are indexed by slot. The consensus core refers to a member by its
+ * slot; people, datagrams and flash refer to it by its id.
  *
- * A joint configuration consists of two halves (Raft §6). Each member has a role in the half that is entered and a role
- * in the half that is left.
+ * A configuration that a caller builds, or that is encoded, lists its members in ascending order of (id, incarnation).
+ * Inside a running node, a member keeps its slot, so there may be free slots between members. A free slot has id 0.
+ *
+ * A joint configuration has two halves (Raft §6): the new members (C_new) and the old, outgoing members (C_old). Each
+ * member has a role in each half.
  */
 export class Configuration {
 	/** Index of the entry that holds the configuration; 0 for the one that the node was formatted with. */
@@ -58,16 +61,22 @@ export class Configuration {
 	count = 0;
 	readonly ids: Uint8Array;
 	readonly incarnations: Uint16Array;
-	/** By slot: the role in the configuration; if it is joint, in the half that is entered. */
+	/** By slot: the member's role. In a joint configuration, its role in the new half. */
 	readonly roles: Uint8Array;
-	/** By slot: the role in the half that a joint configuration leaves; all ROLE_NONE if it is not joint. */
+	/** By slot: the member's role in the old half of a joint configuration; all ROLE_NONE if it is not joint. */
 	readonly outgoingRoles: Uint8Array;
-	/** By slot: higher numbers lead when possible, 0 to PRIORITY_MAX (core/raft/rules/successors.ts). */
+	/**
+	 * By slot: 0 to PRIORITY_MAX. Members of a higher priority are preferred as leader (core/raft/rules/successors.ts).
+	 */
 	readonly priorities: Uint8Array;
-	/** Address hints: IPv4 as an unsigned number, and UDP port. */
+	/** By slot: the IPv4 address as an unsigned number. It is only a hint, because a member may have moved. */
 	readonly addresses: Uint32Array;
+	/** By slot: the UDP port. */
 	readonly ports: Uint16Array;
-	/** The cluster's level: which messages, entries and snapshots all members speak (core/raft/data/levels.ts). */
+	/**
+	 * The cluster level: the version of messages, entries and snapshots that all members speak
+	 * (core/raft/data/levels.ts).
+	 */
 	level = 1;
 	heartbeatMs = 150;
 	/** An election timeout is drawn from [electionMsMin, electionMsMax). */
@@ -76,8 +85,8 @@ export class Configuration {
 	/** The longest stall of a member's flash, in milliseconds. */
 	stallMs = 400;
 	/**
-	 * How long an answer of a quorum lets the leader serve reads without asking again; 0 for never
-	 * (core/raft/rules/lease.ts).
+	 * Length of the leader's read lease: how long it may serve reads without asking again, after it has sent a heartbeat
+	 * that a quorum answers. 0 turns lease reads off (core/raft/rules/lease.ts).
 	 */
 	leaseMs = 0;
 	/** How far a member's clock may run too fast or too slow, in thousandths. Leases rely on this bound. */
@@ -87,7 +96,10 @@ export class Configuration {
 	 */
 	quietAfterMs = 0;
 
-	/** @param slots the most slots of members */
+	/**
+	 * Creates a configuration without members.
+	 * @param slots the maximum number of members
+	 */
 	constructor(slots: number) {
 		const columns = new Columns(slots, 12);
 		this.addresses = columns.uint32();
@@ -119,7 +131,7 @@ export class Configuration {
 	}
 
 	/**
-	 * Finds a member that takes the place of its own earlier incarnation, which is still a member too.
+	 * Finds a member that replaces its own earlier incarnation, which is still a member too.
 	 * @returns the slot of the later incarnation, or NOBODY
 	 */
 	successor(): number {
@@ -178,7 +190,7 @@ export class Configuration {
 		return isWitness(this.roles[slot]) || isWitness(this.outgoingRoles[slot]);
 	}
 
-	/** @returns how many members vote in the configuration; if it is joint, in the half that is entered */
+	/** @returns the number of voting members; in a joint configuration, of the new half */
 	voters(): number {
 		let voters = 0;
 		for (let slot = 0; slot < this.count; slot++) if (isVoting(this.roles[slot])) voters++;
@@ -203,8 +215,8 @@ export class Configuration {
 	}
 
 	/**
-	 * Adds a member after all others, in ascending order.
-	 * @param outgoingRole in the half that a joint configuration leaves
+	 * Adds a member in the next slot. Members must be added in ascending order of (id, incarnation).
+	 * @param outgoingRole the role in the old half of a joint configuration
 	 */
 	add(
 		id: number,
@@ -260,7 +272,7 @@ export class Configuration {
 		this.copyNumbers(other);
 	}
 
-	/** Copies the numbers of another configuration, but not its members. */
+	/** Copies the cluster level and the timing settings of another configuration, but not its members. */
 	copyNumbers(other: Configuration): void {
 		this.level = other.level;
 		this.heartbeatMs = other.heartbeatMs;
@@ -277,7 +289,7 @@ export class Configuration {
 	 * - every majority includes a voter that keeps the state;
 	 * - no two incarnations of a node vote, and no member is a witness in one half only;
 	 * - a stall of the flash and three lost heartbeats do not look like a dead leader;
-	 * - a lease ends before a vote may be granted, however clocks drift within `driftPerMille`.
+	 * - a read lease ends before a vote may be granted, however clocks drift within `driftPerMille`.
 	 * @returns true if all of this holds
 	 */
 	isSound(): boolean {
@@ -302,7 +314,7 @@ export class Configuration {
 				if (this.ids[other] === this.ids[slot] && isVoting(roles[other])) return false;
 			}
 		}
-		// With more witnesses than that, a majority of witnesses alone could commit an entry that no voter holds.
+		// With more witnesses than full voters, witnesses alone could commit an entry whose command no voter holds.
 		return keepers > 0 && witnesses <= keepers;
 	}
 
@@ -317,7 +329,7 @@ export class Configuration {
 	}
 }
 
-/** @returns true for a role that keeps no state. Witness or not is fixed for an incarnation. */
+/** @returns true for a role that keeps no state. Whether a node is a witness never changes within an incarnation. */
 export function isWitness(role: number): boolean {
 	return role >= ROLE_WITNESS;
 }

@@ -1,6 +1,6 @@
 /**
- * A portable entry: the same bytes in the RAM log, in a datagram and in flash. The leader encodes it once.
- * After that it is only copied, as part of a range. Its position implies its index.
+ * The format of a log entry. An entry has the same bytes in the RAM log, in a datagram and in flash. So the leader
+ * encodes it once, and after that it is only copied. The index is not stored: it follows from the entry's position.
  *
  *   0      1       2        4        8
  *   | type | flags | length | term   | payload …
@@ -14,7 +14,7 @@ export const ENTRY_HEADER_BYTES = 8;
 export const ENTRY_NO_OP = 0;
 /** A command of the state machine. */
 export const ENTRY_COMMAND = 1;
-/** A configuration of the cluster: members, limits, timing, level. */
+/** A configuration of the cluster: members, timing and cluster level. */
 export const ENTRY_CONFIGURATION = 2;
 /** Replaces a command in the log of a witness: it keeps the term and has no payload. */
 export const ENTRY_WITHHELD = 3;

@@ -1,6 +1,7 @@
 /**
- * Every capacity of a node. Constructors allocate all memory from these numbers. At a limit the
- * node refuses with a named reason. It never drops silently, and it never grows.
+ * The capacities of a node, and the profiles, which are named sets of capacities. Constructors allocate all memory from
+ * these numbers. When a node reaches a limit, it refuses the request with a named reason. It never drops data silently,
+ * and it never grows.
  */
 import { assert } from "./assert";
 import { crc32c } from "./bytes";
@@ -8,73 +9,88 @@ import { ENTRY_HEADER_BYTES } from "./entry";
 
 /** Bytes of UDP payload that an Ethernet frame carries unfragmented: 1,500 - 20 (IPv4) - 8 (UDP). */
 export const DATAGRAM_BYTES = 1472;
-/** The most bytes of a datagram that the frame and an append's integers take. */
+/** The maximum overhead of an append in a datagram: the bytes of the frame and of the message's integers. */
 export const APPEND_OVERHEAD_BYTES = 96;
 
+/** The capacities of one node. Start from a profile, such as `PROFILE_M`. */
 export interface Limits {
-	/** Voters, learners and witnesses together. */
+	/** The maximum number of members: voters, learners and witnesses together. */
 	readonly members: number;
 
-	/** Bytes of one command, the payload of an entry. */
+	/** The maximum size of one command in bytes. A command is the payload of a log entry. */
 	readonly commandBytes: number;
-	/** Bytes of entries in RAM: those that are unapplied, unwritten or in flight. Older entries are read from flash. */
+	/**
+	 * Bytes of the log's cache in RAM. It holds the entries that are not yet applied, written or sent. Older entries are
+	 * read from flash.
+	 */
 	readonly logBytes: number;
-	/** Entries in RAM. */
+	/** The maximum number of log entries in RAM. */
 	readonly logEntries: number;
 	/**
-	 * Bytes of `logBytes` and entries of `logEntries` that only a no-op or a configuration may use, so that a full node
-	 * can still elect a leader and recover.
+	 * The part of `logBytes` that only a no-op or a configuration may use, so that a cluster with a full log can still
+	 * elect a leader and recover.
 	 */
 	readonly logReserveBytes: number;
+	/** The part of `logEntries` that is reserved for the same purpose. */
 	readonly logReserveEntries: number;
-	/** Runs of entries of one term in the log since the snapshot. */
+	/** The maximum number of different terms in the log since the snapshot. */
 	readonly termRuns: number;
-	/** Appends sent to one peer and not yet answered. */
+	/** The maximum number of appends that the leader has sent to one peer without a response. */
 	readonly appendsInFlight: number;
-	/** Proposals without an answer yet. */
+	/** The maximum number of proposals that wait for their outcome. */
 	readonly proposals: number;
-	/** Linearizable reads that wait for a round or an index. */
+	/** The maximum number of linearizable reads that wait at this node. */
 	readonly reads: number;
-	/** Watches that wait at this node for an event. */
+	/** The maximum number of watches that wait at this node for an event. */
 	readonly watches: number;
 
-	/** The node takes a snapshot after so many applied entries. */
+	/** The node takes a snapshot after this many applied entries. */
 	readonly snapshotEvery: number;
 	/** Bytes of a snapshot in one datagram. */
 	readonly snapshotChunkBytes: number;
 
-	/** Live keys; bytes of one key and of one value; and bytes of all keys and values together. */
+	/** The maximum number of keys in the store. */
 	readonly keys: number;
+	/** The maximum length of one key. */
 	readonly keyBytes: number;
+	/** The maximum length of one value. */
 	readonly valueBytes: number;
+	/** Bytes for all current keys and values together. A sixteenth of them is a reserve (core/store/capacity.ts). */
 	readonly liveBytes: number;
-	/** Events of the history, and bytes of what they keep. Earlier revisions cannot be read. */
+	/**
+	 * How many changes of keys the history keeps, for watches and for reads of past revisions. Earlier revisions cannot
+	 * be read.
+	 */
 	readonly historyEvents: number;
+	/** Bytes for the previous keys and values that the history keeps. */
 	readonly historyBytes: number;
+	/** The maximum number of leases. */
 	readonly leases: number;
-	/** Comparisons and operations of one transaction together. */
+	/** The maximum number of comparisons and operations in one transaction, added together. */
 	readonly operations: number;
-	/** Client sessions, and bytes of the one reply that each keeps. */
+	/** The maximum number of client sessions. */
 	readonly sessions: number;
+	/** Bytes of the last reply, which each session keeps in case its client repeats the command. */
 	readonly replyBytes: number;
-	/** A session is protected from eviction for so many applied entries after its last use. */
+	/** A session is protected from eviction for this many applied entries after its last use. */
 	readonly sessionProtection: number;
 
 	/**
-	 * Only in a cluster whose members may keep their keys on flash: the most keys in the ranges of one command, and the most
-	 * keys of one lease. Readers wait for a command, and flash is slow. Such a cluster also hashes its keys as a sum,
-	 * which needs no pass over them.
+	 * The maximum number of keys in the ranges of one command, and of keys that are attached to one lease. Set it only in
+	 * a cluster whose members may keep their keys on flash. The limit exists because readers wait while a command runs,
+	 * and flash is slow. Such a cluster also computes its state hash as a sum, which needs no pass over all keys.
 	 */
 	readonly commandKeys?: number;
 	/**
-	 * Only for a node that keeps its keys on flash, in an LSM tree (core/lsm): the tree's sectors, and the bytes of its
-	 * memtable. Members of one cluster may differ in both.
+	 * Flash sectors of the LSM tree (core/lsm). Set it only for a node that keeps its keys on flash. Members of one
+	 * cluster may differ in it.
 	 */
 	readonly treeSectors?: number;
+	/** Bytes of the LSM tree's memtable in RAM. Members of one cluster may differ in it. */
 	readonly memtableBytes?: number;
 }
 
-/** For half of the memory that Moddable gives an ESP32 by default. */
+/** Profile S fits into half of the memory that Moddable gives an ESP32 by default. */
 export const PROFILE_S: Limits = Object.freeze({
 	members: 4,
 	commandBytes: 512,
@@ -103,8 +119,8 @@ export const PROFILE_S: Limits = Object.freeze({
 });
 
 /**
- * For a node beside an application, in the memory of profile M (docs/application.md). A snapshot takes six sectors, and
- * that of no other profile does: tools tell the profile of a flash by it.
+ * Profile A leaves room for an application beside the node, within the memory of profile M (docs/application.md). It is
+ * the only profile whose snapshot slots have six sectors. Tools use that to recognize its flash images.
  */
 export const PROFILE_A: Limits = Object.freeze({
 	members: 7,
@@ -123,7 +139,7 @@ export const PROFILE_A: Limits = Object.freeze({
 	keys: 136,
 	keyBytes: 64,
 	valueBytes: 256,
-	// A sixteenth is the reserve (core/store/capacity.ts). The rest holds 8 KiB, and seven places in the line of `lead`.
+	// A sixteenth is the reserve (core/store/capacity.ts). The rest holds 8 KiB, and the keys of seven waiters of `lead`.
 	liveBytes: 9360,
 	historyEvents: 32,
 	historyBytes: 2 * 1024,
@@ -134,7 +150,7 @@ export const PROFILE_A: Limits = Object.freeze({
 	sessionProtection: 24,
 });
 
-/** For the memory that Moddable gives an ESP32 by default: 157,696 bytes in the two pools of XS. */
+/** Profile M fits into the memory that Moddable gives an ESP32 by default: 157,696 bytes in the two heaps of XS. */
 export const PROFILE_M: Limits = Object.freeze({
 	members: 7,
 	commandBytes: 1024,
@@ -163,8 +179,8 @@ export const PROFILE_M: Limits = Object.freeze({
 });
 
 /**
- * For boards with PSRAM and for Node.js. A member takes some 4 MB of memory and 16 MiB of flash. Keys, values and
- * commands are as long as in profile M, because they must fit a datagram.
+ * Profile L is for boards with PSRAM and for Node.js. A member takes some 4 MB of memory and 16 MiB of flash. Keys,
+ * values and commands are as long as in profile M, because they must fit a datagram.
  */
 export const PROFILE_L: Limits = Object.freeze({
 	members: 7,
@@ -195,15 +211,15 @@ export const PROFILE_L: Limits = Object.freeze({
 });
 
 /**
- * For the memory of profile M and a partition of 2 MiB or more: the keys are on flash. Run it with `LsmReplica`
- * (core/replica/lsm/replica.ts).
+ * Profile F keeps the keys on flash. It needs the memory of profile M and a partition of 2 MiB or more. Run it with
+ * `LsmReplica` (core/replica/lsm/replica.ts).
  */
 export const PROFILE_F: Limits = Object.freeze({
 	members: 7,
 	commandBytes: 1024,
 	logBytes: 7 * 1024,
 	logEntries: 256,
-	// It also keeps the queue short: a boot applies all that has queued up before a snapshot.
+	// The large reserve also limits the backlog of unapplied entries, all of which a boot may have to replay.
 	logReserveBytes: 3 * 1024,
 	logReserveEntries: 16,
 	termRuns: 64,
@@ -231,8 +247,8 @@ export const PROFILE_F: Limits = Object.freeze({
 });
 
 /**
- * Bytes of the partition of a node of profile F. It runs in 2 MiB, but then its log has 20 sectors. They are full before a
- * member has got the leader's snapshot, unless clients write little (docs/store.md).
+ * The partition size for profile F. The profile also runs in 2 MiB, but then its log has only 20 sectors. Unless
+ * clients write little, those fill up before a lagging member has received the leader's snapshot (docs/store.md).
  */
 export const PROFILE_F_PARTITION_BYTES = 3 * 1024 * 1024;
 
@@ -262,7 +278,7 @@ export function limitsFingerprint(limits: Limits): number {
 	return crc32c(0, new Uint8Array(row.buffer), 0, row.byteLength) || 1;
 }
 
-/** Asserts the relations between the numbers once, at start. */
+/** Asserts that the limits are consistent with each other. A node calls it once, at start. */
 export function checkLimits(limits: Limits): void {
 	const entryBytes = ENTRY_HEADER_BYTES + limits.commandBytes;
 	assert(limits.members >= 1 && limits.members <= 15, "members do not fit a bit mask");

@@ -1,20 +1,22 @@
 /**
- * The opening of a session, from level 3 on (decision 40). It stands before a command in an entry, or alone in place of a
- * REGISTER. It is a CBOR byte string, most significant bytes first:
+ * The "opening": a prefix that opens a client session, available from cluster level 3 on (decision 40). With it, a
+ * client needs no separate round trip to register. In a log entry, it either precedes a command or stands alone instead
+ * of a REGISTER. It is a CBOR byte string, most significant bytes first:
  *
  *   | 0x4a | owner 2 | nonce 8 | command …
  *
- * The command runs in the session with this owner and nonce, which the store opens if it has none. In place of its
- * session, the command has an index that was committed before the client first sent it.
+ * The command runs in the session with this owner and nonce. The store opens that session if it does not exist. The
+ * command's session field then holds a log index that was committed before the client first sent the command.
  */
 
-/** The first byte. */
+/** The first byte of an opening: the CBOR head of a byte string of 10 bytes. */
 export const OPENING = 0x4a;
 export const OPENING_BYTES = 11;
-/** The owner in a cluster without a key; and the one that stands for the cluster's key. Any other is the id of a user. */
+/** The owner of sessions in a cluster without a cluster key. */
 export const NO_OWNER = 0;
+/** The owner for clients that hold the cluster key. Any owner but these two is the id of a user. */
 export const CLUSTER_OWNER = 0xffff;
-/** A session keeps its owner above the high half of its nonce. */
+/** A session stores its owner and the high half of its nonce in one number: `owner * OWNER_UNIT + nonceHigh`. */
 export const OWNER_UNIT = 0x100000000;
 
 const OWNER_AT = 1;
@@ -37,13 +39,13 @@ export function writeOpening(target: Uint8Array, nonceHigh: number, nonceLow: nu
 	}
 }
 
-/** Only the leader names the owner. */
+/** Sets the owner in an opening. The leader overwrites whatever the client has sent. */
 export function setOwner(bytes: Uint8Array, offset: number, owner: number): void {
 	bytes[offset + OWNER_AT] = owner >>> 8;
 	bytes[offset + OWNER_AT + 1] = owner;
 }
 
-/** @returns the owner and the high half of the nonce, as `Session.nonceHigh` has them */
+/** @returns the owner and the high half of the nonce, as `Session.nonceHigh` stores them */
 export function openingHigh(bytes: Uint8Array, offset: number): number {
 	return read(bytes, offset + OWNER_AT, offset + LOW_AT);
 }

@@ -9,13 +9,15 @@
  * first (10.77.0.1 is 0x0a4d0001). A port is 1 to 65535.
  */
 export interface Network {
-	/** Source of the datagram that `receive` returned last. */
+	/** Source address of the datagram that `receive` returned last. */
 	sourceAddress: number;
+	/** Source port of that datagram. */
 	sourcePort: number;
 	/**
 	 * Takes the next datagram out of a bounded queue into `buffer` from offset 0. The driver drops and counts datagrams
 	 * that are empty or longer than the buffer.
-	 * @returns its length in bytes; 0 if there is none; or a negative number if it took one that is not for the caller
+	 * @returns its length in bytes; 0 if there is none; or a negative number if the datagram that it took is not for the
+	 * caller
 	 */
 	receive(buffer: Uint8Array): number;
 	/**
@@ -24,39 +26,47 @@ export interface Network {
 	 */
 	send(address: number, port: number, buffer: Uint8Array, length: number): void;
 	/**
-	 * Tells the driver which frames the node listens to. The driver may then drop all others before it wakes the node,
+	 * Gives the driver a filter for incoming frames. The driver may then drop all other frames before it wakes the node,
 	 * and deliver frames of members and clients before those of unknown peers. The node checks every frame itself, so a
-	 * driver may omit this. platform/node/drivers/gate.ts is the rule for drivers that have it.
-	 * @param heads the first bytes of frames of clients and members, `BODY_OFFSET` bytes each, the client's
-	 * first; the driver keeps a copy
-	 * @param seed of the tags of clients' frames, and of nodes' frames that carry a HELLO
-	 * @param memberSeed of the tags of all other frames of nodes
+	 * driver may omit this method. platform/node/drivers/gate.ts is the reference for drivers that implement it.
+	 * @param heads the expected frame headers, `BODY_OFFSET` bytes each: first that of clients, then those of members.
+	 * The driver keeps a copy
+	 * @param seed the CRC seed of clients' frames, and of nodes' frames that carry a HELLO
+	 * @param memberSeed the CRC seed of all other frames of nodes
 	 */
 	hear?(heads: Uint8Array, seed: number, memberSeed: number): void;
 	/**
-	 * Tells the driver that the last datagram may come from someone without the key: it was forged, or it could be a copy.
-	 * The driver may then throttle its source. platform/node/drivers/throttle.ts is the rule for drivers that have it.
+	 * Reports that the last datagram does not prove that its sender has a key: it was forged, or it could be a replay.
+	 * The driver may then throttle its source. platform/node/drivers/throttle.ts is the reference for drivers that
+	 * implement this method.
 	 */
 	unproven?(): void;
-	/** @returns datagrams that the driver dropped since boot for these two. @param reason of core/wire/drops.ts */
+	/**
+	 * Counts the datagrams that the driver has dropped since boot because of `hear` or `unproven`.
+	 * @param reason a constant of core/wire/drops.ts
+	 * @returns how many were dropped for this reason
+	 */
 	refused?(reason: number): number;
-	/** @returns true if frames to and from that member may be dropped until a HELLO has gone to it (core/secure) */
+	/**
+	 * @returns true if the secure session with this member is not confirmed. Frames to and from the member may then be
+	 * dropped until a HELLO is sent to it (core/secure)
+	 */
 	lacksSession?(id: number, incarnation: number): boolean;
 }
 
-/** Why a node stops when the flash does not do what it is told, and there is no other place for the bytes. */
+/** The message with which a node stops when a flash write fails and there is no spare space to write to instead. */
 export const FLASH_WORN_TEXT =
 	"FLASH_WORN: the flash did not keep what was written; if this happens again, replace the board";
 
 /**
- * NOR flash: a program only clears bits, and an erase sets a whole sector to 0xff.
- * Calls are synchronous and slow. Offsets are in bytes from the start of Balsa's own partition. A call
- * outside the partition, or a program that would set a bit, is a programming error and throws.
+ * NOR flash: programming only clears bits, and an erase sets a whole sector to 0xff. Calls are synchronous and slow.
+ * Offsets are in bytes from the start of Balsa's own partition. A call outside the partition, or a `program` call that
+ * would set a bit, is a bug in the caller and throws.
  *
- * The power may fail during any call. Once a call has returned, its cells are stable: they read the same until the
- * next call that changes them. After a call that did not return, its cells may read as anything, and differently at
- * each read, until an erase of their sector returns. So the caller programs a sector only if it has erased it since
- * the start (docs/decisions/0014-erases-that-were-cut-off.md).
+ * The power may fail during any call. Once a call has returned, its cells are stable: they read the same until the next
+ * call that changes them. After a call that did not return, its cells may read as anything, and differently at each
+ * read, until an erase of their sector returns. So the caller programs a sector only if it has erased it since boot
+ * (docs/decisions/0014-erases-that-were-cut-off.md).
  */
 export interface Flash {
 	/** Bytes in the partition, a multiple of `sectorSize`. */
@@ -65,16 +75,19 @@ export interface Flash {
 	readonly sectorSize: number;
 	/** The longest time that one call may take, in milliseconds. An erase takes longest. */
 	readonly stallMsMax: number;
-	/** Bytes of a large write that are best programmed at once, a multiple of 256, which is also the default. */
+	/** The best size in bytes for each `program` call of a large write: a multiple of 256. The default is 256. */
 	readonly pageBytes?: number;
 	/**
-	 * Only for a disk: a program within one aligned block of so many bytes happens as a whole or not at all. The journal
-	 * then writes a short record and its trailer at once (decision 31).
+	 * Only for a disk: a `program` call within one aligned block of this many bytes is atomic. The journal then writes a
+	 * short record and its trailer in one call (decision 31).
 	 */
 	readonly atomicBytes?: number;
 	read(offset: number, target: Uint8Array, targetOffset: number, length: number): void;
 	program(offset: number, source: Uint8Array, sourceOffset: number, length: number): void;
-	/** @param offset of the sector's first byte */
+	/**
+	 * Sets one sector to 0xff.
+	 * @param offset of the sector's first byte
+	 */
 	erase(offset: number): void;
 }
 
@@ -92,13 +105,16 @@ export interface Entropy {
 	random32(): number;
 }
 
-/** Bytes of a key of AES-128, of a nonce and of a tag of `Cipher.seal`, and of a hash. */
+/** Bytes of an AES-128 key. */
 export const KEY_BYTES = 16;
+/** Bytes of the nonce of `Cipher.seal`. */
 export const NONCE_BYTES = 13;
+/** Bytes of the authentication tag of `Cipher.seal`. */
 export const SEAL_TAG_BYTES = 8;
+/** Bytes of a SHA-256 hash. */
 export const HASH_BYTES = 32;
 
-/** False if the library of a `Cipher` found no memory. Then the result is undefined, and the caller must not use it. */
+/** False if the library behind a `Cipher` ran out of memory. Then the output is undefined and must not be used. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a cipher that cannot fail returns nothing
 export type CipherOutcome = false | void;
 
@@ -108,12 +124,12 @@ export type CipherOutcome = false | void;
  */
 export interface Cipher {
 	/**
-	 * Encrypts a text and appends its tag: AES-CCM with a nonce of 13 bytes and a tag of 8 bytes (RFC 3610, M = 8 and
-	 * L = 2; COSE algorithm 10, AES-CCM-16-64-128). Never use a nonce twice with the same key.
-	 * @param key KEY_BYTES from `keyOffset` on
-	 * @param target starts with `headBytes` of associated data, has the nonce at `nonceOffset`, and receives the encrypted
-	 * text and its tag at `textOffset`
-	 * @param source has the text; another array than `target`
+	 * Encrypts a plaintext and appends its tag: AES-CCM with a nonce of 13 bytes and a tag of 8 bytes (RFC 3610, M = 8
+	 * and L = 2; COSE algorithm 10, AES-CCM-16-64-128). Never use a nonce twice with the same key.
+	 * @param key holds the KEY_BYTES of the key at `keyOffset`
+	 * @param target starts with `headBytes` of associated data, has the nonce at `nonceOffset`, and receives the
+	 * ciphertext and its tag at `textOffset`
+	 * @param source holds the plaintext; it must not be the same array as `target`
 	 */
 	seal(
 		key: Uint8Array,
@@ -127,10 +143,11 @@ export interface Cipher {
 		length: number,
 	): CipherOutcome;
 	/**
-	 * Checks and decrypts what `seal` wrote.
-	 * @param length of the text, without its tag
-	 * @param to offset in `bytes` that the text moves to
-	 * @returns false if the tag is wrong, or without memory; then the bytes from `textOffset` on are undefined
+	 * Verifies and decrypts what `seal` wrote.
+	 * @param length of the ciphertext, without its tag
+	 * @param to offset in `bytes` at which the plaintext is written
+	 * @returns false if the tag is wrong or the library ran out of memory; then the bytes from `textOffset` on are
+	 * undefined
 	 */
 	open(
 		key: Uint8Array,
@@ -142,7 +159,10 @@ export interface Cipher {
 		length: number,
 		to: number,
 	): boolean;
-	/** Writes the first `tagBytes` of HMAC-SHA-256 (RFC 2104) over `bytes[offset, +length)`. @param key all its bytes */
+	/**
+	 * Writes the first `tagBytes` of the HMAC-SHA-256 (RFC 2104) of `bytes[offset, +length)` to `target`.
+	 * @param key the whole array is the key
+	 */
 	authenticate(
 		key: Uint8Array,
 		bytes: Uint8Array,
@@ -160,67 +180,107 @@ export interface Cipher {
 
 /** Receives numbered events for people and tests. A platform may keep, print or drop them. */
 export interface Trace {
-	/** @param event a number of `core/events.ts`, which gives the meaning of `a`, `b` and `c` */
+	/**
+	 * Receives one event.
+	 * @param event a constant of `core/events.ts`, which gives the meaning of `a`, `b` and `c`
+	 */
 	event(event: number, a: number, b: number, c: number): void;
 	/**
-	 * Gives the node zeroed memory for its metrics and its latest events and writes, once. Without it, the node keeps none
-	 * of them. A board gives a SharedArrayBuffer, which XS keeps outside its heap.
+	 * Allocates zeroed memory for the node's metrics and for its record of recent events and writes. The node calls it
+	 * once. Without this method, the node keeps neither. A board returns a SharedArrayBuffer, which XS keeps outside its
+	 * heap.
 	 */
 	memory?(bytes: number): ArrayBufferLike;
 }
 
-/** Reports the engine's memory, for the status. Counters since boot never fall. */
+/** Reports the engine's memory, for the status. The gauges that count since boot never decrease. */
 export interface Gauges {
-	/** @param which a GAUGE number @returns an unsigned integer, 0 if the platform does not know it */
+	/**
+	 * Reads one gauge.
+	 * @param which a GAUGE_ constant
+	 * @returns an unsigned integer, 0 if the platform does not know the value
+	 */
 	gauge(which: number): number;
 }
 
-/** Bytes of both heaps of XS: in use, and in total. */
+/** Bytes in use in both heaps of XS. */
 export const GAUGE_HEAP_USED_BYTES = 0;
+/** Total bytes of both heaps of XS. */
 export const GAUGE_HEAP_BYTES = 1;
-/** Slots and chunk bytes allocated since boot, including freed ones. */
+/** XS heap slots allocated since boot, including freed ones. */
 export const GAUGE_SLOTS_ALLOCATED = 2;
+/** XS chunk bytes allocated since boot, including freed ones. */
 export const GAUGE_CHUNK_BYTES_ALLOCATED = 3;
 /** Garbage collections since boot. */
 export const GAUGE_COLLECTIONS = 4;
-/** The fewest free bytes since boot: of the chip's heap on an ESP32, and after a collection on the emulated board. */
+/**
+ * The low-water mark of free bytes since boot. An ESP32 measures the chip's heap. An emulated board measures after each
+ * garbage collection.
+ */
 export const GAUGE_HEAP_FREE_MIN = 5;
-/** Why the board started: a number of core/text/resets.ts. */
+/** Why the board started: an index into `RESETS` of core/text/resets.ts. */
 export const GAUGE_RESET_REASON = 6;
 /** The time of all garbage collections since boot. */
 export const GAUGE_COLLECTION_MICROSECONDS = 7;
 
 /**
- * Two slots for firmware images: one runs, and the other receives an update (docs/update.md). The driver keeps all state
- * of an update. A number of 32 bits names an image. core/replica/admin/firmware-orders.ts decides when each call is allowed.
+ * Two slots for firmware images: one runs, and the other receives an update (docs/update.md). The driver keeps all
+ * state of an update. A 32-bit number identifies an image. core/replica/admin/firmware-orders.ts decides when each call
+ * is allowed.
  */
 export interface Firmware {
-	/** @param which a FIRMWARE number @returns an unsigned 32-bit number */
+	/**
+	 * Reads one value of the update's state.
+	 * @param which a FIRMWARE_ constant
+	 * @returns an unsigned 32-bit number
+	 */
 	state(which: number): number;
-	/** Forgets what the other slot has, and expects an image of so many bytes. @returns false if the flash fails */
+	/**
+	 * Discards the contents of the inactive slot, and prepares it for an image of `imageBytes`.
+	 * @returns false if the flash fails
+	 */
 	begin(image: number, imageBytes: number): boolean;
-	/** Writes the next bytes of the image. It erases at most one sector. @returns false if the flash fails */
+	/**
+	 * Writes the next bytes of the image. It erases at most one sector.
+	 * @returns false if the flash fails
+	 */
 	append(source: Uint8Array, offset: number, length: number): boolean;
-	/** Checks the received image in flash, and lets the next boot try it once. @returns false if the check fails */
+	/**
+	 * Checks the received image in flash, and lets the next boot try it once.
+	 * @returns false if the check fails
+	 */
 	install(): boolean;
-	/** Ends the trial: all later boots use the running image. @returns false if the flash fails */
+	/**
+	 * Ends the trial: all later boots use the running image.
+	 * @returns false if the flash fails
+	 */
 	confirm(): boolean;
-	/** Restarts the board in a moment, so that a response can still leave. */
+	/** Restarts the board after a short delay, so that a response can still be sent. */
 	restart(): void;
 }
 
-/** The image that runs, and its PHASE. */
+/** The number of the running image. */
 export const FIRMWARE_RUNNING = 0;
+/** The phase of the running image: a PHASE_ constant. */
 export const FIRMWARE_PHASE = 1;
 /** Bytes of the longest image; 0 if the board has no second slot. */
 export const FIRMWARE_SLOT_BYTES = 2;
-/** The image under way, its bytes, and how many are written. All are 0 after a boot, a failure, and `install`. */
+/**
+ * The number of the image that is being received. This and the next two values are 0 after a boot, a failure, or
+ * `install`.
+ */
 export const FIRMWARE_INCOMING = 3;
+/** The size of the incoming image. */
 export const FIRMWARE_INCOMING_BYTES = 4;
+/** How many bytes of the incoming image are written. */
 export const FIRMWARE_RECEIVED_BYTES = 5;
+/** How many FIRMWARE_ values there are. */
 export const FIRMWARE_COLUMNS = 6;
 
 export const PHASE_CONFIRMED = 0;
-/** The next boot returns to the old image. The driver restarts the board if the trial lasts a minute. */
+/**
+ * The running image is not confirmed, so the next boot returns to the old image. The driver restarts the board if the
+ * trial lasts a minute.
+ */
 export const PHASE_ON_TRIAL = 1;
 export const PHASE_RESTARTING = 2;

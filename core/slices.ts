@@ -1,12 +1,13 @@
 /**
- * Long work that a node does before it runs: a boot, a format, a recovery by force. A board does one slice in each turn,
- * so its console and its watchdog live meanwhile. Generators allocate, so a running node has none (work.ts).
+ * Splits long work into short slices, for what a node does before it runs: a boot, a format, a forced recovery. A board
+ * does one slice in each turn, so its console stays responsive and its watchdog is fed. The work is written as
+ * generators. Generators allocate, so a running node uses a work budget instead (work.ts).
  */
 
-/** Yields after each slice how much of the work is done, from 0 to 1. Other slices run in it through `between`. */
+/** A generator that yields its progress, from 0 to 1, after each slice. It runs nested generators with `between`. */
 export type Slices<Result> = Generator<number | Part, Result, unknown>;
 
-/** Slices that stand for the share from `from` to `to` of a longer work. */
+/** A nested generator, which accounts for the progress from `from` to `to` of its caller. */
 interface Part {
 	readonly from: number;
 	readonly to: number;
@@ -14,29 +15,33 @@ interface Part {
 }
 
 /**
- * Does `slices` as a part of the caller's work. A plain `yield*` would resume all callers for each slice, and a board has
- * no stack for that. So this hands them to the `Slicer`.
+ * Runs `slices` as a part of the caller's work. A plain `yield*` would resume the whole chain of callers for each
+ * slice, and a board's stack is too small for that. So this hands the nested generator to the `Slicer`, which resumes
+ * it directly.
  */
 export function* between<Result>(from: number, to: number, slices: Slices<Result>): Slices<Result> {
 	return (yield { from, to, slices }) as Result;
 }
 
 export class Slicer<Result> {
-	/** How much of the work is done, from 0 to 99. It never falls. */
+	/** How much of the work is done, from 0 to 99. It never decreases. */
 	percent = 0;
 	/** Valid once `step` has returned false. */
 	result!: Result;
-	/** The parts that have begun, the innermost last, with their shares of the whole. */
+	/** The stack of running generators, the innermost last, each with its range of the overall progress. */
 	private readonly parts: Part[];
 
 	constructor(slices: Slices<Result>) {
 		this.parts = [{ from: 0, to: 1, slices }];
 	}
 
-	/** Does the next slice. @returns false after the last one */
+	/**
+	 * Does the next slice.
+	 * @returns false after the last one
+	 */
 	step(): boolean {
 		const { parts } = this;
-		/** What the part that has just ended has returned, or thrown. */
+		/** What the generator that has just ended returned or threw. */
 		let outcome: unknown;
 		let hasThrown = false;
 		while (parts.length > 0) {

@@ -1,19 +1,20 @@
 /**
- * The keys under which a cluster with a key keeps the records of its users (core/replica/kv/users.ts). They travel in entries
- * and snapshots as all keys do. But ranges, watches and deletions pass over them (decision 39).
+ * The reserved keys of the store under which a cluster with a cluster key keeps the records of its users
+ * (core/replica/kv/users.ts). They are replicated in entries and snapshots like any other key, but ranges, watches and
+ * deletions skip them (decision 39).
  */
 
 const USER_KEY_BYTES = 4;
 const LETTER_U = 0x75;
 
-/** First bytes of the keys. The user's id follows in two bytes. */
+/** The prefix of the reserved keys. The user's id follows in two bytes. */
 export const USERS_BEGIN: readonly number[] = Object.freeze([0, LETTER_U]);
-/** The key after the last record. A range with exactly this end asks for the records. */
+/** The key after the last record. A range with exactly this end includes the records. */
 export const USERS_END: readonly number[] = Object.freeze([0, LETTER_U, 0xff, 0xff, 0]);
 
 /**
- * A flag of every read and watch: leave out the records. They are no secret. It is not the default on the wire, because
- * the backup of an older client finds them among all keys.
+ * A flag for reads and watches: leave out the users' records. The records are not secret. Leaving them out is not the
+ * default on the wire, because an older client's backup expects to find them among all keys.
  */
 export const WITHOUT_USERS = 16;
 
@@ -21,7 +22,7 @@ export function isUserKey(bytes: Uint8Array, offset: number, length: number): bo
 	return length === USER_KEY_BYTES && bytes[offset] === 0 && bytes[offset + 1] === LETTER_U;
 }
 
-/** @returns false if a range with this first key begins behind all records */
+/** @returns false if a range with this first key begins after all users' records */
 export function mayReachUsers(bytes: Uint8Array, offset: number, length: number): boolean {
 	return length === 0 || (bytes[offset] === 0 && (length === 1 || bytes[offset + 1] <= LETTER_U));
 }
