@@ -20,7 +20,7 @@ export function advanceCommit(node: RaftState): void {
 	match[node.self] = own;
 	const index = quorumValue(match, node.voters, node.commitIndex);
 	if (index === node.commitIndex || index < node.termStartIndex) return;
-	// Learners have waited for the first commit of the term (`lastToSend`).
+	// Until the first commit of the term, learners were sent only committed entries (`lastToSend`). Send them the rest.
 	if (node.commitIndex < node.termStartIndex) node.appendsDue = true;
 	node.commitIndex = index;
 	if (progress.listeners !== 0) tell(node, progress.listeners);
@@ -29,7 +29,8 @@ export function advanceCommit(node: RaftState): void {
 }
 
 /**
- * Notes that a peer has responded in this term. The peer follows this leader, even if it refused an append.
+ * Records that a peer has responded in this term. That proves that the peer follows this leader, even if it refused an
+ * append.
  * @returns false if the response names a round that the leader never opened: the caller must ignore it
  */
 export function hearPeer(node: RaftState, slot: number, round: number): boolean {
@@ -43,7 +44,8 @@ export function hearPeer(node: RaftState, slot: number, round: number): boolean 
 	node.progress.contactMs[slot] = node.nowMs;
 	rounds[slot] = round;
 	if (node.reads.count > 0) confirmReads(node);
-	// This may append a configuration, which may free the slot of a removed node for another. Members keep their slots.
+	// `advanceDraft` may append a configuration, which may reassign the slot of a removed node. The caller still uses
+	// `slot`, so do this only for members, which keep their slots.
 	if (node.change.isWaiting && node.configuration.ids[slot] !== 0) advanceDraft(node);
 	return true;
 }

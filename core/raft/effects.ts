@@ -1,5 +1,6 @@
 /**
- * The loop that moves the effects of a node. Boards, hosts, the simulator, the explorer and the scenarios all run it:
+ * The loop that carries out a node's effects: the sends, writes and applies that consensus asks for. Boards, hosts, the
+ * simulator, the explorer and the scenarios all run it:
  *
  *   sends that need not wait → the write → sends that waited for it → apply → completions of calls
  *
@@ -18,23 +19,28 @@ export interface Driver {
 	 * @returns false if the write is not durable yet; `Raft.persisted` is then called later
 	 */
 	readonly writer: { write(): boolean };
-	/** Applies entries up to `Raft.applicableIndex`. @returns true if something was applied */
+	/**
+	 * Applies entries up to `Raft.applicableIndex`.
+	 * @returns true if something was applied
+	 */
 	readonly applier: { apply(): boolean };
-	/** Looks up again which node has which slot. Called when `slots.changed` is true; calls `Raft.slotsSeen`. */
+	/**
+	 * Refreshes the caller's map from nodes to peer slots. Called when `slots.changed` is true; calls `Raft.slotsSeen`.
+	 */
 	refreshSlots(): void;
 	/** Takes the completions of calls that `Raft.takeCompletion` gives. */
 	takeCompletions(): void;
 }
 
 /**
- * Moves effects until none is left. Call it after each turn of inputs.
+ * Carries out effects until none is left. Call it after each turn of inputs.
  * @returns true if something was written or applied
  */
 export function moveEffects(raft: Raft, driver: Driver): boolean {
 	const { completions, log, outbox, persistence, slots } = raft;
 	let worked = false;
 	let wrote = true;
-	// Look for work of each kind before calling for it: in most turns there is little.
+	// Check for each kind of work before calling the driver, because most turns have little to do and calls are slow.
 	while (wrote) {
 		if (slots.changed) driver.refreshSlots();
 		if (raft.appendsDue) sendAppends(raft);
@@ -43,7 +49,8 @@ export function moveEffects(raft: Raft, driver: Driver): boolean {
 		if (mayLeave) driver.sender.send();
 		const isWritten = !persistence.isDirty && persistence.writtenIndex === log.lastIndex;
 		wrote = !isWritten && driver.writer.write();
-		// The leader waits for the acknowledgement. So a follower sends it before it applies, unless callers wait for that.
+		// The leader is waiting for the acknowledgement, so a follower sends it before it applies entries. The exception is
+		// a follower whose own callers are waiting for those entries.
 		if (wrote && raft.role === FOLLOWER && !slots.changed)
 			if (raft.followerReads.count + raft.proposals.count + completions.count === 0) driver.sender.send();
 		// An entry that is now durable may be committed. Applying sends nothing, so it needs no further pass.

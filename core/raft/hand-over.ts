@@ -1,10 +1,12 @@
 /**
- * Draining: a node that is about to be stopped refuses leadership, so that its stop interrupts no client. The flag is
- * not durable. An operator lifts it, or the restart that it was meant for.
+ * When a leader hands over leadership: because it drains, was removed, or is not the preferred leader.
  *
- * A drain order comes in a datagram, which may be late or doubled. So each order has a number, and the node follows it
- * only if it is the latest number plus one. Odd numbers begin draining, even numbers end it. The client first reads the
- * latest number from the node's status. Each boot starts from another number.
+ * Draining: a node that is about to be stopped refuses leadership, so that its stop interrupts no client. The flag is
+ * not durable. An operator clears it, or the node's restart does.
+ *
+ * A drain order comes in a datagram, which may be late or duplicated. So each order has a number, and the node follows
+ * it only if it is the latest number plus one. Odd numbers begin draining, even numbers end it. The client first reads
+ * the latest number from the node's status. Each boot starts from a different number.
  *
  *   order 1 begins ┊ order 2 ends ┊ a late copy of 1: CONFLICT; of 2: DONE, nothing changes
  */
@@ -21,13 +23,16 @@ import type { RaftState } from "./state";
 
 /** Order numbers are u16. There is an even count of them, so odd numbers still mean "begin" after they wrap around. */
 const ORDERS = 0x10000;
-/** Distance between the first numbers of two boots, so that an order of one boot is not taken for one of the next. */
+/**
+ * Distance between the first numbers of two boots, so that an order of one boot is not mistaken for an order of the
+ * next.
+ */
 const ORDERS_A_BOOT = 256;
 
 /**
- * A draining node stands for election after so many election timeouts without a leader: one for the first election of
- * the others, one for their next if votes were split, and one to spare. It may still lead too early, because a node of
- * a lower priority waits longer. Then it hands over to that node at once.
+ * A draining node stands for election after this many election timeouts without a leader: one for the others' first
+ * election, one for their second after a split vote, and one to spare. The node may still win too early, because a node
+ * of a lower priority waits longer. In that case it hands over to that node at once.
  */
 export const VAIN_TIMEOUTS = 3;
 
@@ -37,14 +42,18 @@ export function firstDrainOrder(bootEpoch: number): number {
 }
 
 /**
+ * Computes the number of the order that begins or ends draining.
  * @param latest order number in the node's status
- * @returns the number of the order that makes the node drain, or not; `latest` if the node already does so
+ * @returns the order number; `latest` if the node is already in the wanted state
  */
 export function nextDrainOrder(latest: number, isDraining: boolean): number {
 	return (latest % 2 === 1) === isDraining ? latest : (latest + 1) % ORDERS;
 }
 
-/** @returns DONE if the order is followed now or was before; CONFLICT if it is not the next one */
+/**
+ * Carries out a drain order.
+ * @returns DONE if the order is the next one or a repeat of the latest; else CONFLICT
+ */
 export function followDrainOrder(node: RaftState, order: number): number {
 	if (order === node.drainOrder) return DONE;
 	if (order !== (node.drainOrder + 1) % ORDERS) return CONFLICT;
@@ -55,7 +64,7 @@ export function followDrainOrder(node: RaftState, order: number): number {
 /**
  * Begins or ends draining. A draining leader keeps leading until another node can take over, and tries to hand over
  * with each heartbeat (tick.ts): service from a node that is about to stop is better than none. For the same reason a
- * draining node stands for election when no other node does (`mayStand`), and then is such a leader.
+ * draining node stands for election when no other node does (`mayStand`), and then leads until it can hand over.
  */
 export function drain(node: RaftState, isDraining: boolean): void {
 	if (node.isDraining === isDraining) return;
@@ -85,9 +94,10 @@ export function mayStand(node: RaftState): boolean {
 }
 
 /**
- * Called with each heartbeat of a leader that is no longer a voter, from the heartbeat on that tells its peers so. The
- * leader hands over to a voter of the new configuration, so that clients need not wait for an election timeout. If
- * there is no such voter, or if the hand-over fails, the leader steps down all the same (pitfall 54).
+ * Ends the leadership of a node that is no longer a voter. Called with each heartbeat, beginning with the heartbeat
+ * that announces the commit of the removal. The leader hands over to a voter of the new configuration, so that clients
+ * need not wait for an election timeout. If there is no such voter, or if the hand-over fails, the leader steps down
+ * all the same (pitfall 54).
  */
 export function resign(node: RaftState): void {
 	const { change, transfer } = node;
@@ -102,14 +112,14 @@ export function resign(node: RaftState): void {
 	becomeFollower(node, NOBODY);
 }
 
-/** A leader hands over to a preferred member after nothing has changed for so many of the longest election timeouts. */
+/** A leader hands over to a preferred member once the cluster has been stable for this many times `electionMsMax`. */
 const CALM_TIMEOUTS = 2;
-/** Each hand-over that fails doubles that time, at most this often. */
+/** Each failed hand-over doubles that wait, at most this many times. */
 const DOUBLINGS = 6;
 
 /**
- * Called with each heartbeat of a leader while a voter has a higher priority: hands over when it is time
- * (rules/successors.ts).
+ * Hands over to a preferred member once the cluster has been stable for long enough (rules/successors.ts). Called with
+ * each heartbeat of a leader while another voter has a higher priority.
  */
 export function considerHandOver(node: RaftState): void {
 	const { change, configuration, nowMs, transfer } = node;

@@ -1,8 +1,12 @@
 /**
- * One node of the consensus protocol, without I/O: inputs are method calls, effects wait in fixed slots until the
- * caller takes them. After each turn of inputs the caller runs `moveEffects` (effects.ts) with a driver that sends,
- * writes and applies. Inside, a node is named by its peer slot (data/peer-slots.ts); only the edges use ids. state.ts
- * draws the layers below.
+ * One node of the consensus protocol, without I/O. Inputs are method calls. Effects wait in fixed tables until the
+ * caller takes them: after each turn of inputs, the caller runs `moveEffects` (effects.ts) with a driver that sends,
+ * writes and applies. Inside this folder, a node is identified by its peer slot (data/peer-slots.ts), not by its id.
+ * state.ts lists the layers below this file.
+ *
+ * Two terms are used throughout. A "call" is a number that the caller chooses for a request, and gets back with the
+ * outcome. A "round" is a number that the leader increments with each heartbeat or batch of reads. Responses echo the
+ * round, so the leader knows that a response was sent after a given moment. "Pitfall N" cites docs/pitfalls.md.
  */
 import { assert } from "../assert";
 import { type Configuration, NOBODY } from "../configuration";
@@ -53,7 +57,7 @@ export class Raft extends RaftState {
 		refreshMembership(this);
 	}
 
-	/** Starts the node as a follower. Recover what the journal holds before this (recovery.ts). */
+	/** Starts the node as a follower. First restore its state from the journal (recovery.ts). */
 	start(nowMs: number, bootEpoch = 0): void {
 		assert(this.log.lastIndex >= this.snapshot.index, "the journal ends before its snapshot");
 		assert(this.term >= this.log.lastTerm, "the hard state is older than the log");
@@ -69,12 +73,12 @@ export class Raft extends RaftState {
 
 	// Time.
 
-	/** Sets the time, but runs no timer: after a stall the caller drains the inbox first. */
+	/** Sets the time without running timers, so that after a stall the caller can process waiting messages first. */
 	setTime(nowMs: number): void {
 		if (nowMs > this.nowMs) this.nowMs = nowMs;
 	}
 
-	/** Sets the time and does what is due. */
+	/** Sets the time and runs the timers that are due. */
 	tick(nowMs: number): void {
 		if (nowMs > this.nowMs) this.nowMs = nowMs;
 		if (this.role === LEADER) {
@@ -154,7 +158,10 @@ export class Raft extends RaftState {
 
 	// Durability.
 
-	/** Takes all changes since the last write to `write`. @returns false while a write is under way */
+	/**
+	 * Collects all changes since the last write in `write`.
+	 * @returns false while a write is under way
+	 */
 	takeWrite(): boolean {
 		return this.persistence.take(this.term, this.votedFor, this.log);
 	}
@@ -166,7 +173,7 @@ export class Raft extends RaftState {
 
 	// Applying.
 
-	/** @returns the last index that may be applied: committed, durable here, and before every entry that has rotted */
+	/** @returns the last index that may be applied: committed, durable here, and before any corrupt entry */
 	applicableIndex(): number {
 		const { durableIndex } = this.persistence;
 		if (this.commitIndex >= this.faultyIndex) return this.faultyIndex - 1;
@@ -195,7 +202,8 @@ export class Raft extends RaftState {
 	}
 
 	/**
-	 * Call this after applying while `hasDeferred` is true. Without it, the leader goes on with its next heartbeat.
+	 * Asks the leader again for entries that this follower has deferred. Call it after applying while `hasDeferred` is
+	 * true. Otherwise the leader resumes only with its next heartbeat.
 	 * @returns true if a response is in the outbox
 	 */
 	resumeAppends(): boolean {
@@ -204,7 +212,10 @@ export class Raft extends RaftState {
 
 	// Effects.
 
-	/** The outbox must not be empty. @returns the row of its first message that need not wait, or NO_SEND */
+	/**
+	 * Takes the first message that does not wait for a write. The outbox must not be empty.
+	 * @returns the message's slot in the outbox, or NO_SEND
+	 */
 	takeSend(): number {
 		return this.outbox.take(this.persistence.durableSequence);
 	}
@@ -229,13 +240,16 @@ export class Raft extends RaftState {
 		this.snapshot.set(index, term, size, hash);
 	}
 
-	/** Names the stream that peers get of the snapshot, if that differs from its slot. @param hash 0 while it is unknown */
+	/**
+	 * Sets the size and hash of the snapshot as it is sent to peers, if that form differs from the one on flash.
+	 * @param hash 0 while it is unknown
+	 */
 	nameSnapshotStream(size: number, hash: number): void {
 		this.snapshot.size = size;
 		this.snapshot.hash = hash;
 	}
 
-	/** Names what a witness gets of the snapshot. */
+	/** Sets the size and hash of the snapshot as it is sent to a witness, without the state. */
 	nameWithheldSnapshot(size: number, hash: number): void {
 		this.snapshot.withheldSize = size;
 		this.snapshot.withheldHash = hash;
@@ -250,7 +264,7 @@ export class Raft extends RaftState {
 	/**
 	 * Reports that the chunk that `incoming` described is stored. After the last chunk, call one of the next two methods
 	 * instead.
-	 * @param offset of the byte that is wanted next
+	 * @param offset of the next byte that the node needs
 	 */
 	snapshotStored(offset: number): void {
 		onChunkStored(this, offset);
@@ -273,7 +287,7 @@ export class Raft extends RaftState {
 		onSnapshotRejected(this);
 	}
 
-	/** Counts a message that the caller has found to make no sense. */
+	/** Counts a message that the caller has found to be invalid. */
 	countNonsense(message: Message): void {
 		ignore(this, message);
 	}
@@ -283,17 +297,23 @@ export class Raft extends RaftState {
 		requestChunk(this, this.leader, this.answeredRound, 0, 0);
 	}
 
-	/** Offers the snapshot to a member that hears no leader and has lost the entry at `index`. */
+	/**
+	 * Offers this node's snapshot, by sending its first chunk, to a member that hears no leader and has lost the entry at
+	 * `index`.
+	 */
 	offerSnapshot(slot: number, index: number): void {
 		offerSnapshot(this, slot, index);
 	}
 
-	/** Asks once more for the next chunk of an offered snapshot. @returns false if none comes in */
+	/**
+	 * Asks once more for the next chunk of an offered snapshot.
+	 * @returns false if no offered snapshot is being received
+	 */
 	pursueOffer(): boolean {
 		return askAgain(this);
 	}
 
-	// Rare inputs. They stand behind the frequent ones, because XS searches the methods from the first one on.
+	// Rare inputs. They come after the frequent ones, because XS looks up methods in order from the first one.
 
 	/** Reports that time has passed that the clock did not count. */
 	paused(): void {
@@ -306,24 +326,25 @@ export class Raft extends RaftState {
 	}
 
 	/**
-	 * Call this in each turn in which something waits for a commit. A follower then learns of each one at once.
+	 * Asks the leader to report each commit at once (rules/listeners.ts). Call it in each turn in which a watch or read
+	 * waits for a commit.
 	 * @returns true if the caller must send what is in the outbox, before the next input
 	 */
 	awaitCommits(): boolean {
 		return listen(this);
 	}
 
-	/** Lets the next proposal pass while writers wait for a slow member. */
+	/** Admits the next proposal even though writers are throttled for a lagging member (rules/pace.ts). */
 	admitNextProposal(): void {
 		admitOne(this);
 	}
 
-	/** Sets how many terms the log may hold by now. */
+	/** Sets how many different terms the log may hold at present. */
 	limitTerms(limit: number): void {
 		this.log.terms.limit = limit;
 	}
 
-	/** Sets the first entry after the snapshot that has rotted; Infinity if all are whole. */
+	/** Sets the index of the first corrupt entry after the snapshot; Infinity if all entries are intact. */
 	setFaulty(index: number): void {
 		noteFaulty(this, index);
 	}
@@ -352,7 +373,7 @@ export class Raft extends RaftState {
 		return transferLeadership(this, target, call);
 	}
 
-	/** For a node with a bad link: it stops leading at once, and lets the others stand first in the next election. */
+	/** Stops leading at once, and lets the others stand first in the next election. For a node with a bad link. */
 	stepAside(): void {
 		if (this.role === LEADER) {
 			stepDown(this, STEP_DOWN_QUORUM);
@@ -371,7 +392,10 @@ export class Raft extends RaftState {
 
 	// States that differ (refusal.ts).
 
-	/** @param takesLeadersState true if the leader's state must replace this node's. The others are as for `noteStates` */
+	/**
+	 * Reports the result of a comparison of state hashes. The first three parameters are those of `noteStates`.
+	 * @param takesLeadersState true if the leader's state must replace this node's
+	 */
 	statesCompared(others: number, agreeing: number, isOdd: boolean, takesLeadersState: boolean): void {
 		this.incoming.replacesState = takesLeadersState;
 		noteStates(this, others, agreeing, isOdd);
@@ -394,9 +418,12 @@ export class Raft extends RaftState {
 		return wantedIndex > index && wantedIndex <= this.appliedIndex;
 	}
 
-	// Peers. The caller asks them questions below consensus, and reports their answers (rules/credibility.ts).
+	// Peers. The caller queries them with HELLO, outside consensus, and reports their answers (rules/credibility.ts).
 
-	/** @returns the slot for a message's sender that no configuration has; NOBODY if the node does not admit it */
+	/**
+	 * Assigns a slot to a sender that is in no known configuration.
+	 * @returns the slot, or NOBODY if it is not admitted
+	 */
 	admitUnknownPeer(kind: number, id: number, incarnation: number): number {
 		return admitUnknownPeer(this, kind, id, incarnation);
 	}
@@ -411,12 +438,15 @@ export class Raft extends RaftState {
 		this.findSuccessor();
 	}
 
-	/** Has the caller ask a member, at most once until `forgetQuestions`. */
+	/** Makes the caller send a HELLO to a member, at most once until `forgetQuestions`. */
 	wantAnswer(slot: number): void {
 		haveAsked(this, slot);
 	}
 
-	/** Notes a question that the caller is about to ask. @returns false if the member was asked since `forgetQuestions` */
+	/**
+	 * Records that the caller is about to send a member a HELLO.
+	 * @returns false if the member was already asked since `forgetQuestions`
+	 */
 	noteQuestion(slot: number): boolean {
 		const { asks } = this.claims;
 		this.claims.asks |= 1 << slot;
@@ -427,7 +457,10 @@ export class Raft extends RaftState {
 		this.claims.asks = 0;
 	}
 
-	/** @param difference OTHER_LIMITS or OTHER_MEMBERS; 0 if the node with this id shares both */
+	/**
+	 * Reports whether another node has the same limits and initial members as this node.
+	 * @param difference OTHER_LIMITS or OTHER_MEMBERS; 0 if both are the same
+	 */
 	sharedCompared(id: number, difference: number): void {
 		noteShared(this, id, difference);
 	}
@@ -441,12 +474,12 @@ export class Raft extends RaftState {
 		this.claims.confirmBoot(slot, boot);
 	}
 
-	/** Makes the node vote with nobody until members confirm their boots again. */
+	/** Stops the node from granting or counting votes until members have answered a HELLO again. */
 	forgetBoots(): void {
 		this.claims.forgetBoots();
 	}
 
-	/** Asks a member that has just answered for its vote, if this node is a candidate and lacks it. */
+	/** Requests the vote of a member that has just answered a HELLO, if this node is a candidate and lacks that vote. */
 	askForVote(slot: number): void {
 		askForVote(this, slot);
 	}
@@ -465,7 +498,10 @@ export class Raft extends RaftState {
 		this.quiescence.watches = count;
 	}
 
-	/** @returns the slot of a learner that is to replace its earlier incarnation, or NOBODY. The node stays awake for one */
+	/**
+	 * Looks for a learner that is to replace its earlier incarnation. The cluster does not quiesce while there is one.
+	 * @returns its slot, or NOBODY
+	 */
 	findSuccessor(): number {
 		const slot = this.configuration.successor();
 		this.quiescence.hasSuccessor = slot !== NOBODY;

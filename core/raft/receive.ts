@@ -120,7 +120,7 @@ export function receive(node: RaftState, message: Message): void {
 
 /**
  * Handles the vote request of a transfer's target, from a higher term. The node checks whether the leader's TimeoutNow
- * is still in force before it enters that term: only the rounds of the old term can tell.
+ * is still valid before it enters that term, because the check needs the rounds of the old term.
  */
 function onTransferVoteRequest(node: RaftState, message: Message): void {
 	const term = message.fields[TERM];
@@ -134,9 +134,9 @@ function onTransferVoteRequest(node: RaftState, message: Message): void {
 }
 
 /**
- * Tells a leader or candidate of an older term the current one, so that it steps down. Without this, a node that comes
- * back with a higher term would be stuck: it refuses the appends of the old leader, and cannot win the votes of nodes
- * that hear that leader (pitfall 9).
+ * Sends the current term to a leader or candidate of an older term, so that it steps down. Without this, a node that
+ * comes back with a higher term would be stuck: it refuses the appends of the old leader, and cannot win the votes of
+ * nodes that hear that leader (pitfall 9).
  */
 function answerStale(node: RaftState, message: Message): void {
 	node.counters[COUNTER_STALE]++;

@@ -54,7 +54,7 @@ export function recoverHardState(node: RaftState, term: number, votedFor: number
 	node.votedFor = votedFor;
 }
 
-// Later, when a repair has made entries readable that the start could not read.
+// Used after the start, when a repair has restored entries that were unreadable at boot.
 
 /** Goes back to the configuration of the snapshot. */
 export function rewindConfiguration(node: RaftState, snapshot: Configuration): void {

@@ -1,14 +1,15 @@
 /**
- * What a node does when others differ from it in something that all members must share. Members with different limits
- * reach different states from the same log. Members that were formatted with different first members are two clusters
- * with one id. Such nodes accept nothing from each other but HELLO (core/wire/frame.ts), which names the difference.
+ * What a node does when other nodes differ from it in something that all members must share. Members with different
+ * limits would reach different states from the same log. Members that were formatted with different initial members are
+ * two clusters with one id. Such nodes accept nothing from each other but HELLO (core/wire/frame.ts), which reveals the
+ * difference.
  *
- * If at least as many nodes differ from a node as agree with it, itself included, it is probably the wrong one. It then
- * stands back: it neither leads nor serves. A leader that a majority answers knows that a majority agrees, and so does
- * a node that hears a leader.
+ * If at least as many nodes differ from a node as agree with it, itself included, that node is probably the
+ * misconfigured one. It then refuses to lead and to serve clients. A leader that a majority answers does not refuse,
+ * because it knows that a majority agrees with it. The same holds for a node that hears a leader.
  *
- * A node whose state differs from that of most members (core/replica/peers/state-comparison.ts) stands back too, but still follows and
- * votes.
+ * A node whose state differs from that of most members (core/replica/peers/state-comparison.ts) also refuses to lead
+ * and to serve, but it still follows and votes.
  */
 
 import { NOBODY } from "../configuration";
@@ -21,8 +22,8 @@ import { abandonFollowerReads } from "./rules/follower-reads";
 import type { RaftState } from "./state";
 
 /**
- * Notes what another node said when this one asked whether they share what they must.
- * @param difference OTHER_LIMITS or OTHER_MEMBERS; 0 if the other node shares it all
+ * Records whether another node has the same limits and initial members, as its HELLO reports.
+ * @param difference OTHER_LIMITS or OTHER_MEMBERS; 0 if both are the same
  */
 export function noteShared(node: RaftState, id: number, difference: number): void {
 	const { refusal } = node;
@@ -53,7 +54,7 @@ export function noteStates(node: RaftState, others: number, agreeing: number, is
 	setRefusal(node, refusal.ofState, differing, agreeing);
 }
 
-/** Sets why the node stands back from now on, or 0 if it serves. The two counts of nodes are for the trace. */
+/** Sets the reason for which the node refuses to serve, or 0 if it serves. The two counts are only for the trace. */
 function setRefusal(node: RaftState, reason: number, differing: number, agreeing: number): void {
 	const { refusal } = node;
 	if (refusal.reason === reason) return;
@@ -67,8 +68,8 @@ function setRefusal(node: RaftState, reason: number, differing: number, agreeing
 }
 
 /**
- * True if this node surely belongs to a majority that shares what it must, and is not alone in it. Nodes that differ do
- * not hear each other, so hearing a majority proves it.
+ * True if this node certainly belongs to a majority that agrees on limits and initial members, and is not alone in that
+ * majority. Nodes that differ ignore each other's messages, so hearing a majority proves it.
  */
 function isOfMajority(node: RaftState): boolean {
 	const { electionMsMax, electionMsMin } = node.configuration;

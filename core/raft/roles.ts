@@ -87,7 +87,7 @@ export function becomeFollower(node: RaftState, leader: number): void {
 }
 
 /**
- * Notes why a leader stops leading. Call it before `becomeFollower`.
+ * Records why a leader stops leading. Call it before `becomeFollower`.
  * @param reason a STEP_DOWN reason of data/role.ts
  */
 export function stepDown(node: RaftState, reason: number): void {
@@ -96,9 +96,9 @@ export function stepDown(node: RaftState, reason: number): void {
 }
 
 /**
- * Notes that the leader of the node's term has spoken, and follows it.
+ * Records a message from the leader of the node's term, follows that leader, and restarts the election timer.
  * @param round of the message, which the node is about to answer
- * @returns false if the node does not believe the message: the caller drops it, and nothing has changed
+ * @returns false if the message is implausible: the caller drops it, and nothing has changed
  */
 export function hearLeader(node: RaftState, leader: number, round: number): boolean {
 	if (node.role !== FOLLOWER || node.leader !== leader) {
@@ -124,8 +124,9 @@ export function hearLeader(node: RaftState, leader: number, round: number): bool
 }
 
 /**
- * Whether to follow a node that claims to lead this term. No voter votes twice in a term, so if two nodes claim it, one
- * claim is forged. This node follows the first, until that one has been silent for the longest election timeout.
+ * Decides whether to follow a node that claims to lead this term. No voter votes twice in a term, so if two nodes claim
+ * it, one claim is forged. This node follows the first claimant, until that claimant has been silent for the longest
+ * election timeout.
  */
 function mayFollow(node: RaftState, leader: number, round: number): boolean {
 	const isHeard = node.role === LEADER || node.nowMs - node.leaderHeardMs < node.configuration.electionMsMax;
@@ -160,7 +161,7 @@ export function startPreVote(node: RaftState): void {
 
 /**
  * Enters the next term as a candidate. The vote requests leave when the node's own vote is durable.
- * @param sequence of the leader's TimeoutNow; 0 if the node stands by itself
+ * @param sequence of the leader's TimeoutNow; 0 if the node stands after its own election timeout
  */
 export function startElection(node: RaftState, sequence: number): void {
 	enterTerm(node, node.term + 1);
@@ -175,8 +176,9 @@ export function startElection(node: RaftState, sequence: number): void {
 }
 
 /**
- * Asks a member for its vote, if this node is a candidate and lacks it. Two nodes vote together only after they have
- * compared their boots (`mayVoteWith`). So the replica calls this again after each HELLO.
+ * Asks a member for its vote, if this node is a candidate and lacks it. A vote is granted and counted only between
+ * nodes that have exchanged a HELLO since they booted (`mayVoteWith`). So the replica calls this again after each
+ * HELLO.
  */
 export function askForVote(node: RaftState, slot: number): void {
 	if (node.role !== CANDIDATE || slot === node.self || node.voter[slot] !== 1) return;
@@ -196,12 +198,12 @@ export function grantVote(node: RaftState, candidate: number): void {
 	restartElectionTimer(node);
 }
 
-/** Called when a write is durable. The candidate's own vote counts only once it is durable (pitfall 1). */
+/** Counts the candidate's own vote once that vote is durable (pitfall 1). Called after each write. */
 export function countOwnVote(node: RaftState): void {
 	if (node.persistence.afterTerm() === 0) countVote(node, node.self);
 }
 
-/** Votes are a set: a datagram that comes twice is one vote (pitfall 5). */
+/** Counts a vote. Votes are a set, so a duplicated datagram is still one vote (pitfall 5). */
 export function countVote(node: RaftState, slot: number): void {
 	node.votes |= 1 << slot;
 	if (isQuorum(node.votes, node.voters)) becomeLeader(node);
@@ -214,7 +216,7 @@ export function countVote(node: RaftState, slot: number): void {
 function becomeLeader(node: RaftState): void {
 	const log = node.log;
 	assert(node.persistence.afterTerm() === 0, "a leader whose term is not durable");
-	// A witness was never sent the commands that it would have to send on.
+	// A witness lacks the commands that a leader would have to replicate.
 	assert(!node.isWitness, "a witness leads");
 	if (
 		log.lastIndex >= INDEX_MAX ||

@@ -39,31 +39,32 @@ import { Transfer } from "./data/transfer";
 
 const NO_LEASES = Object.freeze({ count: 0 });
 
-/** What the leader remembers about a cluster that is idle or quiescent. The rule is in rules/quiescence.ts. */
+/** What a node tracks to decide when an idle cluster may quiesce. The rule is in rules/quiescence.ts. */
 class Quiescence {
-	/** Leader: it counts the time of these leases, which it could not do asleep. */
+	/** Leader: the clients' leases. The leader times their expiry, so it must not quiesce while there are any. */
 	leases: { readonly count: number } = NO_LEASES;
-	/** Leader: since when the cluster has been idle; and the last index and read round at that time. */
+	/** Leader: since when the cluster has been idle. */
 	idleSinceMs = 0;
+	/** Leader: the last index of the log at `idleSinceMs`. */
 	lastIndex = 0;
+	/** Leader: the latest round of reads at `idleSinceMs`. */
 	readRound = 0;
-	/**
-	 * Leader: the round in which it asked all peers to quiesce, 0 for none; and a bit by slot of peers that confirmed.
-	 */
+	/** Leader: the round in which it asked all peers to quiesce; 0 if it has not asked. */
 	askedRound = 0;
+	/** Leader: a bit by slot for the peers that have confirmed that they quiesced. */
 	resting = 0;
 	/** Watches that wait at this node. */
 	watches = 0;
-	/** A learner is to take the place of its earlier incarnation. */
+	/** True while a learner is waiting to replace its earlier incarnation. */
 	hasSuccessor = false;
 }
 
 /** What a node starts from. */
 export interface RaftOptions {
 	readonly limits: Limits;
-	/** That of the latest snapshot, members in ascending order from slot 0 on. The node copies it. */
+	/** The configuration of the latest snapshot, with members in ascending order from slot 0 on. The node copies it. */
 	readonly configuration: Configuration;
-	/** Of this node, whether it is a member or not. */
+	/** This node's id, whether it is a member or not. */
 	readonly id: number;
 	readonly incarnation: number;
 	/** An unpredictable u32. The node mixes it with its id, so that no two nodes draw the same election timeouts. */
@@ -72,7 +73,7 @@ export interface RaftOptions {
 	readonly trace: Trace;
 	readonly isWitness?: boolean;
 	readonly build?: Build;
-	/** True if the node votes only with members whose boots the caller has confirmed (`Raft.bootConfirmed`). */
+	/** True if the node grants and counts votes only for members that have answered a HELLO (`Raft.bootConfirmed`). */
 	readonly needsAnswers?: boolean;
 }
 
@@ -119,11 +120,11 @@ export class RaftState {
 	commitIndex = 0;
 	/** All entries up to here are applied to the state machine. Only the caller moves it (`Raft.applied`). */
 	appliedIndex = 0;
-	/** rules/pace.ts: true if the node has refused entries, and has not asked for them again. */
+	/** rules/pace.ts: true if this follower has deferred entries, and has not asked for them again yet. */
 	hasDeferred = false;
-	/** faulty.ts: the first entry after the snapshot whose content has rotted on flash; Infinity if all are whole. */
+	/** faulty.ts: the index of the first corrupt entry after the snapshot; Infinity if all entries are intact. */
 	faultyIndex = Infinity;
-	/** faulty.ts: since when there is one. */
+	/** faulty.ts: since when the log has had a corrupt entry. */
 	faultySinceMs = 0;
 	/** The latest time that the caller has set, in milliseconds since boot. */
 	nowMs = 0;
@@ -137,25 +138,27 @@ export class RaftState {
 	leaderHeardMs = -Infinity;
 	/** A bit by slot: the nodes that granted the vote or pre-vote that this node asks for now. */
 	votes = 0;
-	/** Counts this node's probes for pre-votes, from a random start. */
+	/** The number of this node's latest pre-vote. It counts up from a random start. */
 	preVoteRound = 0;
 
 	// tick.ts and rules/replicate.ts, at the leader.
 	/** Index of the no-op that the leader's term began with (Raft §8). */
 	termStartIndex = 0;
-	/** Counts the leader's heartbeats and rounds of reads in its term. */
+	/** The leader's latest round. It rises with each heartbeat and each batch of reads, and responses echo it. */
 	round = 0;
 	heartbeatDeadlineMs = Infinity;
-	/** When check-quorum is due: until then a quorum must have answered `quorumRound` or a later round. */
+	/** When check-quorum is due next. */
 	quorumDeadlineMs = Infinity;
+	/** By `quorumDeadlineMs`, a quorum must have answered this round or a later one. */
 	quorumRound = 0;
 	/** Bytes of entries that the journal is sure to have room for. See `Raft.setStorageBytes`. */
 	storageBytes = Infinity;
 	/** True while appends are due. They are sent with the turn's effects, so several proposals of a turn share them. */
 	appendsDue = false;
 
-	/** The nodes that count in quorums, and by slot 1 for each of them. */
+	/** The nodes that count in quorums. */
 	readonly voters: Voters;
+	/** By slot: 1 for a node that counts in quorums. The same array as `voters.either`. */
 	readonly voter: Uint8Array;
 
 	/** The latest snapshot of this node, which a leader sends to peers that are behind its log. */
@@ -170,8 +173,9 @@ export class RaftState {
 	readonly lease: Lease;
 	readonly transfer = new Transfer();
 	readonly quiescence = new Quiescence();
-	/** The term of the leader that this node followed last, and that leader's latest round that it has answered. */
+	/** The term of the leader that this node followed last. */
 	answeredTerm = 0;
+	/** The latest round of that leader that this node has answered. */
 	answeredRound = 0;
 	/**
 	 * Milliseconds added to each election timeout: a member of a lower priority than others waits longer
@@ -181,17 +185,18 @@ export class RaftState {
 	/** True while no timer runs because there is nothing to do (rules/quiescence.ts). */
 	isQuiesced = false;
 	/**
-	 * Until then the node grants a vote only if a leader's TimeoutNow asked for it: there may be a leader that it did not
-	 * hear.
+	 * Until this time, the node grants a vote only if a leader's TimeoutNow asked for the election. After a start, a
+	 * pause or quiescence, there may be a leader that the node has not heard.
 	 */
 	noVoteUntilMs = -Infinity;
 	/**
-	 * Until then the node ignores each TimeoutNow. It has just started and forgot which of them are void
-	 * (rules/lease.ts).
+	 * Until this time, the node ignores every TimeoutNow. It has just started, so it has forgotten which of them were
+	 * cancelled (rules/lease.ts).
 	 */
 	ignoreTimeoutNowUntilMs = -Infinity;
-	/** True while the node refuses leadership, and the number of the latest order about that (hand-over.ts). */
+	/** True while the node refuses leadership (hand-over.ts). */
 	isDraining = false;
+	/** The number of the latest drain order. */
 	drainOrder = 0;
 	/** Why this node last stopped leading, a STEP_DOWN reason of data/role.ts; 0 when it never led. */
 	stepDownReason = 0;
@@ -199,8 +204,9 @@ export class RaftState {
 	hasWitnesses = false;
 	/** True for a node that was formatted as a witness: it keeps no state and never leads. */
 	readonly isWitness: boolean;
-	/** The levels that this node speaks, and those that its peers have reported. */
+	/** The cluster levels that this build supports. */
 	readonly build: Build;
+	/** The cluster levels that the peers have reported. */
 	readonly levels: Levels;
 	/** What the other nodes have confirmed about themselves (rules/credibility.ts). */
 	readonly claims: Claims;
@@ -235,7 +241,8 @@ export class RaftState {
 		this.proposals = new Proposals(limits.proposals);
 		this.reads = new Reads(limits.reads, slots);
 		this.lease = new Lease(slots);
-		// Reads as a leader, reads left over from when it followed, and lease reads; a transfer and a change.
+		// Room for all proposals, three kinds of reads (as leader, left over from following, and under a lease), one
+		// transfer and one configuration change.
 		this.completions = new Completions(limits.proposals + 3 * limits.reads + 2);
 		this.random = new Random(options.id, options.seed);
 		this.preVoteRound = Math.floor(this.random.next() / 2);
@@ -244,7 +251,10 @@ export class RaftState {
 	}
 }
 
-/** Takes over the configuration of the node's snapshot. @returns the node's own slot, whether it is a member or not */
+/**
+ * Adopts the configuration of the node's snapshot, and assigns the peer slots.
+ * @returns the node's own slot, whether it is a member or not
+ */
 function takePlaces(node: RaftState, { configuration: snapshot, id, incarnation }: RaftOptions): number {
 	const { configuration, slots, previous } = node;
 	configuration.copyFrom(snapshot);

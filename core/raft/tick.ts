@@ -1,5 +1,5 @@
 /**
- * What a node does when a timer ends. The leader's heartbeat is its main loop: all its repeated duties start there.
+ * What a node does when a timer expires. The leader's heartbeat is its main loop: all its periodic duties start there.
  * Followers and candidates have the election timeout.
  */
 import { NOBODY } from "../configuration";
@@ -35,7 +35,7 @@ import type { RaftState } from "./state";
 
 /**
  * The leader's main loop, due at least four times within the shortest election timeout. It sends a heartbeat to each
- * peer, and then does the leader's repeated duties.
+ * peer, and then does the leader's periodic duties.
  */
 export function heartbeat(node: RaftState): void {
 	observeRounds(node);
@@ -68,8 +68,8 @@ export function heartbeat(node: RaftState): void {
 
 /**
  * Sends a heartbeat to a peer, and notices lost datagrams. An empty append follows the last one sent, so the peer
- * refuses it at once if there is a gap before it. If the peer has answered nothing of its window since the last
- * heartbeat, the leader goes back to what the peer surely has (pitfalls 28, 30, 31).
+ * refuses it at once if there is a gap before it. If the peer has acknowledged none of the appends in flight since the
+ * last heartbeat, the leader resends from the peer's match index (pitfalls 28, 30, 31).
  */
 function sendHeartbeat(node: RaftState, slot: number, isRound: boolean): void {
 	const { progress } = node;
@@ -82,9 +82,11 @@ function sendHeartbeat(node: RaftState, slot: number, isRound: boolean): void {
 		// Mark: a leader sends a chunk of a snapshot again
 		sendChunk(node, slot);
 		const { baseIndex } = node.log;
-		// No chunk leaves without the hash. The answer to an empty append shows that the peer is there (rules/pace.ts).
+		// No chunk can be sent until the snapshot's hash is computed. Send an empty append instead: its response shows that
+		// the peer is alive (rules/pace.ts).
 		if (awaitsHash(node, slot) && progress.match[slot] < baseIndex) sendAppend(node, slot, baseIndex + 1, baseIndex);
-		// Perhaps no chunk gets through. An empty one does: the peer keeps hearing its leader, and answers.
+		// The path may be losing every chunk. An empty chunk gets through, so the peer keeps hearing its leader and
+		// responds.
 		else if (wasLate) askForOffset(node, slot);
 		return;
 	}
@@ -124,7 +126,7 @@ const ROUND_LAST = 0x80000000;
 
 /**
  * A leader that a quorum no longer answers steps down, so that its clients look elsewhere (thesis §6.2). Learners do
- * not count, and neither do responses to rounds of an earlier window (pitfall 14).
+ * not count, and neither do responses to rounds of an earlier check-quorum period (pitfall 14).
  */
 export function checkQuorum(node: RaftState): void {
 	const rounds = node.progress.round;
@@ -158,7 +160,10 @@ function hasRoomToLead(node: RaftState): boolean {
 	return false;
 }
 
-/** The node has heard no leader for too long. If it had begun a transfer, it does not know the outcome. */
+/**
+ * Starts a pre-vote if the node may campaign, because it has heard no leader for too long. If the node had begun a
+ * transfer, the outcome of that transfer is unknown.
+ */
 export function onElectionTimeout(node: RaftState): void {
 	answerTransfer(node, OUTCOME_UNKNOWN);
 	const isUsedUp = node.term >= TERM_MAX || node.log.lastIndex >= INDEX_MAX;

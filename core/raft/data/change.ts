@@ -21,26 +21,29 @@ export class Change {
 	call = NO_CALL;
 	/** Leader: true until the change ends. Each commit may advance it. */
 	isUnderWay = false;
-	/** Leader: the first round that tells members that the configuration is committed, and when it was; 0 before that. */
+	/** Leader: the first round whose appends carry the commit of the configuration; 0 until it is committed. */
 	committedRound = 0;
+	/** Leader: when the configuration was committed. */
 	committedMs = 0;
-	/** The committed configuration leaves this leader out. It tells all members, hands over leadership and steps down. */
+	/** True if the committed configuration removes this leader. It informs all members, hands over and steps down. */
 	isResigning = false;
 	/** The resigning leader has started to hand over leadership. */
 	handsOver = false;
-	/** Leader: the draft waits for answers before it is appended: to `levels`, to `votersRound`, or to both. */
+	/** Leader: true while the draft waits for responses before it is appended (see `isRaise` and `votersRound`). */
 	isWaiting = false;
-	/** The draft raises the level: every member must report that it speaks the new level (data/levels.ts). */
+	/** The draft raises the cluster level: every member must report that it speaks the new level (data/levels.ts). */
 	isRaise = false;
 	/**
 	 * The draft changes the set of voters: a majority of the new voters must answer this round or a later one
 	 * (rules/reachable.ts). 0 if it does not.
 	 */
 	votersRound = 0;
+	/** When the leader opened `votersRound`. */
 	askedMs = 0;
 	readonly encoding: ConfigurationEncoding;
-	/** A configuration that is being built or was read, with members in ascending order from slot 0; and its encoding. */
+	/** A configuration that is being built or has just been decoded, with members in ascending order from slot 0 on. */
 	readonly draft: Configuration;
+	/** The buffer into which the draft is encoded. */
 	readonly bytes: Uint8Array;
 	/** The last configuration that was known to be committed when another was appended, in the same order. */
 	readonly settled: Configuration;
@@ -89,7 +92,7 @@ export function takesAddress(configuration: Configuration, slot: number, next: C
 	return false;
 }
 
-/** Drafts the members of `next` alone, without their roles in the half that a joint configuration leaves. */
+/** Drafts a configuration that is not joint, from the members of `next` and their new roles. */
 export function draftSimple(draft: Configuration, next: Configuration): void {
 	draft.clear();
 	for (let slot = next.slotAfter(NOBODY); slot !== NOBODY; slot = next.slotAfter(slot)) {

@@ -1,6 +1,6 @@
 /**
- * What members have confirmed about themselves, and how far a number may lie from what is known. The rule that uses
- * both is in rules/credibility.ts.
+ * What members have confirmed about themselves in a HELLO, and how far ahead a term, index or round may be before a
+ * node asks for such a confirmation. rules/credibility.ts uses both.
  */
 
 /**
@@ -14,8 +14,8 @@ const FAR_TERMS = 1024;
 export const FAR_INDEXES = 0x100000000;
 
 /**
- * Rounds that a follower may miss: at one round a heartbeat, two and a half minutes. A larger step needs two
- * datagrams. A forged round within this bound blocks hand-over orders to that follower for so long at most.
+ * Rounds that a follower may miss: at one round a heartbeat, two and a half minutes. A larger step needs two datagrams.
+ * A forged round within this bound makes that follower ignore TimeoutNow messages for at most that long.
  */
 export const FAR_ROUNDS = 1024;
 
@@ -23,8 +23,9 @@ export const FAR_ROUNDS = 1024;
 export const INDEX_LAST = 0xffffffff0000;
 
 /**
- * A boot of a node has a name of 48 bits: the boot epoch from its flash, and 16 random bits. A later boot has a higher
- * epoch. If two boots have the same one, the node's flash was restored from an old image, or two boards have the same.
+ * Each boot of a node has a 48-bit id, its "name": the boot epoch from the node's flash, then 16 random bits. A later
+ * boot has a higher epoch. If two boots have the same epoch, the flash was restored from an old image, or two boards
+ * run copies of one image.
  */
 const BOOT_RANDOM = 0x10000;
 
@@ -41,16 +42,26 @@ export function isOldBoot(boot: number, known: number): boolean {
 export class Claims {
 	/** The node's term when it started. */
 	startTerm = 0;
-	/** A bit by slot: members that claimed a number that is too far. The replica asks each once, then clears its bit. */
+	/**
+	 * A bit by slot: members that need a HELLO, for example to confirm a number that is far ahead. The replica asks each
+	 * member once, then clears its bit.
+	 */
 	asks = 0;
-	/** What the members confirmed in their answers to fresh questions: all terms, then all last indexes, then all boots. */
+	/**
+	 * What the members confirmed in answer to a HELLO, by slot: first all terms, then all last indices, then all boots.
+	 */
 	private readonly confirmed: Float64Array;
 	private readonly slots: number;
-	/** True if this node votes only for members that have answered: one may know that its flash is an old image. */
+	/**
+	 * True if this node votes only for members that have answered a HELLO. Their answer may reveal that this node's flash
+	 * is an old image.
+	 */
 	private readonly needsAnswers: boolean;
-	/** The last round that was too far, its term, and the last round that was believed because it followed one. */
+	/** The last round that was too far ahead. */
 	private farRound = 0;
+	/** The term of `farRound`. */
 	private farTerm = 0;
+	/** The last round that was accepted because it closely followed `farRound`. */
 	private nearRound = 0;
 
 	constructor(slots: number, needsAnswers: boolean) {
@@ -59,7 +70,7 @@ export class Claims {
 		this.confirmed = new Float64Array(3 * slots);
 	}
 
-	/** Notes a member's answer to a fresh question: its term and the last index of its log. */
+	/** Records a member's answer to a HELLO: its term and the last index of its log. */
 	confirm(slot: number, term: number, lastIndex: number): void {
 		this.confirmed[slot] = term;
 		this.confirmed[this.slots + slot] = lastIndex;
@@ -81,7 +92,7 @@ export class Claims {
 		this.confirmed[2 * this.slots + slot] = boot;
 	}
 
-	/** No member has answered. */
+	/** Forgets all confirmed boots, as if no member had answered. */
 	forgetBoots(): void {
 		for (let slot = 0; slot < this.slots; slot++) this.confirmBoot(slot, 0);
 	}
@@ -92,8 +103,8 @@ export class Claims {
 	}
 
 	/**
+	 * Checks that a member's term is not implausibly far ahead.
 	 * @param lastTerm of the node's own log
-	 * @returns true if the term is near enough to be believed of this member
 	 */
 	isTermNear(slot: number, term: number, lastTerm: number): boolean {
 		const base = Math.max(lastTerm, this.startTerm, this.confirmed[slot]);
@@ -101,8 +112,8 @@ export class Claims {
 	}
 
 	/**
+	 * Checks that a member's index is not implausibly far ahead.
 	 * @param lastIndex of the node's own log
-	 * @returns true if the index is near enough to be believed of this member
 	 */
 	isIndexNear(slot: number, index: number, lastIndex: number): boolean {
 		return index - Math.max(lastIndex, this.confirmed[this.slots + slot]) <= FAR_INDEXES;

@@ -4,8 +4,9 @@
 import { assert } from "../../assert";
 
 export class Completions {
-	/** The completion taken last: its call, and DONE or the reason of the failure (core/reasons.ts). */
+	/** The call of the completion that was taken last. */
 	call = 0;
+	/** Its outcome: DONE, or the reason of the failure (core/reasons.ts). */
 	reason = 0;
 	/** For a read that may be served: the index that the state has reached. */
 	index = 0;
@@ -16,7 +17,10 @@ export class Completions {
 	count = 0;
 	private head = 0;
 
-	/** @param capacity calls that can be under way */
+	/**
+	 * Allocates the queue.
+	 * @param capacity the maximum number of calls under way
+	 */
 	constructor(capacity: number) {
 		this.calls = new Uint32Array(capacity);
 		this.reasons = new Uint16Array(capacity);
@@ -33,7 +37,10 @@ export class Completions {
 		this.count++;
 	}
 
-	/** Takes the oldest completion into the fields. @returns false if none waits */
+	/**
+	 * Takes the oldest completion into the fields.
+	 * @returns false if none waits
+	 */
 	take(): boolean {
 		if (this.count === 0) return false;
 		this.call = this.calls[this.head];

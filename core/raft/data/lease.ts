@@ -2,12 +2,13 @@
  * The leader's latest rounds and when it opened each, for leases. The rule and its proof are in rules/lease.ts.
  */
 
-/** Rounds that are remembered. Only rounds of heartbeats are, and a lease never needs more of them. */
+/** How many rounds are remembered. Only heartbeat rounds are stored, and a lease never needs more than this many. */
 const ROUNDS = 16;
 
 export class Lease {
-	/** A ring: rounds, and when each was opened, in milliseconds. */
+	/** A ring of the latest rounds. */
 	private readonly rounds = new Float64Array(ROUNDS);
+	/** When each round of the ring was opened. */
 	private readonly openedMs = new Float64Array(ROUNDS);
 	private head = 0;
 	/** Sequence of the latest TimeoutNow, or 0. */

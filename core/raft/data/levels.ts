@@ -1,14 +1,14 @@
 /**
- * Levels: which messages, entries, commands and snapshots a build speaks, from its lowest level to its highest.
- * The configuration holds the cluster's level. No node sends, proposes or writes anything above it. So a cluster of
- * mixed builds works at the level of the oldest build, and its nodes are updated one after another.
+ * Cluster levels. A level is a version of the messages, entries, commands and snapshots, and each build speaks a range
+ * of levels. The configuration holds the level that the cluster uses. No node sends, proposes or writes anything above
+ * it. So a cluster of mixed builds works at the level of the oldest build, and its nodes are updated one after another.
  *
  *   node 1   speaks 1 … 2      the configuration says 1: all speak 1
  *   node 2   speaks 1          raised to 2 now, node 2 would have to stop
  *   node 3   speaks 1 … 2
  *
- * Before a leader raises the level, every member must report that it speaks the new one. The leader asks again for
- * each raise: a node may have restarted with an older build, so an earlier report proves nothing.
+ * Before a leader raises the level, every member must report that it speaks the new one. The leader asks again for each
+ * raise: a node may have restarted with an older build, so an earlier report proves nothing.
  */
 import { HIGHEST_LEVEL } from "../../level";
 import { QUESTION_MAX } from "./messages";
@@ -21,7 +21,7 @@ export interface Build {
 	readonly entryLevels: readonly number[];
 }
 
-/** For a type that no node proposes: the entry that stands for a command at a witness. */
+/** The level of a type that no node proposes: ENTRY_WITHHELD, which replaces a command at a witness. */
 const NEVER = Infinity;
 /** From this level on, the snapshot slots of a node move through its flash (core/journal/slot-moves.ts). */
 export const MOVING_SLOTS_LEVEL = 2;
@@ -31,7 +31,10 @@ export const BUILD: Build = Object.freeze({
 	highest: HIGHEST_LEVEL,
 	entryLevels: Object.freeze([1, 1, 1, NEVER]),
 });
-/** How many levels a build may be behind. A configuration with a level beyond that is malformed, and stops no node. */
+/**
+ * How far a configuration's level may be above this build's highest. Beyond that, the node treats the configuration as
+ * malformed and drops it, instead of stopping.
+ */
 export const LEVELS_AHEAD = 64;
 /** Every build speaks this level. A build that speaks no other need not report its levels. */
 export const FIRST_LEVEL = 1;
@@ -44,15 +47,17 @@ export function speaks(build: Build, level: number): boolean {
 }
 
 export class Levels {
-	/** Leader: number of its last question in this term, 0 before the first; and when it asked, in milliseconds. */
+	/** Leader: the number of its latest request for the peers' levels in this term; 0 before the first. */
 	question = 0;
+	/** Leader: when it began that request. */
 	askedMs = 0;
 	/** Leader: true until all members have answered the last question, or the time for answers is over. */
 	isAsking = false;
 	/** Leader: a bit by slot of members that have answered the last question. */
 	private answered = 0;
-	/** By slot: the levels that the peer reported last. The highest is 0 if it reported none. */
+	/** By slot: the lowest level that the peer reported last. */
 	private readonly lows: Uint32Array;
+	/** By slot: the highest level that the peer reported last; 0 if it has reported none. */
 	private readonly highs: Uint32Array;
 
 	constructor(slots: number) {
@@ -88,7 +93,7 @@ export class Levels {
 		this.highs[slot] = UNKNOWN;
 	}
 
-	/** Begins the next question, which heartbeats carry. Answers to earlier questions no longer count. */
+	/** Begins the next question, which is sent with each heartbeat. Answers to earlier questions no longer count. */
 	ask(nowMs: number): void {
 		this.question = this.question < QUESTION_MAX ? this.question + 1 : 1;
 		this.askedMs = nowMs;

@@ -29,10 +29,11 @@ export class Log {
 	lastIndex = 0;
 	/** Term of the entry at `lastIndex`. */
 	lastTerm = 0;
+	/** Offset in the ring at which the newest entry ends. */
 	private tail = 0;
-	/** Bytes of the entries from here to `lastIndex` are in the ring. */
+	/** The first entry whose bytes are in the ring. The ring holds all entries from here to `lastIndex`. */
 	firstCached = 1;
-	/** Offsets in the ring: where the oldest entry begins, the newest ends (`tail`) and the gap begins (`wrapEnd`). */
+	/** Offset in the ring at which the oldest entry begins. */
 	private head = 0;
 	/** Where an entry begins in `bytes`, by its index modulo `capacity`. */
 	readonly starts: Uint16Array;
@@ -40,12 +41,14 @@ export class Log {
 	private readonly startsView: DataView;
 	/** The most entries that the ring holds. It equals `starts.length`, which costs an interpreter a call. */
 	readonly capacity: number;
-	/** The ring, and its length. */
+	/** The ring. */
 	readonly bytes: Uint8Array;
+	/** The length of the ring. */
 	private readonly size: number;
 	readonly terms: TermRuns;
 	/** Index of the entry before the first. The snapshot covers it. */
 	baseIndex = 0;
+	/** Offset at which the unused gap at the ring's end begins. */
 	private wrapEnd = 0;
 	/** Index of the first configuration among the entries that the last `append` took; 0 if there is none. */
 	firstConfiguration = 0;
@@ -55,7 +58,10 @@ export class Log {
 	/** True at a witness. Any other log refuses entries without their payload, because the node could not apply them. */
 	private readonly takesWithheld: boolean;
 
-	/** @param isWitness true for a node that keeps no state */
+	/**
+	 * Allocates an empty log.
+	 * @param isWitness true for a node that keeps no state
+	 */
 	constructor(limits: Limits, isWitness = false) {
 		this.takesWithheld = isWitness;
 		this.bytes = new Uint8Array(limits.logBytes);
@@ -80,18 +86,21 @@ export class Log {
 		return index < this.baseIndex || this.terms.termAt(index) === term;
 	}
 
-	/** @returns true if this log continues after a snapshot that ends with this index and term; else it restarts there */
+	/**
+	 * @returns true if this log continues after a snapshot that ends with this index and term; otherwise the log must be
+	 * reset to the snapshot
+	 */
 	continuesAfter(index: number, term: number): boolean {
 		return index <= this.lastIndex && this.agreesAt(index, term);
 	}
 
 	/**
-	 * Appends entries of a message after the last one: as many as there is room for, in as few
-	 * copies as the ring allows, which is one or two.
+	 * Appends entries of a message after the last one: as many as there is room for, in as few copies as the ring allows,
+	 * which is one or two.
 	 * @param term of the leader: no entry may have a higher one
 	 * @param evictable the last entry that is durable, so that its bytes may leave the ring
 	 * @param snapshotIndex the last entry whose term may be forgotten
-	 * @param appliedIndex later entries leave the ring only if the others do not make room
+	 * @param appliedIndex entries after it are evicted only if evicting the applied entries does not make enough room
 	 * @returns how many entries were appended, or MALFORMED if none were
 	 */
 	append(message: Message, term: number, evictable: number, snapshotIndex: number, appliedIndex = evictable): number {
@@ -144,7 +153,7 @@ export class Log {
 				continue;
 			}
 			if (at + ENTRY_HEADER_BYTES > end) return MALFORMED;
-			// Type, flags and length in one reading.
+			// Type, flags and length in one read.
 			const head = view.getUint32(at, true);
 			const length = head >>> 16;
 			const entryTerm = view.getUint32(at + 4, true);
@@ -169,13 +178,18 @@ export class Log {
 		return at;
 	}
 
-	/** Notes an entry that is not a command. @returns false if this log may not hold its type */
+	/**
+	 * Notes an entry that is not a command.
+	 * @returns false if this log may not hold its type
+	 */
 	private takesType(type: number, index: number): boolean {
 		if (type === ENTRY_CONFIGURATION && this.firstConfiguration === 0) this.firstConfiguration = index;
 		return type !== ENTRY_WITHHELD || this.takesWithheld;
 	}
 
-	/** @returns the end of the longest cached range from `first` that takes at most `limit` bytes, or `first` itself */
+	/**
+	 * @returns the last index of the longest cached range from `first` that takes at most `limit` bytes; at least `first`
+	 */
 	lastWithin(first: number, limit: number): number {
 		let high = this.lastIndex;
 		if (first === high || this.rangeBytes(first, high) <= limit) return high;
@@ -195,7 +209,10 @@ export class Log {
 		return end > start ? end - start : this.wrapEnd - start + end;
 	}
 
-	/** Copies the cached entries from `first` to `last`. @returns the number of bytes copied */
+	/**
+	 * Copies the cached entries from `first` to `last`.
+	 * @returns the number of bytes copied
+	 */
 	copyRange(first: number, last: number, target: Uint8Array, offset: number): number {
 		assert(first >= this.firstCached && first <= last && last <= this.lastIndex, "copied entries that are not cached");
 		const start = this.starts[first % this.capacity];
@@ -210,7 +227,10 @@ export class Log {
 		return before + end;
 	}
 
-	/** @param index from the base to the last */
+	/**
+	 * Returns the term of an entry.
+	 * @param index from `baseIndex` to `lastIndex`
+	 */
 	termAt(index: number): number {
 		if (index >= this.terms.lastStart && index <= this.lastIndex) return this.lastTerm;
 		assert(index >= this.baseIndex && index <= this.lastIndex, "asked for the term of an entry that is not there");
@@ -274,7 +294,7 @@ export class Log {
 		this.tail += size;
 	}
 
-	/** @returns where the cached entry at `index` ends, which is not the last one */
+	/** @returns the offset at which the cached entry at `index` ends. It must not be the last entry */
 	private endOf(index: number): number {
 		const next = this.startOf(index + 1);
 		return next > this.startOf(index) ? next : this.wrapEnd;
@@ -306,7 +326,7 @@ export class Log {
 	/**
 	 * Finds the last entry at or before `index` that can agree with an entry of `term`. All entries after it have a
 	 * higher term, so no log that holds `term` at `index` contains them. One step skips a whole term (Raft §5.3, end).
-	 * When both sides ask, it skips the terms that either side lacks:
+	 * Follower and leader both run this search, so together they skip the terms that either of them lacks:
 	 *
 	 *   leader    1 3 3 3 5 5        previous is 6, of term 5
 	 *   follower  1 2 2 2 2 4 4 4    hint: index 6, term 4; the leader goes back to index 4, of term 3
@@ -389,7 +409,10 @@ export class Log {
 		this.tail = 0;
 	}
 
-	/** Takes one step to make room for the entry at `source` of a message. @returns false if no step is left */
+	/**
+	 * Takes one step to make room for the entry at `source` of a message.
+	 * @returns false if no step is left
+	 */
 	private makeRoom(message: Message, source: number, evictable: number, appliedIndex: number): boolean {
 		// The header is complete: `stage` has read it, unless the ring already holds all the entries that it can.
 		const isFull = this.lastIndex - this.firstCached + 1 === this.capacity;

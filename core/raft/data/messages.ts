@@ -19,17 +19,19 @@ export const APPEND_RESPONSE = 6;
 /** InstallSnapshot (Raft §7), one chunk. The follower answers the last chunk with an APPEND_RESPONSE. */
 export const SNAPSHOT_REQUEST = 7;
 export const SNAPSHOT_RESPONSE = 8;
-/** Leadership transfer (thesis §3.10): the leader tells one member to stand for election at once. */
+/** Leadership transfer (thesis §3.10): the leader asks one member to stand for election at once. */
 export const TIMEOUT_NOW = 9;
 /**
- * A node asks another one for entries that have rotted on its flash, below consensus (core/replica/effects/repair.ts). Only a
- * node that has them answers.
+ * A node asks another node for entries that are corrupt on its own flash. This is outside consensus
+ * (core/replica/effects/repair.ts). Only a node that has the entries answers.
  */
 export const FETCH_REQUEST = 10;
 export const FETCH_RESPONSE = 11;
-/** Two nodes tell each other their identity, address and limits, below consensus (core/replica/peers/hello.ts). */
+/** Two nodes exchange their identities, addresses and limits, outside consensus (core/replica/peers/hello.ts). */
 export const HELLO = 12;
-/** RequestVote of a candidate that the leader told to stand for election: voters that hear that leader may grant it. */
+/**
+ * RequestVote of a candidate that the leader asked to stand for election: voters that hear that leader may grant it.
+ */
 export const TRANSFER_VOTE_REQUEST = 13;
 /** A follower asks up to which index it must have applied for a linearizable read (thesis §6.4). */
 export const READ_INDEX_REQUEST = 14;
@@ -37,7 +39,7 @@ export const READ_INDEX_RESPONSE = 15;
 /** The leader asks a follower that has the whole log to quiesce, and the follower confirms it. */
 export const QUIET_REQUEST = 21;
 export const QUIET_RESPONSE = 22;
-/** A leader asks a node which levels it speaks, or a node reports them (data/levels.ts). */
+/** A leader asks a node which cluster levels it speaks, or a node reports them (data/levels.ts). */
 export const LEVELS = 23;
 
 /** The first two columns of every row. */
@@ -48,7 +50,7 @@ export const TERM = 1;
 /** Columns of PRE_VOTE_REQUEST [kind, term, last index u48, last term u32, round u32]. */
 export const PRE_VOTE_LAST_INDEX = 2;
 export const PRE_VOTE_LAST_TERM = 3;
-/** The candidate's number of this probe. The answer echoes it, so a late answer does not count for a later probe. */
+/** The number of this pre-vote. The response echoes it, so a late response does not count for a later pre-vote. */
 export const PRE_VOTE_ROUND = 4;
 export const PRE_VOTE_REQUEST_COLUMNS = 5;
 
@@ -75,7 +77,7 @@ export const APPEND_COMMIT_INDEX = 4;
 /** The leader's count of heartbeats and read rounds in its term. The answer echoes it. */
 export const APPEND_ROUND = 5;
 export const APPEND_REQUEST_COLUMNS = 6;
-/** Behind the columns on the wire, in the outbox only: the last entry to carry. */
+/** An extra column that exists only in the outbox, not on the wire: the last entry that the append carries. */
 export const APPEND_LAST_INDEX = 6;
 
 /** Columns of APPEND_RESPONSE [kind, term, round u32, status, index u48, hint term u32]. */
@@ -101,12 +103,13 @@ export const APPEND_STATUS_MAX = 3;
 // the chunk as a byte string.
 
 export const SNAPSHOT_ROUND = 2;
-/** The last entry that the snapshot covers, and its term. */
+/** The last entry that the snapshot covers. */
 export const SNAPSHOT_INDEX = 3;
+/** The term of that entry. */
 export const SNAPSHOT_ENTRY_TERM = 4;
 /** Bytes of the whole snapshot. */
 export const SNAPSHOT_SIZE = 5;
-/** CRC-32C of the whole snapshot. Index, term and hash together name a snapshot. */
+/** CRC-32C of the whole snapshot. Index, term and hash together identify a snapshot. */
 export const SNAPSHOT_HASH = 6;
 /** Where the chunk begins in the snapshot. */
 export const SNAPSHOT_OFFSET = 7;
@@ -122,8 +125,8 @@ export const SNAPSHOT_RESPONSE_COLUMNS = 5;
 export const TIMEOUT_NOW_SEQUENCE = 2;
 export const TIMEOUT_NOW_COLUMNS = 3;
 
-// Columns of HELLO [kind, term, nonce u32, purpose u8, boot u48, last index u48, limits u32, first u32,
-// state index u48, state u32, known boot u48] + addresses. Term and last index are durable at the sender. The addresses are rows of
+// Columns of HELLO [kind, term, nonce u32, purpose u8, boot u48, last index u48, limits u32, first u32, state index
+// u48, state u32, known boot u48] + addresses. Term and last index are durable at the sender. The addresses are rows of
 // HELLO_ADDRESS_BYTES.
 
 /** Random in a question. The answer echoes it. */
@@ -137,12 +140,15 @@ export const HELLO_LAST_INDEX = 5;
 export const HELLO_LIMITS = 6;
 /** Fingerprint of the configuration that the cluster began with. */
 export const HELLO_FIRST = 7;
-/** The hash that the sender's state had after this entry (core/replica/peers/state-comparison.ts); 0 if it has taken none. */
+/**
+ * The index at which the sender last hashed its state (core/replica/peers/state-comparison.ts); 0 if it has no hash.
+ */
 export const HELLO_STATE_INDEX = 8;
+/** The hash of the sender's state at that index. */
 export const HELLO_STATE = 9;
 /** The latest boot of the receiver that the sender has heard of; 0 for none. */
 export const HELLO_KNOWN_BOOT = 10;
-/** The last entry that the receiver has acknowledged to the sender, if that leads; else 0. */
+/** The last entry that the receiver has acknowledged to the sender, if the sender is the leader; else 0. */
 export const HELLO_KNOWN_INDEX = 11;
 export const HELLO_COLUMNS = 12;
 
@@ -169,8 +175,9 @@ export const FETCH_REQUEST_COLUMNS = 5;
 
 /** The number of the leader's question in its term, which the answer echoes; 0 in a report that answers no question. */
 export const LEVELS_QUESTION = 2;
-/** The levels that the sender speaks. */
+/** The lowest cluster level that the sender speaks. */
 export const LEVELS_LOWEST = 3;
+/** The highest cluster level that the sender speaks. */
 export const LEVELS_HIGHEST = 4;
 /** 1: the sender asks the receiver to report its own levels. */
 export const LEVELS_ASKS = 5;
@@ -204,10 +211,9 @@ export const QUIET_REQUEST_COLUMNS = 4;
 export const QUIET_RESPONSE_ROUND = 2;
 export const QUIET_RESPONSE_COLUMNS = 3;
 
-/**
- * The most columns of a row in an outbox, and of a row that is received: HELLO, the widest, never waits in an outbox.
- */
+/** The most columns of a row in the outbox. */
 export const COLUMNS_MAX = 8;
+/** The most columns of a received row. HELLO is the widest message, and it never passes through the outbox. */
 export const RECEIVED_COLUMNS_MAX = HELLO_COLUMNS;
 
 /** The largest term and the largest round: u32. */
@@ -233,10 +239,16 @@ export class Message {
 	readonly view: DataView;
 	offset = 0;
 	length = 0;
-	/** True if the caller has cut the last entries off an append, and wants them again later (core/replica/lsm/lease-ends.ts). */
+	/**
+	 * True if the caller has removed the last entries from an append, so that the leader must resend them later
+	 * (core/replica/lsm/lease-ends.ts).
+	 */
 	isCut = false;
 
-	/** @param bytes the buffer that datagrams are received into */
+	/**
+	 * Allocates the record.
+	 * @param bytes the buffer that datagrams are received into
+	 */
 	constructor(bytes: Uint8Array) {
 		this.row = new DataView(this.fields.buffer);
 		this.bytes = bytes;

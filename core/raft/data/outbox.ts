@@ -10,26 +10,30 @@ import { APPEND_LAST_INDEX, COLUMNS_MAX, KIND, TERM } from "./messages";
 /** Returned where there is no send. */
 export const NO_SEND = -1;
 
-/** Bytes of a row, and of the columns of an APPEND_REQUEST in it, with its last entry. */
+/** Bytes of a row. */
 const ROW_BYTES = COLUMNS_MAX * 8;
+/** Bytes of the columns that an APPEND_REQUEST uses in a row, including APPEND_LAST_INDEX. */
 const APPEND_BYTES = (APPEND_LAST_INDEX + 1) * 8;
 
 /** In `after`: the send was taken. No write has this sequence. */
 const TAKEN = Infinity;
 
 /**
- * The most sends to one peer that can wait in one turn. A leader's term is durable, so its sends never wait for a
- * write. Besides the window of appends they are: an empty append for reads, a snapshot chunk, a request to quiesce,
- * a question about levels and four kinds of answers.
- *
- * Towards other peers, three kinds of answers may also wait for the write under way and for the next write, with one
- * answer of a kind for each (`find`). Then there are a pre-vote request, a vote request and the answer to a chunk.
+ * The most sends from a leader to one peer that can wait in one turn, besides the window of appends: an empty append
+ * for reads, a snapshot chunk, a request to quiesce, a request for levels, and four kinds of responses. A leader's term
+ * is durable, so its sends never wait for a write.
  */
 const LEADERS_BESIDES_WINDOW = 8;
+/**
+ * The most sends from any other node to one peer. Three kinds of responses may also wait for the write under way and
+ * for the next write, with one response of each kind for each write (`find`). In addition there are a pre-vote request,
+ * a vote request and the response to a chunk.
+ */
 const OTHERS = 12;
 /**
- * Sends that go to only one of all peers. A leader sends a TimeoutNow. A follower sends a TimeoutNow back, its
- * confirmation that it quiesced, its question for a read index and its levels, which may wait as answers do.
+ * The most sends that go to a single peer rather than to each peer. A leader sends a TimeoutNow. A follower returns a
+ * TimeoutNow, confirms that it quiesced, asks for a read index and reports its levels. These may wait for writes as
+ * responses do.
  */
 const TO_ONE = 8;
 
@@ -41,13 +45,14 @@ export class Outbox {
 	private readonly capacity: number;
 	/** By slot: sequence of the write that must be durable first, or 0 if the send waits for none. */
 	readonly after: Float64Array;
-	/** By slot: the message's kind, and the peer slot of its receiver. */
+	/** By slot: the message's kind. */
 	readonly kind: Uint8Array;
+	/** By slot: the peer slot of the message's receiver. */
 	readonly receiver: Uint8Array;
 	/**
 	 * The messages' integers in wire order, kind first: COLUMNS_MAX columns for each slot. An APPEND_REQUEST carries the
-	 * entries after its previous index, up to APPEND_LAST_INDEX. If the first is not in RAM (before `log.firstCached`), the
-	 * sender reads as many whole entries as fit from the journal.
+	 * entries after its previous index, up to APPEND_LAST_INDEX. If the first is not in RAM (before `log.firstCached`),
+	 * the sender reads as many whole entries as fit from the journal.
 	 */
 	readonly fields: Float64Array;
 	/** The slot that was opened last. */
@@ -60,6 +65,7 @@ export class Outbox {
 	private readonly rowBytes: Uint8Array;
 
 	/**
+	 * Allocates an outbox that is large enough for the worst turn.
 	 * @param members the most members of a cluster
 	 * @param appendsInFlight the most unanswered appends to one peer
 	 */
@@ -131,7 +137,7 @@ export class Outbox {
 	}
 
 	/**
-	 * Finds an answer of this kind that has not left and waits for the same write, so that one answer can speak for both.
+	 * Finds an unsent response of this kind that waits for the same write, so that a new response can be merged with it.
 	 * @returns the offset of its row in `fields`, or NO_SEND
 	 */
 	find(kind: number, receiver: number, after: number): number {

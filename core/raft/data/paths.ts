@@ -1,18 +1,21 @@
 /**
- * How long a datagram to each peer may be. A path that reassembles no fragments silently loses datagrams longer than
- * its MTU: the peer answers heartbeats but receives no entries. So the leader finds the size itself from the
- * peer's answers, as Packetization Layer Path MTU Discovery does (RFC 8899 §5):
+ * The maximum datagram size for each peer. A path that reassembles no fragments silently loses datagrams longer than
+ * its MTU: the peer answers heartbeats but receives no entries. So the leader finds the size itself from the peer's
+ * answers, as Packetization Layer Path MTU Discovery does (RFC 8899 §5):
  *
  *   heartbeat k      entries are unanswered
  *   heartbeat k + 1  the peer has answered heartbeat k but not those entries: one loss
  *   heartbeat k + 2  again: from now on the leader sends half as many bytes
  *
- * One or two losses may be chance. So the leader doubles a size again after some of its datagrams have arrived and
- * some time has passed. A doubled size is on trial: one loss ends the trial, and the next trial waits twice as
- * long. So a path that is permanently small costs about one loss a minute.
+ * One or two losses may be chance. So the leader doubles a size again after some of its datagrams have arrived and some
+ * time has passed. A doubled size is on trial: one loss ends the trial, and the next trial waits twice as long. So a
+ * path that is permanently small costs about one loss a minute.
  *
- * A weak radio link loses datagrams of any length, and shorter ones would only slow the peer down. So while heartbeats
- * get lost too, it takes many more losses in a row, and the size stays at what every path carries.
+ * A weak radio link loses datagrams of any length, and shorter datagrams would only slow the peer down. So while
+ * heartbeats get lost too, the losses are "in doubt": the leader needs many more losses in a row before it reduces the
+ * size, and does not go below what every IPv4 path carries.
+ *
+ * To learn whether a size works, the leader watches one datagram to each peer at a time.
  *
  * An entry cannot be divided, so an entry of any length is sent alone. A chunk is never shorter than a minimum.
  */
@@ -28,6 +31,7 @@ const ENTRIES_BYTES_MIN = ENTRY_HEADER_BYTES;
 export const CHUNK_BYTES_MIN = 256;
 /** Losses after which the leader gives up a size. One loss alone may be chance. */
 const LOSSES = 2;
+/** The same while heartbeats get lost too. */
 const LOSSES_IN_DOUBT = 8;
 /** Datagrams of more than half the size that must arrive before the leader doubles the size. */
 const ARRIVALS = 8;
@@ -35,17 +39,20 @@ const ARRIVALS = 8;
 const BACK_OFF_MAX = 5;
 /** The highest value of `unanswered`. */
 const UNANSWERED_MAX = 255;
-/** Columns of a slot's wide row. The last entry of the watched datagram, 0 if none is watched. */
+/** A column of `wide`: the last entry of the watched datagram; 0 if none is watched. */
 const TRIED_LAST = 0;
-/** In milliseconds: from when the size may be doubled, and until when losses are in doubt. */
+/** A column of `wide`: the time from which the size may be doubled. */
 const GROW_MS = 1;
+/** A column of `wide`: the time until which losses are in doubt. */
 const DOUBT_MS = 2;
 const WIDE_COLUMNS = 3;
-/** Columns of a slot's row. The bytes of the watched datagram; and 1 if it holds, or may hold, more than one entry. */
+/** This and the following are columns of `rows`. The bytes of the watched datagram. */
 const TRIED_BYTES = 0;
+/** 1 if the watched datagram holds, or may hold, more than one entry. */
 const TRIED_DIVISIBLE = 1;
-/** Bytes that were unanswered at the last heartbeat, 0 for none; and 1 if they could be divided. */
+/** Bytes that were unanswered at the last heartbeat; 0 for none. */
 const LATE_BYTES = 2;
+/** 1 if those bytes could have been split into smaller datagrams. */
 const LATE_DIVISIBLE = 3;
 /** Losses since a datagram arrived or the size changed. */
 const LOST = 4;
@@ -99,7 +106,7 @@ export class Paths {
 			this.tried(slot, last, bytes, true);
 	}
 
-	/** Entries that were unanswered have been answered or no longer matter: they do not count as a loss. */
+	/** Clears the count of losses, because the outstanding entries have been acknowledged or no longer matter. */
 	calm(slot: number): void {
 		const row = slot * COLUMNS;
 		this.wide[slot * WIDE_COLUMNS + TRIED_LAST] = 0;
@@ -134,15 +141,18 @@ export class Paths {
 		return this.rows[slot * COLUMNS + LATE_BYTES] > 0;
 	}
 
-	/** The peer has not answered the last heartbeat. If that happens twice within `lastsMs`, the doubt begins. */
+	/**
+	 * Records that the peer missed the last heartbeat. If that happens twice within `lastsMs`, losses are in doubt for
+	 * the next `lastsMs`.
+	 */
 	doubt(slot: number, nowMs: number, lastsMs: number): void {
 		const at = slot * WIDE_COLUMNS + DOUBT_MS;
 		this.wide[at] = this.wide[at] === 0 || this.wide[at] < nowMs - lastsMs ? nowMs : nowMs + lastsMs;
 	}
 
 	/**
-	 * The peer answered the last heartbeat, but not the bytes that were unanswered then.
-	 * @param restMs how long a new size stays before a trial, without back-off
+	 * Counts a loss: the peer answered the last heartbeat, but not the bytes that were outstanding then.
+	 * @param restMs how long a new size stays before a trial, without backoff
 	 * @returns the lost bytes if the size was reduced for them, else 0
 	 */
 	lost(slot: number, nowMs: number, restMs: number): number {
@@ -164,7 +174,7 @@ export class Paths {
 	}
 
 	/**
-	 * A datagram of `bytes` bytes has arrived.
+	 * Records that a datagram of `bytes` bytes has arrived.
 	 * @returns true if the leader tries longer datagrams from now on
 	 */
 	arrived(slot: number, bytes: number, nowMs: number, restMs: number): boolean {

@@ -37,7 +37,10 @@ export class PeerSlots {
 		return NOBODY;
 	}
 
-	/** Gives a node the first free slot. @returns the slot, or NOBODY if none is free */
+	/**
+	 * Gives a node the first free slot.
+	 * @returns the slot, or NOBODY if none is free
+	 */
 	assign(id: number, incarnation: number): number {
 		const slot = this.ids.indexOf(0);
 		if (slot < 0) return NOBODY;

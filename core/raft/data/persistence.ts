@@ -18,14 +18,15 @@ import type { Log } from "./log";
 export class Write {
 	/** Number of the write since this node started, ascending from 1. */
 	sequence = 0;
-	/** True when `term` and `votedFor` (a peer slot, or NOBODY) have changed. */
+	/** True if the hard state has changed: `term`, or `votedFor`, which is a peer slot or NOBODY. */
 	hardState = false;
 	term = 0;
 	votedFor = NOBODY;
 	/** The entries to append, which are in the RAM log; firstIndex > lastIndex means none. */
 	firstIndex = 0;
-	/** The last entry of the log, and its term. */
+	/** The last index of the log. */
 	lastIndex = 0;
+	/** The term of the entry at `lastIndex`. */
 	lastTerm = 0;
 }
 
@@ -48,7 +49,10 @@ export class Persistence {
 		return !this.isDirty && this.writtenIndex === log.lastIndex;
 	}
 
-	/** Fills `write` with all changes since the last write. @returns false while a write is under way */
+	/**
+	 * Fills `write` with all changes since the last write.
+	 * @returns false while a write is under way
+	 */
 	take(term: number, votedFor: number, log: Log): boolean {
 		const write = this.write;
 		if (write.sequence > this.durableSequence) return false;
@@ -65,8 +69,8 @@ export class Persistence {
 	}
 
 	/**
-	 * The write of this sequence is durable. Since it was taken, the log may have lost some of its entries and gained
-	 * others at the same indices. Those others are not durable (pitfall 24):
+	 * Records that the write with this sequence is durable. Since it was taken, the log may have lost some of its entries
+	 * and gained others at the same indices. Those others are not durable (pitfall 24):
 	 *
 	 *   written    5 6 7   of term 2
 	 *   log        5 6'7'  of term 3 from 6 on: durable up to 5

@@ -17,19 +17,21 @@ export const REPLICATE = 1;
 export const SNAPSHOT = 2;
 
 /**
- * Rounds in which a peer catches up (thesis §4.2.1). A round sends the peer every entry that the log held when the
- * round began. Its length shows how long the peer would hold up a commit.
+ * Catch-up rounds (thesis §4.2.1), which are unrelated to the leader's heartbeat rounds. A catch-up round sends the
+ * peer every entry that the log held when the round began. Its duration shows how long the peer would hold up a commit.
  */
 class CatchUp {
-	/** By slot: the last entry of the round, and the time at which the round began. */
+	/** By slot: the last entry of the round. */
 	readonly goal: Float64Array;
+	/** By slot: when the round began. */
 	readonly startMs: Float64Array;
 	/** By slot: how long the last complete round took, in milliseconds. Infinity before the first round ends. */
 	readonly tookMs: Float64Array;
-	/** By slot, for rules/pace.ts: how far the peer was at the last heartbeat, and the heartbeats since it gained. */
+	/** By slot, for rules/pace.ts: the peer's match index at the last heartbeat, or its negated offset in a snapshot. */
 	readonly position: Float64Array;
+	/** By slot, for rules/pace.ts: heartbeats since the peer last made progress. */
 	readonly stillBeats: Uint8Array;
-	/** By slot: heartbeats until the leader has forgiven the help that the peer has wasted. */
+	/** By slot: a penalty for failed attempts to catch up. It falls by one with each heartbeat (rules/pace.ts). */
 	readonly debt: Uint16Array;
 	/** By slot: 1 from the beginning of a term, or a restart or long silence of the peer, until it has caught up. */
 	readonly wasAway: Uint8Array;
@@ -57,7 +59,10 @@ class CatchUp {
 		this.wasAway[slot] = 1;
 	}
 
-	/** @param match the peer holds all entries up to this index */
+	/**
+	 * Begins the peer's next round if it has completed the current one.
+	 * @param match the peer holds all entries up to this index
+	 */
 	observe(slot: number, match: number, lastIndex: number, nowMs: number): void {
 		if (match < this.goal[slot]) return;
 		this.tookMs[slot] = nowMs - this.startMs[slot];
@@ -91,14 +96,17 @@ export class Progress {
 	readonly contactMs: Float64Array;
 	/** Slot of the peer whose `match` a transfer of leadership waits for, or NOBODY. */
 	awaited = NOBODY;
-	/** SNAPSHOT: the snapshot's index, and the byte that the peer wants next. */
+	/** In the state SNAPSHOT: the index of the snapshot that is being sent. */
 	readonly snapshotIndex: Float64Array;
+	/** In the state SNAPSHOT: the offset of the byte that the peer needs next. */
 	readonly snapshotOffset: Float64Array;
 	/** How long a datagram to each peer may be. */
 	readonly paths: Paths;
-	/** rules/listeners.ts, a bit by slot: the listeners, those that lack the commit index, and those that asked lately. */
+	/** A bit by slot: peers that are sent the commit index after each commit (rules/listeners.ts). */
 	listeners = 0;
+	/** A bit by slot: listeners that have not been sent the latest commit index. */
 	untold = 0;
+	/** A bit by slot: peers that have asked to listen in this check-quorum period. */
 	askedToListen = 0;
 
 	constructor(slots: number, appendsInFlight: number) {
@@ -168,7 +176,10 @@ export class Progress {
 		this.enterProbe(slot, lastIndex + 1);
 	}
 
-	/** The cluster was quiescent until now: every peer had the whole log, and its silence since then says nothing. */
+	/**
+	 * Restarts the peers' timers after quiescence. Every peer had the whole log, and its silence since then means
+	 * nothing.
+	 */
 	wake(nowMs: number): void {
 		this.contactMs.fill(nowMs);
 		this.catchUp.startMs.fill(nowMs);

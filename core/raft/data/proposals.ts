@@ -21,7 +21,10 @@ export const RECORD_BYTES = 64;
 
 export class Proposals {
 	count = 0;
-	/** The most calls at once; 0 while the leader hands over leadership. No call is accepted while `count >= limit`. */
+	/**
+	 * The maximum number of waiting calls; 0 while the leader hands over leadership. No call is accepted while `count >=
+	 * limit`.
+	 */
 	limit: number;
 	/** No call is accepted once the log has reached this index. It is low while a member catches up (rules/pace.ts). */
 	lastAdmitted = INDEX_LAST;
@@ -60,7 +63,10 @@ export class Proposals {
 		this.count++;
 	}
 
-	/** Takes the call that waits for the entry at `index`, which is being applied. @returns the call, or NO_CALL */
+	/**
+	 * Takes the call that waits for the entry at `index`, which is being applied.
+	 * @returns the call, or NO_CALL
+	 */
 	take(index: number): number {
 		if (this.count === 0) return NO_CALL;
 		const waiting = this.index[this.head];
@@ -72,7 +78,10 @@ export class Proposals {
 		return call;
 	}
 
-	/** The node no longer leads. The next leader may still commit the entries, or they are lost. */
+	/**
+	 * Completes all calls with OUTCOME_UNKNOWN, because the node no longer leads. The next leader may commit their
+	 * entries or discard them.
+	 */
 	abandon(answers: Completions): void {
 		this.lastAdmitted = INDEX_LAST;
 		while (this.count > 0) {

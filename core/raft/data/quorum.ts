@@ -2,13 +2,13 @@
 import { type Configuration, isVoting } from "../../configuration";
 
 /**
- * Which slots vote. While a configuration is joint, a decision needs a majority of the configuration that is
- * entered and a majority of the one that is left, never one majority of both together (Raft §6, pitfall 53).
+ * Which slots vote. While a configuration is joint, a decision needs a majority of the new voters and a majority of the
+ * old voters, never one majority of both together (Raft §6, pitfall 53).
  */
 export class Voters {
-	/** By slot: 1 for a voter of the configuration; if it is joint, of the half that is entered. */
+	/** By slot: 1 for a voter. In a joint configuration, for a voter of the new half. */
 	readonly incoming: Uint8Array;
-	/** By slot: 1 for a voter of the half that a joint configuration leaves. */
+	/** By slot: 1 for a voter of the old half of a joint configuration. */
 	readonly outgoing: Uint8Array;
 	/** By slot: 1 for a voter of either half. */
 	readonly either: Uint8Array;
@@ -86,8 +86,8 @@ export function quorumValue(values: Float64Array, voters: Voters, above: number)
 }
 
 /**
- * @param votes a bit by slot; a voter counts once, however many answers it sent (pitfall 5)
- * @returns true if they include a quorum of voters
+ * Returns whether the votes include a quorum of voters.
+ * @param votes a bit by slot; a voter counts once, however many responses it sent (pitfall 5)
  */
 export function isQuorum(votes: number, voters: Voters): boolean {
 	const { count, outgoingQuorum } = voters;

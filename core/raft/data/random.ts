@@ -8,6 +8,7 @@ export class Random {
 	private readonly step: number;
 
 	/**
+	 * Seeds the sequence.
 	 * @param id of the node
 	 * @param seed unpredictable u32
 	 */

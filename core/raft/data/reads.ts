@@ -8,25 +8,28 @@ export class Reads {
 	count = 0;
 	/** Of `count`: the latest reads, which wait for a round to open. */
 	unopened = 0;
-	/** Of `count`: questions of followers for a read index. */
+	/** Of `count`: requests of followers for a read index. */
 	private remote = 0;
-	/** A ring in order of arrival. The call of a follower's question is `-slot - 1`, from the follower's peer slot. */
+	/** A ring in order of arrival. The call of a follower's request is `-slot - 1`, from the follower's peer slot. */
 	readonly call: Float64Array;
-	/** By place in the ring: the token of a follower's question. */
+	/** By index in the ring: the token of a follower's request. */
 	readonly token: Float64Array;
 	readonly index: Float64Array;
 	readonly round: Float64Array;
 	head = 0;
-	/** The latest round that reads wait for, and the latest round that a quorum has confirmed. */
+	/** The latest round that reads wait for. */
 	opened = 0;
+	/** The latest round that a quorum has confirmed. */
 	confirmed = 0;
-	/** True if reads waited at the last check of the quorum; and true if one has left the ring since. */
+	/** True if reads were waiting at the last check-quorum. */
 	wasBusy = false;
+	/** True if a read has left the ring since the last check-quorum. */
 	hasMoved = false;
 
 	/**
-	 * @param capacity the most calls of this node at once
-	 * @param slots peer slots: each follower may have one question under way
+	 * Allocates the ring.
+	 * @param capacity the maximum number of this node's own waiting reads
+	 * @param slots the number of peer slots: each follower may have one request waiting
 	 */
 	constructor(capacity: number, slots: number) {
 		this.call = new Float64Array(capacity + slots);
@@ -35,14 +38,21 @@ export class Reads {
 		this.round = new Float64Array(capacity + slots);
 	}
 
-	/** @param capacity as for the constructor @returns false if there is no room */
+	/**
+	 * Adds a read of this node.
+	 * @param capacity as for the constructor
+	 * @returns false if there is no room
+	 */
 	add(call: number, capacity: number): boolean {
 		if (this.count - this.remote === capacity) return false;
 		this.push(call);
 		return true;
 	}
 
-	/** Adds a question of the follower at `slot`. @returns false while another question of this follower waits */
+	/**
+	 * Adds a request of the follower at `slot`.
+	 * @returns false while another request of this follower waits
+	 */
 	addRemote(slot: number, token: number): boolean {
 		const call = -slot - 1;
 		const capacity = this.call.length;
@@ -62,7 +72,7 @@ export class Reads {
 		this.unopened++;
 	}
 
-	/** The slot will be given to another node: removes the question of the follower that had it. */
+	/** Removes the request of the follower at `slot`, because the slot will be given to another node. */
 	vacated(slot: number): void {
 		const { call, index, round, token } = this;
 		const capacity = call.length;
@@ -99,28 +109,31 @@ export class Reads {
 }
 
 /**
- * Linearizable reads that wait at a follower, in order of arrival. One question to the leader stands for all reads that
+ * Linearizable reads that wait at a follower, in order of arrival. One request to the leader covers all reads that
  * waited when it was sent. The rule is in rules/follower-reads.ts.
  */
 export class FollowerReads {
 	count = 0;
-	/** Of `count`: reads that the question under way stands for, and later reads that wait for the next question. */
+	/** Of `count`: reads that the request in flight covers. */
 	asked = 0;
+	/** Of `count`: later reads, which wait for the next request. */
 	unasked = 0;
+	/** Identifies the request in flight. The leader's response echoes it. */
 	token: number;
-	/** When the question under way was sent, in milliseconds. */
+	/** When the request in flight was sent, in milliseconds. */
 	askedMs = 0;
 	/** A ring in order of arrival. */
 	readonly call: Float64Array;
 	readonly index: Float64Array;
 	readonly acceptedMs: Float64Array;
 	head = 0;
-	/** From then on, the node asks its leader again to tell it of commits (rules/listeners.ts). */
+	/** When the node next asks its leader to report each commit (rules/listeners.ts). */
 	listenAgainMs = 0;
 
 	/**
-	 * @param capacity calls at once
-	 * @param start random u32
+	 * Allocates the ring.
+	 * @param capacity the maximum number of waiting reads
+	 * @param start a random u32, from which the tokens start
 	 */
 	constructor(capacity: number, start: number) {
 		this.call = new Float64Array(capacity);
@@ -140,7 +153,7 @@ export class FollowerReads {
 		return true;
 	}
 
-	/** The leader answered the question under way: its reads may be served once the state has reached `index`. */
+	/** Records the leader's response: the reads of the request may be served once the state has reached `index`. */
 	answered(index: number): void {
 		const first = this.count - this.unasked - this.asked;
 		for (let i = 0; i < this.asked; i++) this.index[(this.head + first + i) % this.call.length] = index;

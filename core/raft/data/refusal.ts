@@ -13,8 +13,9 @@ export class Refusal {
 	ofState = 0;
 	/** A bit by slot: members whose state differed from this node's at the last comparison. */
 	otherStates = 0;
-	/** Nodes that have answered: their ids, and the reason in which each differs, 0 for none. */
+	/** The ids of the nodes that have answered a HELLO. */
 	private readonly ids = new Uint8Array(NODES);
+	/** For each of `ids`: how that node differs, as a reason of core/reasons.ts; 0 if it does not. */
 	private readonly differences = new Uint16Array(NODES);
 	private count = 0;
 
@@ -30,7 +31,10 @@ export class Refusal {
 		return at >= 0 && this.differences[at] === difference;
 	}
 
-	/** Notes a node's answer. @returns false if it is the same as the node's last answer */
+	/**
+	 * Notes a node's answer.
+	 * @returns false if it is the same as the node's last answer
+	 */
 	note(id: number, difference: number): boolean {
 		let at = this.ids.indexOf(id);
 		if (at < 0) {

@@ -16,5 +16,5 @@ export const STEP_DOWN_TRANSFER = 3;
 export const STEP_DOWN_REMOVED = 4;
 /** The leader differs from other members in something that all members must share. */
 export const STEP_DOWN_DIFFERS = 5;
-/** An entry has rotted on the leader's flash, and no member could repair it in time. */
+/** An entry is corrupt on the leader's flash, and no member could repair it in time. */
 export const STEP_DOWN_FAULTY = 6;

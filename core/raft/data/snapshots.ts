@@ -1,12 +1,11 @@
-/**
- * The names of snapshots: of the node's own snapshot, and of the one that it receives from a leader.
- */
+/** What a node knows about its own snapshot, and about the snapshot that it receives. */
 import { NOBODY } from "../../configuration";
 
 /** The numbers that identify a snapshot. */
 class SnapshotName {
-	/** The last entry that the snapshot covers, and its term. */
+	/** The index of the last entry that the snapshot covers. */
 	index = 0;
+	/** The term of that entry. */
 	term = 0;
 	/** Bytes of the whole snapshot; 0 if there is none. */
 	size = 0;
@@ -21,7 +20,9 @@ class SnapshotName {
 	}
 }
 
-/** This node's own snapshot. `withheldSize` and `withheldHash` name the form without state, which a witness gets. */
+/**
+ * This node's own snapshot. `withheldSize` and `withheldHash` describe the form without state, which a witness gets.
+ */
 export class OwnSnapshot extends SnapshotName {
 	withheldSize = 0;
 	withheldHash = 0;
@@ -33,28 +34,30 @@ export class OwnSnapshot extends SnapshotName {
 
 /** The snapshot that a leader is sending, and its latest chunk, which the caller must store. */
 export class IncomingSnapshot extends SnapshotName {
-	/**
-	 * Slot of the leader that sends the snapshot, or NOBODY if none is coming; the leader's term, and its latest round.
-	 */
+	/** Slot of the leader that sends the snapshot, or NOBODY if none is coming. */
 	sender = NOBODY;
+	/** The term of that leader. */
 	leaderTerm = 0;
+	/** The round of that leader's latest chunk. */
 	round = 0;
 	/** When the latest chunk arrived, in milliseconds. */
 	heardMs = -Infinity;
 	/** Bytes that are stored so far, which is where the chunk goes. At 0 the caller begins a snapshot slot in flash. */
 	offset = 0;
 	/**
-	 * True: store `message.bytes[chunkOffset, +chunkLength)` of the message just received, then tell `snapshotStored`.
+	 * True if the caller must store `message.bytes[chunkOffset, +chunkLength)` of the message just received, and then
+	 * call `Raft.snapshotStored`.
 	 */
 	chunkPending = false;
 	chunkOffset = 0;
 	chunkLength = 0;
-	/** Slot of the member that sends the chunks in the leader's place, or NOBODY; and when its latest one arrived. */
+	/** Slot of the helper, the member that sends the chunks instead of the leader; or NOBODY. */
 	helper = NOBODY;
+	/** When the helper's latest chunk arrived. */
 	helpedMs = -Infinity;
 	/** Slot of the member that was asked last whether it has the snapshot. */
 	asked = NOBODY;
-	/** Hash of a snapshot that a helper sent in vain. Only the leader is asked for it again. */
+	/** Hash of a snapshot that arrived damaged from a helper. The node asks only the leader for that snapshot again. */
 	refusedHash = 0;
 	/** True while this node's state differs and the leader's state must replace it. The log stays. */
 	replacesState = false;

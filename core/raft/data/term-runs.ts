@@ -12,11 +12,15 @@ export class TermRuns {
 	count = 0;
 	/** Where the last run begins. */
 	lastStart = 0;
-	/** The most runs that fit, and the most that may be in use now. */
+	/** The most runs that fit. */
 	readonly capacity: number;
+	/** The most runs that may be in use at present. */
 	limit: number;
 
-	/** @param capacity the most runs */
+	/**
+	 * Allocates the table.
+	 * @param capacity the most runs
+	 */
 	constructor(capacity: number) {
 		this.first = new Float64Array(capacity);
 		this.term = new Uint32Array(capacity);
@@ -48,7 +52,10 @@ export class TermRuns {
 		return true;
 	}
 
-	/** Forgets the entries from `index` on. @param index above the base */
+	/**
+	 * Forgets the entries from `index` on.
+	 * @param index above the base
+	 */
 	truncate(index: number): void {
 		while (this.first[this.count - 1] >= index) this.count--;
 		this.lastStart = this.first[this.count - 1];
@@ -68,12 +75,18 @@ export class TermRuns {
 		return this.term[this.count - 1];
 	}
 
-	/** @returns true if there is room for a run of a new term. @param snapshotIndex terms up to here may be forgotten */
+	/**
+	 * Returns whether there is room for the run of a new term.
+	 * @param snapshotIndex terms up to this index may be forgotten
+	 */
 	takesTerm(snapshotIndex: number): boolean {
 		return this.count < this.limit || this.secondStart() <= snapshotIndex;
 	}
 
-	/** @param index from the base to the log's end */
+	/**
+	 * Returns the term of an entry.
+	 * @param index from the base to the log's end
+	 */
 	termAt(index: number): number {
 		return this.term[this.runOf(index)];
 	}

@@ -9,23 +9,23 @@ export class Transfer {
 	target = NOBODY;
 	/** Leader: sequence of the TimeoutNow that it sent, or 0. It opens no round until the transfer ends. */
 	sequence = 0;
-	/** Candidate: sequence of the TimeoutNow that it obeys; 0 if it stands by itself. */
+	/** Candidate: sequence of the TimeoutNow that it obeys; 0 if it stands after its own election timeout. */
 	obeyed = 0;
 	/** Leader: when it aborts the transfer, in milliseconds. */
 	deadlineMs = Infinity;
-	/** Target of the last failed transfer, or NOBODY; and the time before which a draining leader does not try again. */
+	/** Target of the last failed transfer, or NOBODY. */
 	lastFailedTarget = NOBODY;
+	/** A draining leader does not try another transfer before this time. */
 	retryMs = -Infinity;
-	/** Leader: a bit by slot of preferred leaders that could lead now; and since when this is so (rules/successors.ts). */
+	/** Leader: a bit by slot for the preferred members that could lead now (rules/successors.ts). */
 	preferredPeers = 0;
+	/** Leader: since when `preferredPeers` has not changed. */
 	stableSinceMs = 0;
 	/** Consecutive hand-overs to a preferred member that ended with no preferred member leading. */
 	failedHandOvers = 0;
-	/**
-	 * A draining node that does not lead counts election timeouts in which it heard no leader. `vainSinceMs` is when it
-	 * last heard one before them (hand-over.ts).
-	 */
+	/** Consecutive election timeouts in which a draining node has heard no leader (hand-over.ts). */
 	vainTimeouts = 0;
+	/** When the node last heard a leader before those timeouts. */
 	vainSinceMs = -Infinity;
 	/** The call that waits for the outcome, or NO_CALL. It may wait longer than this node leads. */
 	call = NO_CALL;

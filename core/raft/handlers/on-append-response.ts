@@ -19,7 +19,10 @@ import { notePath } from "../rules/paths";
 import { sendTimeoutNowWhenReady } from "../rules/transfer";
 import type { RaftState } from "../state";
 
-/** @param message of the node's own term; it comes too late if the node no longer leads */
+/**
+ * Handles a peer's response to an append. It is ignored if the node no longer leads.
+ * @param message of the node's own term
+ */
 export function onAppendResponse(node: RaftState, message: Message): void {
 	if (node.role !== LEADER || node.peerKind[message.sender] === NO_PEER) {
 		// Mark: a response to an append arrives after the node lost leadership
@@ -102,7 +105,7 @@ function onConflict(node: RaftState, slot: number, hintIndex: number, hintTerm: 
 		// Mark: a conflict tells the leader nothing new
 		return;
 	}
-	// The peer has judged the previous entry of the probe, so the datagram arrived.
+	// The peer has checked the probe's previous entry, so the datagram arrived.
 	if (progress.state[slot] === PROBE) progress.paths.calm(slot);
 	progress.enterProbe(slot, next);
 	node.appendsDue = true;

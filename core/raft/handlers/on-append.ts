@@ -93,7 +93,7 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 			}
 		} else if (matchIndex === previousIndex) {
 			// Mark: there is no room for any entry of an append
-			// Tell the leader only that this node is alive. Writes under way to flash will make room.
+			// The refusal shows the leader only that this node is alive. Writes under way to flash will make room.
 			node.counters[COUNTER_FULL]++;
 			node.trace.event(EVENT_LOG_FULL, log.lastIndex, previousIndex, sender);
 			refuseAppend(node, sender, round, APPEND_FULL, 0, 0);
@@ -113,8 +113,9 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 	}
 	if (commitIndex > node.commitIndex) node.commitIndex = commitIndex;
 	if (message.isCut) {
-		// A cut append is one that the leader could have sent, so only the answer differs. After an acknowledgement, the
-		// leader would not repeat the rest before its next heartbeat. `resumeAppends` acknowledges what was taken.
+		// The shortened append is one that the leader could have sent, so only the response differs. After an
+		// acknowledgement, the leader would not resend the rest before its next heartbeat. So refuse now: `resumeAppends`
+		// later acknowledges what was taken.
 		node.hasDeferred = true;
 		refuseAppend(node, sender, round, APPEND_FULL, 0, 0);
 	} else acknowledgeAppend(node, sender, round, matchIndex);
@@ -193,12 +194,12 @@ function truncateFrom(node: RaftState, index: number, leader: number): void {
 	node.trace.event(EVENT_TRUNCATED, index, node.log.lastIndex, leader);
 	node.log.truncate(index);
 	node.persistence.truncated(index);
-	// The caller finds out later that none is left (`noteFaulty`).
+	// The corrupt entry was truncated. The caller clears `faultyIndex` when it has checked the log (`noteFaulty`).
 	if (node.faultyIndex !== Infinity && node.faultyIndex > index) node.faultyIndex = index;
 	cutConfiguration(node, index);
 }
 
-/** Tells the leader where the logs may agree: see `Log.conflictHint`. */
+/** Refuses an append, with a hint where the logs may agree: see `Log.conflictHint`. */
 function refuseConflict(
 	node: RaftState,
 	leader: number,

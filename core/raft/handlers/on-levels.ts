@@ -1,6 +1,4 @@
-/**
- * LEVELS: the leader asks a node which levels it speaks, and the node answers.
- */
+/** LEVELS: the leader asks a node which cluster levels it speaks, and the node answers. */
 import { FIRST_LEVEL, LEVELS_AHEAD } from "../data/levels";
 import { LEVELS_ASKS, LEVELS_HIGHEST, LEVELS_LOWEST, LEVELS_QUESTION, type Message } from "../data/messages";
 import { NO_PEER } from "../data/peer-slots";
@@ -10,7 +8,10 @@ import { ignore } from "../rules/credibility";
 import { reportLevels } from "../rules/send";
 import type { RaftState } from "../state";
 
-/** @param message of the node's own term: a leader's question, or a node's levels */
+/**
+ * Answers a leader's request for this node's levels, or records a peer's levels at the leader.
+ * @param message of the node's own term
+ */
 export function onLevels(node: RaftState, message: Message): void {
 	const { fields, sender } = message;
 	const question = fields[LEVELS_QUESTION];

@@ -12,8 +12,8 @@ import { respondToReadIndex } from "../rules/send";
 import type { RaftState } from "../state";
 
 /**
- * A follower asks for a read index. While its earlier question waits, the leader drops a new one; the follower asks
- * again.
+ * Handles a follower's request for a read index. While an earlier request of that follower waits, the leader drops the
+ * new one, and the follower asks again.
  */
 export function onReadIndexRequest(node: RaftState, message: Message): void {
 	if (node.role !== LEADER) return;
@@ -37,7 +37,8 @@ export function onReadIndexResponse(node: RaftState, message: Message): void {
 	}
 	const isAsked = followerReads.asked > 0 && sender === node.leader;
 	if (!isAsked || fields[READ_INDEX_TOKEN] !== followerReads.token) return;
-	// Under a lease, no append comes with the response. An entry of the leader's term proves that the logs agree up to it.
+	// Under a lease, no append comes with the response. An entry of the leader's term proves that the logs agree up to
+	// it.
 	if (index > node.commitIndex && node.log.agreesAt(index, node.term)) node.commitIndex = index;
 	followerReads.answered(index);
 	releaseFollowerReads(node);

@@ -15,7 +15,7 @@ import { sendChunk, sendState, startSnapshot } from "../rules/snapshot";
 import { help } from "../rules/snapshot-source";
 import type { RaftState } from "../state";
 
-/** The peer says which byte it wants. A late response sends no chunk: the next heartbeat does. */
+/** Sends the chunk that the peer asks for. After a late response, the chunk is sent only with the next heartbeat. */
 export function onSnapshotResponse(node: RaftState, message: Message): void {
 	const fields = message.fields;
 	if (fields[SNAPSHOT_RESPONSE_ROUND] === 0) {
@@ -30,7 +30,7 @@ export function onSnapshotResponse(node: RaftState, message: Message): void {
 		return;
 	}
 	// A blank node responds to an append this way: it cannot use entries without the state before them. So does a node
-	// with a rotten entry that no member could repair. It may have acknowledged that entry before.
+	// with a corrupt entry that no member could repair. It may have acknowledged that entry before.
 	if (progress.state[slot] !== SNAPSHOT && fields[SNAPSHOT_RESPONSE_INDEX] === 0) {
 		if (node.snapshot.size > 0) startSnapshot(node, slot);
 		return;

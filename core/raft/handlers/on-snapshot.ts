@@ -1,5 +1,5 @@
 /**
- * InstallSnapshot at the follower (Raft §7). A snapshot is named by index, term, size and hash, so chunks of two
+ * InstallSnapshot at the follower (Raft §7). A snapshot is identified by index, term, size and hash, so chunks of two
  * snapshots never mix (pitfall 63). The caller stores each chunk, and then calls `Raft.snapshotStored`.
  */
 import { assert } from "../../assert";
@@ -27,7 +27,10 @@ import { askHelper, hasHelper, hearHelper, isOffered, takeOffer } from "../rules
 import { hearsLeader } from "../rules/timers";
 import type { RaftState } from "../state";
 
-/** @param message of the node's own term */
+/**
+ * Handles one chunk of a snapshot, from the leader or from a helper (rules/snapshot-source.ts).
+ * @param message of the node's own term
+ */
 export function onSnapshotRequest(node: RaftState, message: Message): void {
 	const fields = message.fields;
 	const incoming = node.incoming;
@@ -83,19 +86,19 @@ export function onSnapshotRequest(node: RaftState, message: Message): void {
 }
 
 /**
- * A chunk comes from a member that does not lead. It counts while the leader sends the same snapshot, or if the node
- * hears no leader and the snapshot covers entries that it has lost.
+ * Handles a chunk from a member that does not lead. The node accepts it while the leader sends the same snapshot, or if
+ * the node hears no leader and the snapshot covers entries that it has lost.
  */
 function onHelpersChunk(node: RaftState, message: Message): void {
 	const isSame = isIncoming(node.incoming, message.fields);
 	// The entries may have come in another way since the snapshot began.
 	if (!isNeeded(node, message.fields)) return;
-	// The offer comes first: a node with a rotten entry never stands for election, so it never forgets a dead leader.
+	// Check for an offer first: a node with a corrupt entry never stands for election, so it never forgets a dead leader.
 	const isWanted = considerOffer(node, message, isSame) || (isSame && isOfLeader(node));
 	if (isWanted && hearHelper(node, message)) takeChunk(node, message);
 }
 
-/** @returns true if the node takes its snapshot from members, and this chunk belongs to it */
+/** @returns true if the chunk belongs to a snapshot that a member offers and that this node accepts without a leader */
 function considerOffer(node: RaftState, { fields, sender }: Message, isSame: boolean): boolean {
 	if (hearsLeader(node) || !mends(node, fields[SNAPSHOT_INDEX]) || node.incoming.chunkPending) return false;
 	if (isReceivingSnapshot(node)) return isSame;
@@ -104,7 +107,7 @@ function considerOffer(node: RaftState, { fields, sender }: Message, isSame: boo
 	return true;
 }
 
-/** Has the caller store the chunk. It ends within the snapshot, as every credible message says (rules/credibility.ts). */
+/** Makes the caller store the chunk. `isCredible` has checked that the chunk ends within the snapshot. */
 function takeChunk({ incoming, nowMs }: RaftState, message: Message): void {
 	incoming.heardMs = nowMs;
 	incoming.chunkPending = true;
@@ -112,7 +115,7 @@ function takeChunk({ incoming, nowMs }: RaftState, message: Message): void {
 	incoming.chunkLength = message.length;
 }
 
-/** True if an offered snapshot covers something that this node lacks. */
+/** True if an incoming snapshot covers something that this node lacks. */
 function isNeeded(node: RaftState, fields: Float64Array): boolean {
 	const { commitIndex, log } = node;
 	const index = fields[SNAPSHOT_INDEX];
@@ -121,7 +124,7 @@ function isNeeded(node: RaftState, fields: Float64Array): boolean {
 	return node.isBlank || (isKnown && (mends(node, index) || replacesOwn(node, index, fields[SNAPSHOT_HASH])));
 }
 
-/** True if a snapshot covers entries that have rotted here before this node applied them. */
+/** True if a snapshot up to `index` covers entries that are corrupt here and that this node has not applied. */
 function mends(node: RaftState, index: number): boolean {
 	return index >= node.faultyIndex && index > node.appliedIndex;
 }
@@ -153,7 +156,7 @@ function begin(node: RaftState, fields: Float64Array): void {
 	node.trace.event(EVENT_SNAPSHOT_BEGIN, incoming.index, incoming.term, incoming.size);
 }
 
-/** Tells the leader which byte is wanted next. */
+/** Asks the leader for the next chunk. */
 function requestNextChunk(node: RaftState): void {
 	const { index, offset, round, sender } = node.incoming;
 	if (isOfLeader(node)) requestChunk(node, sender, round, index, offset);

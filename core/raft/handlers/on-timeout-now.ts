@@ -12,8 +12,8 @@ import type { RaftState } from "../state";
 
 /**
  * The target stands for election at once, without a pre-vote, because the leader itself asks for it. The TimeoutNow is
- * void if the target has answered a round that is not earlier, or does not know the leader's rounds. A draining target
- * sends it back, so that the leader does not wait in vain.
+ * void if the target has answered a round at or after its sequence, or does not know the leader's rounds. A draining
+ * target sends it back, so that the leader does not wait in vain.
  */
 export function onTimeoutNow(node: RaftState, message: Message): void {
 	const sequence = message.fields[TIMEOUT_NOW_SEQUENCE];

@@ -53,8 +53,9 @@ export function onPreVoteResponse(node: RaftState, message: Message): void {
 }
 
 /**
- * @param ordered true if the leader that this node hears asked the candidate to stand. Otherwise the node keeps its
- * vote while it hears a leader, even one of an earlier term: that leader may hold a lease
+ * Grants or refuses a vote.
+ * @param ordered true if the leader that this node hears asked the candidate to stand. Otherwise the node refuses while
+ * it hears a leader, even one of an earlier term, because that leader may hold a lease
  */
 export function onVoteRequest(node: RaftState, message: Message, ordered: boolean): void {
 	const fields = message.fields;

@@ -1,7 +1,8 @@
 /**
  * Whether a learner has caught up, so that it may vote. The log grows while it is being copied, so the leader measures
- * in rounds. If a round takes no longer than an election timeout, the peer would not hold up commits for longer either
- * (thesis §4.2.1, pitfall 56). Rounds are measured at heartbeats, so messages cost nothing extra.
+ * in catch-up rounds (`CatchUp` in data/progress.ts). If a round takes no longer than an election timeout, the peer
+ * would not hold up commits for longer either (thesis §4.2.1, pitfall 56). Rounds are measured at heartbeats, so
+ * messages cost nothing extra.
  */
 import { NO_PEER } from "../data/peer-slots";
 import type { RaftState } from "../state";

@@ -50,18 +50,19 @@ const INDICES_LEFT = 0x1000;
  * new voter must first be a learner that has caught up.
  * @param next members in ascending order with one role each, and the settings; its index is ignored
  * @param expectedIndex index of the configuration that the caller has seen
- * @param call a positive number, or NO_CALL for a change of the leader's own; a call completes exactly once by `takeCompletion`, with DONE and the index of the final
- * configuration when that is committed
+ * @param call a positive number, or NO_CALL for a change of the leader's own; a call completes exactly once by
+ * `takeCompletion`, with DONE and the index of the final configuration when that is committed
  * @returns DONE if the change was accepted; else the reason, and the call never completes (pitfall 57)
  */
 export function changeConfiguration(node: RaftState, next: Configuration, expectedIndex: number, call: number): number {
 	if (node.role !== LEADER) return NOT_LEADER;
 	if (node.transfer.target !== NOBODY || node.change.isResigning) return TRANSFERRING;
 	if (expectedIndex !== node.configuration.index) return CONFLICT;
-	// Until an entry of the leader's own term is committed, another leader's change may still be (pitfall 43):
+	// Until an entry of the leader's own term is committed, a change of an earlier leader may still be committed (pitfall
+	// 43):
 	//
 	//   S1 (term 1)  … C1            a change that only S1 has
-	//   S2 (term 2)  … C2            S2 does not know C1: majorities of C1 and C2 need not meet
+	//   S2 (term 2)  … C2            S2 does not know C1: majorities of C1 and C2 need not overlap
 	//
 	// Once a majority of the old configuration holds the no-op of term 2, C1 can never be committed.
 	if (node.commitIndex < node.termStartIndex) return NOT_READY;
@@ -69,7 +70,7 @@ export function changeConfiguration(node: RaftState, next: Configuration, expect
 	if (node.commitIndex < node.configuration.index || node.configuration.isJoint()) return CHANGE_UNDER_WAY;
 	if (node.change.isWaiting) return CHANGE_UNDER_WAY;
 	assert(node.change.call === NO_CALL, "a call waits for a change that has ended");
-	// While the cluster is quiescent every peer seems to be silent, learners that have caught up among them.
+	// While the cluster is quiescent, every peer seems to be silent, including learners that have caught up.
 	wakeGroup(node);
 	const refused = validateChange(node, next);
 	if (refused !== DONE) return refused;
@@ -88,7 +89,10 @@ export function changeConfiguration(node: RaftState, next: Configuration, expect
 	return DONE;
 }
 
-/** Asks all peers now which levels they speak. A node that cannot read entries of the new level would have to stop. */
+/**
+ * Asks all peers now which cluster levels they speak. A node that cannot read entries of the new level would have to
+ * stop.
+ */
 function askForRaise(node: RaftState): void {
 	node.change.isRaise = true;
 	node.levels.ask(node.nowMs);
@@ -110,7 +114,7 @@ function validateChange(node: RaftState, next: Configuration): number {
 		if (id === 0 || next.roles[row] === ROLE_NONE) return BAD_CONFIGURATION;
 		const slot = configuration.slotOfIncarnation(id, next.incarnations[row]);
 		if (takesAddress(configuration, slot, next, row)) return ADDRESS_TAKEN;
-		// Witness or not is fixed for an incarnation.
+		// Whether a node is a witness never changes within an incarnation.
 		if (slot !== NOBODY && isWitness(next.roles[row]) !== configuration.isWitnessAt(slot)) return BAD_CONFIGURATION;
 		if (slot === NOBODY) {
 			members++;
@@ -137,8 +141,8 @@ function validateChange(node: RaftState, next: Configuration): number {
 }
 
 /**
- * Called when a node has answered or time has passed. Appends the waiting draft once all answers that it needs are
- * there, and refuses it if they do not come.
+ * Appends the waiting draft once all responses that it needs have arrived, and refuses it if they do not arrive in
+ * time. Called after a response and with each heartbeat.
  */
 export function advanceDraft(node: RaftState): void {
 	const { change, transfer } = node;
@@ -165,7 +169,10 @@ function endWait(change: Change): void {
 	change.votersRound = 0;
 }
 
-/** Appends the draft to the log, where it is in force at once. @returns false if there is no room */
+/**
+ * Appends the draft to the log, where it is in force at once.
+ * @returns false if there is no room
+ */
 function appendDraft(node: RaftState): boolean {
 	const { change, log, persistence } = node;
 	const { bytes, draft } = change;
@@ -174,7 +181,7 @@ function appendDraft(node: RaftState): boolean {
 	draft.index = log.lastIndex + 1;
 	const length = node.change.encoding.write(bytes, 0, bytes.length, draft);
 	assert(length !== NO_ROOM, "a configuration is larger than it may be");
-	// This may use the reserves: a full log must still take the change that heals it.
+	// This may use the reserves: a full log must still take a change that lets the cluster recover.
 	if (node.storageBytes < ENTRY_HEADER_BYTES + length) return false;
 	const evictable = Math.min(node.appliedIndex, persistence.durableIndex);
 	if (!log.propose(ENTRY_CONFIGURATION, node.term, bytes, 0, length, evictable, 0)) return false;
@@ -198,8 +205,8 @@ export function takeOverChange(node: RaftState): void {
 }
 
 /**
- * Called when the commit index has risen, and with each heartbeat. The leader never leaves a joint configuration before
- * it is committed (pitfall 52).
+ * Takes the next step of a change once its configuration is committed. Called when the commit index has risen, and with
+ * each heartbeat. The leader never leaves a joint configuration before it is committed (pitfall 52).
  */
 export function advanceChange(node: RaftState): void {
 	const { change, configuration } = node;
@@ -213,7 +220,7 @@ export function advanceChange(node: RaftState): void {
 	}
 	change.isUnderWay = false;
 	change.committedMs = node.nowMs;
-	// The next round tells removed members (pitfall 55). A leader that is no longer a voter leaves after that round.
+	// The next round informs removed members (pitfall 55). A leader that is no longer a voter leaves after that round.
 	change.committedRound = node.round + 1;
 	node.trace.event(EVENT_CONFIGURATION_COMMITTED, configuration.index, configuration.voters(), 0);
 	if (change.call !== NO_CALL) node.completions.add(change.call, DONE, configuration.index);
@@ -242,7 +249,7 @@ export function abandonChange(node: RaftState): void {
 	endWait(change);
 }
 
-/** The leader tells a removed member of its removal for so many of the longest election timeouts at most. */
+/** The leader tries to inform a removed member of its removal for at most this many times `electionMsMax`. */
 const FAREWELL_TIMEOUTS = 64;
 
 /**

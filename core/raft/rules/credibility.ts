@@ -1,13 +1,13 @@
 /**
- * What one datagram may make a node believe. Any datagram may be forged, damaged or very late. So a node does not
- * believe a term or an index that is very far from its own because of one message:
+ * Plausibility checks on incoming messages. Any datagram may be forged, damaged or very late. So a node does not
+ * believe a term or an index that is very far ahead of its own on the evidence of one message:
  *
  *   our term, or the log's    ──┬── believed ──┬── too far: dropped, and the sender is asked
  *                               0         FAR_TERMS
  *
- * The replica asks with a HELLO that carries a random number (core/replica/peers/hello.ts). Only a response with that number
- * confirms the sender's term and last index, and moves the bound for that sender. So a node that was away for very long
- * comes back after one question. And no single datagram brings a cluster to the end of its terms or indices.
+ * The replica asks with a HELLO that carries a random number (core/replica/peers/hello.ts). Only a response with that
+ * number confirms the sender's term and last index, and moves the bound for that sender. So a node that was away for
+ * very long rejoins after one HELLO, and no single datagram can exhaust a cluster's terms or indices.
  */
 import { NOBODY } from "../../configuration";
 import { EVENT_CONTRADICTION, EVENT_FAR, EVENT_NONSENSE } from "../../events";
@@ -34,7 +34,7 @@ import type { RaftState } from "../state";
 
 /** In EVENT_CONTRADICTION: a second node claims to lead a term. */
 export const SECOND_LEADER = 1;
-/** In EVENT_CONTRADICTION: a leader sends another entry in place of a committed one. */
+/** In EVENT_CONTRADICTION: a leader sends another entry at the index of a committed entry. */
 export const COMMITTED_ENTRY = 2;
 
 /**
@@ -96,7 +96,10 @@ function claimedIndex(message: Message): number {
 	}
 }
 
-/** Drops and counts a message that claims a number that is too far, and has its sender asked. @returns false */
+/**
+ * Drops and counts a message with a number that is too far ahead, and asks its sender to confirm it.
+ * @returns false
+ */
 export function doubt(node: RaftState, message: Message): boolean {
 	node.counters[COUNTER_FAR]++;
 	haveAsked(node, message.sender);
@@ -104,7 +107,7 @@ export function doubt(node: RaftState, message: Message): boolean {
 	return false;
 }
 
-/** Lets the replica ask the member in `slot`, once in each election timeout. */
+/** Makes the replica send a HELLO to the member in `slot`, at most once in each election timeout. */
 export function haveAsked(node: RaftState, slot: number): void {
 	const { claims } = node;
 	const bit = 1 << slot;
@@ -115,8 +118,9 @@ export function haveAsked(node: RaftState, slot: number): void {
 }
 
 /**
- * True if this node may vote for the member, or count its vote. The member must have answered since this node's boot:
- * it may know of a later boot. Then this node's flash is an old image, and lacks votes and entries.
+ * True if this node may vote for the member, or count its vote. The member must have answered a HELLO since this node
+ * booted, because the member may remember a later boot of this node. That would mean that this node's flash was
+ * restored from an old image, and lacks votes and entries.
  */
 export function mayVoteWith(node: RaftState, slot: number): boolean {
 	if (node.claims.hasAnswered(slot)) return true;
@@ -126,8 +130,8 @@ export function mayVoteWith(node: RaftState, slot: number): boolean {
 }
 
 /**
- * True if the leader can have reached this round. If the node believed a forged round, it would ignore the leader's
- * true rounds until the next term.
+ * Decides whether to believe a round that is far ahead of the last one answered. If the node believed a forged round,
+ * it would ignore the leader's true rounds until the next term.
  */
 export function isFarRoundTrue(node: RaftState, leader: number, round: number): boolean {
 	if (node.claims.isRoundNear(node.term, round)) return true;
@@ -146,7 +150,7 @@ export function contradict(node: RaftState, contradiction: number, sender: numbe
 	node.trace.event(EVENT_CONTRADICTION, contradiction, sender, number);
 }
 
-/** Counts a message that makes no sense here. The caller then drops it. */
+/** Counts an invalid message. The caller then drops it. */
 export function ignore(node: RaftState, message: Message): void {
 	node.counters[COUNTER_NONSENSE]++;
 	node.trace.event(EVENT_NONSENSE, message.kind, message.sender, message.fields[TERM]);

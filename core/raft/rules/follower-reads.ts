@@ -1,9 +1,9 @@
 /**
  * Linearizable reads at a follower (thesis §6.4): it asks the leader for a read index, and serves from its own state
- * once that index is applied. All calls that come while a question is under way share the next one.
+ * once that index is applied. All calls that come while a request is in flight share the next request.
  *
- * Each question has a token that always stands for the same calls. So a response, however late or doubled, was made
- * after those calls came (pitfall 34). A restarted node starts from another token.
+ * Each request has a token that always stands for the same calls. So a response with that token, however late or
+ * duplicated, was made after those calls arrived (pitfall 34). A restarted node starts from a different token.
  */
 import { NOBODY } from "../../configuration";
 import { BUSY, DONE, LEADER_SILENT, NO_LEADER } from "../../reasons";
@@ -34,15 +34,18 @@ function sendQuestion(node: RaftState): void {
 	node.followerReads.askedMs = node.nowMs;
 }
 
-/** Asks the leader though no call waits: any question wakes a quiesced leader, which then sends heartbeats to all. */
+/**
+ * Asks the leader for a read index although no read waits. The request wakes a quiesced leader, which then sends
+ * heartbeats to all.
+ */
 export function pingLeader(node: RaftState): void {
 	if (node.leader !== NOBODY && node.followerReads.asked === 0) sendQuestion(node);
 }
 
 /**
- * Called when the leader has begun another round. A question without a response may be lost, so the follower repeats
- * it. A leader may also be heard and never answer, or send no entries. Then the follower refuses all reads with
- * LEADER_SILENT, because the later ones could be answered no sooner than the first.
+ * Repeats an unanswered request, which may have been lost. Called when the leader has begun another round. A leader may
+ * also keep sending heartbeats but never respond, or never send the entries. Once the oldest read has waited for
+ * `electionMsMax`, the follower refuses all reads with LEADER_SILENT, because later reads could be served no sooner.
  */
 export function remindLeader(node: RaftState): void {
 	const { followerReads } = node;

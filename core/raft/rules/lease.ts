@@ -1,6 +1,6 @@
 /**
  * Lease reads (thesis §6.4.1): a leader that a quorum has answered need not ask again for a while, because no node of
- * that quorum votes for another one meanwhile. Off unless the configuration sets `leaseMs`.
+ * that quorum votes for another leader meanwhile. Off unless the configuration sets `leaseMs`.
  *
  * Why no other leader can be elected while the lease holds: the lease rests on a round that the leader opened at time s
  * and that a quorum has answered. Each of these voters heard the leader at s or later. It then grants no vote for
@@ -31,7 +31,10 @@ import { quorumValue } from "../data/quorum";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
 
-/** Completes a read at once if a lease allows it. @returns true if it did */
+/**
+ * Completes a read at once if a lease allows it.
+ * @returns true if it did
+ */
 export function servesFromLease(node: RaftState, call: number): boolean {
 	const { completions, appliedIndex, limits } = node;
 	if (node.commitIndex !== appliedIndex || completions.count >= limits.reads || !holdsLease(node)) return false;
@@ -51,7 +54,7 @@ export function holdsLease(node: RaftState): boolean {
 	return node.nowMs - lease.openedSinceMs(held) < configuration.leaseMs;
 }
 
-/** @returns true while a voter that was sent a TimeoutNow has answered no round after the last one */
+/** @returns true while a voter that was sent a TimeoutNow may still obey it, because it has answered no later round */
 function mayOrderBeObeyed(node: RaftState): boolean {
 	const { lease, progress, voter } = node;
 	for (let slot = 0; slot < node.configuration.count; slot++) {

@@ -1,6 +1,6 @@
 /**
- * What the leader may propose at the cluster's level, and how nodes tell each other which levels they speak. See
- * data/levels.ts for what a level is.
+ * What the leader may propose at the cluster's level, and how nodes report which levels they speak. See data/levels.ts
+ * for what a level is.
  */
 import { DONE, LEVEL_NOT_SPOKEN, NOT_READY } from "../../reasons";
 import { FIRST_LEVEL } from "../data/levels";
@@ -15,7 +15,7 @@ export function hasEntries(node: RaftState, type: number): boolean {
 }
 
 /**
- * Whether all peers have answered the leader's question, and speak a level.
+ * Checks whether all peers have answered the leader's request and speak a cluster level.
  * @returns DONE; LEVEL_NOT_SPOKEN if a peer does not speak it or did not answer in time; NOT_READY while answers are
  * awaited
  */
@@ -31,7 +31,7 @@ export function judgeLevels(node: RaftState, level: number): number {
 	return levels.isAsking ? NOT_READY : LEVEL_NOT_SPOKEN;
 }
 
-/** Called with each heartbeat: asks the peers that have not answered, for the longest election timeout. */
+/** Asks the peers that have not reported their levels yet. Called with each heartbeat, for up to `electionMsMax`. */
 export function askLevels(node: RaftState): void {
 	const { levels } = node;
 	const isLate = node.nowMs - levels.askedMs > node.configuration.electionMsMax;
@@ -44,8 +44,8 @@ export function askLevels(node: RaftState): void {
 }
 
 /**
- * A follower that has found its leader reports its levels once, for operators to see. Before a raise, the leader asks
- * again.
+ * Reports a follower's levels once to a new leader, so that operators can see them. Before it raises the cluster level,
+ * the leader asks again.
  */
 export function announceLevels(node: RaftState, leader: number): void {
 	if (node.build.highest > FIRST_LEVEL) reportLevels(node, leader, 0, 0);

@@ -1,13 +1,13 @@
 /**
- * The commit index travels in the next append or heartbeat, so an entry costs one append and one response for each
- * peer. A follower at which a watch or a read waits cannot wait that long. It becomes a listener: the leader sends it
- * an empty append after each commit.
+ * Reports commits at once to the followers that need them. Normally the commit index travels in the next append or
+ * heartbeat, so an entry costs one append and one response for each peer. A follower at which a watch or a read waits
+ * cannot wait that long. It becomes a "listener": the leader sends it an empty append after each commit.
  *
- * The follower asks with an APPEND_RESPONSE that accepts index 0 in round 0. That is true of every log and answers no
- * round, so it proves nothing, and a leader of an earlier release takes it for a late response. The request is a
- * standing one, because a slow follower may get an entry only after its commit. The follower repeats it twice in each
- * window of check-quorum, and the leader forgets a listener after a whole window without it. No window ends while the
- * cluster is quiescent.
+ * The follower subscribes with an APPEND_RESPONSE that accepts index 0 in round 0. That is true of every log and
+ * answers no round, so it proves nothing, and a leader of an earlier release treats it as a late response. The
+ * subscription lasts beyond one commit, because a slow follower may get an entry only after the entry is committed. The
+ * follower renews it twice in each check-quorum period, and the leader forgets a listener after a whole period without
+ * a renewal. No period ends while the cluster is quiescent.
  */
 import { NOBODY } from "../../configuration";
 import { FOLLOWER } from "../data/role";
@@ -15,7 +15,8 @@ import type { RaftState } from "../state";
 import { requestCommits } from "./send";
 
 /**
- * Called in each turn in which something waits for a commit at this node.
+ * Subscribes to commits, or renews the subscription if that is due. Called in each turn in which something waits for a
+ * commit at this node.
  * @returns true if a request is in the outbox. It must leave before the next input, whose response would replace it
  */
 export function listen(node: RaftState): boolean {
@@ -29,7 +30,9 @@ export function listen(node: RaftState): boolean {
 	return true;
 }
 
-/** A peer has asked. If it did not listen before, it may have missed the last commit. */
+/**
+ * Records a peer's subscription. A new listener is sent the commit index at once, because it may have missed a commit.
+ */
 export function addListener(node: RaftState, slot: number): void {
 	const { progress } = node;
 	const bit = 1 << slot;
@@ -40,13 +43,16 @@ export function addListener(node: RaftState, slot: number): void {
 	tell(node, bit);
 }
 
-/** Makes the appends of this turn carry the commit index to these peers. @param peers a bit by slot */
+/**
+ * Makes the appends of this turn carry the commit index to these peers.
+ * @param peers a bit by slot
+ */
 export function tell(node: RaftState, peers: number): void {
 	node.progress.untold |= peers;
 	node.appendsDue = true;
 }
 
-/** Called at the end of each window of check-quorum. */
+/** Drops the listeners that have not renewed their subscription. Called at the end of each check-quorum period. */
 export function forgetListeners({ progress }: RaftState): void {
 	progress.listeners = progress.askedToListen;
 	progress.askedToListen = 0;

@@ -6,12 +6,13 @@
  *
  *   In any log, every configuration but the last is committed. A leader appends one only when the latest in its log is
  *   committed (`rules/change.ts`). A log that holds an entry of a leader also holds the leader's log before it (log
- *   matching). What is committed stays. So a cut never removes the last configuration but one:
+ *   matching). What is committed stays. So a truncation ("cut") never removes the second-to-last configuration:
  *
  *     … C3 … C4 …      cut at C4 or after C3: C3 is in force
  *       └ committed    cut at C3: a committed entry would contradict a leader
  *
- * A third one, `change.settled`, is only for entries that no leader has sent (`cutConfiguration`).
+ * A third configuration, `change.settled`, is kept only to survive forged entries, which no real leader has sent
+ * (`cutConfiguration`).
  */
 import { assert } from "../../assert";
 import type { Configuration } from "../../configuration";
@@ -26,10 +27,10 @@ import { priorityDelayOf } from "./successors";
 import { restartElectionTimer } from "./timers";
 
 /**
- * Called when the log has taken in entries and some hold configurations. The last of those is in force from now on.
- * @param firstIndex of the entries that were taken
- * @returns false if the node cannot use one of the configurations; the log is then cut before all new entries or before
- * that one
+ * Brings the configurations among newly appended entries into force, in order.
+ * @param firstIndex of the new entries
+ * @returns false if the node cannot use one of the configurations. The log is then truncated: before all new entries if
+ * the configuration is invalid, or before that configuration if there are too few peer slots
  */
 export function takeConfigurations(node: RaftState, firstIndex: number): boolean {
 	const { log } = node;
@@ -51,7 +52,7 @@ export function takeConfigurations(node: RaftState, firstIndex: number): boolean
 	return true;
 }
 
-/** @returns true if there is a slot for each member of a configuration, beside the nodes that this one must remember */
+/** @returns true if there is a peer slot for each member of `next`, besides the nodes that must keep their slots */
 function hasPlaces(node: RaftState, next: Configuration): boolean {
 	const { configuration, slots, self } = node;
 	let taken = next.count;
@@ -130,7 +131,7 @@ export function activateConfiguration(node: RaftState, next: Configuration): voi
 	applyMembers(node, next);
 }
 
-/** The log was cut from `index` on: brings the latest configuration before that into force. */
+/** The log was truncated from `index` on: brings the latest configuration before that into force. */
 export function cutConfiguration(node: RaftState, index: number): void {
 	if (node.configuration.index < index) return;
 	const isSecond = node.previous.index >= index;
@@ -142,7 +143,8 @@ export function cutConfiguration(node: RaftState, index: number): void {
 		0,
 	);
 	if (isSecond) {
-		// No leader has sent both configurations that are cut: a leader appends one only when the one before is committed.
+		// Two configurations are truncated, so they cannot both have come from real leaders: a leader appends a
+		// configuration only when the previous one is committed.
 		node.configuration.clear();
 		node.previous.clear();
 		freeUnusedSlots(node, settled);
@@ -157,9 +159,9 @@ export function cutConfiguration(node: RaftState, index: number): void {
 }
 
 /**
- * A snapshot has replaced the log, or its beginning. A configuration in the part of the log that is kept stays in
- * force. Any other is forgotten, even one of a higher index: it was in a log that contradicts committed entries
- * (pitfall 49).
+ * Adopts the configuration of a snapshot that has replaced the log, or its beginning. A configuration in the part of
+ * the log that is kept stays in force. Any other is forgotten, even one of a higher index: it was in a log that
+ * contradicts committed entries (pitfall 49).
  * @param keepsLog true if the log continues after the snapshot's last entry
  */
 export function replaceConfiguration(node: RaftState, snapshot: Configuration, index: number, keepsLog: boolean): void {
@@ -223,7 +225,7 @@ function applyMembers(node: RaftState, next: Configuration): void {
 	traceConfiguration(node);
 }
 
-/** Brings what depends on the configuration in force up to date. */
+/** Updates everything that depends on the configuration in force. */
 export function refreshMembership(node: RaftState): void {
 	const { configuration } = node;
 	node.voters.take(configuration);

@@ -1,21 +1,24 @@
 /**
- * A member that was away always catches up, however fast clients write. Two things could starve it. Each snapshot of the
- * leader restarts a transfer, and frees the log before the older snapshot. And a member is no faster than its leader, so
- * it gains nothing while writers keep the leader busy.
+ * Flow control that lets a member catch up after an absence, however fast clients write. Two things could starve such a
+ * member. First, each new snapshot of the leader restarts a snapshot transfer, and frees the log before the older
+ * snapshot. Second, a member is no faster than its leader, so the gap does not shrink while writers keep the leader
+ * busy.
  *
  *   log     … older snapshot ──────── newest snapshot ──────── last entry ── last admitted
  *             └─ a member here, or in a transfer ─┘             └─ writers get a share of its progress ─┘
  *                holds the next snapshot back
  *
- * So the leader holds its snapshots back, and refuses proposals with BUSY that exceed a share of the member's progress.
- * It does so only for a member that answers and gains. A member that starts over again and again, or keeps the log full,
- * runs up a debt, and gets no help for a while. All is judged at heartbeats (docs/decisions/0034-members-catch-up.md).
+ * So the leader postpones its snapshots, and throttles writers to a share of the member's progress. Further proposals
+ * get BUSY. The leader does this only for a member that responds and makes progress. A member that keeps starting over,
+ * or keeps the log full, collects a penalty (its "debt") and gets no help for a while. All of this is evaluated at
+ * heartbeats (docs/decisions/0034-members-catch-up.md).
  *
- * Writers wait only for a member that was away. A member that falls behind while it answers has a weak link or a slow flash.
- * It would slow them for good, which a dead member does not. So it only gets the snapshots held back.
+ * Writers are throttled only for a member that was away. A member that falls behind although it responds has a weak
+ * link or a slow flash. It would slow the writers permanently, which is worse than a dead member. So for such a member,
+ * the leader only postpones snapshots.
  *
- * The leader sees only what a member has stored, and to store an entry costs less than to apply it. So a follower lets no
- * more entries wait than a leader does, and refuses further ones as if its log were full.
+ * The leader sees only what a member has stored, and storing an entry is cheaper than applying it. So a follower limits
+ * its backlog of unapplied entries as a leader does, and refuses further entries as if its log were full.
  */
 import { NOBODY } from "../../configuration";
 import { INDEX_LAST } from "../data/claims";
@@ -27,28 +30,40 @@ import type { RaftState } from "../state";
 import { acknowledgeAppend } from "./send";
 import { awaitsHash } from "./snapshot";
 
-/**
- * Heartbeats without progress after which a member no longer slows writers, and no longer holds snapshots back. A member
- * that merges a full tree may stand still for most of the longer time.
- */
+/** Heartbeats without progress after which a member no longer throttles writers. */
 const PACE_BEATS = 16;
+/**
+ * Heartbeats without progress after which a member no longer postpones snapshots. A member that merges a full LSM tree
+ * may stand still for most of this time.
+ */
 const HOLD_BEATS = 64;
-/** A member was away if it has been silent for the longest election timeout; or for so many, if it was behind before. */
+/**
+ * A member counts as away after a silence of `electionMsMax`. If it was already behind, the silence must last this many
+ * times as long.
+ */
 const AWAY_TIMEOUTS = 4;
-/** Writers earn one entry for so many that the member acknowledges, or for so many bytes of a snapshot. */
+/** Writers may add one entry for this many entries that the member acknowledges. */
 const ENTRIES_PER_WRITE = 4;
+/** Writers may add one entry for this many bytes of a snapshot that the member receives. */
 const BYTES_PER_WRITE = 1024;
-/** Entries that writers earn in each heartbeat, whatever the member does. */
+/** Entries that writers may add in each heartbeat, whatever the member does. */
 const WRITES_MIN = 2;
-/** In one heartbeat, writers may use this part of a log that no snapshot frees. So it lasts for hundreds. */
+/**
+ * While no snapshot frees the log, writers may use this fraction of its free room in one heartbeat. So the room lasts
+ * for hundreds of heartbeats.
+ */
 const ROOM_SHARE = 1 / 64;
-/** Debts, in heartbeats until they are forgiven: for a transfer that fails or a return that slows writers, and for a heartbeat with a full log. */
+/** The debt, in heartbeats, for a failed snapshot transfer, or for a return that has throttled writers. */
 const DEBT_OF_SETBACK = 400;
+/** The debt for each heartbeat during which the member keeps the log full. */
 const DEBT_OF_FULL_LOG = 8;
 /** A member with a higher debt gets no help. */
 const DEBT_ALLOWED = 2 * DEBT_OF_SETBACK;
 
-/** Called with each heartbeat, before `moved` is cleared: says how many proposals the leader takes until the next one. */
+/**
+ * Sets how many proposals the leader accepts until the next heartbeat. Called with each heartbeat, before `moved` is
+ * cleared.
+ */
 export function paceWriters(node: RaftState): void {
 	const { limits, log, proposals } = node;
 	let earned = Infinity;
@@ -63,18 +78,21 @@ export function paceWriters(node: RaftState): void {
 		most = Math.max(roomInEntries(node) * ROOM_SHARE, 1);
 		if (isLogFull(node)) charge(node, slot, DEBT_OF_FULL_LOG);
 	}
-	// Writers keep what they have not used, up to a log in RAM. So clients that write little notice nothing.
+	// Unused allowance carries over, up to `logEntries`. So clients that write little are not throttled.
 	const saved = Math.max(Math.min(proposals.lastAdmitted - log.lastIndex, limits.logEntries), 0);
 	proposals.lastAdmitted = Math.min(log.lastIndex + Math.min(saved + earned, most), INDEX_LAST);
 }
 
-/** Notes a peer's progress since the last heartbeat. @returns the entries that writers earn by it */
+/**
+ * Records a peer's progress since the last heartbeat.
+ * @returns the entries that writers may add for that progress
+ */
 function observeGain(node: RaftState, slot: number): number {
 	const { progress } = node;
 	const { debt, position, stillBeats } = progress.catchUp;
 	const isTransfer = progress.state[slot] === SNAPSHOT;
 	const before = position[slot];
-	// Bytes count as negative, so that they are never compared with an index.
+	// A snapshot offset is stored as a negative number, so that it is never mistaken for an index.
 	const now = isTransfer ? -progress.snapshotOffset[slot] : progress.match[slot];
 	position[slot] = now;
 	if (debt[slot] > 0) debt[slot]--;
@@ -82,15 +100,19 @@ function observeGain(node: RaftState, slot: number): number {
 	if (progress.moved[slot] === 1 || (awaitsHash(node, slot) && answers(node, slot))) stillBeats[slot] = 0;
 	else if (stillBeats[slot] < HOLD_BEATS) stillBeats[slot]++;
 	if (!isTransfer) return before > 0 ? (now - before) / ENTRIES_PER_WRITE : 0;
-	// A late response goes back by some chunks only.
+	// A late response moves the offset back by a few chunks only. Losing more than half means that the transfer
+	// restarted.
 	const startsOver = before < 0 && 2 * now > before;
-	// Each later snapshot would get as far, and slow the writers again.
+	// A transfer that is stuck would get stuck again with each later snapshot, and throttle the writers each time.
 	const getsStuck = stillBeats[slot] === PACE_BEATS && answers(node, slot);
 	if (startsOver || getsStuck) charge(node, slot, DEBT_OF_SETBACK);
 	return before <= 0 ? Math.max(before - now, 0) / BYTES_PER_WRITE : 0;
 }
 
-/** A lossy link is often silent for a moment, so only a long silence counts. `Raft.bootConfirmed` notes a restart. */
+/**
+ * Tracks whether a peer was away. A lossy link is often silent for a moment, so only a long silence counts.
+ * `Raft.bootConfirmed` records a restart.
+ */
 function observeAbsence(node: RaftState, slot: number): void {
 	const { catchUp, contactMs } = node.progress;
 	const timeouts = isBehind(node, slot, contactMs[slot]) ? AWAY_TIMEOUTS : 1;
@@ -102,7 +124,10 @@ function observeAbsence(node: RaftState, slot: number): void {
 	}
 }
 
-/** A debt that grows too high goes to the top, so that writers have a long time for themselves. */
+/**
+ * Adds to a peer's debt. A debt above the limit jumps to its maximum, so that writers then run unthrottled for a long
+ * time.
+ */
 function charge({ progress }: RaftState, slot: number, beats: number): void {
 	const { debt } = progress.catchUp;
 	debt[slot] += beats;
@@ -110,14 +135,19 @@ function charge({ progress }: RaftState, slot: number, beats: number): void {
 	debt[slot] = DEBT_ALLOWED + DEBT_OF_SETBACK;
 }
 
-/** True if the peer needs more than an election timeout for the entries that the log had at some moment. */
+/**
+ * True if the peer's last catch-up round, or its current one as of `atMs`, has taken longer than an election timeout.
+ */
 function isBehind(node: RaftState, slot: number, atMs = node.nowMs): boolean {
 	const { startMs, tookMs } = node.progress.catchUp;
 	const { electionMsMin } = node.configuration;
 	return atMs - startMs[slot] > electionMsMin || (tookMs[slot] > electionMsMin && tookMs[slot] !== Infinity);
 }
 
-/** A peer that dies is no longer heard by the time that it is behind. So it never slows a writer. */
+/**
+ * True if the peer has responded recently. The time allowed is shorter than in `isBehind`, so a peer that dies counts
+ * as silent before it counts as behind, and never throttles a writer.
+ */
 function answers({ configuration, nowMs, progress }: RaftState, slot: number): boolean {
 	return (
 		progress.round[slot] > 0 &&
@@ -152,7 +182,10 @@ function roomInEntries({ log, storageBytes }: RaftState): number {
 	return (storageBytes - STORAGE_RESERVE_BYTES) / (RECORD_BYTES + bytes);
 }
 
-/** @returns true while the node must take no snapshot that is due, because a member that gains would lose by it */
+/**
+ * @returns true while the leader must postpone a snapshot that is due, because it would set back a member that is
+ * catching up
+ */
 export function holdsSnapshot(node: RaftState): boolean {
 	if (node.role !== LEADER) return false;
 	const isFull = isLogFull(node);
@@ -176,15 +209,17 @@ export function sendsSnapshot(node: RaftState): boolean {
 	return false;
 }
 
-/** Lets the next proposal pass. It is for the leader's own entries, which writers must not crowd out. */
+/**
+ * Admits the next proposal despite throttling. It is for the leader's own entries, which writers must not crowd out.
+ */
 export function admitOne({ log, proposals }: RaftState): void {
 	if (proposals.lastAdmitted <= log.lastIndex) proposals.lastAdmitted = Math.min(log.lastIndex + 1, INDEX_LAST);
 }
 
 /**
- * Says whether a follower that has committed entries to apply must do that first. Those that a boot has found do not
- * count, so a new leader can commit meanwhile.
- * @param bytes of the entries that have come
+ * Returns whether a follower must apply its committed entries before it accepts more. Entries that were found on flash
+ * at boot do not count, so that a new leader can commit while the follower replays them.
+ * @param bytes size of the incoming entries
  */
 export function defersEntries(node: RaftState, bytes: number): boolean {
 	const { limits, log } = node;
@@ -197,7 +232,8 @@ export function defersEntries(node: RaftState, bytes: number): boolean {
 }
 
 /**
- * Acknowledges the log again when all is applied. So the leader goes on before its next heartbeat.
+ * Acknowledges the log again once all committed entries are applied, so that the leader resumes before its next
+ * heartbeat.
  * @returns true if the response is in the outbox
  */
 export function resumeAppends(node: RaftState): boolean {

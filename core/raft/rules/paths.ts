@@ -8,7 +8,7 @@ import { WITNESS_PEER } from "../data/peer-slots";
 import { PROBE, SNAPSHOT } from "../data/progress";
 import type { RaftState } from "../state";
 
-/** A peer that has missed its first heartbeat was heard less than so many ago. */
+/** If a peer was heard less than this many heartbeats ago, the heartbeat that it has just missed is its first. */
 const SILENT_BEATS = 2.5;
 
 /**
@@ -36,7 +36,10 @@ export function judgePath(node: RaftState, slot: number, hasMoved: boolean): voi
 	if (paths.isLate(slot)) progress.hasPaths = true;
 }
 
-/** Only the beginning of a silence counts, so a peer that was off does not seem to have a lossy link. */
+/**
+ * Records a missed heartbeat. Only the first of a silence counts, so that a peer that was switched off does not seem to
+ * have a lossy link.
+ */
 function noteSilence({ configuration, nowMs, progress }: RaftState, slot: number): void {
 	const isNew = nowMs - progress.contactMs[slot] < SILENT_BEATS * configuration.heartbeatMs;
 	if (isNew) progress.paths.doubt(slot, nowMs, configuration.electionMsMax);
@@ -60,7 +63,7 @@ function noteFlight(node: RaftState, slot: number): void {
 	else paths.late(slot, log.rangeBytes(first, last), last > first);
 }
 
-/** The peer has accepted what it was sent, `bytes` in one datagram. */
+/** Records that the peer has received a datagram of `bytes`, which may let the leader try a larger size. */
 export function notePath(node: RaftState, slot: number, bytes: number): void {
 	const { paths } = node.progress;
 	if (paths.arrived(slot, bytes, node.nowMs, node.configuration.electionMsMax)) {

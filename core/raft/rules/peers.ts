@@ -46,7 +46,7 @@ export function setPeers(node: RaftState): void {
 	assert(slots.count <= peerKind.length, "more slots than there is room for");
 }
 
-/** Whether a peer is a witness. One configuration is enough to tell, because that is fixed for an incarnation. */
+/** Whether a peer is a witness. Either configuration can decide it, because it never changes within an incarnation. */
 function isWitnessPeer(configuration: Configuration, previous: Configuration, slot: number): boolean {
 	return isMemberAt(configuration, slot) ? configuration.isWitnessAt(slot) : previous.isWitnessAt(slot);
 }
@@ -55,7 +55,7 @@ export function isMemberAt(configuration: Configuration, slot: number): boolean 
 	return slot < configuration.count && configuration.ids[slot] !== 0;
 }
 
-/** Frees the slots of nodes that neither a remembered configuration nor the next one has. */
+/** Frees the slots of nodes that are in none of the current, previous and next configurations. */
 export function freeUnusedSlots(node: RaftState, next: Configuration): void {
 	const { configuration, slots, previous, self } = node;
 	for (let slot = 0; slot < slots.count; slot++) {
@@ -64,7 +64,7 @@ export function freeUnusedSlots(node: RaftState, next: Configuration): void {
 		if (next.slotOfIncarnation(slots.ids[slot], slots.incarnations[slot]) !== NOBODY) continue;
 		if (slot !== node.leader) freeSlot(node, slot);
 		else {
-			// Our leader may belong to a configuration that its snapshot is too old to hold. Keep it as the unknown peer.
+			// Our leader may have been added after the snapshot that it sent. Keep its slot, as the unknown peer.
 			if (slots.unknownPeer !== NOBODY) freeSlot(node, slots.unknownPeer);
 			slots.unknownPeer = slot;
 		}
@@ -102,9 +102,9 @@ function freeSlot(node: RaftState, slot: number): void {
 }
 
 /**
- * Gives a slot to a node that no configuration here has. This node may be far behind, and the other one may be the
- * leader or a candidate of a configuration that this node has yet to receive (thesis §4.2.2, "servers process incoming
- * RPC requests without consulting their current configurations"). There is one slot for an unknown peer.
+ * Gives a slot to a node that is in no configuration known here. This node may be far behind, and the other one may be
+ * the leader or a candidate of a configuration that this node has yet to receive (thesis §4.2.2, "servers process
+ * incoming RPC requests without consulting their current configurations"). There is one slot for an unknown peer.
  * @returns its slot; or NOBODY if the message is not a request of a leader or candidate, if the node is a replaced
  * incarnation of a member, or if our leader has the slot
  */

@@ -6,7 +6,8 @@
  *   follower   has applied the same log, and nothing waits → quiesces: no election timer → QUIET_RESPONSE
  *   leader     all have responded, nothing happened meanwhile → quiesces: no heartbeats, no check-quorum, no lease
  *
- * The leader stays awake while a lease is alive: a holder that died sends nothing, and the lease must still end.
+ * The leader stays awake while a client's lease is alive: a holder that died sends nothing, and the lease must still
+ * end.
  *
  * A node wakes when anything comes: a client's request for more than the status (core/replica/member.ts), a message of
  * the leader, a request for votes. A follower that wakes asks the leader for a read index, which wakes all. If it hears
@@ -53,7 +54,7 @@ function isIdle(node: RaftState): boolean {
 	if (node.quiescence.leases.count > 0) return false;
 	if (node.change.isUnderWay || node.change.isWaiting || node.levels.isAsking) return false;
 	if (node.commitIndex !== log.lastIndex || node.proposals.count > 0 || node.reads.count > 0) return false;
-	// A resting leader does not know whether it still leads, and a watch must not wait at one that does not.
+	// A quiesced leader does not know whether it still leads, and a watch must not wait at a deposed leader.
 	if (node.quiescence.watches > 0) return false;
 	if (node.quiescence.hasSuccessor) return false;
 	if (!hasAppliedAll(node) || node.transfer.target !== NOBODY || node.isDraining) return false;

@@ -26,9 +26,9 @@ const ANY_ROUND = -1;
 const NO_ANSWER = Infinity;
 
 /**
- * @param round that a peer must have answered, or a later one
- * @returns true if a majority of the draft's voters was heard within the shortest election timeout; the leader counts
- * as heard
+ * Returns whether a majority of the draft's voters was heard within the shortest election timeout. The leader counts as
+ * heard.
+ * @param round a peer counts only if it has answered this round or a later one
  */
 function isHeard(node: RaftState, round: number): boolean {
 	const { configuration, nowMs, peerKind, progress, self } = node;
@@ -61,7 +61,9 @@ export function selfSuffices(node: RaftState): boolean {
 	return isHeard(node, NO_ANSWER);
 }
 
-/** Asks all peers now whether they are there. If the question is lost, the next heartbeats repeat it. */
+/**
+ * Opens a round to check which peers are alive. If its messages are lost, the next heartbeats serve the same purpose.
+ */
 export function askVoters(node: RaftState): void {
 	wakeGroup(node);
 	node.change.askedMs = node.nowMs;

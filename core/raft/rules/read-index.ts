@@ -1,7 +1,7 @@
 /**
  * Linearizable reads without a log entry (thesis §6.4). The leader notes the commit index, has a quorum confirm that it
  * still leads, and waits until that index is applied. The confirmation is the echo of a round that the leader opened
- * after the read came, never a token of the client. Late and doubled responses to earlier rounds prove nothing
+ * after the read came, never a token of the client. Late and duplicated responses to earlier rounds prove nothing
  * (pitfall 34).
  */
 import { NOBODY } from "../../configuration";
@@ -21,9 +21,9 @@ export function wantsReadRound(node: RaftState): boolean {
 }
 
 /**
- * Called when the appends of `node.round` are about to leave: their responses will confirm the reads that wait. A
- * leader that has committed nothing in its term does not know the commit index yet, so its reads go on waiting
- * (pitfall 33).
+ * Assigns the waiting reads to `node.round`, whose appends are about to leave. The responses will confirm the reads. A
+ * leader that has committed nothing in its term does not know the commit index yet, so its reads go on waiting (pitfall
+ * 33).
  */
 export function openReadRound(node: RaftState): void {
 	const { reads } = node;
@@ -39,7 +39,7 @@ export function openReadRound(node: RaftState): void {
 	confirmReads(node);
 }
 
-/** A peer has answered a round. Learners and unknown peers do not count (pitfall 42). */
+/** Confirms the reads whose round a quorum has answered. Learners and unknown peers do not count (pitfall 42). */
 export function confirmReads(node: RaftState): void {
 	const { reads } = node;
 	if (reads.opened === reads.confirmed) return;
@@ -65,8 +65,8 @@ export function releaseReads(node: RaftState): void {
 }
 
 /**
- * Called after each window of check-quorum in which a quorum has answered. If no read was completed in a whole window,
- * the leader cannot commit or apply, and nobody knows for how long. Then it refuses all reads with NOT_READY.
+ * Refuses all reads with NOT_READY if none has completed for a whole check-quorum period. The leader then cannot commit
+ * or apply, and it is unknown for how long. Called after each period in which a quorum has answered.
  */
 export function watchReads(node: RaftState): void {
 	const { reads } = node;

@@ -34,7 +34,8 @@ export function sendAppends(node: RaftState): void {
 	for (let slot = 0; slot < node.slots.count; slot++) {
 		if (peerKind[slot] === NO_PEER) continue;
 		if (sendEntries(node, slot, sendsAll ? lastIndex : lastToSend(node, slot))) continue;
-		// A peer that is probed gets the commit index with its next entries. Its answer would make the leader repeat them.
+		// A peer in the state PROBE gets the commit index with its next entries. Its response to an empty append would make
+		// the leader repeat those entries.
 		const isUntold = (progress.untold & (1 << slot)) !== 0 && progress.state[slot] === REPLICATE;
 		if (isUntold || (reading && progress.state[slot] !== SNAPSHOT)) sendEmptyAppend(node, slot);
 	}
@@ -42,8 +43,9 @@ export function sendAppends(node: RaftState): void {
 }
 
 /**
- * A peer that cannot lead must not refuse its vote for an entry that no other node can commit. rules/witness.ts says
- * that of witnesses. A learner is asked for its vote by a node that has an uncommitted promotion:
+ * Limits what learners and witnesses are sent. They cannot lead, so they must not hold an entry that no living voter
+ * has: they would refuse their vote to every candidate. rules/witness.ts explains the case of a witness. A learner's
+ * vote is needed by a node that has the learner's uncommitted promotion in its log:
  *
  *   voter 1   1 P        has appended P, the promotion of 4, and needs three votes
  *   voter 2   1          cannot have the vote of 1
@@ -60,6 +62,7 @@ export function lastToSend(node: RaftState, slot: number): number {
 }
 
 /**
+ * Sends a peer its next entries, from RAM or flash, or starts a snapshot if the log no longer has them.
  * @param end from `lastToSend`
  * @returns false if there was nothing to send, or it must wait for an answer or the next heartbeat
  */
@@ -100,8 +103,8 @@ function lastFor(node: RaftState, slot: number, first: number, end: number): num
 }
 
 /**
- * Sends entries that are only in the journal. How many fit is known when they are read, so the response tells where to
- * go on.
+ * Sends entries that are only in the journal. How many fit is known when they are read, so the leader waits for the
+ * response to learn where to continue.
  */
 function sendStored(node: RaftState, slot: number, end: number): boolean {
 	const progress = node.progress;
@@ -127,7 +130,7 @@ export function openRound(node: RaftState): void {
 	}
 }
 
-/** An append without entries, after the last one that was sent. */
+/** Sends an append without entries, whose previous entry is the last one that was sent. */
 export function sendEmptyAppend(node: RaftState, slot: number): void {
 	const next = node.progress.next[slot];
 	if (next <= node.log.baseIndex) startSnapshot(node, slot);

@@ -20,7 +20,7 @@
  *   QUIET_RESPONSE         nothing                       a follower whose term is not durable does not quiesce
  *   LEVELS                 the term                      it says the node's term
  *
- * HELLO is below consensus (core/replica/peers/hello.ts).
+ * HELLO is outside consensus (core/replica/peers/hello.ts).
  */
 import {
 	APPEND_ACCEPTED,
@@ -142,9 +142,9 @@ export function sendAppend(node: RaftState, slot: number, first: number, last: n
 }
 
 /**
- * Tells the leader that this node has all entries up to `index`. The response waits until they are durable, because the
- * leader counts them (pitfall 26). So it names none from the first rotten one on. One response acknowledges several
- * appends of a turn, in any order.
+ * Acknowledges that this node has all entries up to `index`. The response waits until they are durable, because the
+ * leader counts them (pitfall 26). For the same reason, it acknowledges nothing from the first corrupt entry on. One
+ * response acknowledges several appends of a turn, in any order.
  */
 export function acknowledgeAppend(node: RaftState, leader: number, round: number, index: number): void {
 	const outbox = node.outbox;
@@ -166,7 +166,7 @@ export function acknowledgeAppend(node: RaftState, leader: number, round: number
 	fields[row + APPEND_RESPONSE_HINT_TERM] = 0;
 }
 
-/** Asks the leader to tell each commit at once (rules/listeners.ts). The node's term must be durable. */
+/** Asks the leader to report each commit at once (rules/listeners.ts). The node's term must be durable. */
 export function requestCommits(node: RaftState): void {
 	const row = node.outbox.open(APPEND_RESPONSE, node.leader, node.term, 0);
 	const fields = node.outbox.fields;
@@ -199,8 +199,8 @@ export function refuseAppend(
 }
 
 /**
- * Sends `length` bytes of the latest snapshot, from the byte on that the peer at `slot` wants next. With 0 bytes, the
- * message asks the peer which byte that is.
+ * Sends `length` bytes of the latest snapshot, from the offset that the peer at `slot` needs next. With 0 bytes, the
+ * message asks the peer for that offset.
  */
 export function sendSnapshotChunk(node: RaftState, slot: number, length: number): void {
 	const progress = node.progress;
@@ -208,8 +208,8 @@ export function sendSnapshotChunk(node: RaftState, slot: number, length: number)
 	const outbox = node.outbox;
 	const fields = outbox.fields;
 	const isWithheld = node.peerKind[slot] === WITNESS_PEER;
-	// A new chunk replaces one that has not left yet: several responses in a turn ask for the same chunk.
-	// A leader's term is durable, but another member may just have entered its own.
+	// A new chunk replaces one that has not left yet, because several responses in a turn ask for the same chunk. A
+	// leader's term is durable, but a helper may have entered its term only just now.
 	const after = node.role === LEADER ? 0 : node.persistence.afterTerm();
 	let row = outbox.find(SNAPSHOT_REQUEST, slot, after);
 	if (row === NO_SEND || outbox.chunkLength[row / COLUMNS_MAX] > 0 !== length > 0)
@@ -224,7 +224,7 @@ export function sendSnapshotChunk(node: RaftState, slot: number, length: number)
 }
 
 /**
- * Tells the leader which byte of the snapshot at `index` the node wants next. Index 0 asks for any snapshot.
+ * Requests the chunk at `offset` of the snapshot at `index`. Index 0 asks for any snapshot.
  * @param receiver the leader; or another member, with round 0 (rules/snapshot-source.ts)
  */
 export function requestChunk(node: RaftState, receiver: number, round: number, index: number, offset: number): void {
@@ -243,7 +243,7 @@ export function requestReadIndex(node: RaftState, token: number): void {
 	node.outbox.fields[row + READ_INDEX_TOKEN] = token;
 }
 
-/** Tells a follower up to which index it must have applied. */
+/** Sends a follower the index up to which it must have applied before it serves its reads. */
 export function respondToReadIndex(node: RaftState, follower: number, token: number, index: number): void {
 	const row = node.outbox.openLatest(READ_INDEX_RESPONSE, follower, node.term, 0);
 	node.outbox.fields[row + READ_INDEX_TOKEN] = token;
@@ -257,15 +257,15 @@ export function requestQuiescence(node: RaftState, slot: number): void {
 	node.outbox.fields[row + QUIET_REQUEST_ROUND] = node.round;
 }
 
-/** Tells the leader that this node has quiesced. */
+/** Confirms to the leader that this node has quiesced. */
 export function respondToQuiescence(node: RaftState, leader: number, round: number): void {
 	const row = node.outbox.openLatest(QUIET_RESPONSE, leader, node.term, 0);
 	node.outbox.fields[row + QUIET_RESPONSE_ROUND] = round;
 }
 
 /**
- * Tells a node which levels this build speaks.
- * @param question that is asked or answered; 0 for none
+ * Reports to a node which cluster levels this build speaks.
+ * @param question the number of the request that is made or answered; 0 for none
  * @param asks 1 to ask for the receiver's levels too, else 0
  */
 export function reportLevels(node: RaftState, receiver: number, question: number, asks: number): void {

@@ -1,5 +1,6 @@
 /**
- * A follower takes a snapshot from any member that has the same one, so that the leader need not send all of it:
+ * A follower can fetch a snapshot from a "helper", another member that has the same snapshot, so that the leader need
+ * not send all of it:
  *
  *   leader                      follower                        another member
  *     first chunk        ─────▶  stores it, and asks both
@@ -8,12 +9,13 @@
  *                                                         ◀─────  third chunk, and so on
  *     heartbeat          ─────▶  says how far it is
  *
- * Index, term, size and hash name a snapshot, and members with the same name have the same bytes. A question or a chunk
- * between followers has round 0, which no leader has. It changes neither leader nor election timer.
+ * Index, term, size and hash identify a snapshot, so snapshots that agree in them have the same bytes. A request or a
+ * chunk between followers has round 0, which no leader has. It changes neither leader nor election timer.
  *
- * A node that hears no leader takes a snapshot too if it has lost entries that only a snapshot still covers
- * (core/replica/effects/repair.ts). It may have the longest log, and then no other node can lead before it is whole. A snapshot
- * holds only committed entries, so it is as good from any member.
+ * A member may also "offer" its snapshot, by sending the first chunk, to a node that hears no leader and has lost
+ * entries that only a snapshot still covers (core/replica/effects/repair.ts). That node may have the longest log, and
+ * then no other node can lead until it is repaired. A snapshot holds only committed entries, so it is safe to accept
+ * from any member.
  */
 import { NOBODY } from "../../configuration";
 import { type Message, SNAPSHOT_OFFSET, SNAPSHOT_RESPONSE_INDEX, SNAPSHOT_RESPONSE_OFFSET } from "../data/messages";
@@ -26,9 +28,9 @@ import { requestChunk, sendSnapshotChunk } from "./send";
 import { isReceivingSnapshot } from "./snapshot";
 import { hearsLeader } from "./timers";
 
-/** In place of a leader's term: a member offered the incoming snapshot while the node heard no leader. */
+/** The value of `incoming.leaderTerm` for a snapshot that a member offered while the node heard no leader. */
 const NO_LEADERS_TERM = 0;
-/** A helper that sends nothing for so many heartbeats is given up. */
+/** The follower gives up on a helper that sends nothing for this many heartbeats. */
 const SILENT_HEARTBEATS = 3;
 
 /** Asks another member for the next chunk: the helper, or the next one that may become it. */
@@ -39,7 +41,7 @@ export function askHelper(node: RaftState): void {
 		requestChunk(node, incoming.helper, 0, index, offset);
 		return;
 	}
-	// A helper may have sent rotten bytes. A witness gets only the head of a snapshot.
+	// Use no helper if one may have sent corrupt bytes before, or if this node is a witness, which gets only the header.
 	if (incoming.hash === incoming.refusedHash || node.isWitness) return;
 	while (++incoming.asked < configuration.count) {
 		const slot = incoming.asked;
@@ -49,7 +51,7 @@ export function askHelper(node: RaftState): void {
 	}
 }
 
-/** @returns true while another member sends the snapshot in the leader's place */
+/** @returns true while another member sends the snapshot instead of the leader */
 export function hasHelper(node: RaftState): boolean {
 	const { incoming } = node;
 	if (incoming.helper === NOBODY) return false;
@@ -72,7 +74,7 @@ export function hearHelper(node: RaftState, message: Message): boolean {
 	incoming.helper = sender;
 	incoming.helpedMs = node.nowMs;
 	if (message.fields[SNAPSHOT_OFFSET] === incoming.offset) return message.length > 0;
-	// The leader was faster. A helper that is known already gets no second question, or late chunks would multiply.
+	// The leader's chunk arrived first. Only a new helper is asked again, because otherwise late chunks would multiply.
 	if (isNew) requestChunk(node, sender, 0, incoming.index, incoming.offset);
 	return false;
 }
@@ -86,8 +88,8 @@ function mayHelp(node: RaftState, slot: number): boolean {
 }
 
 /**
- * Offers this node's snapshot to a member that hears no leader, because the snapshot covers an entry that the member has
- * lost.
+ * Offers this node's snapshot to a member that hears no leader, because the snapshot covers an entry that the member
+ * has lost.
  */
 export function offerSnapshot(node: RaftState, slot: number, index: number): void {
 	if (!mayHelp(node, slot) || index > node.snapshot.index) return;
@@ -96,7 +98,7 @@ export function offerSnapshot(node: RaftState, slot: number, index: number): voi
 	sendSnapshotChunk(node, slot, chunkLengthTo(node, slot));
 }
 
-/** Takes a member's offer, or goes on with a snapshot whose sender has died. */
+/** Accepts a member's offer, or continues with that member a snapshot whose sender has died. */
 export function takeOffer({ incoming, nowMs }: RaftState, sender: number): void {
 	incoming.sender = sender;
 	incoming.leaderTerm = NO_LEADERS_TERM;
@@ -111,14 +113,20 @@ export function isOffered(node: RaftState): boolean {
 	return node.incoming.sender !== NOBODY && node.incoming.leaderTerm === NO_LEADERS_TERM && !hearsLeader(node);
 }
 
-/** Asks once more for the next chunk of an offered snapshot. @returns false if none comes in */
+/**
+ * Asks once more for the next chunk of an offered snapshot.
+ * @returns false if no offered snapshot is being received
+ */
 export function askAgain(node: RaftState): boolean {
 	if (!isOffered(node) || !isReceivingSnapshot(node)) return false;
 	if (!node.incoming.chunkPending) askHelper(node);
 	return true;
 }
 
-/** @returns bytes of the next chunk to a member. Nobody learns the path's size without a leader, so the chunk is short then */
+/**
+ * @returns the length of the next chunk to a member. Without a leader, no node measures the path's MTU, so the chunk is
+ * short
+ */
 function chunkLengthTo(node: RaftState, slot: number): number {
 	const length = chunkLength(node, slot);
 	return hearsLeader(node) ? length : Math.min(length, CHUNK_BYTES_MIN);

@@ -1,6 +1,6 @@
 /**
  * How the leader sends a snapshot to a peer that is behind its log, a chunk at a time (Raft §7). The peer says which
- * byte it wants next. So a lost, doubled or late chunk costs one chunk, and snapshots never mix (pitfall 63).
+ * byte it wants next. So a lost, duplicated or late chunk costs one chunk, and snapshots never mix (pitfall 63).
  */
 import { assert } from "../../assert";
 import { NOBODY } from "../../configuration";
@@ -12,7 +12,10 @@ import type { RaftState } from "../state";
 import { chunkLength } from "./paths";
 import { requestChunk, sendSnapshotChunk } from "./send";
 
-/** Starts a snapshot, because the log no longer has the entry that the peer needs next (pitfall 60). @returns true */
+/**
+ * Starts a snapshot, because the log no longer has the entry that the peer needs next (pitfall 60).
+ * @returns true
+ */
 export function startSnapshot(node: RaftState, slot: number): boolean {
 	const snapshot = node.snapshot;
 	assert(snapshot.index >= node.log.baseIndex && snapshot.size > 0, "the log was compacted without a snapshot");
@@ -72,7 +75,10 @@ export function awaitsHash({ peerKind, progress, snapshot }: RaftState, slot: nu
 	return snapshot.hash === 0 && progress.state[slot] === SNAPSHOT && peerKind[slot] === FULL_PEER;
 }
 
-/** @returns true while a snapshot comes in and its sender is not silent: taking an own one would start that over */
+/**
+ * @returns true while a snapshot is arriving and its sender is not silent. Taking an own snapshot would restart the
+ * transfer
+ */
 export function isReceivingSnapshot(node: RaftState): boolean {
 	const { heardMs, sender } = node.incoming;
 	return sender !== NOBODY && node.nowMs - heardMs < node.configuration.electionMsMin;

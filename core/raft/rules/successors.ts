@@ -31,9 +31,10 @@ function isWellPlaced(node: RaftState, slot: number): boolean {
 }
 
 /**
- * @param priority the lowest that the successor may have
- * @returns the voter of the highest priority that has all committed entries and was heard recently, or NOBODY. The
- * target of the last failed transfer is the last choice
+ * Chooses the target of a leadership transfer: the voter of the highest priority that has all committed entries and was
+ * heard recently. The target of the last failed transfer is the last choice.
+ * @param priority the lowest priority that the target may have
+ * @returns its slot, or NOBODY
  */
 export function bestPlaced(node: RaftState, priority: number): number {
 	const { configuration, progress } = node;
@@ -60,7 +61,7 @@ export function preferred(node: RaftState): number {
 	return slots;
 }
 
-/** True while the leader has yet to try a hand-over to a preferred member. The cluster does not quiesce before. */
+/** True while the leader has yet to try a hand-over to a preferred member. The cluster does not quiesce until then. */
 export function owesHandOver(node: RaftState): boolean {
 	if (node.priorityDelayMs === 0 || node.transfer.failedHandOvers > 0) return false;
 	const { lastFailedTarget } = node.transfer;
@@ -69,13 +70,13 @@ export function owesHandOver(node: RaftState): boolean {
 }
 
 // Election priority, for preferred leaders. A member of a lower priority than others waits longer before it stands for
-// election. If it leads all the same, it hands over once the cluster has been calm for a while. Both are only
+// election. If it leads all the same, it hands over once the cluster has been stable for a while. Both are only
 // preferences: no vote, TimeoutNow or commit depends on a priority, so any voter that is left can lead.
 //
-// Calm means that the set of preferred members that are ready to lead has not changed. So a member that comes and goes
-// is not made leader again and again. A preferred member may also be heard by the leader but not by the others. It then
-// stands for election as asked, cannot win, and there is no leader for an election timeout. Each time this happens in a
-// row, the leader waits twice as long before the next hand-over.
+// Stable means that the set of preferred members that are ready to lead has not changed. So a member that comes and
+// goes is not made leader again and again. A preferred member may also be heard by the leader but not by the others. It
+// then stands for election as asked, cannot win, and there is no leader for an election timeout. Each time this happens
+// in a row, the leader waits twice as long before the next hand-over.
 
 /** How much longer a member waits for each step of priority below the highest, in heartbeats. */
 const PATIENCE_HEARTBEATS = 4;
@@ -96,15 +97,15 @@ export function priorityDelayOf(node: RaftState): number {
 }
 
 /**
- * The target of a transfer has stood for election. The hand-over counts as failed until a leader of a higher priority
- * is heard.
+ * Records that the target of a transfer has stood for election. The hand-over counts as failed until a leader of a
+ * higher priority is heard.
  */
 export function noteHandOver(node: RaftState): void {
 	const { configuration, self, transfer } = node;
 	if (configuration.priorities[transfer.target] > configuration.priorities[self]) transfer.failedHandOvers++;
 }
 
-/** A leader is known. If it is a preferred one, hand-overs work again. */
+/** Resets the backoff of hand-overs if the new leader has a higher priority than this node. */
 export function noteLeader(node: RaftState): void {
 	const { priorities } = node.configuration;
 	if (priorities[node.leader] > priorities[node.self]) node.transfer.failedHandOvers = 0;

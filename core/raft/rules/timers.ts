@@ -3,15 +3,17 @@ import { NOBODY, ROLE_VOTER } from "../../configuration";
 import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
 
-/** The followers of a leader divide the range of timeouts into at least so many parts. */
+/** The range of election timeouts is divided into at least this many windows. */
 const PARTS = 6;
 
 /**
- * Draws an election timeout and starts the timer. If two nodes draw the same one, they draw again (Raft §5.2).
+ * Picks a random election timeout and starts the timer. If two nodes pick the same timeout, they pick again for the
+ * next election (Raft §5.2).
  *
- * Each follower of a leader draws from a part of its own. So the first one stands soon after the leader's death, and
- * does not split the vote with the next. It draws from the second half of its part, because the others may have heard
- * the leader a little later, and would refuse. No timeout is shorter than `electionMsMin`, on which leases rest.
+ * To avoid split votes, the followers of a leader divide the range of timeouts into windows, one for each follower. So
+ * the first follower stands soon after the leader dies, and well before the next one. Each follower picks from the
+ * second half of its window, because the others may have heard the leader a little later and would still refuse their
+ * vote. No timeout is shorter than `electionMsMin`, because lease reads depend on that.
  */
 export function restartElectionTimer(node: RaftState): void {
 	const configuration = node.configuration;
@@ -27,7 +29,7 @@ export function restartElectionTimer(node: RaftState): void {
 
 /**
  * @returns how many voters stand for election before this node when its leader dies: those of a higher priority, and
- * those of its own whose ids come sooner after the leader's, in a circle
+ * those of the same priority whose ids come sooner after the leader's id, wrapping around
  */
 function votersAhead({ configuration, leader, self, slots }: RaftState): number {
 	const { ids, priorities, roles } = configuration;
@@ -52,16 +54,16 @@ export function hearsLeader(node: RaftState): boolean {
 	return node.nowMs - node.leaderHeardMs < node.configuration.electionMsMin;
 }
 
-/** Begins a window of check-quorum, in which a quorum must answer the current round or a later one. */
+/** Begins a check-quorum period, in which a quorum must answer the current round or a later one. */
 export function watchQuorum(node: RaftState): void {
 	node.quorumRound = node.round;
 	node.quorumDeadlineMs = node.nowMs + node.configuration.electionMsMin;
 }
 
 /**
- * Called when time has passed that the clock did not count. What the node heard may be older than it seems. So a lease
- * is over, and the node no longer tells when it heard its leader. It keeps its promise not to vote by its own clock,
- * which only makes the promise longer.
+ * Handles time that has passed without the clock counting it. Whatever the node has heard may be older than it seems.
+ * So the read lease ends, and the node forgets when it last heard its leader. It still keeps its promise not to vote,
+ * by its own clock, which only makes the promise last longer.
  */
 export function paused(node: RaftState): void {
 	node.lease.forget();

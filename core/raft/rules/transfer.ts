@@ -35,7 +35,7 @@ import { watchQuorum } from "./timers";
  * Hands leadership over to another voter. Proposals are refused meanwhile. The call completes with DONE when the target
  * is heard as leader, or any other node if none is named. Else it completes with TRANSFER_TIMEOUT, TRANSFER_LOST or
  * OUTCOME_UNKNOWN.
- * @param target its slot, or NOBODY for the voter that is best placed
+ * @param target its slot, or NOBODY to let the leader choose (`chooseTarget`)
  * @param call NO_CALL if no call waits for the outcome
  * @returns DONE if the transfer was accepted; else the reason, and the call never completes
  */
@@ -100,7 +100,7 @@ export function giveUp(node: RaftState): void {
 	const reason = wasOrdered ? OUTCOME_UNKNOWN : TRANSFER_TIMEOUT;
 	transfer.lastFailedTarget = transfer.target;
 	transfer.retryMs = node.nowMs + node.configuration.electionMsMax;
-	// The TimeoutNow becomes void with the first round after it. Check-quorum had to wait, so a new window begins.
+	// The TimeoutNow becomes void with the first round after it. Check-quorum had to wait, so a new period begins.
 	if (wasOrdered) node.round = transfer.sequence + 1;
 	endTransfer(node);
 	watchQuorum(node);
@@ -125,8 +125,8 @@ export function answerTransfer(node: RaftState, reason: number): void {
 }
 
 /**
- * Called when another node is heard as leader: completes the call that waits for a transfer. TRANSFER_LOST means that another
- * node leads than the one that was asked for.
+ * Completes the call that waits for a transfer, once another node is heard as leader. TRANSFER_LOST means that the new
+ * leader is not the node that the caller asked for.
  */
 export function settleTransfer(node: RaftState, leader: number): void {
 	const { asked } = node.transfer;

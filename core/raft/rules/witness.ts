@@ -36,8 +36,8 @@ export function lastForWitness(node: RaftState): number {
 }
 
 /**
- * True at a leader while no more than one of the voters that keep the state has all committed entries: only the
- * witnesses make the majority. If that board fails, no other node can serve.
+ * True at a leader while at most one full voter has all committed entries, so that the majority depends on witnesses.
+ * If that voter fails, no other node can serve.
  */
 export function isSingleCopy(node: RaftState): boolean {
 	if (node.role !== LEADER || !node.hasWitnesses) return false;
