@@ -8,8 +8,8 @@ import { type ClientSeal, WANTS_AGAIN } from "./client-seal";
 const NOT_FOR_CLIENT = -1;
 
 /**
- * Opens the frame in `buffer[0, length)`, which `network` has received. If it brings a ticket, the last datagram to its
- * sender leaves once more.
+ * Opens the frame in `buffer[0, length)`, which `network` has received. If the frame issues a ticket, the client's last
+ * datagram to that node is sent again with the new ticket.
  * @param scratch has room for a datagram
  * @returns bytes of the plain frame, or a negative number if it is not for the client
  */

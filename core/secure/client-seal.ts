@@ -25,15 +25,15 @@ import { SEALED } from "./handshake";
 
 /** The key of a client, as `clientKey` and `keyOfUser` derive it. */
 export interface ClientKey {
-	/** Id of the cluster's key that it was derived from. */
+	/** Id of the cluster key that it was derived from. */
 	readonly id: number;
-	/** 0 if it stands for the whole cluster (keys.ts). */
+	/** The user's id; 0 for the client key that has all rights (keys.ts). */
 	readonly user: number;
-	/** Two keys of AES: first for frames to nodes, then for frames to clients. */
+	/** Two AES keys: the first for frames to nodes, the second for frames to clients. */
 	readonly bytes: Uint8Array;
 }
 
-/** Tickets that are kept: one of each node, by the lower bits of its id. */
+/** Slots for tickets. A node's slot is given by the low bits of its id. */
 const TICKETS = 16;
 const COUNTER_AT = BODY_OFFSET + TICKET_BYTES;
 /** Returned by `open`: the node wants its last datagram again, with the new ticket. Call `again`. */
@@ -43,18 +43,25 @@ export class ClientSeal {
 	private readonly cipher: Cipher;
 	private readonly entropy: Entropy;
 	private readonly key: ClientKey;
-	/** By place: the node's id, 0 for none; its incarnation; and its ticket. */
+	/** By slot: the node's id, 0 for none. */
 	private readonly ids = new Uint8Array(TICKETS);
+	/** By slot: the node's incarnation, in two bytes. */
 	private readonly incarnations = new Uint8Array(2 * TICKETS);
+	/** By slot: the ticket that the node issued. */
 	private readonly tickets = new Uint8Array(TICKETS * TICKET_BYTES);
-	/** By place: the nonce of the last datagram to the node; and that datagram, as the client wrote it. */
+	/** By slot: the nonce of the last datagram to the node. */
 	private readonly echoes = new Uint8Array(TICKETS * CLIENT_NONCE_BYTES);
+	/** By slot: that datagram before it was sealed, in case it must be sent again with a new ticket. */
 	private readonly last: (Uint8Array | null)[] = [];
 	private readonly lastLengths = new Uint16Array(TICKETS);
 	private readonly keptBytes: number;
 	private counter = 0;
 
-	/** @param keptBytes longest datagram that is sent again at once with a new ticket; the client repeats longer ones later */
+	/**
+	 * Creates a seal that has no tickets yet.
+	 * @param keptBytes the longest datagram that is resent at once with a new ticket; the client repeats longer ones
+	 * later
+	 */
 	constructor(cipher: Cipher, entropy: Entropy, key: ClientKey, keptBytes = DATAGRAM_BYTES) {
 		this.cipher = cipher;
 		this.entropy = entropy;
@@ -63,7 +70,10 @@ export class ClientSeal {
 		for (let place = 0; place < TICKETS; place++) this.last.push(null);
 	}
 
-	/** Seals the plain frame in `buffer[0, length)`. @returns bytes of the frame in `target`, 0 without memory */
+	/**
+	 * Seals the plain frame in `buffer[0, length)`.
+	 * @returns bytes of the frame in `target`, 0 if the cipher ran out of memory
+	 */
 	seal(target: Uint8Array, buffer: Uint8Array, length: number): number {
 		const { cipher, echoes, key } = this;
 		const place = buffer[RECEIVER_AT] & (TICKETS - 1);
@@ -117,7 +127,7 @@ export class ClientSeal {
 		const first = entropy.random32();
 		const second = entropy.random32();
 		const third = entropy.random32();
-		// A source that is stuck has no bits to bind a ticket to. Then only the counter keeps the nonces apart.
+		// A stuck entropy source gives no random bits to bind a ticket to. Then only the counter keeps the nonces apart.
 		const isStuck = first === second && second === third;
 		writeUint32(target, BODY_OFFSET, first);
 		writeUint32(target, BODY_OFFSET + 4, second);
@@ -135,7 +145,7 @@ export class ClientSeal {
 		const { cipher, echoes, ids, incarnations, key, tickets } = this;
 		const isFirst = buffer[0] === FIRST_TICKET;
 		const isTicket = isFirst || buffer[0] === TICKET;
-		// The text will replace the node's nonce.
+		// Read the boot first, because decryption overwrites the node's nonce.
 		const boot = buffer[BOOT_AT] * 256 + buffer[BOOT_AT + 1];
 		if ((!isTicket && buffer[0] !== SEALED) || buffer[1] !== key.id) return 0;
 		const end = openText(cipher, key.bytes, TO_CLIENT, buffer, length);
@@ -144,7 +154,7 @@ export class ClientSeal {
 			restoreHead(buffer, RECEIVER_AT + 1);
 			return end;
 		}
-		// An answer to an earlier datagram is late, or a copy.
+		// Accept only a ticket that echoes the nonce of the latest datagram. Any other ticket is late or replayed.
 		const id = buffer[SENDER_AT];
 		const place = id & (TICKETS - 1);
 		const echoBytes = isFirst ? CLIENT_NONCE_BYTES : ECHO_BYTES;

@@ -1,6 +1,7 @@
 /**
- * Opens a session between two members that share a key. The member with the lower id asks; the other one can only invite
- * it to ask. So two members that begin at the same time still make one session.
+ * The handshake that opens an encrypted session between two members that share a cluster key. These sessions
+ * (sessions.ts) are unrelated to the client sessions of the store. The member with the lower id asks; the other one can
+ * only invite it to ask. So two members that begin at the same time still make one session.
  *
  *   member 1                                       member 3
  *                        ◀── INVITE ────────────   has no session with 1
@@ -12,12 +13,12 @@
  * A CONFIRM may be lost. So the member that asked asks again until it receives a frame of the session, or an OFFER that
  * names it.
  *
- * Each message has a tag by the group key, but may be a copy of an earlier one. A copy changes nothing: an OFFER must
- * repeat the nonce of the question under way, and a CONFIRM a nonce that was not used. A copied INVITE makes a member
- * ask, but the member keeps its session if the other one still has the same.
+ * Each message is authenticated with the group key, but it may be a replay. A replay changes nothing: an OFFER must
+ * echo the nonce of the current ASK, and a CONFIRM must echo a nonce that has not been used. A replayed INVITE makes a
+ * member send an ASK, but the member keeps its session if the other member still has the same session.
  *
- * A nonce holds the number of the boot and a counter beside random bits. So it never repeats, even on a board whose random
- * numbers do.
+ * A nonce holds the number of the boot and a counter beside random bits. So it never repeats, even on a board whose
+ * random numbers do.
  */
 import { copy } from "../bytes";
 import { type Entropy, KEY_BYTES, type Network, SEAL_TAG_BYTES } from "../ports";
@@ -43,12 +44,17 @@ import {
 	type Sessions,
 } from "./sessions";
 
-/** First bytes of frames: plain, with the tag of a group key, and encrypted. core/wire/frame.ts has version and flags. */
+/**
+ * The first byte of a frame: plain, authenticated with a group key, or encrypted. core/wire/frame.ts defines its
+ * version and flags.
+ */
 export const PLAIN = 0x10;
 export const AUTHENTICATED = 0x13;
 export const SEALED = 0x11;
 
-/** Purposes. A HELLO begins with the head of a CBOR array, which is above all of them. */
+/**
+ * The kinds of handshake messages. A HELLO has the head of a CBOR array at the same offset, which is above all of them.
+ */
 const INVITE = 0;
 const ASK = 1;
 const OFFER = 2;
@@ -62,7 +68,9 @@ const TEXT_END = OTHER_AT + HANDSHAKE_NONCE_BYTES;
 /** All messages have this length, so no answer is longer than its question. */
 export const HANDSHAKE_BYTES = TEXT_END + SEAL_TAG_BYTES;
 
-/** What goes into a derivation: what the key is for, the cluster, and the head of the CONFIRM. */
+/**
+ * The HKDF `info` of a session is this label, the cluster id, and the head of a sealed frame from the asking member.
+ */
 const FOR_SESSION = 3;
 const INFO_HEAD_AT = 9;
 const NONCES_BYTES = 2 * HANDSHAKE_NONCE_BYTES;
@@ -82,7 +90,7 @@ export class Handshake {
 	private readonly entropy: Entropy;
 	private readonly network: Network;
 	private readonly self: Self;
-	/** Has room for a message. Others use it too. */
+	/** A buffer for one message. It is shared with other users. */
 	private readonly bytes: Uint8Array;
 	private nonces = 0;
 
@@ -112,7 +120,7 @@ export class Handshake {
 
 	/** Does the next step towards a session that replaces the present one, which works. */
 	renew(row: number, address: number, port: number): void {
-		// An invitation that names the present session wants another one.
+		// An INVITE that names the present session asks for a new session.
 		this.sessions.flags[row] |= IS_RENEWING;
 		this.open(row, address, port);
 	}
@@ -130,7 +138,10 @@ export class Handshake {
 		copy(sessions.table, row * ROW + OWN_NONCE, this.bytes, OWN_AT, HANDSHAKE_NONCE_BYTES);
 	}
 
-	/** @param key index of the key */
+	/**
+	 * Sends one handshake message.
+	 * @param key index of the cluster key in `Keys`
+	 */
 	private send(purpose: number, row: number, key: number, address: number, port: number): void {
 		const { bytes, keys, sessions } = this;
 		this.writeHead(bytes, 0, AUTHENTICATED, row, key);
@@ -195,7 +206,7 @@ export class Handshake {
 		if (purpose === CONFIRM) {
 			if (this.make(row, key)) flags[row] |= IS_CONFIRMED;
 		} else if (isSame && !isRenewing) {
-			// The other node still has the session, so the invitation was a copy, or late.
+			// The other node still has the session, so the invitation was replayed or late.
 			flags[row] |= IS_CONFIRMED;
 		} else if (this.make(row, key)) this.send(CONFIRM, row, key, sourceAddress, sourcePort);
 		return row;
@@ -203,11 +214,12 @@ export class Handshake {
 
 	/**
 	 * Makes a session from both nonces of the row.
-	 * @returns false without memory. Then the present session stays, and the members begin again with new nonces.
+	 * @returns false if the cipher ran out of memory. Then the present session stays, and the members begin again with
+	 * new nonces.
 	 */
 	private make(row: number, key: number): boolean {
 		const { keys, sessions } = this;
-		// Sessions are rare, so these need not stay in a board's memory.
+		// Handshakes are rare, so these buffers are allocated here instead of occupying a board's RAM permanently.
 		const salt = new Uint8Array(NONCES_BYTES);
 		const info = new Uint8Array(INFO_HEAD_AT + BODY_OFFSET);
 		const derived = new Uint8Array(2 * KEY_BYTES + NAME_BYTES);

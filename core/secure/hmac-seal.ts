@@ -1,6 +1,6 @@
 /**
- * Integrity without secrecy for frames between members: HMAC-SHA-256, cut to 64 bits (COSE algorithm 4, RFC 9053 §3.1). The
- * text stays readable. Frames of clients are always encrypted, because they carry new keys.
+ * Integrity without secrecy for frames between members: HMAC-SHA-256, cut to 64 bits (COSE algorithm 4, RFC 9053 §3.1).
+ * The text stays readable. Frames of clients are always encrypted, because they carry new keys.
  */
 import { copy } from "../bytes";
 import { type Cipher, type CipherOutcome, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
@@ -11,7 +11,7 @@ export type Seal = Pick<Cipher, "seal" | "open">;
 /** The tag covers all bytes before it, and so the head and the nonce too. */
 export class HmacSeal implements Seal {
 	private readonly cipher: Cipher;
-	/** Takes the key for each call, and in `open` the right tag afterwards. */
+	/** Holds the key during each call. In `open`, it then receives the expected tag. */
 	private readonly room = new Uint8Array(KEY_BYTES);
 
 	constructor(cipher: Cipher) {

@@ -1,14 +1,14 @@
 /**
- * The cluster's secret keys. Two may be live at a time, so that a new one can be given to all members before it is used.
- * Each has an id from 1 to 255, which every frame names.
+ * The cluster keys, and the keys that are derived from them. Two may be live at a time, so that a new one can be given
+ * to all members before it is used. Each has an id from 1 to 255, which every frame names.
  *
  *   secret, 32 bytes ──HKDF──▶ group key: HELLO and handshakes between members
- *                    ├─HKDF──▶ client key: frames of clients, a half for each direction. It tells nothing of the secret
+ *                    ├─HKDF──▶ client key: frames of clients, a half for each direction. It does not reveal the secret
  *                    ├─HKDF──▶ key of a client with rights of its own, with its salt (core/replica/kv/users.ts)
  *                    └─HKDF──▶ keys of a session, with the nonces of both members (sessions.ts)
  *
- * The cluster's id is part of each derivation. So a secret that two clusters share gives them different keys.
- * Key files hold derived keys for years. Any other label, salt or length needs a new DERIVATION (core/journal/secret.ts).
+ * The cluster's id is part of each derivation. So a secret that two clusters share gives them different keys. Key files
+ * hold derived keys for years. Any other label, salt or length needs a new DERIVATION (core/journal/secret.ts).
  */
 import { assert } from "../assert";
 import { compare, copy } from "../bytes";
@@ -19,7 +19,7 @@ const SECRET_BYTES = 32;
 const KEYS_MAX = 2;
 /** Index of the key that new frames use. */
 export const CURRENT = 0;
-/** In place of a key's index: there is no such key. */
+/** The key index that means "no such key". */
 export const NO_KEY = -1;
 
 const CLUSTER_BYTES = 8;
@@ -27,7 +27,10 @@ const CLUSTER_BYTES = 8;
 const FOR_GROUP = 1;
 const FOR_CLIENTS = 2;
 const FOR_USER = 4;
-/** The `info` of a user's key: FOR_USER, the id of the cluster's key, the user in two bytes, and from here on the salt. */
+/**
+ * The `info` of a user's key is FOR_USER, the id of the cluster key, the user id in two bytes, and the salt at this
+ * offset.
+ */
 const SALT_AT = 4;
 const SALT_BYTES = 8;
 
@@ -50,14 +53,17 @@ function clusterSalt({ clusterHigh, clusterLow }: ClusterId): Uint8Array {
 	return new Uint8Array(view.buffer);
 }
 
-/** Derives a key that stays. @throws without memory: nobody can work without this key */
+/**
+ * Derives a long-lived key.
+ * @throws if the cipher runs out of memory, because nothing works without this key
+ */
 function deriveKey(cipher: Cipher, secret: Uint8Array, salt: Uint8Array, info: Uint8Array, key: Uint8Array): void {
 	if (cipher.derive(secret, salt, info, key) === false) throw new Error("no memory to derive a key");
 }
 
 /**
  * Derives the key of clients from a secret of the cluster. The holder of a client key cannot act as a member.
- * @returns two keys of AES: first for frames to nodes, then for frames to clients
+ * @returns two AES keys: the first for frames to nodes, the second for frames to clients
  */
 export function clientKey(cipher: Cipher, cluster: ClusterId, { bytes, id }: Secret): Uint8Array {
 	const key = new Uint8Array(2 * KEY_BYTES);
@@ -76,7 +82,7 @@ function writeUserInfo(info: Uint8Array, id: number, user: number, salt: Uint8Ar
 /**
  * Derives the key of a client that has rights of its own.
  * @param salt SALT_BYTES, which belong to this client alone
- * @returns two keys of AES, as `clientKey`
+ * @returns two AES keys, as `clientKey`
  */
 export function keyOfUser(
 	cipher: Cipher,
@@ -92,7 +98,7 @@ export function keyOfUser(
 	return key;
 }
 
-/** Knows the clients that have rights of their own. */
+/** Looks up users: the clients that have rights of their own. */
 export interface Directory {
 	readonly bytes: Uint8Array;
 	/** @returns the offset of a client's salt in `bytes`, or -1 if there is no such client */
@@ -100,17 +106,21 @@ export interface Directory {
 }
 
 export class Keys {
-	/** By index: the id, 0 for none; the secret; and what was derived from it. New frames use index CURRENT. */
+	/** By index: the id of the cluster key, 0 for none. New frames use index CURRENT. */
 	readonly ids = new Uint8Array(KEYS_MAX);
+	/** By index: the secret. */
 	readonly secrets: Uint8Array[] = [];
+	/** By index: the group key. */
 	readonly group: Uint8Array[] = [];
+	/** By index: the client key. */
 	readonly clients: Uint8Array[] = [];
 	readonly clusterHigh: number;
 	readonly clusterLow: number;
 	/** null while no client has rights of its own. */
 	directory: Directory | null = null;
-	/** The last user's key, and the `info` from which it was derived. */
+	/** The key of the last user, cached to save a derivation. */
 	private readonly userKey = new Uint8Array(2 * KEY_BYTES);
+	/** The `info` from which `userKey` was derived. */
 	private readonly userInfo = new Uint8Array(SALT_AT + SALT_BYTES);
 	private readonly salt: Uint8Array;
 	readonly cipher: Cipher;
@@ -122,7 +132,10 @@ export class Keys {
 		this.salt = clusterSalt(this);
 	}
 
-	/** Sets the live keys. The first one is used for new frames. @param secrets one or two; the caller must not change them */
+	/**
+	 * Sets the live keys. The first one is used for new frames.
+	 * @param secrets one or two; the caller must not change them
+	 */
 	set(secrets: readonly Secret[]): void {
 		const { cipher, clients, group, ids } = this;
 		assert(secrets.length > 0 && secrets.length <= KEYS_MAX, "no key, or too many");
@@ -154,9 +167,9 @@ export class Keys {
 	}
 
 	/**
-	 * @param id of the cluster's key
-	 * @param user 0 for a client that has the cluster's key
-	 * @returns the key of a client, or null
+	 * Returns the key that a client's frame names, or null if there is no such key.
+	 * @param id of the cluster key
+	 * @param user the user's id; 0 for the client key that has all rights
 	 */
 	ofClient(id: number, user: number): Uint8Array | null {
 		const index = this.find(id);
@@ -164,7 +177,9 @@ export class Keys {
 		return user === 0 ? this.clients[index] : this.ofUser(index, user);
 	}
 
-	/** Derives the key of a user as `keyOfUser` does, unless it was the last one too. Any datagram can ask for that. */
+	/**
+	 * Derives a user's key as `keyOfUser` does, unless it is cached. Even a forged datagram can cause this derivation.
+	 */
 	private ofUser(index: number, user: number): Uint8Array | null {
 		const { directory, ids, userInfo, userKey } = this;
 		const salt = directory === null ? -1 : directory.find(user);
@@ -173,7 +188,7 @@ export class Keys {
 		if (isSame && compare(userInfo, SALT_AT, SALT_BYTES, directory.bytes, salt, SALT_BYTES) === 0) return userKey;
 		writeUserInfo(userInfo, ids[index], user, directory.bytes, salt);
 		if (this.cipher.derive(this.secrets[index], this.salt, userInfo, userKey) !== false) return userKey;
-		// Without memory, `userKey` may still be that of the user before.
+		// The derivation ran out of memory, so `userKey` may still be the previous user's key. Invalidate the cache.
 		userInfo.fill(0);
 		return null;
 	}

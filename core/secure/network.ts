@@ -1,15 +1,15 @@
 /**
- * The network of a member that has a key: it stands between the node and the driver, seals what the node sends, and
- * passes on only what another holder of the key has sent to it. The node sees plain frames, as without a key.
+ * The network of a member that has a cluster key: it sits between the node and the driver, seals what the node sends,
+ * and passes on only what another holder of the key has sent to it. The node sees plain frames, as without a key.
  *
  *   plain frame                     head 10 | body | CRC 4
  *   between members                 head 10 | session 2 | sequence number 4 | encrypted: body, CRC | tag 8
  *   HELLO and handshakes            head 10 | body, CRC | tag 8
  *   to and from clients             head 10 | nonce 12 | encrypted: body, CRC | tag 8
  *
- * The CRC stays, because its seed tells apart members that differ in what all must share (core/wire/frame.ts).
+ * The CRC stays, because its seed separates members that differ in what all members must share (core/wire/frame.ts).
  *
- * A frame is judged in this order: length, key, receiver, session, sequence number, tag. Only then does it change
+ * A frame is checked in this order: length, key, receiver, session, sequence number, tag. Only then does it change
  * anything. A frame that fails is counted and never answered.
  */
 import { compare, copy } from "../bytes";
@@ -63,12 +63,16 @@ import { GOT_TICKET, Visitors } from "./visitors";
 
 /** Returned by `receive` for a datagram that is not for the node. */
 export const NOT_FOR_NODE = -1;
-/** What sealing adds to a frame between members, and where the last byte of its sequence number is. */
+/** Bytes that sealing adds to a frame between members. */
 const ADDED_BYTES = HEAD_BYTES - BODY_OFFSET + SEAL_TAG_BYTES;
+/** Offset of the last byte of the sequence number. */
 const LAST_DIGIT = HEAD_BYTES - 1;
-/** The sum of both halves of a window in which each frame has come. */
+/** The sum of both halves of the replay window when no frame in it is missing. */
 const NONE_MISSING = 2 * 0xffffffff;
-/** When the first byte of the sequence number is so high, half of the numbers are used: a new session is due. */
+/**
+ * When the first byte of the sequence number reaches this value, half of the numbers are used, and a new session is
+ * due.
+ */
 const RENEW_FROM = 0x80;
 /**
  * The head between members is authenticated without associated data, which would cost one more block of AES. Its first
@@ -76,7 +80,9 @@ const RENEW_FROM = 0x80;
  */
 const ASSOCIATED_BYTES = 0;
 
-/** A buffer that is lent for each frame: that of the journal, which then forgets what the buffer held. */
+/**
+ * A buffer that is borrowed from the journal for each frame. Setting `cached` makes the journal forget its contents.
+ */
 export interface Scratch {
 	readonly scratch: Uint8Array;
 	cached: number;
@@ -90,7 +96,10 @@ export function isHello(bytes: Uint8Array): boolean {
 
 /** Decides what a client may do. */
 interface Judge {
-	/** @returns false if the client may not do what it asks for in the plain frame `bytes[0, length)`; it has the answer */
+	/**
+	 * @returns false if the user may not make the request in the plain frame `bytes[0, length)`. The judge sends any
+	 * refusal
+	 */
 	admits(bytes: Uint8Array, length: number, user: number): boolean;
 }
 
@@ -110,11 +119,12 @@ export class SealedNetwork implements Network {
 	judge: Judge | null = null;
 	/** Datagrams that this network has dropped since boot, by `-reason` of core/wire/drops.ts. */
 	private readonly drops = new Uint32Array(DROP_COUNTERS);
-	/** Of the tags of plain frames. */
+	/** The CRC seed of plain frames. */
 	private readonly seed: number;
 
 	/**
-	 * @param limits a node that finds no row for another member takes that of a third
+	 * Wraps a network driver.
+	 * @param limits `members` is the number of sessions; if all are in use, a further member evicts one
 	 * @param room its buffer has at least DATAGRAM_BYTES
 	 */
 	constructor(
@@ -150,14 +160,16 @@ export class SealedNetwork implements Network {
 		return this.drops[-reason] + (this.network.refused?.(reason) ?? 0);
 	}
 
-	/** @returns true if the node has no session, and frames in its name have a key that this node does not have */
+	/**
+	 * @returns true if that node has no confirmed session, and frames in its name used a key that this node does not have
+	 */
 	hasOtherKey(id: number, incarnation: number): boolean {
 		const { flags } = this.sessions;
 		const row = this.sessions.find(id, incarnation);
 		return row !== NO_ROW && (flags[row] & (HAS_OTHER_KEY | IS_CONFIRMED)) === HAS_OTHER_KEY;
 	}
 
-	/** @returns true unless the node has shown that it has the same session */
+	/** @returns true unless that node has proved that it has the same session */
 	lacksSession(id: number, incarnation: number): boolean {
 		const row = this.sessions.find(id, incarnation);
 		return row === NO_ROW || (this.sessions.flags[row] & IS_CONFIRMED) === 0;
@@ -187,7 +199,7 @@ export class SealedNetwork implements Network {
 		let row = sessions.hints[id & HINT_MASK];
 		if (sessions.ids[row] !== id || sessions.incarnations[row] !== incarnation) row = sessions.take(id, incarnation);
 		if ((flags[row] & IS_CONFIRMED) === 0) {
-			// The first frame of a session may bring the confirmation.
+			// The first frame of a new session does not repeat the handshake, because its response may confirm the session.
 			room.cached = FORGOTTEN;
 			if ((flags[row] & IS_NEW) === 0) this.handshake.open(row, address, port);
 			flags[row] &= ~IS_NEW;
@@ -241,7 +253,8 @@ export class SealedNetwork implements Network {
 	}
 
 	/**
-	 * Looks at the sequence number, once in 65,536 frames. From half of the numbers on, it asks for a new session.
+	 * Checks the sequence number, once in 65,536 frames. Once half of the numbers are used, it starts to renew the
+	 * session.
 	 * @returns false if the numbers are used up; then there is no session any more
 	 */
 	private canGoOn(row: number, address: number, port: number): boolean {
@@ -258,7 +271,8 @@ export class SealedNetwork implements Network {
 
 	/**
 	 * Sends a HELLO, which needs no session: it may go to an address where another node is. Nodes also send it to silent
-	 * nodes. So it renews a session that only one of the two has, even if this node has nothing else to say.
+	 * nodes. So sending a HELLO also repeats the handshake of an unconfirmed session, even if this node has nothing else
+	 * to send.
 	 */
 	private sendHello(address: number, port: number, buffer: Uint8Array, length: number): void {
 		const { keys, room, sessions } = this;
@@ -308,7 +322,7 @@ export class SealedNetwork implements Network {
 		const key = row * ROW + INCOMING_KEY;
 		if (!cipher.open(table, key, buffer, ASSOCIATED_BYTES, NONCE_AT, HEAD_BYTES, text, BODY_OFFSET))
 			return this.drop(DROP_TAG);
-		// Mostly the frame is the next one and none is missing, so the window's bits stay as they are.
+		// Usually the frame is the next one and none is missing, so the bits of the replay window stay as they are.
 		if (step === 1 && sessions.earlier[row] + sessions.recent[row] === NONE_MISSING) highest[row] = sequence;
 		else {
 			sessions.note(row, sequence);
@@ -329,16 +343,16 @@ export class SealedNetwork implements Network {
 		if (key === NO_KEY) return this.dropOfOtherKey(buffer, DROP_KEY);
 		const isForMe =
 			buffer[RECEIVER_AT] === self.id && buffer[RECEIVER_AT + 1] * 256 + buffer[RECEIVER_AT + 2] === self.incarnation;
-		// The frame of a session that has ended, or never was.
+		// The frame belongs to a session that has ended or never existed.
 		if (buffer[0] !== AUTHENTICATED) return this.drop(DROP_KEY);
 		const isOwn =
 			buffer[SENDER_AT] === self.id && buffer[SENDER_AT + 1] * 256 + buffer[SENDER_AT + 2] === self.incarnation;
 		this.room.cached = FORGOTTEN;
 		const end = keys.check(key, buffer, length, this.room.scratch);
-		// Two keys may have the same id: each from a file without an id has 1.
+		// Two different keys may have the same id, because every key file without an id gets id 1.
 		if (end === 0) return this.dropOfOtherKey(buffer, DROP_TAG);
 		if (isHello(buffer)) {
-			// The node looks at those for other receivers too, and even at its own. Each may be a copy.
+			// Pass on every HELLO, even one for another receiver or from this node itself. Any of them may be a replay.
 			this.network.unproven?.();
 			buffer[0] = PLAIN + HELLO_FLAG;
 			buffer[1] = 0;

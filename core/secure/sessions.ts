@@ -1,8 +1,8 @@
 /**
- * The sessions of this node with other members, in flat arrays by row. A session has a key for each direction, and lasts
- * until one of the two nodes restarts or the sequence numbers end.
+ * The encrypted sessions of this node with other members, in flat arrays by row. A session has a key for each
+ * direction, and lasts until one of the two nodes restarts or the sequence numbers end.
  *
- * A head is what every sealed frame begins with. Only its sequence number changes, so the sender keeps it whole:
+ * A head is what every sealed frame begins with. Only its sequence number changes, so the sender stores the whole head:
  *
  *   0               1       2-3            4-6     7-9       10-11    12-15
  *   version, flags  key id  cluster short  sender  receiver  session  sequence number
@@ -14,7 +14,7 @@ import { copy, fill } from "../bytes";
 import { Columns } from "../columns";
 import { KEY_BYTES } from "../ports";
 
-/** Bytes of a head, and where parts of it begin. */
+/** Bytes of a head. The next three constants are offsets in it. */
 export const HEAD_BYTES = 16;
 export const NONCE_AT = 3;
 const SESSION_AT = 10;
@@ -25,32 +25,36 @@ export const SESSION_HEAD_BYTES = SEQUENCE_AT;
 export const NAME_BYTES = 8;
 /** Bytes of a nonce of a handshake. */
 export const HANDSHAKE_NONCE_BYTES = 16;
-/** Datagrams that may arrive late: a frame is accepted if fewer than so many later ones came before it. */
+/** Size of the replay window: a late frame is accepted if it is fewer than this many frames behind the newest. */
 const WINDOW = 64;
 
 /** Bits of `flags`. The row has a session. */
 export const HAS_SESSION = 1;
 /** The other node has shown that it has the session too. */
 export const IS_CONFIRMED = 2;
-/** This node's nonce was told to the other node, and was not used yet. */
+/** This node's nonce was sent to the other node, and was not used yet. */
 export const HAS_NONCE = 4;
 /** The new session is wanted although the present one works. */
 export const IS_RENEWING = 8;
 /** No frame was sent in the session yet. */
 export const IS_NEW = 16;
-/** A frame in the other node's name had a key that this node does not have. Anyone can send one, so it is only shown. */
+/**
+ * A frame in the other node's name had a key that this node does not have. Anyone can send one, so this flag is only
+ * for the status.
+ */
 export const HAS_OTHER_KEY = 32;
 
-/** In place of a row: none. */
+/** The row number that means "none". */
 export const NO_ROW = -1;
 
-/** The longest frame that waits for a session: each message of an election fits. */
+/** The longest frame that is kept while its session is being opened. Every message of an election fits. */
 export const KEPT_BYTES = 48;
 
 /**
- * Bytes of a row in `table`, and where its parts begin: the heads of outgoing and incoming frames, the keys for both, the
- * nonces of this node and of the other, the session's name, and the last short frame that was sent while there was no
- * session, after its length. On a board, an array for each part would take too many slots of the engine.
+ * The offsets of the parts of a row in `table`, and its size, ROW. The parts are: the heads of outgoing and incoming
+ * frames, the keys for both directions, the nonces of this node and of the other node, the session's name, and the
+ * length and bytes of a short frame that waits for the session. On a board, an array for each part would take too many
+ * XS heap slots.
  */
 export const OUTGOING = 0;
 export const INCOMING = OUTGOING + HEAD_BYTES;
@@ -76,15 +80,20 @@ export class Sessions {
 	readonly ids: Uint8Array;
 	readonly incarnations: Uint16Array;
 	readonly flags: Uint8Array;
-	/** The highest sequence number that came, and which of the 64 up to it came: bit 0 of `recent` stands for it. */
+	/** By row: the highest sequence number received. */
 	readonly highest: Uint32Array;
+	/** By row: the newer half of the replay window. Bit n is set if frame `highest - n` was received. */
 	readonly recent: Uint32Array;
+	/** By row: the older half of the replay window. Bit n is set if frame `highest - 32 - n` was received. */
 	readonly earlier: Uint32Array;
 	/** By the lower bits of an id: the row where a node was found last. Look there before you call `find` or `take`. */
 	readonly hints = new Uint8Array(HINTS);
 	private next = 0;
 
-	/** @param count the most other nodes */
+	/**
+	 * Allocates the table.
+	 * @param count the maximum number of other nodes
+	 */
 	constructor(count: number) {
 		this.count = count;
 		this.table = new Uint8Array(count * ROW);
@@ -111,7 +120,10 @@ export class Sessions {
 		return NO_ROW;
 	}
 
-	/** @returns the row of a node. If it has none, it gets a free one, or that of a node without a session, or any */
+	/**
+	 * Returns the row of a node. A node without a row gets a free row or a row without a session. If there is neither, it
+	 * evicts another node.
+	 */
 	take(id: number, incarnation: number): number {
 		const { count, flags, ids } = this;
 		const known = this.find(id, incarnation);
@@ -136,7 +148,10 @@ export class Sessions {
 		fill(this.table, row * ROW + INCOMING, HEAD_BYTES, 0);
 	}
 
-	/** Begins both sequences of a session whose name is set, and whose heads are written up to there. */
+	/**
+	 * Completes the heads of a new session and resets both sequence numbers. The session's name, and each head up to
+	 * SESSION_AT, must be set.
+	 */
 	begin(row: number): void {
 		const { table } = this;
 		const start = row * ROW;
@@ -146,7 +161,7 @@ export class Sessions {
 		this.highest[row] = this.recent[row] = this.earlier[row] = 0;
 	}
 
-	/** @returns false if the frame came before, or so late that this node no longer knows */
+	/** @returns false if the frame is a replay, or is too old for the replay window */
 	isFresh(row: number, sequence: number): boolean {
 		const age = this.highest[row] - sequence;
 		if (age < 0) return true;
@@ -154,7 +169,7 @@ export class Sessions {
 		return ((age < 32 ? this.recent[row] : this.earlier[row]) & (1 << (age & 31))) === 0;
 	}
 
-	/** Notes a frame whose tag is right. */
+	/** Records an authenticated frame in the replay window. */
 	note(row: number, sequence: number): void {
 		const { earlier, recent } = this;
 		const age = this.highest[row] - sequence;

@@ -1,7 +1,8 @@
 /**
- * The clients that a node has heard last, by ticket (client-frames.ts). Ticket n has row n modulo `rows`. A later ticket takes
- * the row when its first frame has the right tag. From then on the node refuses the earlier ticket and issues another
- * one. So a frame counts once, however late it comes again, and the node needs no memory of all clients.
+ * Replay protection for a node's most recent clients, its "visitors". Each client has a ticket (client-frames.ts), and
+ * ticket n uses row n modulo `rows`. A later ticket takes over the row with its first authentic frame. From then on,
+ * the node refuses the earlier ticket and issues that client a new one. So a frame is accepted at most once, however
+ * late it is replayed, and the node does not have to remember every client.
  */
 import { copy } from "../bytes";
 import type { Entropy, Network } from "../ports";
@@ -28,47 +29,60 @@ import {
 import { SEALED, type Self } from "./handshake";
 import type { Keys } from "./keys";
 
-/** The last byte of a ticket names its row. */
+/** The bounds of the number of rows. The last byte of a ticket selects its row, so there are at most 256. */
 const ROWS_MIN = 8;
 const ROWS_MAX = 256;
-/** Frames of a client that may overtake each other. */
+/** Size of the replay window: how far the frames of a client may be reordered. */
 const WINDOW = 32;
 /** A ticket: the node's id, its boot, and the ticket's number of 40 bits. The nonce has the incarnation before it. */
 const NUMBER_AT = BODY_OFFSET + 3;
 const COUNTER_AT = BODY_OFFSET + TICKET_BYTES;
 const HIGH = 0x100000000;
 const PORTS = 0x10000;
-/** Numbers between the first tickets of two boots, unless chance puts them closer. Half of all numbers lie behind the last. */
+/**
+ * The first ticket number of a boot is a random u32 times this factor. That spreads the boots over the lower half of
+ * the 40-bit numbers, and leaves the upper half to count into.
+ */
 const TICKETS_OF_A_BOOT = 128;
 
-/** The answer is for the client of the last frame. */
+/** The value of `recipient` that accepts whichever client sent the last frame from the endpoint. */
 const ANYONE = -1;
 
 /** Returned by `receive`, besides the reasons of core/wire/drops.ts: the frame had no valid ticket. */
 export const GOT_TICKET = -1000;
 
 export class Visitors {
-	/** The client of the last frame; 0 if it has the cluster's key. */
+	/** The user id of the last frame; 0 for the client key that has all rights. */
 	user = 0;
-	/** The user whom the next answer is for, or ANYONE. Another user may have taken the endpoint since the request came. */
+	/**
+	 * The user whom the next answer is for, or ANYONE. Another user may have taken the endpoint since the request came.
+	 */
 	recipient = ANYONE;
 	private readonly keys: Keys;
 	private readonly self: Self;
-	/** Of the last frame to a client. Its last bytes count up. */
+	/** The nonce of the last frame to a client. Its last bytes count up. */
 	private readonly nonce = new Uint8Array(CLIENT_NONCE_BYTES);
 	/**
 	 * Number of the last ticket. It begins at random: a board that was formatted again without another incarnation counts
 	 * its boots from 1 again.
 	 */
 	private issued: number;
-	/** By row the ticket's number, and then from where its last frame came. On a board, few arrays save memory. */
+	/**
+	 * Two columns in one array, which saves RAM on a board: each row's ticket number, then each row's endpoint (the
+	 * address and port of its last frame).
+	 */
 	private readonly places: Float64Array;
-	/** By row the highest number of its frames; then, by bits, which others came; then its user and the key's id. */
+	/**
+	 * Three columns in one array: each row's highest frame counter, then its replay window, then its user id and key id.
+	 */
 	private readonly frames: Uint32Array;
 	/** A power of two. */
 	private readonly rows: number;
 
-	/** @param clients how many may speak at the same time; more take turns */
+	/**
+	 * Allocates the table.
+	 * @param clients how many clients can be active at once; further clients evict each other's tickets
+	 */
 	constructor(entropy: Entropy, keys: Keys, self: Self, clients = ROWS_MIN) {
 		let rows = ROWS_MIN;
 		while (2 * rows <= Math.min(clients, ROWS_MAX)) rows *= 2;
@@ -82,16 +96,16 @@ export class Visitors {
 		nonce.setUint8(0, self.id);
 		nonce.setUint16(1, self.incarnation);
 		nonce.setUint32(3, self.bootEpoch);
-		// At random, for the case that the number of the boot comes twice.
+		// Random, in case the boot epoch repeats.
 		nonce.setUint8(7, entropy.random32());
 		nonce.setUint32(8, entropy.random32() >>> 1);
-		// So that no earlier ticket counts.
+		// This invalidates all earlier tickets.
 		this.places.fill(this.issued + 1, 0, rows);
 	}
 
 	/**
-	 * Opens a client's frame in `buffer[0, length)`, which `network` has received, and leaves the plain frame there. If the
-	 * client needs a ticket, it gets one.
+	 * Opens a client's frame in `buffer[0, length)`, which `network` has received, and leaves the plain frame there. If
+	 * the client needs a ticket, it gets one.
 	 * @param scratch has room for a datagram
 	 * @returns bytes of the plain frame; or a negative number: why there is none
 	 */
@@ -157,7 +171,7 @@ export class Visitors {
 		const number = ++this.issued;
 		const asksFirst = buffer[RECEIVER_AT + 1] * 256 + buffer[RECEIVER_AT + 2] === NO_TICKET;
 		const isFirst = asksFirst && length > TICKET_FRAME_BYTES && self.incarnation !== NO_TICKET;
-		// The text of the answer replaces that of the question. That of a first ticket begins with the whole nonce.
+		// The response is built over the request. For a first ticket, it begins with the client's whole nonce.
 		let at = BODY_OFFSET + CLIENT_NONCE_BYTES;
 		if (!isFirst) {
 			copy(buffer, BODY_OFFSET, buffer, BODY_OFFSET + ECHO_AT, ECHO_BYTES);
@@ -191,7 +205,7 @@ export class Visitors {
 		return sealText(keys.cipher, key, TO_CLIENT, target, buffer, length);
 	}
 
-	/** A client has no incarnation, so its frames name the user in that place. */
+	/** Writes the head and nonce of a frame to a client. A client has no incarnation, so that field holds the user id. */
 	private writeHead(target: Uint8Array, first: number, keyId: number, user: number): void {
 		const { keys, nonce, self } = this;
 		writeHeader(target, 0, keys.clusterLow, self.id, self.incarnation, CLIENT_ID, user);

@@ -1,6 +1,7 @@
 /**
- * The network of a node that has a key and may not run, because it may have forgotten a promise. It makes no session. The
- * node only hears which members ask for it, asks them as a client does, and answers questions about its status.
+ * The network of a node that has a cluster key but must not run, because it has amnesia: its flash may have lost a vote
+ * or an acknowledged entry. This network opens no sessions. The node only receives the HELLOs of members, queries those
+ * members as a client does, and answers requests for its status.
  */
 import { DATAGRAM_BYTES } from "../limits";
 import type { Entropy, Network } from "../ports";
@@ -12,7 +13,7 @@ import { CURRENT, type Keys, NO_KEY } from "./keys";
 import { isHello, NOT_FOR_NODE } from "./network";
 import { Visitors } from "./visitors";
 
-/** Numbers of boots from here on belong to nodes that do not know theirs. */
+/** Boot epochs from this value on are random ones, of nodes that have lost their real epoch. */
 const UNKNOWN_BOOTS = 0x80000000;
 
 export class WaitingNetwork implements Network {
@@ -28,7 +29,8 @@ export class WaitingNetwork implements Network {
 	constructor(network: Network, entropy: Entropy, keys: Keys, { id, incarnation }: Omit<Self, "bootEpoch">) {
 		this.network = network;
 		this.keys = keys;
-		// The node no longer knows how often it has started. Random numbers keep its nonces apart from those of other boots.
+		// The node no longer knows how often it has started. Random numbers keep its nonces apart from those of other
+		// boots.
 		const self = { id, incarnation, bootEpoch: (entropy.random32() | UNKNOWN_BOOTS) >>> 0 };
 		this.visitors = new Visitors(entropy, keys, self);
 		const { cipher, clients, ids } = keys;
@@ -48,7 +50,8 @@ export class WaitingNetwork implements Network {
 		const { keys, network, scratch } = this;
 		const length = network.receive(buffer);
 		if (length <= 0) return length;
-		// This node needs few datagrams, and has no session to tell a member from a copy.
+		// Without sessions, this node cannot distinguish a member from a replay. It needs few datagrams, so the driver may
+		// throttle them all.
 		network.unproven?.();
 		this.sourceAddress = network.sourceAddress;
 		this.sourcePort = network.sourcePort;

@@ -21,6 +21,7 @@ function networkOf(address: number): number {
 }
 
 /**
+ * Checks that an address and port can reach one machine.
  * @param address IPv4 as an unsigned number
  * @returns why no datagram can be sent there, or "" if one can
  */
@@ -37,7 +38,7 @@ export function unusableAddress(address: number, port: number): string {
 /**
  * Checks the first members of a cluster.
  * @param membersMax `Limits.members` of the build that they run
- * @returns what is wrong, by name, and what to do; or ""
+ * @returns a message with the error's name and what to do; or "" if the members are usable
  */
 export function unusableMembers(configuration: Configuration, membersMax: number): string {
 	const { addresses, count, ids, ports } = configuration;
@@ -60,8 +61,8 @@ export function isLoopback(address: number): boolean {
 }
 
 /**
- * Looks for members at a loopback address beside others. Debian resolves its own host name to 127.0.1.1, and other
- * machines resolve it to another address.
+ * Detects a configuration that mixes loopback addresses with other addresses. That happens easily: Debian resolves its
+ * own host name to 127.0.1.1, and other machines resolve it to another address.
  * @returns a warning, or ""
  */
 export function mixedLoopback(configuration: Configuration): string {

@@ -103,12 +103,15 @@ const STEP_DOWNS: { readonly [reason: number]: string } = Object.freeze({
 	[STEP_DOWN_FAULTY]: "an entry has rotted on its flash, and no member could repair it",
 });
 
-/** @param reason a STEP_DOWN reason of core/raft/data/role.ts @returns why a leader stepped down */
+/**
+ * Returns in words why a leader stepped down.
+ * @param reason a STEP_DOWN reason of core/raft/data/role.ts
+ */
 export function stepDownText(reason: number): string {
 	return STEP_DOWNS[reason] ?? `reason ${reason}`;
 }
 
-/** Node ids by peer slot; null before the node has told them. */
+/** Node ids by peer slot; null before the node has reported them. */
 type Ids = ArrayLike<number> | null;
 
 function nodeAt(ids: Ids, slot: number): string {
@@ -126,7 +129,10 @@ function following(ids: Ids, term: number, leader: number, before: number): stri
 	return before === FOLLOWER ? now : `${now}; was a ${roleName(before)}`;
 }
 
-/** What the three numbers of an event are stands in core/events.ts. Details for experts stand in brackets, at the end. */
+/**
+ * The sentence for each event. core/events.ts explains the three numbers. Details for experts go in parentheses, at the
+ * end.
+ */
 const SENTENCES: { readonly [event: string]: (a: number, b: number, c: number, ids: Ids) => string } = Object.freeze({
 	[EVENT_PRE_VOTE]: (a, b, c) =>
 		`hears no leader in term ${a}, and asks who would vote for it (its log ends with entry ${b} of term ${c})`,
@@ -183,6 +189,7 @@ const SENTENCES: { readonly [event: string]: (a: number, b: number, c: number, i
 });
 
 /**
+ * Puts an event into words.
  * @param event a number of core/events.ts, with its three numbers
  * @param ids node ids by peer slot, or null while they are not known
  * @returns the sentence without its subject, which is the node, for example "follows node 2 in term 1; was a candidate"

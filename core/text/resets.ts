@@ -1,6 +1,6 @@
 /** Why a board started, in words. */
 
-/** By `esp_reset_reason_t` of ESP-IDF, on all boards. XS restarts by software after an uncaught exception. */
+/** Indexed by `esp_reset_reason_t` of ESP-IDF, on all boards. XS restarts by software after an uncaught exception. */
 export const RESETS: readonly string[] = Object.freeze([
 	"unknown",
 	"power-on",

@@ -5,7 +5,10 @@ export const CALLBACK_STOP = 1;
 export const CALLBACK_WATCH = 2;
 export const CALLBACK_NAMES: readonly string[] = Object.freeze(["onStart", "onStop", "the callback of a watch"]);
 
-/** The first also stands for every error that is not listed, and for a thrown value that is no error. */
+/**
+ * The names of errors, by number. "Error" also stands for every unlisted error, and for a thrown value that is not an
+ * error.
+ */
 export const ERROR_NAMES: readonly string[] = Object.freeze([
 	"Error",
 	"ReferenceError",

@@ -1,6 +1,6 @@
 /**
- * Deterministic CBOR (RFC 8949 §4.2.1), for the TypeScript twin in core/bytes.ts. Boards have
- * `platform/native/cbor.h` in its place.
+ * Deterministic CBOR (RFC 8949 §4.2.1), for the TypeScript twin in core/bytes.ts. Boards have `platform/native/cbor.h`
+ * instead.
  */
 
 /** Major types of CBOR (RFC 8949 §3.1), in the upper three bits of the first byte. */
@@ -15,7 +15,10 @@ export const OUT_OF_RANGE = -2;
 /** Returned by writers instead of an offset: the output does not fit. */
 export const NO_ROOM = -1;
 
-/** Writes a head of type `major` with `value`. @returns the offset after it, or NO_ROOM */
+/**
+ * Writes a head of type `major` with `value`.
+ * @returns the offset after it, or NO_ROOM
+ */
 export function putHead(target: Uint8Array, offset: number, limit: number, major: number, value: number): number {
 	const size = value < 24 ? 0 : value < 0x100 ? 1 : value < 0x10000 ? 2 : value < 0x100000000 ? 4 : 8;
 	if (offset + 1 + size > limit) return NO_ROOM;
@@ -61,7 +64,7 @@ function fits(value: number, bits: number): boolean {
 
 /**
  * Reads an array of `count` integers and `strings` byte strings, as `readArray` of core/bytes.ts.
- * @param places index in `values` of the strings' offsets and lengths
+ * @param stringsIndex index in `values` of the strings' offsets and lengths
  */
 export function getArray(
 	source: Uint8Array,
@@ -81,7 +84,7 @@ export function getArray(
 	for (let k = 0; k < count; k++) {
 		if (at >= limit) return NOT_CANONICAL;
 		let value = source[at];
-		// Most integers are their own head.
+		// Most integers are below 24, and so take a single byte.
 		if (value < 24) at++;
 		else {
 			const bytes = headBytes(source, at, limit, UNSIGNED_INTEGER);
@@ -103,7 +106,10 @@ export function getArray(
 	return inRange ? at : OUT_OF_RANGE;
 }
 
-/** @returns the offset after an array of integers and byte strings; below 0 if it is none, or has `value` in a column */
+/**
+ * Skips an array of integers and byte strings.
+ * @returns the offset after it; a negative number if it is not such an array, or has `value` at the index `column`
+ */
 export function passArray(source: Uint8Array, offset: number, limit: number, column: number, value: number): number {
 	if (headBytes(source, offset, limit, ARRAY) !== 1) return NOT_CANONICAL;
 	let at = offset + 1;

@@ -1,6 +1,5 @@
 /**
- * The register of a CRC-32C, for the TypeScript twin in core/bytes.ts. Boards have `platform/native/crc32c.h` in its
- * place.
+ * The register of a CRC-32C, for the TypeScript twin in core/bytes.ts. Boards have `platform/native/crc32c.h` instead.
  */
 
 /**

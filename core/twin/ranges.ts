@@ -33,8 +33,8 @@ export function copy(
 }
 
 /**
- * Replaces `target[place, +length)` by `source[offset, +length)`, after it has copied what was there to
- * `target[kept, +length)`.
+ * Saves the old bytes of `target[targetOffset, +length)` at `target[kept, +length)`, and then overwrites them with
+ * `source[offset, +length)`.
  */
 export function exchange(
 	target: Uint8Array,

@@ -5,7 +5,7 @@ export const SHORT_BYTES_MAX = 64;
 
 /**
  * Copies 1 to SHORT_BYTES_MAX bytes. It reads all of them before it writes one, so the ranges may overlap. A loop must
- * know which range begins first, and V8 takes longer to tell where a view begins than to copy.
+ * know which range begins first, and V8 takes longer to find out where a view begins than to copy.
  */
 export function copyShort(target: Uint8Array, to: number, source: Uint8Array, from: number, count: number): void {
 	if (count < 8) {
