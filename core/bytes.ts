@@ -74,18 +74,18 @@ export function search(
  */
 export function gather(bytes: Uint8Array, starts: DataView, lengths: DataView): number {
 	const isWide = starts.byteLength > lengths.byteLength;
-	const pieces: { place: number; start: number; length: number }[] = [];
-	for (let place = 0; place < lengths.byteLength >> 1; place++) {
-		const start = isWide ? starts.getUint32(4 * place, true) : starts.getUint16(2 * place, true);
-		const length = lengths.getUint16(2 * place, true);
-		if (length > 0) pieces.push({ place, start, length });
+	const pieces: { piece: number; start: number; length: number }[] = [];
+	for (let piece = 0; piece < lengths.byteLength >> 1; piece++) {
+		const start = isWide ? starts.getUint32(4 * piece, true) : starts.getUint16(2 * piece, true);
+		const length = lengths.getUint16(2 * piece, true);
+		if (length > 0) pieces.push({ piece, start, length });
 	}
 	pieces.sort((one, other) => one.start - other.start);
 	let end = 0;
-	for (const { length, place, start } of pieces) {
+	for (const { length, piece, start } of pieces) {
 		copy(bytes, end, bytes, start, length);
-		if (isWide) starts.setUint32(4 * place, end, true);
-		else starts.setUint16(2 * place, end, true);
+		if (isWide) starts.setUint32(4 * piece, end, true);
+		else starts.setUint16(2 * piece, end, true);
 		end += length;
 	}
 	return end;
@@ -337,21 +337,21 @@ export function readRecord(
 	offset: number,
 	limit: number,
 	values: DataView,
-	places: number,
+	stringsIndex: number,
 	shapes: Uint8Array,
 ): number {
 	check(source, offset, limit - offset);
-	checkValues(values, places, 0);
+	checkValues(values, stringsIndex, 0);
 	if (limit - offset < 2 || source[offset] >>> 5 !== ARRAY >>> 5) return NOT_CANONICAL;
 	const kind = source[offset + 1];
 	const shape = kind * SHAPE_BYTES;
 	if (kind >= 24 || shape + SHAPE_BYTES > shapes.length || shapes[shape] === 0) return UNKNOWN_KIND;
 	const count = shapes[shape];
 	const strings = shapes[shape + 1];
-	if (count > SHAPE_BYTES - 2 || count > places) throw new RangeError("no array of this shape");
+	if (count > SHAPE_BYTES - 2 || count > stringsIndex) throw new RangeError("no array of this shape");
 	checkShape(shapes, shape + 2, count, strings);
-	checkValues(values, places, 2 * strings);
-	const end = getArray(source, offset | 0, limit | 0, values, 0, places, count, strings, shapes, shape + 2);
+	checkValues(values, stringsIndex, 2 * strings);
+	const end = getArray(source, offset | 0, limit | 0, values, 0, stringsIndex, count, strings, shapes, shape + 2);
 	return end < 0 ? end : end === limit ? kind : NOT_CANONICAL;
 }
 

@@ -3,7 +3,7 @@
  */
 import { quorumValue } from "./data/quorum";
 import { advanceChange, advanceDraft } from "./rules/change";
-import { tell } from "./rules/listeners";
+import { notifyListeners } from "./rules/listeners";
 import { confirmReads } from "./rules/read-index";
 import type { RaftState } from "./state";
 
@@ -23,7 +23,7 @@ export function advanceCommit(node: RaftState): void {
 	// Until the first commit of the term, learners were sent only committed entries (`lastToSend`). Send them the rest.
 	if (node.commitIndex < node.termStartIndex) node.appendsDue = true;
 	node.commitIndex = index;
-	if (progress.listeners !== 0) tell(node, progress.listeners);
+	if (progress.listeners !== 0) notifyListeners(node, progress.listeners);
 	if (node.change.isUnderWay) advanceChange(node);
 	if (node.reads.unopened > 0) node.appendsDue = true;
 }

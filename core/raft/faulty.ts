@@ -19,10 +19,10 @@ import type { RaftState } from "./state";
 /** Records the index of the first corrupt entry after the snapshot; Infinity if all entries are intact. */
 export function noteFaulty(node: RaftState, index: number): void {
 	if (index === node.faultyIndex) return;
-	const wasWhole = node.faultyIndex === Infinity;
+	const wasIntact = node.faultyIndex === Infinity;
 	node.faultyIndex = index;
-	if (wasWhole || index === Infinity) node.trace.event(EVENT_FAULTY, wasWhole ? index : 0, node.log.lastIndex, 0);
-	if (!wasWhole) return;
+	if (wasIntact || index === Infinity) node.trace.event(EVENT_FAULTY, wasIntact ? index : 0, node.log.lastIndex, 0);
+	if (!wasIntact) return;
 	node.faultySinceMs = node.nowMs;
 	if (node.role >= PRE_CANDIDATE && node.role !== LEADER) becomeFollower(node, NOBODY);
 }

@@ -16,7 +16,7 @@ import { CONFLICT, DONE, OUTCOME_UNKNOWN } from "../reasons";
 import { NO_CALL } from "./data/proposals";
 import { FOLLOWER, LEADER, STEP_DOWN_REMOVED } from "./data/role";
 import { becomeFollower, stepDown } from "./roles";
-import { bestPlaced, preferred } from "./rules/successors";
+import { chooseTarget, preferred } from "./rules/successors";
 import { restartElectionTimer } from "./rules/timers";
 import { answerTransfer, transferLeadership } from "./rules/transfer";
 import type { RaftState } from "./state";
@@ -113,7 +113,7 @@ export function resign(node: RaftState): void {
 }
 
 /** A leader hands over to a preferred member once the cluster has been stable for this many times `electionMsMax`. */
-const CALM_TIMEOUTS = 2;
+const STABLE_TIMEOUTS = 2;
 /** Each failed hand-over doubles that wait, at most this many times. */
 const DOUBLINGS = 6;
 
@@ -130,9 +130,9 @@ export function considerHandOver(node: RaftState): void {
 		transfer.stableSinceMs = nowMs;
 		return;
 	}
-	const timeouts = CALM_TIMEOUTS << Math.min(transfer.failedHandOvers, DOUBLINGS);
+	const timeouts = STABLE_TIMEOUTS << Math.min(transfer.failedHandOvers, DOUBLINGS);
 	if (nowMs - transfer.stableSinceMs < timeouts * configuration.electionMsMax) return;
-	const target = bestPlaced(node, configuration.priorities[node.self] + 1);
+	const target = chooseTarget(node, configuration.priorities[node.self] + 1);
 	if (target === NOBODY) return;
 	transfer.stableSinceMs = nowMs;
 	transferLeadership(node, target, NO_CALL);

@@ -33,7 +33,7 @@ import { receive } from "./receive";
 import { noteShared, noteStates } from "./refusal";
 import { askForVote, becomeFollower, countOwnVote, stepDown } from "./roles";
 import { changeConfiguration } from "./rules/change";
-import { haveAsked, ignore } from "./rules/credibility";
+import { ignore, requestHello } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
 import { heldSinceMs, servesFromLease } from "./rules/lease";
 import { hasEntries } from "./rules/levels";
@@ -440,7 +440,7 @@ export class Raft extends RaftState {
 
 	/** Makes the caller send a HELLO to a member, at most once until `forgetQuestions`. */
 	wantAnswer(slot: number): void {
-		haveAsked(this, slot);
+		requestHello(this, slot);
 	}
 
 	/**

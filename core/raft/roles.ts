@@ -30,7 +30,7 @@ import {
 	STEP_DOWN_TRANSFER,
 } from "./data/role";
 import { abandonChange, takeOverChange } from "./rules/change";
-import { contradict, isFarRoundTrue, SECOND_LEADER } from "./rules/credibility";
+import { contradict, isFarRoundCredible, SECOND_LEADER } from "./rules/credibility";
 import { abandonFollowerReads, remindLeader } from "./rules/follower-reads";
 import { announceLevels } from "./rules/levels";
 import { setPeers } from "./rules/peers";
@@ -110,7 +110,7 @@ export function hearLeader(node: RaftState, leader: number, round: number): bool
 		node.answeredTerm = node.term;
 	}
 	if (round > node.answeredRound) {
-		if (round - node.answeredRound > FAR_ROUNDS && !isFarRoundTrue(node, leader, round)) return false;
+		if (round - node.answeredRound > FAR_ROUNDS && !isFarRoundCredible(node, leader, round)) return false;
 		node.answeredRound = round;
 		if (node.isQuiesced) leaveQuiescence(node);
 		if (node.followerReads.count > 0) remindLeader(node);
@@ -135,7 +135,7 @@ function mayFollow(node: RaftState, leader: number, round: number): boolean {
 		return false;
 	}
 	const answered = node.answeredTerm === node.term ? node.answeredRound : 0;
-	return round - answered <= FAR_ROUNDS || isFarRoundTrue(node, leader, round);
+	return round - answered <= FAR_ROUNDS || isFarRoundCredible(node, leader, round);
 }
 
 /**

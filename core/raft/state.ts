@@ -247,7 +247,7 @@ export class RaftState {
 		this.random = new Random(options.id, options.seed);
 		this.preVoteRound = Math.floor(this.random.next() / 2);
 		this.followerReads = new FollowerReads(limits.reads, this.preVoteRound);
-		this.self = takePlaces(this, options);
+		this.self = assignSlots(this, options);
 	}
 }
 
@@ -255,7 +255,7 @@ export class RaftState {
  * Adopts the configuration of the node's snapshot, and assigns the peer slots.
  * @returns the node's own slot, whether it is a member or not
  */
-function takePlaces(node: RaftState, { configuration: snapshot, id, incarnation }: RaftOptions): number {
+function assignSlots(node: RaftState, { configuration: snapshot, id, incarnation }: RaftOptions): number {
 	const { configuration, slots, previous } = node;
 	configuration.copyFrom(snapshot);
 	previous.copyFrom(snapshot);

@@ -17,7 +17,7 @@ import { judgeFaultyLeader } from "./faulty";
 import { considerHandOver, mayStand, resign } from "./hand-over";
 import { becomeFollower, startPreVote, stepDown } from "./roles";
 import { observeRounds } from "./rules/catch-up";
-import { advanceChange, advanceDraft, dropDeparted } from "./rules/change";
+import { advanceChange, advanceDraft, dropRemovedPeers } from "./rules/change";
 import { abandonFollowerReads, pingLeader } from "./rules/follower-reads";
 import { askLevels } from "./rules/levels";
 import { forgetListeners } from "./rules/listeners";
@@ -105,7 +105,7 @@ function lookAfterMembers(node: RaftState): void {
 	const { change, transfer } = node;
 	if (node.levels.isAsking) askLevels(node);
 	if (change.isWaiting) advanceDraft(node);
-	dropDeparted(node);
+	dropRemovedPeers(node);
 	if (transfer.target !== NOBODY) watchTransfer(node);
 }
 

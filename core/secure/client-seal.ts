@@ -67,7 +67,7 @@ export class ClientSeal {
 		this.entropy = entropy;
 		this.key = key;
 		this.keptBytes = keptBytes;
-		for (let place = 0; place < TICKETS; place++) this.last.push(null);
+		for (let slot = 0; slot < TICKETS; slot++) this.last.push(null);
 	}
 
 	/**
@@ -76,25 +76,25 @@ export class ClientSeal {
 	 */
 	seal(target: Uint8Array, buffer: Uint8Array, length: number): number {
 		const { cipher, echoes, key } = this;
-		const place = buffer[RECEIVER_AT] & (TICKETS - 1);
-		this.keep(place, buffer, length);
+		const slot = buffer[RECEIVER_AT] & (TICKETS - 1);
+		this.keep(slot, buffer, length);
 		copy(target, 0, buffer, 0, BODY_OFFSET);
 		target[0] = SEALED;
 		target[1] = key.id;
 		target[SENDER_AT + 1] = key.user >>> 8;
 		target[SENDER_AT + 2] = key.user;
 		this.writeNonce(target);
-		copy(echoes, place * CLIENT_NONCE_BYTES, target, BODY_OFFSET, CLIENT_NONCE_BYTES);
+		copy(echoes, slot * CLIENT_NONCE_BYTES, target, BODY_OFFSET, CLIENT_NONCE_BYTES);
 		return sealText(cipher, key.bytes, TO_NODE, target, buffer, length);
 	}
 
-	private keep(place: number, buffer: Uint8Array, length: number): void {
+	private keep(slot: number, buffer: Uint8Array, length: number): void {
 		const { keptBytes, last, lastLengths } = this;
-		const kept = last[place] ?? new Uint8Array(keptBytes);
+		const kept = last[slot] ?? new Uint8Array(keptBytes);
 		if (kept === buffer) return;
-		last[place] = kept;
-		lastLengths[place] = length > keptBytes ? 0 : length;
-		copy(kept, 0, buffer, 0, lastLengths[place]);
+		last[slot] = kept;
+		lastLengths[slot] = length > keptBytes ? 0 : length;
+		copy(kept, 0, buffer, 0, lastLengths[slot]);
 	}
 
 	/**
@@ -103,24 +103,24 @@ export class ClientSeal {
 	 * @returns its bytes in `target`, or 0 if the client has to repeat it itself
 	 */
 	again(target: Uint8Array, id: number): number {
-		const place = id & (TICKETS - 1);
-		const kept = this.last[place];
-		const length = this.lastLengths[place];
+		const slot = id & (TICKETS - 1);
+		const kept = this.last[slot];
+		const length = this.lastLengths[slot];
 		return kept === null || length === 0 ? 0 : this.seal(target, kept, length);
 	}
 
 	private writeNonce(target: Uint8Array): void {
 		const { entropy, ids, incarnations, tickets } = this;
 		const id = target[RECEIVER_AT];
-		const place = id & (TICKETS - 1);
+		const slot = id & (TICKETS - 1);
 		if (this.counter === COUNTER_MAX) {
 			ids.fill(0);
 			this.counter = 0;
 		}
 		this.counter++;
-		if (id !== 0 && ids[place] === id) {
-			copy(target, RECEIVER_AT + 1, incarnations, 2 * place, 2);
-			copy(target, BODY_OFFSET, tickets, place * TICKET_BYTES, TICKET_BYTES);
+		if (id !== 0 && ids[slot] === id) {
+			copy(target, RECEIVER_AT + 1, incarnations, 2 * slot, 2);
+			copy(target, BODY_OFFSET, tickets, slot * TICKET_BYTES, TICKET_BYTES);
 			writeUint32(target, COUNTER_AT, this.counter);
 			return;
 		}
@@ -156,13 +156,13 @@ export class ClientSeal {
 		}
 		// Accept only a ticket that echoes the nonce of the latest datagram. Any other ticket is late or replayed.
 		const id = buffer[SENDER_AT];
-		const place = id & (TICKETS - 1);
+		const slot = id & (TICKETS - 1);
 		const echoBytes = isFirst ? CLIENT_NONCE_BYTES : ECHO_BYTES;
-		const echo = place * CLIENT_NONCE_BYTES + (isFirst ? 0 : ECHO_AT);
+		const echo = slot * CLIENT_NONCE_BYTES + (isFirst ? 0 : ECHO_AT);
 		if (!cipher.equals(buffer, BODY_OFFSET, echoes, echo, echoBytes)) return 0;
-		ids[place] = id;
-		copy(incarnations, 2 * place, buffer, SENDER_AT + 1, 2);
-		const at = place * TICKET_BYTES;
+		ids[slot] = id;
+		copy(incarnations, 2 * slot, buffer, SENDER_AT + 1, 2);
+		const at = slot * TICKET_BYTES;
 		tickets[at] = id;
 		tickets[at + 1] = boot >>> 8;
 		tickets[at + 2] = boot;

@@ -71,7 +71,7 @@ export class Visitors {
 	 * Two columns in one array, which saves RAM on a board: each row's ticket number, then each row's endpoint (the
 	 * address and port of its last frame).
 	 */
-	private readonly places: Float64Array;
+	private readonly senders: Float64Array;
 	/**
 	 * Three columns in one array: each row's highest frame counter, then its replay window, then its user id and key id.
 	 */
@@ -87,7 +87,7 @@ export class Visitors {
 		let rows = ROWS_MIN;
 		while (2 * rows <= Math.min(clients, ROWS_MAX)) rows *= 2;
 		this.rows = rows;
-		this.places = new Float64Array(2 * rows);
+		this.senders = new Float64Array(2 * rows);
 		this.frames = new Uint32Array(3 * rows);
 		this.issued = entropy.random32() * TICKETS_OF_A_BOOT;
 		this.keys = keys;
@@ -100,7 +100,7 @@ export class Visitors {
 		nonce.setUint8(7, entropy.random32());
 		nonce.setUint32(8, entropy.random32() >>> 1);
 		// This invalidates all earlier tickets.
-		this.places.fill(this.issued + 1, 0, rows);
+		this.senders.fill(this.issued + 1, 0, rows);
 	}
 
 	/**
@@ -110,7 +110,7 @@ export class Visitors {
 	 * @returns bytes of the plain frame; or a negative number: why there is none
 	 */
 	receive(buffer: Uint8Array, length: number, network: Network, scratch: Uint8Array): number {
-		const { frames, keys, places, rows, self } = this;
+		const { frames, keys, senders, rows, self } = this;
 		if (length < TICKET_FRAME_BYTES) return DROP_SHORT;
 		const user = buffer[SENDER_AT + 1] * 256 + buffer[SENDER_AT + 2];
 		const key = buffer[0] === SEALED ? keys.ofClient(buffer[1], user) : null;
@@ -120,11 +120,11 @@ export class Visitors {
 		const boot = buffer[BODY_OFFSET + 1] * 256 + buffer[BODY_OFFSET + 2];
 		if (buffer[BODY_OFFSET] !== self.id || boot !== (self.bootEpoch & 0xffff))
 			return this.sendTicket(key, user, buffer, length, network, scratch);
-		if (number < places[row] || number > this.issued || !this.isForIncarnation(buffer))
+		if (number < senders[row] || number > this.issued || !this.isForIncarnation(buffer))
 			return this.sendTicket(key, user, buffer, length, network, scratch);
 		const counter = readUint32(buffer, COUNTER_AT);
 		const recent = rows + row;
-		const isKnown = number === places[row];
+		const isKnown = number === senders[row];
 		const age = isKnown ? frames[row] - counter : -WINDOW;
 		if (age >= WINDOW || (age >= 0 && (frames[recent] & (1 << age)) !== 0)) return DROP_REPLAY;
 		const end = openText(keys.cipher, key, TO_NODE, buffer, length);
@@ -134,7 +134,7 @@ export class Visitors {
 			frames[row] = counter;
 			frames[recent] = age > -WINDOW ? (frames[recent] << -age) | 1 : 1;
 		}
-		places[row] = number;
+		senders[row] = number;
 		this.user = user;
 		this.note(row, user, buffer[1], network.sourceAddress * PORTS + network.sourcePort);
 		restoreHead(buffer, SENDER_AT + 1);
@@ -149,13 +149,13 @@ export class Visitors {
 
 	/** Notes where answers to a client go, and with which key. */
 	private note(row: number, user: number, keyId: number, endpoint: number): void {
-		const { frames, places, rows } = this;
+		const { frames, senders, rows } = this;
 		frames[2 * rows + row] = user * 256 + keyId;
-		if (places[rows + row] === endpoint) return;
+		if (senders[rows + row] === endpoint) return;
 		// An earlier client may have had the endpoint, and another key.
-		const other = places.indexOf(endpoint, rows);
-		if (other >= 0) places[other] = 0;
-		places[rows + row] = endpoint;
+		const other = senders.indexOf(endpoint, rows);
+		if (other >= 0) senders[other] = 0;
+		senders[rows + row] = endpoint;
 	}
 
 	/** Answers a frame that needs a ticket. The answer is never longer than the frame. */
@@ -195,9 +195,9 @@ export class Visitors {
 	seal(target: Uint8Array, address: number, port: number, buffer: Uint8Array, length: number): number {
 		const { frames, keys, recipient, rows } = this;
 		this.recipient = ANYONE;
-		const place = this.places.indexOf(address * PORTS + port, rows);
-		if (place < 0) return 0;
-		const client = frames[rows + place];
+		const at = this.senders.indexOf(address * PORTS + port, rows);
+		if (at < 0) return 0;
+		const client = frames[rows + at];
 		if (recipient !== ANYONE && recipient !== client >>> 8) return 0;
 		const key = keys.ofClient(client & 0xff, client >>> 8);
 		if (key === null) return 0;

@@ -72,7 +72,7 @@ export function getArray(
 	limit: number,
 	values: DataView,
 	to: number,
-	places: number,
+	stringsIndex: number,
 	count: number,
 	strings: number,
 	widths: Uint8Array,
@@ -99,8 +99,8 @@ export function getArray(
 		const bytes = headBytes(source, at, limit, BYTE_STRING);
 		const length = bytes < 0 ? NOT_CANONICAL : headValue(source, at, bytes);
 		if (length < 0 || length > limit - at - bytes) return NOT_CANONICAL;
-		values.setFloat64((places + 2 * k) * 8, at + bytes, true);
-		values.setFloat64((places + 2 * k + 1) * 8, length, true);
+		values.setFloat64((stringsIndex + 2 * k) * 8, at + bytes, true);
+		values.setFloat64((stringsIndex + 2 * k + 1) * 8, length, true);
 		at += bytes + length;
 	}
 	return inRange ? at : OUT_OF_RANGE;

@@ -39,15 +39,15 @@ export function copy(
 export function exchange(
 	target: Uint8Array,
 	kept: number,
-	place: number,
+	targetOffset: number,
 	source: Uint8Array,
 	offset: number,
 	length: number,
 ): void {
 	check(source, offset, length);
-	check(target, place, length);
-	copy(target, kept, target, place, length);
-	copy(target, place, source, offset, length);
+	check(target, targetOffset, length);
+	copy(target, kept, target, targetOffset, length);
+	copy(target, targetOffset, source, offset, length);
 }
 
 /** Sets `target[offset, +length)` to `value` (0 to 255). */

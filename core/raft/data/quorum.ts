@@ -31,9 +31,9 @@ export class Voters {
 		let left = 0;
 		this.count = configuration.count;
 		for (let slot = 0; slot < this.either.length; slot++) {
-			const isPlace = slot < configuration.count;
-			const incoming = isPlace && isVoting(configuration.roles[slot]);
-			const outgoing = isPlace && isVoting(configuration.outgoingRoles[slot]);
+			const isInUse = slot < configuration.count;
+			const incoming = isInUse && isVoting(configuration.roles[slot]);
+			const outgoing = isInUse && isVoting(configuration.outgoingRoles[slot]);
 			this.incoming[slot] = incoming ? 1 : 0;
 			this.outgoing[slot] = outgoing ? 1 : 0;
 			this.either[slot] = incoming || outgoing ? 1 : 0;

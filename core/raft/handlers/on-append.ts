@@ -156,7 +156,7 @@ function skipKnownAndTruncate(node: RaftState, message: Message): number {
 				return MALFORMED;
 			}
 			// Check all new entries before cutting ours.
-			if (!areWhole(node, message, offset, index)) return MALFORMED;
+			if (!areWellFormed(node, message, offset, index)) return MALFORMED;
 			truncateFrom(node, index + 1, message.sender);
 			break;
 		}
@@ -171,7 +171,7 @@ function skipKnownAndTruncate(node: RaftState, message: Message): number {
 /**
  * @returns true if the entries from `at` to the end of a message could follow the one at `index` in a log of this term
  */
-function areWhole(node: RaftState, message: Message, at: number, index: number): boolean {
+function areWellFormed(node: RaftState, message: Message, at: number, index: number): boolean {
 	const { log } = node;
 	const { view } = message;
 	const end = message.offset + message.length;

@@ -100,7 +100,7 @@ function onHelpersChunk(node: RaftState, message: Message): void {
 
 /** @returns true if the chunk belongs to a snapshot that a member offers and that this node accepts without a leader */
 function considerOffer(node: RaftState, { fields, sender }: Message, isSame: boolean): boolean {
-	if (hearsLeader(node) || !mends(node, fields[SNAPSHOT_INDEX]) || node.incoming.chunkPending) return false;
+	if (hearsLeader(node) || !repairsLog(node, fields[SNAPSHOT_INDEX]) || node.incoming.chunkPending) return false;
 	if (isReceivingSnapshot(node)) return isSame;
 	if (!isSame) begin(node, fields);
 	takeOffer(node, sender);
@@ -121,11 +121,11 @@ function isNeeded(node: RaftState, fields: Float64Array): boolean {
 	const index = fields[SNAPSHOT_INDEX];
 	const isKnown = index <= log.lastIndex && log.agreesAt(index, fields[SNAPSHOT_ENTRY_TERM]);
 	if (index > commitIndex && !isKnown) return true;
-	return node.isBlank || (isKnown && (mends(node, index) || replacesOwn(node, index, fields[SNAPSHOT_HASH])));
+	return node.isBlank || (isKnown && (repairsLog(node, index) || replacesOwn(node, index, fields[SNAPSHOT_HASH])));
 }
 
 /** True if a snapshot up to `index` covers entries that are corrupt here and that this node has not applied. */
-function mends(node: RaftState, index: number): boolean {
+function repairsLog(node: RaftState, index: number): boolean {
 	return index >= node.faultyIndex && index > node.appliedIndex;
 }
 
@@ -195,7 +195,7 @@ export function onSnapshotInstalled(node: RaftState, configuration: Configuratio
 	const incoming = node.incoming;
 	const log = node.log;
 	const index = incoming.index;
-	const isForward = (index > node.commitIndex && index > node.appliedIndex) || mends(node, index);
+	const isForward = (index > node.commitIndex && index > node.appliedIndex) || repairsLog(node, index);
 	assert(isForward || node.isBlank || incoming.replacesState, "a snapshot took the state back");
 	assert(incoming.sender !== NOBODY && incoming.chunkPending, "an incomplete snapshot was installed");
 	// If our entry at that index has another term, it is not the committed one: no entry after it can be kept

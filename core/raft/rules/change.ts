@@ -250,21 +250,21 @@ export function abandonChange(node: RaftState): void {
 }
 
 /** The leader tries to inform a removed member of its removal for at most this many times `electionMsMax`. */
-const FAREWELL_TIMEOUTS = 64;
+const REMOVAL_TIMEOUTS = 64;
 
 /**
  * Stops sending to a removed member once it knows of its removal, or has been silent for an election timeout since:
  * most members are removed because they are dead. A removed member may also keep answering but accept nothing, such as
- * a board that was added as the wrong kind. It is dropped after FAREWELL_TIMEOUTS, or the cluster could never quiesce.
+ * a board that was added as the wrong kind. It is dropped after REMOVAL_TIMEOUTS, or the cluster could never quiesce.
  */
-export function dropDeparted(node: RaftState): void {
+export function dropRemovedPeers(node: RaftState): void {
 	const { change, configuration, peerKind, progress } = node;
 	if (change.committedRound === 0) return;
 	for (let slot = 0; slot < node.slots.count; slot++) {
 		if (peerKind[slot] === NO_PEER || (slot < configuration.count && configuration.ids[slot] !== 0)) continue;
 		const knows = progress.round[slot] >= change.committedRound && progress.match[slot] >= configuration.index;
 		const sinceMs = Math.max(progress.contactMs[slot], change.committedMs);
-		const isLate = node.nowMs - change.committedMs > FAREWELL_TIMEOUTS * configuration.electionMsMax;
+		const isLate = node.nowMs - change.committedMs > REMOVAL_TIMEOUTS * configuration.electionMsMax;
 		if (!knows && !isLate && node.nowMs - sinceMs <= configuration.electionMsMax) continue;
 		peerKind[slot] = NO_PEER;
 		// Messages that wait in the outbox were made for a peer of this kind.

@@ -102,13 +102,13 @@ function claimedIndex(message: Message): number {
  */
 export function doubt(node: RaftState, message: Message): boolean {
 	node.counters[COUNTER_FAR]++;
-	haveAsked(node, message.sender);
+	requestHello(node, message.sender);
 	node.trace.event(EVENT_FAR, message.kind, message.sender, message.fields[TERM]);
 	return false;
 }
 
 /** Makes the replica send a HELLO to the member in `slot`, at most once in each election timeout. */
-export function haveAsked(node: RaftState, slot: number): void {
+export function requestHello(node: RaftState, slot: number): void {
 	const { claims } = node;
 	const bit = 1 << slot;
 	if ((claims.asks & bit) !== 0) return;
@@ -125,7 +125,7 @@ export function haveAsked(node: RaftState, slot: number): void {
 export function mayVoteWith(node: RaftState, slot: number): boolean {
 	if (node.claims.hasAnswered(slot)) return true;
 	// Mark: a node asks a candidate or voter before it counts a vote
-	haveAsked(node, slot);
+	requestHello(node, slot);
 	return false;
 }
 
@@ -133,7 +133,7 @@ export function mayVoteWith(node: RaftState, slot: number): boolean {
  * Decides whether to believe a round that is far ahead of the last one answered. If the node believed a forged round,
  * it would ignore the leader's true rounds until the next term.
  */
-export function isFarRoundTrue(node: RaftState, leader: number, round: number): boolean {
+export function isFarRoundCredible(node: RaftState, leader: number, round: number): boolean {
 	if (node.claims.isRoundNear(node.term, round)) return true;
 	// A node that has started or was cut off expects to be behind. The leader's next datagram settles it.
 	if (node.leader === NOBODY) return false;

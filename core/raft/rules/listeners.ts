@@ -40,14 +40,14 @@ export function addListener(node: RaftState, slot: number): void {
 	if ((progress.listeners & bit) !== 0) return;
 	// Mark: a follower begins to listen for commits
 	progress.listeners |= bit;
-	tell(node, bit);
+	notifyListeners(node, bit);
 }
 
 /**
  * Makes the appends of this turn carry the commit index to these peers.
  * @param peers a bit by slot
  */
-export function tell(node: RaftState, peers: number): void {
+export function notifyListeners(node: RaftState, peers: number): void {
 	node.progress.untold |= peers;
 	node.appendsDue = true;
 }

@@ -43,7 +43,7 @@ export function takeConfigurations(node: RaftState, firstIndex: number): boolean
 	for (let index = log.firstConfiguration; index <= lastIndex; index++) {
 		const isOne = log.bytes[log.startOf(index)] === ENTRY_CONFIGURATION;
 		if (!isOne || !checkConfigurationEntry(node, index)) continue;
-		if (!hasPlaces(node, node.change.draft)) {
+		if (!hasSlotsFor(node, node.change.draft)) {
 			log.truncate(index);
 			return false;
 		}
@@ -53,7 +53,7 @@ export function takeConfigurations(node: RaftState, firstIndex: number): boolean
 }
 
 /** @returns true if there is a peer slot for each member of `next`, besides the nodes that must keep their slots */
-function hasPlaces(node: RaftState, next: Configuration): boolean {
+function hasSlotsFor(node: RaftState, next: Configuration): boolean {
 	const { configuration, slots, self } = node;
 	let taken = next.count;
 	for (let slot = 0; slot < slots.count; slot++) {

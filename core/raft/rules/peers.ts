@@ -112,7 +112,7 @@ export function admitUnknownPeer(node: RaftState, kind: number, id: number, inca
 	const { configuration, slots } = node;
 	const known = slots.find(id, incarnation);
 	if (known !== NOBODY) return known;
-	if (!mayComeFromStranger(kind)) return NOBODY;
+	if (!mayComeFromUnknownPeer(kind)) return NOBODY;
 	// A blank node knows no incarnation but its own. Only its leader can say whether that one was added.
 	const member = node.isBlank ? NOBODY : configuration.slotOf(id);
 	if (member !== NOBODY && configuration.incarnations[member] > incarnation) return NOBODY;
@@ -127,7 +127,7 @@ export function admitUnknownPeer(node: RaftState, kind: number, id: number, inca
 }
 
 /** True for requests of a leader or a candidate. */
-function mayComeFromStranger(kind: number): boolean {
+function mayComeFromUnknownPeer(kind: number): boolean {
 	if (kind === APPEND_REQUEST || kind === SNAPSHOT_REQUEST) return true;
 	return kind === VOTE_REQUEST || kind === PRE_VOTE_REQUEST || kind === TRANSFER_VOTE_REQUEST;
 }

@@ -25,7 +25,7 @@ export function mayLead(node: RaftState, slot: number): boolean {
 }
 
 /** True for a peer that follows the log and was heard recently. */
-function isWellPlaced(node: RaftState, slot: number): boolean {
+function isResponsive(node: RaftState, slot: number): boolean {
 	const { contactMs, state } = node.progress;
 	return state[slot] === REPLICATE && node.nowMs - contactMs[slot] < node.configuration.electionMsMin;
 }
@@ -36,13 +36,13 @@ function isWellPlaced(node: RaftState, slot: number): boolean {
  * @param priority the lowest priority that the target may have
  * @returns its slot, or NOBODY
  */
-export function bestPlaced(node: RaftState, priority: number): number {
+export function chooseTarget(node: RaftState, priority: number): number {
 	const { configuration, progress } = node;
 	const { lastFailedTarget } = node.transfer;
 	let best = NOBODY;
 	for (let i = 1; i <= configuration.count; i++) {
 		const slot = (lastFailedTarget + i + configuration.count) % configuration.count;
-		if (slot === node.self || !mayLead(node, slot) || !isWellPlaced(node, slot)) continue;
+		if (slot === node.self || !mayLead(node, slot) || !isResponsive(node, slot)) continue;
 		if (configuration.priorities[slot] < priority || progress.match[slot] < node.commitIndex) continue;
 		if (slot === lastFailedTarget && best !== NOBODY) continue;
 		if (best === NOBODY || configuration.priorities[slot] > configuration.priorities[best]) best = slot;
@@ -56,7 +56,7 @@ export function preferred(node: RaftState): number {
 	let slots = 0;
 	for (let slot = 0; slot < configuration.count; slot++) {
 		if (configuration.priorities[slot] <= configuration.priorities[self] || !mayLead(node, slot)) continue;
-		if (isWellPlaced(node, slot)) slots |= 1 << slot;
+		if (isResponsive(node, slot)) slots |= 1 << slot;
 	}
 	return slots;
 }
@@ -79,7 +79,7 @@ export function owesHandOver(node: RaftState): boolean {
 // in a row, the leader waits twice as long before the next hand-over.
 
 /** How much longer a member waits for each step of priority below the highest, in heartbeats. */
-const PATIENCE_HEARTBEATS = 4;
+const PRIORITY_STEP_HEARTBEATS = 4;
 
 /**
  * @returns milliseconds that are added to the node's election timeouts; above 0 if other members are preferred as
@@ -93,7 +93,7 @@ export function priorityDelayOf(node: RaftState): number {
 		if (roles[slot] === ROLE_VOTER && priorities[slot] > highest) highest = priorities[slot];
 	}
 	const steps = Math.max(0, highest - priorities[self]);
-	return steps * PATIENCE_HEARTBEATS * configuration.heartbeatMs;
+	return steps * PRIORITY_STEP_HEARTBEATS * configuration.heartbeatMs;
 }
 
 /**

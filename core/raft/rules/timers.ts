@@ -4,7 +4,7 @@ import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
 
 /** The range of election timeouts is divided into at least this many windows. */
-const PARTS = 6;
+const WINDOWS = 6;
 
 /**
  * Picks a random election timeout and starts the timer. If two nodes pick the same timeout, they pick again for the
@@ -21,7 +21,7 @@ export function restartElectionTimer(node: RaftState): void {
 	let drawnMs = node.random.below(range);
 	if (node.leader !== NOBODY) {
 		const ahead = votersAhead(node);
-		drawnMs = Math.floor(((2 * ahead + 1) * range + drawnMs) / (2 * Math.max(PARTS, ahead + 1)));
+		drawnMs = Math.floor(((2 * ahead + 1) * range + drawnMs) / (2 * Math.max(WINDOWS, ahead + 1)));
 	}
 	node.electionTimeoutMs = configuration.electionMsMin + drawnMs + node.priorityDelayMs;
 	node.electionDeadlineMs = node.nowMs + node.electionTimeoutMs;

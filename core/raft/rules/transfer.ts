@@ -28,7 +28,7 @@ import { LEADER } from "../data/role";
 import type { RaftState } from "../state";
 import { wakeGroup } from "./quiescence";
 import { sendTimeoutNow } from "./send";
-import { bestPlaced, mayLead } from "./successors";
+import { chooseTarget, mayLead } from "./successors";
 import { watchQuorum } from "./timers";
 
 /**
@@ -50,7 +50,7 @@ export function transferLeadership(node: RaftState, target: number, call: number
 	}
 	// While the cluster is quiescent every peer seems to be silent, and none would be chosen.
 	wakeGroup(node);
-	const chosen = target === NOBODY ? bestPlaced(node, 0) : target;
+	const chosen = target === NOBODY ? chooseTarget(node, 0) : target;
 	if (chosen === NOBODY) return NO_TARGET;
 	// An abort must not cost more than an election, so the transfer gets no more than the longest election timeout.
 	transfer.begin(chosen, node.nowMs + node.configuration.electionMsMax);

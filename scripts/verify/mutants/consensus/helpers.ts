@@ -65,7 +65,7 @@ export const HELPER_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "considerOffer",
-				find: "hearsLeader(node) || !mends(node, fields[SNAPSHOT_INDEX])",
+				find: "hearsLeader(node) || !repairsLog(node, fields[SNAPSHOT_INDEX])",
 				replace: "false",
 			},
 		],

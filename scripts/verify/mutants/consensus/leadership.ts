@@ -109,8 +109,8 @@ export const LEADERSHIP_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "transferLeadership",
-				find: "wakeGroup(node); const chosen = target === NOBODY ? bestPlaced(node, 0) : target;",
-				replace: "const chosen = target === NOBODY ? bestPlaced(node, 0) : target; wakeGroup(node);",
+				find: "wakeGroup(node); const chosen = target === NOBODY ? chooseTarget(node, 0) : target;",
+				replace: "const chosen = target === NOBODY ? chooseTarget(node, 0) : target; wakeGroup(node);",
 			},
 		],
 	},

@@ -30,7 +30,7 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		why: "it follows no later order of that leader, and repeats no read that the leader forgot",
 		edits: [
 			{
-				in: "isFarRoundTrue",
+				in: "isFarRoundCredible",
 				find: "if (node.claims.isRoundNear(node.term, round)) return true;",
 				replace: "return true;",
 			},
@@ -58,7 +58,7 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "skipKnownAndTruncate",
-				find: "if (!areWhole(node, message, offset, index)) return MALFORMED;",
+				find: "if (!areWellFormed(node, message, offset, index)) return MALFORMED;",
 				replace: "",
 			},
 		],
@@ -117,7 +117,7 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		name: "members of a configuration get places without a check of their number",
 		oracle: "L",
 		why: "a configuration that no leader would append stops the node",
-		edits: [{ in: "takeConfigurations", find: "!hasPlaces(node, node.change.draft)", replace: "false" }],
+		edits: [{ in: "takeConfigurations", find: "!hasSlotsFor(node, node.change.draft)", replace: "false" }],
 	},
 	{
 		id: "95m",

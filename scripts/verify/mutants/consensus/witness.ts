@@ -155,6 +155,6 @@ export const WITNESS_MUTANTS: readonly Mutant[] = [
 		name: "messages that wait for a removed witness still go out",
 		oracle: "S4",
 		why: "the removed peer counts as a full member, and gets a body that was made for a witness",
-		edits: [{ in: "dropDeparted", find: "node.outbox.dropTo(place);", replace: "" }],
+		edits: [{ in: "dropRemovedPeers", find: "node.outbox.dropTo(place);", replace: "" }],
 	},
 ];
