@@ -7,7 +7,7 @@ import { NO_CALL } from "./proposals";
 
 /** Encodes a configuration in the payload of an entry. The caller supplies it: the consensus core knows no encoding. */
 export interface ConfigurationEncoding {
-	/** @returns the most bytes that a configuration of so many members takes */
+	/** @returns the most bytes that a configuration of this many members takes */
 	bytesMax(members: number): number;
 	/** @returns the offset in `target` after the configuration and its index, or NO_ROOM (-1) if they do not fit */
 	write(target: Uint8Array, offset: number, limit: number, configuration: Configuration): number;

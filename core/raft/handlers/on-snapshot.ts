@@ -209,7 +209,7 @@ export function onSnapshotInstalled(node: RaftState, configuration: Configuratio
 	node.snapshot.set(index, incoming.term, incoming.size, incoming.hash);
 	if (index > node.commitIndex) node.commitIndex = index;
 	node.appliedIndex = index;
-	// The caller looks for rotten entries after the snapshot next.
+	// The caller looks for corrupt entries after the snapshot next.
 	if (node.faultyIndex <= index) node.faultyIndex = index + 1;
 	releaseFollowerReads(node);
 	node.counters[COUNTER_SNAPSHOTS_INSTALLED]++;

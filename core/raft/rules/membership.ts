@@ -6,7 +6,8 @@
  *
  *   In any log, every configuration but the last is committed. A leader appends one only when the latest in its log is
  *   committed (`rules/change.ts`). A log that holds an entry of a leader also holds the leader's log before it (log
- *   matching). What is committed stays. So a truncation ("cut") never removes the second-to-last configuration:
+ *   matching). What is committed stays. So a truncation ("cut") never removes the second-to-last
+ *   configuration:
  *
  *     … C3 … C4 …      cut at C4 or after C3: C3 is in force
  *       └ committed    cut at C3: a committed entry would contradict a leader

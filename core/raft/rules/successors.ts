@@ -7,7 +7,7 @@ import type { RaftState } from "../state";
  * True if this node may stand for election. Voters may. So may a voter that the latest configuration removes, until
  * that one is committed: it may be the only node whose log is long enough (thesis §4.2.2, figure 4.6). It does not
  * count its own vote then. A witness never stands. Neither does a node that refuses to serve (refusal.ts), or that has
- * a rotten entry (faulty.ts).
+ * a corrupt entry (faulty.ts).
  */
 export function mayCampaign(node: RaftState): boolean {
 	if (node.isWitness || node.refusal.reason !== 0) return false;
