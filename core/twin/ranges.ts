@@ -33,21 +33,21 @@ export function copy(
 }
 
 /**
- * Replaces `target[place, +length)` by `source[offset, +length)`, after it has copied what was there to
- * `target[kept, +length)`.
+ * Saves the old bytes of `target[targetOffset, +length)` at `target[kept, +length)`, and then overwrites them with
+ * `source[offset, +length)`.
  */
 export function exchange(
 	target: Uint8Array,
 	kept: number,
-	place: number,
+	targetOffset: number,
 	source: Uint8Array,
 	offset: number,
 	length: number,
 ): void {
 	check(source, offset, length);
-	check(target, place, length);
-	copy(target, kept, target, place, length);
-	copy(target, place, source, offset, length);
+	check(target, targetOffset, length);
+	copy(target, kept, target, targetOffset, length);
+	copy(target, targetOffset, source, offset, length);
 }
 
 /** Sets `target[offset, +length)` to `value` (0 to 255). */
