@@ -6,9 +6,9 @@
  *   level 2   ▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪
  *   level 3   ▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪▪
  *
- * A step writes one table, or as much of one as the turn allows. The new run takes the place of its inputs when it is complete, so a merge that is given up or
- * loses power leaves nothing to repair. Each level has its own merge, and the highest goes first: flushes need not wait
- * for a long merge below them.
+ * A step writes one table, or as much of a table as the turn's work budget allows. The new run replaces its inputs only
+ * when it is complete, so a merge that is abandoned or loses power leaves nothing to repair. Each level has its own
+ * merge, and the one nearest to level 0 goes first, so flushes need not wait for a long merge of deeper levels.
  */
 import { copy } from "../bytes";
 import { WORK_BLOCK, WORK_RECORD } from "../work";
@@ -19,12 +19,12 @@ import { LAST_LEVEL, NO_RUN, PRESENT, type Runs } from "./runs";
 /** Runs of level 0 that are merged at once. */
 export const FLUSHES_PER_MERGE = 4;
 
-/** Records that a step passes at least, because it must first find its place. */
+/** The fewest records that a step processes before it pauses, because each step first pays for a seek. */
 const RECORDS_MIN = 4;
-/** The work for each table of a run that is complete. */
+/** The work to read the fence of one table (see `Runs.fences`) when a run is complete. */
 const WORK_FENCE = WORK_BLOCK + WORK_RECORD;
 
-/** @returns tables from which on a level between the first and the last is full, in a tree of so many sectors */
+/** @returns the number of tables at which level 1 or 2 is full, in a tree with `sectors` sectors */
 export function levelTables(level: number, sectors: number): number {
 	return Math.max(2 * level, Math.round(sectors / (level === 1 ? 36 : 8)));
 }
@@ -33,8 +33,9 @@ export function levelTables(level: number, sectors: number): number {
 class Job {
 	/** The run that is being written; NO_RUN while there is no merge. */
 	output = NO_RUN;
-	/** The newest input, and the number of inputs. */
+	/** The newest input run. */
 	input = NO_RUN;
+	/** Number of input runs. */
 	inputs = 0;
 	/** The key with which the next table begins. */
 	readonly key: Uint8Array;
@@ -52,15 +53,19 @@ export class Compaction {
 	merges = 0;
 	/** True while all runs are being merged into one. No other merge runs then. */
 	isFull = false;
-	/** True while a boot applies its log. Then a few flushes make room by a merge with each other, which is far shorter. */
+	/**
+	 * True while a boot applies its log. Runs of level 0 are then merged only with each other where possible, which takes
+	 * far less time than a merge into level 1.
+	 */
 	isInHurry = false;
 	private readonly runs: Runs;
 	private readonly merge: Merge;
 	private readonly writer: RunWriter;
-	/** By the level that they empty. */
+	/** One merge for each level but the last, indexed by the level that the merge empties. */
 	private readonly jobs: Job[] = [];
-	/** The merge whose table is half written, or null; and the key with which that table goes on. */
+	/** The merge whose table is half written, or null. */
 	private writing: Job | null = null;
+	/** The key with which that half-written table continues. */
 	private readonly key: Uint8Array;
 	private keyLength = 0;
 
@@ -72,7 +77,7 @@ export class Compaction {
 		for (let level = 0; level < LAST_LEVEL; level++) this.jobs.push(new Job(keyBytes));
 	}
 
-	/** @returns the highest level that is being merged into the next, or LAST_LEVEL if none is */
+	/** @returns the first level, from 0 on, that is being merged into the next; LAST_LEVEL if there is no merge */
 	private get level(): number {
 		let level = 0;
 		while (level < LAST_LEVEL && this.jobs[level].output === NO_RUN) level++;
@@ -83,12 +88,12 @@ export class Compaction {
 		return this.level < LAST_LEVEL;
 	}
 
-	/** True while a table is half written. No other can be written then. */
+	/** True while a table is half written. No other table can be written meanwhile. */
 	get isWriting(): boolean {
 		return this.writing !== null;
 	}
 
-	/** True while a merge below level 1 is under way. Those take long. */
+	/** True while level 1 or 2 is being merged into the next level. Such merges take long. */
 	get isDeep(): boolean {
 		return this.jobs[1].output !== NO_RUN || this.jobs[2].output !== NO_RUN;
 	}
@@ -103,7 +108,10 @@ export class Compaction {
 		return tables;
 	}
 
-	/** Begins the merges that are due. @param flushes runs of level 0 from which on they are merged */
+	/**
+	 * Starts the merges that are due.
+	 * @param flushes level 0 is merged once it has this many runs
+	 */
 	plan(flushes: number): void {
 		if (this.isFull) return;
 		for (let level = LAST_LEVEL - 1; level >= 0; level--)
@@ -118,7 +126,7 @@ export class Compaction {
 		let end = first;
 		while (end < height && levels[stacks[end]] === level) end++;
 		const count = end - first;
-		// A level below the first has two runs if the merge of the older one was given up.
+		// A level other than 0 can have two runs, if the merge of the older run was abandoned.
 		if (level === 0 ? count < flushes : count === 0 || (count === 1 && !this.isOver(stacks[first]))) return;
 		const small = level === 0 && this.isInHurry ? this.smallRuns(first, end) : 0;
 		if (small > 1) {
@@ -126,23 +134,23 @@ export class Compaction {
 			return this.begin(0, first, small, 0);
 		}
 		const hasTarget = end < height && levels[stacks[end]] === level + 1 && !this.isInput(end);
-		// A full level takes nothing until its own merge has begun. So flushes cannot outrun the merges below them.
+		// A full level accepts no more data until its own merge has started, so flushes cannot outrun the deeper merges.
 		if (hasTarget && level + 1 < LAST_LEVEL && this.isOver(stacks[end])) return;
 		if (hasTarget || count > 1) this.begin(level, first, hasTarget ? count + 1 : count);
 		else levels[stacks[first]] = level + 1;
 	}
 
 	/**
-	 * Chooses among the runs at these places of the present stack: the first two, and each further one that is no larger
-	 * than those before it together.
-	 * @returns how many; 0 if they are as large as a full level 1
+	 * Chooses runs to merge from the indexes `[first, end)` of the present stack: the first two runs, and each further
+	 * run that is no larger than all runs before it together.
+	 * @returns how many runs to merge; 0 if together they are as large as a full level 1
 	 */
 	private smallRuns(first: number, end: number): number {
 		const { counts, sectors, stacks } = this.runs;
 		let tables = 0;
-		let place = first;
-		while (place < end && (place < first + 2 || counts[stacks[place]] <= tables)) tables += counts[stacks[place++]];
-		return tables < levelTables(1, sectors.length) ? place - first : 0;
+		let index = first;
+		while (index < end && (index < first + 2 || counts[stacks[index]] <= tables)) tables += counts[stacks[index++]];
+		return tables < levelTables(1, sectors.length) ? index - first : 0;
 	}
 
 	private isOver(run: number): boolean {
@@ -150,13 +158,13 @@ export class Compaction {
 		return counts[run] >= levelTables(levels[run], sectors.length);
 	}
 
-	/** @returns true if a merge reads the run at a place of the present stack */
-	isInput(place: number): boolean {
+	/** @returns true if a merge reads the run at this index of the present stack */
+	isInput(index: number): boolean {
 		for (let level = 0; level < LAST_LEVEL; level++) {
 			const job = this.jobs[level];
 			if (job.output === NO_RUN) continue;
 			const first = this.runs.stacks.indexOf(job.input);
-			if (place >= first && place < first + job.inputs) return true;
+			if (index >= first && index < first + job.inputs) return true;
 		}
 		return false;
 	}
@@ -170,14 +178,14 @@ export class Compaction {
 		job.isWritten = false;
 	}
 
-	/** Begins to merge all runs into one, which leaves only live records. It gives up the other merges. */
+	/** Starts a full merge, which merges all runs into one and leaves only live records. It abandons the other merges. */
 	beginFull(): void {
 		this.abandon();
 		this.begin(LAST_LEVEL - 1, 0, this.runs.heights[PRESENT]);
 		this.isFull = true;
 	}
 
-	/** Gives up all merges, and frees what they have written. */
+	/** Abandons all merges, and frees the tables that they have written. */
 	abandon(): void {
 		this.isFull = false;
 		if (this.writing !== null) this.writer.abandon();
@@ -189,7 +197,7 @@ export class Compaction {
 		}
 	}
 
-	/** Goes on with the table that is half written, or else with the highest merge. Call it only if there is one. */
+	/** Continues the half-written table, or else the merge nearest to level 0. Call it only if `isBusy`. */
 	step(): void {
 		const { merge, runs, writer } = this;
 		const job = this.writing ?? this.jobs[this.level];
@@ -217,7 +225,10 @@ export class Compaction {
 		if (merge.work.left > runs.counts[job.output] * WORK_FENCE) this.finish(job, first);
 	}
 
-	/** Notes the key with which the next turn goes on. A table that does not read back begins again with the job's key. */
+	/**
+	 * Saves the key at which the next turn continues. While a table is half written, the job keeps the table's first key,
+	 * because a table that fails its read-back must be written again from the start.
+	 */
 	private pause(job: Job): void {
 		if (this.writer.isOpen) {
 			// Mark: a merge leaves a table half written until a later turn
@@ -226,7 +237,10 @@ export class Compaction {
 		} else job.keyLength = this.copyKey(job.key);
 	}
 
-	/** Copies the key at which the merge is. @returns its length */
+	/**
+	 * Copies the merge's current key to `target`.
+	 * @returns the key's length
+	 */
 	private copyKey(target: Uint8Array): number {
 		const { bytes, key, keyLength } = this.merge.top;
 		copy(target, 0, bytes, key, keyLength);

@@ -1,10 +1,10 @@
 /**
- * A place among records in the order of their keys. A record is one array in deterministic CBOR:
+ * A cursor over records in the order of their keys. A record is one array in deterministic CBOR:
  *
  *   [createRevision, modRevision, version, lease, key bstr, value bstr]
  *
- * These are the bytes of a key in a snapshot (core/store/snapshot.ts), so a merge and a transfer only copy them. A record
- * with version 0 is a tombstone: it hides the key's records in older runs.
+ * A key has the same encoding in a snapshot (core/store/snapshot.ts), so merges and snapshot transfers only copy bytes.
+ * A record with version 0 is a tombstone: it hides the key's records in older runs.
  */
 import { assert } from "../assert";
 import { readArray } from "../bytes";
@@ -12,7 +12,7 @@ import { WORK_RECORD, Work } from "../work";
 
 export const RECORD_ARRAY = 0x86;
 export const RECORD_INTEGERS = 4;
-/** The most bytes of a record before its key: the array's head, three integers of 48 bits and one of 32. */
+/** The most bytes of a record before its key: the array header, three integers of 48 bits and one of 32 bits. */
 export const RECORD_HEAD_BYTES_MAX = 1 + 9 + 9 + 5 + 9;
 
 /** Columns of `Row.numbers`. */
@@ -29,12 +29,12 @@ export class Row {
 	readonly numbers = new Float64Array(COLUMNS);
 	readonly view = new DataView(this.numbers.buffer);
 	readonly widths = new Uint8Array([48, 48, 32, 48]);
-	/** The tree's. Each record that is read pays here. */
+	/** The tree's work budget. Each record that is read is charged to it. */
 	readonly work = new Work();
 }
 
 export abstract class Cursor {
-	/** The record is `bytes[start, end)`, and its key `bytes[key, +keyLength)`. */
+	/** The buffer that holds the current record at `[start, end)`, and the record's key at `[key, +keyLength)`. */
 	readonly bytes: Uint8Array;
 	start = 0;
 	end = 0;
@@ -53,15 +53,21 @@ export abstract class Cursor {
 		this.age = age;
 	}
 
-	/** Goes to the next record. @returns false after the last one */
+	/**
+	 * Moves to the next record.
+	 * @returns false after the last record
+	 */
 	abstract next(): boolean;
 
-	/** As `next`, but it may leave out records that lack a lease. @param _lease its id */
+	/**
+	 * As `next`, but it may skip records that are not attached to a given lease.
+	 * @param _lease the id of that lease
+	 */
 	nextOf(_lease: number): boolean {
 		return this.next();
 	}
 
-	/** Goes to the record at `start`, whose bytes have passed a checksum or come from this node's memory. */
+	/** Decodes the record at `start`. Its bytes must have passed a checksum or come from this node's memory. */
 	protected read(start: number): void {
 		const { bytes, row } = this;
 		const { numbers } = row;
@@ -77,12 +83,12 @@ export abstract class Cursor {
 	}
 }
 
-/** @returns bytes of the CBOR head of a key, which has at most 255 bytes */
+/** @returns bytes of the CBOR header of a key; a key has at most 255 bytes */
 export function keyHeadBytes(keyLength: number): number {
 	return keyLength < 24 ? 1 : 2;
 }
 
-/** @returns how many first bytes two keys have in common */
+/** @returns the length of the common prefix of two keys */
 export function commonBytes(
 	one: Uint8Array,
 	at: number,

@@ -1,25 +1,29 @@
 /**
- * The newest records, in RAM: an arena that only grows, and a sorted index. It needs no log of its own, because after a
- * restart the node applies the Raft log again from its snapshot. It is also the cursor over its records.
+ * The newest records of the tree, in RAM: an append-only buffer with a sorted index. The memtable needs no write-ahead
+ * log of its own, because after a restart the node applies the Raft log again from its snapshot. The memtable also
+ * serves as the cursor over its own records.
  */
 import { copy, search, writeIntegers } from "../bytes";
 import { Cursor, keyHeadBytes, RECORD_ARRAY, RECORD_INTEGERS, type Row } from "./cursor";
 
-/** Bytes of the arena for each place in the index. */
+/** The index has one entry for this many bytes of the buffer. */
 const BYTES_PER_RECORD = 36;
 
 export class Memtable extends Cursor {
-	/** Records, their limit, and the bytes of the arena that are used. */
+	/** Number of records. */
 	count = 0;
 	readonly countMax: number;
+	/** Bytes of the buffer that are in use. */
 	used = 0;
-	/** Counts what moves the cursor, besides a merge. */
+	/** Counts the calls other than those of `Merge` that move the cursor, so that `Merge` knows when to seek again. */
 	moves = 0;
-	/** The numbers of the records in the order of their keys, and the same memory for `search` of core/bytes. */
+	/** The numbers of the records, in the order of their keys. */
 	private readonly sorted: Uint16Array;
+	/** The same memory as `sorted`, for `search` of core/bytes. */
 	private readonly order: DataView;
-	/** By number: where the record's key begins with its CBOR head, and how many bytes of the record come before. */
+	/** By record number: the offset of the key's CBOR header (u16). */
 	private readonly pairs: DataView;
+	/** By record number: how many bytes of the record come before the key's CBOR header. */
 	private readonly heads: Uint8Array;
 
 	constructor(bytes: number, row: Row) {
@@ -37,13 +41,13 @@ export class Memtable extends Cursor {
 		this.used = 0;
 	}
 
-	/** @returns true if so many records fit, with so many bytes in all */
+	/** @returns true if there is room for `records` more records with a total of `bytes` bytes */
 	hasRoom(records: number, bytes: number): boolean {
 		return this.count + records <= this.countMax && this.used + bytes <= this.bytes.length;
 	}
 
 	/**
-	 * Adds a record in place of any other of its key. The cursor keeps its key. The caller has checked `hasRoom`.
+	 * Adds a record, which replaces any record with the same key. The cursor stays at its key. Check `hasRoom` first.
 	 * @param numbers the record's integers
 	 * @param pair offset in `source` of key and value as CBOR byte strings, which are `length` bytes long
 	 * @returns bytes of the record
@@ -71,7 +75,10 @@ export class Memtable extends Cursor {
 		return search(this.order, this.count, this.pairs, this.bytes, bytes, key, keyLength);
 	}
 
-	/** Goes to the record of a key. @returns false if there is none */
+	/**
+	 * Moves to the record of a key.
+	 * @returns false if there is none
+	 */
 	get(bytes: Uint8Array, key: number, keyLength: number): boolean {
 		const found = this.find(bytes, key, keyLength);
 		if (found < 0) return false;
@@ -79,21 +86,27 @@ export class Memtable extends Cursor {
 		return this.goTo(found);
 	}
 
-	/** Goes to the first record whose key is not below the given one. @returns false if there is none */
+	/**
+	 * Moves to the first record whose key is not below the given key.
+	 * @returns false if there is none
+	 */
 	seek(bytes: Uint8Array, key: number, keyLength: number): boolean {
 		const found = this.find(bytes, key, keyLength);
 		return this.goTo(found < 0 ? -1 - found : found);
 	}
 
-	/** It looks for its own key again, because records may have come since. */
+	/** Moves to the next record. It searches for the current key again, because records may have been added since. */
 	next(): boolean {
 		return this.goTo(this.find(this.bytes, this.key, this.keyLength) + 1);
 	}
 
-	/** Goes to a record by its place in the order of keys. @returns false if there are fewer */
-	goTo(place: number): boolean {
-		if (place >= this.count) return false;
-		const number = this.sorted[place];
+	/**
+	 * Moves to the record at an index in the order of keys.
+	 * @returns false if the index is past the last record
+	 */
+	goTo(index: number): boolean {
+		if (index >= this.count) return false;
+		const number = this.sorted[index];
 		this.read(this.pairs.getUint16(2 * number, true) - this.heads[number]);
 		return true;
 	}

@@ -1,7 +1,8 @@
 /**
- * Reads several runs as one: each key once, in ascending order, with its newest record. A tree has one set of cursors, and
- * so one block of RAM for each run. Reads, merges and transfers share them. Each of these keeps only a key between two of
- * its steps, and seeks again. That reads no flash if nothing but puts has used the tree in between.
+ * Reads several runs as one sorted sequence, which has the newest record of each key. A tree has only one set of
+ * cursors, so it needs only one block of RAM for each run. Reads, compactions and snapshot transfers share these
+ * cursors. Each of them remembers only a key between its steps, and then seeks that key again. This seek reads no flash
+ * if the tree was used only for puts in between.
  */
 import { compare } from "../bytes";
 import { WORK_RECORD, type Work } from "../work";
@@ -12,24 +13,27 @@ import { ALL_TABLES, RunCursor } from "./run-cursor";
 import { RUNS_MAX, type Runs } from "./runs";
 import type { Tables } from "./tables";
 
-/** A search need not look for the end of its range after each one. */
+/**
+ * The most tombstones that `passTombstones` skips in one call. This saves a check for the end of the range after each.
+ */
 export const TOMBSTONES_AT_ONCE = 8;
 
 export class Merge {
 	/** The cursor at the record that `seek` or `next` has found. */
 	top: Cursor;
-	/** A cursor for lookups of one key, which leave the others where they are. */
+	/** A separate cursor for lookups of a single key, so that lookups do not move the other cursors. */
 	readonly lookup: RunCursor;
 	private readonly runs: Runs;
 	private readonly memtable: Memtable;
 	private readonly cursors: RunCursor[] = [];
-	/** The cursors that are not at their end, at different keys: the one with the lowest key is the last. */
+	/** The cursors that have records left, each at a different key, sorted so that the lowest key comes last. */
 	private readonly queue: Cursor[];
 	private count = 0;
 	/** Id of the lease whose records are wanted; 0 for all records. */
 	private lease = 0;
-	/** Which runs the last seek has read, and the changes of stacks and the moves of the memtable until then. */
+	/** Identifies the runs that the last seek has read. */
 	private sources = -1;
+	/** `Runs.changes` plus `Memtable.moves` at the last seek. If the sum has changed, the cursors cannot be reused. */
 	private changes = 0;
 	readonly work: Work;
 
@@ -45,9 +49,9 @@ export class Merge {
 	}
 
 	/**
-	 * Goes to the first key that is not below the given one, which must not lie in the bytes of a cursor.
-	 * @param first place in `Runs.stacks` of the newest run; `count` runs are read from there on
-	 * @param lease an id, to leave out most records of the runs that lack this lease; 0 for none
+	 * Moves to the first key that is not below the given key. The given key must not lie in the buffer of a cursor.
+	 * @param first index in `Runs.stacks` of the newest run; `count` runs are read from there on
+	 * @param lease the id of a lease, to skip most records in the runs that are not attached to it; 0 to read all records
 	 * @returns false if there is no such key
 	 */
 	seek(
@@ -74,29 +78,32 @@ export class Merge {
 		this.lease = lease;
 		this.count = 0;
 		if (hasMemtable && memtable.seek(bytes, key, keyLength)) this.insert(memtable);
-		for (let place = 0; place < count; place++)
-			if (cursors[place].seek(this.runs.stacks[first + place], bytes, key, keyLength, wanted))
-				this.insert(cursors[place]);
+		for (let index = 0; index < count; index++)
+			if (cursors[index].seek(this.runs.stacks[first + index], bytes, key, keyLength, wanted))
+				this.insert(cursors[index]);
 		if (this.count > 0) this.top = this.queue[this.count - 1];
 		return this.count > 0;
 	}
 
-	/** Finds the records that were put since the last seek. The cursors of the runs stay. */
+	/** Seeks only the memtable again, to include the records that were put since the last seek. */
 	private seekMemtable(bytes: Uint8Array, key: number, keyLength: number): void {
 		const { count, memtable, queue } = this;
 		this.count = 0;
-		for (let place = 0; place < count; place++) if (queue[place] !== memtable) queue[this.count++] = queue[place];
+		for (let index = 0; index < count; index++) if (queue[index] !== memtable) queue[this.count++] = queue[index];
 		if (memtable.seek(bytes, key, keyLength)) this.insert(memtable);
 		this.top = queue[this.count - 1];
 	}
 
-	/** Goes to the next key. @returns false after the last one */
+	/**
+	 * Moves to the next key.
+	 * @returns false after the last key
+	 */
 	next(): boolean {
 		const { lease, top } = this;
 		this.work.left -= WORK_RECORD;
 		this.count--;
 		let isMore = top.next();
-		// To pass them here costs a fraction of what the queue would.
+		// Skipping the records without the lease here is much cheaper than passing each of them through the queue.
 		if (lease !== 0 && top !== this.memtable)
 			while (isMore && top.lease !== lease && this.work.left > 0) isMore = top.nextOf(lease);
 		if (isMore) this.insert(top);
@@ -105,31 +112,33 @@ export class Merge {
 		return count > 0;
 	}
 
-	/** As `next`, and it passes the tombstones that follow, up to TOMBSTONES_AT_ONCE with the present one. */
+	/** As `next`, but also skips the tombstones that follow: up to TOMBSTONES_AT_ONCE, including the current one. */
 	passTombstones(): boolean {
 		for (let passed = 1; this.next(); passed++) if (passed === TOMBSTONES_AT_ONCE || !this.top.isTombstone) return true;
 		return false;
 	}
 
-	/** Puts a cursor into the queue. Of two at one key the older one moves on: its record is hidden. */
+	/**
+	 * Inserts a cursor into the queue. If two cursors are at the same key, the older one advances past its hidden record.
+	 */
 	private insert(cursor: Cursor): void {
 		const { count, queue } = this;
 		let moving = cursor;
-		let place = count;
-		for (; place > 0; place--) {
-			const other = queue[place - 1];
+		let index = count;
+		for (; index > 0; index--) {
+			const other = queue[index - 1];
 			const order = compare(moving.bytes, moving.key, moving.keyLength, other.bytes, other.key, other.keyLength);
 			if (order < 0) break;
 			if (order === 0 && moving.age < other.age) {
-				queue[place] = moving;
+				queue[index] = moving;
 				moving = other;
-			} else queue[place] = other;
+			} else queue[index] = other;
 			if (order === 0 && !moving.next()) {
-				for (let at = place; at <= count; at++) queue[at - 1] = queue[at];
+				for (let at = index; at <= count; at++) queue[at - 1] = queue[at];
 				return;
 			}
 		}
-		queue[place] = moving;
+		queue[index] = moving;
 		this.count = count + 1;
 	}
 }

@@ -8,10 +8,13 @@ import { BLOCK_HEAD_BYTES, CRC_BYTES, DAMAGED, TABLE_DAMAGED, type Tables } from
 /** In `nextBlock`: the table has no more blocks. */
 const NO_BLOCK = -1;
 const FENCE_BYTES = 4;
-/** In place of a hash: every table has it. */
+/** Used instead of a hash to read every table, whatever its filter says. */
 export const ALL_TABLES = -1;
 
-/** @returns four bytes of a key from `prefix` on as a number, with zeros after its end. It never falls as keys ascend */
+/**
+ * Computes the fence of a key: the four bytes after the run's common prefix as a number, padded with zeros. A higher
+ * key never has a lower fence, so fences in RAM can guide the search for a table.
+ */
 function fenceOf(bytes: Uint8Array, key: number, keyLength: number, prefix: number): number {
 	const first = key + prefix;
 	if (prefix + FENCE_BYTES <= keyLength)
@@ -26,31 +29,36 @@ export class RunCursor extends Cursor {
 	private readonly runs: Runs;
 	private run = 0;
 	private table = 0;
-	/** Offset of the next block in the table; and the offset in `bytes` after this block's records. */
+	/** Offset of the next block in the table, or NO_BLOCK. */
 	private nextBlock = NO_BLOCK;
+	/** Offset in `bytes` at which the records of the current block end. */
 	private limit = 0;
-	/** The cursor passes over the tables whose filters lack this hash. */
+	/** The cursor skips the tables whose filters lack this hash. */
 	private wanted = ALL_TABLES;
 
-	/** @param bytes has `blockBytesMax` for each cursor, by its age from 1 on */
+	/** @param bytes the buffer that all cursors share: `blockBytesMax` bytes for each, in the order of `age` from 1 on */
 	constructor(bytes: Uint8Array, row: Row, age: number, tables: Tables, runs: Runs) {
 		super(bytes, row, age);
 		this.tables = tables;
 		this.runs = runs;
 	}
 
-	/** Goes to the first record of a block. */
+	/** Moves to the first record of a block. */
 	private enter(table: number, offset: number): void {
 		this.read(this.load(table, offset));
 	}
 
-	/** Reads a block. If it has rotted, the node stops: its keys cannot be skipped. @returns offset of its first record */
+	/**
+	 * Reads a block into RAM. If the block is corrupt, the node stops, because skipping its keys would give wrong
+	 * results.
+	 * @returns the offset in `bytes` of the block's first record
+	 */
 	private load(table: number, offset: number): number {
 		const { bytes, tables } = this;
 		const sector = this.runs.sectorOf(this.run, table);
 		const at = (this.age - 1) * tables.blockBytesMax;
 		let length = tables.readBlock(sector, offset, bytes, at);
-		// A read may fail once.
+		// A read error may be transient, so try once more.
 		if (length === DAMAGED) length = tables.readBlock(sector, offset, bytes, at);
 		if (length === DAMAGED) assert(false, TABLE_DAMAGED);
 		this.table = table;
@@ -80,7 +88,10 @@ export class RunCursor extends Cursor {
 		return this.next();
 	}
 
-	/** Goes to the first wanted table from `first` on. @returns false if there is none */
+	/**
+	 * Moves to the first table from `first` on whose filter may contain `wanted`.
+	 * @returns false if there is none
+	 */
 	private enterWanted(first: number): boolean {
 		const { run, runs, tables, wanted } = this;
 		for (let table = first; table < runs.counts[run]; table++) {
@@ -91,18 +102,21 @@ export class RunCursor extends Cursor {
 		return false;
 	}
 
-	/** Goes to the record of a key. @returns false if the run has none */
+	/**
+	 * Moves to the record of a key.
+	 * @returns false if the run has none
+	 */
 	get(run: number, bytes: Uint8Array, key: number, keyLength: number, keyHash: number): boolean {
 		this.run = run;
-		// A key without the run's prefix is in no table, so it does not matter which one the fences name.
+		// A key without the run's prefix is in none of its tables, so it does not matter which table the fences select.
 		const table = this.tableOf(bytes, key, keyLength);
 		if (!this.tables.mayHave(this.runs.sectorOf(run, table), keyHash)) return false;
 		return this.seekIn(table, bytes, key, keyLength) === 0;
 	}
 
 	/**
-	 * Goes to the first record whose key is not below the given one.
-	 * @param wanted a hash, or ALL_TABLES. After the key's own table, the cursor leaves out those whose filters lack it
+	 * Moves to the first record whose key is not below the given key.
+	 * @param wanted a hash, or ALL_TABLES. After the key's own table, the cursor skips tables whose filters lack the hash
 	 * @returns false if the run has none
 	 */
 	seek(run: number, bytes: Uint8Array, key: number, keyLength: number, wanted: number): boolean {
@@ -115,7 +129,10 @@ export class RunCursor extends Cursor {
 		return this.seekIn(this.tableOf(bytes, key, keyLength), bytes, key, keyLength) >= 0;
 	}
 
-	/** @returns 0 at the given key, above 0 at the next higher one, below 0 at the end of the run */
+	/**
+	 * Seeks a key, starting in the given table.
+	 * @returns 0 if the cursor is at the key, above 0 if it is at the next higher key, below 0 at the end of the run
+	 */
 	private seekIn(table: number, bytes: Uint8Array, key: number, keyLength: number): number {
 		this.enter(table, this.tables.blockOf(this.runs.sectorOf(this.run, table), bytes, key, keyLength));
 		for (;;) {
@@ -125,8 +142,8 @@ export class RunCursor extends Cursor {
 	}
 
 	/**
-	 * Finds the last table whose first key is not above a key, or else the first table. The fences in RAM decide. Only if a
-	 * fence equals that of the key, the table's first key is read from flash.
+	 * Finds the last table whose first key is not above a key, or else the first table. The search uses the fences in
+	 * RAM, and reads a table's first key from flash only if the table's fence equals that of the key.
 	 */
 	private tableOf(bytes: Uint8Array, key: number, keyLength: number): number {
 		const { run, runs } = this;
@@ -149,14 +166,17 @@ export class RunCursor extends Cursor {
 		return low;
 	}
 
-	/** Notes the prefix of a run that is complete. @param lastKey its last key, from offset 0 */
+	/**
+	 * Computes the common prefix of all keys of a complete run.
+	 * @param lastKey holds the run's last key, from offset 0
+	 */
 	notePrefix(run: number, lastKey: Uint8Array, lastKeyLength: number): void {
 		this.run = run;
 		this.enter(0, 0);
 		this.runs.prefixes[run] = commonBytes(this.bytes, this.key, this.keyLength, lastKey, 0, lastKeyLength);
 	}
 
-	/** Notes the fences of a run whose prefix is known. */
+	/** Reads the first key of each table to compute the fences of a run. The run's prefix must be known. */
 	readFences(run: number): void {
 		const { runs } = this;
 		this.run = run;

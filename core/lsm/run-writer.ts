@@ -1,4 +1,4 @@
-/** Writes runs, a table at a time, to sectors that this boot has erased. A sector that fails is left out. */
+/** Writes runs, one table at a time, to sectors that this boot has erased. A sector that fails is retired. */
 import { assert } from "../assert";
 import { WORK_TABLE_RECORD } from "../work";
 import type { RunCursor } from "./run-cursor";
@@ -18,7 +18,7 @@ export class RunWriter extends TableWriter {
 		this.cursor = cursor;
 	}
 
-	/** Erases the next free sector. It may take the flash's longest stall. */
+	/** Erases the next free sector. This may block for as long as `Flash.stallMsMax`. */
 	erase(): void {
 		const { runs } = this;
 		assert(runs.erased < runs.free, "the LSM tree has no free sector");
@@ -27,7 +27,7 @@ export class RunWriter extends TableWriter {
 		else runs.retire(runs.erased);
 	}
 
-	/** As `add`, and opens a table if none is open. That erases a sector, unless one is erased already. */
+	/** As `add`, but first opens a table if none is open. Opening erases a sector, unless one is already erased. */
 	write(bytes: Uint8Array, start: number, end: number, key: number, keyLength: number, lease: number): boolean {
 		if (!this.isOpen) {
 			const { runs } = this;
@@ -39,7 +39,10 @@ export class RunWriter extends TableWriter {
 		return this.add(bytes, start, end, key, keyLength, lease);
 	}
 
-	/** Adds the open table to a run, if there is one. @returns false if it does not read back: write it again */
+	/**
+	 * Finishes the open table, if there is one, and adds it to a run.
+	 * @returns false if the table fails its read-back; the caller must then write its records again
+	 */
 	close(run: number): boolean {
 		if (!this.isOpen) return true;
 		const { runs } = this;
@@ -52,19 +55,22 @@ export class RunWriter extends TableWriter {
 		return checksum !== DAMAGED;
 	}
 
-	/** Gives up the open table, if there is one. */
+	/** Abandons the open table, if there is one. */
 	abandon(): void {
 		if (this.isOpen) this.runs.skip();
 		this.isOpen = false;
 	}
 
-	/** Makes a run readable, whose last table was the last one that this writer closed. */
+	/** Makes a run searchable by computing its prefix and fences. Its last table must be the one that was closed last. */
 	complete(run: number): void {
 		this.notePrefix(run);
 		this.cursor.readFences(run);
 	}
 
-	/** Does the first half of `complete`. The second one reads each table, and can wait until other tables are written. */
+	/**
+	 * Does the first half of `complete`. The second half, `RunCursor.readFences`, reads every table of the run, and may
+	 * be done after other tables were written.
+	 */
 	notePrefix(run: number): void {
 		this.cursor.notePrefix(run, this.lastKey, this.lastKeyLength);
 	}

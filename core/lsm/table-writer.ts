@@ -13,9 +13,9 @@ import {
 	type Tables,
 } from "./tables";
 
-/** Bytes that are programmed together, once: as in the journal. */
+/** Bytes that are programmed together, and only once between two erases. The journal uses the same unit. */
 const PROGRAM_UNIT = 16;
-/** CBOR: the head of a byte string of fewer than 24 bytes is this plus its length. */
+/** CBOR: the header of a byte string of fewer than 24 bytes is this plus its length. */
 const SHORT_STRING = 0x40;
 
 export class TableWriter {
@@ -24,7 +24,10 @@ export class TableWriter {
 	lastKeyLength = 0;
 	protected readonly tables: Tables;
 	private sector = 0;
-	/** The end of the block before, which fills no unit; from `block` on the open block, up to `end`. */
+	/**
+	 * Holds the open block at `[block, end)`. Before it come the last bytes of the previous block, which did not fill a
+	 * program unit and so are not programmed yet.
+	 */
 	private readonly buffer: Uint8Array;
 	private block = 0;
 	private end = 0;
@@ -83,15 +86,18 @@ export class TableWriter {
 		probe(this.footer, this.filter + lineOf(hashed, this.tables.lines), LINE_BITS, hashed, PROBES, true);
 	}
 
-	/** Programs the whole units of the open block, and opens the next one. @param flag LAST_BLOCK or 0 */
+	/**
+	 * Programs the open block as far as it fills whole program units, and opens the next block.
+	 * @param flag LAST_BLOCK or 0
+	 */
 	private closeBlock(flag: number): void {
 		const { block, buffer, tables } = this;
 		const length = this.end - block + CRC_BYTES;
-		const place = tables.placeOf(this.sector) + this.offset;
+		const flashOffset = tables.placeOf(this.sector) + this.offset;
 		copy(this.lastKey, 0, buffer, this.key, this.lastKeyLength);
 		buffer[block] = length;
 		buffer[block + 1] = (length | flag) >> 8;
-		appendCrc32c(tables.seedOf(place), buffer, block, length - CRC_BYTES);
+		appendCrc32c(tables.seedOf(flashOffset), buffer, block, length - CRC_BYTES);
 		this.checksum = crc32c(this.checksum, buffer, this.end, CRC_BYTES);
 		const rest = (block + length) % PROGRAM_UNIT;
 		let whole = block + length - rest;
@@ -99,7 +105,7 @@ export class TableWriter {
 			fill(buffer, whole + rest, PROGRAM_UNIT - rest, BLANK);
 			whole += PROGRAM_UNIT;
 		}
-		if (whole > 0) tables.flash.program(place - block, buffer, 0, whole);
+		if (whole > 0) tables.flash.program(flashOffset - block, buffer, 0, whole);
 		if (flag === 0) copy(buffer, 0, buffer, whole, rest);
 		this.offset += length;
 		this.block = rest;
@@ -107,8 +113,9 @@ export class TableWriter {
 	}
 
 	/**
-	 * Adds the open block to the index, with the shortest prefix of its first key that is above the key before. The index
-	 * fills no faster than the table. So with long separators it names only some blocks, evenly spread.
+	 * Adds the open block to the table's index. Its separator is the shortest prefix of its first key that is above the
+	 * previous key. The index may not fill up faster than the table, so with long separators it lists only some of the
+	 * blocks, evenly spread.
 	 */
 	private addSeparator(bytes: Uint8Array, key: number, keyLength: number): void {
 		const { filter, footer, offset } = this;
@@ -131,17 +138,17 @@ export class TableWriter {
 	}
 
 	/**
-	 * Ends a table that has a record, and reads it back.
+	 * Finishes a table that has at least one record, and reads it back.
 	 * @returns the table's checksum; DAMAGED if the flash has not kept what was written
 	 */
 	finish(): number {
 		const { filter, footer, sector, tables } = this;
 		this.closeBlock(LAST_BLOCK);
-		const place = tables.placeOf(sector) + tables.dataBytes;
-		appendCrc32c(tables.footerSeedOf(place), footer, 0, filter - CRC_BYTES);
+		const flashOffset = tables.placeOf(sector) + tables.dataBytes;
+		appendCrc32c(tables.footerSeedOf(flashOffset), footer, 0, filter - CRC_BYTES);
 		for (let line = filter; line < footer.length; line += LINE_BYTES)
-			appendCrc32c(tables.footerSeedOf(place + line), footer, line, LINE_BYTES - CRC_BYTES);
-		tables.flash.program(place, footer, 0, footer.length);
+			appendCrc32c(tables.footerSeedOf(flashOffset + line), footer, line, LINE_BYTES - CRC_BYTES);
+		tables.flash.program(flashOffset, footer, 0, footer.length);
 		const isKept = tables.check(sector, this.buffer) === this.checksum && tables.isFooterWhole(sector);
 		return isKept ? this.checksum : DAMAGED;
 	}

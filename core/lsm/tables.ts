@@ -5,8 +5,9 @@
  *   block   | length u16 | records | crc u32 |      at most 256 bytes, or one record; bit 15 marks the last block
  *   index   | starts u16 … | count u8 | block u16, separator bstr | … | crc u32 |
  *
- * Each checksum is seeded with the node's identity and its place, so bytes that were written elsewhere do not count. Index
- * and filter only save reads: if one has rotted, a lookup reads the blocks. docs/flash-format.md has the details.
+ * Each checksum is seeded with the node's identity and the offset in the flash, so bytes that were written by another
+ * node or for another offset are rejected. The index and the filter only save reads: if either is corrupt, a lookup
+ * reads the blocks instead. docs/flash-format.md has the details.
  */
 import { assert } from "../assert";
 import { CRC32C_RESIDUE, crc32c, isFilled, probe, search } from "../bytes";
@@ -31,7 +32,7 @@ export function indexBytes(sectorSize: number): number {
 	return sectorSize >> 4;
 }
 
-/** @returns lines of a table's filter */
+/** @returns the number of lines in a table's filter (filter.ts) */
 export function filterLines(sectorSize: number): number {
 	return sectorSize >> 10;
 }
@@ -41,7 +42,10 @@ function dataBytes(sectorSize: number): number {
 	return sectorSize - indexBytes(sectorSize) - filterLines(sectorSize) * LINE_BYTES;
 }
 
-/** @returns bytes of records that surely fit a table. Any two blocks in a row have more than BLOCK_BYTES */
+/**
+ * Computes how many bytes of records always fit a table. Any two successive blocks together are longer than
+ * BLOCK_BYTES, which limits the number of blocks and so their overhead.
+ */
 export function tableRoomBytes(sectorSize: number): number {
 	const data = dataBytes(sectorSize);
 	return data - (2 * Math.floor(data / BLOCK_BYTES) + 1) * (BLOCK_HEAD_BYTES + CRC_BYTES);
@@ -58,15 +62,17 @@ export class Tables {
 	readonly work: Work;
 	private readonly start: number;
 	private readonly seed: number;
-	/** Takes an index, or a line of a filter. */
+	/** A buffer for a table's index, or for one line of a filter. */
 	private readonly index: Uint8Array;
 	private readonly starts: DataView;
-	/** The numbers from 0 on: an index is sorted already. */
+	/**
+	 * The numbers 0, 1, 2 and so on. `search` of core/bytes needs a sort order, and a table's index is already sorted.
+	 */
 	private readonly order: DataView;
 
 	/**
 	 * @param start offset in the flash of sector 0
-	 * @param seed of the checksums
+	 * @param seed the seed of the checksums
 	 */
 	constructor(flash: Flash, start: number, seed: number, recordBytesMax: number, work: Work) {
 		const { sectorSize } = flash;
@@ -91,13 +97,16 @@ export class Tables {
 	}
 
 	/** @returns the seed of the checksum of the bytes at an offset in the flash */
-	seedOf(place: number): number {
-		return (this.seed ^ place) >>> 0;
+	seedOf(flashOffset: number): number {
+		return (this.seed ^ flashOffset) >>> 0;
 	}
 
-	/** @returns the same for an index or a filter. Filters of earlier builds lack the leases, and so count as rotten */
-	footerSeedOf(place: number): number {
-		return ~this.seedOf(place) >>> 0;
+	/**
+	 * As `seedOf`, for an index or a filter. The seed is inverted so that the filters of earlier builds, which lack the
+	 * leases, fail their checksum and are not used.
+	 */
+	footerSeedOf(flashOffset: number): number {
+		return ~this.seedOf(flashOffset) >>> 0;
 	}
 
 	/**
@@ -107,28 +116,30 @@ export class Tables {
 	 */
 	readBlock(sector: number, offset: number, target: Uint8Array, at: number): number {
 		const { flash } = this;
-		// Where blocks and filters are read, the calls of `placeOf` and `seedOf` would cost a sixth of the work.
-		const place = this.start + sector * flash.sectorSize + offset;
+		// `placeOf` and `seedOf` are inlined here and in `load`, because the calls would cost a sixth of the work.
+		const flashOffset = this.start + sector * flash.sectorSize + offset;
 		const room = this.dataBytes - offset;
 		this.work.left -= WORK_BLOCK;
 		let first = BLOCK_BYTES;
 		if (room < first) first = room;
-		flash.read(place, target, at, first);
+		flash.read(flashOffset, target, at, first);
 		const head = target[at] | (target[at + 1] << 8);
 		const length = head & ~LAST_BLOCK;
 		if (length <= BLOCK_HEAD_BYTES + CRC_BYTES || length > room || length > this.blockBytesMax) return DAMAGED;
-		if (length > first) flash.read(place + first, target, at + first, length - first);
+		if (length > first) flash.read(flashOffset + first, target, at + first, length - first);
 		this.isLast = head >= LAST_BLOCK;
-		return crc32c((this.seed ^ place) >>> 0, target, at, length) === CRC32C_RESIDUE ? length : DAMAGED;
+		return crc32c((this.seed ^ flashOffset) >>> 0, target, at, length) === CRC32C_RESIDUE ? length : DAMAGED;
 	}
 
-	/** @returns false if the table surely has no key or lease with that hash */
+	/** @returns false if the table's filter proves that the table has no key or lease with this hash */
 	mayHave(sector: number, hashed: number): boolean {
 		const offset = this.dataBytes + this.index.length + lineOf(hashed, this.lines);
 		return !this.load(sector, offset, LINE_BYTES) || probe(this.index, 0, LINE_BITS, hashed, PROBES, false);
 	}
 
-	/** @returns offset of a block from which on the table has all of its keys that are not below the given one */
+	/**
+	 * @returns the offset of the block at which a search for a key must start; all earlier blocks have only lower keys
+	 */
 	blockOf(sector: number, bytes: Uint8Array, key: number, keyLength: number): number {
 		const { index, starts } = this;
 		if (!this.load(sector, this.dataBytes, index.length)) return 0;
@@ -139,38 +150,41 @@ export class Tables {
 		return index[separator - 2] | (index[separator - 1] << 8);
 	}
 
-	/** Reads a piece that ends with its checksum into `index`. @returns false if it has rotted */
+	/**
+	 * Reads a table's index or a line of its filter into `index`.
+	 * @returns false if the checksum is wrong
+	 */
 	private load(sector: number, offset: number, length: number): boolean {
 		const { flash, index } = this;
-		const place = this.start + sector * flash.sectorSize + offset;
+		const flashOffset = this.start + sector * flash.sectorSize + offset;
 		this.work.left -= WORK_BLOCK;
-		flash.read(place, index, 0, length);
-		return crc32c(~(this.seed ^ place) >>> 0, index, 0, length) === CRC32C_RESIDUE;
+		flash.read(flashOffset, index, 0, length);
+		return crc32c(~(this.seed ^ flashOffset) >>> 0, index, 0, length) === CRC32C_RESIDUE;
 	}
 
 	/**
-	 * Reads all blocks of a table, as many at once as the buffer holds.
-	 * @param buffer of `blockBytesMax` or more
+	 * Verifies all blocks of a table. It reads as many blocks at once as the buffer holds.
+	 * @param buffer of at least `blockBytesMax` bytes
 	 * @returns the table's checksum, which is the CRC-32C of the checksums of its blocks; or DAMAGED
 	 */
 	check(sector: number, buffer: Uint8Array): number {
 		const { blockBytesMax, seed, work } = this;
-		let place = this.placeOf(sector);
-		const end = place + this.dataBytes;
+		let flashOffset = this.placeOf(sector);
+		const end = flashOffset + this.dataBytes;
 		let checksum = 0;
 		for (let at = 0, filled = 0, head = 0; head < LAST_BLOCK; ) {
-			if (at + blockBytesMax > filled && place - at + filled < end) {
-				filled = Math.min(buffer.length, end - place);
+			if (at + blockBytesMax > filled && flashOffset - at + filled < end) {
+				filled = Math.min(buffer.length, end - flashOffset);
 				at = 0;
-				this.flash.read(place, buffer, 0, filled);
+				this.flash.read(flashOffset, buffer, 0, filled);
 			}
 			work.left -= WORK_BLOCK;
 			head = buffer[at] | (buffer[at + 1] << 8);
 			const length = head & ~LAST_BLOCK;
 			if (length <= BLOCK_HEAD_BYTES + CRC_BYTES || at + length > filled || length > blockBytesMax) return DAMAGED;
-			if (crc32c((seed ^ place) >>> 0, buffer, at, length) !== CRC32C_RESIDUE) return DAMAGED;
+			if (crc32c((seed ^ flashOffset) >>> 0, buffer, at, length) !== CRC32C_RESIDUE) return DAMAGED;
 			at += length;
-			place += length;
+			flashOffset += length;
 			checksum = crc32c(checksum, buffer, at - CRC_BYTES, CRC_BYTES);
 		}
 		return checksum;
@@ -184,13 +198,16 @@ export class Tables {
 		return this.load(sector, this.dataBytes, this.index.length);
 	}
 
-	/** Erases a sector. @returns false if it is not blank then */
+	/**
+	 * Erases a sector.
+	 * @returns false if the sector is not blank afterwards
+	 */
 	erase(sector: number): boolean {
 		const { flash, index } = this;
-		const place = this.placeOf(sector);
-		flash.erase(place);
+		const flashOffset = this.placeOf(sector);
+		flash.erase(flashOffset);
 		for (let at = 0; at < flash.sectorSize; at += index.length) {
-			flash.read(place + at, index, 0, index.length);
+			flash.read(flashOffset + at, index, 0, index.length);
 			if (!isFilled(index, 0, index.length, BLANK)) return false;
 		}
 		return true;

@@ -1,10 +1,12 @@
 /**
- * A log-structured merge tree on NOR flash, in fixed memory: a memtable, and a stack of sorted runs. It knows no
- * commands and no log. It is durable only through manifests (manifest.ts), which the caller keeps in its snapshots.
- * docs/decisions/0032-keys-on-flash.md says why it is built this way.
+ * A log-structured merge (LSM) tree on NOR flash, in fixed memory: a memtable and a stack of sorted runs (runs.ts). The
+ * tree knows nothing of commands or the Raft log. It becomes durable only through manifests (manifest.ts), which the
+ * caller stores in its snapshots. docs/decisions/0032-keys-on-flash.md gives the reasons for this design. In this
+ * folder, "level" always means an LSM level.
  *
- * The caller asks `admits` before each command, and calls `step` in its turns. Then no call erases more than one sector or
- * writes more than a few. A caller that does neither gets the same results: `put` then does the steps that it needs.
+ * To keep each call short, the caller asks `admits` before each command and calls `step` in its turns. Then no call
+ * erases more than one sector or writes more than a few. A caller that does neither gets the same results, because
+ * `put` then runs the steps that it needs.
  */
 import { assert } from "../assert";
 import type { Limits } from "../limits";
@@ -20,19 +22,24 @@ import { RunWriter } from "./run-writer";
 import { LAST_LEVEL, PRESENT, RUNS_MAX, Runs, WORN_SECTORS_MAX } from "./runs";
 import { Tables, tableRoomBytes } from "./tables";
 
-/** Free sectors that merges leave to flushes. */
+/** Free sectors that are reserved for flushes. Only a full merge may use them. */
 const FLUSH_SECTORS = RUNS_MAX;
-/** The most flushes for which a command waits. No merge makes a stack lower than a run for each level. */
+/** The most flushes that a command waits to have room for. Merges may leave one run on each level below level 0. */
 const COMMAND_FLUSHES_MAX = RUNS_MAX - LAST_LEVEL;
-/** Sectors beside two whole states: for flushes before and during a full merge, and for those that wear out. */
+/**
+ * Sectors needed besides two complete states: for flushes before and during a full merge, and to replace worn sectors.
+ */
 const SPARE_SECTORS = 2 * FLUSH_SECTORS + WORN_SECTORS_MAX;
 
-/** @returns bytes of the longest record: its key has a head of two bytes, and its value one of three */
+/** @returns bytes of the longest record, in which the key has a CBOR header of two bytes and the value one of three */
 function recordBytesMax(limits: Limits): number {
 	return RECORD_HEAD_BYTES_MAX + 2 + limits.keyBytes + 3 + limits.valueBytes;
 }
 
-/** @returns the most tables of a run with so many bytes of records: a table ends when the next record does not fit */
+/**
+ * Computes the most tables that a run with `bytes` bytes of records needs. A table may be partly empty, because it ends
+ * when the next record does not fit.
+ */
 function tablesFor(bytes: number, limits: Limits, sectorSize: number): number {
 	return Math.ceil(
 		bytes / Math.max(tableRoomBytes(sectorSize) - recordBytesMax(limits), tableRoomBytes(sectorSize) / 2),
@@ -40,9 +47,9 @@ function tablesFor(bytes: number, limits: Limits, sectorSize: number): number {
 }
 
 /**
- * A full merge and an incoming snapshot each write a state beside the old one.
+ * Computes the fewest sectors that a tree needs. It must hold two states, because a full merge and an incoming snapshot
+ * each write a new state while the old one still exists.
  * @param pairBytes the most bytes of all keys and values
- * @returns the fewest sectors of a tree
  */
 export function treeSectorsMin(limits: Limits, pairBytes: number, sectorSize: number): number {
 	return 2 * tablesFor(pairBytes + limits.keys * RECORD_HEAD_BYTES_MAX, limits, sectorSize) + SPARE_SECTORS;
@@ -56,26 +63,28 @@ export class Tree {
 	readonly merge: Merge;
 	readonly writer: RunWriter;
 	readonly compaction: Compaction;
-	/** Bytes of the records that are neither hidden nor tombstones. The caller counts them. */
+	/** Bytes of the live records, without superseded records and tombstones. The caller keeps this field up to date. */
 	liveBytes = 0;
-	/** Flushes since boot. A flush ends the use of the cursors: seek again. */
+	/** Flushes since boot. A flush invalidates the cursors, so a reader must seek again when this number changes. */
 	flushes = 0;
 	/** Bytes of the records that were put since boot. */
 	putBytes = 0;
-	/** True while the caller writes a run of its own with `writer`. Then the tree writes nothing. */
+	/**
+	 * True while the caller uses `writer` for a run of its own (an incoming snapshot). The tree writes nothing meanwhile.
+	 */
 	isLent = false;
-	/** Flushes for which the command that `admits` has refused waits; 0 if none waits. */
+	/** How many flushes the command that `admits` has refused needs room for; 0 if no command waits. */
 	wantedFlushes = 0;
-	/** The runs that they make. */
+	/** How many runs those flushes add to the stack. */
 	private wantedRuns = 0;
-	/** Free sectors for which `makeRoom` was called in vain. */
+	/** How many free sectors the last call of `makeRoom` needed, if it failed; else 0. */
 	private wantedSectors = 0;
 	private readonly limits: Limits;
 
 	/**
 	 * @param start offset in the flash of the tree's first sector
-	 * @param seed of the checksums
-	 * @param first any number: the sector that is used first. It should differ from boot to boot
+	 * @param seed the seed of the checksums
+	 * @param first any number; it chooses the sector that is used first, and should differ between boots to spread wear
 	 */
 	constructor(flash: Flash, start: number, limits: Limits, seed: number, first: number) {
 		const { keyBytes, memtableBytes = 0, treeSectors = 0 } = limits;
@@ -107,7 +116,10 @@ export class Tree {
 		this.wantedRuns = runs;
 	}
 
-	/** @returns a cursor at a key's record, valid until the next call of the tree; null if the key is not live */
+	/**
+	 * Looks up a key in the present state.
+	 * @returns a cursor at the key's record, valid until the next call of the tree; null if the key is not live
+	 */
 	get(bytes: Uint8Array, key: number, keyLength: number): Cursor | null {
 		const { memtable, runs } = this;
 		if (memtable.get(bytes, key, keyLength)) return memtable.isTombstone ? null : memtable;
@@ -115,12 +127,15 @@ export class Tree {
 		return this.find(runs.heights[PRESENT], bytes, key, keyLength) && !lookup.isTombstone ? lookup : null;
 	}
 
-	/** Moves `Merge.lookup` to a key's newest record in the first `count` runs. @returns false if they have none */
+	/**
+	 * Moves `Merge.lookup` to a key's newest record in the first `count` runs.
+	 * @returns false if those runs have no record of the key
+	 */
 	private find(count: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
 		const { merge, runs } = this;
 		const hashed = keyHash(bytes, key, keyLength);
-		for (let place = 0; place < count; place++)
-			if (merge.lookup.get(runs.stacks[place], bytes, key, keyLength, hashed)) return true;
+		for (let index = 0; index < count; index++)
+			if (merge.lookup.get(runs.stacks[index], bytes, key, keyLength, hashed)) return true;
 		return false;
 	}
 
@@ -130,24 +145,26 @@ export class Tree {
 	}
 
 	/**
-	 * As `seek` in the present state, but it leaves out the tables whose filters lack a lease, and other records
-	 * without it. Those may hide a record that the merge finds, so ask `isHidden` about each one.
+	 * As `seek` in the present state, but looks for the records of one lease. It skips the tables whose filters lack the
+	 * lease, and other records without the lease. A skipped record may supersede a record that the merge finds, so check
+	 * each result with `isHidden`.
 	 */
 	seekLease(lease: number, bytes: Uint8Array, key: number, keyLength: number): boolean {
 		return this.merge.seek(0, this.runs.heights[PRESENT], true, bytes, key, keyLength, lease);
 	}
 
-	/** @returns true if a newer run of the present state has the key at which a cursor of the merge is */
+	/** @returns true if a newer run of the present state has a record with the same key as this cursor of the merge */
 	isHidden({ age, bytes, key, keyLength }: Cursor): boolean {
 		return this.find(age - 1, bytes, key, keyLength);
 	}
 
-	/** As `Memtable.put`, and it makes room if there is none. The pair must not lie in the bytes of a cursor. */
+	/** As `Memtable.put`, but makes room first if necessary. The pair must not lie in the buffer of a cursor. */
 	put(numbers: DataView, source: Uint8Array, pair: number, keyLength: number, length: number): number {
 		const { memtable, runs } = this;
 		if (!memtable.hasRoom(1, RECORD_HEAD_BYTES_MAX + length)) this.write(this.continuesNewest());
-		// Whatever the memtable holds can be flushed at once. Else a snapshot could wait for a merge, which waits for it.
-		while (memtable.count === 0 && (runs.heights[PRESENT] === RUNS_MAX || this.isCramped)) {
+		// Fill an empty memtable only if it could be flushed at once. Otherwise a snapshot could wait for a merge, while
+		// the merge waits for the sectors that the snapshot would free.
+		while (memtable.count === 0 && (runs.heights[PRESENT] === RUNS_MAX || this.needsFullMerge)) {
 			this.want(1, 1);
 			this.flushes++;
 			assert(this.step(true), "the LSM tree has no room for a command");
@@ -165,7 +182,10 @@ export class Tree {
 		this.compaction.plan(FLUSHES_PER_MERGE);
 	}
 
-	/** @returns true if the memtable can be the next table of the newest run: its keys are higher, and nobody has kept the run */
+	/**
+	 * Checks whether the memtable can be appended to the newest run as its next table. All its keys must be higher than
+	 * those of the run, and no snapshot or merge may use the run.
+	 */
 	private continuesNewest(): boolean {
 		const { compaction, memtable, merge, runs } = this;
 		const run = runs.stacks[0];
@@ -175,14 +195,17 @@ export class Tree {
 		return !merge.lookup.seek(run, memtable.bytes, memtable.key, memtable.keyLength, ALL_TABLES);
 	}
 
-	/** Empties the memtable into a table. @param continues true if that goes to the newest run */
+	/**
+	 * Writes the memtable to a table and empties it.
+	 * @param continues true to append the table to the newest run, false to start a new run
+	 */
 	private write(continues: boolean): void {
 		const { memtable, runs, writer } = this;
 		assert(!this.isLent, "a flush while a snapshot comes in");
 		while (this.compaction.isWriting) this.compaction.step();
 		const run = continues ? runs.stacks[0] : runs.open(0);
 		do {
-			for (let place = 0; memtable.goTo(place); place++)
+			for (let index = 0; memtable.goTo(index); index++)
 				if (
 					!writer.write(memtable.bytes, memtable.start, memtable.end, memtable.key, memtable.keyLength, memtable.lease)
 				)
@@ -198,13 +221,14 @@ export class Tree {
 	}
 
 	/**
-	 * Says whether a command can put its records now without an erase or a merge. If not, the next steps make room for it.
-	 * @param bytes of all its records, at most
-	 * @param isSorted true if their keys ascend. Then all but the last flush make one run, so few merges must come first
+	 * Checks whether a command can put its records now, without an erase or a merge. If not, the next steps make room.
+	 * @param bytes an upper bound for the total size of the records
+	 * @param isSorted true if their keys ascend. All flushes but the last then form one run, so fewer merges must come
+	 * first
 	 */
 	admits(records: number, bytes: number, isSorted = false): boolean {
 		const { memtable, runs } = this;
-		// `put` does not know yet how long a record's numbers are.
+		// `put` checks for room with the longest possible record head, so allow for that here.
 		const fits = memtable.hasRoom(records, bytes + RECORD_HEAD_BYTES_MAX);
 		this.want(0, 0);
 		if (records === 0 || (fits && memtable.count > 0)) return true;
@@ -212,34 +236,34 @@ export class Tree {
 		const needed = Math.max(Math.ceil(records / memtable.countMax), Math.ceil(bytes / room));
 		const flushes = Math.min(needed, COMMAND_FLUSHES_MAX);
 		const added = isSorted ? Math.min(flushes, 2) : flushes;
-		const hasRoom = runs.heights[PRESENT] + added <= RUNS_MAX && runs.free > flushes && !this.isCramped;
+		const hasRoom = runs.heights[PRESENT] + added <= RUNS_MAX && runs.free > flushes && !this.needsFullMerge;
 		const mayFlush = runs.erased >= flushes && !this.isLent && !this.compaction.isWriting;
 		if (memtable.count === 0 && hasRoom && (fits || mayFlush)) return true;
 		this.want(flushes, added);
 		return false;
 	}
 
-	/** True if hidden records and tombstones take so much room that a full merge must come before more of them. */
-	private get isCramped(): boolean {
+	/** True if superseded records and tombstones take so much room that a full merge must run before more are written. */
+	private get needsFullMerge(): boolean {
 		const { runs } = this;
 		const room = runs.sectors.length - runs.tablesOf(PRESENT);
 		return room < this.tablesFor(this.liveBytes) + SPARE_SECTORS && runs.heights[PRESENT] > 0;
 	}
 
-	/** The most tables of a state within the limits, in one run. */
+	/** The most tables that a state within the limits needs when it is stored as one run. */
 	get stateTablesMax(): number {
 		return (this.runs.sectors.length - SPARE_SECTORS) >> 1;
 	}
 
-	/** @returns the most tables of a run with so many bytes of records */
+	/** @returns the most tables that a run with `bytes` bytes of records needs */
 	tablesFor(bytes: number): number {
 		return tablesFor(bytes, this.limits, this.tables.flash.sectorSize);
 	}
 
 	/**
-	 * Gives up all merges for a run that the caller wants to write. If there is no room for it, the next steps and
-	 * snapshots make some.
-	 * @returns true if so many tables have room
+	 * Makes room for a run that the caller wants to write, by abandoning all merges. If that would not be enough, the
+	 * merges continue, and the next steps and snapshots free more sectors.
+	 * @returns true if there is room for `tables` tables
 	 */
 	makeRoom(tables: number): boolean {
 		const hasRoom = this.runs.free + this.compaction.tables > tables;
@@ -248,7 +272,7 @@ export class Tree {
 		return hasRoom;
 	}
 
-	/** Sectors that only snapshots hold. The next two snapshots free them. */
+	/** Number of sectors that only snapshots still use. The next two snapshots free them. */
 	get pinned(): number {
 		return this.runs.used - this.runs.tablesOf(PRESENT) - this.compaction.tables;
 	}
@@ -260,7 +284,7 @@ export class Tree {
 		return isShort && this.pinned > 0;
 	}
 
-	/** True if a command waits, and merges have no sectors to make room for it. */
+	/** True if a command waits for room, but too few sectors are free for the merges that would make it. */
 	get isExhausted(): boolean {
 		return this.wantedFlushes > 0 && this.runs.free <= FLUSH_SECTORS;
 	}
@@ -272,13 +296,13 @@ export class Tree {
 
 	/**
 	 * Does one piece of work: it erases a sector, or writes a table or a part of one.
-	 * @param mayErase false if the caller's turn has had its erase
+	 * @param mayErase false if the caller has already erased a sector in this turn
 	 * @returns false if there is nothing to do, or nothing until snapshots have freed sectors
 	 */
 	step(mayErase: boolean): boolean {
 		const { compaction, memtable, runs } = this;
 		if (this.isLent) {
-			// The caller's table is in the first free sector, and it will need the second one.
+			// The caller writes its current table to the first free sector, and will need the second free sector next.
 			if (runs.erased >= Math.min(2, runs.free)) return false;
 			if (mayErase) this.writer.erase();
 			return true;
@@ -290,7 +314,7 @@ export class Tree {
 		this.plan();
 		const isFlushDue = this.wantedFlushes > 0 && memtable.count > 0;
 		const mayMerge = compaction.isBusy && runs.free > (compaction.isFull ? 1 : FLUSH_SECTORS);
-		// One sector stays erased for the memtable, which a snapshot flushes at any time.
+		// Keep one sector erased for the memtable, because a snapshot may flush it at any time.
 		const wanted = Math.max(this.wantedFlushes, (memtable.count > 0 ? 1 : 0) + (mayMerge ? 1 : 0));
 		if (isFlushDue && runs.erased > 0) this.flush();
 		else if (runs.erased < wanted && runs.erased < runs.free) {
@@ -307,7 +331,7 @@ export class Tree {
 		const room = runs.end - runs.tablesOf(PRESENT);
 		if (runs.free + compaction.tables >= this.wantedSectors) this.wantedSectors = 0;
 		const isStuck = runs.free <= FLUSH_SECTORS && compaction.isBusy && this.pinned === 0;
-		if (height > 0 && (isStuck || room < this.wantedSectors || this.isCramped)) {
+		if (height > 0 && (isStuck || room < this.wantedSectors || this.needsFullMerge)) {
 			// Mark: all runs of the LSM tree are merged, because room is short
 			compaction.beginFull();
 		} else compaction.plan(height + this.wantedRuns > RUNS_MAX ? 1 : FLUSHES_PER_MERGE);

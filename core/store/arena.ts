@@ -1,6 +1,7 @@
 /**
- * The engine that keeps the live keys in RAM. Their pairs lie at the start of `Keys.bytes`, in no order. A pair that does
- * not grow keeps its place, and the arena moves all pairs together when its end is reached.
+ * The storage engine that keeps the live keys in RAM. Their pairs (key and value) lie unsorted in the arena, which is
+ * the first part of `Keys.bytes`. A pair that does not grow is overwritten in place. New and grown pairs are appended,
+ * and the arena is compacted when they reach its end.
  */
 import { assert } from "../assert";
 import { stringHeaderBytes } from "../byte-string";
@@ -21,23 +22,27 @@ export class Arena implements Engine {
 	readonly keys: Keys;
 	readonly history: History;
 	readonly found = new Found();
-	/** The slot of the key at hand, live or deleted; or NONE. */
+	/** The slot of the current key (see `Engine.get`), live or deleted; or NONE. */
 	private slot = NONE;
 	/** Offset after the last pair, where the next one goes. */
 	private free = 0;
 	/** The same memory as `Keys.pairLengths`, for `gather` of core/bytes. */
 	private readonly lengths: DataView;
-	/** True to add the hashes of the keys, as the members with their keys on flash do (lsm/totals.ts). */
+	/** True to combine the hashes of the keys by addition, as members with their keys on flash do (lsm/totals.ts). */
 	private readonly addsHashes: boolean;
-	/** The places in `Keys.sorted` that `next` passes, the next of them, and what `seek` was asked for. */
+	/** The index in `Keys.sorted` at which the range of `seek` starts. */
 	private start = 0;
+	/** The index in `Keys.sorted` at which that range ends. */
 	private end = 0;
-	private place = 0;
+	/** The index in `Keys.sorted` that `next` looks at next. */
+	private index = 0;
+	/** The revision that `seek` was asked for; 0 for the present state. */
 	private revision = 0;
+	/** The first event of the history after `revision`, or NONE. */
 	private firstEvent = NONE;
 	private lease = NO_LEASE;
 	private bookmark: Bookmark | null = null;
-	/** The range, if it leaves keys out. */
+	/** The range being read if it hides the records of users, else null. */
 	private hiding: Range | null = null;
 
 	constructor(limits: Limits) {
@@ -88,7 +93,7 @@ export class Arena implements Engine {
 		this.hiding = range.hidesUsers ? range : null;
 		this.start = range.start(keys);
 		this.end = range.end(keys, this.start);
-		this.place = this.start;
+		this.index = this.start;
 		this.revision = revision;
 		this.firstEvent = revision === 0 ? NONE : this.history.after(revision);
 		this.lease = lease;
@@ -97,14 +102,14 @@ export class Arena implements Engine {
 	next(): boolean {
 		const { firstEvent, keys, lease } = this;
 		const { work } = keys;
-		while (this.place < this.end) {
-			const slot = keys.sorted[this.place];
-			if (work.left <= 0 && this.bookmark !== null && this.place > this.start) {
+		while (this.index < this.end) {
+			const slot = keys.sorted[this.index];
+			if (work.left <= 0 && this.bookmark !== null && this.index > this.start) {
 				this.bookmark.set(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
 				return false;
 			}
 			work.left -= WORK_LOOK;
-			this.place++;
+			this.index++;
 			if (this.hiding?.hides(keys, slot) || (lease !== NO_LEASE && keys.leases[slot] !== lease)) continue;
 			const hasChanged = firstEvent !== NONE && keys.modRevisions[slot] > this.revision;
 			if (hasChanged ? this.history.lookBack(slot, firstEvent, this.found) : this.look(slot)) return true;
@@ -116,21 +121,21 @@ export class Arena implements Engine {
 		const { leases, size, sorted } = this.keys;
 		let count = 0;
 		this.keys.work.left -= (size * WORK_LOOK) >> 2;
-		for (let place = 0; place < size; place++) if (leases[sorted[place]] === lease) count++;
+		for (let index = 0; index < size; index++) if (leases[sorted[index]] === lease) count++;
 		return count;
 	}
 
-	get hashedPlaces(): number {
+	get hashedCount(): number {
 		return this.keys.size;
 	}
 
-	/** It reads the bytes in memory, so it also shows those that changed without a command. */
+	/** As `Engine.hash`. It hashes the bytes in memory, so it also detects bytes that changed without a command. */
 	hash(seed: number, from: number, to: number): number {
 		const { addsHashes, keys } = this;
 		let result = seed;
 		keys.work.left -= (to - from) * WORK_LOOK;
-		for (let place = from; place < to; place++) {
-			const slot = keys.sorted[place];
+		for (let index = from; index < to; index++) {
+			const slot = keys.sorted[index];
 			if (keys.versions[slot] === 0) continue;
 			// The sum stays below 2^53 for the largest revisions. A change of any one of the numbers changes it.
 			const revisions = keys.modRevisions[slot] * 13 + keys.createRevisions[slot] * 7;
@@ -147,10 +152,10 @@ export class Arena implements Engine {
 		const { keys } = this;
 		const key = command[KEY_OFFSET];
 		const keyLength = command[KEY_LENGTH];
-		// As `keys.find`, without its call.
-		const place = search(keys.order, keys.size, keys.starts, keys.bytes, bytes, key, keyLength);
-		if (place < 0) return false;
-		const slot = keys.sorted[place];
+		// `keys.find` is inlined here to save the call.
+		const index = search(keys.order, keys.size, keys.starts, keys.bytes, bytes, key, keyLength);
+		if (index < 0) return false;
+		const slot = keys.sorted[index];
 		const pair = key - stringHeaderBytes(keyLength);
 		const length = end - pair;
 		if (length > keys.pairLengths[slot]) return false;
@@ -235,7 +240,10 @@ export class Arena implements Engine {
 		this.keys.versions[slot] = numbers[2];
 	}
 
-	/** Creates a key that is not live. @returns its slot */
+	/**
+	 * Creates a key that is not live.
+	 * @returns its slot
+	 */
 	private create(revision: number, lease: number, bytes: Uint8Array, pair: number, length: number): number {
 		const { keys } = this;
 		const keyLength = keyBytes(bytes, pair);
@@ -253,7 +261,7 @@ export class Arena implements Engine {
 		return slot;
 	}
 
-	/** Gives a slot a pair of another length. */
+	/** Stores a pair whose length differs from that of the slot's present pair. */
 	private write(slot: number, bytes: Uint8Array, pair: number, length: number): void {
 		const { keys } = this;
 		const before = keys.pairLengths[slot];
@@ -261,7 +269,7 @@ export class Arena implements Engine {
 			if (before > 0) this.release(slot);
 			if (this.free + length > this.history.ringStart) {
 				// Mark: the arena of keys is compacted
-				// At most once for every `reserveBytes` of pairs that get a new place.
+				// This happens at most once for every `reserveBytes` of appended pairs.
 				this.free = gather(keys.bytes, keys.starts, this.lengths);
 				assert(this.free + length <= this.history.ringStart, "the arena is full within its limit");
 			}
@@ -273,7 +281,7 @@ export class Arena implements Engine {
 		copy(keys.bytes, keys.offsets[slot], bytes, pair, length);
 	}
 
-	/** Takes the place of a slot's pair back. */
+	/** Frees the bytes of a slot's pair. Unless it is the last pair, only the next compaction makes them usable. */
 	private release(slot: number): void {
 		const { offsets, pairLengths } = this.keys;
 		if (offsets[slot] + pairLengths[slot] === this.free) this.free = offsets[slot];
@@ -313,13 +321,13 @@ export class Arena implements Engine {
 	removeRange(range: Range, lease: number, revision: number, bookmark: Bookmark): number {
 		const { keys } = this;
 		bookmark.resume(range);
-		let place = range.start(keys);
+		let index = range.start(keys);
 		let removed = 0;
-		for (let end = range.end(keys, place); place < end; ) {
-			const slot = keys.sorted[place];
+		for (let end = range.end(keys, index); index < end; ) {
+			const slot = keys.sorted[index];
 			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease) || range.hides(keys, slot)) {
 				keys.work.left -= WORK_LOOK >> 1;
-				place++;
+				index++;
 				continue;
 			}
 			if (keys.work.left <= 0 && removed > 0) {
@@ -332,9 +340,10 @@ export class Arena implements Engine {
 			this.remove(revision);
 			removed++;
 			if (keys.size === size) continue;
-			// The history forgot some deleted keys, so the places have moved. This slot still has its key's bytes.
-			place = keys.seek(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
-			end = range.end(keys, place);
+			// The history forgot some deleted keys, which shifted `keys.sorted`. Find the index again by this slot's key,
+			// whose bytes are still there.
+			index = keys.seek(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
+			end = range.end(keys, index);
 		}
 		return removed;
 	}

@@ -2,7 +2,7 @@
 import { stringHeaderBytes } from "../byte-string";
 import type { Limits } from "../limits";
 
-/** The most bytes of an item's numbers (items.ts): three integers of 48 bits and one of 32 in CBOR. */
+/** The most bytes of an item's numbers (view.ts): three integers of 48 bits and one of 32 bits in CBOR. */
 const NUMBERS_BYTES_MAX = 9 + 9 + 5 + 9;
 
 /** @returns bytes of `liveBytes` that a key and its value take: both are CBOR byte strings, as in their command */
@@ -23,26 +23,29 @@ export function reserveBytes(limits: Limits): number {
 	return Math.max(Math.ceil(limits.liveBytes / 16), pairBytes(limits.keyBytes, limits.valueBytes));
 }
 
-/** @returns bytes of the ring of the history: no pair straddles its end, so it needs one largest pair more than its limit */
+/**
+ * Computes the bytes of the history's ring buffer. No pair wraps around the ring's end, so the ring needs room for one
+ * largest pair beyond `historyBytes`.
+ */
 export function historyRingBytes(limits: Limits): number {
 	return limits.historyBytes + pairBytes(limits.keyBytes, limits.valueBytes);
 }
 
-/** @returns bytes of keys and values that the store takes */
+/** @returns the most bytes of keys and values that the store accepts */
 export function capacityBytes(limits: Limits): number {
 	return limits.liveBytes - reserveBytes(limits);
 }
 
-/** @returns bytes of the arena. With the keys on flash it has only three pairs that were read from there (lsm/records.ts) */
+/** @returns bytes of the arena; with the keys on flash, it is only a buffer for three pairs (lsm/records.ts) */
 export function arenaBytes(limits: Limits): number {
 	return limits.treeSectors === undefined ? limits.liveBytes : 3 * pairBytes(limits.keyBytes, limits.valueBytes);
 }
 
 /**
- * Computes how many keys need a slot at once: the live ones, and the deleted ones that the history mentions. The
- * history has an event for each of those deletions. If the store is full again, it also has one for each key that was
- * created in their place. So at most half of the events are deletions. With the keys on flash, only those that the
- * history mentions have a slot.
+ * Computes how many key slots are needed: one for each live key, and one for each deleted key that the history
+ * mentions. The history has an event for each of those deletions. If the store is full again, the history also has an
+ * event for each key that was created instead, so at most half of the events are deletions. With the keys on flash,
+ * only the keys that the history mentions need a slot.
  */
 export function slotCount(limits: Limits): number {
 	return limits.treeSectors === undefined ? limits.keys + (limits.historyEvents >> 1) : limits.historyEvents;

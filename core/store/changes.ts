@@ -1,12 +1,13 @@
 /**
- * What has changed since a revision: the events of a range, read from the history for a watch. No cursor or event is
- * kept for anyone. The reader names the revision that it wants next, so it can ask again, or ask another node.
+ * Reads the events of a range from the history, one page at a time, for a watch. The store keeps no cursor or queue for
+ * a reader. Instead the reader names the revision that it wants next, so it can repeat a request or ask another node.
  *
  *   revision   │ 7 forgotten │ 8   │ 9       │ 10  │      wanted from 8 on, room for three events
- *   event      │             │ a   │ b  c  a │ b   │      page: a of 8, told up to 8. Next: from 9 on
+ *   event      │             │ a   │ b  c  a │ b   │      page: a of 8, complete up to 8. Next: from 9 on
  *
- * A page ends between two revisions. Only a revision that is too long for a page is divided. The next page begins with
- * the same revision, and leaves out the events that the reader has. A page is also full when the turn's work is spent.
+ * A page normally ends between two revisions. Only a revision that is too long for one page is split: the next page
+ * then begins with the same revision, and skips the events that the reader already has. A page also ends when the
+ * turn's work budget runs out.
  */
 
 import { assert } from "../assert";
@@ -29,15 +30,16 @@ import type { Range } from "./range";
 import type { View } from "./view";
 
 export class Changes {
-	/** Results of `write`: how many events the page has, and up to which revision the reader then has all events. */
+	/** Result of `write`: the number of events in the page. */
 	count = 0;
+	/** Result of `write`: the revision up to which the reader has all events, once it has this page. */
 	revision = 0;
-	/** True if the page ends within the revision after that one. */
+	/** Result of `write`: true if the page ends in the middle of the revision after `revision`. */
 	isMore = false;
 	private readonly keys: Keys;
 	private readonly history: History;
 	private readonly view: View;
-	/** Kind, create revision, modification revision, version and lease: as many as the history has for an event. */
+	/** Kind, create revision, modification revision, version and lease of the event that is being written. */
 	private readonly numbers = new Float64Array(EVENT_INTEGERS);
 	private readonly row = new DataView(this.numbers.buffer);
 
@@ -70,19 +72,19 @@ export class Changes {
 		const start = history.after(first - 1);
 		this.count = 0;
 		this.isMore = false;
-		// Never below what the reader has: this node may be behind the one that it asked before.
+		// Never report a lower revision than the reader has, because this node may be behind the node that it asked before.
 		this.revision = Math.max(first - 1, present);
 		if (start === NONE) return 0;
-		let place = start - history.first;
-		if (place < 0) place += history.capacity;
+		let position = start - history.first;
+		if (position < 0) position += history.capacity;
 		let left = skip;
 		let at = 0;
-		/** The revision at hand, and offset and number of events before it. */
+		/** The revision that is being written. `whole` and `wholeCount` are the bytes and events of the page before it. */
 		let revision = first;
 		let whole = 0;
 		let wholeCount = 0;
-		for (; place < history.count; place++) {
-			const event = history.at(place);
+		for (; position < history.count; position++) {
+			const event = history.at(position);
 			work.left -= WORK_LOOK;
 			if (history.revisionOf(event) !== revision) {
 				if (work.left <= 0) {
@@ -130,7 +132,7 @@ export class Changes {
 		return (flags & (this.isPut(event, revision) ? WITHOUT_PUTS : WITHOUT_DELETIONS)) === 0;
 	}
 
-	/** @returns false for a deletion. Else the view has found the key after the event */
+	/** @returns false for a deletion; true for a put, and then `view.found` holds the key's state after the event */
 	private isPut(event: number, revision: number): boolean {
 		const { history } = this;
 		this.keys.work.left -= WORK_ITEM;
@@ -138,14 +140,20 @@ export class Changes {
 		return this.view.look(history.slots[event], history.after(revision), revision);
 	}
 
-	/** Writes an event that is longer than the wanted page. */
+	/**
+	 * Writes an event that is longer than the requested page, without the previous value if `target` has no room for it.
+	 */
 	private writeLong(event: number, revision: number, flags: number, target: Uint8Array): number {
 		const after = this.writeEvent(event, 0, revision, flags, target, 0, target.length);
 		if (after >= 0) return after;
 		return this.writeEvent(event, LACKS_BEFORE, revision, flags & ~WITH_BEFORE, target, 0, target.length);
 	}
 
-	/** @param lacks LACKS_BEFORE or 0 @returns the offset after the event, or -1 if it does not fit before `limit` */
+	/**
+	 * Writes one event.
+	 * @param lacks LACKS_BEFORE or 0
+	 * @returns the offset after the event, or -1 if it does not fit before `limit`
+	 */
 	private writeEvent(
 		event: number,
 		lacks: number,

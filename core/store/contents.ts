@@ -24,16 +24,17 @@ export class Contents {
 	readonly leases: Leases;
 	/** Reads the state, now or at an earlier revision. */
 	readonly view: View;
-	/** Any caller may set this range for the time of one call. */
+	/** A scratch range, which any caller may use for the duration of one call. */
 	readonly range: Range;
 	readonly everyKey: Range;
 	/** As in `Limits`; 0 if the cluster has no such limit. */
 	readonly commandKeys: number;
 	readonly work: Work;
-	/** The cluster's level at the applied index. */
+	/** The cluster level at the applied index. */
 	level = 1;
-	/** Of `hashSlice`: the place of the next key, and the hash of all that comes before it. */
-	private hashedPlace = 0;
+	/** Progress of `hashSlice`: the index of the next key. */
+	private hashedIndex = 0;
+	/** Progress of `hashSlice`: the hash of everything before that key. */
 	private hashed = 0;
 	private readonly numbers = new Float64Array(3);
 	private readonly numberBytes = new Uint8Array(this.numbers.buffer);
@@ -52,7 +53,7 @@ export class Contents {
 		this.commandKeys = limits.commandKeys ?? 0;
 	}
 
-	/** True from level 3 on. */
+	/** True from cluster level 3 on, where a write can open its own session (core/opening.ts). */
 	get hasOpenings(): boolean {
 		return this.sessions.hasOpenings;
 	}
@@ -74,7 +75,7 @@ export class Contents {
 		this.sessions.clear();
 	}
 
-	/** @returns DONE if one more key can be attached to the lease at a place, else the reason */
+	/** @returns DONE if one more key can be attached to the lease in this slot, else the reason why not */
 	checkLease(lease: number): number {
 		const { commandKeys } = this;
 		if (lease === NO_LEASE) return LEASE_NOT_FOUND;
@@ -89,18 +90,18 @@ export class Contents {
 	 */
 	stateHash(): number {
 		const { engine } = this;
-		return this.sessions.hash(engine.hash(this.hashBeforeKeys(), 0, engine.hashedPlaces));
+		return this.sessions.hash(engine.hash(this.hashBeforeKeys(), 0, engine.hashedCount));
 	}
 
 	/** As `StateMachine.hashSlice`. */
 	hashSlice(isFirst: boolean): number {
 		const { engine, work } = this;
-		const from = isFirst ? 0 : this.hashedPlace;
+		const from = isFirst ? 0 : this.hashedIndex;
 		if (isFirst) this.hashed = this.hashBeforeKeys();
-		const to = Math.min(engine.hashedPlaces, from + Math.max(Math.ceil(work.left / WORK_LOOK), 1));
+		const to = Math.min(engine.hashedCount, from + Math.max(Math.ceil(work.left / WORK_LOOK), 1));
 		this.hashed = engine.hash(this.hashed, from, to);
-		this.hashedPlace = to;
-		return to < engine.hashedPlaces ? -1 : this.sessions.hash(this.hashed);
+		this.hashedIndex = to;
+		return to < engine.hashedCount ? -1 : this.sessions.hash(this.hashed);
 	}
 
 	private hashBeforeKeys(): number {

@@ -1,14 +1,16 @@
 /**
- * What keys were before each change: the latest events, in the order of their revisions. With the live keys it gives
- * the value of any key at any revision from `compacted` on, and both values of each event. So nothing is stored twice.
+ * The latest changes to keys (events), in the order of their revisions. Each event stores what its key was before the
+ * change. Together with the live keys, this gives the value of any key at any revision from `compacted` on, and the old
+ * and new value of each event. So no value is stored twice.
  *
  *   revision   │ 7 forgotten │ 8        │ 9        │ 9        │ 10       │
  *   key        │             │ a        │ b        │ c        │ a        │     a at revision 9: what it was before 10
  *   before it  │             │ a's pair │ b's pair │ did not  │ a's pair │     new value of event 8: the same
  *              └ compacted                           exist
  *
- * The pairs lie in a ring at the end of the keys' bytes. No pair straddles the ring's end. When a new event needs room,
- * the oldest revisions are forgotten, each as a whole. Only the log decides when, so all replicas have the same history.
+ * The pairs lie in a ring buffer at the end of `Keys.bytes`, and no pair wraps around the ring's end. When a new event
+ * needs room, the oldest revisions are forgotten, always with all their events. This depends only on the Raft log, so
+ * all replicas have the same history.
  */
 
 import { assert } from "../assert";
@@ -25,14 +27,17 @@ export const EVENT_VERSION = 3;
 export const EVENT_LEASE = 4;
 export const EVENT_INTEGERS = 5;
 
-/** A key as it is or was. Its bytes are in `Keys.bytes` until the next read or command. */
+/**
+ * The result of a lookup: a key in its present or an earlier state. Its bytes stay in `Keys.bytes` until the next read
+ * or command.
+ */
 export class Found {
 	createRevision = 0;
 	modRevision = 0;
 	version = 0;
 	/** Id of the key's lease, 0 for none. */
 	lease = 0;
-	/** Where the CBOR byte strings of key and value stand, and their bytes. */
+	/** Offset in `Keys.bytes` of the pair: the key and the value as CBOR byte strings. */
 	pairOffset = 0;
 	pairLength = 0;
 	keyLength = 0;
@@ -50,42 +55,49 @@ export class Found {
 	}
 }
 
-/** Hears what the history loses, and so knows which watches miss nothing (core/replica/kv/watches.ts). */
+/** Is notified of what the history drops, to find out which watches miss events (core/replica/kv/watches.ts). */
 export interface HistoryReader {
 	/** The events up to a revision are about to be forgotten. */
 	forgets(revision: number): void;
-	/** The change of the key of the pair at `bytes[pair]` is not kept, because its revision is too large. */
+	/**
+	 * A change to the key of the pair at `bytes[pair]` is not kept, because its revision changes more than the history
+	 * holds.
+	 */
 	omits(revision: number, bytes: Uint8Array, pair: number): void;
-	/** A snapshot has taken the place of the events up to its revision. */
+	/** A snapshot was loaded, so the events up to its revision were skipped. */
 	skips(revision: number): void;
 }
 
 export class History {
-	// XS finds a field by walking the object's fields in order, so the fields that every put uses stand first.
+	// XS finds a field by walking the object's fields in order, so the fields that every put uses come first.
 
 	private readonly keys: Keys;
-	/** Events in use, from `first` on, modulo the capacity. */
+	/** Number of events in use. They start at index `first` and wrap around at `capacity`. */
 	count = 0;
 	first = 0;
 	readonly capacity: number;
-	/** Events that are forgotten at once. */
+	/** How many events `makeRoom` forgets at once. */
 	readonly block: number;
-	/** Bytes of all pairs, and their limit. */
+	/** Bytes of the pairs of all events. */
 	used = 0;
 	readonly usedMax: number;
 	/** The oldest revision at which the state can still be read. Events up to it are forgotten. */
 	compacted = 0;
-	/** Where the next pair goes, the ring's first byte and the one after its last. */
+	/** Offset in `Keys.bytes` at which the next pair goes. */
 	end: number;
+	/** Offset in `Keys.bytes` of the ring's first byte. */
 	readonly ringStart: number;
+	/** Offset in `Keys.bytes` after the ring's last byte. */
 	readonly ringEnd: number;
-	/** By event: its revision, and the numbers of the key before it, in EVENT_INTEGERS columns. */
+	/** By event: its revision and the numbers that the key had before the event, in EVENT_INTEGERS columns. */
 	readonly numbers: Float64Array;
 	/** The same memory as `numbers`, for `writeIntegers` of core/bytes. */
 	readonly row: DataView;
-	/** By event: the key's slot, and where its pair before the event begins and how long it is. */
+	/** By event: the key's slot. */
 	readonly slots: Uint16Array;
+	/** By event: the offset of the pair that the key had before the event. */
 	readonly starts: Uint16Array | Uint32Array;
+	/** By event: the length of that pair. */
 	readonly lengths: Uint16Array;
 	/** No key was deleted after this revision. It may differ between replicas, and no command depends on it. */
 	deletedAt = 0;
@@ -118,9 +130,9 @@ export class History {
 	}
 
 	/**
-	 * Makes room for an event with a pair of `length` bytes. It forgets a sixteenth of all events at once, which costs less
-	 * than one with each put. Then the slots of deleted keys may be free.
-	 * @returns false if a transaction is larger than the whole history: it then keeps nothing of this revision
+	 * Makes room for an event with a pair of `length` bytes. It forgets a sixteenth of the capacity at once, which is
+	 * cheaper than forgetting one event with each put. This may free the slots of deleted keys.
+	 * @returns false if a transaction is larger than the whole history, which then keeps no event of this revision
 	 */
 	makeRoom(revision: number, length: number): boolean {
 		while (this.count === this.capacity || this.used + length > this.usedMax) {
@@ -156,7 +168,7 @@ export class History {
 
 	/**
 	 * Forgets all events up to a revision, and the keys that only they mention.
-	 * @param known how many of the oldest events are surely among them, so that their revisions need no look
+	 * @param known how many of the oldest events are known to be among them, so that their revisions need not be checked
 	 */
 	forget(revision: number, known = 0): void {
 		this.reader?.forgets(revision);
@@ -184,8 +196,8 @@ export class History {
 	}
 
 	/**
-	 * As `add`, for a key that is not live in RAM: of a snapshot, before its keys are restored, or of an engine on flash.
-	 * Call it in the order of revisions.
+	 * As `add`, for a key that is not live in RAM: either a snapshot is being loaded and its keys are not restored yet,
+	 * or the engine keeps its keys on flash. Call it in the order of revisions.
 	 */
 	restore(revision: number, bytes: Uint8Array, pair: number, keyLength: number, length: number): number {
 		const { keys } = this;
@@ -203,12 +215,15 @@ export class History {
 		return row;
 	}
 
-	/** Makes sure that a key finds a slot. A correct snapshot never mentions too many keys, but a forged one may. */
+	/** Forgets events until a key slot is free. A correct snapshot never mentions too many keys, but a forged one may. */
 	freeSlot(): void {
 		while (!this.keys.hasFreeSlot && this.count > 0) this.forget(this.revisionOf(this.first));
 	}
 
-	/** @returns the first event after a revision from `compacted` on, or NONE if the state has not changed since */
+	/**
+	 * Finds the first event after a revision, which must not be below `compacted`.
+	 * @returns the event, or NONE if the state has not changed since that revision
+	 */
 	after(revision: number): number {
 		let low = 0;
 		let high = this.count;
@@ -224,14 +239,15 @@ export class History {
 		return this.numbers[event * EVENT_INTEGERS];
 	}
 
-	/** @returns the event at a place in their order, from 0 on */
-	at(place: number): number {
-		const event = this.first + place;
+	/** @returns the index in the event arrays of the event at this position, where 0 is the oldest event */
+	at(position: number): number {
+		const event = this.first + position;
 		return event < this.capacity ? event : event - this.capacity;
 	}
 
 	/**
-	 * Describes what the key of a slot was before an event. The next event of that key has it.
+	 * Fills `found` with the state that the key in a slot had before the event `since`. That state is stored in the key's
+	 * first event from `since` on.
 	 * @param since any event that is not after the key's last change
 	 * @returns false if the key did not exist
 	 */

@@ -1,12 +1,13 @@
 /**
- * The keys that are in RAM: their bytes, their numbers in arrays by slot, and a sorted index of the slots. A key has a slot
- * while it is live in the arena (arena.ts), or while the history mentions it. A key that only the history has in RAM has
- * version 0 here, and its bytes are in the history.
+ * The keys that are in RAM: their bytes, their numbers in arrays by slot, and a sorted index of the slots. A key has a
+ * slot while it is live in the arena (arena.ts), or while the history mentions it. If only the history has the key in
+ * RAM, its version here is 0, and its bytes are in the history.
  *
  *   bytes   | pairs of the engine | pairs of the history (history.ts) |
  *
- * A key's slot and the place of its bytes depend on earlier commands, so no result depends on them. Only logical sizes
- * decide what is refused. So all replicas with the same log decide alike, also one that loaded a snapshot.
+ * A key's slot and the offset of its bytes depend on earlier commands, so no result may depend on them. Only logical
+ * sizes decide whether a command is refused. So all replicas with the same log make the same decisions, including a
+ * replica that has loaded a snapshot.
  */
 
 import { assert } from "../assert";
@@ -27,9 +28,9 @@ const SHORT_STRING = 0x40;
 const LONG_STRING = SHORT_STRING + 24;
 
 export class Keys {
-	// XS finds a field by walking the object's fields in order, so the fields that every put uses stand first.
+	// XS finds a field by walking the object's fields in order, so the fields that every put uses come first.
 
-	/** Each pair is the CBOR byte strings of key and value in one piece. */
+	/** Holds the pairs. A pair is a key followed by its value, both as CBOR byte strings. */
 	readonly bytes: Uint8Array;
 	/**
 	 * The sorted index: the first `size` elements are the slots of all keys, deleted ones too, in ascending order. The free
@@ -37,28 +38,30 @@ export class Keys {
 	 */
 	readonly sorted: Uint16Array;
 	size = 0;
-	/** The same memory as `sorted` and as `offsets`, for `search` of core/bytes. */
+	/** The same memory as `sorted`, for `search` of core/bytes. */
 	readonly order: DataView;
+	/** The same memory as `offsets`, for `search` of core/bytes. */
 	readonly starts: DataView;
-	/** By slot: where the pair begins in `bytes`, and its length, which is 0 for a deleted key. */
+	/** By slot: the offset of the pair in `bytes`. */
 	readonly offsets: Uint16Array | Uint32Array;
+	/** By slot: the length of the pair; 0 for a deleted key. */
 	readonly pairLengths: Uint16Array;
 	/** By slot, u32: 0 for a deleted key. */
 	readonly versions: Uint32Array;
 	/** By slot, u48: the revision that changed the key last, which for a deleted key is its deletion. */
 	readonly modRevisions: Float64Array;
 	readonly createRevisions: Float64Array;
-	/** By slot: the place of the key's lease in `leaseIds`, 0 for none. */
+	/** By key slot: the slot of the key's lease, which is an index in `leaseIds`; 0 for none. */
 	readonly leases: Uint8Array | Uint16Array;
-	/** Bytes of the live pairs, wherever they are; never above `capacity`. */
+	/** Bytes of the live pairs, in RAM or on flash; never above `capacity`. */
 	used = 0;
 	readonly capacity: number;
-	/** Live keys, and their limit. */
+	/** Number of live keys. */
 	count = 0;
 	readonly countMax: number;
-	/** Slots of live keys. The other ones are taken only for the history. */
+	/** Number of slots that hold live keys. The other slots in use hold keys that only the history needs. */
 	liveSlots = 0;
-	/** Ids of the leases by their place; the first is 0, which stands for none. */
+	/** By lease slot: the lease's id. Slot 0 has id 0, which stands for no lease. */
 	readonly leaseIds: Float64Array;
 	readonly work: Work;
 
@@ -97,8 +100,8 @@ export class Keys {
 
 	/** @returns the slot of a key, live or deleted, or NONE */
 	find(bytes: Uint8Array, offset: number, length: number): number {
-		const place = search(this.order, this.size, this.starts, this.bytes, bytes, offset, length);
-		return place < 0 ? NONE : this.sorted[place];
+		const index = search(this.order, this.size, this.starts, this.bytes, bytes, offset, length);
+		return index < 0 ? NONE : this.sorted[index];
 	}
 
 	keyOffset(slot: number): number {
@@ -119,10 +122,10 @@ export class Keys {
 		return valueBytes(this.keyLength(slot), this.pairLengths[slot]);
 	}
 
-	/** @returns the first place in `sorted` whose key is not below the given one; `size` if there is none */
+	/** @returns the first index in `sorted` whose key is not below the given key; `size` if there is none */
 	seek(bytes: Uint8Array, offset: number, length: number): number {
-		const place = search(this.order, this.size, this.starts, this.bytes, bytes, offset, length);
-		return place < 0 ? -1 - place : place;
+		const index = search(this.order, this.size, this.starts, this.bytes, bytes, offset, length);
+		return index < 0 ? -1 - index : index;
 	}
 
 	/** @returns true if there is room for a new live key with a pair of `length` bytes */
@@ -130,13 +133,13 @@ export class Keys {
 		return this.count < this.countMax && this.used + length <= this.capacity;
 	}
 
-	/** Opens a slot for a new key, and adds it to the index. The caller says at once where the key's bytes are. */
+	/** Allocates a slot for a new key, and adds it to `sorted`. The caller must set the slot's `offsets` entry next. */
 	open(bytes: Uint8Array, key: number, keyLength: number): number {
 		assert(this.hasFreeSlot, "no free slot");
 		const slot = this.sorted[this.size];
-		const place = this.seek(bytes, key, keyLength);
-		if (place < this.size) this.sorted.copyWithin(place + 1, place, this.size);
-		this.sorted[place] = slot;
+		const index = this.seek(bytes, key, keyLength);
+		if (index < this.size) this.sorted.copyWithin(index + 1, index, this.size);
+		this.sorted[index] = slot;
 		this.size++;
 		return slot;
 	}
@@ -148,9 +151,9 @@ export class Keys {
 
 	/** Frees the slot of a deleted key that the history no longer mentions. */
 	forget(slot: number): void {
-		const place = this.seek(this.bytes, this.keyOffset(slot), this.keyLength(slot));
-		assert(this.sorted[place] === slot, "the sorted index is broken");
-		this.sorted.copyWithin(place, place + 1, this.size);
+		const index = this.seek(this.bytes, this.keyOffset(slot), this.keyLength(slot));
+		assert(this.sorted[index] === slot, "the sorted index is broken");
+		this.sorted.copyWithin(index, index + 1, this.size);
 		this.size--;
 		this.sorted[this.size] = slot;
 	}

@@ -1,24 +1,25 @@
 /**
- * Leases: a key that is attached to one is deleted with it. The log decides when a lease begins and ends. Only the
- * leader counts its seconds (core/replica/kv/lease-clock.ts), because replicas have no common clock.
+ * The table of leases. A key that is attached to a lease is deleted when the lease ends. Entries of the Raft log decide
+ * when a lease begins and ends. Only the leader counts a lease's seconds (core/replica/kv/lease-clock.ts), because
+ * replicas have no common clock.
  */
 import { hash } from "../bytes";
 import type { Limits } from "../limits";
 import type { Keys } from "./keys";
 
-/** The place of no lease. */
+/** The lease slot that stands for no lease. */
 export const NO_LEASE = 0;
 
 export class Leases {
-	/** Leases in force. */
+	/** Number of active leases. */
 	count = 0;
-	/** Grows when a lease begins or ends, so that the leader's clock knows when to look. It is no part of the state. */
+	/** Counts the leases that begin or end, so that the leader's clock notices changes. It is not replicated state. */
 	changes = 0;
-	/** By place, from 1 on: the id, which is the log index of the grant, or 0 if the place is free. */
+	/** By slot, from 1 on: the lease's id, which is the log index of its grant; 0 if the slot is free. */
 	readonly ids: Float64Array;
-	/** By place: seconds that the lease lives after its last renewal, u32. */
+	/** By slot: seconds that the lease lives after its last renewal, u32. */
 	readonly seconds: Uint32Array;
-	/** By place: seconds that the next leader gives the lease at first, u32; 0 for its full time. */
+	/** By slot: seconds that the lease has left when a new leader starts to count, u32; 0 for its full time. */
 	readonly remaining: Uint32Array;
 
 	private readonly bytes: Uint8Array;
@@ -36,59 +37,59 @@ export class Leases {
 		this.ids.fill(0);
 	}
 
-	/** @returns the place of a lease, or NO_LEASE */
+	/** @returns the slot of a lease, or NO_LEASE */
 	find(id: number): number {
 		return id === 0 ? NO_LEASE : Math.max(this.ids.indexOf(id), NO_LEASE);
 	}
 
-	/** @returns the place of the new lease, or NO_LEASE if all places are taken */
+	/** @returns the slot of the new lease, or NO_LEASE if all slots are taken */
 	grant(id: number, seconds: number): number {
-		const place = this.ids.indexOf(0, 1);
-		if (place < 0) return NO_LEASE;
-		this.ids[place] = id;
-		this.seconds[place] = seconds;
-		this.remaining[place] = 0;
+		const slot = this.ids.indexOf(0, 1);
+		if (slot < 0) return NO_LEASE;
+		this.ids[slot] = id;
+		this.seconds[slot] = seconds;
+		this.remaining[slot] = 0;
 		this.count++;
 		this.changes++;
-		return place;
+		return slot;
 	}
 
-	/** Notes the remaining seconds of a lease, if it is still in force; 0 for its full time. */
+	/** Records the remaining seconds of a lease, if the lease still exists; 0 stands for its full time. */
 	note(id: number, remaining: number): void {
-		const place = this.find(id);
-		if (place !== NO_LEASE) this.remaining[place] = remaining;
+		const slot = this.find(id);
+		if (slot !== NO_LEASE) this.remaining[slot] = remaining;
 	}
 
 	/** Ends a lease whose keys are gone. */
-	end(place: number): void {
-		this.ids[place] = 0;
+	end(slot: number): void {
+		this.ids[slot] = 0;
 		this.count--;
 		this.changes++;
 	}
 
 	/**
-	 * Hashes all leases, whatever their places: these depend on earlier commands. So it adds the hashes. To go through the
-	 * leases in the order of their ids would take a board more than a second in profile L.
+	 * Hashes all leases. Their slots may differ between replicas, so the hashes are added, which makes the order
+	 * irrelevant. Visiting the leases in the order of their ids would take a board more than a second in profile L.
 	 * @returns a hash that continues `seed`
 	 */
 	hash(seed: number): number {
 		const { bytes, ids, remaining, seconds } = this;
 		let sum = seed;
-		for (let place = 1; place < ids.length; place++)
-			if (ids[place] !== 0) sum += hash(ids[place] + seconds[place] + 3 * remaining[place], bytes, 0, 0);
+		for (let slot = 1; slot < ids.length; slot++)
+			if (ids[slot] !== 0) sum += hash(ids[slot] + seconds[slot] + 3 * remaining[slot], bytes, 0, 0);
 		return hash(sum, bytes, 0, 0);
 	}
 
-	/** @returns the place of the lease with the next higher id, or NO_LEASE after the last one */
+	/** @returns the slot of the lease with the next higher id, or NO_LEASE after the last lease */
 	after(id: number): number {
 		const { ids } = this;
 		const { length } = ids;
 		let next = NO_LEASE;
 		let nextId = Infinity;
-		for (let place = 1; place < length; place++) {
-			const found = ids[place];
+		for (let slot = 1; slot < length; slot++) {
+			const found = ids[slot];
 			if (found <= id || found >= nextId) continue;
-			next = place;
+			next = slot;
 			nextId = found;
 		}
 		return next;

@@ -1,6 +1,6 @@
 /**
- * Applies a command that reaches many keys: a transaction, the deletion of a range, or the end of a lease. It takes as
- * many turns as its work needs, and each stage passes over the command's items:
+ * Applies a command that may touch many keys: a transaction, the deletion of a range, or the end of a lease. It takes
+ * as many turns as the work needs. Each of these stages iterates over the command's items:
  *
  *   COUNTING    the keys in its ranges, if the cluster limits them       nothing has changed yet
  *   COMPARING   a transaction chooses its list                           nothing has changed yet
@@ -8,7 +8,8 @@
  *   CHANGING    all keys change in one revision
  *   GROWING     the puts that had to wait for the room that later operations make
  *
- * Between two turns it keeps only numbers and a key. The caller reads the command again, and changes nothing else.
+ * Between two turns only counters and one key are kept. In each turn the caller decodes the command again, and it must
+ * change nothing else in the store until the command is complete.
  */
 import { stringHeaderBytes } from "../byte-string";
 import {
@@ -41,27 +42,37 @@ const GROWING = 4;
 const ENDED = 5;
 
 export class LongCommand {
-	/** After `count`: the keys in the command's ranges. It stops counting above the limit. */
+	/** Result of `count`: the number of keys in the command's ranges. Counting stops once it exceeds `commandKeys`. */
 	keys = 0;
-	/** True if comparisons and deletions pass over the records of users. Set it before `apply`. */
+	/** True if comparisons and deletions skip the records of users. Set it before `apply`. */
 	sparesUsers = false;
-	/** True if the list has no room in its own order. Below level 3 the store refuses it then. */
-	private isTight = false;
-	/** Index of the entry at hand; 0 for none. */
+	/**
+	 * True if the operations would overfill the store when applied in their order, so that growing puts must wait for the
+	 * GROWING stage. Below cluster level 3 the store refuses such a transaction instead.
+	 */
+	private defersGrowth = false;
+	/** Log index of the entry that is being applied; 0 for none. */
 	private index = 0;
 	private stage = ENDED;
-	/** The item at hand, and the one after the stage's last. Any other command than a transaction is one item. */
+	/** The current item. A command other than a transaction has only one item. */
 	private item = 0;
+	/** The item after the last one of the current stage. */
 	private end = 0;
 	private reason = DONE;
 	/** False once a comparison has failed. */
 	private holds = true;
-	/** COMPARING: keys of the item. ADMITTING: live keys, and their bytes. CHANGING: keys that have changed. */
+	/**
+	 * A counter whose meaning depends on the stage:
+	 * - COMPARING: the keys in the range of the current comparison
+	 * - ADMITTING: the live keys that the store would have
+	 * - CHANGING and GROWING: the keys that have changed
+	 */
 	private tally = 0;
+	/** In ADMITTING: the bytes of keys and values that the store would have. */
 	private used = 0;
 	private readonly bookmark: Bookmark;
 	private readonly store: Contents;
-	/** The command: columns of `core/command.ts`. */
+	/** The decoded command, in the columns of core/command.ts. */
 	private readonly row: Float64Array;
 	private readonly transaction: Transaction;
 
@@ -72,7 +83,7 @@ export class LongCommand {
 		this.bookmark = new Bookmark(limits.keyBytes);
 	}
 
-	/** Forgets the command, because the state is replaced. */
+	/** Forgets the command in progress. Call it when the state is replaced. */
 	clear(): void {
 		this.index = 0;
 	}
@@ -91,8 +102,8 @@ export class LongCommand {
 	}
 
 	/**
-	 * Applies the entry at the store's applied index, which stands in `bytes` and in `row`.
-	 * @returns false if it must be called again; then the turn's work is spent
+	 * Applies the entry at the store's applied index. `bytes` holds the entry, and `row` its decoded command.
+	 * @returns false if the turn's work budget ran out and it must be called again
 	 */
 	apply(reply: Reply, operation: number, bytes: Uint8Array): boolean {
 		const { store } = this;
@@ -115,7 +126,7 @@ export class LongCommand {
 		return true;
 	}
 
-	/** Reads the command, and begins it unless it is the one at hand. */
+	/** Decodes the command, and starts its first stage unless the command is already in progress. */
 	private open(index: number, operation: number, bytes: Uint8Array): void {
 		const { row, store, transaction } = this;
 		const reason = operation === TRANSACTION ? transaction.read(bytes, row[KEY_OFFSET], row[KEY_LENGTH]) : DONE;
@@ -123,7 +134,7 @@ export class LongCommand {
 		this.index = index;
 		this.keys = 0;
 		this.holds = true;
-		this.isTight = false;
+		this.defersGrowth = false;
 		this.reason = DONE;
 		this.bookmark.isSet = false;
 		if (reason !== DONE) this.refuse(reason);
@@ -137,7 +148,7 @@ export class LongCommand {
 		}
 	}
 
-	/** @returns the place of the lease that the command ends, or NO_LEASE */
+	/** @returns the slot of the lease that the command ends, or NO_LEASE */
 	leaseOf(operation: number): number {
 		return this.store.leases.find(this.row[has(operation, OF_LEADER) ? ENDING_LEASE : NUMBER]);
 	}
@@ -156,10 +167,13 @@ export class LongCommand {
 		this.stage = ENDED;
 	}
 
-	/** Does an item, or as much of it as the turn allows. @param reply takes what nobody reads; null while counting */
+	/**
+	 * Processes an item, or as much of it as the turn's work budget allows.
+	 * @param reply a scratch reply for the puts, whose results are not used; null while counting
+	 */
 	private step(operation: number, bytes: Uint8Array, reply: Reply | null): void {
 		const { item, stage } = this;
-		// Puts are the usual operations, and have loops of their own.
+		// Puts are the most common operations, so they have loops of their own.
 		if (operation === TRANSACTION && stage === ADMITTING) this.admitPuts(bytes);
 		else if (operation === TRANSACTION && stage >= CHANGING && reply !== null) this.changePuts(bytes, reply);
 		if (this.item === item && item < this.end && this.stage < ENDED) this.passRange(operation, bytes);
@@ -170,7 +184,7 @@ export class LongCommand {
 		const { stage } = this;
 		this.store.work.left -= WORK_ITEM;
 		const isRange = this.locate(operation, bytes);
-		// Members count before they know the session, so all count the records too.
+		// Members count keys before they know the command's session, so the count always includes the records of users.
 		if (this.sparesUsers && stage !== COUNTING && !has(operation, ENDS_LEASE)) this.store.range.hideUsers();
 		if (stage === COUNTING) this.countRange(isRange);
 		else if (stage === COMPARING) this.compare();
@@ -183,8 +197,8 @@ export class LongCommand {
 	private advance(operation: number): void {
 		const { comparisons, elses, thens } = this.transaction;
 		const first = comparisons + (this.holds ? 0 : thens);
-		if (this.stage === (this.isTight ? GROWING : CHANGING)) this.stage = ENDED;
-		else if (this.isTight && this.stage === ADMITTING && this.lacksRoom()) this.refuse(NO_SPACE);
+		if (this.stage === (this.defersGrowth ? GROWING : CHANGING)) this.stage = ENDED;
+		else if (this.defersGrowth && this.stage === ADMITTING && this.lacksRoom()) this.refuse(NO_SPACE);
 		else if (operation !== TRANSACTION) this.enter(CHANGING, 0, 1);
 		else if (this.stage === COUNTING) this.enter(COMPARING, 0, comparisons);
 		else this.enter(this.stage + 1, first, first + (this.holds ? thens : elses));
@@ -195,7 +209,10 @@ export class LongCommand {
 		return this.used > capacity || this.tally > countMax;
 	}
 
-	/** Sets the store's range to the keys of the item at hand. @returns false if it is a single key of a transaction */
+	/**
+	 * Sets the store's scratch range to the keys of the current item.
+	 * @returns false if the item is a single key in a transaction
+	 */
 	private locate(operation: number, bytes: Uint8Array): boolean {
 		const { row } = this;
 		const { range } = this.store;
@@ -249,7 +266,7 @@ export class LongCommand {
 			if (before === 0) this.tally++;
 			if (this.used > capacity || this.tally > countMax) {
 				if (!this.store.hasOpenings) return this.refuse(NO_SPACE);
-				this.isTight = true;
+				this.defersGrowth = true;
 			}
 			this.item++;
 			work.left -= WORK_LOOK;
@@ -272,7 +289,7 @@ export class LongCommand {
 			if (fields[KIND] !== TRANSACTION_PUT) return;
 			const lease = fields[LEASE_ID] === 0 ? NO_LEASE : leases.find(fields[LEASE_ID]);
 			const pair = fields[KEY] - stringHeaderBytes(fields[KEY + 1]);
-			if (!this.isTight || this.isDue(bytes, after - pair)) {
+			if (!this.defersGrowth || this.isDue(bytes, after - pair)) {
 				engine.pairLengthOf(bytes, fields[KEY], fields[KEY + 1]);
 				engine.put(revision + 1, lease, bytes, pair, after - pair, reply);
 				this.tally++;
@@ -283,7 +300,10 @@ export class LongCommand {
 		}
 	}
 
-	/** @returns true if the put that was read, of `length` bytes, belongs to this stage. After it, its key has that length */
+	/**
+	 * Checks whether the current put, whose pair has `length` bytes, belongs to this stage: GROWING if the pair grows,
+	 * else CHANGING. A put that was already applied does not grow its pair, so GROWING does not repeat it.
+	 */
 	private isDue(bytes: Uint8Array, length: number): boolean {
 		const { fields } = this.transaction;
 		const grows = length > this.store.engine.pairLengthOf(bytes, fields[KEY], fields[KEY + 1]);

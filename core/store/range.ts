@@ -1,6 +1,7 @@
 /**
- * The keys that a read, deletion or comparison is about. As in etcd, an empty end means the one key, and a single zero
- * byte means all keys from that one on. Any other end is the key before which the range ends.
+ * The keys that a read, deletion or comparison applies to, given as a first key and an end. As in etcd, an empty end
+ * means only the first key, and an end of one zero byte means all keys from the first key on. Any other end is an
+ * exclusive upper bound.
  */
 import { compare, copy } from "../bytes";
 import { isUserKey, mayReachUsers } from "../user-keys";
@@ -10,23 +11,24 @@ import { type Keys, NONE } from "./keys";
 const OPEN = -1;
 
 export class Range {
-	/** The first key is `bytes[offset, +length)`; the end is `endBytes[endOffset, +endLength)`. */
+	/** Holds the first key at `[offset, +length)`. */
 	bytes: Uint8Array;
 	offset = 0;
 	length = 0;
+	/** Holds the end at `[endOffset, +endLength)`. */
 	endBytes: Uint8Array;
 	endOffset = 0;
 	endLength = 0;
 	/** True if the records of users are not in the range. */
 	hidesUsers = false;
 
-	/** @param bytes any bytes: until `set`, the range begins before all keys */
+	/** @param bytes any array; until `set` is called, the range begins before all keys */
 	constructor(bytes: Uint8Array) {
 		this.bytes = bytes;
 		this.endBytes = bytes;
 	}
 
-	/** Sets key and end, which are in the same bytes. */
+	/** Sets the first key and the end, which are both in `bytes`. */
 	set(bytes: Uint8Array, offset: number, length: number, endOffset: number, endLength: number): void {
 		this.bytes = bytes;
 		this.offset = offset;
@@ -42,7 +44,7 @@ export class Range {
 		this.hidesUsers = mayReachUsers(this.bytes, this.offset, this.length);
 	}
 
-	/** @returns true if the key of a slot is left out */
+	/** @returns true if the key in a slot is a user's record that this range hides */
 	hides(keys: Keys, slot: number): boolean {
 		return this.hidesUsers && isUserKey(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
 	}
@@ -56,12 +58,15 @@ export class Range {
 		return this.endLength === OPEN || (this.endLength === 1 && this.endBytes[this.endOffset] === 0);
 	}
 
-	/** @returns the place of the first key in `Keys.sorted`, which also has deleted keys */
+	/** @returns the index of the range's first key in `Keys.sorted`, which also lists deleted keys */
 	start(keys: Keys): number {
 		return keys.seek(this.bytes, this.offset, this.length);
 	}
 
-	/** @returns the place after the last key. @param start what `start` returned */
+	/**
+	 * Finds the index in `Keys.sorted` after the range's last key.
+	 * @param start the result of `start`
+	 */
 	end(keys: Keys, start: number): number {
 		const { endBytes, endLength, endOffset } = this;
 		if (endLength === 0) return keys.find(this.bytes, this.offset, this.length) === NONE ? start : start + 1;
@@ -81,7 +86,7 @@ export class Range {
 		return compare(keys.bytes, key, length, endBytes, endOffset, endLength) < 0;
 	}
 
-	/** @returns true if a key that is not below the first one is in the range */
+	/** @returns true if a key is in the range, given that it is not below the range's first key */
 	reaches(bytes: Uint8Array, key: number, length: number): boolean {
 		if (this.endLength === 0) return compare(bytes, key, length, this.bytes, this.offset, this.length) === 0;
 		return this.isOpen || compare(bytes, key, length, this.endBytes, this.endOffset, this.endLength) < 0;
@@ -96,16 +101,19 @@ export class Range {
 	}
 }
 
-/** @returns a range of all keys. @param bytes any bytes */
+/**
+ * Creates a range of all keys.
+ * @param bytes any array
+ */
 export function everyKey(bytes: Uint8Array): Range {
 	const range = new Range(bytes);
 	range.setOpen();
 	return range;
 }
 
-/** The key with which a pass over a range goes on in a later turn. The keys before it must not change meanwhile. */
+/** The key at which a paused scan of a range resumes in a later turn. The keys before it must not change meanwhile. */
 export class Bookmark {
-	/** True from the pause of a pass until it goes on. */
+	/** True while a scan is paused. */
 	isSet = false;
 	private readonly key: Uint8Array;
 	private length = 0;
@@ -120,7 +128,7 @@ export class Bookmark {
 		this.isSet = true;
 	}
 
-	/** Lets a range begin with the key, if one is set. */
+	/** If the bookmark is set, moves the start of the range to its key and clears the bookmark. */
 	resume(range: Range): void {
 		if (!this.isSet) return;
 		// Mark: a pass over a range goes on in a later turn

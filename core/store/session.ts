@@ -8,20 +8,23 @@ export const ESTABLISHED = 2;
 /** The id of a free session. */
 export const FREE = -1;
 
-/** It has the fields of its last reply itself: an object less saves a board two slots a session. */
+/**
+ * A client session. It inherits the fields of its last reply instead of pointing to a Reply object, which saves a board
+ * two XS heap slots for each session.
+ */
 export class Session extends Reply {
 	/** Log index of the registration, or FREE. */
 	id = FREE;
-	/** The high half of the nonce, and above it the owner (core/opening.ts). */
+	/** The high 32 bits of the nonce, plus the session's owner times OWNER_UNIT (core/opening.ts). */
 	nonceHigh = 0;
 	nonceLow = 0;
 	/** Number of the last command, 0 before the first. Clients count from 1. */
 	sequence = 0;
-	/** CRC-32C of the last command. The same number with other bytes is a client's mistake. */
+	/** CRC-32C of the last command. It detects a client that reuses a sequence number for a different command. */
 	request = 0;
 	/** Log index of the last entry that used the session. */
 	lastIndex = 0;
-	/** Replies to the commands before the last one that a window keeps (windows.ts). */
+	/** How many replies before the last one are kept in a window (windows.ts). */
 	kept = 0;
 
 	/** Reply to the last command. */
@@ -29,7 +32,7 @@ export class Session extends Reply {
 		return this;
 	}
 
-	/** True for a session that was opened in a cluster with a key, from level 3 on. */
+	/** True for a session that was opened in a cluster with a cluster key, from cluster level 3 on. */
 	get hasOwner(): boolean {
 		return this.nonceHigh >= OWNER_UNIT;
 	}
@@ -40,8 +43,9 @@ export class Session extends Reply {
 	}
 }
 
-/** Integers of a session's row, and its length in bytes as 64-bit floats. */
+/** Number of integers in a session's row. */
 export const ROW_INTEGERS = 11;
+/** Bytes of a session's row as 64-bit floats. */
 export const ROW_BYTES = ROW_INTEGERS * 8;
 
 /** Writes a session as the row of integers that a snapshot holds. */

@@ -1,6 +1,6 @@
 /**
- * Client sessions: a command that arrives again gets the same answer and is applied only once (Raft thesis
- * §6.3; pitfalls 71, 72). Only the log decides here, never a clock.
+ * The table of client sessions. A command that arrives again gets the same answer and is applied only once (Raft thesis
+ * §6.3; pitfalls 71, 72). Every decision here depends only on the log, never on a clock.
  *
  * The table is bounded. When it is full, a registration may evict a session, by this rule:
  *
@@ -11,13 +11,15 @@
  *   or not. Again it is the unprotected one whose last entry is the oldest.
  * - Otherwise the registration is refused with SESSION_LIMIT.
  *
- * The reason: a command-line client registers, writes once and closes. If it dies half-way, or if a
- * repeated registration arrives after the close, a session stays behind that wrote once or
- * never. Such sessions evict one another, however many there are. They never evict the session of a
- * board that wrote yesterday and has been idle since.
+ * The reason for this rule is that a command-line client registers, writes once and closes its session. If the client
+ * dies half-way, or if a repeated registration arrives after the close, a session is left over that wrote once or
+ * never. Such sessions evict one another, however many there are. They never evict the session of a board that wrote
+ * yesterday and has been idle since.
  *
- * An idle log has no entries by which a protection could run out. So the leader also judges by its clock when the `spare`
- * session may go (core/replica/kv/registrations.ts). An opening evicts that one, and is never refused for lack of room.
+ * From cluster level 3 on, a command can open its own session with a prefix called an opening (core/opening.ts). If the
+ * table is full, an opening evicts the session that `spare` returns, and is never refused for lack of room. Protection
+ * that is counted in entries never expires while the log is idle, so the leader decides by its clock, before it appends
+ * the opening, whether that session may be evicted (core/replica/kv/registrations.ts).
  */
 import { assert } from "../assert";
 import { hash } from "../bytes";
@@ -27,21 +29,21 @@ import type { Reply } from "../reply";
 import { ESTABLISHED, FREE, ROW_BYTES, readRow, Session, writeRow } from "./session";
 import { Windows } from "./windows";
 
-/** Lines of the cache of sessions. */
+/** Number of lines in the direct-mapped cache of sessions. */
 export const LINES = 16;
-/** Sessions that wrote at most once may take one in so many places from idle sessions that wrote more often. */
+/** `spare` may pick a session that wrote more than once only while less than 1/4 of the sessions wrote at most once. */
 const NEWCOMERS_SHARE = 4;
 
 export class Sessions {
-	/** A cache to look at before `find`: a session by its id modulo LINES. The caller must check that the id matches. */
+	/** A cache to check before calling `find`, indexed by session id modulo LINES. The caller must compare the id. */
 	readonly lines: Session[] = [];
-	/** Open sessions. */
+	/** Number of open sessions. */
 	count = 0;
-	/** Sessions opened since boot. It is no part of the state. */
+	/** Number of sessions opened since boot. It is not replicated state. */
 	opened = 0;
-	/** The highest `lastIndex` of all sessions that have ended, from level 3 on; 0 for none. */
+	/** The highest `lastIndex` of all sessions that have ended, from cluster level 3 on; 0 for none. */
 	forgottenIndex = 0;
-	/** True from level 3 on. */
+	/** True from cluster level 3 on, where a write can open its own session. */
 	hasOpenings = false;
 	/** The first `count` sessions are open, in ascending order of their ids. The rest are free. */
 	readonly table: Session[] = [];
@@ -81,9 +83,9 @@ export class Sessions {
 	}
 
 	/**
-	 * Opens a session. If an open session has the same nonce, it returns that one: five copies of one
-	 * registration open one session.
-	 * @param index of the registration's entry
+	 * Opens a session. If an open session has the same nonce, it returns that session, so a repeated registration opens
+	 * only one.
+	 * @param index log index of the registration
 	 * @returns undefined if the table is full and no session may be evicted
 	 */
 	register(index: number, nonceHigh: number, nonceLow: number): Session | undefined {
@@ -102,8 +104,8 @@ export class Sessions {
 	}
 
 	/**
-	 * Finds or opens the session of an opening.
-	 * @param since an index that was committed before the client first sent the command
+	 * Finds or opens the session that an opening names (core/opening.ts).
+	 * @param since a log index that was committed before the client first sent the command
 	 * @returns undefined if a session that has ended may have applied the command
 	 */
 	open(index: number, nonceHigh: number, nonceLow: number, since: number): Session | undefined {
@@ -132,7 +134,7 @@ export class Sessions {
 		return session;
 	}
 
-	/** Opens a free session after all others, with an id above theirs. The caller fills its other fields. */
+	/** Takes a free session and gives it an id, which must be above all other ids. The caller fills its other fields. */
 	append(id: number): Session {
 		assert(this.count < this.table.length, "no free session");
 		assert(this.count === 0 || this.table[this.count - 1].id < id, "session ids do not ascend");
@@ -143,7 +145,8 @@ export class Sessions {
 	}
 
 	/**
-	 * Makes room for the reply to a command that has open ones before it.
+	 * Moves the session's last reply into its window. Call it before applying a command that the client sent while
+	 * earlier commands were still unanswered.
 	 * @param position of the command in the client's window, from 1 on
 	 * @returns false if the command must not be applied now: the one before it is missing, or no window is free
 	 */
@@ -157,8 +160,9 @@ export class Sessions {
 	}
 
 	/**
-	 * Answers a used sequence number. It gets its reply only if that is still kept, and only for the same request.
-	 * @param refusal takes the reason otherwise
+	 * Answers a command whose sequence number was already used. The stored reply is returned only if it is still kept and
+	 * the request is the same.
+	 * @param refusal is returned otherwise, with the reason
 	 */
 	repeat(session: Session, sequence: number, request: number, refusal: Reply): Reply {
 		if (sequence < session.sequence - session.kept) {
@@ -172,14 +176,17 @@ export class Sessions {
 		return sequence > 0 && request === then.request ? then.reply : refusal;
 	}
 
-	/** Rows of a snapshot: `forgottenIndex` if it is not 0, each session, and behind it each reply that its window keeps. */
+	/**
+	 * Number of session rows in a snapshot: one for `forgottenIndex` unless it is 0, and one for each session, followed
+	 * by one for each reply that the session's window keeps.
+	 */
 	get rows(): number {
 		let rows = this.forgottenIndex > 0 ? this.count + 1 : this.count;
 		for (let at = 0; at < this.count; at++) rows += this.table[at].kept;
 		return rows;
 	}
 
-	/** @returns what the row with this number shows, valid until the next call */
+	/** @returns the content of the snapshot row with this number, valid until the next call */
 	ofRow(row: number): Session {
 		let at = 0;
 		let age = this.forgottenIndex > 0 ? row - 1 : row;
@@ -197,7 +204,7 @@ export class Sessions {
 		return earlier;
 	}
 
-	/** Takes the row of a kept reply of the last session, from a snapshot that was checked. */
+	/** Restores a kept reply of the last session from its row in a snapshot. The snapshot must have been verified. */
 	restoreReply(row: DataView): void {
 		const session = this.table[this.count - 1];
 		const { earlier } = this.windows;
@@ -213,7 +220,7 @@ export class Sessions {
 		this.removeAt(at);
 	}
 
-	/** @returns the session that a newcomer may replace once it is idle. The table must not be empty */
+	/** @returns the session that a new session may evict once it is idle; the table must not be empty */
 	spare(): Session {
 		const { count, table } = this;
 		const standing = this.spareStanding();
@@ -227,7 +234,7 @@ export class Sessions {
 		return table[spare];
 	}
 
-	/** @returns how many sessions that could be the `spare` one have had no command after an index */
+	/** @returns how many of the sessions that `spare` may pick have had no command after the log index `idleIndex` */
 	spares(idleIndex: number): number {
 		const standing = this.spareStanding();
 		let spares = 0;
@@ -236,7 +243,7 @@ export class Sessions {
 		return spares;
 	}
 
-	/** @returns the highest standing of a spare session */
+	/** @returns the highest `Session.standing` of the sessions that `spare` may pick */
 	private spareStanding(): number {
 		const { count, table } = this;
 		let missing = count / NEWCOMERS_SHARE;
@@ -244,7 +251,7 @@ export class Sessions {
 		return missing > 0 ? ESTABLISHED : ESTABLISHED - 1;
 	}
 
-	/** @returns the place of the session to evict, by the rule at the top of this file; -1 if there is none */
+	/** @returns the index in `table` of the session to evict, by the rule at the top of this file; -1 if there is none */
 	victim(index: number): number {
 		let least = ESTABLISHED;
 		for (let at = 0; at < this.count; at++) least = Math.min(least, this.table[at].standing());
@@ -263,12 +270,12 @@ export class Sessions {
 		return a.lastIndex < b.lastIndex;
 	}
 
-	private removeAt(place: number): void {
+	private removeAt(slot: number): void {
 		const { table } = this;
-		const gone = table[place];
+		const gone = table[slot];
 		if (this.hasOpenings && gone.lastIndex > this.forgottenIndex) this.forgottenIndex = gone.lastIndex;
 		const count = --this.count;
-		for (let at = place; at < count; at++) table[at] = table[at + 1];
+		for (let at = slot; at < count; at++) table[at] = table[at + 1];
 		table[count] = gone;
 		gone.id = FREE;
 		gone.kept = 0;

@@ -11,9 +11,11 @@ import { COMPACTED, EVENTS, KEYS, LEASES, REVISION, SESSIONS, storeItemBytes } f
 import { ITEM_INTEGERS } from "./view";
 import { KEPT_MAX, windowCount } from "./windows";
 
-/** Bits of the integers of a session, a lease and an event. Those of a key are an event's without the first. */
+/** Widths in bits of the integers of a session's row. */
 const SESSION_BITS: readonly number[] = Object.freeze([48, 48, 32, 32, 32, 48, 16, 48, 48, 48, 32]);
+/** Widths in bits of the integers of a lease. */
 const LEASE_BITS: readonly number[] = Object.freeze([48, 32, 32]);
+/** Widths in bits of the integers of an event. A key has the same integers without the first. */
 const EVENT_BITS: readonly number[] = Object.freeze([48, 48, 48, 32, 48]);
 const SESSION = 0;
 const LEASE = SESSION + ROW_INTEGERS;
@@ -21,7 +23,7 @@ const EVENT = LEASE + LEASE_BITS.length;
 
 const ITEMS_MIN = 4;
 
-/** Takes the keys of a stream that a peer sends, after they were checked. */
+/** Receives the keys of a snapshot that a peer sends, after they were verified. */
 export interface KeySink {
 	/**
 	 * @param numbers the record's integers, and then offset and length of its key
@@ -39,17 +41,20 @@ export class StoreReader {
 	private readonly store: Contents;
 	private readonly limits: Limits;
 	private isLoading = false;
-	/** Index of the last entry that the state includes. */
+	/** Log index of the last entry that the snapshot includes. */
 	private index = 0;
 	private item = 0;
 	private revision = 0;
 	private compacted = 0;
-	/** The items before which leases, events and keys begin, and the number of all. */
+	/** The number of the first item that is a lease. */
 	private leases = 0;
+	/** The number of the first item that is an event. */
 	private events = 0;
+	/** The number of the first item that is a key. */
 	private keys = 0;
+	/** The total number of items. */
 	private items = 0;
-	/** Totals and last names of the items so far, to check that they fit and ascend. */
+	/** Bytes of the live pairs so far. This and the next fields check that the items fit the limits and ascend. */
 	private used = 0;
 	private historyUsed = 0;
 	private sessions = 0;
@@ -119,19 +124,19 @@ export class StoreReader {
 				this.done = manifest.read(bytes, at, end, this.leaseCount, this.isLoading);
 				return this.done ? end : -1;
 			}
-			// Until its end, the stream may still have a manifest.
+			// Only the end of the stream shows that no manifest follows.
 			this.done = this.item === this.items && isLast;
 			if (this.item === this.items || (!isLast && end - at < this.itemBytes)) break;
 			at = this.readItem(bytes, at, end);
 			if (at < 0) return -1;
 			this.done = ++this.item === this.items && manifest === null;
-			// A call takes several items even without work, because each call reads a window.
+			// Read several items even if the work budget is spent, because each call first costs a read of the stream.
 			if (work.left <= 0 && this.item % ITEMS_MIN === 0 && this.sink === null && at < end) break;
 		}
 		return at;
 	}
 
-	/** Leases of the stream that is read. */
+	/** Number of leases in the stream that is being read. */
 	get leaseCount(): number {
 		return this.events - this.leases;
 	}
@@ -160,7 +165,10 @@ export class StoreReader {
 		return after;
 	}
 
-	/** @returns false if the row has anything but an index */
+	/**
+	 * Reads the row that holds `Sessions.forgottenIndex`.
+	 * @returns false if the index is invalid, or if any other column is not 0
+	 */
 	private takeForgotten(index: number): boolean {
 		let sum = 0;
 		for (let column = 0; column < ROW_INTEGERS; column++) sum += this.numbers[column];
@@ -196,7 +204,7 @@ export class StoreReader {
 		const { limits, numbers } = this;
 		const after = readArray(bytes, at, end, this.row, 0, EVENT_INTEGERS, 2, this.widths, EVENT);
 		if (after < 0) return -1;
-		// No array pattern: on XS its iterator took as long as half of a boot.
+		// Avoid array destructuring here: on XS, its iterator would cost as much as half of a boot.
 		const revision = numbers[0];
 		const createRevision = numbers[1];
 		const modRevision = numbers[2];

@@ -8,22 +8,23 @@ import { ROW_INTEGERS, writeRow } from "./session";
 import { COMPACTED, EVENTS, KEYS, LEASE_INTEGERS, LEASES, REVISION, SESSIONS } from "./snapshot";
 import { ITEM_INTEGERS } from "./view";
 
-/** After the last part, which are the keys. */
+/** The value of `part` after the keys, which are the last part. */
 const END = KEYS + 1;
 
 /** The most bytes of an integer in CBOR. */
 const INTEGER_BYTES_MAX = 9;
 
-/** The headers of the arrays of an event and of a key: their numbers, key and value. */
+/** The CBOR array header of an event: five numbers, key and value. */
 const EVENT_ARRAY = 0x87;
+/** The CBOR array header of a key: four numbers, key and value. */
 const KEY_ARRAY = 0x86;
 
-/** In place of a revision: the store must not change at all. */
+/** In `StoreWriter.floor`: no entry may be applied at all. */
 export const HELD = -1;
 
 /**
- * Writes the state slice by slice, while commands go on being applied. Sessions and leases come first, and until they
- * are written, nothing is applied. Events and keys are written as they were at the revision of `begin`:
+ * Writes the state slice by slice, while commands continue to be applied. Sessions and leases come first, and nothing
+ * is applied until they are written. Events and keys are written as they were at the revision of `begin`:
  *
  *   history   │ written events │ other events │ events since `begin` │   the present keys
  *                              └ floor                               └ what a key was before them, or is now
@@ -34,18 +35,21 @@ export class StoreWriter {
 	/** The revision that the history must still reach when the next slice is written, or HELD. */
 	floor = HELD;
 	private readonly store: Contents;
-	/** The part that is being written, how many of its items were written or passed, and how many it has. */
+	/** The part that is being written: SESSIONS, LEASES, EVENTS, KEYS or END. */
 	private part = END;
+	/** How many items of that part are done. */
 	private item = 0;
+	/** How many items that part has. */
 	private items = 0;
 	/** Id of the lease that was written last. */
 	private lease = 0;
-	/** Index of the entry applied last, and revision, of the state that is written. */
+	/** The applied index of the state that is being written. */
 	private index = 0;
+	/** The revision of that state. */
 	private revision = 0;
-	/** The event that is written next. It keeps its place until the history forgets it. */
+	/** The event that is written next. Its index stays valid until the history forgets the event. */
 	private event = 0;
-	/** Slot of the key that was written last, or NONE. The key keeps it while the history reaches `revision`. */
+	/** Slot of the key that was written last, or NONE. The key keeps this slot while the history reaches `revision`. */
 	private slot = NONE;
 	private readonly row = new DataView(new ArrayBuffer(ROW_INTEGERS * 8));
 
@@ -66,7 +70,10 @@ export class StoreWriter {
 		return beforeKeys + (engine.manifest?.bytesMax ?? keys.count * (1 + ITEM_INTEGERS) * INTEGER_BYTES_MAX + keys.used);
 	}
 
-	/** Begins with the present state. @param integers become those of the snapshot's head */
+	/**
+	 * Starts a snapshot of the present state.
+	 * @param integers receives the store's integers for the snapshot's head
+	 */
 	begin(integers: Float64Array): void {
 		const { history, keys, leases, revision, sessions } = this.store;
 		integers[REVISION] = revision;
@@ -96,7 +103,10 @@ export class StoreWriter {
 		}
 	}
 
-	/** Writes as many whole items as fit into `target[offset, limit)`. @returns the offset after them */
+	/**
+	 * Writes as many whole items as fit into `target[offset, limit)`.
+	 * @returns the offset after them
+	 */
 	next(target: Uint8Array, offset: number, limit: number): number {
 		const { floor, store } = this;
 		const isThere = floor === HELD ? store.appliedIndex === this.index : store.history.compacted <= floor;
@@ -119,7 +129,10 @@ export class StoreWriter {
 		return part === EVENTS ? history.count : 1;
 	}
 
-	/** Writes the part's next items, as many as fit. @returns the offset after them */
+	/**
+	 * Writes as many items of the current part as fit.
+	 * @returns the offset after them
+	 */
 	private write(target: Uint8Array, offset: number, limit: number): number {
 		if (this.part === EVENTS) return this.writeEvents(target, offset, limit);
 		if (this.part === KEYS) return this.writeKeys(target, offset, limit);
@@ -132,7 +145,10 @@ export class StoreWriter {
 		return at;
 	}
 
-	/** Writes a session or a lease. @returns the offset after it, or -1 if it does not fit */
+	/**
+	 * Writes a session or a lease.
+	 * @returns the offset after it, or -1 if it does not fit
+	 */
 	private writeRow(target: Uint8Array, offset: number, limit: number): number {
 		const { leases, sessions } = this.store;
 		const { row } = this;
@@ -140,12 +156,12 @@ export class StoreWriter {
 			writeRow(row, sessions.ofRow(this.item));
 			return writeArray(target, offset, limit, row, 0, ROW_INTEGERS, 0, 0);
 		}
-		const place = leases.after(this.lease);
-		row.setFloat64(0, leases.ids[place], true);
-		row.setFloat64(8, leases.seconds[place], true);
-		row.setFloat64(16, leases.remaining[place], true);
+		const slot = leases.after(this.lease);
+		row.setFloat64(0, leases.ids[slot], true);
+		row.setFloat64(8, leases.seconds[slot], true);
+		row.setFloat64(16, leases.remaining[slot], true);
 		const at = writeArray(target, offset, limit, row, 0, LEASE_INTEGERS, 0, 0);
-		if (at > 0) this.lease = leases.ids[place];
+		if (at > 0) this.lease = leases.ids[slot];
 		return at;
 	}
 
@@ -176,12 +192,12 @@ export class StoreWriter {
 		}
 		const { revision, slot: last } = this;
 		const since = history.after(revision);
-		// Other keys may have come or gone since the last slice, so its place has moved.
-		let place = last === NONE ? 0 : keys.sorted.indexOf(last) + 1;
+		// Other keys may have been added or removed since the last slice, so find the index of the last key again.
+		let index = last === NONE ? 0 : keys.sorted.indexOf(last) + 1;
 		let at = offset;
-		for (; place < keys.size; place++) {
-			const slot = keys.sorted[place];
-			// The index also has keys that did not exist at that revision.
+		for (; index < keys.size; index++) {
+			const slot = keys.sorted[index];
+			// `keys.sorted` also lists keys that did not exist at that revision.
 			if (!view.look(slot, since, revision)) continue;
 			if (at >= limit) return at;
 			target[at] = KEY_ARRAY;

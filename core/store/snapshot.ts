@@ -1,13 +1,13 @@
 /**
- * The store in a snapshot (core/replica/snapshot/head.ts). Its integers in the head, and then its items, each an array in
- * deterministic CBOR:
+ * The format of the store in a snapshot. The store has some integers in the snapshot's head
+ * (core/replica/snapshot/head.ts). Its items follow, each as an array in deterministic CBOR:
  *
  *   [… revision, compacted, sessions, leases, events, keys, …]
- *   sessions times, in ascending order of id. From level 3 on, the first may be what is left of those that have ended:
+ *   sessions times, in ascending order of id. From cluster level 3 on, the first row may stand for all ended sessions:
  *   [0, 0, 0, 0, 0, their highest lastIndex, 0, 0, 0, 0, 0]
  *   [id, nonceHigh, nonceLow, sequence, request, lastIndex,
  *       reason, revision, createRevision, modRevision, version]      (the last reply)
- *     or, behind its session and with the sequence number one lower each time, a reply that a window keeps:
+ *     or, after its session and with the sequence number one lower each time, a reply that a window keeps:
  *   [id, 0, 0, sequence, request, 0, reason, revision, createRevision, modRevision, version]
  *   leases times, in ascending order of id:
  *   [id, seconds, remaining]
@@ -16,7 +16,7 @@
  *   keys times, in the order of their bytes:
  *   [createRevision, modRevision, version, lease, key bstr, value bstr]
  *
- * All replicas write the same items, whatever their past and however their stores hold the state.
+ * All replicas write the same items, however they reached the state and whichever engine stores it.
  */
 import type { Limits } from "../limits";
 import { itemBytesMax } from "./capacity";

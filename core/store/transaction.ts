@@ -40,7 +40,7 @@ export const KEY = 2;
 const SECOND = 4;
 const COLUMNS = 9;
 
-/** Is told which keys a transaction may change (growth.ts). */
+/** Collects the keys that a transaction may change (growth.ts). */
 interface Changes {
 	addKey(bytes: Uint8Array, key: number, keyLength: number, length: number): void;
 	addRange(range: Range, lease: number): void;
@@ -53,13 +53,17 @@ export class Transaction {
 	readonly fields = new Float64Array(COLUMNS);
 	private readonly row = new DataView(this.fields.buffer);
 	readonly widths = new Uint8Array(PROGRAM_WIDTHS);
-	/** The program, where it ends, and where each of its items begins. */
+	/** The buffer that holds the program. */
 	private bytes: Uint8Array = new Uint8Array(0);
+	/** Offset in `bytes` at which the program ends. */
 	private end = 0;
+	/** By item: its offset in `bytes`. */
 	private readonly starts: Uint32Array;
-	/** Items of the program: first the comparisons, then the operations of both lists. */
+	/** Number of comparisons. They are the first items of the program. */
 	comparisons = 0;
+	/** Number of operations that run if all comparisons hold. They follow the comparisons. */
 	thens = 0;
+	/** Number of operations that run otherwise. They are the last items. */
 	elses = 0;
 	/** False if each item is about a single key. */
 	hasRanges = false;
@@ -72,7 +76,7 @@ export class Transaction {
 
 	/**
 	 * Reads the program `bytes[offset, +length)`, which must stay as it is until the transaction was applied.
-	 * @returns DONE, or the reason why every state would refuse it
+	 * @returns DONE, or the reason why the transaction is refused whatever the state of the store
 	 */
 	read(bytes: Uint8Array, offset: number, length: number): number {
 		const { fields, starts } = this;
@@ -101,7 +105,10 @@ export class Transaction {
 		return this.comparisons + this.thens + this.elses;
 	}
 
-	/** Reads a comparison or an operation into `fields`. @returns the offset after it, or a negative number */
+	/**
+	 * Reads a comparison or an operation into `fields`.
+	 * @returns the offset after it, or a negative number if it is malformed
+	 */
 	load(item: number): number {
 		const { bytes, end, row, starts, widths } = this;
 		if (item < this.comparisons) return readArray(bytes, starts[item], end, row, 0, COMPARISON_INTEGERS, 3, widths, 3);
@@ -135,8 +142,8 @@ export class Transaction {
 	}
 
 	/**
-	 * @returns true if two operations of one list change the same key. Such a transaction is refused before it becomes an
-	 * entry: one revision holds one state of a key.
+	 * Checks whether two operations of one list change the same key. Such a transaction is refused before it enters the
+	 * log, because a revision can hold only one state of a key.
 	 */
 	isAmbiguous(): boolean {
 		const elses = this.comparisons + this.thens;
@@ -165,7 +172,7 @@ export class Transaction {
 		return false;
 	}
 
-	/** @returns the length of the end of the operation that was read: the second string of a PUT is its value */
+	/** @returns the length of the current operation's range end; 0 for a put, whose second string is its value */
 	private endLength(): number {
 		return this.fields[KIND] === TRANSACTION_DELETE ? this.fields[SECOND + 1] : 0;
 	}
@@ -185,7 +192,10 @@ export class Transaction {
 		return (endLength === 1 && bytes[end] === 0) || compare(bytes, key, keyLength, bytes, end, endLength) < 0;
 	}
 
-	/** Adds to `growth` what both lists of the transaction that was read can add to the history. @param range any */
+	/**
+	 * Adds to `growth` what the operations of both lists can add to the history.
+	 * @param range a scratch range
+	 */
 	measure(growth: Changes, range: Range): void {
 		const { bytes, fields } = this;
 		for (let item = this.comparisons; item < this.items; item++) {
@@ -197,12 +207,15 @@ export class Transaction {
 		}
 	}
 
-	/** Operations of the longer list of the transaction that was read. */
+	/** Number of operations in the longer of the two lists. */
 	get operations(): number {
 		return Math.max(this.thens, this.elses);
 	}
 
-	/** Reads an item into `fields`, and sets `range` to its keys. @returns false if that is a single key */
+	/**
+	 * Reads an item into `fields`, and sets `range` to its keys.
+	 * @returns false if the item is about a single key
+	 */
 	locate(item: number, range: Range): boolean {
 		const { bytes, fields } = this;
 		this.load(item);
@@ -212,20 +225,26 @@ export class Transaction {
 		return range.endLength > 0;
 	}
 
-	/** @param pairs has the bytes of `found` @returns false if the comparison that was read fails for that key */
+	/**
+	 * Evaluates the current comparison for one key.
+	 * @param pairs holds the bytes of `found`
+	 * @returns false if the comparison fails for that key
+	 */
 	holdsFor(found: Found, pairs: Uint8Array): boolean {
-		return this.fields[TARGET] === TARGET_COUNT || this.isSo(this.order(found, pairs));
+		return this.fields[TARGET] === TARGET_COUNT || this.satisfiesRelation(this.order(found, pairs));
 	}
 
-	/** @returns false if the comparison that was read fails because its range has so many keys */
+	/** @returns false if the current comparison fails because its range has `count` keys */
 	holdsForCount(count: number): boolean {
 		const { fields } = this;
 		if (count > 0 && fields[TARGET] !== TARGET_COUNT) return true;
-		// A missing key has only zeros, and no value that could be compared.
-		return fields[TARGET] !== TARGET_VALUE && this.isSo(count - fields[COMPARED]);
+		// All numbers of a missing key count as 0, and any comparison of its value fails.
+		return fields[TARGET] !== TARGET_VALUE && this.satisfiesRelation(count - fields[COMPARED]);
 	}
 
-	/** @returns below 0, 0 or above 0 if the key is less, equal or greater */
+	/**
+	 * @returns below 0, 0 or above 0 if the compared field of the key is less than, equal to or greater than the operand
+	 */
 	private order(found: Found, pairs: Uint8Array): number {
 		const { fields } = this;
 		const target = fields[TARGET];
@@ -239,7 +258,7 @@ export class Transaction {
 		return compare(pairs, found.valueOffset, found.valueLength, this.bytes, value, length);
 	}
 
-	private isSo(order: number): boolean {
+	private satisfiesRelation(order: number): boolean {
 		const relation = this.fields[RELATION];
 		if (relation === EQUAL) return order === 0;
 		if (relation === NOT_EQUAL) return order !== 0;

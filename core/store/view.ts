@@ -9,8 +9,9 @@ import { type Keys, NO_VALUE, NONE } from "./keys";
 import { NO_LEASE } from "./leases";
 import type { Bookmark, Range } from "./range";
 
-/** Flags of a range: its items come with empty values, or only their number is wanted. */
+/** Flag of `range`: write the items with empty values. */
 export const KEYS_ONLY = 1;
+/** Flag of `range`: only count the keys. */
 export const COUNT_ONLY = 2;
 
 /** Integers of an item: create revision, modification revision, version and lease. */
@@ -19,8 +20,9 @@ export const ITEM_INTEGERS = 4;
 export class View {
 	/** The result of `get`, `look` and `next`. */
 	readonly found: Found;
-	/** Results of `range`: how many keys it wrote or counted, and whether more are left. */
+	/** Result of `range`: how many keys it wrote or counted. */
 	count = 0;
+	/** Result of `range`: true if more keys are left. */
 	isMore = false;
 	private readonly engine: Engine;
 	private readonly keys: Keys;
@@ -40,7 +42,10 @@ export class View {
 		return revision < this.engine.history.compacted ? COMPACTED : DONE;
 	}
 
-	/** Finds the key `bytes[offset, +length)` at a revision that `check` allows. @returns false if it does not exist */
+	/**
+	 * Finds the key `bytes[offset, +length)` at a revision that `check` allows.
+	 * @returns false if the key does not exist at that revision
+	 */
 	get(bytes: Uint8Array, offset: number, length: number, revision: number): boolean {
 		const slot = revision === 0 ? NONE : this.keys.find(bytes, offset, length);
 		// A key that has changed since that revision has a slot.
@@ -49,7 +54,7 @@ export class View {
 	}
 
 	/**
-	 * Describes the key of a slot in `found`.
+	 * Fills `found` with the state that the key in a slot had at a revision.
 	 * @param since the first event after the revision, or NONE
 	 * @returns false if the key does not exist at that revision
 	 */
@@ -59,22 +64,26 @@ export class View {
 	}
 
 	/**
-	 * Begins to read the keys of a range in their order, with `next`. No other read and no command may come between.
-	 * @param revision 0 for the present one
-	 * @param lease the place of a lease, to read only its keys at the present revision; NO_LEASE for all
-	 * @param bookmark lets `next` stop when the turn's work is spent. Then it is set, and the next `seek` begins there
+	 * Starts to read the keys of a range in order. Call `next` for each key, with no other read or command in between.
+	 * @param revision 0 for the present revision
+	 * @param lease the slot of a lease, to read only its keys at the present revision; NO_LEASE for all keys
+	 * @param bookmark lets `next` pause when the turn's work budget runs out. `next` then sets the bookmark, and the next
+	 * `seek` continues there
 	 */
 	seek(range: Range, revision: number, lease: number, bookmark: Bookmark | null = null): void {
 		bookmark?.resume(range);
 		this.engine.seek(range, revision, lease, bookmark);
 	}
 
-	/** Describes the next key in `found`. @returns false after the last one */
+	/**
+	 * Fills `found` with the next key.
+	 * @returns false after the last key, or at a pause
+	 */
 	next(): boolean {
 		return this.engine.next();
 	}
 
-	/** @returns how many keys the lease at a place has */
+	/** @returns the number of keys that are attached to the lease in a slot */
 	keysOfLease(lease: number): number {
 		return this.engine.keysOfLease(lease);
 	}
@@ -84,11 +93,12 @@ export class View {
 	 * modification revision, version, lease, key, value. `check` must allow the revision. The next page begins at the
 	 * last key followed by a zero byte.
 	 * @param revision 0 for the present one
-	 * @param most the most items, 0 for as many as fit. A count that stops there writes one item: the first key left out
+	 * @param most the most items; 0 for as many as fit. If COUNT_ONLY reaches this limit, one item is written: the first
+	 * key that was not counted
 	 * @param flags KEYS_ONLY or COUNT_ONLY, or 0
 	 * @param limit the offset in `target` that must not be passed; if there is less room than the largest item takes, a
 	 * page may be empty although there are more keys
-	 * @param bookmark as for `seek`. To go on, pass the offset that the last call has returned
+	 * @param bookmark as for `seek`. To continue, pass the result of the last call as `offset`
 	 * @returns the offset after the last item
 	 */
 	range(
@@ -123,7 +133,10 @@ export class View {
 		return at;
 	}
 
-	/** Writes `found` as an item. @returns the offset after it, or -1 if it does not fit before `limit` */
+	/**
+	 * Writes `found` as an item.
+	 * @returns the offset after the item, or -1 if it does not fit before `limit`
+	 */
 	write(target: Uint8Array, offset: number, limit: number, isWithoutValue: boolean): number {
 		const { found, numbers } = this;
 		this.keys.work.left -= WORK_LOOK;

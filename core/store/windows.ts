@@ -1,18 +1,19 @@
 /**
- * Replies to a session's commands before its last one, as long as the client may ask for them again (Raft thesis §6.3;
- * decision 27). Few sessions write so fast at the same time, so all share a few windows.
+ * Keeps the replies to a session's earlier commands for as long as the client may ask for them again (Raft thesis §6.3;
+ * decision 27). A client that has several commands in flight needs a window, which is a ring of such replies. Few
+ * sessions write that fast at the same time, so all sessions share a small pool of windows.
  */
 import { WINDOW } from "../command";
 import type { Limits } from "../limits";
 import { Session } from "./session";
 
-/** A snapshot's room for so many sessions holds one window too (core/journal/medium/layout.ts). */
+/** The room that a snapshot reserves for this many sessions also holds one window (core/journal/medium/layout.ts). */
 const SESSIONS_PER_WINDOW = 20;
-/** A window is protected so many times as long as a session: without one, another session is only slower. */
+/** A window is protected this many times as long as a session, because a session that gets no window is only slower. */
 const PROTECTIONS = 32;
-/** The session itself keeps the last reply. */
+/** The most replies in a window. The session itself keeps the last reply. */
 export const KEPT_MAX = WINDOW - 1;
-/** Of a kept reply: the checksum of its command, and its five numbers. */
+/** Columns of a kept reply: the checksum of its command, and the reply's five numbers. */
 const COLUMNS = 6;
 
 /** @returns how many sessions can have a window at the same time */
@@ -21,12 +22,12 @@ export function windowCount(limits: Limits): number {
 }
 
 export class Windows {
-	/** By window: the session that had it last. It still has it while `kept` is above 0. */
+	/** By window: the session that used it last. That session still owns the window while its `kept` is above 0. */
 	private readonly owners: (Session | null)[] = [];
-	/** By window a ring of replies, by sequence number. */
+	/** By window: a ring of replies, indexed by sequence number. */
 	private readonly rows: Float64Array;
 	private readonly protection: number;
-	/** A session as it was after an earlier command. Only its id, sequence, request and reply count. */
+	/** A scratch session that shows an earlier command. Only its id, sequence, request and reply are meaningful. */
 	readonly earlier = new Session();
 
 	constructor(limits: Limits) {
@@ -38,7 +39,7 @@ export class Windows {
 	/**
 	 * Keeps a reply in the window of a session. The caller then sets `kept`.
 	 * @param from the session itself, or `earlier`
-	 * @param index of the entry that is applied
+	 * @param index log index of the entry that is being applied
 	 * @returns false if the session has no window and can get none
 	 */
 	keep(session: Session, from: Session, index: number): boolean {
@@ -56,7 +57,10 @@ export class Windows {
 		return true;
 	}
 
-	/** Gives a session a free window, or else the one that is idle longest, unless it is protected. @returns it, or -1 */
+	/**
+	 * Gives a session a free window, or else the window that has been idle longest, unless that window is protected.
+	 * @returns the window, or -1
+	 */
 	private take(session: Session, index: number): number {
 		const { owners } = this;
 		let found = -1;
@@ -75,7 +79,11 @@ export class Windows {
 		return found;
 	}
 
-	/** @param age 0 to `kept` @returns the session as it was so many commands ago, valid until the next call */
+	/**
+	 * Looks up a session's state as it was `age` commands ago.
+	 * @param age 0 to `kept`
+	 * @returns that state, valid until the next call
+	 */
 	recall(session: Session, age: number): Session {
 		if (age === 0) return session;
 		const { earlier, rows } = this;

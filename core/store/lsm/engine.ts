@@ -1,7 +1,7 @@
 /**
- * The engine that keeps the live keys in an LSM tree on flash. The tree has only the present state. The history stays in
- * RAM, with the same events as beside an arena, and only the keys that it mentions have a slot. So a read at an earlier
- * revision merges both.
+ * The storage engine that keeps the live keys in an LSM tree on flash. The tree holds only the present state. The
+ * history stays in RAM, with the same events as in a store that uses the arena, and only the keys that the history
+ * mentions have a key slot. So a read at an earlier revision merges the tree with the history.
  */
 import { assert } from "../../assert";
 import { compare } from "../../bytes";
@@ -27,7 +27,9 @@ import { Store } from "../store";
 import { LastItem } from "./last-item";
 import { Records } from "./records";
 
-/** Bytes of a tombstone besides its key, at most: the array's head, four zeros, the key's head, and an empty value. */
+/**
+ * The most bytes of a tombstone besides its key: the array header, four zeros, the key's header, and an empty value.
+ */
 const TOMBSTONE_BYTES = 8;
 
 /** @returns the engine of a store with its keys on flash; null for any other state machine */
@@ -43,17 +45,20 @@ export class TreeEngine implements Engine {
 	readonly tree: Tree;
 	readonly records: Records;
 	private readonly tombstoneBytes: number;
-	/** True if the key at hand is live. Then it is the one that `records` has found. */
+	/** True if the current key (see `Engine.get`) is live. In that case `records` holds its record. */
 	private isLive = false;
-	/** The places in `Keys.sorted` that `next` has left, and what `seek` was asked for. */
-	private place = 0;
+	/** The index in `Keys.sorted` that `next` looks at next. */
+	private index = 0;
+	/** The index in `Keys.sorted` at which the range ends. */
 	private end = 0;
+	/** The revision that `seek` was asked for; 0 for the present state. */
 	private revision = 0;
+	/** The first event of the history after `revision`, or NONE. */
 	private firstEvent = NONE;
 	private bookmark: Bookmark | null = null;
-	/** The range, if it leaves keys out. */
+	/** The range being read if it hides the records of users, else null. */
 	private hiding: Range | null = null;
-	/** True if `records` has found a key that `next` has not passed yet. */
+	/** True if `records` has found a key that `next` has not returned or skipped yet. */
 	private isPending = false;
 
 	constructor(limits: Limits, tree: Tree) {
@@ -96,8 +101,8 @@ export class TreeEngine implements Engine {
 		this.hiding = range.hidesUsers ? range : null;
 		this.revision = revision;
 		this.firstEvent = revision === 0 ? NONE : this.history.after(revision);
-		this.place = range.start(this.keys);
-		this.end = this.firstEvent === NONE ? 0 : range.end(this.keys, this.place);
+		this.index = range.start(this.keys);
+		this.end = this.firstEvent === NONE ? 0 : range.end(this.keys, this.index);
 		this.records.begin(range, lease, bookmark !== null);
 		this.isPending = false;
 	}
@@ -105,15 +110,15 @@ export class TreeEngine implements Engine {
 	next(): boolean {
 		const { keys, records } = this;
 		if (!this.isPending) this.isPending = records.next();
-		for (; this.place < this.end; this.place++) {
-			const slot = keys.sorted[this.place];
+		for (; this.index < this.end; this.index++) {
+			const slot = keys.sorted[this.index];
 			if (keys.modRevisions[slot] <= this.revision || this.hiding?.hides(keys, slot) === true) continue;
 			const order = this.isPending || records.isPaused ? this.orderOf(slot) : -1;
-			// The keys from a pause on belong to the next turn.
+			// If `records` has paused, the key at which it paused and all higher keys are left to the next turn.
 			if (order > 0 || (order === 0 && records.isPaused)) break;
 			if (order === 0) this.isPending = records.next();
 			if (!this.history.lookBack(slot, this.firstEvent, this.found)) continue;
-			this.place++;
+			this.index++;
 			return true;
 		}
 		const isFound = this.isPending;
@@ -126,14 +131,14 @@ export class TreeEngine implements Engine {
 		return this.records.totals.keysOf(lease);
 	}
 
-	/** Compares the key of a slot with the one that `records` has found. */
+	/** Compares the key in a key slot with the key that `records` has found. */
 	private orderOf(slot: number): number {
 		const { keys, records } = this;
 		const key = records.pair + keyHeadBytes(records.keyLength);
 		return compare(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot), keys.bytes, key, records.keyLength);
 	}
 
-	/** Describes the record that `records` has found, if it has found one. */
+	/** Fills `found` from the record that `records` has found, if `isFound` is true. */
 	private describe(isFound: boolean): boolean {
 		const { found, records } = this;
 		const { numbers } = records;
@@ -148,8 +153,8 @@ export class TreeEngine implements Engine {
 		return true;
 	}
 
-	/** The totals have the sum of all keys. */
-	get hashedPlaces(): number {
+	/** Always 0: the totals already hold the sum of the hashes of all keys, so `hash` iterates over nothing. */
+	get hashedCount(): number {
 		return 0;
 	}
 
@@ -159,14 +164,14 @@ export class TreeEngine implements Engine {
 
 	// Changing.
 
-	/** If not, the tree's next steps make room. */
+	/** As `Engine.hasRoom`. If it returns false, the next calls of `Tree.step` make room. */
 	hasRoom(puts: number, pairs: number, deletions: number): boolean {
 		const bytes = pairs + puts * RECORD_HEAD_BYTES_MAX + deletions * this.tombstoneBytes;
-		// Without puts, it is one range or one lease.
+		// A command without puts deletes one range or the keys of one lease, so its keys ascend.
 		return this.tree.admits(puts + deletions, bytes, puts === 0);
 	}
 
-	/** A record on flash is never changed in its place. */
+	/** Always returns false, because a record on flash is never changed in place. */
 	overwrite(): boolean {
 		return false;
 	}

@@ -1,15 +1,18 @@
 /**
- * One range in which a search has found only tombstones. A queue that is emptied from its front leaves thousands of them
- * until the last level is merged, and each search would pass them all again. It is no part of the state, but the
- * node's own snapshot keeps it, so that a boot does not pass them either.
+ * Remembers one range of keys, the gap, in which a search has found only tombstones, so that later searches can skip
+ * it. For example, a queue that is emptied from its front leaves thousands of tombstones until the last LSM level is
+ * merged, and each search would read them all again.
+ *
+ * The gap is not part of the replicated state. The node still saves it in its own snapshot, so that a boot can skip the
+ * tombstones too.
  */
 import { compare, copy } from "../../bytes";
 
 export class Gap {
-	/** No key from the first one to before the end is live. Both stand in `bytes`; the end at `end`. */
+	/** Holds the gap's first key at offset 0 and its end key at offset `end`. The end key is not part of the gap. */
 	readonly bytes: Uint8Array;
 	readonly end: number;
-	/** 0 while no such range is known. */
+	/** Length of the end key; 0 while no gap is known. */
 	endLength = 0;
 	private firstLength = 0;
 
@@ -18,13 +21,16 @@ export class Gap {
 		this.bytes = new Uint8Array(2 * keyBytes);
 	}
 
-	/** @returns true if a search from this key on may begin at the end */
+	/** @returns true if a search that starts at this key may start at the gap's end key instead */
 	has(bytes: Uint8Array, key: number, length: number): boolean {
 		if (this.endLength === 0 || compare(bytes, key, length, this.bytes, 0, this.firstLength) < 0) return false;
 		return compare(bytes, key, length, this.bytes, this.end, this.endLength) <= 0;
 	}
 
-	/** Begins another range. Call `endAt` next. @returns false if the key is too long for that */
+	/**
+	 * Sets the first key of a new gap. Call `endAt` next.
+	 * @returns false if the key is too long to be stored
+	 */
 	beginAt(bytes: Uint8Array, key: number, length: number): boolean {
 		if (length > this.end) return false;
 		copy(this.bytes, 0, bytes, key, length);
@@ -37,7 +43,7 @@ export class Gap {
 		this.endLength = length;
 	}
 
-	/** Bytes that `write` needs; 0 while no range is known. */
+	/** Bytes that `write` needs; 0 while no gap is known. */
 	get storedBytes(): number {
 		return this.endLength === 0 ? 0 : 2 + this.firstLength + this.endLength;
 	}
@@ -51,7 +57,10 @@ export class Gap {
 		copy(target, offset + 2 + firstLength, bytes, end, endLength);
 	}
 
-	/** Reads what `write` has left in `source[offset, limit)`. Anything else leaves no range known. */
+	/**
+	 * Reads what `write` has stored in `source[offset, limit)`. If the bytes are anything else, no gap is known
+	 * afterwards.
+	 */
 	read(source: Uint8Array, offset: number, limit: number): void {
 		const end = offset + 2 + source[offset];
 		const endLength = source[offset + 1];

@@ -1,13 +1,14 @@
 /**
- * The store in a snapshot slot of a node with its keys on flash. It is the stream of ../snapshot.ts up to the keys. In
- * their place stands one last item, which names them:
+ * The last item of the store's snapshot on a node that keeps its keys on flash. Such a snapshot is the stream of
+ * ../snapshot.ts without the keys. Instead it ends with one item that says which tables hold the keys:
  *
  *   | 0xff | totals (totals.ts) | gap (gap.ts) | manifest (core/lsm/manifest.ts) | rows u8 | length u16 | crc u32 |
  *
- * The totals have a row for each lease. The gap stands in the rows of unused leases, so builds that know none pass over it.
+ * The totals have one row for each lease. The gap is stored in additional rows, as far as the limit of leases allows,
+ * so builds that do not know the gap skip it.
  *
- * No CBOR item begins with 0xff. The item can be found from the end of the stream: `length` counts all its bytes. Peers
- * never see it. They get the keys, which the node reads from its tables (core/replica/lsm/stream.ts).
+ * No CBOR item begins with 0xff. The item can also be found from the end of the stream, because `length` counts all its
+ * bytes. Peers never receive it: they get the keys, which the node reads from its tables (core/replica/lsm/stream.ts).
  */
 import { appendCrc32c, CRC32C_RESIDUE, crc32c, fill } from "../../bytes";
 import type { Limits } from "../../limits";
@@ -19,16 +20,22 @@ import type { Records } from "./records";
 import { LEASE_BYTES, type Totals, totalsBytes } from "./totals";
 
 const MARK = 0xff;
-/** Bytes of rows, length and checksum. */
+/** Bytes of the fields `rows`, `length` and `crc`. */
 const TRAILER_BYTES = 7;
 
-/** Begins the last item. The caller adds the leases. @returns the offset after what was written */
+/**
+ * Writes the start of the last item. The caller adds the rows of the leases.
+ * @returns the offset after what was written
+ */
 export function beginLastItem(totals: Totals, target: Uint8Array, offset: number): number {
 	target[offset] = MARK;
 	return totals.writeNumbers(target, offset + 1);
 }
 
-/** Ends the last item that begins at `start`, after so many rows. @returns the offset after it */
+/**
+ * Writes the manifest and the trailer of the last item that begins at `start` and has `rows` rows.
+ * @returns the offset after the item
+ */
 export function endLastItem(runs: Runs, stack: number, rows: number, target: Uint8Array, start: number): number {
 	const at = writeManifest(runs, stack, target, start + 1 + totalsBytes(rows));
 	target[at] = rows;
@@ -37,7 +44,7 @@ export function endLastItem(runs: Runs, stack: number, rows: number, target: Uin
 	return at + TRAILER_BYTES;
 }
 
-/** @returns where the last item begins if `bytes[offset, end)` ends with one, else -1 */
+/** @returns the offset of the last item if `bytes[offset, end)` ends with one, else -1 */
 export function findLastItem(bytes: Uint8Array, offset: number, end: number): number {
 	if (end - offset < TRAILER_BYTES) return -1;
 	const start = end - readNumber(bytes, end - TRAILER_BYTES + 1, 2);
@@ -45,18 +52,18 @@ export function findLastItem(bytes: Uint8Array, offset: number, end: number): nu
 	return crc32c(0, bytes, start, end - start) === CRC32C_RESIDUE ? start : -1;
 }
 
-/** As `readManifest`, for the one in the last item `bytes[start, end)`. */
+/** As `readManifest`, for the manifest in the last item `bytes[start, end)`. */
 export function holdRuns(runs: Runs, stack: number, bytes: Uint8Array, start: number, end: number): boolean {
 	const trailer = end - TRAILER_BYTES;
 	return readManifest(runs, stack, bytes, start + 1 + totalsBytes(bytes[trailer]), trailer);
 }
 
-/** @returns bytes of the keys that the last item at `start` stands for */
+/** @returns the total bytes of the keys and values that the last item at `start` refers to */
 export function keysBytesOf(bytes: Uint8Array, start: number): number {
 	return readNumber(bytes, start + 1 + 8, 4);
 }
 
-/** The last item of a store whose memtable is empty. Nothing may be applied until it is written. */
+/** Writes and reads the last item. To write it, the memtable must be empty, and no entry may be applied meanwhile. */
 export class LastItem implements Manifest {
 	readonly bytesMax: number;
 	/** The stack whose manifest is written. */
@@ -73,8 +80,8 @@ export class LastItem implements Manifest {
 	write(leases: Leases, target: Uint8Array, offset: number): number {
 		const { gap, totals, tree } = this.records;
 		let at = beginLastItem(totals, target, offset);
-		for (let place = leases.after(0); place !== NO_LEASE; place = leases.after(leases.ids[place]))
-			at = totals.writeLease(place, target, at);
+		for (let slot = leases.after(0); slot !== NO_LEASE; slot = leases.after(leases.ids[slot]))
+			at = totals.writeLease(slot, target, at);
 		let rows = Math.ceil(gap.storedBytes / LEASE_BYTES);
 		if (leases.count + rows > this.rowsMax) rows = 0;
 		fill(target, at, rows * LEASE_BYTES, 0);

@@ -1,5 +1,6 @@
 /**
- * The live keys of a store, as records of an LSM tree on flash. `Keys.bytes` begins with room for three of their pairs:
+ * Reads and writes the live keys of a store as records of an LSM tree on flash. `Keys.bytes` begins with three buffers,
+ * each for one pair (a key with its value):
  *
  *   bytes   | of `fetch` | of `next` | of a tombstone | pairs of the history (history.ts) |
  */
@@ -18,38 +19,44 @@ import type { Bookmark, Range } from "../range";
 import { Gap } from "./gap";
 import { Totals } from "./totals";
 
-/** Fewer tombstones are not worth forgetting the gap that is known. */
+/** A search must skip at least this many tombstones before their range replaces the known gap (gap.ts). */
 const GAP_TOMBSTONES_MIN = 32;
-/** In place of their number: the search has found a key, or looks only for those of a lease. */
-const NOT_LEADING = -1;
+/** In `leadingTombstones`: the search does not count, because it has found a live key or reads the keys of a lease. */
+const NOT_COUNTING = -1;
 
 export class Records {
 	readonly tree: Tree;
 	readonly totals: Totals;
 	private readonly keys: Keys;
 	private readonly bytes: Uint8Array;
-	/** The record that `fetch` or `next` has found: its integers, and its pair in `bytes`. */
+	/** The integers of the record that `fetch` or `next` has found. */
 	readonly numbers = new Float64Array(RECORD_INTEGERS);
 	private readonly row = new DataView(this.numbers.buffer);
+	/** Offset in `bytes` of that record's pair. */
 	pair = 0;
 	pairLength = 0;
 	keyLength = 0;
 	private recordBytes = 0;
 	private readonly pairBytesMax: number;
-	/** What `next` reads: the range, the id of the lease or 0, and how many keys may be left. */
+	/** The range that `next` reads. */
 	private range!: Range;
+	/** Id of the lease whose keys `next` reads; 0 to read all keys. */
 	private leaseId = 0;
+	/** An upper bound for the number of keys that `next` can still find. */
 	private left = 0;
-	/** True if the tree's cursor is at a record that `next` has not looked at; the tree's flushes when it was set. */
-	private isFresh = false;
+	/** True from `begin` until `next` has looked at the first record. */
+	private isAtStart = false;
+	/** `Tree.flushes` at the last seek. A flush invalidates the tree's cursors, so `next` must then seek again. */
 	private flushes = 0;
-	/** True if `next` stops when the turn's work is spent; and true once it has. The key that it found last comes next then. */
+	/** True if `next` may pause when the turn's work budget runs out. */
 	private mayPause = false;
+	/** True once `next` has paused. The search must then resume at the key that was found last (see `mark`). */
 	isPaused = false;
 	readonly gap: Gap;
-	/** About how many tombstones the search has passed before its first key; and true if it has begun at the end of the gap. */
-	private leading = NOT_LEADING;
-	private isBehindGap = false;
+	/** Roughly how many tombstones the search has skipped before its first live key, or NOT_COUNTING. */
+	private leadingTombstones = NOT_COUNTING;
+	/** True if the search has skipped the gap and started at the gap's end. */
+	private startedAfterGap = false;
 
 	constructor(limits: Limits, tree: Tree, keys: Keys) {
 		this.tree = tree;
@@ -66,7 +73,10 @@ export class Records {
 		this.gap.endLength = 0;
 	}
 
-	/** Finds a key. @returns false if it is not live */
+	/**
+	 * Looks up a key and loads its record.
+	 * @returns false if the key is not live
+	 */
 	fetch(bytes: Uint8Array, key: number, keyLength: number): boolean {
 		const cursor = this.tree.get(bytes, key, keyLength);
 		if (cursor !== null) this.take(cursor, 0);
@@ -84,39 +94,48 @@ export class Records {
 		this.tree.work.left -= WORK_RECORD;
 	}
 
-	/** Begins to read the live keys of a range with `next`. @param lease the place of a lease, or NO_LEASE for all keys */
+	/**
+	 * Starts to read the live keys of a range. Call `next` for each key.
+	 * @param lease the slot of a lease to read only its keys, or NO_LEASE for all keys
+	 */
 	begin(range: Range, lease: number, mayPause: boolean): void {
 		const { totals, tree } = this;
 		this.range = range;
 		this.leaseId = this.keys.leaseIds[lease];
 		this.left = lease === NO_LEASE ? totals.count : totals.keysOf(lease);
 		this.flushes = tree.flushes;
-		this.isFresh = true;
+		this.isAtStart = true;
 		this.mayPause = mayPause;
 		this.isPaused = false;
-		// A single key needs no cursor in each run: the filters save most reads.
+		// A single key is looked up without a cursor in each run, because the Bloom filters save most of those reads.
 		if (range.endLength === 0 || this.left === 0) return;
 		if (!this.seekFirst(range, lease)) this.left = 0;
 	}
 
-	/** Goes to the first record of a range that may be a live key of the lease. @returns false if there is none */
+	/**
+	 * Seeks the first record of a range that may be a live key of the lease.
+	 * @returns false if there is none
+	 */
 	private seekFirst({ bytes, length, offset }: Range, lease: number): boolean {
 		const { gap, totals } = this;
-		this.leading = lease === NO_LEASE ? 0 : NOT_LEADING;
-		this.isBehindGap = lease === NO_LEASE && gap.has(bytes, offset, length);
-		if (this.isBehindGap) return this.seekTree(gap.bytes, gap.end, gap.endLength);
+		this.leadingTombstones = lease === NO_LEASE ? 0 : NOT_COUNTING;
+		this.startedAfterGap = lease === NO_LEASE && gap.has(bytes, offset, length);
+		if (this.startedAfterGap) return this.seekTree(gap.bytes, gap.end, gap.endLength);
 		const hint = totals.hintOf(lease);
 		const hintLength = totals.leases[hint - 1];
 		const isLater = compare(totals.leases, hint, hintLength, bytes, offset, length) > 0;
 		return isLater ? this.seekTree(totals.leases, hint, hintLength) : this.seekTree(bytes, offset, length);
 	}
 
-	/** Notes the tombstones from the first key of the range up to a record, if no live key was among them. */
+	/**
+	 * Records the keys from the start of the range up to the cursor as the gap, if the search has found only tombstones.
+	 * @param least the fewest tombstones for which a new gap replaces the known one
+	 */
 	private noteGap({ bytes, key, keyLength }: Cursor, least: number): void {
-		const { gap, leading, range } = this;
-		this.leading = NOT_LEADING;
-		if (leading === NOT_LEADING) return;
-		if (this.isBehindGap || (leading >= least && gap.beginAt(range.bytes, range.offset, range.length)))
+		const { gap, leadingTombstones, range } = this;
+		this.leadingTombstones = NOT_COUNTING;
+		if (leadingTombstones === NOT_COUNTING) return;
+		if (this.startedAfterGap || (leadingTombstones >= least && gap.beginAt(range.bytes, range.offset, range.length)))
 			gap.endAt(bytes, key, keyLength);
 	}
 
@@ -125,7 +144,10 @@ export class Records {
 		return leaseId === 0 ? tree.seek(PRESENT, bytes, key, keyLength) : tree.seekLease(leaseId, bytes, key, keyLength);
 	}
 
-	/** Finds the next key. The caller may have deleted the one before. @returns false after the last one */
+	/**
+	 * Finds the next live key. The caller may have deleted the previous key.
+	 * @returns false after the last key, or if the search has paused (see `isPaused`)
+	 */
 	next(): boolean {
 		const { range, tree } = this;
 		if (this.left === 0) return false;
@@ -136,11 +158,11 @@ export class Records {
 		}
 		const { merge, work } = tree;
 		const hasFlushed = this.flushes !== tree.flushes;
-		// Each call that begins passes at least one record.
-		let mayPause = this.mayPause && !this.isFresh;
+		// The first call after `begin` passes at least one record before it pauses, so every turn makes progress.
+		let mayPause = this.mayPause && !this.isAtStart;
 		if (hasFlushed && mayPause && work.left <= 0) return this.pause();
-		let isMore = this.isFresh || (hasFlushed ? this.seekAgain() : merge.next());
-		this.isFresh = false;
+		let isMore = this.isAtStart || (hasFlushed ? this.seekAgain() : merge.next());
+		this.isAtStart = false;
 		for (; isMore; isMore = merge.top.isTombstone ? merge.passTombstones() : merge.next()) {
 			const { top } = merge;
 			if (!range.reaches(top.bytes, top.key, top.keyLength)) break;
@@ -151,10 +173,10 @@ export class Records {
 			}
 			mayPause = this.mayPause;
 			if (top.isTombstone) {
-				if (this.leading !== NOT_LEADING) this.leading += TOMBSTONES_AT_ONCE;
+				if (this.leadingTombstones !== NOT_COUNTING) this.leadingTombstones += TOMBSTONES_AT_ONCE;
 				continue;
 			}
-			if (this.leading !== NOT_LEADING) this.noteGap(top, GAP_TOMBSTONES_MIN);
+			if (this.leadingTombstones !== NOT_COUNTING) this.noteGap(top, GAP_TOMBSTONES_MIN);
 			if (range.hidesUsers && isUserKey(top.bytes, top.key, top.keyLength)) continue;
 			if (this.leaseId !== 0 && (top.lease !== this.leaseId || tree.isHidden(top))) continue;
 			this.take(top, this.pairBytesMax);
@@ -171,20 +193,23 @@ export class Records {
 		return false;
 	}
 
-	/** Sets the bookmark if `next` has stopped before the end. */
+	/** If `next` has paused, sets the bookmark to the key at which the search must resume. */
 	mark(bookmark: Bookmark | null): void {
 		const { keyLength } = this;
 		if (this.isPaused) bookmark?.set(this.bytes, this.pair + keyHeadBytes(keyLength), keyLength);
 	}
 
-	/** Goes to the tombstone of the key that was found last, for which the tree has flushed. */
+	/** Restores the cursors after a flush. It seeks the key that was found last, whose deletion caused the flush. */
 	private seekAgain(): boolean {
 		const { keyLength, tree } = this;
 		this.flushes = tree.flushes;
 		return this.seekTree(this.bytes, this.pair + keyHeadBytes(keyLength), keyLength);
 	}
 
-	/** @returns offset in `bytes` of a pair with the key of another one and an empty value */
+	/**
+	 * Copies the key of a pair into the tombstone buffer, and gives it an empty value.
+	 * @returns the offset of the new pair in `Keys.bytes`
+	 */
 	withoutValue(bytes: Uint8Array, pair: number, keyLength: number): number {
 		const at = 2 * this.pairBytesMax;
 		const length = keyHeadBytes(keyLength) + keyLength;
@@ -193,12 +218,15 @@ export class Records {
 		return at;
 	}
 
-	/** Takes the record that was found last out of the totals. The caller writes the one that hides it. */
+	/** Subtracts the record that was found last from the totals. The caller then writes the record that supersedes it. */
 	drop(): void {
 		this.tally(-1, this.bytes, this.pair, this.keyLength, this.pairLength, this.recordBytes);
 	}
 
-	/** Writes a live record with the integers in `numbers`. @param pair offset in `bytes` of key and value */
+	/**
+	 * Writes a live record with the integers in `numbers`.
+	 * @param pair offset in `bytes` of the key and value
+	 */
 	write(bytes: Uint8Array, pair: number, keyLength: number, length: number): void {
 		const key = pair + keyHeadBytes(keyLength);
 		if (this.gap.has(bytes, key, keyLength)) this.gap.endAt(bytes, key, keyLength);
@@ -229,7 +257,7 @@ export class Records {
 		this.takeTotals();
 	}
 
-	/** Passes the totals on to the fields that the store and the tree read. */
+	/** Copies the totals to the fields that the store and the tree read. */
 	takeTotals(): void {
 		const { totals } = this;
 		this.keys.count = totals.count;

@@ -1,34 +1,39 @@
-/** What a node must know of all its keys without reading them. It is kept up with each change, and saved with a manifest. */
+/**
+ * Totals over all live keys, which a node needs without reading the keys from flash. Every change updates them, and
+ * they are saved with the manifest.
+ */
 import { compare, copy, hash } from "../../bytes";
 import type { Limits } from "../../limits";
 import { CREATE_REVISION, keyHeadBytes, LEASE, MOD_REVISION, VERSION } from "../../lsm/cursor";
 import { readNumber, writeNumber } from "../../lsm/manifest";
 import { NO_LEASE } from "../leases";
 
-/** Bytes that are kept of the lowest key of a lease. */
+/** The most bytes of a hint: a prefix of the lowest key of a lease. */
 const HINT_BYTES = 16;
-/** Bytes of a lease: the number of its keys (u16), the length of the hint (u8), and the hint. */
+/** Bytes of a lease's row: the number of its keys (u16), the length of the hint (u8), and the hint. */
 export const LEASE_BYTES = 3 + HINT_BYTES;
-/** Bytes of the numbers of all keys: four times u32. */
+/** Bytes of the four u32 totals: `count`, `used`, `recordBytes` and `sum`. */
 const NUMBERS_BYTES = 16;
 
-/** @returns bytes of the totals of a state with so many leases */
+/** @returns bytes of the stored totals of a state with this number of leases */
 export function totalsBytes(leases: number): number {
 	return NUMBERS_BYTES + leases * LEASE_BYTES;
 }
 
 export class Totals {
-	/** Live keys, the bytes of their keys and values, and the bytes of their records. */
+	/** Number of live keys. */
 	count = 0;
+	/** Bytes of their keys and values. */
 	used = 0;
+	/** Bytes of their records. */
 	recordBytes = 0;
 	/** The sum of their hashes modulo 2^32, as `Arena.hash` computes it from an arena. */
 	sum = 0;
-	/** Live keys that have a lease. */
+	/** Number of live keys that have a lease. */
 	leased = 0;
 	/**
-	 * By the place of a lease: how many keys it has, and a hint, which is a prefix that none of them is below. So a search
-	 * for the keys of a lease begins near the first, and ends with the last.
+	 * One row for each lease slot: the number of keys of the lease, and a hint. The hint is a lower bound for those keys.
+	 * So a search for the keys of a lease can start near the first key, and stop once it has found them all.
 	 */
 	readonly leases: Uint8Array;
 
@@ -55,10 +60,10 @@ export class Totals {
 	}
 
 	/**
-	 * Counts a record, or takes it out of the count.
+	 * Adds a record to the totals, or subtracts it.
 	 * @param sign 1 or -1
 	 * @param numbers the record's integers
-	 * @param lease the place of its lease
+	 * @param lease the slot of its lease, or NO_LEASE
 	 * @param pair offset in `bytes` of its key and value, which are `length` bytes long
 	 */
 	add(
@@ -88,7 +93,10 @@ export class Totals {
 		copy(leases, hint, bytes, key, leases[hint - 1]);
 	}
 
-	/** Writes the numbers of all keys. The leases follow in the order of their ids. @returns the offset after them */
+	/**
+	 * Writes the four u32 totals. The caller adds the rows of the leases in the order of their ids.
+	 * @returns the offset after the totals
+	 */
 	writeNumbers(target: Uint8Array, offset: number): number {
 		writeNumber(target, offset, 4, this.count);
 		writeNumber(target, offset + 4, 4, this.used);
@@ -96,13 +104,18 @@ export class Totals {
 		return writeNumber(target, offset + 12, 4, this.sum);
 	}
 
-	/** @returns the offset after the lease */
+	/**
+	 * Writes the row of the lease in a slot.
+	 * @returns the offset after the row
+	 */
 	writeLease(lease: number, target: Uint8Array, offset: number): number {
 		copy(target, offset, this.leases, lease * LEASE_BYTES, LEASE_BYTES);
 		return offset + LEASE_BYTES;
 	}
 
-	/** Reads the totals of a snapshot with so many leases. A store that loads it gives them the places from 1 on. */
+	/**
+	 * Reads the totals of a snapshot that has `leases` leases. A store that loads it puts them in the slots from 1 on.
+	 */
 	read(bytes: Uint8Array, offset: number, leases: number): void {
 		this.count = readNumber(bytes, offset, 4);
 		this.used = readNumber(bytes, offset + 4, 4);

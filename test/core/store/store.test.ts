@@ -23,7 +23,7 @@ function opened(limits = SMALL): { machine: Machine; next: () => number } {
 	return { machine, next: () => ++sequence };
 }
 
-const hashOfKeys = ({ store: { engine } }: Machine) => engine.hash(0, 0, engine.hashedPlaces);
+const hashOfKeys = ({ store: { engine } }: Machine) => engine.hash(0, 0, engine.hashedCount);
 
 describe("core/store/store", () => {
 	it("counts revisions and versions as etcd does", () => {

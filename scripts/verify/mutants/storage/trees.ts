@@ -51,7 +51,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		name: "a lookup begins with the oldest run",
 		oracle: "S4",
 		why: "it finds an old value",
-		edits: [{ in: "Tree.find(count)", find: "runs.stacks[place]", replace: "runs.stacks[count - 1 - place]" }],
+		edits: [{ in: "Tree.find(count)", find: "runs.stacks[index]", replace: "runs.stacks[count - 1 - index]" }],
 	},
 	{
 		id: "190g",
@@ -94,7 +94,7 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Tables.readBlock",
-				find: "crc32c((this.seed ^ place) >>> 0, target, at, length) === CRC32C_RESIDUE",
+				find: "crc32c((this.seed ^ flashOffset) >>> 0, target, at, length) === CRC32C_RESIDUE",
 				replace: "true",
 			},
 		],
@@ -105,10 +105,10 @@ export const TREE_MUTANTS: readonly Mutant[] = [
 		oracle: "S4",
 		why: "a misdirected table passes for the right one",
 		edits: [
-			{ in: "Tables.seedOf", find: "this.seed ^ place", replace: "this.seed" },
-			{ in: "Tables.readBlock", find: "this.seed ^ place", replace: "this.seed" },
-			{ in: "Tables.load", find: "this.seed ^ place", replace: "this.seed" },
-			{ in: "Tables.check", find: "seed ^ place", replace: "seed" },
+			{ in: "Tables.seedOf", find: "this.seed ^ flashOffset", replace: "this.seed" },
+			{ in: "Tables.readBlock", find: "this.seed ^ flashOffset", replace: "this.seed" },
+			{ in: "Tables.load", find: "this.seed ^ flashOffset", replace: "this.seed" },
+			{ in: "Tables.check", find: "seed ^ flashOffset", replace: "seed" },
 		],
 	},
 	{
