@@ -1,32 +1,37 @@
 /**
- * Entries of the log whose bytes have rotted on flash. Their indexes and terms are known, so the log still counts them
- * (docs/decisions/0024-rotten-entries-are-repaired.md). A repair record at the head of the log holds a copy of them:
+ * Tracks the entries of the log whose bytes have rotted on flash. Their indexes and terms are still known, so they stay
+ * part of the log (docs/decisions/0024-rotten-entries-are-repaired.md). To repair them, a repair record with a good
+ * copy is written at the head of the log:
  *
  *   the log    1 2 3 4 5 6 7 8 9 …        entries 4 to 6 have rotted
  *   repairs    4 5 → sector 9, at 512     6 is still missing
  *
- * Both tables are small. A range that does not fit the first one widens another, so a range may hold entries that are
- * whole: only their checksum decides (`Journal.firstFaulty`). Entries whose repair does not fit the second one stay
- * missing until a snapshot covers them.
+ * The tables of missing ranges and of repairs are both small. If the table of ranges is full, an existing range is
+ * widened, so a range may include intact entries: only their checksum decides (`Journal.firstFaulty`). If the table of
+ * repairs is full, entries stay missing until a snapshot covers them.
  */
 
-/** Most ranges of missing entries, and most repair records. */
+/** The most ranges of missing entries. */
 const RANGES = 8;
+/** The most repair records. */
 const REPAIRS = 16;
 /** No repair record holds the entry. */
 export const NO_REPAIR = -1;
 
 export class FaultyEntries {
-	/** Number of ranges, and by range: its first and last entry. */
+	/** Number of ranges. `first` and `last` hold the first and the last log index of each. */
 	private count = 0;
 	private readonly first = new Float64Array(RANGES);
 	private readonly last = new Float64Array(RANGES);
-	/** Number of repair records, and by record: its first entry, and the last one that is in force. */
+	/** Number of repair records. */
 	repairs = 0;
+	/** By repair record: the index of its first entry. */
 	readonly repairFirst = new Float64Array(REPAIRS);
+	/** By repair record: the index of its last entry that was not replaced since. */
 	readonly repairLast = new Float64Array(REPAIRS);
-	/** By repair record: sequence number of its sector, and its offset there. */
+	/** By repair record: the sequence number of its sector. */
 	readonly sector = new Float64Array(REPAIRS);
+	/** By repair record: its offset in that sector. */
 	readonly offset = new Uint16Array(REPAIRS);
 
 	/** True if no entry is missing, and none was repaired. */
@@ -68,7 +73,9 @@ export class FaultyEntries {
 		this.last[0] = Math.max(this.last[0], last);
 	}
 
-	/** Notes that the entries from `first` to `last` can be read. Amid a range they stay noted as missing. */
+	/**
+	 * Records that the entries from `first` to `last` can be read. In the middle of a range, they stay marked as missing.
+	 */
 	found(first: number, last: number): void {
 		for (let range = this.count - 1; range >= 0; range--) {
 			if (last >= this.last[range]) this.last[range] = Math.min(this.last[range], first - 1);
@@ -80,7 +87,7 @@ export class FaultyEntries {
 		}
 	}
 
-	/** Notes where a repair record stands. */
+	/** Records the sector and offset of a repair record for the entries from `first` to `last`. */
 	repaired(first: number, last: number, sector: number, offset: number): void {
 		if (this.isFull) return;
 		const row = this.repairs++;
@@ -119,7 +126,7 @@ export class FaultyEntries {
 		}
 	}
 
-	/** The entries from `index` on were replaced or dropped. */
+	/** Forgets the entries from `index` on, because they were replaced or dropped. */
 	cut(index: number): void {
 		this.found(index, Infinity);
 		for (let row = this.repairs - 1; row >= 0; row--) {
@@ -128,7 +135,7 @@ export class FaultyEntries {
 		}
 	}
 
-	/** The log no longer has the entries up to `index`. */
+	/** Forgets the entries up to `index`, because the log has freed them. */
 	free(index: number): void {
 		this.found(0, index);
 		for (let row = this.repairs - 1; row >= 0; row--) if (this.repairLast[row] <= index) this.dropRepair(row);

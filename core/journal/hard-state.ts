@@ -1,7 +1,7 @@
 /**
- * Hard state (Raft figure 2, "persistent state": currentTerm, votedFor), and the boot epoch. A write goes to copy A,
- * then to copy B. Both are read back before the vote or the term leaves the node (pitfalls 1, 27). A copy is two
- * sectors of 64-byte slots, used in turn.
+ * Stores the hard state (Raft figure 2, "persistent state": currentTerm, votedFor) and the boot epoch. A write goes to
+ * copy A, then to copy B. Both are read back before the vote or the term leaves the node (pitfalls 1, 27). Each copy
+ * has two sectors of 64-byte slots, and the sectors are used alternately.
  *
  *   0       4        5        6             8       12           16         20           24           28          32
  *   | magic | format | vote's | incarnation | term  | boot epoch | sequence | log sector | log offset | log chain | snapshot | …
@@ -10,23 +10,23 @@
  *   | next  | packed sector | packed end | worn sector | moves | reached | home lead | gap start | crc |
  *     u32     u32             u32          u32           u16     u8        u8          u32         u32
  *
- * Log sector, offset and chain say where this boot found the end of the log. Records before that end count, whatever
- * their cells say later. What stands behind it in that sector never counts (recovery.ts).
+ * Log sector, offset and chain say where this boot found the end of the log. Records before that end are valid, however
+ * their cells read later. Anything after that end in the same sector is always ignored (recovery.ts).
  *
- * "Snapshot" is the sequence number of the snapshot that this boot found, and "next" is that of the next one. This
- * boot rejected a snapshot between the two, and so do later boots.
+ * "Snapshot" is the sequence number of the snapshot that this boot found, and "next" is that of the next snapshot. This
+ * boot rejected any snapshot with a number in between, and later boots must do the same.
  *
- * "Packed sector" is the number of a sector of the log, and "packed end" is the offset at which it ends. It replaces the
- * sectors from that number to "log sector" (packing.ts). Both fields are blank if there is none.
+ * "Packed sector" is the sequence number of a log sector, and "packed end" is the offset at which its records end. That
+ * sector replaces the sectors from its number to "log sector" (packing.ts). Both fields are blank if there is none.
  *
- * "Worn sector" no longer keeps data, and is counted from the first sector of the log. A spare sector is used instead
- * (medium.ts). The field is blank if there is none.
+ * "Worn sector" is a sector that has stopped keeping data, counted from the first sector of the log. A spare sector is
+ * used instead (medium.ts). The field is blank if there is none.
  *
  * The fields from "moves" on are blank until a snapshot slot moves (slot-moves.ts). From then on the format is 4.
  *
- * The sequence number says in which slot a write stands, in both copies. If the power failed during a program, its slot
- * may read as blank now and as something else later. So each boot skips a number, and erases the sectors that it
- * continues in.
+ * The sequence number of a write determines its slot in both copies. If the power failed during a program, that slot
+ * may read as blank now and as something else later. So each boot skips a number, and erases a sector itself before it
+ * starts to use that sector.
  */
 import { assert } from "../assert";
 import { crc32c, fill } from "../bytes";
@@ -39,20 +39,23 @@ const CRC_AT = 60;
 /** "BHST" in ASCII, little-endian. */
 const MAGIC = 0x54534842;
 const SEQUENCE_MAX = 0xffffffff;
-/** The other sector is erased when so many slots of this one are left, if the boot writes more than its boot epoch. */
+/**
+ * The other sector is erased when this many slots of the current sector are left, unless the boot only writes its
+ * epoch.
+ */
 const ERASE_AHEAD_SLOTS = 4;
-/** No boot has found an end of the log, or a snapshot, yet. */
+/** The value of a blank field: for example, no boot has found an end of the log or a snapshot yet. */
 export const NOT_FOUND = 0xffffffff;
 /** The unit of `homeLead`, in erases. */
 export const LEAD_ERASES = 512;
 
-/** There is no run of slots. */
+/** Stands for no run (see `Copy`). */
 const NO_RUN = -1;
 
-/** One of the two copies. Its two sectors are used in turn; a run is one pass through the slots of a sector. */
+/** One of the two copies. Its two sectors are used alternately. A run is one pass through the slots of a sector. */
 class Copy {
-	/** Offset in the flash of its two sectors, in bytes. */
-	readonly place: number;
+	/** Flash offset of the first of its two sectors. */
+	readonly start: number;
 	/** Sequence number of the newest valid slot; 0 when there is none. */
 	sequence = 0;
 	/** The run that was written to last, or NO_RUN. The boot that began it erased its sector. */
@@ -60,8 +63,8 @@ class Copy {
 	/** The run for which this boot has erased a sector, or NO_RUN. */
 	erasedRun = NO_RUN;
 
-	constructor(place: number) {
-		this.place = place;
+	constructor(start: number) {
+		this.start = start;
 	}
 }
 
@@ -72,28 +75,36 @@ export class HardState {
 	bootEpoch = 0;
 	/** Sequence number of the last write. */
 	sequence = 0;
-	/** Where the log ended when this boot began: sequence number of the sector, offset, and chain. */
+	/** Sequence number of the sector in which the log ended when this boot began. */
 	logSector = NOT_FOUND;
+	/** The offset in that sector at which the log ended. */
 	logOffset = NOT_FOUND;
+	/** `Log.chain` at that end. */
 	logChain = NOT_FOUND;
-	/** Sequence number of the snapshot in force when this boot began. */
+	/** Sequence number of the snapshot that was current when this boot began. */
 	snapshotSequence = NOT_FOUND;
 	/** Sequence number of the first snapshot that this boot may have finished. */
 	nextSnapshot = NOT_FOUND;
-	/** Sequence number of a packed sector that is not in its place yet, and the offset at which it ends. */
+	/** Sequence number of a packed sector that was not yet copied from the spare sector into the ring. */
 	packedSector = NOT_FOUND;
+	/** The offset at which the records of the packed sector end. */
 	packedEnd = NOT_FOUND;
-	/** The sector that a spare one replaces, counted from the first sector of the log. */
+	/** The sector that the spare sector replaces, counted from the first sector of the log. */
 	wornSector = NOT_FOUND;
-	/** Moves of the snapshot slots, and the number of the first sector that the log opens in the gap of the last one. */
+	/** How often the snapshot slots have moved. */
 	moves = 0;
+	/** Sequence number of the first sector that the log opens in the gap of the last move (slot-moves.ts). */
 	gapStart = 0;
-	/** How much more the slots had been erased than the log when they left their homes. */
+	/** How many more erases the snapshot slots had than a log sector when they first moved, in units of LEAD_ERASES. */
 	homeLead = 0;
-	/** A head at the gap that this boot has noted, or 0. The flash has it as "reached", counted from 2 before the gap. */
+	/**
+	 * Sequence number of the log's head if this boot has recorded it in or just before the gap, else 0. On flash this is
+	 * the field "reached", counted from `gapStart - 2`.
+	 */
 	headInGap = 0;
-	/** The number of the write that counted this boot, and that of the log's head then. */
+	/** Sequence number of the write that counted this boot. */
 	bootSequence = 0;
+	/** Sequence number of the log's head at that write. */
 	bootHead = 0;
 
 	private readonly medium: Medium;
@@ -104,7 +115,7 @@ export class HardState {
 	private readonly view = new DataView(this.stage.buffer);
 	/** True once this boot has written more than its boot epoch. */
 	private isInUse = false;
-	/** True once this boot has written what it found again. */
+	/** True once this boot has rewritten the state that it found (see `settle`). */
 	private isSettled = false;
 
 	constructor(medium: Medium, layout: Pick<Layout, "hardStateA" | "hardStateB">) {
@@ -117,10 +128,11 @@ export class HardState {
 	}
 
 	/**
-	 * The newest valid slot of both copies wins; the write of the boot epoch heals the other.
+	 * Reads the hard state from flash. The newest valid slot of either copy wins, and the write of the boot epoch later
+	 * repairs the other copy.
 	 *
-	 * A write begins in copy B only when it is whole in copy A. So garbage in a slot of B behind the newest valid one
-	 * means that A has lost a whole write: the node may have forgotten a vote.
+	 * A write begins in copy B only when it is intact in copy A. So garbage in a slot of B after the newest valid slot
+	 * means that A has lost a complete write, and the node may have forgotten a vote.
 	 * @returns READY, HARD_STATE_DAMAGED or UNKNOWN_FORMAT
 	 */
 	recover(): number {
@@ -132,7 +144,7 @@ export class HardState {
 		return READY;
 	}
 
-	/** Takes the fields from the same read whose checksum was right: another read of these cells may differ. */
+	/** Decodes the fields from the same read that passed the checksum, because another read of these cells may differ. */
 	private take(view: DataView): void {
 		this.votedFor = view.getUint8(5);
 		this.votedIncarnation = view.getUint16(6, true);
@@ -154,7 +166,7 @@ export class HardState {
 		this.headInGap = hasMoved && view.getUint8(54) > 0 ? this.gapStart - 2 + view.getUint8(54) : 0;
 	}
 
-	/** The first write of an incarnation, when the flash is formatted. */
+	/** Does the first write of an incarnation, when the flash is formatted. */
 	create(): void {
 		this.write(0, 0, 0);
 	}
@@ -167,8 +179,10 @@ export class HardState {
 	}
 
 	/**
-	 * Counts this boot. Call it once, when the rest of the journal was understood. From then on no sector is packed.
-	 * @param snapshot sequence number of the snapshot in force; `nextSnapshot` is that of the next one
+	 * Increments the boot epoch and writes it. Call it once, after the rest of the journal was recovered. The same write
+	 * clears the record of a packed sector.
+	 * @param snapshot sequence number of the current snapshot
+	 * @param nextSnapshot sequence number of the next snapshot
 	 */
 	countBoot(snapshot: number, nextSnapshot: number): void {
 		assert(this.bootEpoch < SEQUENCE_MAX, "boot epochs are used up");
@@ -178,35 +192,41 @@ export class HardState {
 		this.nextSnapshot = nextSnapshot;
 		this.packedSector = NOT_FOUND;
 		this.packedEnd = NOT_FOUND;
-		// The log's end says as much, and a packing may take the head back.
+		// The recorded end of the log makes `headInGap` redundant, and a packing may move the head back.
 		this.headInGap = 0;
 		if (this.isSettled) this.save();
 		else this.settle();
 		this.bootSequence = this.sequence;
 	}
 
-	/** Repeats the last write. It may have been cut off, and then the next boot may not find it. */
+	/** Repeats the last write, because a power cut may have interrupted it, and then a later boot might not find it. */
 	settle(): void {
 		this.skipDoubtful();
 		this.save();
 		this.isSettled = true;
 	}
 
-	/** Writes that a packed sector replaces all sectors of the log from this number on. @param end offset of its end */
+	/**
+	 * Records that a packed sector replaces all log sectors from the sequence number `sector` on.
+	 * @param end the offset at which the packed sector's records end
+	 */
 	notePacked(sector: number, end: number): void {
 		this.packedSector = sector;
 		this.packedEnd = end;
 		this.save();
 	}
 
-	/** Writes that a spare sector replaces another one. @param place as `wornSector` */
-	noteWorn(place: number): void {
-		this.wornSector = place;
+	/**
+	 * Records that the spare sector replaces a worn sector.
+	 * @param sector counted as `wornSector`
+	 */
+	noteWorn(sector: number): void {
+		this.wornSector = sector;
 		if (this.isSettled) this.save();
 		else this.settle();
 	}
 
-	/** Writes that a slot has moved. */
+	/** Records that a snapshot slot has moved. */
 	noteMove(moves: number, gapStart: number): void {
 		this.moves = moves;
 		this.gapStart = gapStart;
@@ -214,13 +234,16 @@ export class HardState {
 		this.save();
 	}
 
-	/** Writes that the log has opened this sector, which is in the gap or just before it. */
+	/** Records that the log has opened this sector, which is in the gap or just before it. */
 	noteHeadInGap(head: number): void {
 		this.headInGap = head;
 		this.save();
 	}
 
-	/** Ask before a write that can wait. @returns false if it would have to erase: then `prepare` does that */
+	/**
+	 * Checks whether the next write can be done without an erase. Call it before a write that can wait.
+	 * @returns false if an erase is needed; `prepare` will then do it
+	 */
 	isReady(): boolean {
 		const { a, b } = this;
 		const run = this.runOf(this.sequence + 1);
@@ -229,17 +252,19 @@ export class HardState {
 	}
 
 	/**
-	 * Skips the next number before the first write of a boot: a write that was cut off in copy A may have it. If this boot
-	 * is cut off in A too, the next boot programs the same bytes in the same place. That makes the cells certain.
+	 * Skips the next sequence number before the first write of a boot, because an interrupted write in copy A may have
+	 * used that slot. If this boot is interrupted in copy A too, the next boot programs the same bytes into the same
+	 * slot, which makes its cells stable.
 	 */
 	private skipDoubtful(): void {
-		// If only copy A has the last write, that write was cut off: no write followed it, and it may fade. Then a later boot
-		// counts from an older number, and must not stop before a write of this boot, which may come to light again:
+		// If only copy A has the last write, that write was interrupted, and it may fade. A later boot would then continue
+		// from an older number. No number is skipped in this case, because that boot's writes could otherwise end below a
+		// write of this boot, which may become readable again:
 		//
-		//   copy A    5 6 _ 8    6 and 8 were cut off, and read as blank now. The next boot writes 6 and a vote, 7.
-		//             5 6 7 8    8 reads as whole again, and does not know the vote.
+		//   copy A    5 6 _ 8    6 and 8 were interrupted, and read as blank now. The next boot writes 6 and a vote, 7.
+		//             5 6 7 8    8 reads as intact again, and lacks the vote.
 		if (this.a.sequence <= this.b.sequence) this.sequence++;
-		// A slot before a torn one may read as blank: an earlier boot read it as whole, and it has faded (seed 223859).
+		// A slot before a torn slot may read as blank, if an earlier boot read it as intact and it has faded (seed 223859).
 		for (let next = this.sequence + 1; this.runOf(next) === this.a.run; next++) {
 			if (this.isBlank(this.a, next)) continue;
 			// Mark: a slot of the hard state is torn
@@ -258,8 +283,8 @@ export class HardState {
 	}
 
 	/**
-	 * Writes both copies. Two power cuts may leave a damaged slot in copy A that no boot can notice. If a slot does not
-	 * read back, the write takes the next one, which must read back.
+	 * Writes both copies. Two power cuts may leave a damaged slot in copy A that no boot can detect. So if a slot of A
+	 * does not read back, the write uses the next slot, which must read back.
 	 */
 	private save(): void {
 		this.stageNext();
@@ -271,7 +296,7 @@ export class HardState {
 		if (!isWritten || !this.writeCopy(this.b)) this.medium.failReadBack();
 	}
 
-	/** Stages the next write. */
+	/** Takes the next sequence number, and encodes the fields into `stage`. */
 	private stageNext(): void {
 		this.sequence++;
 		const view = this.view;
@@ -310,14 +335,14 @@ export class HardState {
 			}
 			copy.run = run;
 		}
-		const place = this.placeOf(copy, this.sequence);
-		this.view.setUint32(CRC_AT, this.checksum(this.stage, place), true);
-		return medium.write(place, this.stage, 0, SLOT_BYTES);
+		const flashOffset = this.placeOf(copy, this.sequence);
+		this.view.setUint32(CRC_AT, this.checksum(this.stage, flashOffset), true);
+		return medium.write(flashOffset, this.stage, 0, SLOT_BYTES);
 	}
 
 	/**
-	 * Erases the sector that a copy needs next, once the one in use is nearly full. A boot that writes only its boot
-	 * epoch erases nothing ahead: in a boot loop, each boot would erase the sector again.
+	 * Erases the sector that a copy needs next, once the sector in use is nearly full. A boot that writes only its boot
+	 * epoch erases nothing in advance, because in a boot loop each boot would erase the sector again.
 	 * @returns true when it erased
 	 */
 	prepare(): boolean {
@@ -333,7 +358,7 @@ export class HardState {
 	}
 
 	private erase(copy: Copy, run: number): void {
-		this.medium.erase(copy.place + (run % 2) * this.medium.sectorSize, REGION_HARD_STATE);
+		this.medium.erase(copy.start + (run % 2) * this.medium.sectorSize, REGION_HARD_STATE);
 		copy.erasedRun = run;
 	}
 
@@ -343,24 +368,27 @@ export class HardState {
 	}
 
 	private placeOf(copy: Copy, sequence: number): number {
-		return copy.place + (sequence % (2 * this.slots)) * SLOT_BYTES;
+		return copy.start + (sequence % (2 * this.slots)) * SLOT_BYTES;
 	}
 
 	private isBlank(copy: Copy, sequence: number): boolean {
 		return this.medium.isBlank(this.placeOf(copy, sequence), SLOT_BYTES);
 	}
 
-	/** Finds the newest valid slot of a copy. @returns false when a slot is whole, but of another format */
+	/**
+	 * Finds the newest valid slot of a copy.
+	 * @returns false if a slot is intact but has another format
+	 */
 	private scan(copy: Copy): boolean {
 		const medium = this.medium;
 		copy.sequence = 0;
 		for (let index = 0; index < 2 * this.slots; index++) {
-			const place = copy.place + index * SLOT_BYTES;
-			medium.load(place, SLOT_BYTES);
+			const flashOffset = copy.start + index * SLOT_BYTES;
+			medium.load(flashOffset, SLOT_BYTES);
 			const view = medium.scratchView;
 			// Checked before the checksum, because half of the slots are blank.
 			if (view.getUint32(0, true) !== MAGIC) continue;
-			if (view.getUint32(CRC_AT, true) !== this.checksum(medium.scratch, place)) continue;
+			if (view.getUint32(CRC_AT, true) !== this.checksum(medium.scratch, flashOffset)) continue;
 			if (view.getUint8(4) !== FORMAT_VERSION && view.getUint8(4) !== FORMAT_MOVED) return false;
 			const sequence = view.getUint32(16, true);
 			if (sequence % (2 * this.slots) !== index || sequence <= copy.sequence) continue;
@@ -371,8 +399,8 @@ export class HardState {
 		return true;
 	}
 
-	/** The checksum is seeded with identity and place, so that a slot that was copied elsewhere does not count. */
-	private checksum(bytes: Uint8Array, place: number): number {
-		return crc32c((this.medium.seed ^ place) >>> 0, bytes, 0, CRC_AT);
+	/** The checksum is seeded with the identity and the flash offset, so a slot that was copied elsewhere is rejected. */
+	private checksum(bytes: Uint8Array, flashOffset: number): number {
+		return crc32c((this.medium.seed ^ flashOffset) >>> 0, bytes, 0, CRC_AT);
 	}
 }

@@ -1,6 +1,6 @@
 /**
- * Reads which entries a record has. Header and trailer both say it, so the node knows it although one of them has
- * rotted.
+ * Finds out which entries a record holds. Header and trailer both say so, so the node knows this even if one of the two
+ * has rotted.
  */
 import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./medium/layout";
 import type { Medium } from "./medium/medium";
@@ -9,28 +9,29 @@ import { isTrailer, placeSeed, type RecordHeader } from "./medium/record";
 const U32 = 0x100000000;
 
 /**
- * Fills `record` from the header at `offset` in a sector, or else from the trailer that belongs to it. Then
- * `record.hasHeader` is false: nothing can prove that the entries are whole.
- * @param sectorPlace where the sector begins in the flash, and `seed` that of its checksums
- * @param near a log index near those of the record: a trailer has only the low bits
- * @returns false if both have rotted, or if no whole record was programmed there
+ * Fills `record` from the header at `offset` in a sector, or else from the matching trailer. In the second case
+ * `record.hasHeader` is false, and the entries cannot be verified.
+ * @param sectorStart flash offset of the sector
+ * @param seed the seed of the sector's checksums
+ * @param near a log index near those of the record, needed because a trailer has only the low 32 bits
+ * @returns false if both have rotted, or if no complete record was programmed there
  */
 export function identify(
 	medium: Medium,
 	record: RecordHeader,
-	sectorPlace: number,
+	sectorStart: number,
 	seed: number,
 	offset: number,
 	near: number,
 ): boolean {
-	medium.load(sectorPlace + offset, RECORD_HEADER_BYTES);
+	medium.load(sectorStart + offset, RECORD_HEADER_BYTES);
 	const { scratch, scratchView } = medium;
 	if (record.read(scratch, medium.scratchWords, placeSeed(seed, offset))) return true;
-	// The trailer stands behind the entries, whose length nobody knows: only the right one names the distance.
+	// Without the header the length of the entries is unknown, so search for a trailer whose `units` match its distance.
 	const end = Math.min(medium.sectorSize, offset + scratch.length) - TRAILER_BYTES;
 	let units = 0;
 	for (let at = offset + RECORD_HEADER_BYTES; at <= end; at += PROGRAM_UNIT) {
-		medium.load(sectorPlace + at, TRAILER_BYTES);
+		medium.load(sectorStart + at, TRAILER_BYTES);
 		if (scratch[3] === units && isTrailer(scratch, scratchView, 0, placeSeed(seed, at))) {
 			takeTrailer(record, scratch, scratchView, near);
 			return true;

@@ -1,12 +1,13 @@
 /**
  * The identity of a node: its id and incarnation in a cluster. It seeds every checksum of the journal, so bytes of
- * another node, another cluster or an earlier incarnation never count.
+ * another node, another cluster or an earlier incarnation are always rejected.
  */
 import { crc32c } from "../bytes";
 
 export interface Identity {
-	/** 64 random bits that name the cluster, as two unsigned 32-bit numbers. */
+	/** The high half of the cluster's id, which is 64 random bits; unsigned. */
 	readonly clusterHigh: number;
+	/** The low half of the cluster's id; unsigned. */
 	readonly clusterLow: number;
 	/** 1 to 255. */
 	readonly id: number;

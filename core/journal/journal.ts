@@ -1,9 +1,16 @@
 /**
- * The journal of one node on its flash: identity, hard state, log and two snapshots. A call that writes returns when
- * its bytes were read back and are durable: there is no separate "sync".
+ * The journal of one node on its flash: identity, hard state, log and two snapshots. A call that writes returns once
+ * its bytes were read back and are durable, so there is no separate "sync".
  *
- * The replica calls `prepare` once a turn, so every other call finds its sectors erased. Bytes that do not read back
- * go elsewhere, or stop the node: it never acknowledges them (pitfall 66).
+ * The replica calls `prepare` once in each turn, so that the other calls find their sectors already erased. If bytes do
+ * not read back, they are written elsewhere or the node stops. The node never acknowledges them (pitfall 66).
+ *
+ * Terms used in this folder:
+ * - intact (`whole` in names): complete, and matching its checksum.
+ * - torn: partly programmed, because the power failed.
+ * - fade: cells whose program or erase was interrupted may read correctly at one boot and differently later.
+ * - settled: known to be completely programmed, so that it cannot fade.
+ * - rotted or rotten: corrupted after it was written correctly (bit rot).
  */
 import { assert } from "../assert";
 import { crc32c } from "../bytes";
@@ -24,10 +31,12 @@ const INDEX_END = 0x1000000000000;
 export class Journal {
 	/** Number of entries that the last `read` copied. */
 	readCount = 0;
-	/** True if the snapshot slots move through the ring. Then frequent snapshots wear no sector out early. */
+	/**
+	 * True if the snapshot slots move through the log's ring, so that frequent snapshots do not wear out a sector early.
+	 */
 	slotsMove = false;
 
-	/** Also counts the flash operations. */
+	/** The flash, with the counters of its operations. */
 	readonly medium: Medium;
 	readonly superblock: Superblock;
 	readonly hardState: HardState;
@@ -35,8 +44,9 @@ export class Journal {
 	readonly snapshots: SnapshotSlots;
 	readonly reader: LogReader;
 	readonly scrubber: Scrubber;
-	/** The log as recovery found it, and `Log.replacements` then. */
+	/** The terms and configurations of the log as recovery found it. */
 	private readonly outline: Outline;
+	/** `Log.replacements` at recovery. If it has changed since, `outline` is out of date. */
 	private readonly replacements: number;
 
 	/** Takes the parts that `openJournal` has recovered. */
@@ -60,7 +70,10 @@ export class Journal {
 		this.slotsMove = hardState.moves > 0;
 	}
 
-	/** Lets the slots move if the ring is large enough. From the first move on, no build of level 1 opens the flash. */
+	/**
+	 * Lets the snapshot slots move if the ring is large enough. After the first move, a build that speaks only cluster
+	 * level 1 cannot open the flash.
+	 */
 	allowMoves(): void {
 		this.slotsMove = canMove(this.snapshots.layout);
 	}
@@ -86,7 +99,7 @@ export class Journal {
 	get term(): number {
 		return this.hardState.term;
 	}
-	/** Id of the member that got this node's vote of the term; 0 for none. */
+	/** Id of the member that this node voted for in the current term; 0 for none. */
 	get votedFor(): number {
 		return this.hardState.votedFor;
 	}
@@ -98,7 +111,7 @@ export class Journal {
 		return this.hardState.bootEpoch;
 	}
 
-	/** Last entry in the newest whole snapshot. There is always a whole snapshot. */
+	/** Index of the last entry in the newest intact snapshot. There is always an intact snapshot. */
 	get snapshotIndex(): number {
 		return this.snapshots.index;
 	}
@@ -125,7 +138,7 @@ export class Journal {
 	get firstIndex(): number {
 		return this.log.baseIndex + 1;
 	}
-	/** The newest entry, or in an empty log the entry before the first: never below snapshotIndex. */
+	/** Index of the newest entry, or in an empty log of the entry before the first. It is never below snapshotIndex. */
 	get lastIndex(): number {
 		return this.log.lastIndex;
 	}
@@ -133,18 +146,19 @@ export class Journal {
 		return this.log.lastTerm;
 	}
 
-	/** Writes two copies, durable when it returns (Raft figure 2: before the node responds). */
+	/** Writes term and vote to both copies; durable when it returns (Raft figure 2: before the node responds). */
 	writeHardState(term: number, votedFor: number, votedIncarnation: number): void {
 		this.hardState.write(term, votedFor, votedIncarnation);
 	}
 
 	/**
-	 * Appends `count` whole entries, which stand one after the other in `bytes[offset, +length)`. They are durable when
-	 * it returns. If the log already has an entry at `firstIndex`, the new entries replace the log from there. After a
-	 * power cut the log is the old one, or it ends with the new entries or with the first of them. A record holds entries
-	 * of one term, and adds 48 bytes to them.
+	 * Appends `count` complete entries, which lie one after the other in `bytes[offset, +length)`. They are durable when
+	 * it returns. If the log already has an entry at `firstIndex`, the new entries replace the log from there on. After a
+	 * power cut, the log is either unchanged or ends with a prefix of the new entries. A record holds entries of one
+	 * term, and adds 48 bytes to them.
 	 * @param firstIndex from snapshotIndex + 1 to lastIndex + 1
-	 * @param firstTerm of the first entry of the range, `lastTerm` of the last
+	 * @param firstTerm the term of the first entry
+	 * @param lastTerm the term of the last entry
 	 */
 	append(
 		firstIndex: number,
@@ -176,8 +190,8 @@ export class Journal {
 	}
 
 	/**
-	 * Finds the first entry after the snapshot whose bytes have rotted. It reads flash if the journal has noted such
-	 * entries, because an entry may only have been hard to read.
+	 * Finds the first entry after the snapshot whose bytes have rotted. Entries that are marked as faulty are read from
+	 * flash again, because the read error may have been transient.
 	 * @returns its index, or Infinity
 	 */
 	firstFaulty(): number {
@@ -195,7 +209,7 @@ export class Journal {
 
 	/**
 	 * Writes a copy of entries that have rotted; durable when it returns. The log keeps its last index.
-	 * @param bytes whole entries from `firstIndex` on stand in `bytes[offset, end)`, with the terms that the log has there
+	 * @param bytes holds complete entries from `firstIndex` on at `[offset, end)`, with the terms that the log has there
 	 * @returns bytes of the entries that were written, from the first on; 0 if there is no room
 	 */
 	repair(firstIndex: number, bytes: Uint8Array, offset: number, end: number): number {
@@ -214,8 +228,8 @@ export class Journal {
 	}
 
 	/**
-	 * @param index of the snapshot, or from firstIndex to lastIndex
-	 * @returns the term of that entry; it may read flash, so ask only at start-up and in rare cases
+	 * Looks up the term of an entry. This may read flash, so call it only at start-up and in rare cases.
+	 * @param index snapshotIndex, or from firstIndex to lastIndex
 	 */
 	termAt(index: number): number {
 		if (index === this.snapshots.index) return this.snapshots.term;
@@ -224,17 +238,18 @@ export class Journal {
 	}
 
 	/**
-	 * Calls `visit(index, bytes, offset, term)` for each entry after the snapshot, in order. The entry's header and payload
-	 * stand in `bytes` at `offset` until `visit` returns. If the entry has rotted, `offset` is ROTTEN, and only its index
-	 * and term are known. It reads the whole log, so use it at start-up only.
+	 * Calls `visit(index, bytes, offset, term)` for each entry after the snapshot, in order. The entry's header and
+	 * payload are in `bytes` at `offset` until `visit` returns. If the entry has rotted, `offset` is ROTTEN, and only its
+	 * index and term are known. This reads the whole log, so use it only at start-up.
 	 */
 	visitEntries(visit: EntryVisitor): void {
 		this.reader.visitEntries(this.snapshots.index + 1, this.log.lastIndex, visit);
 	}
 
 	/**
-	 * As `visitEntries`, but it may leave out entries that are no configurations. The entries that it leaves out before a
-	 * call have the term of that call. Recovery has noted them, so a start reads each record only once.
+	 * As `visitEntries`, but it may skip entries that are not configurations. Skipped entries have the same term as the
+	 * next entry that is visited. It uses the outline that recovery has built, so that a boot reads each record only
+	 * once.
 	 */
 	visitOutline(visit: EntryVisitor): void {
 		const { log, medium, outline } = this;
@@ -249,7 +264,7 @@ export class Journal {
 		}
 	}
 
-	/** As `visitEntries`, for those from `from` to `to` that the boot could not tell from a configuration. */
+	/** As `visitEntries`, for the entries from `from` to `to` that may be configurations according to the outline. */
 	visitConfigurations(from: number, to: number, visit: EntryVisitor): void {
 		const { configurations } = this.outline;
 		const first = Math.max(from, this.snapshots.index + 1);
@@ -257,7 +272,7 @@ export class Journal {
 			this.reader.visitEntries(Math.max(configurations[at], first), Math.min(configurations[at + 1], to), visit);
 	}
 
-	/** Bytes of entries that surely fit the log on flash, if they come in few or in long appends. */
+	/** Bytes of entries that are sure to fit the log on flash, provided that they come in few appends or in long ones. */
 	get roomBytes(): number {
 		return this.log.roomBytes();
 	}
@@ -271,8 +286,8 @@ export class Journal {
 	}
 
 	/**
-	 * Erases at most one sector ahead of need, for the log, the snapshot under way or the hard state. Call it once a
-	 * turn.
+	 * Erases at most one sector in advance, for the log, the snapshot that is being written, or the hard state. Call it
+	 * once in each turn.
 	 * @returns true when it erased; this may have taken as long as the flash's longest stall
 	 */
 	prepare(): boolean {
@@ -291,15 +306,15 @@ export class Journal {
 	 */
 	beginSnapshot(index: number, term: number): void {
 		assert(index >= this.snapshots.index, "a snapshot older than the one there is");
-		// A snapshot that begins again counts on the sectors that are erased for it.
+		// Do not move the slot of a snapshot that begins again, because it relies on the sectors already erased for it.
 		const mayMove = this.slotsMove && this.snapshots.writing === NO_SLOT;
 		this.snapshots.begin(index, term);
 		if (mayMove) moveSlot(this.snapshots, this.log.ring, this.hardState);
 	}
 
 	/**
-	 * Orders that `prepare` erases sectors for the first `bytes` of the snapshot, one in each turn.
-	 * @returns true when all are erased. If `beginSnapshot` is called again then, they need no other erase
+	 * Asks `prepare` to erase the sectors for the first `bytes` of the snapshot, one in each turn.
+	 * @returns true once all are erased. They stay erased even if `beginSnapshot` is called again
 	 */
 	reserveSnapshot(bytes: number): boolean {
 		return this.snapshots.reserve(bytes);
@@ -307,7 +322,7 @@ export class Journal {
 
 	/**
 	 * Adds the next bytes of the stream.
-	 * @returns how many bytes it took, 0 to `length`: those for which sectors are erased. Call `prepare`, then write the
+	 * @returns how many bytes it took, 0 to `length`: as many as fit the erased sectors. Call `prepare`, then write the
 	 * rest
 	 */
 	writeSnapshot(bytes: Uint8Array, offset: number, length: number): number {
@@ -315,12 +330,12 @@ export class Journal {
 	}
 
 	/**
-	 * Reads the stream back, then writes the slot's header: from then on this snapshot is in force. A log that has the
-	 * snapshot's last entry stays (Raft figure 13, step 6). Any other log is dropped and restarts after the snapshot
+	 * Reads the stream back, then writes the slot's header, which makes this snapshot the current one. A log that has the
+	 * snapshot's last entry is kept (Raft figure 13, step 6). Any other log is dropped and restarts after the snapshot
 	 * (pitfalls 58, 59).
 	 * @param size bytes of the whole stream, as many as were written
-	 * @param hash names the state; `snapshotHash` returns it
-	 * @returns false when the stream does not read back as written: the old snapshot stays in force
+	 * @param hash the hash of the state; `snapshotHash` returns it
+	 * @returns false if the stream does not read back as written; the old snapshot then stays current
 	 */
 	finishSnapshot(size: number, hash: number): boolean {
 		const log = this.log;
@@ -334,14 +349,17 @@ export class Journal {
 		return true;
 	}
 
-	/** Copies bytes of the snapshot under way from `at` on. @returns how many, at most the length of `target` */
+	/**
+	 * Copies bytes of the snapshot that is being written, from the offset `at` on.
+	 * @returns how many, at most the length of `target`
+	 */
 	readBegunSnapshot(at: number, target: Uint8Array): number {
 		return this.snapshots.readBegun(at, target);
 	}
 
 	/**
-	 * Reads back the snapshot under way, before the caller believes `readBegunSnapshot`. After a failure, the next
-	 * snapshot looks for a worn sector.
+	 * Verifies the snapshot that is being written. Call it before relying on `readBegunSnapshot`. After a failure, the
+	 * next snapshot reads back each page to find a worn sector.
 	 * @param crc CRC-32C of the bytes that were written
 	 * @param window any buffer
 	 */
@@ -355,12 +373,15 @@ export class Journal {
 		return found === crc;
 	}
 
-	/** Drops the snapshot under way, if any. */
+	/** Drops the snapshot that is being written, if any. */
 	abandonSnapshot(): void {
 		this.snapshots.abandon();
 	}
 
-	/** Reads the newest snapshot from flash again. @returns true when it matches its checksum */
+	/**
+	 * Reads the newest snapshot from flash again.
+	 * @returns true if it matches its checksum
+	 */
 	verifySnapshot(): boolean {
 		return this.snapshots.verify();
 	}

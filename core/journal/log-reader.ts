@@ -1,7 +1,8 @@
 /**
- * Finds and reads entries of the log on flash: first the sector by its index in RAM, then record by record. The reader
- * remembers the last record, so to read on costs one header and one range. It never returns bytes that do not match
- * their checksum: it notes such entries as faulty, and reads their repair once there is one (faulty-entries.ts).
+ * Finds and reads entries of the log on flash. It finds the sector with the ring's index in RAM, and then searches the
+ * sector record by record. The reader remembers the last record, so sequential reading needs no search. It never
+ * returns bytes that fail their checksum: it marks such entries as faulty, and reads their repair record once there is
+ * one (faulty-entries.ts).
  */
 import { assert } from "../assert";
 import { copy, crc32c } from "../bytes";
@@ -16,10 +17,10 @@ import { NO_SECTOR } from "./medium/ring";
 import { copyPlain, skipPlain } from "./plain-records";
 
 const DAMAGED = "a record of the log is damaged";
-/** In place of an offset: the entry has rotted. */
+/** Passed instead of an offset if the entry has rotted. */
 export const ROTTEN = -1;
 
-/** As `Journal.visitEntries` says. */
+/** The callback of `Journal.visitEntries`. */
 export type EntryVisitor = (index: number, bytes: Uint8Array, offset: number, term: number) => void;
 
 export class LogReader {
@@ -31,10 +32,11 @@ export class LogReader {
 	private readonly header = new RecordHeader();
 	/** Sector of the record found last, or NO_SECTOR; the fields below describe that record. */
 	private sector = NO_SECTOR;
-	sectorPlace = 0;
+	sectorStart = 0;
 	sectorSeed = 0;
-	/** Its offset in the sector, and that of the record behind it. */
+	/** The record's offset in the sector. */
 	private offset = 0;
+	/** The offset in the sector of the next record. */
 	next = 0;
 	private length = 0;
 	private term = 0;
@@ -43,15 +45,17 @@ export class LogReader {
 	/** False if its header has rotted. */
 	private hasHeader = true;
 	private dataCrc = 0;
-	/** The record's entries in force: from `first` to before `end`. */
+	/** Log index of the record's first entry. */
 	private first = 0;
+	/** The log index after the record's last entry that was not replaced. */
 	end = 0;
-	/** In a mixed sector: the lowest index that one of the records behind it replaces. */
+	/** In a mixed sector (see `Ring.isMixed`): the lowest log index that a later record replaces. */
 	private replacedFrom = 0;
 	/** `Log.replacements` when the record was found. */
 	private replacements = 0;
-	/** Index of an entry of the record, and its offset in the scratch buffer. */
+	/** Log index of one entry of the record, from which `positionOf` searches on. */
 	private entry = 0;
+	/** The offset of that entry in the scratch buffer. */
 	private entryAt = 0;
 
 	constructor(medium: Medium, log: Log) {
@@ -90,25 +94,31 @@ export class LogReader {
 		return at - offset;
 	}
 
-	/** Copies the plain records that follow the one found last. @returns the offset in `target` after their entries */
+	/**
+	 * Copies the entries of the plain records (plain-records.ts) that follow the record found last.
+	 * @returns the offset in `target` after these entries
+	 */
 	private readPlain(target: Uint8Array, offset: number, limit: number): number {
 		const { log, sector } = this;
 		const { ring } = log;
 		if (sector === NO_SECTOR || ring.isMixed(sector) || log.faulty.repairs > 0) return offset;
 		const indexEnd = sector < ring.headSequence ? ring.lowOf(sector + 1) : log.lastIndex + 1;
 		const at = copyPlain(this.medium, this, log.endOf(sector), indexEnd, target, offset, limit);
-		// No record is at hand now, and the next search goes on behind these.
+		// Leave no current record, so that the next search continues after the copied records.
 		this.first = this.end;
 		return at;
 	}
 
-	/** @param index from firstIndex to lastIndex @returns the term of that entry, even if it has rotted */
+	/**
+	 * Looks up the term of an entry, even if the entry has rotted.
+	 * @param index from firstIndex to lastIndex
+	 */
 	termAt(index: number): number {
 		this.load(index);
 		return this.isPacked ? entryTerm(this.medium.scratch, this.positionOf(index)) : this.term;
 	}
 
-	/** @returns the last of the entries from `index` on that can be read, or `index - 1` */
+	/** @returns the index of the last entry in the record that holds `index`, or `index - 1` if that record has rotted */
 	lastReadable(index: number): number {
 		return this.load(index) ? this.end - 1 : index - 1;
 	}
@@ -143,8 +153,8 @@ export class LogReader {
 	}
 
 	/**
-	 * Brings the record that holds the entry in force at `index` to the scratch buffer.
-	 * @returns false if its entries have rotted: then only `end` and `term` are right
+	 * Loads the record that holds the current entry at `index` into the scratch buffer.
+	 * @returns false if its entries have rotted; only `end` and `term` are valid then
 	 */
 	private load(index: number): boolean {
 		const { medium, log } = this;
@@ -163,9 +173,9 @@ export class LogReader {
 		}
 		const known = this.sector !== NO_SECTOR && index >= this.first;
 		if (!(known && index < this.end)) this.find(index, known);
-		const place = this.sectorPlace + this.offset;
-		if (medium.cached === place) return true;
-		if (this.hasHeader && this.loadRecord(place)) return true;
+		const flashOffset = this.sectorStart + this.offset;
+		if (medium.cached === flashOffset) return true;
+		if (this.hasHeader && this.loadRecord(flashOffset)) return true;
 		// Mark: entries have rotted
 		assert(!this.isPacked, DAMAGED);
 		this.sector = NO_SECTOR;
@@ -174,35 +184,41 @@ export class LogReader {
 		return false;
 	}
 
-	/** Brings a record to the scratch buffer. @returns false if its entries do not match their checksum */
-	private loadRecord(place: number): boolean {
+	/**
+	 * Loads a record into the scratch buffer.
+	 * @returns false if its entries do not match their checksum
+	 */
+	private loadRecord(flashOffset: number): boolean {
 		const { medium } = this;
-		medium.load(place, RECORD_HEADER_BYTES + this.length);
+		medium.load(flashOffset, RECORD_HEADER_BYTES + this.length);
 		if (this.dataCrc !== crc32c(0, medium.scratch, RECORD_HEADER_BYTES, this.length)) return false;
-		medium.cached = place;
+		medium.cached = flashOffset;
 		this.entry = this.first;
 		this.entryAt = RECORD_HEADER_BYTES;
 		return true;
 	}
 
-	/** Brings a repair record to the scratch buffer. @returns false if it has rotted */
+	/**
+	 * Loads a repair record into the scratch buffer.
+	 * @returns false if it has rotted
+	 */
 	private loadRepair(repair: number): boolean {
 		const { log, medium } = this;
 		const { faulty, ring } = log;
 		const sector = faulty.sector[repair];
 		const offset = faulty.offset[repair];
-		const place = ring.placeOf(sector) + offset;
-		if (medium.cached === place) return true;
-		// The next record is not behind this one.
+		const flashOffset = ring.placeOf(sector) + offset;
+		if (medium.cached === flashOffset) return true;
+		// The following entries are not stored after a repair record, so the next read must search again.
 		this.sector = NO_SECTOR;
-		medium.load(place, RECORD_HEADER_BYTES);
+		medium.load(flashOffset, RECORD_HEADER_BYTES);
 		if (!this.header.read(medium.scratch, medium.scratchWords, placeSeed(log.seedOf(sector), offset))) return false;
 		this.take();
 		this.end = faulty.repairLast[repair] + 1;
-		return this.loadRecord(place);
+		return this.loadRecord(flashOffset);
 	}
 
-	/** Takes over the record that `header` describes. */
+	/** Makes the record that `header` describes the current record. */
 	private take(): void {
 		const { header } = this;
 		this.first = header.firstIndex;
@@ -215,7 +231,7 @@ export class LogReader {
 	}
 
 	/**
-	 * Finds the record: the last one in its sector that holds the index and was not replaced.
+	 * Finds the record of an entry: the last record in its sector that holds the index and was not replaced.
 	 * @param known true when the record found last holds lower indexes, and no entry was replaced since
 	 */
 	private find(index: number, known: boolean): void {
@@ -227,14 +243,14 @@ export class LogReader {
 		if (!isSame) this.enter(ring.sectorOf(index));
 		const end = log.endOf(this.sector);
 		const mixed = ring.isMixed(this.sector);
-		// Entries in force above the record found last were written behind it.
+		// Current entries with higher indexes than the record found last were written after it, so continue there.
 		let offset = isSame ? this.next : mixed ? SECTOR_HEADER_BYTES : this.guess(index, end);
-		// To read a mixed sector to its end for each of its entries would be too long for a turn.
+		// Reading a mixed sector to its end for each of its entries would take too long for a turn.
 		const takesFirst = !mixed || (isSame && index < this.replacedFrom);
 		let found = -1;
 		let expected = 0;
 		while (offset < end) {
-			assert(identify(medium, header, this.sectorPlace, this.sectorSeed, offset, index), DAMAGED);
+			assert(identify(medium, header, this.sectorStart, this.sectorSeed, offset, index), DAMAGED);
 			if (header.type !== RECORD_REPAIR) {
 				const { firstIndex } = header;
 				if (firstIndex <= index && index < firstIndex + header.count) {
@@ -256,12 +272,12 @@ export class LogReader {
 		this.replacements = log.replacements;
 	}
 
-	/** @returns the offset of a record that is not behind the one with the entry, in a sector that has it only once */
+	/** @returns the offset of a record at or before the one that holds the entry, in a sector that is not mixed */
 	private guess(index: number, end: number): number {
-		const { header, medium, sectorPlace } = this;
-		const offset = skipPlain(medium, sectorPlace, SECTOR_HEADER_BYTES, end, index);
-		medium.load(sectorPlace + offset, RECORD_HEADER_BYTES);
-		// A length that has rotted leads astray.
+		const { header, medium, sectorStart } = this;
+		const offset = skipPlain(medium, sectorStart, SECTOR_HEADER_BYTES, end, index);
+		medium.load(sectorStart + offset, RECORD_HEADER_BYTES);
+		// `skipPlain` checks no checksums, so a corrupt length may have led it to a wrong offset.
 		const isWhole = header.read(medium.scratch, medium.scratchWords, placeSeed(this.sectorSeed, offset));
 		return isWhole && header.type !== RECORD_REPAIR && header.firstIndex <= index ? offset : SECTOR_HEADER_BYTES;
 	}
@@ -269,7 +285,7 @@ export class LogReader {
 	private enter(sector: number): void {
 		assert(sector !== NO_SECTOR, "an entry below the log");
 		this.sector = sector;
-		this.sectorPlace = this.log.ring.placeOf(sector);
+		this.sectorStart = this.log.ring.placeOf(sector);
 		this.sectorSeed = this.log.seedOf(sector);
 	}
 }

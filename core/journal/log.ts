@@ -53,26 +53,28 @@ export class Log {
 	baseTerm = 0;
 	lastIndex = 0;
 	lastTerm = 0;
-	/** Grows each time that entries are replaced: then a reader must forget where it was. */
+	/** Counts how often entries were replaced. When it changes, a reader must forget its position. */
 	replacements = 0;
-	/** Name of the last record, or CRC of the head sector's header. The next record has it as `previous`. */
+	/**
+	 * Name of the last record (record.ts), or CRC of the head sector's header. The next record stores it as `previous`.
+	 */
 	chain = 0;
 
-	/** The first entry that the sectors before the tail are kept for. */
+	/** Index of the first entry for which the sectors before the tail are kept. */
 	private firstKept = 0;
 	private readonly medium: Medium;
 	private readonly sectorSize: number;
 	private readonly atomicBytes: number;
-	private headPlace = 0;
+	private headStart = 0;
 	private headSeed = 0;
-	/** Bytes of entries that surely fit an empty sector. */
+	/** Bytes of entries that always fit an empty sector. */
 	private readonly sectorRoom: number;
 	/** The most that `room` can be. */
 	private readonly roomMax: number;
 	/** The record with its trailer, as it goes to flash. */
 	private readonly stage: Uint8Array;
 	private readonly view: DataView;
-	/** The same bytes as little-endian numbers. */
+	/** The same memory as `stage`, as little-endian words. */
 	private readonly words: Uint32Array;
 	private readonly four = new Uint8Array(4);
 
@@ -127,7 +129,10 @@ export class Log {
 		assert(index === firstIndex + count, "the count of an append is not that of its entries");
 	}
 
-	/** Writes as many whole entries of `bytes[at, end)` as one record may hold. @returns their bytes, or 0 */
+	/**
+	 * Writes as many complete entries of `bytes[at, end)` as one record can hold.
+	 * @returns their bytes, or 0 if none fits
+	 */
 	private appendPiece(firstIndex: number, bytes: Uint8Array, at: number, end: number, type: number): number {
 		const firstTerm = entryTerm(bytes, at);
 		let term = firstTerm;
@@ -148,15 +153,18 @@ export class Log {
 		return to - at;
 	}
 
-	/** Drops the entries from `fromIndex` on. @param previousTerm term of the entry before it */
+	/**
+	 * Drops the entries from `fromIndex` on.
+	 * @param previousTerm the term of the entry before `fromIndex`
+	 */
 	truncate(fromIndex: number, previousTerm: number): void {
 		if (this.room < 0) this.openSector();
 		this.write(RECORD_TRUNCATION, 0, fromIndex, previousTerm, this.stage, 0, 0);
 	}
 
 	/**
-	 * Drops every entry: the log continues after a snapshot. Its old entries are void already, so a full ring reuses its
-	 * oldest sector.
+	 * Drops every entry, so that the log continues after a snapshot. The old entries are already obsolete, so a full ring
+	 * may reuse its oldest sector.
 	 */
 	restart(snapshotIndex: number, snapshotTerm: number): void {
 		if (this.room < 0) {
@@ -197,7 +205,10 @@ export class Log {
 		else this.advance(type, count, firstIndex, term);
 	}
 
-	/** Puts a record's header and entries into `stage`. @returns their bytes, in whole program units */
+	/**
+	 * Puts a record's header and entries into `stage`.
+	 * @returns their bytes, rounded up to whole program units
+	 */
 	private stageBody(
 		type: number,
 		count: number,
@@ -224,23 +235,27 @@ export class Log {
 	}
 
 	/**
-	 * Programs the record in `stage`, and then its trailer. These are two programs: the cells of one program may settle in any
-	 * order, and the trailer must not be there before the record. One is enough where a disk writes both atomically.
+	 * Programs the record in `stage`, and then its trailer. This takes two programs, because the cells of one program may
+	 * change in any order, and the trailer must not appear before the record. One program is enough on a disk that writes
+	 * both atomically.
 	 * @returns true if both read back
 	 */
 	private program(body: number): boolean {
 		const { atomicBytes, medium, stage } = this;
-		const place = this.headPlace + this.headOffset;
+		const flashOffset = this.headStart + this.headOffset;
 		const total = body + TRAILER_BYTES;
-		if (total <= atomicBytes && (place % atomicBytes) + total <= atomicBytes)
-			return medium.tryProgram(place, stage, 0, total);
-		// Behind a record that is not whole, a trailer would look like an acknowledged record that has rotted.
-		return medium.tryProgram(place, stage, 0, body) && medium.tryProgram(place + body, stage, body, TRAILER_BYTES);
+		if (total <= atomicBytes && (flashOffset % atomicBytes) + total <= atomicBytes)
+			return medium.tryProgram(flashOffset, stage, 0, total);
+		// Write no trailer after a failed record: together they would look like an acknowledged record that has rotted.
+		return (
+			medium.tryProgram(flashOffset, stage, 0, body) &&
+			medium.tryProgram(flashOffset + body, stage, body, TRAILER_BYTES)
+		);
 	}
 
 	/**
-	 * Writes a record again that did not read back, in the next sector. Nobody was told about it yet, and what stands
-	 * behind the last whole record of a sector never counts.
+	 * Writes a record that did not read back once more, in the next sector. This is safe because the record was not
+	 * acknowledged yet, and anything after the last intact record of a sector is ignored.
 	 */
 	private writeElsewhere(
 		type: number,
@@ -253,7 +268,7 @@ export class Log {
 	): void {
 		const { medium, ring } = this;
 		// A full log has no next sector, and neither has a packed copy. The next boot packs the log.
-		if (ring.freeSectors === 0 || this.headPlace !== ring.placeOf(ring.headSequence)) medium.failReadBack();
+		if (ring.freeSectors === 0 || this.headStart !== ring.placeOf(ring.headSequence)) medium.failReadBack();
 		medium.countReadBack();
 		this.openSector();
 		this.write(type, count, firstIndex, term, bytes, offset, length);
@@ -294,7 +309,7 @@ export class Log {
 		this.baseTerm = NO_TERM;
 	}
 
-	/** Opens the next sector. Its header links to the last record, which ends the sector before. */
+	/** Opens the next sector. Its header links to the last record, which marks the end of the previous sector. */
 	private openSector(): void {
 		const { medium, ring, stage } = this;
 		const next = ring.take();
@@ -308,7 +323,7 @@ export class Log {
 	/** Makes a sector without records the head. */
 	enter(sequence: number, firstIndex: number, headerCrc: number): void {
 		this.ring.enter(sequence, firstIndex);
-		this.headPlace = this.ring.placeOf(sequence);
+		this.headStart = this.ring.placeOf(sequence);
 		this.headSeed = this.seedOf(sequence);
 		this.follow(SECTOR_HEADER_BYTES, headerCrc);
 	}
@@ -321,8 +336,8 @@ export class Log {
 	}
 
 	/**
-	 * Ends recovery: the next record opens another sector. The rest of the head sector is torn, or it reads as blank
-	 * although a program was cut off there.
+	 * Ends recovery by making the next record open a new sector. The rest of the head sector cannot be used: it may be
+	 * torn, or read as blank although a program was interrupted there.
 	 * @param grows false when the previous boot added nothing to the log
 	 */
 	seal(grows: boolean): void {
@@ -335,7 +350,7 @@ export class Log {
 		this.ring.leave(this.headOffset);
 	}
 
-	/** Begins the replay of recovery at this sector. */
+	/** Starts recovery's replay at this sector. */
 	begin(header: SectorHeader): void {
 		this.baseIndex = header.firstIndex - 1;
 		this.baseTerm = header.lastTerm;
@@ -346,10 +361,10 @@ export class Log {
 		this.ring.dropBeforeHead(header.firstIndex);
 	}
 
-	/** Begins a copy of a sector at another place in the flash, where its header stands already. */
-	beginCopy(header: SectorHeader, place: number): void {
+	/** Starts to write a copy of a sector at another flash offset, where its header is already programmed. */
+	beginCopy(header: SectorHeader, flashOffset: number): void {
 		this.begin(header);
-		this.headPlace = place;
+		this.headStart = flashOffset;
 	}
 
 	/** Keeps sectors before the tail, from `sequence` on, because the older snapshot at `index` needs them. */
@@ -358,7 +373,7 @@ export class Log {
 		this.ring.keep(sequence);
 	}
 
-	/** The log continues a snapshot from this index on, although this boot may not have read that far back. */
+	/** The lowest snapshot index that the log on flash can continue, even if this boot has not read that far back. */
 	get keptIndex(): number {
 		return this.ring.keptSequence < this.ring.tailSequence ? this.firstKept : this.baseIndex;
 	}
@@ -370,7 +385,8 @@ export class Log {
 
 	/**
 	 * Frees the sectors that hold only entries below `older`.
-	 * @param older index of the older snapshot; `newest` is that of the snapshot in force
+	 * @param older index of the older snapshot
+	 * @param newest index of the current snapshot
 	 */
 	free(older: number, newest: number): void {
 		if (this.ring.free(older)) {
@@ -393,8 +409,8 @@ export class Log {
 		return placeSeed(this.headSeed, offset);
 	}
 
-	/** @returns the place in the flash of `offset` in the head sector */
-	placeAt(offset: number): number {
-		return this.headPlace + offset;
+	/** @returns the flash offset of `offset` in the head sector */
+	flashOffsetAt(offset: number): number {
+		return this.headStart + offset;
 	}
 }

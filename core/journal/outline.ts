@@ -1,18 +1,19 @@
 /**
- * What a start needs to know about the entries of the log: their terms, and which of them are configurations. Recovery
- * notes it while it reads each record, so that nobody reads the whole log again.
+ * What a boot needs to know about the entries of the log: their terms, and which of them are configurations. Recovery
+ * collects this while it reads each record, so that the log need not be read a second time.
  */
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryTerm } from "../entry";
 import { RECORD_HEADER_BYTES } from "./medium/layout";
 import { RECORD_PACKED, type RecordHeader } from "./medium/record";
 
 export class Outline {
-	/** By run of entries of one term: its term, and its last entry. */
+	/** By run of entries that have the same term: that term. */
 	readonly terms: number[] = [];
+	/** By run: the index of its last entry. */
 	readonly ends: number[] = [];
 	/**
-	 * Ranges of entries that may be configurations, in order: the first and the last index of each. Entries that have
-	 * rotted are among them, because a repair may have them.
+	 * Ranges of entries that may be configurations, in order, as pairs of first and last index. Entries that have rotted
+	 * are included, because their repair may turn out to be a configuration.
 	 */
 	readonly configurations: number[] = [];
 
@@ -53,7 +54,7 @@ export class Outline {
 		else configurations.push(first, last);
 	}
 
-	/** Notes that the entries behind the last run up to `end` have this term. */
+	/** Records that the entries after the last run, up to the index `end`, have this term. */
 	extend(end: number, term: number): void {
 		const { ends, terms } = this;
 		const last = ends.length - 1;

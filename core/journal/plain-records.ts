@@ -1,7 +1,7 @@
 /**
- * Passes over plain records, many with one read of the flash. A record is plain if it is whole, has entries of one term,
- * and continues the record before. Nearly all are. A boot reads thousands of them, and the general way costs an
- * interpreter several times as much for each. The caller takes that way for any other record.
+ * Fast paths that process many plain records with one read of the flash. A record is plain if it is intact, has entries
+ * of one term, and continues the previous record. Nearly all records are plain. A boot reads thousands of them, and the
+ * general path costs an interpreter several times as much for each. Callers use the general path for all other records.
  */
 import { CRC32C_RESIDUE, copy, crc32c } from "../bytes";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES } from "../entry";
@@ -14,22 +14,25 @@ import { RECORD_ENTRIES, RECORD_MAGIC } from "./medium/record";
 const PLAIN = RECORD_MAGIC + RECORD_ENTRIES * 0x100;
 const U32 = 0x100000000;
 
-/** @returns bytes that were read to the scratch buffer, from `offset` in a sector up to `end` at most */
-function load(medium: Medium, sectorPlace: number, offset: number, end: number): number {
+/**
+ * Reads a sector into the scratch buffer from `offset` on, at most up to `end`.
+ * @returns the bytes read
+ */
+function load(medium: Medium, sectorStart: number, offset: number, end: number): number {
 	const bytes = Math.min(end - offset, medium.scratch.length);
-	medium.load(sectorPlace + offset, bytes);
+	medium.load(sectorStart + offset, bytes);
 	return bytes;
 }
 
 /**
- * Replays the next plain records of a sector that are of the log's last term, and have no configuration.
+ * Replays the next plain records of a sector, as long as they have the log's last term and hold no configuration.
  * @param link the name of the sector's last record
- * @returns how many entries the log has got
+ * @returns how many entries were added to the log
  */
 export function replayPlain(medium: Medium, log: Log, link: number): number {
 	const { scratch, scratchWords: words } = medium;
 	const { headOffset, lastTerm } = log;
-	const loaded = load(medium, log.placeAt(0), headOffset, medium.sectorSize);
+	const loaded = load(medium, log.flashOffsetAt(0), headOffset, medium.sectorSize);
 	const seed = log.seedAt(0);
 	const first = log.lastIndex + 1;
 	const low = first % U32;
@@ -72,16 +75,16 @@ function hasConfiguration(bytes: Uint8Array, offset: number, count: number): boo
 }
 
 /**
- * Guesses where the record with an entry is, without a look at any checksum.
- * @param offset of a record in the sector, whose valid records end at `end`
- * @returns the offset of the first record from there on that is not a plain one with lower indexes
+ * Guesses where the record with the entry `index` is, without verifying any checksum.
+ * @param offset the offset of a record in the sector, whose valid records end at `end`
+ * @returns the offset of the first record from there on that is not plain or does not end before `index`
  */
-export function skipPlain(medium: Medium, sectorPlace: number, offset: number, end: number, index: number): number {
+export function skipPlain(medium: Medium, sectorStart: number, offset: number, end: number, index: number): number {
 	const words = medium.scratchWords;
 	const low = index % U32;
 	let start = offset;
 	while (start + RECORD_HEADER_BYTES <= end) {
-		const loaded = load(medium, sectorPlace, start, end);
+		const loaded = load(medium, sectorStart, start, end);
 		let at = 0;
 		while (at + RECORD_HEADER_BYTES <= loaded) {
 			const word = at >> 2;
@@ -94,25 +97,26 @@ export function skipPlain(medium: Medium, sectorPlace: number, offset: number, e
 	return offset;
 }
 
-/** Where a reader of plain records stands. */
-export interface PlainPlace {
-	readonly sectorPlace: number;
+/** The position of a reader of plain records. */
+export interface PlainCursor {
+	readonly sectorStart: number;
 	readonly sectorSeed: number;
-	/** The offset in the sector of the next record, and the index of its first entry. */
+	/** The offset in the sector of the next record. */
 	next: number;
+	/** The log index of the next record's first entry. */
 	end: number;
 }
 
 /**
- * Copies the entries of the next plain records, of as many whole records as fit `target[offset, limit)`.
- * @param place in a sector in which no record has replaced another. It moves behind these records
+ * Copies the entries of the next plain records, for as many complete records as fit `target[offset, limit)`.
+ * @param cursor must be in a sector that is not mixed (see `Ring.isMixed`); it is advanced past the copied records
  * @param sectorEnd the offset at which the valid records of the sector end
- * @param indexEnd the first index whose entry is not in force in this sector
+ * @param indexEnd the first log index whose current entry is not in this sector
  * @returns the offset after the entries
  */
 export function copyPlain(
 	medium: Medium,
-	place: PlainPlace,
+	cursor: PlainCursor,
 	sectorEnd: number,
 	indexEnd: number,
 	target: Uint8Array,
@@ -120,9 +124,9 @@ export function copyPlain(
 	limit: number,
 ): number {
 	const { scratch, scratchWords: words } = medium;
-	const { next, sectorSeed } = place;
-	const loaded = load(medium, place.sectorPlace, next, sectorEnd);
-	let index = place.end;
+	const { next, sectorSeed } = cursor;
+	const loaded = load(medium, cursor.sectorStart, next, sectorEnd);
+	let index = cursor.end;
 	let to = offset;
 	let at = 0;
 	while (at + RECORD_HEADER_BYTES <= loaded) {
@@ -139,7 +143,7 @@ export function copyPlain(
 		index = after;
 		at = body + ((length + PROGRAM_UNIT - 1) & -PROGRAM_UNIT) + TRAILER_BYTES;
 	}
-	place.next = next + at;
-	place.end = index;
+	cursor.next = next + at;
+	cursor.end = index;
 	return to;
 }

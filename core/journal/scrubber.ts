@@ -1,13 +1,14 @@
 /**
- * Reads the log and both snapshots again, a piece at a time, so that rot is found while another copy is there:
+ * Reads the log and both snapshots again, a piece at a time, to find bit rot while another copy still exists:
  *
  *   log         41 | 42 | 43 | 44        record by record, from the oldest sector on
  *   snapshots   0 | 1                    each stream against its checksum
  *
- * The boot has not read the sectors before the ring's tail, so their links say where they end.
+ * The boot has not read the sectors before the ring's tail, so the scrubber finds their ends from the links
+ * (sector.ts).
  *
- * It writes nothing. The node has the rest repaired (core/replica/member.ts): entries by other members, and a snapshot by
- * the next one, which takes its place.
+ * The scrubber writes nothing. The node arranges the repairs (core/replica/member.ts): other members send copies of
+ * rotten entries, and a new snapshot replaces a rotten snapshot.
  */
 import { crc32c } from "../bytes";
 import { identify } from "./identify";
@@ -18,33 +19,38 @@ import { RECORD_PACKED, RecordHeader, recordBytes } from "./medium/record";
 import { linkOf, NO_LINK } from "./medium/sector";
 import type { SnapshotSlots } from "./snapshot-slots";
 
-/** The results of `step`. */
+/** The results of `step`. WHOLE means that nothing needs a repair. */
 export const WHOLE = 0;
 /** Entries have rotted. The log has noted them as faulty. */
 export const ENTRIES_ROTTEN = 1;
-/** A snapshot has rotted, or a record that no longer says which entries it had. A new snapshot replaces either. */
+/** A snapshot has rotted, or a record so badly that its entries are unknown. A new snapshot repairs either. */
 export const SNAPSHOT_NEEDED = 2;
 
-/** A step ends with the record that passes so many bytes. */
+/** A step ends with the record that reaches this many bytes. */
 const STEP_BYTES = 1024;
 
 export class Scrubber {
-	/** Bytes read since boot, and how often everything was read. */
+	/** Bytes read since boot. */
 	bytes = 0;
+	/** Complete passes over the log and both snapshots since boot. */
 	passes = 0;
 	private readonly medium: Medium;
 	private readonly log: Log;
 	private readonly snapshots: SnapshotSlots;
 	private readonly header = new RecordHeader();
-	/** The next record: its sector, and its offset there. */
+	/** Sequence number of the sector of the next record. */
 	private sector = 0;
+	/** Offset of the next record in that sector. */
 	private offset = 0;
 	/** In a sector before the tail: the name of its last record, or NO_LINK once that was read. */
 	private link = NO_LINK;
-	/** The slot that is read after the log; the snapshot's number, the bytes read, and their checksum. */
+	/** The snapshot slot that is being read, or that is read next. */
 	private slot = 0;
+	/** Sequence number of the snapshot in that slot. */
 	private sequence = 0;
+	/** Bytes of its stream that were read. */
 	private at = 0;
+	/** Checksum of those bytes. */
 	private crc = 0;
 
 	constructor(medium: Medium, log: Log, snapshots: SnapshotSlots) {
@@ -54,9 +60,11 @@ export class Scrubber {
 	}
 
 	/**
-	 * Reads the next piece: some 1,024 bytes. A repair takes room, which a crowded log needs for elections. Then this reads
-	 * only the snapshots: if a follower needs a rotten one, the log stays crowded until there is another (seed 781615).
-	 * @param isSending true while a member waits for the snapshot. It must not wait until a long log is read (seed 919313)
+	 * Reads the next piece, about 1,024 bytes. While the log is crowded (`Ring.isCrowded`) it reads only the snapshots,
+	 * because a repair record would take room that the log needs for elections. The snapshots must still be read: if a
+	 * follower needs a rotten snapshot, the log stays crowded until there is a new one (seed 781615).
+	 * @param isSending true while a member waits for the snapshot, and must not wait for a pass over a long log (seed
+	 * 919313)
 	 * @returns WHOLE, ENTRIES_ROTTEN or SNAPSHOT_NEEDED
 	 */
 	step(isSending = false): number {
@@ -80,7 +88,7 @@ export class Scrubber {
 		return sector < log.ring.tailSequence ? this.link === NO_LINK : this.offset >= log.endOf(sector);
 	}
 
-	/** @returns false if the header that has the link of this sector has rotted */
+	/** @returns false if the next sector's header, which holds the link to this sector's last record, has rotted */
 	private findLink(): boolean {
 		const { log, medium, sector } = this;
 		const link = linkOf(medium, log.ring.placeOf(sector + 1));
@@ -90,7 +98,7 @@ export class Scrubber {
 		return link !== NO_LINK;
 	}
 
-	/** Leaves a sector that cannot be read to its end. */
+	/** Skips the rest of a sector that cannot be read to its end. */
 	private giveUp(): number {
 		const { sector } = this;
 		this.enter(sector + 1);
@@ -105,15 +113,15 @@ export class Scrubber {
 	private readRecord(): number {
 		const { header, log, medium } = this;
 		const { sector } = this;
-		const place = log.ring.placeOf(sector);
-		if (!identify(medium, header, place, log.seedOf(sector), this.offset, log.lastIndex)) {
+		const sectorStart = log.ring.placeOf(sector);
+		if (!identify(medium, header, sectorStart, log.seedOf(sector), this.offset, log.lastIndex)) {
 			// Mark: a record no longer says which entries it had
 			return this.giveUp();
 		}
 		const { count, dataCrc, firstIndex, hasHeader, length, type } = header;
 		const bytes = recordBytes(length);
 		if (bytes > medium.scratch.length || this.offset + bytes > medium.sectorSize) return this.giveUp();
-		medium.load(place + this.offset, bytes);
+		medium.load(sectorStart + this.offset, bytes);
 		this.offset += bytes;
 		this.bytes += bytes;
 		if (medium.scratchWords[(bytes >> 2) - 1] === this.link) this.link = NO_LINK;
@@ -122,7 +130,7 @@ export class Scrubber {
 		return this.lose(firstIndex, firstIndex + count - 1);
 	}
 
-	/** Notes rotten entries. The log's reader then finds out whether they are in force, and whether they were repaired. */
+	/** Marks entries as rotten. `LogReader` later finds out whether they were replaced or repaired meanwhile. */
 	private lose(first: number, last: number): number {
 		const { log, snapshots } = this;
 		if (last > snapshots.index) {
@@ -130,11 +138,11 @@ export class Scrubber {
 			return ENTRIES_ROTTEN;
 		}
 		// Mark: an entry has rotted that only the older snapshot needs
-		// After one more snapshot, the present one is the older one.
+		// One more snapshot makes the present snapshot the older one, and then these entries are not needed.
 		return last > snapshots.olderIndex(log.keptIndex) ? SNAPSHOT_NEEDED : WHOLE;
 	}
 
-	/** A sector is freed after two snapshots, unless it is the head. */
+	/** Asks for a snapshot to get rid of a damaged sector. Two snapshots free any sector but the head. */
 	private orderSnapshot(sector: number): number {
 		return sector < this.log.ring.headSequence ? SNAPSHOT_NEEDED : WHOLE;
 	}
@@ -154,7 +162,7 @@ export class Scrubber {
 		this.at += length;
 		this.bytes += length;
 		if (this.at < snapshot.size) return WHOLE;
-		// A read may fail once.
+		// A read error may be transient, so read the stream once more.
 		if (this.crc !== snapshot.streamCrc && !snapshots.streamMatches(this.slot)) snapshot.whole = false;
 		this.endSlot();
 		return snapshot.whole ? WHOLE : SNAPSHOT_NEEDED;

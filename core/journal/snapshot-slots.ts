@@ -1,9 +1,10 @@
 /**
- * Two snapshot slots. Each holds a stream and, in front of it, a header that is programmed last, when the stream was
- * read back and matches. A new snapshot never overwrites the newest whole one.
+ * The two snapshot slots. Each holds a header followed by a stream. The header is programmed last, after the stream was
+ * read back correctly. A new snapshot never overwrites the newest intact snapshot.
  *
- * After the header comes a confirmation, which is programmed when the header was read back. If it is blank, the header
- * may have been cut off, and its cells may fade. Then the older slot and the log count.
+ * The header is followed by a confirmation, which is programmed after the header was read back. If the confirmation is
+ * blank, the header's program may have been interrupted, and its cells may fade. A boot then prefers the older slot and
+ * the log.
  *
  *   0       4        8          12      18      20      24     28           32     36 … 60  60    64
  *   | magic | format | sequence | index | zero  | term  | size | stream CRC | hash | blank  | crc | zeros | stream …
@@ -22,7 +23,7 @@ const HEADER_BYTES = 64;
 const CONFIRMATION_BYTES = SNAPSHOT_HEADER_BYTES - HEADER_BYTES;
 /** "BSNP" in ASCII, little-endian. */
 const MAGIC = 0x504e5342;
-/** The format in a header. Its second byte is the version of the tables that the snapshot names, less one. */
+/** The format field of a header. Its second byte is the version of the snapshot's LSM tables, minus one. */
 const FORMAT = FORMAT_VERSION | ((TABLE_VERSION - 1) << 8);
 const U32 = 0x100000000;
 /** Bytes that are programmed at once, unless the flash wants more. */
@@ -31,11 +32,11 @@ export const NO_SLOT = -1;
 
 /** The header of a slot, and what was found out about it. */
 class Slot {
-	/** True when header and stream are whole. */
+	/** True if header and stream are intact. */
 	whole = false;
-	/** True when the header is whole. Then a stream that does not match it has rotted. */
+	/** True if the header is intact. A stream that does not match such a header has rotted. */
 	finished = false;
-	/** True when the program of the header surely ended, so its cells cannot fade. */
+	/** True if the header's program is known to have completed, so that its cells cannot fade. */
 	settled = false;
 	sequence = 0;
 	index = 0;
@@ -48,13 +49,17 @@ class Slot {
 export class SnapshotSlots {
 	/** Most bytes that a stream may have. */
 	readonly capacity: number;
-	/** The newest whole snapshot: its last entry, that entry's term, the bytes of its stream, and the hash of its state. */
+	/** Index of the last entry in the current snapshot, which is the newest intact one. */
 	index = 0;
+	/** The term of that entry. */
 	term = 0;
+	/** Bytes of the current snapshot's stream. */
 	size = 0;
+	/** The hash of the current snapshot's state. */
 	hash = 0;
-	/** The snapshot under way: its last entry, and that entry's term. */
+	/** Index of the last entry in the snapshot that is being written. */
 	writingIndex = 0;
+	/** The term of that entry. */
 	writingTerm = 0;
 
 	readonly layout: Layout;
@@ -67,7 +72,7 @@ export class SnapshotSlots {
 	/** The sequence number that the next snapshot gets. */
 	nextSequence = 1;
 
-	/** The slot of the snapshot under way, or NO_SLOT. */
+	/** The slot of the snapshot that is being written, or NO_SLOT. */
 	writing = NO_SLOT;
 	/** Sectors of that slot, counted from its first, that are erased or already written. */
 	private preparedSectors = 0;
@@ -75,7 +80,9 @@ export class SnapshotSlots {
 	private reserved = 0;
 	private written = 0;
 	private crc = 0;
-	/** Bytes `pageAt` to `pageEnd` of the slot, which are not programmed yet. Pages begin at multiples of its length. */
+	/**
+	 * Buffers the bytes `[pageAt, pageEnd)` of the slot, which are not programmed yet. Pages are aligned to its length.
+	 */
 	private readonly page: Uint8Array;
 	private readonly pageView: DataView;
 	private pageAt = 0;
@@ -92,9 +99,10 @@ export class SnapshotSlots {
 	}
 
 	/**
-	 * Reads both slots. The newest whole snapshot is in force.
+	 * Reads both slots, and makes the newest intact snapshot the current one.
 	 * @param known sequence number of the snapshot that the previous boot relied on
-	 * @param next sequence number of the first snapshot that it may have finished: it rejected those between
+	 * @param next sequence number of the first snapshot that the previous boot may have finished. That boot rejected the
+	 * snapshots between `known` and `next`
 	 * @returns READY, SNAPSHOT_DAMAGED, or UNKNOWN_FORMAT with that header in the medium's scratch buffer
 	 */
 	recover(known: number, next: number): number {
@@ -114,37 +122,37 @@ export class SnapshotSlots {
 	}
 
 	/**
-	 * Puts the older snapshot in force if the newest one's header may fade and the log continues the older one.
+	 * Falls back to the older snapshot if the newest snapshot's header may fade and the log continues the older one.
 	 * @param terms by slot: the term that the log has at the snapshot's index
 	 * @param lastIndex last entry of the log
 	 */
 	preferSettled(terms: readonly number[], lastIndex: number): void {
 		const newest = this.slots[this.newest];
-		const elder = this.slots[1 - this.newest];
-		if (newest.settled || !elder.whole || elder.index > lastIndex || elder.term !== terms[1 - this.newest]) return;
+		const older = this.slots[1 - this.newest];
+		if (newest.settled || !older.whole || older.index > lastIndex || older.term !== terms[1 - this.newest]) return;
 		// Mark: the write of a snapshot's header may have been interrupted
 		newest.whole = false;
 		newest.finished = false;
 		this.adopt(1 - this.newest);
 	}
 
-	/** @returns the sequence number of the snapshot in force */
+	/** @returns the sequence number of the current snapshot */
 	get sequence(): number {
 		return this.slots[this.newest].sequence;
 	}
 
-	/** @returns true when a newer snapshot than the one in force was finished and has rotted since */
+	/** @returns true if a newer snapshot than the current one was finished and has rotted since */
 	lostNewest(): boolean {
 		const other = this.slots[1 - this.newest];
 		return other.finished && !other.whole && other.sequence > this.slots[this.newest].sequence;
 	}
 
-	/** @returns the last entry of the snapshot in the slot, or -1 when it is not whole */
+	/** @returns the index of the last entry of the snapshot in a slot, or -1 if that snapshot is not intact */
 	indexOf(slot: number): number {
 		return this.slots[slot].whole ? this.slots[slot].index : -1;
 	}
 
-	/** @returns the number of the slot in force */
+	/** @returns the slot of the current snapshot */
 	get newestSlot(): number {
 		return this.newest;
 	}
@@ -161,13 +169,13 @@ export class SnapshotSlots {
 	}
 
 	/**
-	 * @returns the slot that the next snapshot overwrites: that of the older one. If the newest one has rotted since it was
-	 * written, it goes first: a boot could use only the older one and the log
+	 * Chooses the slot that the next snapshot overwrites, which is normally that of the older snapshot. If the newest
+	 * snapshot has rotted, it is overwritten instead, because a boot could use only the older snapshot and the log.
 	 */
 	private slotToOverwrite(): number {
 		if (this.newest === NO_SLOT) return 0;
 		const newest = this.slots[this.newest];
-		// Sectors of an earlier begin may be erased already.
+		// Do not check again if a snapshot was already begun, because sectors of its slot may be erased.
 		if (this.writing === NO_SLOT && newest.whole) newest.whole = this.streamMatches(this.newest);
 		const other = 1 - this.newest;
 		return !newest.whole && this.slots[other].whole ? this.newest : other;
@@ -178,7 +186,10 @@ export class SnapshotSlots {
 		return this.slots[this.newest].whole;
 	}
 
-	/** As `Journal.beginSnapshot`. @param slot the slot to overwrite */
+	/**
+	 * As `Journal.beginSnapshot`.
+	 * @param slot the slot to overwrite
+	 */
 	begin(index: number, term: number, slot = this.slotToOverwrite()): void {
 		this.writing = slot;
 		this.slots[this.writing].whole = false;
@@ -194,7 +205,7 @@ export class SnapshotSlots {
 		this.medium.wantsErase = true;
 	}
 
-	/** Call it when the slot of a snapshot that has just begun has moved. */
+	/** Forgets which sectors of the slot being written are erased. Call it when that slot has just moved. */
 	forgetErases(): void {
 		fill(this.erased, this.writing * this.sectors, this.sectors, 0);
 	}
@@ -204,7 +215,7 @@ export class SnapshotSlots {
 	}
 
 	/**
-	 * Orders that `prepare` erases sectors for the first `bytes` of the stream. Call it after `begin`.
+	 * Asks `prepare` to erase the sectors for the first `bytes` of the stream. Call it after `begin`.
 	 * @returns true when all of them are erased
 	 */
 	reserve(bytes: number): boolean {
@@ -214,9 +225,9 @@ export class SnapshotSlots {
 	}
 
 	/**
-	 * Erases the next sector for the snapshot under way. The sector with the header is the first, so the old snapshot in
-	 * that slot no longer counts.
-	 * @returns true when it erased; it need not if this boot has erased the sector for an earlier snapshot
+	 * Erases the next sector for the snapshot that is being written. The sector with the header is erased first, which
+	 * invalidates the old snapshot in that slot.
+	 * @returns true if it erased; it skips sectors that this boot has already erased for an earlier snapshot
 	 */
 	prepare(): boolean {
 		const size = this.medium.sectorSize;
@@ -269,7 +280,10 @@ export class SnapshotSlots {
 		this.pageAt = this.pageEnd;
 	}
 
-	/** Programs bytes of the page to the slot of the snapshot under way. @param at offset in the slot */
+	/**
+	 * Programs bytes of the page into the slot that is being written.
+	 * @param at offset in the slot
+	 */
 	private program(at: number, from: number, length: number): void {
 		const size = this.medium.sectorSize;
 		const first = this.writing * this.sectors + Math.floor(at / size);
@@ -310,7 +324,10 @@ export class SnapshotSlots {
 		this.hash = slot.hash;
 	}
 
-	/** Reads the newest snapshot's stream again. @returns true when it matches its checksum */
+	/**
+	 * Reads the newest snapshot's stream again.
+	 * @returns true if it matches its checksum
+	 */
 	verify(): boolean {
 		return this.streamMatches(this.newest);
 	}
@@ -330,13 +347,14 @@ export class SnapshotSlots {
 		const length = Math.min(target.length, this.written - at);
 		const onFlash = this.pageAt - SNAPSHOT_HEADER_BYTES;
 		const programmed = Math.max(0, Math.min(length, onFlash - at));
-		const place = this.placeOf(this.writing) + SNAPSHOT_HEADER_BYTES + at;
-		if (programmed > 0) this.medium.flash.read(place, target, 0, programmed);
+		const flashOffset = this.placeOf(this.writing) + SNAPSHOT_HEADER_BYTES + at;
+		if (programmed > 0) this.medium.flash.read(flashOffset, target, 0, programmed);
 		const inPage = (this.pageAt % this.page.length) + at + programmed - onFlash;
 		if (length > programmed) copy(target, programmed, this.page, inPage, length - programmed);
 		return length;
 	}
 
+	/** @returns the flash offset of a slot */
 	placeOf(slot: number): number {
 		return this.layout.placeOfSlot(slot);
 	}
@@ -344,25 +362,28 @@ export class SnapshotSlots {
 	streamMatches(slot: number): boolean {
 		const { medium } = this;
 		const { size, streamCrc } = this.slots[slot];
-		const place = this.placeOf(slot) + SNAPSHOT_HEADER_BYTES;
+		const flashOffset = this.placeOf(slot) + SNAPSHOT_HEADER_BYTES;
 		let crc = 0;
 		let at = 0;
 		while (at < size) {
 			const part = Math.min(size - at, medium.scratch.length);
-			medium.load(place + at, part);
+			medium.load(flashOffset + at, part);
 			crc = crc32c(crc, medium.scratch, 0, part);
 			at += part;
 		}
 		return crc === streamCrc;
 	}
 
-	/** @returns false when the header is whole, but of another format */
+	/**
+	 * Reads the header of a slot.
+	 * @returns false if the header is intact but has another format
+	 */
 	private readHeader(number: number): boolean {
 		const slot = this.slots[number];
-		const place = this.placeOf(number);
-		this.medium.load(place, SNAPSHOT_HEADER_BYTES);
+		const flashOffset = this.placeOf(number);
+		this.medium.load(flashOffset, SNAPSHOT_HEADER_BYTES);
 		const view = this.medium.scratchView;
-		if (view.getUint32(CRC_AT, true) !== this.checksum(this.medium.scratch, place)) return true;
+		if (view.getUint32(CRC_AT, true) !== this.checksum(this.medium.scratch, flashOffset)) return true;
 		if (view.getUint32(0, true) !== MAGIC) return true;
 		if (view.getUint32(4, true) !== FORMAT) return false;
 		slot.sequence = view.getUint32(8, true);
@@ -378,7 +399,7 @@ export class SnapshotSlots {
 
 	private writeHeader(number: number): boolean {
 		const slot = this.slots[number];
-		const place = this.placeOf(number);
+		const flashOffset = this.placeOf(number);
 		const view = this.pageView;
 		const low = slot.index % U32;
 		fill(this.page, 0, HEADER_BYTES, BLANK);
@@ -392,16 +413,16 @@ export class SnapshotSlots {
 		view.setUint32(24, slot.size, true);
 		view.setUint32(28, slot.streamCrc, true);
 		view.setUint32(32, slot.hash, true);
-		view.setUint32(CRC_AT, this.checksum(this.page, place), true);
+		view.setUint32(CRC_AT, this.checksum(this.page, flashOffset), true);
 		this.program(0, 0, HEADER_BYTES);
-		if (!this.medium.matches(place, this.page, 0, HEADER_BYTES)) return false;
-		this.medium.program(place + HEADER_BYTES, this.page, HEADER_BYTES, CONFIRMATION_BYTES);
+		if (!this.medium.matches(flashOffset, this.page, 0, HEADER_BYTES)) return false;
+		this.medium.program(flashOffset + HEADER_BYTES, this.page, HEADER_BYTES, CONFIRMATION_BYTES);
 		slot.settled = true;
 		return true;
 	}
 
-	/** The checksum is seeded with identity and place, so that a slot that was copied elsewhere does not count. */
-	private checksum(bytes: Uint8Array, place: number): number {
-		return crc32c((this.medium.seed ^ place) >>> 0, bytes, 0, CRC_AT);
+	/** The checksum is seeded with the identity and the flash offset, so a slot that was copied elsewhere is rejected. */
+	private checksum(bytes: Uint8Array, flashOffset: number): number {
+		return crc32c((this.medium.seed ^ flashOffset) >>> 0, bytes, 0, CRC_AT);
 	}
 }

@@ -1,8 +1,8 @@
 /**
- * The superblock says which node the flash belongs to, and how it is divided. `format` writes it last, in two equal
- * copies, each alone in its sector, and nothing writes it again. After copy 0 comes a unit that is programmed when both
- * copies were read back. If it is blank, the format may have been cut off. Notes of a forgetful node follow
- * (remains.ts).
+ * The superblock says which node the flash belongs to, and how the flash is divided. `format` writes it last, in two
+ * equal copies, each at the start of its own sector. Its content does not change afterwards. Copy 0 is followed by a
+ * program unit that is programmed once both copies were read back. If that unit is blank, the format may have been
+ * interrupted. After it come the notes of a node that has lost data (remains.ts).
  *
  *   0      4       5      6     8            12          16        18           20     24
  *   | magic| format| unit | id  | cluster high | low     | incarn. | slot size  | size | sector size | kind | flags | tree | … | crc |
@@ -17,7 +17,7 @@ import { laterKeys, readSecrets, type Secrets, settleSecrets, writeSecrets } fro
 import { READY, SUPERBLOCK_DAMAGED, UNFORMATTED, UNKNOWN_FORMAT } from "./status";
 
 export const SUPERBLOCK_BYTES = 64;
-/** Bytes of the unit that confirms that the format ended. */
+/** Bytes of the unit that confirms that the format completed. */
 const END_BYTES = 16;
 /** Where free units begin in the sector of copy 0. */
 export const SUPERBLOCK_END = SUPERBLOCK_BYTES + END_BYTES;
@@ -25,13 +25,13 @@ const FORMAT_AT = 4;
 const CRC_AT = 60;
 /** "BLSA" in ASCII, little-endian. */
 const MAGIC = 0x41534c42;
-/** Both copies are whole, or none is. */
+/** In `rotten`: both copies are intact, or neither is. */
 export const NO_COPY = -1;
 const KEEPER = 0;
 const WITNESS = 1;
-/** Flag: an operator forbids that the node returns by itself when it has forgotten something. */
+/** Flag: an operator forbids the node to return by itself after it has lost a vote or an acknowledged entry. */
 export const STAYS_DOWN = 1;
-/** Flag: the node formatted itself, in its next incarnation, after it had forgotten something. */
+/** Flag: the node formatted itself for its next incarnation, after it had lost a vote or an acknowledged entry. */
 export const RETURNED = 2;
 
 export class Superblock implements Identity {
@@ -43,22 +43,24 @@ export class Superblock implements Identity {
 	snapshotSectors = 0;
 	/** Sectors of the LSM tree; 0 for a node whose keys are in RAM. */
 	treeSectors = 0;
-	/** Bytes of the partition and of a sector when it was formatted. */
+	/** Bytes of the partition when it was formatted. */
 	size = 0;
+	/** Bytes of a sector when the partition was formatted. */
 	sectorSize = 0;
 	/** True for a node that keeps no state. It is fixed for the incarnation. */
 	isWitness = false;
 	/** STAYS_DOWN and RETURNED, or 0. */
 	flags = 0;
-	/** True when the format surely ended. If not, the cells of copy 0 may fade. */
+	/** True if the format is known to have completed. Otherwise the cells of copy 0 may fade. */
 	isSettled = false;
 	/** The copy that has rotted, or NO_COPY. */
 	rotten = NO_COPY;
-	/** With UNKNOWN_FORMAT: what a later version wrote, in words; "" if the flash is of an earlier one. */
+	/** With UNKNOWN_FORMAT: a description of what a later version wrote; "" if the flash is of an earlier version. */
 	later = "";
 
 	/**
-	 * One whole copy is enough if the hard state says that this node has booted: then its format ended.
+	 * Reads both copies. One intact copy is enough if the hard state shows that this node has booted, because its format
+	 * must then have completed.
 	 * @returns READY, UNFORMATTED, UNKNOWN_FORMAT or SUPERBLOCK_DAMAGED
 	 */
 	load(medium: Medium): number {
@@ -67,13 +69,13 @@ export class Superblock implements Identity {
 		if (medium.isBlank(0, SUPERBLOCK_BYTES) && medium.isBlank(medium.sectorSize, SUPERBLOCK_BYTES)) return UNFORMATTED;
 		const { scratch, scratchView } = medium;
 		const second = this.loadCopy(medium, medium.sectorSize);
-		// A right checksum proves that another version wrote this copy.
+		// A valid checksum proves that another version wrote this copy.
 		if (second !== READY && isSealed(medium)) return this.refuse(scratch[FORMAT_AT]);
 		const crc = scratchView.getUint32(CRC_AT, true);
 		const format = scratch[FORMAT_AT];
 		const first = this.loadCopy(medium, 0);
 		if (first !== READY && isSealed(medium)) return this.refuse(scratch[FORMAT_AT]);
-		// Rot does not give both copies the same new format.
+		// Bit rot would not change the format number of both copies in the same way.
 		if (first === UNKNOWN_FORMAT && second === first && format === scratch[FORMAT_AT]) return this.refuse(format);
 		this.later = laterKeys(medium.flash);
 		if (this.later !== "") return UNKNOWN_FORMAT;
@@ -96,28 +98,28 @@ export class Superblock implements Identity {
 		return UNKNOWN_FORMAT;
 	}
 
-	/** Writes a rotten copy again. If its sector no longer holds it, the node runs with the other copy. */
+	/** Rewrites a rotten copy. If its sector cannot keep the data, the node runs with the other copy. */
 	heal(medium: Medium): void {
 		const { rotten } = this;
 		if (rotten === NO_COPY || !medium.tryErase(rotten * medium.sectorSize, REGION_FORMAT)) return;
 		medium.program(rotten * medium.sectorSize, this.encode(), 0, SUPERBLOCK_BYTES);
 		if (rotten === 0) this.confirmEnd(medium);
-		// The keys stood in the same sector. The other copy still has them.
+		// The erase also removed the cluster keys from this sector. Restore them from the other copy.
 		settleSecrets(medium);
 		this.rotten = NO_COPY;
 	}
 
 	/**
 	 * Reads copy 0 alone. While a node formats itself again, copy 0 names its old incarnation until the rest is complete.
-	 * @returns true when copy 0 is whole
+	 * @returns true if copy 0 is intact
 	 */
 	loadOld(medium: Medium): boolean {
 		return this.loadCopy(medium, 0) === READY;
 	}
 
 	/**
-	 * Completes the format of a node that formatted itself and was cut off at the last step, in copy 0. Copy 1 was read
-	 * back before that step began, and everything else before copy 1.
+	 * Completes the format of a node that formatted itself and lost power in the last step, the write of copy 0. This is
+	 * safe because copy 1 was read back before that step began, and everything else before copy 1.
 	 * @returns false, with nothing written, when the flash is in another state
 	 */
 	complete(medium: Medium): boolean {
@@ -130,8 +132,8 @@ export class Superblock implements Identity {
 		return true;
 	}
 
-	private loadCopy(medium: Medium, place: number): number {
-		medium.load(place, SUPERBLOCK_BYTES);
+	private loadCopy(medium: Medium, flashOffset: number): number {
+		medium.load(flashOffset, SUPERBLOCK_BYTES);
 		const view = medium.scratchView;
 		if (view.getUint32(0, true) !== MAGIC) return SUPERBLOCK_DAMAGED;
 		// Check the version before the checksum: a later version may keep the checksum elsewhere.
@@ -153,8 +155,8 @@ export class Superblock implements Identity {
 	}
 
 	/**
-	 * Erases and writes the sector of copy 1, then that of copy 0, and then confirms that the format ended.
-	 * @param secrets the cluster's keys; empty if it has none
+	 * Erases and writes the sector of copy 1, then that of copy 0, and then confirms that the format completed.
+	 * @param secrets the cluster keys; empty if the cluster has none
 	 */
 	save(medium: Medium, secrets: Secrets): void {
 		for (let copy = 1; copy >= 0; copy--) this.saveCopy(medium, copy, secrets);
@@ -194,7 +196,7 @@ export class Superblock implements Identity {
 	}
 }
 
-/** @returns true if the superblock in the scratch buffer has the right checksum */
+/** @returns true if the superblock in the scratch buffer has a valid checksum */
 function isSealed(medium: Medium): boolean {
 	return medium.scratchView.getUint32(CRC_AT, true) === crc32c(0, medium.scratch, 0, CRC_AT);
 }

@@ -1,47 +1,50 @@
 /**
- * How often the parts of the flash were erased, and how long the first of them lasts if the node goes on as since its boot.
- * Sectors of the log, snapshots and writes of the hard state are numbered since the format, so nothing else is counted.
+ * Estimates how often the parts of the flash were erased, and how long the most worn part lasts at the rate of writes
+ * since boot. No erase counters are stored: log sectors, snapshots and writes of the hard state all have sequence
+ * numbers that count from the format, and the estimates follow from those. slot-moves.ts explains windows and homes.
  */
 import { type HardState, LEAD_ERASES, SLOT_BYTES } from "./hard-state";
 import type { Layout } from "./medium/layout";
 import type { Ring } from "./medium/ring";
 import type { SnapshotSlots } from "./snapshot-slots";
 
-/** Erases that each sector bears, as data sheets of NOR flash promise. */
+/** Erase cycles that a sector endures, according to data sheets of NOR flash. */
 export const ERASES_MAX = 100_000;
 const DAY_MS = 86_400_000;
-/** A shorter time says too little about a day. */
+/** A shorter uptime is too short to extrapolate from. */
 const UPTIME_MS_MIN = 3_600_000;
-/** The cells lose their charge in some decades, even if nothing wears them. */
+/** The upper limit of the estimate. Cells lose their charge within some decades even without wear. */
 const DAYS_MAX = 36_500;
-/** Slots that have not moved for so many rounds of the ring count as slots that stay. */
+/** If the snapshot slots have not moved for this many rounds of the ring, they are treated as stationary. */
 const ROUNDS_MAX = 16;
 
-/** The erases of a busy sector of an LSM tree, since the format and since the boot. */
+/** Erase counts of a heavily used sector of an LSM tree. */
 export interface TreeWear {
+	/** Erases since the format. */
 	readonly treeErases: number;
 	readonly treeErasesSinceBoot: number;
 }
 
 /**
- * @param erases of the most worn sector since the format, and since the boot; rounds of a region count in parts
- * @returns days until the sector is worn out
+ * Extrapolates the days until a sector is worn out. Both counts may be fractions, for a partial round of a region.
+ * @param erases the sector's erases since the format
+ * @param since the sector's erases since the boot
  */
 function daysLeft(erases: number, since: number, uptimeMs: number): number {
 	return since <= 0 ? DAYS_MAX : ((ERASES_MAX - erases) * uptimeMs) / (since * DAY_MS);
 }
 
-/** @returns erases of each sector of the hard state by so many writes */
+/** @returns the erases that `writes` writes cause in each sector of the hard state */
 export function hardStateErases({ sectorSize }: Layout, writes: number): number {
 	return (writes * SLOT_BYTES) / (2 * sectorSize);
 }
 
-/** @returns erases of the first sector of a window: the ring's while no slot is there, and its share of the snapshots */
+/** @returns erases of a window's first sector: by the log while no slot is there, plus its share of the snapshots */
 export function windowErases({ windows }: Layout, rounds: number, snapshots: number): number {
 	return (rounds * (windows - 2) + snapshots) / windows;
 }
 
-/** @returns erases by the snapshots since the last move, if a crowded ring has kept the slots from moving on; else 0 */
+/** @returns erases by the snapshots since the last move, if a crowded ring has kept the slots from moving; else 0 */
 function stayErases({ logSectors }: Layout, { gapStart }: HardState, head: number, snapshots: number): number {
 	return head - gapStart > ROUNDS_MAX * logSectors ? (snapshots * (head - gapStart)) / (2 * head) : 0;
 }
@@ -59,7 +62,7 @@ export function homeErases({ homeLead, moves }: HardState, rounds: number, snaps
 	return moves === 0 ? snapshots / 2 : rounds + homeLead * LEAD_ERASES;
 }
 
-/** @returns whole days, from 1 to 36,500; 0 in the first hour after a boot */
+/** @returns the estimated days until the flash is worn out, from 1 to 36,500; 0 in the first hour after a boot */
 export function flashDays(
 	ring: Ring,
 	snapshots: SnapshotSlots,

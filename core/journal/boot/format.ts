@@ -1,6 +1,7 @@
 /**
- * Gives a flash its identity and an empty journal. A person or the cluster's launcher formats a flash. A board formats
- * itself only in its next incarnation, and only when the cluster has committed that (remains.ts, pitfall 67).
+ * Formats a flash: gives it an identity and an empty journal. Normally a person or the cluster's launcher does this. A
+ * board formats itself only for its next incarnation, and only after the cluster has committed that incarnation
+ * (remains.ts, pitfall 67).
  */
 import { assert } from "../../assert";
 import type { Limits } from "../../limits";
@@ -42,18 +43,21 @@ export class Formatter {
 		this.snapshots = new SnapshotSlots(this.medium, this.layout);
 	}
 
-	/** Erases every sector that does not read as blank. @param first sector from which on it erases */
+	/**
+	 * Erases every sector that does not read as blank.
+	 * @param first the first sector to erase
+	 */
 	*erase(first: number): Slices<void> {
 		const { flash } = this.medium;
-		for (let place = first * flash.sectorSize; place < flash.size; place += flash.sectorSize) {
-			// Each region erases its sectors again before it writes to them, and a spare replaces a worn one.
-			const isBlank = this.medium.isBlank(place, flash.sectorSize);
-			if (!isBlank) this.medium.tryErase(place, REGION_FORMAT);
-			if (!isBlank || (place / flash.sectorSize + 1) % BLANKS_PER_SLICE === 0) yield place / flash.size;
+		for (let flashOffset = first * flash.sectorSize; flashOffset < flash.size; flashOffset += flash.sectorSize) {
+			// A failed erase can be ignored: each region erases its sectors again before writing, and replaces a worn sector.
+			const isBlank = this.medium.isBlank(flashOffset, flash.sectorSize);
+			if (!isBlank) this.medium.tryErase(flashOffset, REGION_FORMAT);
+			if (!isBlank || (flashOffset / flash.sectorSize + 1) % BLANKS_PER_SLICE === 0) yield flashOffset / flash.size;
 		}
 	}
 
-	/** Adds bytes to the snapshot under way. */
+	/** Adds bytes to the snapshot that is being written. */
 	writeSnapshot(bytes: Uint8Array, length: number): void {
 		let at = 0;
 		do {
@@ -62,23 +66,23 @@ export class Formatter {
 		} while (at < length);
 	}
 
-	/** @returns true when the node has booted since `finish`: it may have votes and entries, which must not be lost */
+	/** @returns true if the node has booted since `finish`, and so may have votes and entries that must not be lost */
 	hasLived(): boolean {
 		const hardState = new HardState(this.medium, this.layout);
 		hardState.recover();
 		return hardState.bootEpoch > 0;
 	}
 
-	/** @returns true when the flash holds a whole first snapshot of this identity, from an earlier boot */
+	/** @returns true if an earlier boot has left an intact first snapshot of this identity on the flash */
 	findSnapshot(): boolean {
 		const { layout } = this;
-		// It stands where the flash's earlier node had a slot.
+		// The flash's earlier node may have moved its snapshot slots, so try every number of moves.
 		for (layout.moves = 0; layout.moves <= movesMax(layout); layout.moves++)
 			if (this.snapshots.recover(NOT_FOUND, NOT_FOUND) === READY) return true;
 		return false;
 	}
 
-	/** Writes hard state of term 0. It can note a worn sector from then on. Call it before `finish`. */
+	/** Writes a hard state with term 0, after which a worn sector can be recorded. Call it before `finish`. */
 	createHardState(): void {
 		const hardState = new HardState(this.medium, this.layout);
 		hardState.moves = this.layout.moves;
@@ -89,8 +93,8 @@ export class Formatter {
 	/**
 	 * Writes an empty log and, last, the superblocks: from then on the flash belongs to this node.
 	 * @param isWitness true for a node that keeps no state
-	 * @param flags of the superblock
-	 * @param secrets the cluster's keys; by default those that the flash has
+	 * @param flags the flags of the superblock
+	 * @param secrets the cluster keys; by default those that are on the flash
 	 */
 	finish(isWitness: boolean, flags = 0, secrets: Secrets = readSecrets(this.medium.flash)): void {
 		const { identity, layout, medium } = this;
@@ -114,18 +118,18 @@ interface FormatOptions {
 	/** True for a node that keeps no state. */
 	readonly isWitness?: boolean;
 	/**
-	 * Of the superblock. With RETURNED the flash keeps the superblocks of the old incarnation until the rest is complete:
-	 * after a power cut the node must still know who it is.
+	 * The flags of the superblock. With RETURNED, the flash keeps the superblocks of the old incarnation until the rest
+	 * is complete, because after a power cut the node must still know its identity.
 	 */
 	readonly flags?: number;
-	/** The cluster's keys. */
+	/** The cluster keys. */
 	readonly secrets?: Secrets;
 }
 
 /**
  * Erases and formats the flash. The superblocks are written last, so after a power cut there is no half-formatted node.
  * @param stream the first snapshot, which holds the initial configuration
- * @param hash names the state in that snapshot
+ * @param hash the hash of the state in that snapshot
  */
 export function* formatting(
 	flash: Flash,
@@ -136,12 +140,12 @@ export function* formatting(
 	{ flags = 0, isWitness = false, secrets = [] }: FormatOptions = {},
 ): Slices<void> {
 	const formatter = new Formatter(flash, limits, identity, planLayout(flash, limits).snapshotSectors);
-	// A sector that reads as blank may be half erased by an earlier format that was cut off. So the steps below erase the
-	// sectors that they write to, and later boots erase the others before they use them.
+	// A sector that reads as blank may be half erased by an earlier format that lost power. So the steps below erase the
+	// sectors that they write to, and later boots erase the other sectors before they use them.
 	yield* between(0, 1, formatter.erase((flags & RETURNED) === 0 ? 0 : SUPERBLOCK_SECTORS));
 	formatter.createHardState();
 	yield 1;
-	// The medium stops the node after a few failures.
+	// This loop ends, because `Medium` stops the node after a few failures.
 	do {
 		formatter.snapshots.begin(0, 0);
 		formatter.writeSnapshot(stream, stream.length);

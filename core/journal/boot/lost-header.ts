@@ -1,6 +1,6 @@
 /**
- * Finds the header of a sector of the log again if it has rotted. It can be computed from the sector before. The first
- * record in the sector has the header's checksum as `previous`, which proves the result:
+ * Reconstructs the header of a log sector if it has rotted. The header can be computed from the previous sector. The
+ * sector's first record stores the header's checksum as `previous`, which proves that the result is right:
  *
  *   | 7: … last record | 8: ✗ | first record |
  *                 └─ link ─┘ ↖ previous ┘
@@ -12,21 +12,24 @@ import type { Medium } from "../medium/medium";
 import { NO_TERM, placeSeed, RECORD_REPAIR, RecordHeader } from "../medium/record";
 import { type SectorHeader, writeSectorHeader } from "../medium/sector";
 
-/** Reads the first record of a sector to `record`. @returns false if it is not whole, or of another round of the ring */
+/**
+ * Reads the header of a sector's first record into `record`.
+ * @returns false if it is damaged, or left over from an earlier round of the ring
+ */
 function readFirst(medium: Medium, log: Log, sequence: number, record: RecordHeader): boolean {
 	medium.load(log.ring.placeOf(sequence) + SECTOR_HEADER_BYTES, RECORD_HEADER_BYTES);
 	return record.read(medium.scratch, medium.scratchWords, placeSeed(log.seedOf(sequence), SECTOR_HEADER_BYTES));
 }
 
-/** @returns true if the sector with this number is there, whatever its header says */
+/** @returns true if the sector with this sequence number has a valid first record, whatever its header says */
 export function hasFirstRecord(medium: Medium, log: Log, sequence: number): boolean {
 	return sequence > 0 && readFirst(medium, log, sequence, new RecordHeader());
 }
 
 /**
  * Fills `sector` with the lost header of the sector that follows the last entry of `log`.
- * @param isFirst true if the log begins with that sector: then only its first record says where
- * @returns false if nothing proves what the header was
+ * @param isFirst true if the log begins with that sector; only its first record then gives the first index
+ * @returns false if the reconstructed header cannot be verified
  */
 export function restoreHeader(
 	medium: Medium,
@@ -46,7 +49,7 @@ export function restoreHeader(
 	const view = new DataView(bytes.buffer);
 	const crc = writeSectorHeader(bytes, view, medium.seed, sequence, firstIndex, lastTerm, link);
 	const isProved = crc === record.previous;
-	// A repair is of earlier entries than those of its sector.
+	// A repair record holds earlier entries, so it does not give the sector's first index.
 	if (!isProved && (!isFirst || isNew || record.type === RECORD_REPAIR)) return false;
 	// Mark: the header of a sector has rotted
 	sector.read(bytes, view, medium.seed);

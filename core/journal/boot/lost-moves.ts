@@ -1,4 +1,4 @@
-/** Finds out where the snapshot slots are, on a flash whose hard state does not say it. */
+/** Finds the snapshot slots on a flash whose hard state, which counts their moves, is damaged. */
 import type { Limits } from "../../limits";
 import { atOnce } from "../../slices";
 import { type HardState, NOT_FOUND } from "../hard-state";
@@ -11,8 +11,8 @@ import { READY } from "../status";
 import { SectorRun } from "./sector-run";
 
 /**
- * Sets `layout.moves` to the count that shows the newest snapshot, then the newest sector of the log, then the longest log.
- * Counts that are equal in these differ only in free sectors.
+ * Tries every number of moves, and sets `layout.moves` to the one that gives the newest snapshot. Ties go to the newest
+ * log sector, and then to the longest log. Numbers that still tie differ only in free sectors.
  */
 export function guessMoves(medium: Medium, layout: Layout, hardState: HardState, limits: Limits): void {
 	const run = new SectorRun(medium, new Log(medium, layout, limits), hardState);

@@ -1,6 +1,6 @@
 /**
- * Opens a journal. It reads and checks everything first, and writes repairs only when it has understood all of it. Two
- * boots of the same image find the same journal.
+ * Opens a journal. It first reads and checks everything, and writes repairs only once it has understood the whole
+ * flash. Two boots of the same flash image find the same journal.
  */
 import type { Limits } from "../../limits";
 import type { Flash } from "../../ports";
@@ -37,15 +37,15 @@ import { isOldImage } from "./remains";
 export type JournalCheck = (journal: Journal, keepsLog: boolean) => number;
 
 /**
- * Recovers a journal from its flash. It repairs a torn end of the log. It can do without one copy of the hard state,
- * and without the newest snapshot if the older one and the log are whole. The result depends on the image alone. It
- * writes the hard state with the next boot epoch, and restarts the log if that does not continue the snapshot. If the
- * log has no free sector, it packs the last ones (packing.ts).
+ * Recovers a journal from its flash. It repairs a torn end of the log. It tolerates the loss of one copy of the hard
+ * state, and of the newest snapshot if the older snapshot and the log are intact. The result depends only on the flash
+ * image. It writes the hard state with the next boot epoch, and restarts the log if the log does not continue the
+ * snapshot. If the log has no free sector, it packs the last sectors (packing.ts).
  * @param expected the node whose flash this should be; another node's flash gives FOREIGN_IDENTITY
  * @param check is called before anything is written
- * @param readsAll true for a tool that shows the whole log, also what the snapshot covers
- * @returns the journal; or the number in `status.ts` that says why it did not open. Then nothing was written, except the
- * rest of a packing that the last boot began
+ * @param readsAll true for a tool that shows the whole log, including the entries that the snapshot covers
+ * @returns the journal, or the number in `status.ts` that says why it did not open. In that case nothing was written,
+ * except to finish a packing that the previous boot began
  */
 export function openJournal(
 	flash: Flash,
@@ -57,7 +57,7 @@ export function openJournal(
 	return atOnce(openingJournal(flash, limits, expected, check, readsAll));
 }
 
-/** As `openJournal`, in slices. */
+/** As `openJournal`, in slices (core/slices.ts). */
 export function* openingJournal(
 	flash: Flash,
 	limits: Limits,
@@ -81,7 +81,7 @@ export function* openingJournal(
 	const hardState = new HardState(medium, layout);
 	const hardStateStatus = hardState.recover();
 	if (hardStateStatus !== READY) return hardStateStatus;
-	// A format whose last programs were cut off may look whole. No node has booted from it yet, so nothing is lost.
+	// A format that lost power in its last programs may look intact. No node has booted from it yet, so nothing is lost.
 	if (!superblock.isSettled && hardState.bootEpoch === 0) return SUPERBLOCK_DAMAGED;
 	medium.useSpare(hardState);
 	if (hardState.moves > movesMax(layout)) return UNKNOWN_FORMAT;
@@ -99,8 +99,8 @@ export function* openingJournal(
 	if (logStatus !== READY) return logStatus;
 	snapshots.preferSettled(recovery.terms, log.lastIndex);
 
-	// The log begins after the snapshot's last entry, so it cannot continue the snapshot and has no term for that index.
-	// Then the snapshot is the older one: a leader installed a newer one, which has rotted since.
+	// If the log begins after the snapshot's last entry, it has no term for that index and cannot continue the snapshot.
+	// This happens if a leader installed a newer snapshot that has rotted since, so that only the older one is left.
 	const term = recovery.terms[snapshots.newestSlot];
 	const inLog = snapshots.index <= log.lastIndex;
 	if (inLog && term === NO_TERM) return snapshots.lostNewest() ? SNAPSHOT_DAMAGED : LOG_GAP;
@@ -113,8 +113,8 @@ export function* openingJournal(
 	if (isPacked) log.ring.beginBoot(true);
 	else {
 		log.seal(!recovery.isKnownEnd());
-		// Before the node tells others about its log: from now on, records up to here count, and nothing behind them in this
-		// sector does.
+		// Record the end of the log before the node reports its log to other members. From now on the records up to here
+		// are valid, and anything after them in this sector is ignored.
 		hardState.setLogEnd(log.ring.headSequence, log.headOffset, log.chain);
 	}
 	hardState.countBoot(snapshots.sequence, snapshots.nextSequence);
@@ -132,7 +132,7 @@ export function* openingJournal(
 	return yield* between(1, 1, openingJournal(flash, limits, expected, check, readsAll));
 }
 
-/** Replays the log after the snapshot in force; or after the older one, if that may take its place. */
+/** Replays the log after the current snapshot, or after the older snapshot if the boot may have to fall back to it. */
 function replayNeeded(recovery: Recovery, snapshots: SnapshotSlots): Slices<number> {
 	const older = snapshots.olderIndex(0);
 	const kept = older < 0 ? snapshots.index : Math.min(older, snapshots.index);

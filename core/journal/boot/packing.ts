@@ -1,18 +1,18 @@
 /**
- * Packs the last sectors of a log that has no free sector. Each boot that writes opens a sector. Boots that soon lose
- * power leave sectors that are nearly empty, and only a snapshot frees those. But a snapshot needs a committed entry,
- * and a leader cannot commit one without room for its first entry.
+ * Frees sectors of a full log by packing its last sectors into one. Each boot that writes opens a new sector, so boots
+ * that soon lose power leave sectors that are nearly empty. Normally only a snapshot frees sectors. But a snapshot
+ * needs a committed entry, and a leader cannot commit anything without room for the first entry of its term.
  *
  *   before   | 7: entries | 8: one entry | 9: one entry | 10: one entry |
  *   after    | 7: entries | 8: three entries, and room  | free | free   |
  *
- * 1. The boot that finds the log full writes the new sector 8 to a spare sector, and a note to the hard state. From then
- *    on the old sectors 8 to 10 do not count.
- * 2. It erases them and copies the new sector into its place. After a power cut the next boot does this step again.
- * 3. It counts itself in the hard state. The same write removes the note.
+ * 1. The boot that finds the log full writes the new sector 8 to a spare sector, and records this in the hard state.
+ *    From then on the old sectors 8 to 10 are ignored.
+ * 2. It erases them and copies the new sector to sector 8. After a power cut the next boot repeats this step.
+ * 3. It increments the boot epoch in the hard state. The same write removes the record of step 1.
  *
- * This boot has erased and written all of the new sector, so the log continues there. That is why even one sector is
- * worth packing.
+ * Because this boot has erased and written the whole new sector, the log can continue in that sector. That is why
+ * packing even a single sector gains room.
  */
 import { ENTRY_HEADER_BYTES, entryLength } from "../../entry";
 import type { Limits } from "../../limits";
@@ -26,13 +26,14 @@ import { RECORD_PACKED } from "../medium/record";
 import { NO_SECTOR } from "../medium/ring";
 import { SectorHeader } from "../medium/sector";
 
-/** A packed sector must leave room for a few first entries of leaders. */
+/** A packed sector must leave room for the first entries of a few new leaders. */
 const ROOM_BYTES = 4 * RECORD_WASTE_BYTES;
 /** Bytes that are copied at once. */
 const PAGE_BYTES = 256;
 
 /**
- * Computes how large a packed sector can be. Two successive records never fit into one, or they would be one record.
+ * Computes how large a packed sector can be. Any two successive records together hold more than one record can, because
+ * otherwise they would have been written as one. This limits the number of records.
  * @param length bytes of the entries
  * @returns an upper bound, in bytes
  */
@@ -42,9 +43,10 @@ function packedBytesMax(length: number, limits: Limits, sectorSize: number): num
 }
 
 /**
- * Looks for repairs of earlier entries in the sectors from `sector` on, and copies them to `packed` if there is one.
+ * Finds the repair records in the sectors from `sector` on that hold entries of earlier sectors. It copies them to
+ * `packed`, unless that is null.
  * @param bytes a buffer as large as a sector
- * @returns bytes that they need at most
+ * @returns an upper bound for the bytes that the copies need
  */
 function copyRepairs(journal: Journal, sector: number, bytes: Uint8Array, packed: Log | null): number {
 	const { faulty, ring } = journal.log;
@@ -74,7 +76,7 @@ export function* beginPacking(journal: Journal, layout: Layout, limits: Limits):
 	const bytes = new Uint8Array(medium.sectorSize);
 	const packed = new Log(medium, layout, limits);
 	let sector = NO_SECTOR;
-	// The oldest sector stays, because the log begins in it, perhaps in the middle.
+	// The oldest sector is never packed, because the log begins in it, perhaps in the middle.
 	for (let next = ring.headSequence; next > ring.tailSequence; next--) {
 		yield 0;
 		const length = journal.read(ring.lowOf(next), bytes, 0, bytes.length);
@@ -87,14 +89,14 @@ export function* beginPacking(journal: Journal, layout: Layout, limits: Limits):
 
 	yield 0;
 	const header = new SectorHeader();
-	const place = layout.spare * medium.sectorSize;
+	const sectorStart = layout.spare * medium.sectorSize;
 	medium.load(ring.placeOf(sector), SECTOR_HEADER_BYTES);
-	// The cells may read as something else than at the replay. Nothing is written yet, and the next boot tries again.
+	// The cells may read differently than during the replay. Nothing is written yet, so the next boot can try again.
 	if (!header.read(medium.scratch, medium.scratchView, medium.seed)) return false;
 	const headerBytes = medium.scratch.slice(0, SECTOR_HEADER_BYTES);
-	medium.erase(place, REGION_LOG);
-	medium.beginSector(place, headerBytes, SECTOR_HEADER_BYTES);
-	packed.beginCopy(header, place);
+	medium.erase(sectorStart, REGION_LOG);
+	medium.beginSector(sectorStart, headerBytes, SECTOR_HEADER_BYTES);
+	packed.beginCopy(header, sectorStart);
 	const first = ring.lowOf(sector);
 	const length = journal.read(first, bytes, 0, bytes.length);
 	packed.appendInPieces(first, journal.readCount, bytes, 0, length, RECORD_PACKED);
@@ -104,7 +106,7 @@ export function* beginPacking(journal: Journal, layout: Layout, limits: Limits):
 }
 
 /**
- * Does the second step if the hard state has the note. The caller then replays the log and counts the boot.
+ * Does the second step if the hard state records a packed sector. The caller then replays the log and counts the boot.
  * @returns true if it did the step; then this boot has written all of the log's last sector
  */
 export function* finishPacking(medium: Medium, layout: Layout, hardState: HardState): Slices<boolean> {
@@ -112,7 +114,7 @@ export function* finishPacking(medium: Medium, layout: Layout, hardState: HardSt
 	if (packedSector === NOT_FOUND) return false;
 	hardState.settle();
 	const size = medium.sectorSize;
-	const place = layout.placeInLog(packedSector);
+	const sectorStart = layout.placeInLog(packedSector);
 	for (let sequence = logSector; sequence >= packedSector; sequence--) {
 		medium.erase(layout.placeInLog(sequence), REGION_LOG);
 		yield 0;
@@ -121,8 +123,8 @@ export function* finishPacking(medium: Medium, layout: Layout, hardState: HardSt
 	for (let at = 0; at < packedEnd; at += PAGE_BYTES) {
 		const length = Math.min(PAGE_BYTES, packedEnd - at);
 		medium.flash.read(layout.spare * size + at, page, 0, length);
-		if (at === 0) medium.beginSector(place, page, length);
-		else if (!medium.write(place + at, page, 0, length)) medium.failReadBack();
+		if (at === 0) medium.beginSector(sectorStart, page, length);
+		else if (!medium.write(sectorStart + at, page, 0, length)) medium.failReadBack();
 	}
 	hardState.setLogEnd(NOT_FOUND, NOT_FOUND, NOT_FOUND);
 	return true;

@@ -1,25 +1,25 @@
 /**
- * Replays the log from flash, from the sector with the snapshot's last entry on. So a boot does not grow with the ring:
- * the scrubber reads the older sectors later. The result depends on the image alone, and replay writes nothing. First
- * match wins:
+ * Replays the log from flash at boot, starting at the sector that holds the snapshot's last entry. So the boot time
+ * does not grow with the size of the ring: the scrubber reads the older sectors later. The result depends only on the
+ * flash image, and replay writes nothing. The first row of this table that matches decides:
  *
  *   what follows the last good record of a sector        verdict
- *   the next sector's link names that record             the sector ends there, whatever follows
- *   an earlier boot found the end of the log there       the log ends there, whatever follows
+ *   anything, if the next sector links to that record    the sector ends there
+ *   anything, if an earlier boot found the end there     the log ends there
  *   nothing but blank cells                              clean end
- *   any record, its trailer and all behind it blank      never acknowledged: the log ends before it
- *   a whole record, its trailer neither blank nor whole  accepted: the node may have acknowledged it, and if not,
+ *   any record whose trailer and all after it are blank  never acknowledged: the log ends before it
+ *   an intact record, trailer neither blank nor intact   accepted: the node may have acknowledged it, and if not,
  *                                                        Raft allows one more entry
- *   bad entries or a bad header, and a whole trailer     an acknowledged record has rotted: the log keeps its entries,
+ *   bad entries or a bad header, and an intact trailer   an acknowledged record has rotted: the log keeps its entries,
  *                                                        but they are faulty until a repair (faulty-entries.ts)
- *   neither header nor trailer, and something behind     nobody knows which entries have rotted: stop
- *   a bad record, a trailer neither blank nor whole      torn or rotted, nobody can tell: stop
+ *   bad header and trailer, and more data after them     it is unknown which entries have rotted: stop
+ *   a bad record, trailer neither blank nor intact       it is unknown whether it is torn or has rotted: stop
  *   a sector that was opened, and is blank               the log ends in the sector before it
  *
- * The trailer is programmed after its record, so a record whose trailer was begun is whole and stays whole. The last
- * program before a power cut (a record, a trailer or a sector's header) may have been cut off. Its cells may read as
- * blank or whole today, and as neither tomorrow. So each boot writes the end that it found to the hard state before it
- * relies on it, and continues in a sector that it erased itself.
+ * The trailer is programmed after its record, so a record whose trailer was begun is intact and stays intact. The last
+ * program before a power cut (a record, a trailer or a sector header) may have been interrupted. Its cells may read as
+ * blank or intact at one boot, and as neither at the next. So each boot writes the end that it found to the hard state
+ * before it relies on that end, and continues the log in a sector that it has erased itself.
  */
 import { crc32c } from "../../bytes";
 import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../../entry";
@@ -65,19 +65,19 @@ export class Recovery {
 	readonly outline = new Outline();
 	/** By snapshot slot: the term that the log has at the snapshot's index, or NO_TERM. */
 	readonly terms = [NO_TERM, NO_TERM];
-	/** True if `log` must keep what comes before the first damage behind a snapshot (salvage.ts). */
+	/** True if `log` must keep the entries between a snapshot and the first damage after it (salvage.ts). */
 	isSalvage = false;
 
 	private readonly medium: Medium;
 	private readonly log: Log;
 	private readonly hardState: HardState;
 	private readonly indexes: readonly number[];
-	/** Number of a sector whose header could not be read again, or 0. */
+	/** Sequence number of a sector whose header was valid at first but could not be read again; or 0. */
 	private unreadable = 0;
 	private readonly record = new RecordHeader();
 	private readonly run: SectorRun;
 
-	/** @param indexes last entry of the snapshot in each slot; -1 where there is none */
+	/** @param indexes by snapshot slot: the index of the snapshot's last entry, or -1 if the slot has no snapshot */
 	constructor(medium: Medium, log: Log, hardState: HardState, indexes: readonly number[]) {
 		this.medium = medium;
 		this.log = log;
@@ -87,26 +87,26 @@ export class Recovery {
 	}
 
 	/**
-	 * Fills `log`.
+	 * Replays the log on flash into `log`.
 	 * @param needed the first entry whose term must be known; -1 to read every sector
-	 * @param kept the log keeps its entries from this one on, for the older snapshot, although it does not read them
+	 * @param kept the entries from this index on are kept for the older snapshot, even if they are not read
 	 * @returns READY, or the number in `status.ts` of what is wrong
 	 */
 	*replay(needed = -1, kept = needed): Slices<number> {
 		const { log, run } = this;
 		const { ring } = log;
 		const found = yield* between(0, 0.1, run.find());
-		// A salvage may not know the gap of the last move. It takes the sectors up to the head as they are.
+		// A salvage may not know the gap of the last slot move (slot-moves.ts), so it accepts the sectors that were found.
 		if (found !== READY && !(found === LOG_GAP && this.isSalvage)) return found;
 		const { head, tail } = run;
 		if (head - tail + 1 < ring.sectors && this.holdsRecords(head + 1)) return SECTOR_DAMAGED;
 		const { logSector } = this.hardState;
 		if (logSector !== NOT_FOUND && logSector > head) return SECTOR_DAMAGED;
 
-		// Not the head: it may turn out to be empty.
+		// Do not start at the head sector, because it may turn out to be empty.
 		let first = run.before(needed, head - 1);
 		const oldest = run.before(kept, first);
-		// Only the records say exactly which sectors are free, and a log that is nearly full needs each of them.
+		// Only the records show exactly which sectors are free, and a nearly full log needs every free sector.
 		if (ring.isNearlyFullWith(head - oldest + 1)) first = oldest;
 		let status = yield* between(0.1, 1, this.replayAll(first, head));
 		const isEmpty = status === READY ? this.isHeadEmpty() : this.unreadable === head;
@@ -121,11 +121,13 @@ export class Recovery {
 		return status;
 	}
 
-	/** @returns true when nothing was programmed behind the head's header. Then the header itself may be cut off. */
+	/**
+	 * @returns true if nothing was programmed after the head's header, whose own program may then have been interrupted
+	 */
 	private isHeadEmpty(): boolean {
 		const { medium, log } = this;
 		const at = log.headOffset;
-		return at === SECTOR_HEADER_BYTES && medium.isBlank(log.placeAt(at), medium.sectorSize - at);
+		return at === SECTOR_HEADER_BYTES && medium.isBlank(log.flashOffsetAt(at), medium.sectorSize - at);
 	}
 
 	/** @returns true when the log ends where the previous boot found its end */
@@ -135,8 +137,9 @@ export class Recovery {
 	}
 
 	/**
-	 * Replays the log, and goes without the sectors up to a damaged one if a snapshot covers their entries. The oldest
-	 * sector may be half erased with its header still whole, and any other may have rotted.
+	 * Replays the log. If a sector is damaged, it starts again after that sector, which is enough if a snapshot covers
+	 * the skipped entries. The oldest sector may be half erased with its header still intact, and any other may have
+	 * rotted.
 	 */
 	private *replayAll(start: number, head: number): Slices<number> {
 		let lost = READY;
@@ -147,15 +150,16 @@ export class Recovery {
 			if (status === READY) return isCovered ? READY : lost;
 			if (status === UNKNOWN_RECORD || damaged === head || (isCovered && this.isSalvage)) return status;
 			// Mark: a sector of the log is damaged, or the oldest one is partly erased
-			// For the oldest sector, `openJournal` finds the gap.
+			// If only the oldest sector is lost, `openJournal` detects any resulting gap.
 			if (damaged > first || start > this.run.tail) lost = status;
 			first = damaged + 1;
 		}
 	}
 
 	/**
-	 * @returns false when the sector's header is not whole. Either it has rotted, or it was whole a moment ago: then its
-	 * program or the erase was cut off, and the sector has no record
+	 * Reads the header of the sector with this sequence number into `run.sector`.
+	 * @returns false if the header is not intact. Either it has rotted, or it read correctly a moment ago: in that case
+	 * its program or the sector's erase was interrupted, and the sector has no record
 	 */
 	private isSequence(sequence: number): boolean {
 		const is = this.run.read(sequence);
@@ -164,16 +168,16 @@ export class Recovery {
 	}
 
 	/**
-	 * Looks at the sector behind the head, which has no valid header. It may be blank, half erased, or have a torn header
+	 * Checks the sector after the head, which has no valid header. It may be blank, half erased, or have a torn header
 	 * and no records.
-	 * @returns true when it holds whole records: then its header was damaged
+	 * @returns true if it holds intact records, which means that its header was damaged later
 	 */
 	private holdsRecords(sequence: number): boolean {
 		const { medium, log } = this;
-		const place = log.ring.placeOf(sequence);
-		if (medium.isBlank(place, medium.sectorSize)) return false;
+		const sectorStart = log.ring.placeOf(sequence);
+		if (medium.isBlank(sectorStart, medium.sectorSize)) return false;
 		// Mark: the sector after the log has a torn header, or is partly erased
-		return this.somethingWhole(place, log.seedOf(sequence), SECTOR_HEADER_BYTES);
+		return this.somethingWhole(sectorStart, log.seedOf(sequence), SECTOR_HEADER_BYTES);
 	}
 
 	private *replayFrom(tail: number, head: number): Slices<number> {
@@ -210,18 +214,21 @@ export class Recovery {
 			this.terms[slot] = this.indexes[slot] === this.log.baseIndex ? this.log.baseTerm : NO_TERM;
 	}
 
-	/** @param link CRC of the last record in the sector; NOTHING for the head, whose end must be found */
+	/**
+	 * Replays the records of the current sector.
+	 * @param link the name of the sector's last record; NOTHING for the head, whose end must be found
+	 */
 	private replaySector(link: number): number {
 		const { medium, log } = this;
 		while (log.chain !== link) {
 			if (link !== NOTHING && this.replayPlainRecords(link)) continue;
 			const at = log.headOffset;
 			const rest = medium.sectorSize - at;
-			// Two kinds of records count for sure: those before the link, and those that an earlier boot relied on.
+			// Two kinds of records are known to be valid: those up to the link, and those that an earlier boot relied on.
 			const counts = link !== NOTHING || at < this.knownEnd();
 			if (!counts && this.knownEnd() !== NOTHING) return this.endsAsKnown() ? READY : CHAIN_BROKEN;
 			if (rest < RECORD_HEADER_BYTES + TRAILER_BYTES) return counts ? RECORD_DAMAGED : READY;
-			if (!counts && medium.isBlank(log.placeAt(at), rest)) return READY;
+			if (!counts && medium.isBlank(log.flashOffsetAt(at), rest)) return READY;
 			const status = this.replayRecord(at, rest, counts);
 			if (status === TORN && !counts) {
 				// Mark: a torn record ends the log
@@ -232,10 +239,13 @@ export class Recovery {
 		return READY;
 	}
 
-	/** @returns false if the next record needs a closer look */
+	/**
+	 * Takes the fast path of plain-records.ts.
+	 * @returns false if the next record needs the general path
+	 */
 	private replayPlainRecords(link: number): boolean {
 		const { indexes, log } = this;
-		// Up to the snapshots, each record may change `terms`.
+		// Up to the last entries of the snapshots, any record may change `terms`, which the fast path does not update.
 		if (log.lastIndex < Math.max(indexes[0], indexes[1]) || replayPlain(this.medium, log, link) === 0) return false;
 		this.outline.extend(log.lastIndex, log.lastTerm);
 		return true;
@@ -254,29 +264,29 @@ export class Recovery {
 
 	/**
 	 * Replays one record.
-	 * @param counts true when the node may have acknowledged it, whatever its trailer says
+	 * @param counts true if the node may have acknowledged the record, whatever its trailer says
 	 * @returns READY, TORN, or the number in `status.ts` of what is wrong
 	 */
 	private replayRecord(at: number, rest: number, counts: boolean): number {
 		const { medium, log, record } = this;
-		const place = log.placeAt(at);
+		const flashOffset = log.flashOffsetAt(at);
 		// The log may restart far ahead of its end, but never far from a snapshot.
 		const near = Math.max(log.lastIndex, this.indexes[0], this.indexes[1]);
-		if (!identify(medium, record, log.placeAt(0), log.seedAt(0), at, near)) return this.judgeTail(at, rest);
+		if (!identify(medium, record, log.flashOffsetAt(0), log.seedAt(0), at, near)) return this.judgeTail(at, rest);
 		if (record.hasHeader && record.previous !== log.chain) return CHAIN_BROKEN;
 		const isKnown = record.type >= RECORD_ENTRIES && record.type <= RECORD_REPAIR;
 		if (!isKnown) return UNKNOWN_RECORD;
 		const bytes = recordBytes(record.length);
 		if (bytes > rest || bytes > medium.scratch.length) return RECORD_DAMAGED;
 
-		medium.load(place, bytes);
+		medium.load(flashOffset, bytes);
 		const trailerAt = bytes - TRAILER_BYTES;
 		const trailerSeed = log.seedAt(at + trailerAt);
 		const confirmed = this.isConfirmed(trailerAt, trailerSeed);
 		const name = confirmed ? medium.scratchWords[(trailerAt >> 2) + 3] : this.nameOf(record, trailerSeed);
 		const isWhole = this.hasWholeEntries();
 		if (!confirmed && !counts) {
-			const isEnd = medium.isBlank(place + trailerAt, rest - trailerAt);
+			const isEnd = medium.isBlank(flashOffset + trailerAt, rest - trailerAt);
 			if (isEnd && isWhole) {
 				// Mark: the last record has no trailer
 				return TORN;
@@ -285,23 +295,26 @@ export class Recovery {
 				// Mark: the entries of a record are torn
 				return TORN;
 			}
-			medium.load(place, bytes);
+			medium.load(flashOffset, bytes);
 		}
 		if (!isWhole && !confirmed && !counts)
-			return medium.isBlank(place + trailerAt, TRAILER_BYTES) ? RECORD_DAMAGED : TAIL_AMBIGUOUS;
+			return medium.isBlank(flashOffset + trailerAt, TRAILER_BYTES) ? RECORD_DAMAGED : TAIL_AMBIGUOUS;
 		if (record.type !== RECORD_RESTART && record.firstIndex > log.lastIndex + 1) return LOG_GAP;
 		const taken = this.takeRecord(at, isWhole);
 		log.follow(at + bytes, name);
 		return taken;
 	}
 
-	/** @returns true if the record in the scratch buffer has no entries, or has them as they were written */
+	/** @returns true if the record in the scratch buffer has no entries, or if its entries match their checksum */
 	private hasWholeEntries(): boolean {
 		const { hasHeader, count, dataCrc, length } = this.record;
 		return count === 0 || (hasHeader && dataCrc === crc32c(0, this.medium.scratch, RECORD_HEADER_BYTES, length));
 	}
 
-	/** Takes over a record that the node may have acknowledged. @returns READY or RECORD_DAMAGED */
+	/**
+	 * Adds a record that the node may have acknowledged to the log.
+	 * @returns READY or RECORD_DAMAGED
+	 */
 	private takeRecord(at: number, isWhole: boolean): number {
 		const { log, record } = this;
 		const { type, count, firstIndex, term } = record;
@@ -333,7 +346,7 @@ export class Recovery {
 		return words[at + 3] === crc32c(seed, scratch, trailerAt, TRAILER_BYTES - 4);
 	}
 
-	/** @returns the name of a record whose trailer is not whole */
+	/** @returns the name of a record whose trailer is not intact, computed from its header */
 	private nameOf(record: RecordHeader, seed: number): number {
 		const { type, count, firstIndex, length, term } = record;
 		const trailer = new Uint8Array(TRAILER_BYTES);
@@ -342,27 +355,27 @@ export class Recovery {
 	}
 
 	/**
-	 * Judges a record whose header is damaged. It is torn, unless there is something whole behind it, or more programmed
-	 * bytes than the longest record has.
+	 * Classifies a record whose header is damaged. The record is torn, unless an intact header or trailer follows it, or
+	 * more bytes are programmed than the longest record has.
 	 * @returns TORN or RECORD_DAMAGED
 	 */
 	private judgeTail(at: number, rest: number): number {
 		const { medium, log } = this;
-		const sectorPlace = log.placeAt(0);
-		if (this.somethingWhole(sectorPlace, log.seedAt(0), at + TRAILER_BYTES)) return RECORD_DAMAGED;
+		const sectorStart = log.flashOffsetAt(0);
+		if (this.somethingWhole(sectorStart, log.seedAt(0), at + TRAILER_BYTES)) return RECORD_DAMAGED;
 		const longest = medium.scratch.length - TRAILER_BYTES;
-		if (rest > longest && !medium.isBlank(log.placeAt(at + longest), rest - longest)) return RECORD_DAMAGED;
+		if (rest > longest && !medium.isBlank(log.flashOffsetAt(at + longest), rest - longest)) return RECORD_DAMAGED;
 		// Mark: the header of a record is torn
 		return TORN;
 	}
 
-	/** @returns true when a whole record header or trailer stands in the sector at or behind `from` */
-	private somethingWhole(sectorPlace: number, seed: number, from: number): boolean {
+	/** @returns true if the sector has an intact record header or trailer at or after the offset `from` */
+	private somethingWhole(sectorStart: number, seed: number, from: number): boolean {
 		const { medium } = this;
 		const { scratch, scratchView } = medium;
 		const header = new RecordHeader();
 		for (let at = from; at + TRAILER_BYTES <= medium.sectorSize; at += TRAILER_BYTES) {
-			medium.load(sectorPlace + at, Math.min(RECORD_HEADER_BYTES, medium.sectorSize - at));
+			medium.load(sectorStart + at, Math.min(RECORD_HEADER_BYTES, medium.sectorSize - at));
 			if (scratch[0] === TRAILER_MAGIC && isTrailer(scratch, scratchView, 0, placeSeed(seed, at))) return true;
 			if (scratch[0] !== RECORD_MAGIC || at + RECORD_HEADER_BYTES > medium.sectorSize) continue;
 			if (header.read(scratch, medium.scratchWords, placeSeed(seed, at))) return true;
@@ -370,7 +383,7 @@ export class Recovery {
 		return false;
 	}
 
-	/** Updates `terms` by the record in the scratch buffer. */
+	/** Updates `terms` from the record in the scratch buffer. */
 	private noteTerms(): void {
 		const { record } = this;
 		for (let slot = 0; slot < this.terms.length; slot++) {
@@ -393,5 +406,7 @@ export class Recovery {
 	}
 }
 
-/** Of one record: no status of the journal, because a torn end is none. */
+/**
+ * The result for a torn record. It is not in `status.ts`, because a torn end does not keep the journal from opening.
+ */
 const TORN = -2;

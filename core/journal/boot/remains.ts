@@ -1,15 +1,17 @@
 /**
- * What a damaged journal still says for certain: whose it is. The node may have forgotten a promise, so its incarnation
- * is over. It may return in the next one, once the cluster has committed that (core/replica/boot/amnesia.ts).
+ * Reads what a damaged journal still shows for certain: the identity of its node. The node may have forgotten a vote or
+ * an acknowledged entry, so its incarnation must end. It may return in its next incarnation once the cluster has
+ * committed that change (core/replica/boot/amnesia.ts).
  *
- * Before the node asks for its next incarnation, it notes that here, behind copy 0 of the superblock. Without a note, a
- * later incarnation in the configuration belongs to another board, which replaced this one. Two boards must never run as
- * the same member.
+ * Before the node asks for its next incarnation, it writes a note after copy 0 of the superblock. If there is no such
+ * note, a later incarnation in the configuration belongs to another board, which has replaced this board. This matters
+ * because two boards must never run as the same member. A note has this format:
  *
  *   0      4           6          12    16
  *   | magic| incarnation| reserved | crc |
  *
- * Another note says that the flash is an old image of itself: other members know later boots (core/replica/peers/boots.ts).
+ * A second kind of note says that the flash holds an old image of itself, because other members know of later boots
+ * (core/replica/peers/boots.ts).
  */
 import { crc32c } from "../../bytes";
 import type { Limits } from "../../limits";
@@ -29,22 +31,22 @@ const CRC_AT = 12;
 /** Incarnations are u16. */
 const INCARNATION_MAX = 0xffff;
 
-/** The notes behind copy 0 of the superblock. */
+/** The notes after copy 0 of the superblock. */
 class Notes {
 	/** True once the node may have asked for its next incarnation. */
 	hasAsked = false;
 	/** True if the flash is an old image of itself. */
 	isOld = false;
 	private readonly medium: Medium;
-	/** The first unit behind the notes. */
-	private place = SUPERBLOCK_END;
+	/** Flash offset of the first free program unit after the notes. */
+	private nextOffset = SUPERBLOCK_END;
 
-	/** @param medium with the seed of the node's identity */
+	/** @param medium its `seed` must be that of the node's identity */
 	constructor(medium: Medium) {
 		this.medium = medium;
-		// A blank unit is not the end: the flash may have lost a note before the one that counts.
-		for (; !medium.isBlank(this.place, SECRET_PLACE - this.place); this.place += PROGRAM_UNIT) {
-			medium.load(this.place, PROGRAM_UNIT);
+		// One blank unit is not the end, because the flash may have lost a note that came before a valid note.
+		for (; !medium.isBlank(this.nextOffset, SECRET_PLACE - this.nextOffset); this.nextOffset += PROGRAM_UNIT) {
+			medium.load(this.nextOffset, PROGRAM_UNIT);
 			const view = medium.scratchView;
 			if (view.getUint32(CRC_AT, true) !== crc32c(medium.seed, medium.scratch, 0, CRC_AT)) continue;
 			if (view.getUint32(0, true) === ASKS) this.hasAsked = true;
@@ -53,36 +55,42 @@ class Notes {
 	}
 
 	get isFull(): boolean {
-		return this.place + PROGRAM_UNIT > SECRET_PLACE;
+		return this.nextOffset + PROGRAM_UNIT > SECRET_PLACE;
 	}
 
 	/** @returns false when the note does not read back */
 	write(magic: number, incarnation: number): boolean {
-		const { medium, place } = this;
+		const { medium, nextOffset } = this;
 		if (this.isFull) return false;
 		const bytes = new Uint8Array(PROGRAM_UNIT);
 		const view = new DataView(bytes.buffer);
 		view.setUint32(0, magic, true);
 		view.setUint16(4, incarnation, true);
 		view.setUint32(CRC_AT, crc32c(medium.seed, bytes, 0, CRC_AT), true);
-		medium.program(place, bytes, 0, PROGRAM_UNIT);
-		this.place += PROGRAM_UNIT;
-		return medium.matches(place, bytes, 0, PROGRAM_UNIT);
+		medium.program(nextOffset, bytes, 0, PROGRAM_UNIT);
+		this.nextOffset += PROGRAM_UNIT;
+		return medium.matches(nextOffset, bytes, 0, PROGRAM_UNIT);
 	}
 }
 
-/** @param medium with the seed of the node's identity @returns true if a note says that the flash is an old image */
+/**
+ * Checks whether a note says that the flash is an old image of itself.
+ * @param medium its `seed` must be that of the node's identity
+ */
 export function isOldImage(medium: Medium): boolean {
 	return new Notes(medium).isOld;
 }
 
-/** Notes that the flash is an old image of itself. If the note fails, the next boot finds it out again. */
+/**
+ * Writes the note that the flash is an old image of itself. If the write fails, the next boot detects the old image
+ * again.
+ */
 export function noteOldImage(medium: Medium, incarnation: number): void {
 	new Notes(medium).write(IS_OLD, incarnation);
 }
 
 export class Remains {
-	/** Names the node in its old incarnation. */
+	/** Identifies the node in its old incarnation. */
 	readonly superblock = new Superblock();
 	/** True once the node may have asked for its next incarnation. */
 	hasAsked = false;
@@ -94,7 +102,7 @@ export class Remains {
 		this.medium = medium;
 	}
 
-	/** @returns true when the flash says whose it is */
+	/** @returns true if the flash still identifies its node */
 	load(): boolean {
 		const { medium, superblock } = this;
 		if (!superblock.loadOld(medium)) return false;
@@ -109,15 +117,15 @@ export class Remains {
 		return this.superblock.incarnation + 1;
 	}
 
-	/** False if an operator forbids it, or if no incarnation is left. */
+	/** False if an operator forbids the node to return by itself, or if no incarnation is left. */
 	get mayReturn(): boolean {
 		return (this.superblock.flags & STAYS_DOWN) === 0 && this.nextIncarnation <= INCARNATION_MAX;
 	}
 
 	/**
-	 * Notes that the node asks for its next incarnation. Each boot writes a note of its own: an earlier one may have been
-	 * cut off, and then it can fade.
-	 * @returns false when the note does not read back: the node must not ask
+	 * Writes the note that the node asks for its next incarnation. Each boot writes its own note, because a power cut may
+	 * have interrupted an earlier note, which can then fade.
+	 * @returns false if the note does not read back; the node must then not ask
 	 */
 	note(): boolean {
 		const { notes } = this;
@@ -129,15 +137,15 @@ export class Remains {
 }
 
 /**
+ * Reads the identity of a node whose journal does not open because the node may have forgotten a vote or an entry.
  * @param status why the journal does not open
- * @returns what is left of a node that may have forgotten a promise; null for a flash that is damaged in another way, and
- * for one that does not say whose it is
+ * @returns null if the flash is damaged in another way, or does not identify its node
  */
 export function findRemains(flash: Flash, limits: Limits, status: number): Remains | null {
 	if (!isForgetful(status) && status !== SUPERBLOCK_DAMAGED) return null;
 	const remains = new Remains(new Medium(flash, recordBytesMax(limits, flash.sectorSize)));
 	if (!remains.load()) return null;
-	// The superblocks differ only because the node was formatting itself, if it had asked for that.
+	// If the node had asked for its next incarnation, the superblocks differ only because it was formatting itself.
 	return status === SUPERBLOCK_DAMAGED && !remains.hasAsked ? null : remains;
 }
 
@@ -147,7 +155,10 @@ export function isOfAnother(flash: Flash, id: number): boolean {
 	return superblock.load(new Medium(flash, SUPERBLOCK_END)) === READY && superblock.id !== id;
 }
 
-/** Completes the format of a node that formatted itself and was cut off at its last step. @returns true if it did so */
+/**
+ * Completes the format of a node that formatted itself and lost power in the last step.
+ * @returns true if there was such a format to complete
+ */
 export function completeFormat(flash: Flash, limits: Limits): boolean {
 	return new Superblock().complete(new Medium(flash, recordBytesMax(limits, flash.sectorSize)));
 }

@@ -1,6 +1,7 @@
 /**
- * Reads what a damaged journal still holds: its newest whole snapshot, and the log up to the first damage behind that.
- * Acknowledged entries and votes may be missing. So no node may run from it: it is only for a recovery by force.
+ * Reads what a damaged journal still holds: its newest intact snapshot, and the log up to the first damage after it.
+ * Acknowledged entries and votes may be missing, so no node may run from the result. It is only for a recovery by
+ * force.
  */
 import type { Limits } from "../../limits";
 import type { Flash } from "../../ports";
@@ -19,7 +20,8 @@ import { guessMoves } from "./lost-moves";
 import { Recovery } from "./recovery";
 
 /**
- * @param flash of a journal whose status `isForgetful`; it is not written to
+ * Opens a damaged journal for reading only.
+ * @param flash the flash of a journal whose status `isForgetful`; it is not written to
  * @returns a journal to read from; or the number in `status.ts` that says why nothing is left
  */
 export function salvageJournal(flash: Flash, limits: Limits): Journal | number {
@@ -29,7 +31,7 @@ export function salvageJournal(flash: Flash, limits: Limits): Journal | number {
 	if (found !== READY) return found;
 	medium.seed = identitySeed(superblock);
 	const layout = new Layout(flash, superblock.snapshotSectors, superblock.treeSectors);
-	// An older hard state will do, or none.
+	// A salvage can work with an outdated hard state, or without any.
 	const hardState = new HardState(medium, layout);
 	const isKnown = hardState.recover() === READY;
 	medium.useSpare(hardState);

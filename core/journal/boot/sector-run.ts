@@ -1,4 +1,6 @@
-/** Finds the sectors of the log by their headers: the longest run of successive numbers that ends with the highest. */
+/**
+ * Finds the log's sectors by their headers: the longest run of successive sequence numbers that ends with the highest.
+ */
 import type { Slices } from "../../slices";
 import type { HardState } from "../hard-state";
 import type { Log } from "../log";
@@ -12,8 +14,9 @@ import { hasFirstRecord } from "./lost-header";
 const HEADERS_PER_SLICE = 128;
 
 export class SectorRun {
-	/** Numbers of the first and the last sector. The first ones may be free, and only wait to be erased. */
+	/** Sequence number of the first sector. The first sectors of the run may be free and not yet erased. */
 	tail = 0;
+	/** Sequence number of the last sector. */
 	head = 0;
 	/** The header that was read last. */
 	readonly sector = new SectorHeader();
@@ -50,8 +53,9 @@ export class SectorRun {
 	}
 
 	/**
-	 * Sectors are opened and freed in order: a whole sector outside the run means that one between them is lost. Only the
-	 * gap of a slot's move may part the free sectors, and hold anything (slot-moves.ts).
+	 * Checks for an intact sector outside the run. Sectors are opened and freed in order, so such a sector means that a
+	 * sector in between is lost. The exception is the gap that the move of a snapshot slot leaves: it may separate the
+	 * free sectors, and may hold anything (slot-moves.ts).
 	 */
 	private hasStray(found: Uint32Array): boolean {
 		const { hardState, head } = this;
@@ -66,13 +70,19 @@ export class SectorRun {
 		return false;
 	}
 
-	/** @param found by place in the ring: the number of the sector there, or 0 if its header is not whole */
+	/**
+	 * Checks whether the sector with this sequence number is in the ring.
+	 * @param found by ring index: the sequence number of the sector there, or 0 if its header is not intact
+	 */
 	private isThere(sequence: number, found: Uint32Array): boolean {
 		const there = found[sequence % found.length];
 		return there === sequence || (there === 0 && this.isHeadless(sequence));
 	}
 
-	/** @returns true if the sector with this number has a record: then its header has rotted */
+	/**
+	 * @returns true if a sector whose header is not valid has a valid first record, which means that the header has
+	 * rotted
+	 */
 	isHeadless(sequence: number): boolean {
 		return hasFirstRecord(this.medium, this.log, sequence);
 	}
@@ -83,14 +93,17 @@ export class SectorRun {
 		return this.sector.read(medium.scratch, medium.scratchView, medium.seed);
 	}
 
-	/** Reads a header to `sector`. @returns false if it is not whole, or of another round of the ring */
+	/**
+	 * Reads a sector's header into `sector`.
+	 * @returns false if it is damaged, or left over from an earlier round of the ring
+	 */
 	read(sequence: number): boolean {
 		return this.load(sequence) && this.sector.sequence === sequence;
 	}
 
 	/**
-	 * Finds where a replay may begin that needs the entries from `index` on. The log ended before that entry when the
-	 * sector was opened, so all of them were written there or later.
+	 * Finds the sector at which a replay can start if it needs the entries from `index` on. A sector qualifies if the log
+	 * ended before `index` when the sector was opened, because all those entries were then written in it or later.
 	 * @returns the last such sector up to `last`, or the tail
 	 */
 	before(index: number, last: number): number {

@@ -1,33 +1,35 @@
 /**
- * The places of the journal's parts in the partition. They follow from its geometry, the limits, and the moves of the slots.
+ * Where each part of the journal lies in the partition. This follows from the partition's geometry, the limits, and how
+ * often the snapshot slots have moved.
  *
  *   | superblock ×2 | hard state A ×2 | hard state B ×2 | log … | LSM tree | snapshot 0 | snapshot 1 | spare ×2 |
  *
- * Only a node with its keys on flash has the tree (core/lsm). The journal leaves its sectors alone.
+ * Only a node with its keys on flash has the tree (core/lsm). The journal does not touch the tree's sectors.
  *
- * The log's ring is divided into windows of the size of a slot. A slot that has moved lies in a window, and the ring has
- * the slot's home in place of that window (slot-moves.ts).
+ * To spread wear, the snapshot slots can move through the log's ring (slot-moves.ts). For this the ring is divided into
+ * windows, each as large as a slot. A slot that has moved occupies a window, and the log uses the slot's original
+ * sectors, called its home, instead of that window.
  *
- * Each program unit is programmed only once between two erases, because flash with ECC or encryption forbids more. So
- * no status bit is cleared later.
+ * Each program unit is programmed only once between two erases, because flash with ECC or encryption allows no more. So
+ * the format has no status bits that are cleared later.
  */
 import { assert } from "../../assert";
 import { ENTRY_HEADER_BYTES } from "../../entry";
 import type { Limits } from "../../limits";
 import type { Flash } from "../../ports";
 
-/** Bytes of a program unit: they are programmed together, once. */
+/** Bytes of a program unit: the smallest piece of flash that the journal programs. */
 export const PROGRAM_UNIT = 16;
 /** Version of everything that the journal writes; a flash with another number is UNKNOWN_FORMAT. */
 export const FORMAT_VERSION = 3;
-/** The version in the hard state once a slot has moved. A build that would look for the slots at their homes refuses it. */
+/** The version in the hard state once a snapshot slot has moved. Builds that cannot find moved slots refuse it. */
 export const FORMAT_MOVED = 4;
-/** Version of the LSM tree: its tables, the hash of their filters, and its manifest. Each snapshot's header has it. */
+/** Version of the LSM tree's format: tables, filter hash and manifest. It is stored in each snapshot's header. */
 export const TABLE_VERSION = 1;
 
 export const SUPERBLOCK_SECTORS = 2;
 const HARD_STATE_SECTORS = 2;
-/** The first sectors of both copies of the hard state. */
+/** The first sector of each copy of the hard state. */
 export const HARD_STATES = Object.freeze({
 	hardStateA: SUPERBLOCK_SECTORS,
 	hardStateB: SUPERBLOCK_SECTORS + HARD_STATE_SECTORS,
@@ -35,14 +37,14 @@ export const HARD_STATES = Object.freeze({
 /** The first sector of the log. Everything before it has two copies. */
 export const LOG_SECTOR = SUPERBLOCK_SECTORS + 2 * HARD_STATE_SECTORS;
 const SPARE_SECTORS = 2;
-/** Two sectors of reserve, two that are erased ahead, and two that hold entries. */
+/** Two sectors in reserve, two that are erased in advance, and two that hold entries. */
 const LOG_SECTORS_MIN = 6;
 
 /** The header before a snapshot's stream, with the unit that confirms it. */
 export const SNAPSHOT_HEADER_BYTES = 80;
 /** The header before the entries in a record of the log. */
 export const RECORD_HEADER_BYTES = 32;
-/** The trailer after the entries, programmed when the rest of the record is. */
+/** The trailer after the entries. It is programmed after the rest of the record. */
 export const TRAILER_BYTES = 16;
 /** The header at the start of each sector of the log. */
 export const SECTOR_HEADER_BYTES = 32;
@@ -54,17 +56,19 @@ export function aligned(bytes: number): number {
 
 /** @returns an upper bound for the bytes of a snapshot of a state within `limits` */
 export function snapshotBytesMax(limits: Limits): number {
-	// A session takes 78 bytes at most. The rest is for the replies in windows, 58 bytes each.
+	// A session takes at most 78 bytes. The rest is for the replies kept in windows (core/store/windows.ts), 58 bytes
+	// each.
 	const sessions = limits.sessions * 120;
 	const history = limits.historyBytes + limits.historyEvents * 10;
-	// In place of the keys, a node with a tree has their manifest, and nothing else makes up for long numbers of events.
+	// With a tree, the snapshot has a manifest instead of the keys. The allowance for the keys then cannot absorb events
+	// with large numbers, so those get their own.
 	const keys = limits.treeSectors === undefined ? limits.keys * 40 + limits.liveBytes : limits.historyEvents * 32;
 	return 2048 + keys + sessions + limits.leases * 16 + history;
 }
 
 /**
- * @returns bytes of the longest record with its trailer: a buffer must hold one. A trailer counts up to 255 entries and
- * units, and the shortest entry has 8 bytes
+ * Computes the size of the longest record with its trailer, which a buffer must hold. The limit of 2,048 bytes comes
+ * from the trailer: it counts at most 255 entries and 255 program units, and the shortest entry has 8 bytes.
  */
 export function recordBytesMax(limits: Limits, sectorSize: number): number {
 	const largest = RECORD_HEADER_BYTES + aligned(ENTRY_HEADER_BYTES + limits.commandBytes) + TRAILER_BYTES;
@@ -76,13 +80,13 @@ export function recordBytesMax(limits: Limits, sectorSize: number): number {
 /** Most bytes that a record takes besides its entries. */
 export const RECORD_WASTE_BYTES = RECORD_HEADER_BYTES + TRAILER_BYTES + PROGRAM_UNIT - 1;
 
-/** @returns bytes of entries that surely fit an empty sector of the log: the largest entry may not fit its end */
+/** @returns bytes of entries that always fit an empty sector of the log, even if a large entry leaves its end unused */
 export function sectorRoomBytes(limits: Limits, sectorSize: number): number {
 	const entryBytesMax = ENTRY_HEADER_BYTES + limits.commandBytes;
 	return Math.max(sectorSize - SECTOR_HEADER_BYTES - entryBytesMax - 3 * RECORD_WASTE_BYTES, entryBytesMax);
 }
 
-/** Regions by their first sector, in sectors. */
+/** The regions of the partition, each given by the number of its first sector. */
 export class Layout {
 	readonly sectorSize: number;
 	readonly sectors: number;
@@ -92,12 +96,21 @@ export class Layout {
 	readonly logSectors: number;
 	readonly snapshots: number;
 	readonly snapshotSectors: number;
-	/** The log is packed there (packing.ts). The spare sector behind it takes the place of a worn one. */
+	/**
+	 * The first spare sector, where the log is packed (packing.ts). The second spare sector can replace a worn sector.
+	 */
 	readonly spare: number;
-	/** Moves of the slots, as the hard state counts them. Slot 0 moves first, and slot 1 follows one window behind. */
+	/**
+	 * How often the snapshot slots have moved (`HardState.moves`). Slot 0 moves first, and slot 1 follows one window
+	 * behind.
+	 */
 	moves = 0;
 
-	/** @param snapshotSectors sectors of one slot, and `treeSectors` of the tree: from the limits, or from the superblock */
+	/**
+	 * Computes the regions. The two sizes come from the limits or from the superblock.
+	 * @param snapshotSectors sectors of one snapshot slot
+	 * @param treeSectors sectors of the LSM tree
+	 */
 	constructor(flash: Flash, snapshotSectors: number, treeSectors = 0) {
 		this.sectorSize = flash.sectorSize;
 		this.sectors = flash.size / flash.sectorSize;
@@ -119,13 +132,15 @@ export class Layout {
 		return Math.floor(this.logSectors / this.snapshotSectors);
 	}
 
-	/** @returns the place in the ring at which a slot is after so many moves; the end of the ring while it is at home */
+	/**
+	 * @returns the ring index of the window that a slot occupies after `moves` moves; `logSectors` while it is at home
+	 */
 	windowOf(slot: number, moves: number): number {
 		const own = (moves + 1 - slot) >> 1;
 		return own === 0 ? this.logSectors : ((own - slot) % this.windows) * this.snapshotSectors;
 	}
 
-	/** @returns bytes from the start of the flash to a snapshot slot */
+	/** @returns the flash offset of a snapshot slot */
 	placeOfSlot(slot: number): number {
 		const window = this.windowOf(slot, this.moves);
 		return (window < this.logSectors ? this.log + window : this.homeOf(slot)) * this.sectorSize;
@@ -136,7 +151,7 @@ export class Layout {
 		return this.snapshots + slot * this.snapshotSectors;
 	}
 
-	/** @returns bytes from the start of the flash to the sector of the log with this sequence number */
+	/** @returns the flash offset of the log sector with this sequence number */
 	placeInLog(sequence: number): number {
 		const at = sequence % this.logSectors;
 		for (let slot = 0; slot < 2 && this.moves > 0; slot++) {

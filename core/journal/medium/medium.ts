@@ -1,6 +1,6 @@
 /**
- * The flash, with what every part of the journal needs: a scratch buffer for reads, the seed of all checksums, and
- * counters. It also replaces a sector that is worn out (decision 29).
+ * The journal's access to the flash, with what all its parts share: a scratch buffer for reads, the seed of all
+ * checksums, and counters. It also replaces a worn-out sector with the spare sector (decision 29).
  */
 import { assert } from "../../assert";
 import { compare, isFilled } from "../../bytes";
@@ -9,15 +9,15 @@ import { LOG_SECTOR } from "./layout";
 import { SparedFlash } from "./spared-flash";
 
 /**
- * A byte of erased flash. A sector whose erase was cut off may read as blank now and as something else later. So a
+ * A byte of erased flash. A sector whose erase was interrupted may read as blank now and as something else later. So a
  * sector counts as erased only in the boot that erased it. The journal never programs a sector just because it reads as
  * blank.
  */
 export const BLANK = 0xff;
-/** The scratch buffer holds no record that can be used again. */
+/** In `cached`: the scratch buffer holds no record that can be reused. */
 const NO_RECORD = -1;
 
-/** With more failed read-backs since its start, a node stops. */
+/** A node stops when more read-backs than this have failed since its boot. */
 const READ_BACKS_MAX = 8;
 
 /** Regions by which erases are counted. */
@@ -27,9 +27,9 @@ export const REGION_HARD_STATE = 2;
 export const REGION_FORMAT = 3;
 export const REGIONS = 4;
 
-/** Keeps on flash which sector is worn out: the hard state does. */
+/** Records on flash which sector is worn out. `HardState` implements it. */
 interface WearNotes {
-	/** Counted from the first sector of the log; beyond the flash if none is worn out. */
+	/** The worn sector, counted from the first sector of the log; a number beyond the flash if no sector is worn out. */
 	readonly wornSector: number;
 	noteWorn(sector: number): void;
 }
@@ -37,16 +37,16 @@ interface WearNotes {
 export class Medium {
 	/** The driver's flash. */
 	readonly chip: Flash;
-	/** The same; or with the spare sector in place of a worn one. */
+	/** The flash to use: `chip`, or a view of it in which the spare sector replaces a worn sector. */
 	flash: Flash;
 	private notes: WearNotes | null = null;
 	readonly sectorSize: number;
 	/** Has room for the longest record. Code that fills it must set `cached`. */
 	readonly scratch: Uint8Array;
 	readonly scratchView: DataView;
-	/** The same bytes as little-endian numbers, without the cost of a call. */
+	/** The scratch buffer as little-endian words. Indexing this array is cheaper than calling a DataView. */
 	readonly scratchWords: Uint32Array;
-	/** Place in the flash of the record that the scratch buffer holds, or NO_RECORD. */
+	/** Flash offset of the record that the scratch buffer holds, or NO_RECORD. */
 	cached = NO_RECORD;
 	/** True when `Journal.prepare` may find a sector to erase. Code that uses up or frees a sector sets it. */
 	wantsErase = true;
@@ -70,22 +70,25 @@ export class Medium {
 		this.scratchWords = new Uint32Array(this.scratch.buffer, 0, scratchBytes >> 2);
 	}
 
-	/** True once the spare sector is in use. Sectors wear alike, so the next one may fail soon, and then the node stops. */
+	/** True once the spare sector is in use. Sectors wear evenly, so another may fail soon, which would stop the node. */
 	get isWorn(): boolean {
 		return this.flash !== this.chip;
 	}
 
-	/** Uses the spare sector as the notes say, and lets it replace a sector from now on. */
+	/** Redirects the worn sector in `notes`, if there is one, to the spare sector. From now on `replace` may be used. */
 	useSpare(notes: WearNotes): void {
 		this.notes = notes;
 		const worn = (LOG_SECTOR + notes.wornSector) * this.sectorSize;
 		if (worn < this.chip.size) this.flash = new SparedFlash(this.chip, worn);
 	}
 
-	/** Puts the erased spare sector in place of the one at `place`, whose content is lost. Without a spare the node stops. */
-	replace(place: number, region: number): void {
+	/**
+	 * Erases the spare sector and uses it instead of the sector at `flashOffset`, whose content is lost. If the spare
+	 * sector is already in use, the node stops.
+	 */
+	replace(flashOffset: number, region: number): void {
 		const { chip, notes, sectorSize } = this;
-		const sector = Math.floor(place / sectorSize) - LOG_SECTOR;
+		const sector = Math.floor(flashOffset / sectorSize) - LOG_SECTOR;
 		assert(
 			notes !== null && sector >= 0 && !this.isWorn && this.tryErase(chip.size - sectorSize, region),
 			FLASH_WORN_TEXT,
@@ -96,67 +99,74 @@ export class Medium {
 	}
 
 	/** Reads to the start of the scratch buffer. */
-	load(place: number, length: number): void {
+	load(flashOffset: number, length: number): void {
 		this.cached = NO_RECORD;
-		this.flash.read(place, this.scratch, 0, length);
+		this.flash.read(flashOffset, this.scratch, 0, length);
 	}
 
-	/** Programs whole units. They may still be wrong when it returns: call `confirm`. */
-	program(place: number, source: Uint8Array, offset: number, length: number): void {
+	/** Programs whole units without reading them back. Call `confirm` to verify them. */
+	program(flashOffset: number, source: Uint8Array, offset: number, length: number): void {
 		this.programs++;
 		this.programmedBytes += length;
-		this.flash.program(place, source, offset, length);
+		this.flash.program(flashOffset, source, offset, length);
 	}
 
 	/**
-	 * Reads back programmed bytes. A difference stops the node before it acknowledges anything. If the node tried again,
-	 * it could acknowledge bytes that a worn cell loses later (pitfall 66).
+	 * Verifies programmed bytes by reading them back. A difference stops the node before it acknowledges anything. A
+	 * retry would be unsafe, because the node could acknowledge bytes that a worn cell loses later (pitfall 66).
 	 */
-	confirm(place: number, source: Uint8Array, offset: number, length: number): void {
-		if (!this.matches(place, source, offset, length)) this.failReadBack();
+	confirm(flashOffset: number, source: Uint8Array, offset: number, length: number): void {
+		if (!this.matches(flashOffset, source, offset, length)) this.failReadBack();
 	}
 
 	/**
-	 * Programs whole units and reads them back. It repeats a program that had no effect, once.
+	 * Programs whole units and reads them back. If the program left the cells blank, it is repeated once.
 	 * @returns false when the flash reads back other bytes
 	 */
-	write(place: number, source: Uint8Array, offset: number, length: number): boolean {
-		if (this.tryProgram(place, source, offset, length)) return true;
-		return this.isBlank(place, length) && this.tryProgram(place, source, offset, length);
+	write(flashOffset: number, source: Uint8Array, offset: number, length: number): boolean {
+		if (this.tryProgram(flashOffset, source, offset, length)) return true;
+		return this.isBlank(flashOffset, length) && this.tryProgram(flashOffset, source, offset, length);
 	}
 
-	/** Programs whole units. @returns true if the flash reads them back */
-	tryProgram(place: number, source: Uint8Array, offset: number, length: number): boolean {
+	/**
+	 * Programs whole units, without a retry.
+	 * @returns true if they read back correctly
+	 */
+	tryProgram(flashOffset: number, source: Uint8Array, offset: number, length: number): boolean {
 		const { flash, scratch } = this;
 		this.programs++;
 		this.programmedBytes += length;
 		this.cached = NO_RECORD;
-		flash.program(place, source, offset, length);
-		flash.read(place, scratch, 0, length);
+		flash.program(flashOffset, source, offset, length);
+		flash.read(flashOffset, scratch, 0, length);
 		return compare(scratch, 0, length, source, offset, length) === 0;
 	}
 
-	/** Writes the first bytes of an erased sector of the log. If that fails after another erase too, the sector is worn out. */
-	beginSector(place: number, source: Uint8Array, length: number): void {
-		for (let tries = 1; !this.write(place, source, 0, length); tries++) {
+	/**
+	 * Writes the first bytes of an erased log sector. After a failure it erases the sector and tries again. After a
+	 * second failure it replaces the sector as worn out.
+	 */
+	beginSector(flashOffset: number, source: Uint8Array, length: number): void {
+		for (let tries = 1; !this.write(flashOffset, source, 0, length); tries++) {
 			this.countReadBack();
-			if (tries % 2 === 0) this.replace(place, REGION_LOG);
-			else this.erase(place, REGION_LOG);
+			if (tries % 2 === 0) this.replace(flashOffset, REGION_LOG);
+			else this.erase(flashOffset, REGION_LOG);
 		}
 	}
 
 	/**
-	 * Programs a page of a snapshot, which the caller reads back as a whole. After a failure each page is read back too,
-	 * to find the worn sector. Only files have pages that are longer than the scratch buffer.
+	 * Programs a page of a snapshot. Normally the caller reads the snapshot back as a whole. Once any read-back has
+	 * failed, each page is read back too, to find the worn sector. Pages longer than the scratch buffer occur only in
+	 * files.
 	 */
-	programPage(place: number, source: Uint8Array, offset: number, length: number): void {
-		if (this.readBacksFailed === 0 || length > this.scratch.length) this.program(place, source, offset, length);
-		else if (!this.write(place, source, offset, length)) this.replace(place, REGION_SNAPSHOT);
+	programPage(flashOffset: number, source: Uint8Array, offset: number, length: number): void {
+		if (this.readBacksFailed === 0 || length > this.scratch.length) this.program(flashOffset, source, offset, length);
+		else if (!this.write(flashOffset, source, offset, length)) this.replace(flashOffset, REGION_SNAPSHOT);
 	}
 
 	/** @returns true when the flash reads back those bytes */
-	matches(place: number, source: Uint8Array, offset: number, length: number): boolean {
-		this.load(place, length);
+	matches(flashOffset: number, source: Uint8Array, offset: number, length: number): boolean {
+		this.load(flashOffset, length);
 		return compare(this.scratch, 0, length, source, offset, length) === 0;
 	}
 
@@ -165,38 +175,41 @@ export class Medium {
 		assert(false, FLASH_WORN_TEXT);
 	}
 
-	/** Counts bytes that did not read back, and that go to another place now. */
+	/** Counts a failed read-back whose bytes the caller will write elsewhere. Too many failures stop the node. */
 	countReadBack(): void {
 		this.readBacksFailed++;
 		assert(this.readBacksFailed <= READ_BACKS_MAX, FLASH_WORN_TEXT);
 	}
 
-	/** Erases a sector, or replaces it if it does not get blank. This boot may program it from now on. */
-	erase(place: number, region: number): void {
-		if (!this.tryErase(place, region)) this.replace(place, region);
+	/** Erases a sector, or replaces it if it does not become blank. This boot may then program the sector. */
+	erase(flashOffset: number, region: number): void {
+		if (!this.tryErase(flashOffset, region)) this.replace(flashOffset, region);
 	}
 
-	/** Erases a sector, and once more if it is not blank then. @returns false if it does not get blank */
-	tryErase(place: number, region: number): boolean {
-		this.eraseOnce(place, region);
-		if (this.isBlank(place, this.sectorSize)) return true;
+	/**
+	 * Erases a sector, and erases it once more if it is not blank.
+	 * @returns false if the sector does not become blank
+	 */
+	tryErase(flashOffset: number, region: number): boolean {
+		this.eraseOnce(flashOffset, region);
+		if (this.isBlank(flashOffset, this.sectorSize)) return true;
 		this.readBacksFailed++;
-		this.eraseOnce(place, region);
-		return this.isBlank(place, this.sectorSize);
+		this.eraseOnce(flashOffset, region);
+		return this.isBlank(flashOffset, this.sectorSize);
 	}
 
-	private eraseOnce(place: number, region: number): void {
+	private eraseOnce(flashOffset: number, region: number): void {
 		this.erases[region]++;
-		this.flash.erase(place);
+		this.flash.erase(flashOffset);
 	}
 
-	isBlank(place: number, length: number): boolean {
+	isBlank(flashOffset: number, length: number): boolean {
 		const { flash, scratch } = this;
 		this.cached = NO_RECORD;
 		let part = scratch.length;
 		for (let at = 0; at < length; at += part) {
 			if (part > length - at) part = length - at;
-			flash.read(place + at, scratch, 0, part);
+			flash.read(flashOffset + at, scratch, 0, part);
 			if (!isFilled(scratch, 0, part, BLANK)) return false;
 		}
 		return true;

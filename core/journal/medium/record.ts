@@ -1,6 +1,6 @@
 /**
- * A record of the log: a header, entries of one term, and a trailer that is programmed when the rest is. Numbers are
- * little-endian.
+ * The format of a record of the log: a header, entries of one term, and a trailer that is programmed after the rest.
+ * Numbers are little-endian.
  *
  *   0       1      2       4             10       12     16         20         24         28
  *   | magic | type | count | first index | length | term | reserved | data CRC | previous | header CRC |
@@ -10,15 +10,16 @@
  *   | magic | type | count | units | last index, low u32 | term | CRC |
  *     u8      u8     u8      u8      u32                   u32    u32
  *
- * The CRCs of header and trailer are seeded with the node's identity, the sector's sequence number and the place in the
- * sector, so stale and misdirected bytes fail. A CRC covers all bytes before it, of the header or of the trailer.
+ * The CRCs of header and trailer are seeded with the node's identity, the sector's sequence number and the offset in
+ * the sector, so stale and misdirected bytes fail the check. Each covers the bytes before it in its header or trailer.
  *
- * Header and trailer both name the record's entries: their indexes and their one term. So if either rots, or the
- * entries do, the node still knows which entries it has lost. `units` counts the program units of the entries, so the
- * trailer also says where its record begins.
+ * Header and trailer both identify the record's entries by their indexes and their term. So if the header, the trailer
+ * or the entries are corrupt, the node still knows which entries it has lost. `units` counts the program units of the
+ * entries, so the trailer also shows where its record begins.
  *
- * The name of a record is the CRC of its trailer, which can be computed from its header too. `previous` is the name of
- * the record before: it reveals a lost write. In the first record of a sector it is the CRC of the sector's header.
+ * The CRC of a record's trailer is called the record's name. It can be computed from the header too. `previous` is the
+ * name of the record before, so the records form a chain that reveals a lost write. In the first record of a sector,
+ * `previous` is the CRC of the sector's header.
  */
 import { crc32c } from "../../bytes";
 import { aligned, PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./layout";
@@ -30,16 +31,16 @@ export const RECORD_TRUNCATION = 2;
 /** Restarts the log after a snapshot at `first index` - 1, whose term is `term`. It has no entries. */
 export const RECORD_RESTART = 3;
 /**
- * As RECORD_ENTRIES, but with entries of several terms: `term` is that of the last one. Only packing writes it
- * (packing.ts), where a record for each term would take too much room. If it rots, nobody knows which terms are lost.
+ * As RECORD_ENTRIES, but with entries of several terms: `term` is that of the last entry. Only packing writes this type
+ * (packing.ts), because a record for each term would take too much room. If it rots, the terms of its entries are lost.
  */
 export const RECORD_PACKED = 4;
-/** A copy of entries that have rotted. They stay where they are in the log (faulty-entries.ts). */
+/** A copy of entries that have rotted. They keep their log indexes (faulty-entries.ts). */
 export const RECORD_REPAIR = 5;
 
 export const RECORD_MAGIC = 0xa7;
 export const TRAILER_MAGIC = 0xc3;
-/** An unknown term: that of an entry before the oldest sector, after a truncation. */
+/** An unknown term, such as that of the entry before the oldest sector after a truncation. */
 export const NO_TERM = -1;
 
 const U32 = 0x100000000;
@@ -56,7 +57,7 @@ export function placeSeed(sectorSeed: number, offset: number): number {
 
 /** The header of a record, as read from flash. */
 export class RecordHeader {
-	/** False if the header has rotted and the trailer gave its content: without `dataCrc` and `previous`. */
+	/** False if the header is corrupt and the fields come from the trailer, which lacks `dataCrc` and `previous`. */
 	hasHeader = true;
 	type = 0;
 	count = 0;
@@ -69,9 +70,9 @@ export class RecordHeader {
 
 	/**
 	 * Reads the header at the start of `bytes`.
-	 * @param words the same bytes: a boot reads every header of the log, and a DataView would cost twice as much
-	 * @param seed `placeSeed` of its place
-	 * @returns false when its checksum is wrong; then the fields do not change
+	 * @param words the same memory as `bytes`; a boot reads every header, and a DataView would cost twice as much
+	 * @param seed the `placeSeed` for the header's offset
+	 * @returns false if the checksum is wrong; the fields then do not change
 	 */
 	read(bytes: Uint8Array, words: Uint32Array, seed: number): boolean {
 		if (bytes[0] !== RECORD_MAGIC) return false;
@@ -90,18 +91,21 @@ export class RecordHeader {
 	}
 }
 
-/** @param padded bytes of the record's entries, in whole program units @returns the first four bytes of its trailer */
+/**
+ * Computes the first four bytes of a record's trailer, as a little-endian word.
+ * @param padded bytes of the record's entries, rounded up to whole program units
+ */
 export function trailerHead(type: number, count: number, padded: number): number {
 	return TRAILER_MAGIC + type * 0x100 + count * 0x10000 + (padded / PROGRAM_UNIT) * 0x1000000;
 }
 
 /**
  * Writes the trailer of a record to `bytes[at, +TRAILER_BYTES)`.
- * @param words the same bytes
- * @param lastIndex of its entries, or the index before `first index` if it has none
- * @param length bytes of its entries
- * @param seed `placeSeed` of the trailer's place
- * @returns its CRC: the record's name
+ * @param words the same memory as `bytes`
+ * @param lastIndex index of the record's last entry, or the index before `first index` if it has no entries
+ * @param length bytes of the record's entries
+ * @param seed the `placeSeed` for the trailer's offset
+ * @returns the trailer's CRC, which is the record's name
  */
 export function writeTrailer(
 	bytes: Uint8Array,
@@ -124,7 +128,7 @@ export function writeTrailer(
 	return crc;
 }
 
-/** @returns true when a whole trailer stands at `at` */
+/** @returns true if there is an intact trailer at the offset `at` */
 export function isTrailer(bytes: Uint8Array, view: DataView, at: number, seed: number): boolean {
 	return bytes[at] === TRAILER_MAGIC && view.getUint32(at + 12, true) === crc32c(seed, bytes, at, 12);
 }

@@ -1,13 +1,13 @@
 /**
- * The ring of sectors under the log: opened at the head, freed at the tail, erased ahead of need.
+ * The ring of sectors that holds the log. Sectors are opened at the head, freed at the tail, and erased in advance.
  *
  *   sequence    kept      tail      head
  *      …  free | 40 | 41 | 42 | 43 | 44 … blank … | erased ahead | free …
  *
- * The sectors before the tail are those that the boot has not read. They are kept for the older snapshot.
+ * The tail is the first sector that the boot has replayed. Sectors before it may be kept for the older snapshot.
  *
- * Each boot erases the sectors that it opens, because the previous boot may have been cut off while it erased or opened
- * them. It erases ahead of need only when the log grows, so a boot loop that writes nothing erases nothing.
+ * Each boot erases the sectors that it opens, because the previous boot may have lost power while it erased or opened
+ * them. A boot erases in advance only when the log grows, so a boot loop that writes nothing erases nothing.
  *
  * The ring is also the log's index in RAM: it keeps the lowest log index of each sector.
  */
@@ -17,30 +17,31 @@ import { type Medium, REGION_LOG } from "./medium";
 
 /** Sectors that only urgent entries, truncations and restarts may open. */
 const RESERVE_SECTORS = 2;
-/** No sector holds the index. */
+/** Returned when no sector holds a log index. */
 export const NO_SECTOR = -1;
 const SEQUENCE_MAX = 0xffffffff;
 
 export class Ring {
 	/** Number of sectors in the ring, free ones included. */
 	readonly sectors: number;
-	/** Sequence numbers of the first and the last sector in use; head 0 when none was opened yet. */
+	/** Sequence number of the last sector in use; 0 if none was opened yet. */
 	headSequence = 0;
+	/** Sequence number of the first sector in use. */
 	tailSequence = 1;
-	/** The first sector that is not free: the tail, or one before it. */
+	/** Sequence number of the first sector that is not free: the tail, or a kept sector before it. */
 	keptSequence = 1;
-	/** Sectors behind the head that this boot has erased. */
+	/** Number of sectors after the head that this boot has erased. */
 	erased = 0;
-	/** Most sectors that may be erased ahead: 2, or fewer at the start of a boot. */
+	/** The most sectors that may be erased in advance: 2, or fewer at the start of a boot. */
 	private aheadMax = 2;
-	/** True when a third of the ring was written after the newest snapshot, or little more than the reserve is free. */
+	/** True when a third of the ring was written since the newest snapshot, or little more than the reserve is free. */
 	isCrowded = false;
 
-	/** By place in the ring: the lowest index in the sector. It never falls from tail to head. */
+	/** By ring index: the lowest log index in the sector. It never decreases from tail to head. */
 	private readonly low: Float64Array;
-	/** By place in the ring: program units written in the sector, if it is before the head. */
+	/** By ring index: the program units written in the sector, for sectors before the head. */
 	private readonly ends: Uint16Array;
-	/** By place in the ring: 1 when a record in the sector replaced others. */
+	/** By ring index: 1 if a record in the sector replaced earlier entries. Such a sector is called mixed. */
 	private readonly mixed: Uint8Array;
 	/** Sequence number of the sector that holds the newest snapshot's last entry. */
 	private snapshotSequence = 0;
@@ -59,7 +60,7 @@ export class Ring {
 		this.freeSectors = this.sectors;
 	}
 
-	/** @returns bytes from the start of the flash to the sector with this sequence number */
+	/** @returns the flash offset of the sector with this sequence number */
 	placeOf(sequence: number): number {
 		return this.layout.placeInLog(sequence);
 	}
@@ -69,17 +70,17 @@ export class Ring {
 		return this.ends[sequence % this.sectors] * PROGRAM_UNIT;
 	}
 
-	/** @returns true when a record in the sector replaced others, so that it may hold an index twice */
+	/** @returns true if a record in the sector replaced earlier entries, so that the sector may hold a log index twice */
 	isMixed(sequence: number): boolean {
 		return this.mixed[sequence % this.sectors] !== 0;
 	}
 
-	/** @returns the lowest index in the sector */
+	/** @returns the lowest log index in the sector */
 	lowOf(sequence: number): number {
 		return this.low[sequence % this.sectors];
 	}
 
-	/** @returns the sequence number of the sector that holds the entry in force at `index`, or NO_SECTOR */
+	/** @returns the sequence number of the sector that holds the current entry at `index`, or NO_SECTOR */
 	sectorOf(index: number): number {
 		let from = this.tailSequence;
 		let to = this.headSequence;
@@ -92,7 +93,10 @@ export class Ring {
 		return from;
 	}
 
-	/** Takes an erased sector, and erases it first if `prepare` has not. @returns its sequence number */
+	/**
+	 * Takes the next free sector, and erases it first if `prepare` has not done so.
+	 * @returns its sequence number
+	 */
 	take(): number {
 		assert(this.freeSectors > 0, "the log on flash is full");
 		assert(this.headSequence < SEQUENCE_MAX, "sector numbers are used up");
@@ -107,7 +111,7 @@ export class Ring {
 		return this.headSequence + 1;
 	}
 
-	/** Makes a sector the head: it was just opened, or recovery has come to it. */
+	/** Makes a sector the head, because it was just opened or recovery has reached it. */
 	enter(sequence: number, firstIndex: number): void {
 		this.headSequence = sequence;
 		this.low[sequence % this.sectors] = firstIndex;
@@ -130,7 +134,7 @@ export class Ring {
 		this.measure();
 	}
 
-	/** Frees the oldest sector, even if it holds entries that count. */
+	/** Frees the oldest sector, even if it holds entries of the log. */
 	dropOldest(): void {
 		if (this.keptSequence++ === this.tailSequence) this.tailSequence++;
 		this.measure();
@@ -142,7 +146,7 @@ export class Ring {
 		this.measure();
 	}
 
-	/** Voids the entries from `fromIndex` on. A sector that began above that index begins at it now. */
+	/** Invalidates the entries from `fromIndex` on. Sectors that began above that index then begin at it. */
 	cut(fromIndex: number): void {
 		const low = this.low;
 		this.mixed[this.headSequence % this.sectors] = 1;
@@ -169,7 +173,7 @@ export class Ring {
 		return moves;
 	}
 
-	/** Notes the last entry of the newest snapshot: entries after it make the ring crowded. */
+	/** Records the last entry of the newest snapshot. The sectors after that entry count towards `isCrowded`. */
 	noteSnapshot(index: number): void {
 		this.snapshotSequence = Math.max(this.sectorOf(index), this.tailSequence);
 		this.measure();
@@ -183,18 +187,21 @@ export class Ring {
 		this.isCrowded = after * 3 > this.sectors || this.isNearlyFullWith(used);
 	}
 
-	/** @returns true if so many sectors in use leave little more than the reserve */
+	/** @returns true if little more than the reserve is free when `used` sectors are in use */
 	isNearlyFullWith(used: number): boolean {
 		return this.sectors - used <= RESERVE_SECTORS + 1;
 	}
 
-	/** Begins a boot. @param grows false when the previous boot added nothing to the log */
+	/**
+	 * Sets how far this boot may erase in advance at first.
+	 * @param grows false if the previous boot added nothing to the log
+	 */
 	beginBoot(grows: boolean): void {
 		this.aheadMax = grows ? 1 : 0;
 	}
 
 	/**
-	 * Erases the next sector after those that are erased already, unless these are `ahead` or more.
+	 * Erases the next free sector in advance, unless `ahead` or more are erased already.
 	 * @returns true when it erased
 	 */
 	prepare(ahead: number): boolean {

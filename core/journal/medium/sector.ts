@@ -9,8 +9,9 @@
  * `first index` is the next index of the log when the sector was opened, and `last term` is the term of the entry before
  * it (unknown when flag 1 is set). So replay can start at any sector.
  *
- * `link` is the name of the last record in the sector before (record.ts), so it says where that sector ends. Bytes behind that record
- * are torn and were never acknowledged. Replay always skips them, even if their cells read as a record one day.
+ * `link` is the name of the last record in the previous sector (record.ts), so it shows where that sector ends. Bytes
+ * after that record are torn and were never acknowledged. Replay always skips them, even if they later read as a
+ * record.
  */
 import { crc32c, fill } from "../../bytes";
 import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "./layout";
@@ -21,7 +22,10 @@ import { NO_TERM } from "./record";
 const MAGIC = 0x534c;
 const U32 = 0x100000000;
 
-/** @param four a scratch buffer of 4 bytes @returns the seed of every checksum in the sector with this number */
+/**
+ * Computes the seed of every checksum in the sector with this sequence number.
+ * @param four a scratch buffer of 4 bytes
+ */
 export function sectorSeed(identity: number, sequence: number, four: Uint8Array): number {
 	four[0] = sequence % 0x100;
 	four[1] = Math.floor(sequence / 0x100) % 0x100;
@@ -58,14 +62,20 @@ export class SectorHeader {
 
 export const NO_LINK = -1;
 
-/** As `SectorHeader.read`, for the link alone. @param place of a sector @returns its link, or NO_LINK */
-export function linkOf(medium: Medium, place: number): number {
-	medium.load(place, SECTOR_HEADER_BYTES);
+/**
+ * Reads only the link from the header of the sector at `flashOffset`.
+ * @returns the link, or NO_LINK if the header is damaged
+ */
+export function linkOf(medium: Medium, flashOffset: number): number {
+	medium.load(flashOffset, SECTOR_HEADER_BYTES);
 	const isWhole = medium.scratchView.getUint32(28, true) === crc32c(medium.seed, medium.scratch, 0, 28);
 	return isWhole ? medium.scratchView.getUint32(24, true) : NO_LINK;
 }
 
-/** Writes a header at the start of `bytes`. @returns its CRC: `previous` of the sector's first record */
+/**
+ * Writes a sector header at the start of `bytes`.
+ * @returns its CRC, which the sector's first record stores as `previous`
+ */
 export function writeSectorHeader(
 	bytes: Uint8Array,
 	view: DataView,

@@ -1,4 +1,7 @@
-/** A flash whose last sector stands for one that is worn out (decision 29). The journal uses it only from then on. */
+/**
+ * A view of a flash in which the last sector replaces a worn-out sector (decision 29). It is used only once a sector
+ * has worn out.
+ */
 import type { Flash } from "../../ports";
 
 export class SparedFlash implements Flash {
@@ -17,7 +20,7 @@ export class SparedFlash implements Flash {
 		this.worn = worn;
 	}
 
-	/** @returns the offset at which the chip has that byte */
+	/** @returns the offset on the chip that holds the byte at `offset` */
 	locate(offset: number): number {
 		const within = offset % this.sectorSize;
 		return offset - within === this.worn ? this.size - this.sectorSize + within : offset;

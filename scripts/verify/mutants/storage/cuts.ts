@@ -3,7 +3,7 @@ import type { Mutant } from "../mutant";
 
 /** In `Log.write`. */
 export const RECORD_AND_TRAILER =
-	"return medium.tryProgram(place, stage, 0, body) && medium.tryProgram(place + body, stage, body, TRAILER_BYTES);";
+	"return medium.tryProgram(flashOffset, stage, 0, body) && medium.tryProgram(flashOffset + body, stage, body, TRAILER_BYTES);";
 
 export const CUT_MUTANTS: readonly Mutant[] = [
 	{
@@ -16,7 +16,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 				in: "Ring.eraseNext",
 				find: "this.medium.erase(this.placeOf(this.headSequence + 1 + this.erased), REGION_LOG);",
 				replace:
-					"const place = this.placeOf(this.headSequence + 1 + this.erased); if (!this.medium.isBlank(place, this.medium.sectorSize)) this.medium.erase(place, REGION_LOG);",
+					"const flashOffset = this.placeOf(this.headSequence + 1 + this.erased); if (!this.medium.isBlank(flashOffset, this.medium.sectorSize)) this.medium.erase(flashOffset, REGION_LOG);",
 			},
 		],
 	},
@@ -28,10 +28,10 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "HardState.erase",
-				find: "this.medium.erase(copy.place + (run % 2) * this.medium.sectorSize, REGION_HARD_STATE);",
+				find: "this.medium.erase(copy.start + (run % 2) * this.medium.sectorSize, REGION_HARD_STATE);",
 				replace: `
-					const place = copy.place + (run % 2) * this.medium.sectorSize;
-					if (!this.medium.isBlank(place, this.medium.sectorSize)) this.medium.erase(place, REGION_HARD_STATE);
+					const flashOffset = copy.start + (run % 2) * this.medium.sectorSize;
+					if (!this.medium.isBlank(flashOffset, this.medium.sectorSize)) this.medium.erase(flashOffset, REGION_HARD_STATE);
 				`,
 			},
 		],
@@ -75,7 +75,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 				find: "this.room = -1;",
 				replace: `
 					const rest = this.sectorSize - this.headOffset;
-					if (!this.medium.isBlank(this.placeAt(this.headOffset), rest)) this.room = -1;
+					if (!this.medium.isBlank(this.flashOffsetAt(this.headOffset), rest)) this.room = -1;
 				`,
 			},
 		],
@@ -192,7 +192,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 				find: "if (sequence >= this.sequence) this.take(view);",
 				replace: `
 					if (sequence >= this.sequence) {
-						this.medium.load(copy.place + (sequence % (2 * this.slots)) * SLOT_BYTES, SLOT_BYTES);
+						this.medium.load(copy.start + (sequence % (2 * this.slots)) * SLOT_BYTES, SLOT_BYTES);
 						this.take(view);
 					}
 				`,
@@ -238,7 +238,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 			},
 			{
 				in: "SnapshotSlots.writeHeader",
-				find: "this.medium.program(place + HEADER_BYTES, this.page, HEADER_BYTES, CONFIRMATION_BYTES);",
+				find: "this.medium.program(flashOffset + HEADER_BYTES, this.page, HEADER_BYTES, CONFIRMATION_BYTES);",
 				replace: "",
 			},
 		],
@@ -253,7 +253,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 				in: "Log.program",
 				find: RECORD_AND_TRAILER,
 				replace:
-					"return medium.tryProgram(place + body, stage, body, TRAILER_BYTES) && medium.tryProgram(place, stage, 0, body);",
+					"return medium.tryProgram(flashOffset + body, stage, body, TRAILER_BYTES) && medium.tryProgram(flashOffset, stage, 0, body);",
 			},
 		],
 	},
@@ -266,7 +266,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 			{
 				in: "Log.program",
 				find: RECORD_AND_TRAILER,
-				replace: "return medium.tryProgram(place, stage, 0, body + TRAILER_BYTES);",
+				replace: "return medium.tryProgram(flashOffset, stage, 0, body + TRAILER_BYTES);",
 			},
 		],
 	},

@@ -64,8 +64,8 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Medium.erase",
-				find: "if (!this.tryErase(place, region)) this.replace(place, region);",
-				replace: "this.tryErase(place, region);",
+				find: "if (!this.tryErase(flashOffset, region)) this.replace(flashOffset, region);",
+				replace: "this.tryErase(flashOffset, region);",
 			},
 		],
 	},
@@ -79,8 +79,8 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 				in: "Log.program",
 				find: RECORD_AND_TRAILER,
 				replace: `
-					const isWritten = medium.tryProgram(place, stage, 0, body);
-					medium.program(place + body, stage, body, TRAILER_BYTES);
+					const isWritten = medium.tryProgram(flashOffset, stage, 0, body);
+					medium.program(flashOffset + body, stage, body, TRAILER_BYTES);
 					return isWritten;
 				`,
 			},

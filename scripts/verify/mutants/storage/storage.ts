@@ -160,14 +160,14 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 				find: "this.room = -1;",
 				replace: `
 					let blank = this.headOffset;
-					while (blank < this.sectorSize && !this.medium.isBlank(this.headPlace + blank, this.sectorSize - blank))
+					while (blank < this.sectorSize && !this.medium.isBlank(this.headStart + blank, this.sectorSize - blank))
 						blank += TRAILER_BYTES;
 					this.follow(blank, this.chain);
 				`,
 			},
 			{
 				in: "Recovery.judgeTail",
-				find: "if (this.somethingWhole(sectorPlace, log.seedAt(0), at + TRAILER_BYTES)) return RECORD_DAMAGED;",
+				find: "if (this.somethingWhole(sectorStart, log.seedAt(0), at + TRAILER_BYTES)) return RECORD_DAMAGED;",
 				replace: "",
 			},
 		],
@@ -180,7 +180,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Recovery.judgeTail",
-				find: "this.somethingWhole(sectorPlace, log.seedAt(0), at + TRAILER_BYTES)",
+				find: "this.somethingWhole(sectorStart, log.seedAt(0), at + TRAILER_BYTES)",
 				replace: "false",
 			},
 		],
@@ -208,7 +208,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 				in: "Log.write",
 				find: "if (!this.program(body)) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);",
 				replace:
-					"if (!this.program(body)) this.medium.flash.program(this.headPlace + this.headOffset, this.stage, 0, length & -16);",
+					"if (!this.program(body)) this.medium.flash.program(this.headStart + this.headOffset, this.stage, 0, length & -16);",
 			},
 		],
 	},
@@ -250,6 +250,6 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
 		name: "a record that crosses a block of the disk is written at once with its trailer",
 		oracle: "L",
 		why: "the trailer's block may reach the disk alone, and a torn record looks acknowledged",
-		edits: [{ in: "Log.program", find: "(place % atomicBytes) + total <= atomicBytes", replace: "true" }],
+		edits: [{ in: "Log.program", find: "(flashOffset % atomicBytes) + total <= atomicBytes", replace: "true" }],
 	},
 ];
