@@ -1,7 +1,6 @@
 /**
- * Calls that administer the members: the leader's members page (core/replica/admin/members.ts),
- * and a change of the configuration. As for the client's verbs, DONE means that an answer follows, and any other
- * reason that none does.
+ * Calls that administer the membership: read the members page (core/replica/admin/members.ts), and change the
+ * configuration. As with the methods of `Client`, DONE means that an answer follows; any other result is a refusal.
  */
 import { readIntegers } from "../bytes";
 import { Configuration } from "../configuration";
@@ -14,25 +13,25 @@ export function members(client: Client, call: number): number {
 	return client.ask(call, client.question(OPERATION_MEMBERS));
 }
 
-/** Asks any member for the members that it knows. Only a leader knows how far each member is. */
+/** Asks any member for the members that it knows. Only the leader knows how far each member's log reaches. */
 export function membersOfAny(client: Client, call: number): number {
 	return client.ask(call, client.question(OPERATION_MEMBERS, MEMBERS_OF_ANY));
 }
 
 /**
- * Asks the leader to change the configuration to `bytes[offset, +length)`, as core/wire/configuration.ts
- * encodes it, with the index of the one that the caller has seen. The answer is DONE, with the members page,
- * once the change is committed.
+ * Asks the leader to change the configuration to `bytes[offset, +length)`, encoded as in core/wire/configuration.ts.
+ * The encoding includes the log index of the configuration that the caller has seen. Once the change is committed, the
+ * answer is DONE and carries the members page.
  *
- * The index makes it safe to repeat the same bytes: the leader changes only the configuration of that index. So a
- * CONFLICT proves little, because an earlier copy of the same datagram may have made the change. The page shows the
- * result.
+ * It is safe to send the same bytes again, because the leader changes only the configuration with that index. For the
+ * same reason CONFLICT does not prove that the change failed: an earlier copy of the datagram may have made it. Read
+ * the members page to find out.
  */
 export function change(client: Client, call: number, bytes: Uint8Array, offset: number, length: number): number {
 	return client.ask(call, client.question(OPERATION_CHANGE).withFirst(bytes, offset, length));
 }
 
-/** Numbers of a page before the members' own: the commit index and the last index. */
+/** How many integers come before the match indexes in a page: the commit index and the last index. */
 const INDICES = 2;
 /** Major types of RFC 8949 §3.1, in the upper three bits of an item's head: unsigned integer, and array. */
 const UNSIGNED = 0;
@@ -44,13 +43,13 @@ export class MembersPage {
 	readonly configuration: Configuration;
 	commitIndex = 0;
 	lastIndex = 0;
-	/** By slot: the last entry that the member is known to have. */
+	/** By slot: the index of the last entry that the member is known to have. */
 	readonly matches: Float64Array;
 	readonly #codec = new ConfigurationCodec();
 	readonly #fields: Float64Array;
 	readonly #row: DataView;
 
-	/** @param places the most members */
+	/** @param capacity the most members that a page may list */
 	constructor(places: number) {
 		this.configuration = new Configuration(places);
 		this.matches = new Float64Array(places);

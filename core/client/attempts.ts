@@ -1,6 +1,8 @@
 /**
- * The calls of one client between their verb and their answer: which record is free, which write is next,
- * and which member a call asks next.
+ * Schedules a client's calls from their start to their answer: which record is free, which write goes next, and which
+ * member a call asks next. Members are named by their index in `Endpoints`.
+ *
+ * The window is how many writes may be in flight at once.
  */
 import { assert } from "../assert";
 import { CLOSE, REGISTER, WINDOW } from "../command";
@@ -14,11 +16,11 @@ import { Paths } from "./paths";
 import { Session } from "./session";
 import { Jitter, RETRY_MS_MAX, RETRY_MS_MIN } from "./timing";
 
-/** Writes that go one at a time before a client tries again to get a window. */
+/** After OUT_OF_ORDER, so many writes are sent one at a time before the client widens its window again. */
 const WRITES_ALONE = 64;
 
 export class Attempts {
-	/** Records of calls. All from `used` on are free, so a search costs only as much as there are calls under way. */
+	/** The call records. All from `used` on are free, so a search costs only as much as there are calls under way. */
 	readonly calls: Call[] = [];
 	used = 0;
 	readonly leader: Leader;
@@ -26,17 +28,18 @@ export class Attempts {
 	readonly session: Session;
 	readonly jitter: Jitter;
 	nowMs = 0;
-	/** Each silence doubles the wait for the next answer, up to this time. */
+	/** Each unanswered attempt doubles the timeout of the next attempt, up to this limit. */
 	patienceMsMax = RETRY_MS_MAX;
 	/** Valid answers that no call waits for: duplicates, late answers, and answers to abandoned attempts. */
 	lateAnswers = 0;
 	private readonly members: Endpoints;
 	private readonly writes: number;
-	/** Writes without an answer, the oldest first: those that are under way, and then those that are queued. */
+	/** Unanswered writes, oldest first: those in flight, then those that were not sent yet. */
 	private readonly line: Call[];
 	private waiting = 0;
-	/** How many sequence numbers may be under way: at most, and now. Below 1 it counts the writes that must go alone. */
+	/** The largest window. */
 	private readonly window: number;
+	/** The current window. A value below 1 counts the writes that must still be sent one at a time. */
 	private width: number;
 	private request = 0;
 
@@ -57,7 +60,10 @@ export class Attempts {
 		assert(this.window >= 1 && this.window <= WINDOW, "a window has 1 to 16 writes");
 	}
 
-	/** @returns a free record, or null. Writes have a limit of their own, so a full queue of them leaves room for reads */
+	/**
+	 * Finds a free record. Writes have their own limit, so a full write queue leaves room for reads.
+	 * @returns null if the limit for this kind of call is reached
+	 */
 	free(isWrite: boolean): Call | null {
 		const { calls } = this;
 		while (this.used > 0 && calls[this.used - 1].phase === FREE) this.used--;
@@ -89,7 +95,7 @@ export class Attempts {
 		this.sendWrites();
 	}
 
-	/** Takes an answered write out of the line. */
+	/** Removes an answered write from the queue. */
 	private leave(call: Call): void {
 		const { line } = this;
 		this.waiting--;
@@ -106,7 +112,7 @@ export class Attempts {
 		if (this.waiting === 0) return;
 		const oldest = line[0];
 		if (oldest.phase === HELD) this.ask(oldest, leader.first());
-		// A write that was never sent is known to have no effect. So the others wait while the oldest one is in trouble.
+		// A write that was never sent is known to have had no effect. So later writes wait while the oldest is failing.
 		const getsOn = oldest.phase !== RESTING && oldest.target === leader.place && session.isOpen();
 		if (!getsOn || oldest.command === CLOSE) return;
 		for (let at = 1; at < this.waiting; at++) {
@@ -120,12 +126,15 @@ export class Attempts {
 		}
 	}
 
-	/** @returns how far a write under way is behind the oldest one; 0 for any other call */
+	/** @returns by how many sequence numbers a write in flight follows the oldest write; 0 for any other call */
 	positionOf(call: Call): number {
 		return call.command === 0 ? 0 : call.sequence - this.line[0].sequence;
 	}
 
-	/** Lets a write wait for the oldest one, which alone looks for the leader. @returns false for any other call */
+	/**
+	 * Makes a later write wait for the oldest write, because only the oldest write searches for the leader.
+	 * @returns false if the call is the oldest write, or no write
+	 */
 	hold(call: Call): boolean {
 		if (this.positionOf(call) === 0) return false;
 		call.phase = HELD;
@@ -133,7 +142,9 @@ export class Attempts {
 		return true;
 	}
 
-	/** Lets the next writes go alone: each one that the store refuses as OUT_OF_ORDER has taken an entry. */
+	/**
+	 * Sends the next writes one at a time, because each write that the store refuses as OUT_OF_ORDER wastes a log entry.
+	 */
 	narrow(): void {
 		this.width = 1 - WRITES_ALONE;
 	}
@@ -146,7 +157,7 @@ export class Attempts {
 		return null;
 	}
 
-	/** Begins the oldest write. It may need a session first, or nothing may have to be sent. */
+	/** Begins the oldest write. It may need a session first, or it may end without a datagram. */
 	private beginWrite(call: Call): void {
 		const session = this.session;
 		if (session.isSpent()) session.gone();
@@ -205,7 +216,7 @@ export class Attempts {
 		call.phase = RESTING;
 	}
 
-	/** Gives the call its one answer. If it was a write, the next ones go on. */
+	/** Ends the call with its answer. If it was a write, the next writes are sent. */
 	answer(call: Call, reason: number): void {
 		call.finish(reason);
 		if (call.command === 0) return;

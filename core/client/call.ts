@@ -1,5 +1,6 @@
 /**
- * One call of a client, from its verb to its one answer. The client creates the records once and reuses them.
+ * The record of one call of a client, from its start to its answer. The client creates the records once and reuses
+ * them.
  */
 import { assert } from "../assert";
 import { copy } from "../bytes";
@@ -36,7 +37,7 @@ export const WAITING = 3;
 export const RESTING = 4;
 /** The call has its answer, but the driver has not taken it yet. */
 export const ANSWERED = 5;
-/** The call is a write that was sent and failed for now. It goes again when the writes before it get on. */
+/** The call is a write whose attempt failed. It is sent again when the oldest write makes progress. */
 export const HELD = 6;
 
 export class Call {
@@ -47,23 +48,26 @@ export class Call {
 	/** The operation of the client protocol that is sent. */
 	operation = 0;
 	/**
-	 * A write's operation of `core/command`; REGISTER if the caller wants only a session; 0 if the call is not a write.
+	 * For a write, its operation in core/command.ts; REGISTER if the caller wants only a session; 0 for any other call.
 	 */
 	command = 0;
 	/** The key (or start of a range) and the value (or end of a range), one after the other. */
 	readonly bytes: Uint8Array;
 	firstLength = 0;
 	secondLength = 0;
-	/** A write's fourth integer (core/command.ts): the revision that a compare-and-put expects, or a lease, and so on. */
+	/** A write's fourth integer (core/command.ts), such as the revision that a compare-and-put expects, or a lease id. */
 	expected = 0;
-	/** The most pairs of a range; or the id of a transfer's target, 0 for any; or the number of a drain order. */
+	/**
+	 * Depends on the operation: the most pairs of a range, the id of a transfer's target, or the number of a drain order.
+	 */
 	limit = 0;
 	/**
-	 * Reads: the revision that a member's store must have first; the one at which to read, 0 for the latest; and flags.
-	 * A watch: how long the member may wait; the first revision wanted; and flags.
+	 * For a read, the revision that the member's store must reach first. For a watch, how many milliseconds it may wait.
 	 */
 	notBefore = 0;
+	/** For a read, the revision at which to read, 0 for the latest. For a watch, the first revision wanted. */
 	atRevision = 0;
+	/** The flags of a read (core/store/view.ts) or of a watch (core/watch-flags.ts). */
 	flags = 0;
 
 	/** Number of the request. All attempts carry the same one, so an answer to any of them counts. */
@@ -71,7 +75,7 @@ export class Call {
 	/** Sequence number of a write in its session. */
 	sequence = 0;
 
-	/** Place of the member that is asked. */
+	/** Index in `Endpoints` of the member that is asked. */
 	target = 0;
 	/** Attempts so far with this request number. */
 	attempts = 0;
@@ -84,12 +88,15 @@ export class Call {
 	timerMs = 0;
 	deadlineMs = 0;
 
-	/** Unanswered attempts; and a bit by place of the members that did not answer and have not sent anything since. */
+	/** How many attempts got no answer. */
 	silences = 0;
+	/**
+	 * One bit for each member index: the members that left an attempt unanswered and have not answered the call since.
+	 */
 	silent = 0;
-	/** A bit by place of silent members that have answered a question for their status. */
+	/** One bit for each member index: the silent members that did answer a status request. */
 	echoed = 0;
-	/** True if this attempt includes a question for the member's status. */
+	/** True if a status request was sent as part of this attempt. */
 	hasAskedStatus = false;
 
 	/**
@@ -103,8 +110,9 @@ export class Call {
 	member = 0;
 	/** Id of the leader that the answering node knows, 0 if it knows none. */
 	leader = 0;
-	/** The leader's term and the store's revision, as the answering node saw them. */
+	/** The leader's term, as the answering node saw it. */
 	term = 0;
+	/** The store's revision, as the answering node saw it. */
 	revision = 0;
 	session = 0;
 	createRevision = 0;
@@ -112,19 +120,21 @@ export class Call {
 	version = 0;
 	/** For reads: id of the key's lease, 0 for none. For a GRANT: id of the new lease. */
 	lease = 0;
-	/** For reads: milliseconds since the member heard a leader, and the last log index in its state. */
+	/** For reads: milliseconds since the member last heard from a leader. */
 	ageMs = 0;
+	/** For reads: the index of the last log entry that the member has applied. */
 	index = 0;
 	/** True if a range has more pairs: the next page begins after the last key. */
 	more = false;
 	/**
-	 * The value or page is `answer[answerOffset, +answerLength)`, in the driver's datagram until the driver reuses it.
+	 * Holds the value or page, at `answer[answerOffset, +answerLength)`. It is the driver's receive buffer, so the bytes
+	 * are valid only until the driver reuses that buffer.
 	 */
 	answer: Uint8Array;
 	answerOffset = 0;
 	answerLength = 0;
 
-	/** @param requestBytes of key and value together */
+	/** @param requestBytes room for key and value together */
 	constructor(requestBytes: number) {
 		this.bytes = new Uint8Array(requestBytes);
 		this.answer = this.bytes;
@@ -185,7 +195,10 @@ export class Call {
 		this.answerLength = 0;
 	}
 
-	/** Copies the call's strings. @returns false if there is no room for them */
+	/**
+	 * Copies the call's strings.
+	 * @returns false if there is no room for them
+	 */
 	load(
 		first: Uint8Array,
 		firstOffset: number,
@@ -222,7 +235,7 @@ export class Call {
 		this.answerLength = response.length;
 	}
 
-	/** Gives the call its one answer. */
+	/** Ends the call with its answer. Each call gets exactly one. */
 	finish(reason: number): void {
 		assert(this.phase !== FREE && this.phase !== ANSWERED, "a call is answered twice");
 		this.reason = reason;

@@ -1,15 +1,17 @@
 /**
- * A client without I/O: the driver puts in verbs and datagrams, and takes out datagrams and answers. It is the same on
- * a board and on a host. The driver owns the socket and the clock.
+ * A client of the store that does no I/O itself, so the same code runs on a board and on a host. A driver owns the
+ * socket and the clock. It starts calls and passes in received datagrams, and it takes out datagrams to send and
+ * answers.
  *
- * Before each input (a verb or `receive`) the driver sets the time with `tick`. After it, the driver drains both
- * outputs:
+ * The inputs are `receive` and the methods that start a call, such as `put` and `get`. Before each input the driver
+ * sets the time with `tick`. After each input it drains both outputs:
  *
  *   while (client.nextDatagram()) network.send(client.sendAddress, client.sendPort, client.datagram, client.datagramLength);
  *   while ((answered = client.nextAnswer()) !== null) …
  *
- * A verb that returns DONE gets exactly one answer. Any other return value is the reason of an immediate refusal, and
- * no answer follows. A verb checks its arguments before it queues the call, and returns BAD_REQUEST for a wrong one.
+ * A method that starts a call takes `call`, a number of the caller's choice that the answer carries. If the method
+ * returns DONE, exactly one answer follows. Any other result is the reason of an immediate refusal, such as BAD_REQUEST
+ * for a wrong argument, and no answer follows.
  */
 import { assert } from "../assert";
 import { CLOSE, COMMANDS, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, REGISTER, U48_MAX } from "../command";
@@ -40,16 +42,17 @@ const LIMIT_MAX = 0xffff;
 const BYTE_MAX = 0xff;
 
 export class Client {
+	/** The members' ids and addresses. Add at least one with `members.set` before the first call. */
 	readonly members: Endpoints;
-	/**
-	 * How long a call may take from its verb to its answer, in milliseconds. It applies to calls that begin from now on.
-	 */
+	/** How long a call may take, with all its retries, in milliseconds. A change applies only to later calls. */
 	timeoutMs = TIMEOUT_MS;
 
-	/** Result of `nextDatagram`: send `datagram[0, datagramLength)` to this address and port (see `Network`). */
+	/** The datagram that `nextDatagram` has prepared, in `datagram[0, datagramLength)`. */
 	readonly datagram: Uint8Array;
 	datagramLength = 0;
+	/** The IPv4 address to send `datagram` to, as an unsigned number (see `Network`). */
 	sendAddress = 0;
+	/** The UDP port to send `datagram` to. */
 	sendPort = 0;
 
 	/** Encodes and decodes datagrams, and counts dropped ones by reason. */
@@ -60,9 +63,13 @@ export class Client {
 	private readonly asked: Question;
 
 	/**
-	 * @param clusterHigh and clusterLow the cluster's 64-bit id, which seeds the tag of every datagram
-	 * @param nonceHigh and nonceLow 64 random bits, different for each client and each start
-	 * @param seed of the pseudo-random choice of members and of the jitter
+	 * Creates a client and allocates all its memory.
+	 * @param clusterHigh the upper 32 bits of the cluster's 64-bit id, which seeds the tag of every datagram
+	 * @param clusterLow the lower 32 bits of that id
+	 * @param nonceHigh 32 random bits, different for each client and each start
+	 * @param nonceLow 32 more random bits
+	 * @param seed seeds the pseudo-random choice of members and the jitter of retries
+	 * @throws RangeError if a half of the nonce is not an unsigned integer
 	 */
 	constructor(
 		limits: ClientLimits,
@@ -90,7 +97,7 @@ export class Client {
 
 	/**
 	 * Sets a key. The answer carries `revision`, `createRevision` and `version`.
-	 * @param lease the one to attach the key to: it is deleted when the lease ends. 0 detaches the key
+	 * @param lease id of a lease to attach the key to, so that the key is deleted when the lease ends; 0 for no lease
 	 */
 	put(
 		call: number,
@@ -135,19 +142,21 @@ export class Client {
 
 	/**
 	 * Reads a key linearizably. The answer carries the value, `createRevision`, `modRevision`, `version` and `lease`.
-	 * @param revision the one at which to read, 0 for the latest. The answer is COMPACTED if the history does not reach it
+	 * @param revision the revision at which to read, 0 for the latest. The answer is COMPACTED if the history no longer
+	 * holds that revision
 	 */
 	get(call: number, key: Uint8Array, keyOffset: number, keyLength: number, revision = 0): number {
 		return this.ask(call, this.question(OPERATION_GET).withFirst(key, keyOffset, keyLength).at(revision));
 	}
 
 	/**
-	 * Reads the keys from `from` to `to` exclusive, linearizably. An empty `to` means no end.
-	 * @param limit the most pairs in the answer, 0 for as many as one datagram holds; `more` in the answer tells that
+	 * Reads the keys from `from` to `to` exclusive, linearizably. An empty `to` means no end. The answer is one page of
+	 * pairs, and its `version` is the number of keys.
+	 * @param limit the most pairs in the answer, 0 for as many as fit into one datagram. The answer's `more` is true if
 	 * pairs were left out
-	 * @param revision as for `get`; a next page with the revision of the first one is of the same state
-	 * @param flags KEYS_ONLY or COUNT_ONLY (core/store/view.ts), or 0; `version` in the answer is the number of keys.
-	 * With `Limits.commandKeys`, a count stops at so many. Then `more` is set, and the only pair has the next key to count
+	 * @param revision as for `get`. To read further pages from the same state, pass the revision of the first page
+	 * @param flags KEYS_ONLY or COUNT_ONLY (core/store/view.ts), or 0. If the members have `Limits.commandKeys`, a count
+	 * stops at that many keys. Then `more` is true, and the page's only pair has the key at which to go on counting
 	 */
 	range(
 		call: number,
@@ -171,7 +180,9 @@ export class Client {
 		return place === NO_ENDPOINT ? BAD_REQUEST : this.ask(call, this.question(OPERATION_STATUS), place);
 	}
 
-	/** Advances the clock, which may end the wait for an answer, a pause or a whole call. */
+	/**
+	 * Sets the client's time, and fires the timers that are due: timeouts of attempts, backoffs and deadlines of calls.
+	 */
 	tick(nowMs: number): void {
 		const { attempts } = this;
 		assert(nowMs >= attempts.nowMs, "the clock went back");
@@ -199,8 +210,9 @@ export class Client {
 	}
 
 	/**
-	 * Takes a datagram, `bytes[0, length)`. The client drops and counts datagrams that are not for it or answer no call.
-	 * An answer's strings stay in `bytes`, so the driver must not reuse them until it has drained `nextAnswer`.
+	 * Handles the received datagram `bytes[0, length)`. Datagrams that are for another client, or that answer no call,
+	 * are dropped and counted. An answer's strings stay in `bytes`, so the driver must not reuse the buffer until it has
+	 * drained `nextAnswer`.
 	 *
 	 * The source address does not matter: the nonce of 64 random bits shows that the datagram answers this client.
 	 */
@@ -226,7 +238,10 @@ export class Client {
 		else onResponse(attempts, call, response, place);
 	}
 
-	/** @returns true if there is a datagram to send; call again until there is none */
+	/**
+	 * Prepares the next datagram to send, in `datagram`, `datagramLength`, `sendAddress` and `sendPort`.
+	 * @returns false if there is nothing to send
+	 */
 	nextDatagram(): boolean {
 		const { attempts } = this;
 		const call = attempts.nextDue();
@@ -249,7 +264,10 @@ export class Client {
 		return true;
 	}
 
-	/** @returns the next call that has its answer, to be read before the next input; null if there is none */
+	/**
+	 * Takes the next call that has ended. Read its fields before the next input, because the record is reused.
+	 * @returns null if there is none
+	 */
 	nextAnswer(): Call | null {
 		const { calls, used } = this.attempts;
 		for (let i = 0; i < used; i++) {
@@ -262,7 +280,7 @@ export class Client {
 	}
 
 	/**
-	 * Queues a command. The verbs, and core/client/store-calls.ts, explain the commands.
+	 * Queues any command. Prefer `put`, `delete` and the functions of core/client/store-calls.ts, which describe theirs.
 	 * @param number the command's fourth integer (core/command.ts), 0 if it has none
 	 */
 	write(
@@ -288,7 +306,7 @@ export class Client {
 		return DONE;
 	}
 
-	/** @returns the client's question, cleared, for `ask` */
+	/** Clears and returns the client's one reusable `Question`. Fill it in, and pass it to `ask`. */
 	question(operation: number, limit = 0): Question {
 		const { asked, datagram } = this;
 		asked.operation = operation;
@@ -296,7 +314,10 @@ export class Client {
 		return asked.withFirst(datagram, 0, 0).withSecond(datagram, 0, 0).at(0).waitingFor(0);
 	}
 
-	/** Begins a call that is not a write. @param place of the member that is asked first; the leader's if left out */
+	/**
+	 * Starts a call that is not a write.
+	 * @param memberIndex index in `members` of the member to ask first; by default the leader, if it is known
+	 */
 	ask(call: number, question: Question, place = this.leader.first()): number {
 		const { first, firstLength, firstOffset, second, secondLength, secondOffset } = question;
 		const { flags, limit, notBefore, operation, revision } = question;
@@ -317,7 +338,7 @@ export class Client {
 		return DONE;
 	}
 
-	/** As `ask`, with the parts of the question one by one. Released programs may call it. */
+	/** Does the same as `ask`, with the fields of the question as separate arguments. */
 	read(
 		call: number,
 		operation: number,
@@ -338,7 +359,7 @@ export class Client {
 		return this.ask(call, question, place);
 	}
 
-	/** Checks what every call needs: a time at which it ends, and a member to ask. */
+	/** Checks what every call needs: a valid timeout, and a member to ask. */
 	private check(): number {
 		if (typeof this.timeoutMs !== "number" || !(this.timeoutMs <= Infinity)) return BAD_REQUEST;
 		return this.members.count === 0 ? UNREACHABLE : DONE;

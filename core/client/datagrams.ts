@@ -28,7 +28,9 @@ import type { Call } from "./call";
 import { COMMAND_OVERHEAD_BYTES } from "./limits";
 import type { Session } from "./session";
 
-/** A read sees the records of users only if it asks for exactly those. */
+/**
+ * Adds WITHOUT_USERS to a read's flags, so that it sees the records of users only if it asks for exactly their range.
+ */
 function flagsOf({ bytes, firstLength, flags, operation, secondLength }: Call): number {
 	const mayReach = !isOfLeases(operation) && mayReachUsers(bytes, 0, firstLength);
 	return mayReach && !isUsersEnd(bytes, firstLength, secondLength) ? flags | WITHOUT_USERS : flags;
@@ -63,8 +65,8 @@ export class Datagrams {
 	}
 
 	/**
-	 * Writes the call's datagram. Every attempt has the same bytes, except for receiver, position and the limit of a page.
-	 * @param position of a write in the window, else 0
+	 * Encodes the call's datagram. Attempts differ only in the receiver, the position and the page size.
+	 * @param position of a write in the window of writes in flight; 0 for other calls
 	 * @param receiver id of the member that is asked, in any incarnation
 	 * @param pageBytes the most bytes of a page in the answer, 0 for no limit
 	 * @returns the length of the datagram in bytes
@@ -82,7 +84,7 @@ export class Datagrams {
 		request.fields[READ_REQUEST_NOT_BEFORE] = call.notBefore;
 		request.fields[READ_REQUEST_REVISION] = call.atRevision;
 		request.fields[READ_REQUEST_FLAGS] = call.command === 0 ? flagsOf(call) : 0;
-		// A command for another state machine than the store is in the call as it is (commands.ts).
+		// A command for a state machine other than the store is already encoded in the call's bytes (commands.ts).
 		const isCommand = call.command !== 0;
 		const first = isCommand ? this.commandBytes : call.bytes;
 		const firstLength = isCommand ? this.writeCommand(call, session, position) : call.firstLength;
@@ -102,7 +104,7 @@ export class Datagrams {
 	}
 
 	/**
-	 * Asks a member that left a call unanswered for its status, under the call's number.
+	 * Encodes a status request, with the call's request number, for a member that left the call unanswered.
 	 * @returns bytes of the datagram
 	 */
 	writeStatus(call: Call, receiver: number): number {
@@ -120,7 +122,10 @@ export class Datagrams {
 		return this.frame.seal(datagram, end);
 	}
 
-	/** Writes the command of a write, or the registration that must come first. @returns its length in bytes */
+	/**
+	 * Writes the command of a write, or the registration that must come first.
+	 * @returns its length in bytes
+	 */
 	private writeCommand(call: Call, session: Session, position: number): number {
 		const command = this.command;
 		command.operation = call.operation === OPERATION_REGISTER ? REGISTER : call.command;

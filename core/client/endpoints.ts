@@ -5,15 +5,18 @@
  */
 import { assert } from "../assert";
 
-/** In place of a place: the member is not listed, or the leader is not known. */
+/** Stands for a member index if the member is not listed, or the leader is not known. */
 export const NO_ENDPOINT = -1;
 
-/** Ids and addresses in arrays by place, in the order in which members were added. */
+/**
+ * Ids and addresses in parallel arrays, in the order in which they were added. A "member index" indexes these arrays.
+ */
 export class Endpoints {
 	count = 0;
 	readonly ids: Uint8Array;
-	/** IPv4 as an unsigned number, and UDP port, as in `Network`. */
+	/** IPv4 addresses as unsigned numbers, as in `Network`. */
 	readonly addresses: Uint32Array;
+	/** UDP ports. */
 	readonly ports: Uint16Array;
 
 	constructor(capacity: number) {
@@ -22,7 +25,7 @@ export class Endpoints {
 		this.ports = new Uint16Array(capacity);
 	}
 
-	/** @returns the place of a member, or NO_ENDPOINT */
+	/** @returns the index of the member with this id, or NO_ENDPOINT */
 	placeOf(id: number): number {
 		for (let place = 0; place < this.count; place++) if (this.ids[place] === id) return place;
 		return NO_ENDPOINT;

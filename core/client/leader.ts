@@ -7,11 +7,11 @@ import { NO_ENDPOINT } from "./endpoints";
 import type { Jitter } from "./timing";
 
 export class Leader {
-	/** Place of the last known leader, or NO_ENDPOINT. */
+	/** Member index of the last known leader, or NO_ENDPOINT. */
 	place = NO_ENDPOINT;
 	/** Id of a leader that a hint named but that is not listed, 0 for none. The driver may look up its address. */
 	stranger = 0;
-	/** A bit by place: members that could not help since the last member that could. */
+	/** One bit for each member index: the members that were tried in vain since the last success. */
 	private asked = 0;
 	/** The highest term in any member's answer. */
 	term = 0;
@@ -23,15 +23,18 @@ export class Leader {
 		this.jitter = jitter;
 	}
 
-	/** @returns the place to ask first: the leader if it is known, else a random member, so that clients spread */
+	/**
+	 * @returns the index of the member to ask first: the leader if it is known, else a random member, to spread the load
+	 */
 	first(): number {
 		return this.place === NO_ENDPOINT ? this.jitter.below(this.members.count) : this.place;
 	}
 
 	/**
-	 * Notes that the member at `place` could not help.
-	 * @param avoided a bit by place: members that are left out, unless no other is left
-	 * @returns another place; each is tried once before any is repeated, because some members may be dead for long
+	 * Notes that the member at `memberIndex` could not help, and chooses another. Each member is tried once before any is
+	 * tried again, because some may be down for a long time.
+	 * @param avoided one bit for each member index: members to skip, unless no other is left
+	 * @returns the index of the member to ask next
 	 */
 	another(place: number, avoided = 0): number {
 		const count = this.members.count;
@@ -48,7 +51,7 @@ export class Leader {
 		}
 	}
 
-	/** The member at `place` answered as only a leader does. */
+	/** Notes that the member at `memberIndex` gave an answer that only a leader gives. */
 	seen(place: number, term: number): void {
 		if (term < this.term) return;
 		this.term = term;
@@ -56,15 +59,15 @@ export class Leader {
 		this.asked = 0;
 	}
 
-	/** The member at `place` is silent, or says that it does not lead. */
+	/** Notes that the member at `memberIndex` is silent, or says that it is not the leader. */
 	lost(place: number): void {
 		if (this.place === place) this.place = NO_ENDPOINT;
 	}
 
 	/**
-	 * Takes a leader hint from the member at `place`.
-	 * @returns the leader's place, or NO_ENDPOINT if the hint is of an older term, names a member that is not listed, or
-	 * names its own sender
+	 * Follows a leader hint from the member at `memberIndex`.
+	 * @returns the leader's member index; or NO_ENDPOINT if the hint is from an older term, names a member that is not
+	 * listed, or names its own sender
 	 */
 	follow(place: number, id: number, term: number): number {
 		this.lost(place);

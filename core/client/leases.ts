@@ -1,8 +1,9 @@
 /**
- * Calls about leases. As for the client's verbs, DONE means that an answer follows, and any other reason that none does.
+ * Calls about leases. As with the methods of `Client`, DONE means that an answer follows; any other result is a
+ * refusal.
  *
- * The holder of a lease may rely on it from `Call.sentMs`, when it first sent the request, for `leaseSeconds`.
- * The answer's own time proves less: nobody knows how long it was on its way.
+ * The holder of a lease may rely on it for `leaseSeconds`, counted from `Call.sentMs`, when it first sent the request.
+ * Counting from the arrival of the answer is not safe, because the answer may have been delayed.
  */
 import { BAD_REQUEST } from "../reasons";
 import { OPERATION_KEEP_ALIVE, OPERATION_LEASE, OPERATION_LEASES } from "../wire/client-messages";
@@ -10,7 +11,7 @@ import type { Client } from "./client";
 import type { Question } from "./question";
 
 /**
- * Gives a lease its full time again. The answer carries `leaseSeconds`. It is LEASE_NOT_FOUND if the lease has ended.
+ * Renews a lease for its full time. The answer carries `leaseSeconds`, or is LEASE_NOT_FOUND if the lease has ended.
  */
 export function keepAlive(client: Client, call: number, lease: number): number {
 	return askAbout(lease, client, call, client.question(OPERATION_KEEP_ALIVE));
@@ -19,7 +20,7 @@ export function keepAlive(client: Client, call: number, lease: number): number {
 /**
  * Asks how long a lease still lives and which keys it has. The answer carries `leaseSeconds`, `leaseRemainingMs`,
  * and a page of its keys without values (core/wire/page.ts).
- * @param key the page begins at `key[offset, +length)`. For the next page it is the last key and a zero byte
+ * @param key the page begins at `key[offset, +length)`. For the next page, pass the last key followed by a zero byte
  */
 export function timeToLive(
 	client: Client,

@@ -1,6 +1,6 @@
 /**
- * Calls that one given member answers, and orders to the leader that are not writes. As for the client's verbs, DONE
- * means that an answer follows, and any other reason that none does.
+ * Calls that a given member answers, and orders to the leader that are not writes. As with the methods of `Client`,
+ * DONE means that an answer follows; any other result is a refusal.
  */
 import { BAD_REQUEST } from "../reasons";
 import {
@@ -18,8 +18,9 @@ import type { Client } from "./client";
 import { NO_ENDPOINT } from "./endpoints";
 import type { Question } from "./question";
 
-/** How a member serves a read itself: linearizably, or from the state that it has applied so far. */
+/** A way for a member to serve a read: linearizably, after it has caught up with the leader's commit index. */
 export const LINEARIZABLE = 0;
+/** A way for a member to serve a read: from the state that it has applied so far, which may be stale. */
 export const LOCAL = 1;
 
 /**
@@ -64,7 +65,10 @@ export function rangeFrom(
 	return askMember(client, call, member, question.withSecond(to, toOffset, toLength).waitingFor(notBefore));
 }
 
-/** Asks the leader to hand over leadership. @param target id of the next leader, 0 for any */
+/**
+ * Asks the leader to hand over leadership.
+ * @param target id of the next leader, 0 for any
+ */
 export function transfer(client: Client, call: number, target: number): number {
 	return client.ask(call, client.question(OPERATION_TRANSFER, target));
 }
@@ -72,7 +76,7 @@ export function transfer(client: Client, call: number, target: number): number {
 /**
  * Asks the member with that id to refuse leadership from now on, or to accept it again. The answer is CONFLICT if
  * another order came first.
- * @param order `nextDrainOrder` (core/raft/hand-over.ts) of the order number in the member's status
+ * @param order the result of `nextDrainOrder` (core/raft/hand-over.ts) for the order number in the member's status
  */
 export function drain(client: Client, call: number, member: number, order: number): number {
 	return askNode(client, call, member, OPERATION_DRAIN, order);
@@ -87,7 +91,7 @@ export function changeKeys(client: Client, call: number, member: number, step: n
 	return askMember(client, call, member, client.question(OPERATION_KEYS, step).withFirst(bytes, 0, bytes.length));
 }
 
-/** Gives the member with that id one step of an update. OPERATION_UPDATE explains the step and both strings. */
+/** Sends one step of a firmware update to the member with that id. OPERATION_UPDATE describes the other parameters. */
 export function update(
 	client: Client,
 	call: number,
@@ -105,7 +109,7 @@ export function peers(client: Client, call: number, member: number): number {
 	return askNode(client, call, member, OPERATION_PEERS, 0);
 }
 
-/** Sends the member with that id a request without strings. The operation explains the limit. */
+/** Sends a request without strings to the member with that id. The meaning of `limit` depends on the operation. */
 export function askNode(client: Client, call: number, member: number, operation: number, limit: number): number {
 	return askMember(client, call, member, client.question(operation, limit));
 }

@@ -1,14 +1,14 @@
 /**
- * Transactions that decide on what they have read, without a lock. The client reads at one revision, says what it has
- * read and what it wants to write, and the transaction is applied only if nobody interfered. `holds` in the answer tells
- * it. If it is false, nothing was written: begin again at the present revision.
+ * Optimistic transactions, which need no lock. The client reads at one revision, and declares what it has read and what
+ * it wants to write. The transaction is applied only if no other write interfered. If `holds` in the answer is false,
+ * nothing was written: begin again at the current revision.
  *
- * What counts as interference is the isolation level (Berenson et al. 1995):
+ * The isolation level decides what counts as interference (Berenson et al. 1995):
  *
- *   SNAPSHOT_ISOLATION  a key that the transaction writes has changed since. Two transactions may each write what the
- *                       other one has read (write skew).
- *   SERIALIZABLE        also a key or range that it has only read has changed. The result is as if the transactions had
- *                       run one after the other.
+ *   SNAPSHOT_ISOLATION  A key that the transaction writes has changed since the read. Two transactions may still each
+ *                       write what the other has read (write skew).
+ *   SERIALIZABLE        As above, or a key or range that the transaction only read has changed. The result is as if
+ *                       the transactions had run one after the other.
  */
 import { EQUAL, LESS, TARGET_COUNT, TARGET_MOD_REVISION } from "../program";
 import { DONE } from "../reasons";
@@ -21,15 +21,21 @@ export class Optimistic {
 	private readonly builder: TransactionBuilder;
 	private isolation = SERIALIZABLE;
 	private revision = 0;
-	/** A single zero byte: the lowest key, and the end of a range without one (core/program.ts). */
+	/**
+	 * A single zero byte. As a start it is the lowest key; as an end it means that the range has no end
+	 * (core/program.ts).
+	 */
 	private readonly zero = new Uint8Array(1);
 
-	/** @param builder takes the comparisons; its operations are the transaction's own */
+	/** @param builder receives the comparisons; the caller adds the transaction's operations to it */
 	constructor(builder: TransactionBuilder) {
 		this.builder = builder;
 	}
 
-	/** @param revision of the first answer; all further reads must name it */
+	/**
+	 * Begins a transaction.
+	 * @param revision the revision in the answer to the first read; make all further reads at this revision
+	 */
 	begin(isolation: number, revision: number): void {
 		this.isolation = isolation;
 		this.revision = revision;
@@ -37,8 +43,8 @@ export class Optimistic {
 	}
 
 	/**
-	 * The transaction has read a key.
-	 * @param modRevision what the answer had, 0 if there is no such key
+	 * Declares that the transaction has read a key.
+	 * @param modRevision the key's `modRevision` in the answer, 0 if there is no such key
 	 * @returns DONE, or the reason why the program has no room, as for `TransactionBuilder.compare`
 	 */
 	read(modRevision: number, key: Uint8Array, keyOffset: number, keyLength: number): number {
@@ -46,8 +52,8 @@ export class Optimistic {
 	}
 
 	/**
-	 * The transaction has read all keys from `from` to `to` exclusive, with bounds as for `Client.range`. If a limit cut
-	 * the range, `to` is the last key followed by a zero byte.
+	 * Declares that the transaction has read all keys from `from` to `to` exclusive, with bounds as for `Client.range`.
+	 * If a limit cut the range short, `to` is the last key followed by a zero byte.
 	 * @param count how many keys there were
 	 */
 	readRange(
@@ -100,8 +106,8 @@ export class Optimistic {
 	}
 
 	/**
-	 * The transaction will write a key: the builder's `put` or `delete` follows.
-	 * @param modRevision what a read of the key had at the revision of `begin`, 0 if there was no such key
+	 * Declares that the transaction will write a key. Call the builder's `put` or `delete` next.
+	 * @param modRevision the key's `modRevision` at the revision given to `begin`, 0 if there was no such key
 	 * @returns as for `read`
 	 */
 	write(modRevision: number, key: Uint8Array, keyOffset: number, keyLength: number): number {

@@ -1,36 +1,37 @@
 /**
- * How long datagrams on the path to each member may be (docs/protocol.md, "Path"). The answer to a range fills a
- * datagram, and a path with a small MTU silently loses it. So the client repeats an unanswered range with half as
- * many bytes, and tries twice as many again after some pages of that size.
+ * Finds out how long a datagram may be on the path to each member (docs/protocol.md, "Path"). The answer to a range
+ * fills a datagram, and a path with a small MTU silently drops it. So the client repeats an unanswered range with half
+ * the page size, and doubles the size again after some pages have arrived.
  *
- * A request, and the answer to a get, cannot be made shorter. For these, the client also asks the silent member
- * for its status. If the member answers this but not the call, only short datagrams get through.
+ * A request, and the answer to a get, cannot be made shorter. For these, the client also asks the silent member for its
+ * status. If the status arrives but the call's answer does not, the path carries only short datagrams.
  */
 import { TOO_LONG_FOR_PATH } from "../reasons";
 import { isPaged, responseKind, STATUS_RESPONSE } from "../wire/client-messages";
 import type { Call } from "./call";
 import { NO_ENDPOINT } from "./endpoints";
 
-/** The largest page, which fits into every answer, and the smallest. A pair is never divided. */
+/** The largest page, which fits into every answer. */
 const PAGE_BYTES_MAX = 1360;
+/** The smallest page size to ask for. A key-value pair is never split across pages. */
 const PAGE_BYTES_MIN = 256;
-/**
- * Pages of one size that must arrive before the client tries the next size: at first, and at most after failed trials.
- */
+/** How many pages must arrive before the client tries to double the page size. */
 const PAGES_MIN = 8;
+/** Each failed trial doubles that number of pages, up to this limit. */
 const PAGES_MAX = 64;
-/** Unanswered attempts before the client asks members for their status, and before their answers decide the call. */
+/** Unanswered attempts before the client asks silent members for their status. */
 const SILENCES_TO_ASK = 2;
+/** Unanswered attempts before a call may end as TOO_LONG_FOR_PATH. */
 const SILENCES_TO_NAME = 4;
 
 export class Paths {
-	/** By place of the member: the most bytes of a page. */
+	/** By member index: the current page size in bytes. */
 	readonly bytes: Uint16Array;
-	/**
-	 * By place: pages since the size changed; pages needed before it is doubled; and 1 while a doubled size is on trial.
-	 */
+	/** By member index: pages received since the size changed. */
 	private readonly came: Uint8Array;
+	/** By member index: pages needed before the size is doubled. */
 	private readonly wanted: Uint8Array;
+	/** By member index: 1 while a doubled size is on trial. */
 	private readonly onTrial: Uint8Array;
 
 	constructor(members: number) {
@@ -45,7 +46,7 @@ export class Paths {
 		return isPaged(call.operation) && this.bytes[call.target] < PAGE_BYTES_MAX ? this.bytes[call.target] : 0;
 	}
 
-	/** The asked member did not answer. */
+	/** Notes that the asked member did not answer, and halves its page size if the call asked for a page. */
 	silent(call: Call): void {
 		const place = call.target;
 		call.silences++;
@@ -65,9 +66,9 @@ export class Paths {
 	}
 
 	/**
-	 * A member has answered a call of another kind with its status.
-	 * @param place of the member, or NO_ENDPOINT
-	 * @returns true if the client had asked for it
+	 * Notes a status response that carries the request number of another kind of call.
+	 * @param memberIndex of the sender, or NO_ENDPOINT
+	 * @returns true if the client had asked that member for its status
 	 */
 	echoed(call: Call, place: number): boolean {
 		if (place === NO_ENDPOINT || (call.silent & (1 << place)) === 0) return false;
@@ -76,12 +77,12 @@ export class Paths {
 		return true;
 	}
 
-	/** The member at `place` has answered a call, with success or not. */
+	/** Notes that the member at `memberIndex` has answered a call, with success or not. */
 	heard(call: Call, place: number): void {
 		call.silent &= ~(1 << place);
 	}
 
-	/** A page has arrived from the member at `place`. */
+	/** Notes that a page has arrived from the member at `memberIndex`, and doubles the page size when it is time. */
 	pageCame(place: number): void {
 		const isWhole = this.bytes[place] === PAGE_BYTES_MAX;
 		if ((isWhole && this.onTrial[place] === 0) || ++this.came[place] < this.wanted[place]) return;

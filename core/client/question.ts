@@ -1,6 +1,6 @@
 /**
- * A call that is no write, before it begins. Its operation explains the parts (core/wire/client-messages.ts). A client
- * has one question and reuses it, so ask it at once:
+ * The arguments of a call that is not a write. Their meaning depends on the operation (core/wire/client-messages.ts). A
+ * client has only one `Question` and reuses it, so pass it to `ask` at once:
  *
  *   client.ask(call, client.question(OPERATION_GET).withFirst(key, 0, key.length).at(revision));
  */

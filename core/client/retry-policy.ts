@@ -1,6 +1,6 @@
 /**
- * What an answer, or a missing one, means for the call: its end, another attempt at once,
- * or another attempt after a pause. Each attempt carries the same request number, session, sequence number and
+ * Decides what a call does after an answer or a timeout: end, retry at once, or retry after a pause. Each attempt
+ * carries the same request number, session, sequence number and
  * bytes. So the store applies a write once, however many copies arrive (Raft thesis §6.3).
  */
 import { CLOSE, REGISTER } from "../command";
@@ -61,9 +61,7 @@ import {
 /** In `expected` of a transfer: the asked member did not answer and may have handed over. */
 const SILENT = 1;
 
-/**
- * @returns true for a transfer to any member: repeated at another leader it would move leadership again, perhaps back
- */
+/** @returns true for a transfer without a target. Repeating it at the next leader would move leadership again */
 function isTransferToAny(call: Call): boolean {
 	return call.operation === OPERATION_TRANSFER && call.limit === 0;
 }
@@ -80,7 +78,7 @@ function isFinal(reason: number, operation: number): boolean {
 	return reason === OUTCOME_UNKNOWN && (operation === OPERATION_TRANSFER || operation === OPERATION_CHANGE);
 }
 
-/** Takes the response of the member at `place` to a call under way. */
+/** Handles the response of the member at `memberIndex` to a call under way. */
 export function onResponse(attempts: Attempts, call: Call, response: ClientMessage, place: number): void {
 	const reason = response.fields[RESPONSE_REASON];
 	if (isFinal(reason, call.operation)) {
@@ -102,7 +100,7 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 	if (attempts.hold(call)) return;
 	switch (reason) {
 		case OUT_OF_ORDER:
-			// All writes before it have ended, so most likely the store has no window for this session.
+			// All earlier writes have ended, so most likely the store accepts only one write at a time in this session.
 			attempts.narrow();
 			attempts.ask(call, place);
 			return;
@@ -124,7 +122,7 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 		case NOT_READY:
 			// Mark: a client gets the answer that the leader is busy or its log is full
 			call.reason = reason;
-			// With ever longer pauses, each later client would get a free session first.
+			// Do not back off for a session slot: with growing pauses, newer clients would always get the free slot first.
 			if (reason === BUSY && call.operation === OPERATION_REGISTER) attempts.rest(call, place, SESSION_REST_MS);
 			else backOff(attempts, call, place);
 			return;
@@ -144,7 +142,7 @@ function onNotLeader(attempts: Attempts, call: Call, response: ClientMessage, pl
 	}
 	call.reason = NO_LEADER;
 	const term = response.fields[RESPONSE_TERM];
-	// The silences before an election say nothing about its winner.
+	// Timeouts from before an election say nothing about the new leader, so start again with the shortest one.
 	if (term > attempts.leader.term) call.retryMs = RETRY_MS_MIN;
 	const hinted = attempts.leader.follow(place, response.fields[RESPONSE_LEADER], term);
 	if (hinted !== NO_ENDPOINT && (spared(attempts, call) & (1 << hinted)) !== 0) {
@@ -161,12 +159,12 @@ function onNotLeader(attempts: Attempts, call: Call, response: ClientMessage, pl
 }
 
 /**
- * A silent member may be dead, or slow. So the call asks it again only after pauses that double, and meanwhile asks the
- * others whether there is a new leader.
- * @returns a bit by place: the members that the call must not ask yet
+ * Finds the members that the call must not ask yet. A silent member may be dead or just slow. So the call asks it again
+ * only after an exponential backoff, and meanwhile asks the others whether there is a new leader.
+ * @returns one bit for each member index
  */
 function spared({ nowMs }: Attempts, call: Call): number {
-	// Doubling pauses add up to `retryMs` without the first one, of which the jitter may have taken a quarter.
+	// The doubling pauses add up to `retryMs` minus the first pause. Jitter may have shortened that one by a quarter.
 	return nowMs - call.sentMs < call.retryMs - RETRY_MS_MIN - RETRY_MS_MIN / 4 ? call.silent : 0;
 }
 
@@ -177,8 +175,8 @@ function awaitElection(attempts: Attempts, call: Call, place: number): void {
 }
 
 /**
- * @returns how long an attempt waits for its answer. While an election may be under way, the call must not spend it at a
- * dead member. A late result still counts
+ * Chooses how long an attempt waits for its answer. While an election may be under way, the wait is short, so that the
+ * call does not spend its time on a dead member. An answer that comes later is still accepted.
  */
 export function patienceMs({ nowMs }: Attempts, call: Call): number {
 	return call.reason === NO_LEADER && nowMs - call.sentMs < RETRY_MS_MAX ? RETRY_MS_MIN : call.retryMs;
@@ -190,12 +188,12 @@ function backOff(attempts: Attempts, call: Call, place: number): void {
 	call.retryMs = Math.min(2 * call.retryMs, RETRY_MS_MAX);
 }
 
-/** The asked member did not answer this attempt in time: it is down, cut off or slow. */
+/** Handles an attempt that timed out: the asked member is down, cut off or slow. */
 export function onSilence(attempts: Attempts, call: Call): void {
 	if (attempts.hold(call)) return;
 	call.retryMs = Math.min(2 * call.retryMs, attempts.patienceMsMax);
 	attempts.paths.silent(call);
-	// The member has had its time to wait. Now it must answer at once.
+	// The watch has already waited its full time, so the retry asks for an immediate answer.
 	if (call.operation === OPERATION_WATCH) call.notBefore = Math.min(call.notBefore, WAIT_MS_MIN);
 	if (isOfOneNode(call.operation) || isTransferToAny(call)) {
 		call.expected = SILENT;
@@ -209,9 +207,9 @@ export function onSilence(attempts: Attempts, call: Call): void {
 }
 
 /**
- * The call's time is over. If any datagram of a write was sent, the outcome is unknown, even if every answer so far was
- * a refusal: the network may still hold a copy that will be applied. Only the next write of the session excludes that,
- * and for a change of members the next change. Reads, registrations and queued writes had no effect.
+ * Ends a call whose deadline has passed. If any datagram of a write was sent, the outcome is unknown, even if every
+ * answer so far was a refusal: the network may still hold a copy that will be applied. Only the session's next write
+ * rules that out (for a change of members, the next change). Reads, registrations and unsent writes had no effect.
  */
 export function onDeadline(attempts: Attempts, call: Call): void {
 	const { operation } = call;
@@ -223,7 +221,7 @@ export function onDeadline(attempts: Attempts, call: Call): void {
 	attempts.answer(call, mayHaveHappened ? OUTCOME_UNKNOWN : endReason(call));
 }
 
-/** Takes a member's status. */
+/** Ends a status call with the member's answer. */
 export function onStatus(attempts: Attempts, call: Call, response: ClientMessage): void {
 	call.answerOffset = response.offset;
 	call.answerLength = response.length;
@@ -249,10 +247,13 @@ function onFinal(attempts: Attempts, call: Call, response: ClientMessage, place:
 	attempts.answer(call, outcome(attempts, call, reason));
 }
 
-/** Ends the session if the answer says so. @returns the reason that the caller gets */
+/**
+ * Ends the session if the answer says so.
+ * @returns the reason that the caller gets
+ */
 function outcome(attempts: Attempts, call: Call, reason: number): number {
 	if (call.operation !== OPERATION_WRITE) return reason;
-	// The session has lost its window, and with it this reply.
+	// The store no longer has the reply to this write, because the session has lost its window of replies.
 	if (reason === SEQUENCE_STALE) return OUTCOME_UNKNOWN;
 	if (reason === SESSION_EXPIRED || (call.command === CLOSE && reason === DONE)) attempts.session.gone();
 	if (reason !== SESSION_EXPIRED) return reason;

@@ -4,7 +4,10 @@
  */
 
 const SEQUENCE_MAX = 0xffffffff;
-/** After so long without a write, the session may be gone. It is half of what the leader waits (core/replica/kv/registrations.ts). */
+/**
+ * After so long without a write, the session may have been evicted. This is half of the idle time after which the
+ * leader may evict a session (core/replica/kv/registrations.ts).
+ */
 const TRUSTED_MS = 250;
 
 export class Session {
@@ -17,18 +20,24 @@ export class Session {
 	 * lost, the client repeats it with the same nonce and gets the same session. The next session needs another nonce.
 	 */
 	nonceLow: number;
-	/** The index of the leader's offer while a write opens the session (core/opening.ts); else 0. */
+	/**
+	 * While a write also opens the session (core/opening.ts): the log index that the leader offered for that. Otherwise
+	 * 0.
+	 */
 	offer = 0;
 	/** False once a write of the session has ended with an unknown outcome. */
 	isCertain = true;
-	/** When the last write ended, if the cluster takes openings; else Infinity. */
+	/** When the last write ended; Infinity if the cluster does not let a write open its session. */
 	private usedMs = Infinity;
 
 	constructor(nonceLow: number) {
 		this.nonceLow = nonceLow;
 	}
 
-	/** @param takesOpenings true if the cluster is at level 3 or above */
+	/**
+	 * Records the session that the cluster has opened.
+	 * @param takesOpenings true if a write can open its own session, which needs cluster level 3
+	 */
 	opened(id: number, takesOpenings = false): void {
 		this.id = id;
 		this.usedMs = takesOpenings ? 0 : Infinity;
@@ -41,19 +50,22 @@ export class Session {
 	}
 
 	/**
-	 * Forgets the id of a session that may have been evicted: a write in it would end with an unknown outcome. The next write
-	 * finds the session by its nonce, or opens it again. Sequence numbers go on, so late copies of earlier writes stay out.
+	 * Forgets the id of a session that may have been evicted, because a write in an evicted session ends with an unknown
+	 * outcome. The next write finds the session by its nonce, or opens it again. Sequence numbers continue, so late
+	 * copies of earlier writes are still rejected.
 	 */
 	doubt(nowMs: number): void {
 		if (nowMs - this.usedMs >= TRUSTED_MS) this.id = 0;
 	}
 
-	/** @returns true if a CLOSE is not worth an entry: the session of a single write soon makes room by itself */
+	/**
+	 * @returns true if a CLOSE is not worth a log entry, because a session that was used for one write is soon evicted
+	 */
 	isFleeting(): boolean {
 		return this.sequence === 1 && this.isCertain && this.usedMs !== Infinity;
 	}
 
-	/** The session was closed, has expired or is abandoned. The next write registers a new one. */
+	/** Forgets a session that was closed, has expired or is abandoned. The next write registers a new one. */
 	gone(): void {
 		this.id = 0;
 		this.sequence = 0;
@@ -61,7 +73,9 @@ export class Session {
 		this.nonceLow = (this.nonceLow + 1) % 0x100000000;
 	}
 
-	/** @returns true if a write with an unknown outcome may have opened the session. Only a CLOSE keeps a late copy out */
+	/**
+	 * @returns true if a write with an unknown outcome may have opened the session. Only a CLOSE stops a late copy of it
+	 */
 	mayBeOpen(): boolean {
 		return this.sequence > 0 && !this.isCertain;
 	}

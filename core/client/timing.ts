@@ -8,13 +8,19 @@ export const RETRY_MS_MIN = 250;
 export const RETRY_MS_MAX = 4000;
 /** Pause after NO_LEADER, a third of the shortest election timeout: short enough to find a new leader soon. */
 export const NO_LEADER_REST_MS = 400;
-/** The same in the first RETRY_MS_MAX of a call that has met a silent member: an election is then about to end. */
+/**
+ * The shorter pause after NO_LEADER in the first RETRY_MS_MAX of a call that has met a silent member. That member was
+ * probably the leader, so an election is about to end.
+ */
 export const ELECTION_REST_MS = 200;
 /** Pause after TRANSFERRING. A transfer takes two exchanges of messages, and the old leader soon knows the next one. */
 export const TRANSFERRING_REST_MS = 50;
-/** The wait of a watch that wants its answer at once. Before its first answer it has none (core/replica/kv/watches.ts). */
+/**
+ * The wait that a watch asks for when it wants an immediate answer. A wait of 0 is reserved for a watch that has had no
+ * answer yet (core/replica/kv/watches.ts).
+ */
 export const WAIT_MS_MIN = 1;
-/** Pause of a client that waits for a place among the sessions. */
+/** Pause of a client that waits for a free session slot. */
 export const SESSION_REST_MS = 125;
 /** Leader hints that the client follows before it pauses: two members may name each other. */
 export const HOPS_MAX = 3;

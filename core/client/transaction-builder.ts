@@ -6,8 +6,8 @@
  *   builder.put(0, key, 0, key.length, value, 0, value.length);
  *   transact(client, call, builder);
  *
- * Comparisons and operations may come in any order. If one returns another reason than DONE, it is not in the program,
- * which is as before.
+ * Comparisons and operations may be added in any order. If a method returns anything but DONE, the program is
+ * unchanged.
  */
 import { writeStringHeader } from "../byte-string";
 import { compare, copy, readArray, writeArray } from "../bytes";
@@ -41,8 +41,9 @@ export class TransactionBuilder {
 	readonly bytes: Uint8Array;
 	offset = 0;
 	length = 0;
-	/** By list: how many items it has, and the offset after the last one. */
+	/** By list: how many items it has. */
 	private readonly counts = new Float64Array(HEADER_INTEGERS);
+	/** By list: the offset after its last item. */
 	private readonly ends = new Uint16Array(HEADER_INTEGERS);
 	private readonly header = new DataView(this.counts.buffer);
 	/** The list that `put` and `delete` add to. */
@@ -50,7 +51,7 @@ export class TransactionBuilder {
 	/** The item that is being added: its integers and strings. */
 	private readonly fields = new Float64Array(COMPARISON_INTEGERS);
 	private readonly row = new DataView(this.fields.buffer);
-	/** A comparison that the program has, by column. */
+	/** The columns of a comparison that is already in the program, while `hasComparison` reads it. */
 	private readonly known = new DataView(new ArrayBuffer(COLUMNS * 8));
 	private readonly widths = new Uint8Array(PROGRAM_WIDTHS);
 	private readonly strings: Uint8Array[] = [];
@@ -71,16 +72,17 @@ export class TransactionBuilder {
 		this.list = THENS;
 	}
 
-	/** All further operations are for the case that a comparison does not hold. */
+	/** Switches to the else branch: operations added from now on run only if a comparison fails. */
 	otherwise(): void {
 		this.list = ELSES;
 	}
 
 	/**
-	 * Adds a comparison. It takes no room if the program has the same one already.
-	 * @param target and relation numbers of core/program.ts
+	 * Adds a comparison. It takes no room if the program already has the same one.
+	 * @param target what to compare, a TARGET_ constant of core/program.ts
+	 * @param relation how to compare, such as EQUAL or LESS of core/program.ts
 	 * @param number what the target is compared with; 0 for TARGET_VALUE
-	 * @param end as core/program.ts says; left out for the one key
+	 * @param end the end of a range of keys (core/program.ts); leave it out to compare a single key
 	 * @param value what TARGET_VALUE is compared with
 	 * @returns DONE; REQUEST_TOO_LARGE if the buffer is full, TOO_MANY_OPERATIONS or BAD_REQUEST
 	 */
@@ -110,7 +112,11 @@ export class TransactionBuilder {
 		return this.add(COMPARISONS, COMPARISON_INTEGERS, COMPARISON_STRINGS);
 	}
 
-	/** Adds a put. @param lease the one to attach the key to, 0 for none @returns as for `compare` */
+	/**
+	 * Adds a put.
+	 * @param lease id of a lease to attach the key to, 0 for none
+	 * @returns as for `compare`
+	 */
 	put(
 		lease: number,
 		key: Uint8Array,
@@ -129,7 +135,10 @@ export class TransactionBuilder {
 		return this.add(this.list, OPERATION_INTEGERS, OPERATION_STRINGS);
 	}
 
-	/** Adds the deletion of a key, or of a range if it has an `end` (core/program.ts). @returns as for `compare` */
+	/**
+	 * Adds the deletion of a key, or of a range if it has an `end` (core/program.ts).
+	 * @returns as for `compare`
+	 */
 	delete(
 		key: Uint8Array,
 		keyOffset: number,
@@ -166,7 +175,7 @@ export class TransactionBuilder {
 	private add(list: number, integers: number, strings: number): number {
 		const { bytes, counts, ends } = this;
 		if (this.lengths[0] === 0) return BAD_REQUEST;
-		// First behind the program, where it can be measured and compared without harm.
+		// Write the item after the end of the program first, where it can be measured and compared without harm.
 		const last = ends[ELSES];
 		const length = this.write(last, integers, strings) - last;
 		if (length < 0) return REQUEST_TOO_LARGE;
@@ -182,7 +191,10 @@ export class TransactionBuilder {
 		return DONE;
 	}
 
-	/** Writes the item at an offset. @returns the offset after it, or -1 if the buffer is full */
+	/**
+	 * Writes the item at an offset.
+	 * @returns the offset after it, or -1 if the buffer is full
+	 */
 	private write(offset: number, integers: number, strings: number): number {
 		const { bytes, lengths, offsets } = this;
 		const limit = bytes.length;

@@ -8,8 +8,8 @@
  *   if (watch.take(call)) while (watch.next()) use(watch.event, watch.answer);
  *   watch.turn();
  *
- * The watch asks for more only when all events were read, so a slow reader gets no more than it can use. If it is slower
- * than the history lasts, the watch ends as COMPACTED.
+ * The watch asks for more only when all events were read, so a slow reader is never flooded. If the reader falls
+ * further behind than the members' history reaches, the watch ends as COMPACTED.
  *
  * The events of one transaction have one revision. They may come in several answers. The revision is complete when the
  * next event has a higher one, or when `next` returns false and `isPartial` is false.
@@ -25,15 +25,16 @@ import { RETRY_MS_MAX, RETRY_MS_MIN, WAIT_MS_MIN } from "./timing";
 
 /** How long a member may wait for an event before it answers without one. */
 const WAIT_MS = 2000;
-/** How long after that its answer may take, with one repetition of the request. */
+/** How much longer than that wait the answer may take. It allows for one retry of the request. */
 const ANSWER_MS = 3 * RETRY_MS_MIN;
 /**
- * The wait while the store is busy, and the time for each revision from which on it is. If the member dies, the client
- * must reach the next one while the history there has the revision that the client was told last.
+ * The shorter wait while the store is busy. If the member dies, the client must reach the next member while the history
+ * there still holds the last revision that the client saw.
  */
 const BUSY_WAIT_MS = 200;
+/** The store counts as busy if it makes at least one revision in this time. */
 const BUSY_REVISION_MS = 64;
-/** A member that has heard no leader for this time, beyond the wait, is cut off: most elections take less. */
+/** A member counts as cut off if it has heard no leader for its wait plus this time. Most elections take less. */
 const CUT_OFF_MS = 3000;
 
 /** The watch asks at `dueMs`. */
@@ -47,18 +48,21 @@ export class Watch {
 	readonly event = new EventReader();
 	answer: Uint8Array;
 	/**
-	 * DONE while the watch goes on; else why it has ended. COMPACTED: the history no longer reaches `first`. Read the
-	 * range, and begin another watch at the revision after that of the answer.
+	 * DONE while the watch runs; otherwise why it has ended. COMPACTED means that the history no longer reaches back to
+	 * `first`. In that case read the range, and begin a new watch at the revision after the one in that read's answer.
 	 */
 	reason = DONE;
-	/** The next revision that the watch wants, and how many events of it were read. 0: from the present one on. */
+	/** The next revision that the watch wants; 0 for changes from now on. */
 	first: number;
+	/** How many events of revision `first` were already read. */
 	private skip = 0;
 	/** The oldest revision from which a watch can begin, once this one has ended as COMPACTED. */
 	oldest = 0;
 	/** True if more events of the last revision follow in the next answer. */
 	isPartial = false;
-	/** Milliseconds that a member may wait. A longer wait saves datagrams, and notices later that a member is gone. */
+	/**
+	 * Milliseconds that a member may wait for an event. A longer wait saves datagrams, but detects a dead member later.
+	 */
 	waitMs = WAIT_MS;
 	private readonly client: Client;
 	private readonly call: number;
@@ -68,28 +72,30 @@ export class Watch {
 	private readonly bytes: Uint8Array;
 	private phase = DUE;
 	private dueMs = 0;
-	/** Place of the member that is asked. */
+	/** Index in `Endpoints` of the member that is asked. */
 	private place: number;
 	/**
-	 * True if the member has answered and told all that it knew. Before, its answer comes at once, so the client does not
-	 * wait long for a lost one.
+	 * True if the member has answered and has sent all the events that it had. Until then the watch asks for immediate
+	 * answers, so that a lost answer is noticed soon.
 	 */
 	private isCaughtUp = false;
 	/** True if the member was allowed to wait. */
 	private hasWaited = false;
-	/** True after the first answer, and while the store is busy. */
+	/** True after the first answer, or after `resume`. */
 	private hasBegun = false;
+	/** True while the store makes revisions quickly (BUSY_REVISION_MS). */
 	private isBusy = false;
 	private restMs = RETRY_MS_MIN;
-	/** How often a member or the client itself had no place for the watch, since its last answer. */
+	/** Refusals since the last answer because a member had no free watch slot, or the client no free call record. */
 	private refusals = 0;
-	/** Results of the last answer: up to which revision it told everything, and the member's age. */
+	/** The revision up to which the last answer reported all events. */
 	private told = 0;
+	/** From the last answer: milliseconds since the member last heard from a leader. */
 	private ageMs = 0;
 
 	/**
 	 * @param call the caller's number for all calls of this watch, and for no other calls
-	 * @param end empty for the one key, a zero byte for all keys from `key` on, else the key before which the range ends
+	 * @param end empty to watch only `key`; a zero byte for all keys from `key` on; else the exclusive end of the range
 	 * @param first the first revision wanted, 0 for changes from now on
 	 * @param flags of core/watch-flags.ts, or 0
 	 */
@@ -106,23 +112,29 @@ export class Watch {
 		this.place = client.attempts.jitter.below(client.members.count);
 	}
 
-	/** True while no member has a place for the watch. It goes on asking, and misses nothing while the history lasts. */
+	/** True while no member has a free watch slot. The watch keeps asking, and misses nothing while the history lasts. */
 	get isWithoutPlace(): boolean {
 		return this.refusals >= this.client.members.count;
 	}
 
-	/** Says that the caller has followed this cluster up to `first`. So the watch may pass forgotten changes of other keys. */
+	/**
+	 * Declares that the caller has already watched this cluster up to `first`. The watch may then skip compacted
+	 * revisions that changed only other keys, instead of ending as COMPACTED.
+	 */
 	resume(): void {
 		this.hasBegun = true;
 	}
 
-	/** Asks this member first, if the client knows it. @param member its id */
+	/**
+	 * Asks this member first, if the client knows it.
+	 * @param member its id
+	 */
 	prefer(member: number): void {
 		const place = this.client.members.placeOf(member);
 		if (place >= 0) this.place = place;
 	}
 
-	/** Asks a member, if it is time. Then the client may have a datagram to send. */
+	/** Starts the next request if it is due. Afterwards the client may have a datagram to send. */
 	turn(): void {
 		const { nowMs } = this.client.attempts;
 		if (this.phase !== DUE || nowMs < this.dueMs) return;
@@ -135,7 +147,7 @@ export class Watch {
 
 	private ask(): number {
 		const { bytes, client, keyLength } = this;
-		// A revision of 0 asks where the store is. That needs no wait.
+		// A request for revision 0 only fetches the store's current revision, so it needs no wait.
 		const mayWait = this.isCaughtUp && this.first > 0 && this.waitMs > 0;
 		// A caller that has chosen a longer wait wants few datagrams.
 		const hurries = mayWait && this.isBusy && this.waitMs <= WAIT_MS;
@@ -168,7 +180,10 @@ export class Watch {
 		return this.phase === DUE ? this.dueMs : Infinity;
 	}
 
-	/** Takes an answer of the client. @returns true if it belongs to this watch: then read its events with `next` */
+	/**
+	 * Takes an answer of the client.
+	 * @returns true if it belongs to this watch: then read its events with `next`
+	 */
 	take(call: Call): boolean {
 		if (call.call !== this.call) return false;
 		if (this.phase !== ASKED) return true;
@@ -183,7 +198,7 @@ export class Watch {
 			this.answer = call.answer;
 			this.event.begin(call.answerOffset, call.answerLength);
 			this.told = call.revision;
-			// A member that is behind may not have the revision of which the client has a part.
+			// A lagging member may not yet have the revision whose events the client has partly read.
 			this.isPartial = call.more || (this.skip > 0 && call.revision < this.first);
 			this.ageMs = call.ageMs;
 		} else if (call.reason < 200 && call.reason !== UNFORMATTED) {
@@ -198,7 +213,10 @@ export class Watch {
 		return true;
 	}
 
-	/** Reads the next event of the answer into `event`. @returns false if there is none: then the watch asks for more */
+	/**
+	 * Reads the next event of the answer into `event`.
+	 * @returns false if there is none: then the watch asks for more
+	 */
 	next(): boolean {
 		if (this.phase !== READING) return false;
 		const { event } = this;
@@ -214,7 +232,7 @@ export class Watch {
 			this.skip = 0;
 		}
 		const isCutOff = this.ageMs === AGE_UNKNOWN || this.ageMs > this.waitMs + CUT_OFF_MS;
-		// A leader that was resting knows only after a round that it still leads.
+		// A quiesced leader confirms its leadership only after a round of heartbeats, so judge only an answer that waited.
 		if (this.hasWaited && isCutOff) this.leave(0);
 		return false;
 	}

@@ -1,13 +1,13 @@
 /**
- * The recipes' driver on a board, over the same ports as a node. The board's program calls `turn` before each turn of its
- * node, and again after the time that it returns at the latest:
+ * The driver of the recipes on a board. It uses the same ports as a node. The board's program calls `turn` before each
+ * turn of its node, and at the latest after the time that `turn` returns:
  *
  *   const network = new SharedNetwork(new BoardNetwork(PORT));
  *   const replica = new Replica({ network, … }, PROFILE_M);
  *   const driver = new BoardDriver(client, network, clock);
  *   every turn: const waitMs = driver.turn(); return Math.min(waitMs, replica.turn());
  *
- * A board without a node calls `network.receive` until it returns 0, in place of the node.
+ * On a board without a node, the program itself calls `network.receive` until that returns 0.
  */
 
 import type { Client } from "../client/client";
@@ -15,7 +15,7 @@ import { CallPromises } from "../client/recipes/call-promises";
 import type { Clock } from "../ports";
 import type { SharedNetwork } from "./shared-network";
 
-/** A promise may go on after a turn and make a call, so the next turn comes soon. */
+/** A promise may resume after a turn and start a call, so turns must be frequent. */
 const TURN_MS = 20;
 
 interface Sleeper {
@@ -43,7 +43,10 @@ export class BoardDriver extends CallPromises {
 		});
 	}
 
-	/** Lets time pass for the client and its program. @returns milliseconds until the next turn at the latest */
+	/**
+	 * Advances the client's time, settles its promises and wakes sleepers.
+	 * @returns the most milliseconds until the next turn
+	 */
 	turn(): number {
 		const nowMs = this.nowMs();
 		this.client.tick(nowMs);

@@ -1,6 +1,7 @@
 /**
- * A node that does not run: it is still starting, or its journal did not open. It answers questions about its status. If
- * it may have forgotten a promise, it also tries to return (amnesia.ts).
+ * Stands in for the member while the node is not running: it is still starting, or its journal did not open. The
+ * bystander answers status requests. If the node may have forgotten a vote or an acknowledged entry, the bystander also
+ * tries to rejoin the cluster (boot/amnesia.ts).
  */
 import { slotsFor } from "../configuration";
 import { Medium } from "../journal/medium/medium";
@@ -21,14 +22,14 @@ import { StatusRow } from "./status/status-row";
 
 const DATAGRAMS_PER_TURN = 16;
 
-/** @returns whose the flash is, or null */
+/** @returns the superblock, which names the member that the flash belongs to; null if it cannot be read */
 function ownerOf(flash: Flash): Superblock | null {
 	const superblock = new Superblock();
 	return superblock.load(new Medium(flash, SUPERBLOCK_BYTES)) === READY ? superblock : null;
 }
 
 export class Bystander {
-	/** Set if the node may have forgotten a promise. */
+	/** Set if the node may have forgotten a vote or an acknowledged entry. */
 	readonly amnesia: Amnesia | null;
 	readonly frame: Frame;
 	readonly status: StatusRow;
@@ -52,7 +53,10 @@ export class Bystander {
 		this.answers = new StatusAnswers(this.status, this.responder, ports.network, recorder);
 	}
 
-	/** Handles the datagrams that came. @returns true when none is left */
+	/**
+	 * Handles received datagrams.
+	 * @returns true if none is left
+	 */
 	drain(inbox: Uint8Array): boolean {
 		for (let i = 0; i < DATAGRAMS_PER_TURN; i++) {
 			const length = this.status.ports.network.receive(inbox);
@@ -73,8 +77,8 @@ export class Bystander {
 	}
 
 	/**
-	 * True for a member's datagram to another incarnation of this node. When a leader has added the next one, it may ask
-	 * this endpoint for that one alone.
+	 * Recognizes a member's datagram to another incarnation of this node. Once the leader has added the next incarnation,
+	 * it may address only that incarnation.
 	 */
 	private isForNextIncarnation(inbox: Uint8Array, length: number): boolean {
 		const { frame } = this;

@@ -1,7 +1,8 @@
 /**
- * Makes a blank flash that of a member. It writes the member's identity, and a snapshot at index 0 with an empty store
- * and the initial configuration. The cluster's launcher, `balsa format` and a board's console use it. A running node
- * never does (pitfall 67), and a forgetful one only when the cluster has committed its next incarnation (amnesia.ts).
+ * Formats a flash for a member. It writes the member's identity, and a snapshot at index 0 with an empty store and the
+ * initial configuration. The cluster's launcher, `balsa format` and a board's console use this. A running node never
+ * does (pitfall 67). A node with a damaged journal does so only after the cluster has committed its next incarnation
+ * (boot/amnesia.ts).
  */
 
 import { assert } from "../assert";
@@ -20,7 +21,7 @@ import { ConfigurationCodec } from "../wire/configuration";
 import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "./snapshot/head";
 import { SnapshotWriter } from "./snapshot/writer";
 
-/** Sectors of the log that may stay in use after a snapshot: that of its last entry, the next one, and the head. */
+/** Log sectors that may stay in use after a snapshot: the sector of its last entry, the next sector, and the head. */
 const SECTORS_IN_USE = 3;
 
 /** Asserts that a log of so many sectors has room for proposals after a snapshot has freed it. */
@@ -30,8 +31,8 @@ export function checkLogRoom(sectors: number, sectorSize: number, limits: Limits
 }
 
 /**
- * @param isWitness true for a node that keeps no state; it is fixed for the incarnation
- * @returns the configuration of a node that waits to be added: it has only that node, as a learner
+ * Makes the configuration of a node that waits to be added to a cluster. It lists only that node, as a learner.
+ * @param isWitness true for a node that keeps no state; this cannot change within an incarnation
  */
 export function joiningConfiguration(identity: Identity, isWitness = false): Configuration {
 	const configuration = new Configuration(1);
@@ -62,8 +63,8 @@ export function fingerprintText(fingerprint: number): string {
 /**
  * Erases the flash and formats it.
  * @param identity a member of `configuration`, with the same incarnation
- * @param configuration that of a new cluster; or this node alone as a learner, which then waits until a leader adds it
- * and learns the rest from that leader. The node's role in it says whether the node is a witness
+ * @param configuration the first configuration of a new cluster; or a `joiningConfiguration`, with which the node waits
+ * until a leader adds it. The node's role in the configuration decides whether it is a witness
  * @param flags of the superblock (core/journal/superblock.ts)
  * @param secrets the cluster's keys, which all its members have; empty for a cluster without a key
  */
@@ -100,7 +101,10 @@ export function* formattingNode(
 	yield* between(0, 1, formatting(flash, limits, identity, first, hash, { isWitness, flags, secrets }));
 }
 
-/** It makes a store, which must not stay in the frame of a generator: a board has no memory for a second one. */
+/**
+ * Encodes the snapshot at index 0. This is a function of its own because it creates a store. A generator's frame would
+ * keep that store alive, and a board has no RAM for a second store.
+ */
 function firstSnapshot(
 	limits: Limits,
 	configuration: Configuration,

@@ -1,6 +1,7 @@
 /**
- * A running member: consensus, journal, store and wire, composed over the ports. In one turn it handles the datagrams
- * that came, checks the timers, and then moves effects until none is left (core/raft/effects.ts).
+ * A running member. It connects the Raft core, the journal, the state machine and the codec to the ports. In each turn
+ * (replica.ts) it handles received datagrams, checks the timers, and then carries out the Raft core's effects until
+ * none is left (core/raft/effects.ts).
  */
 
 import { assert } from "../assert";
@@ -60,9 +61,11 @@ interface Setup {
 	readonly status: StatusRow;
 	readonly recorder: Recorder | null;
 	readonly inbox: Uint8Array;
-	/** Of the journal's snapshot: the state, the configuration, and the fingerprint of the cluster's first configuration. */
+	/** The state machine, loaded from the journal's snapshot. */
 	readonly machine: SlicedMachine;
+	/** The configuration in the journal's snapshot. */
 	readonly configuration: Configuration;
+	/** Fingerprint of the cluster's first configuration. */
 	readonly first: number;
 	storageOf(member: Member): Storage;
 }
@@ -73,7 +76,10 @@ export class Member implements Driver {
 	readonly machine: StateMachine;
 	readonly addresses: Addresses;
 	readonly hello: Hello;
-	/** The first turn after this time calls `maintain`, in milliseconds since boot. It does not wake a sleeping node. */
+	/**
+	 * When `maintain` is due, in milliseconds since boot. It runs in the next turn after that, but wakes no sleeping
+	 * node.
+	 */
 	maintenanceMs: number;
 	readonly sender: Sender;
 	readonly writer: Writer;
@@ -86,11 +92,11 @@ export class Member implements Driver {
 	readonly repair: Repair;
 	readonly journal: Journal;
 	readonly comparison: StateComparison;
-	/** null if the node keeps no records. */
+	/** null if the node records no metrics and events. */
 	readonly recorder: Recorder | null;
 	longestTurnMs = 0;
 	readonly storage: Storage;
-	/** The buffer into which datagrams are received. Between two of them, any part may use it for one call. */
+	/** The receive buffer. Between two datagrams, any part of the member may borrow it for the length of one call. */
 	readonly inbox: Uint8Array;
 	private readonly network: Network;
 	private readonly frame: Frame;
@@ -107,7 +113,7 @@ export class Member implements Driver {
 		this.codec = new Codec();
 		this.message = new Message(inbox);
 		this.machine = machine;
-		// A state machine of the application may have a field of that name.
+		// Check the type, because an application's state machine may have an unrelated field named `work`.
 		const work = machine.work instanceof Work ? machine.work : new Work();
 		work.perTurn = ports.workPerTurn ?? WORK_PER_TURN;
 		work.left = work.perTurn;
@@ -151,25 +157,25 @@ export class Member implements Driver {
 		this.applier.repair = this.repair;
 		this.recover(ports.clock);
 		this.bootMs = this.raft.nowMs;
-		// Ask at once: a node with other limits or members must be found before the first election.
+		// Send HELLOs at once: a peer with other limits or members must be detected before the first election.
 		this.maintenanceMs = this.bootMs;
 		allowTerms(this.raft, this.bootMs);
 		this.refreshSlots();
 	}
 
-	/** The erases of the sectors with the keys; null if the keys are in RAM. */
+	/** The erase counts of the LSM tree's sectors; null if the keys are in RAM. */
 	get treeWear(): TreeWear | null {
 		return this.storage.wear;
 	}
 
-	/** The key-value store. Do not ask a node that has another state machine. */
+	/** The key-value store. Use it only on a node whose state machine is the store. */
 	get store(): Store {
 		const { machine } = this;
 		assert(machine instanceof Store, "this node has another state machine than the store");
 		return machine;
 	}
 
-	/** Tells consensus what the journal holds (Raft figure 2, persistent state). */
+	/** Restores the Raft core from the journal (Raft figure 2, persistent state). */
 	private recover(clock: Clock): void {
 		const { journal, raft } = this;
 		recoverSnapshot(raft, journal.snapshotIndex, journal.snapshotTerm, journal.snapshotSize, journal.snapshotHash);
@@ -186,8 +192,8 @@ export class Member implements Driver {
 	}
 
 	/**
-	 * @returns the slot of the candidate that got this node's vote of the term. If the configuration does not know the
-	 * candidate in that incarnation, the vote counts as given to the node itself, and never as free (pitfall 3).
+	 * Finds the slot of the candidate that this node voted for in the current term. If the configuration does not list
+	 * that incarnation of the candidate, the vote counts as given to this node itself, never as unused (pitfall 3).
 	 */
 	private votedPlace(): number {
 		const { journal, raft } = this;
@@ -206,7 +212,10 @@ export class Member implements Driver {
 		if (raft.claims.asks !== 0) this.hello.askDoubted();
 	}
 
-	/** Handles a datagram whose frame is valid. @param end the offset after its body */
+	/**
+	 * Handles a datagram whose frame is valid.
+	 * @param end the offset after its body
+	 */
 	receive(end: number): void {
 		const { frame, message, raft } = this;
 		let { slot } = frame;
@@ -229,7 +238,7 @@ export class Member implements Driver {
 		const { addresses, network } = this;
 		if (addresses.addresses[slot] !== network.sourceAddress || addresses.ports[slot] !== network.sourcePort)
 			this.fromElsewhere(slot);
-		// FETCH_REQUEST and FETCH_RESPONSE, which are below consensus.
+		// These two kinds repair the journal, and do not go to the Raft core.
 		if (kind === FETCH_REQUEST || kind === FETCH_RESPONSE) {
 			this.repair.receive(message, slot);
 			return;
@@ -238,7 +247,7 @@ export class Member implements Driver {
 		if (kind === APPEND_REQUEST) this.storage.leaseEnds?.screen(message);
 		raft.receive(message);
 		if (raft.incoming.chunkPending) this.snapshots.takeChunk(message);
-		// Before the next datagram: its sender may have another slot now.
+		// Refresh now, because the sender of the next datagram may have been given another slot.
 		if (raft.slots.changed) this.refreshSlots();
 	}
 
@@ -253,7 +262,7 @@ export class Member implements Driver {
 			if (slot === NOBODY) frame.drop(DROP_SENDER);
 			return slot;
 		}
-		// The tag of a HELLO proves less than the tags of other messages, so only a HELLO may have it.
+		// A HELLO's tag covers less than the tag of other messages (peers/hello.ts), so no other kind may use it.
 		if (kind !== HELLO) {
 			frame.drop(DROP_KIND);
 			return NOBODY;
@@ -262,19 +271,19 @@ export class Member implements Driver {
 		const nonce = message.fields[HELLO_NONCE];
 		const askedMs = questions.askedMs(nonce);
 		this.hello.receive(message, frame.helloPlace);
-		// Only an answer that the handshake has accepted closes its question.
+		// The question is closed only if the handshake accepted the answer. Only then is the round trip valid.
 		if (questions.askedMs(nonce) !== askedMs)
 			this.recorder?.set(METRIC_ROUND_TRIP, frame.sender, (this.raft.nowMs - askedMs) * 1000);
 		if (frame.helloPlace !== NOBODY) this.raft.askForVote(frame.helloPlace);
 		return NOBODY;
 	}
 
-	/** Looks at the datagram for another receiver that is in the inbox. */
+	/** Inspects the datagram in the inbox, which was addressed to another receiver. */
 	overhear(length: number): void {
 		this.hello.overhear(this.message, length);
 	}
 
-	/** Handles a message that came from another endpoint than the known one. If none is known, the node takes this one. */
+	/** Handles a message from an unexpected address. The node adopts that address only if it knows none for the peer. */
 	private fromElsewhere(slot: number): void {
 		const { addresses, network } = this;
 		const { sourceAddress, sourcePort } = network;
@@ -289,7 +298,10 @@ export class Member implements Driver {
 		return call;
 	}
 
-	/** Admits an unknown peer. @returns its slot, or NOBODY */
+	/**
+	 * Admits an unknown peer.
+	 * @returns its slot, or NOBODY
+	 */
 	private meet(kind: number): number {
 		const { frame, raft } = this;
 		const slot = raft.admitUnknownPeer(kind, frame.sender, frame.senderIncarnation);
@@ -304,7 +316,7 @@ export class Member implements Driver {
 	}
 
 	/**
-	 * Does the work that only time makes due. Call it when `maintenanceMs` has come and all responses have left.
+	 * Does the periodic work. Call it when `maintenanceMs` has come and all responses were sent.
 	 * @param isIdle true if this turn had nothing else to do
 	 */
 	maintain(isIdle: boolean): void {
@@ -321,12 +333,12 @@ export class Member implements Driver {
 		if (comparison.isRebuilding) comparison.judgeRebuilt();
 		else hello.upkeep();
 		if (this.raft.role === LEADER && !this.raft.isQuiesced) this.requests.members.succeed();
-		// Look again in the next turn. Later the node may have quiesced.
+		// Check the rebuild again in the very next turn, because later the node may have quiesced.
 		if (comparison.isRebuilding) this.maintenanceMs = this.raft.nowMs;
 		allowTerms(this.raft, this.bootMs);
 	}
 
-	/** Reads a piece of the flash again, and has what has rotted there repaired before anyone needs it. */
+	/** Rereads a piece of the flash, so that bit rot is found and repaired before the data is needed. */
 	private scrubJournal(): void {
 		const { comparison, journal, raft, repair, snapshots } = this;
 		const isBusy = snapshots.writing || snapshots.opening || repair.dueMs !== Infinity || isReceivingSnapshot(raft);
@@ -338,7 +350,7 @@ export class Member implements Driver {
 	}
 
 	/**
-	 * Does slow work on the flash after the due messages have left: at most one erase, and a step of a snapshot.
+	 * Does slow work on the flash after the due messages were sent: at most one erase, and one step of a snapshot.
 	 * @returns true when there is more to do at once
 	 */
 	upkeep(): boolean {
@@ -348,7 +360,7 @@ export class Member implements Driver {
 		const erased = journal.medium.wantsErase && journal.prepare();
 		if (applier.hasLostCommand) this.dropCommand();
 		if (raft.hasDeferred && raft.resumeAppends()) this.sender.send();
-		// Ask again after a snapshot's last step: an older snapshot may still hold a full log, and only another one frees it.
+		// Check `isDue` even right after a snapshot has finished: the log may still be full, and need another snapshot.
 		const more =
 			snapshots.writing || snapshots.opening || snapshots.loader !== null || applier.isHashing || snapshots.isDue();
 		const mayStep = more && (!work.isMidway || snapshots.loader !== null);
@@ -364,7 +376,10 @@ export class Member implements Driver {
 		return erases;
 	}
 
-	/** Goes back to the state before a command that cannot go on. Its repair may need a snapshot, and that a whole state. */
+	/**
+	 * Rolls back a half-applied command whose entry has become unreadable. Repairing the entry may need a snapshot, and a
+	 * snapshot needs a state without a half-applied command.
+	 */
 	private dropCommand(): void {
 		const { applier, raft } = this;
 		const { appliedIndex } = raft;

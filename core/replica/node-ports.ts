@@ -8,29 +8,34 @@ export interface NodePorts {
 	readonly entropy: Entropy;
 	readonly trace: Trace;
 	readonly gauges: Gauges;
-	/** Needed if the flash was formatted with a key. */
+	/** Needed if the flash was formatted with a cluster key. */
 	readonly cipher?: Cipher;
-	/** Needed for updates over the air. Only a node with a key uses it. */
+	/** Needed for updates over the air. Only a node with a cluster key uses it. */
 	readonly firmware?: Firmware;
 	/** True if frames between members are authenticated but not encrypted (core/secure/hmac-seal.ts). All members must agree. */
 	readonly integrityOnly?: boolean;
-	/** Id of the member, if the board knows it without its flash. The flash of another member is FOREIGN_IDENTITY then. */
+	/**
+	 * The member's id, if the board knows it without its flash. A flash of another member then fails as FOREIGN_IDENTITY.
+	 */
 	readonly id?: number;
 	/**
-	 * True if the node reads its flash in its first turns, a slice in each, so that the rest of the board lives meanwhile.
-	 * By default its constructor reads all of it.
+	 * True to read the flash in slices during the first turns, so that the board's other tasks keep running meanwhile. By
+	 * default the constructor of `Replica` reads all of it.
 	 */
 	readonly startsInSlices?: boolean;
-	/** The budget of a turn, for an engine that is faster than that of an ESP32. By default WORK_PER_TURN of core/work.ts. */
+	/**
+	 * The work budget of a turn, by default WORK_PER_TURN of core/work.ts. Raise it on an engine faster than an ESP32's.
+	 */
 	readonly workPerTurn?: number;
 }
 
 /** The application on the same board. It calls the node without the network. */
 export interface Application {
 	/**
-	 * Tells the end of a call of `Replica.propose`. The application must not call the node before it returns.
-	 * @param reason DONE or a reason of core/reasons.ts
-	 * @param revision of the store, when DONE
+	 * Reports the end of a `propose`, `read` or `changeConfiguration` of `Replica`. It must not call back into the node.
+	 * @param call the number that the method of `Replica` returned
+	 * @param reason DONE, or another reason of core/reasons.ts
+	 * @param revision the store's revision, if the reason is DONE
 	 */
 	answered(call: number, reason: number, revision: number): void;
 }

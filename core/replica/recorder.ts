@@ -1,6 +1,6 @@
 /**
- * What a node keeps for its operator: metrics, and rings of its latest events and writes (core/wire/records.ts). No
- * decision of the node depends on it. All numbers are in one array, because each further array costs a board ten slots:
+ * Records metrics for the operator, and ring buffers of the node's latest events and writes (core/wire/records.ts). No
+ * decision of the node depends on them. All numbers share one array, because each further array costs ten XS slots:
  *
  *   rows taken by each ring | events | writes | answers | metrics: key, value | arrival of each write under way
  */
@@ -42,10 +42,12 @@ const EVENTS = RINGS;
 const WRITES = EVENTS + EVENT_ROWS * ROW_COLUMNS;
 const ANSWERS = WRITES + WRITE_ROWS * ROW_COLUMNS;
 const TABLE = ANSWERS + WRITE_ROWS * ROW_COLUMNS;
-/** Places of the hash table of metrics, a prime. In a full table, new keys get a further place that nobody reads. */
+/**
+ * Slots in the hash table of metrics, a prime. If the table is full, new keys share one extra slot that is never read.
+ */
 export const SAMPLES = 97;
 const ARRIVALS = TABLE + 2 * (SAMPLES + 1);
-/** A key is so many times the metric, plus the label. */
+/** The key of a sample is `metric * LABELS + label`. */
 export const LABELS = 1024;
 
 /** By event: which of its three numbers is a peer slot, from 0 on. */
@@ -72,7 +74,10 @@ export class Recorder implements Trace {
 	readonly clock: Clock;
 	private readonly trace: Trace;
 
-	/** @returns a recorder that passes each event on to the trace; null if that has no memory for it */
+	/**
+	 * Creates a recorder that also passes each event on to the trace.
+	 * @returns null if the trace port provides no memory for a recorder
+	 */
 	static of(trace: Trace, clock: Clock, limits: Limits): Recorder | null {
 		const memory = trace.memory?.(8 * (ARRIVALS + limits.proposals));
 		return memory === undefined ? null : new Recorder(trace, clock, memory);
@@ -88,7 +93,7 @@ export class Recorder implements Trace {
 		const { ids, numbers } = this;
 		const row = this.note(RING_EVENTS, event, a, b, c);
 		const column = SLOT_COLUMNS[event];
-		// Another node may have the slot by the time that the row is read.
+		// Store the id instead of the slot, because another node may have the slot by the time that the row is read.
 		if (column !== undefined) {
 			const slot = numbers[row + 2 + column];
 			numbers[row + 2 + column] = ids === null || slot < 0 ? 0 : ids[slot];
@@ -102,7 +107,10 @@ export class Recorder implements Trace {
 		this.trace.event(event, a, b, c);
 	}
 
-	/** Adds a row to a ring: the present moment and these four numbers. @returns where it is in `numbers` */
+	/**
+	 * Adds a row to a ring: the current time and these four numbers.
+	 * @returns the row's index in `numbers`
+	 */
 	note(ring: number, a: number, b: number, c: number, d: number): number {
 		const { numbers } = this;
 		const row = this.rowAt(ring, numbers[ring]++);
@@ -114,7 +122,10 @@ export class Recorder implements Trace {
 		return row;
 	}
 
-	/** @returns where a row is in `numbers`. @param number counts the ring's rows since boot, from 0 on */
+	/**
+	 * @param number counts the ring's rows since boot, from 0
+	 * @returns the row's index in `numbers`
+	 */
 	rowAt(ring: number, number: number): number {
 		if (ring === RING_EVENTS) return EVENTS + (number % EVENT_ROWS) * ROW_COLUMNS;
 		return (ring === RING_WRITES ? WRITES : ANSWERS) + (number % WRITE_ROWS) * ROW_COLUMNS;
@@ -135,7 +146,7 @@ export class Recorder implements Trace {
 		this.add(METRIC_COMMIT_TIME, 0, latency);
 	}
 
-	/** The calls for writes have consecutive numbers, so no two share a place. */
+	/** The calls of writes have consecutive numbers, so no two of them share an index. */
 	private arrivalAt(call: number): number {
 		return ARRIVALS + (call % (this.numbers.length - ARRIVALS));
 	}
@@ -148,12 +159,15 @@ export class Recorder implements Trace {
 		this.numbers[this.valueAt(metric, label)] = value;
 	}
 
-	/** @returns where the key of a sample is in `numbers`; its value follows. A free place has the key 0 */
+	/** @returns the index in `numbers` of a slot's key, which its value follows. A free slot has the key 0 */
 	sampleAt(place: number): number {
 		return TABLE + 2 * place;
 	}
 
-	/** Finds or takes the place of a sample, by linear probing. */
+	/**
+	 * Finds or claims the slot of a sample, by linear probing.
+	 * @returns the index of its value in `numbers`
+	 */
 	private valueAt(metric: number, label: number): number {
 		const { numbers } = this;
 		const key = metric * LABELS + label;

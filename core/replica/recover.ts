@@ -30,12 +30,13 @@ import { loadingSnapshot } from "./snapshot/load";
 import { SnapshotWriter } from "./snapshot/writer";
 
 /**
- * How far revisions and indexes jump. Clients may have seen revisions of writes that the survivor missed. A billion
- * covers 115 days at a hundred writes a second. There is room for 281,000 recoveries in 48 bits. A board has no
- * calendar; a host takes the revision from its clock instead (platform/node/member/first-revision.ts).
+ * How far revisions and indexes jump, because clients may have seen revisions of writes that the survivor missed. A
+ * billion covers 115 days at a hundred writes a second, and 48 bits have room for 281,000 such recoveries. Boards use
+ * this fixed step because they have no calendar. A host derives the revision from its clock instead
+ * (platform/node/member/first-revision.ts).
  */
 export const RECOVERY_STEP = 1_000_000_000;
-/** A transaction may take a million instructions. */
+/** A slice is this short because one transaction may take a million instructions. */
 const ENTRIES_PER_SLICE = 8;
 
 /**
@@ -76,14 +77,14 @@ export function openSurvivor(flash: Flash, limits: Limits): Journal | number {
 
 function openingSurvivor(flash: Flash, limits: Limits): Slices<Journal | number> {
 	const judge = (journal: Journal, keepsLog: boolean) =>
-		// Only another member could repair the entries, and the survivor has none.
+		// Only another member could repair faulty entries, and the survivor has no peers left.
 		keepsLog && journal.firstFaulty() !== Infinity ? RECORD_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
 	return openingJournal(flash, limits, null, judge);
 }
 
 /**
- * Reads what is left on a flash that `openSurvivor` refuses with a status that `isForgetful`. Entries that the member
- * acknowledged may be missing. Parameters and result are those of `openSurvivor`.
+ * Reads what is left on a flash that `openSurvivor` has refused with a status for which `isForgetful` is true. Entries
+ * that the member acknowledged may be missing. The parameters and the result are those of `openSurvivor`.
  */
 export function salvageSurvivor(flash: Flash, limits: Limits): Journal | number {
 	const journal = salvageJournal(flash, limits);
@@ -128,7 +129,7 @@ export class Survivor {
 		}
 	}
 
-	/** The key-value store. Do not ask a survivor that has another state machine. */
+	/** The key-value store. Use it only on a survivor whose state machine is the store. */
 	get store(): Store {
 		const { machine } = this;
 		assert(machine instanceof Store, "this flash has another state machine than the store");
@@ -161,8 +162,8 @@ export function holdsMore(one: Position, other: Position): boolean {
 }
 
 /**
- * Does the first of two steps: writes the state of the new cluster to the survivor's unused snapshot slot, where only
- * the new member can read it. If the power fails, the survivor is still whole.
+ * Does the first of the two steps of a recovery. It writes the new cluster's state to the survivor's unused snapshot
+ * slot, in a form that only the new member can read. If the power fails, the survivor is still intact.
  * @param survivor must keep state; do not use it after this
  * @param identity that of the new member, with a new cluster id
  * @param address where later members reach the new one; 0 for the address in the survivor's configuration
@@ -192,9 +193,9 @@ export function* preparingRecovery(
 }
 
 /**
- * Makes the survivor's state machine that of the new cluster, and writes nothing. The parameters are those of
+ * Turns the survivor's state machine into that of the new cluster, in RAM only. The other parameters are those of
  * `prepareRecovery`.
- * @param first the new cluster's revision and index, above the old ones; 0 for a step above them
+ * @param first the new cluster's revision and index, above the old ones; 0 to add RECOVERY_STEP to the old ones
  * @returns the configuration of the new cluster
  */
 export function beginAlone(
@@ -216,7 +217,10 @@ export function beginAlone(
 	return configuration;
 }
 
-/** Ends what clients of the old cluster may still count on. @param first as for `beginAlone` */
+/**
+ * Drops the old cluster's sessions and history, and advances the revision.
+ * @param first as for `beginAlone`
+ */
 export function leaveCluster(store: Store, first = 0): void {
 	store.sessions.clear();
 	if (first > 0) store.revision = first;
@@ -269,8 +273,9 @@ function aloneAfter(survivor: Survivor, identity: Identity, address: number, por
 }
 
 /**
- * Does the second step: makes the flash that of the new member. Until it returns, neither member is whole. After a power
- * cut, call it again before a node runs from this flash. A repeated call does no harm, even after the node has run.
+ * Does the second step of a recovery: turns the flash into that of the new member. While it runs, the flash holds
+ * neither member completely. So after a power cut, call it again before a node runs from this flash. A repeated call
+ * does no harm, even after the node has run.
  * @param snapshotSectors as the first step returned it
  * @returns false, with nothing written, when the flash does not hold what the first step wrote
  */

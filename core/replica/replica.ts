@@ -1,7 +1,11 @@
 /**
- * One node, from the ports up. If the flash holds a journal, the node runs as that member. If not, it only answers
- * questions about its status: a board never formats itself (pitfall 67). A node that may have forgotten a promise returns
- * in its next incarnation, when the cluster has committed that (amnesia.ts).
+ * A complete Balsa node on top of the platform's ports (network, flash, clock). The platform drives it by calling
+ * `turn`.
+ *
+ * If the flash holds a journal, the node runs as the member that the journal names. Otherwise it only answers status
+ * requests, because a board must never format itself (pitfall 67). If the journal is so damaged that the node may have
+ * forgotten a vote or an acknowledged entry, the node rejoins under its next incarnation, once the cluster has
+ * committed that incarnation (boot/amnesia.ts).
  */
 
 import { assert } from "../assert";
@@ -42,7 +46,7 @@ const DATAGRAMS_PER_TURN = 64;
 const BUSY_TURNS_MAX = 4;
 /** The longest sleep between two turns. */
 const IDLE_MS_MAX = 60_000;
-/** How often a node that does not run looks at its network. */
+/** How often a node that is not running as a member polls its network. */
 const DORMANT_MS = 1000;
 
 export class Replica {
@@ -50,33 +54,36 @@ export class Replica {
 	journalStatus = READY;
 	/** null while the node starts, and when the journal did not open. */
 	member: Member | null = null;
+	/** The numbers that the node reports in answer to a status request. */
 	status!: StatusRow;
+	/** Builds and checks the frames of this node's datagrams. It holds the node's id and incarnation. */
 	frame!: Frame;
 	private readonly drivers: NodePorts;
-	/** The drivers, or with a key the same with a sealed network. */
+	/** The ports in use: `drivers`, with the network wrapped in a sealed network if the flash has a cluster key. */
 	private ports: NodePorts;
 	private readonly recorder: Recorder | null;
 	private readonly limits: Limits;
 	private readonly build: Build;
 	private readonly machine: StateMachine | null;
 	private readonly inbox = new Uint8Array(DATAGRAM_BYTES);
-	/** Answers for a node that does not run; null when it runs. */
+	/** Answers status requests while the node is not running as a member; null while it is. */
 	private bystander: Bystander | null = null;
-	/** What is left to do of a start in slices. */
+	/** The remaining steps of a start that is spread over several turns; null if no start is under way. */
 	private starting: Slicer<void> | null = null;
-	/** As `returning`, from the format of the next incarnation to its boot. */
+	/** The value of `returning` from the moment when the flash is formatted for the next incarnation until that boots. */
 	private formatted: Identity | null = null;
 	private ownApplication: Application | null = null;
 	private busyTurns = 0;
-	/** True if the datagrams of the last turn have spent all its work. Then this turn is for the rest. */
+	/** True if datagrams used up the last turn's whole budget. The next turn then skips them and does the other work. */
 	private skipsInbox = false;
 	/** True at the start, so that sectors are erased before the first write needs them. */
 	private upkeepDue = true;
 
 	/**
-	 * Recovers the node from its flash. That takes seconds on a board, unless the ports say `startsInSlices`.
-	 * @param machine what the members replicate, in its state before the first command; null for the key-value store
-	 * @param build the levels that this build speaks; tests of mixed clusters pass another
+	 * Recovers the node from its flash. On a board that takes seconds, so set `startsInSlices` in the ports to spread it
+	 * over the first turns.
+	 * @param machine the state machine to replicate, in its state before the first command; null for the key-value store
+	 * @param build the cluster levels that this build supports; only tests of mixed clusters pass another value
 	 */
 	constructor(ports: NodePorts, limits: Limits, machine: StateMachine | null = null, build: Build = BUILD) {
 		checkLimits(limits);
@@ -89,21 +96,21 @@ export class Replica {
 		this.start(this.boot());
 	}
 
-	/** Does a start at once, or lets the next turns do it. */
+	/** Runs the steps of a start at once, or leaves them to the next turns if the ports ask for that. */
 	private start(slices: Slices<void>): void {
 		if (this.drivers.startsInSlices !== true) return atOnce(slices);
 		this.starting = new Slicer(slices);
-		// A board has no memory for a second one beside that of a node that returns. The next turn makes it.
+		// A rejoining node already has a bystander, and a board has no RAM for two. Drop it; the next turn makes a new one.
 		if (this.bystander === null) this.wait(STARTING);
 		else this.leave(STARTING);
 	}
 
-	/** How far the node is in its start, from 0 to 99, while `journalStatus` is STARTING. */
+	/** The progress of the start in percent, from 0 to 99, while `journalStatus` is STARTING. */
 	get startPercent(): number {
 		return this.starting?.percent ?? 0;
 	}
 
-	/** Starts the member that the flash holds, or only answers questions about the status. */
+	/** Starts the member that the flash holds. If that fails, the node only answers status requests. */
 	private *boot(): Slices<void> {
 		const { build, drivers: ports, inbox, limits } = this;
 		if (ports.id !== undefined && isOfAnother(ports.flash, ports.id)) return this.giveUp(FOREIGN_IDENTITY);
@@ -126,7 +133,7 @@ export class Replica {
 		this.wait(journalStatus);
 	}
 
-	/** Lets go of the member or the bystander, so that a board has memory for the next one. */
+	/** Releases the member or the bystander, so that a board has RAM for the next one. */
 	private leave(journalStatus: number): void {
 		this.journalStatus = journalStatus;
 		this.member = null;
@@ -135,7 +142,10 @@ export class Replica {
 		this.status = new StatusRow(this.drivers, journalStatus, this.frame);
 	}
 
-	/** Makes the member. @param first fingerprint of the cluster's first configuration */
+	/**
+	 * Creates the member.
+	 * @param first fingerprint of the cluster's first configuration
+	 */
 	private run(journal: Journal, state: StateMachine, configuration: Configuration, first: number): void {
 		const { build, drivers: ports, inbox, limits } = this;
 		checkLogRoom(journal.log.ring.sectors, ports.flash.sectorSize, limits);
@@ -175,7 +185,10 @@ export class Replica {
 		sealed.judge = admission;
 	}
 
-	/** @returns the state before the first command, for the snapshot to fill; null if its part of the flash is damaged */
+	/**
+	 * Creates the empty state machine into which the snapshot is loaded.
+	 * @returns null if the state machine's own region of the flash is damaged
+	 */
 	protected *openState(_journal: Journal, limits: Limits): Slices<StateMachine | null> {
 		yield 0;
 		assert(limits.treeSectors === undefined, "these limits keep the keys on flash: use LsmReplica");
@@ -186,7 +199,7 @@ export class Replica {
 		return new RamStorage(member);
 	}
 
-	/** Only answers questions about the status from now on. */
+	/** Creates the bystander. From now on the node only answers status requests. */
 	private wait(journalStatus: number): Bystander {
 		const bystander = new Bystander(this.drivers, this.limits, journalStatus, this.recorder);
 		this.journalStatus = journalStatus;
@@ -196,16 +209,17 @@ export class Replica {
 		return bystander;
 	}
 
-	/** Ends this incarnation, because the flash is an old image and lacks promises of later boots. */
+	/** Ends this incarnation, because the flash is an old image that lacks the votes and entries of later boots. */
 	private forget({ incarnation, medium }: Journal): number {
 		noteOldImage(medium, incarnation);
 		this.ports.network.hear?.(new Uint8Array(0), 0, 0);
-		// A board has no memory to wait beside the old member, which this turn still refers to. So the next turn does that.
+		// This turn still refers to the old member, and a board has no RAM for a bystander beside it. So the next turn
+		// creates the bystander.
 		this.leave(OLD_IMAGE);
 		return 0;
 	}
 
-	/** A turn of a node that does not run. */
+	/** Runs one turn of a node that is not running as a member. */
 	private waitingTurn(): number {
 		const isDrained = (this.bystander ?? this.wait(this.journalStatus)).drain(this.inbox);
 		if (this.starting !== null) {
@@ -215,7 +229,7 @@ export class Replica {
 		}
 		if (this.formatted !== null) this.start(this.comeBack());
 		else if (this.bystander?.amnesia?.isReplaced) {
-			// The boot is a start of its own: XS would keep the memory of the format as long as its caller runs.
+			// Format and boot are separate starts, because XS keeps the format's memory for as long as its caller runs.
 			this.formatted = this.bystander.amnesia.remains.superblock;
 			this.start(this.bystander.amnesia.format());
 			this.leave(STARTING);
@@ -229,19 +243,21 @@ export class Replica {
 		this.ports.trace.event(EVENT_RETURNS, this.frame.id, this.frame.incarnation, 0);
 	}
 
-	/** The identity of a node that has forgotten a promise and tries to return by itself; else null. */
+	/** The identity of this node while it tries to rejoin by itself after its journal was damaged; otherwise null. */
 	get returning(): Identity | null {
 		const remains = this.bystander?.amnesia?.remains;
 		return remains?.mayReturn ? remains.superblock : this.formatted;
 	}
 
-	/** Sets the application that is told the ends of `propose` calls. */
+	/** Sets the application whose `answered` is called when a `propose`, `read` or `changeConfiguration` ends. */
 	set application(application: Application | null) {
 		this.ownApplication = application;
 		if (this.member !== null) this.member.requests.application = application;
 	}
 
-	/** Sets the address at which this node reaches a member, if the configuration has another. Other members hear of it. */
+	/**
+	 * Overrides the address that the configuration has for a member. This node passes the address on to other members.
+	 */
 	setAddress(id: number, address: number, port: number): void {
 		const member = this.member;
 		const slot = member === null ? NOBODY : member.raft.configuration.slotOf(id);
@@ -250,52 +266,59 @@ export class Replica {
 	}
 
 	/**
-	 * Proposes a command of the application on this node. Only the leader accepts it. Commands of the key-value store are in
-	 * core/command.ts.
-	 * @returns the call; or a negative number: the reason why it was refused, negated
+	 * Proposes a command of the application on this node. Only the leader accepts it. The commands of the key-value store
+	 * are in core/command.ts.
+	 * @returns the number of the call, which `application.answered` gets later; or the negated reason of a refusal
 	 */
 	propose(bytes: Uint8Array, offset: number, length: number): number {
 		return this.member === null ? -UNFORMATTED : this.member.requests.propose(bytes, offset, length);
 	}
 
 	/**
-	 * Waits until the state machine of this node has applied everything that was committed before the call: a linearizable
-	 * read, at any node. When `application.answered` tells DONE, the application reads the state machine directly.
-	 * @returns the call; or a negative number: the reason why it was refused, negated
+	 * Begins a linearizable read, on any node. The call ends when this node has applied everything that was committed
+	 * before it began. When `application.answered` reports DONE, the application reads the state machine directly.
+	 * @returns the number of the call, which `application.answered` gets later; or the negated reason of a refusal
 	 */
 	read(): number {
 		return this.member === null ? -UNFORMATTED : this.member.requests.read();
 	}
 
 	/**
-	 * Changes the members. Only the leader accepts it.
-	 * @param next the members in ascending order; `expectedIndex` is the index of the configuration that the caller saw
-	 * @returns the call; or a negative number: the reason why it was refused, negated
+	 * Proposes a change of the membership. Only the leader accepts it.
+	 * @param next the new members, in ascending order of their ids
+	 * @param expectedIndex the log index of the configuration that the change is based on
+	 * @returns the number of the call, which `application.answered` gets later; or the negated reason of a refusal
 	 */
 	changeConfiguration(next: Configuration, expectedIndex: number): number {
 		if (this.member === null) return -UNFORMATTED;
 		return this.member.changeConfiguration(next, expectedIndex);
 	}
 
-	/** Prepares a stop: from now on the node refuses leadership, and hands over if it leads (core/raft/hand-over.ts). */
+	/**
+	 * Prepares the node for a stop. From now on it refuses to become leader, and if it is the leader, it transfers
+	 * leadership (core/raft/hand-over.ts).
+	 */
 	drain(): void {
 		if (this.member !== null) this.member.raft.drain();
 	}
 
-	/** Tells the node that time has passed that its clock did not count (core/ports.ts). Call it before the next turn. */
+	/**
+	 * Reports that time has passed which the node's clock did not count (core/ports.ts). Call it before the next turn.
+	 */
 	paused(): void {
 		if (this.member !== null) this.member.raft.paused();
 	}
 
 	/**
-	 * Handles the datagrams that came, does what is due, and moves effects. Call it when a datagram waits, and at the
-	 * latest when the returned time is over.
-	 * @returns milliseconds until the next turn
+	 * Runs one turn: handles received datagrams, fires due timers, and carries out the resulting writes and sends. Call
+	 * it when a datagram has arrived, and at the latest when the returned time has passed.
+	 * @returns milliseconds until the next turn is due
 	 */
 	turn(): number {
 		const { member } = this;
 		if (member === null) return this.waitingTurn();
-		// Not before: a board has no memory for a new member beside the sealed network of the node that waited.
+		// Read `ports` only here. A local that still held the bystander's sealed network would leave a board no RAM to
+		// create the member.
 		const { ports } = this;
 		const { raft, work } = member;
 		const startMs = ports.clock.milliseconds();
@@ -305,7 +328,7 @@ export class Replica {
 		const wasOfInbox = work.left <= 0;
 		this.skipsInbox = wasOfInbox;
 		const { leaseClock, repair } = member;
-		// After a stall, handle the waiting datagrams before the timers: a leader that spoke in the meantime is not dead.
+		// After a stall, handle the queued datagrams before the timers: they may show that the leader is still alive.
 		if (drained || this.busyTurns === BUSY_TURNS_MAX) {
 			raft.tick(startMs);
 			if (startMs >= leaseClock.nextMs) leaseClock.check();
@@ -316,7 +339,7 @@ export class Replica {
 			this.busyTurns++;
 		}
 		const hasWorked = moveEffects(raft, member) || this.upkeepDue || member.snapshots.waiting;
-		// Only when all responses have left: this may reset the state to the last snapshot.
+		// Maintain only after all responses were sent, because it may reset the state to the last snapshot.
 		if (startMs >= member.maintenanceMs && this.busyTurns === 0) {
 			if (member.hello.boots.isRestored) return this.forget(member.journal);
 			member.maintain(!hasWorked);
@@ -353,7 +376,10 @@ export class Replica {
 		return idleMs;
 	}
 
-	/** Handles datagrams for half of the turn's work. @returns true when the inbox is empty */
+	/**
+	 * Handles received datagrams, using up to half of the turn's work budget.
+	 * @returns true if no datagram is left
+	 */
 	private drainInbox(member: Member): boolean {
 		const { frame, inbox, ports } = this;
 		const { network } = ports;

@@ -1,6 +1,6 @@
 /**
- * Calls of clients and of the application on this node. Each is answered exactly once: with the state machine's result, with a
- * refusal, or with "outcome unknown". A repeated request joins the call that it repeats.
+ * Serves the calls of clients and of the application on this node. Each call is answered exactly once: with the state
+ * machine's result, with a refusal, or with "outcome unknown". A retried request joins its call that is under way.
  */
 
 import { type Configuration, NOBODY } from "../configuration";
@@ -64,11 +64,14 @@ interface RequestParts {
 
 export class Requests {
 	readonly calls: Calls;
-	/** The application that is told the ends of `propose` calls. */
+	/** The application on this board, whose `answered` gets the results of its calls. */
 	application: Application | null = null;
 	/** null if the cluster has no key. */
 	keyOrders: KeyOrders | null = null;
-	/** null if the cluster has no key, because anybody could then send firmware; and on a platform without slots. */
+	/**
+	 * null on a platform without firmware slots. Also null without a cluster key, because anybody could then send
+	 * firmware.
+	 */
 	firmware: Firmware | null = null;
 	/** True once the node has begun to drain because its flash is worn out. */
 	isWorn = false;
@@ -78,8 +81,9 @@ export class Requests {
 	private readonly machine: StateMachine;
 	private readonly responder: Responder;
 	readonly members: Members;
-	/** Both are null for another state machine than the store. */
+	/** null if the state machine is not the store. */
 	private readonly store: Store | null;
+	/** null if the state machine is not the store. */
 	private readonly registrations: Registrations | null;
 
 	constructor({ machine, raft, recorder, responder, storage, work }: RequestParts, ports: NodePorts) {
@@ -100,7 +104,7 @@ export class Requests {
 		this.registrations = machine instanceof Store ? new Registrations(raft, machine, this) : null;
 	}
 
-	/** Handles the request that the responder has decoded. It is not a question about the status. */
+	/** Handles the request that the responder has decoded. Status requests were answered earlier and do not get here. */
 	receive(bytes: Uint8Array): void {
 		const { answers } = this;
 		const { fields } = answers.request;
@@ -153,7 +157,10 @@ export class Requests {
 		this.answers.refuse(reason);
 	}
 
-	/** @returns true if a worn node refuses the command. An operator who ends the drain accepts the risk. */
+	/**
+	 * Decides whether a node with worn flash refuses the command. It refuses commands that add data, unless an operator
+	 * has accepted the risk by ending the drain.
+	 */
 	private sparesFlash(bytes: Uint8Array, offset: number, length: number): boolean {
 		const { machine, raft } = this;
 		return raft.role === LEADER && raft.isDraining && machine.adds?.(bytes, offset, length) === true;
@@ -179,7 +186,7 @@ export class Requests {
 		if (this.keyOrders === null) return BAD_REQUEST;
 		const reason = this.keyOrders.follow(fields[REQUEST_LIMIT], bytes, offset, length);
 		if (reason !== DONE || fields[REQUEST_LIMIT] !== KEYS_REMOVE) return reason;
-		// The others do not know that their sessions with this node have ended. A HELLO opens new ones.
+		// The peers do not know that their encrypted sessions with this node have ended. A HELLO opens new ones.
 		const { self, slots } = this.raft;
 		for (let slot = 0; slot < slots.count; slot++)
 			if (slot !== self && slots.ids[slot] !== 0) this.raft.wantAnswer(slot);
@@ -240,7 +247,10 @@ export class Requests {
 
 	// Answers.
 
-	/** Ends the reads that wait, because a snapshot replaces the state. @param index of the last entry of that state */
+	/**
+	 * Ends the waiting reads, because a snapshot replaces the state.
+	 * @param index of the last entry in the state that is replaced
+	 */
 	forgetState(index: number): void {
 		this.reads.queue.clear();
 		this.answers.admission?.awaitIndex(index);
@@ -275,14 +285,14 @@ export class Requests {
 		else if (origin !== ORIGIN_SILENT) this.application?.answered(call, reason, revision);
 	}
 
-	/** Ends a call that consensus has completed: serves a read, or sends the reason. */
+	/** Ends a call that the Raft core has completed: serves a read, or sends the reason. */
 	complete(call: number, reason: number): void {
 		const { answers, responder } = this;
 		const operation = this.calls.operations[call];
 		const isRead = requestKind(operation) === READ_REQUEST;
 		const isChange = operation === OPERATION_CHANGE;
 		const isOwn = this.calls.origins[call] !== ORIGIN_CLIENT;
-		// The application reads the state when it is told, so the state must be whole then.
+		// The application reads the state inside its callback, so queue the call until no command is half applied.
 		if (isOwn && isRead && reason === DONE) return this.reads.queue.add(call);
 		if (isOwn) return this.endOwn(call, reason, isRead || isChange ? this.machine.revision : 0);
 		if (isRead) return this.reads.complete(call, reason);

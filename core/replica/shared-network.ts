@@ -1,12 +1,12 @@
 /**
- * One UDP socket for a node and a client in the same program. The node has this as its network. An answer to the client
- * does not reach the node, and what the client sends to the node of its own board does not leave the board:
+ * Shares one UDP socket between a node and a client in the same program. The node uses this class as its network.
+ * Answers to the client do not reach the node, and requests from the client to its own node do not leave the board:
  *
  *   other members <-> socket <-> SharedNetwork <-> node
  *                                      |
  *                                    client
  *
- * The driver below filters nothing then (`Network.hear`), because its filter knows only frames for the node.
+ * This class has no `Network.hear`, so the driver below it filters nothing: its filter would drop the client's frames.
  */
 import { copy } from "../bytes";
 import type { Client } from "../client/client";
@@ -29,13 +29,19 @@ export class SharedNetwork implements Network {
 		this.network = network;
 	}
 
-	/** Lets a client send and receive. @param answered called after each answer: it must take it before it returns */
+	/**
+	 * Lets a client send and receive through this network.
+	 * @param answered called after each datagram for the client; it must drain the client's answers before it returns
+	 */
 	connect(client: Client, answered: () => void): void {
 		this.client = client;
 		this.answered = answered;
 	}
 
-	/** Sends what the client has to send, and gives it its answers. @returns the length of a datagram for the node, or 0 */
+	/**
+	 * Sends the client's datagrams and delivers its answers, until there is a datagram for the node.
+	 * @returns the length of that datagram, or 0 if there is none
+	 */
 	receive(buffer: Uint8Array): number {
 		const { client, network } = this;
 		for (;;) {
@@ -73,15 +79,16 @@ export class SharedNetwork implements Network {
 }
 
 /**
- * Tells a client where its node reaches a member now, from a frame that the node sends. Every node sends to the leader. A
- * HELLO proves nothing, because it may go to a rumoured address.
+ * Updates the client's address of a member from a frame that the node sends to that member. Every node sends to the
+ * leader, so the client learns the leader's address. HELLOs are ignored, because they may go to unconfirmed addresses.
  */
 function followNode({ members }: Client, address: number, port: number, frame: Uint8Array): void {
 	const id = frame[RECEIVER_AT];
 	if (id === CLIENT_ID || id === frame[SENDER_AT] || frame[SENDER_AT] === CLIENT_ID) return;
 	if ((frame[0] & HELLO_FLAG) !== 0) return;
 	if (members.count === members.ids.length && members.placeOf(id) === NO_ENDPOINT) {
-		// Former members have filled the list. If the place is that of a present one, a frame to it brings it back.
+		// Former members have filled the list, so overwrite one entry. If that was a current member, the next frame to it
+		// adds it again.
 		let place = id % members.count;
 		if (members.addresses[place] === OWN_NODE) place = (place + 1) % members.count;
 		if (members.addresses[place] === OWN_NODE) return;
@@ -90,7 +97,10 @@ function followNode({ members }: Client, address: number, port: number, frame: U
 	members.set(id, address, port);
 }
 
-/** Tells a client the members of a configuration. @param own id of the node in the same program, or 0 */
+/**
+ * Gives a client the addresses of a configuration's members.
+ * @param own id of the node in the same program, or 0
+ */
 export function learnMembers(client: Client, configuration: Configuration, own: number): void {
 	const { addresses, count, ids, ports } = configuration;
 	for (let place = 0; place < count; place++)

@@ -5,8 +5,8 @@
  *       ▲                                                          │
  *       └───────── reject, a crash, a power cut, a minute ─────────┘
  *
- * A client repeats an order until it has an answer, also across a restart. So each order names its image, and a copy
- * changes nothing. The port keeps all state, because a board's heap has no room for it.
+ * A client repeats an order until it gets an answer, even across a restart. So each order names its image, and a
+ * duplicate changes nothing. The firmware port keeps all state, because a board's heap has no room for it.
  */
 import { readIntegers, writeIntegers } from "../../bytes";
 import {
@@ -35,14 +35,14 @@ import type { Answers } from "../calls/answers";
 import { PAGE_BYTES } from "../calls/responder";
 
 /**
- * Follows the order that the responder has decoded, and answers with the state of the slots. The reason is DONE; CONFLICT
- * if the order does not fit that state; NO_SPACE if the flash does not take the image; or BAD_REQUEST, also for an image
- * that fails its check.
+ * Carries out the order that the responder has decoded, and answers with the state of the firmware slots. The reason is
+ * DONE; CONFLICT if the order does not fit that state; NO_SPACE if the flash does not take the image; or BAD_REQUEST
+ * for a malformed order or an image that fails its check.
  */
 export function answerFirmwareOrder(firmware: Firmware | null, answers: Answers, bytes: Uint8Array): void {
 	if (firmware === null) return answers.refuse(BAD_REQUEST);
 	const { page, request, response } = answers.responder;
-	// The response is begun only later, so its row is free.
+	// Use the response's row as scratch space, because the response is not begun until `reply`.
 	const { fields, row } = response;
 	const end = request.offset + request.length;
 	if (readIntegers(bytes, request.offset, end, row, 0, 2) !== end || fields[0] > 0xffffffff)
@@ -87,7 +87,7 @@ function writeImage(
 ): number {
 	if (!isReceiving(firmware, image)) return CONFLICT;
 	if (length === 0 || at + length > firmware.state(FIRMWARE_INCOMING_BYTES)) return BAD_REQUEST;
-	// The chunk is a copy, or an earlier one was lost. The answer tells the client where to go on.
+	// The chunk is a duplicate, or an earlier chunk was lost. The answer has the offset at which the client must go on.
 	if (at !== firmware.state(FIRMWARE_RECEIVED_BYTES)) return DONE;
 	return firmware.append(bytes, offset, length) ? DONE : NO_SPACE;
 }

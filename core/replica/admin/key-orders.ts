@@ -15,7 +15,10 @@ import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../reasons";
 import type { SealedNetwork } from "../../secure/network";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../wire/client-messages";
 
-/** @returns the live keys after a step; the same object if nothing changes; null if the step is not possible now */
+/**
+ * Computes the cluster keys after one step of a rotation.
+ * @returns the same object if nothing changes; null if the step is not possible now
+ */
 export function secretsAfter(secrets: Secrets, step: number, id: number, bytes: Uint8Array): Secrets | null {
 	const place = secrets.findIndex((secret) => secret.id === id);
 	if (step === KEYS_ADD) {
@@ -37,7 +40,7 @@ export class KeyOrders {
 	}
 
 	/**
-	 * Follows an order.
+	 * Carries out one step of a rotation.
 	 * @param step KEYS_ADD, KEYS_USE or KEYS_REMOVE
 	 * @param bytes the key's id at `offset`, and for KEYS_ADD the key
 	 * @returns DONE, when the flash has the new keys; NO_SPACE if it is worn out; else why nothing has changed
@@ -49,7 +52,7 @@ export class KeyOrders {
 		const secrets = readSecrets(medium.flash);
 		const next = secretsAfter(secrets, step, bytes[offset], bytes.slice(offset + 1, offset + length));
 		if (next === null) return CONFLICT;
-		// Also if the flash seems to have them: an order that failed or was cut off may have left them in one sector only.
+		// Write even if the flash seems to have these keys: an interrupted order may have left them in only one sector.
 		if (!changeSecrets(medium, next)) return NO_SPACE;
 		network.setKeys(next);
 		return DONE;

@@ -1,6 +1,7 @@
 /**
- * The leader tells a client the members, and takes a change of them. The client sends back the page that it got, with
- * its changes. The index in the page says which configuration the client has seen, so a change is a compare-and-set.
+ * Serves the members page to clients, and accepts changes of the membership. A client sends back the configuration that
+ * it got, with its changes. The log index in it identifies the configuration that the client has seen, so a change is a
+ * compare-and-set. The page is:
  *
  *   configuration, commit index, last index, match index of each member in its order   (a CBOR sequence)
  */
@@ -30,7 +31,10 @@ export class Members {
 		this.row = new DataView(this.fields.buffer);
 	}
 
-	/** Writes the page at the start of `target`. @returns its bytes, 0 when it does not fit */
+	/**
+	 * Writes the page at the start of `target`.
+	 * @returns its bytes, 0 when it does not fit
+	 */
 	write(target: Uint8Array, limit: number): number {
 		const { fields, raft } = this;
 		const { configuration, log, progress } = raft;
@@ -46,9 +50,10 @@ export class Members {
 	}
 
 	/**
-	 * Lets the later incarnation of a node take the place of the earlier one, with its vote, in one change. The earlier one
-	 * has forgotten what it promised, or an operator replaces it. Consensus refuses the change until the learner has caught
-	 * up. What is left to do stands in the configuration, so the next leader continues.
+	 * Replaces the earlier incarnation of a node by its later incarnation, which also gets the vote, in one change. This
+	 * is needed when the earlier incarnation lost its journal, or an operator replaces the board. The Raft core refuses
+	 * the change until the learner has caught up. The configuration itself shows that the replacement is pending, so the
+	 * next leader continues it.
 	 */
 	succeed(): void {
 		const { asked, raft } = this;
@@ -69,7 +74,10 @@ export class Members {
 		raft.changeConfiguration(asked, configuration.index, NO_CALL);
 	}
 
-	/** Begins a change to the configuration in `bytes[offset, +length)`. @returns DONE, or the reason why it is refused */
+	/**
+	 * Begins a change to the configuration in `bytes[offset, +length)`.
+	 * @returns DONE, or the reason why it is refused
+	 */
 	change(bytes: Uint8Array, offset: number, length: number, call: number): number {
 		const { asked } = this;
 		if (!this.codec.read(bytes, offset, length, asked)) return BAD_REQUEST;

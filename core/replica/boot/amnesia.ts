@@ -1,6 +1,7 @@
 /**
- * A node whose journal is damaged may have forgotten a vote, or an entry that it acknowledged. So it never votes or
- * acknowledges again in its incarnation. It returns by itself in the next one, as a client of its own cluster:
+ * A node whose journal is damaged may have forgotten a vote, or an entry that it acknowledged. We call such a node
+ * forgetful. It must never vote or acknowledge again in its incarnation. Instead it acts as a client of its own
+ * cluster, and asks to rejoin in the next incarnation (2.1 is id 2, incarnation 1):
  *
  *   node 2.1, forgetful                       leader
  *                                  ◀─────────  HELLO: is 2.1 there?
@@ -12,8 +13,8 @@
  * Until then the damaged flash stays as it is: if the cluster has no majority, it may be the last copy of something. Each
  * step can be repeated, so a power cut at any moment does no harm.
  *
- * The node speaks only to a member that spoke to it, about once a second. The leader asks silent members who they are
- * (hello.ts), so the node needs no address.
+ * The node sends only to a member that has just sent to it, about once a second. The leader sends HELLOs to silent
+ * members (peers/hello.ts), so the node needs to know no address.
  */
 import { MembersPage } from "../../client/administration";
 import { Configuration, NOBODY, ROLE_LEARNER, ROLE_NONE, ROLE_WITNESS_LEARNER } from "../../configuration";
@@ -56,7 +57,7 @@ export class Amnesia {
 	/** Why a leader refused the change, or DONE (core/reasons.ts). */
 	refusal = DONE;
 	readonly remains: Remains;
-	/** Those of the drivers, or with a key the same with a sealed network. */
+	/** The drivers' ports, with the network wrapped in a sealed network if the flash has a cluster key. */
 	readonly ports: NodePorts;
 	private readonly limits: Limits;
 	private readonly frame: Frame;
@@ -83,11 +84,14 @@ export class Amnesia {
 		ports.trace.event(EVENT_AMNESIA, cause, remains.nextIncarnation, remains.mayReturn ? 1 : 0);
 	}
 
-	/** Asks the member that has just spoken to this node for the members. Only a leader answers with them. */
+	/**
+	 * Requests the members page from the member that has just sent to this node. Only the leader answers with the page.
+	 */
 	heard(id: number): void {
 		const nowMs = this.ports.clock.milliseconds();
 		if (!this.remains.mayReturn || this.isReplaced) return;
-		// All members greet with the same period, so the leader's greeting may fall into each pause.
+		// Ask a known leader at once. All members send HELLOs with the same period, so the leader's HELLO could otherwise
+		// fall into the pause every time.
 		if (id === this.leader) this.leader = 0;
 		else if (nowMs - this.askedMs < ASK_MS) return;
 		this.askedMs = nowMs;
@@ -111,7 +115,7 @@ export class Amnesia {
 		if (end > 0) network.send(network.sourceAddress, network.sourcePort, datagram, frame.seal(datagram, end));
 	}
 
-	/** Takes a datagram that is not for the node itself: it may answer the last question. */
+	/** Handles a datagram that is not addressed to the node as a member. It may answer the node's last request. */
 	receive(bytes: Uint8Array, length: number): void {
 		const { frame, message } = this;
 		if (frame.check(bytes, length) !== ACCEPTED) return;
@@ -125,7 +129,7 @@ export class Amnesia {
 		if (reason === DONE && this.page.read(bytes, message.offset, message.length)) this.judge(frame.sender);
 	}
 
-	/** Takes the next step that the leader's members allow. */
+	/** Takes the next step towards rejoining, based on the leader's members page. */
 	private judge(leader: number): void {
 		const { page, remains } = this;
 		const { configuration } = page;
@@ -135,7 +139,7 @@ export class Amnesia {
 		if (latest === NOBODY) return;
 		const isSettled = page.commitIndex >= configuration.index && !configuration.isJoint();
 		if (configuration.incarnations[latest] !== incarnation) {
-			// Without a note it is another board that has replaced this one.
+			// If the flash has no note that this node asked, the new incarnation is another board that has replaced this one.
 			const isOwn = remains.hasAsked && configuration.incarnations[latest] === remains.nextIncarnation;
 			if (isOwn && isSettled) this.isReplaced = true;
 			return;
@@ -172,7 +176,10 @@ export class Amnesia {
 	}
 }
 
-/** @returns the forgetful node that the flash belongs to; null if its journal is damaged in another way */
+/**
+ * Prepares the rejoining of a forgetful node.
+ * @returns null if the journal failed to open for another reason
+ */
 export function findAmnesia(ports: NodePorts, limits: Limits, status: number): Amnesia | null {
 	const remains = findRemains(ports.flash, limits, status);
 	return remains === null ? null : new Amnesia(waitingPorts(ports, remains.superblock), limits, remains, status);

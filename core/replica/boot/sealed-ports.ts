@@ -1,4 +1,4 @@
-/** Puts the network that seals frames between a node and its driver, if the flash has the cluster's key. */
+/** Wraps a node's network in one that authenticates and encrypts ("seals") frames, if the flash has a cluster key. */
 import { assert } from "../../assert";
 import type { Identity } from "../../journal/identity";
 import type { Journal } from "../../journal/journal";
@@ -20,7 +20,7 @@ function keysOf({ cipher, flash }: NodePorts, identity: Identity): Keys | null {
 	return keys;
 }
 
-/** @returns the network of a node that hears and sends only sealed frames; null if the flash has no key */
+/** @returns a network that accepts and sends only sealed frames; null if the flash has no cluster key */
 export function sealedNetwork(ports: NodePorts, journal: Journal, limits: Limits): SealedNetwork | null {
 	const keys = keysOf(ports, journal);
 	if (keys === null) return null;
@@ -33,7 +33,9 @@ export function sealedNetwork(ports: NodePorts, journal: Journal, limits: Limits
 	return sealed;
 }
 
-/** @returns the ports of a node that may have forgotten a promise, with such a network if the flash has a key */
+/**
+ * @returns the ports for a node that is not running as a member, with a sealed network if the flash has a cluster key
+ */
 export function waitingPorts(ports: NodePorts, identity: Identity): NodePorts {
 	const keys = keysOf(ports, identity);
 	if (keys === null) return ports;

@@ -1,4 +1,7 @@
-/** Opens the calls of clients, and answers each exactly once. A repeated request joins the call that it repeats. */
+/**
+ * Opens a call for each client request, and answers it exactly once. A retried request joins its call that is under
+ * way.
+ */
 import { NO_ROOM } from "../../bytes";
 import { NOBODY } from "../../configuration";
 import type { Network } from "../../ports";
@@ -30,7 +33,7 @@ import { Calls } from "./calls";
 import { leaderAgeMs } from "./node-reads";
 import type { Responder } from "./responder";
 
-/** What the parts of a node ask about users. admission.ts explains it. */
+/** The checks of users' rights that other parts of a node need. kv/admission.ts implements and describes them. */
 interface Users {
 	readonly owner: number;
 	readonly isGuest: boolean;
@@ -46,24 +49,30 @@ interface Users {
 	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean): number;
 }
 
-/** The leader's queue for the ends of large leases. lsm/lease-ends.ts explains it. */
+/** The leader's queue for commands that end large leases. lsm/lease-ends.ts implements and describes it. */
 export interface LeaseEnds {
 	/** Commands in the queue. */
 	readonly count: number;
-	/** Proposes a command, or queues it. @returns as `Raft.propose` */
+	/**
+	 * Proposes a command, or queues it.
+	 * @returns as `Raft.propose`
+	 */
 	propose(bytes: Uint8Array, offset: number, length: number, call: number): number;
-	/** @returns true if the end of the lease with this id is in the queue */
+	/** @returns true if a command that ends the lease with this id is in the queue */
 	holds(id: number): boolean;
-	/** Proposes all queued commands now, before one that must not overtake them. @returns as `Raft.propose` */
+	/**
+	 * Proposes all queued commands now, before one that must not overtake them.
+	 * @returns as `Raft.propose`
+	 */
 	flush(): number;
 	/** As `flush`, but only if a command of the application would overtake an earlier one of the application. */
 	keepLocalOrder(bytes: Uint8Array, offset: number, length: number): number;
-	/** At a follower: cuts an append off before an end that must wait. */
+	/** At a follower, cuts an append short before an entry that ends a large lease and must wait. */
 	screen(message: Message): void;
 }
 
 export class Answers {
-	/** null unless the cluster has a key and replicates the store. */
+	/** null unless the cluster has a cluster key and its state machine is the store. */
 	admission: Users | null = null;
 	/** null unless the node keeps its keys on flash. */
 	leaseEnds: LeaseEnds | null = null;
@@ -71,7 +80,7 @@ export class Answers {
 	readonly responder: Responder;
 	/** The request that the responder has decoded. */
 	readonly request: ClientMessage;
-	/** Counts how calls end; null if the node keeps no records. */
+	/** Counts how calls end; null if the node records no metrics. */
 	readonly recorder: Recorder | null;
 	private readonly raft: Raft;
 	private readonly machine: StateMachine;
@@ -88,7 +97,10 @@ export class Answers {
 		this.request = responder.request;
 	}
 
-	/** @returns true if the request repeats one under way: the response goes to the address of the last repetition */
+	/**
+	 * Joins a retried request to its call that is under way. The response will go to the address of the latest retry.
+	 * @returns true if the request is a retry, which needs no further handling
+	 */
 	joins(): boolean {
 		const fields = this.request.fields;
 		const call = this.calls.find(fields[NONCE_HIGH], fields[NONCE_LOW], fields[REQUEST_NUMBER]);
@@ -105,14 +117,19 @@ export class Answers {
 		return true;
 	}
 
-	/** Opens a call for the request. @returns NO_CALL when all of its kind are under way */
+	/**
+	 * Opens a call for the request.
+	 * @returns NO_CALL if no call of its kind is free
+	 */
 	open(isRead: boolean): number {
 		const call = this.calls.open(isRead, this.request.fields, this.network.sourceAddress, this.network.sourcePort);
 		this.admission?.opened(call);
 		return call;
 	}
 
-	/** Keeps the request's call if its work has begun, which DONE says. Else it closes the call and refuses the request. */
+	/**
+	 * Keeps the request's call if `reason` is DONE, which means that its work has begun. Otherwise refuses the request.
+	 */
 	keepIfBegun(call: number, reason: number): void {
 		if (reason === DONE) return;
 		this.calls.close(call);
@@ -135,7 +152,7 @@ export class Answers {
 		responder.reply(this.network.sourceAddress, this.network.sourcePort, responder.page, 0, 0);
 	}
 
-	/** Answers the request at once with its outcome, and the first bytes of the responder's page. */
+	/** Answers the request at once, with `reason` and the first `length` bytes of the responder's page. */
 	reply(reason: number, length = 0): void {
 		const { responder } = this;
 		this.echo(reason);
@@ -181,7 +198,7 @@ export class Answers {
 	/** Sends the response of a call and closes it. */
 	end(call: number, bytes: Uint8Array, offset: number, length: number): void {
 		const { admission, calls, responder } = this;
-		// First the bytes: to look for the user may overwrite them.
+		// Encode first, because looking up the user may overwrite the buffer that holds `bytes`.
 		const end = responder.encode(bytes, offset, length);
 		if (admission === null || (end !== NO_ROOM && admission.addresses(call)))
 			responder.send(calls.addresses[call], calls.ports[call], end);

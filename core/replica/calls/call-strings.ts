@@ -1,12 +1,12 @@
 /**
- * The two byte strings of each read and watch that waits, in one piece of memory: most keys are short, so strings of
- * their own length take a fraction of what the longest ones would.
+ * Stores the two byte strings (key and range end) of each waiting read and watch in one shared buffer. Most keys are
+ * short, so this takes a fraction of the memory that fixed slots for the longest keys would.
  *
  *   bytes   | key end | key │ ended │ key end |          free          |
  *           0                                 end
  *
- * When a call ends, it leaves a gap. The strings move together only when a new call does not find room at the end.
- * Watches wait for long, so they get at most half of the room: a read then always finds the other half.
+ * A call that ends leaves a gap. The buffer is compacted only when a new call finds no room at the end. Watches wait
+ * for a long time, so they get at most half of the buffer, and reads always have the other half.
  */
 import { assert } from "../../assert";
 import { copy } from "../../bytes";
@@ -16,13 +16,13 @@ const BYTES_EACH = 96;
 
 export class CallStrings {
 	readonly bytes: Uint8Array;
-	/** By call: where its first string begins, which the second one follows; and their lengths. */
+	/** By call: the offset of its first string, which the second string follows. */
 	readonly offsets: Uint16Array;
 	readonly firstLengths: Uint16Array;
 	readonly secondLengths: Uint16Array;
 	private readonly reads: number;
 	private end = 0;
-	/** Bytes in use: by all calls, and by watches. */
+	/** Bytes in use by all calls. */
 	private used = 0;
 	private usedByWatches = 0;
 
@@ -41,7 +41,10 @@ export class CallStrings {
 		this.reads = reads;
 	}
 
-	/** Copies the strings of a call from `source`. @returns false if there is no room for them */
+	/**
+	 * Copies the strings of a call from `source`.
+	 * @returns false if there is no room for them
+	 */
 	keep(
 		call: number,
 		source: Uint8Array,
@@ -80,7 +83,7 @@ export class CallStrings {
 		this.secondLengths[call] = 0;
 	}
 
-	/** Moves all strings together, in the order of their places. */
+	/** Closes the gaps by moving the strings down, in the order of their offsets. */
 	private compact(): void {
 		const { bytes, firstLengths, offsets, secondLengths } = this;
 		let end = 0;

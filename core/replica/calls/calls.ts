@@ -1,6 +1,6 @@
 /**
- * The calls that are under way at this node: which client asked, and where the response goes. A call is a number from 1
- * on, or NO_CALL. The consensus core carries the number and gives it back exactly once.
+ * The table of calls that are under way at this node: which client asked, and where the response goes. A call is an
+ * index into this table, from 1 on, or NO_CALL. The Raft core carries that number and gives it back exactly once.
  */
 
 import { assert } from "../../assert";
@@ -11,11 +11,11 @@ import { CallStrings } from "./call-strings";
 
 /** The call came from a client, in a datagram. */
 export const ORIGIN_CLIENT = 1;
-/** The call came from the application on this node. `Application.answered` tells its end. */
+/** The call came from the application on this node. `Application.answered` reports its end. */
 export const ORIGIN_LOCAL = 2;
-/** The leader itself ends a lease or notes its remaining time (lease-clock.ts). */
+/** The leader itself expires a lease or checkpoints its remaining time (kv/lease-clock.ts). */
 export const ORIGIN_LEADER = 3;
-/** The leader itself ends a session (registrations.ts). Nobody waits for that. */
+/** The leader itself closes a session (kv/registrations.ts). Nobody waits for the result. */
 export const ORIGIN_SILENT = 4;
 
 const FREE = 0;
@@ -28,30 +28,38 @@ export class Calls {
 	readonly requests: Uint32Array;
 	readonly addresses: Uint32Array;
 	readonly ports: Uint16Array;
-	/** By call, for a read: its limit. For any other call of a client: its user (admission.ts). */
+	/**
+	 * By call: a read's limit. For any other call of a client, its user (kv/admission.ts). For a call of ORIGIN_LEADER,
+	 * its index in `LeaseClock.entryIds`.
+	 */
 	readonly limits: Uint16Array;
 	/** By call, for a read: most bytes of its page, 0 for as many as fit. */
 	readonly pageBytes: Uint16Array;
-	/** By call, for a read: the revision at which the state is read, 0 for the latest; and flags (core/store/view.ts). */
+	/** By call, for a read: the revision at which the state is read, 0 for the latest. */
 	readonly revisions: Float64Array;
+	/** By call, for a read: its flags (core/store/view.ts). */
 	readonly flags: Uint8Array;
 	/** The two byte strings of each read and watch, kept until the node can serve it. */
 	readonly strings: CallStrings;
 	/**
-	 * A hash table of the clients' calls, which finds a repeated request. A chain begins at 2 × bucket + 1, and goes on
-	 * at 2 × call. `indexOf` would not do: on XS it takes some 500 instructions for each element.
+	 * A chained hash table of the clients' calls, to find a retried request. The head of a bucket's chain is at index 2 ×
+	 * bucket + 1, and the successor of a call at 2 × call. `indexOf` is too slow: on XS it takes some 500 instructions
+	 * for each element.
 	 */
 	private readonly chains: Uint16Array;
-	/** Free calls: first those for reads, then those for watches, which both keep keys, and then those for writes. */
+	/** Three stacks of free calls, one after the other: for reads, for watches and for writes. */
 	private readonly free: Uint16Array;
 	private readonly reads: number;
+	/** The number of calls for reads and watches together. Only these calls keep keys. */
 	private readonly keeping: number;
 	private freeReads: number;
 	private freeWatches: number;
 	private freeWrites: number;
 
 	/**
-	 * @param writes most writes under way at once; `reads` and `watches` are the same for reads and watches
+	 * @param writes the most writes under way at once
+	 * @param reads the most reads under way at once
+	 * @param watches the most watches under way at once
 	 * @param keyBytes most bytes of a key; the start of a range's next page is one byte longer
 	 */
 	constructor(writes: number, reads: number, watches: number, keyBytes: number) {
@@ -102,8 +110,9 @@ export class Calls {
 	}
 
 	/**
+	 * Opens a call that has no client.
 	 * @param origin any but ORIGIN_CLIENT
-	 * @returns a call of this node, or NO_CALL when all are under way
+	 * @returns NO_CALL if no call for a write is free
 	 */
 	openLocal(operation: number, origin = ORIGIN_LOCAL): number {
 		const call = this.take(false);
@@ -124,8 +133,9 @@ export class Calls {
 	}
 
 	/**
-	 * @param fields of the client's request
-	 * @returns its call, or NO_CALL when all of its kind are under way
+	 * Opens a call for a client's request.
+	 * @param fields of the request
+	 * @returns NO_CALL if no call of its kind is free
 	 */
 	open(isRead: boolean, fields: Float64Array, address: number, port: number): number {
 		const operation = fields[REQUEST_OPERATION];

@@ -15,10 +15,10 @@ import type { StateMachine } from "../../state-machine";
 import { AGE_UNKNOWN, OPERATION_FOLLOWER_GET, OPERATION_FOLLOWER_RANGE } from "../../wire/client-messages";
 
 /**
- * Says how old this node's state may be.
- * @returns milliseconds since the node heard a leader; at a leader, since it opened the latest round that a quorum has
- * answered. AGE_UNKNOWN without such a time, and at a leader whose state may lack entries that were committed long ago:
- * before it has committed an entry of its term, and while it has not applied all committed entries
+ * Computes how stale this node's state may be. At a follower that is the time since it last heard the leader. At the
+ * leader it is the time since it began the latest round of heartbeats that a quorum has answered.
+ * @returns milliseconds, or AGE_UNKNOWN if there is no such time. Also AGE_UNKNOWN at a leader whose state may lack
+ * committed entries, because it has not yet committed an entry of its term or not yet applied all committed entries
  */
 export function leaderAgeMs(raft: Raft): number {
 	const isBehind = raft.commitIndex < raft.termStartIndex || raft.appliedIndex < raft.commitIndex;
@@ -38,8 +38,9 @@ export class NodeReads {
 	/** Calls that wait for a revision: `waiting[0, count)`, in any order. */
 	count = 0;
 	private readonly waiting: Uint16Array;
-	/** By call: the revision that the state must have, and until when the call waits for it. */
+	/** By call: the revision that the state must reach. */
 	private readonly revisions: Float64Array;
+	/** By call: when it stops waiting for that revision. */
 	private readonly deadlinesMs: Float64Array;
 	private readonly raft: Raft;
 	private readonly machine: StateMachine;
@@ -55,7 +56,10 @@ export class NodeReads {
 		this.deadlinesMs = new Float64Array(capacity + 1);
 	}
 
-	/** Begins a read. Its keys are in `Calls.bytes`. @returns DONE, or the reason why it is refused */
+	/**
+	 * Begins a read. Its keys are in `Calls.strings`.
+	 * @returns DONE, or the reason why it is refused
+	 */
 	begin(call: number, operation: number, revision: number): number {
 		if (this.raft.isWitness) return NO_STATE;
 		const { reason } = this.raft.refusal;

@@ -1,6 +1,7 @@
 /**
- * Reads by clients. They are the same for every state machine up to the moment at which the state is new enough: then
- * this class passes the question to the state machine, and `Reads` (reads.ts) serves what only the key-value store has.
+ * Serves reads by clients. Waiting until the state is new enough works alike for every state machine. After that, this
+ * class passes the query to the state machine. Its subclass `Reads` (kv/reads.ts) adds the reads of the key-value
+ * store.
  */
 
 import type { Limits } from "../../limits";
@@ -33,12 +34,15 @@ import { NodeReads } from "./node-reads";
 import { ReadQueue } from "./read-queue";
 import { PAGE_BYTES } from "./responder";
 
-/** Work of a service that time or new entries make due. A turn looks at the fields, and calls `check` only if it must. */
+/**
+ * A service that has work when time passes or entries are applied. A turn calls `check` only if the fields call for it.
+ */
 export interface Due {
 	/** How many calls wait. */
 	readonly count: number;
-	/** When `check` must be called next, and when it has something to do; Infinity for never. */
+	/** When `check` must be called next; Infinity for never. */
 	readonly nextMs: number;
+	/** When `check` has work to do, so that the node must wake up; Infinity for never. */
 	readonly dueMs: number;
 	check(): void;
 	nextDeadlineMs(): number;
@@ -56,8 +60,9 @@ const NOTHING_DUE: Due = Object.freeze({
 export class Queries {
 	/** Reads that this node serves whether it leads or not. */
 	readonly nodeReads: NodeReads;
-	/** The store's leases and watches. */
+	/** The timers of the store's leases. */
 	readonly leaseClock: Pick<Due, "nextMs" | "dueMs" | "check"> = NOTHING_DUE;
+	/** The store's watches. */
 	readonly watches: Pick<Due, "count" | "check" | "nextDeadlineMs"> = NOTHING_DUE;
 	readonly queue: ReadQueue;
 	/** Ends the reads of the application on this node. Set before the node starts. */
@@ -71,7 +76,7 @@ export class Queries {
 	constructor(raft: Raft, machine: StateMachine, answers: Answers, limits: Limits, work: Work) {
 		this.raft = raft;
 		this.work = work;
-		// A read of the application takes the call of a write.
+		// A read by the application uses a call from the pool of writes, so the queue needs room for both kinds.
 		this.queue = new ReadQueue(this, work, limits.reads + limits.proposals);
 		this.machine = machine;
 		this.answers = answers;
@@ -121,17 +126,20 @@ export class Queries {
 		calls.limits[call] = request.fields[REQUEST_LIMIT];
 		calls.pageBytes[call] = request.fields[REQUEST_BYTES];
 		calls.revisions[call] = request.fields[READ_REQUEST_REVISION];
-		// Without a key there are no users, and a program may use their keys.
+		// A cluster without a cluster key has no users, so a program may use the keys that would hold their records.
 		calls.flags[call] = request.fields[READ_REQUEST_FLAGS] & (this.answers.admission === null ? ~WITHOUT_USERS : -1);
 		return call;
 	}
 
-	/** Begins a read. @returns DONE, or the reason why it is refused */
+	/**
+	 * Begins a read.
+	 * @returns DONE, or the reason why it is refused
+	 */
 	protected begin(call: number, operation: number, notBefore: number): number {
 		return isLeaderRead(operation) ? this.raft.read(call) : this.nodeReads.begin(call, operation, notBefore);
 	}
 
-	/** Ends a read that consensus has completed: serves it, or sends the reason. */
+	/** Ends a read that the Raft core has confirmed or refused: serves it, or sends the reason. */
 	complete(call: number, reason: number): void {
 		if (reason !== DONE) {
 			this.answers.recorder?.add(METRIC_READS_FAILED, reason, 1);
@@ -154,7 +162,10 @@ export class Queries {
 		this.queue.add(call);
 	}
 
-	/** Answers a read of the queue from the state. @returns false if it must be called again in a later turn */
+	/**
+	 * Answers a read of the queue from the state.
+	 * @returns false if it must be called again in a later turn
+	 */
 	read(call: number): boolean {
 		this.work.left -= WORK_DATAGRAM;
 		if (this.answers.calls.origins[call] === ORIGIN_CLIENT) return this.query(call);
@@ -176,7 +187,7 @@ export class Queries {
 		return true;
 	}
 
-	/** Notes the end of an entry that the leader itself has proposed. */
+	/** Called when an entry that the leader proposed for itself was applied or has failed. */
 	entryEnded(_call: number): void {}
 
 	/** The oldest revision that can be read; 0 for a state machine without a history. */
@@ -189,6 +200,9 @@ export class Queries {
 		return false;
 	}
 
-	/** Writes what the status says of the state, besides its revision and hash. @param fields columns of core/wire/status.ts */
+	/**
+	 * Writes the state's columns of the status, other than its revision and hash.
+	 * @param fields columns of core/wire/status.ts
+	 */
 	describe(_fields: Float64Array): void {}
 }

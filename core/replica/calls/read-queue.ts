@@ -1,12 +1,16 @@
 /**
- * Reads whose state is new enough, in their order. A read waits here while the node is busy, and while a revision is half
- * applied. The first one may take several turns. Meanwhile no entry is applied, so it sees one revision.
+ * A queue of the reads whose state is new enough. A read waits here while the node is busy, and while a revision is
+ * half applied. The first read may take several turns. No entry is applied meanwhile, so that read sees a single
+ * revision.
  */
 import { BUSY } from "../../reasons";
 import { READING, type Work } from "../../work";
 
 interface Reader {
-	/** Serves a read, or goes on with it. @returns false if it must be called again; then the turn's work is spent */
+	/**
+	 * Serves a read, or goes on with it.
+	 * @returns false if it must be called again; then the turn's work is spent
+	 */
 	read(call: number): boolean;
 	/** Forgets the read that has begun. */
 	abandon?(): void;
@@ -26,7 +30,7 @@ export class ReadQueue {
 		this.work = work;
 	}
 
-	/** Serves a read now if it can, and else in a later turn. */
+	/** Serves a read now if possible, and otherwise in a later turn. */
 	add(call: number): void {
 		if (this.count === 0 && this.work.isFree && this.read(call)) return;
 		// Mark: a read waits for a later turn
@@ -37,7 +41,7 @@ export class ReadQueue {
 	check(): void {
 		const { calls, work } = this;
 		if (work.isMidway || !work.allows(READING)) return;
-		// After a long read the entries come first, or one such read after the other would starve them.
+		// After a read that took several turns, let entries be applied. Otherwise a series of long reads would starve them.
 		const isLast = work.isReading;
 		while (this.read(calls[0])) {
 			calls.copyWithin(0, 1, this.count--);
@@ -52,7 +56,7 @@ export class ReadQueue {
 		return !work.isReading;
 	}
 
-	/** Refuses all reads, because the state is replaced: it may be too old for them then. */
+	/** Refuses all queued reads, because the state is being replaced and may then be too old for them. */
 	clear(): void {
 		this.work.isReading = false;
 		this.reader.abandon?.();

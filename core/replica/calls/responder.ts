@@ -13,26 +13,28 @@ const RESPONSE_OVERHEAD_BYTES = 112;
 /** Most bytes of the page or status in a response. */
 export const PAGE_BYTES = DATAGRAM_BYTES - RESPONSE_OVERHEAD_BYTES;
 
-/** What all parts of a node share that send datagrams. */
+/** What the parts of a node that send datagrams share. */
 export interface Outlet {
 	readonly network: Network;
 	readonly frame: Frame;
 	readonly codec: Codec;
-	/** Of DATAGRAM_BYTES. */
+	/** The send buffer, of DATAGRAM_BYTES. */
 	readonly buffer: Uint8Array;
 }
 
 export class Responder {
-	/** The last request, and the next response. */
+	/** The last request that was decoded. */
 	readonly request = new ClientMessage();
+	/** The response that is being prepared. */
 	readonly response = new ClientMessage();
 	/**
-	 * Room for a page or a status whose length is not known yet. It is the end of the buffer for datagrams, so it must be
-	 * sent before anything else.
+	 * Room for a page or a status whose length is not known yet. It is the tail of the shared send buffer, so its content
+	 * must be sent before any other datagram is encoded.
 	 */
 	readonly page: Uint8Array;
-	/** Requests received and responses sent since boot. */
+	/** Requests received since boot. */
 	requests = 0;
+	/** Responses sent since boot. */
 	responses = 0;
 	private readonly network: Network;
 	private readonly frame: Frame;
@@ -72,7 +74,10 @@ export class Responder {
 		this.send(address, port, this.encode(bytes, offset, length));
 	}
 
-	/** The first half of `reply`. @returns the offset after the response, or NO_ROOM */
+	/**
+	 * The first half of `reply`.
+	 * @returns the offset after the response, or NO_ROOM
+	 */
 	encode(bytes: Uint8Array, offset: number, length: number): number {
 		return this.codec.encodeResponse(this.buffer, this.response, bytes, offset, length);
 	}

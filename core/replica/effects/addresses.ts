@@ -1,7 +1,7 @@
 /**
- * The addresses of members. The configuration has the address that each member had when it was added: its home. A
- * router may give boards other addresses later. So the node learns addresses, but only from answers to its own questions
- * (hello.ts).
+ * Keeps the address of each member. The configuration has the address that a member had when it was added, which we
+ * call its home. A router may later give a board another address. So the node also learns addresses, but only from
+ * answers to its own HELLOs (peers/hello.ts).
  *
  * If a member is silent at a learned address, the node sends to its home again. It remembers the learned address too, so
  * that it can ask at both.
@@ -20,26 +20,28 @@ export function endpointOf(address: number, port: number): number {
 }
 
 export class Addresses {
-	/** By slot: the address and port to which the node sends now; address 0 is unknown. */
+	/** By slot: the address to which the node sends now; 0 if it is unknown. */
 	readonly addresses: Float64Array;
+	/** By slot: the port to which the node sends now. */
 	readonly ports: Float64Array;
 	/** By slot: the endpoint that the configuration or the application gives; 0 for unknown. */
 	readonly homes: Float64Array;
 	/** By slot: the last endpoint that was learned, 0 for none. */
 	readonly learned: Float64Array;
-	/** By slot: when the node last followed a rumour about the member's address (hello.ts). */
+	/** By slot: when the node last probed an unconfirmed address of the member (a "rumour", see peers/hello.ts). */
 	readonly followedMs: Float64Array;
-	/** By slot: when the member last answered a question. */
+	/** By slot: when the member last answered a HELLO. */
 	readonly answeredMs: Float64Array;
-	/** By slot: since when the member has not answered the questions of a search; Infinity while there are none. */
+	/** By slot: since when the node has searched for the member without an answer; Infinity while it is not searching. */
 	readonly unansweredMs: Float64Array;
 	/** How often the node has changed the address that it sends to, since boot. */
 	moves = 0;
 	private readonly raft: Raft;
 	private readonly trace: Trace;
-	/** By slot: the node whose address this is, and the configuration's endpoint for it. */
+	/** By slot: the id of the node that these addresses belong to. */
 	private readonly ids: Uint8Array;
 	private readonly incarnations: Uint16Array;
+	/** By slot: the endpoint in the configuration, to notice when it changes. */
 	private readonly hints: Float64Array;
 
 	constructor(raft: Raft, slots: number, trace: Trace) {
@@ -59,14 +61,16 @@ export class Addresses {
 		columns.end();
 	}
 
-	/** Takes the configuration's addresses of nodes that are new in their slot, and of those whose address there has changed. */
+	/**
+	 * Adopts the configuration's address for each node that is new in its slot, or whose configured address has changed.
+	 */
 	refresh(): void {
 		const { configuration, slots, previous } = this.raft;
 		for (let slot = 0; slot < this.ids.length; slot++) {
 			let from = configuration;
 			let isThere = slot < configuration.count && configuration.ids[slot] !== 0;
 			if (!isThere) {
-				// A leader that restarted after a removal must still reach the removed member to tell it.
+				// A leader that restarted after a removal must still reach the removed member, to inform it.
 				from = previous;
 				isThere = slot < previous.count && previous.ids[slot] !== 0;
 			}
@@ -74,7 +78,7 @@ export class Addresses {
 			const port = isThere ? from.ports[slot] : 0;
 			const hint = endpointOf(address, port);
 			const isSame = this.ids[slot] === slots.ids[slot] && this.incarnations[slot] === slots.incarnations[slot];
-			// The leader must still tell a removed member, at its last address.
+			// Keep the last address of a removed member, because the leader must still inform it.
 			if (isSame && (!isThere || hint === this.hints[slot])) continue;
 			if (!isSame) this.followedMs[slot] = this.answeredMs[slot] = -Infinity;
 			this.unansweredMs[slot] = Infinity;
@@ -98,7 +102,7 @@ export class Addresses {
 		return endpointOf(this.addresses[slot], this.ports[slot]);
 	}
 
-	/** Notes that the member in `slot` has answered a question from this address. */
+	/** Notes that the member in `slot` has answered a HELLO from this address. */
 	learn(slot: number, address: number, port: number): void {
 		this.answeredMs[slot] = this.raft.nowMs;
 		this.unansweredMs[slot] = Infinity;

@@ -12,14 +12,18 @@ import type { Requests } from "../requests";
 import type { Repairer } from "./sender";
 import type { Storage } from "./storage";
 
-/** Entries applied at once at most, however large the budget is: the history must still have their events for the watches. */
+/**
+ * The most entries applied in one go, whatever the budget, so that the history still holds their events for watches.
+ */
 const ENTRIES_PER_TURN = 128;
 /** The same for a state on flash, where each entry may read flash. */
 const ENTRIES_ON_FLASH = 16;
 
 /** What the applier needs of the node's snapshots (snapshots.ts). */
 interface SnapshotProgress {
-	/** True while a snapshot of the state is written. Then only entries are applied that the state machine admits. */
+	/**
+	 * True while a snapshot of the state is written. Meanwhile an entry is applied only if the state machine admits it.
+	 */
 	readonly writing: boolean;
 	/** Not null while the state is replaced by a snapshot. */
 	readonly loader: object | null;
@@ -42,9 +46,9 @@ interface ApplierParts {
 export class Applier {
 	/** Entries applied since boot. */
 	entriesApplied = 0;
-	/** The work of those since the last snapshot: a boot would do it again. */
+	/** The work spent on entries since the last snapshot, which a boot would have to repeat. */
 	replayWork = 0;
-	/** True while `apply` must be careful: a snapshot or a command is under way, or the state must be marked. */
+	/** True while `apply` must take the slow path: a snapshot or a command is under way, or a state hash is pending. */
 	isCareful = false;
 	protected readonly work: Work;
 	protected readonly raft: Raft;
@@ -55,16 +59,21 @@ export class Applier {
 	/** The last entry of the log at the boot. */
 	private readonly bootIndex: number;
 	private readonly storage: Storage;
-	/** The member's inbox. It takes entries from flash. */
+	/** The member's receive buffer, borrowed for entries that are read from flash. */
 	protected readonly inbox: Uint8Array;
-	/** An entry in it, the index after its last entry, and where that first one stands. */
+	/** The log index of the current entry among those that were read into `inbox`. */
 	private storedIndex = 0;
+	/** The log index after the last entry in `inbox`. */
 	private storedEnd = 0;
+	/** The offset in `inbox` of the entry `storedIndex`. */
 	private storedAt = 0;
-	/** True if the entry of a command that is half applied has rotted. Only a rebuild makes the state whole then. */
+	/**
+	 * True if the entry of a half-applied command is corrupt on flash. Only a rebuild makes the state consistent again.
+	 */
 	hasLostCommand = false;
-	/** The entry after which members compare their states, 0 for none; and the state's hash then, 0 until it is taken. */
+	/** The marked entry: members compare the hashes of their states after it. 0 for none. */
 	markIndex = 0;
+	/** The state's hash after the marked entry; 0 until it is computed. */
 	markHash = 0;
 	/** True while that hash is half computed. */
 	isHashing = false;
@@ -83,12 +92,15 @@ export class Applier {
 		this.storage = storage;
 	}
 
-	/** Applies the entries that are committed and durable, as far as the turn allows. @returns true if it applied any */
+	/**
+	 * Applies the entries that are committed and durable, as far as the turn allows.
+	 * @returns true if it applied any
+	 */
 	apply(): boolean {
 		const { work } = this;
 		const { left } = work;
 		if (left <= 0 || work.first !== APPLYING || work.isReading) return false;
-		// Other parts of the node have used the buffer since.
+		// Other parts of the node may have overwritten `inbox` since the last call.
 		this.storedEnd = 0;
 		let hasApplied = false;
 		if (this.storage.isOnFlash) hasApplied = this.applyOneByOne();
@@ -97,7 +109,10 @@ export class Applier {
 		return hasApplied;
 	}
 
-	/** Applies the next entry, and more up to `most` while the turn's work lasts. @returns true if it applied any */
+	/**
+	 * Applies the next entry, and more up to `most` while the turn's work lasts.
+	 * @returns true if it applied any
+	 */
 	protected applyEntries(most: number): boolean {
 		const { machine, raft, work } = this;
 		const { log, proposals } = raft;
@@ -139,7 +154,10 @@ export class Applier {
 		return true;
 	}
 
-	/** Goes on with the command that is half applied. @returns true if it has ended */
+	/**
+	 * Goes on with the command that is half applied.
+	 * @returns true if it has ended
+	 */
 	private finishCommand(): boolean {
 		const { machine, raft } = this;
 		const { log } = raft;
@@ -153,7 +171,8 @@ export class Applier {
 		const reply = machine.resume?.(bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
 		if (reply === undefined || machine.unfinished) return false;
 		this.review();
-		// The other parts have waited for a whole state. They come before the next entry, which may be as long.
+		// The other parts of the node have waited for this command, so they go before the next entry, which may take as
+		// long.
 		this.work.first = SNAPSHOTTING;
 		const call = raft.proposals.count === 0 ? NO_CALL : raft.callAt(index);
 		if (call !== NO_CALL) this.requests.answerWrite(call, reply, index);
@@ -167,13 +186,16 @@ export class Applier {
 		return !this.storage.isBlocked && this.raft.appliedIndex < this.raft.applicableIndex();
 	}
 
-	/** True until the log that the boot found is applied. Work that can wait does not delay that. */
+	/** True until the log that the boot found is applied. Work that can wait is put off until then. */
 	get isReplaying(): boolean {
 		const { appliedIndex, log } = this.raft;
 		return appliedIndex < this.bootIndex && appliedIndex < log.lastIndex;
 	}
 
-	/** Orders the hash of the state after an entry: the one applied last, or a later one. 0 orders none. */
+	/**
+	 * Requests the state's hash after the entry at `index`: the entry applied last, or a later one. 0 cancels the
+	 * request.
+	 */
 	mark(index: number): void {
 		this.markIndex = index;
 		this.markHash = 0;
@@ -181,7 +203,7 @@ export class Applier {
 		this.review();
 	}
 
-	/** Looks again whether `apply` must be careful. */
+	/** Recomputes `isCareful` and `work.isMidway`. */
 	review(): void {
 		const { machine, snapshots, work } = this;
 		work.isMidway = snapshots.loader !== null || Boolean(machine.unfinished);
@@ -192,7 +214,7 @@ export class Applier {
 		return this.markIndex > 0 && this.markHash === 0;
 	}
 
-	/** Takes the hash if the marked entry is the one applied last. If it is an earlier one, its state is gone. */
+	/** Computes the hash if the marked entry is the one applied last. Drops the mark if the state is already past it. */
 	takeMark(): void {
 		const { machine, markIndex } = this;
 		const { appliedIndex } = this.raft;
@@ -205,7 +227,10 @@ export class Applier {
 		this.review();
 	}
 
-	/** Applies to a state on flash. @returns true also if an entry waits for room: the turn must then go on to its upkeep */
+	/**
+	 * Applies entries to a state on flash.
+	 * @returns true if it applied any, and also if an entry waits for room, so that the turn goes on to its upkeep
+	 */
 	private applyOneByOne(): boolean {
 		const { work } = this;
 		let applied = 0;
@@ -219,7 +244,7 @@ export class Applier {
 		if (snapshots.loader !== null) return false;
 		if (machine.unfinished) return this.finishCommand();
 		this.takeMark();
-		// To ask about an entry costs as much as to apply it.
+		// Asking whether an entry is admitted costs as much as applying it.
 		let most = Math.min(Math.ceil(work.left / (2 * WORK_ENTRY)), ENTRIES_PER_TURN);
 		if (this.awaitsMark) most = Math.min(this.markIndex - this.raft.appliedIndex, most);
 		if (most <= 0) return false;
@@ -251,7 +276,7 @@ export class Applier {
 	}
 
 	/**
-	 * Reads an entry that is no longer in RAM, and those behind it as far as the buffer holds them.
+	 * Reads an entry that is no longer in RAM from flash, with as many of the following entries as fit into the buffer.
 	 * @returns its offset in the inbox, or ROTTEN
 	 */
 	protected locateStored(index: number): number {

@@ -1,14 +1,14 @@
 /**
- * Repairs entries that have rotted on this node's flash. It asks one member after the other for them:
+ * Repairs log entries that bit rot has corrupted on this node's flash. It asks one member after the other for copies:
  *
  *   node 1, whose entry 7 of term 3 has rotted        node 2
  *     FETCH_REQUEST  7, of term 3        ─────────▶   has an entry 7 of term 3
  *                                        ◀─────────   FETCH_RESPONSE  7 8 9
  *     writes copies of 7, 8 and 9
  *
- * An entry of one index and term is the same in every log, committed or not (Raft §5.3, log matching). So any member may
- * answer, and no leader is needed: a cluster whose nodes all have rotten entries repairs itself, and then elects one.
- * Questions and answers move no term, vote or match index.
+ * An entry with a given index and term is the same in every log, committed or not (Raft §5.3, log matching). So any
+ * member may answer, and no leader is needed: a cluster in which every node has corrupt entries repairs itself, and
+ * then elects a leader. These messages change no term, vote or match index.
  *
  * If no member has an entry, a snapshot covers it: the leader's, or this node's own if it had applied the entry before.
  * If the node hears no leader, it takes the snapshot of any member (core/raft/rules/snapshot-source.ts).
@@ -44,7 +44,7 @@ import type { Sender } from "./sender";
 import type { Snapshots } from "./snapshots";
 
 export class Repair {
-	/** When `check` is due, in milliseconds since boot; Infinity while all entries are whole. */
+	/** When `check` is due, in milliseconds since boot; Infinity while all entries are intact. */
 	dueMs = Infinity;
 	/** Entries that were repaired since boot. */
 	repaired = 0;
@@ -59,7 +59,9 @@ export class Repair {
 	private readonly row = new DataView(this.fields.buffer);
 	/** Slot of the member that was asked last. */
 	private asked = NOBODY;
-	/** Most bytes of entries in an answer: a longer datagram may not get through. 0 asks for a snapshot instead. */
+	/**
+	 * The most bytes of entries to ask for, because a long datagram may not get through. 0 asks for a snapshot instead.
+	 */
 	private bytes = ENTRIES_BYTES_MAX;
 	/** True if this boot could not read all entries, so that it may have missed a configuration. */
 	private missesConfigurations = false;
@@ -74,7 +76,7 @@ export class Repair {
 		this.buffer = buffer;
 	}
 
-	/** Notes what the start has found. */
+	/** Starts the repair of the corrupt entries that the boot has found, if any. */
 	start(): void {
 		this.refresh();
 		this.missesConfigurations = this.raft.faultyIndex !== Infinity;
@@ -92,7 +94,7 @@ export class Repair {
 	refresh(): void {
 		const { journal, raft } = this;
 		const index = journal.firstFaulty();
-		// The journal still has entries that the log has lost to a leader's, until these are written.
+		// The journal may still hold entries that the log has replaced by a leader's, until those are written. Ignore them.
 		if (index <= raft.persistence.durableIndex) {
 			raft.setFaulty(index);
 			if (this.dueMs === Infinity) this.dueMs = raft.nowMs;
@@ -119,7 +121,7 @@ export class Repair {
 		this.ask(slot);
 	}
 
-	/** @returns the slot of the next member to ask; NOBODY after all were asked in vain, so that they are asked again next */
+	/** @returns the slot of the next member to ask; NOBODY after the last member, and then the next round begins */
 	private nextMember(): number {
 		const { configuration, self } = this.raft;
 		for (let slot = this.asked + 1; slot < configuration.count; slot++) {
@@ -169,7 +171,7 @@ export class Repair {
 		if (journal.termAt(index) !== term) return;
 		const limit = APPEND_OVERHEAD_BYTES + Math.min(message.fields[FETCH_BYTES], ENTRIES_BYTES_MAX);
 		let length = journal.read(index, buffer, APPEND_OVERHEAD_BYTES, limit);
-		// An entry that is longer than that goes alone: a path may carry no more.
+		// If even the first entry exceeds the limit, send it alone, because the path may carry no more.
 		if (length === 0 && journal.read(index, buffer, APPEND_OVERHEAD_BYTES, buffer.length) > 0)
 			length = ENTRY_HEADER_BYTES + entryLength(buffer, APPEND_OVERHEAD_BYTES);
 		if (length === 0) {
@@ -212,8 +214,9 @@ export class Repair {
 	}
 
 	/**
-	 * @returns the offset after the last entry of the message that is the one that this node has lost: of the same index
-	 * and term, and not beyond the entries that are missing
+	 * Finds how many entries of the message can replace lost ones: they must have the same index and term, and lie within
+	 * the range that is missing.
+	 * @returns the offset after the last such entry
 	 */
 	private endOfSame(message: Message, first: number): number {
 		const { journal, raft } = this;
@@ -237,9 +240,9 @@ export class Repair {
 	}
 
 	/**
-	 * Brings the latest configuration of the log into force, as a start does: one may have been among the entries that
-	 * could not be read then.
-	 * @returns false while the log is not written
+	 * Puts the log's latest configuration into force, as a boot does, because the entries that this boot could not read
+	 * may have included a configuration.
+	 * @returns false if that must be tried again later, for example because the log has unwritten entries
 	 */
 	private readConfigurations(): boolean {
 		const { journal, limits, raft } = this;
@@ -251,7 +254,7 @@ export class Repair {
 		const codec = new ConfigurationCodec();
 		if (!head.read(window, 0, length)) return false;
 		if (!codec.read(window, head.configurationOffset, head.configurationLength, configuration)) return false;
-		// To read the whole log would take seconds. Consensus knows the latest two of those that came since the start.
+		// Reading the whole log would take seconds. The Raft core knows the latest two configurations since the boot.
 		const known = [raft.previous.index, raft.configuration.index];
 		const last = Math.min(raft.log.lastIndex, journal.lastIndex);
 		const take: EntryVisitor = (index, bytes, at) => {

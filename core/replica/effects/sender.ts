@@ -1,6 +1,6 @@
 /**
- * Turns the messages of consensus into datagrams. Each is a row of integers and a range of bytes in a frame. Entries
- * come from the log in RAM, older ones from flash.
+ * Encodes the Raft core's messages as datagrams and sends them. Each is a frame around a row of integers and a range of
+ * bytes. Recent entries come from the log in RAM, and older ones from flash.
  */
 import { copy, NO_ROOM } from "../../bytes";
 import { ENTRY_HEADER_BYTES, entryLength } from "../../entry";
@@ -35,7 +35,7 @@ const STAGING_LIMIT = DATAGRAM_BYTES - (APPEND_OVERHEAD_BYTES - STAGING_OFFSET);
 /** Offset in the buffer at which the snapshot for a witness is staged. Every chunk of it ends before that. */
 const WITHHELD_OFFSET = DATAGRAM_BYTES - HEADER_BYTES_MAX;
 
-/** Is told when an entry that is needed has rotted on flash. */
+/** Is notified when an entry that is needed turns out to be corrupt on flash. */
 export interface Repairer {
 	lost(index: number): void;
 }
@@ -49,7 +49,7 @@ interface SenderParts {
 	readonly work: Work;
 }
 
-/** A `message` is a place in the ring of the outbox, and a `slot` is that of a peer. */
+/** In this class, `message` is an index into the outbox's ring, and `slot` is a peer's slot. */
 export class Sender {
 	/** Set before the node starts. */
 	repair!: Repairer;
@@ -113,7 +113,10 @@ export class Sender {
 		}
 	}
 
-	/** Sends a message of another part of the node to a member. @param end offset after its body in the buffer */
+	/**
+	 * Sends a member the message that another part of the node has encoded in the buffer.
+	 * @param end offset after its body
+	 */
 	sendTo(slot: number, end: number): void {
 		const { addresses, buffer, frame, network } = this;
 		const length = frame.wrap(buffer, slot, end);
@@ -121,13 +124,15 @@ export class Sender {
 		network.send(addresses.addresses[slot], addresses.ports[slot], buffer, length);
 	}
 
-	/** Compares the receivers of two messages: a witness gets other bytes than a member with state. */
+	/**
+	 * Checks that both receivers are witnesses or both are not, because a witness gets entries without their commands.
+	 */
 	private areOfOneKind(one: number, other: number): boolean {
 		const { outbox, peerKind } = this.raft;
 		return peerKind[outbox.receiver[one]] === peerKind[outbox.receiver[other]];
 	}
 
-	/** Compares the paths to the receivers of two messages: each path has a limit for entries that are read from flash. */
+	/** Checks that the paths to both receivers have the same size limit, which applies to entries read from flash. */
 	private areOfOneSize(one: number, other: number): boolean {
 		const { outbox, progress } = this.raft;
 		return progress.paths.bytes[outbox.receiver[one]] === progress.paths.bytes[outbox.receiver[other]];
@@ -195,7 +200,7 @@ export class Sender {
 	}
 
 	private writeChunk(message: number): number {
-		// The next snapshot replaces one that has rotted.
+		// Send nothing of a corrupt snapshot. The next snapshot will replace it.
 		if (!this.journal.snapshots.isWhole) return NO_ROOM;
 		const outbox = this.raft.outbox;
 		const length = outbox.chunkLength[message];

@@ -29,7 +29,7 @@ import type { Sender } from "./sender";
 import type { Storage } from "./storage";
 import type { Writer } from "./writer";
 
-/** Slices of an own snapshot in one turn, if its work lasts. */
+/** The most slices of the node's own snapshot that one turn writes, if its work budget lasts. */
 const SLICES_PER_TURN = 3;
 /** No snapshot is being received. */
 const NOTHING = -1;
@@ -46,43 +46,54 @@ interface SnapshotParts {
 	readonly applier: Applier;
 	readonly work: Work;
 	readonly requests: { forgetState(index: number): void };
-	/** The fingerprint of the cluster's first configuration. */
+	/** Has the fingerprint of the cluster's first configuration. */
 	readonly hello: { readonly first: number };
 	readonly comparison: { isInDoubt(): boolean };
 }
 
 export class Snapshots {
-	/** Own snapshots taken, and leaders' snapshots installed, since boot. */
+	/** Snapshots that this node has taken since boot. */
 	taken = 0;
+	/** Snapshots from peers that this node has installed since boot. */
 	installed = 0;
 	private readonly member: SnapshotParts;
 	private readonly journal: Journal;
 	private readonly storage: Storage;
 	/** Free bytes of the journal that the largest proposal needs. */
 	private readonly roomWanted: number;
-	/** A snapshot is due when the log has more runs of terms. It is half of the limit: the rest is for new leaders. */
+	/**
+	 * A snapshot is due when the log has more terms than this. It is half of the limit, which leaves room for new
+	 * leaders.
+	 */
 	private readonly termRunsMost: number;
 	private readonly writer: SnapshotWriter;
 	/**
-	 * The configuration at the applied index, encoded, and its length in bytes. The latest one in the log may be
-	 * uncommitted, and a snapshot must never hold that (pitfall 48).
+	 * The encoded configuration at the applied index. The latest configuration in the log may be uncommitted, and a
+	 * snapshot must never hold an uncommitted one (pitfall 48).
 	 */
 	private readonly configuration: Uint8Array;
 	private configurationLength = 0;
-	/** True while sectors are erased for this node's own snapshot, of the state that it will have then. */
+	/**
+	 * True while sectors are erased for this node's own snapshot. The snapshot will hold the state as it is after that.
+	 */
 	opening = false;
-	/** True while this node's own snapshot is being written. Then only entries are applied that the state machine admits. */
+	/**
+	 * True while this node's own snapshot is written. Meanwhile an entry is applied only if the state machine admits it.
+	 */
 	writing = false;
 	/**
-	 * True while an own snapshot is due and must wait: for an incoming one, for a member, or until states are compared.
-	 * Then the node looks again in each turn, because the wait may end by time alone.
+	 * True while the node's own snapshot is due but must wait: for an incoming snapshot, for a member that catches up, or
+	 * until states are compared. Each turn then runs the upkeep, because the wait may end by time alone.
 	 */
 	waiting = false;
 	private index = 0;
 	private term = 0;
-	/** Index of the incoming snapshot, or NOTHING (a blank node may get one of index 0); its term, and its bytes so far. */
+	/**
+	 * Index of the incoming snapshot, or NOTHING. It cannot be 0 for that, because a blank node may get a snapshot at 0.
+	 */
 	private receivingIndex = NOTHING;
 	private receivingTerm = 0;
+	/** Bytes of the incoming snapshot that are stored so far. */
 	private received = 0;
 	/** Not null while the state is replaced. */
 	loader: StateLoader | null = null;
@@ -117,15 +128,18 @@ export class Snapshots {
 		this.followLevel();
 	}
 
-	/** Only an applied level counts: a board may return to its old image until the raise is committed. */
+	/**
+	 * Lets the snapshot slots move once the cluster level allows it. Only an applied level counts, because a board may
+	 * fall back to its old firmware until the raise is committed.
+	 */
 	private followLevel(): void {
 		if (levelOf(this.configuration, 0) >= MOVING_SLOTS_LEVEL) this.journal.allowMoves();
 	}
 
 	/**
-	 * Goes on with the snapshot that is due. First all its sectors are erased, one in each turn, while the node applies
-	 * entries: an erase takes longer than to write the sector. Then it writes some slices in each turn. The first ones are
-	 * of the same turn as `begin`, because most entries must wait for them.
+	 * Does the next step of the snapshot that is due. First all its sectors are erased, one in each turn, while the node
+	 * goes on applying entries, because erasing a sector takes longer than writing it. Then each turn writes some slices.
+	 * The first slices are written in the same turn as `begin`, because most entries must wait for them.
 	 */
 	step(): void {
 		if (!this.writing) {
@@ -143,9 +157,9 @@ export class Snapshots {
 	}
 
 	/**
-	 * Says whether the node must take a snapshot now. It never interrupts an incoming snapshot, because that frees the log
-	 * too. On slow flash, own and incoming snapshots could restart each other, and neither would end. A leader also
-	 * waits for a member that catches up (core/raft/rules/pace.ts).
+	 * Decides whether the node must take a snapshot now. It never interrupts an incoming snapshot, which frees the log
+	 * too: on slow flash the two could restart each other, and neither would finish. A leader also waits for a member
+	 * that is catching up (core/raft/rules/pace.ts).
 	 */
 	isDue(): boolean {
 		const { applier, raft } = this.member;
@@ -156,13 +170,13 @@ export class Snapshots {
 		const isCrowded = isFull || this.journal.log.ring.isCrowded;
 		// A log with too many terms has no room for a new leader's first entry: a snapshot lets it forget old terms.
 		const hasManyTerms = raft.log.terms.count > this.termRunsMost;
-		// Slots that stay in one place would wear out from so many snapshots.
+		// Take snapshots just to shorten the boot only if the slots move. Slots at a fixed offset would wear out.
 		const delaysBoot = applier.replayWork > this.storage.replayWorkMax && this.journal.slotsMove;
 		const isWanted = isCrowded || delaysBoot || behind >= raft.limits.snapshotEvery;
 		this.waiting = false;
 		if (isFull || hasManyTerms || (isWanted && !applier.isReplaying)) {
-			// If nothing was applied since the last snapshot, one more frees the entries that the log keeps for the older one.
-			// Without it, a log full of uncommitted entries could never take the entry that commits them.
+			// Even if nothing was applied since the last snapshot, one more frees the entries that the log keeps for the
+			// older slot. Without it, a log full of uncommitted entries could never take the entry that commits them.
 			const due = behind > 0 || (isCrowded && this.journal.olderSnapshotHoldsLog);
 			if (due && this.mayOpen(hasManyTerms)) return true;
 		}
@@ -171,7 +185,10 @@ export class Snapshots {
 		return this.mayOpen(this.storage.isExhausted);
 	}
 
-	/** @param isUrgent true if it waits for no member @returns false if the snapshot that is due must wait */
+	/**
+	 * @param isUrgent true to ignore members that are catching up
+	 * @returns false if the snapshot that is due must wait
+	 */
 	private mayOpen(isUrgent: boolean): boolean {
 		const { comparison, raft } = this.member;
 		// A state that may be wrong must not overwrite the snapshots on flash.
@@ -192,7 +209,10 @@ export class Snapshots {
 		this.journal.reserveSnapshot(this.writer.bytesMax());
 	}
 
-	/** Begins to write the present state if all sectors are erased. @returns false if not */
+	/**
+	 * Begins to write the present state if all sectors are erased.
+	 * @returns false if not
+	 */
 	private begin(): boolean {
 		const { applier, hello, raft } = this.member;
 		const bytesMax = this.writer.bytesMax();
@@ -220,7 +240,8 @@ export class Snapshots {
 		this.stop();
 		if (!isWritten) {
 			// Mark: a snapshot does not read back, and the node takes another
-			// It may be due only because the one before has rotted, and nobody asks for that again (seed 781615).
+			// Retry now. It may have been taken only because the last one is corrupt, and nothing would ask again (seed
+			// 781615).
 			return this.take();
 		}
 		this.taken++;
@@ -232,7 +253,10 @@ export class Snapshots {
 		if (raft.log.terms.count > this.termRunsMost) raft.compacted(this.index);
 	}
 
-	/** Tells consensus what peers and witnesses get of the journal's new snapshot. @param hash as for `followSnapshot` */
+	/**
+	 * Gives the Raft core the size and hash of the new snapshot, as peers and as witnesses get it.
+	 * @param hash as for `Storage.followSnapshot`
+	 */
 	announce(hash?: number): void {
 		const { inbox: bytes, raft, sender } = this.member;
 		this.storage.followSnapshot(hash);
@@ -254,15 +278,15 @@ export class Snapshots {
 	}
 
 	/**
-	 * Rebuilds the state from the newest snapshot and the log, as a start does. The next turns load the snapshot,
-	 * and then apply the log. If its content turns out to be no state, nothing changes.
+	 * Rebuilds the state from the newest snapshot and the log, as a boot does. The next turns load the snapshot, and then
+	 * apply the log. If the snapshot's content turns out to be invalid, nothing changes.
 	 * @returns false when the snapshot on flash is damaged
 	 */
 	rebuild(): boolean {
 		const { journal, member } = this;
 		if (this.loader !== null) return true;
 		if (this.writing || this.opening) {
-			// It is of the state that is wrong.
+			// The snapshot under way is of the suspect state, so drop it.
 			journal.abandonSnapshot();
 			this.stop();
 		}
@@ -274,7 +298,7 @@ export class Snapshots {
 		return true;
 	}
 
-	/** Goes on to replace the state, as far as the turn allows. */
+	/** Continues to load the state from a snapshot, as far as the turn's work budget allows. */
 	load(): void {
 		const { applier, inbox, raft, requests, work } = this.member;
 		const { journal, loader } = this;
@@ -307,7 +331,7 @@ export class Snapshots {
 		this.member.raft.snapshotRefused();
 	}
 
-	/** Stores the chunk in the message that consensus has just accepted. */
+	/** Stores the chunk in the message that the Raft core has just accepted. */
 	takeChunk(message: Message): void {
 		const { raft } = this.member;
 		const { incoming } = raft;
@@ -333,7 +357,9 @@ export class Snapshots {
 		else this.refuse();
 	}
 
-	/** Begins to write an incoming snapshot, unless its first chunk came again because no sector was erased. */
+	/**
+	 * Begins to write an incoming snapshot, unless this is a retry of its first chunk, which had found no erased sector.
+	 */
 	private beginIncoming(index: number, term: number): void {
 		if (this.received === 0 && this.receivingIndex === index && this.receivingTerm === term) return;
 		if (this.writing || this.opening) {
@@ -346,13 +372,17 @@ export class Snapshots {
 		this.received = 0;
 	}
 
-	/** Installs the incoming snapshot, whose last byte has come. @param streamHash as the sender has named it */
+	/**
+	 * Installs the incoming snapshot, whose last byte has arrived.
+	 * @param streamHash the hash that the sender announced
+	 */
 	private install(streamHash: number): void {
 		const { applier, hello, inbox: window, raft, requests, work, writer } = this.member;
 		const { hash, reader, size } = this.storage.intake;
 		this.forgetIncoming();
 		if (!this.journal.verifyBegunSnapshot(hash, window)) return this.refuse();
-		// The bytes are right, but the snapshot may be of a later build. Then the node stops, and keeps the state that it has.
+		// The bytes are intact, but the snapshot may be from a newer build. Then the node stops, and keeps its present
+		// state.
 		const length = this.journal.readBegunSnapshot(0, window);
 		const isNewer = isOfLaterBuild(window, 0, length, raft.limits, raft.build);
 		assert(!isNewer, "a snapshot is of a level that this build does not speak");
@@ -370,12 +400,12 @@ export class Snapshots {
 		requests.forgetState(raft.appliedIndex);
 		this.load();
 		this.encode(configuration);
-		// The marked state is gone.
+		// Cancel a pending state hash, because its state is gone.
 		applier.mark(0);
 		raft.snapshotInstalled(configuration);
 		this.announce(streamHash);
 		raft.compacted(Math.min(this.journal.firstIndex - 1, raft.incoming.index));
-		// Tell consensus the free room now. `upkeep` would do it only after a write, and a full log takes no write.
+		// Report the free room now. `upkeep` would do so only after a write, and a log that seems full takes no write.
 		raft.setStorageBytes(this.journal.roomBytes);
 		this.installed++;
 	}

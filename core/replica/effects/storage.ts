@@ -1,7 +1,7 @@
 /**
- * The port for what a member does differently with its state in RAM and on flash (lsm/storage.ts): when it may apply an
- * entry, what a snapshot slot holds, and what slow work it has. The store has its own port for the keys
- * (core/store/engine.ts).
+ * Hides whether a member keeps its state in RAM (`RamStorage`) or on flash (lsm/storage.ts). The two differ in when an
+ * entry may be applied, what a snapshot slot holds, and what slow work there is. The store has its own interface for
+ * the keys (core/store/engine.ts).
  */
 import type { Journal } from "../../journal/journal";
 import type { TreeWear } from "../../journal/wear";
@@ -11,43 +11,56 @@ import type { LeaseEnds } from "../calls/answers";
 import { type Intake, type IntakeParts, SlotIntake } from "../snapshot/intake";
 
 export interface Storage {
-	/** If true, the state machine must admit each entry, and each upkeep of the member includes that of the storage. */
+	/** If true, each entry must be admitted by the state machine, and `Member.upkeep` also calls this `upkeep`. */
 	readonly isOnFlash: boolean;
 	/** True while the next entry waits for an incoming snapshot: no further turn would help it. */
 	readonly isBlocked: boolean;
-	/** Bytes of entries that are worth reading from the journal at once: those that a turn does not apply are read again. */
+	/** How many bytes of entries to read from the journal at once. Entries that a turn does not apply are read again. */
 	readonly readBytes: number;
-	/** A snapshot is due when the entries behind the last one took more work. */
+	/** A snapshot is due when applying the entries since the last snapshot took more work than this. */
 	readonly replayWorkMax: number;
-	/** null if a boot has time for the ends of all leases together. */
+	/** null if a boot has time to replay the ends of all leases together, so that they need no queue. */
 	readonly leaseEnds: LeaseEnds | null;
-	/** The erases of the sectors with the state; null if there are none. */
+	/** The erase counts of the sectors that hold the state; null if the state is in RAM. */
 	readonly wear: TreeWear | null;
-	/** Takes a peer's snapshot in. */
+	/** Receives a peer's snapshot. */
 	readonly intake: Intake;
 
-	/** True if only snapshots can free room; and true if entries wait for that room. */
+	/** True if only a snapshot can free room. */
 	readonly wantsSnapshot: boolean;
+	/** True if entries wait for the room that a snapshot would free. */
 	readonly isExhausted: boolean;
-	/** False if an own snapshot cannot begin in this turn. */
+	/** False if the node cannot begin its own snapshot in this turn. */
 	readonly mayBeginSnapshot: boolean;
-	/** The journal has begun an own snapshot, and its items are written next. */
+	/** Called when the journal has begun the node's own snapshot, before its items are written. */
 	beginSnapshot(): void;
-	/** The journal has another newest snapshot. @param hash of the stream that peers get, if it came from one */
+	/**
+	 * Called when the journal has a new snapshot.
+	 * @param hash of the stream that peers get, if the snapshot came from a peer
+	 */
 	followSnapshot(hash?: number): void;
 	/**
-	 * Reads `length` bytes from `offset` on of the stream with that hash to `target[at]`, for the peer in a slot.
-	 * @returns how many it has read, or -1
+	 * Copies `length` bytes of the snapshot stream, from `offset` on, to `target[at]`.
+	 * @param slot of the peer that gets the chunk
+	 * @param hash identifies the stream
+	 * @returns how many bytes it has copied, or -1
 	 */
 	readChunk(offset: number, target: Uint8Array, at: number, length: number, slot: number, hash: number): number;
 
-	/** Does a step of slow work. @param mayErase false if the turn has had its erase @returns true if there is more */
+	/**
+	 * Does a step of slow work.
+	 * @param mayErase false if this turn has already erased a sector
+	 * @returns true if there is more to do
+	 */
 	upkeep(mayErase: boolean): boolean;
-	/** Reads a piece of the state's flash again, when the node is idle. */
+	/** Rereads a piece of the state's flash to find bit rot. Called when the node is idle. */
 	scrub(): void;
 }
 
-/** The whole state is in RAM, and a slot has the stream that peers get. Getters take no RAM of a board. */
+/**
+ * The storage of a member whose whole state is in RAM. A snapshot slot holds exactly the stream that peers get. Some
+ * constants are getters, because those take no RAM on a board.
+ */
 export class RamStorage implements Storage {
 	readonly isOnFlash = false;
 	readonly wantsSnapshot = false;

@@ -1,6 +1,6 @@
 /**
- * Makes the pending hard state and log of consensus durable. There is one write at a time: first the hard state, then
- * the log (pitfalls 24 to 27).
+ * Writes the Raft core's pending hard state (term and vote) and log entries to the journal. There is one write at a
+ * time: first the hard state, then the log (pitfalls 24 to 27).
  */
 
 import { NOBODY } from "../../configuration";
@@ -23,7 +23,10 @@ export class Writer {
 		this.journal = journal;
 	}
 
-	/** Writes everything that is pending. Call it only if something is (`Persistence.isWritten`). @returns false while a write is under way */
+	/**
+	 * Writes everything that is pending. Call it only if something is (`Persistence.isWritten`).
+	 * @returns false while a write is under way
+	 */
 	write(): boolean {
 		const { raft } = this;
 		const { log, write } = raft;
@@ -47,7 +50,10 @@ export class Writer {
 		else this.journal.writeHardState(term, slots.ids[votedFor], slots.incarnations[votedFor]);
 	}
 
-	/** Appends cached entries that wrap around the end of the ring in RAM. @param start offset of the first */
+	/**
+	 * Appends cached entries that wrap around the end of the ring in RAM.
+	 * @param start offset of the first
+	 */
 	private appendInTwo(log: Log, first: number, last: number, start: number): void {
 		let beyond = first + 1;
 		while (log.startOf(beyond) > start) beyond++;
@@ -55,7 +61,10 @@ export class Writer {
 		this.append(log, beyond, last, log.startOf(beyond));
 	}
 
-	/** Appends the cached entries from `first` to `last`. @param start offset of the first; the others follow without a gap */
+	/**
+	 * Appends the cached entries from `first` to `last`.
+	 * @param start offset of the first; the others follow without a gap
+	 */
 	private append(log: Log, first: number, last: number, start: number): void {
 		const lastTerm = last === log.lastIndex ? log.lastTerm : log.termAt(last);
 		const firstTerm = first === last ? lastTerm : log.termAt(first);

@@ -1,6 +1,6 @@
 /**
- * Decides when a node may judge a user's request, and keeps the verdict true until the answer (decision 39). The guard
- * (access.ts) says what a state allows. Here the node makes sure that it asks the right state:
+ * Decides when a node may check a user's rights, and makes sure that the verdict still holds when the answer is sent
+ * (decision 39). The guard (access.ts) says what a given state allows. This class makes sure that the state is current:
  *
  *   a write    waits until the log has no entry that could change the verdict
  *   a read     is confirmed by the leader, and answered only if the user's record is still the same
@@ -59,25 +59,26 @@ import type { Answers } from "../calls/answers";
 import { Guard, USERS } from "./access";
 import { isSoundRecord } from "./users";
 
-/** Leases share so many notes of who has attached a key last, by their ids. */
+/** Rows in the table `attached`. A lease uses the row of its id modulo this number, so leases may share a row. */
 const LEASE_NOTES = 8;
-/** In place of an index: any entry of the log may be the one. */
+/** Stands for a log index that is not known: it may be any entry of the log. */
 const ANY_ENTRY = -1;
 
 export class Admission {
 	readonly guard: Guard;
-	/** The session in which a user without the right to administer has written last. */
+	/** The session in which a guest, a user without the right to administer, has written last. */
 	guestSession = 0;
-	/** The node judges no user before it has applied this entry. */
+	/** The node checks no user's rights before it has applied this entry. */
 	private settledIndex: number;
-	/** Pairs: the index of the last entry that attaches a key to a lease, and its user. */
+	/** Two numbers for each row: the index of the last entry that attaches a key to a lease, and that entry's user. */
 	private readonly attached = new Float64Array(2 * LEASE_NOTES);
 	/** No entry after this one puts a key that begins with a zero byte. */
 	private zeroKeyIndex = 0;
-	/** By call, for a read or a watch: `Guard.caller` of its user; 0 for the cluster's key. */
+	/** By call, for a read or a watch: `Guard.caller` of its user; 0 for a client with the cluster key. */
 	private readonly readers: Uint32Array;
-	/** The order that the leader has confirmed, and until when its repetition is obeyed. */
+	/** The request id of the order that the leader has confirmed last. */
 	private confirmedId = 0;
+	/** Until when a retry of that order is carried out. */
 	private confirmedUntilMs = 0;
 	private readonly raft: Raft;
 	private readonly answers: Answers;
@@ -92,7 +93,7 @@ export class Admission {
 		this.settledIndex = raft.log.lastIndex;
 	}
 
-	// The client whose request is at hand.
+	// The client of the current request.
 
 	get owner(): number {
 		return this.visitors.user || CLUSTER_OWNER;
@@ -103,12 +104,15 @@ export class Admission {
 		return this.visitors.user !== 0 && !this.guard.isAdministrator;
 	}
 
-	/** Refuses the request in the plain frame `bytes[0, length)` if the user may not make it now. @returns false then */
+	/**
+	 * Checks that the user may make the request in the decrypted frame `bytes[0, length)` now.
+	 * @returns false if the request was refused or dropped, or waits for the leader's confirmation
+	 */
 	admits(bytes: Uint8Array, length: number, user: number): boolean {
 		const { answers, guard, raft } = this;
-		// The node is loading a snapshot, so it may lack the keys by which the request is judged.
+		// The node is loading a snapshot, so it may lack the records by which the request is checked.
 		if (this.guard.store.appliedIndex === 0) return false;
-		// The network has just found the client, but a key may have been derived since.
+		// Find the user again. The network has just done so, but deriving a client key may have moved the guard to another.
 		if (guard.find(user) < 0 || !answers.responder.receive(bytes, length - TAG_BYTES)) return false;
 		const operation = answers.request.fields[REQUEST_OPERATION];
 		const knowsRights = this.isSettled() || guard.readsAlone(operation);
@@ -120,7 +124,10 @@ export class Admission {
 		return false;
 	}
 
-	/** Judges no user until the node has applied an entry again, because its state goes back. */
+	/**
+	 * Suspends the checks of users until the node has applied the entry at `index`, for example after its state went
+	 * back.
+	 */
 	awaitIndex(index: number): void {
 		if (index > this.settledIndex) this.settledIndex = index;
 	}
@@ -140,14 +147,20 @@ export class Admission {
 
 	// Orders, which a node obeys without the log.
 
-	/** The bytes of an image have no effect before the order to install it. */
+	/**
+	 * Recognizes an order that needs confirmation. Firmware chunks need none, because they have no effect until
+	 * installed.
+	 */
 	private isOrder(operation: number): boolean {
 		const step = this.answers.request.fields[REQUEST_LIMIT];
 		if (operation === OPERATION_UPDATE) return step !== UPDATE_LOOK && step !== UPDATE_WRITE;
 		return operation === OPERATION_KEYS || operation === OPERATION_DRAIN;
 	}
 
-	/** @returns true if the leader has confirmed this node's state since the order first came; else it asks the leader */
+	/**
+	 * @returns true if the leader has confirmed this node's state since the order first came. Otherwise it asks the
+	 * leader
+	 */
 	private confirmOrder(): boolean {
 		const { answers, raft } = this;
 		const { fields } = answers.request;
@@ -162,7 +175,9 @@ export class Admission {
 		return false;
 	}
 
-	/** Notes that the leader has confirmed the state for an order. The client repeats the order. */
+	/**
+	 * Notes that the leader has confirmed the state for an order. The order is carried out when the client retries it.
+	 */
 	confirmed(call: number): void {
 		const { nonceLow, requests } = this.answers.calls;
 		this.confirmedId = requestId(nonceLow[call], requests[call]);
@@ -171,7 +186,10 @@ export class Admission {
 
 	// Reads.
 
-	/** Makes a user's local read a confirmed one: a node that is cut off cannot know that the user was removed. */
+	/**
+	 * Turns a user's local read into a confirmed read, because a node that is cut off cannot know if the user was
+	 * removed.
+	 */
 	fitRead(): void {
 		const { fields } = this.answers.request;
 		if (this.visitors.user === 0 || this.guard.readsAlone(fields[REQUEST_OPERATION])) return;
@@ -179,7 +197,7 @@ export class Admission {
 		if (fields[REQUEST_OPERATION] === OPERATION_LOCAL_RANGE) fields[REQUEST_OPERATION] = OPERATION_FOLLOWER_RANGE;
 	}
 
-	/** @returns false if the lease of a call has got a key since its arrival that the user has no right to */
+	/** @returns false if, since the call arrived, its lease has gained a key to which the user has no right */
 	mayUseLease(call: number): boolean {
 		const { guard, readers } = this;
 		return readers[call] === 0 || (guard.finds(readers[call]) && guard.ownsLease(this.answers.calls.revisions[call]));
@@ -187,7 +205,7 @@ export class Admission {
 
 	// The user of a call. A write is answered before any later change of its user, so it needs only the id.
 
-	/** Notes that a call belongs to the sender of the request at hand. */
+	/** Records that a call belongs to the sender of the current request. */
 	opened(call: number): void {
 		const { user } = this.visitors;
 		if (call < this.readers.length) this.readers[call] = user === 0 ? 0 : this.guard.caller;
@@ -202,7 +220,10 @@ export class Admission {
 		return call < this.readers.length ? this.readers[call] % USERS : this.answers.calls.limits[call];
 	}
 
-	/** Lets the next answer leave only if it is sealed for the user of a call. @returns false if its rights have changed */
+	/**
+	 * Makes sure that the next answer is sent only if it is sealed for the user of this call.
+	 * @returns false if that user's rights have changed
+	 */
 	addresses(call: number): boolean {
 		const user = this.userOf(call);
 		if (user !== 0 && call < this.readers.length && !this.guard.finds(this.readers[call])) return false;
@@ -229,15 +250,18 @@ export class Admission {
 		return this.screenKeys(bytes, this.visitors.user, session === undefined ? !mayOpen : session.hasOwner, true);
 	}
 
-	/** A session from below level 3 has no owner. Only its client knows its nonce. */
+	/**
+	 * Checks that a session belongs to the sender. A session from below cluster level 3 has no owner, but only its client
+	 * knows its nonce.
+	 */
 	private isOwn(nonceHigh: number): boolean {
 		const owner = (nonceHigh - this.answers.request.fields[NONCE_HIGH]) / OWNER_UNIT;
 		return owner === 0 || owner === this.owner;
 	}
 
 	/**
-	 * As `screen`, for the keys and leases of a command. It notes what later commands must wait for.
-	 * @param sparesUsers true if the store will pass over the users' records
+	 * Does the part of `screen` that concerns a command's keys and leases, and notes what later commands must wait for.
+	 * @param sparesUsers true if the store itself will skip the users' records
 	 * @param mayEdit true if the bytes are the node's own copy of the command
 	 */
 	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean, mayEdit = false): number {
@@ -257,7 +281,7 @@ export class Admission {
 		// `balsa user` writes a record with these two commands, and the gateway has neither.
 		if (operation !== DELETE && operation !== COMPARE_AND_PUT) return FORBIDDEN;
 		if (operation !== DELETE && !isSoundRecord(bytes, row[VALUE_OFFSET], row[VALUE_LENGTH])) return BAD_REQUEST;
-		// A queued revocation was judged by the rights that its user has now.
+		// Propose queued revocations first, because they were checked against the rights that their users have now.
 		if ((this.answers.leaseEnds?.flush() ?? DONE) !== DONE) return BUSY;
 		this.awaitIndex(this.raft.log.lastIndex + 1);
 		return DONE;
@@ -280,8 +304,9 @@ export class Admission {
 	}
 
 	/**
-	 * Keeps the users out of the deletion of the store's `range`. Older members would delete them, so the entry itself must
-	 * leave them out. A deletion from the first key on then begins at 01, which is the same if only records lie before:
+	 * Keeps a deletion of the store's `range` from deleting the users' records. Members with an older build would delete
+	 * them, so the entry itself must leave them out. A deletion from the lowest key on is therefore edited to begin at
+	 * 01. That deletes the same keys if only users' records lie before 01:
 	 *
 	 *   keys    00 75 00 01   00 75 00 02   door   light
 	 *   asked   [00 ......................................
@@ -303,9 +328,12 @@ export class Admission {
 		return DONE;
 	}
 
-	/** Notes that the next entry attaches a key to a lease. @returns DONE, or BUSY if it must wait */
+	/**
+	 * Notes that the next entry attaches a key to a lease.
+	 * @returns DONE, or BUSY if it must wait
+	 */
 	private attach(lease: number, user: number): number {
-		// A queued revocation was judged by the keys that its lease has now.
+		// A queued revocation was checked against the keys that its lease has now, so no key may be added before it.
 		if (!this.isLeaseSettled(lease, user) || this.answers.leaseEnds?.holds(lease) === true) return BUSY;
 		const at = 2 * (lease % LEASE_NOTES);
 		this.attached[at] = this.raft.log.lastIndex + 1;

@@ -16,14 +16,15 @@
  *
  *   the new leader's log    … EXPIRE 7 (term 4) … no-op (term 5) │ keep-alives are accepted from here on
  *
- * Either the older leader's EXPIRE stands before that entry: then it is applied, and the lease is gone before anybody
- * can keep it alive. Or it does not stand there: then it is never committed, because terms only ascend in a log (Raft
- * §5.4.3). Its id cannot mean another lease either, because the log index of a GRANT names only one.
+ * If the older leader's EXPIRE is in the log before that entry, it is applied, and the lease is gone before anybody can
+ * keep it alive. If it is not, it is never committed, because terms only ascend in a log (Raft §5.4.3). Its id cannot
+ * mean another lease either, because an id is the log index of its GRANT.
  *
- * With a long time to live, leaders that change now and then would keep a lease forever. So the leader notes in the log
- * how long such a lease still lives, and the next leader continues from there. Each leader notes it again (etcd #17132).
- * The first note comes after half of the time, so a holder that is alive causes none. If there is a note, a keep-alive
- * must first remove it from the log: else the next leader would end the lease too early.
+ * If leaders changed more often than a lease's time to live, the lease would never end. So for a long lease the leader
+ * writes its remaining time into the log, as a CHECKPOINT, and the next leader continues from there. Each leader writes
+ * its own checkpoints (etcd #17132). The first comes after half of the time, so a holder that is alive causes none. If
+ * there is a checkpoint, a keep-alive must first clear it through the log. Otherwise the next leader would end the
+ * lease too early.
  */
 
 import { assert } from "../../assert";
@@ -42,35 +43,42 @@ import type { Answers } from "../calls/answers";
 import { ORIGIN_LEADER } from "../calls/calls";
 import type { NodePorts } from "../node-ports";
 
-/** Entries of the leader about leases that are under way at once. Clients need the rest of the log. */
+/** The most EXPIRE and CHECKPOINT entries that are under way at once. Clients need the rest of the log. */
 export const ENTRIES_MAX = 4;
-/** Only the remaining time of leases that live longer than this is noted in the log. */
+/** Only leases that live longer than this get checkpoints. */
 const NOTED_SECONDS_MIN = 300;
 /** Returned by `keepAlive` when the request must wait until an entry about the lease is applied. */
 export const WAITS = -1;
 
 export class LeaseClock {
-	/**
-	 * When the leader must end a lease or note its time, in milliseconds since boot; Infinity for never. And when `check`
-	 * must be called next: new leases and a new term are noticed within a heartbeat, so that other turns cost little.
-	 */
+	/** When the leader must next expire or checkpoint a lease, in milliseconds since boot; Infinity for never. */
 	dueMs = Infinity;
+	/**
+	 * When `check` must be called next. It notices new leases and a new term within a heartbeat, so other turns can skip
+	 * it.
+	 */
 	nextMs = 0;
-	/** The term in which this node counts as the leader, 0 for none. */
+	/** The term in which this node, as the leader, counts the leases' time; 0 for none. */
 	private term = 0;
-	/** By place in the store's table, two numbers: the lease that is counted there, and when its time is over. */
+	/**
+	 * Two numbers for each slot of the store's lease table: the id of the lease that is timed there, and its deadline.
+	 */
 	private readonly times: Float64Array;
-	/** `Leases.changes` when `check` looked at all leases last. */
+	/** The value of `Leases.changes` when `check` last looked at all leases. */
 	private changes = 0;
-	/** Entries under way: the lease of each, 0 for none. `Calls.limits` has the place of a call's entry. */
+	/**
+	 * The lease id of each entry under way, 0 for none. `Calls.limits` has the index in this array for the entry's call.
+	 */
 	private readonly entryIds = new Float64Array(ENTRIES_MAX);
-	/** Its next response is not begun yet when an entry is encoded there. */
 	private readonly raft: Raft;
 	private readonly leases: Leases;
 	private readonly answers: Answers;
 	private readonly ports: NodePorts;
 
-	/** @param ports the clock is read when a lease gets its time: a turn may take long, and `raft.nowMs` is the time of its start */
+	/**
+	 * @param ports for the clock. A lease's time starts from a fresh reading, because `raft.nowMs` is the start of the
+	 * turn
+	 */
 	constructor(raft: Raft, leases: Leases, answers: Answers, ports: NodePorts, limits: Limits) {
 		this.raft = raft;
 		this.leases = leases;
@@ -111,7 +119,7 @@ export class LeaseClock {
 
 	/**
 	 * Gives a lease its full time again. A quorum must have confirmed after the request came that this node still leads.
-	 * @returns DONE; WAITS: call again when `entryEnded` was called; LEASE_NOT_FOUND; or why it must be tried again later
+	 * @returns DONE; WAITS if it must be called again after `entryEnded`; LEASE_NOT_FOUND; or a reason to retry later
 	 */
 	keepAlive(id: number): number {
 		if (!this.isCounting()) return NOT_LEADER;
@@ -141,8 +149,8 @@ export class LeaseClock {
 	}
 
 	/**
-	 * @returns true if this node leads and has applied an entry of its term. If that is new, all leases get their full time
-	 * again
+	 * Checks that this node is the leader and has applied an entry of its term. In a new term it restarts all leases'
+	 * timers.
 	 */
 	private isCounting(): boolean {
 		const { raft } = this;
@@ -158,7 +166,7 @@ export class LeaseClock {
 		return true;
 	}
 
-	/** Lets `check` look at all leases no later than at `dueMs`. */
+	/** Makes `check` look at all leases no later than at `dueMs`. */
 	private hurry(dueMs: number): void {
 		if (dueMs < this.dueMs) this.dueMs = dueMs;
 		if (dueMs < this.nextMs) this.nextMs = dueMs;
@@ -168,7 +176,7 @@ export class LeaseClock {
 		return this.entryIds.indexOf(id) >= 0;
 	}
 
-	/** Gives the lease at `place` its full time from now on, or what an earlier leader has left of it. */
+	/** Restarts the timer of the lease in `slot`, with its full time or with the time in its last checkpoint. */
 	private restart(place: number): void {
 		const { ids, remaining, seconds } = this.leases;
 		this.times[2 * place] = ids[place];
@@ -176,7 +184,7 @@ export class LeaseClock {
 		this.hurry(this.times[2 * place + 1] - this.noteMs(place));
 	}
 
-	/** @returns how many milliseconds before its end the remaining time of a lease is noted next; 0 for never */
+	/** @returns how many milliseconds before its deadline a lease gets its next checkpoint; 0 for never */
 	private noteMs(place: number): number {
 		const seconds = this.leases.seconds[place];
 		if (seconds <= NOTED_SECONDS_MIN) return 0;
@@ -185,9 +193,9 @@ export class LeaseClock {
 	}
 
 	/**
-	 * Computes how long this clock must count until `seconds` are over by any other clock: this one may be too fast, the
-	 * other one too slow, and both show whole milliseconds. It is never less than two elections take, so that a holder can
-	 * find the next leader in time.
+	 * Computes how long this clock must count until `seconds` have passed on any other clock. This clock may run fast,
+	 * the other may run slow, and both round to milliseconds. The result is at least two election timeouts, so that a
+	 * holder can find the next leader in time.
 	 */
 	private lengthMs(seconds: number): number {
 		const { driftPerMille, electionMsMax } = this.raft.configuration;

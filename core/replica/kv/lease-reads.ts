@@ -33,7 +33,7 @@ export class LeaseReads {
 	/** Keep-alives that wait for an entry about their lease: `waiting[0, count)`, in any order. */
 	private readonly waiting: Uint16Array;
 	private count = 0;
-	/** Keys in the page of `describe` so far. */
+	/** How many keys `describe` has written to its page so far. */
 	private keys = 0;
 	/** Bytes of the longest item of a page: a key without its value. */
 	private readonly itemBytes: number;
@@ -61,10 +61,10 @@ export class LeaseReads {
 		else this.list(call);
 	}
 
-	/** Notes the end of an entry of the leader, and decides about the keep-alives that waited for one. */
+	/** Retries the waiting keep-alives, after an EXPIRE or CHECKPOINT entry was applied or has failed. */
 	entryEnded(entry: number): void {
 		this.clock.entryEnded(entry);
-		// A call that must wait again takes a place behind this one.
+		// Go backwards: a call that must wait again is added at a higher index, so this loop does not see it twice.
 		for (let i = this.count - 1; i >= 0; i--) {
 			const call = this.waiting[i];
 			this.waiting[i] = this.waiting[--this.count];
@@ -85,7 +85,7 @@ export class LeaseReads {
 		}
 	}
 
-	/** Begins a response that tells the time of the lease at `place`. */
+	/** Begins a response that reports the time of the lease in `slot`. */
 	private begin(call: number, place: number): void {
 		const { answers, store } = this;
 		answers.begin(call, DONE, store.revision, READ_RESPONSE);
@@ -94,7 +94,10 @@ export class LeaseReads {
 		fields[READ_RESPONSE_REMAINING_MS] = this.clock.remainingMs(place);
 	}
 
-	/** Answers with a lease's time and a page of its keys. @returns false if it must be called again in a later turn */
+	/**
+	 * Answers with a lease's time and a page of its keys.
+	 * @returns false if it must be called again in a later turn
+	 */
 	describe(call: number, scan: Scan): boolean {
 		const { answers, store } = this;
 		const lease = store.leases.find(answers.calls.revisions[call]);
@@ -119,7 +122,7 @@ export class LeaseReads {
 	}
 
 	/**
-	 * Writes the keys of a lease from the first string of the request on, as a range without values.
+	 * Writes a page of a lease's keys, without values, beginning at the key in the request.
 	 * @returns true if more are left than the page holds
 	 */
 	private writeKeys(call: number, lease: number, scan: Scan): boolean {
@@ -137,10 +140,13 @@ export class LeaseReads {
 		return false;
 	}
 
-	/** Answers with the leases above the request's revision in ascending order of their ids, LEASE_COLUMNS integers each. */
+	/**
+	 * Answers with a page of leases, LEASE_COLUMNS integers each, in ascending order of their ids. The page begins after
+	 * the id in the request's revision field.
+	 */
 	private list(call: number): void {
 		const { calls, responder } = this.answers;
-		// The response is begun only after the page.
+		// Use the response's row as scratch space, because the response is not begun until the page is written.
 		const { row } = responder.response;
 		const { leases, revision } = this.store;
 		const room = this.room(call);

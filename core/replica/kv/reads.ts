@@ -78,7 +78,7 @@ export class Reads extends Queries {
 		fields[STATUS_SESSIONS] = sessions.count;
 	}
 
-	/** Only the keys must wait for their turn. So a long command does not delay a keep-alive. */
+	/** Queues only the reads that look at keys, so that a long command does not delay a keep-alive. */
 	override serve(call: number): void {
 		const operation = this.answers.calls.operations[call];
 		if (isOfLeases(operation) && operation !== OPERATION_LEASE) this.leaseReads.serve(call);
@@ -157,7 +157,7 @@ export class Reads extends Queries {
 		range.set(bytes, from, firstLengths[call], from + firstLengths[call], secondLengths[call]);
 		if (range.endLength === 0) range.setOpen();
 		if ((calls.flags[call] & WITHOUT_USERS) !== 0) range.hideUsers();
-		// To count all keys on flash would hold up the writes for seconds.
+		// Limit a count, because counting all keys on flash would hold up writes for seconds.
 		const most = (calls.flags[call] & COUNT_ONLY) !== 0 ? this.store.commandKeys : pairs;
 		const { bookmark, end, page } = scan;
 		scan.end = view.range(range, calls.revisions[call], most, calls.flags[call], page, end, limit, bookmark);

@@ -1,8 +1,12 @@
 /**
- * Finds a new client a place among the sessions, at the leader (decision 40). The store counts a session's age in entries,
- * and an idle log has none. So the leader also looks at its clock, and lets a client wait until a session is idle.
+ * At the leader, finds a session slot for a new client (decision 40). The store measures a session's age in log
+ * entries, and an idle log gets none. So the leader also uses its clock, and lets a client wait until some session is
+ * idle. The clock decides only when a session may be evicted. The log alone makes sure that no command is applied
+ * twice.
  *
- * The clock decides only when a session may go. The log alone makes sure that no command is applied twice.
+ * From cluster level 3 on, a client needs no log entry just to register. The leader answers with an "offer": its commit
+ * index. The client then sends its first write with that index and an "opening", a prefix that opens the session
+ * (core/opening.ts).
  */
 import { writeArray } from "../../bytes";
 import { CLOSE, NONCE_HIGH, NONCE_LOW, REGISTER, SESSION, U32_MAX } from "../../command";
@@ -32,15 +36,17 @@ import {
 import type { Answers } from "../calls/answers";
 import { ORIGIN_SILENT } from "../calls/calls";
 
-/** A session is idle after so long without a command. Its client has then repeated a request whose answer was lost. */
+/**
+ * A session is idle after so long without a command. By then its client has retried a request whose answer was lost.
+ */
 const IDLE_MS = 500;
-/** The leader notes its applied index once in so long, and keeps enough notes to look back by IDLE_MS. */
+/** The leader samples its applied index at this interval, and keeps enough samples to look back by IDLE_MS. */
 const NOTE_MS = 125;
 const NOTES = IDLE_MS / NOTE_MS + 1;
-/** After an administrator has found no place, other users get none for so long. */
+/** After an administrator has found no session slot, other users get none for so long. */
 const PRECEDENCE_MS = 3000;
 
-/** The two ends of a client's write (requests.ts). */
+/** The two ways to go on with a client's write: propose it or refuse it (requests.ts). */
 interface Writes {
 	readonly answers: Answers;
 	append(bytes: Uint8Array, offset: number, length: number): void;
@@ -50,19 +56,28 @@ interface Writes {
 export class Registrations {
 	/** The term in which the numbers below were collected. */
 	private term = 0;
-	/** Pairs of a time and the applied index then; and the highest such index that is older than IDLE_MS. */
+	/** The samples: pairs of a time and the applied index at that time. */
 	private readonly notes = new Float64Array(2 * NOTES);
+	/**
+	 * The highest sampled index that is older than IDLE_MS. A session whose last command is not later than this is idle.
+	 */
 	private idleIndex = 0;
-	/** Clients of the leader before may still be searching for this one, so their sessions are not idle until then. */
+	/**
+	 * No session counts as idle by the clock until then, because the last leader's clients may still be searching for
+	 * this one.
+	 */
 	private patientUntilMs = 0;
-	/** What `Sessions.opened` will be when all admitted clients have their sessions; and when the last one was admitted. */
+	/** What `Sessions.opened` will be when all admitted clients have their sessions. */
 	private promised = 0;
+	/** When the last client was admitted. */
 	private promisedMs = 0;
-	/** Offers whose opening has not come yet; and the commit index at the first of them. */
+	/** Offers whose opening has not arrived yet. */
 	private offers = 0;
+	/** The commit index at the first of these offers. */
 	private offeredIndex = 0;
 	/** The index of the last CLOSE. */
 	private closeIndex = 0;
+	/** Until when users without the right to administer get no new session (PRECEDENCE_MS). */
 	private precedenceUntilMs = 0;
 	private readonly raft: Raft;
 	private readonly store: Store;
@@ -82,7 +97,7 @@ export class Registrations {
 		return operation === REGISTER || operation === CLOSE || bytes[this.answers.request.offset] === OPENING;
 	}
 
-	/** Proposes such a command, answers it with an offer, or refuses it. */
+	/** Proposes a command that opens or closes a session, answers it with an offer, or refuses it. */
 	receive(bytes: Uint8Array): void {
 		const { row } = this.store.reader;
 		const { length, offset } = this.answers.request;
@@ -94,7 +109,7 @@ export class Registrations {
 		else this.writes.refuseWrite(reason);
 	}
 
-	/** Brings the notes up to date, and forgets the promises to clients that did not come. */
+	/** Updates the samples, and releases the slots that were reserved for clients that did not come back. */
 	private look(): void {
 		const { notes, store } = this;
 		const { configuration, nowMs, term } = this.raft;
@@ -127,7 +142,10 @@ export class Registrations {
 		return DONE;
 	}
 
-	/** The end of a session that has written since an offer would make the store refuse its opening. */
+	/**
+	 * Delays the CLOSE of a session that has written since an open offer, because the store would then refuse that
+	 * offer's opening.
+	 */
 	private admitClose(id: number): number {
 		if (this.offers > 0 && (this.store.sessions.find(id)?.lastIndex ?? 0) > this.offeredIndex) return BUSY;
 		this.closeIndex = this.raft.log.lastIndex + 1;
@@ -157,13 +175,14 @@ export class Registrations {
 		if (!isRegistration || commandBytes === 0 || OPENING_BYTES + commandBytes > this.store.limits.commandBytes)
 			return false;
 		if (!isKnown && (proposals.count >= proposals.limit || log.lastIndex >= proposals.lastAdmitted)) return false;
-		// The store would refuse an index from before a CLOSE, and the entries of an earlier term may have one.
+		// The store would refuse an offered index from before a CLOSE, and the entries of an earlier term may include a
+		// CLOSE.
 		return commitIndex >= Math.max(termStartIndex, isKnown ? 0 : this.closeIndex);
 	}
 
 	/**
-	 * Lets a quorum confirm the leader before `offer`. So a new client of a cluster without a quorum sends no write, and
-	 * knows that none was made.
+	 * Has a quorum confirm the leader before `offer` answers. That way a new client of a cluster without a quorum sends
+	 * no write, and knows for sure that none was applied.
 	 * @returns false if there is no room for that
 	 */
 	private confirm(): boolean {
@@ -186,7 +205,10 @@ export class Registrations {
 		answers.end(call, answers.responder.page, 0, 0);
 	}
 
-	/** Keeps a place for a new session. @returns DONE, or the reason why there is none */
+	/**
+	 * Reserves a slot for a new session.
+	 * @returns DONE, or the reason why there is none
+	 */
 	private promise(): number {
 		const { admission } = this.answers;
 		const { nowMs } = this.raft;
@@ -201,7 +223,9 @@ export class Registrations {
 		return DONE;
 	}
 
-	/** @returns DONE; BUSY if a place may be free soon; SESSION_LIMIT if all sessions belong to clients that keep writing */
+	/**
+	 * @returns DONE; BUSY if a slot may be free soon; SESSION_LIMIT if all sessions belong to clients that keep writing
+	 */
 	private findPlace(): number {
 		const { raft, store } = this;
 		const { count, opened, table } = store.sessions;
@@ -216,13 +240,14 @@ export class Registrations {
 			// Mark: a new client finds no idle session
 			return waiting === 0 && !isPatient && table[count - 1].id <= this.idleIndex ? SESSION_LIMIT : BUSY;
 		}
-		// An opening makes room itself. A REGISTER does so only if a session is old by entries, and two may count on the same.
+		// An opening evicts a session by itself. A REGISTER evicts only a session that is old by the count of entries, and
+		// two of them might count on the same victim.
 		if (store.hasOpenings) return DONE;
 		if (waiting > 0) return BUSY;
 		return store.sessions.victim(raft.log.lastIndex + 1) >= 0 ? DONE : this.close(store.sessions.spare().id);
 	}
 
-	/** Ends the session of another user for an administrator, who must be able to remove that user. */
+	/** Closes a guest's session to make room for an administrator, who must always be able to remove that guest. */
 	private displace(id: number): number {
 		return this.store.sessions.find(id) === undefined ? SESSION_LIMIT : this.close(id);
 	}
@@ -232,7 +257,7 @@ export class Registrations {
 		const { calls, responder } = this.answers;
 		const call = calls.openLocal(OPERATION_WRITE, ORIGIN_SILENT);
 		if (call === NO_CALL) return BUSY;
-		// The response is begun only later.
+		// Use the response's row as scratch space, because no response is begun yet.
 		const { fields, row } = responder.response;
 		fields[0] = CLOSE;
 		fields[1] = id;

@@ -1,18 +1,19 @@
-/** What the read of a range keeps from one turn to the next. A node has one such read under way (read-queue.ts). */
+/** The progress of a range read that takes several turns. A node has at most one under way (calls/read-queue.ts). */
 import { type Limits, PROFILE_M } from "../../limits";
 import { Bookmark } from "../../store/range";
 import { PAGE_BYTES } from "../calls/responder";
 
 export class Scan {
-	/** null in a small arena: one turn reads all its keys, and its node has no memory to spare. */
+	/** null if the store is small: one turn then reads all its keys, and the node has no RAM to spare. */
 	readonly bookmark: Bookmark | null;
-	/** The page, and how many of its bytes are written. */
+	/** The page of the answer. */
 	readonly page: Uint8Array;
+	/** How many bytes of the page are written. */
 	end = 0;
 	/** True if the first pair has turned out to be longer than the page that the client wants. */
 	isLong = false;
 
-	/** @param shared the responder's page, which keeps nothing for a later turn */
+	/** @param shared the responder's page. Its content does not survive a turn, so only a small store uses it */
 	constructor(limits: Limits, shared: Uint8Array) {
 		const isLarge = limits.treeSectors !== undefined || limits.keys > PROFILE_M.keys;
 		this.bookmark = isLarge ? new Bookmark(limits.keyBytes) : null;

@@ -2,22 +2,23 @@
  * Watches: reads that wait for an event (OPERATION_WATCH). Any node serves them from the history of its own store.
  *
  *   client   from 8 on, please          have 8 to 11: from 12 on, please
- *   node               └ waits … events of 8 and 11, told up to 11    └ waits … nothing yet, told up to 15
+ *   node               └ waits … events of 8 and 11, complete to 11   └ waits … nothing yet, complete to 15
  *
- * The next request acknowledges the last answer, so the node keeps a revision for each watch and never an event. If an
- * answer is lost, the client asks for the same revision again, here or at another node. An answer without events comes
- * from the same search as one with events, so the revision in it never passes an event.
+ * The next request acknowledges the last answer, so the node keeps only a revision for each watch, never an event. If
+ * an answer is lost, the client asks for the same revision again, here or at another node. An answer without events
+ * comes from the same search as one with events, so the revision that it reports never skips an event.
  *
  * A node that is behind the revision that the client wants lets the watch wait, and never sends older events. If the
- * history no longer reaches the revision, the answer is COMPACTED, with the oldest revision that it reaches. A watch
- * still goes on if the node knows that no forgotten event was in its range. The node knows that in two ways:
+ * history no longer reaches the revision, the answer is COMPACTED, with the oldest revision that it reaches. But the
+ * watch goes on if the node knows that no compacted event was in its range. The node can know that in two ways:
  *
- *   the watch has waited here   the history has told each event that it lost (`HistoryReader`)
- *   the watch comes back        the keys of its range are older than its revision, and none can have gone (`isUntouched`)
+ *   the watch has waited here   the history has reported each event that it dropped (`HistoryReader`)
+ *   the watch comes back        its keys are older than its revision, and none can have been deleted (`isUntouched`)
  *
- * While a watch waits at the leader, the cluster does not quiesce: a resting leader cannot tell whether it still leads,
- * and the client leaves a node whose answer says that it has heard no leader (`READ_RESPONSE_AGE_MS`). A watch at a
- * follower may wait while all rest. Its next request wakes the cluster, so its age is never above that of two waits.
+ * While a watch waits at the leader, the cluster does not quiesce. A quiesced leader cannot know whether it still
+ * leads, and a client leaves a node that reports that it has heard no leader (`READ_RESPONSE_AGE_MS`). A watch at a
+ * follower may wait while the cluster is quiesced. Its next request wakes the cluster, so the reported age is at most
+ * two waits.
  */
 
 import { assert } from "../../assert";
@@ -43,21 +44,23 @@ import { PAGE_BYTES } from "../calls/responder";
 /** A watch waits no longer than this, whatever its client wants: the client may be gone. */
 const WAIT_MS_MAX = 60_000;
 
-/** The node's own bits in the flags of a call. The history has lost no event that the watch wants. */
+/** A bit that the node adds to a call's flags: the history has dropped no event that the watch wants. */
 const SPARED = 0x80;
 /**
- * The request has a wait. A watch that begins has none, and is refused for a forgotten revision, as in etcd. That revision
- * may be one of a cluster before a restore, about which the keys prove nothing.
+ * A bit that the node adds to a call's flags: the request has a wait, so it continues an earlier watch. A new watch has
+ * no wait, and is refused for a compacted revision, as in etcd. Its revision may date from before a restore, and then
+ * the keys prove nothing about it.
  */
 const RETURNS = 0x40;
 
-/** Lets a pass over keys stop when its work is spent. No pass goes on from there, so this needs no memory. */
+/** A bookmark that lets a scan stop when its work budget is spent. The scan is never resumed, so it stores nothing. */
 const GIVE_UP = Object.freeze({ resume() {}, set() {} }) as unknown as Bookmark;
 
 export class Watches implements HistoryReader {
-	/** Calls that wait: `waiting[0, count)`, in any order; and until when each does. */
+	/** The number of waiting calls, which are `waiting[0, count)`, in any order. */
 	count = 0;
 	private readonly waiting: Uint16Array;
+	/** When each call in `waiting` stops waiting. */
 	private readonly deadlinesMs: Float64Array;
 	/** Turns in a row in which the entries have waited for the watches. */
 	private insisted = 0;
@@ -78,7 +81,10 @@ export class Watches implements HistoryReader {
 		store.history.reader = this;
 	}
 
-	/** Answers a watch at once, or lets it wait. @param waitMs how long it may wait */
+	/**
+	 * Answers a watch at once, or lets it wait.
+	 * @param waitMs how long it may wait
+	 */
 	begin(call: number, waitMs: number): void {
 		const { calls } = this.answers;
 		const reason = this.raft.isWitness ? NO_STATE : this.raft.refusal.reason;
@@ -86,13 +92,13 @@ export class Watches implements HistoryReader {
 		this.setRange(call);
 		if (this.range.isEmpty) return this.refuse(call, BAD_REQUEST, this.store.revision);
 		const isQuestion = calls.revisions[call] === 0;
-		// A large revision that is half applied is forgotten already.
+		// A large revision that is half applied may be compacted already, so `compacted` can exceed the store's revision.
 		const { compacted } = this.store.history;
 		if (isQuestion) calls.revisions[call] = Math.max(this.store.revision, compacted) + 1;
 		calls.flags[call] &= RETURNS - 1;
 		if (calls.revisions[call] > compacted) calls.flags[call] |= SPARED;
 		if (waitMs > 0) calls.flags[call] |= RETURNS;
-		// If the client asked again after a lost answer, "from now on" would leave a gap. So it gets the revision at once.
+		// Report the current revision at once. If a request for "from now on" waited and was retried, it would leave a gap.
 		const isOver = isQuestion || waitMs === 0;
 		if (this.store.work.isFree && this.look(call, isOver)) return;
 		assert(this.count < this.waiting.length, "more watches wait than there are");
@@ -101,7 +107,7 @@ export class Watches implements HistoryReader {
 		this.setCount(this.count + 1);
 	}
 
-	/** Answers the watches that have waited for what was applied, or long enough. Call it after each turn's entries. */
+	/** Answers the watches that have new events or whose wait is over. Call it after each turn's entries were applied. */
 	check(): void {
 		const { reason } = this.raft.refusal;
 		const { revision, work } = this.store;
@@ -124,7 +130,8 @@ export class Watches implements HistoryReader {
 			this.setCount(last);
 		}
 		if (!hasBegun) return;
-		// More entries could push the events of the other watches out of the history. But watches must not stop the log.
+		// Serve the other watches before more entries push their events out of the history, but never stall the log for
+		// good.
 		if (work.left <= 0 && ++this.insisted < this.waiting.length) work.insist(WATCHING);
 		else this.insisted = 0;
 	}
@@ -173,7 +180,9 @@ export class Watches implements HistoryReader {
 			if (this.isAtRisk(this.waiting[i], revision)) this.answers.calls.flags[this.waiting[i]] &= ~SPARED;
 	}
 
-	/** @returns true if a watch has lost nothing so far, and still wants a revision. Then the range is that of the watch */
+	/**
+	 * @returns true if the watch has lost no event so far and still needs `revision`. Then `range` is set to its range
+	 */
 	private isAtRisk(call: number, revision: number): boolean {
 		const { flags, revisions } = this.answers.calls;
 		if (revisions[call] > revision || (flags[call] & SPARED) === 0) return false;
@@ -181,7 +190,7 @@ export class Watches implements HistoryReader {
 		return true;
 	}
 
-	/** Moves a watch past the forgotten revisions, if none of them has touched its range. */
+	/** Moves a watch past the compacted revisions, if none of them has touched its range. */
 	private passForgotten(call: number): void {
 		const { flags, limits, revisions } = this.answers.calls;
 		const { compacted } = this.store.history;
@@ -193,8 +202,9 @@ export class Watches implements HistoryReader {
 	}
 
 	/**
-	 * Reads the range as the forgotten revisions have left it. A put shows in the revision of its key. A deletion leaves
-	 * no trace, so there must have been none at all, unless the range is one key that is still there.
+	 * Checks that no compacted revision that the watch wants has changed its range. It reads the range at the last
+	 * compacted revision. A put shows in its key's `modRevision`. A deletion leaves no trace, so the store must have had
+	 * no deletion at all, unless the range is a single key that still exists.
 	 * @returns false also if the range has more keys than one turn can read
 	 */
 	private isUntouched(call: number): boolean {
@@ -225,10 +235,10 @@ export class Watches implements HistoryReader {
 	}
 
 	/**
-	 * Looks for events from the watch's revision on, and answers if there are some.
-	 * @param isOver answers also without events
-	 * @returns true if the watch was answered; else its revision is now the first one that it has not seen, so that no event is
-	 * looked at twice
+	 * Looks for events from the watch's revision on, and answers if there are any. Otherwise it advances the watch's
+	 * revision, so that no event is looked at twice.
+	 * @param isOver true to answer even without events
+	 * @returns true if the watch was answered
 	 */
 	private look(call: number, isOver: boolean): boolean {
 		const { answers, changes, store } = this;

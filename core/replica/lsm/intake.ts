@@ -1,6 +1,7 @@
 /**
- * Takes a peer's snapshot apart while it comes in. Each item is checked as it arrives. The keys become one new run of the
- * tree, beside the node's present state. Everything before them goes to the slot, and at the end the run's manifest.
+ * Receives a peer's snapshot into the LSM tree, and checks each item as it arrives. The keys become one new run of the
+ * tree, beside the node's present state. The items before the keys go to the snapshot slot, followed by the run's
+ * manifest.
  */
 import { copy, crc32c } from "../../bytes";
 import { keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
@@ -24,7 +25,7 @@ export class TreeIntake implements Intake, KeySink {
 	private readonly totals: Totals;
 	/** The run that is being written; NO_RUN while no snapshot comes in. */
 	private run = NO_RUN;
-	/** The bytes that the reader has not taken yet: chunks end anywhere, and it wants whole items. */
+	/** The bytes that the reader has not consumed yet. A chunk may end anywhere, but the reader needs whole items. */
 	private readonly window: Uint8Array;
 	private filled = 0;
 	/** Offset in the window of the first key that the reader has taken from it. */
@@ -41,7 +42,7 @@ export class TreeIntake implements Intake, KeySink {
 
 	makeRoom(bytes: number): boolean {
 		const { member, tree } = this;
-		// The rest of a command may need the tree.
+		// A half-applied command may still need the tree.
 		if (member.store.unfinished !== null) return false;
 		this.abandon();
 		// The older slot's runs are not counted: the next own snapshot frees them.
@@ -54,7 +55,7 @@ export class TreeIntake implements Intake, KeySink {
 	begin(): void {
 		const { member, tree } = this;
 		const { snapshots } = member.journal;
-		// No start can ask for the runs of the slot's old snapshot once its header is erased.
+		// Once the slot's header is erased, no boot can need the runs of its old snapshot, so they can be freed.
 		if (!snapshots.reserve(1)) snapshots.prepare();
 		tree.runs.clear(SNAPSHOTS + snapshots.writing);
 		this.run = tree.runs.open(LAST_LEVEL);
@@ -67,7 +68,7 @@ export class TreeIntake implements Intake, KeySink {
 		this.hash = 0;
 	}
 
-	/** It also frees the tables of the stream. */
+	/** Drops the incoming snapshot, and frees the tables that it has filled. */
 	abandon(): void {
 		if (this.run === NO_RUN) return;
 		const { member, tree } = this;
@@ -122,7 +123,7 @@ export class TreeIntake implements Intake, KeySink {
 		return true;
 	}
 
-	/** The slot's stack gets the run, and the slot gets the manifest. */
+	/** Adds the new run to the snapshot slot's stack of runs, and writes the manifest to the slot. */
 	finish(hash: number): boolean {
 		const { run, totals } = this;
 		const { inbox, journal, store } = this.member;

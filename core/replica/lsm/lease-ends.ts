@@ -1,6 +1,6 @@
 /**
- * Keeps the ends of large leases apart in the log of a node with its keys on flash. An EXPIRE or REVOKE entry has only a few
- * bytes, but to apply it may read the whole tree, and a boot has time for only one such entry
+ * Spaces out the entries that end large leases, on a node with its keys on flash. Such an entry (EXPIRE or REVOKE, an
+ * "end") has only a few bytes, but applying it may read the whole tree, and a boot has time to replay only one
  * (docs/decisions/0035-the-work-of-a-turn.md). So a snapshot must come between two of them:
  *
  *   … puts ── snapshot ── END ── snapshot ── END ── snapshot ── puts …
@@ -23,7 +23,7 @@ import { ORIGIN_LOCAL } from "../calls/calls";
 import { ENTRIES_MAX } from "../kv/lease-clock";
 import type { Member } from "../member";
 
-/** No command that ends a lease or a session is longer, even with the opening of a session before it. */
+/** The longest command that ends a lease or a session, including a prefix that opens a session (core/opening.ts). */
 const COMMAND_BYTES_MAX = 40;
 /** A lease is small if so many of its size fit the work of one turn. On a board, a small lease has one or two keys. */
 const SMALL_LEASES_PER_TURN = 15;
@@ -34,10 +34,11 @@ export class TreeLeaseEnds implements LeaseEnds {
 	count = 0;
 	/** True if an end waits for a snapshot that would not be due otherwise. */
 	wantsSnapshot = false;
-	/** The queue is a ring. Each slot has a command, its length, its call, and the id of the lease that it ends or 0. */
+	/** The queue is a ring of slots. This array holds the command of each slot. */
 	private readonly commands: Uint8Array;
 	private readonly lengths: Uint8Array;
 	private readonly calls: Uint16Array;
+	/** By slot: the id of the lease that the command ends, or 0. */
 	private readonly ids: Float64Array;
 	private head = 0;
 	/** The term in which the queued commands were accepted. */
@@ -103,8 +104,8 @@ export class TreeLeaseEnds implements LeaseEnds {
 	}
 
 	/**
-	 * Proposes the first command of the queue if its time has come. Call this after a snapshot's step in the same turn: then
-	 * no writer can use up the time that a new snapshot has won.
+	 * Proposes the first queued command if it may go now. Call this right after a snapshot's step, in the same turn, so
+	 * that other writes cannot use up the replay time that the new snapshot has freed.
 	 * @returns true if the node needs another turn at once
 	 */
 	upkeep(): boolean {
@@ -113,7 +114,7 @@ export class TreeLeaseEnds implements LeaseEnds {
 		if (this.dropIfDeposed()) return true;
 		// The wait may end by time alone, so each turn must look again.
 		snapshots.waiting = true;
-		// The entries of an earlier leader may have an end too.
+		// Wait for the entries of earlier leaders as well, because they may include an end.
 		if (raft.appliedIndex < Math.max(this.lastIndex, raft.termStartIndex)) return false;
 		const { wantsSnapshot } = this;
 		const id = this.ids[this.head];
@@ -174,8 +175,9 @@ export class TreeLeaseEnds implements LeaseEnds {
 	// At a follower.
 
 	/**
-	 * The follower waits only for what it can do without further entries: to apply what is committed, and to take a snapshot.
-	 * It must not wait for an uncommitted entry, because a new leader commits that only together with a later one.
+	 * Cuts an append short before an end that must wait. The follower waits only for what it can do without further
+	 * entries: applying what is committed, and taking a snapshot. It must not wait for an uncommitted entry, because a
+	 * new leader commits that entry only together with a later one.
 	 */
 	screen(message: Message): void {
 		const { raft, storage, store } = this.member;
@@ -218,13 +220,19 @@ export class TreeLeaseEnds implements LeaseEnds {
 		return place === NO_LEASE ? 0 : WORK_LEASED_KEY * this.engine.keysOfLease(place);
 	}
 
-	/** At level 1 a node takes no snapshot for the sake of its boot. To wait would gain nothing, so no lease is large there. */
+	/**
+	 * Decides whether the end of a lease must be queued. At cluster level 1 a node takes no snapshots to shorten its
+	 * boot, so waiting would gain nothing, and no lease counts as large.
+	 */
 	private isLarge(id: number): boolean {
 		const { journal, work } = this.member;
 		return id !== 0 && journal.slotsMove && SMALL_LEASES_PER_TURN * this.workOf(id) > work.perTurn;
 	}
 
-	/** Orders a snapshot if a boot would have no time for the end of a lease. @returns true while the end must wait */
+	/**
+	 * Requests a snapshot if a boot would have no time to replay the end of this lease.
+	 * @returns true while the end must wait
+	 */
 	private awaitsSnapshot(id: number): boolean {
 		const { applier, raft, snapshots, storage, work } = this.member;
 		// A leader takes no snapshot while it sends one.

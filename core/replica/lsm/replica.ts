@@ -19,12 +19,15 @@ import { Replica } from "../replica";
 import { TreeStorage } from "./storage";
 import { readSlotEnd } from "./stream";
 
-/** A prime: boots begin with sectors that are far apart, so a board that often restarts wears all alike. */
+/**
+ * Each boot starts allocating this many sectors further on, a prime, so that frequent restarts wear all sectors evenly.
+ */
 const BOOT_STRIDE = 97;
 
 /**
- * Makes the tree of a journal, in which both slots hold their runs. It writes nothing, and reads no table.
- * @returns null if the manifest of the snapshot in force is not one of this tree
+ * Creates the LSM tree of a journal, and reserves the runs that its two snapshot slots refer to. It writes nothing, and
+ * reads no table.
+ * @returns null if the manifest of the newest snapshot does not fit this tree
  */
 export function findTree(journal: Journal, limits: Limits): Tree | null {
 	const { medium, snapshots, superblock } = journal;
@@ -49,7 +52,9 @@ export function findTree(journal: Journal, limits: Limits): Tree | null {
 }
 
 export class LsmReplica extends Replica {
-	/** Reads all tables of the snapshot in force. If one has rotted, the node has lost its state, as with a rotten slot. */
+	/**
+	 * Verifies all tables of the newest snapshot. If one is corrupt, the node has lost its state, as with a corrupt slot.
+	 */
 	protected override *openState(journal: Journal, limits: Limits): Slices<StateMachine | null> {
 		if (limits.treeSectors === undefined) return yield* super.openState(journal, limits);
 		// A witness keeps no key, so it needs no tree.

@@ -2,9 +2,9 @@
  * The storage of a member with its keys on flash. The tree gets one step in a turn, and an entry is applied only when the
  * tree has room for its records. So no entry waits for flash within a turn, and heartbeats leave between any two steps.
  *
- * A snapshot slot gets the small parts of the state, and the manifest of the runs that have the keys. These runs stay until
- * the slot's header is erased for another snapshot. So the slots are the only thing that makes the tree durable, and they
- * recover from a power cut as they do for an arena.
+ * A snapshot slot holds the small parts of the state, and a manifest that lists the runs with the keys. These runs are
+ * kept until the slot's header is erased for another snapshot. So only the slots make the tree durable, and they
+ * recover from a power cut just as they do with the keys in RAM.
  */
 import { assert } from "../../assert";
 import { slotsFor } from "../../configuration";
@@ -24,8 +24,9 @@ import { TreeLeaseEnds } from "./lease-ends";
 import { SnapshotStream } from "./stream";
 
 /**
- * Steps that a full memtable earns. Its records are written some nine times in all, each time with an erase. Spread over
- * the entries that fill the next memtable, these steps delay each entry by one at most.
+ * How many merge steps the tree gets for each full memtable. Its records are written some nine times in all, each time
+ * with an erase. These steps are spread over the entries that fill the next memtable, so an entry waits for one at
+ * most.
  */
 const STEPS_PER_MEMTABLE = 28;
 
@@ -42,11 +43,11 @@ export class TreeStorage implements Storage {
 	private readonly totals: Totals;
 	/** The work that a boot may spend on entries. */
 	private readonly bootWork: number;
-	/** `Tree.putBytes` up to which the tree has had its steps. */
+	/** The value of `Tree.putBytes` up to which the tree has had its merge steps. */
 	private pacedBytes = 0;
-	/** `Tree.putBytes` when the node was idle last. Until another record comes, the tree needs no pace. */
+	/** The value of `Tree.putBytes` when the node was last idle. Until another record comes, merges run unthrottled. */
 	private idleBytes = 0;
-	/** The place among the tree's sectors that is read again next. */
+	/** The index, among the tree's sectors, of the sector to scrub next. */
 	private scrubbed = 0;
 	private readonly erasesAtBoot: number;
 
@@ -65,7 +66,10 @@ export class TreeStorage implements Storage {
 		tree.compaction.isInHurry = true;
 	}
 
-	/** It leaves room for the end of the leases, but at most half: more snapshots would wear the flash out. */
+	/**
+	 * Reserves replay time for ending the leases, but at most half of it, because more snapshots would wear out the
+	 * flash.
+	 */
 	get replayWorkMax(): number {
 		if (this.leaseEnds.wantsSnapshot) return 0;
 		return Math.max(this.bootWork - WORK_LEASED_KEY * this.totals.leased, this.bootWork / 2);
@@ -81,13 +85,16 @@ export class TreeStorage implements Storage {
 		return this;
 	}
 
-	/** Keys that are written again let all sectors take their turn. */
+	/** The mean erases of a sector. The mean is fair because rewritten keys move through all sectors. */
 	get treeErases(): number {
 		const { runs } = this.tree;
 		return runs.erases / runs.sectors.length;
 	}
 
-	/** Keys that stay keep their sectors out of turn, so the others bear more. The forecast assumes that. */
+	/**
+	 * The mean erases since boot of the sectors that hold no current table. The wear forecast uses this cautious figure,
+	 * because keys that never change pin their sectors, and the other sectors then take all erases.
+	 */
 	get treeErasesSinceBoot(): number {
 		const { runs } = this.tree;
 		return (runs.erases - this.erasesAtBoot) / (runs.end - runs.tablesOf(PRESENT));
@@ -113,12 +120,12 @@ export class TreeStorage implements Storage {
 	beginSnapshot(): void {
 		const { lastItem, tree } = this;
 		tree.flush();
-		// The slot's header is erased by now, so no start can ask for the runs of its old snapshot.
+		// The slot's header is erased by now, so no boot can need the runs of its old snapshot.
 		lastItem.stack = SNAPSHOTS + this.member.journal.snapshots.writing;
 		tree.runs.copy(PRESENT, lastItem.stack);
 	}
 
-	/** Gives consensus the size of the stream that peers get, in place of that of the slot. */
+	/** Gives the Raft core the size of the stream that peers get, which differs from the size of the slot's content. */
 	followSnapshot(hash?: number): void {
 		const { member, stream } = this;
 		this.leaseEnds.followSnapshot();
@@ -145,20 +152,23 @@ export class TreeStorage implements Storage {
 		const { applier, raft, snapshots, work } = this.member;
 		const { tree } = this;
 		if (this.leaseEnds.upkeep()) return true;
-		// A command that has begun counts on the room that the tree had then.
+		// Do not merge during a half-applied command, which relies on the room that the tree had when it began.
 		if (work.isMidway || !work.allows(MERGING)) return false;
-		// An incoming snapshot has stopped, and keeps the tree from a command.
+		// Drop an incoming snapshot that has stalled, because it holds the tree and a command needs room.
 		if (tree.isUrgent && !isReceivingSnapshot(raft)) this.intake.abandon();
 		const isStreaming = this.stepStream();
 		if (isStreaming && work.left <= 0 && !tree.isUrgent) return true;
 		const isNeeded = tree.isUrgent || tree.isLent || snapshots.opening;
-		// Merges would take most of the time in which a boot applies its log.
+		// Put off merges while the boot replays its log, because they would take most of that time.
 		tree.compaction.isInHurry = applier.isReplaying;
 		if (tree.compaction.isInHurry && !isNeeded) return isStreaming;
 		return this.stepTree(isNeeded, mayErase) || isStreaming;
 	}
 
-	/** Does a step of what peers wait for. @returns true if there is more to do */
+	/**
+	 * Does a step of hashing or seeking in the stream that peers wait for.
+	 * @returns true if there is more to do
+	 */
 	private stepStream(): boolean {
 		const { inbox, raft } = this.member;
 		const { stream } = this;
@@ -168,7 +178,10 @@ export class TreeStorage implements Storage {
 		return stream.isWanted;
 	}
 
-	/** Gives the tree a step if it is needed, or if the puts have earned one. @returns true if it has worked */
+	/**
+	 * Does a merge step if one is needed now, or if enough bytes were put since the last.
+	 * @returns true if it did any work
+	 */
 	private stepTree(isNeeded: boolean, mayErase: boolean): boolean {
 		const { tree } = this;
 		const stepBytes = tree.memtable.bytes.length / STEPS_PER_MEMTABLE;
@@ -181,7 +194,7 @@ export class TreeStorage implements Storage {
 		return hasWorked;
 	}
 
-	/** Lets the tree finish its merges, and reads one of its tables again. */
+	/** Lets the tree finish its merges, and rereads one of its tables to find bit rot. */
 	scrub(): void {
 		const { tree } = this;
 		this.idleBytes = tree.putBytes;

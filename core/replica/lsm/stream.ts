@@ -1,5 +1,5 @@
 /**
- * The snapshot of a node with its keys on flash, as a peer gets it: the same bytes that a node with an arena would send.
+ * The snapshot of a node with its keys on flash, as a peer gets it: the same bytes as from a node with its keys in RAM.
  *
  *   slot     | head | sessions | leases | events | manifest |
  *   stream   | head | sessions | leases | events | keys, merged from the manifest's runs … |
@@ -14,11 +14,14 @@ import { SNAPSHOTS } from "../../lsm/runs";
 import type { Tree } from "../../lsm/tree";
 import { findLastItem, keysBytesOf } from "../../store/lsm/last-item";
 
-/** Records that one call passes over at least, because it must first find its place. */
+/** The fewest records that one call advances by, so that it gains more than its initial seek costs. */
 const RECORDS_MIN = 8;
 const NO_PEER = -1;
 
-/** Reads the end of a slot's stream, which has the manifest if there is one. @returns bytes read to `target` */
+/**
+ * Reads the end of a slot's stream, which has the manifest if there is one.
+ * @returns bytes read to `target`
+ */
 export function readSlotEnd({ medium, snapshots }: Journal, slot: number, target: Uint8Array): number {
 	const { size } = snapshots.slots[slot];
 	const length = Math.min(size, target.length);
@@ -27,8 +30,9 @@ export function readSlotEnd({ medium, snapshots }: Journal, slot: number, target
 }
 
 export class SnapshotStream {
-	/** Bytes of the stream; and its CRC-32C, once `isHashed`. */
+	/** The length of the stream in bytes. */
 	size = 0;
+	/** The CRC-32C of the stream, valid once `isHashed` is true. */
 	hash = 0;
 	isHashed = false;
 	/** True while a peer waits for the hash. */
@@ -38,15 +42,17 @@ export class SnapshotStream {
 	/** Bytes of the stream that are in the slot. */
 	private stored = 0;
 	/**
-	 * By reader, which is the slot of a peer or the last one for the hash: a key, and the offset in the stream at which its
-	 * record begins. A reader goes on from there.
+	 * By reader: the key from which it continues. The readers are the peers' slots, and a last one that computes the
+	 * hash.
 	 */
 	private readonly keys: Uint8Array;
 	private readonly keyLengths: Uint8Array;
+	/** By reader: the offset in the stream at which the record of that key begins. */
 	private readonly offsets: Uint32Array;
 	private readonly keyBytes: number;
-	/** The peer whose last chunk was too far from its key, and the offset of that chunk. */
+	/** The peer whose last requested chunk was too far from its key to reach in one turn, or NO_PEER. */
 	private farPeer = NO_PEER;
+	/** The offset of that chunk. */
 	private farOffset = 0;
 
 	constructor(journal: Journal, tree: Tree, peers: number, keyBytes: number) {
@@ -58,7 +64,10 @@ export class SnapshotStream {
 		this.offsets = new Uint32Array(peers + 1);
 	}
 
-	/** Becomes the stream of the journal's newest snapshot. @param window a buffer of DATAGRAM_BYTES */
+	/**
+	 * Switches to the journal's newest snapshot.
+	 * @param window a buffer of DATAGRAM_BYTES
+	 */
 	open(window: Uint8Array): void {
 		const { journal } = this;
 		const length = readSlotEnd(journal, journal.snapshots.newestSlot, window);
@@ -74,7 +83,10 @@ export class SnapshotStream {
 		this.keyLengths.fill(0);
 	}
 
-	/** Hashes the next piece. @param window any buffer */
+	/**
+	 * Hashes the next piece.
+	 * @param window any buffer
+	 */
 	hashStep(window: Uint8Array): void {
 		const { offsets, stored, tree } = this;
 		const reader = offsets.length - 1;
@@ -103,8 +115,8 @@ export class SnapshotStream {
 
 	/**
 	 * Copies `length` bytes of the stream from `offset` on to `target[at]`.
-	 * @returns how many it has copied: fewer if tombstones have spent the turn's work. -1 if the first one is too far from
-	 * those that the peer read last; `approach` and the next calls come nearer
+	 * @returns how many bytes it has copied, which is fewer if tombstones used up the turn's work budget; or -1 if
+	 * `offset` is too far from where the peer last read. Then `approach` and further calls move closer to it
 	 */
 	read(peer: number, offset: number, target: Uint8Array, at: number, length: number): number {
 		const { offsets, stored } = this;
@@ -118,7 +130,7 @@ export class SnapshotStream {
 			this.keyLengths[peer] = 0;
 		}
 		let position = offsets[peer];
-		// Enough to pass the records of the chunk before.
+		// Allow enough records to skip those of the previous chunk.
 		let left = RECORDS_MIN + (length >> 3);
 		for (let isMore = this.seek(peer); isMore; isMore = merge.next()) {
 			const { top } = merge;
@@ -140,7 +152,10 @@ export class SnapshotStream {
 		return -1;
 	}
 
-	/** Comes nearer to the chunk that was too far, if there is one. @returns true if it is still too far */
+	/**
+	 * Seeks further towards the chunk that was too far, if there is one.
+	 * @returns true if it is still too far
+	 */
 	approach(window: Uint8Array): boolean {
 		const peer = this.farPeer;
 		this.farPeer = NO_PEER;
@@ -153,7 +168,7 @@ export class SnapshotStream {
 		return this.tree.seek(stack, this.keys, reader * this.keyBytes, this.keyLengths[reader]);
 	}
 
-	/** Lets a reader go on from the record that the tree is at. */
+	/** Saves the tree's current record as the point from which a reader continues. */
 	private mark(reader: number, offset: number): void {
 		const { top } = this.tree.merge;
 		this.offsets[reader] = offset;

@@ -1,14 +1,15 @@
 /**
- * Members tell each other the latest boot that they know of one another. A node whose flash was restored from an old
- * image boots with a number that it has had before, and lacks votes and entries of later boots:
+ * Detects a node whose flash was restored from an old image. Such a node boots with a boot number that it has used
+ * before, and lacks the votes and entries of its later boots. So members report the latest boot that they know of each
+ * other:
  *
  *   node 2, boot 5, from an old image           node 1, which has known boot 7 of node 2
  *     HELLO: is 1 there? This is boot 5   ─────▶
  *                                         ◀─────  HELLO: I know your boot 7
  *     notes on its flash that it is an old image
  *
- * An image of the node's last boot has no old number. Then the leader may know that the node has acknowledged more
- * entries than it has.
+ * An image from the node's last boot does not repeat a boot number. In that case the leader may still know that the
+ * node has acknowledged more entries than it has.
  *
  * The same happens if two boards have a copy of the same flash. The node does not vote before a member has answered, so
  * it cannot break a promise that a candidate or voter knows of. A restore that no member can contradict stays unnoticed.
@@ -20,7 +21,7 @@ import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 
 export class Boots {
-	/** Name of this boot, for HELLO (core/raft/data/claims.ts). */
+	/** Identifies this boot in a HELLO (core/raft/data/claims.ts). */
 	readonly name: number;
 	/** True if another member knows a later boot of this node, or a longer log. */
 	isRestored = false;
@@ -43,7 +44,7 @@ export class Boots {
 	}
 
 	/**
-	 * Compares boots with the member in `slot`, which has answered a new question.
+	 * Compares boots with the member in `slot`, which has just answered a HELLO of this node.
 	 * @param answer the columns of its HELLO
 	 * @returns false if the member or this node runs from an old image
 	 */
@@ -52,7 +53,7 @@ export class Boots {
 		const { claims, log, term } = raft;
 		const boot = answer[HELLO_BOOT];
 		const known = answer[HELLO_KNOWN_BOOT];
-		// Only the leader of a later term can take acknowledged entries from a log.
+		// Only the leader of a later term can remove acknowledged entries from a log.
 		const lacksEntries = answer[TERM] >= term && answer[HELLO_KNOWN_INDEX] > log.lastIndex;
 		if (lacksEntries || (known !== 0 && isOldBoot(this.name, known))) {
 			// The turn ends this node's incarnation soon. Until then it must not vote.

@@ -1,5 +1,6 @@
 /**
- * The handshake between two nodes, below consensus: a node asks which node is at an address, and that node answers.
+ * The HELLO handshake between two nodes, below Raft. A node sends a "question" to find out which node is at an address,
+ * and that node answers.
  *
  *   node 1                                    node 3, now at address S
  *     a datagram of 3 comes from S, and 3 was known at address R
@@ -8,12 +9,12 @@
  *     node 3 is at S
  *
  * The node changes an address only for an answer that repeats one of its nonces and comes from the endpoint that it
- * asked. A datagram that is late, doubled, or replayed from elsewhere changes nothing. QUIC validates paths in the same
- * way (RFC 9000 §8.2), and so does the return routability check of DTLS connection ids (RFC 9146 §6).
+ * asked. A datagram that is late, duplicated, or replayed from elsewhere changes nothing. QUIC validates paths in the
+ * same way (RFC 9000 §8.2), and so does the return routability check of DTLS connection ids (RFC 9146 §6).
  *
- * Every other hint at an address is a rumour, and the node asks there: the source address of a member's datagram, even
- * of one for another receiver, and the addresses of other members in an answer. A node that hears no leader asks at all
- * addresses that it knows.
+ * Any other sign of a member's address is unconfirmed, a "rumour", and makes the node send a question there. Rumours
+ * come from the source address of a member's datagram, even one for another receiver, and from the addresses of other
+ * members in an answer. A node that hears no leader asks at all addresses that it knows.
  */
 
 import { copy, NO_ROOM } from "../../bytes";
@@ -54,11 +55,16 @@ import type { StateComparison } from "./state-comparison";
 
 /** A node that has heard no leader for so many of the longest election timeouts asks everywhere. */
 const SEARCH_TIMEOUTS = 2;
-/** Most of each in one turn: checked datagrams for other receivers, followed rumours, and answers. */
+/** The most datagrams for other receivers that one turn checks. */
 const OVERHEARD_PER_TURN = 4;
+/** The most rumours that one turn follows. */
 const RUMOURS_PER_TURN = 8;
+/** The most questions that one turn answers. */
 const ANSWERS_PER_TURN = 16;
-/** A node stops asking an endpoint back after so many: two nodes whose answers are lost would go on without end. */
+/**
+ * Limits the questions sent back to one endpoint. Otherwise two nodes whose answers are lost would ask each other
+ * forever.
+ */
 const QUESTIONS_PER_HEARTBEAT = 3;
 const PORTS = 0x10000;
 
@@ -73,11 +79,12 @@ interface HelloParts {
 }
 
 export class Hello {
-	/** Fingerprints of this node's limits, and of the configuration that the cluster began with. */
+	/** Fingerprint of this node's limits. */
 	limits = 0;
+	/** Fingerprint of the cluster's first configuration; 0 while the node waits to be added and has not learned it. */
 	first = 0;
 	readonly boots: Boots;
-	/** Datagrams with a right tag that came here and were for another receiver, since boot. */
+	/** Datagrams since boot that had a valid tag but were for another receiver. */
 	forOthers = 0;
 	private readonly member: HelloParts;
 	private readonly addresses: Addresses;
@@ -120,7 +127,10 @@ export class Hello {
 		this.askAt(slot, this.addresses.endpoint(slot));
 	}
 
-	/** Asks members that claimed numbers too high to believe (core/raft/rules/credibility.ts), each once an election timeout. */
+	/**
+	 * Asks the members that claimed an implausibly high term or index (core/raft/rules/credibility.ts), each at most once
+	 * in an election timeout.
+	 */
 	askDoubted(): void {
 		const { claims, slots } = this.raft;
 		for (let slot = 0; slot < slots.count; slot++) if ((claims.asks & (1 << slot)) !== 0) this.ask(slot);
@@ -165,7 +175,7 @@ export class Hello {
 		if (slot !== NOBODY && slot !== this.raft.self && this.raft.noteQuestion(slot)) this.ask(slot);
 	}
 
-	/** Resets the counts when another turn has begun, which shows in the time. */
+	/** Resets the per-turn counts when another turn has begun, which it detects by a change of `raft.nowMs`. */
 	private countTurn(): void {
 		const { nowMs } = this.raft;
 		if (this.turnMs === nowMs) return;
@@ -174,9 +184,9 @@ export class Hello {
 	}
 
 	/**
-	 * Looks at a datagram for another receiver, in `message.bytes[0, length)`. If its tag is right, its sender is of the
-	 * cluster, so its source address is a rumour. If it is a question, this node answers: the sender wants to know which
-	 * node is here.
+	 * Inspects a datagram for another receiver, in `message.bytes[0, length)`. A valid tag shows that the sender belongs
+	 * to the cluster, so the source address is a rumour. If the datagram is a question, this node answers, because the
+	 * sender wants to know which node is at this address.
 	 */
 	overhear(message: Message, length: number): void {
 		const { addresses, codec, frame, network, raft } = this;
@@ -246,7 +256,10 @@ export class Hello {
 		// Mark: a node gets an answer that it did not ask for
 	}
 
-	/** @returns how the sender differs: OTHER_LIMITS, OTHER_MEMBERS, or 0. A node that waits to be added has no members to compare. */
+	/**
+	 * Compares the sender's fingerprints with this node's. A node that waits to be added has no members to compare.
+	 * @returns OTHER_LIMITS, OTHER_MEMBERS, or 0 if they agree
+	 */
 	private differenceOf(message: Message): number {
 		const { fields } = message;
 		if (fields[HELLO_LIMITS] !== this.limits) return OTHER_LIMITS;
@@ -259,7 +272,7 @@ export class Hello {
 		if (first === this.first) return;
 		this.first = first;
 		this.frame.setShared(this.limits, first);
-		// So that the member tells the network driver the new seeds (`Member.refreshSlots`).
+		// This makes the member pass the new seeds to the network driver (`Member.refreshSlots`).
 		this.raft.slotsChanged();
 	}
 
@@ -272,7 +285,8 @@ export class Hello {
 		if (raft.isBlank && raft.leader === NOBODY && difference !== OTHER_LIMITS && fields[HELLO_FIRST] !== 0)
 			this.share(fields[HELLO_FIRST]);
 		if (slot === NOBODY) return;
-		// A node that differs has promised nothing, and may be formatted again in the same incarnation.
+		// Skip the check of boots for a node with other fingerprints. It has never voted or acknowledged here, and may be
+		// formatted again in the same incarnation.
 		if (difference === 0 && !this.boots.isLatest(slot, fields)) {
 			this.member.maintenanceMs = raft.nowMs;
 			return;
@@ -299,7 +313,10 @@ export class Hello {
 		network.send(network.sourceAddress, network.sourcePort, buffer, frame.seal(buffer, end));
 	}
 
-	/** Writes a row for each member but this one and the one that asks. @returns their bytes */
+	/**
+	 * Writes the address of each member, except this node and the asker, into `rows`.
+	 * @returns the bytes written
+	 */
 	private writeAddresses(asker: number): number {
 		const { addresses, raft, rowsView } = this;
 		const { slots } = raft;
@@ -345,13 +362,14 @@ export class Hello {
 		const { boots, network, raft } = this;
 		const { configuration, slots } = raft;
 		this.member.maintenanceMs = raft.nowMs + configuration.electionMsMin;
-		// From now on, ask a member again if it claims too high numbers again.
+		// From now on, a member that again claims an implausible term or index is asked again.
 		raft.forgetQuestions();
 		if (raft.isQuiesced) return;
 		const asksStates = this.member.comparison.upkeep();
 		for (let slot = 0; slot < slots.count; slot++) {
 			if (slot === raft.self || slots.ids[slot] === 0) continue;
-			// A member that has not answered since this boot may know of a later one. An election needs sessions that work.
+			// Ask a member that has not answered since this boot, because it may know of a later boot. Also ask one without
+			// an encrypted session, because an election needs that session.
 			const isUnsure = boots.knownOf(slot) === 0 || network.lacksSession?.(slots.ids[slot], slots.incarnations[slot]);
 			if ((asksStates && this.member.comparison.lacks(slot)) || isUnsure) this.ask(slot);
 		}

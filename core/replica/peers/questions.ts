@@ -1,7 +1,7 @@
-/** In place of the nonce of a question that was answered. No datagram has this nonce. */
+/** Replaces the nonce of a question that was answered. No datagram has this nonce. */
 const ANSWERED = -1;
 
-/** The last questions of a node, in a ring: where it asked, with which random number, and when. */
+/** A ring of the latest HELLO questions that this node has sent: to which endpoint, with which nonce, and when. */
 export class Questions {
 	/** All endpoints, then all nonces, then all times in milliseconds. One array takes less memory than three. */
 	private readonly rows: Float64Array;
@@ -29,7 +29,7 @@ export class Questions {
 		return asked;
 	}
 
-	/** @returns when the node asked the unanswered question with that number; Infinity if there is none */
+	/** @returns when the node sent the unanswered question with that nonce; Infinity if there is none */
 	askedMs(nonce: number): number {
 		const { rows } = this;
 		const count = rows.length / 3;
@@ -37,7 +37,10 @@ export class Questions {
 		return Infinity;
 	}
 
-	/** Takes an answer from an endpoint. @returns false if nobody asked there with that number, or if it was answered */
+	/**
+	 * Marks a question as answered.
+	 * @returns false if no question went to that endpoint with that nonce, or if it was already answered
+	 */
 	takeAnswer(endpoint: number, nonce: number): boolean {
 		const { rows } = this;
 		const count = rows.length / 3;

@@ -1,16 +1,17 @@
 /**
- * Members compare their states. Nothing else reveals a wrong state, which a flipped bit in memory, a forged datagram or
- * a bug in one build can cause. HELLO (hello.ts) carries the hashes:
+ * Members compare hashes of their states. Nothing else reveals a wrong state, which a flipped bit in memory, a forged
+ * datagram or a bug in one build can cause. To "mark" an entry is to hash the state right after that entry is applied.
+ * HELLO (hello.ts) carries the hashes:
  *
  *   leader    marks its state after the last entry of its log, and asks all members:   812, hash 9c…
  *   member    marks its own state when it has applied entry 812, and answers:          812, hash 9c…
  *
- * A question only says which entry to compare. A member that hears another hash than its own asks all others, and judges
- * its own state by their answers to these new questions (docs/decisions/0021-states-are-compared.md):
+ * A question only says which entry to compare. A member that sees a hash other than its own asks all other members, and
+ * judges its own state by their answers (docs/decisions/0021-states-are-compared.md):
  *
  *   most have another state                                    the node rebuilds its state from its snapshot and log
  *   then it still differs from more than half of the voters    the node serves no client, and takes the leader's state
- *   then it still differs, one against one                     the node serves on: nobody can tell which state is right
+ *   then it still differs, one against one                     the node keeps serving: either state may be right
  *   most have this node's state, but one differs for long      the node rebuilds too: most may have the same wrong state
  */
 import { NOBODY } from "../../configuration";
@@ -20,9 +21,11 @@ import type { Raft } from "../../raft/raft";
 import type { Applier } from "../effects/applier";
 import type { Snapshots } from "../effects/snapshots";
 
-/** Time from one comparison of a leader to the next, in longest election timeouts. A board hashes a full state in some milliseconds. */
+/** Time between two comparisons, in longest election timeouts. A board hashes a full state in some milliseconds. */
 const PERIOD_TIMEOUTS = 4;
-/** How often a silent member is asked, once in each shortest election timeout. Then the node judges the answers. */
+/**
+ * How many times a silent member is asked, once in each shortest election timeout, before the node judges the answers.
+ */
 const QUESTIONS = 2;
 /** The fewest periods between two rebuilds of the state while states differ. */
 const REBUILD_PERIODS = 4;
@@ -35,18 +38,19 @@ export class StateComparison {
 	private readonly hashes: Uint32Array;
 	/** Calls of `upkeep` until the node judges the answers. All but the last ask again. 0 while nothing is compared. */
 	private stepsLeft = 0;
-	/** True when the node has judged its state after the marked entry. It does so once, or members would ask without end. */
+	/** True once the node has judged its state at the marked entry. It judges only once, or members would ask forever. */
 	private isJudged = false;
 	/** True from a rebuild until the node has applied the marked entry again. Then call `judgeRebuilt`. */
 	isRebuilding = false;
 	/** When this node found that states differ; Infinity while they agree. */
 	private differsMs = Infinity;
-	/** How many snapshots of others this node had installed when it judged its state last. */
+	/** The value of `Snapshots.installed` when the node last judged its state. */
 	private installed = 0;
 	/** How many voters had this node's state when it judged its state last. */
 	private agreeing = 0;
-	/** How often it has refused to serve since states began to differ, and how many it had installed the second time. */
+	/** How often the node has judged its own state wrong since states began to differ. */
 	private refusals = 0;
+	/** The value of `Snapshots.installed` at the second of these verdicts. */
 	private installedBefore = 0;
 	/** When this node rebuilt its state last. */
 	private rebuiltMs = -Infinity;
@@ -79,7 +83,7 @@ export class StateComparison {
 	asked(slot: number, index: number, hash: number): boolean {
 		const { applier, raft } = this;
 		if (index === 0 || raft.isWitness || raft.isBlank) return false;
-		// A hash takes time, and an attacker could replay questions.
+		// Limit how often the state is marked, because hashing takes time and an attacker could replay questions.
 		const isSoon = raft.nowMs - this.markedMs < raft.configuration.electionMsMax;
 		if (slot === raft.leader && index >= raft.appliedIndex && !isSoon) this.mark(index);
 		if (index !== applier.markIndex) return false;
@@ -102,14 +106,14 @@ export class StateComparison {
 
 	/**
 	 * Compares states when it is time. Call it once in the shortest election timeout, when no read is about to be served.
-	 * @returns true if the caller must ask the members that `lacks` names
+	 * @returns true if the caller must ask each member for which `lacks` is true
 	 */
 	upkeep(): boolean {
 		const { applier, raft } = this;
 		if (raft.isWitness || raft.isBlank) return false;
 		if (raft.incoming.replacesState) {
-			// The mistake may be in this node's log. Then only a snapshot helps that covers the marked entry. Two builds may
-			// differ forever, so the node takes in only one such snapshot.
+			// If a new state did not help, the fault may be in this node's log, and only a snapshot that covers the marked
+			// entry helps. Ask for only one such snapshot, because two builds may differ forever.
 			const isOfLog = this.refusals > 1 && this.snapshots.installed === this.installedBefore;
 			raft.askForState(isOfLog ? applier.markIndex : 0);
 		}
@@ -143,20 +147,21 @@ export class StateComparison {
 	}
 
 	/**
-	 * Lets a node that serves no client stand for election again when no node has led for a whole period. The other members
-	 * may be gone, or may lack entries that only this node's log has. If it leads, it compares states again when the others
-	 * have its log.
+	 * Lets a node that stopped serving because of its state stand for election again, if no node has led for a whole
+	 * period. The other members may be gone, or may lack entries that only this node's log has. If it becomes leader, it
+	 * compares states again once the others have its log.
 	 */
 	private endVainRefusal(): void {
 		const { raft } = this;
-		// A node that led until it was found to differ has heard no leader for long. It compared states a period before `dueMs`.
+		// A former leader has heard no leader for a long time, so it also waits for `dueMs`, a period after its comparison.
 		if (raft.nowMs < this.dueMs || raft.nowMs - raft.leaderHeardMs < this.periodMs) return;
 		raft.statesCompared(raft.refusal.otherStates, 0, false, false);
 	}
 
 	private lead(): void {
 		const { applier, raft, snapshots } = this;
-		// The member that asks may be right, and this node's memory wrong. So the snapshot must be of a rebuilt state.
+		// Rebuild before taking the snapshot, because the member that asks for it may be right and this node's memory
+		// wrong.
 		if (raft.takeSnapshotWish() && (this.isRebuilt || !this.rebuild())) snapshots.take();
 		if (raft.nowMs < this.dueMs) return;
 		this.dueMs = raft.nowMs + this.periodMs;
@@ -201,7 +206,8 @@ export class StateComparison {
 	private judge(): void {
 		const { applier, hashes, raft } = this;
 		this.isJudged = true;
-		// Voters with a state, this node included; how many have its state, and how many the most common other one.
+		// Count the voters that keep a state (this node included), those with this node's hash, and those with the most
+		// common other hash.
 		let keepers = 1;
 		let agreeing = 1;
 		let against = 0;
@@ -224,8 +230,8 @@ export class StateComparison {
 		this.differsMs = others === 0 ? Infinity : Math.min(this.differsMs, raft.nowMs);
 		if (others === 0) this.refusals = 0;
 		if (this.mustRebuild(agreeing > against) && this.rebuild()) return;
-		// Fewer answers than last time do not make a state right, unless it was taken in from another member since, or another
-		// member has come to it.
+		// A state that was judged wrong stays wrong if fewer members answer this time, unless the node has installed a
+		// snapshot since, or more members agree with it now.
 		const isSame = this.snapshots.installed === this.installed && agreeing <= this.agreeing;
 		const wasOdd = raft.refusal.ofState !== 0 && isSame;
 		this.installed = this.snapshots.installed;
@@ -242,14 +248,16 @@ export class StateComparison {
 	}
 
 	/**
-	 * Says whether this node must rebuild its state.
-	 * @param isOfMost true if most members have the same state. Then the others rebuild first, until the next comparison
+	 * Decides whether this node must rebuild its state.
+	 * @param isOfMost true if most members have this node's state. Then it waits until the next comparison, so that the
+	 * others rebuild first
 	 */
 	private mustRebuild(isOfMost: boolean): boolean {
 		const { differsMs, periodMs, rebuiltMs } = this;
 		const { nowMs } = this.raft;
 		if (!this.isRebuilt) return !isOfMost || nowMs - differsMs > periodMs / 2;
-		// Memory may change again. But two builds may differ forever, so the time between two rebuilds doubles.
+		// Rebuild again later, because RAM may be corrupted again. But two builds may differ forever, so double the
+		// interval.
 		return nowMs - rebuiltMs > Math.max(REBUILD_PERIODS * periodMs, rebuiltMs - differsMs);
 	}
 
@@ -260,7 +268,10 @@ export class StateComparison {
 		return members;
 	}
 
-	/** Rebuilds the state. @returns false when the snapshot is newer than the difference, or damaged: then the flash is wrong too */
+	/**
+	 * Begins to rebuild the state from the snapshot and the log.
+	 * @returns false if the snapshot is damaged, or is newer than the marked entry and so holds the suspect state too
+	 */
 	private rebuild(): boolean {
 		const { applier, raft, snapshots } = this;
 		const { markIndex } = applier;

@@ -6,19 +6,19 @@
  *   items, as core/state-machine.ts says; those of the key-value store are in core/store/snapshot.ts
  *
  * `limits` is the fingerprint of the limits that decide the outcome of commands. `first` is the fingerprint of the
- * configuration that the cluster began with. A node that loads a snapshot must share both. The snapshot of the state
- * before the first command has six zeros and no items, whatever the state machine: with it a node is formatted.
+ * configuration that the cluster began with. A node that loads a snapshot must share both. A node is formatted with the
+ * snapshot of the state before the first command, which has six zeros and no items for every state machine.
  *
- * A witness gets only the head, with version 0 and without the integers of the state (`Withholding`). (index, term,
- * hash) names a snapshot, where the hash is the CRC-32C of the stream. The stream is written and read in slices of whole
- * items. Where it is cut into slices does not change its bytes.
+ * A witness gets only the head, with version 0 and without the integers of the state (`Withholding`). A snapshot is
+ * identified by its index, its term and its hash, which is the CRC-32C of the stream. The stream is written and read in
+ * slices of whole items. Where it is cut into slices does not change its bytes.
  */
 import { assert } from "../../assert";
 import { copy, readArray, writeArray } from "../../bytes";
 import { STATE_INTEGERS } from "../../state-machine";
 
 export const SNAPSHOT_VERSION = 3;
-/** In place of the version: the stream holds no state. A node that keeps the state refuses it. */
+/** The version of a stream that holds no state, for a witness. A node that keeps the state refuses it. */
 export const SNAPSHOT_WITHHELD = 0;
 /** The largest configuration that a snapshot carries. */
 export const CONFIGURATION_BYTES_MAX = 512;
@@ -40,7 +40,7 @@ export const HEADER_BITS: readonly number[] = Object.freeze([8, 48, 32, 48, 48, 
 
 /** Reads the header of a stream, and nothing after it. */
 export class SnapshotHead {
-	/** Results of `read`: where the configuration's bytes are. */
+	/** Result of `read`: the offset of the configuration's bytes. */
 	configurationOffset = 0;
 	configurationLength = 0;
 	/** Result of `read`: the fingerprint of the limits. */

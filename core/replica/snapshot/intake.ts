@@ -1,6 +1,7 @@
 /**
- * Takes a peer's snapshot into the journal's free slot. The content is checked before it replaces anything, because a
- * finished snapshot must load, now and at every start. That happens as the chunks arrive, so the last one has little to do.
+ * Receives a peer's snapshot into the journal's free slot. The content is checked before it replaces anything, because
+ * a finished snapshot must load, now and at every boot. The check runs as the chunks arrive, so little is left for the
+ * last.
  */
 import { crc32c } from "../../bytes";
 import { Configuration } from "../../configuration";
@@ -12,10 +13,11 @@ import { ConfigurationCodec } from "../../wire/configuration";
 import { SnapshotReader } from "./reader";
 
 export interface Intake {
-	/** Bytes that went to the slot, and their CRC-32C. */
+	/** Bytes that were written to the slot. */
 	readonly size: number;
+	/** The CRC-32C of these bytes. */
 	readonly hash: number;
-	/** Verifies the stream; may be null if none comes in, or if its bytes are no snapshot. */
+	/** Verifies the stream. May be null if no stream is coming in, or if its bytes are not a snapshot. */
 	readonly reader: SnapshotReader | null;
 	/** @returns true if a stream of so many bytes can begin now */
 	makeRoom(bytes: number): boolean;
@@ -27,7 +29,11 @@ export interface Intake {
 	 * @returns how many of its bytes it has taken, or -1 to refuse the stream
 	 */
 	take(bytes: Uint8Array, offset: number, length: number, isLast: boolean): number;
-	/** Completes the slot after the last byte. @param hash of the stream, as announced @returns false to refuse it */
+	/**
+	 * Completes the slot after the last byte.
+	 * @param hash of the stream, as announced
+	 * @returns false to refuse it
+	 */
 	finish(hash: number): boolean;
 	/** Gives up the stream, if there is one. */
 	abandon(): void;
@@ -79,7 +85,10 @@ export class SlotIntake implements Intake {
 		return taken;
 	}
 
-	/** Verifies the bytes in the slot, as far as they fill a window. @returns false if they are no snapshot for this node */
+	/**
+	 * Verifies the bytes in the slot, one full window at a time.
+	 * @returns false if they are not a snapshot for this node
+	 */
 	private readArrived(reader: SnapshotReader, isLast: boolean): boolean {
 		const { inbox, journal } = this.member;
 		while (isLast ? !reader.done : this.size - reader.position >= inbox.length) {
@@ -100,6 +109,7 @@ export class SlotIntake implements Intake {
 }
 
 /**
+ * Checks that the incoming snapshot is the announced one and fits this node, and decodes its configuration.
  * @param reader has verified all of the incoming snapshot
  * @param first the fingerprint of the configuration that this cluster began with
  * @returns the snapshot's configuration; null if the snapshot is not the one that was announced, or not for this node

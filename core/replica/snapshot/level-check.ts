@@ -1,6 +1,6 @@
 /**
  * Checks whether this build understands a journal before the node runs, and an incoming snapshot before it replaces
- * anything. If not, the node stops by name and its flash does not change (core/raft/data/levels.ts).
+ * anything. If not, the node stops with a named reason and leaves its flash unchanged (core/raft/data/levels.ts).
  */
 import { Configuration } from "../../configuration";
 import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength } from "../../entry";
@@ -12,12 +12,16 @@ import { type Build, LEVELS_AHEAD, speaks } from "../../raft/data/levels";
 import { ConfigurationCodec } from "../../wire/configuration";
 import { HEADER_BYTES_MAX, SNAPSHOT_VERSION, SnapshotHead } from "./head";
 
-/** Room for the members of any build's configuration, so that MEMBER_LIMIT is not taken for a later level. */
+/**
+ * Room for the members of any build's configuration, so that too many members are not mistaken for a newer cluster
+ * level.
+ */
 const ANY_MEMBERS = 23;
 
 /**
- * @returns READY if the build understands the whole journal, else LEVEL_NOT_SPOKEN, MEMBER_LIMIT or OTHER_LIMITS; or
- * SNAPSHOT_DAMAGED if the snapshot is of a node that waits to be added, although the log has entries
+ * Checks the snapshot and the configurations in a journal against this build and its limits.
+ * @returns READY, LEVEL_NOT_SPOKEN, MEMBER_LIMIT or OTHER_LIMITS; or SNAPSHOT_DAMAGED if the log has entries but the
+ * snapshot is that of a node that waits to be added
  */
 export function judgeJournal(journal: Journal, keepsLog: boolean, limits: Limits, build: Build): number {
 	const window = new Uint8Array(HEADER_BYTES_MAX);
@@ -25,7 +29,7 @@ export function judgeJournal(journal: Journal, keepsLog: boolean, limits: Limits
 	const judged = judgeSnapshot(window, 0, length, limits, build);
 	if (judged !== READY || !keepsLog) return judged;
 	const head = new SnapshotHead();
-	// The snapshot that a new member got from the leader has rotted. Only that one knows the cluster.
+	// The snapshot that a new member got from the leader is corrupt, and the older one knows nothing about the cluster.
 	if (journal.lastIndex > 0 && head.read(window, 0, length) && head.first === 0) return SNAPSHOT_DAMAGED;
 	const codec = new ConfigurationCodec();
 	const configuration = new Configuration(ANY_MEMBERS);
@@ -68,9 +72,10 @@ export function isOfLaterBuild(
 }
 
 /**
+ * Checks the head of a snapshot against this build and its limits.
  * @param bytes the beginning of the stream is `bytes[offset, +length)`, at least its whole first item
- * @returns READY, MEMBER_LIMIT, OTHER_LIMITS, or LEVEL_NOT_SPOKEN; the latter also for an unknown version of the stream,
- * because only a later level has one
+ * @returns READY, MEMBER_LIMIT, OTHER_LIMITS or LEVEL_NOT_SPOKEN. An unknown version of the stream is LEVEL_NOT_SPOKEN
+ * too, because only a newer cluster level has one
  */
 function judgeSnapshot(bytes: Uint8Array, offset: number, length: number, limits: Limits, build: Build): number {
 	const head = new SnapshotHead();
@@ -84,7 +89,7 @@ function judgeSnapshot(bytes: Uint8Array, offset: number, length: number, limits
 	return judged === READY && head.limits !== limitsFingerprint(limits) ? OTHER_LIMITS : judged;
 }
 
-/** Checks the level first, because a later level may encode members in another way. */
+/** Checks the cluster level first, because a newer level may encode members in another way. */
 function judgeConfiguration(configuration: Configuration, limits: Limits, build: Build): number {
 	if (!speaks(build, configuration.level)) return LEVEL_NOT_SPOKEN;
 	return configuration.count > limits.members ? MEMBER_LIMIT : READY;

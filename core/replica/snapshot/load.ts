@@ -10,7 +10,7 @@ import { WORK_SNAPSHOT_BYTE, type Work } from "../../work";
 import { SnapshotReader } from "./reader";
 
 const NOT_UNDERSTOOD = "the snapshot's content is not understood";
-/** The state is gone then. The next start takes the older snapshot, or the state of another member. */
+/** The state in RAM is lost by then. The next boot uses the older snapshot, or gets the state from another member. */
 const ROTTED_WHILE_LOADED = "SNAPSHOT_DAMAGED: a snapshot has rotted while the node loaded it; start it again";
 
 /**
@@ -57,7 +57,10 @@ export function readConfiguration(reader: SnapshotReader, configuration: Configu
 	assert(isUnderstood, "the snapshot's configuration is not understood");
 }
 
-/** Gives a reader the next bytes of the journal's newest snapshot. @returns false if they are not valid */
+/**
+ * Gives a reader the next bytes of the journal's newest snapshot.
+ * @returns false if they are not valid
+ */
 function readWindow(journal: Journal, reader: SnapshotReader, window: Uint8Array): boolean {
 	const at = reader.position;
 	const length = journal.readSnapshot(at, window, 0, Math.min(window.length, journal.snapshotSize - at));
@@ -69,7 +72,7 @@ function readWindow(journal: Journal, reader: SnapshotReader, window: Uint8Array
  * follows and votes meanwhile. It applies nothing, and its reads wait.
  */
 export class StateLoader {
-	/** True until the reader has verified the snapshot. The state is still the old one then. */
+	/** True until the reader has verified the snapshot. Until then the old state is untouched. */
 	isVerifying: boolean;
 	readonly reader: SnapshotReader;
 	private readonly journal: Journal;
@@ -95,7 +98,7 @@ export class StateLoader {
 			const isValid = readWindow(journal, reader, window) && (!reader.done || reader.hash === journal.snapshotHash);
 			assert(isValid || this.isVerifying, ROTTED_WHILE_LOADED);
 			if (!isValid) return false;
-			// Only the store pays for its items itself.
+			// The store charges the work budget for its items itself. For any other state machine, charge by the byte.
 			if (work.left === left) work.left -= window.length * WORK_SNAPSHOT_BYTE;
 		} while (!reader.done && work.left > 0);
 		return true;

@@ -20,7 +20,8 @@ const SNAPSHOT_INVALID = -1;
 
 /**
  * Reads a snapshot in slices, twice. First `begin(false)` verifies the stream without touching the state. Only if it is
- * then `done` and its name is right, `begin(true)` loads it. So a state machine never holds half of a broken snapshot.
+ * then `done`, with the expected index and hash, `begin(true)` loads it. So a state machine never holds half of a
+ * broken snapshot.
  */
 export class SnapshotReader {
 	/** From the head, once it was read. */

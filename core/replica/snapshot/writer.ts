@@ -17,8 +17,8 @@ import {
 } from "./head";
 
 /**
- * Writes the snapshot of a state machine, slice by slice. From `begin` to the first slice, nothing may be applied. From
- * then on to the last slice, only entries may be applied that the state machine admits.
+ * Writes the snapshot of a state machine, slice by slice. No entry may be applied between `begin` and the first slice.
+ * From then until the last slice, an entry may be applied only if the state machine admits it.
  */
 export class SnapshotWriter {
 	/** CRC-32C of the bytes written so far; of the whole stream once `done`. */

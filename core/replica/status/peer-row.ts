@@ -34,7 +34,10 @@ export class PeerRow {
 		this.row = scratch.row;
 	}
 
-	/** Describes the member at a slot in `fields`. @returns false if there is none */
+	/**
+	 * Describes the member at a slot in `fields`.
+	 * @returns false if there is none
+	 */
 	fill(raft: Raft, slot: number): boolean {
 		const { configuration, progress } = raft;
 		if (configuration.ids[slot] === 0) return false;
@@ -56,7 +59,10 @@ export class PeerRow {
 		return true;
 	}
 
-	/** Writes the rows of all members as CBOR integers. @returns the offset after them, or NO_ROOM */
+	/**
+	 * Writes the rows of all members as CBOR integers.
+	 * @returns the offset after them, or NO_ROOM
+	 */
 	write(raft: Raft, sealed: SealedNetwork | null, target: Uint8Array, limit: number): number {
 		const { fields, row } = this;
 		let at = 0;
@@ -69,7 +75,7 @@ export class PeerRow {
 	}
 }
 
-/** @returns the highest level that a member is known to support; 0 where nothing is known */
+/** @returns the highest cluster level that a member is known to support; 0 if that is not known */
 function levelOf(raft: Raft, slot: number): number {
 	if (slot === raft.self) return raft.build.highest;
 	return raft.role === LEADER ? raft.levels.highestOf(slot) : 0;

@@ -29,12 +29,13 @@ import { LABELS, type Recorder, SAMPLES } from "../recorder";
 import type { StatusRow } from "./status-row";
 
 /**
- * Writes the first numbers of the request's row, which is free once the request is echoed.
+ * Appends the first `count` numbers of the request's row to the page. That row is scratch space once the request is
+ * echoed.
  * @returns the offset after them, or `at` if they do not fit
  */
 function writeRow({ page, request }: Responder, at: number, count: number): number {
 	const { fields, row } = request;
-	// An event may repeat a number that a peer made up.
+	// Clamp the numbers, because an event may quote any value that a peer has sent.
 	for (let i = 0; i < count; i++)
 		fields[i] = fields[i] > 0 ? Math.min(Math.floor(fields[i]), Number.MAX_SAFE_INTEGER) : 0;
 	const end = writeIntegers(page, at, PAGE_BYTES, row, 0, count);
@@ -49,7 +50,10 @@ function writeThree(responder: Responder, at: number, a: number, b: number, c: n
 	return writeRow(responder, at, 3);
 }
 
-/** @returns bytes of the page */
+/**
+ * Writes the answer to METRICS: the status, then a metric, label and value for each sample.
+ * @returns bytes of the page
+ */
 export function writeMetrics(status: StatusRow, recorder: Recorder | null, responder: Responder): number {
 	const { ports, source } = status;
 	status.fill();
@@ -82,7 +86,11 @@ export function writeMetrics(status: StatusRow, recorder: Recorder | null, respo
 	return at;
 }
 
-/** @param limit of the request @returns bytes of the page; 0 if the node has no such ring */
+/**
+ * Writes the answer to RECORDS: a page of one ring's rows, newest first.
+ * @param limit of the request: the ring in the high byte, and how many rows to skip in the low byte
+ * @returns bytes of the page; 0 if the node has no such ring
+ */
 export function writeRecords(
 	status: StatusRow,
 	recorder: Recorder | null,

@@ -1,6 +1,6 @@
 /**
- * Answers questions about the node itself: its status, its records, and what it knows of its peers. A node that does not
- * run answers only these. They do not wake a quiesced group.
+ * Answers requests about the node itself: its status, its metrics and records, and what it knows of its peers. A node
+ * that is not running as a member answers only these. They do not wake a quiesced cluster.
  */
 
 import { NO_ROOM, writeIntegers } from "../../bytes";
@@ -33,11 +33,14 @@ export class StatusAnswers {
 		this.status = status;
 		this.responder = responder;
 		this.network = network;
-		// The request's row is free once the request is echoed.
+		// Use the request's row as scratch space. It is free once the request is echoed.
 		this.peers = new PeerRow(responder.request);
 	}
 
-	/** Answers the decoded request if it asks about the node. @returns false for any other request */
+	/**
+	 * Answers the decoded request if it asks about the node.
+	 * @returns false for any other request
+	 */
 	answer(): boolean {
 		const { fields } = this.responder.request;
 		const operation = fields[REQUEST_OPERATION];

@@ -1,4 +1,4 @@
-/** Gathers what the node says of itself into the row of core/wire/status.ts. */
+/** Gathers the node's status into the row that core/wire/status.ts defines. */
 
 import { NOBODY, ROLE_NONE } from "../../configuration";
 import type { Journal } from "../../journal/journal";
@@ -89,7 +89,7 @@ import type { NodePorts } from "../node-ports";
 import type { Hello } from "../peers/hello";
 import type { Requests } from "../requests";
 
-/** The parts of a running member that have something to say. */
+/** The parts of a running member that the status reports on. */
 export interface StatusSource {
 	readonly raft: Raft;
 	readonly journal: Journal;
@@ -113,9 +113,9 @@ export class StatusRow {
 	readonly row = new DataView(this.fields.buffer);
 	/** The running member; null when the journal did not open. */
 	source: StatusSource | null = null;
-	/** The network that seals frames; null if the cluster has no key. */
+	/** The network that seals frames; null if the cluster has no cluster key. */
 	sealed: SealedNetwork | null = null;
-	/** Set if the node may have forgotten a promise. */
+	/** Set if the node may have forgotten a vote or an acknowledged entry. */
 	amnesia: Amnesia | null = null;
 	/** Datagrams since boot, good ones or not. */
 	datagramsReceived = 0;
@@ -219,7 +219,8 @@ export class StatusRow {
 	private fillState(member: StatusSource): void {
 		const { fields } = this;
 		const { machine } = member;
-		// Half a state has no hash, and programs compare the hashes of one index. So the last whole state stays.
+		// A half-applied state has no valid hash, and programs compare hashes by index. So keep reporting the last complete
+		// one.
 		if (!member.work.isMidway) {
 			fields[STATUS_APPLIED_INDEX] = member.raft.appliedIndex;
 			fields[STATUS_REVISION] = machine.revision;

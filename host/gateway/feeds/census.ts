@@ -1,27 +1,32 @@
 /**
- * Finds out whom a gap concerns. A feed that has lost revisions has lost them for all its followers, although most of
- * them watch other keys. The keys after the gap tell more:
+ * Finds out which subscribers a gap affects. A gap is a stretch of revisions that the members compacted before the feed
+ * could read them. The feed has lost them for all its subscribers, although most subscribers watch other keys. A
+ * "census", a list of the keys in the feed's range, shows what has changed:
  *
- *   a put        shows in the revision of its key
- *   a deletion   shows only beside the names of the keys before the gap, which the census keeps
+ *   a put        shows in the revision of its key after the gap
+ *   a deletion   shows as a key that was in the list before the gap, and is missing after it
  *
- * A key that came and went within the gap leaves no trace. That takes two revisions and a deletion. After such a gap,
- * only a follower of one key that is still there goes on.
+ * A key that was created and deleted within the gap leaves no trace. That takes two revisions and a deletion. If it may
+ * have happened, a subscriber goes on only if it watches a single key that still exists.
  */
 import { DONE } from "../../../core/reasons";
 import { type BalsaClient, type RangeAnswer, type Revision, WatchFailure } from "../../../platform/node/client/client";
 import type { Entry } from "./history";
 import { boundsOf, bytesOf, hasAny, isOneKey, type Span, textOf } from "./span";
 
-/** What a name counts besides its characters. */
+/** The bytes of memory that are counted for a key's name, besides its characters. */
 const NAME_BYTES = 32;
 
 export class Census {
-	/** Resolves when the names are read, or could not be. Without them, fewer followers get past the next gap. */
+	/**
+	 * Resolves when the keys were listed, or listing them has failed. Without the list, fewer subscribers survive a gap.
+	 */
 	readonly ready: Promise<void>;
 	readonly #client: BalsaClient;
 	readonly #span: Span;
-	/** From the revision `#since` on, this has each key that exists. A name too many only ends a watch. */
+	/**
+	 * Every key that exists, from the revision `#since` on. A surplus name is safe: at worst it ends a watch needlessly.
+	 */
 	readonly #names = new Set<string>();
 	#since = Number.POSITIVE_INFINITY;
 
@@ -39,9 +44,10 @@ export class Census {
 	}
 
 	/**
-	 * @param told the revision before the gap
-	 * @param last its last revision. If the members forget that state too before it is read, the gap grows
-	 * @returns the gap; undefined if the cluster does not answer
+	 * Lists the keys after a gap, and compares them with those before it.
+	 * @param before the revision before the gap
+	 * @param last the gap's last revision. If the members compact that state too before it is read, the gap grows
+	 * @returns the history's entry for the gap; undefined if the cluster does not answer
 	 */
 	async gap(told: number, last: number): Promise<Entry | undefined> {
 		await this.ready;
@@ -79,8 +85,9 @@ export class Census {
 	}
 
 	/**
-	 * A member lets the watch of an empty range pass forgotten revisions only if it has deleted no key since.
-	 * @param leader an answer after the gap. Another member may be so far behind that it has forgotten nothing yet
+	 * Checks that no key was deleted after the revision `before`. It resumes a watch of an empty range there, which a
+	 * member lets pass compacted revisions only if it has deleted no key since. It asks the member that listed the keys,
+	 * because another member may be so far behind that it has compacted nothing yet.
 	 */
 	async #isWithoutDeletion(told: number, { member, revision }: RangeAnswer): Promise<boolean> {
 		const from = `${this.#span.from}\0\0`;

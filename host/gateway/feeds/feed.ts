@@ -1,6 +1,7 @@
 /**
- * One watch at the members, which any number of followers share. Besides it, the feed has at most two short requests
- * under way: one for the past, and one for a progress that a client waits for.
+ * A feed is one watch at the members, shared by any number of subscribers in the gateway, so that they take only one
+ * watch slot. Besides that watch, a feed has at most two short requests under way: one for past revisions, and one for
+ * a progress report that a client waits for.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { COMPACTED, DONE, UNREACHABLE, WATCH_LIMIT } from "../../../core/reasons";
@@ -11,9 +12,9 @@ import { type Entry, entryOf, gapOfAll, History } from "./history";
 import { shared } from "./shared";
 import { boundsOf, covers, isOneKey, type Span } from "./span";
 
-/** After so long without a place at any member, the feed ends, and its followers hear why. */
+/** If no member has a free watch slot for so long, the feed ends, and its subscribers get the reason. */
 const PLACE_MS = 5000;
-/** So long a new follower waits for the census, which takes longer only in a large store. */
+/** The longest that a new subscriber waits for the list of keys (census.ts). Only a large store takes longer. */
 const CENSUS_MS = 1000;
 
 /** A revision, and a member that has it. */
@@ -24,20 +25,23 @@ export interface Present {
 
 export class Feed implements Source {
 	readonly history: History;
-	/** Resolves when a gap would spare the followers that it does not concern. */
+	/**
+	 * Resolves when the keys are listed (census.ts), or after CENSUS_MS. With that list, a gap in the feed ends only the
+	 * subscribers whose keys it may have changed.
+	 */
 	ready: Promise<unknown> = Promise.resolve();
 	isOpen = true;
 	readonly #client: BalsaClient;
 	readonly #span: Span;
 	readonly #withBefore: boolean;
 	readonly #followers = new Set<Follower>();
-	/** Followers that wait for the past, with the revision from which on the members must have it. */
+	/** Subscribers that wait for past revisions, each with the first revision that the members must still have. */
 	readonly #recalling = new Map<Follower, number>();
 	readonly #ending = new AbortController();
-	/** Only a feed whose followers have different keys needs one. */
+	/** Only needed once a subscriber watches fewer keys than the feed does. */
 	#census: Census | undefined;
 	#isInGap = false;
-	/** The leader when last heard of. It has all that a client can know of, also a compaction. */
+	/** The last known leader. It has every revision and every compaction that a client can know of. */
 	#member: number;
 	/** The revision that clients wait for. */
 	#wanted = 0;
@@ -45,7 +49,7 @@ export class Feed implements Source {
 	readonly #recallAll = shared(() => this.#readPast().catch((error) => this.#fail(error)));
 	readonly #hurryAll = shared(() => this.#readPresent().catch(() => undefined));
 
-	/** @param member the one at which it begins; 0 for any */
+	/** @param member id of the member to watch at first; 0 for any */
 	constructor(client: BalsaClient, span: Span, withBefore: boolean, present: Present, member: number) {
 		this.#client = client;
 		this.#span = span;
@@ -84,7 +88,7 @@ export class Feed implements Source {
 		void this.#hurryAll();
 	}
 
-	/** Ends the feed and all its followers. */
+	/** Ends the feed and all its subscribers. */
 	end(reason: number, oldest = 0): void {
 		this.isOpen = false;
 		clearTimeout(this.#placeTimer);
@@ -117,7 +121,9 @@ export class Feed implements Source {
 		}
 	}
 
-	/** Reads until no follower is left. It ends only after an answer, so it leaves no request behind that takes a place. */
+	/**
+	 * Reads until no subscriber is left. It stops only after an answer, so that no request stays behind in a watch slot.
+	 */
 	async #read(member: number): Promise<void> {
 		const onPlace = (hasPlace: boolean) => {
 			clearTimeout(this.#placeTimer);
@@ -151,13 +157,14 @@ export class Feed implements Source {
 		if (oldest - 1 <= end) return;
 		if (this.#followers.size === 0) return this.end(COMPACTED, oldest);
 		this.#isInGap = true;
-		// Without a census, all followers have the keys of the feed, and the member has judged those.
+		// Without a census, every subscriber watches all keys of the feed, and the member has found that the gap affects
+		// them.
 		const gap = await (this.#census?.gap(end, oldest - 1) ?? gapOfAll(oldest - 1));
 		this.#isInGap = false;
 		if (gap !== undefined) this.#advance(gap.revision, gap);
 	}
 
-	/** The waiting request tells of revisions without events only after seconds. Another one asks for them now. */
+	/** Fetches the latest revisions now. The feed's waiting watch reports revisions without events only after seconds. */
 	async #readPresent(): Promise<void> {
 		if (this.history.end >= this.#wanted) return;
 		const wanted = this.#wanted;
@@ -168,7 +175,9 @@ export class Feed implements Source {
 		}
 	}
 
-	/** Serves the followers that wait for the past. One request answers all whose revision the members still have. */
+	/**
+	 * Serves the subscribers that wait for past revisions. One request serves all whose revisions the members still have.
+	 */
 	async #readPast(): Promise<void> {
 		let waiting = [...this.#recalling];
 		this.#recalling.clear();
@@ -185,8 +194,9 @@ export class Feed implements Source {
 	}
 
 	/**
-	 * Lets the history begin at a revision. It asks also if the history has the revision: a client may have compacted it.
-	 * @returns 0; or the oldest revision of the members, if they have forgotten this one
+	 * Extends the history back to the revision `first`. It asks the members even if the history has that revision,
+	 * because a client may have compacted it since.
+	 * @returns 0; or the members' oldest revision, if they have compacted `first`
 	 */
 	async #readFrom(first: number): Promise<number> {
 		const { begin } = this.history;

@@ -1,7 +1,7 @@
 /**
- * All feeds of a gateway: at most eight, whatever the number of clients. A narrow feed is the better one, because the
- * members send it fewer events, and changes of other keys cannot push it out of their history. So a follower gets the
- * first of these that exists or has room:
+ * All feeds of a gateway: at most eight, whatever the number of clients. A narrow feed is better than a wide one,
+ * because the members send it fewer events, and changes of other keys cannot push it out of their history. So a
+ * subscriber gets the first of these feeds that exists or for which there is room:
  *
  *   its own keys    room/7/lamp
  *   their folder    room/7/
@@ -14,9 +14,9 @@ import { Feed, type Present } from "./feed";
 import type { Follower } from "./follower";
 import { boundsOf, bytesOf, covers, type Span, spanWith } from "./span";
 
-/** A feed of each of these kinds begins only while there are fewer feeds than this. */
+/** For each kind of feed above: a new one begins only while the gateway has fewer feeds than this. */
 const FEWER_THAN = Object.freeze([3, 5, 7, Number.POSITIVE_INFINITY]);
-/** Each profile has keys of this length. */
+/** The key length that every profile supports. */
 const KEY_BYTES = 64;
 
 export interface Wish {
@@ -28,7 +28,10 @@ export interface Wish {
 	readonly past: number;
 }
 
-/** @returns the keys of each kind of feed, or undefined if it cannot serve the span. Without a slash, a letter is a folder */
+/**
+ * Lists the range of each kind of feed for a span, or undefined for a kind that cannot serve it. If a key has no slash,
+ * its first letter counts as its folder.
+ */
 function choicesFor(span: Span, prefix: string): (Span | undefined)[] {
 	const { from } = span;
 	const folders = [from.lastIndexOf("/"), from.indexOf("/", prefix.length + 1)].map((slash) =>
@@ -41,12 +44,12 @@ function choicesFor(span: Span, prefix: string): (Span | undefined)[] {
 export class Feeds {
 	readonly #client: BalsaClient;
 	readonly #feeds = new Map<string, Feed>();
-	/** With which the keys begin that the gateway may read. A client's key does not tell it. */
+	/** The prefix of the keys that the gateway may read; undefined until it is found. A client key does not reveal it. */
 	#prefix: string | undefined;
 	/** One search for the prefix runs at a time. */
 	#search: Promise<unknown> = Promise.resolve();
 
-	/** @param isUser the client has a key of its own, which may have a prefix */
+	/** @param isUser true if the client has a client key, whose rights may be limited to a prefix */
 	constructor(client: BalsaClient, isUser: boolean) {
 		this.#client = client;
 		this.#prefix = isUser ? undefined : "";
@@ -63,7 +66,11 @@ export class Feeds {
 		return covers(spanWith(this.#prefix as string), span) ? DONE : FORBIDDEN;
 	}
 
-	/** @param wish for keys that `permit` has allowed. @returns a follower, which must `leave` */
+	/**
+	 * Subscribes to the narrowest feed that is available.
+	 * @param wish its keys must have been allowed by `permit`
+	 * @returns the subscriber, on which the caller must call `leave` in the end
+	 */
 	async follow(wish: Wish, present: Present): Promise<Follower> {
 		const feed = this.#feedFor(wish, present);
 		const follower = feed.follow(wish.span, wish.first, present);
@@ -85,7 +92,8 @@ export class Feeds {
 		const kind = choices.findIndex(
 			(keys, at) => keys && (this.#feeds.has(names[at]) || this.#feeds.size < FEWER_THAN[at]),
 		);
-		// At the leader, a wider feed is least behind when a large deletion comes. So it loses only that revision.
+		// A wider feed watches at the leader, where it lags least. A large deletion then makes it lose only that one
+		// revision.
 		const member = kind === 0 ? 0 : present.member;
 		const feed =
 			this.#feeds.get(names[kind]) ?? new Feed(this.#client, choices[kind] as Span, hasBefore(kind), present, member);
@@ -93,7 +101,10 @@ export class Feeds {
 		return feed;
 	}
 
-	/** If the gateway may read a key, the prefix is the shortest beginning of that key under which it may read all. */
+	/**
+	 * Finds the prefix by trial: it is the shortest beginning of a readable key under which the gateway may read all
+	 * keys.
+	 */
 	async #findPrefix(key: string): Promise<number> {
 		if (this.#prefix !== undefined) return DONE;
 		if ((await this.#client.get(bytesOf(key))).reason === FORBIDDEN) return FORBIDDEN;

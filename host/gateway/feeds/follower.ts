@@ -1,32 +1,45 @@
-/** A reader of a feed: a watch, or a line of those who wait for a lock. It keeps a revision, and never an event. */
+/**
+ * A subscriber of a feed: a client's watch, or the queue of waiters for a lock. It is unrelated to a Raft follower. It
+ * keeps only its position, a revision, and reads the events from the feed's history.
+ */
 import { COMPACTED, DONE } from "../../../core/reasons";
 import type { Revision } from "../../../platform/node/client/client";
 import type { Entry, History } from "./history";
 import type { Span } from "./span";
 
-/** What a follower needs of its feed. */
+/** What a subscriber needs of its feed. */
 export interface Source {
 	readonly history: History;
-	/** Lets the follower wait until the members have told the revisions from `first` on, or ends it. */
+	/**
+	 * Fetches the revisions from `first` on from the members while the subscriber waits. Ends it if they are compacted.
+	 */
 	recall(follower: Follower, first: number): void;
-	/** Lets the history reach a revision soon. @param member one that has the revision */
+	/**
+	 * Makes the history reach a revision soon.
+	 * @param member id of a member that has the revision
+	 */
 	hurry(revision: number, member: number): void;
 	leave(follower: Follower): void;
 }
 
 export class Follower {
 	readonly span: Span;
-	/** Is called when `take` may have more, when the follower has ended, and when its feed was hurried. */
+	/**
+	 * Called when `take` may have more, when the subscriber has ended, and when the feed makes progress after `hurry`.
+	 */
 	wake: () => void = () => undefined;
-	/** DONE while it goes on; else why it has ended. After COMPACTED, `oldest` is where a follower can begin. */
+	/** DONE while the subscriber runs; otherwise why it has ended. */
 	reason = DONE;
+	/** After COMPACTED: the oldest revision at which a new subscriber can begin. */
 	oldest = 0;
-	/** True while it waits for `recall`. */
+	/** True while the subscriber waits for `recall`. */
 	isRecalling = false;
 	readonly #source: Source;
-	/** It has taken all before this revision. */
+	/** The subscriber has taken all revisions before this one. */
 	#first: number;
-	/** False if the history has nothing for it. Then `#first` may stay behind, and even leave the history. */
+	/**
+	 * False if the history has nothing new for this subscriber. Then `#first` may lag, even behind the history's start.
+	 */
 	#isDue = true;
 
 	constructor(source: Source, span: Span, first: number) {
@@ -35,12 +48,12 @@ export class Follower {
 		this.#first = first;
 	}
 
-	/** The latest revision up to which it has taken everything. */
+	/** The latest revision up to which the subscriber has taken everything. */
 	get told(): number {
 		return this.#isDue ? this.#first - 1 : Math.max(this.#first - 1, this.#source.history.end);
 	}
 
-	/** @returns its next revision with events, unless that is above `last` */
+	/** @returns the subscriber's next revision with events; undefined if there is none up to `last` */
 	take(last = Number.POSITIVE_INFINITY): Revision | undefined {
 		if (this.reason !== DONE || this.isRecalling || !this.#isDue) return undefined;
 		const { history } = this.#source;
@@ -51,12 +64,15 @@ export class Follower {
 		if (eventsIn === undefined) return void this.end(COMPACTED, revision + 1);
 		if (revision > last) return undefined;
 		this.#first++;
-		// Its client may now stall for long, while the history moves on.
+		// Look ahead now, because the client may stall for long while the history drops old revisions.
 		this.#seek();
 		return { revision, events: eventsIn(this.span) };
 	}
 
-	/** Passes the entries that do not concern it. @returns the next one */
+	/**
+	 * Skips the entries that do not touch the subscriber's keys.
+	 * @returns the next entry that does
+	 */
 	#seek(): Entry | undefined {
 		const entry = this.#source.history.find(this.#first, this.span);
 		this.#isDue = entry !== undefined;
@@ -64,7 +80,7 @@ export class Follower {
 		return entry;
 	}
 
-	/** Hears of the newest entry of the history. */
+	/** Notifies the subscriber of the history's newest entry. */
 	hear(entry: Entry): void {
 		if (this.#isDue || entry.revision < this.#first || !entry.touches(this.span)) return;
 		this.#isDue = true;

@@ -1,19 +1,21 @@
-/** The latest revisions of a feed. All its followers read them here, so a slow one needs no queue of its own. */
+/**
+ * The latest revisions of a feed. All its subscribers read them here, so a slow subscriber needs no queue of its own.
+ */
 import type { Revision, WatchEvent } from "../../../platform/node/client/client";
 import { has, type Span, textOf } from "./span";
 
-/** Holds the history of the largest profile. */
+/** Enough for the history of the largest profile. */
 const BYTES_MAX = 4 * 1024 * 1024;
-/** What an event counts besides its strings. */
+/** The bytes of memory that are counted for an event, besides its strings. */
 const EVENT_BYTES = 256;
 
-/** One revision, or all revisions of a gap. */
+/** One revision, or a whole gap: revisions that the members compacted before the feed could read them. */
 export interface Entry {
 	/** The last of its revisions. */
 	readonly revision: number;
 	readonly bytes: number;
 	touches(span: Span): boolean;
-	/** A gap has none, because the members have forgotten its events. */
+	/** Missing for a gap, whose events are lost. */
 	eventsIn?(span: Span): readonly WatchEvent[];
 }
 
@@ -28,13 +30,16 @@ export function entryOf({ events, revision }: Revision): Entry {
 	};
 }
 
-/** @param revision the last one that was lost */
+/**
+ * Makes the entry of a gap that affects every subscriber.
+ * @param revision the last one that was lost
+ */
 export function gapOfAll(revision: number): Entry {
 	return { revision, bytes: EVENT_BYTES, touches: () => true };
 }
 
 export class History {
-	/** It has all revisions after `begin`, up to `end`. */
+	/** The history has all revisions after this one, up to `end`. */
 	begin: number;
 	end: number;
 	#entries: Entry[] = [];

@@ -1,4 +1,4 @@
-/** Ranges of keys as texts with a character for each byte. Texts compare fast, and hold on to no request's buffer. */
+/** Key ranges as strings with one character for each byte. Strings compare fast, and keep no request's buffer alive. */
 import { withPrefix } from "../../../platform/node/client/client";
 
 /** The keys from `from` to `to` exclusive. */
@@ -46,7 +46,7 @@ export function covers(outer: Span, inner: Span): boolean {
 	return outer.from <= inner.from && inner.to <= outer.to;
 }
 
-/** @param keys in their order */
+/** @param keys sorted in ascending order */
 export function hasAny(span: Span, keys: readonly string[]): boolean {
 	let [low, high] = [0, keys.length];
 	while (low < high) {
