@@ -50,10 +50,10 @@ export class MembersPage {
 	readonly #row: DataView;
 
 	/** @param capacity the most members that a page may list */
-	constructor(places: number) {
-		this.configuration = new Configuration(places);
-		this.matches = new Float64Array(places);
-		this.#fields = new Float64Array(INDICES + places);
+	constructor(capacity: number) {
+		this.configuration = new Configuration(capacity);
+		this.matches = new Float64Array(capacity);
+		this.#fields = new Float64Array(INDICES + capacity);
 		this.#row = new DataView(this.#fields.buffer);
 	}
 
@@ -67,7 +67,7 @@ export class MembersPage {
 		if (readIntegers(bytes, at, end, this.#row, 0, INDICES + configuration.count) !== end) return false;
 		this.commitIndex = fields[0];
 		this.lastIndex = fields[1];
-		for (let place = 0; place < configuration.count; place++) matches[place] = fields[INDICES + place];
+		for (let slot = 0; slot < configuration.count; slot++) matches[slot] = fields[INDICES + slot];
 		return true;
 	}
 

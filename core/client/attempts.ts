@@ -35,7 +35,7 @@ export class Attempts {
 	private readonly members: Endpoints;
 	private readonly writes: number;
 	/** Unanswered writes, oldest first: those in flight, then those that were not sent yet. */
-	private readonly line: Call[];
+	private readonly pending: Call[];
 	private waiting = 0;
 	/** The largest window. */
 	private readonly window: number;
@@ -55,7 +55,7 @@ export class Attempts {
 		this.session = new Session(nonceLow);
 		this.writes = limits.writes;
 		for (let i = 0; i < limits.writes + limits.reads; i++) this.calls.push(new Call(limits.requestBytes));
-		this.line = this.calls.slice(0, limits.writes);
+		this.pending = this.calls.slice(0, limits.writes);
 		this.window = this.width = limits.window ?? 1;
 		assert(this.window >= 1 && this.window <= WINDOW, "a window has 1 to 16 writes");
 	}
@@ -68,14 +68,14 @@ export class Attempts {
 		const { calls } = this;
 		while (this.used > 0 && calls[this.used - 1].phase === FREE) this.used--;
 		let left = isWrite ? this.writes : calls.length - this.writes;
-		let place = this.used;
+		let index = this.used;
 		for (let i = this.used - 1; i >= 0; i--) {
-			if (calls[i].phase === FREE) place = i;
+			if (calls[i].phase === FREE) index = i;
 			else if ((calls[i].command !== 0) === isWrite) left--;
 		}
 		if (left === 0) return null;
-		if (place === this.used) this.used++;
-		return calls[place];
+		if (index === this.used) this.used++;
+		return calls[index];
 	}
 
 	/** @returns the call under way with that request number, or null */
@@ -89,7 +89,7 @@ export class Attempts {
 
 	/** Puts a loaded write at the end of the queue. */
 	queue(call: Call): void {
-		this.line[this.waiting++] = call;
+		this.pending[this.waiting++] = call;
 		call.phase = QUEUED;
 		call.reason = BUSY;
 		this.sendWrites();
@@ -97,26 +97,26 @@ export class Attempts {
 
 	/** Removes an answered write from the queue. */
 	private leave(call: Call): void {
-		const { line } = this;
+		const { pending } = this;
 		this.waiting--;
-		for (let at = line.indexOf(call); at < this.waiting; at++) line[at] = line[at + 1];
+		for (let at = pending.indexOf(call); at < this.waiting; at++) pending[at] = pending[at + 1];
 	}
 
 	/** Sends the oldest write, and as many behind it as the window allows. */
 	sendWrites(): void {
-		const { leader, line, session } = this;
-		while (this.waiting > 0 && line[0].phase === QUEUED) {
-			this.beginWrite(line[0]);
-			if (!line[0].isUnderWay()) this.leave(line[0]);
+		const { leader, pending, session } = this;
+		while (this.waiting > 0 && pending[0].phase === QUEUED) {
+			this.beginWrite(pending[0]);
+			if (!pending[0].isUnderWay()) this.leave(pending[0]);
 		}
 		if (this.waiting === 0) return;
-		const oldest = line[0];
+		const oldest = pending[0];
 		if (oldest.phase === HELD) this.ask(oldest, leader.first());
 		// A write that was never sent is known to have had no effect. So later writes wait while the oldest is failing.
-		const getsOn = oldest.phase !== RESTING && oldest.target === leader.place && session.isOpen();
-		if (!getsOn || oldest.command === CLOSE) return;
+		const isProgressing = oldest.phase !== RESTING && oldest.target === leader.place && session.isOpen();
+		if (!isProgressing || oldest.command === CLOSE) return;
 		for (let at = 1; at < this.waiting; at++) {
-			const call = line[at];
+			const call = pending[at];
 			const isNew = call.phase === QUEUED;
 			if ((isNew ? session.sequence + 1 : call.sequence) - oldest.sequence >= this.width) return;
 			if (call.phase === HELD) this.ask(call, oldest.target);
@@ -128,7 +128,7 @@ export class Attempts {
 
 	/** @returns by how many sequence numbers a write in flight follows the oldest write; 0 for any other call */
 	positionOf(call: Call): number {
-		return call.command === 0 ? 0 : call.sequence - this.line[0].sequence;
+		return call.command === 0 ? 0 : call.sequence - this.pending[0].sequence;
 	}
 
 	/**
@@ -151,8 +151,8 @@ export class Attempts {
 
 	/** @returns the next call whose datagram must be sent, writes in their order; or null */
 	nextDue(): Call | null {
-		const { calls, line } = this;
-		for (let at = 0; at < this.waiting; at++) if (line[at].phase === DUE) return line[at];
+		const { calls, pending } = this;
+		for (let at = 0; at < this.waiting; at++) if (pending[at].phase === DUE) return pending[at];
 		for (let at = 0; at < this.used; at++) if (calls[at].phase === DUE) return calls[at];
 		return null;
 	}
@@ -177,24 +177,24 @@ export class Attempts {
 		}
 	}
 
-	/** Sends the call's command in the open session to the member at `place`. */
-	beginCommand(call: Call, place: number): void {
+	/** Sends the call's command in the open session to the member at `memberIndex`. */
+	beginCommand(call: Call, memberIndex: number): void {
 		call.operation = OPERATION_WRITE;
 		call.limit = 0;
 		call.session = this.session.offer || this.session.id;
 		call.sequence = this.session.nextSequence();
-		this.begin(call, place);
+		this.begin(call, memberIndex);
 	}
 
-	/** Sends the call's request for the first time, to the member at `place`. */
-	begin(call: Call, place: number): void {
+	/** Sends the call's request for the first time, to the member at `memberIndex`. */
+	begin(call: Call, memberIndex: number): void {
 		assert(this.members.count > 0, "a client without members");
 		this.request = (this.request + 1) % 0x100000000;
 		call.request = this.request;
 		call.silences = 0;
 		call.silent = 0;
 		call.echoed = 0;
-		call.target = place;
+		call.target = memberIndex;
 		call.attempts = 0;
 		call.hops = 0;
 		call.retryMs = RETRY_MS_MIN;
@@ -202,15 +202,15 @@ export class Attempts {
 		call.phase = DUE;
 	}
 
-	/** Asks the member at `place` at once. */
-	ask(call: Call, place: number): void {
-		call.target = place;
+	/** Asks the member at `memberIndex` at once. */
+	ask(call: Call, memberIndex: number): void {
+		call.target = memberIndex;
 		call.phase = DUE;
 	}
 
-	/** Waits for about `ms` milliseconds, then asks the member at `place`. */
-	rest(call: Call, place: number, ms: number): void {
-		call.target = place;
+	/** Waits for about `ms` milliseconds, then asks the member at `memberIndex`. */
+	rest(call: Call, memberIndex: number, ms: number): void {
+		call.target = memberIndex;
 		call.hops = 0;
 		call.timerMs = this.nowMs + this.jitter.around(ms);
 		call.phase = RESTING;
@@ -220,7 +220,7 @@ export class Attempts {
 	answer(call: Call, reason: number): void {
 		call.finish(reason);
 		if (call.command === 0) return;
-		if (call === this.line[0]) this.session.used(this.nowMs);
+		if (call === this.pending[0]) this.session.used(this.nowMs);
 		if (reason === OUTCOME_UNKNOWN) this.session.isCertain = false;
 		if (this.width < this.window) this.width++;
 		this.leave(call);

@@ -176,8 +176,8 @@ export class Client {
 
 	/** Asks the member with that id for its status, whether it leads or not. */
 	status(call: number, member: number): number {
-		const place = this.members.placeOf(member);
-		return place === NO_ENDPOINT ? BAD_REQUEST : this.ask(call, this.question(OPERATION_STATUS), place);
+		const memberIndex = this.members.placeOf(member);
+		return memberIndex === NO_ENDPOINT ? BAD_REQUEST : this.ask(call, this.question(OPERATION_STATUS), memberIndex);
 	}
 
 	/**
@@ -224,18 +224,18 @@ export class Client {
 		const call = attempts.underWay(response.fields[REQUEST_NUMBER]);
 		// A node that was never formatted has no id, so the answer counts as the asked member's.
 		const { sender } = this.datagrams.frame;
-		const place = sender === CLIENT_ID && call !== null ? call.target : this.members.placeOf(sender);
-		if (place === NO_ENDPOINT || call === null || kind !== responseKind(call.operation)) {
-			if (call !== null && kind === STATUS_RESPONSE && attempts.paths.echoed(call, place)) return;
+		const memberIndex = sender === CLIENT_ID && call !== null ? call.target : this.members.placeOf(sender);
+		if (memberIndex === NO_ENDPOINT || call === null || kind !== responseKind(call.operation)) {
+			if (call !== null && kind === STATUS_RESPONSE && attempts.paths.echoed(call, memberIndex)) return;
 			// Mark: a client gets an answer to a call that has ended
 			attempts.lateAnswers++;
 			return;
 		}
-		attempts.paths.heard(call, place);
+		attempts.paths.heard(call, memberIndex);
 		call.answer = bytes;
-		call.member = this.members.ids[place];
+		call.member = this.members.ids[memberIndex];
 		if (kind === STATUS_RESPONSE) onStatus(attempts, call, response);
-		else onResponse(attempts, call, response, place);
+		else onResponse(attempts, call, response, memberIndex);
 	}
 
 	/**
@@ -318,14 +318,14 @@ export class Client {
 	 * Starts a call that is not a write.
 	 * @param memberIndex index in `members` of the member to ask first; by default the leader, if it is known
 	 */
-	ask(call: number, question: Question, place = this.leader.first()): number {
+	ask(call: number, question: Question, memberIndex = this.leader.first()): number {
 		const { first, firstLength, firstOffset, second, secondLength, secondOffset } = question;
 		const { flags, limit, notBefore, operation, revision } = question;
 		if (!isWhole(operation, BYTE_MAX) || !isWhole(limit, LIMIT_MAX) || !isWhole(flags, BYTE_MAX)) return BAD_REQUEST;
 		if (!isWhole(notBefore, U48_MAX) || !isWhole(revision, U48_MAX)) return BAD_REQUEST;
 		if (!isSlice(first, firstOffset, firstLength) || !isSlice(second, secondOffset, secondLength)) return BAD_REQUEST;
 		if (this.check() !== DONE) return this.check();
-		if (!isWhole(place, this.members.count - 1)) return BAD_REQUEST;
+		if (!isWhole(memberIndex, this.members.count - 1)) return BAD_REQUEST;
 		const record = this.attempts.free(false);
 		if (record === null) return BUSY;
 		if (!record.load(first, firstOffset, firstLength, second, secondOffset, secondLength)) return REQUEST_TOO_LARGE;
@@ -334,7 +334,7 @@ export class Client {
 		record.notBefore = notBefore;
 		record.atRevision = revision;
 		record.flags = flags;
-		this.attempts.begin(record, place);
+		this.attempts.begin(record, memberIndex);
 		return DONE;
 	}
 
@@ -342,7 +342,7 @@ export class Client {
 	read(
 		call: number,
 		operation: number,
-		place: number,
+		memberIndex: number,
 		limit: number,
 		first: Uint8Array,
 		firstOffset: number,
@@ -356,7 +356,7 @@ export class Client {
 	): number {
 		const question = this.question(operation, limit).withFirst(first, firstOffset, firstLength);
 		question.withSecond(second, secondOffset, secondLength).waitingFor(notBefore).at(revision, flags);
-		return this.ask(call, question, place);
+		return this.ask(call, question, memberIndex);
 	}
 
 	/** Checks what every call needs: a valid timeout, and a member to ask. */

@@ -27,21 +27,22 @@ export class Endpoints {
 
 	/** @returns the index of the member with this id, or NO_ENDPOINT */
 	placeOf(id: number): number {
-		for (let place = 0; place < this.count; place++) if (this.ids[place] === id) return place;
+		for (let memberIndex = 0; memberIndex < this.count; memberIndex++)
+			if (this.ids[memberIndex] === id) return memberIndex;
 		return NO_ENDPOINT;
 	}
 
 	/** Adds a member, or gives a known one its new address. */
 	set(id: number, address: number, port: number): void {
 		assert(Number.isInteger(id) && id >= 1 && id <= 255, "a member id is 1 to 255");
-		let place = this.placeOf(id);
-		if (place === NO_ENDPOINT) {
-			place = this.count;
-			assert(place < this.ids.length, "more members than the limit");
-			this.ids[place] = id;
-			this.count = place + 1;
+		let memberIndex = this.placeOf(id);
+		if (memberIndex === NO_ENDPOINT) {
+			memberIndex = this.count;
+			assert(memberIndex < this.ids.length, "more members than the limit");
+			this.ids[memberIndex] = id;
+			this.count = memberIndex + 1;
 		}
-		this.addresses[place] = address;
-		this.ports[place] = port;
+		this.addresses[memberIndex] = address;
+		this.ports[memberIndex] = port;
 	}
 }

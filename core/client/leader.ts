@@ -36,12 +36,12 @@ export class Leader {
 	 * @param avoided one bit for each member index: members to skip, unless no other is left
 	 * @returns the index of the member to ask next
 	 */
-	another(place: number, avoided = 0): number {
+	another(memberIndex: number, avoided = 0): number {
 		const count = this.members.count;
 		const all = (1 << count) - 1;
-		this.asked |= avoided | (1 << place);
-		if (this.asked === all) this.asked = avoided | (1 << place);
-		if (this.asked === all) this.asked = count === 1 ? 0 : 1 << place;
+		this.asked |= avoided | (1 << memberIndex);
+		if (this.asked === all) this.asked = avoided | (1 << memberIndex);
+		if (this.asked === all) this.asked = count === 1 ? 0 : 1 << memberIndex;
 		let left = 0;
 		for (let at = 0; at < count; at++) if ((this.asked & (1 << at)) === 0) left++;
 		let skip = this.jitter.below(left);
@@ -52,16 +52,16 @@ export class Leader {
 	}
 
 	/** Notes that the member at `memberIndex` gave an answer that only a leader gives. */
-	seen(place: number, term: number): void {
+	seen(memberIndex: number, term: number): void {
 		if (term < this.term) return;
 		this.term = term;
-		this.place = place;
+		this.place = memberIndex;
 		this.asked = 0;
 	}
 
 	/** Notes that the member at `memberIndex` is silent, or says that it is not the leader. */
-	lost(place: number): void {
-		if (this.place === place) this.place = NO_ENDPOINT;
+	lost(memberIndex: number): void {
+		if (this.place === memberIndex) this.place = NO_ENDPOINT;
 	}
 
 	/**
@@ -69,15 +69,15 @@ export class Leader {
 	 * @returns the leader's member index; or NO_ENDPOINT if the hint is from an older term, names a member that is not
 	 * listed, or names its own sender
 	 */
-	follow(place: number, id: number, term: number): number {
-		this.lost(place);
+	follow(memberIndex: number, id: number, term: number): number {
+		this.lost(memberIndex);
 		if (term < this.term) {
 			// Mark: a client gets a hint to the leader of an older term
 			return NO_ENDPOINT;
 		}
 		this.term = term;
 		const hinted = this.members.placeOf(id);
-		if (hinted === place) return NO_ENDPOINT;
+		if (hinted === memberIndex) return NO_ENDPOINT;
 		if (hinted === NO_ENDPOINT) this.stranger = id;
 		if (hinted !== NO_ENDPOINT) this.place = hinted;
 		return hinted;

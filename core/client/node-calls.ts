@@ -115,6 +115,6 @@ export function askNode(client: Client, call: number, member: number, operation:
 }
 
 function askMember(client: Client, call: number, member: number, question: Question): number {
-	const place = client.members.placeOf(member);
-	return place === NO_ENDPOINT ? BAD_REQUEST : client.ask(call, question, place);
+	const memberIndex = client.members.placeOf(member);
+	return memberIndex === NO_ENDPOINT ? BAD_REQUEST : client.ask(call, question, memberIndex);
 }

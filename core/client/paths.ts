@@ -48,14 +48,14 @@ export class Paths {
 
 	/** Notes that the asked member did not answer, and halves its page size if the call asked for a page. */
 	silent(call: Call): void {
-		const place = call.target;
+		const memberIndex = call.target;
 		call.silences++;
-		call.silent |= 1 << place;
-		if (!isPaged(call.operation) || this.bytes[place] <= PAGE_BYTES_MIN) return;
-		if (this.onTrial[place] === 1) this.wanted[place] = Math.min(2 * this.wanted[place], PAGES_MAX);
-		this.bytes[place] = Math.max(Math.floor(this.bytes[place] / 2), PAGE_BYTES_MIN);
-		this.came[place] = 0;
-		this.onTrial[place] = 0;
+		call.silent |= 1 << memberIndex;
+		if (!isPaged(call.operation) || this.bytes[memberIndex] <= PAGE_BYTES_MIN) return;
+		if (this.onTrial[memberIndex] === 1) this.wanted[memberIndex] = Math.min(2 * this.wanted[memberIndex], PAGES_MAX);
+		this.bytes[memberIndex] = Math.max(Math.floor(this.bytes[memberIndex] / 2), PAGE_BYTES_MIN);
+		this.came[memberIndex] = 0;
+		this.onTrial[memberIndex] = 0;
 	}
 
 	/** @returns true if the client must first ask the next member for its status, because it was silent before */
@@ -70,26 +70,26 @@ export class Paths {
 	 * @param memberIndex of the sender, or NO_ENDPOINT
 	 * @returns true if the client had asked that member for its status
 	 */
-	echoed(call: Call, place: number): boolean {
-		if (place === NO_ENDPOINT || (call.silent & (1 << place)) === 0) return false;
+	echoed(call: Call, memberIndex: number): boolean {
+		if (memberIndex === NO_ENDPOINT || (call.silent & (1 << memberIndex)) === 0) return false;
 		// Mark: a member answers a short question, but not the call itself
-		call.echoed |= 1 << place;
+		call.echoed |= 1 << memberIndex;
 		return true;
 	}
 
 	/** Notes that the member at `memberIndex` has answered a call, with success or not. */
-	heard(call: Call, place: number): void {
-		call.silent &= ~(1 << place);
+	heard(call: Call, memberIndex: number): void {
+		call.silent &= ~(1 << memberIndex);
 	}
 
 	/** Notes that a page has arrived from the member at `memberIndex`, and doubles the page size when it is time. */
-	pageCame(place: number): void {
-		const isWhole = this.bytes[place] === PAGE_BYTES_MAX;
-		if ((isWhole && this.onTrial[place] === 0) || ++this.came[place] < this.wanted[place]) return;
-		this.came[place] = 0;
-		this.onTrial[place] = isWhole ? 0 : 1;
-		if (isWhole) this.wanted[place] = PAGES_MIN;
-		this.bytes[place] = Math.min(2 * this.bytes[place], PAGE_BYTES_MAX);
+	pageCame(memberIndex: number): void {
+		const isWhole = this.bytes[memberIndex] === PAGE_BYTES_MAX;
+		if ((isWhole && this.onTrial[memberIndex] === 0) || ++this.came[memberIndex] < this.wanted[memberIndex]) return;
+		this.came[memberIndex] = 0;
+		this.onTrial[memberIndex] = isWhole ? 0 : 1;
+		if (isWhole) this.wanted[memberIndex] = PAGES_MIN;
+		this.bytes[memberIndex] = Math.min(2 * this.bytes[memberIndex], PAGE_BYTES_MAX);
 	}
 }
 

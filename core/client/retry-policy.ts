@@ -79,22 +79,22 @@ function isFinal(reason: number, operation: number): boolean {
 }
 
 /** Handles the response of the member at `memberIndex` to a call under way. */
-export function onResponse(attempts: Attempts, call: Call, response: ClientMessage, place: number): void {
+export function onResponse(attempts: Attempts, call: Call, response: ClientMessage, memberIndex: number): void {
 	const reason = response.fields[RESPONSE_REASON];
 	if (isFinal(reason, call.operation)) {
-		onFinal(attempts, call, response, place);
+		onFinal(attempts, call, response, memberIndex);
 		return;
 	}
 	// A temporary refusal ends one attempt, not the call. If it comes from a member that is no longer asked,
 	// or is a duplicate, it must not end the next attempt.
-	if (call.phase !== WAITING || call.target !== place) {
+	if (call.phase !== WAITING || call.target !== memberIndex) {
 		// Mark: a client gets a refusal that it no longer waits for
 		attempts.lateAnswers++;
 		return;
 	}
 	if (isOfOneNode(call.operation)) {
 		call.reason = reason;
-		backOff(attempts, call, place);
+		backOff(attempts, call, memberIndex);
 		return;
 	}
 	if (attempts.hold(call)) return;
@@ -102,19 +102,19 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 		case OUT_OF_ORDER:
 			// All earlier writes have ended, so most likely the store accepts only one write at a time in this session.
 			attempts.narrow();
-			attempts.ask(call, place);
+			attempts.ask(call, memberIndex);
 			return;
 		case NOT_LEADER:
-			onNotLeader(attempts, call, response, place);
+			onNotLeader(attempts, call, response, memberIndex);
 			return;
 		case NO_LEADER:
 			call.reason = NO_LEADER;
-			attempts.leader.lost(place);
-			awaitElection(attempts, call, attempts.leader.another(place, spared(attempts, call)));
+			attempts.leader.lost(memberIndex);
+			awaitElection(attempts, call, attempts.leader.another(memberIndex, spared(attempts, call)));
 			return;
 		case TRANSFERRING:
 			call.reason = reason;
-			attempts.rest(call, place, TRANSFERRING_REST_MS);
+			attempts.rest(call, memberIndex, TRANSFERRING_REST_MS);
 			return;
 		case BUSY:
 		case FLASH_WORN:
@@ -123,19 +123,19 @@ export function onResponse(attempts: Attempts, call: Call, response: ClientMessa
 			// Mark: a client gets the answer that the leader is busy or its log is full
 			call.reason = reason;
 			// Do not back off for a session slot: with growing pauses, newer clients would always get the free slot first.
-			if (reason === BUSY && call.operation === OPERATION_REGISTER) attempts.rest(call, place, SESSION_REST_MS);
-			else backOff(attempts, call, place);
+			if (reason === BUSY && call.operation === OPERATION_REGISTER) attempts.rest(call, memberIndex, SESSION_REST_MS);
+			else backOff(attempts, call, memberIndex);
 			return;
 		default:
 			// RECOVERING, UNFORMATTED: this member cannot help now. OUTCOME_UNKNOWN: it lost leadership
 			// with the write in its log; the next leader knows the outcome by session and sequence number.
 			if (isRefusal(reason)) call.reason = reason;
-			attempts.leader.lost(place);
-			backOff(attempts, call, attempts.leader.another(place));
+			attempts.leader.lost(memberIndex);
+			backOff(attempts, call, attempts.leader.another(memberIndex));
 	}
 }
 
-function onNotLeader(attempts: Attempts, call: Call, response: ClientMessage, place: number): void {
+function onNotLeader(attempts: Attempts, call: Call, response: ClientMessage, memberIndex: number): void {
 	if (isTransferToAny(call) && call.expected === SILENT) {
 		attempts.answer(call, OUTCOME_UNKNOWN);
 		return;
@@ -144,17 +144,17 @@ function onNotLeader(attempts: Attempts, call: Call, response: ClientMessage, pl
 	const term = response.fields[RESPONSE_TERM];
 	// Timeouts from before an election say nothing about the new leader, so start again with the shortest one.
 	if (term > attempts.leader.term) call.retryMs = RETRY_MS_MIN;
-	const hinted = attempts.leader.follow(place, response.fields[RESPONSE_LEADER], term);
+	const hinted = attempts.leader.follow(memberIndex, response.fields[RESPONSE_LEADER], term);
 	if (hinted !== NO_ENDPOINT && (spared(attempts, call) & (1 << hinted)) !== 0) {
 		// Mark: a client gets a hint to a member that has just been silent
 		attempts.leader.lost(hinted);
-		awaitElection(attempts, call, place);
+		awaitElection(attempts, call, memberIndex);
 	} else if (hinted !== NO_ENDPOINT && call.hops < HOPS_MAX) {
 		call.hops++;
 		attempts.ask(call, hinted);
 	} else {
 		// Mark: a client finds no leader, or follows hints in a circle
-		backOff(attempts, call, attempts.leader.another(place));
+		backOff(attempts, call, attempts.leader.another(memberIndex));
 	}
 }
 
@@ -168,10 +168,10 @@ function spared({ nowMs }: Attempts, call: Call): number {
 	return nowMs - call.sentMs < call.retryMs - RETRY_MS_MIN - RETRY_MS_MIN / 4 ? call.silent : 0;
 }
 
-/** Waits for a while, and then asks the member at `place` whether there is a leader. */
-function awaitElection(attempts: Attempts, call: Call, place: number): void {
+/** Waits for a while, and then asks the member at `memberIndex` whether there is a leader. */
+function awaitElection(attempts: Attempts, call: Call, memberIndex: number): void {
 	const isSoon = call.silences > 0 && attempts.nowMs - call.sentMs < RETRY_MS_MAX;
-	attempts.rest(call, place, isSoon ? ELECTION_REST_MS : NO_LEADER_REST_MS);
+	attempts.rest(call, memberIndex, isSoon ? ELECTION_REST_MS : NO_LEADER_REST_MS);
 }
 
 /**
@@ -182,9 +182,9 @@ export function patienceMs({ nowMs }: Attempts, call: Call): number {
 	return call.reason === NO_LEADER && nowMs - call.sentMs < RETRY_MS_MAX ? RETRY_MS_MIN : call.retryMs;
 }
 
-/** Waits, longer each time, and then asks the member at `place`. */
-function backOff(attempts: Attempts, call: Call, place: number): void {
-	attempts.rest(call, place, call.retryMs);
+/** Waits, longer each time, and then asks the member at `memberIndex`. */
+function backOff(attempts: Attempts, call: Call, memberIndex: number): void {
+	attempts.rest(call, memberIndex, call.retryMs);
 	call.retryMs = Math.min(2 * call.retryMs, RETRY_MS_MAX);
 }
 
@@ -228,22 +228,23 @@ export function onStatus(attempts: Attempts, call: Call, response: ClientMessage
 	attempts.answer(call, DONE);
 }
 
-function onFinal(attempts: Attempts, call: Call, response: ClientMessage, place: number): void {
+function onFinal(attempts: Attempts, call: Call, response: ClientMessage, memberIndex: number): void {
 	const reason = response.fields[RESPONSE_REASON];
-	if (reason === DONE && !isOfOneNode(call.operation)) attempts.leader.seen(place, response.fields[RESPONSE_TERM]);
+	if (reason === DONE && !isOfOneNode(call.operation))
+		attempts.leader.seen(memberIndex, response.fields[RESPONSE_TERM]);
 	const { session } = attempts;
 	const isRegistered = call.operation === OPERATION_REGISTER && reason === DONE;
 	if (isRegistered || (call.command !== 0 && session.offer !== 0)) {
 		session.opened(response.fields[RESPONSE_SESSION], response.fields[RESPONSE_MORE] === 1);
 		session.offer = isRegistered && !session.isOpen() ? response.fields[RESPONSE_OFFER] : 0;
 		if (isRegistered && call.command !== REGISTER) {
-			attempts.beginCommand(call, place);
+			attempts.beginCommand(call, memberIndex);
 			attempts.sendWrites();
 			return;
 		}
 	}
 	call.keep(response);
-	if (isPaged(call.operation)) attempts.paths.pageCame(place);
+	if (isPaged(call.operation)) attempts.paths.pageCame(memberIndex);
 	attempts.answer(call, outcome(attempts, call, reason));
 }
 

@@ -61,7 +61,7 @@ export class TransactionBuilder {
 	/** @param programBytes the longest program, at most 65,528; a client takes up to its `requestBytes` */
 	constructor(programBytes: number) {
 		this.bytes = new Uint8Array(programBytes);
-		for (let place = 0; place < COMPARISON_STRINGS; place++) this.strings.push(this.bytes);
+		for (let index = 0; index < COMPARISON_STRINGS; index++) this.strings.push(this.bytes);
 		this.begin();
 	}
 
@@ -165,10 +165,10 @@ export class TransactionBuilder {
 		writeArray(bytes, this.offset, HEADER_BYTES_MAX, this.header, 0, HEADER_INTEGERS, 0, 0);
 	}
 
-	private setString(place: number, bytes: Uint8Array, offset: number, length: number): void {
-		this.strings[place] = bytes;
-		this.offsets[place] = offset;
-		this.lengths[place] = length;
+	private setString(index: number, bytes: Uint8Array, offset: number, length: number): void {
+		this.strings[index] = bytes;
+		this.offsets[index] = offset;
+		this.lengths[index] = length;
 	}
 
 	/** Adds the item in `fields` and the strings at the end of a list. */
@@ -181,10 +181,10 @@ export class TransactionBuilder {
 		if (length < 0) return REQUEST_TOO_LARGE;
 		if (list === COMPARISONS && this.hasComparison(last, length)) return DONE;
 		if (counts[list] === COUNT_MAX) return TOO_MANY_OPERATIONS;
-		const place = ends[list];
-		if (place < last) {
-			copy(bytes, place + length, bytes, place, last - place);
-			this.write(place, integers, strings);
+		const offset = ends[list];
+		if (offset < last) {
+			copy(bytes, offset + length, bytes, offset, last - offset);
+			this.write(offset, integers, strings);
 		}
 		counts[list]++;
 		for (let later = list; later <= ELSES; later++) ends[later] += length;
@@ -200,11 +200,11 @@ export class TransactionBuilder {
 		const limit = bytes.length;
 		let at = writeArray(bytes, offset, limit, this.row, 0, integers, strings, lengths[0]);
 		if (at < 0) return -1;
-		for (let place = 0; place < strings; place++) {
-			const length = lengths[place];
-			if (place > 0) at = length > limit ? -1 : writeStringHeader(bytes, at, limit, length);
+		for (let index = 0; index < strings; index++) {
+			const length = lengths[index];
+			if (index > 0) at = length > limit ? -1 : writeStringHeader(bytes, at, limit, length);
 			if (at < 0) return -1;
-			copy(bytes, at, this.strings[place], offsets[place], length);
+			copy(bytes, at, this.strings[index], offsets[index], length);
 			at += length;
 		}
 		return at;

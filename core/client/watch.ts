@@ -73,7 +73,7 @@ export class Watch {
 	private phase = DUE;
 	private dueMs = 0;
 	/** Index in `Endpoints` of the member that is asked. */
-	private place: number;
+	private memberIndex: number;
 	/**
 	 * True if the member has answered and has sent all the events that it had. Until then the watch asks for immediate
 	 * answers, so that a lost answer is noticed soon.
@@ -89,7 +89,7 @@ export class Watch {
 	/** Refusals since the last answer because a member had no free watch slot, or the client no free call record. */
 	private refusals = 0;
 	/** The revision up to which the last answer reported all events. */
-	private told = 0;
+	private completeTo = 0;
 	/** From the last answer: milliseconds since the member last heard from a leader. */
 	private ageMs = 0;
 
@@ -109,7 +109,7 @@ export class Watch {
 		copy(this.bytes, 0, key, 0, key.length);
 		copy(this.bytes, key.length, end, 0, end.length);
 		this.answer = this.bytes;
-		this.place = client.attempts.jitter.below(client.members.count);
+		this.memberIndex = client.attempts.jitter.below(client.members.count);
 	}
 
 	/** True while no member has a free watch slot. The watch keeps asking, and misses nothing while the history lasts. */
@@ -130,8 +130,8 @@ export class Watch {
 	 * @param member its id
 	 */
 	prefer(member: number): void {
-		const place = this.client.members.placeOf(member);
-		if (place >= 0) this.place = place;
+		const memberIndex = this.client.members.placeOf(member);
+		if (memberIndex >= 0) this.memberIndex = memberIndex;
 	}
 
 	/** Starts the next request if it is due. Afterwards the client may have a datagram to send. */
@@ -158,7 +158,7 @@ export class Watch {
 		const reason = client.read(
 			this.call,
 			OPERATION_WATCH,
-			this.place,
+			this.memberIndex,
 			this.skip,
 			bytes,
 			0,
@@ -197,7 +197,7 @@ export class Watch {
 			this.restMs = RETRY_MS_MIN;
 			this.answer = call.answer;
 			this.event.begin(call.answerOffset, call.answerLength);
-			this.told = call.revision;
+			this.completeTo = call.revision;
 			// A lagging member may not yet have the revision whose events the client has partly read.
 			this.isPartial = call.more || (this.skip > 0 && call.revision < this.first);
 			this.ageMs = call.ageMs;
@@ -228,7 +228,7 @@ export class Watch {
 		this.phase = DUE;
 		this.dueMs = 0;
 		if (!this.isPartial) {
-			this.first = this.told + 1;
+			this.first = this.completeTo + 1;
 			this.skip = 0;
 		}
 		const isCutOff = this.ageMs === AGE_UNKNOWN || this.ageMs > this.waitMs + CUT_OFF_MS;
@@ -250,7 +250,7 @@ export class Watch {
 	/** Goes on at another member, after a pause. */
 	private leave(restMs: number): void {
 		const { attempts, members } = this.client;
-		this.place = (this.place + 1) % members.count;
+		this.memberIndex = (this.memberIndex + 1) % members.count;
 		this.isCaughtUp = false;
 		this.phase = DUE;
 		this.dueMs = attempts.nowMs + restMs;

@@ -262,7 +262,7 @@ export class Member implements Driver {
 			if (slot === NOBODY) frame.drop(DROP_SENDER);
 			return slot;
 		}
-		// A HELLO's tag covers less than the tag of other messages (peers/hello.ts), so no other kind may use it.
+		// A HELLO's tag depends on the cluster id alone (core/wire/frame.ts), so no other kind of message may use it.
 		if (kind !== HELLO) {
 			frame.drop(DROP_KIND);
 			return NOBODY;

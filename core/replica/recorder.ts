@@ -160,8 +160,8 @@ export class Recorder implements Trace {
 	}
 
 	/** @returns the index in `numbers` of a slot's key, which its value follows. A free slot has the key 0 */
-	sampleAt(place: number): number {
-		return TABLE + 2 * place;
+	sampleAt(slot: number): number {
+		return TABLE + 2 * slot;
 	}
 
 	/**

@@ -264,14 +264,14 @@ export class Requests {
 		this.answers.recorder?.answered(call, index, modRevision, requestId(nonceLow[call], requests[call]));
 		const fields = this.responder.response.fields;
 		this.answers.begin(call, reply.reason, reply.revision, RESPONSE);
-		if (reply.session !== 0 || index === this.store?.openedIndex) this.tellSession(reply);
+		if (reply.session !== 0 || index === this.store?.openedIndex) this.reportSession(reply);
 		fields[RESPONSE_CREATE_REVISION] = reply.createRevision;
 		fields[RESPONSE_MOD_REVISION] = reply.modRevision;
 		fields[RESPONSE_VERSION] = reply.version;
 		this.answers.end(call, this.responder.page, 0, 0);
 	}
 
-	private tellSession(reply: Reply): void {
+	private reportSession(reply: Reply): void {
 		const { fields } = this.responder.response;
 		fields[RESPONSE_SESSION] = reply.session || (this.store?.openedSession ?? 0);
 		fields[RESPONSE_MORE] = this.store?.hasOpenings === true ? 1 : 0;

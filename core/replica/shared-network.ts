@@ -89,10 +89,10 @@ function followNode({ members }: Client, address: number, port: number, frame: U
 	if (members.count === members.ids.length && members.placeOf(id) === NO_ENDPOINT) {
 		// Former members have filled the list, so overwrite one entry. If that was a current member, the next frame to it
 		// adds it again.
-		let place = id % members.count;
-		if (members.addresses[place] === OWN_NODE) place = (place + 1) % members.count;
-		if (members.addresses[place] === OWN_NODE) return;
-		members.ids[place] = id;
+		let memberIndex = id % members.count;
+		if (members.addresses[memberIndex] === OWN_NODE) memberIndex = (memberIndex + 1) % members.count;
+		if (members.addresses[memberIndex] === OWN_NODE) return;
+		members.ids[memberIndex] = id;
 	}
 	members.set(id, address, port);
 }
@@ -103,7 +103,6 @@ function followNode({ members }: Client, address: number, port: number, frame: U
  */
 export function learnMembers(client: Client, configuration: Configuration, own: number): void {
 	const { addresses, count, ids, ports } = configuration;
-	for (let place = 0; place < count; place++)
-		if (ids[place] !== 0)
-			client.members.set(ids[place], ids[place] === own ? OWN_NODE : addresses[place], ports[place]);
+	for (let slot = 0; slot < count; slot++)
+		if (ids[slot] !== 0) client.members.set(ids[slot], ids[slot] === own ? OWN_NODE : addresses[slot], ports[slot]);
 }

@@ -20,14 +20,14 @@ import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../wire/client-messages";
  * @returns the same object if nothing changes; null if the step is not possible now
  */
 export function secretsAfter(secrets: Secrets, step: number, id: number, bytes: Uint8Array): Secrets | null {
-	const place = secrets.findIndex((secret) => secret.id === id);
+	const index = secrets.findIndex((secret) => secret.id === id);
 	if (step === KEYS_ADD) {
-		if (place < 0) return secrets.length === 2 ? null : [...secrets, { id, bytes }];
-		return secrets[place].bytes.every((byte, at) => byte === bytes[at]) ? secrets : null;
+		if (index < 0) return secrets.length === 2 ? null : [...secrets, { id, bytes }];
+		return secrets[index].bytes.every((byte, at) => byte === bytes[at]) ? secrets : null;
 	}
-	if (step === KEYS_USE) return place < 0 ? null : place === 0 ? secrets : [secrets[1], secrets[0]];
+	if (step === KEYS_USE) return index < 0 ? null : index === 0 ? secrets : [secrets[1], secrets[0]];
 	// The key in use stays.
-	return place === 0 ? null : place < 0 ? secrets : [secrets[0]];
+	return index === 0 ? null : index < 0 ? secrets : [secrets[0]];
 }
 
 export class KeyOrders {

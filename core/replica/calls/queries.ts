@@ -152,8 +152,8 @@ export class Queries {
 	answer(call: number, reason: number): void {
 		const { answers } = this;
 		if (answers.calls.origins[call] !== ORIGIN_CLIENT) return this.owner.endOwn(call, reason, this.machine.revision);
-		const told = reason === NOT_LEADER ? answers.whyNotLeader() : reason;
-		answers.begin(call, told, this.machine.revision, READ_RESPONSE);
+		const reported = reason === NOT_LEADER ? answers.whyNotLeader() : reason;
+		answers.begin(call, reported, this.machine.revision, READ_RESPONSE);
 		answers.end(call, answers.responder.page, 0, 0);
 	}
 

@@ -60,7 +60,7 @@ import { Guard, USERS } from "./access";
 import { isSoundRecord } from "./users";
 
 /** Rows in the table `attached`. A lease uses the row of its id modulo this number, so leases may share a row. */
-const LEASE_NOTES = 8;
+const LEASE_ROWS = 8;
 /** Stands for a log index that is not known: it may be any entry of the log. */
 const ANY_ENTRY = -1;
 
@@ -71,7 +71,7 @@ export class Admission {
 	/** The node checks no user's rights before it has applied this entry. */
 	private settledIndex: number;
 	/** Two numbers for each row: the index of the last entry that attaches a key to a lease, and that entry's user. */
-	private readonly attached = new Float64Array(2 * LEASE_NOTES);
+	private readonly attached = new Float64Array(2 * LEASE_ROWS);
 	/** No entry after this one puts a key that begins with a zero byte. */
 	private zeroKeyIndex = 0;
 	/** By call, for a read or a watch: `Guard.caller` of its user; 0 for a client with the cluster key. */
@@ -335,7 +335,7 @@ export class Admission {
 	private attach(lease: number, user: number): number {
 		// A queued revocation was checked against the keys that its lease has now, so no key may be added before it.
 		if (!this.isLeaseSettled(lease, user) || this.answers.leaseEnds?.holds(lease) === true) return BUSY;
-		const at = 2 * (lease % LEASE_NOTES);
+		const at = 2 * (lease % LEASE_ROWS);
 		this.attached[at] = this.raft.log.lastIndex + 1;
 		this.attached[at + 1] = user;
 		return DONE;
@@ -343,7 +343,7 @@ export class Admission {
 
 	/** @returns false if the user has a prefix, and an entry in the log may give the lease another user's key */
 	private isLeaseSettled(lease: number, user: number): boolean {
-		const at = 2 * (lease % LEASE_NOTES);
+		const at = 2 * (lease % LEASE_ROWS);
 		if (user === 0 || !this.guard.hasPrefix) return true;
 		return this.attached[at + 1] === user || this.hasApplied(this.attached[at]);
 	}

@@ -46,7 +46,7 @@ import type { NodePorts } from "../node-ports";
 /** The most EXPIRE and CHECKPOINT entries that are under way at once. Clients need the rest of the log. */
 export const ENTRIES_MAX = 4;
 /** Only leases that live longer than this get checkpoints. */
-const NOTED_SECONDS_MIN = 300;
+const CHECKPOINT_SECONDS_MIN = 300;
 /** Returned by `keepAlive` when the request must wait until an entry about the lease is applied. */
 export const WAITS = -1;
 
@@ -99,14 +99,14 @@ export class LeaseClock {
 		const { leases, raft } = this;
 		this.changes = leases.changes;
 		this.dueMs = Infinity;
-		for (let place = 1; place < leases.ids.length; place++) {
-			const id = leases.ids[place];
+		for (let slot = 1; slot < leases.ids.length; slot++) {
+			const id = leases.ids[slot];
 			if (id === 0) continue;
-			if (this.times[2 * place] !== id) this.restart(place);
+			if (this.times[2 * slot] !== id) this.restart(slot);
 			if (this.isEntryUnderWay(id)) continue;
-			let dueMs = this.times[2 * place + 1] - this.noteMs(place);
+			let dueMs = this.times[2 * slot + 1] - this.checkpointMs(slot);
 			if (dueMs <= raft.nowMs) {
-				const leftMs = this.times[2 * place + 1] - raft.nowMs;
+				const leftMs = this.times[2 * slot + 1] - raft.nowMs;
 				const reason =
 					leftMs <= 0 ? this.propose(EXPIRE, id, 0) : this.propose(CHECKPOINT, id, Math.ceil(leftMs / 1000));
 				if (reason === DONE) continue;
@@ -123,21 +123,21 @@ export class LeaseClock {
 	 */
 	keepAlive(id: number): number {
 		if (!this.isCounting()) return NOT_LEADER;
-		const place = this.leases.find(id);
-		if (place === NO_LEASE) return LEASE_NOT_FOUND;
+		const slot = this.leases.find(id);
+		if (slot === NO_LEASE) return LEASE_NOT_FOUND;
 		if (this.isEntryUnderWay(id)) return WAITS;
-		if (this.leases.remaining[place] > 0) {
+		if (this.leases.remaining[slot] > 0) {
 			const reason = this.propose(CHECKPOINT, id, 0);
 			return reason === DONE ? WAITS : reason;
 		}
-		this.restart(place);
+		this.restart(slot);
 		return DONE;
 	}
 
 	/** @returns milliseconds until the leader ends the lease, 0 if it is about to; at most a bit more than its full time */
-	remainingMs(place: number): number {
-		if (!this.isCounting() || this.times[2 * place] !== this.leases.ids[place]) this.restart(place);
-		return Math.floor(Math.max(0, this.times[2 * place + 1] - this.raft.nowMs));
+	remainingMs(slot: number): number {
+		if (!this.isCounting() || this.times[2 * slot] !== this.leases.ids[slot]) this.restart(slot);
+		return Math.floor(Math.max(0, this.times[2 * slot + 1] - this.raft.nowMs));
 	}
 
 	/** Notes that an entry of the leader was applied, or that the node lost leadership first. */
@@ -177,18 +177,18 @@ export class LeaseClock {
 	}
 
 	/** Restarts the timer of the lease in `slot`, with its full time or with the time in its last checkpoint. */
-	private restart(place: number): void {
+	private restart(slot: number): void {
 		const { ids, remaining, seconds } = this.leases;
-		this.times[2 * place] = ids[place];
-		this.times[2 * place + 1] = this.ports.clock.milliseconds() + this.lengthMs(remaining[place] || seconds[place]);
-		this.hurry(this.times[2 * place + 1] - this.noteMs(place));
+		this.times[2 * slot] = ids[slot];
+		this.times[2 * slot + 1] = this.ports.clock.milliseconds() + this.lengthMs(remaining[slot] || seconds[slot]);
+		this.hurry(this.times[2 * slot + 1] - this.checkpointMs(slot));
 	}
 
 	/** @returns how many milliseconds before its deadline a lease gets its next checkpoint; 0 for never */
-	private noteMs(place: number): number {
-		const seconds = this.leases.seconds[place];
-		if (seconds <= NOTED_SECONDS_MIN) return 0;
-		const noted = this.leases.remaining[place] || seconds;
+	private checkpointMs(slot: number): number {
+		const seconds = this.leases.seconds[slot];
+		if (seconds <= CHECKPOINT_SECONDS_MIN) return 0;
+		const noted = this.leases.remaining[slot] || seconds;
 		return Math.max(0, Math.min(seconds / 2, noted - seconds / 4)) * 1000;
 	}
 

@@ -86,12 +86,12 @@ export class LeaseReads {
 	}
 
 	/** Begins a response that reports the time of the lease in `slot`. */
-	private begin(call: number, place: number): void {
+	private begin(call: number, slot: number): void {
 		const { answers, store } = this;
 		answers.begin(call, DONE, store.revision, READ_RESPONSE);
 		const { fields } = answers.responder.response;
-		fields[READ_RESPONSE_SECONDS] = store.leases.seconds[place];
-		fields[READ_RESPONSE_REMAINING_MS] = this.clock.remainingMs(place);
+		fields[READ_RESPONSE_SECONDS] = store.leases.seconds[slot];
+		fields[READ_RESPONSE_REMAINING_MS] = this.clock.remainingMs(slot);
 	}
 
 	/**
@@ -152,18 +152,18 @@ export class LeaseReads {
 		const room = this.room(call);
 		let at = 0;
 		let items = 0;
-		let place = leases.after(calls.revisions[call]);
-		for (; place !== NO_LEASE; place = leases.after(leases.ids[place])) {
-			row.setFloat64(0, leases.ids[place], true);
-			row.setFloat64(8, leases.seconds[place], true);
-			row.setFloat64(16, this.clock.remainingMs(place), true);
+		let slot = leases.after(calls.revisions[call]);
+		for (; slot !== NO_LEASE; slot = leases.after(leases.ids[slot])) {
+			row.setFloat64(0, leases.ids[slot], true);
+			row.setFloat64(8, leases.seconds[slot], true);
+			row.setFloat64(16, this.clock.remainingMs(slot), true);
 			const after = writeIntegers(responder.page, at, room, row, 0, LEASE_COLUMNS);
 			if (after < 0) break;
 			at = after;
 			items++;
 		}
 		this.answers.begin(call, DONE, revision, READ_RESPONSE);
-		this.end(call, responder.page, at, items, place !== NO_LEASE);
+		this.end(call, responder.page, at, items, slot !== NO_LEASE);
 	}
 
 	/** @returns the most bytes of the page in the response; a single item always fits */

@@ -41,8 +41,8 @@ import { ORIGIN_SILENT } from "../calls/calls";
  */
 const IDLE_MS = 500;
 /** The leader samples its applied index at this interval, and keeps enough samples to look back by IDLE_MS. */
-const NOTE_MS = 125;
-const NOTES = IDLE_MS / NOTE_MS + 1;
+const SAMPLE_MS = 125;
+const SAMPLES = IDLE_MS / SAMPLE_MS + 1;
 /** After an administrator has found no session slot, other users get none for so long. */
 const PRECEDENCE_MS = 3000;
 
@@ -57,7 +57,7 @@ export class Registrations {
 	/** The term in which the numbers below were collected. */
 	private term = 0;
 	/** The samples: pairs of a time and the applied index at that time. */
-	private readonly notes = new Float64Array(2 * NOTES);
+	private readonly samples = new Float64Array(2 * SAMPLES);
 	/**
 	 * The highest sampled index that is older than IDLE_MS. A session whose last command is not later than this is idle.
 	 */
@@ -111,17 +111,17 @@ export class Registrations {
 
 	/** Updates the samples, and releases the slots that were reserved for clients that did not come back. */
 	private look(): void {
-		const { notes, store } = this;
+		const { samples, store } = this;
 		const { configuration, nowMs, term } = this.raft;
 		if (term !== this.term) {
 			this.term = term;
 			this.patientUntilMs = nowMs + configuration.electionMsMax;
 		}
-		for (let at = 0; at < notes.length; at += 2)
-			if (nowMs - notes[at] >= IDLE_MS && notes[at + 1] > this.idleIndex) this.idleIndex = notes[at + 1];
-		const at = 2 * (Math.floor(nowMs / NOTE_MS) % NOTES);
-		notes[at] = nowMs;
-		notes[at + 1] = store.appliedIndex;
+		for (let at = 0; at < samples.length; at += 2)
+			if (nowMs - samples[at] >= IDLE_MS && samples[at + 1] > this.idleIndex) this.idleIndex = samples[at + 1];
+		const at = 2 * (Math.floor(nowMs / SAMPLE_MS) % SAMPLES);
+		samples[at] = nowMs;
+		samples[at + 1] = store.appliedIndex;
 		if (nowMs - this.promisedMs < IDLE_MS && this.promised > store.sessions.opened) return;
 		this.promised = store.sessions.opened;
 		this.offers = 0;
@@ -214,7 +214,7 @@ export class Registrations {
 		const { nowMs } = this.raft;
 		const isGuest = admission?.isGuest === true;
 		if (isGuest && nowMs < this.precedenceUntilMs) return BUSY;
-		let reason = this.findPlace();
+		let reason = this.findSlot();
 		if (reason === SESSION_LIMIT && admission !== null && !isGuest) reason = this.displace(admission.guestSession);
 		if (!isGuest) this.precedenceUntilMs = reason === BUSY ? nowMs + PRECEDENCE_MS : 0;
 		if (reason !== DONE) return reason;
@@ -226,7 +226,7 @@ export class Registrations {
 	/**
 	 * @returns DONE; BUSY if a slot may be free soon; SESSION_LIMIT if all sessions belong to clients that keep writing
 	 */
-	private findPlace(): number {
+	private findSlot(): number {
 		const { raft, store } = this;
 		const { count, opened, table } = store.sessions;
 		const waiting = this.promised - opened;

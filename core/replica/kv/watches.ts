@@ -150,8 +150,8 @@ export class Watches implements HistoryReader {
 			const call = this.waiting[i];
 			if (!this.isAtRisk(call, revision)) continue;
 			const first = this.answers.calls.revisions[call];
-			for (let place = 0; place < history.count; place++) {
-				const event = history.at(place);
+			for (let index = 0; index < history.count; index++) {
+				const event = history.at(index);
 				const eventRevision = history.revisionOf(event);
 				if (eventRevision > revision) break;
 				work.left -= WORK_LOOK >> 1;

@@ -216,8 +216,8 @@ export class TreeLeaseEnds implements LeaseEnds {
 
 	/** @returns the work of ending a lease whose keys are close together; 0 if there is no such lease */
 	private workOf(id: number): number {
-		const place = this.member.store.leases.find(id);
-		return place === NO_LEASE ? 0 : WORK_LEASED_KEY * this.engine.keysOfLease(place);
+		const slot = this.member.store.leases.find(id);
+		return slot === NO_LEASE ? 0 : WORK_LEASED_KEY * this.engine.keysOfLease(slot);
 	}
 
 	/**

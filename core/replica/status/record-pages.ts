@@ -78,8 +78,8 @@ export function writeMetrics(status: StatusRow, recorder: Recorder | null, respo
 			at = writeThree(responder, at, METRIC_ERASES, region, journal.medium.erases[region]);
 	}
 	if (recorder === null) return at;
-	for (let place = 0; place < SAMPLES; place++) {
-		const sample = recorder.sampleAt(place);
+	for (let slot = 0; slot < SAMPLES; slot++) {
+		const sample = recorder.sampleAt(slot);
 		const key = recorder.numbers[sample];
 		if (key > 0) at = writeThree(responder, at, Math.floor(key / LABELS), key % LABELS, recorder.numbers[sample + 1]);
 	}

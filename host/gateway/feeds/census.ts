@@ -49,22 +49,22 @@ export class Census {
 	 * @param last the gap's last revision. If the members compact that state too before it is read, the gap grows
 	 * @returns the history's entry for the gap; undefined if the cluster does not answer
 	 */
-	async gap(told: number, last: number): Promise<Entry | undefined> {
+	async gap(before: number, last: number): Promise<Entry | undefined> {
 		await this.ready;
 		let answer = await this.#list(last);
 		if (answer.reason !== DONE) answer = await this.#list(0);
 		if (answer.reason !== DONE) return undefined;
 		// Pages of different revisions say nothing about the time between them.
 		const end = answer.isOneState ? answer.revision : last;
-		return this.#compare(told, end, answer, await this.#isWithoutDeletion(told, answer));
+		return this.#compare(before, end, answer, await this.#isWithoutDeletion(before, answer));
 	}
 
-	#compare(told: number, revision: number, answer: RangeAnswer, isWithoutDeletion: boolean): Entry {
+	#compare(before: number, revision: number, answer: RangeAnswer, isWithoutDeletion: boolean): Entry {
 		const after = new Map(answer.pairs.map(({ key, modRevision }) => [textOf(key), modRevision]));
 		const present = [...after.keys()];
-		const put = present.filter((name) => (after.get(name) as number) > told);
+		const put = present.filter((name) => (after.get(name) as number) > before);
 		const changed = [...put, ...[...this.#names].filter((name) => !after.has(name))].sort();
-		const isKnown = isWithoutDeletion || (revision === told + 1 && this.#since <= told);
+		const isKnown = isWithoutDeletion || (revision === before + 1 && this.#since <= before);
 		const kept = isKnown ? [] : present;
 		this.#names.clear();
 		this.#learn(answer);
@@ -89,9 +89,9 @@ export class Census {
 	 * member lets pass compacted revisions only if it has deleted no key since. It asks the member that listed the keys,
 	 * because another member may be so far behind that it has compacted nothing yet.
 	 */
-	async #isWithoutDeletion(told: number, { member, revision }: RangeAnswer): Promise<boolean> {
+	async #isWithoutDeletion(before: number, { member, revision }: RangeAnswer): Promise<boolean> {
 		const from = `${this.#span.from}\0\0`;
-		const options = { revision: told + 1, isResumed: true, member, withProgress: true };
+		const options = { revision: before + 1, isResumed: true, member, withProgress: true };
 		try {
 			for await (const first of this.#client.watch(bytesOf(from), bytesOf(`${from}\0`), options))
 				return first.revision >= revision;

@@ -13,7 +13,7 @@ import { shared } from "./shared";
 import { boundsOf, covers, isOneKey, type Span } from "./span";
 
 /** If no member has a free watch slot for so long, the feed ends, and its subscribers get the reason. */
-const PLACE_MS = 5000;
+const SLOT_WAIT_MS = 5000;
 /** The longest that a new subscriber waits for the list of keys (census.ts). Only a large store takes longer. */
 const CENSUS_MS = 1000;
 
@@ -34,7 +34,7 @@ export class Feed implements Source {
 	readonly #client: BalsaClient;
 	readonly #span: Span;
 	readonly #withBefore: boolean;
-	readonly #followers = new Set<Follower>();
+	readonly #subscribers = new Set<Follower>();
 	/** Subscribers that wait for past revisions, each with the first revision that the members must still have. */
 	readonly #recalling = new Map<Follower, number>();
 	readonly #ending = new AbortController();
@@ -45,7 +45,7 @@ export class Feed implements Source {
 	#member: number;
 	/** The revision that clients wait for. */
 	#wanted = 0;
-	#placeTimer: NodeJS.Timeout | undefined;
+	#slotTimer: NodeJS.Timeout | undefined;
 	readonly #recallAll = shared(() => this.#readPast().catch((error) => this.#fail(error)));
 	readonly #hurryAll = shared(() => this.#readPresent().catch(() => undefined));
 
@@ -60,24 +60,24 @@ export class Feed implements Source {
 	}
 
 	follow(span: Span, first: number, present: Present): Follower {
-		const follower = new Follower(this, span, first);
-		this.#followers.add(follower);
+		const subscriber = new Follower(this, span, first);
+		this.#subscribers.add(subscriber);
 		this.#member = present.member;
 		if (this.#census === undefined && !covers(span, this.#span)) {
 			this.#census = new Census(this.#client, this.#span);
 			this.ready = Promise.race([this.#census.ready, sleep(CENSUS_MS, undefined, { ref: false })]);
 		}
-		return follower;
+		return subscriber;
 	}
 
-	leave(follower: Follower): void {
-		this.#followers.delete(follower);
-		this.#recalling.delete(follower);
+	leave(subscriber: Follower): void {
+		this.#subscribers.delete(subscriber);
+		this.#recalling.delete(subscriber);
 	}
 
-	recall(follower: Follower, first: number): void {
-		follower.isRecalling = true;
-		this.#recalling.set(follower, first);
+	recall(subscriber: Follower, first: number): void {
+		subscriber.isRecalling = true;
+		this.#recalling.set(subscriber, first);
 		void this.#recallAll();
 	}
 
@@ -91,9 +91,9 @@ export class Feed implements Source {
 	/** Ends the feed and all its subscribers. */
 	end(reason: number, oldest = 0): void {
 		this.isOpen = false;
-		clearTimeout(this.#placeTimer);
+		clearTimeout(this.#slotTimer);
 		this.#ending.abort();
-		for (const follower of this.#followers) follower.end(reason, oldest);
+		for (const subscriber of this.#subscribers) subscriber.end(reason, oldest);
 	}
 
 	#fail(error: unknown): void {
@@ -125,13 +125,13 @@ export class Feed implements Source {
 	 * Reads until no subscriber is left. It stops only after an answer, so that no request stays behind in a watch slot.
 	 */
 	async #read(member: number): Promise<void> {
-		const onPlace = (hasPlace: boolean) => {
-			clearTimeout(this.#placeTimer);
-			if (!hasPlace) this.#placeTimer = setTimeout(() => this.end(WATCH_LIMIT), PLACE_MS);
+		const onPlace = (hasSlot: boolean) => {
+			clearTimeout(this.#slotTimer);
+			if (!hasSlot) this.#slotTimer = setTimeout(() => this.end(WATCH_LIMIT), SLOT_WAIT_MS);
 		};
 		for await (const revision of this.#watch(this.history.end + 1, { isResumed: true, member, onPlace })) {
 			this.#take(revision);
-			if (this.#followers.size === 0) return this.end(DONE);
+			if (this.#subscribers.size === 0) return this.end(DONE);
 		}
 	}
 
@@ -146,16 +146,16 @@ export class Feed implements Source {
 		this.history.end = revision;
 		if (entry !== undefined) {
 			this.history.append(entry);
-			for (const follower of this.#followers) follower.hear(entry);
+			for (const subscriber of this.#subscribers) subscriber.hear(entry);
 		}
-		if (isAwaited) for (const follower of this.#followers) follower.wake();
+		if (isAwaited) for (const subscriber of this.#subscribers) subscriber.wake();
 	}
 
 	async #passGap({ oldest }: WatchFailure): Promise<void> {
-		clearTimeout(this.#placeTimer);
+		clearTimeout(this.#slotTimer);
 		const { end } = this.history;
 		if (oldest - 1 <= end) return;
-		if (this.#followers.size === 0) return this.end(COMPACTED, oldest);
+		if (this.#subscribers.size === 0) return this.end(COMPACTED, oldest);
 		this.#isInGap = true;
 		// Without a census, every subscriber watches all keys of the feed, and the member has found that the gap affects
 		// them.
@@ -184,12 +184,12 @@ export class Feed implements Source {
 		while (waiting.length > 0) {
 			const oldest = await this.#readFrom(waiting.reduce((least, [, first]) => Math.min(least, first), Infinity));
 			if (oldest === 0) break;
-			for (const [follower, first] of waiting) if (first < oldest) follower.end(COMPACTED, oldest);
+			for (const [subscriber, first] of waiting) if (first < oldest) subscriber.end(COMPACTED, oldest);
 			waiting = waiting.filter(([, first]) => first >= oldest);
 		}
-		for (const [follower] of waiting) {
-			follower.isRecalling = false;
-			follower.wake();
+		for (const [subscriber] of waiting) {
+			subscriber.isRecalling = false;
+			subscriber.wake();
 		}
 	}
 

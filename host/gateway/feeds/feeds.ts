@@ -73,10 +73,10 @@ export class Feeds {
 	 */
 	async follow(wish: Wish, present: Present): Promise<Follower> {
 		const feed = this.#feedFor(wish, present);
-		const follower = feed.follow(wish.span, wish.first, present);
-		if (wish.past > 0) feed.recall(follower, wish.past);
+		const subscriber = feed.follow(wish.span, wish.first, present);
+		if (wish.past > 0) feed.recall(subscriber, wish.past);
 		await feed.ready;
-		return follower;
+		return subscriber;
 	}
 
 	close(): void {

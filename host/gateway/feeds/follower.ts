@@ -13,13 +13,13 @@ export interface Source {
 	/**
 	 * Fetches the revisions from `first` on from the members while the subscriber waits. Ends it if they are compacted.
 	 */
-	recall(follower: Follower, first: number): void;
+	recall(subscriber: Follower, first: number): void;
 	/**
 	 * Makes the history reach a revision soon.
 	 * @param member id of a member that has the revision
 	 */
 	hurry(revision: number, member: number): void;
-	leave(follower: Follower): void;
+	leave(subscriber: Follower): void;
 }
 
 export class Follower {

@@ -41,7 +41,7 @@ const METHODS: Record<string, Sample> = {
 	get: { ...ONE, revision: 0 },
 	put: { ...TWO, lease: 0 },
 	range: { limit: 0, ...TWO, revision: 0, flags: 0 },
-	read: { operation: OPERATION_RANGE, place: 0, limit: 0, ...TWO, notBefore: 0, revision: 0, flags: 0 },
+	read: { operation: OPERATION_RANGE, memberIndex: 0, limit: 0, ...TWO, notBefore: 0, revision: 0, flags: 0 },
 	register: {},
 	status: { member },
 	write: { command: PUT, number: 0, ...TWO },

@@ -51,7 +51,7 @@ class Site {
 	watch([key, end]: Keys, node: SimulatedNode): { watch: Watch; told: string[] } {
 		const client = new ClientEnd(this.w, 0x80 + this.#watchers++, () => undefined);
 		const watch = new Watch(client.client, 7, bytesOf(key), bytesOf(end), 0, 0);
-		const { event } = Object.assign(watch, { place: node.id - 1 } as object);
+		const { event } = Object.assign(watch, { memberIndex: node.id - 1 } as object);
 		const told: string[] = [];
 		client.onEvents = () => {
 			while (watch.next())

@@ -42,7 +42,7 @@ class Told {
 
 	/** Place of the member that is asked now. */
 	get member(): number {
-		return (this.watch as unknown as { place: number }).place + 1;
+		return (this.watch as unknown as { memberIndex: number }).memberIndex + 1;
 	}
 
 	get list(): string[] {
@@ -140,12 +140,12 @@ describe("a watch of core/client", () => {
 		cut(w, behind, true);
 		propose(w, client, { operation: DELETE_RANGE }, "k", "l");
 		const told = new Told(w, 9, WITH_BEFORE);
-		Object.assign(told.watch, { place: leaderOf(w).id - 1 });
+		Object.assign(told.watch, { memberIndex: leaderOf(w).id - 1 });
 		let answersOfBehind = 0;
 		told.end.onEvents = (watch) => {
 			if (told.answers > 0 && nodeOf(w, told) === behind) answersOfBehind++;
 			told.take(watch);
-			if (told.answers === 1) Object.assign(watch, { place: behind.id - 1 });
+			if (told.answers === 1) Object.assign(watch, { memberIndex: behind.id - 1 });
 		};
 		w.run(w.nowMs + 500);
 		cut(w, behind, false);

@@ -34,7 +34,7 @@ class Site {
 	watch(member: number, waitMs = 2000): Watch {
 		const end = new ClientEnd(this.w, 0x80, () => undefined);
 		const watch = new Watch(end.client, 7, key, new Uint8Array(0), 0, 0);
-		Object.assign(watch, { place: member - 1, waitMs });
+		Object.assign(watch, { memberIndex: member - 1, waitMs });
 		end.onEvents = () => {
 			while (watch.next()) this.eventsMs[watch.event.modRevision] = this.w.nowMs;
 		};

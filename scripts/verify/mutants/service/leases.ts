@@ -107,7 +107,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		name: "a keep-alive leaves the noted remaining time in the log",
 		oracle: "S4",
 		why: "the next leader goes on from the note and ends the lease too early",
-		edits: [{ in: "LeaseClock.keepAlive", find: "this.leases.remaining[place] > 0", replace: "false" }],
+		edits: [{ in: "LeaseClock.keepAlive", find: "this.leases.remaining[slot] > 0", replace: "false" }],
 	},
 	{
 		id: "130k",
@@ -116,9 +116,9 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		why: "the third leader begins where the second one began, and the lease never ends (etcd#17132)",
 		edits: [
 			{
-				in: "LeaseClock.noteMs",
-				find: "this.leases.remaining[place] || seconds",
-				replace: "this.leases.remaining[place] > 0 ? 0 : seconds",
+				in: "LeaseClock.checkpointMs",
+				find: "this.leases.remaining[slot] || seconds",
+				replace: "this.leases.remaining[slot] > 0 ? 0 : seconds",
 			},
 		],
 	},

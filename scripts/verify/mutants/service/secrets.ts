@@ -124,7 +124,7 @@ export const SECRET_MUTANTS: readonly Mutant[] = [
 		oracle: "L",
 		why: "the member is left without a key, or with one that nobody uses",
 		edits: [
-			{ in: "secretsAfter", find: "place === 0 ? null : place < 0 ? secrets : [secrets[0]]", replace: "[secrets[0]]" },
+			{ in: "secretsAfter", find: "index === 0 ? null : index < 0 ? secrets : [secrets[0]]", replace: "[secrets[0]]" },
 		],
 	},
 	{

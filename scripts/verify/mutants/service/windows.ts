@@ -87,7 +87,7 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
 		name: "a client sends no positions",
 		oracle: "S5",
 		why: "the store forgets replies that it still waits for",
-		edits: [{ in: "Attempts.positionOf", find: "call.sequence - this.line[0].sequence", replace: "0" }],
+		edits: [{ in: "Attempts.positionOf", find: "call.sequence - this.pending[0].sequence", replace: "0" }],
 	},
 	{
 		id: "161j",
