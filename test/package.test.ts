@@ -18,7 +18,7 @@ const run = promisify(execFile);
 /** A program that uses each entry of the package with its types. */
 const TYPED = `
 import Cluster, { ClusterError } from "balsa";
-import { BalsaClient, type Answer } from "balsa/client";
+import { BalsaClient, type Answer, connect } from "balsa/client";
 import { PROFILE_M, Replica, type Flash } from "balsa/core";
 import { BalsaMember, type MemberOptions } from "balsa/node";
 import type { Boards } from "balsa/testing";
@@ -27,6 +27,7 @@ export const mode: string | undefined = new Cluster().get("mode");
 export const mayRepeat = (error: unknown) => error instanceof ClusterError && !error.mayHaveHappened;
 export const pumps = (boards: Boards): number => boards.high(4).length;
 export type Parts = [BalsaClient, Answer, Replica, Flash, BalsaMember, MemberOptions];
+export const pairs: Promise<[string, string][]> = connect().then((cluster) => cluster.list("a/"));
 export const keys: number = PROFILE_M.keys;
 // @ts-expect-error A key is text or bytes.
 export const wrong = (client: BalsaClient) => client.get(5);

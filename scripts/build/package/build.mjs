@@ -4,9 +4,9 @@
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { build } from "esbuild";
-import { FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
+import { beside, FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
 import { loadCommand } from "../../../host/cli/bundle.mjs";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -25,6 +25,19 @@ for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).fi
 	const text = readFileSync(path, "utf8");
 	writeFileSync(path, text.replace(/(\b(?:from|import)\s*\(?\s*"\.[^"]*)"/g, '$1.js"'));
 }
+// `connect` loads find.ts on demand. It gets a bundle with its libraries, because a project does not install those.
+const FIND = join(FOLDER, "host/exports/find.js");
+await build({
+	...FOR_NODE,
+	entryPoints: [join(ROOT, "host/connect/find.ts")],
+	outfile: FIND,
+	banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
+	plugins: [beside(dirname(FIND))],
+});
+const findApart = {
+	name: "find",
+	setup: (builder) => builder.onResolve({ filter: /^\.\/find$/ }, () => ({ path: "./find.js", external: true })),
+};
 // The entries share their modules, so a class is the same from each of them.
 const { outputFiles } = await build({
 	...FOR_NODE,
@@ -37,6 +50,7 @@ const { outputFiles } = await build({
 	splitting: true,
 	packages: "external",
 	write: false,
+	plugins: [findApart],
 });
 for (const { path, text } of outputFiles) writeFileSync(path, withConstants(text));
 await loadCommand();
