@@ -7,7 +7,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** CONTRIBUTING.md says how to check another release. */
+/** .github/CONTRIBUTING.md says how to check another release. */
 export const CHECKED_RELEASE = "8.2.3";
 export const INSTALL_SDK = `\`npm install -g xs-dev\`, and then \`xs-dev setup --release ${CHECKED_RELEASE}\``;
 
