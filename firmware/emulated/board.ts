@@ -1,23 +1,18 @@
-/** The emulated board as the host of an application. host/cluster/application-lines.ts reads what it prints. */
+/** The emulated board as the host of an application that runs beside a node. */
 import { Cluster } from "../../core/application/cluster";
-import { ClusterError } from "../../core/application/errors";
 import type { Host } from "../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
-import * as recipes from "../../core/application/recipes/all";
 import { Runtime } from "../../core/application/runtime";
 import { STARTING } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
-import { runJobs, seedRandom } from "../../platform/qemu/application/natives";
-import program from "../../platform/qemu/application/program";
-import { BoardWiring } from "../../platform/qemu/application/wiring";
 import { print, setTurn } from "../../platform/qemu/board";
 import { BoardClock } from "../../platform/qemu/clock";
 import { BoardEntropy } from "../../platform/qemu/entropy";
 import { firmwareBeside } from "../application/firmware";
-import { messageOf } from "../esp32/text";
 import { announce, boardId, portsOf } from "../qemu-node";
 import { ConsoleTrace } from "../shared/events";
+import { Program, say } from "./program";
 
 /** A program may wait for something before it makes its `Cluster`. After this time the console says what is missing. */
 const CLUSTER_MS = 3000;
@@ -30,13 +25,9 @@ export class EmulatedBoard implements Host {
 	readonly entropy = new BoardEntropy();
 	private readonly kind: typeof Replica;
 	private readonly runtime = new Runtime(this);
-	private readonly wiring = new BoardWiring((line) => this.print(line));
-	private readonly timers = this.wiring.platform.timers;
-	readonly firmware = firmwareBeside(this.runtime, this.timers);
+	private readonly program = new Program();
+	readonly firmware = firmwareBeside(this.runtime, this.program.timers);
 	private readonly events = new ConsoleTrace(print);
-	private readonly onUnhandled = (reason: unknown) => this.print(`nobody has caught ${messageOf(reason)}`);
-	/** What `trace` has got since its last line ended; null for nothing. */
-	private traced: string | null = null;
 	private isAnnounced = false;
 	private isWoken = false;
 
@@ -47,38 +38,25 @@ export class EmulatedBoard implements Host {
 	}
 
 	start(): void {
-		const { timers } = this;
-		print("firmware: starts the application");
-		seedRandom();
+		const board = this;
+		this.program.start(
+			class extends Cluster {
+				constructor(options: ClusterOptions = {}) {
+					board.startNode(options);
+					super(board.runtime, options.machine === undefined);
+				}
+			},
+		);
+		this.program.timers.set(() => this.node ?? say("the node waits until the program calls new Cluster()"), CLUSTER_MS);
 		setTurn(() => this.turn());
-		timers.set(() => program(this.modules(), (...texts) => this.trace(texts.join(""))).catch((why) => this.crash(why)));
-		timers.set(() => this.node ?? this.print("the node waits until the program calls new Cluster()"), CLUSTER_MS);
 	}
 
 	print(text: string): void {
-		for (const line of text.split("\n")) print(`application: ${line}`);
+		say(text);
 	}
 
 	wake(): void {
 		this.isWoken = true;
-	}
-
-	/** host/build/board-modules.ts has the same names. */
-	private modules(): object {
-		const board = this;
-		class BoardCluster extends Cluster {
-			constructor(options: ClusterOptions = {}) {
-				board.startNode(options);
-				super(board.runtime, options.machine === undefined);
-			}
-		}
-		return {
-			balsa: { default: BoardCluster, ClusterError },
-			"balsa/recipes": recipes,
-			"mc/config": { default: {} },
-			"./wiring": { default: this.wiring },
-			timer: { default: this.timers },
-		};
 	}
 
 	private startNode(options: ClusterOptions): void {
@@ -90,23 +68,9 @@ export class EmulatedBoard implements Host {
 		this.wake();
 	}
 
-	/** An exception in a timer restarts the board, as on a chip. */
-	private crash(thrown: unknown): void {
-		this.timers.set(() => {
-			throw thrown;
-		});
-	}
-
-	private trace(text: string): void {
-		const all = (this.traced ?? "") + text;
-		const end = all.lastIndexOf("\n");
-		if (end >= 0) this.print(all.slice(0, end));
-		this.traced = all.slice(end + 1) || null;
-	}
-
 	/** @returns milliseconds until the next turn at the latest */
 	private turn(): number {
-		const { node, onUnhandled, timers } = this;
+		const { node } = this;
 		this.isWoken = false;
 		const nodeMs = node === null ? Infinity : node.turn();
 		if (!this.isAnnounced && node !== null && node.journalStatus !== STARTING) {
@@ -114,11 +78,7 @@ export class EmulatedBoard implements Host {
 			announce(node, this.events);
 		}
 		const runtimeMs = this.runtime.turn();
-		runJobs(onUnhandled);
-		const pollMs = this.wiring.poll();
-		timers.fire();
-		runJobs(onUnhandled);
-		if (this.traced !== null) this.trace("\n");
-		return this.isWoken ? 0 : Math.min(nodeMs, runtimeMs, pollMs, timers.idleMs);
+		const programMs = this.program.turn();
+		return this.isWoken ? 0 : Math.min(nodeMs, runtimeMs, programMs);
 	}
 }

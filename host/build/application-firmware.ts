@@ -30,9 +30,18 @@ const SELDOM = [
 interface ApplicationOptions {
 	/** The main file of the program. */
 	readonly program: string;
-	readonly profile: LocalProfile;
+	/** "client" for a board without a node. */
+	readonly profile: LocalProfile | "client";
 	/** The plain engine runs Balsa too, and not only the program. */
 	readonly isInterpreted?: boolean | undefined;
+}
+
+/** @returns the firmware's main file, and the manifest that has the sizes of its memory on a chip */
+function filesOf(profile: ApplicationOptions["profile"]): { entry: string; manifest: string } {
+	if (profile === "client") return { entry: "firmware/emulated/client.ts", manifest: "manifest-client.json" };
+	const name = profile.toLowerCase();
+	const manifest = `manifest-application${profile === "A" ? "" : `-${name}`}.json`;
+	return { entry: `firmware/emulated/profile-${name}.ts`, manifest };
 }
 
 /**
@@ -43,9 +52,9 @@ interface ApplicationOptions {
 export async function buildApplication(path: string, options: ApplicationOptions, report: Report): Promise<void> {
 	const { isInterpreted, profile, program } = options;
 	const { code, origin } = await bundleProgram(program);
-	const manifest = `manifest-application${profile === "A" ? "" : `-${profile.toLowerCase()}`}.json`;
+	const { entry, manifest } = filesOf(profile);
 	const build: BuildOptions = {
-		entry: `firmware/emulated/profile-${profile.toLowerCase()}.ts`,
+		entry,
 		name: basename(path, ".elf"),
 		folder: dirname(path),
 		memory: applicationMemory(JSON.parse(readFileSync(join(ROOT, manifest), "utf8")).creation),

@@ -1,6 +1,7 @@
-/** What a board with an application prints besides its node's events (firmware/emulated/board.ts). */
+/** What a board with an application prints besides its node's events (firmware/emulated/program.ts). */
 
 const START = "firmware: starts the application";
+const STOP = "firmware: stops the application";
 const OWN = /^application:(?: (.*))?$/s;
 const FRAME = /^application: +at /;
 const PIN = /^pin (\d+) is ([01](?:\.\d+)?)$/;
@@ -32,13 +33,13 @@ export class ApplicationOutput {
 		const pin = PIN.exec(line);
 		if (pin !== null) return this.#set(Number(pin[1]), Number(pin[2]));
 		this.hasStarted ||= line === START;
-		if (line === START) return this.reset();
+		if (line === START || line === STOP) return this.reset();
 		// The exception says more than the last frame of its stack.
 		if (!FRAME.test(line)) this.lastLine = applicationText(line) ?? this.lastLine;
 		this.#say(line);
 	}
 
-	/** A board that restarts or has no power drives no pin. */
+	/** A board that restarts, sleeps or has no power drives no pin. */
 	reset(): void {
 		for (const pin of Object.keys(this.pins)) this.#set(Number(pin), 0);
 	}

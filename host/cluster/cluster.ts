@@ -24,7 +24,7 @@ import { needsBoards, nodeProcess } from "./machines/node-process";
 import { Member } from "./member";
 import { type ControlRequest, carryOut } from "./requests";
 import { CLUSTER_FOLDER, type ClusterState, lockFolder, readState, removeState, writeState } from "./state";
-import { dotted, MEMBERS_MAX } from "./switch/addresses";
+import { CLIENT_BOARD, dotted, MEMBERS_MAX } from "./switch/addresses";
 import { checkSocketPath } from "./switch/board-port";
 import { Switch } from "./switch/switch";
 import { Tap } from "./tap";
@@ -81,6 +81,8 @@ export class Cluster {
 	readonly #options: ClusterOptions;
 	readonly #sockets: string;
 	readonly #members = new Map<number, Member>();
+	/** The board that is only a client. */
+	#client: Member | undefined;
 	readonly #unlock: () => void;
 	#control: ControlServer | undefined;
 	#isStopped = false;
@@ -146,11 +148,24 @@ export class Cluster {
 		return [...this.#members.values()];
 	}
 
-	/** @throws Refusal NO_SUCH_MEMBER */
+	/** Finds a member, or the client board. @throws Refusal NO_SUCH_MEMBER */
 	member(id: number): Member {
+		return id === this.#client?.record.id ? this.#client : this.#memberOnly(id);
+	}
+
+	#memberOnly(id: number): Member {
 		const member = this.#members.get(id);
 		if (member === undefined) throw new Refusal("NO_SUCH_MEMBER", `the cluster has no member ${id}`);
 		return member;
+	}
+
+	get #boards(): readonly Member[] {
+		return this.#client === undefined ? this.members : [...this.members, this.#client];
+	}
+
+	#expectFree(id: number): void {
+		if (this.#boards.some(({ record }) => record.id === id))
+			throw new Refusal("BOARD_THERE", `board ${id} exists already`);
 	}
 
 	/** Sets how long a sector erase takes on one board or on all, from now on; 0 restores the firmware's own time. */
@@ -192,7 +207,7 @@ export class Cluster {
 	/** Ends every board, and leaves only flash images and logs behind. */
 	async stop(): Promise<void> {
 		if (this.#isStopped) return;
-		await Promise.all(this.members.map((member) => member.switchOff()));
+		await Promise.all(this.#boards.map((board) => board.switchOff()));
 		this.#abandon();
 	}
 
@@ -201,7 +216,7 @@ export class Cluster {
 		if (this.#isStopped) return;
 		this.#isStopped = true;
 		process.off("exit", this.#onExit);
-		for (const member of this.members) void member.switchOff();
+		for (const board of this.#boards) void board.switchOff();
 		this.#control?.close();
 		this.ethernet.close();
 		removeState(this.folder);
@@ -221,7 +236,7 @@ export class Cluster {
 	): Promise<Member> {
 		// A running process would not learn the port of the new member.
 		this.#expectBoards("be added");
-		if (this.#members.has(id)) throw new Refusal("BOARD_THERE", `board ${id} exists already`);
+		this.#expectFree(id);
 		if (id > MEMBERS_MAX)
 			throw new Refusal("OUT_OF_RANGE", `a board's id is its address on the cable, ${MEMBERS_MAX} at most`);
 		if (this.#members.size >= BOARDS_MAX)
@@ -244,12 +259,25 @@ export class Cluster {
 	}
 
 	/**
+	 * Boots a board that is only a client. It lasts until the cluster ends.
+	 * @param settings the content of its flash
+	 * @throws Refusal BOARD_THERE, NO_BOOT
+	 */
+	async addClient(firmware: string, settings: Uint8Array): Promise<void> {
+		this.#expectFree(CLIENT_BOARD);
+		await this.ethernet.add(CLIENT_BOARD);
+		this.#client = this.#boardWith(CLIENT_BOARD, 1, firmware);
+		writeFlash(this.#client.record.flash, settings);
+		await this.#client.switchOn();
+	}
+
+	/**
 	 * Replaces a board by a blank one: cuts its power, formats its flash, and lets it wait as its next incarnation
 	 * until the cluster adds it.
 	 * @throws Refusal NO_SUCH_MEMBER, HOST_MEMBER, NO_BOOT
 	 */
 	async renewBoard(id: number): Promise<Member> {
-		const member = this.member(id);
+		const member = this.#memberOnly(id);
 		if (member.state === "host") throw new Refusal("HOST_MEMBER", `member ${id} runs on the host`);
 		await member.switchOff();
 		this.#beginIncarnation(member, nextIncarnation(this.#identity, id));
@@ -260,7 +288,7 @@ export class Cluster {
 
 	/** Removes a board with its flash, or the place of a process of the host. @throws Refusal NO_SUCH_MEMBER */
 	async removeBoard(id: number): Promise<void> {
-		const member = this.member(id);
+		const member = this.#memberOnly(id);
 		if (member.state === "host") {
 			member.takeFromHost();
 			this.ethernet.detach(id);
@@ -296,8 +324,14 @@ export class Cluster {
 		}
 	}
 
-	/** A board that is off, with its cable in the switch; its flash may not exist yet. */
 	#make(id: number, incarnation: number): Member {
+		const member = this.#boardWith(id, incarnation, this.#options.firmware);
+		this.#members.set(id, member);
+		return member;
+	}
+
+	/** A board that is off, with its cable in the switch; its flash may not exist yet. */
+	#boardWith(id: number, incarnation: number, firmware: string | undefined): Member {
 		const { bootMs = BOOT_MS, say = () => {} } = this.#options;
 		const flash = join(this.folder, "flash", `${id}.flash`);
 		const record = {
@@ -309,7 +343,7 @@ export class Cluster {
 			flash,
 			log: join(this.folder, "log", `${id}.log`),
 		};
-		const member = new Member(record, this.#machineOf(id, flash), bootMs, {
+		const member = new Member(record, this.#machineOf(id, flash, firmware), bootMs, {
 			changed: () => this.#changed(),
 			say: (_id, text, isConsole) => {
 				const returns = RETURNS.exec(text);
@@ -319,12 +353,10 @@ export class Cluster {
 				say(id, text, isConsole);
 			},
 		});
-		this.#members.set(id, member);
 		return member;
 	}
 
-	#machineOf(id: number, flash: string): Machine {
-		const { firmware } = this.#options;
+	#machineOf(id: number, flash: string, firmware: string | undefined): Machine {
 		if (firmware === undefined) return nodeProcess(id, flash, this.ethernet, () => [...this.#members.keys()]);
 		const machine = join(this.#sockets, `${id}.machine`);
 		return emulator(id, { firmware, flash, network: this.ethernet.boardPath(id), machine });

@@ -18,6 +18,7 @@ import { IS_INSTALLED, ROOT } from "../paths";
 import { onEnding } from "../system/ending";
 import { must } from "../system/process";
 import { PROCESS_LOG } from "../terminal/output";
+import { enrolClient } from "./client-board";
 import { profileIn, profileOfProject } from "./cluster-profile";
 import { Crashes } from "./screen/crashes";
 import { closingLine, leaderOf, screen, statusLine, summary, whatToType } from "./screen/screen";
@@ -109,6 +110,22 @@ async function build({ app, interpreter, key }: StartOptions, folder: string, pr
 	return buildFirmware(buildProgress, { hasKey, isInterpreted: interpreter, profile });
 }
 
+/** Builds the firmware of the client board. @returns a function that boots the board once the cluster has a leader */
+async function buildClient(program: string, { interpreter, key }: StartOptions, folder: string) {
+	const secretFile = ensureKey(folder, key);
+	if (secretFile === undefined)
+		throw new Refusal(
+			"NO_KEY",
+			"a client board needs a cluster with a key. Leave out --no-key, and give another --folder if this cluster was started without a key",
+		);
+	const { buildApplication, buildProgress } = await builders();
+	say("Building the firmware of the client board …");
+	lockFolder(folder)();
+	const path = resolve(folder, "client.elf");
+	await buildApplication(path, { program, profile: "client", isInterpreted: interpreter }, buildProgress);
+	return async (running: Cluster) => running.addClient(path, await enrolClient(running.state(), secretFile));
+}
+
 /** Makes the folder of a project's first cluster, and says where the data of the cluster outside projects is. */
 function beginProject({ folder }: Project): void {
 	makeFolder(folder);
@@ -122,7 +139,7 @@ function beginProject({ folder }: Project): void {
 }
 
 async function start(options: StartOptions, typedIn: string): Promise<void> {
-	const { app, key, processes } = options;
+	const { app, client, key, processes } = options;
 	const project = options.folder === undefined ? projectAround(typedIn) : undefined;
 	const folder = options.folder ?? project?.folder ?? CLUSTER_FOLDER;
 	if (project !== undefined && !hasCluster(folder)) beginProject(project);
@@ -133,6 +150,7 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 	const crashes = new Crashes();
 	const usual = app === undefined ? "M" : "A";
 	const profile = project ? profileOfProject(project, options.profile) : profileIn(folder, options.profile, usual);
+	const bootClient = client === undefined ? undefined : await buildClient(client, options, folder);
 	const firmware = processes ? undefined : await build(options, folder, profile);
 	// The first run of `balsa` makes its bundle, which takes a second.
 	await must(process.execPath, [join(ROOT, "host/cli/balsa.mjs"), "--help"]);
@@ -164,6 +182,7 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 		(members) => leaderOf(members) !== undefined,
 		(members) => `${summary(members)} ${watch.events.at(-1) ?? ""}`,
 	);
+	await bootClient?.(cluster);
 	if (isTerminal) showScreen(shownFolder, app !== undefined);
 	else {
 		print(`Ready after ${((performance.now() - startMs) / 1000).toFixed(1)} s: ${summary(watch.members)}`);

@@ -6,6 +6,7 @@ import { CLUSTER_FOLDER } from "../cluster/state";
 
 export interface StartOptions {
 	readonly app?: string;
+	readonly client?: string;
 	readonly folder?: string;
 	readonly interpreter?: boolean;
 	readonly key: boolean;
@@ -17,6 +18,10 @@ export interface StartOptions {
 export function addStartOptions(command: Command): Command {
 	return command
 		.option("--app <file>", "run this program on each board, beside its node (docs/application.md)")
+		.option(
+			"--client <file>",
+			"also boot board 99, which is only a client, and run this program on it (docs/programs.md)",
+		)
 		.option(
 			"--folder <dir>",
 			`folder that keeps the boards' data for the next start; another folder starts a new cluster. \`balsa\` finds a cluster in another folder by BALSA_STATE=DIR/state.json (default: build/cluster in a project, else ${CLUSTER_FOLDER})`,
@@ -40,6 +45,7 @@ export function addStartOptions(command: Command): Command {
 
 /** Ends the command as for any other mistake on its line. */
 function checkStartOptions(command: Command): void {
-	const { app, processes } = command.opts<StartOptions>();
+	const { app, client, processes } = command.opts<StartOptions>();
 	if (app !== undefined && processes) command.error("error: --app needs emulated boards; leave out --processes");
+	if (client !== undefined && processes) command.error("error: --client needs emulated boards; leave out --processes");
 }

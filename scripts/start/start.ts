@@ -8,7 +8,12 @@ const command = npmCommand("start", "Boots five emulated boards as one cluster a
 // npm runs its scripts in the package's root, wherever the person has typed the command.
 const typedIn = (process.env["npm_lifecycle_event"] === "start" && process.env["INIT_CWD"]) || ".";
 await addStartOptions(command)
-	.action(({ app, ...options }: StartOptions) =>
-		launch("npm start", app === undefined ? options : { ...options, app: resolve(typedIn, app) }, typedIn),
-	)
+	.action((options: StartOptions) => {
+		const { app, client } = options;
+		const programs = {
+			...(app && { app: resolve(typedIn, app) }),
+			...(client && { client: resolve(typedIn, client) }),
+		};
+		return launch("npm start", { ...options, ...programs }, typedIn);
+	})
 	.parseAsync();

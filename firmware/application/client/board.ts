@@ -1,7 +1,7 @@
 /** The whole firmware of an ESP32 that is only a client. It has no journal, so it can ask the leader as soon as it has an address. */
 import Timer from "timer";
+import { Farewell } from "../../../core/application/farewell";
 import type { Host, Remote } from "../../../core/application/host";
-import { promise } from "../../../core/application/promised";
 import { RemoteLink } from "../../../core/application/remote-link";
 import { Runtime } from "../../../core/application/runtime";
 import { PROFILE_A } from "../../../core/limits";
@@ -33,8 +33,6 @@ const STEP_MS = 20;
 const REPEAT_MS = 60_000;
 /** Between two searches by mDNS. The board listens for so long after each. */
 const SEARCH_MS = 2000;
-/** How long the board waits for the end of its session before it sleeps. */
-const FAREWELL_MS = 1000;
 /** After a request of `balsa adopt`. That is longer than the program waits for the cluster between two requests. */
 const AWAKE_MS = 130_000;
 /** After a start by a person or by `balsa adopt`. A chip's own USB port is gone while it sleeps, so nothing could reach it otherwise. */
@@ -65,11 +63,11 @@ export class ClientBoard implements Host, Remote, Adoptee {
 	/** The address with which the board has joined the group of mDNS, and when it may search again. */
 	private searchAddress = "";
 	private searchMs = 0;
-	/** The place of the leader when the contacts were saved last; -1 if they may have changed since. */
+	/** The index of the leader when the contacts were saved last; -1 if they may have changed since. */
 	private savedLeader = 0;
-	/** How long the program wants to sleep, 0 for not yet; and from when the board may. */
+	/** How long the program wants to sleep; 0 for not yet. */
 	private sleepMs = 0;
-	private farewellMs = 0;
+	private readonly farewell = new Farewell();
 	private awakeMs = /power-on|reset pin|USB|software/.test(crashesOfBoot().reason) ? WELCOME_MS : 0;
 
 	get remote(): Remote {
@@ -113,17 +111,9 @@ export class ClientBoard implements Host, Remote, Adoptee {
 		Timer.schedule(this.timer, 0, REPEAT_MS);
 	}
 
-	/**
-	 * A session that has written more than once counts as that of a board which stays, so it would push out the members' idle
-	 * sessions (core/store/sessions.ts). The board closes such a session first.
-	 */
 	sleep(milliseconds: number): void {
-		const { link, runtime } = this;
 		this.sleepMs = milliseconds;
-		if (!link.hasLeader || (link.client?.attempts.session.sequence ?? 0) < 2 || runtime.calls.count > 0) return;
-		this.farewellMs = runtime.nowMs + FAREWELL_MS;
-		const onEnd = () => (this.farewellMs = 0);
-		promise(runtime, { subject: "sleep", verb: (client, call) => client.close(call), result() {} }).then(onEnd, onEnd);
+		this.farewell.begin(this.runtime, this.link);
 	}
 
 	setNetwork(ssid: string, password: string): void {
@@ -167,7 +157,7 @@ export class ClientBoard implements Host, Remote, Adoptee {
 		const datagram = nowMs < this.searchMs ? multicastReceive() : undefined;
 		if (datagram !== undefined) this.readRumour(new DnsReader(new Uint8Array(datagram)), enrolment);
 		this.saveContacts();
-		if (this.sleepMs === 0 || nowMs < this.farewellMs || nowMs < this.awakeMs) return;
+		if (this.sleepMs === 0 || nowMs < this.farewell.endMs || nowMs < this.awakeMs) return;
 		consoleFlush();
 		deepSleep(this.sleepMs);
 	}

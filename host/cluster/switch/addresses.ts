@@ -7,6 +7,8 @@
 export const MEMBER_PORT = 7000;
 /** Members are 1 to MEMBERS_MAX: a member's id is the last byte of its address. */
 export const MEMBERS_MAX = 99;
+/** The address of the client board, if the cluster has one. */
+export const CLIENT_BOARD = MEMBERS_MAX;
 /** Host processes that are not members get addresses from here on. */
 export const OUTSIDE_FIRST = 100;
 /** The last address before the broadcast address. */

@@ -1,0 +1,111 @@
+/** The door, the sensor and the chargers of examples/, unchanged, on emulated boards with a key. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { main } from "../../host/cli/main";
+import { waitFor } from "../../host/cluster/expect";
+import { statePath } from "../../host/cluster/state";
+import { Program } from "./program";
+
+const PATIENCE_MS = 60_000;
+
+/** Counts its boots with two writes, so it also closes its session. Its timer must not run while it sleeps. */
+const NAPPER = `
+import Cluster from "balsa";
+import { add } from "balsa/recipes";
+import Digital from "pins/digital";
+import Timer from "timer";
+
+new Digital(4, Digital.Output).write(1);
+const cluster = new Cluster();
+await cluster.put("awake", "yes");
+trace("boot ", await add(cluster, "boots"), "\\n");
+cluster.sleep(3000);
+Timer.set(() => trace("dreams\\n"), 1500);
+`;
+
+describe("the examples on emulated boards", () => {
+	let folder: string;
+	let launcher: Program;
+
+	function launch(...words: string[]): void {
+		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", folder, ...words]);
+		process.env["BALSA_STATE"] = statePath(folder);
+	}
+
+	async function start(...words: string[]): Promise<void> {
+		launch(...words);
+		await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
+		assert.equal(launcher.child.exitCode, null, launcher.output);
+	}
+
+	async function balsa(line: string): Promise<string> {
+		let text = "";
+		await main(line.split(" "), { out: (data) => (text += data), error: (data) => (text += data) });
+		return text.trim();
+	}
+
+	function untilValue(key: string, isWanted: (value: string) => boolean) {
+		return waitFor(key, PATIENCE_MS, () => balsa(`get ${key}`), isWanted, String);
+	}
+
+	/** @returns the boards whose pin 4 is high, after checking that there never were more than `most` */
+	function high(most: number): number[] {
+		const ids = new Set<number>();
+		for (const [, id, level] of launcher.output.matchAll(/ board (\d): pin 4 is ([01])\n/g)) {
+			if (level === "1") ids.add(Number(id));
+			else ids.delete(Number(id));
+			assert.ok(ids.size <= most, launcher.output);
+		}
+		return [...ids];
+	}
+
+	beforeEach(() => {
+		folder = mkdtempSync(join(tmpdir(), "bp-"));
+	});
+	afterEach(async () => {
+		launcher.child.kill("SIGTERM");
+		await launcher.ended();
+		delete process.env["BALSA_STATE"];
+		rmSync(folder, { recursive: true, force: true });
+	});
+
+	it("the door counts an entry, and the sensor on a client board writes its reading", async () => {
+		await start("--app", "examples/door/main.js", "--client", "examples/sensor/main.js");
+		await launcher.until(/board 99: sleeps for 60000 ms/);
+		assert.equal(await balsa("get sensors/1"), "0");
+		await balsa("node analog 99 0 1.25");
+		await balsa("node kill 99");
+		await balsa("node start 99");
+		await untilValue("sensors/1", (value) => Number(value) > 0);
+		assert.match(await balsa("node renew 99"), /NO_SUCH_MEMBER/);
+
+		await balsa("node pin 2 0 0");
+		await untilValue("door/entries", (value) => value === "1");
+		assert.match(launcher.output, /board \d: pin 4 is 1/);
+	});
+
+	it("two chargers share the fuse, and a client board wakes from its sleep as from a reset", async () => {
+		const napper = join(folder, "napper.js");
+		writeFileSync(napper, NAPPER);
+		await start("--app", "examples/chargers/main.js", "--client", napper);
+		for (const id of [1, 2, 3]) await balsa(`node pin ${id} 0 0`);
+		await launcher.until(() => high(2).length === 2);
+		const [leaving] = high(2);
+		await balsa(`node pin ${leaving} 0 1`);
+		await launcher.until(() => high(2).length === 2 && !high(2).includes(leaving));
+
+		await launcher.until(/board 99: boot 2\n/);
+		const lines = Array.from(launcher.output.matchAll(/board 99: (.*)/g), ([, text]) => text);
+		const waking = ["starts as client 1", "pin 4 is 1"];
+		const expected = [...waking, "boot 1", "pin 4 is 0", "sleeps for 3000 ms", ...waking, "boot 2"];
+		assert.deepEqual(lines.filter((text, at) => at > 2 || text !== "pin 4 is 0").slice(0, expected.length), expected);
+	});
+
+	it("refuses a client board for a cluster without a key", async () => {
+		launch("--no-key", "--client", "examples/sensor/main.js");
+		assert.equal(await launcher.ended(), 1);
+		assert.match(launcher.output, /a client board needs a cluster with a key/);
+	});
+});
