@@ -4,7 +4,8 @@ import { join } from "node:path";
 import * as messages from "../../core/raft/data/messages";
 import { page, ROOT } from "./references";
 
-const TEXT = page("protocol.md");
+/** Without its drawings, whose fences would look like the quotes around a name. */
+const TEXT = page("protocol.md").replace(/^```$.*?^```$/gms, "");
 const TOKENS = Array.from(TEXT.matchAll(/`([^`]+)`/g), ([, token]) => token);
 
 /** The whole source of the core, to look up names. */
