@@ -41,11 +41,11 @@ function numberIn(sentence: string): number {
 	return Number(found?.[1] ?? assert.fail(`the page does not say "${sentence}"`));
 }
 
-const UNIT = numberIn("Programs have whole units of # bytes");
-const SLOT_BYTES = numberIn("a row of slots of # bytes");
+const UNIT = numberIn("in whole program units of # bytes");
+const SLOT_BYTES = numberIn("an array of slots of # bytes");
 const STREAM_OFFSET = numberIn("The stream follows at offset #");
-const FIRST_RECORD = numberIn("Records follow, the first one at offset #");
-const HEADER_BYTES = numberIn("A header has # bytes");
+const FIRST_RECORD = numberIn("Records follow the sector's header, the first one at offset #");
+const HEADER_BYTES = numberIn("A record's header has # bytes");
 const TRAILER_BYTES = numberIn("The trailer has # bytes");
 const ENTRY_HEADER_BYTES = numberIn("The payload follows at offset #");
 
@@ -113,7 +113,7 @@ class Reader {
 		let newest: Values | null = null;
 		for (let slot = 0; slot < (2 * this.sectorBytes) / SLOT_BYTES; slot++) {
 			const found = this.atPlace(HARD_STATE, this.placeOf(copy) + slot * SLOT_BYTES);
-			if (found !== null && found["number"] > (newest?.["number"] ?? 0)) newest = found;
+			if (found !== null && found["sequence"] > (newest?.["sequence"] ?? 0)) newest = found;
 		}
 		return newest ?? assert.fail("no hard state");
 	}
@@ -151,9 +151,9 @@ class Reader {
 		for (let at = 0; at < region.sectors; at++) {
 			const place = this.placeInLog(at);
 			const header = this.read(SECTOR, place, this.identity);
-			if (header !== null && header["number"] % region.sectors === at) sectors.push({ place, header });
+			if (header !== null && header["sequence"] % region.sectors === at) sectors.push({ place, header });
 		}
-		sectors.sort((one, other) => one.header["number"] - other.header["number"]);
+		sectors.sort((one, other) => one.header["sequence"] - other.header["sequence"]);
 		const entries: [number, number][] = [];
 		for (const [at, { header, place }] of sectors.entries())
 			this.readSector(place, header, sectors[at + 1]?.header["link"], entries);
@@ -162,7 +162,7 @@ class Reader {
 
 	private readSector(place: number, header: Values, link: number | undefined, entries: [number, number][]): void {
 		const number = Buffer.alloc(4);
-		number.writeUInt32LE(header["number"]);
+		number.writeUInt32LE(header["sequence"]);
 		const seed = crc32c(this.identity, number, 0, 4);
 		let name = header["checksum"];
 		for (let at = FIRST_RECORD; name !== link && at + HEADER_BYTES + TRAILER_BYTES <= this.sectorBytes; ) {
@@ -220,11 +220,11 @@ describe("docs/flash-format.md", () => {
 		assert.deepEqual(reader.regions, content.regions);
 		for (const { boots, copy, term, write } of content.hardState) {
 			const found = reader.hardState(`hard state ${copy}`);
-			assert.deepEqual([found["number"], found["term"], found["boots"]], [write, term, boots]);
+			assert.deepEqual([found["sequence"], found["term"], found["boot epoch"]], [write, term, boots]);
 		}
 		for (const { bytes: size, index, number, slot, term } of content.snapshots) {
 			const found = reader.snapshot(slot);
-			assert.deepEqual([found["number"], found["index"], found["term"], found["size"]], [number, index, term, size]);
+			assert.deepEqual([found["sequence"], found["index"], found["term"], found["size"]], [number, index, term, size]);
 		}
 		const entries = reader.log();
 		assert.deepEqual(entries[0], [recovery.firstIndex, 3]);
