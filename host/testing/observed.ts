@@ -4,6 +4,10 @@ import type { Cluster } from "../../core/application/cluster";
 import { LEASE_SECONDS } from "../../core/application/lease";
 import type { ClusterOptions } from "../../core/application/options";
 import type * as recipes from "../../core/application/recipes/all";
+import type { Transaction } from "../../core/application/transaction";
+
+/** The timeline shows this many characters of a value. */
+const VALUE_LENGTH_MAX = 40;
 
 type ClusterClass = new (options?: ClusterOptions) => Cluster;
 type Callback = (...given: never[]) => unknown;
@@ -64,6 +68,16 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 	};
 }
 
+/** Describes a write for the timeline. The arguments are not checked yet, and only text is shown. */
+function callText(verb: string, [first, second]: unknown[]): string {
+	const pair = (key: string, value: unknown) =>
+		typeof value === "string" ? `${key} = ${JSON.stringify(value.slice(0, VALUE_LENGTH_MAX))}` : key;
+	if (verb !== "transaction")
+		return verb !== "propose" && typeof first === "string" ? `${verb} ${pair(first, second)}` : verb;
+	const puts = Object.entries((first as Transaction | undefined)?.put ?? {}).map(([key, value]) => pair(key, value));
+	return puts.length === 0 ? verb : `transaction that puts ${puts.join(", ")}`;
+}
+
 export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
 	class Observed extends Real {
 		constructor(options?: ClusterOptions) {
@@ -81,11 +95,11 @@ export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
 	}
 	for (const verb of ["put", "delete", "transaction", "propose"] as const)
 		Reflect.set(Observed.prototype, verb, async function (this: Cluster, ...given: unknown[]) {
-			const call = verb !== "propose" && typeof given[0] === "string" ? `${verb} ${given[0]}` : verb;
+			const call = callText(verb, given);
 			observer.onWrite(call, "");
 			try {
 				const result = await Reflect.apply(Real.prototype[verb], this, given);
-				observer.onWrite(call, "done");
+				observer.onWrite(verb === "transaction" && !result ? `${call}, whose condition was false` : call, "done");
 				return result;
 			} catch (error) {
 				observer.onWrite(call, (error as { code?: string }).code ?? String(error));

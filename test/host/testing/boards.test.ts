@@ -97,6 +97,22 @@ describe("simulated boards", () => {
 			await tryFaults({ ...optionsOf(name, false), seeds: 2 });
 		});
 
+	it("show the keys and values of the last writes, and whether a condition was false", async () => {
+		const written = new WeakSet<Boards>();
+		const write = async (boards: Boards) => {
+			const { cluster } = boards.all[0];
+			await cluster.put("mode", "on");
+			await cluster.transaction({ when: { mode: "off" }, put: { speed: "40" } });
+			written.add(boards);
+		};
+		const workload = (boards: Boards) => void write(boards).catch(() => {});
+		const rule = (boards: Boards) => !written.has(boards);
+		await assert.rejects(
+			tryFaults({ program: PUMP, boards: 3, workload, rule }),
+			/put mode = "on": done.*transaction that puts speed = "40", whose condition was false: done/s,
+		);
+	});
+
 	it("find a goal that is not reached", () =>
 		assert.rejects(tryFaults({ program: PUMP, goal: (boards) => pumps(boards) === 2 }), /seed 1: the goal does not/));
 
