@@ -1,5 +1,6 @@
 /** The five emulated boards of this machine, formatted as one cluster, with the built firmware. */
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
+import type { Identity } from "../../core/journal/identity";
 import type { Secrets } from "../../core/journal/secret";
 import { type Limits, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import { FIRST_LEVEL } from "../../core/raft/data/levels";
@@ -14,11 +15,14 @@ import { dotted, MEMBER_PORT } from "./switch/addresses";
 
 export const MEMBERS: readonly number[] = Object.freeze([1, 2, 3, 4, 5]);
 
+/** Makes the flash of one of the first members, for a cluster that does not begin empty. */
+export type FirstImage = (identity: Identity, configuration: Configuration, secrets: Secrets) => Uint8Array;
+
 /**
  * @returns the flash content of a first member, or of a node that joins; the other first members are in their first
  * incarnation
  */
-function partitionOf(member: NewMember, limits: Limits, secrets: Secrets): Uint8Array {
+function partitionOf(member: NewMember, limits: Limits, secrets: Secrets, firstImage?: FirstImage): Uint8Array {
 	const { clusterHigh, clusterLow, level = FIRST_LEVEL, members, timeouts } = member.cluster;
 	const identity = { clusterHigh, clusterLow, id: member.id, incarnation: member.incarnation };
 	const bytes = limits.treeSectors === undefined ? undefined : PROFILE_F_PARTITION_BYTES;
@@ -34,23 +38,24 @@ function partitionOf(member: NewMember, limits: Limits, secrets: Secrets): Uint8
 			addressNumber(dotted(id)),
 			MEMBER_PORT,
 		);
-	return image(configuration);
+	return firstImage?.(identity, configuration, secrets) ?? image(configuration);
 }
 
 interface LocalOptions extends Partial<Omit<ClusterOptions, "firmware" | "format" | "secretFile">> {
 	/** A new cluster gets a key. */
 	readonly hasKey?: boolean;
+	readonly firstImage?: FirstImage | undefined;
 }
 
 /** @param limits those of the firmware @throws Refusal like `Cluster.start` */
 export function startLocalCluster(
 	firmware: string | undefined,
-	{ hasKey = false, ...options }: LocalOptions = {},
+	{ firstImage, hasKey = false, ...options }: LocalOptions = {},
 	limits: Limits = PROFILE_M,
 ): Promise<Cluster> {
 	const secretFile = ensureKey(options.folder ?? CLUSTER_FOLDER, hasKey);
 	// A board that is added after a rotation gets the key that the file has then.
 	const secrets = () => (secretFile === undefined ? [] : [readSecretFile(secretFile)]);
-	const format = (member: NewMember) => partitionOf(member, limits, secrets());
+	const format = (member: NewMember) => partitionOf(member, limits, secrets(), firstImage);
 	return Cluster.start({ members: MEMBERS, ...options, firmware, secretFile, format });
 }

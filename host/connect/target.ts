@@ -43,7 +43,9 @@ export function localTarget(): Target {
 	const state = readState();
 	// A launcher that was killed with -9 leaves its state file behind, and another process may use the ports by now.
 	if (state === undefined || !isAlive(state.pid))
-		throw usage(`no cluster runs here: start one with ${START}, or name one with --cluster and --cluster-id`);
+		throw usage(
+			`no cluster runs here: start one with ${START} and wait until it has a leader, or name one with --cluster and --cluster-id`,
+		);
 	return {
 		clusterHigh: state.clusterHigh,
 		clusterLow: state.clusterLow,

@@ -20,6 +20,7 @@ import { must } from "../system/process";
 import { PROCESS_LOG } from "../terminal/output";
 import { enrolClient } from "./client-board";
 import { profileIn, profileOfProject } from "./cluster-profile";
+import { imagesOfBackup } from "./restore";
 import { Crashes } from "./screen/crashes";
 import { closingLine, leaderOf, screen, statusLine, summary, whatToType } from "./screen/screen";
 import { UnusableFlash } from "./screen/unusable-flash";
@@ -139,7 +140,7 @@ function beginProject({ folder }: Project): void {
 }
 
 async function start(options: StartOptions, typedIn: string): Promise<void> {
-	const { app, client, key, processes } = options;
+	const { app, client, key, processes, restore } = options;
 	const project = options.folder === undefined ? projectAround(typedIn) : undefined;
 	const folder = options.folder ?? project?.folder ?? CLUSTER_FOLDER;
 	if (project !== undefined && !hasCluster(folder)) beginProject(project);
@@ -150,6 +151,7 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 	const crashes = new Crashes();
 	const usual = app === undefined ? "M" : "A";
 	const profile = project ? profileOfProject(project, options.profile) : profileIn(folder, options.profile, usual);
+	const firstImage = restore === undefined ? undefined : imagesOfBackup(restore, folder, profileNamed(profile));
 	const bootClient = client === undefined ? undefined : await buildClient(client, options, folder);
 	const firmware = processes ? undefined : await build(options, folder, profile);
 	// The first run of `balsa` makes its bundle, which takes a second.
@@ -159,6 +161,7 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 		firmware,
 		{
 			folder,
+			firstImage,
 			hasKey: key,
 			timeouts: TIMEOUTS[options.timeouts ?? (processes ? "hosts" : "boards")],
 			say: (id, text, console) => {

@@ -12,6 +12,7 @@ export interface StartOptions {
 	readonly key: boolean;
 	readonly processes?: boolean;
 	readonly profile?: LocalProfile;
+	readonly restore?: string;
 	readonly timeouts?: TimeoutsName;
 }
 
@@ -27,6 +28,7 @@ export function addStartOptions(command: Command): Command {
 			`folder that keeps the boards' data for the next start; another folder starts a new cluster. \`balsa\` finds a cluster in another folder by BALSA_STATE=DIR/state.json (default: build/cluster in a project, else ${CLUSTER_FOLDER})`,
 		)
 		.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
+		.option("--restore <file>", "a new cluster begins with the keys and the settings of this backup (docs/operate.md)")
 		.option("--interpreter", INTERPRETER_HELP)
 		.addOption(
 			new Option(
@@ -38,7 +40,9 @@ export function addStartOptions(command: Command): Command {
 			new Option("--processes", "run the members as processes, which need only Node.js").conflicts("interpreter"),
 		)
 		.addOption(
-			timeoutsOption("a new cluster of --processes has those of hosts by default, and a cluster keeps its own"),
+			timeoutsOption(
+				"a new cluster of --processes has those of hosts by default, and a cluster keeps its own",
+			).conflicts("restore"),
 		)
 		.hook("preAction", checkStartOptions);
 }

@@ -9,11 +9,9 @@ const command = npmCommand("start", "Boots five emulated boards as one cluster a
 const typedIn = (process.env["npm_lifecycle_event"] === "start" && process.env["INIT_CWD"]) || ".";
 await addStartOptions(command)
 	.action((options: StartOptions) => {
-		const { app, client } = options;
-		const programs = {
-			...(app && { app: resolve(typedIn, app) }),
-			...(client && { client: resolve(typedIn, client) }),
-		};
-		return launch("npm start", { ...options, ...programs }, typedIn);
+		const files = (["app", "client", "restore"] as const).flatMap((name) =>
+			options[name] === undefined ? [] : [[name, resolve(typedIn, options[name])]],
+		);
+		return launch("npm start", { ...options, ...Object.fromEntries(files) }, typedIn);
 	})
 	.parseAsync();

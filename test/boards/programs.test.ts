@@ -1,6 +1,6 @@
 /** The door, the sensor and the chargers of examples/, unchanged, on emulated boards with a key. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { main } from "../../host/cli/main";
@@ -9,6 +9,7 @@ import { statePath } from "../../host/cluster/state";
 import { Program } from "./program";
 
 const PATIENCE_MS = 60_000;
+const DOOR = "examples/door/main.js";
 
 /** Counts its boots with two writes, so it also closes its session. Its timer must not run while it sleeps. */
 const NAPPER = `
@@ -30,8 +31,14 @@ describe("the examples on emulated boards", () => {
 	let launcher: Program;
 
 	function launch(...words: string[]): void {
-		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", folder, ...words]);
-		process.env["BALSA_STATE"] = statePath(folder);
+		const cluster = join(folder, "cluster");
+		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", cluster, ...words]);
+		process.env["BALSA_STATE"] = statePath(cluster);
+	}
+
+	async function end(): Promise<void> {
+		launcher.child.kill("SIGTERM");
+		await launcher.ended();
 	}
 
 	async function start(...words: string[]): Promise<void> {
@@ -65,14 +72,13 @@ describe("the examples on emulated boards", () => {
 		folder = mkdtempSync(join(tmpdir(), "bp-"));
 	});
 	afterEach(async () => {
-		launcher.child.kill("SIGTERM");
-		await launcher.ended();
+		await end();
 		delete process.env["BALSA_STATE"];
 		rmSync(folder, { recursive: true, force: true });
 	});
 
-	it("the door counts an entry, and the sensor on a client board writes its reading", async () => {
-		await start("--app", "examples/door/main.js", "--client", "examples/sensor/main.js");
+	it("the sensor on a client board writes its reading, and the door counts on after a restore", async () => {
+		await start("--app", DOOR, "--client", "examples/sensor/main.js");
 		await launcher.until(/board 99: sleeps for 60000 ms/);
 		assert.equal(await balsa("get sensors/1"), "0");
 		await balsa("node analog 99 0 1.25");
@@ -84,6 +90,20 @@ describe("the examples on emulated boards", () => {
 		await balsa("node pin 2 0 0");
 		await untilValue("door/entries", (value) => value === "1");
 		assert.match(launcher.output, /board \d: pin 4 is 1/);
+
+		const [backup, cluster] = [join(folder, "door.balsa"), join(folder, "cluster")];
+		await balsa(`backup ${backup}`);
+		await end();
+		launch("--app", DOOR, "--restore", backup);
+		assert.equal(await launcher.ended(), 1);
+		assert.match(launcher.output, /CLUSTER_THERE/);
+
+		renameSync(cluster, `${cluster}-old`);
+		await start("--app", DOOR, "--restore", backup);
+		await balsa("node pin 1 0 0");
+		await untilValue("door/entries", (value) => value === "2");
+		await balsa("node renew 3");
+		assert.match(await balsa(`member replace 3 3 --timeout ${PATIENCE_MS}`), /3\.2 has replaced 3\.1/);
 	});
 
 	it("two chargers share the fuse, and a client board wakes from its sleep as from a reset", async () => {

@@ -1,0 +1,36 @@
+/** `--restore`: a new local cluster begins with the state of a backup. */
+import { BUILD, speaks } from "../../core/raft/data/levels";
+import { firstRevision } from "../../platform/node/member/first-revision";
+import type { Profile } from "../../platform/node/member/profile";
+import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/member/restored-image";
+import { Refusal } from "../../platform/node/refusal";
+import { readBackupFile, SHARED_NUMBERS } from "../admin/backup/file";
+import type { FirstImage } from "../cluster/local-cluster";
+import { hasCluster } from "../cluster/project";
+
+/**
+ * @param path of the backup
+ * @param folder of the local cluster
+ * @throws Refusal CLUSTER_THERE, LEVEL_NOT_SPOKEN, NO_SPACE; CommandFailure if the file is no intact backup
+ */
+export function imagesOfBackup(path: string, folder: string, profile: Profile): FirstImage {
+	if (hasCluster(folder))
+		throw new Refusal(
+			"CLUSTER_THERE",
+			`${folder} already holds a cluster; nothing was written. Leave out --restore to start that cluster, or move its folder aside to restore the backup`,
+		);
+	const backup = readBackupFile(path);
+	const { level } = backup.configuration;
+	if (!speaks(BUILD, level))
+		throw new Refusal("LEVEL_NOT_SPOKEN", `${path} is of a cluster at level ${level}; take a newer Balsa`);
+	if (storeOf(backup, profile) === undefined)
+		throw new Refusal(
+			"NO_SPACE",
+			`${path} holds more than profile ${profile.name} allows; choose a larger one with --profile`,
+		);
+	const { revision } = firstRevision(lastIndexOf(backup));
+	return (identity, configuration, secrets) => {
+		for (const name of SHARED_NUMBERS) configuration[name] = backup.configuration[name];
+		return restoredImage(backup, identity, configuration, profile, secrets, revision);
+	};
+}
