@@ -45,18 +45,22 @@ async function dryIn(boards: Boards, seconds: number): Promise<number> {
 	return dry / 10;
 }
 
-/** Lets boards write in a loop. @returns how many writes they commit, and the time of the slowest */
+/** Lets boards write in a loop. No write may fail. @returns how many writes they commit, and the time of the slowest */
 async function writeFor(boards: Boards, writers: readonly Board[], ms: number, value = "1") {
 	const endMs = boards.nowMs + ms;
 	const result = { count: 0, slowestMs: 0 };
-	const next = (board: Board, startMs = boards.nowMs) =>
-		board.cluster.put(`sensor/${board.id}`, value).then(() => {
+	const failures: string[] = [];
+	const write = async (board: Board) => {
+		while (boards.nowMs < endMs) {
+			const startMs = boards.nowMs;
+			await board.cluster.put(`sensor/${board.id}`, value);
 			result.count++;
 			result.slowestMs = Math.max(result.slowestMs, boards.nowMs - startMs);
-			if (boards.nowMs < endMs) next(board);
-		});
-	for (const board of writers) next(board);
+		}
+	};
+	for (const board of writers) write(board).catch((error) => failures.push(String(error)));
 	await boards.advance(ms);
+	assert.deepEqual(failures, []);
 	return { ...result };
 }
 
@@ -273,6 +277,15 @@ describe("the writes of healthy boards", () => {
 		const boards = await settled(pumping());
 		const [board] = boards.high(PIN);
 		assert.ok((await writeFor(boards, Array(8).fill(board), 5000)).count > 50);
+	});
+
+	it("do not wait for a follower whose slow link cannot carry their long values", async () => {
+		const boards = await settled(idle, { boards: 5 });
+		const weak = boards.all.find((board) => board !== raftLeaderOf(boards)) as Board;
+		const others = boards.all.filter((board) => board !== weak);
+		weak.setLink({ delayMs: 100 });
+		const { count, slowestMs } = await writeFor(boards, others, MINUTE, "x".repeat(128));
+		assert.ok(count > 4000 && slowestMs < 500, `${count} writes, the slowest in ${slowestMs} ms`);
 	});
 
 	const ILLS: Record<string, (board: Board) => void> = {
