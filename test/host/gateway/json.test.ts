@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
@@ -83,6 +83,14 @@ describe("the gateway's JSON API", () => {
 		assert.equal((await post("kv/txn", nested(48, A))).succeeded, true);
 		for (const depth of [49, 50, 60]) assert.equal((await post("kv/txn", nested(depth, B))).code, 3, `${depth}`);
 		assert.equal((await post("kv/range", { key })).kvs[0].value, A);
+	});
+
+	it("refuses an unknown number of an enum and a raised alarm, and the manual lists both", async () => {
+		assert.equal((await post("kv/range", { key: A, sort_order: 9 })).code, 3);
+		assert.equal((await post("maintenance/alarm", { action: "ACTIVATE", alarm: "NOSPACE" })).code, 12);
+		const manual = readFileSync(join(ROOT, "docs/gateway.md"), "utf8");
+		for (const row of [/^\|.*unknown number of an enum.*refused/m, /^\|.*raising an alarm.*refused/m])
+			assert.ok(row.test(manual), `docs/gateway.md has no row ${row}`);
 	});
 
 	it("keeps pages and strange host names away from the port for monitoring too", async () => {
