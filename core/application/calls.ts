@@ -1,4 +1,4 @@
-/** The calls of an application, which wait in a line for a leader and for room in the client. The line allocates nothing. */
+/** The queue in which a program's calls wait for a leader and for a free slot in the client. It allocates nothing. */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import { RETRY_MS_MAX, RETRY_MS_MIN } from "../client/timing";
@@ -7,25 +7,33 @@ import type { Store } from "../store/store";
 import type { Host, Route } from "./host";
 import { Link } from "./link";
 
-/** Each refused registration is an entry, which ages the sessions that are in its way (core/store/sessions.ts). */
+/**
+ * The pause before another attempt to open a session. It can be short, because each refused attempt is a log entry,
+ * which brings idle sessions closer to eviction (core/store/sessions.ts).
+ */
 const SESSION_PAUSE_MS = 50;
 
 export abstract class Request {
-	/** These three belong to `Calls`. `number` is that of the client's call, 0 until it has begun. */
+	/** The next request in the queue. Only `Calls` changes this field and the two below. */
 	next: Request | null = null;
+	/** The number of the client's call; 0 until the request has begun. */
 	number = 0;
+	/** When the request times out. */
 	deadlineMs = 0;
 
-	/** True for Balsa's own requests. They go before all others, and do not count. */
+	/** True for Balsa's own requests, such as lease renewals. They go first, and are not included in `Calls.count`. */
 	get isUrgent(): boolean {
 		return false;
 	}
 
-	/** Calls a verb of the client. @returns as the verb; BUSY to be asked again later */
+	/**
+	 * Starts the request on the client.
+	 * @returns the client's result; BUSY to be asked again later
+	 */
 	abstract begin(client: Client, call: number): number;
 	/**
-	 * Takes the end of the request, perhaps within a turn of the node. So it must not run code of the application.
-	 * @param call null if the client has not taken the request
+	 * Is called when the request has ended. That may be within a turn of the node, so it must not run the program's code.
+	 * @param call null if the client never started the request
 	 */
 	abstract end(reason: number, call: Call | null): void;
 }
@@ -121,15 +129,18 @@ export class Calls {
 }
 
 /**
- * Lets the client repeat a request after two round trips at the latest, so that a lossy link gets many attempts within a
- * lease. A slow answer may be that of a repetition, so the estimate rises slowly, and falls at once.
+ * Adapts the client's retry timeout to about two round trips, so that a lossy link gets many attempts within one lease.
+ * A slow answer may be the answer to a retry, so the estimate rises slowly but falls at once.
  */
 function followRoundTrip({ attempts }: Client, tookMs: number): void {
 	const fittingMs = Math.min(Math.max(2 * tookMs, RETRY_MS_MIN), RETRY_MS_MAX);
 	attempts.patienceMsMax = Math.min(fittingMs, (3 * attempts.patienceMsMax + fittingMs) >> 2);
 }
 
-/** A write in a session that the store has forgotten would end as OUTCOME_UNKNOWN. The own store shows that beforehand. */
+/**
+ * Drops the client's session if this board's copy shows that the store has evicted it. A write in that session would
+ * otherwise end as OUTCOME_UNKNOWN.
+ */
 function dropEvictedSession({ attempts }: Client, store: Store): void {
 	const { id } = attempts.session;
 	const isEvicted = id !== 0 && store.appliedIndex >= id && store.sessions.find(id) === undefined;

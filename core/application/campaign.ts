@@ -1,11 +1,14 @@
 /**
- * One board's part in `Cluster.lead`. It has a key in the line of core/client/recipes/line.ts, and leads while all of this holds:
+ * One board's part in `Cluster.lead`. The boards that compete for a job form a queue of waiters. Each waiter is a key
+ * that is attached to its board's lease, and the keys are ordered by create revision (core/client/recipes/line.ts). A
+ * board holds the job while both of these are true:
  *
- * 1. Its own clock says that its lease is alive (lease.ts).
- * 2. Its own store has its key, and no older key of the line.
+ * 1. By the board's own clock, its lease is still alive (lease.ts).
+ * 2. The board's copy of the store has the board's key, and no older key of the queue.
  *
- * The store may be behind, and still proves enough: no key can get in front of one that exists. An older key goes only
- * with its lease, and its board has stopped before that by rule 1; or its board deletes it after `onStop`.
+ * The copy may be behind, but that is safe, because a new key can never get in front of an existing one. An older key
+ * disappears in only two ways: its lease ends, in which case its board has already stopped by rule 1; or its board
+ * deletes it after `onStop`.
  */
 import { compare } from "../bytes";
 import type { Call } from "../client/call";
@@ -25,36 +28,47 @@ import { guarded } from "./errors";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
 import type { Activity, Runtime } from "./runtime";
 
-/** After a failed `onStart` the board stays out of the line for a pause, which each further failure doubles. */
+/** After a failed `onStart`, the board stays out of the queue for a backoff that doubles with each further failure. */
 const PAUSE_MS_MIN = 1000;
 const PAUSE_MS_MAX = 60_000;
 
+/** The options of `Cluster.lead`. */
 export interface LeadOptions {
-	/** How long the others wait after the leading board has died: 3 to 300, by default 5. */
+	/**
+	 * The length of the lease, which is how long the other boards wait after the holder has died: 3 to 300, by default 5.
+	 */
 	readonly seconds?: number;
-	/** What `balsa elect NAME` shows while this board leads. By default "board" and the id of its node. */
+	/** What `balsa elect NAME` shows while this board holds the job. By default "board" and the board's id. */
 	readonly label?: string;
 	/**
-	 * This board leads from now on. If this throws, or its promise rejects, `onStop` runs and another board gets the job.
-	 * @param token is larger than that of every other board that has led before
+	 * Is called when this board gets the job. If it throws or its promise rejects, `onStop` runs and another board gets
+	 * the job.
+	 * @param token a fencing token, which is larger than that of every other board that has held the job before
 	 */
 	onStart(token: number): unknown;
 	/**
-	 * This board no longer leads. Switch off what `onStart` has switched on. A planned handover waits up to `seconds` for a
-	 * promise, but a board that has lost its lease has only one second.
+	 * Is called when this board loses or gives up the job. Switch off here what `onStart` has switched on. If it returns
+	 * a promise, a planned handover waits for that promise for up to `seconds`. A board that has lost its lease cannot
+	 * make the others wait, and has only one second.
 	 */
 	onStop(): unknown;
 }
 
-/** What `Cluster.lead` returns. */
+/** This board's part in a job. `Cluster.lead` and `share` return it. */
 export interface Leadership {
-	/** The token of `onStart` while this board leads, else 0. */
+	/** The fencing token that `onStart` got, while this board holds the job. Otherwise 0. */
 	readonly token: number;
-	/** Ends the campaign. If this board leads, `onStop` runs first, and the next board starts at once. */
+	/**
+	 * Stops competing for the job. If this board holds the job, `onStop` runs first, and then the next board starts
+	 * without waiting for the lease to expire.
+	 */
 	close(): void;
 }
 
-/** Checks what `lead` and `share` have in common. @returns the seconds of the lease */
+/**
+ * Checks the arguments that `lead` and `share` have in common.
+ * @returns the length of the lease in seconds
+ */
 export function checkCampaign(verb: string, name: Uint8Array, options: LeadOptions, { keyBytes }: Limits): number {
 	if (name.length + PLACE_BYTES > keyBytes)
 		throw new RangeError(`the name for ${verb} must have at most ${keyBytes - PLACE_BYTES} bytes`);
@@ -66,23 +80,25 @@ export function checkCampaign(verb: string, name: Uint8Array, options: LeadOptio
 
 export class Campaign extends Chore implements Activity, Leadership {
 	token = 0;
-	/** The key in the line; before the first lease, the name. */
+	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */
 	key: Uint8Array;
 	private readonly name: Uint8Array;
 	private readonly options: LeadOptions;
 	private readonly lease: Lease;
-	/** The lease of `key`, and its create revision; 0 while the key must be put. */
+	/** The id of the lease to which `key` is attached. */
 	private keyLease = 0;
-	private place = 0;
-	/** The revision at which the store was asked last, and its answer. */
+	/** The create revision of `key`, which is its queue position and the token. 0 while the key must still be written. */
+	private position = 0;
+	/** The revision of the store at the last `look`. */
 	private lookedAt = 0;
+	/** True if `look` has found that no older waiter is in the way. */
 	private isFirst = false;
 	private isClosed = false;
-	/** True until the key is out of the line, after `close` or a failed `onStart`. */
+	/** True from `close` or a failed `onStart` until the key has left the queue. */
 	private isLeaving = false;
 	/** Until when the board waits for the promise of `onStop`; 0 while it does not. */
 	private stopsByMs = 0;
-	/** The pause after the last failed `onStart`; 0 if that has succeeded. */
+	/** The backoff after the last `onStart`; 0 if that call succeeded. */
 	private pauseMs = 0;
 
 	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: LeadOptions) {
@@ -110,22 +126,22 @@ export class Campaign extends Chore implements Activity, Leadership {
 		return "lead";
 	}
 
-	/** The kind of its place in the line. */
+	/** The letter in the key that says whether this waiter excludes the others or shares with them. */
 	protected get kind(): string {
 		return EXCLUDING;
 	}
 
-	/** How much the older places may take together while this board leads. */
+	/** The total amount that older waiters may use while this board holds the job. */
 	protected get room(): number {
 		return 0;
 	}
 
-	/** @returns how much the place takes that the store's view has found */
+	/** @returns the amount used by the waiter whose key the store's view has just found */
 	protected amountOf(_store: Store): number {
 		return 1;
 	}
 
-	/** True if a key may be in the line that does not end with its lease. */
+	/** True if this board may have a key in the queue whose lease is not about to end. */
 	private get hasKey(): boolean {
 		return this.keyLease !== 0 && this.keyLease === this.lease.id && !this.lease.isEnding;
 	}
@@ -139,7 +155,7 @@ export class Campaign extends Chore implements Activity, Leadership {
 	turn(nowMs: number, store: Store | null): number {
 		const { lease } = this;
 		if (this.keyLease !== lease.id) this.leave();
-		if (store !== null && this.place > 0 && store.revision >= this.place && store.revision !== this.lookedAt)
+		if (store !== null && this.position > 0 && store.revision >= this.position && store.revision !== this.lookedAt)
 			this.look(store);
 		if (!this.isFirst || nowMs >= lease.untilMs) this.stop();
 		if (nowMs < this.stopsByMs) return this.stopsByMs;
@@ -149,7 +165,7 @@ export class Campaign extends Chore implements Activity, Leadership {
 		// After an outage the lease may have survived, and the key not.
 		if (this.isFirst && this.token === 0 && store !== null && store.revision >= lease.revision) this.start();
 		if (this.token !== 0) return lease.untilMs;
-		return this.place === 0 && !this.isLeaving ? this.attempt(nowMs, store) : Infinity;
+		return this.position === 0 && !this.isLeaving ? this.attempt(nowMs, store) : Infinity;
 	}
 
 	private resign(): void {
@@ -159,7 +175,10 @@ export class Campaign extends Chore implements Activity, Leadership {
 		this.runtime.host.wake();
 	}
 
-	/** Deletes the key, unless the end of the lease will. Then a campaign that is not closed stands again after its pause. */
+	/**
+	 * Deletes the key, unless the end of the lease will do that. Unless the campaign is closed, it then joins the queue
+	 * again after its backoff.
+	 */
 	private withdraw(nowMs: number, store: Store | null): number {
 		const { lease } = this;
 		if (this.hasKey) return lease.holders > 0 || lease.jobs > 0 ? this.attempt(nowMs, store) : Infinity;
@@ -171,24 +190,25 @@ export class Campaign extends Chore implements Activity, Leadership {
 	}
 
 	private leave(): void {
-		this.place = 0;
+		this.position = 0;
 		this.lookedAt = 0;
 		this.isFirst = false;
 	}
 
-	/** Looks whether the own key is the oldest of the line, or the older ones leave room for it. */
+	/** Checks whether this board's key is the oldest in the queue, or the older waiters leave room for it. */
 	private look(store: Store): void {
 		const { keys, revision, view } = store;
-		const { key, name, place } = this;
+		const { key, name, position } = this;
 		this.lookedAt = revision;
 		const { found } = view;
-		const isOwn = view.get(key, 0, key.length, 0) && found.createRevision === place && found.lease === this.keyLease;
+		const isOwn = view.get(key, 0, key.length, 0) && found.createRevision === position && found.lease === this.keyLease;
 		if (!isOwn) return this.leave();
 		if (this.isFirst) return;
 		let { room } = this;
 		for (view.seek(rangeOf(keyOf(name, "/")), 0, NO_LEASE); view.next(); ) {
-			if (found.keyLength !== key.length || found.createRevision >= place) continue;
-			// Its name decides. Somebody may have overwritten it without its lease, and its board then puts it again.
+			if (found.keyLength !== key.length || found.createRevision >= position) continue;
+			// A waiter is recognized by the name of its key, not by its lease. Somebody may have overwritten the key without
+			// the lease, and its board will then write it again.
 			if (isPlace(keys.bytes.subarray(found.keyOffset, found.keyOffset + key.length))) room -= this.amountOf(store);
 			if (room < 0) return;
 		}
@@ -196,15 +216,15 @@ export class Campaign extends Chore implements Activity, Leadership {
 	}
 
 	private start(): void {
-		const { options, place, runtime } = this;
-		this.token = place;
+		const { options, position, runtime } = this;
+		this.token = position;
 		this.lease.jobs++;
 		const onEnd = (hasSucceeded: boolean) => {
-			if (this.token !== place) return;
+			if (this.token !== position) return;
 			this.pauseMs = hasSucceeded ? 0 : Math.min(Math.max(2 * this.pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX);
 			if (!hasSucceeded) this.resign();
 		};
-		guarded(runtime, CALLBACK_START, "onStart", () => options.onStart(place), onEnd);
+		guarded(runtime, CALLBACK_START, "onStart", () => options.onStart(position), onEnd);
 	}
 
 	/** The work is in another function, because XS allocates the variables of a closure as soon as it enters their function. */
@@ -241,10 +261,10 @@ export class Campaign extends Chore implements Activity, Leadership {
 		return client.put(call, key, 0, key.length, label, 0, label.length, this.keyLease);
 	}
 
-	/** If the outcome is unknown, the same put again keeps the create revision. */
+	/** An unknown outcome needs no care, because repeating the put keeps the key's create revision. */
 	protected ended(reason: number, call: Call | null): void {
 		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
 		if (call.command === DELETE) this.keyLease = 0;
-		else this.place = call.createRevision;
+		else this.position = call.createRevision;
 	}
 }

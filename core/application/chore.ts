@@ -1,4 +1,7 @@
-/** A request that its owner makes again and again. After a refusal it waits for a change, because each one wears the flash. */
+/**
+ * A chore is a request that Balsa repeats by itself, such as a lease renewal. After a refusal, a chore waits until the
+ * store has changed, because each refused request is a log entry that wears the flash.
+ */
 import type { Call } from "../client/call";
 import { TIMEOUT_MS } from "../client/timing";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND, reasonName } from "../reasons";
@@ -13,8 +16,9 @@ export abstract class Chore extends Request {
 	protected readonly runtime: Runtime;
 	protected isUnderWay = false;
 	protected dueMs = 0;
-	/** How often the store had changed before the last request, and why that was refused; else DONE. */
+	/** The number of changes that the store had seen before the last request. */
 	private changes = 0;
+	/** Why the last request was refused; DONE if it was not. */
 	private refusal = DONE;
 
 	constructor(runtime: Runtime) {
@@ -26,16 +30,20 @@ export abstract class Chore extends Request {
 		return true;
 	}
 
-	/** What waits, for the operator. */
+	/** Names the chore in a message on the console. */
 	protected abstract get subject(): string;
 
-	/** Makes the request if it is due. @returns when it will be, or Infinity if time alone does not make it due */
+	/**
+	 * Makes the request if it is due.
+	 * @returns when it will be due, or Infinity if it waits for something other than time
+	 */
 	protected attempt(nowMs: number, store: Store | null, timeoutMs = TIMEOUT_MS): number {
 		const { calls } = this.runtime;
 		const changes = store === null ? this.changes : store.revision + store.leases.changes;
 		if (this.isUnderWay || !calls.link.hasLeader) return Infinity;
 		if (nowMs < this.dueMs) return this.dueMs;
-		// Sessions make room as the log grows, which `changes` does not show.
+		// Try again after a while even without a change, because sessions are evicted as the log grows, and `changes` does
+		// not count that.
 		if (this.refusal !== DONE && changes === this.changes && nowMs < this.dueMs + 6 * TIMEOUT_MS) return Infinity;
 		this.changes = changes;
 		this.isUnderWay = true;

@@ -1,4 +1,7 @@
-/** What an application sees of Balsa (docs/application.md). It is the same on every platform; a `Host` has the rest. */
+/**
+ * The class through which a program uses Balsa (docs/application.md). It is the same on every platform, because a
+ * `Host` provides all that differs.
+ */
 import type { Client } from "../client/client";
 import { propose } from "../client/commands";
 import { TRANSACTION } from "../command";
@@ -19,8 +22,9 @@ import { isHidden, type OnChange, Watcher } from "./watcher";
 /** A week. */
 const SLEEP_MS_MAX = 604_800_000;
 
-/** Asks for values as a Uint8Array in place of a string. */
+/** The option that makes a call return each value as a `Uint8Array` instead of a string. */
 export interface AsBytes {
+	/** Always `true`. Leave the option out to get strings. */
 	readonly bytes: true;
 }
 
@@ -33,12 +37,26 @@ function subjectOf(verb: string, key: Uint8Array): string {
 	return `the ${verb} of ${textFrom(key, 0, key.length)}`;
 }
 
+/**
+ * Starts this board's member of the cluster, and gives the program access to the shared key-value store. A program
+ * makes one `Cluster`, and may use it at once: it does not have to wait for the network or for a leader.
+ *
+ * Each member keeps a local copy of the store. `get`, `list` and `watch` use that copy, so they also work during an
+ * outage, but they may be behind. `read`, `put`, `delete` and `transaction` go to the Raft leader. Up to eight of those
+ * calls may wait at once, each for up to 10 s. A call that fails rejects with a `ClusterError`.
+ * @example
+ * import Cluster from "balsa";
+ *
+ * const cluster = new Cluster();
+ * await cluster.put("pump/mode", "auto");
+ * trace(cluster.get("pump/mode"), "\n"); // auto
+ */
 export class Cluster {
 	readonly #runtime: Runtime;
 	readonly #hasStore: boolean;
 	#presence: Presence | null = null;
 	#isClosed = false;
-	#hasToldBlank = false;
+	#hasWarnedBlank = false;
 
 	/** @param hasStore false if the node has a state machine of the application */
 	constructor(runtime: Runtime, hasStore: boolean) {
@@ -47,7 +65,10 @@ export class Cluster {
 		if (hasStore && !runtime.host.remote) runtime.begin(new LastBoot(runtime));
 	}
 
-	/** Gives the module `balsa/recipes` what is behind a `Cluster`. It is no part of the stable interface. */
+	/**
+	 * Gives the module `balsa/recipes` the runtime behind a `Cluster`.
+	 * @internal
+	 */
 	static runtimeOf(cluster: Cluster, verb: string, needsCopy = true): Runtime {
 		if (!(cluster instanceof Cluster)) throw new TypeError(`${verb} needs the Cluster as its first argument`);
 		cluster.#check(verb, true);
@@ -55,25 +76,34 @@ export class Cluster {
 		return cluster.#runtime;
 	}
 
-	/** The id of this board's node, from the start of the program on. It is 0 on a blank board, until that is adopted. */
+	/**
+	 * The member id of this board, known from the start of the program. On a blank board it is 0 until `balsa adopt` has
+	 * made the board a member.
+	 */
 	get id(): number {
 		const { host } = this.#runtime;
-		if (host.id === 0 && !this.#hasToldBlank) {
-			this.#hasToldBlank = true;
+		if (host.id === 0 && !this.#hasWarnedBlank) {
+			this.#hasWarnedBlank = true;
 			host.print("cluster.id is 0, because this board is no member yet; `balsa adopt` gives it an id");
 		}
 		return host.id;
 	}
 
-	/** False while this board has no copy of the store: until it is adopted, and after a start until it has caught up. */
+	/**
+	 * Whether this board has a copy of the store. It is false until the board is adopted, and after each boot until the
+	 * board has caught up with a leader. It stays true if the board is cut off later.
+	 */
 	get isReady(): boolean {
 		return this.#runtime.copy.finish() !== null;
 	}
 
 	/**
-	 * Waits, however long it takes, until this board has an id and its first copy of the store. A board that is only a client
-	 * waits for its id and the network.
-	 * @returns the id
+	 * Waits until this board has an id and its first copy of the store, however long that takes. A client board has no
+	 * copy, so it waits for its id and the network.
+	 * @returns the id of this board
+	 * @example
+	 * const id = await cluster.ready();
+	 * trace("board ", id, " is ready\n"); // board 1 is ready
 	 */
 	async ready(): Promise<number> {
 		this.#check("ready", true);
@@ -82,7 +112,15 @@ export class Cluster {
 		return this.id;
 	}
 
-	/** @returns the value in this board's copy, which may be behind; undefined if the key is missing or the board not ready */
+	/**
+	 * Returns the value of a key from this board's copy of the store, without using the network. The copy may be behind
+	 * the cluster. Use `read` if you need the latest value.
+	 * @returns the value, or `undefined` if the key does not exist or the board is not ready
+	 * @example
+	 * trace(cluster.get("pump/mode") ?? "off", "\n"); // off
+	 * await cluster.put("calibration", Uint8Array.of(7, 200));
+	 * trace(cluster.get("calibration", { bytes: true })[1], "\n"); // 200
+	 */
 	get(key: Data): string | undefined;
 	get(key: Data, options: AsBytes): Uint8Array | undefined;
 	get(key: Data, options = {}): string | Uint8Array | undefined {
@@ -95,9 +133,13 @@ export class Cluster {
 	}
 
 	/**
-	 * Gives the keys with a prefix and their values from this board's copy, in the order of their bytes. It reads one key at a
-	 * time, so a loop sees one state of the store only if it does not `await`.
-	 * @example for (const [key, value] of cluster.list("sensors/")) trace(key, " is ", value, "\n");
+	 * Lists the keys that begin with a prefix, with their values, from this board's copy of the store. The keys come in
+	 * byte order, and the internal keys of `lead`, `share` and locks are left out. The list is read one key at a time, so
+	 * a loop sees one consistent state only if it does not `await`.
+	 * @example
+	 * await cluster.put("sensors/cellar", "12.5");
+	 * for (const [key, value] of cluster.list("sensors/"))
+	 * 	trace(key, " is ", value, "\n"); // sensors/cellar is 12.5
 	 */
 	list(prefix: Data): Iterable<[string, string]>;
 	list(prefix: Data, options: AsBytes): Iterable<[string, Uint8Array]>;
@@ -115,7 +157,19 @@ export class Cluster {
 		}
 	}
 
-	/** Tells the present values of the keys with a prefix, and then each change, from this board's copy. */
+	/**
+	 * Calls a function for each key that begins with a prefix: first with the key's current value, and then after each
+	 * change. The watch follows this board's copy of the store, and survives outages. After a long outage it reports only
+	 * the net changes, not each value in between.
+	 * @param onChange gets the key and its value, which is `undefined` if the key was deleted
+	 * @returns an object whose `close()` ends the watch
+	 * @example
+	 * const watch = cluster.watch("pump/", (key, value) => {
+	 * 	trace(key, " is ", value ?? "deleted", "\n"); // pump/mode is auto
+	 * });
+	 * await cluster.put("pump/mode", "auto");
+	 * watch.close();
+	 */
 	watch(prefix: Data, onChange: OnChange): { close(): void };
 	watch(prefix: Data, onChange: OnChange<Uint8Array>, options: AsBytes): { close(): void };
 	watch(prefix: Data, onChange: OnChange<never>, options = {}): { close(): void } {
@@ -126,7 +180,15 @@ export class Cluster {
 		return runtime.begin(new Watcher(runtime, bytesFrom(prefix, "the prefix"), onChange, wantsBytes(options)));
 	}
 
-	/** Reads linearizably: the value includes every write that had ended before. @returns undefined if the key is missing */
+	/**
+	 * Reads the latest value of a key from the Raft leader. The read is linearizable: it sees every write that had
+	 * finished, on any board, before the call began.
+	 * @returns the value, or `undefined` if the key does not exist
+	 * @throws `ClusterError` if no leader answers in time
+	 * @example
+	 * await cluster.put("door", "open");
+	 * trace(await cluster.read("door"), "\n"); // open
+	 */
 	read(key: Data): Promise<string | undefined>;
 	read(key: Data, options: AsBytes): Promise<Uint8Array | undefined>;
 	async read(key: Data, options = {}): Promise<string | Uint8Array | undefined> {
@@ -140,8 +202,16 @@ export class Cluster {
 	}
 
 	/**
-	 * Sets a key. With `ephemeral`, the cluster deletes it some ten seconds after this board has died. Until then the board
-	 * puts it again whenever it is missing, also if this call has failed in an outage.
+	 * Sets a key. When the promise resolves, a majority of the voters has the write on flash.
+	 *
+	 * With `{ ephemeral: true }`, the key lives only as long as this board: the cluster deletes it about ten seconds
+	 * after the board has died. While the board runs, it writes the key again whenever the key is missing, even if this
+	 * call has failed in an outage.
+	 * @throws `ClusterError`, whose `mayHaveHappened` says whether the key may have been set anyway
+	 * @example
+	 * await cluster.put("pump/mode", "auto");
+	 * await cluster.put(`online/${cluster.id}`, "yes", { ephemeral: true });
+	 * trace(cluster.get("online/1"), "\n"); // yes
 	 */
 	async put(key: Data, value: Data, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
 		const [name, bytes] = [this.#key(key, "put"), valueFrom(value, this.#runtime.host.limits)];
@@ -166,7 +236,14 @@ export class Cluster {
 		});
 	}
 
-	/** @returns false if the key did not exist */
+	/**
+	 * Deletes a key.
+	 * @returns true if the key existed, and false if it did not
+	 * @throws `ClusterError`, whose `mayHaveHappened` says whether the key may have been deleted anyway
+	 * @example
+	 * await cluster.put("alarm", "frost");
+	 * trace(await cluster.delete("alarm"), "\n"); // true
+	 */
 	async delete(key: Data): Promise<boolean> {
 		const name = this.#key(key, "delete");
 		return this.#change([name], {
@@ -176,7 +253,20 @@ export class Cluster {
 		});
 	}
 
-	/** Changes several keys at once, if all conditions hold. @returns false if one did not hold; then nothing has changed */
+	/**
+	 * Changes several keys atomically, provided that all conditions hold.
+	 * @returns true if the changes were made, and false if a condition did not hold and nothing has changed
+	 * @throws `ClusterError`, whose `mayHaveHappened` says whether the changes may have been made anyway
+	 * @example
+	 * await cluster.put("mode", "auto");
+	 * // Only if "mode" is "auto" and "alarm" does not exist.
+	 * const isDone = await cluster.transaction({
+	 * 	when: { mode: "auto", alarm: undefined },
+	 * 	put: { speed: "40" },
+	 * 	delete: ["pause"],
+	 * });
+	 * trace(isDone, " ", cluster.get("speed"), "\n"); // true 40
+	 */
 	async transaction(transaction: Transaction): Promise<boolean> {
 		this.#check("transaction", true);
 		const { changed, program } = programOf(transaction, this.#runtime.host.limits);
@@ -187,7 +277,28 @@ export class Cluster {
 		});
 	}
 
-	/** Campaigns forever. Of all boards that call it with one name, at most one is between `onStart` and `onStop`. */
+	/**
+	 * Competes for a job that only one board may do at a time. Of all boards that call `lead` with the same name, at most
+	 * one is between `onStart` and `onStop`. If that board dies or is cut off, another one takes over. This board keeps
+	 * competing until you call `close()`. The holder of a job need not be the Raft leader.
+	 *
+	 * The guarantee relies on bounds for clock drift and for pauses of the program, which docs/application.md lists.
+	 * @param name identifies the job
+	 * @example
+	 * import Digital from "pins/digital";
+	 *
+	 * const pump = new Digital(4, Digital.Output);
+	 * cluster.lead("pump", {
+	 * 	seconds: 5,
+	 * 	onStart() {
+	 * 		pump.write(1);
+	 * 		trace("this board drives the pump\n"); // this board drives the pump
+	 * 	},
+	 * 	onStop() {
+	 * 		pump.write(0);
+	 * 	},
+	 * });
+	 */
 	lead(name: Data, options: LeadOptions): Leadership {
 		const { limits } = this.#runtime.host;
 		const bytes = this.#key(name, "lead");
@@ -198,7 +309,18 @@ export class Cluster {
 		return this.#runtime.begin(new Campaign(this.#runtime, bytes, seconds, options));
 	}
 
-	/** Sends a command to the application's own state machine, which may get it twice. @returns the revision of its reply */
+	/**
+	 * Sends a command to your own state machine (docs/state-machine.md). It needs the option `machine`. The state machine
+	 * may get a command twice, so design commands that do no harm when they are repeated.
+	 * @returns the revision in the state machine's reply
+	 * @example
+	 * import Cluster from "balsa";
+	 * import { Counter } from "./counter"; // examples/counter.ts
+	 *
+	 * const cluster = new Cluster({ machine: new Counter() });
+	 * // Button 2 has been pressed 5 times. The counter's revision is the sum of all presses.
+	 * trace(await cluster.propose(Uint8Array.of(2, 5, 0)), "\n"); // 5
+	 */
 	async propose(command: Data): Promise<number> {
 		this.#check("propose", false);
 		const bytes = bytesFrom(command, "the command");
@@ -209,7 +331,19 @@ export class Cluster {
 		});
 	}
 
-	/** Asks the `query` of the application's own state machine, linearizably. */
+	/**
+	 * Passes a question to the `query` method of your own state machine, on the Raft leader. It needs the option
+	 * `machine`. The answer is linearizable: it reflects every command that had finished before the call began.
+	 * @returns the bytes of the answer
+	 * @example
+	 * import Cluster from "balsa";
+	 * import { Counter } from "./counter"; // examples/counter.ts
+	 *
+	 * const cluster = new Cluster({ machine: new Counter() });
+	 * await cluster.propose(Uint8Array.of(2, 5, 0));
+	 * const [presses] = await cluster.query(Uint8Array.of(2));
+	 * trace(presses, "\n"); // 5
+	 */
 	async query(question: Data): Promise<Uint8Array> {
 		this.#check("query", false);
 		const bytes = bytesFrom(question, "the question");
@@ -221,9 +355,14 @@ export class Cluster {
 	}
 
 	/**
-	 * Gives up an image that is on trial after an update: closes this object, and restarts the board with the old image.
-	 * @param why for the operator
-	 * @returns false if the image is not on trial; then it only prints the reason
+	 * Rejects a firmware update. After `balsa update`, the new image is on trial for some seconds (docs/update.md).
+	 * During the trial, this call closes the `Cluster` and restarts the board with its old image.
+	 * @param why is printed on the board's console
+	 * @returns true if the board will restart, and false if the image is not on trial, in which case the call only prints
+	 * `why`
+	 * @example
+	 * const isRestarting = cluster.declareUnhealthy("the sensor does not answer");
+	 * if (!isRestarting) trace("keeping this image\n"); // keeping this image
 	 */
 	declareUnhealthy(why: string): boolean {
 		const { host } = this.#runtime;
@@ -238,9 +377,12 @@ export class Cluster {
 	}
 
 	/**
-	 * Puts a board that is only a client into deep sleep. Then the program starts again from its beginning, so await each write
-	 * before. The board stays awake until it has been adopted.
-	 * @example await cluster.put("sensors/cellar", "12.5").finally(() => cluster.sleep(60_000));
+	 * Puts a client board into deep sleep. When the board wakes, the program starts again from its beginning, so await
+	 * each write before you call `sleep`. A board that has not been adopted yet stays awake.
+	 * @param milliseconds a whole number from 1 to 604,800,000, which is a week
+	 * @throws `TypeError` on a member, because a member must stay awake
+	 * @example
+	 * await cluster.put("sensors/cellar", "12.5").finally(() => cluster.sleep(60_000));
 	 */
 	sleep(milliseconds: number): void {
 		const { remote } = this.#runtime.host;
@@ -251,7 +393,15 @@ export class Cluster {
 		remote.sleep(milliseconds);
 	}
 
-	/** Ends all watches, campaigns and ephemeral keys. Calls that have not left reject with CLOSED. The node goes on. */
+	/**
+	 * Ends all watches, jobs and ephemeral keys of this program. `onStop` runs for each job that the board holds. Calls
+	 * that have not been sent yet, and all later calls, fail with `CLOSED`. The board remains a member of the cluster.
+	 * @example
+	 * cluster.close();
+	 * await cluster.put("mode", "off").catch((error) => {
+	 * 	trace(error.code, "\n"); // CLOSED
+	 * });
+	 */
 	close(): void {
 		this.#isClosed = true;
 		this.#runtime.closeAll();
@@ -273,7 +423,7 @@ export class Cluster {
 		return keyFrom(key, this.#runtime.host.limits);
 	}
 
-	/** Makes a call that sets or deletes keys. Once that may have happened, none of them is ephemeral any more. */
+	/** Makes a call that sets or deletes keys. If the call has or may have happened, those keys stop being ephemeral. */
 	#change<Result>(keys: readonly Uint8Array[], order: Order<Result>): Promise<Result> {
 		const forget = () => {
 			for (const key of keys) this.#presence?.forget(key);

@@ -1,4 +1,4 @@
-/** The store of the own node, as far as an application may see it: whole, and never older than what it has seen. */
+/** This board's copy of the store, as a program may see it: never half changed, and never older than it was before. */
 import { nextKey } from "../client/recipes/names";
 import { prefixEnd } from "../client/store-calls";
 import { NOBODY } from "../configuration";
@@ -13,7 +13,9 @@ const TURNS_MAX = 1000;
 
 export class Copy {
 	private readonly host: Host;
-	/** The highest revision so far, -1 before the first copy. A node that rebuilds its state goes back for a while. */
+	/**
+	 * The highest revision that the program has seen, or -1. The store falls below it while the node rebuilds its state.
+	 */
 	private revision = -1;
 
 	constructor(host: Host) {
@@ -34,7 +36,8 @@ export class Copy {
 		const store = this.committed();
 		const member = this.host.node?.member;
 		if (store === null || !member || store.revision < this.revision) return null;
-		// A boot begins with the last snapshot, whose values may be days old. That holds also if no entry follows the snapshot.
+		// After a boot the store has the last snapshot, whose values may be days old even if the log has no later entry. So
+		// wait until a leader is known.
 		const isUnconfirmed = this.revision < 0 && store.revision > 0 && member.raft.leader === NOBODY;
 		if (member.applier.isReplaying || isUnconfirmed) return null;
 		this.revision = store.revision;
@@ -63,8 +66,9 @@ export function rangeOf(prefix: Uint8Array): Range {
 }
 
 /**
- * Goes through the keys with a prefix. Each key has a search of its own, because the caller may read the store in between.
- * @returns for each key the store, whose view has found it
+ * Iterates over the keys with a prefix. It seeks again for each key, because the caller may use the store's view in
+ * between.
+ * @returns the store, once for each key, with its view at that key
  */
 export function* keysWith(prefix: Uint8Array, storeOf: () => Store | null): Iterable<Store> {
 	const rest = rangeOf(prefix);

@@ -4,14 +4,17 @@ import type { Limits } from "../limits";
 import { KEY_TOO_LARGE, VALUE_TOO_LARGE } from "../reasons";
 import { ClusterError } from "./errors";
 
-/** A string stands for its UTF-8. */
+/** A key or a value. A string is stored as UTF-8. A key must not be empty or begin with a zero byte. */
 export type Data = string | Uint8Array | ArrayBuffer;
 
-/** The least code point of a character with so many later bytes. A smaller one has a shorter form. */
+/** By number of continuation bytes: the smallest code point that needs them. A smaller one would be overlong. */
 const LEAST_CODES: readonly number[] = Object.freeze([0, 0x80, 0x800, 0x10000]);
 const REPLACEMENT = 0xfffd;
 
-/** @returns a copy, because the caller may change its buffer while a call waits @throws TypeError that names the argument */
+/**
+ * Converts an argument to bytes. It always copies, because the caller may change its buffer while a call waits.
+ * @throws TypeError that names the argument
+ */
 export function bytesFrom(data: unknown, name: string): Uint8Array {
 	if (data instanceof Uint8Array) return new Uint8Array(data);
 	if (data instanceof ArrayBuffer) return new Uint8Array(data.slice(0));
@@ -36,7 +39,11 @@ export function valueFrom(value: unknown, limits: Limits): Uint8Array {
 	throw new ClusterError(VALUE_TOO_LARGE, `a call with a value of more than ${limits.valueBytes} bytes`);
 }
 
-/** @param types by name of each option, what `typeof` says of it @throws TypeError for another option or type */
+/**
+ * Checks the names and types of options.
+ * @param types for each option, what `typeof` must return, or "any"
+ * @throws TypeError for an unknown option or a wrong type
+ */
 export function checkOptions(options: unknown, types: Readonly<Record<string, string>>): void {
 	if (typeof options !== "object" || options === null) throw new TypeError("the options must be an object");
 	for (const [name, value] of Object.entries(options)) {

@@ -1,29 +1,57 @@
-/** How a call of `Cluster` fails, and what becomes of an exception in a callback. */
+/** The error of a failed call, and the handling of exceptions in the program's callbacks. */
 import { EVENT_EXCEPTION } from "../events";
 import { DONE, OUTCOME_UNKNOWN, reasonName, SESSION_LIMIT } from "../reasons";
 import { ERROR_NAMES } from "../text/thrown";
 import type { Runtime } from "./runtime";
 
-/** The innermost frames of a stack that the console gets. */
+/** How many frames of a stack trace are printed on the console. */
 const FRAMES_MAX = 6;
-/** The first exceptions of a boot are events. After them, one in each pause is. */
+/** The first exceptions after a boot are each logged as an event. After that, at most one in `EVENT_PAUSE_MS` is. */
 const EVENTS_AT_ONCE = 8;
 const EVENT_PAUSE_MS = 60_000;
 
-/** In place of a reason of core/reasons.ts: the application has closed its `Cluster`. */
+/** Used like a reason of core/reasons.ts: the program has closed its `Cluster`. */
 export const CLOSED = -1;
 
+/**
+ * The error of a call that the cluster has refused or has not answered. A wrong argument is a `TypeError` or a
+ * `RangeError` instead.
+ * @example
+ * import { ClusterError } from "balsa";
+ *
+ * try {
+ * 	await cluster.put("log", "x".repeat(5000));
+ * } catch (error) {
+ * 	if (!(error instanceof ClusterError)) throw error;
+ * 	trace(error.code, " ", error.mayHaveHappened, "\n"); // VALUE_TOO_LARGE false
+ * }
+ */
 export class ClusterError extends Error {
 	override readonly name = "ClusterError";
-	/** The name of the reason, for example "NO_LEADER". */
+	/**
+	 * Says why the call failed. These are the usual codes, and docs/reference/errors.md has the rarer ones:
+	 *
+	 * - `OUTCOME_UNKNOWN`: no answer came in time, so the write may or may not have been applied. Read the key to find
+	 *   out, or repeat the write if it does no harm twice.
+	 * - `NO_LEADER`, `UNREACHABLE`: the board could not reach a leader, and nothing was applied. Try again later.
+	 * - `BUSY`: eight calls are already waiting on this board, or the leader is overloaded. Await the earlier calls, and
+	 *   try again.
+	 * - `NO_SPACE`: the store or the queue is full. Delete keys, or finish items of the queue.
+	 * - `KEY_TOO_LARGE`, `VALUE_TOO_LARGE`, `TOO_MANY_OPERATIONS`, `REQUEST_TOO_LARGE`: the call exceeds a limit of the
+	 *   cluster's profile (docs/store.md). Make it smaller.
+	 * - `FORBIDDEN`: the client key of this board does not allow the call. Use only keys with the prefix that the board
+	 *   was adopted with.
+	 * - `CLOSED`: the program has called `close()`. A new `Cluster` needs a restart of the board.
+	 */
 	readonly code: string;
-	/** True if the write may have been applied, or may still be. False if it surely was not. */
+	/** True if the write may have been applied, or may still be applied later. False if it certainly was not. */
 	readonly mayHaveHappened: boolean;
 	readonly #reason: number;
 
 	/**
-	 * @param subject the call, in words
+	 * @param subject describes the call, for the message
 	 * @param goesOn true if the board keeps trying
+	 * @internal
 	 */
 	constructor(reason: number, subject: string, goesOn = false) {
 		const code = reason === CLOSED ? "CLOSED" : reasonName(reason);
@@ -35,7 +63,7 @@ export class ClusterError extends Error {
 		this.#reason = reason;
 	}
 
-	/** True if the cause is an outage or a crowd, so that the same call can succeed later. */
+	/** True if the cause is temporary, such as an outage or overload, so that the same call can succeed later. */
 	get isPassing(): boolean {
 		return isPassing(this.#reason);
 	}
@@ -46,16 +74,19 @@ export function isLasting(reason: number): boolean {
 	return reason > DONE && reason < 200;
 }
 
-/** @returns true if the same call can succeed later, although the program changes nothing. Sessions make room by themselves */
+/**
+ * Whether the same call can succeed later without any change by the program. That includes SESSION_LIMIT, because idle
+ * sessions are evicted.
+ */
 export function isPassing(reason: number): boolean {
 	return reason === SESSION_LIMIT || (reason !== CLOSED && !isLasting(reason));
 }
 
 /**
- * Runs a callback of the application. Reports what it throws, or what its promise rejects with.
- * @param kind a CALLBACK of core/text/thrown.ts
+ * Runs a callback of the program, and reports what it throws or what its promise rejects with.
+ * @param kind a CALLBACK constant of core/text/thrown.ts
  * @param name of the callback, for the console
- * @param onEnd learns whether it has succeeded: at once, or when its promise has settled
+ * @param onEnd is called with the outcome: at once, or when the callback's promise has settled
  */
 export function guarded(
 	runtime: Runtime,
@@ -88,7 +119,7 @@ function report(runtime: Runtime, kind: number, name: string, thrown: unknown): 
 	const frames = lines.map((line) => line.trim()).filter((line) => line.startsWith("at "));
 	for (const frame of frames.slice(0, FRAMES_MAX)) host.print(`  ${frame}`);
 
-	// A callback that throws each time must not push the elections out of the node's short ring of events.
+	// The node's ring of events is short. A callback that keeps throwing must not push the elections out of it.
 	if (++runtime.exceptions > EVENTS_AT_ONCE && nowMs < runtime.exceptionEventMs + EVENT_PAUSE_MS) return;
 	runtime.exceptionEventMs = nowMs;
 	const errorKind = Math.max(0, ERROR_NAMES.indexOf(error?.name ?? ""));

@@ -1,10 +1,12 @@
 /**
- * A Raft leader with a slow or lossy link makes the calls of all boards slow, while a dead one costs a single election. So a
- * leader hands over if more than a fifth of its heartbeats lack the answers of a majority when the next one leaves. If its
- * link is too bad for that, it steps down.
+ * Makes a Raft leader with a bad link hand leadership over. Such a leader slows the calls of all boards for as long as
+ * it leads, whereas a dead leader costs only one election.
  *
- * It cannot tell its own link from a network that is bad everywhere. So a node that has given its leadership away before waits
- * longer, until it has seen a good stretch.
+ * A heartbeat is late if a majority has not answered it by the time of the next heartbeat. The leader hands over if
+ * more than a fifth of its heartbeats are late. If its link is too bad even for the transfer, it steps down.
+ *
+ * A leader cannot distinguish its own bad link from a network that is bad everywhere. So a node that has already handed
+ * over once waits longer the next time, until it has seen a run of prompt heartbeats.
  */
 import { NOBODY } from "../configuration";
 import { REPLICATE } from "../raft/data/progress";
@@ -14,29 +16,39 @@ import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
 import { mayLead } from "../raft/rules/successors";
 
-/** A late heartbeat adds so much to the score, and a prompt one takes 1 away. */
+/** A late heartbeat adds this to the score, and a prompt heartbeat subtracts 1. */
 const LATE = 4;
-/** Prompt heartbeats in a row that are a good stretch. As many late ones take the score from 0 to its limit. */
+/** This many prompt heartbeats in a row reset the score. This many late ones take the score from 0 to its limit. */
 const STRETCH = 16;
 const SCORE_MAX = LATE * STRETCH;
-/** How far below 0 the score begins at least and at most, if it does: with the default heartbeat, a minute and an hour. */
+/**
+ * After a handover, the score of the next term begins below 0 by a credit that doubles each time. With the default
+ * heartbeat, the smallest credit lasts a minute and the largest an hour.
+ */
 const CREDIT_MIN = 1600;
 const CREDIT_MAX = 60 * CREDIT_MIN;
-/** In place of a score: the node has begun to hand over. */
+/** Used instead of a score once the node has begun to hand over. */
 const LEAVING = Infinity;
-/** In place of a count: the node was chosen as the quickest, and has not had one prompt heartbeat. So all links are slow. */
+/**
+ * Used instead of a count if the node became leader by a transfer and has not had a prompt heartbeat yet. It was chosen
+ * as the quickest voter, so all links must be slow, and another handover would not help.
+ */
 const NEVER = -1;
 
 export class HandOver {
 	private term = 0;
-	/** The round of the last heartbeat, and when the next one is due. */
+	/** The round of the last heartbeat. */
 	private round = 0;
+	/** When the next heartbeat is due. */
 	private nextMs = 0;
 	private score = 0;
 	private promptInRow = 0;
 	private credit = 0;
 
-	/** Call it after each turn of the node. @returns true if the node needs another turn */
+	/**
+	 * Call it after each turn of the node.
+	 * @returns true if the node needs another turn
+	 */
 	turn(raft: Raft): boolean {
 		if (raft.role !== LEADER) return this.score === LEAVING && this.stepAside(raft);
 		if (raft.heartbeatDeadlineMs === this.nextMs) return false;

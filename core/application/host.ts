@@ -7,28 +7,30 @@ import type { Limits } from "../limits";
 import type { Clock, Entropy, Firmware } from "../ports";
 import type { Replica } from "../replica/replica";
 
-/** How the calls of an application reach the leader: through the own node (link.ts), or without one (remote-link.ts). */
+/**
+ * How a program's calls reach the leader: through this board's node (link.ts), or from a client board (remote-link.ts).
+ */
 export interface Route {
 	/** null until the board knows its cluster. */
 	readonly client: Client | null;
-	/** True if a call has a chance. */
+	/** True if a leader may be reachable, so that it is worth sending a call. */
 	readonly hasLeader: boolean;
 	/** Is called before each tick of the client. */
 	follow?(): void;
 }
 
-/** What a board that is only a client has in place of a node. */
+/** What a client board has instead of a node. */
 export interface Remote {
 	readonly link: Route;
-	/** The board's key may use only keys that begin with it. */
+	/** The board's client key gives access only to keys that begin with this prefix. */
 	readonly prefix: string;
 	/** Puts the board into deep sleep, soon after the caller has returned. */
 	sleep(milliseconds: number): void;
 }
 
 /**
- * The host gives its node the network of `Runtime.share`. It calls `Runtime.turn` after each turn of the node, and at the
- * latest when the time that it returned is over, also while there is no node.
+ * The host must give its node the network that `Runtime.share` returns. It must call `Runtime.turn` after each turn of
+ * the node, and no later than the delay that the last call returned, even while there is no node.
  */
 export interface Host {
 	/** The id of the node, also before the node runs; 0 on a blank board. */
@@ -42,7 +44,10 @@ export interface Host {
 	readonly entropy: Entropy;
 	/** Missing on a platform without updates over the air. */
 	readonly firmware?: Firmware;
-	/** A text that outlasts a power cut, at first "". Neither call throws. Without it, the leases of a boot must expire. */
+	/**
+	 * A persistent string, at first "", for lease-notes.ts. Neither call throws. Without it, the leases of an earlier
+	 * boot are left to expire.
+	 */
 	readonly note?: { read(): string; write(text: string): void };
 	/** Prints one line for the operator. */
 	print(line: string): void;

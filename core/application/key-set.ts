@@ -1,4 +1,7 @@
-/** A set of keys in one buffer, each behind its length. An array of strings would take XS three times the memory. */
+/**
+ * A set of keys in one buffer, each preceded by its length. In XS, an array of strings would take three times the
+ * memory.
+ */
 import { compare, copy } from "../bytes";
 
 export class KeySet {

@@ -1,6 +1,7 @@
 /**
- * A board notes the ids of its leases outside the cluster, because the store does not know whose they are. To revoke the
- * lease of another board could start a job twice. So a note counts only for a later boot of the same journal:
+ * A board records the ids of its leases in its own settings, so that its next boot can revoke them. The store does not
+ * know which board owns a lease. Revoking the lease of another board could start a job twice, so the note is valid only
+ * for a later boot of the same journal. Its format is:
  *
  *   CLUSTER.ID.INCARNATION BOOT LEASE…
  */
@@ -24,7 +25,7 @@ export function notedLeases({ node, note }: Host): number[] {
 	if (!journal || owner === "") return [];
 	if (owner === ownerOf(journal) && Number(boot) < journal.bootEpoch)
 		return ids.map(Number).filter((id) => Number.isSafeInteger(id) && id > 0);
-	// A new journal with the same identity would reach that boot later.
+	// Erase the note, because a new journal with the same identity would eventually pass that boot number.
 	note?.write("");
 	return [];
 }

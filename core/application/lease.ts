@@ -1,12 +1,12 @@
 /**
- * A lease that a board keeps for as long as it wants one: it renews the lease, and gets another when that has ended. All
- * campaigns and ephemeral keys with the same `seconds` share it, because a cluster has few leases.
+ * A lease that a board keeps for as long as it needs one. The board renews the lease, and gets a new one if it has
+ * ended. All campaigns and ephemeral keys with the same `seconds` share one lease, because a cluster has only a few.
  *
  *   the board    sends ──▶ │ relies on the lease ─────────────────▶ │ MARGIN_MS │
  *   the leader        takes the request │ counts `seconds`, and the drift ──────────▶ │ deletes its keys
  *
- * A board whose requests arrive while their answers do not would keep a lease alive that it cannot use, and block the other
- * boards. So it revokes a lease on which it can no longer rely. Renewing allocates nothing.
+ * If a board's renewals arrive but the answers do not, the board would keep a lease alive that it cannot use, and block
+ * the other boards. So a board revokes a lease on which it cannot rely any more. Renewing allocates nothing.
  */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
@@ -24,13 +24,15 @@ import { isPassing } from "./errors";
 import { notedLeases, noteLeases } from "./lease-notes";
 import type { Activity, Runtime } from "./runtime";
 
-/** The board gives up so long before the cluster may. That is how late its turn may come. */
+/**
+ * The board stops relying on a lease this long before the cluster may end it, because the board's turn may come late.
+ */
 const MARGIN_MS = 1000;
 /** The time of a lease unless the program chooses another. */
 export const LEASE_SECONDS = 5;
 export const SECONDS_MIN = 3;
 export const SECONDS_MAX = 300;
-/** The board renews so many times within the time for which it relies on one answer. */
+/** How many times the board renews the lease within the time for which it relies on one answer. */
 const RENEWALS = 4;
 
 export class Lease extends Chore implements Activity {
@@ -42,13 +44,16 @@ export class Lease extends Chore implements Activity {
 	revision = 0;
 	/** How many campaigns and sets of ephemeral keys want a lease. */
 	holders = 0;
-	/** How many jobs run under it, until the end of their `onStop`. It is not revoked before that. */
+	/**
+	 * How many jobs run under this lease, each until the end of its `onStop`. The lease is not revoked while one runs.
+	 */
 	jobs = 0;
 	/** True from the decision to revoke it until it is gone. */
 	isEnding = false;
 	readonly seconds: number;
-	/** The term of the last answer or of the last chance, and until when the board tries to renew. */
+	/** The Raft term of the last answer, or of the last extra chance that `givesWay` has granted. */
 	private term = 0;
+	/** Until when the board tries to renew the lease. */
 	private renewsUntilMs = 0;
 
 	constructor(runtime: Runtime, seconds: number) {
@@ -56,7 +61,10 @@ export class Lease extends Chore implements Activity {
 		this.seconds = seconds;
 	}
 
-	/** @param isTaken tells the leases that the caller cannot share @returns a lease that has one more holder */
+	/**
+	 * Finds or makes a lease of this length, and counts one more holder.
+	 * @param isTaken returns true for a lease that the caller cannot share
+	 */
 	static hold(runtime: Runtime, seconds: number, isTaken = (_: Lease) => false): Lease {
 		const fits = (one: Activity): one is Lease => one instanceof Lease && one.seconds === seconds && !isTaken(one);
 		const lease = runtime.activities.find(fits) ?? runtime.begin(new Lease(runtime, seconds));
@@ -76,7 +84,7 @@ export class Lease extends Chore implements Activity {
 		return this.seconds * 1000 - MARGIN_MS;
 	}
 
-	/** It ends when its holders have left. */
+	/** Does nothing, because the lease ends when its last holder has left. */
 	close(): void {}
 
 	turn(nowMs: number, store: Store | null): number {
@@ -86,7 +94,8 @@ export class Lease extends Chore implements Activity {
 		if (this.id !== 0 && !this.isEnding && (!isWanted || (nowMs >= this.renewsUntilMs && this.givesWay(nowMs, member))))
 			this.abandon();
 		if (this.isEnding) return this.revoke(nowMs, store);
-		// A board whose copy does not follow would never see that its turn has come, and would block the others.
+		// Do not renew while the copy is not keeping up. The board would never see that it is first in the queue, and would
+		// block the others.
 		if (member.machine.revision < this.revision || (store === null && !member.work.isMidway)) return Infinity;
 		if (this.id === 0) return this.attempt(nowMs, store);
 		const leftMs = this.renewsUntilMs - nowMs;
@@ -94,9 +103,9 @@ export class Lease extends Chore implements Activity {
 	}
 
 	/**
-	 * Judges a lease that has run out. If the same leader was there all the time, the fault is this board's. After an election
-	 * it may be the whole cluster's, and the new leader has given each lease its full time anyway. So the board gets one chance
-	 * in each term.
+	 * Decides whether to give up a lease that could not be renewed in time. If the same leader was there all along, the
+	 * fault lies with this board. After an election, the whole cluster may have been affected, and the new leader has
+	 * restarted the time of every lease anyway. So the board gets one more chance to renew in each term.
 	 */
 	private givesWay(nowMs: number, { raft }: Member): boolean {
 		if (raft.nowMs - leaderAgeMs(raft) < this.renewsUntilMs) return false;
@@ -110,7 +119,7 @@ export class Lease extends Chore implements Activity {
 		this.isEnding = true;
 		this.untilMs = 0;
 		this.dueMs = 0;
-		// The campaigns with earlier turns must learn this.
+		// Campaigns that have already had their turn need another one to notice this.
 		this.runtime.host.wake();
 	}
 
@@ -169,7 +178,7 @@ export class LastBoot implements Activity {
 		const { runtime } = this;
 		if (this.isOver || !runtime.host.node?.member) return Infinity;
 		this.isOver = true;
-		// Such a lease has no holder, and its `seconds` keep each new holder away.
+		// Such a lease has no holder, and no new holder will share it, because its `seconds` is 0.
 		for (const id of notedLeases(runtime.host)) runtime.begin(new Lease(runtime, 0)).id = id;
 		return Infinity;
 	}

@@ -1,12 +1,12 @@
 /**
- * The client of an application, on the socket of its node. It needs no setting up, because it reads the cluster's id, the
- * key, the members' addresses and the leader from the node.
+ * The program's client, which shares the socket of this board's node. It needs no configuration, because it reads the
+ * cluster id, the cluster key, the members' addresses and the leader from the node. A seal authenticates datagrams.
  *
  *   other members <-> socket <-> Link <-> seal of the node <-> node
  *                                 |
  *                         seal of the client <-> client
  *
- * A datagram for the own node takes the same way as any other, but does not leave the board.
+ * A datagram for this board's own node takes the same path as any other, but does not leave the board.
  */
 import { copy } from "../bytes";
 import { DUE, RESTING, WAITING } from "../client/call";
@@ -21,7 +21,7 @@ import { CURRENT } from "../secure/keys";
 import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../wire/frame";
 import type { Host } from "./host";
 
-/** The port of the own node. The address alone names it. */
+/** A dummy port for this board's own node, which the address OWN_NODE already identifies. */
 const OWN_PORT = 1;
 
 export class Link implements Network {
@@ -29,7 +29,7 @@ export class Link implements Network {
 	sourcePort = 0;
 	/** null until the node has run. */
 	client: Client | null = null;
-	/** The driver. The host gives it before it makes the node. */
+	/** The network driver. The host sets it before it makes the node. */
 	network!: Network;
 	private readonly host: Host;
 	private readonly listener: { settle(client: Client): void };
@@ -44,7 +44,7 @@ export class Link implements Network {
 		this.listener = listener;
 	}
 
-	/** True if the node knows a leader, so that a call has a chance. */
+	/** True if the node knows a leader, so that it is worth sending a call. */
 	get hasLeader(): boolean {
 		return this.leader !== 0;
 	}
@@ -70,7 +70,7 @@ export class Link implements Network {
 		const keys = node?.status.sealed?.keys;
 		if (keys !== undefined) {
 			this.key = { id: 0, user: 0, bytes: keys.clients[CURRENT] };
-			// It keeps no datagrams: `take` lets the client send them again.
+			// The seal needs no buffer for datagrams, because `take` makes the client send them again.
 			this.seal = new ClientSeal(keys.cipher, entropy, this.key, 0);
 		}
 		// The client knows one member, the leader, and `receive` looks up its address.
@@ -89,10 +89,14 @@ export class Link implements Network {
 		}
 	}
 
-	/** Sends what the client has to send, and gives it its answers. @returns as `Network.receive`, for the node */
+	/**
+	 * Sends the client's pending datagrams, and passes answers on to the client.
+	 * @returns the next datagram for the node, as `Network.receive` does
+	 */
 	receive(buffer: Uint8Array): number {
 		const { client, member, network } = this;
-		// A node that has forgotten a promise asks as a client itself.
+		// A node that has lost its Raft state has no `member`. It acts as a client itself to rejoin, so answers must reach
+		// it.
 		const isOn = client !== null && member !== null;
 		while (isOn && client.nextDatagram()) {
 			const length = this.wrap(client, buffer);
@@ -129,7 +133,10 @@ export class Link implements Network {
 		return this.network.refused?.(reason) ?? 0;
 	}
 
-	/** Writes the client's datagram to `target`, sealed with the node's present key. @returns its bytes, 0 without memory */
+	/**
+	 * Writes the client's datagram to `target`, sealed with the node's current key.
+	 * @returns its length, or 0 if there was no memory to seal it
+	 */
 	private wrap({ datagram, datagramLength }: Client, target: Uint8Array): number {
 		const { key, seal } = this;
 		const keys = this.host.node?.status.sealed?.keys;
@@ -142,7 +149,10 @@ export class Link implements Network {
 		return seal.seal(target, datagram, datagramLength);
 	}
 
-	/** Gives the client a datagram. @returns false if it lacks the seal */
+	/**
+	 * Gives the client a datagram.
+	 * @returns false if the datagram is not authentic
+	 */
 	private take(client: Client, buffer: Uint8Array, length: number): boolean {
 		const opened = this.seal === null ? length : this.seal.open(buffer, length);
 		if (opened === WANTS_AGAIN) this.repeat(client);

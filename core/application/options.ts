@@ -2,18 +2,32 @@
 import type { StateMachine } from "../state-machine";
 import { checkOptions } from "./data";
 
-/** @param words those after the command's name @returns what the console prints, or a promise of it */
+/**
+ * A command that the program adds to the board's serial console.
+ * @param words the words that were typed after the command's name
+ * @returns what the console prints, or a promise of it
+ */
 export type ConsoleCommand = (...words: string[]) => unknown;
 
+/** The options of `new Cluster()`. */
 export interface ClusterOptions {
-	/** More commands for the board's console, by name. */
+	/**
+	 * Adds commands to the board's serial console, by name. It has no effect on emulated boards or on Node.js.
+	 * @example
+	 * import Cluster from "balsa";
+	 *
+	 * // Typing "mode" on the console prints the key's value.
+	 * const cluster = new Cluster({ commands: { mode: () => cluster.get("pump/mode") ?? "not set" } });
+	 */
 	readonly commands?: Readonly<Record<string, ConsoleCommand>>;
 	/**
-	 * Give this to run Wi-Fi or Ethernet yourself, and start that first. Keep `address` at the board's IPv4 address in dotted
-	 * form, and at "" while it has none.
+	 * Give this if your program manages Wi-Fi or Ethernet itself, and start the network before you make the `Cluster`.
+	 * Keep `address` set to the board's IPv4 address in dotted form, or to "" while the board has no address.
 	 */
 	readonly radio?: { readonly address: string | undefined };
-	/** Takes the place of the key-value store (docs/state-machine.md). */
+	/**
+	 * Replaces the key-value store by your own state machine (docs/state-machine.md). Use `propose` and `query` with it.
+	 */
 	readonly machine?: StateMachine;
 }
 

@@ -1,4 +1,4 @@
-/** The keys that end with this board. Whenever its copy lacks one of them, it puts that key again. */
+/** The ephemeral keys of this board. Whenever one is missing from the board's copy, the board writes it again. */
 import { compare } from "../bytes";
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
@@ -13,7 +13,7 @@ import { Lease } from "./lease";
 import type { Activity, Runtime } from "./runtime";
 
 const SECONDS = 10;
-/** In place of a revision: the application's own put has not got through yet. */
+/** Used instead of a revision while the program's own put has not succeeded yet. */
 export const UNWRITTEN = 0;
 
 interface Pair {
@@ -85,7 +85,8 @@ export class Presence extends Chore implements Activity {
 		const builder = new TransactionBuilder(host.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
 		builder.compare(TARGET_VERSION, EQUAL, 0, key, 0, key.length);
 		const fits = builder.put(id, key, 0, key.length, value, 0, value.length) === DONE;
-		// A transaction has the key twice. The largest pairs of profile L do not fit, and are put without the condition.
+		// A transaction contains the key twice. The largest pairs of profile L do not fit then, so they are written without
+		// the condition.
 		return fits ? transact(client, call, builder) : client.put(call, key, 0, key.length, value, 0, value.length, id);
 	}
 

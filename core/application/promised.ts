@@ -1,4 +1,4 @@
-/** A call whose end the application gets as a promise. */
+/** A call whose result the program gets as a promise. */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import type { Verb } from "../client/recipes/driver";
@@ -17,11 +17,17 @@ export interface Order<Result> {
 	readonly verb: Verb;
 	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the bytes of the answer are gone. */
 	result(call: Call): Result;
-	/** Learns of any other end. @returns true if the board keeps trying */
+	/**
+	 * Is called if the call ends with any other reason.
+	 * @returns true if the board keeps trying
+	 */
 	failed?(reason: number): boolean;
 }
 
-/** Makes a call. @throws ClusterError BUSY if too many calls wait */
+/**
+ * Makes a call.
+ * @throws ClusterError BUSY if too many calls wait
+ */
 export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise<Result> {
 	if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, order.subject);
 	const request = new Promised(runtime, order);
@@ -36,7 +42,10 @@ class Promised<Result> extends Request implements Activity {
 	private readonly order: Order<Result>;
 	private resolve!: (result: Result) => void;
 	private reject!: (error: Error) => void;
-	/** The result and its revision. It waits until the own store has that, so that `get` shows what `put` has written. */
+	/**
+	 * The result and its revision. The promise resolves only when this board's copy has reached that revision, so that
+	 * `get` shows what `put` has written.
+	 */
 	private answer: { readonly result: Result; readonly revision: number } | null = null;
 	private isClosed = false;
 
@@ -50,7 +59,7 @@ class Promised<Result> extends Request implements Activity {
 		});
 	}
 
-	/** A call that the client has taken goes on, so that the application learns its true end. */
+	/** A call that the client has already started continues, so that the program learns its real outcome. */
 	close(): void {
 		this.isClosed = true;
 		if (this.number === 0) this.deadlineMs = 0;

@@ -1,4 +1,4 @@
-/** The client of a board that is only a client. It has a key of its own, and a list of members that rumours keep up to date. */
+/** The client of a client board. It has its own client key, and updates its list of members from discovery. */
 import { Client } from "../client/client";
 import { NO_ENDPOINT } from "../client/endpoints";
 import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
@@ -47,8 +47,8 @@ export class RemoteLink implements Route {
 		if (this.client === null || this.client.leader.place === NO_ENDPOINT) return [];
 		const { leader, members } = this.client;
 		return Array.from({ length: members.count }, (_, at) => {
-			const place = (leader.place + at) % members.count;
-			return { id: members.ids[place], address: members.addresses[place], port: members.ports[place] };
+			const slot = (leader.place + at) % members.count;
+			return { id: members.ids[slot], address: members.addresses[slot], port: members.ports[slot] };
 		});
 	}
 
@@ -69,17 +69,22 @@ export class RemoteLink implements Route {
 		if (contacts.length > 0) this.client.leader.seen(0, 0);
 	}
 
-	/** Takes the address of a member. Anyone can forge one, but only a member can answer from there. */
+	/**
+	 * Records the address of a member. The address may be forged, but only a real member can send an authentic answer.
+	 */
 	learn({ address, id, port }: Contact): void {
 		if (this.client === null || id > 255) return;
 		const { attempts, members } = this.client;
-		// A full list has a member that has left. Each search tries another place.
+		// If the list is full, one of its members must have left the cluster. Each search replaces a random slot.
 		if (members.count === members.ids.length && members.placeOf(id) === NO_ENDPOINT)
 			members.ids[attempts.jitter.below(members.count)] = id;
 		members.set(id, address, port);
 	}
 
-	/** Gives the client the datagrams that wait. @param listener takes its answers, whose bytes are gone afterwards */
+	/**
+	 * Passes all received datagrams to the client.
+	 * @param listener takes the client's answers, whose bytes are overwritten afterwards
+	 */
 	receive(listener: { settle(client: Client): void }): void {
 		const { client, inbox, network } = this;
 		if (client === null || network === null) return;

@@ -1,4 +1,4 @@
-/** Gives turns to all that an application has begun. Its callbacks run only here, between two turns of the node. */
+/** Runs everything that a program has started. The program's callbacks run only here, between two turns of the node. */
 import type { Network } from "../ports";
 import type { Store } from "../store/store";
 import { Calls } from "./calls";
@@ -17,7 +17,11 @@ export interface Activity {
 	readonly isOver: boolean;
 	/** True while the promise of an `onStop` is awaited. */
 	readonly isStopping?: boolean;
-	/** @param store as `Copy.look` @returns the time at which it needs its next turn at the latest, or Infinity */
+	/**
+	 * Does the work that is due.
+	 * @param store the result of `Copy.look`
+	 * @returns the latest time for its next turn, or Infinity
+	 */
 	turn(nowMs: number, store: Store | null): number;
 	close(): void;
 }
@@ -26,8 +30,9 @@ export class Runtime {
 	readonly host: Host;
 	readonly calls: Calls;
 	readonly copy: Copy;
-	/** How many callbacks of the application have thrown, and when the last event about that was noted. */
+	/** How many callbacks of the program have thrown. */
 	exceptions = 0;
+	/** When the last exception was logged as an event. */
 	exceptionEventMs = 0;
 	readonly activities: Activity[] = [];
 	private readonly handOver = new HandOver();
@@ -83,7 +88,10 @@ export class Runtime {
 		if (!waiter.isOver) this.begin(waiter);
 	}
 
-	/** While nothing changes, it allocates nothing. @returns milliseconds until the next turn at the latest */
+	/**
+	 * Gives each activity a turn. It allocates nothing while nothing changes.
+	 * @returns the longest delay until the next turn, in milliseconds
+	 */
 	turn(): number {
 		const { activities, calls } = this;
 		calls.tick(this.nowMs);

@@ -8,12 +8,18 @@ import { Campaign, type Leadership } from "./campaign";
 import { checkOptions, type Data, keyFrom, valueFrom } from "./data";
 import { ClusterError } from "./errors";
 
+/** The conditions and changes of `Cluster.transaction`. Each field is optional. */
 export interface Transaction {
-	/** By key: the value that it must have; undefined if it must not exist. */
+	/** Conditions: the value that each key must have, or `undefined` if the key must not exist. */
 	readonly when?: Readonly<Record<string, Data | undefined>>;
-	/** What `lead` has returned. The board must still be the leader when the cluster applies the transaction. */
+	/**
+	 * A condition: this board must still hold the job when the cluster applies the transaction. Give the object that
+	 * `lead` or `share` has returned.
+	 */
 	readonly leading?: Leadership;
+	/** The keys to set, with their values. */
 	readonly put?: Readonly<Record<string, Data>>;
+	/** The keys to delete. */
 	readonly delete?: readonly Data[];
 }
 
@@ -24,7 +30,10 @@ function check(reason: number): void {
 	if (reason !== DONE) throw new ClusterError(reason, "the transaction");
 }
 
-/** A transaction that is being written. The recipes give one to `Cluster.transaction`, because they need revisions and leases. */
+/**
+ * A transaction under construction. The recipes pass a `Draft` to `Cluster.transaction`, because they need revisions
+ * and leases, which a plain `Transaction` cannot express.
+ */
 export class Draft implements Transaction {
 	declare readonly leading?: never;
 	readonly builder: TransactionBuilder;
@@ -35,7 +44,11 @@ export class Draft implements Transaction {
 		this.builder = new TransactionBuilder(limits.commandBytes - COMMAND_OVERHEAD_BYTES);
 	}
 
-	/** Adds a condition. @param target of core/program.ts @param expected a value for TARGET_VALUE, else a number */
+	/**
+	 * Adds a condition.
+	 * @param target a TARGET constant of core/program.ts
+	 * @param expected a value for TARGET_VALUE, otherwise a number
+	 */
 	expect(key: Uint8Array, target: number, expected: number | Uint8Array): this {
 		const { builder } = this;
 		if (typeof expected === "number") check(builder.compare(target, EQUAL, expected, key, 0, key.length));

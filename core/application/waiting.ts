@@ -1,4 +1,4 @@
-/** Lets a promise wait for a state of the own store, or for a time. */
+/** A promise that waits for a condition on this board's copy of the store, or for a timeout. */
 import type { Store } from "../store/store";
 import { CLOSED, ClusterError } from "./errors";
 import type { Runtime } from "./runtime";

@@ -1,6 +1,7 @@
 /**
- * One `Cluster.watch`. It reads the history of the own store, so it costs the cluster nothing. If the history no longer
- * reaches the last revision that it has told, it tells the difference to the present keys.
+ * One `Cluster.watch`. It reads the history of this board's copy, so it costs the cluster nothing. If the history does
+ * not reach back to the last revision that the watch has reported, the watch compares the keys that it knows with the
+ * current ones, and reports the difference.
  */
 import type { Store } from "../store/store";
 import { CALLBACK_WATCH } from "../text/thrown";
@@ -10,13 +11,16 @@ import { guarded } from "./errors";
 import { KeySet } from "./key-set";
 import type { Activity, Runtime } from "./runtime";
 
-/** In place of a revision: the watch has told nothing yet. */
+/** Used instead of a revision while the watch has reported nothing yet. */
 const NOTHING = -1;
 
-/** @param value undefined if the key was deleted */
+/**
+ * The callback of `Cluster.watch`.
+ * @param value the key's new value, or `undefined` if the key was deleted
+ */
 export type OnChange<Value = string> = (key: string, value: Value | undefined) => unknown;
 
-/** @returns true for the record of a client's key, and for a place in the line of `lead` or of a lock */
+/** @returns true for keys that programs do not see: the record of a client key, and a waiter of `lead` or of a lock */
 export function isHidden(key: string): boolean {
 	return key.charCodeAt(0) === 0 || /\/[wr][0-9a-f]{12}$/.test(key);
 }
@@ -47,40 +51,40 @@ export class Watcher implements Activity {
 
 	turn(_nowMs: number, store: Store | null): number {
 		if (store === null || store.revision === this.revision || this.isOver) return Infinity;
-		if (this.revision < store.history.compacted) this.tellDifference(store);
-		else this.tellEvents(store);
+		if (this.revision < store.history.compacted) this.reportDifference(store);
+		else this.reportEvents(store);
 		this.revision = store.revision;
 		return Infinity;
 	}
 
-	private tellEvents(store: Store): void {
+	private reportEvents(store: Store): void {
 		const { history, keys, view } = store;
-		let place = history.count;
-		while (place > 0 && history.revisionOf(history.at(place - 1)) > this.revision) place--;
-		for (; place < history.count; place++) {
-			const event = history.at(place);
+		let index = history.count;
+		while (index > 0 && history.revisionOf(history.at(index - 1)) > this.revision) index--;
+		for (; index < history.count; index++) {
+			const event = history.at(index);
 			const slot = history.slots[event];
 			if (!this.range.has(keys, slot)) continue;
 			const key = keys.bytes.slice(keys.keyOffset(slot), keys.keyOffset(slot) + keys.keyLength(slot));
 			const revision = history.revisionOf(event);
-			this.tell(key, view.look(slot, history.after(revision), revision) ? store : null);
+			this.report(key, view.look(slot, history.after(revision), revision) ? store : null);
 		}
 	}
 
-	private tellDifference(store: Store): void {
+	private reportDifference(store: Store): void {
 		const { keys, view } = store;
 		const { found } = view;
 		this.known.forEach((key) => {
-			if (!view.get(key, 0, key.length, 0)) this.tell(key, null);
+			if (!view.get(key, 0, key.length, 0)) this.report(key, null);
 		});
 		for (const _ of keysWith(this.prefix, () => store)) {
 			const key = keys.bytes.slice(found.keyOffset, found.keyOffset + found.keyLength);
-			if (found.modRevision > this.revision) this.tell(key, store);
+			if (found.modRevision > this.revision) this.report(key, store);
 		}
 	}
 
-	/** @param store whose view has found the value; null for a deletion */
-	private tell(key: Uint8Array, store: Store | null): void {
+	/** @param store the store whose view has just found the value; null for a deletion */
+	private report(key: Uint8Array, store: Store | null): void {
 		const name = textFrom(key, 0, key.length);
 		if (this.isOver || isHidden(name)) return;
 		let value: unknown;

@@ -1,2 +1,5 @@
-/** The module "balsa/recipes" on Node.js (docs/programs.md). */
+/**
+ * Counters, work queues, shared budgets and offline settings for a program that has a `Cluster`. docs/programs.md is
+ * the guide. In the examples, `cluster` is the program's `Cluster`.
+ */
 export * from "../../core/application/recipes/all";

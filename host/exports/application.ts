@@ -1,4 +1,10 @@
-/** The module "balsa" on Node.js, and its types for editors. A board gets its code from its manifest (docs/application.md). */
+/**
+ * Lets a program on a board share keys with the other boards, and agree on which board does a job. docs/application.md
+ * is the guide. The same module runs on Node.js, where the process is a member of the cluster.
+ *
+ * In the examples, `cluster` is the program's `Cluster`, and the board is ready. A comment behind `trace` shows what it
+ * prints.
+ */
 export type { Leadership, LeadOptions } from "../../core/application/campaign";
 export type { Data } from "../../core/application/data";
 export { ClusterError } from "../../core/application/errors";

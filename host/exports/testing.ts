@@ -1,4 +1,10 @@
-/** `balsa/testing`: an application on simulated boards, in simulated time (docs/application.md). */
+/**
+ * Tests a program on simulated boards, in simulated time. docs/application.md is the guide.
+ *
+ * In the examples, `main.js` is the program of examples/pump, which drives pin 4 high on the board that holds the job
+ * "pump". Unless an example starts its own boards, `boards` is three boards that run this program, and one of them
+ * already drives the pump. `assert` is that of `node:assert/strict`.
+ */
 export type { Connections, I2CDevice, SerialDevice } from "../../platform/hardware/wiring";
 export type { Board, Link } from "../testing/board";
 export { Boards, type BoardsOptions, type Rule } from "../testing/boards";

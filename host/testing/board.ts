@@ -17,12 +17,12 @@ import type { Program } from "./program";
 const LINES_MAX = 1000;
 /** As platform/native/update.c waits before a restart. */
 const RESTART_MS = 100;
-/** A loop that waits for the clock takes a millisecond for so many readings. */
+/** The clock advances by a millisecond after this many readings in one turn, so that a busy-wait loop ends. */
 const READINGS_PER_MS = 100;
 
-/** The state of a board's radio link. All that is left out is healthy. */
+/** The faults of a board's radio link, for `Board.setLink`. A field that is left out means no such fault. */
 export interface Link {
-	/** Added to each datagram from and to the board. */
+	/** The delay of each datagram from and to the board, in milliseconds. */
 	readonly delayMs?: number;
 	/** The share of datagrams that is lost, from 0 to 1. */
 	readonly loss?: number;
@@ -40,8 +40,9 @@ export interface Bench {
 	readonly links: Map<Board | null, Link>;
 	/** For `Math.random`. */
 	readonly random: Random;
-	/** The date at the start of the test, and `Time.ticks` at each boot. */
+	/** The date at the start of the test. */
 	readonly startMs: number;
+	/** `Time.ticks` at each boot. */
 	readonly ticks: number;
 	nowMs(): number;
 	onLine(board: Board, line: string): void;
@@ -58,12 +59,16 @@ export interface Bench {
 	isExpected(thrown: unknown): boolean;
 }
 
+/** One simulated ESP32. A test gets its boards from `Boards.all` and `Boards.clients`. */
 export class Board implements Connections {
-	/** The id of its node, from 1 on. A board that is only a client has the id of its key, from 101 on. */
+	/** The member id, counted from 1. A client board has the id of its client key, counted from 101. */
 	readonly id: number;
-	/** The last thousand lines of its console and of `trace`. */
+	/** The last thousand lines that the board has printed on its console, including those of `trace`. */
 	readonly lines: string[] = [];
-	/** The simulated hardware. It is no part of the stable interface. */
+	/**
+	 * The simulated hardware.
+	 * @internal
+	 */
 	readonly chip: Chip;
 	readonly #bench: Bench;
 	readonly #wiring: Wiring;
@@ -80,6 +85,7 @@ export class Board implements Connections {
 	#partLine = "";
 	#startsTrial = false;
 
+	/** @internal */
 	constructor(id: number, chip: Chip, bench: Bench) {
 		this.id = id;
 		this.chip = chip;
@@ -98,6 +104,7 @@ export class Board implements Connections {
 		chip.start = (modules) => this.#start(modules);
 	}
 
+	/** Whether the board has power and is awake. */
 	get isOn(): boolean {
 		return this.chip.isOn;
 	}
@@ -107,7 +114,10 @@ export class Board implements Connections {
 		return this.chip.wakeMs < Infinity;
 	}
 
-	/** The object that the program has made with `new Cluster()`. Give the promise of a call to `Boards.wait`. */
+	/**
+	 * The `Cluster` that the board's program has made. Pass the promise of a call to `Boards.wait`, so that time passes.
+	 * Reading this field throws while the board is off.
+	 */
 	get cluster(): Cluster {
 		const boot = this.#boot;
 		if (this.isOn) on(boot, () => this.#begin?.());
@@ -116,58 +126,85 @@ export class Board implements Connections {
 		return entering(cluster as Cluster, boot);
 	}
 
-	/** Does something with what is behind the board's `Cluster`. It is no part of the stable interface. */
+	/**
+	 * Runs a function with the runtime behind the board's `Cluster`.
+	 * @internal
+	 */
 	inside<Result>(act: (runtime: Runtime) => Result): Result {
 		const Own = libraryOf(this.#bench.profile)["default"] as typeof Cluster;
 		return on(this.#boot, () => act(Own.runtimeOf(this.#boot.globals["balsa"] as Cluster, "the test", false)));
 	}
 
-	/** By name of each job for which the program is between `onStart` and `onStop`: its lease in milliseconds. */
+	/**
+	 * The jobs that this board holds, from `lead` and `share`. It maps each job's name to the length of its lease in
+	 * milliseconds.
+	 */
 	get jobs(): ReadonlyMap<string, number> {
 		return this.isOn ? this.#jobs : new Map();
 	}
 
-	/** @returns 1 if the program drives a pin high, or with a duty cycle above 0. It is 0 without power, and after a boot */
+	/**
+	 * Returns the level of an output: 1 if the program drives the pin high or with a duty cycle above 0, otherwise 0. All
+	 * pins are 0 while the board is off, and right after a boot.
+	 */
 	pin(number: number): number {
 		return this.duty(number) > 0 ? 1 : 0;
 	}
 
-	/** @returns the share of the time for which the program drives a pin high, from 0 to 1 */
+	/** Returns the duty cycle of an output, from 0 to 1. A digital output has 0 or 1. */
 	duty(number: number): number {
 		return this.isOn ? (this.#levels.get(number) ?? 0) : 0;
 	}
 
-	/** Drives an input, as a button or a sensor does. The level stays until the next call. */
+	/** Sets a digital input to 0 or 1, as a button or a sensor would. The level stays until the next call. */
 	setPin(number: number, level: number): void {
 		this.#wiring.setPin(number, level);
 	}
 
-	/** Gives an analog input a voltage, which stays until the next call. */
+	/**
+	 * Sets the voltage at an analog input, from 0 to 3.3 V. The voltage stays until the next call.
+	 * @example
+	 * boards.all[0].setAnalog(1, 1.5);
+	 * assert.equal(boards.all[0].volts(1), 1.5);
+	 */
 	setAnalog(number: number, volts: number): void {
 		if (!(volts >= 0 && volts <= 3.3)) throw new RangeError("an analog input takes a level from 0 to 3.3 volts");
 		this.#wiring.setAnalog(number, volts);
 	}
 
+	/** Returns the voltage that `setAnalog` has given to an analog input. */
 	volts(number: number): number {
 		return this.#wiring.volts(number);
 	}
 
-	/** Connects a simulated device to the board's I2C buses. It stays through power cuts. @param device null disconnects it */
+	/**
+	 * Connects a simulated device to the board's I2C buses. It stays connected through power cuts.
+	 * @param device the device, or `null` to disconnect it
+	 */
 	attachI2C(address: number, device: I2CDevice | null): void {
 		this.#wiring.attachI2C(address, device);
 	}
 
-	/** Connects a simulated device to a serial port. It stays through power cuts. @param device null disconnects it */
+	/**
+	 * Connects a simulated device to a serial port. It stays connected through power cuts.
+	 * @param device the device, or `null` to disconnect it
+	 */
 	attachSerial(port: number, device: SerialDevice | null): void {
 		this.#wiring.attachSerial(port, device);
 	}
 
-	/** Sends bytes, or a text of ASCII, to a serial port. They are lost unless the program has opened it. */
+	/** Sends bytes or ASCII text to a serial port of the board. They are lost unless the program has opened the port. */
 	sendSerial(port: number, data: ArrayLike<number> | string): void {
 		this.#wiring.sendSerial(port, data);
 	}
 
-	/** Makes the board's radio link slow, lossy or one-way, until the next call or `Boards.heal`. */
+	/**
+	 * Makes the board's radio link slow, lossy or one-way, until the next call or `Boards.heal`.
+	 * @example
+	 * const [holder] = boards.high(4);
+	 * holder.setLink({ isDeaf: true });
+	 * await boards.until(() => holder.pin(4) === 0);
+	 */
 	setLink(link: Link = {}): void {
 		checkOptions(link, { delayMs: "number", loss: "number", isDeaf: "boolean", isMute: "boolean" });
 		const { delayMs = 0, loss = 0 } = link;
@@ -176,34 +213,59 @@ export class Board implements Connections {
 		else this.#bench.links.delete(this);
 	}
 
-	/** Holds up the board's script for a time, while its pins keep their levels. */
+	/** Stalls the board's program and its member for a time, as a long computation would. The pins keep their levels. */
 	pause(milliseconds: number): void {
 		this.chip.pause(milliseconds);
 	}
 
-	/** Types a line on the console. The answer comes to `lines` as time passes. */
+	/**
+	 * Types a line on the board's console. The answer appears in `lines` as time passes.
+	 * @example
+	 * const [board] = boards.all;
+	 * board.type("help");
+	 * await boards.until(() => board.lines.some((line) => line.includes("restart")));
+	 */
 	type(line: string): void {
 		this.chip.type(Buffer.from(`${line}\r`));
 	}
 
+	/**
+	 * Switches the board off at once. No `onStop` runs, all outputs fall to 0, and the flash keeps its contents.
+	 * @example
+	 * const [holder] = boards.high(4);
+	 * holder.cutPower();
+	 * assert.equal(holder.pin(4), 0);
+	 * holder.powerOn();
+	 * await boards.until(() => holder.cluster.isReady);
+	 */
 	cutPower(): void {
 		this.chip.cutPower();
 	}
 
-	/** Boots the board, also if it is on. @param options `isOnTrial` makes it the boot after `balsa update` */
+	/**
+	 * Boots the board. A board that is already on restarts.
+	 * @param options with `isOnTrial`, the board boots as it does after `balsa update`, with its image on trial
+	 */
 	powerOn(options: { readonly isOnTrial?: boolean } = {}): void {
 		this.#startsTrial = options.isOnTrial === true;
 		this.chip.writesLeft = Infinity;
 		this.chip.boot();
 	}
 
-	/** Drops the board from the access point, which it then joins again. @param host the last byte of its next address */
+	/**
+	 * Disconnects the board from the access point. The board then rejoins by itself.
+	 * @param host the last byte of the IP address that the board gets next
+	 */
 	disconnect(host?: number): void {
 		enter(this.#boot);
 		this.chip.disconnect(host);
 	}
 
-	/** Does what is due. `Boards` calls it. @returns false if nothing was */
+	/**
+	 * Runs the board's timers that are due. `Boards` calls it.
+	 * @returns false if nothing was due
+	 * @internal
+	 */
 	run(): boolean {
 		enter(this.#boot);
 		if (this.#writes.length > 0) this.#showWrites();
@@ -319,7 +381,7 @@ export class Board implements Connections {
 	}
 }
 
-/** @returns the object for a test. Each use of it, and of a watch or a campaign that it returns, acts on its board */
+/** Wraps an object so that each use of it, and of a watch or a campaign that it returns, runs on the given board. */
 function entering<Target extends object>(target: Target, boot: Boot): Target {
 	const get = (_: Target, name: string | symbol) => {
 		const member = on(boot, () => Reflect.get(target, name));

@@ -28,24 +28,32 @@ const START = "2026-01-01T00:00:00Z";
 /** The codes of a call that an outage has ended. A correct program may leave them uncaught. */
 const OUTAGES = ["OUTCOME_UNKNOWN", "NO_LEADER", "UNREACHABLE", "BUSY", "CLOSED"];
 
-/** Holds unless it returns false or throws. */
+/** A condition on the boards. It holds unless it returns `false` or throws. It must not be `async`. */
 export type Rule = (boards: Boards) => unknown;
 
+/** The options of `Boards.start`. */
 export interface BoardsOptions {
 	/** The application's main file, in JavaScript or TypeScript. */
 	readonly program: string | URL;
-	/** 1 to 7, by default 3. */
+	/** The number of members: 1 to 7, by default 3. */
 	readonly boards?: number;
-	/** Further boards that are only clients, with a program of their own. */
+	/** Adds client boards, which run a program of their own. */
 	readonly clients?: ClientsOptions;
+	/** Decides everything that is random, so the same seed gives the same run. By default 1. */
 	readonly seed?: number;
-	/** As the manifest that the application includes; by default A. */
+	/** The profile of the cluster. Give the profile of the manifest that the program includes. By default A. */
 	readonly profile?: ProfileName;
-	/** False for a cluster without a key, which runs faster. */
+	/** Give `false` for a cluster without a cluster key, which simulates faster. */
 	readonly key?: boolean;
-	/** Must always hold. Else `advance` throws. */
+	/**
+	 * A condition that must always hold. It is checked after each write to a pin and every 100 ms. If it does not hold,
+	 * the call that lets time pass throws.
+	 */
 	readonly rule?: Rule;
-	/** Stand-ins for other modules that the program imports: by name, a function that makes the default export at each boot. */
+	/**
+	 * Stand-ins for other modules that the program imports. For each module name, give a function that makes the module's
+	 * default export. It is called at each boot.
+	 */
 	readonly modules?: Readonly<Record<string, (board: Board, boards: Boards) => unknown>>;
 	/** Connects simulated devices and sets inputs. It is called once for each board, before its first boot. */
 	readonly wire?: (board: Board) => unknown;
@@ -53,9 +61,12 @@ export interface BoardsOptions {
 	readonly date?: Date | number | string;
 	/** `Time.ticks` at each boot, by default 0. It becomes negative at 2 ** 31. */
 	readonly ticks?: number;
-	/** An exception fails the test unless its name and message match this. One in a timer then restarts the board. */
+	/**
+	 * Allows exceptions of the program whose name and message match this pattern. Any other exception fails the test. An
+	 * allowed exception in a timer restarts the board, as it does on a chip.
+	 */
 	readonly expectedErrors?: RegExp;
-	/** Gets each line of each board. */
+	/** Gets each line that a board prints, with the time and the board's id. */
 	readonly log?: (line: string) => void;
 }
 
@@ -78,12 +89,15 @@ export const BOARDS_OPTIONS = Object.freeze({
 /** True while time passes. All boards of a process share the library, so only one `Boards` may run at a time. */
 let isAdvancing = false;
 
-/** Resolves when all promises have gone on that can. */
+/** Resolves when all pending promise callbacks have run. */
 function settled(): Promise<void> {
 	return new Promise((resolve) => process.nextTick(resolve));
 }
 
-/** @returns the answer of a rule or a condition @throws TypeError for a promise, which would always count as true */
+/**
+ * Evaluates a rule or a condition.
+ * @throws TypeError if it returns a promise, which would always count as true
+ */
 export function ask(rule: Rule, boards: Boards): unknown {
 	const answer = rule(boards);
 	if (typeof (answer as Promise<unknown> | undefined)?.then !== "function") return answer;
@@ -110,24 +124,46 @@ async function programOf({ modules = {}, program }: BoardsOptions): Promise<Prog
 	return compileProgram(path, "the option modules adds others", standIns, language);
 }
 
+/**
+ * A cluster of simulated ESP32 boards that run your program with Balsa's real firmware. Simulated time passes only
+ * during `advance`, `until` and `wait`. Those calls throw if the program throws or the `rule` is broken.
+ */
 export class Boards {
-	/** The members. */
+	/** The members, in the order of their ids. */
 	readonly all: readonly Board[];
-	/** The boards that are only clients. */
+	/** The client boards, if the option `clients` was given. */
 	readonly clients: readonly Board[];
-	/** The simulated network. It is no part of the stable interface. */
+	/**
+	 * The simulated network.
+	 * @internal
+	 */
 	readonly network: TestNetwork;
 	/** An object for the test's own notes, such as the number of times that it has pressed a button. */
 	// biome-ignore lint/suspicious/noExplicitAny: the test decides what it holds
 	readonly notes: Record<string, any> = {};
-	/** How `tryFaults` follows the programs. It is no part of the stable interface. */
+	/**
+	 * Lets `tryFaults` observe the programs.
+	 * @internal
+	 */
 	readonly hooks: Pick<Bench, "onEvent" | "onWrite"> = { onEvent() {}, onWrite() {} };
 	readonly #options: BoardsOptions;
 	readonly #programs: Programs;
 	readonly #random: Random;
 	#failure: { readonly error: unknown } | null = null;
 
-	/** Makes a cluster of new boards, and switches them on. No time has passed yet, except to adopt clients. */
+	/**
+	 * Makes a cluster of new boards, and switches them on. No simulated time passes, except what it takes to adopt client
+	 * boards.
+	 * @example
+	 * import { Boards } from "balsa/testing";
+	 *
+	 * const boards = await Boards.start({
+	 * 	program: new URL("./main.js", import.meta.url),
+	 * 	boards: 3,
+	 * 	rule: (boards) => boards.high(4).length <= 1, // Never two pumps.
+	 * });
+	 * await boards.until(() => boards.high(4).length === 1);
+	 */
 	static async start(options: BoardsOptions): Promise<Boards> {
 		checkOptions(options, BOARDS_OPTIONS);
 		const boards = new Boards(options, await programsOf(options));
@@ -135,7 +171,10 @@ export class Boards {
 		return boards;
 	}
 
-	/** Use `Boards.start`. */
+	/**
+	 * Tests use `Boards.start` instead.
+	 * @internal
+	 */
 	constructor(options: BoardsOptions, programs: Programs) {
 		const [program, clientProgram = program] = programs;
 		const { boards = 3, key = true, log, modules = {}, profile = "A", seed = 1, ticks = 0 } = options;
@@ -187,7 +226,10 @@ export class Boards {
 		for (const board of this.all) board.powerOn();
 	}
 
-	/** Gives each client its key, and switches them on. `start` calls it. It is no part of the stable interface. */
+	/**
+	 * Gives each client board its key, and switches it on. `start` calls it.
+	 * @internal
+	 */
 	async adoptClients(): Promise<void> {
 		const { clients, profile = "A" } = this.#options;
 		if (clients === undefined) return;
@@ -204,46 +246,84 @@ export class Boards {
 		return this.network.nowMs;
 	}
 
-	/** @returns the boards whose program has set this pin to 1 */
+	/**
+	 * Returns the boards whose program drives this pin high.
+	 * @example
+	 * assert.equal(boards.high(4).length, 1);
+	 */
 	high(pin: number): Board[] {
 		return this.network.boards.filter((board) => board.pin(pin) === 1);
 	}
 
-	/** Splits the network: these boards reach only each other. */
+	/**
+	 * Splits the network in two. The given boards reach only each other, and so do the remaining boards.
+	 * @example
+	 * const [holder] = boards.high(4);
+	 * boards.split(holder);
+	 * await boards.until(() => holder.pin(4) === 0 && boards.high(4).length === 1);
+	 * boards.heal();
+	 */
 	split(...boards: Board[]): void {
 		this.network.apart = new Set(boards);
 	}
 
-	/** Ends a split, and makes each link healthy. */
+	/** Ends a split of the network, and undoes each `Board.setLink`. */
 	heal(): void {
 		this.network.links.clear();
 		this.split();
 	}
 
-	/** Switches the access point off or on. The boards join it again after a pause of up to 30 s. */
+	/**
+	 * Switches the Wi-Fi access point off or on. When it is on again, the boards rejoin it within 30 s.
+	 * @example
+	 * boards.setWifi(false);
+	 * await boards.until(() => boards.high(4).length === 0);
+	 */
 	setWifi(isOn: boolean): void {
 		this.network.ssid = isOn ? SSID : "";
 		if (!isOn) for (const board of this.network.boards) board.disconnect();
 	}
 
-	/** Gives all members other addresses, as a new router does. */
+	/** Gives all members new IP addresses, as a new router would. */
 	renumber(): void {
 		const hosts = this.#random.shuffle(Array.from({ length: 2 * this.all.length }, (_, at) => 11 + at));
 		for (const [at, board] of this.all.entries()) board.disconnect(hosts[at]);
 	}
 
-	/** Lets time pass, in steps of 10 ms. @throws what a program throws, or Error if the rule is broken */
+	/**
+	 * Lets simulated time pass, in steps of 10 ms.
+	 * @throws what a program throws, or an `Error` if the rule is broken
+	 * @example
+	 * const [holder] = boards.high(4);
+	 * await boards.advance(5000);
+	 * assert.equal(holder.pin(4), 1);
+	 */
 	async advance(milliseconds: number): Promise<void> {
 		await this.#run(() => false, milliseconds);
 	}
 
-	/** Lets time pass until a condition holds. @throws Error if it does not within that time */
+	/**
+	 * Lets simulated time pass until a condition holds.
+	 * @param withinMs the time limit, by default a minute
+	 * @throws an `Error` if the condition does not hold within the time limit
+	 * @example
+	 * boards.high(4)[0].cutPower();
+	 * await boards.until(() => boards.high(4).length === 1, 12_200);
+	 */
 	async until(condition: (boards: Boards) => unknown, withinMs = WAIT_MS): Promise<void> {
 		if (!(await this.#run(() => Boolean(ask(condition, this)), withinMs)))
 			throw new Error(`after ${withinMs} ms this still does not hold: ${condition}`);
 	}
 
-	/** Lets time pass until a call of `board.cluster` has ended. @returns its result @throws its error */
+	/**
+	 * Lets simulated time pass until a call of `board.cluster` has finished, for at most a minute. A plain `await` would
+	 * wait forever, because no simulated time would pass.
+	 * @returns the result of the call
+	 * @throws the error of the call
+	 * @example
+	 * await boards.wait(boards.all[0].cluster.put("pump/mode", "off"));
+	 * await boards.until(() => boards.high(4).length === 0);
+	 */
 	async wait<Result>(call: Promise<Result>): Promise<Result> {
 		let hasEnded = false;
 		const note = () => (hasEnded = true);
@@ -314,7 +394,11 @@ export class Boards {
 		return expectedErrors !== undefined && text.search(expectedErrors) >= 0;
 	}
 
-	/** Lets an error name her file and line, and say what to use in place of a global that is missing. @returns the same error */
+	/**
+	 * Rewrites an error so that it names the program's own file and line, and suggests a replacement for a missing
+	 * global.
+	 * @returns the same error
+	 */
 	#explained(error: unknown): unknown {
 		if (!(error instanceof Error)) return error;
 		Reflect.set(

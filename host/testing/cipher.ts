@@ -1,7 +1,7 @@
 /**
- * The port `Cipher` for simulated boards, with the same bytes as platform/node/drivers/cipher.ts. OpenSSL's CCM needs a new context
- * for each frame, which took half of a simulation's time. So this puts CCM (RFC 3610) together from two contexts that
- * stay. It does not run in constant time: never use it for real keys.
+ * The port `Cipher` for simulated boards. It produces the same bytes as platform/node/drivers/cipher.ts, but faster.
+ * OpenSSL's CCM needs a new context for each frame, which would take half of a simulation's time. So this file builds
+ * CCM (RFC 3610) from two long-lived contexts. It does not run in constant time: never use it for real keys.
  */
 import { type Cipher as Context, createCipheriv } from "node:crypto";
 import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
@@ -10,7 +10,7 @@ import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 const BLOCK_BYTES = 16;
 const KEYS_MAX = 256;
 const KEPT_BYTES = 127;
-/** First bytes of the blocks: a length of two bytes; a tag of eight bytes too; and associated data. */
+/** The flag bytes of CCM's blocks. They encode a two-byte length field, an eight-byte tag, and associated data. */
 const COUNTER_FLAGS = 0x01;
 const TAG_FLAGS = 0x19;
 const HEAD_FLAG = 0x40;
@@ -33,7 +33,9 @@ class Key {
 	readonly bytes: Uint8Array;
 	private readonly ecb: Context;
 	private readonly cbc: Context;
-	/** The last block that `cbc` has made. It goes into the next one, so each message takes it out first. */
+	/**
+	 * The last block that `cbc` has produced. CBC chains it into the next block, so each new message cancels it first.
+	 */
 	private chain: Uint8Array = new Uint8Array(BLOCK_BYTES);
 
 	constructor(bytes: Uint8Array) {

@@ -11,16 +11,17 @@ import { checkLengths, encode, keyOf } from "../admin/user-records";
 import type { Board } from "./board";
 import { libraryOf, type ProfileName } from "./library";
 
-/** The id of the first one. Their addresses then stay clear of the members'. */
+/** The id of the first client board. It keeps their addresses clear of the members' addresses. */
 export const FIRST_CLIENT = 101;
 const CLIENTS_MAX = 100;
 
+/** The client boards of a test. They are not members, and use the store over the network. */
 export interface ClientsOptions {
-	/** Their main file. */
+	/** The main file of their program. */
 	readonly program: string | URL;
-	/** 1 to 100, by default 1. */
+	/** The number of client boards: 1 to 100, by default 1. */
 	readonly boards?: number;
-	/** They may read and write only keys that begin with it. By default all keys. */
+	/** The client boards may read and write only keys that begin with this prefix. By default they may use all keys. */
 	readonly prefix?: string;
 }
 
@@ -48,7 +49,7 @@ export function enrol({ chip, id }: Board, { prefix = "" }: ClientsOptions, site
 	chip.nvs.set(CONTACTS, site.members.map((member) => `${member.id}=${member.chip.address}`).join());
 	const key = keyOf(id);
 	const record = encode({ name: `client ${id}`, prefix: Buffer.from(prefix), rights: MAY_READ | MAY_WRITE, salt });
-	// No call of `Cluster` takes the key of a record.
+	// `Cluster` refuses the key of a client's record, so this uses the client directly.
 	const library = libraryOf(site.profile) as { promise: typeof promise };
 	return site.members[0].inside((runtime) =>
 		library.promise(runtime, {

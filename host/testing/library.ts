@@ -26,7 +26,7 @@ export function enter(boot: Boot): void {
 	running = boot;
 }
 
-/** Does something on a board. A rule may do that in the middle of another board's turn. */
+/** Runs a function on a board, and then returns to the previous one. A rule may do that during another board's turn. */
 export function on<Result>(boot: Boot, act: () => Result): Result {
 	const before = running;
 	running = boot;

@@ -11,13 +11,13 @@ export class TestNetwork extends Air {
 	/** The members, and behind them the boards that are only clients. */
 	boards: readonly Board[] = [];
 	members: readonly Board[] = [];
-	/** The board that runs now; null for a device that is none, and that reaches all boards. */
+	/** The board that is running. It is null for a sender that is not a board, which reaches all boards. */
 	sender: Board | null = null;
-	/** Boards reach each other if both are in it, or neither. */
+	/** One side of a split. Two boards reach each other if both are in this set, or neither is. */
 	apart: ReadonlySet<Board> = new Set();
 	/** The links that are not healthy. */
 	readonly links = new Map<Board | null, Link>();
-	/** Of a thousand datagrams, so many are lost, and as many come late. */
+	/** How many of a thousand datagrams are lost. The same number are delayed. */
 	lossPerMille = 0;
 	private late: { readonly dueMs: number; readonly board: Board; readonly datagram: Datagram }[] = [];
 	private readonly random: Random;

@@ -1,4 +1,4 @@
-/** The class `Cluster` of a simulated board. It tells the harness what the program does with it. */
+/** The class `Cluster` of a simulated board. It reports to the harness what the program does with it. */
 import type { LeadOptions } from "../../core/application/campaign";
 import type { Cluster } from "../../core/application/cluster";
 import { LEASE_SECONDS } from "../../core/application/lease";
@@ -35,7 +35,7 @@ function watched<Given extends Callback>(observer: Observer, name: string, callb
 	} as Given;
 }
 
-/** @returns the options of `lead` or `share`, with callbacks that tell the observer */
+/** @returns the options of `lead` or `share`, with callbacks that also notify the observer */
 function observedJob(observer: Observer, name: string, options: LeadOptions): LeadOptions {
 	if (typeof options?.onStart !== "function" || typeof options.onStop !== "function") return options;
 	const leaseMs = 1000 * (options.seconds ?? LEASE_SECONDS);

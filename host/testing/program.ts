@@ -17,7 +17,7 @@ export interface Program {
 	 * @returns what the default export has returned. A board does not wait for that
 	 */
 	run(provided: Provided, scope: object): Promise<{ readonly result: unknown }>;
-	/** @returns a text in which each frame of a stack trace names the file and the line that she wrote */
+	/** @returns the text with each frame of a stack trace mapped to the file and line of the program's source */
 	locate(text: string): string;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Settings that a board has before any leader answers, and their age.
+ * Settings that a board can read before any leader answers, and their age.
  *
- * After a start, a node cannot tell which entries of its log were committed. Its snapshot has only committed ones. So the
- * board takes a snapshot soon after a setting has changed, and the next boot reads the setting from there.
+ * After a boot, a node does not know which entries of its log were committed, but its snapshot contains only committed
+ * ones. So the board takes a snapshot soon after a setting has changed, and the next boot reads the setting from there.
  */
 
 import { compare } from "../../bytes";
@@ -25,33 +25,43 @@ import { SECONDS_MAX, SECONDS_MIN } from "../lease";
 import type { Activity, Runtime } from "../runtime";
 
 const SECONDS = 10;
-/** The board asks the leader so many times within `seconds`. */
+/** How many times the board asks the leader within `seconds`. */
 const PROBES = 4;
 /** Changes within this time share one snapshot. */
 const GATHER_MS = 20_000;
-/** A snapshot erases its sectors. So many may come in a row, and after those one in each pause: 96 a day. */
+/**
+ * Each snapshot erases flash sectors, so their rate is limited: a burst of this many, and then one per pause, or 96 a
+ * day.
+ */
 const SNAPSHOTS_AT_ONCE = 16;
 const SNAPSHOT_PAUSE_MS = 900_000;
 
+/** The options of `lastKnown`. */
 export interface LastKnownOptions {
-	/** The copy counts as current for so long after a leader has confirmed it: 3 to 300, by default 10. */
+	/** How long the copy counts as current after a leader has confirmed it: 3 to 300, by default 10. */
 	readonly seconds?: number;
-	/** Runs when the values have been read from flash, when one of them changes, and when `isCurrent` changes. */
+	/** Is called when the values have been read from flash, when one of them changes, and when `isCurrent` changes. */
 	onChange?(): unknown;
 }
 
-/** What `lastKnown` returns. */
+/** The settings that `lastKnown` keeps. */
 export interface LastKnown {
 	/**
-	 * As `Cluster.get`, but also before a leader has answered. The value was committed, and may be old.
-	 * @throws RangeError for a key without the prefix
+	 * Returns the last committed value of a key that this board knows. Unlike `Cluster.get`, it also works before a
+	 * leader has answered. The value may be old.
+	 * @returns the value, or `undefined` if the board does not know the key
+	 * @throws `RangeError` if the key does not begin with the prefix
 	 */
 	get(key: Data): string | undefined;
 	get(key: Data, options: AsBytes): Uint8Array | undefined;
-	/** The copy has every write that had ended so many milliseconds ago. Infinity until a leader has answered in this boot. */
+	/**
+	 * The age of this board's copy: it has every write that had finished this many milliseconds ago. It is `Infinity`
+	 * until a leader has answered since the boot.
+	 */
 	readonly ageMs: number;
 	/** True while `ageMs` is below `seconds`. */
 	readonly isCurrent: boolean;
+	/** Stops asking the leader, taking snapshots and calling `onChange`. */
 	close(): void;
 }
 
@@ -59,23 +69,28 @@ class Keeper extends Chore implements Activity, LastKnown {
 	isOver = false;
 	private readonly prefix: Uint8Array;
 	private readonly range: Range;
-	/** Any key within the prefix, whose linearizable read tells the leader's revision. */
+	/** An arbitrary key within the prefix. A linearizable read of it returns the leader's revision. */
 	private readonly probe: Uint8Array;
 	private readonly options: LastKnownOptions;
 	private readonly currentMs: number;
-	/** When the last read left that the copy has caught up with; and the same for a later read, with its revision. */
+	/** The send time of the latest read whose revision the copy has reached. */
 	private confirmedMs = -Infinity;
+	/** The send time of the latest read that was answered. */
 	private askedMs = -Infinity;
+	/** The revision in that answer. */
 	private askedRevision = 0;
 	private wasCurrent = false;
-	/** The revision of the last look. The keys' number and their latest change then: each change moves one of the two. */
+	/** The revision of the store at the last `look`. */
 	private lookedAt = -1;
+	/** The number of keys with the prefix at that revision. Every change alters either this or `latest`. */
 	private count = -1;
+	/** The highest modification revision of those keys. */
 	private latest = 0;
-	/** The index that a snapshot must reach to have all changes, and when it is due. */
+	/** The log index that a snapshot must reach to contain all changes. */
 	private unsavedIndex = 0;
+	/** When the next snapshot is due. */
 	private saveMs = Infinity;
-	/** When all snapshots so far are paid for by their pauses. */
+	/** For the rate limit: the time at which the pauses of all snapshots so far have passed. */
 	private paidMs = 0;
 
 	constructor(runtime: Runtime, prefix: Uint8Array, seconds: number, options: LastKnownOptions) {
@@ -126,8 +141,8 @@ class Keeper extends Chore implements Activity, LastKnown {
 		const hasChanged = store !== null && store.revision !== this.lookedAt && this.look(store);
 		if (member && hasChanged) this.plan(nowMs, member);
 		const saveMs = member && store !== null ? this.save(nowMs, member) : Infinity;
-		if (hasChanged || this.isCurrent !== this.wasCurrent) this.tell();
-		// Another answer would only move the revision that a slow copy has to reach.
+		if (hasChanged || this.isCurrent !== this.wasCurrent) this.notify();
+		// Do not ask again until the copy has caught up with the last answer, or a slow copy would chase a moving revision.
 		const probeMs = this.confirmedMs === this.askedMs ? this.attempt(nowMs, copy) : Infinity;
 		return Math.min(saveMs, probeMs, this.wasCurrent ? this.confirmedMs + this.currentMs : Infinity);
 	}
@@ -151,11 +166,15 @@ class Keeper extends Chore implements Activity, LastKnown {
 		return Math.max(nowMs + GATHER_MS, this.paidMs - (SNAPSHOTS_AT_ONCE - 1) * SNAPSHOT_PAUSE_MS);
 	}
 
-	/** Begins the snapshot that is due. @returns when it wants to look again */
+	/**
+	 * Begins a snapshot if one is due.
+	 * @returns when to check again
+	 */
 	private save(nowMs: number, { comparison, raft, snapshots }: Member): number {
 		if (raft.snapshot.index >= this.unsavedIndex) this.saveMs = Infinity;
 		if (nowMs < this.saveMs) return this.saveMs;
-		// An own snapshot would end an incoming one, and a state that may be wrong must not get onto the flash.
+		// Taking a snapshot would abort one that is being received, and a state that may be wrong must not be written to
+		// flash.
 		if (!(snapshots.writing || snapshots.opening || isReceivingSnapshot(raft) || comparison.isInDoubt())) {
 			snapshots.take();
 			this.runtime.host.wake();
@@ -165,7 +184,7 @@ class Keeper extends Chore implements Activity, LastKnown {
 		return this.saveMs;
 	}
 
-	private tell(): void {
+	private notify(): void {
 		this.wasCurrent = this.isCurrent;
 		guarded(this.runtime, CALLBACK_WATCH, "onChange of lastKnown", () => this.options.onChange?.());
 	}
@@ -183,10 +202,20 @@ class Keeper extends Chore implements Activity, LastKnown {
 }
 
 /**
- * Keeps the keys with a prefix readable through a start without a leader, and tells how old this board's copy is.
- * @param prefix of settings, which change a few times a day. Each change costs a snapshot
+ * Keeps settings readable when the board boots without a leader, for example while the router is down. It also reports
+ * how old this board's copy is. The board saves a change to flash 20 s after it, or later if changes are frequent, so a
+ * power cut within that time brings back the earlier value.
+ * @param prefix selects the keys. Use it for settings that change a few times a day, because each change costs a
+ * snapshot
  * @example
- * const settings = lastKnown(cluster, "settings/", { onChange: () => heater.write(settings.get("settings/heat") === "on") });
+ * import { lastKnown } from "balsa/recipes";
+ *
+ * const settings = lastKnown(cluster, "settings/", {
+ * 	onChange() {
+ * 		trace("heating is ", settings.get("settings/heat") ?? "off", "\n"); // heating is on
+ * 	},
+ * });
+ * await cluster.put("settings/heat", "on");
  */
 export function lastKnown(cluster: Cluster, prefix: Data, options: LastKnownOptions = {}): LastKnown {
 	const runtime = Cluster.runtimeOf(cluster, "lastKnown");

@@ -1,6 +1,6 @@
 /**
- * A queue whose item stays in the store until a board has finished it. A board takes an item by a claim under its lease, so
- * the item returns when the board dies or is cut off:
+ * A work queue in which an item stays in the store until a board has finished it. A board takes an item by writing a
+ * claim that is attached to its lease, so the item returns to the queue if the board dies or is cut off:
  *
  *   jobs/00000000002a         pushed when the store had revision 42, so the keys sort by age
  *   jobs/00000000002a/taken   its claim, which names the board
@@ -24,35 +24,49 @@ const CLAIM = "/taken";
 /** Bytes that the key of a claim has after the name of its queue. */
 const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;
 const CAPACITY = 32;
-/** After a claim has failed; and after the store had no room for it, because each such refusal wears the flash. */
+/** The pause after a failed claim. */
 const PAUSE_MS = 500;
+/** The pause after the store had no room for a claim. It is longer, because each such refusal wears the flash. */
 const FULL_PAUSE_MS = 10_000;
 
+/** The options of `new Queue()`. */
 export interface QueueOptions {
-	/** How long an item stays away after its board has died: 3 to 300, by default 5. */
+	/** How long it takes until the item of a dead board returns to the queue: 3 to 300, by default 5. */
 	readonly seconds?: number;
-	/** With so many items `push` rejects with NO_SPACE, by default 32. A queue that fills the store has no room for a claim. */
+	/**
+	 * The number of items at which `push` rejects with `NO_SPACE`, by default 32. Leave room in the store, because taking
+	 * an item needs one more key.
+	 */
 	readonly capacity?: number;
 }
 
-/** What `Item.finish` changes in the same transaction. */
+/** Changes that `Item.finish` makes in the same transaction in which it removes the item. */
 export interface ItemChanges {
-	/** By key of a counter: the whole number to add. */
+	/** Counters to change: for each key, the whole number to add. */
 	readonly add?: Readonly<Record<string, number>>;
+	/** The keys to set, with their values. */
 	readonly put?: Readonly<Record<string, Data>>;
 }
 
-/** What `Queue.take` gives. Call `finish` or `release`, or the board keeps the item for as long as it has its lease. */
+/**
+ * An item that this board has taken from a `Queue`. Always call `finish` or `release`. Otherwise the board keeps the
+ * item for as long as its lease lives.
+ */
 export interface Item<Value = string> {
+	/** The value that was given to `push`. */
 	readonly value: Value;
-	/** False once this board has given the item up, or can no longer rely on its lease. Another board may then get the item. */
+	/**
+	 * False once this board has finished or released the item, or cannot rely on its lease. Another board may then get
+	 * the item, so check this during long work.
+	 */
 	readonly isHeld: boolean;
 	/**
-	 * Removes the item and makes the changes, all or nothing. It waits as long as an outage lasts.
-	 * @returns false if the item had returned to the queue; then nothing has changed
+	 * Removes the item from the queue and makes the given changes, atomically. During an outage it waits.
+	 * @returns true if the item is finished, and false if it had already returned to the queue, in which case nothing has
+	 * changed
 	 */
 	finish(changes?: ItemChanges): Promise<boolean>;
-	/** Returns the item to its place in the queue. */
+	/** Returns the item to its old position in the queue, so that any board can take it. */
 	release(): Promise<void>;
 }
 
@@ -63,7 +77,7 @@ class Claim<Value> implements Item<Value> {
 	readonly #lease: Lease;
 	/** 0 once the item is given up. */
 	#leaseId: number;
-	/** The value of the claim. It tells this claim from a later one of the same item. */
+	/** The value of the claim. It distinguishes this claim from a later claim of the same item. */
 	readonly #mark: Uint8Array;
 
 	/** Adds the claim to a draft. */
@@ -104,7 +118,10 @@ class Claim<Value> implements Item<Value> {
 		await this.#end("releasing the item", async () => {});
 	}
 
-	/** Deletes the claim. @returns false if it was gone */
+	/**
+	 * Deletes the claim.
+	 * @returns false if the claim was already gone
+	 */
 	async #end(subject: string, addChanges: (draft: Draft) => Promise<void>): Promise<boolean> {
 		const claim = keyOf(this.#key, CLAIM);
 		const isEnded = await this.#receipts.write(subject, async (draft) => {
@@ -119,12 +136,18 @@ class Claim<Value> implements Item<Value> {
 }
 
 /**
- * A queue that all boards share. Each item is finished exactly once, but several boards may have begun it.
+ * A work queue that all boards share. If a board dies while it works on an item, the item returns to the queue and
+ * another board takes it. So the work may be started more than once, but each item is finished exactly once.
  * @example
+ * import { Queue } from "balsa/recipes";
+ *
  * const jobs = new Queue(cluster, "jobs");
  * await jobs.push("water bed 3");
+ *
  * const item = await jobs.take();
+ * trace(item.value, "\n"); // water bed 3
  * await item.finish({ add: { "jobs-done": 1 } });
+ * trace(cluster.get("jobs-done"), " done\n"); // 1 done
  */
 export class Queue {
 	readonly #receipts: Receipts;
@@ -132,7 +155,10 @@ export class Queue {
 	readonly #seconds: number;
 	readonly #capacity: number;
 
-	/** @param name the keys of the queue begin with it and a slash */
+	/**
+	 * Opens a queue. All boards that give the same name share it.
+	 * @param name the keys of the queue begin with this name and a slash
+	 */
 	constructor(cluster: Cluster, name: Data, options: QueueOptions = {}) {
 		this.#receipts = Receipts.of(cluster, "Queue", true);
 		const { limits } = this.#receipts.runtime.host;
@@ -147,7 +173,18 @@ export class Queue {
 		checkRange(this.#capacity, "capacity", 1, limits.keys);
 	}
 
-	/** Adds an item at the end, exactly once. It waits as long as an outage lasts. */
+	/**
+	 * Adds an item at the end of the queue, exactly once. During an outage it waits.
+	 * @throws `ClusterError` with the code `NO_SPACE` if the queue or the store is full
+	 * @example
+	 * import { Queue } from "balsa/recipes";
+	 *
+	 * const jobs = new Queue(cluster, "jobs", { capacity: 1 });
+	 * await jobs.push("bed 3");
+	 * await jobs.push("bed 4").catch((error) => {
+	 * 	trace(error.code, "\n"); // NO_SPACE
+	 * });
+	 */
 	async push(value: Data): Promise<void> {
 		const receipts = this.#receipts;
 		const bytes = valueFrom(value, receipts.runtime.host.limits);
@@ -163,25 +200,36 @@ export class Queue {
 		});
 	}
 
-	/** Takes the oldest item that no board holds. It waits until there is one, also through outages. */
+	/**
+	 * Takes the oldest item that no board holds. It waits until there is such an item, however long that takes.
+	 * @example
+	 * import { Queue } from "balsa/recipes";
+	 *
+	 * const jobs = new Queue(cluster, "jobs");
+	 * await jobs.push("bed 3");
+	 * const item = await jobs.take();
+	 * await item.release(); // This board cannot do the work after all.
+	 * trace((await jobs.take()).value, "\n"); // bed 3
+	 */
 	take(): Promise<Item>;
 	take(options: AsBytes): Promise<Item<Uint8Array>>;
 	async take(options: { readonly bytes?: boolean } = {}): Promise<Item<string | Uint8Array>> {
 		checkOptions(options, { bytes: "boolean" });
 		const receipts = this.#receipts;
-		for (let hasTold = false; ; ) {
+		for (let hasWarned = false; ; ) {
 			if (receipts.isOver) throw new ClusterError(CLOSED, "take");
 			const lease = await this.#untilFree();
 			try {
 				const item = await receipts.write("take", (draft) => this.#claim(draft, lease, options.bytes === true));
-				// An outage may have come between the claim and its answer. The next renewal tells whether the lease has survived.
+				// There may have been an outage between the claim and its answer. The next renewal shows whether the lease has
+				// survived.
 				await until(receipts.runtime, "take", () => receipts.runtime.nowMs < lease.untilMs);
 				if (item?.isHeld) return item;
 			} catch (error) {
 				if (!(error instanceof ClusterError) || receipts.isOver) throw error;
 				const isFull = error.code === "NO_SPACE";
-				if (isFull && !hasTold) receipts.runtime.host.print("take waits for room in the cluster: NO_SPACE");
-				hasTold ||= isFull;
+				if (isFull && !hasWarned) receipts.runtime.host.print("take waits for room in the cluster: NO_SPACE");
+				hasWarned ||= isFull;
 				await receipts.pause(isFull ? FULL_PAUSE_MS : PAUSE_MS);
 			}
 		}
@@ -220,7 +268,7 @@ export class Queue {
 		return undefined;
 	}
 
-	/** @returns the keys of the items, the oldest first. Other keys may have a name below the queue's */
+	/** @returns the keys of the items, oldest first. It skips other keys that begin with the queue's name */
 	*#items(store: Store | null): Iterable<Uint8Array> {
 		for (const { keys, view } of keysWith(this.#prefix, () => store)) {
 			const key = keys.bytes.slice(view.found.keyOffset, view.found.keyOffset + view.found.keyLength);

@@ -1,13 +1,14 @@
 /**
- * Writes that happen exactly once, however long an outage lasts. A write whose answer is lost may have been applied, and the
- * value does not tell, because another board may have changed it since. So each write also puts a random stamp into a key
- * that only this board writes, its receipt:
+ * Writes that happen exactly once, however long an outage lasts. A write whose answer is lost may have been applied.
+ * Reading the value does not settle that, because another board may have changed it since. So each write also puts a
+ * random stamp into the board's receipt, a key that only this board writes:
  *
  *   read the receipt ──▶ it has this write's stamp ──▶ done
  *          ▲        └──▶ read the values, and send: if neither they nor the receipt have changed, put both
  *          └──────────── a condition did not hold
  *
- * The condition on the receipt lets at most one attempt through. A board has one receipt, so its writes take turns.
+ * The condition on the receipt lets at most one attempt succeed. A board has only one receipt, so its writes run one
+ * after the other.
  */
 import { bytesOf } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
@@ -21,20 +22,23 @@ import type { Activity, Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import { until } from "../waiting";
 
-/** Before a failed call is made again; and at most, before the next attempt after a conflict. */
+/** The pause before a failed call is repeated. It is also the upper bound of the random backoff after a conflict. */
 const PAUSE_MS = 250;
 
 /** A key as the leader has it. */
 export interface Reading {
 	/** undefined if the key is missing. */
 	readonly value: Uint8Array | undefined;
-	/** Of the key's last change; 0 if it is missing. */
+	/** The revision of the key's last change; 0 if the key is missing. */
 	readonly modRevision: number;
-	/** Of the store. */
+	/** The revision of the store. */
 	readonly revision: number;
 }
 
-/** Reads what a write depends on, and adds conditions and changes to the draft. @returns undefined to give the write up */
+/**
+ * Reads what a write depends on, and adds conditions and changes to the draft.
+ * @returns undefined to abandon the write
+ */
 type Plan<Result> = (draft: Draft) => Promise<Result | undefined>;
 
 export class Receipts implements Activity {
@@ -42,8 +46,9 @@ export class Receipts implements Activity {
 	readonly runtime: Runtime;
 	private readonly cluster: Cluster;
 	private readonly leases: Lease[] = [];
-	/** The writes that have not ended, and the end of the last one. */
+	/** The number of writes that have not ended. */
 	private count = 0;
+	/** The promise of the last of those writes. */
 	private last: Promise<unknown> | null = null;
 	/** True while an attempt of the present write may have been applied. */
 	private isInDoubt = false;
@@ -53,7 +58,7 @@ export class Receipts implements Activity {
 		this.runtime = runtime;
 	}
 
-	/** @returns the one object of the board */
+	/** @returns the board's only `Receipts`, which the first call makes */
 	static of(cluster: Cluster, verb: string, needsCopy: boolean): Receipts {
 		const runtime = Cluster.runtimeOf(cluster, verb, needsCopy);
 		const found = runtime.activities.find((one) => one instanceof Receipts) as Receipts | undefined;
@@ -69,7 +74,10 @@ export class Receipts implements Activity {
 		this.isOver = true;
 	}
 
-	/** @returns the board's lease of this time. It is kept until the close, because a lease for each use would cost two more writes */
+	/**
+	 * Returns the board's lease of this length. It is kept until `close`, because a new lease for each use would cost two
+	 * more writes.
+	 */
 	lease(seconds: number): Lease {
 		const { leases, runtime } = this;
 		return leases.find((lease) => lease.seconds === seconds) ?? leases[leases.push(Lease.hold(runtime, seconds)) - 1];
@@ -89,7 +97,10 @@ export class Receipts implements Activity {
 		);
 	}
 
-	/** Call it before a write of which a program can begin any number. @throws ClusterError BUSY if too many wait */
+	/**
+	 * Limits the number of waiting writes. Call it before each write that a program could start any number of times.
+	 * @throws ClusterError BUSY if too many writes wait
+	 */
 	checkRoom(subject: string): void {
 		if (this.count >= CALLS_MAX) throw new ClusterError(BUSY, subject);
 	}
@@ -121,13 +132,13 @@ export class Receipts implements Activity {
 			for (;;) {
 				const { modRevision, value } = await this.read(key);
 				if (value !== undefined && textFrom(value, 0, value.length) === stamp) return result;
-				// The receipt may now be that of a write after the close.
+				// After `close`, a later write may have replaced the receipt, so a missing stamp proves nothing.
 				if (this.isOver) throw new ClusterError(CLOSED, subject);
 				this.isInDoubt = false;
 				const draft = new Draft(limits).expect(key, TARGET_MOD_REVISION, modRevision).set(key, bytesOf(stamp));
 				result = await plan(draft);
 				if (result === undefined || (await this.insist(() => this.send(draft)))) return result;
-				// Boards that have met once would meet again.
+				// A random backoff, so that two boards that have collided do not collide again.
 				await this.pause(entropy.random32() % PAUSE_MS);
 			}
 		} catch (error) {
@@ -142,7 +153,7 @@ export class Receipts implements Activity {
 			return await this.cluster.transaction(draft);
 		} catch (error) {
 			if (error instanceof ClusterError && error.mayHaveHappened) this.isInDoubt = true;
-			// A refusal says nothing about an earlier copy. The receipt will.
+			// A refusal does not show whether an earlier attempt was applied. The next read of the receipt will.
 			else if (this.isInDoubt && !isOutage(error)) return false;
 			throw error;
 		}

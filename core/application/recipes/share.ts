@@ -1,11 +1,12 @@
 /**
- * A budget that boards share. It is the line of `lead`, in which each place has an amount as its value:
+ * A budget that boards share. It uses the same queue of waiters as `lead`, and the value of each waiter is its amount:
  *
  *   fuse/r00000000002a = 16   has its share
  *   fuse/r000000000031 = 16   has its share, because 16 + 16 is within the total of 32
  *   fuse/r000000000033 = 10   waits
  *
- * The older places can only go, so a copy that is behind never shows too little (../campaign.ts).
+ * Older waiters can only leave the queue, so a copy that is behind never underestimates what is in use
+ * (../campaign.ts).
  */
 import { SHARING } from "../../client/recipes/line";
 import { SORTABLE_BYTES } from "../../client/recipes/names";
@@ -15,8 +16,9 @@ import { Cluster } from "../cluster";
 import { checkOptions, checkRange, type Data, keyFrom, textFrom } from "../data";
 import type { Runtime } from "../runtime";
 
+/** The options of `share`. */
 export interface ShareOptions extends Omit<LeadOptions, "label"> {
-	/** What all boards may have together: a whole number. Give the same on each board. */
+	/** The budget of all boards together, as a whole number. Give the same total on every board. */
 	readonly total: number;
 	/** What this board needs: a whole number up to `total`. By default 1, which makes the budget a semaphore. */
 	readonly amount?: number;
@@ -42,7 +44,7 @@ class Share extends Campaign {
 		return this.left;
 	}
 
-	/** A place of `lead` or of a lock takes everything, and so does one whose value somebody has overwritten with words. */
+	/** A waiter of `lead` or of a lock uses the whole budget. So does a waiter whose value is not a number. */
 	protected override amountOf({ keys, view: { found } }: Store): number {
 		const kind = textFrom(keys.bytes, found.keyOffset + found.keyLength - SORTABLE_BYTES - 1, 1);
 		const text = textFrom(keys.bytes, found.valueOffset, found.valueLength);
@@ -51,9 +53,24 @@ class Share extends Campaign {
 }
 
 /**
- * Asks for a part of a budget until `close()`. The amounts of all boards between `onStart` and `onStop` never exceed the
- * total, within the bounds of `lead`. Boards get their shares in the order in which they have asked.
- * @example const mine = share(cluster, "fuse", { total: 32, amount: 16, onStart: switchOn, onStop: switchOff });
+ * Asks for a part of a budget that the boards share, such as the current that one fuse allows. The amounts of all
+ * boards that are between `onStart` and `onStop` never exceed the total, under the same conditions as for
+ * `Cluster.lead`. Boards get their shares in the order in which they asked.
+ * @param name identifies the budget
+ * @returns an object whose `close()` gives the share back
+ * @example
+ * import { share } from "balsa/recipes";
+ *
+ * share(cluster, "fuse", {
+ * 	total: 32,
+ * 	amount: 16,
+ * 	onStart() {
+ * 		trace("charging with 16 A\n"); // charging with 16 A
+ * 	},
+ * 	onStop() {
+ * 		trace("not charging\n");
+ * 	},
+ * });
  */
 export function share(cluster: Cluster, name: Data, options: ShareOptions): Leadership {
 	const runtime = Cluster.runtimeOf(cluster, "share");

@@ -5,7 +5,10 @@ import { checkOptions, type Data, keyFrom, textFrom, valueFrom } from "../data";
 import type { Draft } from "../transaction";
 import { Receipts } from "./receipts";
 
-/** Reads a key, and lets the draft replace its value unless it has changed by then. @returns what `change` has returned */
+/**
+ * Reads a key, and adds its new value to the draft, on the condition that the key has not changed in between.
+ * @returns what `change` has returned
+ */
 export async function planUpdate<Next extends Data | undefined>(
 	receipts: Receipts,
 	draft: Draft,
@@ -21,11 +24,16 @@ export async function planUpdate<Next extends Data | undefined>(
 }
 
 /**
- * Replaces a value by a function of that value, exactly once. It waits as long as an outage lasts.
- * @param change gets undefined for a missing key, and returns undefined to delete the key. It runs again after a conflict
- * with another board, so it must have no effects. If it throws, nothing changes
+ * Computes a key's new value from its current value, and writes it exactly once. During an outage it waits.
+ * @param change gets the current value, or `undefined` for a missing key. It returns the new value, or `undefined` to
+ * delete the key. It is called again if another board has changed the key in between, so it must have no side effects.
+ * If it throws, nothing changes
  * @returns the new value
- * @example await update(cluster, "mode", (mode) => (mode === "on" ? "off" : "on"));
+ * @example
+ * import { update } from "balsa/recipes";
+ *
+ * const mode = await update(cluster, "mode", (old) => (old === "on" ? "off" : "on"));
+ * trace(mode, "\n"); // on
  */
 export function update<Next extends Data | undefined>(
 	cluster: Cluster,
@@ -67,9 +75,15 @@ export function adding(amount: number): (value: Uint8Array | undefined) => strin
 }
 
 /**
- * Adds a whole number to a counter, exactly once. A missing key counts as 0. It waits as long as an outage lasts.
- * @returns the sum
- * @example const visitor = await add(cluster, "visitors");
+ * Adds a whole number to a counter, exactly once. The counter is a key whose value is a decimal number, and a missing
+ * key counts as 0. During an outage the call waits.
+ * @returns the new value of the counter
+ * @throws `RangeError` if the key's value is not a whole number
+ * @example
+ * import { add } from "balsa/recipes";
+ *
+ * await add(cluster, "stock", 10);
+ * trace(await add(cluster, "stock", -3), "\n"); // 7
  */
 export async function add(cluster: Cluster, key: Data, amount = 1): Promise<number> {
 	return Number(await update(cluster, key, adding(amount), { bytes: true }));

@@ -18,7 +18,7 @@ const DEEP_SLEEP = 8;
 /** As in console.c. */
 const INPUT_BYTES = 1024;
 const ERASE_MS = 45;
-/** Of NVS: released boards have their settings there. */
+/** The namespace in NVS. It must not change, because boards with released firmware have their settings there. */
 const NAMESPACE = "balsa";
 
 export class Chip {
@@ -39,9 +39,12 @@ export class Chip {
 	timers = this.newTimers();
 	/** The chip's own clock, since its boot. */
 	uptimeMs = 0;
-	/** The time of the air at which this turn has arrived. It is ahead after the script has held the chip up. */
+	/**
+	 * The simulated time that this chip has reached. It is ahead of the network's time after the program has stalled the
+	 * chip.
+	 */
 	turnMs = 0;
-	/** The power fails during the write after so many. */
+	/** How many more writes succeed. The power fails during the next write after them. */
 	writesLeft = Infinity;
 	/** When the chip wakes from deep sleep; Infinity while it is not in it. */
 	wakeMs = Infinity;
@@ -59,7 +62,10 @@ export class Chip {
 	private busyUntilMs = 0;
 	private isRestarting = false;
 
-	/** The chip is off until `boot`. @param number 1 to 240: the end of its MAC; its address ends in 10 more */
+	/**
+	 * The chip is off until `boot`.
+	 * @param number 1 to 240. It is the last byte of the MAC address, and the IP address ends in `number + 10`
+	 */
 	constructor(air: Air, number: number, seed = number, partitionBytes = PARTITION_BYTES) {
 		this.flash = new SimulatedFlash(partitionBytes, 4096);
 		this.air = air;
@@ -166,7 +172,10 @@ export class Chip {
 		return new Timers({ milliseconds: () => this.uptimeMs, delay: (milliseconds) => this.holdUp(milliseconds) });
 	}
 
-	/** The firmware may catch the cut and run on, but it can no longer write or print. Other exceptions fail the test. */
+	/**
+	 * The firmware may catch the exception of a power cut and keep running, but it cannot write or print afterwards.
+	 * Other exceptions fail the test.
+	 */
 	private untilCut(work: () => void): void {
 		try {
 			work();

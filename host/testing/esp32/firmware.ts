@@ -6,14 +6,22 @@ import { sourceRoot } from "../../build/board-modules";
 
 /** By the last part of their names. */
 export type Modules = Readonly<Record<string, unknown>>;
-/** Evaluates a bundle. @param globals its `globalThis` @returns its exports */
+/**
+ * Evaluates a bundle.
+ * @param globals the bundle's `globalThis`
+ * @returns the bundle's exports
+ */
 type Load = (modules: Modules, globals: object) => Record<string, unknown>;
 
 const ENTRIES = Object.freeze({ M: "firmware/main.ts", F: "firmware/main-lsm.ts" });
 export type FirmwareName = keyof typeof ENTRIES;
 const loaders = new Map<FirmwareName, Load>();
 
-/** @param entry path from the root of the sources @param others paths of files whose named exports are added */
+/**
+ * Bundles the firmware.
+ * @param entry a path from the root of the sources
+ * @param others paths of files whose named exports are added
+ */
 export function compileFirmware(entry: string, ...others: string[]): Load {
 	const root = sourceRoot();
 	const exports = [entry, ...others].map((path) => `export * from "./${path}";`);

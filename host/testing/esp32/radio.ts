@@ -76,7 +76,7 @@ export class Radio {
 		if (this.address === "" || this.isForgotten) return;
 		const { own } = this;
 		if (datagram.from === own || (datagram.to !== own && datagram.to !== MDNS_GROUP)) return;
-		// The rings of the drivers hold about so many.
+		// The receive rings of the real drivers hold about this many datagrams.
 		for (const [socket, room] of [
 			[this.node, 150],
 			[this.multicast, 7],

@@ -7,7 +7,7 @@ export type Fault = (stage: Stage, random: Random) => Promise<void>;
 
 /** A call of `Cluster` gives up after 10 s. */
 const CALL_MS = 10_500;
-/** The others need up to so long after a lease has ended, if they must elect a leader first. */
+/** How long the other boards may need to take over after a lease has ended, if they must elect a leader first. */
 const TAKEOVER_MS = 6000;
 
 function some({ boards }: Stage, random: Random): Board[] {
@@ -18,11 +18,14 @@ function named(...boards: Board[]): string {
 	return `board ${boards.map(({ id }) => id).join(", ")}`;
 }
 
-/** @param begin returns what it did, in words @returns a fault that often still lasts when the next one comes */
+/**
+ * Makes a fault that often still lasts when the next fault begins.
+ * @param begin starts the fault, and returns its description
+ */
 function lasting(begin: (stage: Stage, random: Random) => string): Fault {
 	return async (stage, random) => {
 		const pause = () => stage.pass(random.chance(250) ? stage.goalMs + 1000 : random.below(6000));
-		stage.tell(begin(stage, random));
+		stage.record(begin(stage, random));
 		await pause();
 		if (random.chance(400)) return;
 		stage.repair();
@@ -30,12 +33,12 @@ function lasting(begin: (stage: Stage, random: Random) => string): Fault {
 	};
 }
 
-/** The board may or may not have stopped its job by then, but it still has its lease. */
+/** A duration after which the board still has its lease, although it may have stopped its job. */
 function underLease(leaseMs: number, random: Random): number {
 	return leaseMs - random.between(500, 2000);
 }
 
-/** Another board has taken the job by then. */
+/** A duration after which another board has taken the job. */
 function overLease(leaseMs: number, random: Random): number {
 	return leaseMs + TAKEOVER_MS + random.below(3000);
 }
@@ -44,12 +47,15 @@ function aroundLease(leaseMs: number, random: Random): number {
 	return random.chance(300) ? underLease(leaseMs, random) : leaseMs + random.below(TAKEOVER_MS + 3000);
 }
 
-/** @param begin returns what it did, in words @returns a fault that hits the board that leads, and ends by itself */
+/**
+ * Makes a fault that hits the holder of a job, and is repaired after a while.
+ * @param begin starts the fault, and returns its description
+ */
 function aimed(begin: (board: Board, stage: Stage, random: Random) => string, durationOf = aroundLease): Fault {
 	return async (stage, random) => {
 		const { board, leaseMs } = await stage.leader(random);
 		const durationMs = durationOf(leaseMs, random);
-		stage.tell(`${named(board)}: ${begin(board, stage, random)} for ${seconds(durationMs)}`);
+		stage.record(`${named(board)}: ${begin(board, stage, random)} for ${seconds(durationMs)}`);
 		await stage.pass(durationMs);
 		stage.repair();
 		await stage.pass(random.below(3000));
@@ -68,7 +74,8 @@ function cutOff(board: Board, { boards }: Stage): string {
 function atWrite(outcome: string, hit: (board: Board) => string, durationMs: number): Fault {
 	return async (stage, random) => {
 		const { hooks } = stage.boards;
-		// The first write of a board may have to open a session, and then nothing of the write itself is under way.
+		// Skip each board's first write. It may have to open a session first, and then the fault would miss the write
+		// itself.
 		const writers = new Set<Board>();
 		let isHit = false;
 		await stage.leader(random);
@@ -76,7 +83,7 @@ function atWrite(outcome: string, hit: (board: Board) => string, durationMs: num
 			if (reached === "done") writers.add(board);
 			if (isHit || reached !== outcome || !writers.has(board)) return;
 			isHit = true;
-			stage.tell(`${named(board)}: ${hit(board)}`);
+			stage.record(`${named(board)}: ${hit(board)}`);
 		};
 		await stage.pass(CALL_MS, () => isHit);
 		hooks.onWrite = () => {};
@@ -88,7 +95,7 @@ function atWrite(outcome: string, hit: (board: Board) => string, durationMs: num
 const pauseLeader: Fault = async (stage, random) => {
 	const { board, leaseMs } = await stage.leader(random);
 	const durationMs = Math.min(aroundLease(leaseMs, random), stage.pauseMs);
-	stage.tell(`${named(board)}: its script is held up for ${seconds(durationMs)}`);
+	stage.record(`${named(board)}: its script is held up for ${seconds(durationMs)}`);
 	board.pause(durationMs);
 	await stage.pass(durationMs + random.below(3000));
 };
@@ -97,16 +104,16 @@ const brownOuts: Fault = async (stage, random) => {
 	const { board } = await stage.leader(random);
 	const boots = random.between(2, 5);
 	for (let boot = 1; boot <= boots; boot++) {
-		stage.tell(`${named(board)}: a brown-out restarts it`);
+		stage.record(`${named(board)}: a brown-out restarts it`);
 		board.powerOn();
 		await stage.pass(random.between(100, 4000));
 	}
 };
 
-/** Each run has it, because it finds the most mistakes. */
+/** Every run includes this fault, because it finds the most mistakes. */
 export const TAKEOVER: Fault = aimed(cutOff, overLease);
 
-/** Each run with a workload has it, because few other faults end a call with OUTCOME_UNKNOWN. */
+/** Every run with a workload includes this fault, because few others make a call end with OUTCOME_UNKNOWN. */
 export const LOST_ANSWER: Fault = atWrite(
 	"",
 	(board) => {

@@ -14,19 +14,31 @@ const EVENTS = 10;
 const LEASE_MS = 1000 * LEASE_SECONDS;
 
 export interface StageOptions {
-	/** Must hold whenever most boards have been able to talk for `goalMs`, and no fault has come in that time. */
+	/**
+	 * A condition that the boards must reach. It must hold whenever a majority has been able to communicate for `goalMs`
+	 * without a new fault.
+	 */
 	readonly goal?: Rule;
-	/** By default 12,200: five seconds of a lease, and three election timeouts. */
+	/**
+	 * How long the boards may take to reach the goal. By default 12,200 ms: a lease of five seconds, and three election
+	 * timeouts.
+	 */
 	readonly goalMs?: number;
 	/**
-	 * Presses buttons and sets inputs. It is called about once a second while there are faults.
-	 * @param random gives a whole number below its argument, which the seed repeats
+	 * Exercises the program, for example by pressing buttons. It is called about once a second while there are faults.
+	 * @param random returns a whole number below its argument. The same seed gives the same numbers
 	 */
 	readonly workload?: (boards: Boards, random: (bound: number) => number) => unknown;
-	/** Must hold at the end of a run, when the faults and the workload have been over for `goalMs`. */
+	/**
+	 * A condition that must hold at the end of each run, `goalMs` after the last fault and the last call of the workload.
+	 */
 	readonly atEnd?: Rule;
-	/** The longest time for which a fault holds up a board's script. By default 500, which is within the bounds of `lead`. */
+	/**
+	 * The longest time for which a fault stalls a board's program. By default 500 ms, which is within the bounds that
+	 * `lead` relies on.
+	 */
 	readonly pauseMs?: number;
+	/** Gets each line that a board prints, and a line for each fault. */
 	readonly log?: (line: string) => void;
 }
 
@@ -43,7 +55,7 @@ export class Stage {
 	readonly #random: Random;
 	readonly #faults: Line[] = [];
 	readonly #events: Line[] = [];
-	/** Since when nothing has happened that excuses the goal. */
+	/** The last time at which a fault or an outage excused the boards from the goal. */
 	#calmMs = 0;
 	#workloadMs = 0;
 
@@ -66,7 +78,7 @@ export class Stage {
 	}
 
 	/** Records a fault or a repair that begins now. */
-	tell(text: string): void {
+	record(text: string): void {
 		this.#calmMs = this.boards.nowMs;
 		this.#faults.push({ atMs: this.#calmMs, text });
 		this.#options.log?.(`${seconds(this.#calmMs)}: ${text}`);
@@ -76,7 +88,7 @@ export class Stage {
 		const { boards } = this;
 		const { all, network } = boards;
 		const isWhole = all.every(({ chip }) => chip.isOn && chip.writesLeft === Infinity) && network.apart.size === 0;
-		if (!isWhole || !network.hasMajority) this.tell("power and network are back");
+		if (!isWhole || !network.hasMajority) this.record("power and network are back");
 		boards.heal();
 		boards.setWifi(true);
 		network.lossPerMille = 0;

@@ -11,18 +11,23 @@ const FAULTS = 6;
 /** A longer plan is not shrunk, because each of its faults would cost another run. */
 const SHRUNK_FAULTS_MAX = 30;
 
+/** The options of `tryFaults`, which include those of `Boards.start`. */
 export interface FaultOptions extends BoardsOptions, StageOptions {
-	/** How many seeds to run, from `seed` on. By default 20; or 1 if `seed` is given. */
+	/** The number of runs, with consecutive seeds from `seed` on. By default 20, or 1 if `seed` is given. */
 	readonly seeds?: number;
-	/** Faults in each run, by default 6. */
+	/** The number of faults in each run, by default 6. */
 	readonly faults?: number;
 }
 
-/** A run has failed. Its message has the faults that led to that, and the command that repeats the run. */
+/**
+ * The error of `tryFaults`. Its message lists the faults that led to the failure, and the command that repeats the run.
+ */
 export class RuleBroken extends Error {
 	override readonly name = "RuleBroken";
+	/** The seed of the run that failed. */
 	readonly seed: number;
 
+	/** @internal */
 	constructor(seed: number, story: readonly string[], cause: unknown) {
 		const what = cause instanceof Error ? cause.message : String(cause);
 		const again = `Repeat it with the options seed: ${seed}, log: console.log, or with: BALSA_SEED=${seed} ${command()}`;
@@ -49,7 +54,9 @@ interface Failure {
 	readonly plan: Plan;
 }
 
-/** No kind comes a second time before all have come, so that few seeds try them all. */
+/**
+ * Chooses the faults of a run. No kind is repeated until all kinds have been used, so that a few seeds cover them all.
+ */
 function planOf(seed: number, count: number, hasWorkload: boolean): Plan {
 	const random = new Random(~seed);
 	const faults = hasWorkload ? [TAKEOVER, LOST_ANSWER] : [TAKEOVER];
@@ -77,7 +84,10 @@ async function run(options: FaultOptions, programs: Programs, seed: number, plan
 	}
 }
 
-/** Looks for one fault of the plan that fails in the same way by itself. Else it leaves out each fault that is not needed. */
+/**
+ * Shrinks a failing plan. It first looks for a single fault that causes the same failure, and otherwise drops each
+ * fault that the failure does not need.
+ */
 async function shrunk(failure: Failure, plan: Plan, repeat: (plan: Plan) => Promise<Failure | null>): Promise<Failure> {
 	const kindOf = ({ error }: Failure) => String(error).split("\n")[0].replace(/\d+/g, "");
 	const again = async (smaller: Plan) => {
@@ -101,9 +111,20 @@ function seedsOf({ seed, seeds }: FaultOptions): [number, number] {
 }
 
 /**
- * Runs a program under faults. They cut off, slow down and restart the board that leads, hit boards that write, cut power,
- * split the network and change addresses. Clocks drift.
- * @throws RuleBroken for the first seed in which a rule or the goal does not hold, or the program throws
+ * Tests a program under random faults, with one run for each seed. The faults isolate, slow down and restart the board
+ * that holds a job, hit boards in the middle of a write, cut the power, split the network and change addresses. The
+ * clocks of the boards drift. The environment variable `BALSA_SEED` selects a single run.
+ * @throws `RuleBroken` for the first seed in which `rule`, `goal` or `atEnd` does not hold, or the program throws
+ * @example
+ * import { tryFaults } from "balsa/testing";
+ *
+ * await tryFaults({
+ * 	program: new URL("./main.js", import.meta.url),
+ * 	seeds: 1,
+ * 	faults: 2,
+ * 	rule: (boards) => boards.high(4).length <= 1, // Never two pumps.
+ * 	goal: (boards) => boards.high(4).length === 1, // One pump, soon after each fault.
+ * });
  */
 export async function tryFaults(options: FaultOptions): Promise<void> {
 	checkOptions(options, {

@@ -46,7 +46,10 @@ function mathOf(source: Random): Math {
 	return Object.assign(Object.create(Math), { random, irandom, mod, idiv, imod });
 }
 
-/** @param own further globals @returns the scope of one boot */
+/**
+ * Makes the global scope for one boot.
+ * @param own additional globals
+ */
 export function boardScope(random: Random, own: object): object {
 	const globals: Record<string, unknown> = Object.fromEntries(
 		STANDARD.map((name) => [name, Reflect.get(globalThis, name)]),

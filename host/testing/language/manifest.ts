@@ -18,7 +18,10 @@ export function listedBeside(mainFile: string, list: "include" | "preload"): str
 	}
 }
 
-/** Refuses a program that uses hardware which its image would lack. Any further include may bring it, so that passes. */
+/**
+ * Refuses a program that uses hardware modules which its manifest does not include. A manifest with any additional
+ * include is accepted, because that include may provide them.
+ */
 export function checkingIncludes(mainFile: string): Plugin {
 	const includes = listedBeside(mainFile, "include").map((path) => basename(String(path)));
 	const lacksIo = includes.length === 1 && /^manifest-(application(-[mf])?|client)\.json$/.test(includes[0]);

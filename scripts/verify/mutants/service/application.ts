@@ -7,7 +7,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board leads although an older key stands in the line",
 		oracle: "S5",
 		why: "the board of that key leads",
-		edits: [{ in: "Campaign.look", find: "found.createRevision >= place", replace: "true" }],
+		edits: [{ in: "Campaign.look", find: "found.createRevision >= position", replace: "true" }],
 	},
 	{
 		id: "330b",

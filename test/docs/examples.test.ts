@@ -1,0 +1,76 @@
+/** Runs every `@example` in the docstrings of the modules balsa, balsa/recipes and balsa/testing. */
+import assert from "node:assert/strict";
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { Boards } from "../../host/exports/testing";
+import { partsOf } from "../../scripts/build/reference/docstring";
+import { ROOT } from "./references";
+
+const END = "the example has ended";
+
+/** What the reference says that an example may assume. */
+const ON_A_BOARD = 'import OwnCluster from "balsa"; const cluster = new OwnCluster(); await cluster.ready();';
+const IN_A_TEST = `
+import { Boards as OwnBoards } from "balsa/testing";
+const boards = await OwnBoards.start({ program: new URL("./main.js", import.meta.url), key: false });
+await boards.until(() => boards.high(4).length === 1);`;
+
+/** @returns the examples in the sources of a folder, each named by its file and the declaration below it */
+function examplesIn(folder: string): { title: string; code: string }[] {
+	const names = readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" });
+	return names
+		.filter((name) => name.endsWith(".ts"))
+		.flatMap((name) => {
+			const docstrings = readFileSync(join(ROOT, folder, name), "utf8").matchAll(/\/\*(\*.*?)\*\/\s*([\w ]*)/gs);
+			return [...docstrings].flatMap(([, docstring, declaration]) =>
+				partsOf(docstring.replace(/^[ \t]*\* ?/gm, ""))
+					.tags.filter((tag) => tag.name === "example")
+					.map(({ text }) => ({ title: `${name}: ${declaration.trim()}`, code: text })),
+			);
+		});
+}
+
+describe("the examples in docstrings", () => {
+	const [programs, tests] = ["core/application", "host/testing"].map(examplesIn);
+	let folder: string;
+	let files = 0;
+
+	function write(text: string): string {
+		const path = join(folder, `example-${++files}.mjs`);
+		writeFileSync(path, text);
+		return path;
+	}
+
+	before(() => {
+		folder = mkdtempSync(join(tmpdir(), "balsa-examples-"));
+		copyFileSync(join(ROOT, "examples/pump/main.js"), join(folder, "main.js"));
+		const counter = readFileSync(join(ROOT, "examples/counter.ts"), "utf8");
+		writeFileSync(join(folder, "counter.ts"), counter.replace("balsa/core", join(ROOT, "host/exports/core.ts")));
+	});
+	after(() => rmSync(folder, { recursive: true }));
+
+	it("are found", () => assert.ok(programs.length >= 20 && tests.length >= 10));
+
+	for (const { code, title } of programs)
+		it(`run on a board, and print what their comments say: ${title}`, async () => {
+			const program = write(`${code.includes("new Cluster(") ? "" : ON_A_BOARD}\n${code}\ntrace("${END}\\n");`);
+			const isClient = code.includes("cluster.sleep(");
+			const options = isClient ? { program: write(ON_A_BOARD), clients: { program } } : { program, key: false };
+			const boards = await Boards.start({ ...options, boards: 1 });
+			const [board] = isClient ? boards.clients : boards.all;
+			const expected = [...Array.from(code.matchAll(/trace\(.*; \/\/ (.*)/g), ([, line]) => line), END];
+			const missing = () => expected.filter((line) => !board.lines.includes(line));
+			await boards.until(() => missing().length === 0 || boards.nowMs > 30_000);
+			assert.deepEqual(missing(), [], board.lines.join("\n"));
+			if (isClient) await boards.until(() => board.isAsleep);
+		});
+
+	for (const { code, title } of tests)
+		it(`pass as a test: ${title}`, async () => {
+			const text = `import assert from "node:assert/strict";${code.includes("import ") ? "" : IN_A_TEST}\n${code}`;
+			const testing = pathToFileURL(join(ROOT, "host/exports/testing.ts")).href;
+			await import(pathToFileURL(write(text.replaceAll("balsa/testing", testing))).href);
+		});
+});
