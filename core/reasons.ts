@@ -1,24 +1,39 @@
 /**
- * Why a call ended as it did. The numbers never change their meaning, on the wire or in code.
- * The number shows the class. 0: done. 1xx: refused permanently, nothing was applied. 2xx: refused now,
- * safe to try again. 3xx: unknown outcome, the call may have been applied or may still be.
+ * The reasons with which a call can end. A number never changes its meaning, on the wire or in code. Its range gives
+ * the class:
+ *
+ * - 0: done.
+ * - 1xx: refused, and repeating the call does not help until something changes. Nothing was applied.
+ * - 2xx: refused for now. Nothing was applied, and it is safe to try again.
+ * - 3xx: unknown outcome. The call may have been applied, or may still be.
+ *
+ * The docstrings below are also the "What happened" column of docs/reference/errors.md.
  */
+
+/** The call has succeeded. */
 export const DONE = 0;
 
+/** The request is malformed, has an invalid argument, or is unknown to the member. */
 export const BAD_REQUEST = 100;
+/** The key is longer than the cluster's profile allows. */
 export const KEY_TOO_LARGE = 101;
+/** The value is longer than the cluster's profile allows. */
 export const VALUE_TOO_LARGE = 102;
+/** The store has no room for another key, or for a longer value. */
 export const NO_SPACE = 103;
 /** The key of a compare-and-put is at another revision. The response carries that revision. */
 export const CONFLICT = 104;
+/** The key does not exist. */
 export const KEY_NOT_FOUND = 105;
+/** The store does not have the client's session, usually because it was evicted to make room for another. */
 export const SESSION_EXPIRED = 106;
 /** The session has already used a higher sequence number. */
 export const SEQUENCE_STALE = 107;
 /** Every session is in use and protected. Close one, or wait until others have been idle. */
 export const SESSION_LIMIT = 108;
+/** The request as a whole is longer than the cluster's profile allows. */
 export const REQUEST_TOO_LARGE = 110;
-/** The revision is older than the history. The oldest one that can be read is that of the response. */
+/** The revision is older than the store's history. The response carries the oldest revision that can still be read. */
 export const COMPACTED = 114;
 /** The store has not reached the revision yet. */
 export const FUTURE_REVISION = 115;
@@ -28,7 +43,7 @@ export const LEASE_NOT_FOUND = 116;
 export const LEASE_LIMIT = 119;
 /** A transaction has more comparisons and operations than the cluster's limits allow. */
 export const TOO_MANY_OPERATIONS = 121;
-/** The client's key has no right to do this (core/replica/kv/access.ts). */
+/** The rights of the client key do not allow this request. */
 export const FORBIDDEN = 122;
 /** The node has no identity: it was never formatted. */
 export const UNFORMATTED = 111;
@@ -46,7 +61,9 @@ export const NOT_A_VOTER = 120;
 /** The log has reached its last index and accepts no more proposals. The cluster must be formatted. */
 export const INDEX_LIMIT = 130;
 
+/** The member that got the request is not the leader. */
 export const NOT_LEADER = 200;
+/** The member knows no leader, because an election is under way or it cannot reach a majority. */
 export const NO_LEADER = 201;
 /** The node is overloaded: it has as many proposals, reads or bytes under way as it can hold. */
 export const BUSY = 202;
@@ -62,15 +79,15 @@ export const CHANGE_UNDER_WAY = 210;
 export const NOT_CAUGHT_UP = 211;
 /** The leader has not committed anything in its term yet, or its own flash lags behind what others have committed. */
 export const NOT_READY = 212;
-/** A member's build does not speak the level, or the member has not reported its levels yet. The leader asks it now. */
+/** A member's build does not support the cluster level, or the member has not yet reported which levels it supports. */
 export const LEVEL_NOT_SPOKEN = 213;
 /** After the change, a majority of the voters would not answer, and the cluster would stop serving. */
 export const QUORUM_AT_RISK = 214;
 /** The leader is handing over leadership. The next leader will serve, or this one again. */
 export const TRANSFERRING = 220;
-/** The target did not catch up in time, so the leader did not tell it to stand for election. */
+/** The target of a leadership transfer did not catch up in time, so the leader did not ask it to start an election. */
 export const TRANSFER_TIMEOUT = 221;
-/** Another member became leader than the one that the call named. */
+/** During a leadership transfer, a member other than the target became leader. */
 export const TRANSFER_LOST = 222;
 /** No voter is up to date enough to lead. */
 export const NO_TARGET = 223;
@@ -86,20 +103,25 @@ export const TOO_LONG_FOR_PATH = 227;
 export const WATCH_LIMIT = 228;
 /** The flash of the leader is worn out, so it takes no command that adds data. It hands over as soon as it can. */
 export const FLASH_WORN = 229;
-/** A write came before an earlier one of its window, or no window was free. The client sends it again. */
+/**
+ * A write arrived before an earlier write of the same session, or the leader had no free window to keep such writes in
+ * order. The client sends it again.
+ */
 export const OUT_OF_ORDER = 230;
 
-/**
- * The node refuses to serve: it has other limits than the other nodes, or was formatted with other members. Any other
- * node may serve.
- */
+/** The node refuses to serve, because its build has other limits than the other members. Any other node may serve. */
 export const OTHER_LIMITS = 240;
+/** The node refuses to serve, because it was formatted with another first configuration than the other members. */
 export const OTHER_MEMBERS = 241;
 /** The node refuses to serve: the same entries gave it another state than most members. Any other node may serve. */
 export const STATE_DIFFERS = 242;
-/** A member has another key than the cluster, so the others hear nothing from it. No request ends with this. */
+/**
+ * A member has a cluster key that the others do not use, so they drop its datagrams. Only `balsa status` reports this
+ * reason.
+ */
 export const OTHER_KEY = 243;
 
+/** No answer came in time. The request may have been applied, or may still be applied later. */
 export const OUTCOME_UNKNOWN = 300;
 
 const NAMES: { readonly [reason: number]: string } = Object.freeze({

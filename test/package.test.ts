@@ -1,9 +1,19 @@
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+	copyFileSync,
+	mkdirSync,
+	mkdtempSync,
+	readdirSync,
+	readFileSync,
+	realpathSync,
+	rmSync,
+	symlinkSync,
+	writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { VERSION } from "../host/paths";
 import { Program } from "./boards/program";
@@ -115,6 +125,23 @@ describe("the package", () => {
 			const { stdout } = await run("node", ["members.mjs"], { cwd: folder });
 			assert.equal(stdout, `boot number ${boots}\n`);
 		}
+	});
+
+	it("has each page of the manual that it cites, and each page and picture that those link to", async () => {
+		const installed = join(folder, "node_modules/balsa");
+		const read = (path: string) => readFileSync(join(installed, path), "utf8");
+		const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
+		const code = files.filter((path) => /\.([cm]?js|ts|c)$/.test(path));
+		const wanted = new Set(code.flatMap((path) => read(path).match(/(?<![\w/])docs\/[\w/-]+\.md/g) ?? []));
+		assert.ok(wanted.size > 10, `${wanted.size} pages are cited`);
+		// The loop also visits the pages that it adds.
+		for (const page of wanted) {
+			assert.ok(files.includes(page), `the package lacks ${page}`);
+			const links = page.endsWith(".md") ? read(page).matchAll(/\]\(([\w./-]+\.(?:md|png|svg))[#)]/g) : [];
+			for (const [, link] of links) wanted.add(join(dirname(page), link));
+		}
+		const { stdout } = await run(join(folder, "node_modules/.bin/balsa"), ["--help"]);
+		assert.ok(stdout.includes(`The manual is in ${realpathSync(join(installed, "docs"))}`), stdout);
 	});
 
 	it("has the page of balsa view", async () => {

@@ -97,7 +97,9 @@ export class Administration {
 		const first = await this.page();
 		const there = first.find(place);
 		if (there !== undefined)
-			throw refused(`ALREADY_A_MEMBER: ${incarnationName(place)} is a ${memberRoleName(there.role)} already`);
+			throw refused(
+				`ALREADY_A_MEMBER: ${incarnationName(place)} is a ${memberRoleName(there.role)} already; to add another node, give it an id that \`balsa member list\` does not show`,
+			);
 		checkIncarnation(first, place);
 		return this.#join(place);
 	}
@@ -107,7 +109,8 @@ export class Administration {
 		const first = await this.page();
 		const there = first.find(member);
 		if (there === undefined) throw notThere(member);
-		if (isVoting(there.role)) throw refused(`ALREADY_A_VOTER: ${incarnationName(member)} votes already`);
+		if (isVoting(there.role))
+			throw refused(`ALREADY_A_VOTER: ${incarnationName(member)} votes already, so there is nothing to do`);
 		const other = first.incarnationsOf(member.id).find((row) => isVoting(row.role));
 		if (other !== undefined)
 			throw refused(
@@ -127,7 +130,9 @@ export class Administration {
 			if (page.find(member) === undefined) return "there";
 			const next = page.wish((rows) => rows.delete(incarnationName(member)));
 			if (!next.isSound())
-				throw refused(`LAST_VOTER: without ${incarnationName(member)} too few voters would keep the state`);
+				throw refused(
+					`LAST_VOTER: without ${incarnationName(member)} too few voters would keep the state; add another member first`,
+				);
 			return next;
 		});
 	}
@@ -164,7 +169,8 @@ export class Administration {
 		return this.#reach((page) => {
 			const wished = priorities.map(({ id, priority }) => {
 				const row = page.incarnationsOf(id).at(-1);
-				if (row === undefined) throw refused(`NO_SUCH_MEMBER: ${id} is not a member`);
+				if (row === undefined)
+					throw refused(`NO_SUCH_MEMBER: ${id} is not a member; \`balsa member list\` shows the members`);
 				return { ...row, isThere: row.priority === priority, priority };
 			});
 			const areNumbers = names.every((name) => page.configuration[name] === numbers[name]);
@@ -196,7 +202,10 @@ export class Administration {
 		return (page) => {
 			const learner = page.find(member);
 			const left = old === undefined ? undefined : page.find(old);
-			if (learner === undefined) throw refused(`NO_SUCH_MEMBER: ${incarnationName(member)} was removed meanwhile`);
+			if (learner === undefined)
+				throw refused(
+					`NO_SUCH_MEMBER: ${incarnationName(member)} was removed meanwhile; \`balsa member list\` shows the members`,
+				);
 			if (isVoting(learner.role) && left === undefined) return "there";
 			if (!isVoting(learner.role)) {
 				this.#say(`${incarnationName(member)}: catching up ${learner.match}/${page.lastIndex}`);
@@ -265,7 +274,7 @@ export class Administration {
 		if (this.#unknownIndex >= 0)
 			throw new CommandFailure(
 				EXIT_UNKNOWN,
-				`OUTCOME_UNKNOWN: no answer in time: the change may have happened, or may yet. \`balsa member list\` tells once a leader answers; until then \`balsa status\` shows which members do${stage}`,
+				`OUTCOME_UNKNOWN: no answer in time: the change may have happened, or may yet. Check with \`balsa member list\` once there is a leader; until then, \`balsa status\` shows which members answer${stage}`,
 			);
 		throw failureOf(this.#reason, `${explanationOf(this.#reason) ?? "the time is over"}${stage}`);
 	}
@@ -282,10 +291,10 @@ function checkIncarnation(page: Membership, place: Place): void {
 	const later = page.incarnationsOf(place.id).find((row) => row.incarnation > place.incarnation);
 	if (later !== undefined)
 		throw refused(
-			`INCARNATION_OVER: ${incarnationName(later)} is a member, so the earlier incarnation ${incarnationName(place)} can never rejoin`,
+			`INCARNATION_OVER: ${incarnationName(later)} is a member, so the earlier incarnation ${incarnationName(place)} can never rejoin; format the node with a later incarnation`,
 		);
 }
 
 function notThere(member: Incarnation): CommandFailure {
-	return refused(`NO_SUCH_MEMBER: ${incarnationName(member)} is not a member`);
+	return refused(`NO_SUCH_MEMBER: ${incarnationName(member)} is not a member; \`balsa member list\` shows the members`);
 }

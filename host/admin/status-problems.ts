@@ -123,7 +123,7 @@ function repairs({ id, status }: Heard): Problem {
 		name: "LOG_REPAIR",
 		members: [id],
 		isOfCluster: false,
-		text: `member ${id} repairs its log: entry ${status.faultyIndex} has rotted on its flash, and it asks the other members for it. This takes less than a second; if it lasts, no member that runs has the entry: bring back those that are away (docs/troubleshooting.md)`,
+		text: `member ${id} repairs its log: entry ${status.faultyIndex} has rotted on its flash, so it fetches that entry from the other members. This normally takes less than a second. If it lasts, no running member has the entry: bring back the members that are down (docs/troubleshooting.md)`,
 	};
 }
 

@@ -45,7 +45,7 @@ export async function usersOf(client: BalsaClient, timeout: number): Promise<Use
 
 export function checkLengths(name: string, prefix: Buffer): void {
 	if (prefix.length > PREFIX_MAX || Buffer.byteLength(name) > NAME_MAX)
-		throw refused(`TOO_LONG: name and prefix have at most ${NAME_MAX} bytes each`);
+		throw refused(`TOO_LONG: name and prefix have at most ${NAME_MAX} bytes each; choose shorter ones`);
 }
 
 /** @returns the lowest id that no client has */
@@ -53,6 +53,6 @@ export async function freeId(client: BalsaClient, timeout: number): Promise<numb
 	const ids = new Set((await readUsers(client, timeout)).map(({ key }) => key[2] * 256 + key[3]));
 	let id = 1;
 	while (ids.has(id)) id++;
-	if (id > ID_MAX) throw refused("TOO_MANY: every id is in use");
+	if (id > ID_MAX) throw refused("TOO_MANY: every id is in use; remove a client with `balsa user remove`");
 	return id;
 }

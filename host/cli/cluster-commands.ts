@@ -31,14 +31,19 @@ const NODE_ACTIONS = [
 	["pause", "Stop the process (SIGSTOP): real time goes on, so the board wakes up late."],
 	["freeze", "Stop the machine (QMP stop): the board's own clock stops too."],
 	["resume", "Continue after pause or freeze."],
-	["renew", "Replace this board by a blank one. As its next incarnation, it waits for `balsa member replace`."],
+	[
+		"renew",
+		"Replace this board by a blank one with the member's next incarnation. Then `balsa member replace` brings it into the cluster.",
+	],
 	["remove", "Remove a board with its flash; run `balsa member remove` first."],
 ] as const;
 
 export function addNodeCommands(balsa: Command, output: Output): void {
 	const node = balsa
 		.command("node")
-		.description("Kill, start, pause, freeze or resume a board of the local cluster, add one, renew or remove it.")
+		.description(
+			"Control the emulated boards of the local cluster: cut their power, pause them, set their inputs, add or remove one.",
+		)
 		.addHelpText("after", example("node kill 2", "node start 2"));
 	for (const [action, description] of NODE_ACTIONS)
 		node
@@ -51,8 +56,8 @@ export function addNodeCommands(balsa: Command, output: Output): void {
 		.command("add")
 		.argument("<member>", "id of the new board", memberId)
 		.option("--host <port>", "use the process at this UDP port of the host instead of a board", port)
-		.option("--witness", "it votes but keeps no state")
-		.description("Start another, empty board. It waits for `balsa member add`.")
+		.option("--witness", "make it a witness, which votes but stores no keys")
+		.description("Start an additional, blank board. Then `balsa member add` brings it into the cluster.")
 		.addHelpText("after", example("node add 6", "node add 6 --host 7106"))
 		.action((id: number, { host, witness }: { host?: number; witness?: boolean }) => {
 			const port = host === undefined ? {} : { port: host };
@@ -103,7 +108,8 @@ function addLinkOptions(command: Command): Command {
 }
 
 function linksOf(options: LinkOptions): LinkOptions {
-	if (options.from !== undefined && options.from === options.to) throw usage("a member has no cable to itself");
+	if (options.from !== undefined && options.from === options.to)
+		throw usage("a member has no cable to itself; name two different members");
 	return {
 		...(options.from === undefined ? {} : { from: options.from }),
 		...(options.to === undefined ? {} : { to: options.to }),
@@ -148,7 +154,7 @@ export function addNetCommands(balsa: Command, output: Output): void {
 		.action((id: number) => run(output, { command: "net", action: "isolate", id }));
 	for (const [action, description] of FRAME_FAULTS)
 		addLinkOptions(net.command(action))
-			.argument("<percent>", "of the frames, 0 to 100", percent)
+			.argument("<percent>", "percentage of the frames, 0 to 100", percent)
 			.description(description)
 			.addHelpText("after", example(`net ${action} 10`, `net ${action} 10 --from 1 --to 2`))
 			.action((value: number, options: LinkOptions) =>

@@ -100,11 +100,14 @@ export function addGatewayCommand(balsa: Command, output: Output): void {
 			listenAddress,
 			LISTEN_METRICS,
 		)
-		.option("--advertise-client-urls <url>", "where clients reach it, for the list of members; by default as --listen")
+		.option("--advertise-client-urls <url>", "the gateway's URL in etcd's list of members; by default that of --listen")
 		.option("--otlp-endpoint <url>", "an OpenTelemetry collector that gets what `balsa trace` shows", webAddress)
 		.option("--cert-file <path>", "certificate of the gateway, for TLS")
-		.option("--key-file <path>", "its key")
-		.option("--trusted-ca-file <path>", "who may sign certificates of clients; with it, each client needs one")
+		.option("--key-file <path>", "private key of that certificate")
+		.option(
+			"--trusted-ca-file <path>",
+			"CA certificate for client certificates; with this option, every client needs a certificate",
+		)
 		.addHelpText("after", `${example("gateway", "gateway --listen 0.0.0.0:2379")}\n  etcdctl put colour blue`)
 		.action((options: GatewayCommandOptions) => run(options, output));
 }

@@ -55,8 +55,10 @@ export function addLeaderCommands(balsa: Command, output: Output): void {
 		});
 	addConnectionOptions(balsa.command("drain"), TIMEOUT_MS)
 		.argument("<member>", "id of the member", memberId)
-		.option("--end", "let it lead again")
-		.description("Let a member refuse leadership until it restarts or until --end. If it leads, it hands over.")
+		.option("--end", "allow the member to lead again")
+		.description(
+			"Keep a member from being the Raft leader, for example before maintenance, until it restarts or you give --end. If it leads now, it hands over.",
+		)
 		.addHelpText("after", example("drain 2", "drain 2 --end"))
 		.action(async (member: number, options: DrainOptions) => {
 			await withClient(options, async (client) => {

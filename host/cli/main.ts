@@ -1,8 +1,9 @@
 /** The `balsa` command with all its subcommands and exit codes. */
 
+import { join } from "node:path";
 import { Command, CommanderError } from "commander";
-import { VERSION } from "../paths";
-import { CommandFailure, EXIT_DONE, EXIT_REFUSED, EXIT_USAGE } from "../terminal/exit";
+import { ROOT, VERSION } from "../paths";
+import { CommandFailure, EXIT_CODES, EXIT_DONE, EXIT_REFUSED, EXIT_USAGE } from "../terminal/exit";
 import { type Input, PROCESS_INPUT } from "../terminal/input";
 import { logOf, type Output, PROCESS_OUTPUT } from "../terminal/output";
 import { addAdoptCommand } from "./boards/adopt-command";
@@ -48,12 +49,12 @@ Examples:
   balsa range a m                     the keys from "a" up to, not including, "m"
   balsa get --prefix room/3/          the keys that begin with "room/3/"
   balsa txn swap.txt                  compare, and then change several keys in one revision, or none
-  balsa lease grant 60                begin a lease, whose keys live as long as it does
+  balsa lease grant 60                create a lease: its keys are deleted when it ends
   balsa watch colour                  print each change of the key, until Ctrl-C
   balsa lock backup -- ./backup.sh    run a command while no other program has the lock
   balsa status                        one line for each member
   balsa log --follow                  what happens in the cluster: boots, elections, problems
-  balsa trace colour                  the way of the key's last write through the members, with times
+  balsa trace colour                  show when the key's last write reached each member
   balsa view                          see the cluster in a browser
   balsa transfer 2                    have the leader hand over to member 2
   balsa member list                   who the members are, and how far each has copied the log
@@ -66,15 +67,18 @@ Examples:
   balsa get colour --cluster 192.168.1.21:7070,192.168.1.22:7070 --cluster-id 8f0c9a3b5d17e642
 
 Exit codes:
-  0  done
-  1  refused: it did not happen (the error's name is on stderr)
-  2  the command line is wrong: nothing was tried
-  3  outcome unknown: no answer in time, it may have happened`;
+${EXIT_CODES.map(([code, meaning]) => `  ${code}  ${meaning}`).join("\n")}
+
+The manual is in ${join(ROOT, "docs")}
+Begin with README.md there. When a message names a page such as docs/recovery.md, that page is in this folder.
+docs/reference/errors.md explains each error.`;
 
 /** @returns the command with all its subcommands */
 export function program(output: Output, input: Input): Command {
 	const balsa = new Command("balsa")
-		.description("A replicated, linearizable key-value store on microcontrollers: its clients and its local cluster.")
+		.description(
+			"Balsa lets a few microcontrollers share a key-value store. This command sets up, uses and inspects such a cluster.",
+		)
 		.version(VERSION, "--version", "print the version of Balsa")
 		.configureOutput({
 			writeOut: (text) => output.out(text),

@@ -121,7 +121,9 @@ async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands
 			`${where.address}:${where.port} does not answer as member ${id} of this cluster: \`balsa format --join\` prepares a new one, with the same --secret-file if the cluster has a key; ${id}.INCARNATION adds it without asking it`,
 		);
 	if (status !== undefined && options.witness && status.witness !== 1)
-		throw refused(`NOT_A_WITNESS: ${incarnationName({ id, incarnation })} was formatted to keep the state`);
+		throw refused(
+			`NOT_A_WITNESS: ${incarnationName({ id, incarnation })} was formatted to keep the state; leave out --witness, or format the node again with --join --witness`,
+		);
 	// Emulated boards reach each other at other addresses than the host reaches them.
 	const reached = board === undefined ? where : { address: board.virtualAddress, port: MEMBER_PORT };
 	const problem = unusableAddress(addressNumber(reached.address), reached.port);
@@ -147,7 +149,8 @@ async function addLearner({ administration }: Hands, place: Newcomer): Promise<M
 async function memberOf({ administration }: Hands, name: MemberName, isLast: boolean): Promise<Incarnation> {
 	if (name.incarnation !== undefined) return { id: name.id, incarnation: name.incarnation };
 	const found = (await administration.page()).incarnationsOf(name.id);
-	if (found.length === 0) throw refused(`NO_SUCH_MEMBER: ${name.id} is not a member`);
+	if (found.length === 0)
+		throw refused(`NO_SUCH_MEMBER: ${name.id} is not a member; \`balsa member list\` shows the members`);
 	if (found.length > 1 && !isLast)
 		throw refused(`TWO_INCARNATIONS: name one of the incarnations ${found.map(incarnationName).join(" or ")}`);
 	return found[found.length - 1];
@@ -159,7 +162,8 @@ async function replacedOf({ administration }: Hands, name: MemberName, place: Pl
 	const found = (await administration.page()).incarnationsOf(name.id);
 	const old = found.find((each) => incarnationName(each) !== incarnationName(place));
 	if (old !== undefined) return old;
-	if (found.length === 0) throw refused(`NO_SUCH_MEMBER: ${name.id} is not a member`);
+	if (found.length === 0)
+		throw refused(`NO_SUCH_MEMBER: ${name.id} is not a member; \`balsa member list\` shows the members`);
 	throw refused(
 		`SAME_INCARNATION: ${incarnationName(place)} cannot replace itself. Its next incarnation begins with a blank flash, so first make a backup of the cluster (\`balsa backup\`). Then \`balsa node renew ${name.id}\` creates it`,
 	);
@@ -174,12 +178,12 @@ const addressOption = () =>
 const witnessOption = () =>
 	new Option(
 		"--witness",
-		"it is a witness: it votes but keeps no state. Needed only with ID.INCARNATION; otherwise the node reports it itself",
+		"the node is a witness, which votes but stores no keys; needed only with ID.INCARNATION, because otherwise the node is asked",
 	);
 
 const STAGES = `
-Stages stand on stderr as they come: learner, catching up 812/1024 (what it holds of the log), joint, done.
-Who votes is changed only when a newcomer has caught up. A command that was interrupted may be typed again.`;
+Progress is printed on stderr: "learner", "catching up 812/1024" (log entries copied so far), "joint" (the old and the new
+voters both decide), and "done". A new member votes only after it has caught up. If the command is interrupted, run it again.`;
 
 export function addMemberCommands(balsa: Command, output: Output): void {
 	const member = balsa
@@ -271,7 +275,7 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 		.option("--quiet-after <ms>", "stop heartbeats after this long without work, 0 for never", quietMs)
 		.option(
 			"--level <n>",
-			"highest version of wire, commands and snapshots, which all members must speak; it can never be lowered",
+			"raise the cluster level, the feature version that all members must support; it can never be lowered",
 			level,
 		)
 		.option(
@@ -279,8 +283,8 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 			"preferred leaders: higher numbers lead when possible (0 to 3); may be given several times",
 			priority,
 		)
-		.addOption(timeoutsOption("a --lease above 733 ms needs those of boards, and sets them"))
-		.description("Set values that all members share; they are part of the replicated configuration.")
+		.addOption(timeoutsOption("a --lease above 733 ms needs the timeouts of boards, and switches to them"))
+		.description("Change settings of the whole cluster. They are replicated to all members.")
 		.addHelpText("after", example("member set --quiet-after 1000", "member set --lease 0 --quiet-after 0"))
 		.action((options: SetOptions) => {
 			const numbers: Partial<Configuration> = {

@@ -104,16 +104,24 @@ export function addMqttCommand(balsa: Command, output: Output): void {
 		)
 		.argument("<broker>", "mqtt://HOST[:PORT], or mqtts://HOST[:PORT] for TLS")
 		.option("--prefix <text>", "bridge only keys that begin with it", "")
-		.option("--topic <topic>", "what all topics begin with; each bridge at a broker needs its own", topicOf, "balsa")
+		.option(
+			"--topic <topic>",
+			"prefix of all topics; bridges that share a broker need different prefixes",
+			topicOf,
+			"balsa",
+		)
 		.option("--entities <file>", "JSON that declares keys as switch, number, select or sensor")
-		.option("--read-only", "take no commands")
+		.option("--read-only", "only publish keys, and accept no writes from MQTT")
 		.option("--discovery-prefix <topic>", "where Home Assistant looks for devices", topicOf, "homeassistant")
 		.option("--no-discovery", "announce nothing to Home Assistant")
 		.option("--username <name>", "the user at the broker")
 		.option("--password-file <path>", "a file with that user's password")
-		.option("--ca-file <path>", "who may sign the broker's certificate; by default the usual authorities")
+		.option(
+			"--ca-file <path>",
+			"CA certificate for checking the broker's certificate; by default the usual public authorities",
+		)
 		.option("--cert-file <path>", "certificate of the bridge, if the broker demands one")
-		.option("--key-file <path>", "its key")
+		.option("--key-file <path>", "private key of that certificate")
 		.addHelpText(
 			"after",
 			`

@@ -33,7 +33,7 @@ const REASONS: { readonly [reason: number]: string } = Object.freeze({
 });
 
 const SILENT =
-	"it does not answer. All keys of before still work. If it is off, start it and repeat the command. If it has only the old key, run `balsa secret rotate` with the old key as --secret-file. Or go on without it (--without): it must get the key by hand then (`balsa provision`)";
+	"it does not answer. The keys that worked before still work. If it is off, start it and repeat the command. If it has only the old key, run `balsa secret rotate` with the old key as --secret-file. Or go on without it (--without): then give it the key later (`balsa provision`)";
 
 /** @returns the ids of all members but those in `without`, in ascending order; the client then knows their addresses */
 async function membersOf(client: BalsaClient, options: RotateOptions): Promise<number[]> {
@@ -82,7 +82,7 @@ function renumber(path: string, { bytes, id: old }: Secret, id: number, output: 
 
 async function rotate(client: BalsaClient, path: string, options: RotateOptions, output: Output): Promise<void> {
 	const ids = await membersOf(client, options);
-	if (ids.length === 0) throw usage("--without names all members");
+	if (ids.length === 0) throw usage("--without names all members; at least one member must take the new key");
 	const { current, other } = await keysOf(client, ids[0]);
 	const nextId = (current % KEY_IDS) + 1;
 	let secret = existsSync(path) ? readSecretFile(path) : makeSecretFile(path, nextId);
@@ -119,18 +119,23 @@ async function retire(client: BalsaClient, options: RotateOptions, output: Outpu
 
 export function addSecretCommands(balsa: Command, output: Output): void {
 	const secret = balsa.command("secret").description("Give a running cluster another secret key.");
-	const without = "id of a member that is away; may be repeated";
+	const without = "skip this member, for example because it is down; may be repeated";
 	addConnectionOptions(secret.command("rotate"), TIMEOUT_MS)
-		.argument("<file>", "file with the new key; made if it does not exist, and given another id if its own is taken")
+		.argument(
+			"<file>",
+			"file with the new key; it is created if it does not exist, and its key id is changed if the current key has the same id",
+		)
 		.option("--without <member>", without, addId)
-		.description("Give all members a new key, and let them use it. The old key works until `retire`.")
+		.description("Switch all members to a new cluster key. The old key keeps working until `balsa secret retire`.")
 		.addHelpText("after", example("secret rotate new.key --secret-file old.key"))
 		.action((path: string, options: RotateOptions) =>
 			withClient(options, (client) => rotate(client, path, options, output)),
 		);
 	addConnectionOptions(secret.command("retire"), TIMEOUT_MS)
 		.option("--without <member>", without, addId)
-		.description("Refuse the key that is no longer used. A member or client that has only that key is left out.")
+		.description(
+			"Stop accepting the old cluster key after a rotation. A member or client that has only the old key is locked out.",
+		)
 		.addHelpText("after", example("secret retire --secret-file new.key"))
 		.action((options: RotateOptions) => withClient(options, (client) => retire(client, options, output)));
 }

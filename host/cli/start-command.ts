@@ -20,8 +20,9 @@ export function addStartCommand(balsa: Command): void {
 		.addHelpText(
 			"after",
 			`
-The first start installs QEMU and the compilers, or names them, and builds the firmware. The other commands find this
-cluster by themselves. A project has a cluster of its own, which commands find in the project's folder and below it.
+The first start installs QEMU and the compilers, or tells you what to install, and then builds the firmware.
+The other commands find this local cluster without any options. Each project has its own local cluster, which commands
+find when you run them in the project's folder or below it.
 ${example("start", "start --app main.js", "start --processes")}`,
 		)
 		.action(async (options: StartOptions) => {

@@ -60,9 +60,9 @@ export function addStatusCommand(balsa: Command, output: Output): void {
 Columns: packets are received/sent, and programs are writes to the flash. The hash is that of the replicated state: it is
 equal on members that applied the same index. A witness keeps no state. "single copy" says that only the leader has all
 committed entries in its state, so nothing serves while it is away.
-Members that --cluster does not name follow those that it names. They are asked at the addresses that members use.
+Members that --cluster does not name are listed last, and are asked at the addresses that the other members use for them.
 A line below the table names each problem, such as a silent member (NO_ANSWER) or a full store (NO_SPACE).
-A node whose flash is blank or damaged is no member. It says why, and answers nothing else.
+A node whose flash is blank or damaged does not act as a member. It reports the reason, and answers no other request.
 The exit code is 1 if no member answers, no member leads (NO_LEADER), two members lead one term (TWO_LEADERS), or members
 that applied the same index have different states (STATES_DIFFER). In JSON, each member has its "problems".
 

@@ -75,9 +75,9 @@ async function trace(key: string | undefined, options: TraceOptions, output: Out
 
 export function addTraceCommand(balsa: Command, output: Output): void {
 	addConnectionOptions(balsa.command("trace"), TIMEOUT_MS)
-		.description("Show the way of a recent write through the members, with times. Without a key or an id, list them.")
-		.argument("[key]", "the write that has set this key")
-		.option("--id <n>", "the write with this request id", integer(1, Number.MAX_SAFE_INTEGER))
+		.description("Show when a recent write reached each member. Without a key or --id, list the recent writes.")
+		.argument("[key]", "show the last write that set this key")
+		.option("--id <n>", "show the write with this request id", integer(1, Number.MAX_SAFE_INTEGER))
 		.option("--next", "wait for the next write that sets the key")
 		.option("--json", "print a line of JSON for each write")
 		.addHelpText("after", example("trace colour", "trace colour --next"))

@@ -1,6 +1,6 @@
 /** The command user: gives clients keys with rights of their own. */
 import { randomBytes } from "node:crypto";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { DONE } from "../../core/reasons";
 import { MAY_ADMINISTER, MAY_READ, SALT_BYTES } from "../../core/replica/kv/users";
 import { keyOfUser } from "../../core/secure/keys";
@@ -34,7 +34,7 @@ async function save(client: BalsaClient, user: User, path: string, options: Conn
 	const target = await targetOf(options);
 	const { key } = target;
 	if (key === undefined || key.user !== undefined)
-		throw refused("NO_KEY: keys of clients are made with the cluster's key: --secret-file");
+		throw refused("NO_KEY: keys of clients are made with the cluster's key; give its file with --secret-file");
 	const bytes = keyOfUser(NODE_CIPHER, target, key, user.id, user.salt);
 	// First the file: without it, nobody would have the key.
 	writeSecretFile(path, { id: key.id, user: user.id, bytes });
@@ -60,16 +60,15 @@ async function add(client: BalsaClient, name: string, path: string, options: Add
 export function addUserCommands(balsa: Command, output: Output): void {
 	const user = balsa.command("user").description("Give clients keys of their own, with the rights that they need.");
 	addConnectionOptions(user.command("add"), TIMEOUT_MS)
-		.argument("<name>", "what people call the client")
+		.argument("<name>", "a name for the client")
 		.argument("<file>", "file for its key, which must not exist")
-		.option(
-			"--rights <rights>",
-			"read, write, admin or local (get --local without a leader), separated by commas",
-			rightsOf,
-			MAY_READ,
+		.addOption(
+			new Option("--rights <rights>", "read, write, admin or local (get --local without a leader), separated by commas")
+				.argParser(rightsOf)
+				.default(MAY_READ, "read"),
 		)
 		.option("--prefix <text>", "the client may use only keys that begin with it", "")
-		.description("Make a key for a client. It takes the file as its --secret-file.")
+		.description("Create a client key in a new file. The client then gives that file as its --secret-file.")
 		.addHelpText(
 			"after",
 			example("user add door door.key --rights read,write --prefix door/ --secret-file cluster.key"),
@@ -90,8 +89,8 @@ export function addUserCommands(balsa: Command, output: Output): void {
 			}
 		});
 	addConnectionOptions(user.command("remove"), TIMEOUT_MS)
-		.argument("<name>")
-		.description("End a client's key.")
+		.argument("<name>", "the name of the client")
+		.description("Revoke a client's key.")
 		.action(async (name: string, options: ConnectionOptions) => {
 			await withClient(options, async (client) => {
 				const { id } = await userNamed(client, name, options.timeout);
@@ -101,9 +100,9 @@ export function addUserCommands(balsa: Command, output: Output): void {
 			output.out(`the key of "${name}" no longer works\n`);
 		});
 	addConnectionOptions(user.command("rotate"), TIMEOUT_MS)
-		.argument("<name>")
+		.argument("<name>", "the name of the client")
 		.argument("<file>", "file for its new key, which must not exist")
-		.description("Give a client another key. Its old key ends at once.")
+		.description("Give a client a new key. Its old key stops working at once.")
 		.action(async (name: string, path: string, options: ConnectionOptions) => {
 			await withClient(options, async (client) => {
 				const found = await userNamed(client, name, options.timeout);

@@ -21,7 +21,7 @@ export function addConnectionOptions(command: Command, timeoutMs: number): Comma
 		.addOption(
 			new Option(
 				"--cluster <addresses>",
-				"members as [ID=]HOST:PORT,…; it finds missing ids up to 15 by asking. `mdns` looks for ESP32 boards",
+				"the members as [ID=]HOST:PORT,… (an ID up to 15 may be left out), or `mdns` to search for ESP32 boards; by default the local cluster",
 			)
 				.argParser((text) => (text === "mdns" ? text : clusterAddresses(text)))
 				.env("BALSA_CLUSTER"),
@@ -31,7 +31,11 @@ export function addConnectionOptions(command: Command, timeoutMs: number): Comma
 				.argParser(clusterId)
 				.env("BALSA_CLUSTER_ID"),
 		)
-		.addOption(new Option("--secret-file <file>", "the cluster's key, if it has one").env("BALSA_SECRET_FILE"))
+		.addOption(
+			new Option("--secret-file <file>", "file with the cluster key or a client key, if the cluster has a key").env(
+				"BALSA_SECRET_FILE",
+			),
+		)
 		.option("--timeout <ms>", "how long to try, in milliseconds", milliseconds, timeoutMs);
 }
 

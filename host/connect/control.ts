@@ -21,31 +21,39 @@ function exchange(path: string, request: ControlRequest): Promise<string> {
 			socket.destroy();
 			reject(refused(message));
 		};
-		socket.setTimeout(TIMEOUT_MS, () => fail("TIMEOUT: the launcher of the local cluster does not answer"));
+		socket.setTimeout(TIMEOUT_MS, () =>
+			fail(
+				"TIMEOUT: the launcher of the local cluster does not answer; look at the terminal in which you started the cluster",
+			),
+		);
 		socket.on("error", () => fail(`NO_CLUSTER: the local cluster no longer runs; start it with ${START}`));
 		socket.on("connect", () => socket.write(`${JSON.stringify(request)}\n`));
 		socket.on("data", (data) => {
 			reply += data.toString("utf8");
-			if (reply.length > REPLY_BYTES_MAX) fail("BAD_REPLY: the launcher's answer is too long");
+			if (reply.length > REPLY_BYTES_MAX)
+				fail("BAD_REPLY: the launcher's answer is too long; restart the local cluster with this version of Balsa");
 			const end = reply.indexOf("\n");
 			if (end < 0) return;
 			socket.end();
 			resolve(reply.slice(0, end));
 		});
-		socket.on("close", () => reject(refused("NO_CLUSTER: the launcher of the local cluster ended without an answer")));
+		socket.on("close", () =>
+			reject(refused("NO_CLUSTER: the launcher of the local cluster ended without an answer; start the cluster again")),
+		);
 	});
 }
 
 /** @returns the launcher's message about what it did; a refusal ends the command */
 export async function control(request: ControlRequest): Promise<string> {
 	const { control: path } = localTarget();
-	if (path === undefined) throw refused("NO_CLUSTER: the state file names no control socket");
+	if (path === undefined)
+		throw refused("NO_CLUSTER: the state file names no control socket; start the local cluster again");
 	const line = await exchange(path, request);
 	let reply: ControlReply;
 	try {
 		reply = JSON.parse(line);
 	} catch {
-		throw refused("BAD_REPLY: the launcher's answer is not JSON");
+		throw refused("BAD_REPLY: the launcher's answer is not JSON; restart the local cluster with this version of Balsa");
 	}
 	if (!reply.ok) throw refused(reply.message);
 	return reply.message;

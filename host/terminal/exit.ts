@@ -10,6 +10,14 @@ export const EXIT_USAGE = 2;
 /** It may have happened. */
 export const EXIT_UNKNOWN = 3;
 
+/** Each exit code with its meaning, for `balsa --help` and docs/reference/errors.md. */
+export const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
+	[EXIT_DONE, "done"],
+	[EXIT_REFUSED, "refused: it did not happen (the error's name is on stderr, with what to do)"],
+	[EXIT_USAGE, "the command line is wrong: nothing was tried; see `balsa COMMAND --help`"],
+	[EXIT_UNKNOWN, "outcome unknown: no answer in time, it may have happened; check before you repeat it"],
+];
+
 /** Ends the command with an exit code, and one line on stderr unless the message is empty. */
 export class CommandFailure extends Error {
 	readonly exitCode: number;
@@ -31,7 +39,8 @@ export function refused(message: string): CommandFailure {
 
 /** For each reason: what happened, and what to do next. */
 const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
-	BAD_REQUEST: "the member does not take this request: run the same version of the command and of the members",
+	BAD_REQUEST:
+		"the member does not understand this request, or an argument is invalid; check the arguments, and run the same version of Balsa here and on the members",
 	KEY_TOO_LARGE: `the key is longer than the cluster allows (profile M: ${PROFILE_M.keyBytes} bytes, A and F: ${PROFILE_F.keyBytes}); use a shorter one`,
 	VALUE_TOO_LARGE: `the value is longer than the cluster allows (profile M: ${PROFILE_M.valueBytes} bytes, A and F: ${PROFILE_F.valueBytes}); divide it among keys`,
 	NO_SPACE:
@@ -50,8 +59,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 		"every lease is in use; try again when one has ended. A lease's keys end with it, so save those that `balsa lease ttl` lists before you revoke one",
 	TOO_MANY_OPERATIONS: `the command has more parts than the cluster allows, or its ranges have more keys (profile F: ${PROFILE_F.commandKeys}); divide it`,
 	FORBIDDEN: "this client's key has no right to do that; `balsa user list` shows the rights of each",
-	UNFORMATTED:
-		"the member was never formatted; `balsa format` makes it one, on an ESP32 the console's `format` or `join`",
+	UNFORMATTED: "the member was never formatted; run `balsa format` for a flash file, or `balsa adopt` for an ESP32",
 	BAD_CONFIGURATION:
 		"these members or values are not allowed: at least one voter must keep the state, and a lease must be shorter than an election timeout (docs/members.md)",
 	MEMBER_LIMIT: `the members before and after the change are together more than the cluster holds (profile M: ${PROFILE_M.members}); remove one first`,
@@ -74,7 +82,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	NOT_CAUGHT_UP:
 		"the new voter lags too far behind, or does not answer; `balsa member list` shows its progress. `balsa member promote` continues from there",
 	NOT_READY:
-		"the leader is new: it has not applied its log yet, or has committed no entry of its term; try again. `balsa status` shows how far it has applied. If that stands still, a majority does not answer the leader",
+		"the leader is new: it has not applied its log yet, or has committed no entry of its term; try again. `balsa status` shows how far it has applied. If that number does not rise, the leader cannot reach a majority",
 	LEVEL_NOT_SPOKEN:
 		"a member does not speak that level, or did not answer; update it, or start it again (docs/decisions/0013-levels.md)",
 	QUORUM_AT_RISK:
@@ -82,7 +90,8 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	TRANSFERRING: "the leader is handing over; try again",
 	TRANSFER_TIMEOUT: "the requested member did not catch up; the old leader keeps serving. Try again, or name another",
 	TRANSFER_LOST: "another member than the requested one leads now; `balsa status` shows which. Try again",
-	NO_TARGET: "no voter follows well enough to lead; `balsa member list` shows how far each is",
+	NO_TARGET:
+		"no other voter is up to date enough to lead; `balsa member list` shows the progress of each. Try again when one has caught up",
 	REVISION_NOT_REACHED: "the member did not reach that revision in time; ask another, or wait longer (--timeout)",
 	NO_STATE: "the member is a witness, which keeps no state; ask another",
 	LEADER_SILENT: "the member hears its leader but gets no answer or entries from it; ask another member",
@@ -93,10 +102,10 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	STATE_DIFFERS:
 		"the member's state differs from that of most members, so it refuses to serve until it is repaired; ask another, and see `balsa status`",
 	OTHER_KEY:
-		"the member has another secret key than the cluster, so the others do not hear it; give its flash the present one (`balsa provision`)",
-	WATCH_LIMIT: "the member has as many watches as it can hold; another may have room, and watches that end free it",
+		"the member has another secret key than the cluster, so the others do not hear it; stop the member, and write the current cluster key to its flash with `balsa provision`",
+	WATCH_LIMIT: "the member has as many watches as it can hold; close a watch, or ask another member",
 	FLASH_WORN:
-		"the leader's flash is worn out and no other member can lead, so it only reads, deletes and compacts. Make a backup, and replace the board; `balsa drain MEMBER --end` lets it write on",
+		"the leader's flash is worn out and no other member can lead, so it only reads, deletes and compacts. Make a backup, and replace the board; until then, `balsa drain MEMBER --end` lets it accept writes again",
 	TOO_LONG_FOR_PATH:
 		"a member answers short datagrams but not this request: the path loses what is longer than its MTU (docs/esp32.md)",
 	OUTCOME_UNKNOWN:

@@ -190,7 +190,10 @@ export function readBackupFile(path: string): Backup {
 		bytes = readLimited(path, BACKUP_BYTES_MAX, "a backup");
 	} catch (error) {
 		if (error instanceof Refusal) throw error;
-		throw new Refusal("NO_FILE", `${path} cannot be read: ${(error as Error).message}`);
+		throw new Refusal(
+			"NO_FILE",
+			`${path} cannot be read: ${(error as Error).message}; check the name and the permissions`,
+		);
 	}
 	return readBackup(bytes, path);
 }

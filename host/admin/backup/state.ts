@@ -71,7 +71,7 @@ async function readPairs(
 	}
 	if (seen < last)
 		throw refused(
-			`TIMEOUT: no member told in ${timeoutMs} ms what has changed meanwhile, perhaps because every watch is in use; the backup is not complete. Try again, or wait longer (--timeout)`,
+			`TIMEOUT: no member reported within ${timeoutMs} ms which keys changed during the backup, perhaps because every watch is in use; the backup is not complete. Try again, or wait longer (--timeout)`,
 		);
 	return { revision: seen, pairs: progress.pairs() };
 }

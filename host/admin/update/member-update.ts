@@ -101,7 +101,9 @@ export class MemberUpdate {
 			return (await this.#client.drain(this.#id, true, ASK_MS)).reason === DONE && leader !== this.#id;
 		});
 		if (!hasHandedOver)
-			throw refused(`NO_TARGET: no other member than ${this.#id} leads. See \`balsa status\`, then repeat the command`);
+			throw refused(
+				`NO_TARGET: member ${this.#id} could not hand over its leadership, which it must do before it receives the image. See \`balsa status\`, then repeat the command`,
+			);
 	}
 
 	/** @returns false if the member has forgotten the image meanwhile */
@@ -139,7 +141,7 @@ export class MemberUpdate {
 		});
 		if (!canSpare)
 			throw refused(
-				`QUORUM_AT_RISK: too few voters would serve while member ${this.#id} restarts, so it keeps its image. Start the members that \`balsa status\` misses, then repeat the command`,
+				`QUORUM_AT_RISK: too few voters would serve while member ${this.#id} restarts, so it keeps its image. Start the members that do not answer \`balsa status\`, then repeat the command`,
 			);
 	}
 

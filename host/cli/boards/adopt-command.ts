@@ -122,7 +122,7 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 		.argument("<ports...>", "the boards' serial ports, in the order of their ids")
 		.option("--add <member>", "add one board to the running cluster, as ID or ID.INCARNATION", memberName)
 		.addOption(
-			new Option("--replace <member>", "let one board take the place of this member, dead or alive")
+			new Option("--replace <member>", "replace this member, dead or alive, by the board")
 				.argParser(memberId)
 				.conflicts("add"),
 		)
@@ -136,12 +136,16 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 		.option("--prefix <text>", "with --client: the board may use only keys that begin with it")
 		.option("--ssid <name>", "the Wi-Fi network; without it, the boards keep the one that they have")
 		.addOption(
-			new Option("--password <text>", "its password; other users can see an option, but not the variable").env(
-				"BALSA_WIFI_PASSWORD",
-			),
+			new Option(
+				"--password <text>",
+				"the Wi-Fi password; prefer the environment variable, because other users of this machine can see a command line",
+			).env("BALSA_WIFI_PASSWORD"),
 		)
 		.addOption(
-			new Option("--secret-file <file>", "the cluster's key; for a new cluster, a missing file is made")
+			new Option(
+				"--secret-file <file>",
+				"file with the cluster key; for a new cluster, the file is created if it does not exist",
+			)
 				.env("BALSA_SECRET_FILE")
 				.default(SECRET_FILE),
 		)

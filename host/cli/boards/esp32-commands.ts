@@ -148,7 +148,10 @@ export function addEsp32Commands(balsa: Command, output: Output): void {
 	esp32
 		.command("flash")
 		.argument("<ports...>", "the boards' serial ports")
-		.option("--erase", "erase the whole flash first: for a board that had another firmware. A member loses all it has")
+		.option(
+			"--erase",
+			"erase the whole flash first, for a board that had another firmware; a member loses its data, cluster key and Wi-Fi settings",
+		)
 		.description("Write the last build to boards, one after the other. A member keeps its journal, key and network.")
 		.addHelpText("after", `\n${PORTS}.\nThe rate is ${FLASH_BAUD} baud, unless $ESPTOOL_BAUD names another.`)
 		.addHelpText("after", example("esp32 flash /dev/ttyUSB*", "esp32 flash /dev/ttyUSB3 --erase"))

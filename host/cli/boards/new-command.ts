@@ -98,7 +98,7 @@ function write(given: string, main: string, output: Output): void {
 export function addNewCommand(balsa: Command, output: Output): void {
 	balsa
 		.command("new")
-		.argument("<folder>", "it is made if it does not exist")
+		.argument("<folder>", "the project's folder; it is created if it does not exist")
 		.option("--typescript", "write the program as main.ts; `npm test` then also checks its types")
 		.description("Write a project: a program for the boards, its manifest and its test. No file is overwritten.")
 		.addHelpText("after", example("new pump", "new pump --typescript"))

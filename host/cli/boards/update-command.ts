@@ -73,7 +73,8 @@ async function update(client: BalsaClient, image: Image, options: Options, outpu
 	const members = await meetMembers(client, { ...options, timeout });
 	const boards: number[] = [];
 	for (const id of new Set(options.only ?? members)) {
-		if (!members.includes(id)) throw refused(`NO_SUCH_MEMBER: ${id} is not a member`);
+		if (!members.includes(id))
+			throw refused(`NO_SUCH_MEMBER: ${id} is not a member; \`balsa member list\` shows the members`);
 		const slots = await slotsOf(client, id, timeout);
 		if (slots === undefined || options.check) output.out(lineOf(id, slots, image, options.json));
 		else if (slots.slotBytes >= image.bytes.length) boards.push(id);
@@ -106,7 +107,7 @@ export function addUpdateCommand(balsa: Command, output: Output): void {
 		.option("--only <member>", "update only this member; may be repeated", addId)
 		.option(
 			"--trial <seconds>",
-			`time for a board that has caught up to declare the image unhealthy (default: ${TRIAL_SECONDS} with an application, else 0)`,
+			`how long the program may still call declareUnhealthy after its board has caught up (default: ${TRIAL_SECONDS} with an application, else 0)`,
 			integer(0, TRIAL_SECONDS_MAX),
 		)
 		.option("--check", "send nothing, and show which image each member runs")

@@ -36,25 +36,36 @@ export interface HoldOptions extends ConnectionOptions {
 
 /** For the help of both commands. */
 export const HOLD_HELP = `
-COMMAND has the fencing token in BALSA_TOKEN and the key that exists meanwhile in BALSA_KEY (docs/recipes.md). Without
-COMMAND, it lasts until Ctrl-C.
+COMMAND runs while this program holds the lock (or has won the election). Its environment has the fencing token in
+BALSA_TOKEN, and the name of the lock's key in BALSA_KEY (docs/recipes.md). Without COMMAND, the lock is held until Ctrl-C.
 
-COMMAND and all processes that it has started end before the release: they get SIGTERM, and SIGKILL after --grace. This
-happens on a signal, and when it is lost, for example because no member can be reached. If COMMAND exits by itself, what it
-has started runs on, unless you give --end-all. A daemon that begins its own session (setsid) always runs on.
-After SIGKILL of balsa, others wait until --ttl is over. COMMAND's process group is killed too, except at a terminal:
-there COMMAND runs on, beside the next holder.
+If balsa gets a signal, or loses the lock because no member can be reached, it stops COMMAND and all processes that
+COMMAND has started: first with SIGTERM, and after --grace with SIGKILL. Only then does it release the lock.
+If COMMAND exits by itself, the processes that it has started keep running, unless you give --end-all. A daemon that has
+its own session (setsid) always keeps running.
 
-Exit codes: that of COMMAND; 1 if --wait was over first, or the cluster did not serve within --timeout; ${EXIT_LOST} if it was lost.`;
+If balsa itself is killed with SIGKILL, the next holder waits until --ttl is over. COMMAND's process group is killed too,
+except at a terminal, where COMMAND keeps running even when another program has the lock.
+
+Exit codes: that of COMMAND; 1 if --wait ran out, or the cluster did not answer within --timeout; ${EXIT_LOST} if the lock was lost.`;
 
 export function addHoldOptions(command: Command): Command {
 	return addConnectionOptions(command, TIMEOUT_MS)
-		.option("--ttl <seconds>", "how long others wait if this machine dies", integer(1, SECONDS_MAX), 10)
+		.option(
+			"--ttl <seconds>",
+			"length of the lease: how long the next holder waits if this machine dies",
+			integer(1, SECONDS_MAX),
+			10,
+		)
 		.option("--grace <ms>", "how long the command may take to end, before it gets SIGKILL", milliseconds, GRACE_MS)
-		.option("--wait <ms>", "give up after this time; without it, wait as long as others have it", milliseconds)
+		.option(
+			"--wait <ms>",
+			"give up after this time; by default, wait for as long as another program holds it",
+			milliseconds,
+		)
 		.option(
 			"--keep-trying",
-			"also wait while the cluster is off or has no free lease; --wait without --timeout does too",
+			"also keep waiting while the cluster is down or has no free lease; --wait without --timeout implies this",
 		)
 		.option("--end-all", "when the command exits, end the processes that it has left behind")
 		.hook("preAction", () => {

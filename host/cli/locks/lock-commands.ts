@@ -13,11 +13,15 @@ interface LockOptions extends HoldOptions {
 	shared?: boolean;
 }
 
+const COMMAND_HELP = "the command to run meanwhile, after --";
+
 export function addLockCommands(balsa: Command, output: Output): void {
-	addHoldOptions(balsa.command("lock").argument("<name>").argument("[command...]"))
+	addHoldOptions(
+		balsa.command("lock").argument("<name>", "the name of the lock").argument("[command...]", COMMAND_HELP),
+	)
 		.usage("[options] <name> [-- COMMAND…]")
 		.description("Hold a lock while a command runs.")
-		.option("--shared", "share it with others that do the same; only those without this option wait")
+		.option("--shared", "take a shared lock: other programs with --shared may hold it at the same time")
 		.addHelpText(
 			"after",
 			`${HOLD_HELP}\n${example("lock backup -- ./backup.sh", "lock backup --wait 1000 -- ./backup.sh")}`,
@@ -29,10 +33,16 @@ export function addLockCommands(balsa: Command, output: Output): void {
 				return options.shared ? lock.acquireShared(wait) : lock.acquire(wait);
 			});
 		});
-	addHoldOptions(balsa.command("elect").argument("<name>").argument("[value]").argument("[command...]"))
+	addHoldOptions(
+		balsa
+			.command("elect")
+			.argument("<name>", "the name of the job")
+			.argument("[value]", "what others see while this program holds the job")
+			.argument("[command...]", COMMAND_HELP),
+	)
 		.usage("[options] <name> [value [-- COMMAND…]]")
 		.description(
-			"Stand in an election for a task of your own, and lead until the end. Without a value, print who leads.",
+			"Compete for a job, and hold it while a command runs. Others can read VALUE meanwhile. Without a value, print the value of the current holder.",
 		)
 		.addHelpText(
 			"after",

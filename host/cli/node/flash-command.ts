@@ -33,11 +33,13 @@ function inspect(path: string, { clusterId }: FlashOptions): FlashReport {
 	if (bytes.length < size)
 		throw refused(
 			isKnown
-				? `BAD_FLASH: ${path} has ${bytes.length} bytes, but its flash had ${size}: the file was cut short`
+				? `BAD_FLASH: ${path} has ${bytes.length} bytes, but its flash had ${size}: the file was cut short; copy it again`
 				: `BAD_FLASH: ${path} has ${bytes.length} bytes, and a flash has ${size} or more: it is another kind of file, or it was cut short`,
 		);
 	if (isKnown && clusterId !== undefined && clusterIdText(superblock) !== clusterIdText(clusterId))
-		throw refused(`OTHER_CLUSTER: ${path} is of cluster ${clusterIdText(superblock)}, not ${clusterIdText(clusterId)}`);
+		throw refused(
+			`OTHER_CLUSTER: ${path} is of cluster ${clusterIdText(superblock)}, not ${clusterIdText(clusterId)}; check the file and --cluster-id`,
+		);
 	return reportOf(new ImageFlash(bytes.subarray(0, size), size), profile.limits);
 }
 

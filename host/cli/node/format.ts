@@ -172,11 +172,13 @@ async function format(options: FormatOptions, output: Output): Promise<void> {
 export function addFormatCommand(balsa: Command, output: Output): void {
 	balsa
 		.command("format")
-		.description("Give a flash image its identity: cluster, member, incarnation and first configuration.")
+		.description(
+			"Create the flash file of a member that `balsa serve` runs, either for a new cluster or to join an existing one.",
+		)
 		.requiredOption("--id <member>", "id of the member, 1 to 255", memberId)
 		.option("--peers <addresses>", "all members of a new cluster as ID=HOST:PORT,…", peerAddresses)
 		.option("--join", "prepare it for an existing cluster, which adds it with `balsa member add`")
-		.option("--witness", "it votes but keeps no state; needs --join")
+		.option("--witness", "make it a witness, which votes but stores no keys; needs --join")
 		.requiredOption("--data <dir>", "directory of the flash image; created if it is missing")
 		.option(
 			"--cluster-id <hex>",
@@ -188,7 +190,7 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 		.option("--incarnation <n>", "incarnation of the member, 1 to 65535; needs --join", integer(1, 65535), 1)
 		.option(
 			"--stays-down",
-			"after damage to its flash, the member waits for a person, and does not return by itself in its next incarnation",
+			"after damage to its flash, the member waits for an operator instead of rejoining by itself",
 		)
 		.option(
 			"--level <n>",
@@ -197,9 +199,11 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 			BUILD.highest,
 		)
 		.addOption(
-			timeoutsOption("the same on all first members. By default hosts for profile L and on loopback, else boards"),
+			timeoutsOption(
+				"give the same to all members of a new cluster (default: hosts for profile L and on loopback, otherwise boards)",
+			),
 		)
-		.option("--force", "replace an existing node; its data and its promises are deleted")
+		.option("--force", "overwrite an existing flash file; the member's keys, log and votes are lost")
 		.addHelpText(
 			"after",
 			example(

@@ -129,8 +129,13 @@ export function addMigrateCommand(balsa: Command, output: Output): void {
 	balsa
 		.command("migrate")
 		.argument("<old...>", "flash files of the stopped members, or folders with them; they are only read")
-		.description("Make today's flash files from those of a cluster of commit de8e51d. Keys, values and revisions stay.")
-		.requiredOption("--data <dir>", "a new directory for the new files; it appears when all are whole")
+		.description(
+			"Convert the flash files of a cluster from before release 0.1.0 (commit de8e51d) to the current format. Keys, values and revisions are kept.",
+		)
+		.requiredOption(
+			"--data <dir>",
+			"a new directory for the converted files; it appears only when all of them are complete",
+		)
 		.addOption(new Option("--profile <name>", profileHelp).choices(PROFILES.map(({ name }) => name)))
 		.addOption(secretOption("the new cluster's key: `openssl rand -hex 32` makes one"))
 		.option("--accept-loss", "go on although a majority of the voters' files is gone: the latest writes may be lost")

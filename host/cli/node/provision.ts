@@ -60,7 +60,9 @@ export function addProvisionCommand(balsa: Command, output: Output): void {
 		.command("provision")
 		.argument("<flash...>", "flash images of stopped members")
 		.requiredOption("--secret-file <file>", "the cluster's key; made if the file does not exist")
-		.description("Give stopped members the cluster's key: to a cluster that had none, or to a member that was away.")
+		.description(
+			"Write the cluster key to the flash of stopped members. Use it for a cluster that had no key, or for a member that missed a key rotation.",
+		)
 		.addHelpText("after", example("provision /var/lib/balsa/3.flash --secret-file cluster.key"))
 		.action((paths: readonly string[], { secretFile }: { secretFile: string }) => provision(paths, secretFile, output));
 }

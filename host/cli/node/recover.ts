@@ -129,7 +129,10 @@ function survey(files: readonly OpenFile[], options: RecoverOptions, output: Out
 	const other = files.find(({ survivor }) => survivor === UNKNOWN_FORMAT);
 	if (most === undefined && other !== undefined)
 		throw refused(`UNKNOWN_FORMAT: ${adviceAbout(other.flash, UNKNOWN_FORMAT)}`);
-	if (most === undefined) throw refused("NO_STATE: none of these files holds a member's state");
+	if (most === undefined)
+		throw refused(
+			"NO_STATE: none of these files holds a member's state; give the flash of a member that stores the keys",
+		);
 	if (clusters.size > 1)
 		throw refused("OTHER_CLUSTER: these files are from different clusters; give files of one cluster");
 	if (options.json) return;
@@ -187,7 +190,10 @@ async function addressOf(option: MemberAddress | undefined): Promise<{ address: 
 async function recover(open: OpenFile, options: RecoverOptions, output: Output): Promise<void> {
 	const { flash, path, survivor } = open;
 	if (typeof survivor === "number") throw refused(`${statusName(survivor)}: ${adviceAbout(flash, survivor)}`);
-	if (!survivor.keepsState) throw refused(`NO_STATE: ${path} is of a witness or of a node that was never added`);
+	if (!survivor.keepsState)
+		throw refused(
+			`NO_STATE: ${path} is of a witness or of a node that was never added; give the flash of a member that stores the keys`,
+		);
 	if (!options.json) print(output, open, false);
 	const oldCluster = clusterIdText(survivor.journal);
 	const own = readSecrets(flash);
@@ -220,7 +226,7 @@ async function recover(open: OpenFile, options: RecoverOptions, output: Output):
 	else
 		output.out(
 			`${path}: member ${incarnationName(identity)}, alone in the new cluster ${cluster}, ${keyText(secrets)}; the old image is ${aside}\n` +
-				`Lost may be what members of the old cluster (${members}) acknowledged after index ${old}. What the log held is kept, also what was never acknowledged.\n` +
+				`Lost may be what members of the old cluster (${members}) acknowledged after index ${old}. All entries of this log are kept, even those that were never acknowledged.\n` +
 				`Next: ${isBoards ? "`npm start` starts that board alone" : `\`balsa serve --id ${id}\` starts it`}; format new members with --join --cluster-id ${cluster}${profile}, and \`balsa member add\` takes them in. See docs/recovery.md.\n`,
 		);
 }
@@ -252,8 +258,8 @@ export function addRecoverCommand(balsa: Command, output: Output): void {
 		.addHelpText(
 			"after",
 			`
-What the named member holds goes on, under a new cluster id, with higher revisions; what only others
-held is lost. The old image stays beside the file. docs/recovery.md says what to look at first.
+The new cluster has the data of the named file, a new cluster id and higher revisions. Writes that only other members
+had are lost. A copy of the old flash is kept beside the file. docs/recovery.md says what to look at first.
 ${example("recover a/1.flash b/3.flash", "recover b/3.flash --force --cluster-id 8f0c9a3b5d17e642")}`,
 		)
 		.action(async (paths: string[], options: RecoverOptions, command: Command) => {

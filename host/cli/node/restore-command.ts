@@ -116,12 +116,12 @@ export function addRestoreCommand(balsa: Command, output: Output): void {
 		.addOption(profileOption("the new cluster").default("M", "that of the backup, else M"))
 		.addOption(secretOption("the new cluster's key: `openssl rand -hex 32` makes one"))
 		.option("--no-key", "the new cluster answers everyone, even if the old one had a key")
-		.option("--force", "replace existing nodes; their data and their promises are deleted")
+		.option("--force", "overwrite existing flash files; those members' keys, logs and votes are lost")
 		.addHelpText(
 			"after",
 			`
-The new cluster keeps the settings of the old one. It has another id and higher revisions, so nobody takes it for the
-old one. The revisions come from this machine's clock, which must be right.
+The new cluster keeps the settings of the old one. It has another id and higher revisions, so no client mistakes it for
+the old one. The revisions come from this machine's clock, which must be right.
 ${example("restore cluster.balsa --data new --peers 1=10.0.0.1:7070,2=10.0.0.2:7070,3=10.0.0.3:7070")}`,
 		)
 		.action((path: string, options: RestoreOptions, command: Command) => {

@@ -115,13 +115,17 @@ export function addServeCommand(balsa: Command, output: Output): void {
 		.requiredOption("--id <member>", "id of this member, 1 to 255", memberId)
 		.requiredOption(
 			"--peers <addresses>",
-			"members as ID=HOST:PORT,…; it listens at its own address, and the cluster tells it the others",
+			"members as ID=HOST:PORT,…; the list must have this member, which listens at that address and learns the others from the cluster",
 			peerAddresses,
 		)
 		.requiredOption("--data <dir>", "directory that `balsa format` prepared")
 		.option("--cluster-id <hex>", "refuse to start if the flash belongs to another cluster", existingClusterId)
 		.option("--app <file>", "run a board's program beside the member; its pins print their levels")
-		.option("--integrity-only", "with a key: do not encrypt frames between members; give it to all or none", false)
+		.option(
+			"--integrity-only",
+			"in a cluster with a key, authenticate frames between members but do not encrypt them; give this to all members or to none",
+			false,
+		)
 		.addHelpText(
 			"after",
 			example("serve --id 4 --data /var/lib/balsa --peers 1=10.0.0.1:7070,2=10.0.0.2:7070,4=10.0.0.4:7070"),

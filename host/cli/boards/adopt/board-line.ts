@@ -107,7 +107,7 @@ export class BoardLine {
 
 	private stateOf([, outcome, ...words]: readonly string[]): BoardState {
 		const { path } = this;
-		if (outcome !== "done") throw refused(`BOARD_REFUSES: ${path}: ${words[0]}. Mend that, and run this command again`);
+		if (outcome !== "done") throw refused(`BOARD_REFUSES: ${path}: ${words[0]}. Fix that, and run this command again`);
 		const [mac, ssid, address, port, leader, admission, cluster = "", id = 0, ...rest] = words;
 		const valuesOf = (name: string) => rest.filter((word) => word.startsWith(`${name} `));
 		this.mac = mac;

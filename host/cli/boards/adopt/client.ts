@@ -45,7 +45,8 @@ export async function adoptClient(arrival: NewClient): Promise<BoardState> {
 	const { name, port, report, rights, secret, target, timeoutMs } = arrival;
 	const [prefix, salt] = [Buffer.from(arrival.prefix), randomBytes(SALT_BYTES)];
 	checkLengths(name, prefix);
-	if (secret.user) throw refused("NO_KEY: keys of clients are made with the cluster's key: --secret-file");
+	if (secret.user)
+		throw refused("NO_KEY: keys of clients are made with the cluster's key; give its file with --secret-file");
 	const client = await BalsaClient.open({ ...target, key: secret, timeoutMs });
 	const line = new BoardLine(port, arrival);
 	try {

@@ -23,7 +23,8 @@ export function openFlash(path: string, flags: number, advice?: string): { file:
 		throw refused(`NO_FLASH: ${path} cannot be opened: ${(error as Error).message}`);
 	}
 	try {
-		if (!fstatSync(file).isFile()) throw refused(`NO_FLASH: ${path} is not a file`);
+		if (!fstatSync(file).isFile())
+			throw refused(`NO_FLASH: ${path} is not a file; name the flash file of a member, such as 1.flash`);
 		const bytes = readUpTo(file, FLASH_BYTES_MAX);
 		if (bytes === undefined) throw tooLarge(path, FLASH_BYTES_MAX, "a flash");
 		return { file, bytes };
