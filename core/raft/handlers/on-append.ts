@@ -93,7 +93,7 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 			}
 		} else if (matchIndex === previousIndex) {
 			// Mark: there is no room for any entry of an append
-			// Tell the leader only that this node is alive. Writes under way to flash will make room.
+			// The refusal shows the leader only that this node is alive. Writes under way to flash will make room.
 			node.counters[COUNTER_FULL]++;
 			node.trace.event(EVENT_LOG_FULL, log.lastIndex, previousIndex, sender);
 			refuseAppend(node, sender, round, APPEND_FULL, 0, 0);
@@ -113,8 +113,9 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 	}
 	if (commitIndex > node.commitIndex) node.commitIndex = commitIndex;
 	if (message.isCut) {
-		// A cut append is one that the leader could have sent, so only the answer differs. After an acknowledgement, the
-		// leader would not repeat the rest before its next heartbeat. `resumeAppends` acknowledges what was taken.
+		// The shortened append is one that the leader could have sent, so only the response differs. After an
+		// acknowledgement, the leader would not resend the rest before its next heartbeat. So refuse now: `resumeAppends`
+		// later acknowledges what was taken.
 		node.hasDeferred = true;
 		refuseAppend(node, sender, round, APPEND_FULL, 0, 0);
 	} else acknowledgeAppend(node, sender, round, matchIndex);
@@ -155,7 +156,7 @@ function skipKnownAndTruncate(node: RaftState, message: Message): number {
 				return MALFORMED;
 			}
 			// Check all new entries before cutting ours.
-			if (!areWhole(node, message, offset, index)) return MALFORMED;
+			if (!areWellFormed(node, message, offset, index)) return MALFORMED;
 			truncateFrom(node, index + 1, message.sender);
 			break;
 		}
@@ -170,7 +171,7 @@ function skipKnownAndTruncate(node: RaftState, message: Message): number {
 /**
  * @returns true if the entries from `at` to the end of a message could follow the one at `index` in a log of this term
  */
-function areWhole(node: RaftState, message: Message, at: number, index: number): boolean {
+function areWellFormed(node: RaftState, message: Message, at: number, index: number): boolean {
 	const { log } = node;
 	const { view } = message;
 	const end = message.offset + message.length;
@@ -193,12 +194,12 @@ function truncateFrom(node: RaftState, index: number, leader: number): void {
 	node.trace.event(EVENT_TRUNCATED, index, node.log.lastIndex, leader);
 	node.log.truncate(index);
 	node.persistence.truncated(index);
-	// The caller finds out later that none is left (`noteFaulty`).
+	// The corrupt entry was truncated. The caller clears `faultyIndex` when it has checked the log (`noteFaulty`).
 	if (node.faultyIndex !== Infinity && node.faultyIndex > index) node.faultyIndex = index;
 	cutConfiguration(node, index);
 }
 
-/** Tells the leader where the logs may agree: see `Log.conflictHint`. */
+/** Refuses an append, with a hint where the logs may agree: see `Log.conflictHint`. */
 function refuseConflict(
 	node: RaftState,
 	leader: number,

@@ -33,7 +33,7 @@ export class LeaseReads {
 	/** Keep-alives that wait for an entry about their lease: `waiting[0, count)`, in any order. */
 	private readonly waiting: Uint16Array;
 	private count = 0;
-	/** Keys in the page of `describe` so far. */
+	/** How many keys `describe` has written to its page so far. */
 	private keys = 0;
 	/** Bytes of the longest item of a page: a key without its value. */
 	private readonly itemBytes: number;
@@ -61,10 +61,10 @@ export class LeaseReads {
 		else this.list(call);
 	}
 
-	/** Notes the end of an entry of the leader, and decides about the keep-alives that waited for one. */
+	/** Retries the waiting keep-alives, after an EXPIRE or CHECKPOINT entry was applied or has failed. */
 	entryEnded(entry: number): void {
 		this.clock.entryEnded(entry);
-		// A call that must wait again takes a place behind this one.
+		// Go backwards: a call that must wait again is added at a higher index, so this loop does not see it twice.
 		for (let i = this.count - 1; i >= 0; i--) {
 			const call = this.waiting[i];
 			this.waiting[i] = this.waiting[--this.count];
@@ -85,16 +85,19 @@ export class LeaseReads {
 		}
 	}
 
-	/** Begins a response that tells the time of the lease at `place`. */
-	private begin(call: number, place: number): void {
+	/** Begins a response that reports the time of the lease in `slot`. */
+	private begin(call: number, slot: number): void {
 		const { answers, store } = this;
 		answers.begin(call, DONE, store.revision, READ_RESPONSE);
 		const { fields } = answers.responder.response;
-		fields[READ_RESPONSE_SECONDS] = store.leases.seconds[place];
-		fields[READ_RESPONSE_REMAINING_MS] = this.clock.remainingMs(place);
+		fields[READ_RESPONSE_SECONDS] = store.leases.seconds[slot];
+		fields[READ_RESPONSE_REMAINING_MS] = this.clock.remainingMs(slot);
 	}
 
-	/** Answers with a lease's time and a page of its keys. @returns false if it must be called again in a later turn */
+	/**
+	 * Answers with a lease's time and a page of its keys.
+	 * @returns false if it must be called again in a later turn
+	 */
 	describe(call: number, scan: Scan): boolean {
 		const { answers, store } = this;
 		const lease = store.leases.find(answers.calls.revisions[call]);
@@ -119,7 +122,7 @@ export class LeaseReads {
 	}
 
 	/**
-	 * Writes the keys of a lease from the first string of the request on, as a range without values.
+	 * Writes a page of a lease's keys, without values, beginning at the key in the request.
 	 * @returns true if more are left than the page holds
 	 */
 	private writeKeys(call: number, lease: number, scan: Scan): boolean {
@@ -137,27 +140,30 @@ export class LeaseReads {
 		return false;
 	}
 
-	/** Answers with the leases above the request's revision in ascending order of their ids, LEASE_COLUMNS integers each. */
+	/**
+	 * Answers with a page of leases, LEASE_COLUMNS integers each, in ascending order of their ids. The page begins after
+	 * the id in the request's revision field.
+	 */
 	private list(call: number): void {
 		const { calls, responder } = this.answers;
-		// The response is begun only after the page.
+		// Use the response's row as scratch space, because the response is not begun until the page is written.
 		const { row } = responder.response;
 		const { leases, revision } = this.store;
 		const room = this.room(call);
 		let at = 0;
 		let items = 0;
-		let place = leases.after(calls.revisions[call]);
-		for (; place !== NO_LEASE; place = leases.after(leases.ids[place])) {
-			row.setFloat64(0, leases.ids[place], true);
-			row.setFloat64(8, leases.seconds[place], true);
-			row.setFloat64(16, this.clock.remainingMs(place), true);
+		let slot = leases.after(calls.revisions[call]);
+		for (; slot !== NO_LEASE; slot = leases.after(leases.ids[slot])) {
+			row.setFloat64(0, leases.ids[slot], true);
+			row.setFloat64(8, leases.seconds[slot], true);
+			row.setFloat64(16, this.clock.remainingMs(slot), true);
 			const after = writeIntegers(responder.page, at, room, row, 0, LEASE_COLUMNS);
 			if (after < 0) break;
 			at = after;
 			items++;
 		}
 		this.answers.begin(call, DONE, revision, READ_RESPONSE);
-		this.end(call, responder.page, at, items, place !== NO_LEASE);
+		this.end(call, responder.page, at, items, slot !== NO_LEASE);
 	}
 
 	/** @returns the most bytes of the page in the response; a single item always fits */
