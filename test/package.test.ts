@@ -128,18 +128,21 @@ describe("the package", () => {
 		}
 	});
 
-	it("has each page of the manual that it cites, and each page and picture that those link to", async () => {
+	it("has each page of the manual that it cites, and each page, picture and example that a page links to", async () => {
 		const installed = join(folder, "node_modules/balsa");
 		const read = (path: string) => readFileSync(join(installed, path), "utf8");
 		const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
 		const code = files.filter((path) => /\.([cm]?js|ts|c)$/.test(path));
 		const wanted = new Set(code.flatMap((path) => read(path).match(/(?<![\w/])docs\/[\w/-]+\.md/g) ?? []));
 		assert.ok(wanted.size > 10, `${wanted.size} pages are cited`);
+		for (const path of files) if (path.endsWith(".md")) wanted.add(path);
 		// The loop also visits the pages that it adds.
 		for (const page of wanted) {
 			assert.ok(files.includes(page), `the package lacks ${page}`);
-			const links = page.endsWith(".md") ? read(page).matchAll(/\]\(([\w./-]+\.(?:md|png|svg))[#)]/g) : [];
-			for (const [, link] of links) wanted.add(join(dirname(page), link));
+			const links = page.endsWith(".md") ? read(page).matchAll(/\]\(([\w./-]+?)\/?[#)]/g) : [];
+			const targets = Array.from(links, ([, link]) => join(dirname(page), link));
+			// Links to Balsa's own sources and tests are for readers of the repository.
+			for (const target of targets) if (/\.(md|png|svg)$|^(examples|ops)\b/.test(target)) wanted.add(target);
 		}
 		const { stdout } = await run(join(folder, "node_modules/.bin/balsa"), ["--help"]);
 		assert.ok(stdout.includes(`The manual is in ${realpathSync(join(installed, "docs"))}`), stdout);
