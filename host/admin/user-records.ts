@@ -53,6 +53,9 @@ export async function freeId(client: BalsaClient, timeout: number): Promise<numb
 	const ids = new Set((await readUsers(client, timeout)).map(({ key }) => key[2] * 256 + key[3]));
 	let id = 1;
 	while (ids.has(id)) id++;
-	if (id > ID_MAX) throw refused("TOO_MANY: every id is in use; remove a client with `balsa user remove`");
+	if (id > ID_MAX)
+		throw refused(
+			"TOO_MANY: every id for a client key is in use; `balsa user list` shows the clients. Removing one that you no longer need frees its id, and its key stops working for good",
+		);
 	return id;
 }

@@ -33,7 +33,7 @@ const NODE_ACTIONS = [
 	["resume", "Continue after pause or freeze."],
 	[
 		"renew",
-		"Replace this board by a blank one with the member's next incarnation. Then `balsa member replace` brings it into the cluster.",
+		"Replace this board by a blank one with the member's next incarnation. The board's data is lost, so make a backup first. Then `balsa member replace` brings it into the cluster.",
 	],
 	["remove", "Remove a board with its flash; run `balsa member remove` first."],
 ] as const;

@@ -13,9 +13,12 @@ export const EXIT_UNKNOWN = 3;
 /** Each exit code with its meaning, for `balsa --help` and docs/reference/errors.md. */
 export const EXIT_CODES: readonly (readonly [code: number, meaning: string])[] = [
 	[EXIT_DONE, "done"],
-	[EXIT_REFUSED, "refused: it did not happen (the error's name is on stderr, with what to do)"],
+	[EXIT_REFUSED, "refused: the request was not carried out; stderr has the name of the error, and what to do"],
 	[EXIT_USAGE, "the command line is wrong: nothing was tried; see `balsa COMMAND --help`"],
-	[EXIT_UNKNOWN, "outcome unknown: no answer in time, it may have happened; check before you repeat it"],
+	[
+		EXIT_UNKNOWN,
+		"outcome unknown: no answer came in time, so the request may have been carried out; check before you repeat it",
+	],
 ];
 
 /** Ends the command with an exit code, and one line on stderr unless the message is empty. */

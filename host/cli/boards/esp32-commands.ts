@@ -150,7 +150,7 @@ export function addEsp32Commands(balsa: Command, output: Output): void {
 		.argument("<ports...>", "the boards' serial ports")
 		.option(
 			"--erase",
-			"erase the whole flash first, for a board that had another firmware; a member loses its data, cluster key and Wi-Fi settings",
+			"for a board that had another firmware. A member loses its data, cluster key and Wi-Fi settings, so save them with `python -m esptool read-flash 0 ALL board.bin` before you let this option erase the whole flash",
 		)
 		.description("Write the last build to boards, one after the other. A member keeps its journal, key and network.")
 		.addHelpText("after", `\n${PORTS}.\nThe rate is ${FLASH_BAUD} baud, unless $ESPTOOL_BAUD names another.`)

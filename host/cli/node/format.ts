@@ -203,7 +203,10 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 				"give the same to all members of a new cluster (default: hosts for profile L and on loopback, otherwise boards)",
 			),
 		)
-		.option("--force", "overwrite an existing flash file; the member's keys, log and votes are lost")
+		.option(
+			"--force",
+			"overwrite an existing flash file; the member's keys, log and votes are lost, so copy the file first",
+		)
 		.addHelpText(
 			"after",
 			example(

@@ -116,7 +116,10 @@ export function addRestoreCommand(balsa: Command, output: Output): void {
 		.addOption(profileOption("the new cluster").default("M", "that of the backup, else M"))
 		.addOption(secretOption("the new cluster's key: `openssl rand -hex 32` makes one"))
 		.option("--no-key", "the new cluster answers everyone, even if the old one had a key")
-		.option("--force", "overwrite existing flash files; those members' keys, logs and votes are lost")
+		.option(
+			"--force",
+			"overwrite existing flash files; those members' keys, logs and votes are lost, so copy the files first",
+		)
 		.addHelpText(
 			"after",
 			`
