@@ -14,9 +14,9 @@ export interface ClusterOptions {
 	/**
 	 * Adds commands to the board's serial console, by name. It has no effect on emulated boards or on Node.js.
 	 * @example
+	 * // Typing "mode" on the console prints the key's value.
 	 * import Cluster from "balsa";
 	 *
-	 * // Typing "mode" on the console prints the key's value.
 	 * const cluster = new Cluster({ commands: { mode: () => cluster.get("pump/mode") ?? "not set" } });
 	 */
 	readonly commands?: Readonly<Record<string, ConsoleCommand>>;

@@ -1,4 +1,9 @@
-/** `balsa/client`: the clients for programs on Node.js (docs/client.md). Start with `connect`; `BalsaClient` is the lower level. */
+/**
+ * Lets a Node.js program use a cluster without being a member. docs/client.md is the guide. Start with `connect`, which
+ * returns a `RemoteCluster`. `BalsaClient` is the lower level, which also has revisions, leases and administration.
+ *
+ * In the examples, `cluster` is the result of `connect`.
+ */
 export { ClusterError } from "../../core/application/errors";
 export { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../core/client/optimistic";
 export * from "../../core/reasons";

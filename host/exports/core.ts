@@ -1,5 +1,5 @@
 /**
- * `balsa/core`: the parts without I/O, for other engines and platforms. A node is a `Replica` over the ports, and
+ * The parts of Balsa that do no I/O, for other engines and platforms. A node is a `Replica` over the ports, and
  * `formatNode` prepares its flash. The same `Client` works on boards and on hosts. A `StateMachine` of your own takes the
  * place of the key-value store (docs/state-machine.md).
  */

@@ -1,5 +1,5 @@
 /**
- * Tests a program on simulated boards, in simulated time. docs/application.md is the guide.
+ * Tests a program on simulated boards, in simulated time. docs/testing.md is the guide.
  *
  * In the examples, `main.js` is the program of examples/pump, which drives pin 4 high on the board that holds the job
  * "pump". Unless an example starts its own boards, `boards` is three boards that run this program, and one of them

@@ -5,6 +5,8 @@ import { entries } from "../../scripts/build/reference/api";
 import { flashStatuses, reasons } from "../../scripts/build/reference/errors";
 import { membersOf } from "../../scripts/build/reference/members";
 import { FOLDER, referencePages } from "../../scripts/build/reference/pages";
+import { moduleLines } from "../release/surface/modules";
+import { ROOT } from "./references";
 
 describe("the generated reference", () => {
 	it("is up to date", () => {
@@ -21,11 +23,21 @@ describe("the generated reference", () => {
 		assert.deepEqual(lacking, []);
 	});
 
-	it("has every value that an entry of the package exports", async () => {
-		for (const { exports, name, source } of entries()) {
-			const lacking = Object.keys(await import(`../../${source.path}`)).filter((key) => !exports.has(key));
-			assert.deepEqual(lacking, [], name);
-		}
+	it("has every export that the compiler finds in a public module", () => {
+		const known = new Set(
+			entries().flatMap(({ exports, name }) => Array.from(exports.keys(), (key) => `${name} ${key}`)),
+		);
+		const exported = moduleLines().flatMap((line) => /^export (\S+ \S+)/.exec(line)?.[1] ?? []);
+		assert.ok(exported.length > 300, `${exported.length} exports`);
+		assert.deepEqual(
+			exported.filter((name) => !known.has(name)),
+			[],
+		);
+	});
+
+	it("has a link in the index of the manual for each page", () => {
+		const index = readFileSync(join(ROOT, "docs/README.md"), "utf8");
+		for (const name of readdirSync(FOLDER)) assert.ok(index.includes(`](reference/${name})`), name);
 	});
 
 	it("has a docstring for each method of the modules for boards and their tests", () => {

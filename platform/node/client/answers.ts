@@ -18,11 +18,16 @@ export interface Answer {
 	readonly reason: number;
 	/** Id of the member that answered, 0 when none did. */
 	readonly member: number;
+	/** The Raft leader's term, as the answering member saw it. */
 	readonly term: number;
+	/** The store's revision, as the answering member saw it. */
 	readonly revision: number;
 	readonly session: number;
+	/** For a read: the revision at which the key was created. */
 	readonly createRevision: number;
+	/** For a read: the revision of the key's last change. */
 	readonly modRevision: number;
+	/** For a read: how many times the key has been set since it was created. */
 	readonly version: number;
 	/** Id of the key's lease, or of the new one; 0 for none. */
 	readonly lease: number;

@@ -98,7 +98,10 @@ export class BalsaClient {
 		return this.#connection.call(timeoutMs, (client, call) => client.register(call));
 	}
 
-	/** @param lease the one to attach the key to, 0 for none: the key is deleted when the lease ends */
+	/**
+	 * Sets a key.
+	 * @param lease the id of a lease, or 0 for none. The key is deleted when that lease ends
+	 */
 	async put(key: Data, value: Data, timeoutMs?: number, lease = 0): Promise<Answer> {
 		const [name, content] = [bytesOf(key), bytesOf(value, "value")];
 		return this.#connection.call(timeoutMs, (client, call) =>
@@ -106,6 +109,7 @@ export class BalsaClient {
 		);
 	}
 
+	/** Deletes a key. */
 	async delete(key: Data, timeoutMs?: number): Promise<Answer> {
 		const name = bytesOf(key);
 		return this.#connection.call(timeoutMs, (client, call) => client.delete(call, name, 0, name.length));
@@ -121,7 +125,10 @@ export class BalsaClient {
 		);
 	}
 
-	/** @param expected the modification revision that the key must have, 0 when it must not exist */
+	/**
+	 * Sets a key only if it has not changed since a revision. Otherwise the answer is CONFLICT.
+	 * @param expected the modification revision that the key must have, or 0 if the key must not exist
+	 */
 	async compareAndPut(key: Data, expected: number, value: Data, timeoutMs?: number): Promise<Answer> {
 		const [name, content] = [bytesOf(key), bytesOf(value, "value")];
 		return this.#connection.call(timeoutMs, (client, call) =>
@@ -227,7 +234,7 @@ export class BalsaClient {
 		);
 	}
 
-	/** Tells a member to refuse leadership from now on, or to accept it again. */
+	/** Asks a member to refuse leadership from now on, or to accept it again. */
 	async drain(member: number, isDraining: boolean, timeoutMs?: number): Promise<Answer> {
 		const asked = await this.status(member, timeoutMs);
 		if (asked.status === undefined) return asked;
@@ -334,7 +341,7 @@ export class BalsaClient {
 	}
 
 	/**
-	 * Tells what changes from `from` to `to` exclusive (empty: no end; undefined: only the key `from`): the revisions in
+	 * Reports what changes from `from` to `to` exclusive (empty: no end; undefined: only the key `from`): the revisions in
 	 * their order, each with all its events, none twice.
 	 * @throws WatchFailure while it is read, if the history no longer reaches the wanted revision
 	 */

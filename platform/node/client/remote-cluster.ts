@@ -33,6 +33,10 @@ function wantsBytes(options: { readonly bytes?: boolean }): boolean {
 	return options.bytes === true;
 }
 
+/**
+ * The `Cluster` that `connect` returns. The process is a client and has no copy of the store, so every read uses the
+ * network. docs/client.md says what else differs from a board.
+ */
 export class RemoteCluster extends Cluster {
 	/**
 	 * Connects the recipes of `balsa/client`, such as `Lock`, to this cluster.

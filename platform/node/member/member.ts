@@ -34,7 +34,9 @@ import { profileOfFile } from "./profile";
 /** Node.js is at least so many times as fast as the engine of an ESP32. */
 const SPEED = 100;
 
+/** The options of `BalsaMember.open`. */
 export interface MemberOptions {
+	/** The id of this member, as given to `balsa format`. */
 	readonly id: number;
 	/** The members, this one included, by IPv4 address or host name. It listens at its own address. */
 	readonly peers: readonly Endpoint[];
@@ -45,7 +47,7 @@ export interface MemberOptions {
 	/** What the members replicate, in its state before the first command; by default the key-value store. */
 	readonly machine?: StateMachine;
 	readonly trace?: Trace;
-	/** For the module `balsa`, which shares the member's socket and gets a turn after each of the member's. Internal. */
+	/** @internal For the module `balsa`, which shares the member's socket and gets a turn after each of the member's. */
 	readonly guest?: { share(network: Network): Network; turn(): void };
 	/** True if frames between members are authenticated but not encrypted. All members must agree. */
 	readonly integrityOnly?: boolean;
@@ -175,6 +177,7 @@ export class BalsaMember {
 		this.#schedule();
 	}
 
+	/** Stops the member at once, and closes its socket and its flash file. For a planned stop, await `resign` first. */
 	close(): void {
 		if (!this.#isOpen) return;
 		this.#isOpen = false;

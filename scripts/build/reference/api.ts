@@ -1,16 +1,23 @@
-/** The API reference: every export of each entry in the `exports` of package.json. */
+/** The API reference: every export of each entry in the `exports` of package.json, and of the public modules for Moddable. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../../host/paths";
 import { partsOf, type Tag } from "./docstring";
 import { anchorOf, code, page, prose, sentence, table } from "./markdown";
 import { basesOf, isInternal, type Member, membersOf, signatureOf, signaturesOf } from "./members";
-import { type Declaration, exportsOf, lookUp, type Source, sourceOf } from "./source";
+import { publicModules } from "./public-modules";
+import { type Declaration, exportsOf, lookUp, moduleAt, type Source, sourceOf, summaryOf } from "./source";
 
 /** The entries that a program for boards uses. They share api.md, and each other entry has a page of its own. */
 const MAIN_ENTRIES = ["balsa", "balsa/recipes", "balsa/testing"];
 /** The name under which programs import the default export of `balsa`. */
 const DEFAULT_NAME = "Cluster";
+const MODDABLE_PAGE = "api-moddable.md";
+const MODDABLE_NOTE =
+	"Firmware that includes `manifest-library.json` imports these modules by their paths, as " +
+	"[Balsa in your own application](../esp32.md#balsa-in-your-own-application) explains. `core/replica/lsm/replica` needs " +
+	"`manifest-lsm.json`. The modules `firmware/qemu-node` and `platform/qemu/…` are only for emulated boards. " +
+	"Most programs need none of these modules, and use [the module `balsa`](api.md#balsa) instead.";
 
 export interface Entry {
 	/** As a program imports it, for example "balsa/testing". */
@@ -21,7 +28,7 @@ export interface Entry {
 }
 
 /** @returns the entries of the package, the main ones first */
-export function entries(): Entry[] {
+function packageEntries(): Entry[] {
 	const targets = Object.entries(JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).exports);
 	const all = targets.map(([subpath, target]) => {
 		const name = `balsa${subpath.slice(1)}`;
@@ -30,6 +37,23 @@ export function entries(): Entry[] {
 		return { name, file, source, exports: exportsOf(source) };
 	});
 	return [...all.filter(({ file }) => file === "api.md"), ...all.filter(({ file }) => file !== "api.md")];
+}
+
+function moddableEntries(): Entry[] {
+	const modules = Object.entries(publicModules()).sort(([one], [other]) => one.localeCompare(other, "en"));
+	return modules.map(([name, names]) => {
+		const source = moduleAt(name)!;
+		const exports = [...exportsOf(source)].filter(([each]) => names.length === 0 || names.includes(each));
+		return { name, file: MODDABLE_PAGE, source, exports: new Map(exports) };
+	});
+}
+
+export function entries(): Entry[] {
+	return [...packageEntries(), ...moddableEntries()];
+}
+
+function linkTo(name: string, file: string): string {
+	return `[\`${name}\`](${file}#${anchorOf(name)})`;
 }
 
 function tagText({ name, text }: Tag): string {
@@ -42,7 +66,10 @@ function tagText({ name, text }: Tag): string {
 function blocksOf(docstring: string): string[] {
 	const { description, tags } = partsOf(docstring);
 	const paragraphs = description.split(/\n{2,}/).map((part) => (part.startsWith("  ") ? code("", part) : prose(part)));
-	const notes = tags.filter(({ name }) => name !== "example").map((tag) => `- ${tagText(tag)}`);
+	// Without a description, what a function returns says what it does.
+	const purpose = description === "" ? tags.find(({ name }) => name === "returns") : undefined;
+	if (purpose !== undefined) paragraphs.push(sentence(tagText(purpose)));
+	const notes = tags.filter((tag) => tag.name !== "example" && tag !== purpose).map((tag) => `- ${tagText(tag)}`);
 	const examples = tags.filter(({ name }) => name === "example").map(({ text }) => `Example:\n\n${code("js", text)}`);
 	return [...paragraphs, notes.join("\n"), ...examples];
 }
@@ -72,14 +99,36 @@ function memberBlocks(owner: string, members: readonly Member[]): string[] {
 	return [table(["Field", "Meaning"], rows), ...sections];
 }
 
-function declarationBlocks(name: string, declaration: Declaration): string[] {
+/** @returns the page that describes a base, either itself or as a subclass that is exported under the base's name */
+function pageOfBase(base: Declaration, heir: Declaration, all: readonly Entry[]): string | undefined {
+	return all.find(({ exports }) => {
+		const exported = exports.get(base.name === DEFAULT_NAME ? "default" : base.name);
+		return exported && exported !== heir && (exported === base || basesOf(exported)[0]?.base === base);
+	})?.file;
+}
+
+/** Members that come from a base with a section of its own are only named, with a link to that section. */
+function declarationBlocks(name: string, declaration: Declaration, all: readonly Entry[]): string[] {
 	const { nodes, source } = declaration;
-	const docstring = declaration.docstring || (basesOf(declaration)[0]?.base.docstring ?? "");
+	const bases = basesOf(declaration).map(({ base }) => ({ base, file: pageOfBase(base, declaration, all) }));
+	const members = membersOf(declaration);
+	const inherited = bases.flatMap(({ base, file }) => {
+		const theirs = members.filter((member) => membersOf(base).some(({ node }) => node === member.node));
+		return file === undefined || theirs.length === 0 ? [] : [{ link: linkTo(base.name, file), theirs }];
+	});
+	// Without a docstring, a base or the comment at the top of the class's file describes it.
+	const ofBase = inherited.length === 0 ? bases[0]?.base.docstring : undefined;
+	const isClass = rankOf(declaration) === 0;
+	const isOwnModule = all.find(({ exports }) => [...exports.values()].includes(declaration))?.source === source;
+	const own = members.filter((member) => !inherited.some(({ theirs }) => theirs.includes(member)));
 	return [
 		`### \`${name}\``,
 		code("ts", signaturesOf(source, nodes).join("\n")),
-		...blocksOf(docstring),
-		...memberBlocks(name, membersOf(declaration)),
+		...blocksOf(declaration.docstring || ofBase || (isClass && !isOwnModule ? summaryOf(source) : "")),
+		...inherited.map(
+			({ link, theirs }) => `Inherited from ${link}: ${theirs.map((each) => `\`${each.name}\``).join(", ")}.`,
+		),
+		...memberBlocks(name, own),
 	];
 }
 
@@ -114,10 +163,6 @@ function typesUsedBy(declaration: Declaration): Declaration[] {
 		.filter((used): used is Declaration => used !== undefined && !isConstant(used) && rankOf(used) === 2);
 }
 
-function summaryOf({ source }: Entry): string {
-	return /^\/\*(\*.*?)\*\//s.exec(source.text)?.[1].replace(/^[ \t]*\* ?/gm, "") ?? "";
-}
-
 /** An export is described where it first appears, and later entries link to that entry. */
 function entryBlocks(entry: Entry, all: readonly Entry[]): string[] {
 	const homeOf = (declaration: Declaration) => all.find(({ exports }) => [...exports.values()].includes(declaration));
@@ -136,7 +181,7 @@ function entryBlocks(entry: Entry, all: readonly Entry[]): string[] {
 		.map(({ declaration: { docstring, nodes, source } }) => [inline(signatureOf(source, nodes[0])), cellOf(docstring)]);
 	const shared = all.flatMap((home) => {
 		const names = named.filter(({ declaration }) => homeOf(declaration) === home).map(({ name }) => `\`${name}\``);
-		const link = `[\`${home.name}\`](${home.file}#${anchorOf(home.name)})`;
+		const link = linkTo(home.name, home.file);
 		return home === entry || names.length === 0
 			? []
 			: [`These exports are the same as in ${link}: ${names.join(", ")}.`];
@@ -145,33 +190,41 @@ function entryBlocks(entry: Entry, all: readonly Entry[]): string[] {
 	const unexported = [...used].filter((declaration) => homeOf(declaration) === undefined);
 	return [
 		`## \`${entry.name}\``,
-		...blocksOf(summaryOf(entry)),
+		...blocksOf(summaryOf(entry.source)),
 		described.map(({ name }) => `[\`${name}\`](#${anchorOf(name)})`).join(", "),
 		...shared,
-		...described.flatMap(({ declaration, name }) => declarationBlocks(name, declaration)),
+		...described.flatMap(({ declaration, name }) => declarationBlocks(name, declaration, all)),
 		...(constants.length === 0 ? [] : [`### Constants of \`${entry.name}\``, table(["Name", "Meaning"], constants)]),
 		...unexported.flatMap((declaration) => {
-			const [heading, ...blocks] = declarationBlocks(declaration.name, declaration);
+			const [heading, ...blocks] = declarationBlocks(declaration.name, declaration, all);
 			return [heading, "The signatures above use this type, but the module does not export its name.", ...blocks];
 		}),
 	].map((block) => withExportedNames(block, named));
 }
 
+function indexOf(listed: readonly Entry[], ...more: string[][]): string {
+	const purposeOf = (entry: Entry) =>
+		prose((summaryOf(entry.source) || [...entry.exports.values()][0].docstring).trim().split(/\n{2,}|(?<=\.)\s/)[0]);
+	return table(
+		["Module", "Purpose"],
+		[...listed.map((entry) => [linkTo(entry.name, entry.file), purposeOf(entry)]), ...more],
+	);
+}
+
 /** @returns the text of each page, by its file name */
 export function apiPages(): Map<string, string> {
 	const all = entries();
-	const index = all.map((entry) => [
-		`[\`${entry.name}\`](${entry.file}#${anchorOf(entry.name)})`,
-		prose(
-			summaryOf(entry)
-				.trim()
-				.split(/\n{2,}|(?<=\.)\s/)[0],
-		),
+	const on = (name: string) => all.filter(({ file }) => file === name);
+	const blocksOn = (name: string) => on(name).flatMap((entry) => entryBlocks(entry, all));
+	const ofPackage = all.filter(({ file }) => file !== MODDABLE_PAGE);
+	const index = indexOf(ofPackage, [
+		`[Modules for Moddable](${MODDABLE_PAGE})`,
+		"The node and its drivers, for firmware of your own.",
 	]);
-	const main = all.filter(({ file }) => file === "api.md").flatMap((entry) => entryBlocks(entry, all));
-	const pages = new Map([["api.md", page("API reference", table(["Module", "Purpose"], index), ...main)]]);
-	const back = "[The API reference](api.md) lists all modules of the package.";
-	for (const entry of all.filter(({ file }) => file !== "api.md"))
-		pages.set(entry.file, page(`API reference: ${entry.name}`, back, ...entryBlocks(entry, all)));
-	return pages;
+	const back = "[The API reference](api.md) lists all modules.";
+	const pages = new Map([["api.md", page("API reference", index, ...blocksOn("api.md"))]]);
+	for (const { file, name } of ofPackage)
+		if (!pages.has(file)) pages.set(file, page(`API reference: ${name}`, back, ...blocksOn(file)));
+	const moddable = [back, MODDABLE_NOTE, indexOf(on(MODDABLE_PAGE)), ...blocksOn(MODDABLE_PAGE)];
+	return pages.set(MODDABLE_PAGE, page("API reference: modules for Moddable", ...moddable));
 }

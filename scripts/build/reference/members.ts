@@ -5,6 +5,7 @@ import { type Declaration, docstringOf, lookUp, type Source, textOf } from "./so
 export interface Member {
 	readonly name: string;
 	readonly source: Source;
+	readonly node: Node;
 	/** One for each overload. */
 	readonly signatures: readonly string[];
 	readonly docstring: string;
@@ -49,6 +50,7 @@ function ownMembers({ nodes: [node], source }: Declaration): Member[] {
 	return Array.from(byName, ([name, nodes]) => ({
 		name,
 		source,
+		node: nodes[0],
 		signatures: signaturesOf(source, nodes),
 		docstring: nodes.map(docstringOf).find(Boolean) ?? "",
 		isMethod: "kind" in nodes[0] && (nodes[0].kind === "method" || nodes[0].kind === "constructor"),
@@ -66,9 +68,19 @@ export function basesOf({ nodes: [node], source }: Declaration): { base: Declara
 	});
 }
 
+/** @returns the members of the interfaces that a class implements, whose docstrings also hold for the class */
+function implementedMembers({ nodes: [node], source }: Declaration): Member[] {
+	const clauses = node.type === "ClassDeclaration" ? (node.implements ?? []) : [];
+	return clauses.flatMap((clause) => lookUp(source, textOf(source, clause)) ?? []).flatMap(membersOf);
+}
+
 /** @returns the public members, including inherited ones. The constructor comes first */
 export function membersOf(declaration: Declaration): Member[] {
-	const own = ownMembers(declaration);
+	const promised = implementedMembers(declaration);
+	const own = ownMembers(declaration).map((member) => ({
+		...member,
+		docstring: member.docstring || (promised.find(({ name }) => name === member.name)?.docstring ?? ""),
+	}));
 	const inherited = basesOf(declaration).flatMap(({ base, omitted }) =>
 		membersOf(base).filter(({ name }) => !omitted.includes(name) && !own.some((member) => member.name === name)),
 	);

@@ -14,6 +14,17 @@ export interface Message {
 }
 
 const NAME = /^(?!BALSA_|XDG_|SIG[A-Z]+$)[A-Z][A-Z_]{4,}$/;
+/** Names of variables that would mean nothing to a reader, each with a better word. */
+const PLACEHOLDERS = new Map([
+	["given", "path"],
+	["length", "number"],
+	["message", "cause"],
+	["place", "member"],
+	["shown", "folder"],
+	["superblock", "id"],
+	["told", "cause"],
+	["words", "cause"],
+]);
 
 function nodesOf({ statements }: Source): Node[] {
 	const nodes: Node[] = [];
@@ -34,13 +45,17 @@ function initializerOf(source: Source, name: string, position: number): [Source,
 
 /** @returns the placeholder for an expression: the last name in its first argument, or in itself */
 function placeholderOf(source: Source, node: Node): string {
+	if (node.type === "BinaryExpression" && node.operator === "+" && node.left.type === "Identifier")
+		return `{${textOf(source, node)}}`;
+	if (/\b(error|failure)\b/.test(textOf(source, node))) return "{cause}";
 	const inner =
 		node.type === "CallExpression" && node.callee.type === "Identifier" ? (node.arguments[0] ?? node) : node;
 	const names = textOf(source, inner)
 		.split(/[(?]/)[0]
 		.replace(/\.(join|map|toString|slice|split|trim)$/, "")
 		.match(/[a-z]\w*/gi);
-	return `{${names?.at(-1) ?? "value"}}`;
+	const name = names?.at(-1) ?? "value";
+	return `{${PLACEHOLDERS.get(name) ?? name}}`;
 }
 
 /** @returns each text that an expression can give; none if it is not made of string literals */

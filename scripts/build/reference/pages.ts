@@ -1,4 +1,5 @@
 /** All pages of docs/reference. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../../host/paths";
 import { apiPages } from "./api";
@@ -7,7 +8,15 @@ import { errorsPage } from "./errors";
 
 export const FOLDER = join(ROOT, "docs/reference");
 
+/** Puts the name of a module in quotes, as an import has it, so that it does not look like the path of a file. */
+function withQuotedModules(text: string): string {
+	return text.replace(/`((?:core|firmware|platform)\/[\w/-]+)`/g, (all, name) =>
+		existsSync(join(ROOT, name)) ? all : `\`"${name}"\``,
+	);
+}
+
 /** @returns the text of each page, by its file name */
 export function referencePages(): Map<string, string> {
-	return new Map([["commands.md", commandsPage()], ["errors.md", errorsPage()], ...apiPages()]);
+	const pages = new Map([["commands.md", commandsPage()], ["errors.md", errorsPage()], ...apiPages()]);
+	return new Map(Array.from(pages, ([name, text]) => [name, withQuotedModules(text)]));
 }

@@ -45,10 +45,18 @@ export function docstringOf(node: Node): string {
 	return comment.value.replace(/^[ \t]*\* ?/gm, "").trim();
 }
 
+/** @returns the comment at the top of a source, without its stars */
+export function summaryOf({ text }: Source): string {
+	return /^\/\*(\*.*?)\*\//s.exec(text)?.[1].replace(/^[ \t]*\* ?/gm, "") ?? "";
+}
+
 /** @returns the source that a relative import names; undefined for a library */
 function imported({ path }: Source, specifier: string): Source | undefined {
-	if (!specifier.startsWith(".")) return undefined;
-	const stem = join(dirname(path), specifier);
+	return specifier.startsWith(".") ? moduleAt(join(dirname(path), specifier)) : undefined;
+}
+
+/** @param stem the path of a module without its suffix */
+export function moduleAt(stem: string): Source | undefined {
 	const found = [`${stem}.ts`, `${stem}.d.ts`].find((name) => existsSync(join(ROOT, name)));
 	return found === undefined ? undefined : sourceOf(found);
 }
