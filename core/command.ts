@@ -139,7 +139,7 @@ export class CommandReader {
 		this.row = new Float64Array(COLUMNS);
 		this.view = new DataView(this.row.buffer);
 		this.view.setFloat64(0, 1, true);
-		assert(this.row[0] === 1, "a machine that is not little-endian");
+		assert(this.row[0] === 1, "a big-endian machine");
 		for (let operation = 1; operation < COMMANDS.length; operation++) {
 			const { integers, strings } = COMMANDS[operation];
 			const shape = operation * SHAPE_BYTES;
@@ -206,7 +206,7 @@ export class Command {
 	 */
 	write(target: Uint8Array, offset: number, limit: number, key: Uint8Array, value: Uint8Array): number {
 		const operation = this.operation;
-		assert(operation > 0 && operation < COMMANDS.length, "an operation that does not exist");
+		assert(operation > 0 && operation < COMMANDS.length, "an unknown operation");
 		const row = this.row;
 		row[0] = operation;
 		row[SESSION] = operation === REGISTER ? this.nonceHigh : this.session;

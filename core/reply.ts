@@ -1,26 +1,40 @@
 import { DONE } from "./reasons";
 
 /**
- * The outcome of a command. A session keeps the reply to its last command, so a retry gets the same
- * answer and the command is not applied again (Raft thesis §6.3).
+ * The field in which a command returns a number of its own, such as the id of a new lease: `reply[RESULT] = sum`. The
+ * number is an unsigned integer of at most 48 bits. A board reads it as `call[RESULT]`, and `BalsaClient` with `resultAs`.
+ *
+ * A response and a session's row in a snapshot never get another column, so the result shares the column of
+ * `createRevision`. Writing a key fills that column too, so set the result last.
+ */
+export const RESULT = "createRevision";
+
+/**
+ * The outcome of a command. A session keeps the reply to its last command, so that a retry gets the same answer and the
+ * command is not applied again (Raft thesis §6.3).
+ *
+ * `createRevision`, `modRevision` and `version` describe the command's key:
+ * - PUT, PUT_LEASED and COMPARE_AND_PUT: the key after the command.
+ * - The reason CONFLICT: the key as the command found it. All three are 0 if there is no such key.
+ * - DELETE: the key before the command.
+ *
+ * Other commands reuse these fields for `RESULT`, `lease` and `count`.
  */
 export class Reply {
-	/** A number of `core/reasons.ts`. */
+	/** A reason of `core/reasons.ts`. */
 	reason = DONE;
-	/** The store's revision after the command. It grows by one if the command changes something. */
+	/** The store's revision after the command. It grows by one if the command changes a key. */
 	revision = 0;
-	/**
-	 * Revisions and version of the key. PUT, PUT_LEASED, COMPARE_AND_PUT: as they are now. CONFLICT: as they were found,
-	 * all 0 if there is no such key. DELETE: as they were before. Other commands use two of the fields for their own
-	 * results, so that each command sets the same few. TRANSACTION: the modification revision is 0 if it changed no key.
-	 */
+	/** The revision that created the key. */
 	createRevision = 0;
+	/** The revision that changed the key last. For a TRANSACTION it is 0 if the transaction changed no key. */
 	modRevision = 0;
+	/** How often the key has been written since it was created. */
 	version = 0;
-	/** REGISTER: the session's id. Else 0. */
+	/** For REGISTER: the id of the session. Otherwise 0. */
 	session = 0;
 
-	/** GRANT: the id of the new lease. */
+	/** For GRANT: the id of the new lease, which is the `RESULT` of that command. */
 	get lease(): number {
 		return this.createRevision;
 	}
@@ -29,7 +43,7 @@ export class Reply {
 		this.createRevision = id;
 	}
 
-	/** DELETE_RANGE, REVOKE: the number of keys that were deleted. TRANSACTION: 1 if its comparisons held. */
+	/** For DELETE_RANGE and REVOKE: the number of deleted keys. For TRANSACTION: 1 if its comparisons held. */
 	get count(): number {
 		return this.version;
 	}
@@ -38,6 +52,7 @@ export class Reply {
 		this.version = count;
 	}
 
+	/** Sets the reason and the revision, and clears all other fields. */
 	set(reason: number, revision: number): void {
 		this.reason = reason;
 		this.revision = revision;

@@ -32,8 +32,8 @@ interface RangePrintOptions extends PrintOptions {
 const TOO_LONG =
 	"no answer in time, although a member answers shorter datagrams: the path to it may lose what is longer than its MTU (docs/esp32.md); read the key to find out";
 
-const DELETES_USERS =
-	"below level 3 this would delete the users too, so nothing was deleted. Use `balsa delete`, which leaves them out, or raise the level (docs/update.md)";
+const LEVEL_TOO_LOW =
+	"this command needs a higher cluster level, so nothing was changed. Update all members, then raise the level with `balsa member set --level` (docs/update.md)";
 
 /** @throws CommandFailure for a call whose reason is not DONE */
 export function check(answer: Answer): void {
@@ -48,7 +48,7 @@ export function check(answer: Answer): void {
 	if (answer.reason === OUTCOME_UNKNOWN && answer.isTooLong) throw failureOf(answer.reason, TOO_LONG);
 	if (answer.reason === OUTCOME_UNKNOWN && answer.lastRefusal === FLASH_WORN)
 		throw failureOf(answer.reason, `the last attempt met ${failureOf(FLASH_WORN).message}`);
-	if (answer.reason === LEVEL_NOT_SPOKEN) throw failureOf(answer.reason, DELETES_USERS);
+	if (answer.reason === LEVEL_NOT_SPOKEN) throw failureOf(answer.reason, LEVEL_TOO_LOW);
 	if (answer.reason !== DONE) throw failureOf(answer.reason);
 }
 

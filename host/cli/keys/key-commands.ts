@@ -15,7 +15,7 @@ import {
 	revision,
 	valueFrom,
 } from "./key-input";
-import { checkReserved, deleteKeys } from "./reserved";
+import { checkReserved, checkSparesUsers, deleteKeys } from "./reserved";
 import { writeOnce } from "./writes";
 
 const STDIN_HELP = `
@@ -43,8 +43,11 @@ export function addKeyCommands(balsa: Command, output: Output, input: Input): vo
 		.addHelpText("after", example("delete colour", "delete --prefix room/3/", 'delete --prefix ""'))
 		.action(async (name: string, options: KeyOptions & BoundsOptions) => {
 			const [from, to] = boundsOf(name, options);
-			if (options.prefix || options.fromKey)
-				return printDeleted(output, options, await writeOnce(options, (client) => deleteKeys(client, from, to)));
+			if (options.prefix || options.fromKey) {
+				const answer = await writeOnce(options, (client) => deleteKeys(client, from, to));
+				checkSparesUsers(answer);
+				return printDeleted(output, options, answer);
+			}
 			printWrite(output, options, await writeOnce(options, (client) => client.delete(from)));
 		});
 	addKeyOptions(balsa.command("cas <key>").argument("<revision>", "the revision, 0 for no such key", revision))

@@ -11,6 +11,9 @@ import { check } from "../../terminal/key-output";
 export const RESERVED =
 	"a cluster with a key reserves the keys of four bytes that begin with 00 75 for its users. `balsa range --hex 0075 0075ffff00` prints what they hold (docs/security.md)";
 
+const DELETES_USERS =
+	"below level 3 this deletion would also delete the users, so nothing was deleted. Delete the keys before 00 75 and those from 00 76 on separately, or raise the level (docs/update.md)";
+
 const BEGIN = Uint8Array.from(USERS_BEGIN);
 const BEHIND = Uint8Array.of(USERS_BEGIN[0], USERS_BEGIN[1] + 1);
 
@@ -18,6 +21,11 @@ const BEHIND = Uint8Array.of(USERS_BEGIN[0], USERS_BEGIN[1] + 1);
 export function checkReserved(key: Uint8Array, { reason }: Answer): void {
 	if (isUserKey(key, 0, key.length) && [KEY_NOT_FOUND, FORBIDDEN, BAD_REQUEST].includes(reason))
 		throw failureOf(reason, RESERVED);
+}
+
+/** @throws CommandFailure if the leader has refused a deletion of a range because it cannot leave out the users */
+export function checkSparesUsers({ reason }: Answer): void {
+	if (reason === LEVEL_NOT_SPOKEN) throw failureOf(reason, DELETES_USERS);
 }
 
 function isBefore(key: Uint8Array, end: Uint8Array): boolean {

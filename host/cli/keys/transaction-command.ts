@@ -9,7 +9,7 @@ import { type Input, readAll } from "../../terminal/input";
 import { check, printTransaction } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
 import { addKeyOptions, type KeyOptions, positive } from "./key-input";
-import { transact } from "./reserved";
+import { checkSparesUsers, transact } from "./reserved";
 import type { Warn } from "./transaction-line";
 import { parseTransaction } from "./transaction-text";
 import { writeOnce } from "./writes";
@@ -82,6 +82,7 @@ export function addTransactionCommands(balsa: Command, output: Output, input: In
 				throw failureOf(BAD_REQUEST, "two requests of one part change the same key; a revision has one state of a key");
 			if (answer.reason === REQUEST_TOO_LARGE)
 				throw failureOf(REQUEST_TOO_LARGE, "the transaction is longer than a request; divide it");
+			checkSparesUsers(answer);
 			printTransaction(output, options, answer, answer.holds ? thens : elses);
 		});
 	addConnectionOptions(balsa.command("compact").argument("<revision>", "the oldest one to keep", positive), TIMEOUT_MS)

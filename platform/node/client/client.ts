@@ -13,12 +13,14 @@
 import { change, MembersPage, members } from "../../../core/client/administration";
 import { propose } from "../../../core/client/commands";
 import { changeKeys, drain, getFrom, LOCAL, peers, transfer } from "../../../core/client/node-calls";
+import type { Call } from "../../../core/client/call";
 import { compact, deleteRange, grant, revoke } from "../../../core/client/store-calls";
 import { U32_MAX } from "../../../core/command";
 import type { Configuration } from "../../../core/configuration";
 import type { Secret } from "../../../core/journal/secret";
 import { nextDrainOrder } from "../../../core/raft/hand-over";
 import { DONE } from "../../../core/reasons";
+import { RESULT } from "../../../core/reply";
 import { KEYS_ADD } from "../../../core/wire/client-messages";
 import { checkType, memberOf, wholeOf } from "../arguments";
 import type { Endpoint } from "../drivers/network";
@@ -70,6 +72,14 @@ export type { Task, TaskAnswer } from "./optimistic";
 export type { RangeOptions } from "./range";
 export type { Comparison, Operation, TransactionAnswer } from "./transaction";
 export { type Revision, type WatchEvent, WatchFailure, type WatchOptions } from "./watch";
+
+/**
+ * Gives the result of a command (`RESULT` in core/reply.ts) its own name in the answer, and clears the field that
+ * carried it. Pass the returned function as the last argument of `Connection.call`.
+ */
+function resultAs<Name extends string>(name: Name): (call: Call | undefined) => Record<Name, number> {
+	return (call) => ({ [RESULT]: 0, [name]: call?.reason === DONE ? call[RESULT] : 0 }) as Record<Name, number>;
+}
 
 export class BalsaClient {
 	/** For locks, elections and other recipes: `new Lock(client.driver, "printer")` (docs/recipes.md). */
@@ -161,7 +171,7 @@ export class BalsaClient {
 		return this.#connection.call(
 			timeoutMs,
 			(client, call) => grant(client, call, wholeOf(seconds, "seconds", 1, U32_MAX)),
-			() => ({ createRevision: 0 }),
+			resultAs("lease"),
 		);
 	}
 

@@ -24,6 +24,7 @@ import { World } from "../../../sim/world/world";
 import { cases } from "../../cases";
 import { Plant } from "../application/plant";
 import { ask, OPTIONS, started } from "../replica/asked-world";
+import { callsOf, SAMPLES_FILE } from "../store/command-samples";
 import { invoke, methodsOf, oddArguments, type Sample } from "./odd";
 import { RecipeWorld } from "./recipes/recipe-world";
 import { SimulatedClient } from "./simulated-client";
@@ -47,14 +48,12 @@ const METHODS: Record<string, Sample> = {
 	write: { command: PUT, number: 0, ...TWO },
 };
 const FUNCTIONS: Record<string, Sample> = {
+	...callsOf("boardCall"),
 	askNode: { member, operation: OPERATION_STATUS, limit: 0 },
 	change: ONE,
 	changeKeys: { member, step: 1, bytes },
-	compact: { revision: 1 },
-	deleteRange: TWO,
 	drain: { member, order: 0 },
 	getFrom: { member, how: 1, notBefore: 0, ...ONE },
-	grant: { seconds: 1 },
 	keepAlive: { lease: 1 },
 	leases: { after: 0 },
 	members: {},
@@ -62,9 +61,7 @@ const FUNCTIONS: Record<string, Sample> = {
 	peers: { member },
 	propose: ONE,
 	rangeFrom: { member, how: 1, notBefore: 0, limit: 0, ...TWO },
-	revoke: { lease: 1 },
 	timeToLive: { lease: 1, ...ONE },
-	transact: { builder: new TransactionBuilder(64) },
 	transfer: { target: 1 },
 	update: { member, step: 0, head: bytes, chunk: bytes },
 };
@@ -81,7 +78,8 @@ describe("odd arguments of the portable client", () => {
 		// `read` hands each of its arguments to `question` and `ask`.
 		assert.deepEqual([...Object.keys(METHODS), ...ofDriver, "ask", "check", "question"].sort(), methodsOf(Client));
 		const verbs = Object.keys(VERBS).filter((name) => /^[a-z]/.test(name) && name !== "prefixEnd");
-		assert.deepEqual(Object.keys(FUNCTIONS), verbs.sort());
+		const advice = `a call needs a sample: here, or for a command of the store as \`boardCall\` in ${SAMPLES_FILE}`;
+		assert.deepEqual(Object.keys(FUNCTIONS).sort(), verbs.sort(), advice);
 	});
 
 	it("are refused before they are queued, and never harm a good call", () => {

@@ -12,6 +12,7 @@ import { Store } from "../../../core/store/store";
 import { USERS_BEGIN } from "../../../core/user-keys";
 import * as messages from "../../../core/wire/client-messages";
 import { encode } from "../cbor-x";
+import { nameOf, OPERATIONS } from "../store/command-samples";
 import { onFlash, storeOf } from "../store/machine";
 
 const READER = 1;
@@ -229,6 +230,14 @@ describe("rights of clients", () => {
 			for (const [allowed, expected] of rows) assert.deepEqual(allowed, expected);
 		});
 
+	const ofOneKey = OPERATIONS.filter((operation) => commands.has(operation, commands.CHANGES_KEY));
+	for (const operation of ofOneKey)
+		it(`the command ${nameOf(operation)} changes only a key that its client may write`, () => {
+			assert.deepEqual(room.allowedCommand(operation, "door/1"), WRITERS);
+			assert.deepEqual(room.allowedCommand(operation, "window"), ALL_KEYS);
+			assert.deepEqual(room.allowedCommand(operation, "\0u\0\x01"), [ADMINISTRATOR]);
+		});
+
 	it("a transaction needs the rights of each of its parts", () => {
 		const allowed = (comparisons: unknown[][], ...parts: unknown[][]) => {
 			const program = [[comparisons.length, parts.length, 0], ...comparisons, ...parts].map((item) => encode(item));
@@ -265,8 +274,8 @@ describe("rights of clients", () => {
 		const names = (of: object, prefix: string) =>
 			Object.keys(of).flatMap((name) => (name.startsWith(prefix) ? [name.slice(prefix.length)] : []));
 		assert.deepEqual(Object.keys(operations).sort(), names(messages, "OPERATION_").sort());
-		const kinds = Object.entries(commands).filter(([name, value]) => name in written && typeof value === "number");
-		assert.equal(kinds.length, commands.COMMANDS.length - 1, "a new command needs its rows in `written`");
+		for (const operation of OPERATIONS.filter((each) => !ofOneKey.includes(each)))
+			assert.ok(nameOf(operation) in written, `say who may send ${nameOf(operation)}: add its rows to \`written\``);
 		for (const operation of [0, 8, 99, 255]) assert.deepEqual(room.allowed(operation, door), [ADMINISTRATOR]);
 	});
 

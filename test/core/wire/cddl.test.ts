@@ -4,6 +4,7 @@ import * as commands from "../../../core/command";
 import * as kinds from "../../../core/raft/data/messages";
 import * as requests from "../../../core/wire/client-messages";
 import { KINDS, LAYOUTS } from "../../../core/wire/schema";
+import { OPERATIONS, ruleOf } from "../store/command-samples";
 import { SAMPLES } from "./samples";
 
 const CDDL = readFileSync(new URL("../../../core/wire/messages.cddl", import.meta.url), "utf8");
@@ -125,24 +126,11 @@ describe("core/wire/messages.cddl", () => {
 	});
 
 	it("has a rule for each command", () => {
-		const operations: [string, number][] = [
-			["register", commands.REGISTER],
-			["put", commands.PUT],
-			["delete", commands.DELETE],
-			["compare-and-put", commands.COMPARE_AND_PUT],
-			["close", commands.CLOSE],
-			["put-leased", commands.PUT_LEASED],
-			["delete-range", commands.DELETE_RANGE],
-			["transaction", commands.TRANSACTION],
-			["compact", commands.COMPACT],
-			["grant", commands.GRANT],
-			["revoke", commands.REVOKE],
-			["expire", commands.EXPIRE],
-			["checkpoint", commands.CHECKPOINT],
-		];
-		assert.equal(operations.length, commands.COMMANDS.length - 1, "add the command here, and to messages.cddl");
-		for (const [name, operation] of operations) {
-			const fields = rules.get(name)!;
+		const choices = /^command\s*=([^=]*)\n\n/m.exec(CODE)?.[1].trim().split(/\s*\/\s*/);
+		assert.deepEqual(choices, OPERATIONS.map(ruleOf), "add the command to the rule `command` in core/wire/messages.cddl");
+		for (const operation of OPERATIONS) {
+			const name = ruleOf(operation);
+			const fields = rules.get(name) ?? assert.fail(`add the rule \`${name}\` to core/wire/messages.cddl`);
 			const command = new commands.Command();
 			command.operation = operation;
 			command.sequence = 1;

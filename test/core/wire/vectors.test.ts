@@ -2,37 +2,14 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { appendFileSync, readFileSync } from "node:fs";
 import { diagnose } from "cbor2";
-import {
-	CHECKPOINT,
-	CLOSE,
-	COMMANDS,
-	COMPACT,
-	COMPARE_AND_PUT,
-	Command,
-	CommandReader,
-	DELETE,
-	DELETE_RANGE,
-	EXPIRE,
-	GRANT,
-	KEY_LENGTH,
-	KEY_OFFSET,
-	NUMBER,
-	PUT,
-	PUT_LEASED,
-	REGISTER,
-	REVOKE,
-	SEQUENCE,
-	SESSION,
-	TRANSACTION,
-	VALUE_LENGTH,
-	VALUE_OFFSET,
-} from "../../../core/command";
+import { COMMANDS, Command, CommandReader, KEY_LENGTH, KEY_OFFSET, NUMBER, PUT, SEQUENCE, SESSION, VALUE_LENGTH, VALUE_OFFSET } from "../../../core/command";
 import { Configuration, NOBODY, ROLE_VOTER, ROLE_WITNESS, ROLE_WITNESS_LEARNER } from "../../../core/configuration";
 import { isOfMembers } from "../../../core/wire/client-messages";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { ACCEPTED } from "../../../core/wire/drops";
 import { CLIENT_ID, Frame } from "../../../core/wire/frame";
 import { LAYOUTS } from "../../../core/wire/schema";
+import { OPERATIONS, ruleOf } from "../store/command-samples";
 import { readBody } from "./reader";
 import { isRequest, SAMPLES, type Sample, writeBody } from "./samples";
 
@@ -84,25 +61,10 @@ function commands(): [string, Uint8Array][] {
 	const command = new Command();
 	Object.assign(command, { nonceHigh: HIGH, nonceLow: LOW, session: 42, sequence: 7, number: 1000 });
 	Object.assign(command, { keyLength: key.length, valueLength: value.length });
-	const names: [string, number][] = [
-		["register", REGISTER],
-		["put", PUT],
-		["delete", DELETE],
-		["compare-and-put", COMPARE_AND_PUT],
-		["close", CLOSE],
-		["put-leased", PUT_LEASED],
-		["delete-range", DELETE_RANGE],
-		["transaction", TRANSACTION],
-		["compact", COMPACT],
-		["grant", GRANT],
-		["revoke", REVOKE],
-		["expire", EXPIRE],
-		["checkpoint", CHECKPOINT],
-	];
-	return names.map(([name, operation]) => {
+	return OPERATIONS.map((operation) => {
 		const target = new Uint8Array(64);
 		command.operation = operation;
-		return [name, target.slice(0, command.write(target, 0, 64, key, value))];
+		return [ruleOf(operation), target.slice(0, command.write(target, 0, 64, key, value))];
 	});
 }
 
@@ -175,6 +137,8 @@ describe("core/wire golden vectors", () => {
 		const names = inFile().map(nameOf);
 		if (process.env["BALSA_REGENERATE"] === "1")
 			for (const vector of written()) if (!names.includes(nameOf(vector))) appendFileSync(FILE, `\n${vector}\n`);
+		const missing = written().map(nameOf).filter((name) => !inFile().map(nameOf).includes(name));
+		assert.deepEqual(missing, [], "append the new vectors: BALSA_REGENERATE=1 npx mocha test/core/wire/vectors.test.ts");
 		assert.deepEqual(written().sort(), inFile().sort());
 	});
 
@@ -184,7 +148,6 @@ describe("core/wire golden vectors", () => {
 		assert.equal(
 			new Set(commands().map(([, bytes]) => bytes[1])).size,
 			COMMANDS.length - 1,
-			"add the command to `commands`",
 		);
 	});
 

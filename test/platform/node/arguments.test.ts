@@ -11,6 +11,7 @@ import { endpointOf } from "../../../platform/node/drivers/names";
 import { Random } from "../../../sim/random";
 import { cases } from "../../cases";
 import { invoke, methodsOf, ODD, oddArguments, pathsOf, replaced, type Sample } from "../../core/client/odd";
+import { callsOf, SAMPLES_FILE } from "../../core/store/command-samples";
 import { HostCluster } from "../../host/cli/host-cluster";
 
 const timeoutMs = 60_000;
@@ -21,19 +22,15 @@ const FLAGS = /^(keysOnly|isDraining|with[A-Z]\w+)$/;
 
 function samplesOf(port: number): Record<string, Sample> {
 	return {
+		...callsOf("method"),
 		change: { next: new Configuration(1), timeoutMs },
 		changeKeys: { member, step: KEYS_ADD, secret: { id: 2, bytes: new Uint8Array(32) }, timeoutMs },
 		closeSession: { timeoutMs },
-		compact: { revision: 1, timeoutMs },
-		compareAndPut: { key, expected: 0, value, timeoutMs },
 		count: { from, to, revision: 0, timeoutMs },
-		delete: { key, timeoutMs },
-		deleteRange: { from, to, timeoutMs },
 		drain: { member, isDraining: false, timeoutMs },
 		get: { key, timeoutMs },
 		getAt: { key, revision: 1, timeoutMs },
 		getFrom: { member, how: 1, key, notBefore: 0, timeoutMs },
-		grant: { seconds: 60, timeoutMs },
 		keepAlive: { lease: 1, timeoutMs },
 		learn: { member: { id: 1, address: "127.0.0.1", port } },
 		leases: { timeoutMs },
@@ -42,12 +39,10 @@ function samplesOf(port: number): Record<string, Sample> {
 		optimistic: { isolation: SERIALIZABLE, task: async () => 1, timeoutMs },
 		peers: { member, timeoutMs },
 		propose: { command: "c", timeoutMs },
-		put: { key, value, timeoutMs, lease: 0 },
 		range: RANGE,
 		rangePage: RANGE,
 		records: { member, ring: 0, since: undefined, timeoutMs },
 		register: { timeoutMs },
-		revoke: { lease: 1, timeoutMs },
 		status: { member, timeoutMs },
 		statuses: { timeoutMs },
 		timeToLive: { lease: 1, timeoutMs },
@@ -117,7 +112,8 @@ describe("the arguments of the host client", () => {
 
 	it("have a sample for each public method", () => {
 		// `destroy` has no argument, and ends the good calls too.
-		assert.deepEqual([...Object.keys(samples), "destroy"].sort(), methodsOf(BalsaClient));
+		const advice = `a method needs a sample: here, or for a command of the store as \`method\` in ${SAMPLES_FILE}`;
+		assert.deepEqual([...Object.keys(samples), "destroy"].sort(), methodsOf(BalsaClient), advice);
 		assert.deepEqual(Object.keys(DRIVER), methodsOf(RecipeDriver));
 	});
 
