@@ -1,6 +1,8 @@
 /**
- * The calls of one client between their verb and their answer: which record is free, which write is next,
- * and which member a call asks next.
+ * Schedules a client's calls from their start to their answer: which record is free, which write goes next, and which
+ * member a call asks next. Members are named by their index in `Endpoints`.
+ *
+ * The window is how many writes may be in flight at once.
  */
 import { assert } from "../assert";
 import { CLOSE, REGISTER, WINDOW } from "../command";
@@ -14,11 +16,11 @@ import { Paths } from "./paths";
 import { Session } from "./session";
 import { Jitter, RETRY_MS_MAX, RETRY_MS_MIN } from "./timing";
 
-/** Writes that go one at a time before a client tries again to get a window. */
+/** After OUT_OF_ORDER, so many writes are sent one at a time before the client widens its window again. */
 const WRITES_ALONE = 64;
 
 export class Attempts {
-	/** Records of calls. All from `used` on are free, so a search costs only as much as there are calls under way. */
+	/** The call records. All from `used` on are free, so a search costs only as much as there are calls under way. */
 	readonly calls: Call[] = [];
 	used = 0;
 	readonly leader: Leader;
@@ -26,17 +28,18 @@ export class Attempts {
 	readonly session: Session;
 	readonly jitter: Jitter;
 	nowMs = 0;
-	/** Each silence doubles the wait for the next answer, up to this time. */
+	/** Each unanswered attempt doubles the timeout of the next attempt, up to this limit. */
 	patienceMsMax = RETRY_MS_MAX;
 	/** Valid answers that no call waits for: duplicates, late answers, and answers to abandoned attempts. */
 	lateAnswers = 0;
 	private readonly members: Endpoints;
 	private readonly writes: number;
-	/** Writes without an answer, the oldest first: those that are under way, and then those that are queued. */
-	private readonly line: Call[];
+	/** Unanswered writes, oldest first: those in flight, then those that were not sent yet. */
+	private readonly pending: Call[];
 	private waiting = 0;
-	/** How many sequence numbers may be under way: at most, and now. Below 1 it counts the writes that must go alone. */
+	/** The largest window. */
 	private readonly window: number;
+	/** The current window. A value below 1 counts the writes that must still be sent one at a time. */
 	private width: number;
 	private request = 0;
 
@@ -52,24 +55,27 @@ export class Attempts {
 		this.session = new Session(nonceLow);
 		this.writes = limits.writes;
 		for (let i = 0; i < limits.writes + limits.reads; i++) this.calls.push(new Call(limits.requestBytes));
-		this.line = this.calls.slice(0, limits.writes);
+		this.pending = this.calls.slice(0, limits.writes);
 		this.window = this.width = limits.window ?? 1;
 		assert(this.window >= 1 && this.window <= WINDOW, "a window has 1 to 16 writes");
 	}
 
-	/** @returns a free record, or null. Writes have a limit of their own, so a full queue of them leaves room for reads */
+	/**
+	 * Finds a free record. Writes have their own limit, so a full write queue leaves room for reads.
+	 * @returns null if the limit for this kind of call is reached
+	 */
 	free(isWrite: boolean): Call | null {
 		const { calls } = this;
 		while (this.used > 0 && calls[this.used - 1].phase === FREE) this.used--;
 		let left = isWrite ? this.writes : calls.length - this.writes;
-		let place = this.used;
+		let index = this.used;
 		for (let i = this.used - 1; i >= 0; i--) {
-			if (calls[i].phase === FREE) place = i;
+			if (calls[i].phase === FREE) index = i;
 			else if ((calls[i].command !== 0) === isWrite) left--;
 		}
 		if (left === 0) return null;
-		if (place === this.used) this.used++;
-		return calls[place];
+		if (index === this.used) this.used++;
+		return calls[index];
 	}
 
 	/** @returns the call under way with that request number, or null */
@@ -83,34 +89,34 @@ export class Attempts {
 
 	/** Puts a loaded write at the end of the queue. */
 	queue(call: Call): void {
-		this.line[this.waiting++] = call;
+		this.pending[this.waiting++] = call;
 		call.phase = QUEUED;
 		call.reason = BUSY;
 		this.sendWrites();
 	}
 
-	/** Takes an answered write out of the line. */
+	/** Removes an answered write from the queue. */
 	private leave(call: Call): void {
-		const { line } = this;
+		const { pending } = this;
 		this.waiting--;
-		for (let at = line.indexOf(call); at < this.waiting; at++) line[at] = line[at + 1];
+		for (let at = pending.indexOf(call); at < this.waiting; at++) pending[at] = pending[at + 1];
 	}
 
 	/** Sends the oldest write, and as many behind it as the window allows. */
 	sendWrites(): void {
-		const { leader, line, session } = this;
-		while (this.waiting > 0 && line[0].phase === QUEUED) {
-			this.beginWrite(line[0]);
-			if (!line[0].isUnderWay()) this.leave(line[0]);
+		const { leader, pending, session } = this;
+		while (this.waiting > 0 && pending[0].phase === QUEUED) {
+			this.beginWrite(pending[0]);
+			if (!pending[0].isUnderWay()) this.leave(pending[0]);
 		}
 		if (this.waiting === 0) return;
-		const oldest = line[0];
+		const oldest = pending[0];
 		if (oldest.phase === HELD) this.ask(oldest, leader.first());
-		// A write that was never sent is known to have no effect. So the others wait while the oldest one is in trouble.
-		const getsOn = oldest.phase !== RESTING && oldest.target === leader.place && session.isOpen();
-		if (!getsOn || oldest.command === CLOSE) return;
+		// A write that was never sent is known to have had no effect. So later writes wait while the oldest is failing.
+		const isProgressing = oldest.phase !== RESTING && oldest.target === leader.place && session.isOpen();
+		if (!isProgressing || oldest.command === CLOSE) return;
 		for (let at = 1; at < this.waiting; at++) {
-			const call = line[at];
+			const call = pending[at];
 			const isNew = call.phase === QUEUED;
 			if ((isNew ? session.sequence + 1 : call.sequence) - oldest.sequence >= this.width) return;
 			if (call.phase === HELD) this.ask(call, oldest.target);
@@ -120,12 +126,15 @@ export class Attempts {
 		}
 	}
 
-	/** @returns how far a write under way is behind the oldest one; 0 for any other call */
+	/** @returns by how many sequence numbers a write in flight follows the oldest write; 0 for any other call */
 	positionOf(call: Call): number {
-		return call.command === 0 ? 0 : call.sequence - this.line[0].sequence;
+		return call.command === 0 ? 0 : call.sequence - this.pending[0].sequence;
 	}
 
-	/** Lets a write wait for the oldest one, which alone looks for the leader. @returns false for any other call */
+	/**
+	 * Makes a later write wait for the oldest write, because only the oldest write searches for the leader.
+	 * @returns false if the call is the oldest write, or no write
+	 */
 	hold(call: Call): boolean {
 		if (this.positionOf(call) === 0) return false;
 		call.phase = HELD;
@@ -133,20 +142,22 @@ export class Attempts {
 		return true;
 	}
 
-	/** Lets the next writes go alone: each one that the store refuses as OUT_OF_ORDER has taken an entry. */
+	/**
+	 * Sends the next writes one at a time, because each write that the store refuses as OUT_OF_ORDER wastes a log entry.
+	 */
 	narrow(): void {
 		this.width = 1 - WRITES_ALONE;
 	}
 
 	/** @returns the next call whose datagram must be sent, writes in their order; or null */
 	nextDue(): Call | null {
-		const { calls, line } = this;
-		for (let at = 0; at < this.waiting; at++) if (line[at].phase === DUE) return line[at];
+		const { calls, pending } = this;
+		for (let at = 0; at < this.waiting; at++) if (pending[at].phase === DUE) return pending[at];
 		for (let at = 0; at < this.used; at++) if (calls[at].phase === DUE) return calls[at];
 		return null;
 	}
 
-	/** Begins the oldest write. It may need a session first, or nothing may have to be sent. */
+	/** Begins the oldest write. It may need a session first, or it may end without a datagram. */
 	private beginWrite(call: Call): void {
 		const session = this.session;
 		if (session.isSpent()) session.gone();
@@ -166,24 +177,24 @@ export class Attempts {
 		}
 	}
 
-	/** Sends the call's command in the open session to the member at `place`. */
-	beginCommand(call: Call, place: number): void {
+	/** Sends the call's command in the open session to the member at `memberIndex`. */
+	beginCommand(call: Call, memberIndex: number): void {
 		call.operation = OPERATION_WRITE;
 		call.limit = 0;
 		call.session = this.session.offer || this.session.id;
 		call.sequence = this.session.nextSequence();
-		this.begin(call, place);
+		this.begin(call, memberIndex);
 	}
 
-	/** Sends the call's request for the first time, to the member at `place`. */
-	begin(call: Call, place: number): void {
+	/** Sends the call's request for the first time, to the member at `memberIndex`. */
+	begin(call: Call, memberIndex: number): void {
 		assert(this.members.count > 0, "a client without members");
 		this.request = (this.request + 1) % 0x100000000;
 		call.request = this.request;
 		call.silences = 0;
 		call.silent = 0;
 		call.echoed = 0;
-		call.target = place;
+		call.target = memberIndex;
 		call.attempts = 0;
 		call.hops = 0;
 		call.retryMs = RETRY_MS_MIN;
@@ -191,25 +202,25 @@ export class Attempts {
 		call.phase = DUE;
 	}
 
-	/** Asks the member at `place` at once. */
-	ask(call: Call, place: number): void {
-		call.target = place;
+	/** Asks the member at `memberIndex` at once. */
+	ask(call: Call, memberIndex: number): void {
+		call.target = memberIndex;
 		call.phase = DUE;
 	}
 
-	/** Waits for about `ms` milliseconds, then asks the member at `place`. */
-	rest(call: Call, place: number, ms: number): void {
-		call.target = place;
+	/** Waits for about `ms` milliseconds, then asks the member at `memberIndex`. */
+	rest(call: Call, memberIndex: number, ms: number): void {
+		call.target = memberIndex;
 		call.hops = 0;
 		call.timerMs = this.nowMs + this.jitter.around(ms);
 		call.phase = RESTING;
 	}
 
-	/** Gives the call its one answer. If it was a write, the next ones go on. */
+	/** Ends the call with its answer. If it was a write, the next writes are sent. */
 	answer(call: Call, reason: number): void {
 		call.finish(reason);
 		if (call.command === 0) return;
-		if (call === this.line[0]) this.session.used(this.nowMs);
+		if (call === this.pending[0]) this.session.used(this.nowMs);
 		if (reason === OUTCOME_UNKNOWN) this.session.isCertain = false;
 		if (this.width < this.window) this.width++;
 		this.leave(call);
