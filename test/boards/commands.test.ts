@@ -7,6 +7,7 @@ import { program } from "../../host/cli/main";
 import { PROCESS_INPUT } from "../../host/terminal/input";
 import { PROCESS_OUTPUT } from "../../host/terminal/output";
 import { Boards } from "../../scripts/harness/boards/boards";
+import { LATER, typedLines } from "../core/store/command-samples";
 import { chaptersOf, Terminal } from "./transcript";
 
 const CHAPTERS = chaptersOf(readFileSync(join(import.meta.dirname, "commands.txt"), "utf8"));
@@ -20,6 +21,8 @@ function* typed(): Generator<string[]> {
 		for (const line of [command.replace(/\$\([^()]*\)/g, "$"), ...inner])
 			for (const [, text] of line.matchAll(/\bbalsa ([^|;&]*)/g)) yield text.split(" ");
 	}
+	// test/host/cli/store-commands.test.ts runs these lines.
+	for (const line of LATER.flatMap(typedLines)) yield line.split(" ");
 }
 
 /** @returns the names of commands and of options that no line of the text uses */
@@ -52,8 +55,11 @@ describe("balsa with five boards", () => {
 	after(() => boards.remove());
 
 	for (const chapter of CHAPTERS) it(chapter.title, () => terminal.play(chapter));
+});
 
-	it("has no command and no option that this test leaves out", () => {
-		assert.deepEqual(unused(placesOf(program(PROCESS_OUTPUT, PROCESS_INPUT))), []);
+describe("the command lines of the tests", () => {
+	it("leave out no command and no option of balsa", () => {
+		const advice = "use these in test/boards/commands.txt, or in `typed` of the store command's sample";
+		assert.deepEqual(unused(placesOf(program(PROCESS_OUTPUT, PROCESS_INPUT))), [], advice);
 	});
 });

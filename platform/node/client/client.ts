@@ -11,9 +11,9 @@
  */
 
 import { change, MembersPage, members } from "../../../core/client/administration";
+import type { Call } from "../../../core/client/call";
 import { propose } from "../../../core/client/commands";
 import { changeKeys, drain, getFrom, LOCAL, peers, transfer } from "../../../core/client/node-calls";
-import type { Call } from "../../../core/client/call";
 import { compact, deleteRange, grant, revoke } from "../../../core/client/store-calls";
 import { U32_MAX } from "../../../core/command";
 import type { Configuration } from "../../../core/configuration";

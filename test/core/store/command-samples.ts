@@ -1,6 +1,7 @@
 /**
  * One sample for each command of the store. A new command adds its sample here and needs no other test code: the tests of
- * the store, the wire, the clients, the `balsa` command and the releases all go through this table (CONTRIBUTING.md).
+ * the store, the wire, the clients, the `balsa` command and the releases all go through this table
+ * (.github/CONTRIBUTING.md).
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -41,7 +42,7 @@ export interface Sample {
 	readonly method?: Call;
 	/** Fields that the method's answer has in an empty store. */
 	readonly gives?: Readonly<Record<string, unknown>>;
-	/** Command lines of `balsa` for an empty store, each with what it prints. Use each option of a new subcommand. */
+	/** Lines for `balsa`, run in order on an empty store, each with what it prints. Use each option of a new subcommand. */
 	readonly typed?: readonly (readonly [line: string, output: RegExp])[];
 }
 
@@ -123,7 +124,10 @@ const SAMPLES: Readonly<Record<number, Sample>> = {
 	},
 	[commands.GRANT]: {
 		example: { number: 60 },
-		means: (model, { number }, lease) => ({ ...model.answer({ kind: "grant", lease, seconds: number }), result: lease }),
+		means: (model, { number }, lease) => ({
+			...model.answer({ kind: "grant", lease, seconds: number }),
+			result: lease,
+		}),
 		draw: () => ({ number: LEASE_SECONDS }),
 		boardCall: ["grant", { seconds: 1 }],
 		method: ["grant", { seconds: 60, timeoutMs }],
@@ -149,6 +153,11 @@ export const OPERATIONS: readonly number[] = Array.from({ length: commands.COMMA
 const AUTOMATIC: readonly number[] = [commands.REGISTER, commands.CLOSE, commands.EXPIRE, commands.CHECKPOINT];
 /** The commands that a program calls. */
 export const CALLED: readonly number[] = OPERATIONS.filter((operation) => !AUTOMATIC.includes(operation));
+/**
+ * The commands that need a higher cluster level than the first. The lists of the releases and test/boards/commands.txt
+ * name the other commands one by one, and take these from their samples.
+ */
+export const LATER: readonly number[] = CALLED.filter((operation) => commands.COMMANDS[operation].level > 1);
 
 const SOURCE = readFileSync(new URL("../../../core/command.ts", import.meta.url), "utf8");
 
@@ -176,7 +185,7 @@ export function callsOf(kind: "boardCall" | "method"): Record<string, Call[1]> {
 	return Object.fromEntries(calls.reverse());
 }
 
-/** @returns the command lines of all samples */
-export function typedLines(): string[] {
-	return Object.values(SAMPLES).flatMap(({ typed = [] }) => typed.map(([line]) => line));
+/** @returns the command lines of a command's sample, without the word `balsa` */
+export function typedLines(operation: number): string[] {
+	return sampleOf(operation).typed?.map(([line]) => line) ?? [];
 }

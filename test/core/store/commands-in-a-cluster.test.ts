@@ -21,7 +21,15 @@ import { Machine, onFlash } from "./machine";
 const KEYS = ["a", "ab", "b", "c", "d", "e"];
 const VALUES = ["", "x", "0", "7", "41", "long ".repeat(6)];
 /** Neither all keys nor three long values fit, and the log is so short that a run has many snapshots. */
-const LIMITS: Limits = { ...PROFILE_S, keys: 4, keyBytes: 4, valueBytes: 30, liveBytes: 100, leases: 3, commandKeys: 100 };
+const LIMITS: Limits = {
+	...PROFILE_S,
+	keys: 4,
+	keyBytes: 4,
+	valueBytes: 30,
+	liveBytes: 100,
+	leases: 3,
+	commandKeys: 100,
+};
 const NETWORK = { ...CALM, lossPermille: 100, duplicatePermille: 100 };
 const COMMANDS_OF_A_SEED = 300;
 /** So long that every call learns its outcome. */

@@ -126,8 +126,15 @@ describe("core/wire/messages.cddl", () => {
 	});
 
 	it("has a rule for each command", () => {
-		const choices = /^command\s*=([^=]*)\n\n/m.exec(CODE)?.[1].trim().split(/\s*\/\s*/);
-		assert.deepEqual(choices, OPERATIONS.map(ruleOf), "add the command to the rule `command` in core/wire/messages.cddl");
+		const choices = /^command\s*=([^=]*)\n\n/m
+			.exec(CODE)?.[1]
+			.trim()
+			.split(/\s*\/\s*/);
+		assert.deepEqual(
+			choices,
+			OPERATIONS.map(ruleOf),
+			"add the command to the rule `command` in core/wire/messages.cddl",
+		);
 		for (const operation of OPERATIONS) {
 			const name = ruleOf(operation);
 			const fields = rules.get(name) ?? assert.fail(`add the rule \`${name}\` to core/wire/messages.cddl`);

@@ -2,7 +2,19 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { appendFileSync, readFileSync } from "node:fs";
 import { diagnose } from "cbor2";
-import { COMMANDS, Command, CommandReader, KEY_LENGTH, KEY_OFFSET, NUMBER, PUT, SEQUENCE, SESSION, VALUE_LENGTH, VALUE_OFFSET } from "../../../core/command";
+import {
+	COMMANDS,
+	Command,
+	CommandReader,
+	KEY_LENGTH,
+	KEY_OFFSET,
+	NUMBER,
+	PUT,
+	SEQUENCE,
+	SESSION,
+	VALUE_LENGTH,
+	VALUE_OFFSET,
+} from "../../../core/command";
 import { Configuration, NOBODY, ROLE_VOTER, ROLE_WITNESS, ROLE_WITNESS_LEARNER } from "../../../core/configuration";
 import { isOfMembers } from "../../../core/wire/client-messages";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
@@ -137,18 +149,21 @@ describe("core/wire golden vectors", () => {
 		const names = inFile().map(nameOf);
 		if (process.env["BALSA_REGENERATE"] === "1")
 			for (const vector of written()) if (!names.includes(nameOf(vector))) appendFileSync(FILE, `\n${vector}\n`);
-		const missing = written().map(nameOf).filter((name) => !inFile().map(nameOf).includes(name));
-		assert.deepEqual(missing, [], "append the new vectors: BALSA_REGENERATE=1 npx mocha test/core/wire/vectors.test.ts");
+		const missing = written()
+			.map(nameOf)
+			.filter((name) => !inFile().map(nameOf).includes(name));
+		assert.deepEqual(
+			missing,
+			[],
+			"append the new vectors: BALSA_REGENERATE=1 npx mocha test/core/wire/vectors.test.ts",
+		);
 		assert.deepEqual(written().sort(), inFile().sort());
 	});
 
 	it("have each kind of message and of command", () => {
 		const kinds = new Set(SAMPLES.map(({ integers }) => `${integers[0]}`));
 		assert.deepEqual(kinds, new Set(Object.keys(LAYOUTS)));
-		assert.equal(
-			new Set(commands().map(([, bytes]) => bytes[1])).size,
-			COMMANDS.length - 1,
-		);
+		assert.equal(new Set(commands().map(([, bytes]) => bytes[1])).size, COMMANDS.length - 1);
 	});
 
 	it("have commands and configurations that the code reads, and writes again the same", () => {

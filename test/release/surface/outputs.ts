@@ -1,10 +1,12 @@
 /** What programs read from `balsa`: exit codes and JSON fields, of commands that really run with three members. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { COMMANDS } from "../../../core/command";
 import { OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { eventName } from "../../../host/admin/events";
 import { main } from "../../../host/cli/main";
 import { failureOf } from "../../../host/terminal/exit";
+import { LATER, typedLines } from "../../core/store/command-samples";
 import { CLUSTER_ID, type HostCluster } from "../../host/cli/host-cluster";
 
 /** The files that the commands read. In a command, ./ is their folder. */
@@ -58,6 +60,12 @@ const WITH_CLUSTER = [
 	"put",
 	"get a --no-such-option",
 ];
+
+/** The store's commands of later levels, each after the raise that it needs. */
+const AT_LATER_LEVELS = LATER.flatMap((operation) => [
+	`member set --level ${COMMANDS[operation].level}`,
+	...typedLines(operation),
+]);
 
 const WITHOUT_CLUSTER = [
 	"--help",
@@ -124,6 +132,7 @@ export async function outputLines(cluster: HostCluster, meanwhile: () => Promise
 	const transcript = new Transcript(folder);
 	for (const command of WITH_CLUSTER) await transcript.run(command, at);
 	const more = await meanwhile();
+	for (const command of AT_LATER_LEVELS) await transcript.run(command, at);
 	for (const id of [1, 2, 3]) cluster.crash(id);
 	for (const command of ["status --json --timeout 20", "put a 4 --timeout 20"]) await transcript.run(command, at);
 	for (const command of WITHOUT_CLUSTER) await transcript.run(command);

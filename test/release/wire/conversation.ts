@@ -8,6 +8,7 @@ import * as node from "../../../core/client/node-calls";
 import { compact, deleteRange, grant, revoke, transact } from "../../../core/client/store-calls";
 import { TransactionBuilder } from "../../../core/client/transaction-builder";
 import { Watch } from "../../../core/client/watch";
+import { COMMANDS } from "../../../core/command";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { PROFILE_M } from "../../../core/limits";
 import { EQUAL, LESS, TARGET_VALUE, TARGET_VERSION } from "../../../core/program";
@@ -22,6 +23,7 @@ import { RING_WRITES } from "../../../core/wire/records";
 import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
 import { PROFILES } from "../../../platform/node/member/profile";
 import { Driver } from "../../core/secure/sealed-ends";
+import { argumentsOf, LATER, ruleOf, sampleOf } from "../../core/store/command-samples";
 
 const IDENTITY = { clusterHigh: 0x01234567, clusterLow: 0x89abcdef, id: 1, incarnation: 1 };
 const ADDRESS = 0x0a4d0001;
@@ -94,9 +96,10 @@ const STEPS: readonly Step[] = [
 	["close", (client) => client.close(1)],
 ];
 
-function electedMember(network: Driver): Replica {
+function electedMember(network: Driver, level: number): Replica {
 	let nowMs = 0;
-	const flash = new ImageFlash(formattedImage(IDENTITY, configuration(), PROFILE_M, PROFILES[0].partitionBytes));
+	const first = Object.assign(configuration(), { level });
+	const flash = new ImageFlash(formattedImage(IDENTITY, first, PROFILE_M, PROFILES[0].partitionBytes));
 	const ports = { network, flash, clock: { milliseconds: () => nowMs }, entropy: { random32: () => 5 } };
 	const replica = new Replica({ ...ports, trace: { event() {} }, gauges: { gauge: () => 0 } }, PROFILE_M);
 	for (; replica.member?.raft.role !== LEADER; nowMs += 100) replica.turn();
@@ -129,14 +132,30 @@ function exchange(client: Client, replica: Replica, network: Driver): string[] {
 	return lines;
 }
 
-export function conversationLines(): string[] {
+function linesAt(level: number, steps: readonly Step[]): string[] {
 	const network = new Driver();
-	const replica = electedMember(network);
+	const replica = electedMember(network, level);
 	const limits = { ...BOARD_CLIENT_LIMITS, window: 4 };
 	const client = new Client(limits, IDENTITY.clusterHigh, IDENTITY.clusterLow, 0xfeedface, 0x0badcafe, 1);
 	client.members.set(1, ADDRESS, 4000);
-	return STEPS.flatMap(([name, call]) => {
+	return steps.flatMap(([name, call]) => {
 		call(client);
 		return exchange(client, replica, network).map((line) => `${name}: ${line}`);
 	});
+}
+
+/** A command of a later level has a conversation of its own, in which the client sends the example of its sample. */
+function laterLines(operation: number): string[] {
+	const { key, number, value } = argumentsOf(sampleOf(operation).example);
+	const [first, second] = [key, value].map((text) => Buffer.from(text, "latin1"));
+	const send = (client: Client) =>
+		client.write(1, operation, Math.max(number, 0), first, 0, first.length, second, 0, second.length);
+	return linesAt(COMMANDS[operation].level, [
+		[`register before ${ruleOf(operation)}`, (client) => client.register(1)],
+		[ruleOf(operation), send],
+	]);
+}
+
+export function conversationLines(): string[] {
+	return [...linesAt(1, STEPS), ...LATER.flatMap(laterLines)];
 }
