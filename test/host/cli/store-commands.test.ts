@@ -42,20 +42,25 @@ async function assertSends(operation: number, action: () => Promise<void>): Prom
 	}
 }
 
-for (const operation of CALLED)
+/** Clusters of one member that no test has used. They start together, so that the tests wait for only one election. */
+const unused: HostCluster[] = [];
+
+/** @returns a test that gets an empty cluster at a level, and must send the command to it */
+function withCluster(operation: number, level: number, test: (cluster: HostCluster) => Promise<void>) {
+	return async () => {
+		const cluster = unused.pop() ?? assert.fail("no cluster is left");
+		try {
+			if (level > 1) assert.equal((await cluster.balsa("member", "set", "--level", `${level}`)).error, "");
+			await assertSends(operation, () => test(cluster));
+		} finally {
+			cluster.stop();
+		}
+	};
+}
+
+function describeCommand(operation: number): void {
 	describe(`the command ${nameOf(operation)}`, () => {
 		const { level } = COMMANDS[operation];
-
-		/** Runs a test with a new cluster of one member. */
-		const withCluster = (at: number, test: (cluster: HostCluster) => Promise<void>) => async () => {
-			const cluster = await HostCluster.start(1);
-			try {
-				if (at > 1) assert.equal((await cluster.balsa("member", "set", "--level", `${at}`)).error, "");
-				await assertSends(operation, () => test(cluster));
-			} finally {
-				cluster.stop();
-			}
-		};
 
 		if (!OF_CLIENT.includes(operation))
 			it("has a call for boards", () => {
@@ -69,7 +74,7 @@ for (const operation of CALLED)
 
 		it(
 			"has a method of BalsaClient",
-			withCluster(level, async (cluster) => {
+			withCluster(operation, level, async (cluster) => {
 				const [name, values] = partOf(operation, "method");
 				const client = await cluster.client();
 				try {
@@ -83,7 +88,7 @@ for (const operation of CALLED)
 
 		it(
 			"has a subcommand of balsa",
-			withCluster(level, async (cluster) => {
+			withCluster(operation, level, async (cluster) => {
 				for (const [line, expected] of partOf(operation, "typed")) assert.match(await type(cluster, line), expected);
 			}),
 		);
@@ -91,7 +96,7 @@ for (const operation of CALLED)
 		if (!LATER.includes(operation)) return;
 		it(
 			"says what to do below its level",
-			withCluster(level - 1, async (cluster) => {
+			withCluster(operation, level - 1, async (cluster) => {
 				assert.match(await type(cluster, partOf(operation, "typed")[0][0]), NEEDS_LEVEL);
 			}),
 		);
@@ -104,6 +109,7 @@ for (const operation of CALLED)
 			);
 		});
 	});
+}
 
 /** @returns what `balsa` prints for a line, with an empty pipe as its input */
 async function type(cluster: HostCluster, line: string): Promise<string> {
@@ -115,6 +121,17 @@ async function type(cluster: HostCluster, line: string): Promise<string> {
 function page(path: string): string {
 	return readFileSync(join(ROOT, path), "utf8");
 }
+
+describe("the clients of the store", () => {
+	before(async () => {
+		while (unused.length < 2 * CALLED.length + LATER.length) unused.push(await HostCluster.start(1));
+	});
+	after(() => {
+		for (const cluster of unused.splice(0)) cluster.stop();
+	});
+
+	for (const operation of CALLED) describeCommand(operation);
+});
 
 describe("the cluster level of a command", () => {
 	it("is blamed for a refusal, and only a deletion of a range mentions the users", () => {
