@@ -43,6 +43,15 @@ export const EXPIRE = 12;
 /** Notes how long a lease still lives, 0 for its full time, so that the next leader continues from there. By the leader. */
 export const CHECKPOINT = 13;
 
+/**
+ * The field in which a command returns a number of its own, such as the id of a new lease: `reply[RESULT] = sum`. The
+ * number is an unsigned integer of at most 48 bits. A board reads it as `call[RESULT]`, and `BalsaClient` with `resultAs`.
+ *
+ * A response and a session's row in a snapshot never get another column, so the result shares the column of
+ * `createRevision`. Writing a key fills that column too, so set the result last.
+ */
+export const RESULT = "createRevision";
+
 /** The most commands of a session that are under way at once. */
 export const WINDOW = 16;
 

@@ -1,15 +1,6 @@
 import { DONE } from "./reasons";
 
 /**
- * The field in which a command returns a number of its own, such as the id of a new lease: `reply[RESULT] = sum`. The
- * number is an unsigned integer of at most 48 bits. A board reads it as `call[RESULT]`, and `BalsaClient` with `resultAs`.
- *
- * A response and a session's row in a snapshot never get another column, so the result shares the column of
- * `createRevision`. Writing a key fills that column too, so set the result last.
- */
-export const RESULT = "createRevision";
-
-/**
  * The outcome of a command. A session keeps the reply to its last command, so that a retry gets the same answer and the
  * command is not applied again (Raft thesis §6.3).
  *
@@ -18,7 +9,7 @@ export const RESULT = "createRevision";
  * - The reason CONFLICT: the key as the command found it. All three are 0 if there is no such key.
  * - DELETE: the key before the command.
  *
- * Other commands reuse these fields for `RESULT`, `lease` and `count`.
+ * Other commands reuse these fields for `lease`, `count` and their `RESULT` (core/command.ts).
  */
 export class Reply {
 	/** A reason of `core/reasons.ts`. */

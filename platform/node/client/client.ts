@@ -15,12 +15,11 @@ import type { Call } from "../../../core/client/call";
 import { propose } from "../../../core/client/commands";
 import { changeKeys, drain, getFrom, LOCAL, peers, transfer } from "../../../core/client/node-calls";
 import { compact, deleteRange, grant, revoke } from "../../../core/client/store-calls";
-import { U32_MAX } from "../../../core/command";
+import { RESULT, U32_MAX } from "../../../core/command";
 import type { Configuration } from "../../../core/configuration";
 import type { Secret } from "../../../core/journal/secret";
 import { nextDrainOrder } from "../../../core/raft/hand-over";
 import { DONE } from "../../../core/reasons";
-import { RESULT } from "../../../core/reply";
 import { KEYS_ADD } from "../../../core/wire/client-messages";
 import { checkType, memberOf, wholeOf } from "../arguments";
 import type { Endpoint } from "../drivers/network";
@@ -74,7 +73,7 @@ export type { Comparison, Operation, TransactionAnswer } from "./transaction";
 export { type Revision, type WatchEvent, WatchFailure, type WatchOptions } from "./watch";
 
 /**
- * Gives the result of a command (`RESULT` in core/reply.ts) its own name in the answer, and clears the field that
+ * Gives the result of a command (`RESULT` in core/command.ts) its own name in the answer, and clears the field that
  * carried it. Pass the returned function as the last argument of `Connection.call`.
  */
 function resultAs<Name extends string>(name: Name): (call: Call | undefined) => Record<Name, number> {

@@ -31,7 +31,7 @@ export interface Sample {
 	/**
 	 * Applies the command to the model. Use the model's own commands, and no code of `core/`.
 	 * @param newId the id that a lease gets if the command begins one
-	 * @returns the model's answer, with `result` if the reply carries one (`RESULT` in core/reply.ts)
+	 * @returns the model's answer, with `result` if the reply carries one (`RESULT` in core/command.ts)
 	 */
 	means(model: StoreModel, given: Arguments, newId: number): Answer & { readonly result?: number };
 	/** Draws arguments for the seeded runs. `usual` has a random key and a random value, and the number 0. */

@@ -3,10 +3,10 @@
  * The network loses and doubles datagrams and members lose power, so commands are retried, replayed and restored.
  */
 import assert from "node:assert/strict";
+import { RESULT } from "../../../core/command";
 import { HIGHEST_LEVEL } from "../../../core/level";
 import { type Limits, PROFILE_S } from "../../../core/limits";
 import { DONE, reasonName } from "../../../core/reasons";
-import { RESULT } from "../../../core/reply";
 import type { Store } from "../../../core/store/store";
 import { CALM } from "../../../sim/options/links";
 import { Random } from "../../../sim/random";

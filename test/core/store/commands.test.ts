@@ -1,12 +1,11 @@
 /** Goes through the table of commands, and names what a new one still needs. */
 import assert from "node:assert/strict";
 import * as commands from "../../../core/command";
-import { COMMANDS, has } from "../../../core/command";
+import { COMMANDS, has, RESULT } from "../../../core/command";
 import { ENTRY_COMMAND } from "../../../core/entry";
 import { HIGHEST_LEVEL, OPENINGS_LEVEL } from "../../../core/level";
 import { type Limits, PROFILE_S } from "../../../core/limits";
 import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN, SESSION_EXPIRED } from "../../../core/reasons";
-import { RESULT } from "../../../core/reply";
 import { pairBytes } from "../../../core/store/capacity";
 import { Growth } from "../../../core/store/growth";
 import type { Store } from "../../../core/store/store";

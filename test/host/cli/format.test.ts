@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HIGHEST_LEVEL } from "../../../core/level";
 import { OTHER_MEMBERS } from "../../../core/reasons";
 import { explanationOf } from "../../../host/terminal/exit";
 import { NodeFlash } from "../../../platform/node/drivers/flash";
@@ -67,10 +66,7 @@ describe("balsa format", () => {
 	});
 
 	it("names the level, and so does a member that the others refuse", async () => {
-		assert.match(
-			(await format("1=127.0.0.1:1,2=127.0.0.1:2")).out,
-			new RegExp(`level ${HIGHEST_LEVEL}.*0\\.1\\.0.*--level 1`),
-		);
+		assert.match((await format("1=127.0.0.1:1,2=127.0.0.1:2")).out, /level 3.*0\.1\.0.*--level 1/);
 		assert.match((await format("1=127.0.0.1:1,2=127.0.0.1:2", "--force", "--level", "1")).out, /the same on all\n$/);
 		assert.match(explanationOf(OTHER_MEMBERS) ?? "", /0\.1\.0 formats at level 1.* level 3.*--level 1/);
 	});

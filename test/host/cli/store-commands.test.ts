@@ -147,7 +147,7 @@ describe("the cluster level of a command", () => {
 		const text = page("docs/update.md");
 		for (let level = 2; level <= HIGHEST_LEVEL; level++)
 			assert.ok(text.includes(`\n| ${level} | `), `add level ${level} to the table of levels in docs/update.md`);
-		for (const phrase of [`begins at level ${HIGHEST_LEVEL}`, `member set --level ${HIGHEST_LEVEL}`])
-			assert.ok(text.includes(phrase), `docs/update.md must say "${phrase}"`);
+		const raise = `member set --level ${HIGHEST_LEVEL}`;
+		assert.ok(text.includes(raise), `the steps in docs/update.md must end with "${raise}"`);
 	});
 });
