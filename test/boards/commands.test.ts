@@ -21,7 +21,7 @@ function* typed(): Generator<string[]> {
 		for (const line of [command.replace(/\$\([^()]*\)/g, "$"), ...inner])
 			for (const [, text] of line.matchAll(/\bbalsa ([^|;&]*)/g)) yield text.split(" ");
 	}
-	// test/host/cli/store-commands.test.ts runs these lines.
+	// test/host/cli/each-store-command.test.ts runs these lines.
 	for (const line of LATER.flatMap(typedLines)) yield line.split(" ");
 }
 

@@ -1,153 +1,177 @@
-/** Each command of the store can be sent by a board's client, by `BalsaClient` and by `balsa`, and the manual knows it. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Readable } from "node:stream";
-import { mock } from "node:test";
-import { Client } from "../../../core/client/client";
-import * as storeCalls from "../../../core/client/store-calls";
-import { COMMANDS, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED } from "../../../core/command";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { LEVEL_NOT_SPOKEN } from "../../../core/reasons";
-import { checkSparesUsers } from "../../../host/cli/keys/reserved";
-import { ROOT } from "../../../host/paths";
-import { check } from "../../../host/terminal/key-output";
-import { refusal } from "../../../platform/node/client/answers";
-import { CALLED, LATER, nameOf, SAMPLES_FILE, sampleOf } from "../../core/store/command-samples";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { runCommand } from "./in-process";
+import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster";
+import { FakeInput } from "./fake-input";
+import { type Outcome, runCommand } from "./in-process";
 
-/** `Client` has a method for each of these, so they need no function in core/client/store-calls.ts. */
-const OF_CLIENT = [PUT, DELETE, COMPARE_AND_PUT, PUT_LEASED];
-const NEEDS_LEVEL = /needs a higher cluster level.*member set --level/;
+describe("balsa: ranges, revisions, transactions and leases", () => {
+	let udp: UdpCluster;
+	let folder: string;
 
-function partOf<Part extends "boardCall" | "method" | "typed">(operation: number, part: Part) {
-	return sampleOf(operation)[part] ?? assert.fail(`give ${nameOf(operation)} its \`${part}\` in ${SAMPLES_FILE}`);
-}
+	beforeEach(async () => {
+		udp = await UdpCluster.start(1);
+		folder = mkdtempSync(join(tmpdir(), "balsa-"));
+	});
 
-/** Calls a function of `owner` by its name. */
-function call(owner: object, name: string, file: string, values: readonly unknown[]): unknown {
-	return Reflect.apply(Reflect.get(owner, name) ?? assert.fail(`add \`${name}\` to ${file}`), owner, values);
-}
+	afterEach(() => {
+		udp.stop();
+		rmSync(folder, { recursive: true });
+	});
 
-/** Fails unless a client in this process sends the command while `action` runs. */
-async function assertSends(operation: number, action: () => Promise<void>): Promise<void> {
-	const write = mock.method(Client.prototype, "write");
-	try {
-		await action();
-		const isSent = write.mock.calls.some(({ arguments: [, sent] }) => sent === operation);
-		assert.ok(isSent, `${nameOf(operation)} was not sent`);
-	} finally {
-		write.mock.restore();
+	function run(words: readonly string[], stdin?: string): Promise<Outcome> {
+		const to = ["--cluster", udp.addresses, "--cluster-id", CLUSTER_ID];
+		return runCommand([...words, ...to], "utf8", new FakeInput([Buffer.from(stdin ?? "")], stdin === undefined));
 	}
-}
 
-/** Clusters of one member that no test has used. They start together, so that the tests wait for only one election. */
-const unused: HostCluster[] = [];
+	/** @returns what a command prints that must succeed */
+	async function out(...words: string[]): Promise<string> {
+		const outcome = await run(words);
+		assert.equal(outcome.code, 0, outcome.error);
+		return outcome.out;
+	}
 
-/** @returns a test that gets an empty cluster at a level, and must send the command to it */
-function withCluster(operation: number, level: number, test: (cluster: HostCluster) => Promise<void>) {
-	return async () => {
-		const cluster = unused.pop() ?? assert.fail("no cluster is left");
-		try {
-			if (level > 1) assert.equal((await cluster.balsa("member", "set", "--level", `${level}`)).error, "");
-			await assertSends(operation, () => test(cluster));
-		} finally {
-			cluster.stop();
+	async function refusal(words: readonly string[], stdin?: string): Promise<[code: number, error: string]> {
+		const outcome = await run(words, stdin);
+		assert.equal(outcome.out, "");
+		return [outcome.code, outcome.error];
+	}
+
+	it("batch makes its writes in order, and goes on after a key that is not there", async () => {
+		const puts = Array.from({ length: 50 }, (_, at) => `put key ${at}\n`).join("");
+		const { code, out: printed } = await run(["batch"], `del key\n\n${puts}put other 1\ndel --prefix o\n`);
+		const done = Array.from({ length: 52 }, (_, at) => `${at + 3}\tDONE\t${at + 1}\n`).join("");
+		assert.deepEqual([code, printed], [0, `1\tKEY_NOT_FOUND\n${done}`]);
+		assert.equal(await out("get", "--prefix", ""), "key\t49\n");
+	});
+
+	it("batch sends nothing of a text with a mistake, and tells of each write that it has sent before a failure", async () => {
+		assert.deepEqual(await refusal(["batch"], "put a 1\nget a\n"), [
+			2,
+			"balsa: line 2: only put and del can stand here: get a\n",
+		]);
+		const puts = Array.from({ length: 50 }, (_, at) => `put key${at} 1\n`).join("");
+		const failed = await run(["batch"], `put ${"k".repeat(300)} 1\n${puts}`);
+		assert.equal(failed.code, 1);
+		assert.match(failed.out, /^1\tKEY_TOO_LARGE\n(\d+\tDONE\t\d+\n){15}$/);
+		assert.equal(await out("get", "--prefix", "", "--count-only"), "15\n");
+	});
+
+	it("txn, batch and put refuse an endless file or pipe", async () => {
+		const part = Buffer.alloc(1 << 20, "#\n");
+		const endless = {
+			isTerminal: false,
+			get chunks() {
+				return (async function* () {
+					for (;;) yield part;
+				})();
+			},
+		};
+		const piped = async (...words: string[]) => (await runCommand(words, "utf8", endless)).error;
+		for (const file of ["-", "/dev/zero"]) {
+			assert.match(await piped("txn", file), /^balsa: REQUEST_TOO_LARGE: the text has more than 64 KiB/);
+			assert.match(await piped("batch", file), /^balsa: the writes have more than 64 MiB/);
 		}
-	};
-}
+		assert.match(await piped("put", "key"), /^balsa: VALUE_TOO_LARGE/);
+	});
 
-function describeCommand(operation: number): void {
-	describe(`the command ${nameOf(operation)}`, () => {
-		const { level } = COMMANDS[operation];
+	it("get reads many keys, their names, or only their number", async () => {
+		for (const key of ["a", "a/1", "a/2", "b"]) await out("put", key, key.toUpperCase());
+		assert.equal(await out("get", "--prefix", "a/"), "a/1\tA/1\na/2\tA/2\n");
+		assert.equal(await out("get", "--from-key", "a/2"), "a/2\tA/2\nb\tB\n");
+		assert.equal(await out("get", "--prefix", "a", "--keys-only"), "a\na/1\na/2\n");
+		assert.equal(await out("get", "--prefix", "", "--count-only"), "4\n");
+		assert.equal(await out("range", "a/", "b", "--count-only", "--json"), '{"count":2,"revision":4}\n');
+		const pair = { key: "61", createRevision: 1, modRevision: 1, version: 1 };
+		assert.deepEqual(JSON.parse(await out("get", "--hex", "61", "--keys-only", "--json")), pair);
+		const cut = await run(["get", "--prefix", "a", "--limit", "1"]);
+		assert.deepEqual([cut.out, cut.error], ["a\tA\n", "there is more: `balsa range --hex 6100` goes on from there\n"]);
+	});
 
-		if (!OF_CLIENT.includes(operation))
-			it("has a call for boards", () => {
-				const [name, values] = partOf(operation, "boardCall");
-				const client = { datagram: new Uint8Array(0), write: (_: number, sent: number) => sent };
-				assert.equal(
-					call(storeCalls, name, "core/client/store-calls.ts", [client, 1, ...Object.values(values)]),
-					operation,
-				);
-			});
+	it("get reads at a revision, and compact forgets the ones before", async () => {
+		for (const value of ["one", "two", "three"]) await out("put", "key", value);
+		await out("delete", "key");
+		assert.equal(await out("get", "key", "--rev", "2"), "two\n");
+		assert.equal(await out("get", "--prefix", "k", "--rev", "1"), "key\tone\n");
+		assert.equal(await out("compact", "3"), "compacted to revision 3\n");
+		const [code, error] = await refusal(["get", "key", "--rev", "2"]);
+		assert.deepEqual([code, error], [1, "balsa: COMPACTED: the oldest revision that the store still has is 3\n"]);
+		assert.match((await refusal(["get", "--prefix", "k", "--rev", "2"]))[1], /^balsa: COMPACTED: .* is 3\n$/);
+		assert.match((await refusal(["compact", "3"]))[1], /^balsa: COMPACTED: .*nothing to do\n$/);
+		assert.match((await refusal(["compact", "9"]))[1], /^balsa: FUTURE_REVISION: /);
+		assert.match((await refusal(["get", "key", "--rev", "9"]))[1], /^balsa: FUTURE_REVISION: /);
+	});
 
-		it(
-			"has a method of BalsaClient",
-			withCluster(operation, level, async (cluster) => {
-				const [name, values] = partOf(operation, "method");
-				const client = await cluster.client();
-				try {
-					const answer = (await call(client, name, "platform/node/client/client.ts", Object.values(values))) as object;
-					assert.deepEqual(answer, { ...answer, ...sampleOf(operation).gives });
-				} finally {
-					client.destroy();
-				}
-			}),
-		);
+	it("delete removes many keys in one revision", async () => {
+		for (const key of ["a", "a/1", "a/2", "b"]) await out("put", key, "");
+		assert.equal(await out("delete", "--prefix", "a/"), "2 keys deleted, revision 5\n");
+		assert.equal(await out("delete", "--from-key", "b", "--json"), '{"deleted":1,"revision":6}\n');
+		assert.equal(await out("delete", "--prefix", ""), "1 key deleted, revision 7\n");
+		assert.equal(await out("delete", "--prefix", ""), "0 keys deleted, revision 7\n");
+	});
 
-		it(
-			"has a subcommand of balsa",
-			withCluster(operation, level, async (cluster) => {
-				for (const [line, expected] of partOf(operation, "typed")) assert.match(await type(cluster, line), expected);
-			}),
-		);
+	const SWAP = 'mod("a") = "1"\n\nput a new\nput b "also new"\nget --prefix ""\n\nget a\n';
 
-		if (!LATER.includes(operation)) return;
-		it(
-			"says what to do below its level",
-			withCluster(operation, level - 1, async (cluster) => {
-				assert.match(await type(cluster, partOf(operation, "typed")[0][0]), NEEDS_LEVEL);
-			}),
-		);
-
-		it("is in the changelog", () => {
-			const [name] = partOf(operation, "method");
-			assert.ok(
-				page("CHANGELOG.md").includes(`\`BalsaClient.${name}\``),
-				`name \`BalsaClient.${name}\` in CHANGELOG.md`,
-			);
+	it("txn applies one part or the other, from stdin or a file", async () => {
+		await out("put", "a", "old");
+		const piped = await run(["txn"], SWAP);
+		assert.equal(piped.out, "SUCCESS\nrevision 2\n\na\tnew\nb\talso new\n", piped.error);
+		const file = join(folder, "swap.txt");
+		writeFileSync(file, SWAP);
+		assert.equal(await out("txn", file), "FAILURE\nrevision 2\n\na\tnew\n");
+		const pair = { key: "a", value: "new", createRevision: 1, modRevision: 2, version: 2 };
+		assert.deepEqual(JSON.parse(await out("txn", file, "--json")), {
+			succeeded: false,
+			revision: 2,
+			reads: [{ pairs: [pair], more: false }],
 		});
 	});
-}
 
-/** @returns what `balsa` prints for a line, with an empty pipe as its input */
-async function type(cluster: HostCluster, line: string): Promise<string> {
-	const words = [...line.split(" "), "--cluster", `1=${cluster.address(1)}`, "--cluster-id", CLUSTER_ID];
-	const { error, out } = await runCommand(words, "utf8", { isTerminal: false, chunks: Readable.from([]) });
-	return `${out}${error}`.trim();
-}
-
-function page(path: string): string {
-	return readFileSync(join(ROOT, path), "utf8");
-}
-
-describe("the clients of the store", () => {
-	before(async () => {
-		while (unused.length < 2 * CALLED.length + LATER.length) unused.push(await HostCluster.start(1));
-	});
-	after(() => {
-		for (const cluster of unused.splice(0)) cluster.stop();
+	it("txn says what is wrong, and that nothing was changed", async () => {
+		assert.match((await refusal(["txn"]))[1], /^balsa: no transaction: name a file, pipe one in/);
+		assert.deepEqual((await refusal(["txn"], "\nput a\n"))[0], 2);
+		assert.match((await refusal(["txn"], "\nput a 1\nput a 2\n"))[1], /^balsa: BAD_REQUEST: .*change the same key/);
+		const long = `\nput a ${"x".repeat(700)}\nput b ${"x".repeat(700)}\n`;
+		assert.match((await refusal(["txn"], long))[1], /^balsa: REQUEST_TOO_LARGE: the transaction .*divide it\n$/);
+		const many = `\n${Array.from({ length: 17 }, (_, at) => `put a${at} 1\n`).join("")}`;
+		assert.match((await refusal(["txn"], many))[1], /^balsa: TOO_MANY_OPERATIONS: .*divide it\n$/);
+		assert.match((await refusal(["txn", join(folder, "none")]))[1], /^balsa: .*ENOENT/);
+		assert.equal(udp.cluster.store.revision, 0);
 	});
 
-	for (const operation of CALLED) describeCommand(operation);
-});
-
-describe("the cluster level of a command", () => {
-	it("is blamed for a refusal, and only a deletion of a range mentions the users", () => {
-		const refused = refusal(LEVEL_NOT_SPOKEN);
-		assert.throws(
-			() => check(refused),
-			({ message }: Error) => NEEDS_LEVEL.test(message) && !message.includes("users"),
-		);
-		assert.throws(() => checkSparesUsers(refused), /would also delete the users/);
+	it("lease grant begins a lease, put attaches a key to it, and lease revoke deletes both", async () => {
+		const lease = (await out("lease", "grant", "60")).trim();
+		assert.match(lease, /^[1-9]\d*$/);
+		await out("put", "a", "1", "--lease", lease);
+		assert.equal(JSON.parse(await out("get", "a", "--json")).lease, Number(lease));
+		assert.equal(await out("lease", "revoke", lease), "1 key deleted, revision 2\n");
+		for (const words of [
+			["lease", "revoke", lease],
+			["put", "a", "1", "--lease", lease],
+		])
+			assert.match((await refusal(words))[1], /^balsa: LEASE_NOT_FOUND: the lease has ended/);
+		assert.deepEqual(Object.keys(JSON.parse(await out("lease", "grant", "60", "--json"))), ["lease", "seconds"]);
 	});
 
-	it("is explained in docs/update.md", () => {
-		const text = page("docs/update.md");
-		for (let level = 2; level <= HIGHEST_LEVEL; level++)
-			assert.ok(text.includes(`\n| ${level} | `), `add level ${level} to the table of levels in docs/update.md`);
-		const raise = `member set --level ${HIGHEST_LEVEL}`;
-		assert.ok(text.includes(raise), `the steps in docs/update.md must end with "${raise}"`);
-	});
+	for (const words of [
+		["get", "a", "--prefix", "--from-key"],
+		["get", "a", "--keys-only", "--count-only"],
+		["get", "a", "--prefix", "--local"],
+		["get", "a", "--rev", "1", "--follower"],
+		["get", "a", "--rev", "0"],
+		["range", "--count-only", "--limit", "1"],
+		["delete", ""],
+		["compact"],
+		["compact", "0"],
+		["lease", "grant", "0"],
+		["lease", "revoke", "x"],
+		["put", "a", "1", "--lease", "0"],
+	])
+		it(`refuses \`balsa ${words.join(" ")}\` before it asks the cluster`, async () => {
+			const [code, error] = await refusal(words);
+			assert.equal(code, 2, error);
+			assert.match(error, /^balsa: ./);
+			assert.equal(udp.cluster.requests.length, 0);
+		});
 });
