@@ -43,6 +43,15 @@ export const EXPIRE = 12;
 /** Notes how long a lease still lives, 0 for its full time, so that the next leader continues from there. By the leader. */
 export const CHECKPOINT = 13;
 
+/**
+ * The field in which a command returns a number of its own, such as the id of a new lease: `reply[RESULT] = sum`. The
+ * number is an unsigned integer of at most 48 bits. A board reads it as `call[RESULT]`, and `BalsaClient` with `resultAs`.
+ *
+ * A response and a session's row in a snapshot never get another column, so the result shares the column of
+ * `createRevision`. Writing a key fills that column too, so set the result last.
+ */
+export const RESULT = "createRevision";
+
 /** The most commands of a session that are under way at once. */
 export const WINDOW = 16;
 
@@ -139,7 +148,7 @@ export class CommandReader {
 		this.row = new Float64Array(COLUMNS);
 		this.view = new DataView(this.row.buffer);
 		this.view.setFloat64(0, 1, true);
-		assert(this.row[0] === 1, "a machine that is not little-endian");
+		assert(this.row[0] === 1, "a big-endian machine");
 		for (let operation = 1; operation < COMMANDS.length; operation++) {
 			const { integers, strings } = COMMANDS[operation];
 			const shape = operation * SHAPE_BYTES;
@@ -206,7 +215,7 @@ export class Command {
 	 */
 	write(target: Uint8Array, offset: number, limit: number, key: Uint8Array, value: Uint8Array): number {
 		const operation = this.operation;
-		assert(operation > 0 && operation < COMMANDS.length, "an operation that does not exist");
+		assert(operation > 0 && operation < COMMANDS.length, "an unknown operation");
 		const row = this.row;
 		row[0] = operation;
 		row[SESSION] = operation === REGISTER ? this.nonceHigh : this.session;
