@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ROOT } from "../../../host/paths";
 
 /** By module: its public exports, or none if all are public. */
-type Modules = { [module: string]: readonly string[] };
+export type Modules = { [module: string]: readonly string[] };
 
 /** Modules that the docs tell programs to use, beside those that the examples import. */
 const DOCUMENTED: Modules = {

@@ -1,45 +1,12 @@
 /** The public modules: the entries of the npm package, and what docs and examples name for Moddable. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { API, type Symbol as Name, type Project, SymbolFlags } from "typescript/unstable/sync";
+import { type Modules, publicModules } from "../../../scripts/build/reference/public-modules";
 import { Shapes, type Way } from "./shapes";
 
 const ROOT = join(import.meta.dirname, "../../..");
-
-/** By module: its public exports, or none if all are public. */
-type Modules = { [module: string]: readonly string[] };
-
-/** Modules that the docs tell programs to use, beside those that the examples import. */
-const DOCUMENTED: Modules = {
-	"core/bytes": ["crc32c"],
-	"core/client/administration": [],
-	"core/client/call": [],
-	"core/client/commands": [],
-	"core/client/leases": [],
-	"core/client/optimistic": [],
-	"core/client/recipes/barrier": [],
-	"core/client/recipes/cached-value": [],
-	"core/client/recipes/counter": [],
-	"core/client/recipes/lock": [],
-	"core/client/recipes/queue": [],
-	"core/client/store-calls": [],
-	"core/client/transaction-builder": [],
-	"core/client/watch": [],
-	"core/configuration": [],
-	"core/entry": ["ENTRY_COMMAND"],
-	"core/ports": [],
-	"core/program": [],
-	"core/reasons": [],
-	"core/replica/format": ["formatNode"],
-	"core/replica/lsm/replica": ["LsmReplica"],
-	"core/replica/recover": ["readSurvivor"],
-	"core/reply": [],
-	"core/state-machine": [],
-	"platform/native/cipher": [],
-	"platform/native/firmware": [],
-	"platform/native/update": ["limitTrial"],
-};
 
 interface Export {
 	readonly module: string;
@@ -49,20 +16,6 @@ interface Export {
 
 function read(path: string): string {
 	return readFileSync(join(ROOT, path), "utf8");
-}
-
-/** A module that an example for Moddable imports is public as a whole. The other examples make public what they import. */
-function publicModules(): Modules {
-	const modules = { ...DOCUMENTED };
-	const files = readdirSync(join(ROOT, "examples"), { recursive: true, encoding: "utf8" });
-	for (const file of files.filter((name) => /\.(js|ts)$/.test(name))) {
-		const imports = read(`examples/${file}`).matchAll(/\{([^{}]*)\} from "[./]*((?:core|platform|firmware)\/[^"]+)"/g);
-		for (const [, names, module] of imports) {
-			const isWhole = file.startsWith("moddable") || modules[module]?.length === 0;
-			modules[module] = isWhole ? [] : [...(modules[module] ?? []), ...names.split(/\W+/)];
-		}
-	}
-	return modules;
 }
 
 /** @returns the source of each module that exists, those of the package first */
