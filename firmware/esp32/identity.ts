@@ -5,7 +5,7 @@
 
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
-import { BUILD } from "../../core/raft/data/levels";
+import { OPENINGS_LEVEL } from "../../core/level";
 import { mixedLoopback, unusableMembers } from "../../core/text/address-check";
 
 /** UDP port of a member without a port of its own. The emulated boards use it too. */
@@ -166,7 +166,8 @@ export function ownMember(identity: BoardIdentity): Member {
  */
 export function initialConfiguration(identity: BoardIdentity, membersMax: number): Configuration {
 	const configuration = new Configuration(identity.members.length);
-	configuration.level = BUILD.highest;
+	// The first members must agree on the level, so the default stays that of 0.2.0 when a build speaks a higher one.
+	configuration.level = OPENINGS_LEVEL;
 	for (const { id, incarnation, address, port } of identity.members)
 		configuration.add(id, incarnation, ROLE_VOTER, address, port);
 	const problem = unusableMembers(configuration, membersMax);

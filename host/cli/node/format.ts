@@ -6,6 +6,7 @@ import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import type { Identity } from "../../../core/journal/identity";
 import type { Secrets } from "../../../core/journal/secret";
 import { STAYS_DOWN } from "../../../core/journal/superblock";
+import { OPENINGS_LEVEL } from "../../../core/level";
 import { BUILD } from "../../../core/raft/data/levels";
 import { fingerprintText, firstFingerprint, joiningConfiguration } from "../../../core/replica/format";
 import { isLoopback, mixedLoopback, unusableMembers } from "../../../core/text/address-check";
@@ -196,7 +197,8 @@ export function addFormatCommand(balsa: Command, output: Output): void {
 			"--level <n>",
 			"the level of a new cluster; 1 if Balsa 0.1.0 has formatted the other members",
 			integer(BUILD.lowest, BUILD.highest),
-			BUILD.highest,
+			// The first members must agree on the level, so the default stays that of 0.2.0 when a build speaks a higher one.
+			OPENINGS_LEVEL,
 		)
 		.addOption(
 			timeoutsOption(
