@@ -4,7 +4,7 @@
  */
 import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./medium/layout";
 import type { Medium } from "./medium/medium";
-import { isTrailer, placeSeed, type RecordHeader } from "./medium/record";
+import { isTrailer, offsetSeed, type RecordHeader } from "./medium/record";
 
 const U32 = 0x100000000;
 
@@ -26,13 +26,13 @@ export function identify(
 ): boolean {
 	medium.load(sectorStart + offset, RECORD_HEADER_BYTES);
 	const { scratch, scratchView } = medium;
-	if (record.read(scratch, medium.scratchWords, placeSeed(seed, offset))) return true;
+	if (record.read(scratch, medium.scratchWords, offsetSeed(seed, offset))) return true;
 	// Without the header the length of the entries is unknown, so search for a trailer whose `units` match its distance.
 	const end = Math.min(medium.sectorSize, offset + scratch.length) - TRAILER_BYTES;
 	let units = 0;
 	for (let at = offset + RECORD_HEADER_BYTES; at <= end; at += PROGRAM_UNIT) {
 		medium.load(sectorStart + at, TRAILER_BYTES);
-		if (scratch[3] === units && isTrailer(scratch, scratchView, 0, placeSeed(seed, at))) {
+		if (scratch[3] === units && isTrailer(scratch, scratchView, 0, offsetSeed(seed, at))) {
 			takeTrailer(record, scratch, scratchView, near);
 			return true;
 		}

@@ -12,7 +12,7 @@ import { identify } from "./identify";
 import type { Log } from "./log";
 import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "./medium/layout";
 import type { Medium } from "./medium/medium";
-import { placeSeed, RECORD_PACKED, RECORD_REPAIR, RecordHeader, recordBytes } from "./medium/record";
+import { offsetSeed, RECORD_PACKED, RECORD_REPAIR, RecordHeader, recordBytes } from "./medium/record";
 import { NO_SECTOR } from "./medium/ring";
 import { copyPlain, skipPlain } from "./plain-records";
 
@@ -212,7 +212,7 @@ export class LogReader {
 		// The following entries are not stored after a repair record, so the next read must search again.
 		this.sector = NO_SECTOR;
 		medium.load(flashOffset, RECORD_HEADER_BYTES);
-		if (!this.header.read(medium.scratch, medium.scratchWords, placeSeed(log.seedOf(sector), offset))) return false;
+		if (!this.header.read(medium.scratch, medium.scratchWords, offsetSeed(log.seedOf(sector), offset))) return false;
 		this.take();
 		this.end = faulty.repairLast[repair] + 1;
 		return this.loadRecord(flashOffset);
@@ -278,7 +278,7 @@ export class LogReader {
 		const offset = skipPlain(medium, sectorStart, SECTOR_HEADER_BYTES, end, index);
 		medium.load(sectorStart + offset, RECORD_HEADER_BYTES);
 		// `skipPlain` checks no checksums, so a corrupt length may have led it to a wrong offset.
-		const isWhole = header.read(medium.scratch, medium.scratchWords, placeSeed(this.sectorSeed, offset));
+		const isWhole = header.read(medium.scratch, medium.scratchWords, offsetSeed(this.sectorSeed, offset));
 		return isWhole && header.type !== RECORD_REPAIR && header.firstIndex <= index ? offset : SECTOR_HEADER_BYTES;
 	}
 

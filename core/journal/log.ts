@@ -21,7 +21,7 @@ import {
 import { BLANK, type Medium } from "./medium/medium";
 import {
 	NO_TERM,
-	placeSeed,
+	offsetSeed,
 	RECORD_ENTRIES,
 	RECORD_MAGIC,
 	RECORD_PACKED,
@@ -192,7 +192,7 @@ export class Log {
 		const at = this.headOffset;
 		const body = this.stageBody(type, count, firstIndex, term, bytes, offset, length);
 		const lastIndex = firstIndex + count - 1;
-		const seed = placeSeed(this.headSeed, at + body);
+		const seed = offsetSeed(this.headSeed, at + body);
 		const name = writeTrailer(this.stage, this.words, body, type, count, lastIndex, length, term, seed);
 		if (!this.program(body)) return this.writeElsewhere(type, count, firstIndex, term, bytes, offset, length);
 		this.headOffset = at + body + TRAILER_BYTES;
@@ -230,7 +230,7 @@ export class Log {
 		words[4] = 0;
 		words[5] = crc32c(0, stage, RECORD_HEADER_BYTES, length);
 		words[6] = this.chain;
-		words[7] = crc32c(placeSeed(this.headSeed, this.headOffset), stage, 0, RECORD_HEADER_BYTES - 4);
+		words[7] = crc32c(offsetSeed(this.headSeed, this.headOffset), stage, 0, RECORD_HEADER_BYTES - 4);
 		return RECORD_HEADER_BYTES + padded;
 	}
 
@@ -406,7 +406,7 @@ export class Log {
 
 	/** @returns the seed of a checksum at `offset` in the head sector */
 	seedAt(offset: number): number {
-		return placeSeed(this.headSeed, offset);
+		return offsetSeed(this.headSeed, offset);
 	}
 
 	/** @returns the flash offset of `offset` in the head sector */

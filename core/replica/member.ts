@@ -185,7 +185,7 @@ export class Member implements Driver {
 			if (at === ROTTEN || bytes[at] !== ENTRY_CONFIGURATION) return;
 			recoverConfiguration(raft, bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
 		});
-		recoverHardState(raft, journal.term, this.votedPlace());
+		recoverHardState(raft, journal.term, this.votedSlot());
 		raft.setStorageBytes(journal.roomBytes);
 		raft.start(clock.milliseconds(), journal.bootEpoch);
 		this.repair.start();
@@ -195,7 +195,7 @@ export class Member implements Driver {
 	 * Finds the slot of the candidate that this node voted for in the current term. If the configuration does not list
 	 * that incarnation of the candidate, the vote counts as given to this node itself, never as unused (pitfall 3).
 	 */
-	private votedPlace(): number {
+	private votedSlot(): number {
 		const { journal, raft } = this;
 		if (journal.votedFor === 0) return NOBODY;
 		const slot = raft.slots.find(journal.votedFor, journal.votedIncarnation);
@@ -270,11 +270,11 @@ export class Member implements Driver {
 		const { questions } = this.hello;
 		const nonce = message.fields[HELLO_NONCE];
 		const askedMs = questions.askedMs(nonce);
-		this.hello.receive(message, frame.helloPlace);
+		this.hello.receive(message, frame.helloSlot);
 		// The question is closed only if the handshake accepted the answer. Only then is the round trip valid.
 		if (questions.askedMs(nonce) !== askedMs)
 			this.recorder?.set(METRIC_ROUND_TRIP, frame.sender, (this.raft.nowMs - askedMs) * 1000);
-		if (frame.helloPlace !== NOBODY) this.raft.askForVote(frame.helloPlace);
+		if (frame.helloSlot !== NOBODY) this.raft.askForVote(frame.helloSlot);
 		return NOBODY;
 	}
 

@@ -138,11 +138,11 @@ export class Growth {
 	/** Adds the deletion of all keys in a range, or only of those with a lease. */
 	addRange(range: Range, lease: number): void {
 		const { keys } = this.store;
-		let place = range.start(keys);
-		const end = range.end(keys, place);
-		keys.work.left -= ((end - place) * WORK_LOOK) >> 1;
-		for (; place < end; place++) {
-			const slot = keys.sorted[place];
+		let position = range.start(keys);
+		const end = range.end(keys, position);
+		keys.work.left -= ((end - position) * WORK_LOOK) >> 1;
+		for (; position < end; position++) {
+			const slot = keys.sorted[position];
 			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease)) continue;
 			this.events++;
 			this.bytes += keys.pairLengths[slot];

@@ -119,7 +119,7 @@ export const OPERATION_FOLLOWER_RANGE = 11;
 /** From the state that the node has applied, however old. The answer gives its age. */
 export const OPERATION_LOCAL_GET = 12;
 export const OPERATION_LOCAL_RANGE = 13;
-/** Hands over leadership. The limit is the target's id, or 0 for the voter that is best placed. */
+/** Hands over leadership. The limit is the target's id, or 0 to let the leader choose a voter. */
 export const OPERATION_TRANSFER = 20;
 /**
  * Drains the node that receives it, or ends the draining. A draining node hands over leadership and refuses it. The
@@ -187,7 +187,7 @@ export const RESPONSE_SESSION = 8;
  */
 export const RESPONSE_CREATE_REVISION = 9;
 export const RESPONSE_MOD_REVISION = 10;
-/** REGISTER without a session: the index that the command behind an opening has in place of its session. */
+/** For a REGISTER that opens no session yet: the log index that the next command must carry instead of a session id. */
 export const RESPONSE_OFFER = RESPONSE_CREATE_REVISION;
 /** Of the key. A write of several keys: the number of deleted ones. A TRANSACTION: 1 if its comparisons held. */
 export const RESPONSE_VERSION = 11;

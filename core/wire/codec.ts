@@ -21,11 +21,15 @@ import { BODY_LIMIT, BODY_OFFSET } from "./frame";
 import { COLUMNS_MAX, KINDS, LAYOUTS, type Layouts } from "./schema";
 
 /**
- * In `shapes`, a kind is columns + 16 × strings: reading one typed array costs an interpreter some 400 instructions.
+ * `shapes` packs the counts of a kind into one number, columns + 16 × strings, because each read of a typed array costs
+ * the interpreter about 400 instructions.
  */
 const STRING = 16;
 
-/** @param kinds in ascending order @returns the table for `readRecord` with only these kinds */
+/**
+ * Makes the table for `readRecord` that accepts only some kinds of messages.
+ * @param kinds in ascending order
+ */
 function shapesOf(layouts: Layouts, kinds: readonly number[]): Uint8Array {
 	const shapes = new Uint8Array((kinds[kinds.length - 1] + 1) * SHAPE_BYTES);
 	for (const kind of kinds) {
@@ -111,7 +115,7 @@ export class Codec {
 	 * is a value, a page of a range (page.ts) or a status, which is a CBOR sequence of unsigned integers as
 	 * `writeIntegers` writes it.
 	 * @param message `fields` holds the columns, kind included
-	 * @param bytes may be `target` itself if the string lies after the place that it is moved to
+	 * @param bytes may be `target` itself if the string lies after the offset to which it is moved
 	 * @returns the offset after the body, for `Frame.seal`, or NO_ROOM
 	 */
 	encodeResponse(

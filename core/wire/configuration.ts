@@ -79,14 +79,14 @@ export class ConfigurationCodec {
 		const columns = configuration.hasPriorities() ? PRIORITY_COLUMNS : single;
 		let at = offset + 1;
 		let members = 0;
-		for (let place = configuration.slotAfter(NOBODY); place !== NOBODY; place = configuration.slotAfter(place)) {
-			fields[0] = configuration.ids[place];
-			fields[1] = configuration.incarnations[place];
-			fields[2] = configuration.roles[place];
-			fields[3] = configuration.addresses[place];
-			fields[4] = configuration.ports[place];
-			fields[5] = configuration.outgoingRoles[place];
-			fields[6] = configuration.priorities[place];
+		for (let slot = configuration.slotAfter(NOBODY); slot !== NOBODY; slot = configuration.slotAfter(slot)) {
+			fields[0] = configuration.ids[slot];
+			fields[1] = configuration.incarnations[slot];
+			fields[2] = configuration.roles[slot];
+			fields[3] = configuration.addresses[slot];
+			fields[4] = configuration.ports[slot];
+			fields[5] = configuration.outgoingRoles[slot];
+			fields[6] = configuration.priorities[slot];
 			at = writeArray(target, at, limit, this.#row, 0, columns, 0, 0);
 			if (at === NO_ROOM) return NO_ROOM;
 			members++;

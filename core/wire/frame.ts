@@ -59,10 +59,10 @@ const VERSION_BYTE = FRAME_VERSION * 16;
 /** Flag in the first byte: the body is a HELLO, whose tag depends on the cluster id alone. */
 export const HELLO_FLAG = 2;
 export const KNOWN_FLAGS = 3;
-/** In place of a slot: an unknown peer, a node of the cluster that has no slot here. NOBODY stands for a client. */
+/** A special value of `slot`: an unknown peer, a node of the cluster that has no slot here. NOBODY stands for a client. */
 export const STRANGER = -2;
-/** In place of a slot: the frame carries a HELLO, and `helloPlace` has the sender's slot. */
-const HELLO_PLACE = -3;
+/** A special value of `slot`: the frame carries a HELLO, and `helloSlot` has the sender's slot. */
+const HELLO_FRAME = -3;
 
 /** The head of the array and the kind, with which bodies of commit de8e51d begin: its requests, and its members' messages. */
 const OLD_REQUEST = 0x8810;
@@ -136,7 +136,7 @@ export class Frame {
 	readonly drops = new Float64Array(DROP_COUNTERS);
 	/**
 	 * Results of the last `check`: the sender's id and incarnation; its slot, or NOBODY for a client, STRANGER for an
-	 * unknown peer or HELLO_PLACE; and the offset after the body. An unknown peer may have an incarnation of which this
+	 * unknown peer or HELLO_FRAME; and the offset after the body. An unknown peer may have an incarnation of which this
 	 * node has not heard yet.
 	 */
 	sender = CLIENT_ID;
@@ -151,7 +151,7 @@ export class Frame {
 	readonly seed: number;
 	memberSeed: number;
 	/** Slot of the node that sent the last HELLO, or NOBODY for an unknown peer. */
-	helloPlace = NOBODY;
+	helloSlot = NOBODY;
 	/** By node id: the row in the tables of headers of the member's latest incarnation, or 0. */
 	private readonly slots = new Uint8Array(256);
 	/** Headers that are expected, also for `Network.hear`: first the client's, then those of the members by slot. */
@@ -182,7 +182,7 @@ export class Frame {
 	}
 
 	/**
-	 * Sets what all members share. Nodes that differ in it ignore each other, except for HELLO, which tells the reason.
+	 * Sets what all members share. Nodes that differ in it ignore each other, except for HELLO, which reports the difference.
 	 * @param limits fingerprint of the limits that decide the outcome of commands
 	 * @param first fingerprint of the configuration that the cluster began with
 	 */
@@ -284,8 +284,8 @@ export class Frame {
 		const seed = isHello || bytes[SENDER_AT] === CLIENT_ID ? this.seed : this.memberSeed;
 		if (crc32c(seed, bytes, 0, length) !== CRC32C_RESIDUE) return this.refuse(bytes, length, DROP_TAG);
 		this.sender = bytes[SENDER_AT];
-		this.slot = isHello ? HELLO_PLACE : ringSlot - 1;
-		this.helloPlace = ringSlot > CLIENT_SLOT ? ringSlot - 1 : NOBODY;
+		this.slot = isHello ? HELLO_FRAME : ringSlot - 1;
+		this.helloSlot = ringSlot > CLIENT_SLOT ? ringSlot - 1 : NOBODY;
 		this.bodyEnd = length - TAG_BYTES;
 		return ACCEPTED;
 	}

@@ -42,7 +42,7 @@ export const METRIC_RESET_REASON = 21;
 export const METRIC_COLLECTION_TIME = 22;
 /** Only while the store has no room for a new key with the longest value: 1. */
 export const METRIC_STORE_FULL = 23;
-/** The fingerprint of the limits (core/limits.ts), by which a backup tells the profile. Commit 2337fb36 has none. */
+/** The fingerprint of the limits (core/limits.ts), by which a backup finds the profile. Release 0.1.0 sends none. */
 export const METRIC_LIMITS = 24;
 
 /** Upper bounds. */

@@ -1,6 +1,6 @@
 /**
  * What a node reports about itself: the numbers of a STATUS answer, in the order of the wire. Later
- * versions append numbers and never change the place or meaning of one. All are unsigned. Counters start at boot
+ * versions append numbers and never change the position or the meaning of a number. All are unsigned. Counters start at boot
  * and never fall, so the difference of two readings shows what happened between them.
  * platform/node/client/status-columns.ts has the name and the width of each.
  */
@@ -21,7 +21,7 @@ export const STATUS_APPLIED_INDEX = 8;
 export const STATUS_REVISION = 9;
 /**
  * Hash of the replicated state at the applied index. It is equal on all members with the same applied index. While
- * the node is in the middle of a long command, or loads a snapshot, it repeats the index, revision and hash that it told
+ * the node is in the middle of a long command, or loads a snapshot, it repeats the index, revision and hash that it reported
  * last, or 0.
  */
 export const STATUS_STATE_HASH = 10;
@@ -107,8 +107,8 @@ export const WORN_OUT = 1;
 export const STATUS_DROPS = 51;
 export const DROP_COLUMN_COUNT = 7;
 /**
- * By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. DROP_THROTTLED has none, -1: it is what these
- * columns leave of STATUS_DATAGRAMS_DROPPED.
+ * By `-reason` of drops.ts: the column from STATUS_DROPS on that counts it. DROP_THROTTLED has no column (-1). Its count is
+ * STATUS_DATAGRAMS_DROPPED minus the sum of these columns.
  */
 export const DROP_COLUMNS: readonly number[] = Object.freeze([0, 0, 0, 0, 1, 2, 3, 3, 4, 0, 0, 0, 5, -1, 6]);
 

@@ -16,7 +16,7 @@ import {
 import { Medium } from "../../core/journal/medium/medium";
 import {
 	isTrailer,
-	placeSeed,
+	offsetSeed,
 	RECORD_PACKED,
 	RECORD_REPAIR,
 	RECORD_RESTART,
@@ -94,7 +94,7 @@ export function recordsOf(journal: Journal, flash: MemoryFlash): FlashRecord[] {
 				first: header.firstIndex,
 				last: header.firstIndex + header.count - 1,
 				term: header.term,
-				isWhole: isReadable && isTrailer(scratch, scratchView, trailer, placeSeed(seed, offset + trailer)),
+				isWhole: isReadable && isTrailer(scratch, scratchView, trailer, offsetSeed(seed, offset + trailer)),
 				isReadable,
 			});
 			offset += bytes;

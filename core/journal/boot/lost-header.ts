@@ -9,7 +9,7 @@
 import type { Log } from "../log";
 import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../medium/layout";
 import type { Medium } from "../medium/medium";
-import { NO_TERM, placeSeed, RECORD_REPAIR, RecordHeader } from "../medium/record";
+import { NO_TERM, offsetSeed, RECORD_REPAIR, RecordHeader } from "../medium/record";
 import { type SectorHeader, writeSectorHeader } from "../medium/sector";
 
 /**
@@ -18,7 +18,7 @@ import { type SectorHeader, writeSectorHeader } from "../medium/sector";
  */
 function readFirst(medium: Medium, log: Log, sequence: number, record: RecordHeader): boolean {
 	medium.load(log.ring.placeOf(sequence) + SECTOR_HEADER_BYTES, RECORD_HEADER_BYTES);
-	return record.read(medium.scratch, medium.scratchWords, placeSeed(log.seedOf(sequence), SECTOR_HEADER_BYTES));
+	return record.read(medium.scratch, medium.scratchWords, offsetSeed(log.seedOf(sequence), SECTOR_HEADER_BYTES));
 }
 
 /** @returns true if the sector with this sequence number has a valid first record, whatever its header says */

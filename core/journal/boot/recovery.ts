@@ -32,7 +32,7 @@ import type { Medium } from "../medium/medium";
 import {
 	isTrailer,
 	NO_TERM,
-	placeSeed,
+	offsetSeed,
 	RECORD_ENTRIES,
 	RECORD_MAGIC,
 	RECORD_PACKED,
@@ -376,9 +376,9 @@ export class Recovery {
 		const header = new RecordHeader();
 		for (let at = from; at + TRAILER_BYTES <= medium.sectorSize; at += TRAILER_BYTES) {
 			medium.load(sectorStart + at, Math.min(RECORD_HEADER_BYTES, medium.sectorSize - at));
-			if (scratch[0] === TRAILER_MAGIC && isTrailer(scratch, scratchView, 0, placeSeed(seed, at))) return true;
+			if (scratch[0] === TRAILER_MAGIC && isTrailer(scratch, scratchView, 0, offsetSeed(seed, at))) return true;
 			if (scratch[0] !== RECORD_MAGIC || at + RECORD_HEADER_BYTES > medium.sectorSize) continue;
-			if (header.read(scratch, medium.scratchWords, placeSeed(seed, at))) return true;
+			if (header.read(scratch, medium.scratchWords, offsetSeed(seed, at))) return true;
 		}
 		return false;
 	}

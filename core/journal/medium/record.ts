@@ -51,7 +51,7 @@ export function recordBytes(length: number): number {
 }
 
 /** @returns the seed of a checksum at `offset` bytes in the sector that has the seed `sectorSeed` */
-export function placeSeed(sectorSeed: number, offset: number): number {
+export function offsetSeed(sectorSeed: number, offset: number): number {
 	return (sectorSeed ^ offset) >>> 0;
 }
 
@@ -71,7 +71,7 @@ export class RecordHeader {
 	/**
 	 * Reads the header at the start of `bytes`.
 	 * @param words the same memory as `bytes`; a boot reads every header, and a DataView would cost twice as much
-	 * @param seed the `placeSeed` for the header's offset
+	 * @param seed the `offsetSeed` for the header's offset
 	 * @returns false if the checksum is wrong; the fields then do not change
 	 */
 	read(bytes: Uint8Array, words: Uint32Array, seed: number): boolean {
@@ -104,7 +104,7 @@ export function trailerHead(type: number, count: number, padded: number): number
  * @param words the same memory as `bytes`
  * @param lastIndex index of the record's last entry, or the index before `first index` if it has no entries
  * @param length bytes of the record's entries
- * @param seed the `placeSeed` for the trailer's offset
+ * @param seed the `offsetSeed` for the trailer's offset
  * @returns the trailer's CRC, which is the record's name
  */
 export function writeTrailer(

@@ -21,7 +21,7 @@ import {
 import { Medium } from "../../../../core/journal/medium/medium";
 import {
 	isTrailer,
-	placeSeed,
+	offsetSeed,
 	RECORD_ENTRIES,
 	RECORD_PACKED,
 	RECORD_REPAIR,
@@ -214,7 +214,7 @@ function recordsOf(medium: Medium, place: number, seed: number, near: number): R
 			entries: header.count,
 			term: header.term,
 			isWhole: header.hasHeader && header.dataCrc === crc32c(0, scratch, RECORD_HEADER_BYTES, header.length),
-			isConfirmed: isTrailer(scratch, scratchView, trailer, placeSeed(seed, offset + trailer)),
+			isConfirmed: isTrailer(scratch, scratchView, trailer, offsetSeed(seed, offset + trailer)),
 		});
 		offset += bytes;
 	}

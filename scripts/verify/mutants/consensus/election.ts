@@ -57,7 +57,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
 		name: "a restart forgets the vote",
 		oracle: "S1",
 		why: "the node takes its term from the flash, but not its vote in that term",
-		edits: [{ in: "Member.recover", find: "this.votedPlace()", replace: "NOBODY" }],
+		edits: [{ in: "Member.recover", find: "this.votedSlot()", replace: "NOBODY" }],
 	},
 	{
 		id: "3b",

@@ -149,7 +149,7 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 			{
 				in: "Member.receiveOther",
 				find: "frame.drop(DROP_KIND);",
-				replace: "return frame.helloPlace;",
+				replace: "return frame.helloSlot;",
 			},
 		],
 	},

@@ -105,7 +105,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		name: "a candidate does not ask again for a vote that waited for a HELLO",
 		oracle: "L",
 		why: "a transfer to a member that has just joined leaves the cluster without a leader for an election timeout",
-		edits: [{ in: "Member.receiveOther", find: "frame.helloPlace !== NOBODY", replace: "false" }],
+		edits: [{ in: "Member.receiveOther", find: "frame.helloSlot !== NOBODY", replace: "false" }],
 	},
 	{
 		id: "128d",
