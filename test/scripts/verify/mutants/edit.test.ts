@@ -108,7 +108,7 @@ export function vote(raft: Raft, peer: Candidate) {
 });
 
 /** Names that a file imports. */
-const OUTSIDE = /^(?:import|export) [^;]*? from "[^"]+";$/gm;
+const OUTSIDE = /^(?:import|export) [^;/]*? from "[^"]+";$/gm;
 
 /** Renames every variable of every function, and removes types, comments and line breaks. */
 function disguise({ path, text }: Source): Source {
