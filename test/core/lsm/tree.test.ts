@@ -119,6 +119,26 @@ describe("core/lsm", () => {
 		assert.deepEqual(restarted(shelf, manifestOf(shelf))?.scan(), shelf.expected());
 	});
 
+	it("finishes the half-written table of a merge before it flushes", () => {
+		const shelf = filled();
+		const { tree } = shelf;
+		shelf.settle();
+		for (let key = 0; !tree.compaction.isBusy; key++) {
+			shelf.put(plain(key), "merged");
+			tree.flush();
+		}
+		const { left } = tree.work;
+		while (!tree.compaction.isWriting) {
+			tree.work.left = 0;
+			assert.ok(tree.step(true), "no merge has paused within a table");
+		}
+		tree.work.left = left;
+		shelf.put(plain(0), "flushed");
+		tree.flush();
+		shelf.settle();
+		assert.deepEqual(shelf.scan(), shelf.expected());
+	});
+
 	it("continues no run that a snapshot has, or that has a higher key", () => {
 		const shelf = new Shelf();
 		const { runs } = shelf.tree;
