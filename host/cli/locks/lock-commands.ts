@@ -42,7 +42,7 @@ export function addLockCommands(balsa: Command, output: Output): void {
 	)
 		.usage("[options] <name> [value [-- COMMAND…]]")
 		.description(
-			"Compete for a job, and hold it while a command runs. Others can read VALUE meanwhile. Without a value, print the value of the current holder.",
+			"Compete for a job, and hold it while a command runs. Others can read VALUE meanwhile. Without a value, print the value and the fencing token of the current holder.",
 		)
 		.addHelpText(
 			"after",

@@ -125,6 +125,8 @@ export function addRestoreCommand(balsa: Command, output: Output): void {
 			`
 The new cluster keeps the settings of the old one. It has another id and higher revisions, so no client mistakes it for
 the old one. The revisions come from this machine's clock, which must be right.
+
+The files are for \`balsa serve\` and for ESP32 boards. For emulated boards, use \`balsa start --restore\` instead.
 ${example("restore cluster.balsa --data new --peers 1=10.0.0.1:7070,2=10.0.0.2:7070,3=10.0.0.3:7070")}`,
 		)
 		.action((path: string, options: RestoreOptions, command: Command) => {
