@@ -356,7 +356,7 @@ export class SnapshotSlots {
 
 	/** @returns the flash offset of a slot */
 	offsetOf(slot: number): number {
-		return this.layout.placeOfSlot(slot);
+		return this.layout.offsetOfSlot(slot);
 	}
 
 	streamMatches(slot: number): boolean {
