@@ -46,7 +46,7 @@ export function checkFlash(path: string): void {
 	if (found.size !== FLASH_FILE_BYTES)
 		throw new Refusal(
 			"BAD_FLASH",
-			`${path} is not a flash image: it has ${found.size} bytes, not ${FLASH_FILE_BYTES}. It may still hold keys, so copy it. Then, while the other boards run, \`balsa node renew\` overwrites it with its next incarnation, and \`balsa member replace\` adds it. A file of \`balsa restore\` does not fit an emulated board: use \`balsa start --restore\` instead`,
+			`${path} is not a flash image: it has ${found.size} bytes, not ${FLASH_FILE_BYTES}. It may still hold keys, so copy it. Then \`balsa node renew\` overwrites it with its next incarnation, and \`balsa member replace\` adds it; both need a running cluster. A file of \`balsa restore\` does not fit an emulated board: use \`balsa start --restore\` instead`,
 		);
 }
 

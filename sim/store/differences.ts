@@ -20,12 +20,13 @@ export const DIFFERENCES: readonly Difference[] = Object.freeze([
 		balsa: "is refused as COMPACTED",
 	},
 	{
-		about: "two deletions in one branch whose ranges overlap",
+		about: "two deletions with overlapping ranges in one list of a transaction's operations",
 		etcd: "are carried out one after the other",
 		balsa: "are refused as BAD_REQUEST",
 	},
 	{
-		about: "put of a key in a branch that also deletes all keys from a lower one on",
+		about:
+			"a transaction whose list of operations both puts a key and deletes a range that has no end and includes this key",
 		etcd: "is applied, although a bounded deletion of the same key is refused",
 		balsa: "is refused as BAD_REQUEST",
 	},

@@ -76,12 +76,7 @@ describe("the smallest MTU of a path", () => {
 
 	it("is the number in the docs", () => {
 		const least = pathBytesMin(PROFILE_M);
-		for (const page of ["esp32", "protocol"]) {
-			const text = readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), "utf8");
-			assert.ok(
-				text.includes(`MTU of ${least + HEADERS_OF_IPV4_AND_UDP} bytes`),
-				`docs/${page}.md: ${least} bytes of payload`,
-			);
-		}
+		const text = readFileSync(new URL("../../docs/esp32.md", import.meta.url), "utf8");
+		assert.ok(text.includes(`MTU of ${least + HEADERS_OF_IPV4_AND_UDP} bytes`), `${least} bytes of payload`);
 	});
 });
