@@ -207,7 +207,7 @@ export class LogReader {
 		const { faulty, ring } = log;
 		const sector = faulty.sector[repair];
 		const offset = faulty.offset[repair];
-		const flashOffset = ring.offsetOf(sector) + offset;
+		const flashOffset = ring.placeOf(sector) + offset;
 		if (medium.cached === flashOffset) return true;
 		// The following entries are not stored after a repair record, so the next read must search again.
 		this.sector = NO_SECTOR;
@@ -285,7 +285,7 @@ export class LogReader {
 	private enter(sector: number): void {
 		assert(sector !== NO_SECTOR, "an entry below the log");
 		this.sector = sector;
-		this.sectorStart = this.log.ring.offsetOf(sector);
+		this.sectorStart = this.log.ring.placeOf(sector);
 		this.sectorSeed = this.log.seedOf(sector);
 	}
 }

@@ -268,7 +268,7 @@ export class Log {
 	): void {
 		const { medium, ring } = this;
 		// A full log has no next sector, and neither has a packed copy. The next boot packs the log.
-		if (ring.freeSectors === 0 || this.headStart !== ring.offsetOf(ring.headSequence)) medium.failReadBack();
+		if (ring.freeSectors === 0 || this.headStart !== ring.placeOf(ring.headSequence)) medium.failReadBack();
 		medium.countReadBack();
 		this.openSector();
 		this.write(type, count, firstIndex, term, bytes, offset, length);
@@ -315,7 +315,7 @@ export class Log {
 		const next = ring.take();
 		const firstIndex = this.lastIndex + 1;
 		const crc = writeSectorHeader(stage, this.view, medium.seed, next, firstIndex, this.lastTerm, this.chain);
-		medium.beginSector(ring.offsetOf(next), stage, SECTOR_HEADER_BYTES);
+		medium.beginSector(ring.placeOf(next), stage, SECTOR_HEADER_BYTES);
 		this.leave();
 		this.enter(next, firstIndex, crc);
 	}
@@ -323,7 +323,7 @@ export class Log {
 	/** Makes a sector without records the head. */
 	enter(sequence: number, firstIndex: number, headerCrc: number): void {
 		this.ring.enter(sequence, firstIndex);
-		this.headStart = this.ring.offsetOf(sequence);
+		this.headStart = this.ring.placeOf(sequence);
 		this.headSeed = this.seedOf(sequence);
 		this.follow(SECTOR_HEADER_BYTES, headerCrc);
 	}

@@ -91,9 +91,9 @@ export class Scrubber {
 	/** @returns false if the next sector's header, which holds the link to this sector's last record, has rotted */
 	private findLink(): boolean {
 		const { log, medium, sector } = this;
-		const link = linkOf(medium, log.ring.offsetOf(sector + 1));
+		const link = linkOf(medium, log.ring.placeOf(sector + 1));
 		// A sector without records ends with its header, whose checksum is its last word.
-		medium.load(log.ring.offsetOf(sector), SECTOR_HEADER_BYTES);
+		medium.load(log.ring.placeOf(sector), SECTOR_HEADER_BYTES);
 		this.link = link === medium.scratchWords[(SECTOR_HEADER_BYTES >> 2) - 1] ? NO_LINK : link;
 		return link !== NO_LINK;
 	}
@@ -113,7 +113,7 @@ export class Scrubber {
 	private readRecord(): number {
 		const { header, log, medium } = this;
 		const { sector } = this;
-		const sectorStart = log.ring.offsetOf(sector);
+		const sectorStart = log.ring.placeOf(sector);
 		if (!identify(medium, header, sectorStart, log.seedOf(sector), this.offset, log.lastIndex)) {
 			// Mark: a record no longer says which entries it had
 			return this.giveUp();
@@ -157,7 +157,7 @@ export class Scrubber {
 			this.crc = 0;
 		}
 		const length = Math.min(snapshot.size - this.at, STEP_BYTES, medium.scratch.length);
-		medium.load(snapshots.offsetOf(this.slot) + SNAPSHOT_HEADER_BYTES + this.at, length);
+		medium.load(snapshots.placeOf(this.slot) + SNAPSHOT_HEADER_BYTES + this.at, length);
 		this.crc = crc32c(this.crc, medium.scratch, 0, length);
 		this.at += length;
 		this.bytes += length;

@@ -77,7 +77,7 @@ export function recordsOf(journal: Journal, flash: MemoryFlash): FlashRecord[] {
 	const header = new RecordHeader();
 	const records: FlashRecord[] = [];
 	for (let sector = log.ring.tailSequence; sector <= log.ring.headSequence; sector++) {
-		const start = locate(journal, log.ring.offsetOf(sector));
+		const start = locate(journal, log.ring.placeOf(sector));
 		const seed = log.seedOf(sector);
 		for (let offset = RECORD_HEADER_BYTES; offset < log.endOf(sector); ) {
 			if (!identify(medium, header, start, seed, offset, log.lastIndex)) return records;
@@ -119,7 +119,7 @@ function isWhole({ flash }: SimulatedNode, journal: Journal, slot: number): bool
 	const { snapshots } = journal;
 	const { size, streamCrc, whole } = snapshots.slots[slot];
 	if (!whole) return false;
-	const start = snapshots.offsetOf(slot) + SNAPSHOT_HEADER_BYTES;
+	const start = snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES;
 	let crc = 0;
 	for (let at = 0; at < size; at += PROGRAM_UNIT)
 		crc = crc32c(crc, flash.bytes, locate(journal, start + at), Math.min(PROGRAM_UNIT, size - at));
@@ -220,7 +220,7 @@ export class RotStrikes {
 		node.lostSnapshot ||= slot === snapshots.newestSlot;
 		return this.flip(
 			node,
-			locate(journal, snapshots.offsetOf(slot) + SNAPSHOT_HEADER_BYTES + this.world.random.below(size)),
+			locate(journal, snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES + this.world.random.below(size)),
 		);
 	}
 

@@ -17,7 +17,7 @@ import { type SectorHeader, writeSectorHeader } from "../medium/sector";
  * @returns false if it is damaged, or left over from an earlier round of the ring
  */
 function readFirst(medium: Medium, log: Log, sequence: number, record: RecordHeader): boolean {
-	medium.load(log.ring.offsetOf(sequence) + SECTOR_HEADER_BYTES, RECORD_HEADER_BYTES);
+	medium.load(log.ring.placeOf(sequence) + SECTOR_HEADER_BYTES, RECORD_HEADER_BYTES);
 	return record.read(medium.scratch, medium.scratchWords, offsetSeed(log.seedOf(sequence), SECTOR_HEADER_BYTES));
 }
 

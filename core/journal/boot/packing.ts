@@ -90,7 +90,7 @@ export function* beginPacking(journal: Journal, layout: Layout, limits: Limits):
 	yield 0;
 	const header = new SectorHeader();
 	const sectorStart = layout.spare * medium.sectorSize;
-	medium.load(ring.offsetOf(sector), SECTOR_HEADER_BYTES);
+	medium.load(ring.placeOf(sector), SECTOR_HEADER_BYTES);
 	// The cells may read differently than during the replay. Nothing is written yet, so the next boot can try again.
 	if (!header.read(medium.scratch, medium.scratchView, medium.seed)) return false;
 	const headerBytes = medium.scratch.slice(0, SECTOR_HEADER_BYTES);

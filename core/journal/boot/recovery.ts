@@ -174,7 +174,7 @@ export class Recovery {
 	 */
 	private holdsRecords(sequence: number): boolean {
 		const { medium, log } = this;
-		const sectorStart = log.ring.offsetOf(sequence);
+		const sectorStart = log.ring.placeOf(sequence);
 		if (medium.isBlank(sectorStart, medium.sectorSize)) return false;
 		// Mark: the sector after the log has a torn header, or is partly erased
 		return this.somethingWhole(sectorStart, log.seedOf(sequence), SECTOR_HEADER_BYTES);

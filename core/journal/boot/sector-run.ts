@@ -89,7 +89,7 @@ export class SectorRun {
 
 	private load(at: number): boolean {
 		const { medium } = this;
-		medium.load(this.log.ring.offsetOf(at), SECTOR_HEADER_BYTES);
+		medium.load(this.log.ring.placeOf(at), SECTOR_HEADER_BYTES);
 		return this.sector.read(medium.scratch, medium.scratchView, medium.seed);
 	}
 

@@ -61,7 +61,7 @@ export class Ring {
 	}
 
 	/** @returns the flash offset of the sector with this sequence number */
-	offsetOf(sequence: number): number {
+	placeOf(sequence: number): number {
 		return this.layout.placeInLog(sequence);
 	}
 
@@ -211,7 +211,7 @@ export class Ring {
 	}
 
 	private eraseNext(): void {
-		this.medium.erase(this.offsetOf(this.headSequence + 1 + this.erased), REGION_LOG);
+		this.medium.erase(this.placeOf(this.headSequence + 1 + this.erased), REGION_LOG);
 		this.erased++;
 	}
 }

@@ -103,12 +103,12 @@ describe("a flash that loses its content", () => {
 		assert(ring.headSequence - ring.tailSequence >= 2);
 		for (let sequence = ring.tailSequence; sequence <= ring.headSequence; sequence++) {
 			const rotten = flash.copy();
-			rotten.bytes.fill(0, ring.offsetOf(sequence), ring.offsetOf(sequence) + SECTOR_HEADER_BYTES);
+			rotten.bytes.fill(0, ring.placeOf(sequence), ring.placeOf(sequence) + SECTOR_HEADER_BYTES);
 			assertWhole(rotten, entries);
 		}
 		// Only one header is left: without any, nothing says where the ring begins.
 		for (let sequence = ring.tailSequence + 1; sequence <= ring.headSequence; sequence++)
-			flash.bytes[ring.offsetOf(sequence) + 9] ^= 1;
+			flash.bytes[ring.placeOf(sequence) + 9] ^= 1;
 		assertWhole(flash, entries);
 	});
 
@@ -301,8 +301,8 @@ describe("a flash with impossible content", () => {
 				const image = flash.copy();
 				const view = new DataView(image.bytes.buffer);
 				let sequence = ring.tailSequence;
-				while (place - ring.offsetOf(sequence) >= SECTOR || place < ring.offsetOf(sequence)) sequence++;
-				const seed = (journal.log.seedOf(sequence) ^ (place - ring.offsetOf(sequence))) >>> 0;
+				while (place - ring.placeOf(sequence) >= SECTOR || place < ring.placeOf(sequence)) sequence++;
+				const seed = (journal.log.seedOf(sequence) ^ (place - ring.placeOf(sequence))) >>> 0;
 				view.setUint16(place + 10, length, true);
 				view.setUint32(place + 28, crc32c(seed, image.bytes, place, 28), true);
 				const { read } = image;

@@ -152,7 +152,7 @@ describe("journal without a free sector", () => {
 		append(journal, 2, [entry(1, 2, 0, 10)]);
 		const { ring } = journal.log;
 		for (let sector = ring.tailSequence; sector <= ring.headSequence; sector++)
-			flash.bytes.fill(0, ring.offsetOf(sector), ring.offsetOf(sector) + SECTOR_HEADER_BYTES);
+			flash.bytes.fill(0, ring.placeOf(sector), ring.placeOf(sector) + SECTOR_HEADER_BYTES);
 		const image = flash.bytes.slice();
 		assert.equal(atOnce(beginPacking(journal, planLayout(flash, LIMITS), LIMITS)), false);
 		assert.deepEqual(flash.bytes, image);

@@ -73,7 +73,7 @@ describe("a boot with a wrapped ring", () => {
 			older.append(journal.lastIndex + 1, next);
 			append(journal, journal.lastIndex + 1, next);
 		}
-		flash.bytes[journal.snapshots.offsetOf(journal.snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES] ^= 1;
+		flash.bytes[journal.snapshots.placeOf(journal.snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES] ^= 1;
 		assert.equal(older.difference(opened(flash)), "");
 	});
 
@@ -86,7 +86,7 @@ describe("a boot with a wrapped ring", () => {
 			append(journal, journal.lastIndex + 1, next);
 		}
 		const damaged = ring.tailSequence + 2;
-		const records = ring.offsetOf(damaged) + SECTOR_HEADER_BYTES;
+		const records = ring.placeOf(damaged) + SECTOR_HEADER_BYTES;
 		flash.bytes.fill(0, records, records + 200);
 		const booted = opened(flash);
 		assert.equal(model.difference(booted), "");
@@ -105,7 +105,7 @@ describe("a boot with a wrapped ring", () => {
 		const { ring } = journal.log;
 		assert.equal(scrub(journal), WHOLE);
 		for (let sector = ring.keptSequence; sector <= ring.headSequence; sector++)
-			assert(flash.parsed.has(ring.offsetOf(sector) / SECTOR), `sector ${sector} was not read`);
+			assert(flash.parsed.has(ring.placeOf(sector) / SECTOR), `sector ${sector} was not read`);
 	});
 
 	for (const [what, offset] of [
@@ -115,7 +115,7 @@ describe("a boot with a wrapped ring", () => {
 		it(`lets the scrubber order a snapshot when ${what} has rotted there`, () => {
 			const { flash, journal: before, model } = aged(60);
 			const { ring } = before.log;
-			flash.bytes[ring.offsetOf(ring.tailSequence + 2) + offset] ^= 1;
+			flash.bytes[ring.placeOf(ring.tailSequence + 2) + offset] ^= 1;
 			const journal = opened(flash);
 			assert.equal(model.difference(journal), "");
 			assert.equal(scrub(journal), SNAPSHOT_NEEDED);

@@ -110,8 +110,8 @@ describe("a cluster", () => {
 		view.setUint32(place + 20, crc32c(0, bytes, at, length), true);
 		const { ring } = journal.log;
 		let sequence = ring.headSequence;
-		while (place < ring.offsetOf(sequence) || place >= ring.offsetOf(sequence) + node.flash.sectorSize) sequence--;
-		const seed = (journal.log.seedOf(sequence) ^ (place - ring.offsetOf(sequence))) >>> 0;
+		while (place < ring.placeOf(sequence) || place >= ring.placeOf(sequence) + node.flash.sectorSize) sequence--;
+		const seed = (journal.log.seedOf(sequence) ^ (place - ring.placeOf(sequence))) >>> 0;
 		view.setUint32(place + 28, crc32c(seed, bytes, place, 28), true);
 		world.crash(node);
 		world.boot(node);

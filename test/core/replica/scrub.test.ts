@@ -45,7 +45,7 @@ function withSnapshots(): { world: Compared; node: SimulatedNode } {
 function rotSnapshot(node: SimulatedNode, isNewest: boolean): void {
 	const { snapshots } = memberOf(node).journal;
 	const slot = isNewest ? snapshots.newestSlot : 1 - snapshots.newestSlot;
-	node.flash.bytes[snapshots.offsetOf(slot) + SNAPSHOT_HEADER_BYTES + (snapshots.slots[slot].size >> 1)] ^= 0x20;
+	node.flash.bytes[snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES + (snapshots.slots[slot].size >> 1)] ^= 0x20;
 }
 
 function restart(world: Compared, node: SimulatedNode): void {
@@ -140,7 +140,7 @@ describe("an idle node", () => {
 		for (const at of [place + 9, place + bytes - 5]) node.flash.bytes[at] ^= 1;
 		const { ring } = journal.log;
 		let sector = ring.tailSequence;
-		while (place >= ring.offsetOf(sector) + node.flash.sectorSize) sector++;
+		while (place >= ring.placeOf(sector) + node.flash.sectorSize) sector++;
 		assert.ok(sector < ring.headSequence, "the record is in the last sector, so the test shows nothing");
 		assert.ok(world.runUntil(() => ring.tailSequence > sector, world.nowMs + 3 * PASS_MS));
 		restart(world, node);

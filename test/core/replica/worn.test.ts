@@ -16,7 +16,7 @@ function wornOut(nodes: number): { world: World; client: SimulatedClient; worn: 
 	const worn = leaderOf(world);
 	const { log, medium } = memberOf(worn).journal;
 	assert.equal(statusOf(worn)[STATUS_FLASH_DAYS], 0);
-	worn.flash.stuck.add(log.ring.offsetOf(log.ring.headSequence + 1) / medium.sectorSize);
+	worn.flash.stuck.add(log.ring.placeOf(log.ring.headSequence + 1) / medium.sectorSize);
 	for (let i = 0; i < 20 && !medium.isWorn; i++) ask(world, (answered) => client.put("key", "x".repeat(300), answered));
 	world.run(world.nowMs + 3000);
 	assert.equal(statusOf(worn)[STATUS_FLASH_DAYS], WORN_OUT);
@@ -55,7 +55,7 @@ describe("a follower with a worn sector in a snapshot slot", () => {
 		const world = started(new World({ ...OPTIONS, nodes: 3 }));
 		const client = new SimulatedClient(world, 1, 1);
 		const node = followerOf(world);
-		node.flash.stuck.add(memberOf(node).journal.snapshots.offsetOf(1) / node.flash.sectorSize);
+		node.flash.stuck.add(memberOf(node).journal.snapshots.placeOf(1) / node.flash.sectorSize);
 		world.crash(node);
 		while (memberOf(leaderOf(world)).journal.firstIndex < 10)
 			ask(world, (answered) => client.put("key", "x".repeat(300), answered));

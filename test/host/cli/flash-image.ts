@@ -47,7 +47,7 @@ export function wornFlash(): Uint8Array {
 	const node = new Follower();
 	const { log, medium } = node.member.journal;
 	const worn = log.ring.headSequence + 1;
-	medium.replace(log.ring.offsetOf(worn), REGION_LOG);
+	medium.replace(log.ring.placeOf(worn), REGION_LOG);
 	while (log.ring.headSequence <= worn) node.put(3, "x".repeat(200));
 	return node.flash.bytes;
 }

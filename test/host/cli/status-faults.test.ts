@@ -43,7 +43,7 @@ describe("balsa status, with failing hardware,", () => {
 		const { log, medium } = memberOf(2).journal;
 		const flash = medium["flash"];
 		const program = flash.program.bind(flash);
-		const worn = log.ring.offsetOf(log.ring.headSequence + 1);
+		const worn = log.ring.placeOf(log.ring.headSequence + 1);
 		flash.program = (offset, ...rest) => {
 			if (offset < worn || offset >= worn + medium.sectorSize) program(offset, ...rest);
 		};

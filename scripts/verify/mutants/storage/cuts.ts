@@ -14,9 +14,9 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Ring.eraseNext",
-				find: "this.medium.erase(this.offsetOf(this.headSequence + 1 + this.erased), REGION_LOG);",
+				find: "this.medium.erase(this.placeOf(this.headSequence + 1 + this.erased), REGION_LOG);",
 				replace:
-					"const flashOffset = this.offsetOf(this.headSequence + 1 + this.erased); if (!this.medium.isBlank(flashOffset, this.medium.sectorSize)) this.medium.erase(flashOffset, REGION_LOG);",
+					"const flashOffset = this.placeOf(this.headSequence + 1 + this.erased); if (!this.medium.isBlank(flashOffset, this.medium.sectorSize)) this.medium.erase(flashOffset, REGION_LOG);",
 			},
 		],
 	},
@@ -46,7 +46,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 				in: "SnapshotSlots.prepare",
 				find: "this.erased[this.writing * this.sectors + number] === 1",
 				replace:
-					"this.medium.isBlank(this.offsetOf(this.writing) + number * this.medium.sectorSize, this.medium.sectorSize)",
+					"this.medium.isBlank(this.placeOf(this.writing) + number * this.medium.sectorSize, this.medium.sectorSize)",
 			},
 		],
 	},
