@@ -20,7 +20,9 @@ export function importedModules(makefile: string): Record<string, string> | stri
 	if (!own.some(({ name }) => name === "core/bytes"))
 		return "the manifest includes another copy of Balsa than this command's; run the project's own with `npx balsa`";
 	const imported: Record<string, string> = {};
-	for (const { path } of modules.filter((module) => !own.includes(module))) {
+	// The first module is not in the bundle, so what it imports must stay too.
+	const outside = modules.filter((module) => !own.includes(module) || module.name === "firmware/application/start");
+	for (const { path } of outside) {
 		const text = readFileSync(path, "utf8");
 		// A name in quotes counts wherever it stands, so `importNow` and the like find their modules too.
 		for (const { name, path: source } of own.filter((each) => new RegExp(`["'\`]${each.name}["'\`]`).test(text))) {
