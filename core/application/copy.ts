@@ -1,22 +1,31 @@
-/** This board's copy of the store, as a program may see it: never half changed, and never older than it was before. */
+/**
+ * This board's copy of the store, as a program may see it: never half changed, and never older than it was before. The
+ * first copy after a boot has every write that had finished before that boot.
+ */
+import type { Call } from "../client/call";
+import type { Client } from "../client/client";
 import { nextKey } from "../client/recipes/names";
 import { prefixEnd } from "../client/store-calls";
-import { NOBODY } from "../configuration";
-import { DONE } from "../reasons";
+import { TIMEOUT_MS } from "../client/timing";
+import { DONE, KEY_NOT_FOUND } from "../reasons";
 import { NO_LEASE } from "../store/leases";
 import { Range } from "../store/range";
 import { Store } from "../store/store";
+import { type Calls, Request } from "./calls";
 import type { Host } from "./host";
 
 /** Far more turns than the longest command and the largest snapshot take. Only damaged flash reaches it. */
 const TURNS_MAX = 1000;
+const UNASKED = -1;
 
 export class Copy {
 	private readonly host: Host;
 	/**
-	 * The highest revision that the program has seen, or -1. The store falls below it while the node rebuilds its state.
+	 * The lowest revision that the program may see: first the leader's, and then the highest that the program has seen.
+	 * It is UNASKED after a boot, and Infinity until the leader has answered. The store falls below it while the node
+	 * rebuilds its state.
 	 */
-	private revision = -1;
+	revision = UNASKED;
 
 	constructor(host: Host) {
 		this.host = host;
@@ -31,15 +40,18 @@ export class Copy {
 		return raft.isBlank || raft.isWitness || raft.refusal.reason !== DONE ? null : machine;
 	}
 
+	/** Asks the leader for its revision, if the copy still waits for that. */
+	ask(calls: Calls, nowMs: number): void {
+		if (this.revision !== UNASKED || !calls.link.hasLeader || this.committed() === null) return;
+		this.revision = Infinity;
+		calls.add(new FirstRead(this), nowMs + TIMEOUT_MS);
+	}
+
 	/** As `committed`, but also null while the store is behind. */
 	look(): Store | null {
 		const store = this.committed();
-		const member = this.host.node?.member;
-		if (store === null || !member || store.revision < this.revision) return null;
-		// After a boot the store has the last snapshot, whose values may be days old even if the log has no later entry. So
-		// wait until a leader is known.
-		const isUnconfirmed = this.revision < 0 && store.revision > 0 && member.raft.leader === NOBODY;
-		if (member.applier.isReplaying || isUnconfirmed) return null;
+		if (store === null || this.revision === UNASKED || store.revision < this.revision) return null;
+		if (this.host.node?.member?.applier.isReplaying) return null;
 		this.revision = store.revision;
 		return store;
 	}
@@ -52,6 +64,31 @@ export class Copy {
 			host.wake();
 		}
 		return this.look();
+	}
+}
+
+/**
+ * A linearizable read of any key, whose answer has the cluster's revision. The commit index of an append would not do,
+ * because its sender may have been deposed, or may not have committed an entry of its own term yet.
+ */
+class FirstRead extends Request {
+	private readonly copy: Copy;
+
+	constructor(copy: Copy) {
+		super();
+		this.copy = copy;
+	}
+
+	override get isUrgent(): boolean {
+		return true;
+	}
+
+	begin(client: Client, call: number): number {
+		return client.get(call, Uint8Array.of(1), 0, 1);
+	}
+
+	end(reason: number, call: Call | null): void {
+		this.copy.revision = call !== null && (reason === DONE || reason === KEY_NOT_FOUND) ? call.revision : UNASKED;
 	}
 }
 

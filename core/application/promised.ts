@@ -85,7 +85,8 @@ class Promised<Result> extends Request implements Activity {
 		if (answer === null) return Infinity;
 		const { node, remote } = this.runtime.host;
 		const revision = node?.member?.machine.revision ?? 0;
-		if (!remote && revision < answer.revision && nowMs < deadlineMs) return deadlineMs;
+		const isBehind = revision < Math.max(answer.revision, this.runtime.copy.revision);
+		if (!remote && isBehind && nowMs < deadlineMs) return deadlineMs;
 		this.isOver = true;
 		this.resolve(answer.result);
 		return Infinity;

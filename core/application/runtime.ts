@@ -95,6 +95,7 @@ export class Runtime {
 	turn(): number {
 		const { activities, calls } = this;
 		calls.tick(this.nowMs);
+		this.copy.ask(calls, this.nowMs);
 		const store = this.copy.look();
 		let dueMs = Infinity;
 		for (let at = 0; at < activities.length; at++) {
