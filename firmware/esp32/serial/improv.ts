@@ -9,7 +9,8 @@ import { bytesOf, decode } from "../text";
 
 /** As in host/site/flash/manifest.json: ESP Web Tools compares them. */
 const FIRMWARE = "Balsa";
-const VERSION = "0.3.0";
+/** A board cannot import package.json, so `npm run reference` copies the version from there. */
+const VERSION = "0.4.0";
 const HEADER = "IMPROV\x01";
 
 const TYPE_STATE = 1;

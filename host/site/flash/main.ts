@@ -1,5 +1,6 @@
 /** Gives ESP Web Tools a manifest with the files that the user has chosen. */
 import "esp-web-tools";
+import { version as VERSION } from "../../../package.json";
 import manifest from "./manifest.json";
 
 type Build = (typeof manifest.builds)[number];
@@ -31,7 +32,7 @@ async function buildOf(files: readonly File[]): Promise<Build> {
 
 function offer(builds: readonly Build[], message: string): void {
 	// ESP Web Tools offers an update that keeps the journal only for another version than the board's.
-	const version = builds.length === 0 ? manifest.version : "(your build)";
+	const version = builds.length === 0 ? VERSION : "(your build)";
 	const link = URL.createObjectURL(new Blob([JSON.stringify({ ...manifest, version, builds })]));
 	document.querySelector("esp-web-install-button")!.setAttribute("manifest", link);
 	output.value = message;

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
-import manifest from "../../../host/site/flash/manifest.json";
 import { version } from "../../../package.json";
 import { buildFlashPage } from "../../../scripts/build/flash-page";
 import { launch, newPage } from "../../../scripts/harness/browser";
@@ -21,8 +20,9 @@ const SERIAL_PORT = `{
 		writable: new WritableStream({ write(bytes) { exchange([...bytes]).then((answer) => input.enqueue(Uint8Array.from(answer))); } }),
 	});
 }`;
+const MANIFEST = `fetch(document.querySelector("[manifest]").getAttribute("manifest")).then((answer) => answer.json())`;
 const OFFERED = `(async () => {
-	const { builds } = await (await fetch(document.querySelector("[manifest]").getAttribute("manifest"))).json();
+	const { builds } = await ${MANIFEST};
 	const part = async ({ offset, path }) => offset.toString(16) + ":" + (await (await fetch(path)).blob()).size;
 	return (await Promise.all(builds.flatMap(({ chipFamily, parts }) => [chipFamily, ...parts.map(part)]))).join(" ");
 })()`;
@@ -52,7 +52,7 @@ describeInBrowser("the page that flashes an ESP32", () => {
 		assert.equal(await choose(13, 0, "is for an ESP32-C6."), "ESP32-C6 0:21 8000:22 10000:23 d000:8192");
 		assert.equal(await choose(13, 1, "bootloader.bin is missing"), "");
 		assert.equal(await choose(2, 0, "is not an image"), "");
-		assert.equal(manifest.version, version);
+		assert.equal(await page.evaluate(`${MANIFEST}.then(({ version }) => version)`), version);
 	});
 
 	it("gives a board its network", async () => {
