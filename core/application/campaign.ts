@@ -24,8 +24,9 @@ import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
 import { Chore } from "./chore";
 import { rangeOf } from "./copy";
 import { checkRange } from "./data";
-import { guarded } from "./errors";
+import { CLOSED, ClusterError, guarded } from "./errors";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
+import { type Output, Outputs } from "./output";
 import type { Activity, Runtime } from "./runtime";
 
 /** After a failed `onStart`, the board stays out of the queue for a backoff that doubles with each further failure. */
@@ -59,6 +60,16 @@ export interface Leadership {
 	/** The fencing token that `onStart` got, while this board holds the job. Otherwise 0. */
 	readonly token: number;
 	/**
+	 * Opens a pin that is on only while this board holds the job. A timer below the JavaScript engine switches it off
+	 * before another board can get the job, even if the program hangs. In a planned handover, the pin stays on until
+	 * `onStop` has settled.
+	 * @param options with `activeLow`, the pin is low while it is on, and high otherwise
+	 * @example
+	 * const pump = cluster.lead("pump").output(4);
+	 * pump.write(1); // The pin is high only while this board holds the job.
+	 */
+	output(pin: number, options?: { readonly activeLow?: boolean }): Output;
+	/**
 	 * Stops competing for the job. If this board holds the job, `onStop` runs first, and then the next board starts
 	 * without waiting for the lease to expire.
 	 */
@@ -69,10 +80,16 @@ export interface Leadership {
  * Checks the arguments that `lead` and `share` have in common.
  * @returns the length of the lease in seconds
  */
-export function checkCampaign(verb: string, name: Uint8Array, options: LeadOptions, { keyBytes }: Limits): number {
+export function checkCampaign(
+	verb: string,
+	name: Uint8Array,
+	options: Partial<LeadOptions>,
+	{ keyBytes }: Limits,
+): number {
 	if (name.length + PLACE_BYTES > keyBytes)
 		throw new RangeError(`the name for ${verb} must have at most ${keyBytes - PLACE_BYTES} bytes`);
-	if (!options.onStart || !options.onStop) throw new TypeError(`${verb} needs the options onStart and onStop`);
+	if (options.onStart && !options.onStop)
+		throw new TypeError(`${verb} needs the options onStart and onStop together, to switch off what it switches on`);
 	const { seconds = LEASE_SECONDS } = options;
 	checkRange(seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
 	return seconds;
@@ -83,7 +100,7 @@ export class Campaign extends Chore implements Activity, Leadership {
 	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */
 	key: Uint8Array;
 	private readonly name: Uint8Array;
-	private readonly options: LeadOptions;
+	private readonly options: Partial<LeadOptions>;
 	private readonly lease: Lease;
 	/** The id of the lease to which `key` is attached. */
 	private keyLease = 0;
@@ -100,8 +117,10 @@ export class Campaign extends Chore implements Activity, Leadership {
 	private stopsByMs = 0;
 	/** The backoff after the last `onStart`; 0 if that call succeeded. */
 	private pauseMs = 0;
+	/** Only a job with outputs pays for the field. */
+	declare private outputs?: Outputs;
 
-	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: LeadOptions) {
+	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Partial<LeadOptions>) {
 		super(runtime);
 		this.name = name;
 		this.key = name;
@@ -146,6 +165,21 @@ export class Campaign extends Chore implements Activity, Leadership {
 		return this.keyLease !== 0 && this.keyLease === this.lease.id && !this.lease.isEnding;
 	}
 
+	output(pin: number, options = {}): Output {
+		const { activities, host } = this.runtime;
+		if (this.isClosed && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
+		if (!this.outputs) {
+			this.outputs = new Outputs(host.outputs);
+			if (this.token !== 0) this.outputs.untilMs = this.lease.untilMs;
+		}
+		const owner = activities.find((one): one is Campaign => one instanceof Campaign && !!one.outputs?.find(pin));
+		if (owner && owner !== this && !owner.isClosed)
+			throw new Error(`pin ${pin} is an output of another job; close that job first, or choose another pin`);
+		const output = this.outputs.open(pin, options);
+		if (owner !== this) owner?.outputs?.forget(pin);
+		return output;
+	}
+
 	close(): void {
 		if (!this.isClosed) this.lease.holders--;
 		this.isClosed = true;
@@ -157,7 +191,10 @@ export class Campaign extends Chore implements Activity, Leadership {
 		if (this.keyLease !== lease.id) this.leave();
 		if (store !== null && this.position > 0 && store.revision >= this.position && store.revision !== this.lookedAt)
 			this.look(store);
-		if (!this.isFirst || nowMs >= lease.untilMs) this.stop();
+		if (!this.isFirst || nowMs >= lease.untilMs || this.outputs?.extend(lease.untilMs) === false) {
+			this.outputs?.cut();
+			this.stop();
+		}
 		if (nowMs < this.stopsByMs) return this.stopsByMs;
 		if (this.stopsByMs !== 0) this.endStop();
 		if (this.isLeaving) return this.withdraw(nowMs, store);
@@ -219,12 +256,17 @@ export class Campaign extends Chore implements Activity, Leadership {
 		const { options, position, runtime } = this;
 		this.token = position;
 		this.lease.jobs++;
+		if (this.outputs) {
+			// The remembered levels apply only in the next turn, so that `onStart` and the watches can correct them first.
+			this.outputs.untilMs = this.lease.untilMs;
+			runtime.host.wake();
+		}
 		const onEnd = (hasSucceeded: boolean) => {
 			if (this.token !== position) return;
 			this.pauseMs = hasSucceeded ? 0 : Math.min(Math.max(2 * this.pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX);
 			if (!hasSucceeded) this.resign();
 		};
-		guarded(runtime, CALLBACK_START, "onStart", () => options.onStart(position), onEnd);
+		guarded(runtime, CALLBACK_START, "onStart", () => options.onStart?.(position), onEnd);
 	}
 
 	/** The work is in another function, because XS allocates the variables of a closure as soon as it enters their function. */
@@ -238,10 +280,11 @@ export class Campaign extends Chore implements Activity, Leadership {
 		this.token = 0;
 		this.stopsByMs = byMs;
 		const onEnd = () => this.stopsByMs === byMs && this.endStop();
-		guarded(runtime, CALLBACK_STOP, "onStop", () => options.onStop(), onEnd);
+		guarded(runtime, CALLBACK_STOP, "onStop", () => options.onStop?.(), onEnd);
 	}
 
 	private endStop(): void {
+		this.outputs?.cut();
 		this.stopsByMs = 0;
 		this.lease.jobs--;
 		this.runtime.host.wake();

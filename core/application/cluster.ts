@@ -282,24 +282,22 @@ export class Cluster {
 	 * one is between `onStart` and `onStop`. If that board dies or is cut off, another one takes over. This board keeps
 	 * competing until you call `close()`. The holder of a job need not be the Raft leader.
 	 *
-	 * The guarantee relies on bounds for clock drift and for pauses of the program, which docs/application.md lists.
+	 * Drive pins through the job's `output`, which also goes off if the program hangs. `onStart` and `onStop` are for all
+	 * other work. docs/application.md lists the conditions of the guarantee.
 	 * @param name identifies the job
 	 * @example
-	 * import Digital from "pins/digital";
-	 *
-	 * const pump = new Digital(4, Digital.Output);
-	 * cluster.lead("pump", {
+	 * const job = cluster.lead("pump", {
 	 * 	seconds: 5,
 	 * 	onStart() {
-	 * 		pump.write(1);
 	 * 		trace("this board drives the pump\n"); // this board drives the pump
 	 * 	},
 	 * 	onStop() {
-	 * 		pump.write(0);
+	 * 		trace("another board may take over\n");
 	 * 	},
 	 * });
+	 * job.output(4).write(1);
 	 */
-	lead(name: Data, options: LeadOptions): Leadership {
+	lead(name: Data, options: Partial<LeadOptions> = {}): Leadership {
 		const { limits } = this.#runtime.host;
 		const bytes = this.#key(name, "lead");
 		this.#checkCopy("lead");

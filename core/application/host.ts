@@ -6,6 +6,7 @@ import type { Client } from "../client/client";
 import type { Limits } from "../limits";
 import type { Clock, Entropy, Firmware } from "../ports";
 import type { Replica } from "../replica/replica";
+import type { OutputDriver } from "./output";
 
 /**
  * How a program's calls reach the leader: through this board's node (link.ts), or from a client board (remote-link.ts).
@@ -44,6 +45,8 @@ export interface Host {
 	readonly entropy: Entropy;
 	/** Missing on a platform without updates over the air. */
 	readonly firmware?: Firmware;
+	/** Missing on a platform without pins. */
+	readonly outputs?: OutputDriver;
 	/**
 	 * A persistent string, at first "", for lease-notes.ts. Neither call throws. Without it, the leases of an earlier
 	 * boot are left to expire.

@@ -3,6 +3,7 @@ import config from "mc/config";
 import Timer from "timer";
 import type { Host } from "../../core/application/host";
 import type { ClusterOptions } from "../../core/application/options";
+import type { OutputDriver } from "../../core/application/output";
 import { Runtime } from "../../core/application/runtime";
 import { snapshotSectors } from "../../core/journal/medium/layout";
 import { READY } from "../../core/journal/status";
@@ -14,7 +15,7 @@ import type { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
-import { consoleFlush, restart } from "../../platform/moddable/natives";
+import { consoleFlush, outputDrive, outputOpen, restart } from "../../platform/moddable/natives";
 import { Board } from "../esp32/board";
 import { CALM_MS } from "../esp32/crashes";
 import { firstBoot } from "../esp32/first-boot";
@@ -29,6 +30,7 @@ import { crashesOfBoot, isRescue, noteIfPossible, noteNeeds } from "./rescue";
 const REPEAT_MS = 60_000;
 /** The key of `Host.note` among the settings. */
 const NOTE = "leases";
+const OUTPUTS = Object.freeze({ open: outputOpen, drive: outputDrive });
 
 export class ApplicationBoard extends Board implements Host {
 	/** A board takes another id only with a restart. */
@@ -50,6 +52,10 @@ export class ApplicationBoard extends Board implements Host {
 
 	get note(): NonNullable<Host["note"]> {
 		return { read: () => this.crashes.store.read(NOTE), write: (text) => noteIfPossible(NOTE, text) };
+	}
+
+	get outputs(): OutputDriver {
+		return OUTPUTS;
 	}
 
 	override start(): void {

@@ -2,10 +2,12 @@
 import { Cluster } from "../../core/application/cluster";
 import type { Host } from "../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
+import type { OutputDriver } from "../../core/application/output";
 import { Runtime } from "../../core/application/runtime";
 import { STARTING } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
+import { outputDrive } from "../../platform/qemu/application/natives";
 import { print, setTurn } from "../../platform/qemu/board";
 import { BoardClock } from "../../platform/qemu/clock";
 import { BoardEntropy } from "../../platform/qemu/entropy";
@@ -35,6 +37,10 @@ export class EmulatedBoard implements Host {
 	constructor(kind: typeof Replica, limits: Limits) {
 		this.kind = kind;
 		this.limits = limits;
+	}
+
+	get outputs(): OutputDriver {
+		return { open: (pin, offLevel) => this.program.wiring.openForJob(pin, offLevel), drive: outputDrive };
 	}
 
 	start(): void {

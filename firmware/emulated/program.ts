@@ -18,7 +18,7 @@ function onUnhandled(reason: unknown): void {
 }
 
 export class Program {
-	private readonly wiring = new BoardWiring(say);
+	readonly wiring = new BoardWiring(say);
 	readonly timers = this.wiring.platform.timers;
 	/** What `trace` has got since its last line ended; null for nothing. */
 	private traced: string | null = null;

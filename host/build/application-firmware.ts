@@ -15,13 +15,15 @@ const FOLDER = join(QEMU, "application");
 const NATIVES: NativeModule = {
 	name: "natives",
 	javascript: join(FOLDER, "natives.js"),
-	sources: [join(FOLDER, "natives.c")],
+	sources: [join(FOLDER, "natives.c"), join(FOLDER, "outputs.c")],
 	replaces: [join(FOLDER, "natives")],
 };
 
 /** Code that seldom runs stays with the interpreter. With compact code for all, the image would not fit the slot of an update. */
 const SELDOM = [
-	...["cluster", "data", "errors", "recipes/", "transaction", "watcher"].map((name) => `core/application/${name}`),
+	...["cluster", "data", "errors", "output", "recipes/", "transaction", "watcher"].map(
+		(name) => `core/application/${name}`,
+	),
 	...["admin/", "boot/", "bystander", "format", "status/"].map((name) => `core/replica/${name}`),
 	...["catch-up", "change", "levels", "transfer", "witness"].map((name) => `core/raft/rules/${name}`),
 	...["core/client/transaction-builder", "core/journal/boot/", "core/text/", "platform/hardware/"],

@@ -5,6 +5,7 @@ const STOP = "firmware: stops the application";
 const OWN = /^application:(?: (.*))?$/s;
 const FRAME = /^application: +at /;
 const PIN = /^pin (\d+) is ([01](?:\.\d+)?)$/;
+const REST = /^pin (\d+) rests at ([01])$/;
 
 /** By pin: the level of each output that the program has opened, or its duty cycle from 0 to 1. */
 export type PinLevels = Readonly<Record<number, number>>;
@@ -22,6 +23,8 @@ export class ApplicationOutput {
 	readonly pins: Record<number, number> = {};
 	lastLine = "";
 	hasStarted = false;
+	/** By pin: its level while nothing drives it. A load that is active low has a pull-up resistor. */
+	readonly #restLevels: Record<string, number> = {};
 	readonly #say: (line: string) => void;
 
 	/** @param say gets the console's lines; of a pin it gets each change, also those that a reset makes */
@@ -30,7 +33,9 @@ export class ApplicationOutput {
 	}
 
 	hear(line: string): void {
-		const pin = PIN.exec(line);
+		const rest = REST.exec(line);
+		if (rest !== null) this.#restLevels[rest[1]] = Number(rest[2]);
+		const pin = rest ?? PIN.exec(line);
 		if (pin !== null) return this.#set(Number(pin[1]), Number(pin[2]));
 		this.hasStarted ||= line === START;
 		if (line === START || line === STOP) return this.reset();
@@ -41,7 +46,7 @@ export class ApplicationOutput {
 
 	/** A board that restarts, sleeps or has no power drives no pin. */
 	reset(): void {
-		for (const pin of Object.keys(this.pins)) this.#set(Number(pin), 0);
+		for (const pin of Object.keys(this.pins)) this.#set(Number(pin), this.#restLevels[pin] ?? 0);
 	}
 
 	#set(pin: number, level: number): void {

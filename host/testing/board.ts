@@ -3,6 +3,7 @@ import type { Cluster } from "../../core/application/cluster";
 import { checkOptions } from "../../core/application/data";
 import type { Runtime } from "../../core/application/runtime";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
+import { SimulatedOutputs } from "../../platform/hardware/outputs";
 import { type Connections, type I2CDevice, type SerialDevice, Wiring } from "../../platform/hardware/wiring";
 import type { Random } from "../../sim/random";
 import { TICK_MS } from "./esp32/air";
@@ -38,6 +39,8 @@ export interface Bench {
 	readonly program: Program;
 	readonly modules: readonly (readonly [name: string, make: (board: Board) => unknown])[];
 	readonly links: Map<Board | null, Link>;
+	/** By pin: the level of a job's output while nothing drives it. Boards with one program are taken to be wired alike. */
+	readonly restLevels: Map<number, number>;
 	/** For `Math.random`. */
 	readonly random: Random;
 	/** The date at the start of the test. */
@@ -98,6 +101,7 @@ export class Board implements Connections {
 			dateMs: () => bench.startMs + this.#readClock().turnMs,
 			isOnline: () => chip.address !== "",
 			onOutput: (pin, level) => this.#write(pin, level),
+			onJobOutput: (pin, offLevel) => bench.restLevels.set(pin, offLevel),
 			onMistake: (explanation) => bench.onCrash(new Error(`board ${id}: ${explanation}`)),
 		});
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
@@ -145,7 +149,7 @@ export class Board implements Connections {
 
 	/**
 	 * Returns the level of an output: 1 if the program drives the pin high or with a duty cycle above 0, otherwise 0. All
-	 * pins are 0 while the board is off, and right after a boot.
+	 * pins are 0 while the board is off, and right after a boot, except that a job's output with `activeLow` is 1 then.
 	 */
 	pin(number: number): number {
 		return this.duty(number) > 0 ? 1 : 0;
@@ -153,7 +157,7 @@ export class Board implements Connections {
 
 	/** Returns the duty cycle of an output, from 0 to 1. A digital output has 0 or 1. */
 	duty(number: number): number {
-		return this.isOn ? (this.#levels.get(number) ?? 0) : 0;
+		return (this.isOn ? this.#levels.get(number) : undefined) ?? this.#bench.restLevels.get(number) ?? 0;
 	}
 
 	/** Sets a digital input to 0 or 1, as a button or a sensor would. The level stays until the next call. */
@@ -213,7 +217,7 @@ export class Board implements Connections {
 		else this.#bench.links.delete(this);
 	}
 
-	/** Stalls the board's program and its member for a time, as a long computation would. The pins keep their levels. */
+	/** Stalls the board's program and its member for a time, as a long computation would. Plain pins keep their levels. */
 	pause(milliseconds: number): void {
 		this.chip.pause(milliseconds);
 	}
@@ -323,8 +327,10 @@ export class Board implements Connections {
 		this.#boot = { modules: { ...modules, update }, globals: {} };
 		this.#flash = flash;
 		this.#writes = [];
+		// A chip keeps its levels through a restart, until platform/moddable/job-outputs.c releases them before any script runs.
 		for (const state of [this.#levels, this.#jobs]) state.clear();
 		this.#wiring.reset();
+		this.chip.outputs = new SimulatedOutputs(this.#wiring, () => this.chip.uptimeMs);
 		enter(this.#boot);
 		const provided = this.#provided(modules["config"], flash);
 		const scope = boardScope(random, { trace: (...texts: unknown[]) => this.#print(texts.join("")), $flash: flash });

@@ -191,6 +191,7 @@ export class Boards {
 			program,
 			modules: Object.entries(modules).map(([name, make]) => [name, (board: Board) => make(board, this)]),
 			links: network.links,
+			restLevels: new Map(),
 			random: new Random(seed + 1),
 			startMs,
 			ticks,
@@ -219,7 +220,12 @@ export class Boards {
 		this.clients = Array.from({ length: options.clients ? (options.clients.boards ?? 1) : 0 }, (_, at) => {
 			const chip = new Chip(network, FIRST_CLIENT + at, random.next());
 			chip.clockRate = 1 + random.between(-DRIFT_PER_MILLE, DRIFT_PER_MILLE) / 1000;
-			return new Board(FIRST_CLIENT + at, chip, { ...bench, profile: "client", program: clientProgram });
+			return new Board(FIRST_CLIENT + at, chip, {
+				...bench,
+				profile: "client",
+				program: clientProgram,
+				restLevels: new Map(),
+			});
 		});
 		network.boards = [...this.all, ...this.clients];
 		for (const board of network.boards) options.wire?.(board);

@@ -23,8 +23,10 @@ export interface Observer {
 	onWrite(call: string, outcome: string): void;
 }
 
+function nothing(): void {}
+
 /** A wrong argument stays as it is, so that the real class refuses it. */
-function watched<Given extends Callback>(observer: Observer, name: string, callback: Given, first = () => {}): Given {
+function watched<Given extends Callback>(observer: Observer, name: string, callback: Given, first = nothing): Given {
 	if (typeof callback !== "function") return callback;
 	return function (this: unknown, ...given: never[]) {
 		first();
@@ -40,14 +42,16 @@ function watched<Given extends Callback>(observer: Observer, name: string, callb
 }
 
 /** @returns the options of `lead` or `share`, with callbacks that also notify the observer */
-function observedJob(observer: Observer, name: string, options: LeadOptions): LeadOptions {
-	if (typeof options?.onStart !== "function" || typeof options.onStop !== "function") return options;
+function observedJob(observer: Observer, name: string, options: Partial<LeadOptions>): Partial<LeadOptions> {
+	if (typeof options !== "object" || options === null) return options;
+	const { onStart = nothing, onStop = options.onStart ? undefined : nothing } = options;
+	if (typeof onStart !== "function" || typeof onStop !== "function") return options;
 	const leaseMs = 1000 * (options.seconds ?? LEASE_SECONDS);
 	const changed = (callback: "onStart" | "onStop", milliseconds: number) =>
 		watched(
 			observer,
 			callback,
-			(...given: never[]) => Reflect.apply(options[callback], options, given),
+			(...given: never[]) => Reflect.apply(options[callback] ?? nothing, options, given),
 			() => observer.onLead(String(name), milliseconds),
 		);
 	const callbacks = { onStart: changed("onStart", leaseMs), onStop: changed("onStop", 0) };
@@ -89,7 +93,7 @@ export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
 			return super.watch(prefix, watched(observer, "the callback of watch", onChange), ...(rest as []));
 		}
 
-		override lead(name: string, options: LeadOptions): ReturnType<Cluster["lead"]> {
+		override lead(name: string, options: Partial<LeadOptions> = {}): ReturnType<Cluster["lead"]> {
 			return super.lead(name, observedJob(observer, name, options));
 		}
 	}

@@ -35,6 +35,8 @@ export interface Platform {
 	isOnline?(): boolean;
 	/** Follows each write to an output. @param level 0 to 1 @param isNew false if the pin had this level already */
 	onOutput(pin: number, level: number, isNew: boolean): void;
+	/** A job has opened an output. A resistor is taken to hold the pin at `offLevel` while nothing drives it. */
+	onJobOutput?(pin: number, offLevel: number): void;
 	/** The program has done something that a chip accepts in silence, and that cannot have been meant. */
 	onMistake(explanation: string): void;
 }
@@ -128,6 +130,12 @@ export class Wiring implements Connections {
 		const isNew = this.#outputs.get(number) !== level;
 		this.#outputs.set(number, level);
 		this.platform.onOutput(number, level, isNew);
+	}
+
+	/** @throws RangeError for a pin that cannot be the output of a job */
+	openForJob(number: number, offLevel: number): void {
+		if (number > 48) throw new RangeError(`no ESP32 has a pin ${number}; choose one from 0 to 48`);
+		this.platform.onJobOutput?.(number, offLevel);
 	}
 
 	/** Stops driving a pin. It then counts as low, as with the pull-down resistor that the tutorial asks for. */

@@ -11,6 +11,9 @@ export function restart() @ "xs_balsa_restart";
 export function resetReason() @ "xs_balsa_resetReason";
 export function freeBytes(which) @ "xs_balsa_freeBytes";
 
+export function outputOpen(pin, offLevel) @ "xs_balsa_outputOpen";
+export function outputDrive(pin, untilMs) @ "xs_balsa_outputDrive";
+
 export function heapUsedBytes() @ "xs_balsa_heapUsedBytes";
 export function heapBytes() @ "xs_balsa_heapBytes";
 

@@ -6,6 +6,7 @@
 import { npmCommand } from "../../host/terminal/npm-command";
 import { Boards } from "../../host/testing/boards";
 import { RuleBroken, tryFaults } from "../../host/testing/faults/try-faults";
+import { tryFailingHolders } from "./sick/failing-holders";
 import { trySickBoards } from "./sick/site";
 
 const PIN = 4;
@@ -62,7 +63,18 @@ async function sweepSick(first: number, seeds: number, isLoud: boolean): Promise
 	process.exitCode = failures === 0 ? 0 : 1;
 }
 
-const { hour, log, seed, seeds, sick } = npmCommand(
+async function sweepFailing(first: number, seeds: number, isLoud: boolean): Promise<void> {
+	let failures = 0;
+	for (let seed = first; seed < first + seeds; seed++)
+		await tryFailingHolders(seed, isLoud ? console.log : undefined).catch(({ message }) => {
+			console.log(`seed ${seed}: ${message}`);
+			failures++;
+		});
+	console.log(`${failures} of ${seeds} seeds have failed`);
+	process.exitCode = failures === 0 ? 0 : 1;
+}
+
+const { failing, hour, log, seed, seeds, sick } = npmCommand(
 	"pumps",
 	"Runs the pump on five simulated boards under random faults.",
 )
@@ -70,8 +82,10 @@ const { hour, log, seed, seeds, sick } = npmCommand(
 	.option("--seed <number>", "the first one", Number, 1)
 	.option("--log", "print the faults and the boards' lines")
 	.option("--sick", "make a minority slow, lossy, one-way, rebooting or crashing, while the others write")
+	.option("--failing", "let the programs of three boards throw and block while they hold a job and a share")
 	.option("--hour", "only measure how long a simulated hour without faults takes")
 	.parse()
-	.opts<{ hour?: boolean; log?: boolean; seed: number; seeds: number; sick?: boolean }>();
+	.opts<{ failing?: boolean; hour?: boolean; log?: boolean; seed: number; seeds: number; sick?: boolean }>();
 if (hour) await timeHour();
+else if (failing) await sweepFailing(seed, seeds, log === true);
 else await (sick ? sweepSick : sweep)(seed, seeds, log === true);

@@ -72,7 +72,11 @@ class Share extends Campaign {
  * 	},
  * });
  */
-export function share(cluster: Cluster, name: Data, options: ShareOptions): Leadership {
+export function share(
+	cluster: Cluster,
+	name: Data,
+	options: Partial<ShareOptions> & Pick<ShareOptions, "total">,
+): Leadership {
 	const runtime = Cluster.runtimeOf(cluster, "share");
 	const { limits } = runtime.host;
 	const bytes = keyFrom(name, limits);
@@ -89,8 +93,8 @@ export function share(cluster: Cluster, name: Data, options: ShareOptions): Lead
 	checkRange(amount, "amount", 1, total);
 	const own = {
 		label: String(amount),
-		onStart: (token: number) => options.onStart(token),
-		onStop: () => options.onStop(),
+		onStart: (token: number) => options.onStart?.(token),
+		onStop: () => options.onStop?.(),
 	};
 	return runtime.begin(new Share(runtime, bytes, seconds, own, total - amount));
 }

@@ -4,6 +4,7 @@ import { ClusterError } from "../../../core/application/errors";
 import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
 import * as recipes from "../../../core/application/recipes/all";
 import { messageOf } from "../../../firmware/esp32/text";
+import { SimulatedOutputs } from "../../../platform/hardware/outputs";
 import { Timers } from "../../../platform/hardware/timers";
 import { Wiring } from "../../../platform/hardware/wiring";
 import { NodeHost } from "../../../platform/node/member/application";
@@ -28,6 +29,7 @@ class Application {
 		delay: (milliseconds) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds),
 	});
 	readonly #steps = setInterval(() => this.#step(), STEP_MS);
+	readonly #wiring = this.#newWiring();
 	#host: NodeHost | null = null;
 
 	constructor(options: Options, output: Output) {
@@ -44,7 +46,7 @@ class Application {
 				balsa: { default: this.#clusterClass(resolve), ClusterError },
 				"balsa/recipes": recipes,
 				"mc/config": { default: {} },
-				"./wiring": { default: this.#wiring() },
+				"./wiring": { default: this.#wiring },
 				timer: { default: this.#timers },
 			};
 			const trace = (...texts: unknown[]) => this.#output.out(program.locate(texts.join("")));
@@ -65,7 +67,7 @@ class Application {
 		this.#host?.close();
 	}
 
-	#wiring(): Wiring {
+	#newWiring(): Wiring {
 		return new Wiring({
 			timers: this.#timers,
 			ticks: () => Math.floor(performance.now() - this.#startMs),
@@ -81,6 +83,8 @@ class Application {
 			if (this.#host !== null) throw new Error("a member has only one Cluster; pass the first one around");
 			const failed = (error: unknown) => this.#fail(error);
 			this.#host = new NodeHost({ ...this.#options, failed, ...(machine && { machine }) }, (line) => this.#print(line));
+			const { runtime } = this.#host;
+			this.#host.outputs = new SimulatedOutputs(this.#wiring, () => runtime.nowMs);
 			made(this.#host);
 			return this.#host;
 		};

@@ -1,4 +1,5 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
+import type { SimulatedOutputs } from "../../../platform/hardware/outputs";
 import { Timers } from "../../../platform/hardware/timers";
 import type * as Natives from "../../../platform/moddable/natives";
 import type * as Sleep from "../../../platform/moddable/sleep/natives";
@@ -37,6 +38,8 @@ export class Chip {
 	clockRate = 1;
 	/** The timers of this boot. */
 	timers = this.newTimers();
+	/** The outputs of this boot's jobs, on a chip with a program. Their timer also runs while the script is blocked. */
+	outputs: SimulatedOutputs | null = null;
 	/** The chip's own clock, since its boot. */
 	uptimeMs = 0;
 	/**
@@ -146,18 +149,24 @@ export class Chip {
 
 	/** Lets time pass within a turn, as a script does that computes or waits. */
 	holdUp(milliseconds: number): void {
-		this.uptimeMs += milliseconds;
-		this.turnMs += milliseconds / this.rate;
+		const endMs = this.uptimeMs + milliseconds;
+		while (this.uptimeMs < endMs) {
+			const nextMs = Math.min(endMs, Math.max(this.uptimeMs, this.outputs?.dueMs ?? endMs));
+			this.turnMs += (nextMs - this.uptimeMs) / this.rate;
+			this.uptimeMs = nextMs;
+			this.outputs?.expire();
+		}
 	}
 
 	/** @returns false if nothing was due */
 	run(): boolean {
 		const { nowMs } = this.air;
 		if (nowMs >= this.wakeMs) this.boot(DEEP_SLEEP);
-		if (!this.isOn || nowMs < this.busyUntilMs) return false;
+		if (!this.isOn || nowMs < this.turnMs) return false;
 		this.uptimeMs = Math.max(this.uptimeMs, Math.floor((nowMs - this.bootMs) * this.rate));
 		this.turnMs = nowMs;
-		if (this.timers.idleMs > 0 && !this.radio.hasWork) return false;
+		if (this.outputs !== null && this.uptimeMs >= this.outputs.dueMs) this.outputs.expire();
+		if (nowMs < this.busyUntilMs || (this.timers.idleMs > 0 && !this.radio.hasWork)) return false;
 		this.flash.busyMs = 0;
 		this.untilCut(() => {
 			this.radio.run();
@@ -240,6 +249,8 @@ export class Chip {
 				throw new PowerCut();
 			},
 			resetReason: () => resetReason,
+			outputOpen: (pin, offLevel) => this.outputs?.open(pin, offLevel),
+			outputDrive: (pin, untilMs) => this.outputs?.drive(pin, untilMs) ?? false,
 			freeBytes: () => 0,
 			heapUsedBytes: () => 0,
 			heapBytes: () => 0,

@@ -39,14 +39,14 @@ export class RemoteCampaign implements Activity, Leadership {
 	readonly #host: RemoteHost;
 	readonly #name: Uint8Array;
 	readonly #seconds: number;
-	readonly #options: LeadOptions;
+	readonly #options: Partial<LeadOptions>;
 	#isClosed = false;
 	/** Ends the present wait, whether for the job, for the end of the job, or for the end of the backoff. */
 	#interrupt: () => void = () => {};
 	/** Resolves when `onStop` has ended or has used up its time. It is undefined while no `onStop` runs. */
 	#stopping: Promise<void> | undefined;
 
-	constructor(host: RemoteHost, name: Uint8Array, seconds: number, options: LeadOptions) {
+	constructor(host: RemoteHost, name: Uint8Array, seconds: number, options: Partial<LeadOptions>) {
 		this.#host = host;
 		this.#name = name;
 		this.key = name;
@@ -61,6 +61,10 @@ export class RemoteCampaign implements Activity, Leadership {
 
 	turn(): number {
 		return Infinity;
+	}
+
+	output(): never {
+		throw new TypeError("output needs the pins of a board; in a process, use onStart and onStop");
 	}
 
 	close(): void {
@@ -118,7 +122,7 @@ export class RemoteCampaign implements Activity, Leadership {
 		};
 		this.key = key;
 		this.token = token;
-		guarded(this.#host.runtime, CALLBACK_START, "onStart", () => this.#options.onStart(token), onEnd);
+		guarded(this.#host.runtime, CALLBACK_START, "onStart", () => this.#options.onStart?.(token), onEnd);
 		await Promise.race([ended, interrupted]);
 		this.#stop();
 		await this.#stopping;
@@ -132,7 +136,7 @@ export class RemoteCampaign implements Activity, Leadership {
 		this.token = 0;
 		const stopped = new Promise<void>((resolve) => {
 			const onEnd = () => resolve();
-			guarded(this.#host.runtime, CALLBACK_STOP, "onStop", () => this.#options.onStop(), onEnd);
+			guarded(this.#host.runtime, CALLBACK_STOP, "onStop", () => this.#options.onStop?.(), onEnd);
 		});
 		this.#stopping = Promise.race([stopped, pause(1000 * this.#seconds)]);
 	}

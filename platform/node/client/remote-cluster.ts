@@ -122,7 +122,7 @@ export class RemoteCluster extends Cluster {
 	 * and `onStop`, unless the holder is paused for more than a second.
 	 * @example cluster.lead("report", { onStart: () => console.log("on"), onStop: () => console.log("off") });
 	 */
-	override lead(name: Data, options: LeadOptions): Leadership {
+	override lead(name: Data, options: Partial<LeadOptions> = {}): Leadership {
 		const runtime = Cluster.runtimeOf(this, "lead", false);
 		const { limits } = this.#host;
 		const bytes = keyFrom(name, limits);

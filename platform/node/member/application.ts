@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster } from "../../../core/application/cluster";
 import type { Host } from "../../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
+import type { OutputDriver } from "../../../core/application/output";
 import { Runtime } from "../../../core/application/runtime";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import type { Limits } from "../../../core/limits";
@@ -33,6 +34,8 @@ export class NodeHost implements Host {
 	readonly runtime = new Runtime(this);
 	readonly print: (line: string) => void;
 	readonly note: NoteFile;
+	/** `balsa serve --app` has simulated pins. */
+	outputs?: OutputDriver;
 	/** Rejects as `BalsaMember.open` does. */
 	readonly opened: Promise<BalsaMember>;
 	readonly #alarm = new Alarm(() => this.wake());

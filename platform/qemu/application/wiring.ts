@@ -2,7 +2,7 @@
 import { Timers } from "../../hardware/timers";
 import { Wiring } from "../../hardware/wiring";
 import { milliseconds, print } from "../board";
-import { hostSeconds, inputLevel, inputMillivolts } from "./natives";
+import { hostSeconds, inputLevel, inputMillivolts, outputLevel, outputOpen } from "./natives";
 
 /** How often the board looks for edges, while the program waits for one. */
 const POLL_MS = 10;
@@ -38,6 +38,15 @@ export class BoardWiring extends Wiring {
 	override volts(pin: number): number {
 		const millivolts = inputMillivolts(pin);
 		return millivolts >= 0 ? millivolts / 1000 : super.volts(pin);
+	}
+
+	override duty(pin: number): number {
+		return outputLevel(pin) || super.duty(pin);
+	}
+
+	override openForJob(pin: number, offLevel: number): void {
+		super.openForJob(pin, offLevel);
+		outputOpen(pin, offLevel);
 	}
 
 	/** Looks for edges of the inputs. @returns milliseconds until it must look again */

@@ -59,6 +59,12 @@ const MEMORY: Parts = {
 	link: ["-Wl,--wrap=psa_aead_decrypt", "-lmbedcrypto"],
 };
 
+const OUTPUTS: Parts = {
+	sources: [join(DRIVERS, "job-outputs.c"), join(HERE, "model/gpio.c")],
+	modules: () => [bind(join(DRIVERS, "natives"), "xs_balsa_", /^output/), bind(join(HERE, "model/gpio"), "xs_model_")],
+	link: [],
+};
+
 async function run(program: string, sanitizers: string, parts = INPUT_AND_OUTPUT): Promise<void> {
 	const sanitize = [`-fsanitize=${sanitizers}`, "-fno-sanitize-recover=all"];
 	const flags = [...espHeaders(FOLDER), "-DESP_PLATFORM", "-O0", "-Wall", "-Werror", ...sanitize];
@@ -81,4 +87,6 @@ describeXs("the drivers of an ESP32", () => {
 		run("partition", "address,undefined"));
 	it("lose only a datagram if the cipher finds no memory, and count no garbage as used", () =>
 		run("memory", "undefined", MEMORY));
+	it("switch a job's outputs off at their deadline, and release all outputs at a restart and a boot", () =>
+		run("outputs", "undefined", OUTPUTS));
 });

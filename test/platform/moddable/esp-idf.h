@@ -5,6 +5,7 @@
 #ifndef BALSA_ESP_IDF_H
 #define BALSA_ESP_IDF_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -65,6 +66,34 @@ typedef struct {
 esp_err_t esp_timer_create(const esp_timer_create_args_t *arguments, esp_timer_handle_t *timer);
 esp_err_t esp_timer_start_once(esp_timer_handle_t timer, uint64_t microseconds);
 esp_err_t esp_timer_stop(esp_timer_handle_t timer);
+esp_err_t esp_timer_start_periodic(esp_timer_handle_t timer, uint64_t microseconds);
+
+typedef int portMUX_TYPE;
+#define portMUX_INITIALIZER_UNLOCKED 0
+#define portENTER_CRITICAL vPortEnterCritical
+#define portEXIT_CRITICAL vPortExitCritical
+void vPortEnterCritical(portMUX_TYPE *lock);
+void vPortExitCritical(portMUX_TYPE *lock);
+
+/* The pins of an ESP32-C3. */
+typedef unsigned gpio_num_t;
+enum { GPIO_NUM_MAX = 22, SOC_GPIO_VALID_OUTPUT_GPIO_MASK = 0x3fffff, PIN_FUNC_GPIO = 1, SIG_GPIO_OUT_IDX = 128 };
+enum { GPIO_MODE_DISABLE = 0, GPIO_MODE_OUTPUT = 2, GPIO_FLOATING = 3 };
+typedef struct {
+	uint64_t pin_bit_mask;
+	int mode;
+} gpio_config_t;
+typedef struct {
+	uint32_t fun_sel, sig_out;
+	bool pu, oe, oe_ctrl_by_periph;
+} gpio_io_config_t;
+esp_err_t gpio_config(const gpio_config_t *config);
+esp_err_t gpio_get_io_config(gpio_num_t pin, gpio_io_config_t *io);
+esp_err_t gpio_set_direction(gpio_num_t pin, int mode);
+esp_err_t gpio_set_pull_mode(gpio_num_t pin, int mode);
+esp_err_t gpio_set_level(gpio_num_t pin, uint32_t level);
+bool esp_gpio_is_reserved(uint64_t pins);
+esp_err_t esp_register_shutdown_handler(void (*handler)(void));
 
 typedef int uart_port_t;
 esp_err_t uart_driver_install(uart_port_t port, int inputBytes, int outputBytes, int events, void *queue, int flags);

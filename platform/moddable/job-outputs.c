@@ -1,0 +1,129 @@
+/* The outputs of an ESP32: those of a job go off at their deadline, and a restart releases all of them. */
+#include "xsmc.h"
+#include "xsHost.h"
+#include "mc.xs.h"
+
+#include "driver/gpio.h"
+#include "esp_private/esp_gpio_reserve.h"
+#include "esp_system.h"
+#include "esp_timer.h"
+#include "sdkconfig.h"
+#include "soc/gpio_sig_map.h"
+#include "soc/io_mux_reg.h"
+#include "soc/uart_pins.h"
+
+#include "../native/outputs.h"
+
+#define BIT_OF(PIN) ((uint64_t)1 << (PIN))
+
+/* The pins that can drive, without those of the flash, the PSRAM and a console on pins of the user's choice. */
+static uint64_t usable;
+static portMUX_TYPE lock = portMUX_INITIALIZER_UNLOCKED;
+
+static bool isUsable(unsigned pin)
+{
+	return pin < OUTPUT_PINS && (usable & BIT_OF(pin));
+}
+
+/* The usual consoles do not count: the UART has its pins through the IO MUX, and USB has pads of its own. */
+static bool isDriven(gpio_num_t pin)
+{
+	gpio_io_config_t io;
+
+	return ESP_OK == gpio_get_io_config(pin, &io) && io.fun_sel == PIN_FUNC_GPIO && (io.oe || io.sig_out != SIG_GPIO_OUT_IDX);
+}
+
+/* `gpio_reset_pin` would turn the pull-up on, which is enough for some relays. */
+static void releaseAll(void)
+{
+	for (gpio_num_t pin = 0; pin < GPIO_NUM_MAX; pin++) {
+		if (!isUsable(pin) || !isDriven(pin))
+			continue;
+		gpio_set_pull_mode(pin, GPIO_FLOATING);
+		/* This also takes the pin from a peripheral such as the PWM. */
+		gpio_set_direction(pin, GPIO_MODE_DISABLE);
+		/* The SDK enables an output before it sets the level, so the old level would return for a moment. */
+		gpio_set_level(pin, 0);
+	}
+}
+
+/*
+ * A restart resets the processor, but neither GPIO nor PWM, and after a panic no handler runs. So each boot releases the pins
+ * too. A constructor runs when ESP-IDF has reserved the pins of flash and PSRAM, and before the SDK sets up any pin.
+ */
+__attribute__((constructor)) static void releaseAtBoot(void)
+{
+	for (unsigned pin = 0; pin < GPIO_NUM_MAX; pin++)
+		if (!esp_gpio_is_reserved(BIT_OF(pin)))
+			usable |= BIT_OF(pin) & SOC_GPIO_VALID_OUTPUT_GPIO_MASK;
+#if defined(CONFIG_ESP_CONSOLE_UART_TX_GPIO) && CONFIG_ESP_CONSOLE_UART_TX_GPIO >= 0
+	usable &= ~BIT_OF(CONFIG_ESP_CONSOLE_UART_TX_GPIO);
+#elif defined(CONFIG_ESP_CONSOLE_UART_TX_GPIO)
+	usable &= ~BIT_OF(U0TXD_GPIO_NUM);
+#endif
+	releaseAll();
+	esp_register_shutdown_handler(releaseAll);
+}
+
+static void setLevel(unsigned pin, bool level)
+{
+	gpio_set_level((gpio_num_t)pin, level);
+}
+
+static uint64_t uptimeMs(void)
+{
+	return (uint64_t)esp_timer_get_time() / 1000;
+}
+
+/* It runs in the task of esp_timer, whose priority is far above that of the engine. */
+static void onTimer(void *context)
+{
+	(void)context;
+	portENTER_CRITICAL(&lock);
+	outputsExpire(uptimeMs());
+	portEXIT_CRITICAL(&lock);
+}
+
+static bool startTimer(void)
+{
+	static const esp_timer_create_args_t arguments = { .callback = onTimer };
+	static esp_timer_handle_t timer;
+
+	return timer ||
+		(ESP_OK == esp_timer_create(&arguments, &timer) && ESP_OK == esp_timer_start_periodic(timer, OUTPUT_PERIOD_MICROSECONDS));
+}
+
+static unsigned pinOf(xsMachine *the)
+{
+	double pin = xsmcToNumber(xsArg(0));
+
+	if (!(pin >= 0 && pin < OUTPUT_PINS && isUsable((unsigned)pin)))
+		xsRangeError("this chip cannot drive that pin, or needs it for its flash or console; choose another");
+	return (unsigned)pin;
+}
+
+void xs_balsa_outputOpen(xsMachine *the)
+{
+	unsigned pin = pinOf(the);
+	bool offLevel = xsmcToBoolean(xsArg(1));
+	const gpio_config_t config = { .pin_bit_mask = BIT_OF(pin), .mode = GPIO_MODE_OUTPUT };
+
+	if (!startTimer())
+		xsUnknownError("no memory for the timer of the outputs");
+	/* The level comes before the direction, or a relay that is active low would click. */
+	portENTER_CRITICAL(&lock);
+	outputOpen(pin, offLevel);
+	portEXIT_CRITICAL(&lock);
+	gpio_config(&config);
+}
+
+void xs_balsa_outputDrive(xsMachine *the)
+{
+	unsigned pin = pinOf(the);
+	uint64_t untilMs = (uint64_t)xsmcToNumber(xsArg(1));
+
+	portENTER_CRITICAL(&lock);
+	bool isInTime = outputDrive(pin, untilMs, uptimeMs());
+	portEXIT_CRITICAL(&lock);
+	xsmcSetBoolean(xsResult, isInTime);
+}

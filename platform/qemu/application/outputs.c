@@ -1,0 +1,60 @@
+/* The outputs of jobs on the emulated board. A level is a line on the console, and the second timer keeps the deadlines. */
+#include "../engine/internal.h"
+
+#include "../../native/outputs.h"
+#include "../board/board.h"
+#include "../board/registers.h"
+
+#include <stdio.h>
+
+enum { TIMER_CONTROL = 0x00, TIMER_RELOAD = 0x08, TIMER_CLEAR = 0x0c };
+
+/* host/cluster/application-lines.ts reads these lines. */
+static void tell(unsigned pin, const char* verb, bool level)
+{
+	char line[32];
+	/* The interrupt may come in the middle of another line. */
+	bool isInterrupt = REGISTER(NVIC_ACTIVE) & 1u << TIMER1_INTERRUPT;
+	snprintf(line, sizeof line, "%spin %u %s %d\n", isInterrupt ? "\n" : "", pin, verb, level);
+	boardPrint(line);
+}
+
+static void setLevel(unsigned pin, bool level) { tell(pin, "is", level); }
+
+static unsigned pinOf(txMachine* the) { return fxToUnsigned(the, mxArgv(0)) % OUTPUT_PINS; }
+
+void outputsInterrupt(void)
+{
+	REGISTER(TIMER1 + TIMER_CLEAR) = 1;
+	outputsExpire(boardMicroseconds() / 1000);
+}
+
+void application_outputOpen(txMachine* the)
+{
+	unsigned pin = pinOf(the);
+	bool offLevel = fxToBoolean(the, mxArgv(1));
+	uint32_t mask = interruptsMask();
+	tell(pin, "rests at", offLevel);
+	outputOpen(pin, offLevel);
+	interruptsRestore(mask);
+	if (REGISTER(TIMER1 + TIMER_CONTROL) != 0) return;
+	REGISTER(TIMER1 + TIMER_RELOAD) = OUTPUT_PERIOD_MICROSECONDS * TICKS_PER_MICROSECOND;
+	REGISTER(TIMER1 + TIMER_CONTROL) = 9; /* enable, with its interrupt */
+	REGISTER(NVIC_ENABLE) = 1u << TIMER1_INTERRUPT;
+}
+
+void application_outputDrive(txMachine* the)
+{
+	unsigned pin = pinOf(the);
+	uint64_t untilMs = (uint64_t)fxToNumber(the, mxArgv(1));
+	uint32_t mask = interruptsMask();
+	bool isInTime = outputDrive(pin, untilMs, boardMicroseconds() / 1000);
+	interruptsRestore(mask);
+	fxBoolean(the, mxResult, isInTime);
+}
+
+void application_outputLevel(txMachine* the)
+{
+	unsigned pin = pinOf(the);
+	fxInteger(the, mxResult, outputs.isOn[pin] != outputs.offLevel[pin]);
+}

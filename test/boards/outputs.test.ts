@@ -1,0 +1,78 @@
+/** On emulated boards, the output of a job goes off without the program's help. */
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { statePath } from "../../host/cluster/state";
+import { Program } from "./program";
+
+/** With `seconds: 3`, the deadline comes two seconds or more before the board's watchdog. */
+const PROGRAM = `
+import Cluster from "balsa";
+import Timer from "timer";
+
+const cluster = new Cluster();
+const job = cluster.lead("pump", { seconds: 3 });
+job.output(4).write(1);
+job.output(5, { activeLow: true }).write(1);
+Timer.repeat(() => {
+	const fault = cluster.get("fault");
+	if (!job.token || !fault) return;
+	cluster.delete("fault").then((isMine) => {
+		if (!isMine) return;
+		trace("begins to ", fault, "\\n");
+		if (fault === "hang") for (;;) {}
+		for (let list = null; ; ) list = { list };
+	});
+}, 500);
+`;
+
+describe("the outputs of a job on emulated boards", () => {
+	let folder: string;
+	let launcher: Program;
+
+	/** @returns whether a board has this load on, after checking that there never were two */
+	function isOn(pin: number, onLevel: string): boolean {
+		const on = new Set<string>();
+		for (const [, id, level] of launcher.output.matchAll(new RegExp(` board (\\d): pin ${pin} is ([01])\n`, "g"))) {
+			if (level === onLevel) on.add(id);
+			else on.delete(id);
+			assert.ok(on.size <= 1, `two loads at pin ${pin}:\n${launcher.output}`);
+		}
+		return on.size === 1;
+	}
+
+	/** @returns what the failed holder has printed since it began to fail */
+	async function fail(fault: string, end: RegExp): Promise<string> {
+		const words = ["host/cli/balsa.mjs", "put", "fault", fault, "--timeout", "60000"];
+		assert.equal(await new Program(process.execPath, words, { BALSA_STATE: statePath(folder) }).ended(), 0);
+		const moved = new RegExp(`board (\\d): begins to ${fault}.*board \\d: pin 4 is 1`, "s");
+		await launcher.until(moved);
+		const path = join(folder, "log", `${moved.exec(launcher.output)?.[1]}.log`);
+		const log = () => readFileSync(path, "utf8").split(`begins to ${fault}`)[1] ?? "";
+		await launcher.until(() => isOn(4, "1") && isOn(5, "0") && end.test(log()));
+		return log();
+	}
+
+	before(async () => {
+		folder = mkdtempSync(join(tmpdir(), "bo-"));
+		writeFileSync(join(folder, "main.js"), PROGRAM);
+		const words = ["scripts/start/start.ts", "--folder", folder, "--app", join(folder, "main.js")];
+		launcher = new Program(process.execPath, ["--import", "tsx", ...words]);
+		await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
+		assert.equal(launcher.child.exitCode, null, launcher.output);
+	});
+	after(async () => {
+		launcher.child.kill("SIGTERM");
+		await launcher.ended();
+		rmSync(folder, { recursive: true, force: true });
+	});
+
+	it("go off in an endless loop, before the watchdog and before the next board's go on", async () => {
+		assert.match(await fail("hang", /watchdog/), /pin 4 is 0.*pin 5 is 1.*watchdog: stuck/s);
+	});
+
+	it("go off when the memory runs out, before the next board's go on", async () => {
+		assert.match(await fail("leak", /engine: .*\n/), /engine: .*memory/);
+	});
+});

@@ -1,0 +1,87 @@
+/* The pins and the timer of an ESP32-C3, as gpio.c of ESP-IDF 6.0 treats them. A restart changes no pin. */
+#include "xsmc.h"
+
+#include "../esp-idf.h"
+
+enum { LEDC = 45, FLASH = 0x3f000 };
+
+#define PLAIN { PIN_FUNC_GPIO, SIG_GPIO_OUT_IDX, .pu = true, .oe = true }
+
+/* As a program that has crashed leaves them. The SDK opens an output with the pull-up on. */
+static struct Pin {
+	gpio_io_config_t io;
+	bool level;
+	int falls;
+} pins[GPIO_NUM_MAX] = {
+	[4] = { PLAIN, true },
+	[5] = { { PIN_FUNC_GPIO, LEDC, .oe_ctrl_by_periph = true } },
+	[9] = { { PIN_FUNC_GPIO, SIG_GPIO_OUT_IDX, .pu = true } },
+	[14] = { PLAIN, true },
+	[21] = { { 0, SIG_GPIO_OUT_IDX, .oe = true }, true },
+};
+static int64_t nowMicroseconds, periodMicroseconds;
+static void (*onTimer)(void *), (*onShutdown)(void);
+
+static esp_err_t changed(struct Pin *pin)
+{
+	pin->falls += pin->io.oe && !pin->level;
+	return ESP_OK;
+}
+
+esp_err_t gpio_set_direction(gpio_num_t pin, int mode)
+{
+	gpio_io_config_t *io = &pins[pin].io;
+
+	io->oe = mode == GPIO_MODE_OUTPUT;
+	io->oe_ctrl_by_periph = false;
+	io->fun_sel = PIN_FUNC_GPIO;
+	if (io->oe)
+		io->sig_out = SIG_GPIO_OUT_IDX;
+	return changed(&pins[pin]);
+}
+
+esp_err_t gpio_config(const gpio_config_t *config)
+{
+	gpio_num_t pin = (gpio_num_t)__builtin_ctzll(config->pin_bit_mask);
+
+	pins[pin].io.pu = false;
+	return gpio_set_direction(pin, config->mode);
+}
+
+esp_err_t gpio_get_io_config(gpio_num_t pin, gpio_io_config_t *io) { return *io = pins[pin].io, ESP_OK; }
+esp_err_t gpio_set_pull_mode(gpio_num_t pin, int mode) { return pins[pin].io.pu = mode != GPIO_FLOATING, ESP_OK; }
+esp_err_t gpio_set_level(gpio_num_t pin, uint32_t level) { return pins[pin].level = level, changed(&pins[pin]); }
+bool esp_gpio_is_reserved(uint64_t mask) { return mask & FLASH; }
+esp_err_t esp_register_shutdown_handler(void (*handler)(void)) { return onShutdown = handler, ESP_OK; }
+void vPortEnterCritical(portMUX_TYPE *lock) { if ((*lock)++ != 0) abort(); }
+void vPortExitCritical(portMUX_TYPE *lock) { if (--*lock != 0) abort(); }
+int64_t esp_timer_get_time(void) { return nowMicroseconds; }
+esp_err_t esp_timer_start_periodic(esp_timer_handle_t timer, uint64_t period) { return periodMicroseconds = period, ESP_OK; }
+
+esp_err_t esp_timer_create(const esp_timer_create_args_t *arguments, esp_timer_handle_t *timer)
+{
+	onTimer = arguments->callback;
+	*timer = (esp_timer_handle_t)&onTimer;
+	return ESP_OK;
+}
+
+void xs_model_stateOf(xsMachine *the)
+{
+	struct Pin *pin = &pins[xsmcToInteger(xsArg(0))];
+	char *undriven = pin->io.pu ? "pulled up" : pin->level ? "high when enabled" : "released";
+
+	xsmcSetString(xsResult, pin->io.oe_ctrl_by_periph ? "PWM" : !pin->io.oe ? undriven : pin->level ? "high" : "low");
+}
+
+void xs_model_wasLow(xsMachine *the) { xsmcSetBoolean(xsResult, pins[xsmcToInteger(xsArg(0))].falls > 0); }
+
+void xs_model_runUntil(xsMachine *the)
+{
+	while (nowMicroseconds < 1000 * xsmcToNumber(xsArg(0)))
+		if ((nowMicroseconds += 1000) % periodMicroseconds == 0)
+			onTimer(NULL);
+}
+
+void xs_model_jumpTo(xsMachine *the) { nowMicroseconds = 1000 * xsmcToNumber(xsArg(0)); }
+
+void xs_model_shutDown(xsMachine *the) { onShutdown(); }

@@ -1,0 +1,11 @@
+/** The natives of gpio.c. */
+
+export function stateOf(pin: number): string;
+/** @returns true if the pin has been driven low since the boot, however briefly */
+export function wasLow(pin: number): boolean;
+/** Lets time pass, in which only the timer runs. */
+export function runUntil(milliseconds: number): void;
+/** Lets time pass in which not even the timer runs, as during an erase. */
+export function jumpTo(milliseconds: number): void;
+/** Does what `esp_restart` does before it resets the processor. */
+export function shutDown(): void;
