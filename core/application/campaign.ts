@@ -41,6 +41,8 @@ export interface LeadOptions {
 	readonly seconds?: number;
 	/** What `balsa elect NAME` shows while this board holds the job. By default "board" and the board's id. */
 	readonly label?: string;
+	/** With `true`, the board keeps the job although `onStart` has thrown or rejected. The error is only reported. */
+	readonly keepOnError?: boolean;
 	/**
 	 * Is called when this board gets the job. If it throws or its promise rejects, `onStop` runs and another board gets
 	 * the job.
@@ -262,7 +264,7 @@ export class Campaign extends Chore implements Activity, Leadership {
 			runtime.host.wake();
 		}
 		const onEnd = (hasSucceeded: boolean) => {
-			if (this.token !== position) return;
+			if (this.token !== position || options.keepOnError) return;
 			this.pauseMs = hasSucceeded ? 0 : Math.min(Math.max(2 * this.pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX);
 			if (!hasSucceeded) this.resign();
 		};

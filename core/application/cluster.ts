@@ -12,7 +12,7 @@ import { keysWith } from "./copy";
 import { bytesFrom, checkOptions, type Data, keyFrom, textFrom, valueAt, valueFrom } from "./data";
 import { CLOSED, ClusterError, isPassing } from "./errors";
 import { LastBoot } from "./lease";
-import { Presence, UNWRITTEN } from "./presence";
+import { Presence } from "./presence";
 import { type Order, promise } from "./promised";
 import type { Runtime } from "./runtime";
 import { programOf, type Transaction } from "./transaction";
@@ -213,9 +213,13 @@ export class Cluster {
 	 * await cluster.put(`online/${cluster.id}`, "yes", { ephemeral: true });
 	 * trace(cluster.get("online/1"), "\n"); // yes
 	 */
-	async put(key: Data, value: Data, options: { readonly ephemeral?: boolean } = {}): Promise<void> {
+	async put(
+		key: Data,
+		value: Data,
+		options: { readonly ephemeral?: boolean; readonly restore?: boolean } = {},
+	): Promise<void> {
 		const [name, bytes] = [this.#key(key, "put"), valueFrom(value, this.#runtime.host.limits)];
-		checkOptions(options, { ephemeral: "boolean" });
+		checkOptions(options, { ephemeral: "boolean", restore: "boolean" });
 		const subject = subjectOf("put", name);
 		const put = (client: Client, call: number, lease = 0) =>
 			client.put(call, name, 0, name.length, bytes, 0, bytes.length, lease);
@@ -224,13 +228,15 @@ export class Cluster {
 		this.#presence ??= this.#runtime.begin(new Presence(this.#runtime));
 		const presence = this.#presence;
 		const { lease } = presence;
+		const known = this.#runtime.host.node?.member?.machine.revision ?? 0;
+		const wish = { key: name, value: bytes, restore: options.restore ?? true, known };
 		return promise(this.#runtime, {
 			subject,
 			verb: (client, call) => (this.#runtime.nowMs < lease.untilMs ? put(client, call, lease.id) : BUSY),
-			result: ({ revision }) => presence.keep(name, bytes, revision),
+			result: (call) => presence.keep(wish, call),
 			failed(reason) {
 				const goesOn = isPassing(reason) || reason === LEASE_NOT_FOUND;
-				if (goesOn) presence.keep(name, bytes, UNWRITTEN);
+				if (goesOn) presence.keep(wish);
 				return goesOn;
 			},
 		});
@@ -301,7 +307,13 @@ export class Cluster {
 		const { limits } = this.#runtime.host;
 		const bytes = this.#key(name, "lead");
 		this.#checkCopy("lead");
-		checkOptions(options, { seconds: "number", label: "string", onStart: "function", onStop: "function" });
+		checkOptions(options, {
+			seconds: "number",
+			label: "string",
+			keepOnError: "boolean",
+			onStart: "function",
+			onStop: "function",
+		});
 		const seconds = checkCampaign("lead", bytes, options, limits);
 		valueFrom(options.label ?? "", limits);
 		return this.#runtime.begin(new Campaign(this.#runtime, bytes, seconds, options));

@@ -5,7 +5,8 @@ import type { Client } from "../client/client";
 import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
 import { transact } from "../client/store-calls";
 import { TransactionBuilder } from "../client/transaction-builder";
-import { EQUAL, TARGET_VERSION } from "../program";
+import { TRANSACTION } from "../command";
+import { EQUAL, TARGET_MOD_REVISION } from "../program";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
 import type { Store } from "../store/store";
 import { Chore } from "./chore";
@@ -13,14 +14,28 @@ import { Lease } from "./lease";
 import type { Activity, Runtime } from "./runtime";
 
 const SECONDS = 10;
-/** Used instead of a revision while the program's own put has not succeeded yet. */
-export const UNWRITTEN = 0;
+/** A key that is deleted again and again returns after a pause that doubles, because each return wears the flash. */
+const PAUSE_MS_MIN = 250;
+const PAUSE_MS_MAX = 60_000;
 
-interface Pair {
+/** What the program has asked for. */
+interface Wish {
 	readonly key: Uint8Array;
 	readonly value: Uint8Array;
-	/** A revision at which the key existed. An older copy says nothing about it. */
+	/** False if the key returns only after its lease has ended. */
+	readonly restore: boolean;
+	/** The revision that the board knew at the call. A value that another writer has put later stays. */
+	readonly known: number;
+}
+
+interface Pair extends Wish {
+	/** The lease with which the key was put last; 0 while the program's own put has not succeeded yet. */
+	lease: number;
+	/** The revision after the last attempt. An older copy says nothing about the key. */
 	revision: number;
+	/** The key does not return before this time. */
+	dueMs: number;
+	pauseMs: number;
 }
 
 export class Presence extends Chore implements Activity {
@@ -29,8 +44,7 @@ export class Presence extends Chore implements Activity {
 	private pairs: Pair[] = [];
 	/** The pair that is being put again. */
 	private sent: Pair | null = null;
-	/** The revision of the copy at which no key was missing; -1 if the pairs have changed since. */
-	private completeAt = -1;
+	private sentLease = 0;
 
 	constructor(runtime: Runtime) {
 		super(runtime);
@@ -46,10 +60,10 @@ export class Presence extends Chore implements Activity {
 		this.isOver = true;
 	}
 
-	keep(key: Uint8Array, value: Uint8Array, revision: number): void {
-		this.forget(key);
-		this.pairs.push({ key, value, revision });
-		this.completeAt = -1;
+	/** @param call the put, if it has succeeded */
+	keep(wish: Wish, call?: Call): void {
+		this.forget(wish.key);
+		this.pairs.push({ ...wish, lease: call?.expected ?? 0, revision: call?.revision ?? 0, dueMs: 0, pauseMs: 0 });
 	}
 
 	forget(key: Uint8Array): void {
@@ -58,14 +72,20 @@ export class Presence extends Chore implements Activity {
 
 	private missing(store: Store | null): Pair | null {
 		const { pairs } = this;
-		if (this.isOver || store === null || store.revision === this.completeAt) return null;
-		for (let at = 0; at < pairs.length; at++) {
-			const { key, revision } = pairs[at];
-			if (revision === UNWRITTEN || (store.revision >= revision && !store.view.get(key, 0, key.length, 0)))
-				return pairs[at];
-		}
-		this.completeAt = store.revision;
+		if (this.isOver || store === null) return null;
+		for (let at = 0; at < pairs.length; at++) if (this.isDue(pairs[at], store)) return pairs[at];
 		return null;
+	}
+
+	private isDue(pair: Pair, { revision, view }: Store): boolean {
+		const { id } = this.lease;
+		if (revision < pair.revision) return false;
+		if (!view.get(pair.key, 0, pair.key.length, 0))
+			return pair.lease !== id || (pair.restore && this.runtime.nowMs >= pair.dueMs);
+		if (pair.lease === 0 && (view.found.modRevision <= pair.known || view.found.lease === id)) return true;
+		// There is no need to look again until the store has changed.
+		pair.revision = revision + 1;
+		return false;
 	}
 
 	turn(nowMs: number, store: Store | null): number {
@@ -77,13 +97,15 @@ export class Presence extends Chore implements Activity {
 		const { copy, host } = this.runtime;
 		const { id } = this.lease;
 		// Without a lease the key would stay forever.
-		this.sent = id === 0 ? null : this.missing(copy.look());
+		const store = id === 0 ? null : copy.look();
+		this.sent = this.missing(store);
+		this.sentLease = id;
 		if (this.sent === null) return LEASE_NOT_FOUND;
-		const { key, revision, value } = this.sent;
-		if (revision === UNWRITTEN) return client.put(call, key, 0, key.length, value, 0, value.length, id);
+		const { key, value } = this.sent;
+		const seen = store?.view.get(key, 0, key.length, 0) ? store.view.found.modRevision : 0;
 		// Another writer may have set the key meanwhile, and its value stays.
 		const builder = new TransactionBuilder(host.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
-		builder.compare(TARGET_VERSION, EQUAL, 0, key, 0, key.length);
+		builder.compare(TARGET_MOD_REVISION, EQUAL, seen, key, 0, key.length);
 		const fits = builder.put(id, key, 0, key.length, value, 0, value.length) === DONE;
 		// A transaction contains the key twice. The largest pairs of profile L do not fit then, so they are written without
 		// the condition.
@@ -91,6 +113,13 @@ export class Presence extends Chore implements Activity {
 	}
 
 	protected ended(reason: number, call: Call | null): void {
-		if (reason === DONE && call !== null && this.sent !== null) this.sent.revision = call.revision;
+		const pair = this.sent;
+		if (reason !== DONE || call === null || pair === null) return;
+		pair.revision = call.revision;
+		if (call.command === TRANSACTION && !call.holds) return;
+		const isAgain = pair.lease === this.sentLease && call.sentMs < pair.dueMs + PAUSE_MS_MAX;
+		pair.pauseMs = isAgain ? Math.min(Math.max(2 * pair.pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX) : 0;
+		pair.dueMs = call.sentMs + pair.pauseMs;
+		pair.lease = this.sentLease;
 	}
 }

@@ -84,6 +84,7 @@ export function share(
 		total: "number",
 		amount: "number",
 		seconds: "number",
+		keepOnError: "boolean",
 		onStart: "function",
 		onStop: "function",
 	});
@@ -93,6 +94,7 @@ export function share(
 	checkRange(amount, "amount", 1, total);
 	const own = {
 		label: String(amount),
+		keepOnError: options.keepOnError === true,
 		onStart: (token: number) => options.onStart?.(token),
 		onStop: () => options.onStop?.(),
 	};

@@ -424,3 +424,16 @@ describe("lead", () => {
 		assert.equal(second.member.journal.incarnation, 2);
 	});
 });
+
+describe("a job whose onStart awaits a put into a full store", () => {
+	for (const keepOnError of [false, true])
+		it(keepOnError ? "goes on with keepOnError" : "is given up", async () => {
+			const plant = new Plant(1, { limits: { ...PROFILE_A, keys: 1 } });
+			const [{ cluster, lines }] = await plant.elect();
+			let stops = 0;
+			const job = cluster.lead("pump", { keepOnError, onStart: () => cluster.put("by", "1"), onStop: () => stops++ });
+			await plant.advance(800);
+			assert.deepEqual([job.token > 0, stops], keepOnError ? [true, 0] : [false, 1]);
+			assert.match(lines[0], /onStart has thrown ClusterError: NO_SPACE/);
+		});
+});

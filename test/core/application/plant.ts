@@ -147,13 +147,16 @@ export class Plant {
 
 	/** Ends every session in each store, and leaves no room for another until the returned function is called. */
 	refuseSessions(): () => void {
-		const all = this.stations.map(({ member }) => member.store.sessions);
-		for (const sessions of all) {
-			sessions.clear();
-			sessions.register = () => undefined;
+		const stores = this.stations.map(({ member }) => member.store);
+		// All stores must refuse the same entries, or their states would differ.
+		let lastRefused = Infinity;
+		for (const store of stores) {
+			const register = store.sessions.register.bind(store.sessions);
+			store.sessions.clear();
+			store.sessions.register = (...given) => (store.appliedIndex > lastRefused ? register(...given) : undefined);
 		}
 		return () => {
-			for (const sessions of all) Reflect.deleteProperty(sessions, "register");
+			lastRefused = Math.max(...stores.map(({ appliedIndex }) => appliedIndex));
 		};
 	}
 

@@ -66,15 +66,50 @@ describe("an ephemeral key", () => {
 		assert.equal(other.get("here"), "mine");
 	});
 
-	it("gets the value of a put that an outage has failed, also over another one", async () => {
+	it("gets the value of a put that an outage has failed, over a value that the board knew", async () => {
 		const { other, plant, station } = await present();
+		await plant.wait(other.put("here", "mine"));
+		await plant.until(() => station.cluster.get("here") === "mine");
 		plant.isolate(station);
 		await plant.advance(3000);
-		await plant.wait(other.put("here", "mine"));
 		const late = plant.wait(station.cluster.put("here", "2", EPHEMERAL));
 		await assert.rejects(late, { mayHaveHappened: true, message: /is late; the board keeps trying/ });
 		plant.heal();
 		await plant.until(() => other.get("here") === "2", 4000);
+	});
+
+	for (const hasBooted of [false, true])
+		it(`leaves a value that was put after its failed call${hasBooted ? ", which came right after a boot" : ""}`, async () => {
+			const { afterDeletion, other, plant, station } = await present();
+			plant.isolate(station);
+			if (hasBooted) station.boot();
+			await plant.advance(3000);
+			await assert.rejects(plant.wait(station.cluster.put("here", "2", EPHEMERAL)), { code: "NO_LEADER" });
+			await plant.wait(other.put("here", "mine"));
+			plant.heal();
+			await plant.advance(10_000);
+			assert.deepEqual([other.get("here"), await afterDeletion()], ["mine", "2"]);
+		});
+
+	it("returns with a backoff if it is deleted again and again, and at once after a quiet time", async () => {
+		const { afterDeletion, other, plant } = await present();
+		let rings = 0;
+		const bell = other.watch("here", (key, value) => value && ++rings && other.delete(key));
+		await plant.advance(60_000);
+		assert.ok(rings >= 5 && rings <= 10, `${rings} rings`);
+		bell.close();
+		await plant.advance(130_000);
+		assert.deepEqual([await afterDeletion(), await afterDeletion()], ["1", "1"]);
+	});
+
+	it("with `restore: false` returns after an outage, but not after a deletion", async () => {
+		const { afterDeletion, other, plant, station } = await present();
+		await plant.wait(station.cluster.put("here", "2", { ephemeral: true, restore: false }));
+		plant.isolate(station);
+		await plant.until(() => other.get("here") === undefined);
+		plant.heal();
+		await plant.until(() => other.get("here") === "2");
+		assert.equal(await afterDeletion(), undefined);
 	});
 
 	it("gets the value of a put that has found no room for its session", async () => {
