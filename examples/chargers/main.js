@@ -6,23 +6,20 @@ import Timer from "timer";
 
 const FUSE_AMPERES = 32;
 const CAR_AMPERES = 16;
+const CONTACTOR_PIN = 4;
 
 export default function main() {
 	const plug = new Digital(0, Digital.InputPullUp);
-	const contactor = new Digital(4, Digital.Output);
 	const cluster = new Cluster();
 
 	let mine;
 	Timer.repeat(() => {
 		const hasCar = plug.read() === 0;
-		if (hasCar && !mine)
-			mine = share(cluster, "fuse", {
-				total: FUSE_AMPERES,
-				amount: CAR_AMPERES,
-				onStart: () => contactor.write(1),
-				// It also runs when this board is cut off, before the others give its share away.
-				onStop: () => contactor.write(0),
-			});
+		if (hasCar && !mine) {
+			mine = share(cluster, "fuse", { total: FUSE_AMPERES, amount: CAR_AMPERES });
+			// The contactor opens if this board is cut off or hangs, before the others give its share away.
+			mine.output(CONTACTOR_PIN).write(1);
+		}
 		if (!hasCar && mine) {
 			mine.close();
 			mine = undefined;

@@ -1,23 +1,12 @@
-// One board of the cluster drives the pump. When it dies, another one takes over.
+// One board of the cluster drives the pump. When it dies or hangs, another one takes over.
 import Cluster from "balsa";
-import Digital from "pins/digital";
 
 export default function main() {
-	const pump = new Digital(4, Digital.Output);
 	const cluster = new Cluster();
-	let isMine = false;
-	const drive = () => pump.write(isMine && cluster.get("pump/mode") !== "off" ? 1 : 0);
+	// Pin 4 can be high only while this board holds the job.
+	const pump = cluster.lead("pump").output(4);
+	const drive = () => pump.write(cluster.get("pump/mode") !== "off");
 
 	cluster.watch("pump/", drive);
-	cluster.lead("pump", {
-		seconds: 5,
-		onStart() {
-			isMine = true;
-			drive();
-		},
-		onStop() {
-			isMine = false;
-			drive();
-		},
-	});
+	drive();
 }

@@ -11,15 +11,18 @@ import { formattedImage } from "../../../platform/node/member/image";
 import { profileNamed } from "../../../platform/node/member/profile";
 import { runOnBoard, standIns } from "./budget";
 
+/** With the output of a job, and with a plain pin. */
+export const PUMPS = ["examples/pump/main.js", "scripts/measure/esp32/callback-pump.js"];
 const FREE_BYTES_MIN = 24 * 1024;
 const KEYS_MIN = 128;
 const IDENTITY = { clusterHigh: 0x5d1c0a7b, clusterLow: 0xe2f94c36, id: 1, incarnation: 1 };
 
 /** Finds modules by the names that the manifest gives them. */
-function namesOf(balsa: string): Plugin {
+function namesOf(balsa: string, program: string): Plugin {
 	return {
 		name: "names",
 		setup(builder) {
+			builder.onResolve({ filter: /examples\/pump\/main\.js$/ }, () => ({ path: join(ROOT, program) }));
 			builder.onResolve({ filter: /^balsa$/ }, () => ({ path: join(ROOT, `${balsa}.js`) }));
 			builder.onResolve({ filter: /^(core|firmware)\// }, ({ path }) => ({ path: join(ROOT, `${path}.ts`) }));
 		},
@@ -40,7 +43,7 @@ function imageOf(profile: string): Uint8Array {
  * @returns a line of JSON for each stage, and one for the pools
  * @throws Error if less than 24 KiB are free, or if the board allocates while nothing changes
  */
-export async function measurePump(profile: string, isInterpreted = false): Promise<string[]> {
+export async function measurePump(profile: string, isInterpreted = false, program = PUMPS[0]): Promise<string[]> {
 	const manifest = `manifest-application${profile === "A" ? "" : `-${profile.toLowerCase()}`}.json`;
 	const { creation, modules } = JSON.parse(readFileSync(join(ROOT, manifest), "utf8"));
 	const pools = { slots: creation.heap.initial, chunkBytes: creation.chunk.initial, stackSlots: creation.stack };
@@ -48,7 +51,7 @@ export async function measurePump(profile: string, isInterpreted = false): Promi
 		entry: join(import.meta.dirname, "pump.firmware.ts"),
 		name: `esp32-pump-${profile}`,
 		memory: { ...KEYED_MEMORY, ...pools, isLarge: profile !== "A" },
-		plugins: [standIns(), namesOf(modules.balsa[0])],
+		plugins: [standIns(), namesOf(modules.balsa[0], program)],
 		isInterpreted,
 	});
 	const output = await runOnBoard(path, imageOf(profile));

@@ -89,6 +89,10 @@ const NATIVES: Partial<typeof import("../../../platform/moddable/natives")> = {
 	chipName: () => "esp32",
 	keepRadioAwake: yes,
 	restart: () => (state().alarms = []),
+	outputDrive(_pin, untilMs) {
+		state().pumpLevel = state().nowMs < untilMs ? 1 : 0;
+		return true;
+	},
 	consoleOpen: yes,
 	consoleRead(target) {
 		const chip = state();

@@ -24,7 +24,7 @@ describe("the pump", () => {
 	it("has at most 25 lines, and imports only balsa and the pins", () => {
 		const text = readFileSync(PUMP, "utf8");
 		assert.ok(text.trimEnd().split("\n").length <= 25);
-		assert.deepEqual(text.match(/(?<=from ")[^"]+/g), ["balsa", "pins/digital"]);
+		assert.deepEqual(text.match(/(?<=from ")[^"]+/g), ["balsa"]);
 	});
 
 	it("never runs twice under faults, and runs again soon after them", () =>
