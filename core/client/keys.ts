@@ -1,0 +1,89 @@
+/**
+ * The keys that Balsa stores for itself. Boards of different releases share them, so a spelling never changes.
+ *
+ *   pump/w00000000002a        waits for the job or lock "pump", or holds it; 2a is the id of its lease
+ *   fuse/r00000000002a        the same for a share or a shared lock
+ *   jobs/00000000002f         an item of the queue "jobs", pushed when the store had revision 2f
+ *   jobs/00000000002f/taken   the claim of the board that works on the item
+ *   jobs/00000000002f/takes   the item's note: how often it was taken, and when it expires
+ *   jobs/aside/00000000002f   the item after a worker has set it aside
+ *   balsa/receipt/3           the receipt of member 3
+ *   sensors/receipt/c7        the receipt of client 7, whose prefix is "sensors/"
+ *   sensors/receipt/t6        names the lease of the values that live for 64 to 127 seconds
+ *
+ * A program may use such a spelling too. So a key counts as Balsa's only if its lease or its value also fits.
+ */
+
+/** The letter in the key of a waiter that wants a job or lock alone. It waits for all earlier waiters. */
+export const EXCLUDING = "w";
+/** The letter in the key of a waiter that shares a budget or lock. */
+export const SHARING = "r";
+/** Bytes of a waiter's key after the name of its job. */
+export const WAITER_BYTES = 14;
+
+/** What follows the key of an item. The two are neighbours, so that one operation can delete both. */
+export const CLAIM = "/taken";
+export const NOTE = "/takes";
+/** What follows the name of a queue and its slash. */
+export const ASIDE = "aside/";
+
+/** The prefix of the members' receipts. */
+export const OWN_PREFIX = "balsa/";
+/** What follows that prefix, or the prefix of a client. */
+export const RECEIPTS = "receipt/";
+
+/** A lease's id is a log index. At 1,000 entries a second, a log takes 35 years to get this far. */
+const LEASE_ID_MAX = 0xffffffffff;
+/** No receipt and no note is longer. */
+const VALUE_BYTES_MAX = 48;
+
+export interface Pair {
+	readonly key: Uint8Array;
+	readonly value: Uint8Array;
+	/** The id of the lease to which the key is attached, 0 for none. */
+	readonly lease: number;
+}
+
+/** @returns one character for each byte, which is enough to recognize Balsa's own spellings */
+export function spellingOf(bytes: Uint8Array): string {
+	let text = "";
+	for (let at = 0; at < bytes.length; at++) text += String.fromCharCode(bytes[at]);
+	return text;
+}
+
+/** @returns the id of the lease that a key spells in the manner of a waiter, or 0 */
+export function spelledLease(key: Uint8Array): number {
+	if (key[key.length - WAITER_BYTES] !== 0x2f) return 0;
+	const end = spellingOf(key.subarray(key.length - WAITER_BYTES));
+	const id = /^\/[wr][0-9a-f]+$/.test(end) ? Number.parseInt(end.slice(2), 16) : 0;
+	return id <= LEASE_ID_MAX ? id : 0;
+}
+
+/** @returns true if the key of a waiter has the letter SHARING */
+export function isSharing(key: Uint8Array): boolean {
+	return key[key.length - WAITER_BYTES + 1] === SHARING.charCodeAt(0);
+}
+
+/**
+ * A key is a waiter while the lease that it spells exists. It need not be attached to that lease: somebody may have
+ * overwritten the key, and its board will then write it again.
+ * @param leases is asked only about a key that is not attached to the lease that it spells
+ */
+export function isWaiter({ key, lease }: Pair, leases: { hasLease(id: number): boolean }): boolean {
+	const id = spelledLease(key);
+	return id !== 0 && (id === lease || leases.hasLease(id));
+}
+
+/** @returns true for a receipt, the name of a shared lease, or the note of an item */
+export function isBookkeeping({ key, value }: Pair): boolean {
+	if (value.length > VALUE_BYTES_MAX) return false;
+	const name = spellingOf(key);
+	if (name.endsWith(NOTE)) return /\/[0-9a-f]{12}\/takes$/.test(name) && /^\d+ takes/.test(spellingOf(value));
+	if (!name.includes(RECEIPTS) || !/(^balsa\/receipt\/|receipt\/[ct])\d+$/.test(name)) return false;
+	return /^([~?][0-9a-z]*|[0-9a-z]{9,14})$/.test(spellingOf(value));
+}
+
+/** @returns true for the keys that `list` and `watch` leave out. A zero byte begins the record of a client key */
+export function isHidden(pair: Pair, leases: { hasLease(id: number): boolean }): boolean {
+	return pair.key[0] === 0 || isWaiter(pair, leases) || isBookkeeping(pair);
+}
