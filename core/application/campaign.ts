@@ -22,10 +22,10 @@ import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
 import { Chore } from "./chore";
-import { rangeOf } from "./copy";
 import { checkRange } from "./data";
 import { CLOSED, ClusterError, guarded } from "./errors";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
+import { rangeOf } from "./member/copy";
 import { type Output, Outputs } from "./output";
 import type { Activity, Runtime } from "./runtime";
 

@@ -21,7 +21,7 @@ import { NO_LEASE } from "../store/leases";
 import type { Store } from "../store/store";
 import { Chore } from "./chore";
 import { isPassing } from "./errors";
-import { notedLeases, noteLeases } from "./lease-notes";
+import { notedLeases, noteLeases } from "./member/lease-notes";
 import type { Activity, Runtime } from "./runtime";
 
 /**

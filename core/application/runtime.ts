@@ -2,10 +2,10 @@
 import type { Network } from "../ports";
 import type { Store } from "../store/store";
 import { Calls } from "./calls";
-import { Copy } from "./copy";
-import { HandOver } from "./hand-over";
 import type { Host } from "./host";
 import type { Link } from "./link";
+import { Copy } from "./member/copy";
+import { HandOver } from "./member/hand-over";
 
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which the end of a board or a process waits for the promise of an `onStop`. */

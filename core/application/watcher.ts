@@ -5,10 +5,10 @@
  */
 import type { Store } from "../store/store";
 import { CALLBACK_WATCH } from "../text/thrown";
-import { keysWith, rangeOf } from "./copy";
 import { textFrom, valueAt } from "./data";
 import { guarded } from "./errors";
 import { KeySet } from "./key-set";
+import { keysWith, rangeOf } from "./member/copy";
 import type { Activity, Runtime } from "./runtime";
 
 /** Used instead of a revision while the watch has reported nothing yet. */

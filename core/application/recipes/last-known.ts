@@ -18,10 +18,10 @@ import type { Store } from "../../store/store";
 import { CALLBACK_WATCH } from "../../text/thrown";
 import { Chore } from "../chore";
 import { type AsBytes, Cluster } from "../cluster";
-import { rangeOf } from "../copy";
 import { bytesFrom, checkOptions, checkRange, type Data, keyFrom, valueAt } from "../data";
 import { guarded } from "../errors";
 import { SECONDS_MAX, SECONDS_MIN } from "../lease";
+import { rangeOf } from "../member/copy";
 import type { Activity, Runtime } from "../runtime";
 
 const SECONDS = 10;

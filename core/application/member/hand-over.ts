@@ -8,13 +8,13 @@
  * A leader cannot distinguish its own bad link from a network that is bad everywhere. So a node that has already handed
  * over once waits longer the next time, until it has seen a run of prompt heartbeats.
  */
-import { NOBODY } from "../configuration";
-import { REPLICATE } from "../raft/data/progress";
-import { NO_CALL } from "../raft/data/proposals";
-import { isQuorum } from "../raft/data/quorum";
-import { LEADER } from "../raft/data/role";
-import type { Raft } from "../raft/raft";
-import { mayLead } from "../raft/rules/successors";
+import { NOBODY } from "../../configuration";
+import { REPLICATE } from "../../raft/data/progress";
+import { NO_CALL } from "../../raft/data/proposals";
+import { isQuorum } from "../../raft/data/quorum";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
+import { mayLead } from "../../raft/rules/successors";
 
 /** A late heartbeat adds this to the score, and a prompt heartbeat subtracts 1. */
 const LATE = 4;

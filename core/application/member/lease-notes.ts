@@ -5,8 +5,8 @@
  *
  *   CLUSTER.ID.INCARNATION BOOT LEASE…
  */
-import type { Journal } from "../journal/journal";
-import type { Host } from "./host";
+import type { Journal } from "../../journal/journal";
+import type { Host } from "../host";
 
 function ownerOf({ clusterHigh, clusterLow, id, incarnation }: Journal): string {
 	return [clusterHigh, clusterLow, id, incarnation].join(".");

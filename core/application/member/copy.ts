@@ -2,17 +2,17 @@
  * This board's copy of the store, as a program may see it: never half changed, and never older than it was before. The
  * first copy after a boot has every write that had finished before that boot.
  */
-import type { Call } from "../client/call";
-import type { Client } from "../client/client";
-import { nextKey } from "../client/recipes/names";
-import { prefixEnd } from "../client/store-calls";
-import { TIMEOUT_MS } from "../client/timing";
-import { DONE, KEY_NOT_FOUND } from "../reasons";
-import { NO_LEASE } from "../store/leases";
-import { Range } from "../store/range";
-import { Store } from "../store/store";
-import { type Calls, Request } from "./calls";
-import type { Host } from "./host";
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
+import { nextKey } from "../../client/recipes/names";
+import { prefixEnd } from "../../client/store-calls";
+import { TIMEOUT_MS } from "../../client/timing";
+import { DONE, KEY_NOT_FOUND } from "../../reasons";
+import { NO_LEASE } from "../../store/leases";
+import { Range } from "../../store/range";
+import { Store } from "../../store/store";
+import { type Calls, Request } from "../calls";
+import type { Host } from "../host";
 
 /** Far more turns than the longest command and the largest snapshot take. Only damaged flash reaches it. */
 const TURNS_MAX = 1000;
