@@ -1,0 +1,48 @@
+/** Reads the manifest.json of a user's project. It names the target as `"balsa": { "target": "esp32/esp32c6" }`. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { CHIP_NAMES, type ChipName } from "../../platform/hardware/chips";
+import { Refusal } from "../../platform/node/refusal";
+import { readText } from "../system/text-file";
+
+export interface Target {
+	/** A target of the Moddable SDK, such as "esp32/xiao_esp32c3". */
+	readonly target: string;
+	readonly chip: ChipName;
+}
+
+function refusal(folder: string, problem: string): Refusal {
+	return new Refusal("BAD_PROGRAM", `${join(folder, "manifest.json")} ${problem}`);
+}
+
+/** @returns an empty object if the folder has no manifest */
+export function manifestIn(folder: string): Readonly<Record<string, unknown>> {
+	const path = join(folder, "manifest.json");
+	try {
+		return existsSync(path) ? Object(JSON.parse(readText(path, "a manifest"))) : {};
+	} catch (error) {
+		throw refusal(folder, `is no manifest: ${(error as Error).message}. Correct it, and try again`);
+	}
+}
+
+/** A test has no SDK to look a target up in, but most targets have their chip in their name. */
+function chipInName(target: string): string | undefined {
+	if (target === "esp32" || target === "esp32/nodemcu") return "esp32";
+	const [model] = /(c3|c6|s3)(?!\d)(?=[^/]*\/?$)/.exec(target) ?? [];
+	return model && `esp32${model}`;
+}
+
+/**
+ * @returns undefined if the project names no target
+ * @throws Refusal BAD_PROGRAM
+ */
+export function targetIn(folder: string): Target | undefined {
+	const { balsa } = manifestIn(folder);
+	if (balsa === undefined) return undefined;
+	const { target, chip = chipInName(String(target)), ...others } = Object(balsa);
+	if (typeof target !== "string" || !/^esp32($|[/:].)/.test(target) || Object.keys(others).length > 0)
+		throw refusal(folder, 'must name its target in this form: "balsa": { "target": "esp32/esp32c6" }');
+	if (!CHIP_NAMES.includes(chip))
+		throw refusal(folder, `names no known chip for ${target}. Add "chip" beside "target": ${CHIP_NAMES.join(", ")}`);
+	return { target, chip };
+}
