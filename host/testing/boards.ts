@@ -14,7 +14,7 @@ import { preloading } from "./language/preloading";
 import type { ProfileName } from "./library";
 import { TestNetwork } from "./network";
 import { compileProgram, type Program, programPath } from "./program";
-import { catchingRejections, reported } from "./rejections";
+import { promises, reported, settled, watchingPromises } from "./promises";
 
 const SSID = "test";
 const CLUSTER = "5d1c0a7be2f94c36";
@@ -88,11 +88,6 @@ export const BOARDS_OPTIONS = Object.freeze({
 
 /** True while time passes. All boards of a process share the library, so only one `Boards` may run at a time. */
 let isAdvancing = false;
-
-/** Resolves when all pending promise callbacks have run. */
-function settled(): Promise<void> {
-	return new Promise((resolve) => process.nextTick(resolve));
-}
 
 /**
  * Evaluates a rule or a condition.
@@ -345,7 +340,7 @@ export class Boards {
 		const onRejection = (reason: unknown) => this.#onThrown("nobody has caught", reason);
 		isAdvancing = true;
 		try {
-			const isEarly = await catchingRejections(onRejection, () => this.#tick(isDone, this.nowMs + milliseconds));
+			const isEarly = await watchingPromises(onRejection, () => this.#tick(isDone, this.nowMs + milliseconds));
 			if (this.#failure !== null) throw this.#failure.error;
 			return isEarly;
 		} catch (error) {
@@ -358,16 +353,23 @@ export class Boards {
 	async #tick(isDone: () => boolean, endMs: number): Promise<boolean> {
 		const { network } = this;
 		await settled();
+		let settledChanges = promises.changes;
+		let reportedChanges = -1;
 		for (; !isDone(); network.nowMs += TICK_MS) {
 			if (network.nowMs >= endMs) return false;
 			network.deliver();
 			for (const board of network.boards) {
 				network.sender = board;
-				if (board.run()) await settled();
+				if (!board.run() || promises.changes === settledChanges) continue;
+				await settled();
+				settledChanges = promises.changes;
 			}
 			network.sender = null;
 			if (network.nowMs % RULE_MS === 0) this.#askRule();
-			if (network.nowMs % REJECTIONS_MS === 0) await reported();
+			if (network.nowMs % (promises.changes === reportedChanges ? WAIT_MS : REJECTIONS_MS) === 0) {
+				await reported();
+				settledChanges = reportedChanges = promises.changes;
+			}
 			if (this.#failure !== null) return false;
 		}
 		return true;

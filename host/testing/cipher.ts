@@ -1,11 +1,11 @@
 /**
  * The port `Cipher` for simulated boards. It produces the same bytes as platform/node/drivers/cipher.ts, but faster.
- * OpenSSL's CCM needs a new context for each frame, which would take half of a simulation's time. So this file builds
- * CCM (RFC 3610) from two long-lived contexts. It does not run in constant time: never use it for real keys.
+ * OpenSSL's CCM needs a new context for each frame, which would take most of a simulation's time. So this file builds
+ * CCM (RFC 3610) on aes.ts. It does not run in constant time: never use it for real keys.
  */
-import { type Cipher as Context, createCipheriv } from "node:crypto";
-import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
+import { type Cipher, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
+import { encrypt, expand } from "./aes";
 
 const BLOCK_BYTES = 16;
 const KEYS_MAX = 256;
@@ -15,115 +15,68 @@ const COUNTER_FLAGS = 0x01;
 const TAG_FLAGS = 0x19;
 const HEAD_FLAG = 0x40;
 
-function padded(bytes: number): number {
-	return Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
-}
-
-function blocksOf(bytes: number): Buffer {
-	return Buffer.allocUnsafe(padded(bytes)).fill(0);
-}
-
-function writeBlock(blocks: Buffer, at: number, flags: number, frame: Uint8Array, nonce: number, number: number): void {
-	blocks[at] = flags;
-	for (let i = 0; i < NONCE_BYTES; i++) blocks[at + 1 + i] = frame[nonce + i];
-	blocks.writeUInt16BE(number, at + 1 + NONCE_BYTES);
-}
-
-class Key {
-	readonly bytes: Uint8Array;
-	private readonly ecb: Context;
-	private readonly cbc: Context;
-	/**
-	 * The last block that `cbc` has produced. CBC chains it into the next block, so each new message cancels it first.
-	 */
-	private chain: Uint8Array = new Uint8Array(BLOCK_BYTES);
-
-	constructor(bytes: Uint8Array) {
-		this.bytes = bytes;
-		this.ecb = createCipheriv("aes-128-ecb", bytes, null);
-		this.cbc = createCipheriv("aes-128-cbc", bytes, this.chain);
-	}
-
-	/** @returns the key stream: a block for the tag, and then those for the text */
-	stream(frame: Uint8Array, nonce: number, length: number): Buffer {
-		const blocks = blocksOf(BLOCK_BYTES + length);
-		for (let at = 0; at < blocks.length; at += BLOCK_BYTES)
-			writeBlock(blocks, at, COUNTER_FLAGS, frame, nonce, at / BLOCK_BYTES);
-		return this.ecb.update(blocks);
-	}
-
-	/** @returns the tag before its encryption */
-	mac(
-		frame: Uint8Array,
-		headBytes: number,
-		nonce: number,
-		text: Uint8Array,
-		offset: number,
-		length: number,
-	): Uint8Array {
-		const textAt = BLOCK_BYTES + (headBytes === 0 ? 0 : padded(2 + headBytes));
-		const blocks = blocksOf(textAt + length);
-		writeBlock(blocks, 0, TAG_FLAGS | (headBytes === 0 ? 0 : HEAD_FLAG), frame, nonce, length);
-		if (headBytes > 0) blocks.writeUInt16BE(headBytes, BLOCK_BYTES);
-		for (let i = 0; i < headBytes; i++) blocks[BLOCK_BYTES + 2 + i] = frame[i];
-		for (let i = 0; i < length; i++) blocks[textAt + i] = text[offset + i];
-		for (let i = 0; i < BLOCK_BYTES; i++) blocks[i] ^= this.chain[i];
-		this.chain = this.cbc.update(blocks).subarray(-BLOCK_BYTES);
-		return this.chain;
-	}
-}
-
-function isAt(part: Uint8Array, bytes: Uint8Array, offset: number, length: number): boolean {
-	for (let i = 0; i < length; i++) if (part[i] !== bytes[offset + i]) return false;
-	return true;
-}
+const mac = new Int32Array(4);
+const stream = new Int32Array(4);
 
 function wordAt(bytes: Uint8Array, at: number): number {
-	return (bytes[at] << 16) | (bytes[at + 1] << 8) | bytes[at + 2];
+	return (bytes[at] << 24) | (bytes[at + 1] << 16) | (bytes[at + 2] << 8) | bytes[at + 3];
 }
 
-/** By their first bytes. */
-const keys = new Map<number, Key>();
+function byteOf(block: Int32Array, at: number): number {
+	return block[at >> 2] >> (24 - 8 * (at & 3));
+}
 
-function keyAt(bytes: Uint8Array, offset: number): Key {
-	const known = keys.get(wordAt(bytes, offset));
-	if (known !== undefined && isAt(known.bytes, bytes, offset, KEY_BYTES)) return known;
+/** The round keys, by the first bits of their key. */
+const keys = new Map<number, Int32Array>();
+
+function keyAt(bytes: Uint8Array, offset: number): Int32Array {
+	const name = wordAt(bytes, offset) >> 2;
+	let key = keys.get(name);
+	for (let i = 0; i < 4; i++) if (key !== undefined && key[i] !== wordAt(bytes, offset + 4 * i)) key = undefined;
+	if (key !== undefined) return key;
 	if (keys.size === KEYS_MAX) keys.clear();
-	const key = new Key(Uint8Array.from(bytes.subarray(offset, offset + KEY_BYTES)));
-	keys.set(wordAt(bytes, offset), key);
+	key = expand([0, 4, 8, 12].map((at) => wordAt(bytes, offset + at)));
+	keys.set(name, key);
 	return key;
 }
 
-/** A short frame that was sealed lately. Its receiver runs in the same process, and need not compute its text again. */
-class Sealed {
-	private key: Key | null = null;
-	private shape = 0;
-	private readonly frame = new Uint8Array(KEPT_BYTES);
-	private readonly text = new Uint8Array(KEPT_BYTES);
+/** Encrypts a block that consists of the flags, the nonce and a number. */
+function begin(key: Int32Array, block: Int32Array, flags: number, frame: Uint8Array, nonce: number, n: number): void {
+	block[0] = (flags << 24) | (wordAt(frame, nonce) >>> 8);
+	block[1] = wordAt(frame, nonce + 3);
+	block[2] = wordAt(frame, nonce + 7);
+	block[3] = (wordAt(frame, nonce + 9) << 16) | n;
+	encrypt(key, block);
+}
 
-	keep(
-		key: Key,
-		shape: number,
-		frame: Uint8Array,
-		end: number,
-		text: Uint8Array,
-		offset: number,
-		length: number,
-	): void {
-		this.key = key;
-		this.shape = shape;
-		for (let i = 0; i < end; i++) this.frame[i] = frame[i];
-		for (let i = 0; i < length; i++) this.text[i] = text[offset + i];
-	}
-
-	/** @returns null unless each byte of the frame is the same */
-	textOf(key: Key, shape: number, frame: Uint8Array, end: number): Uint8Array | null {
-		return key === this.key && shape === this.shape && isAt(this.frame, frame, 0, end) ? this.text : null;
+/** Adds bytes to the MAC, padded to whole blocks. @param filled the bytes that the first block has already */
+function absorb(key: Int32Array, bytes: Uint8Array, offset: number, length: number, filled: number): void {
+	for (let i = 0; i < length; ) {
+		const at = (filled + i) & (BLOCK_BYTES - 1);
+		const isWord = (at & 3) === 0 && i + 4 <= length;
+		mac[at >> 2] ^= isWord ? wordAt(bytes, offset + i) : bytes[offset + i] << (24 - 8 * (at & 3));
+		i += isWord ? 4 : 1;
+		if ((filled + i) % BLOCK_BYTES === 0 || i === length) encrypt(key, mac);
 	}
 }
 
-/** By the first byte of their tag. */
-const sealed = Array.from({ length: 256 }, () => new Sealed());
+/** A short frame that was sealed lately. Its receiver runs in the same process, and need not compute its text again. */
+interface Sealed {
+	key: Int32Array | null;
+	shape: number;
+	readonly frame: Uint8Array;
+	readonly text: Uint8Array;
+}
+
+/** A ring of the latest frames. */
+const sealed = Array.from(
+	{ length: 64 },
+	(): Sealed => ({ key: null, shape: 0, frame: new Uint8Array(KEPT_BYTES), text: new Uint8Array(KEPT_BYTES) }),
+);
+
+let newest = 0;
+/** By the first two bytes of a tag: where its frame is in the ring. */
+const indexes = new Uint8Array(2 ** 16);
 
 /** @returns one number for the layout of a frame; 0 for one that is not kept */
 function shapeOf(headBytes: number, nonce: number, at: number, length: number): number {
@@ -136,28 +89,34 @@ export const QUICK_CIPHER: Cipher = {
 
 	seal(keyBytes, keyOffset, target, headBytes, nonce, at, source, offset, length) {
 		const key = keyAt(keyBytes, keyOffset);
-		const stream = key.stream(target, nonce, length);
-		const tag = key.mac(target, headBytes, nonce, source, offset, length);
-		for (let i = 0; i < length; i++) target[at + i] = source[offset + i] ^ stream[BLOCK_BYTES + i];
-		for (let i = 0; i < SEAL_TAG_BYTES; i++) target[at + length + i] = tag[i] ^ stream[i];
+		begin(key, mac, TAG_FLAGS | (headBytes === 0 ? 0 : HEAD_FLAG), target, nonce, length);
+		mac[0] ^= headBytes << 16;
+		absorb(key, target, 0, headBytes, 2);
+		absorb(key, source, offset, length, 0);
+		begin(key, stream, COUNTER_FLAGS, target, nonce, 0);
+		for (let i = 0; i < SEAL_TAG_BYTES; i++) target[at + length + i] = byteOf(mac, i) ^ byteOf(stream, i);
+		for (let i = 0; i < length; i++) {
+			if (i % BLOCK_BYTES === 0) begin(key, stream, COUNTER_FLAGS, target, nonce, 1 + i / BLOCK_BYTES);
+			target[at + i] = source[offset + i] ^ byteOf(stream, i % BLOCK_BYTES);
+		}
 		const shape = shapeOf(headBytes, nonce, at, length);
-		if (shape !== 0)
-			sealed[target[at + length]].keep(key, shape, target, at + length + SEAL_TAG_BYTES, source, offset, length);
+		if (shape === 0) return;
+		newest = (newest + 1) % sealed.length;
+		indexes[wordAt(target, at + length) >>> 16] = newest;
+		const kept = sealed[newest];
+		const { frame, text } = kept;
+		kept.key = key;
+		kept.shape = shape;
+		for (let i = 0, end = at + length + SEAL_TAG_BYTES; i < end; i++) frame[i] = target[i];
+		for (let i = 0; i < length; i++) text[i] = source[offset + i];
 	},
 
 	open(keyBytes, keyOffset, bytes, headBytes, nonce, at, length, to) {
-		const key = keyAt(keyBytes, keyOffset);
-		const shape = shapeOf(headBytes, nonce, at, length);
-		const text = sealed[bytes[at + length]].textOf(key, shape, bytes, at + length + SEAL_TAG_BYTES);
-		if (text !== null) {
-			for (let i = 0; i < length; i++) bytes[to + i] = text[i];
-			return true;
-		}
-		const stream = key.stream(bytes, nonce, length);
-		for (let i = 0; i < length; i++) stream[BLOCK_BYTES + i] ^= bytes[at + i];
-		const tag = key.mac(bytes, headBytes, nonce, stream, BLOCK_BYTES, length);
-		for (let i = 0; i < SEAL_TAG_BYTES; i++) if ((tag[i] ^ stream[i]) !== bytes[at + length + i]) return false;
-		for (let i = 0; i < length; i++) bytes[to + i] = stream[BLOCK_BYTES + i];
+		const { frame, key, shape, text } = sealed[indexes[wordAt(bytes, at + length) >>> 16]];
+		let isKept = key === keyAt(keyBytes, keyOffset) && shape === shapeOf(headBytes, nonce, at, length);
+		for (let i = 0, end = at + length + SEAL_TAG_BYTES; isKept && i < end; i++) isKept = frame[i] === bytes[i];
+		if (!isKept) return NODE_CIPHER.open(keyBytes, keyOffset, bytes, headBytes, nonce, at, length, to);
+		for (let i = 0; i < length; i++) bytes[to + i] = text[i];
 		return true;
 	},
 };

@@ -32,7 +32,7 @@ export class TestNetwork extends Air {
 		// The chips are the first devices.
 		for (let at = boards.length; at < devices.length; at++) devices[at].hear(datagram);
 		for (const board of boards) {
-			if (sender !== null && apart.has(board) !== apart.has(sender)) continue;
+			if (apart.size > 0 && sender !== null && apart.has(board) !== apart.has(sender)) continue;
 			const isHealthy = links.size === 0 && this.lossPerMille === 0;
 			const delayMs = isHealthy ? 0 : this.delayMs(links.get(sender) ?? HEALTHY, links.get(board) ?? HEALTHY);
 			if (delayMs === 0) board.chip.hear(datagram);

@@ -1,11 +1,20 @@
-/** On a board, a rejection that nobody catches is a line on the console. In Node.js it would end the process. */
+/** Lets the promises of a simulated board run in its own turn, and catches their rejections. */
 import { setImmediate } from "node:timers/promises";
+import { promiseHooks } from "node:v8";
+
+/** Counts the promises that are made or settled. Most turns do neither, and need not wait for `settled`, which is slow. */
+export const promises = { changes: 0 };
+
+function count(): void {
+	promises.changes++;
+}
 
 /**
- * Takes the uncaught rejections away from Node.js and from the test runner while some work runs.
+ * Counts promises while some work runs, and takes the uncaught rejections away from Node.js and from the test runner.
+ * On a board, such a rejection is a line on the console. In Node.js it would end the process.
  * @param work must await `reported` now and then
  */
-export async function catchingRejections<Result>(
+export async function watchingPromises<Result>(
 	onRejection: (reason: unknown) => void,
 	work: () => Promise<Result>,
 ): Promise<Result> {
@@ -13,9 +22,11 @@ export async function catchingRejections<Result>(
 	// The program may still await a promise in a later turn, which Node.js would warn of.
 	if (process.listenerCount("rejectionHandled") === 0) process.on("rejectionHandled", () => {});
 	process.removeAllListeners("unhandledRejection").on("unhandledRejection", onRejection);
+	const stopCounting = promiseHooks.createHook({ init: count, settled: count });
 	try {
 		return await work();
 	} finally {
+		stopCounting();
 		await reported();
 		process.off("unhandledRejection", onRejection);
 		for (const listener of others) process.on("unhandledRejection", listener);
@@ -25,4 +36,9 @@ export async function catchingRejections<Result>(
 /** Resolves when Node.js has reported the rejections so far, which it does only between its own tasks. */
 export function reported(): Promise<void> {
 	return setImmediate();
+}
+
+/** Resolves when all pending promise callbacks have run. */
+export function settled(): Promise<void> {
+	return new Promise((resolve) => process.nextTick(resolve));
 }
