@@ -11,7 +11,13 @@ import type { Output } from "../../terminal/output";
 /** The Moddable SDK compiles Balsa's modules with the project's compiler. These are the versions of our package.json. */
 const TOOLS = { "@moddable/typings": "5.6.0", typescript: "7.0.2" };
 const PACKAGE = `balsa-${VERSION}.tgz`;
+const TARGET = "esp32/esp32c6";
+const ENTITIES = "entities.json";
 const TEST = "node --test main.test.mjs";
+
+function read(file: string): string {
+	return readFileSync(join(ROOT, "examples/pump", file), "utf8");
+}
 
 function json(value: object): string {
 	return `${JSON.stringify(value, null, "\t")}\n`;
@@ -19,13 +25,17 @@ function json(value: object): string {
 
 /** @returns by name, the files that make the application. The project must have none of them yet */
 function applicationFiles(name: string, main: string): Record<string, string> {
-	const read = (file: string) => readFileSync(join(ROOT, "examples/pump", file), "utf8");
 	const include = ["./node_modules/balsa/manifest-application.json"];
 	return {
 		// The pump is also strict TypeScript. Its test stays JavaScript, which Node.js 20 runs as it is.
 		[main]: read("main.js"),
 		"main.test.mjs": read("main.test.mjs").replaceAll("main.js", main),
-		"manifest.json": json({ ...JSON.parse(read("manifest.json")), build: { NAME: name }, include }),
+		"manifest.json": json({
+			...JSON.parse(read("manifest.json")),
+			build: { NAME: name },
+			include,
+			balsa: { target: TARGET },
+		}),
 	};
 }
 
@@ -93,6 +103,11 @@ function write(given: string, main: string, output: Output): void {
 		? [...installs, TEST, `npx balsa start --app ${main}`]
 		: ["npm install", "npm test", "npm start"];
 	output.out(`wrote ${files.map(([file]) => file).join(", ")}. Next, in ${folder}:\n  ${steps.join("\n  ")}\n`);
+	if (has(ENTITIES)) return;
+	writeFileSync(join(folder, ENTITIES), read(ENTITIES), { flag: "wx" });
+	output.out(
+		`${ENTITIES} gives the pump a switch. To see it, run in a second terminal:\n  npx balsa view --allow-writes\n`,
+	);
 }
 
 export function addNewCommand(balsa: Command, output: Output): void {
