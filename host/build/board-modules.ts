@@ -3,6 +3,8 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { BuildOptions, Plugin } from "esbuild";
 import * as recipes from "../../core/application/recipes/all";
+import { ANY_CHIP, CHIP_MODELS } from "../../platform/hardware/chips";
+import { targetIn } from "./project";
 
 /** By name of a module that the host provides: the names of its exports. */
 export type Exported = Readonly<Record<string, readonly string[]>>;
@@ -15,7 +17,7 @@ const PROVIDED: Exported = Object.freeze({
 });
 
 /** By name in the SDK: the file in platform/hardware/modules that is bundled with the program in its place. */
-const SIMULATED: Readonly<Record<string, string>> = Object.freeze({
+export const SIMULATED: Readonly<Record<string, string>> = Object.freeze({
 	"pins/digital": "pins-digital",
 	time: "time",
 	sntp: "sntp",
@@ -37,7 +39,7 @@ export function sourceRoot(folder = import.meta.dirname): string {
 }
 
 /** @returns the file beside a program with its simulated devices, such as main.devices.ts; undefined if it has none */
-function devicesOf(mainFile: string): string | undefined {
+export function devicesOf(mainFile: string): string | undefined {
 	return [".js", ".ts"].map((suffix) => `${mainFile.replace(/\.\w+$/, "")}.devices${suffix}`).find(existsSync);
 }
 
@@ -50,6 +52,7 @@ export function bootOf(mainFile: string): string {
 
 function providing(exported: Exported, hardware: string, mainFile: string): Plugin {
 	const folder = dirname(mainFile);
+	const chip = targetIn(folder)?.chip;
 	const namespace = "board";
 	// Without side effects, a module whose global the program never names stays out of the bundle.
 	const simulated = (name: string) => ({ path: join(hardware, `${name}.ts`), sideEffects: false });
@@ -62,10 +65,13 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 				if (dirname(importer) === hardware)
 					return path === "./wiring" ? { namespace, path, sideEffects: false } : simulated(path);
 				if (Object.hasOwn(exported, path)) return { namespace, path };
-				// Her own time.js comes first, as it does in a manifest.
+				// The project's own time.js comes first, as it does in a manifest.
 				const isOwn = [".js", ".ts"].some((suffix) => existsSync(join(folder, path + suffix)));
 				return Object.hasOwn(SIMULATED, path) && !isOwn ? simulated(SIMULATED[path]) : undefined;
 			});
+			builder.onLoad({ filter: /hardware.modules.chip\.ts$/ }, () => ({
+				contents: `export default ${JSON.stringify(chip ? CHIP_MODELS[chip] : ANY_CHIP)};`,
+			}));
 			builder.onLoad({ filter: /./, namespace: "devices" }, () => ({
 				contents: `import connect from ${JSON.stringify(devicesOf(mainFile))}; connect($provided["./wiring"].default);`,
 				resolveDir: folder,

@@ -1,5 +1,5 @@
 /** Reads the manifest.json of a user's project. It names the target as `"balsa": { "target": "esp32/esp32c6" }`. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHIP_NAMES, type ChipName } from "../../platform/hardware/chips";
 import { Refusal } from "../../platform/node/refusal";
@@ -37,6 +37,9 @@ function chipInName(target: string): string | undefined {
  * @throws Refusal BAD_PROGRAM
  */
 export function targetIn(folder: string): Target | undefined {
+	const path = join(folder, "manifest.json");
+	// An emulated board and `balsa serve` need no manifest, so a file that names no target need not be valid.
+	if (!existsSync(path) || !readFileSync(path, "latin1").replaceAll("\0", "").includes('"balsa"')) return undefined;
 	const { balsa } = manifestIn(folder);
 	if (balsa === undefined) return undefined;
 	const { target, chip = chipInName(String(target)), ...others } = Object(balsa);

@@ -1,9 +1,10 @@
 /**
  * What is connected to a simulated board: the levels at its pins, and the devices on its buses.
  *
- *   her program ── modules/* (the SDK's classes) ── Wiring ── a test, an emulated board or `balsa serve`
+ *   the program ── modules/* (the SDK's classes) ── Wiring ── a test, an emulated board or `balsa serve`
  *
- * The modules are bundled with her program, so each boot has new ones, and a module that she does not import takes no memory.
+ * The modules are bundled with the program, so each boot has new ones, and a module that it does not import takes no memory.
+ * They keep their state in plain objects and arrays, so that they can also be preloaded.
  */
 import type { Timers } from "./timers";
 
@@ -13,6 +14,8 @@ export interface I2CDevice {
 	write?(bytes: Uint8Array): void;
 	/** @returns the bytes of one read */
 	read?(count: number): ArrayLike<number>;
+	/** While this is true, the bus hangs: each call blocks the board until its timeout of 400 ms, and then fails. */
+	readonly holdsBus?: boolean;
 }
 
 /** A simulated device at a serial port. It answers with `sendSerial`. */
@@ -29,6 +32,12 @@ export interface Platform {
 	ticks(): number;
 	/** The true time, in milliseconds since 1970. */
 	dateMs(): number;
+	/** What the clock shows until the program sets it. By default the true time. */
+	unsetMs?(): number;
+	/** The program has set the clock, or has read the time of day or the date from it. */
+	onClock?(use: "set" | "read"): void;
+	/** The total time for which the board's JavaScript could not run. */
+	blockedMs?(): number;
 	/** Seconds east of UTC at a time, until the program sets a time zone. By default 0. */
 	zoneSeconds?(dateMs: number): number;
 	/** True if a time server can be reached. By default it always can. */
@@ -39,6 +48,8 @@ export interface Platform {
 	onJobOutput?(pin: number, offLevel: number): void;
 	/** The program has done something that a chip accepts in silence, and that cannot have been meant. */
 	onMistake(explanation: string): void;
+	/** Something has gone wrong that a correct program may be prepared for. */
+	onWarning?(explanation: string): void;
 }
 
 /** What simulated devices see of a board. A board of `balsa/testing` has it too. */
@@ -78,6 +89,11 @@ export class Wiring implements Connections {
 
 	constructor(platform: Platform) {
 		this.platform = platform;
+	}
+
+	/** What `Date` needs. Unlike the hardware, a module may use it while it is preloaded. */
+	get calendar(): Pick<Platform, "dateMs" | "onClock" | "ticks" | "unsetMs" | "zoneSeconds"> {
+		return this.platform;
 	}
 
 	/** Forgets what the program has done, as a boot does. Inputs and devices stay. */
@@ -141,6 +157,10 @@ export class Wiring implements Connections {
 	/** Stops driving a pin. It then counts as low, as with the pull-down resistor that the tutorial asks for. */
 	release(number: number): void {
 		if (this.duty(number) > 0) this.drive(number, 0);
+	}
+
+	get isI2CHeld(): boolean {
+		return [...this.#i2cDevices.values()].some((device) => device?.holdsBus);
 	}
 
 	i2cDevice(address: number): I2CDevice | null {

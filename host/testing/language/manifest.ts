@@ -1,21 +1,14 @@
 /** The manifest.json beside a program says what its image will have. */
-import { existsSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname } from "node:path";
 import type { Plugin } from "esbuild";
-import { readText } from "../../system/text-file";
+import { manifestIn } from "../../build/project";
 
 /** esbuild names each file of a bundle in a comment. These stand in for the modules that manifest-io.json brings. */
 const OF_IO = /^\s*\/\/ .*hardware\/modules\/(analog|digital|i2c|provider|pwm|serial|smbus|sntp)\.ts$/m;
 
 /** @returns a list of the manifest beside a program; empty if there is no manifest */
 export function listedBeside(mainFile: string, list: "include" | "preload"): string[] {
-	const path = join(dirname(mainFile), "manifest.json");
-	if (!existsSync(path)) return [];
-	try {
-		return [JSON.parse(readText(path, "a manifest"))[list] ?? []].flat();
-	} catch (error) {
-		throw new Error(`${path} is no manifest: ${(error as Error).message}. Correct it, and run the test again`);
-	}
+	return [manifestIn(dirname(mainFile))[list] ?? []].flat() as string[];
 }
 
 /**

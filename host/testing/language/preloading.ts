@@ -1,7 +1,7 @@
 /**
  * What the SDK's linker does to the modules that a manifest preloads. It runs their top level on the build machine, where no
  * hardware is, and puts what they made into flash. A board copies a plain object or an array to RAM when it changes one, but
- * it cannot change a map, a set, a buffer, a function or a regular expression (xslSlot.c).
+ * it cannot change a map, a set, a date, a buffer, a function or a regular expression (xslSlot.c).
  */
 import { basename, dirname, extname, join } from "node:path";
 import { type Plugin, transform } from "esbuild";
@@ -83,9 +83,15 @@ export class Flash {
 	/** @returns the object for the program, which a preloaded module cannot use at its top level */
 	guarded<Target extends object>(target: Target, what: string): Target {
 		const get = (_: Target, name: string | symbol) => {
-			this.refuse(what);
 			const member = Reflect.get(target, name);
-			return typeof member === "function" ? member.bind(target) : member;
+			if (typeof member !== "function") {
+				if (name !== "calendar") this.refuse(what);
+				return member;
+			}
+			return (...given: unknown[]) => {
+				this.refuse(what);
+				return member.apply(target, given);
+			};
 		};
 		return new Proxy(target, { get });
 	}
@@ -106,15 +112,19 @@ export class Flash {
 		const properties = Object.values(Object.getOwnPropertyDescriptors(value));
 		const items = value instanceof Map || value instanceof Set ? [...value.values()] : [];
 		for (const inner of [...properties.map((property) => property.value), ...items]) this.#freeze(inner, name);
-		if ([Map, Set, WeakMap, WeakSet].some((kind) => value instanceof kind))
-			for (const method of ["set", "add", "delete", "clear"])
-				Reflect.defineProperty(value as object, method, {
-					value() {
-						throw readOnly(name);
-					},
-				});
-		else if (typeof value === "function" || value instanceof RegExp) Object.freeze(value);
+		for (const method of mutatorsOf(value))
+			Reflect.defineProperty(value as object, method, {
+				value() {
+					throw readOnly(name);
+				},
+			});
+		if (typeof value === "function" || value instanceof RegExp) Object.freeze(value);
 	}
+}
+
+function mutatorsOf(value: unknown): string[] {
+	if (value instanceof Date) return Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"));
+	return [Map, Set, WeakMap, WeakSet].some((kind) => value instanceof kind) ? ["set", "add", "delete", "clear"] : [];
 }
 
 function readOnly(name: string): TypeError {

@@ -1,4 +1,7 @@
 /** The SDK's module `embedded:io/analog`, as its _analog.c behaves on an ESP32. */
+
+import chip from "./chip";
+import { choiceOf, isAmong, MODES } from "./gpio";
 import { freePin, giveBack, Io, type Options, take } from "./io";
 import wiring from "./wiring";
 
@@ -9,7 +12,23 @@ const FULL_SCALES: Readonly<Record<number, number>> = { 0: 0.95, 2.5: 1.25, 6: 1
 
 interface AnalogOptions extends Options {
 	readonly pin: number;
-	readonly esp32?: { readonly attenuation?: number };
+	readonly esp32?: { readonly attenuation?: number; readonly calibrated?: boolean };
+}
+
+/** By pin: the full scale of each open input that is calibrated. */
+const calibrated: Record<number, number> = {};
+
+/** Two pins with the same result share a converter on each chip that can measure both. */
+function converterOf(pin: number): number {
+	return Number(pin > 10) + Number(pin >= 32);
+}
+
+/** The SDK calibrates each converter once, for the attenuation of its first input. */
+function calibrate(pin: number, fullScale: number): void {
+	for (const other of Object.keys(calibrated).map(Number))
+		if (converterOf(other) === converterOf(pin) && calibrated[other] !== fullScale)
+			wiring.platform.onMistake(`pin ${pin} would read wrong on a chip; give it the attenuation of pin ${other}`);
+	calibrated[pin] = fullScale;
 }
 
 export default class Analog extends Io {
@@ -18,13 +37,17 @@ export default class Analog extends Io {
 
 	constructor(options: AnalogOptions) {
 		super(options, "number");
-		const pin = freePin(options.pin);
-		// These are the pins that have a converter on at least one chip of the family.
-		if (pin > 20 && !(pin >= 25 && pin <= 27) && !(pin >= 32 && pin <= 39))
-			throw new RangeError(`not analog pin: no ESP32 can measure pin ${pin}; a C6 has pins 0 to 6 for that`);
+		const pin = freePin(options.pin, MODES.Input);
+		if (!isAmong(chip.analogPins, pin))
+			throw new RangeError(
+				chip.name
+					? `not analog pin: pin ${pin} has no converter that works beside Wi-Fi; ${choiceOf(chip.analogPins)}`
+					: `not analog pin: no ESP32 can measure pin ${pin}; a C6 has pins 0 to 6 for that`,
+			);
 		this.#pin = pin;
 		this.#fullScale = FULL_SCALES[options.esp32?.attenuation ?? 12];
 		if (this.#fullScale === undefined) throw new RangeError("bad attenuation: it must be 0, 2.5, 6 or 12");
+		if (options.esp32?.calibrated ?? true) calibrate(pin, this.#fullScale);
 		take(pin);
 	}
 
@@ -38,6 +61,7 @@ export default class Analog extends Io {
 	}
 
 	protected onClose(): void {
+		delete calibrated[this.#pin];
 		giveBack(this.#pin);
 	}
 }

@@ -2,7 +2,7 @@
 import wiring from "./wiring";
 
 export const clock = {
-	/** The time at tick 0. With null, the clock follows the true time. */
+	/** The time at tick 0. With null, the clock is the platform's. */
 	bootMs: null as number | null,
 	/** Seconds east of UTC. With null, the zone is the platform's. */
 	zoneSeconds: null as number | null,
@@ -10,7 +10,10 @@ export const clock = {
 };
 
 export function nowMs(): number {
-	return Math.floor(clock.bootMs === null ? wiring.platform.dateMs() : clock.bootMs + wiring.platform.ticks());
+	const { calendar } = wiring;
+	return Math.floor(
+		clock.bootMs === null ? (calendar.unsetMs?.() ?? calendar.dateMs()) : clock.bootMs + calendar.ticks(),
+	);
 }
 
 export function setNowMs(dateMs: number): void {
@@ -19,5 +22,5 @@ export function setNowMs(dateMs: number): void {
 
 /** @returns what local time is ahead of UTC at a time */
 export function zoneMs(dateMs: number): number {
-	return 1000 * ((clock.zoneSeconds ?? wiring.platform.zoneSeconds?.(dateMs) ?? 0) + clock.dstSeconds);
+	return 1000 * ((clock.zoneSeconds ?? wiring.calendar.zoneSeconds?.(dateMs) ?? 0) + clock.dstSeconds);
 }

@@ -1,10 +1,20 @@
 /** `Date` with the board's clock and time zone, in place of those of the machine that runs the program. */
 import { nowMs, zoneMs } from "./clock";
+import wiring from "./wiring";
 
 const EngineDate = globalThis.Date;
+const DAY_MS = 86_400_000;
 const FIELDS = ["FullYear", "Month", "Date", "Day", "Hours", "Minutes", "Seconds", "Milliseconds"] as const;
 /** A date with a time and without a zone, which means local time. */
 const LOCAL_TEXT = /^[-+\d]+T[\d:.]+$/;
+
+/** The program's last reading of the clock. */
+const last = { readMs: Number.NaN };
+
+/** Tells the platform if the program goes by the clock. It may have added a time zone of its own. */
+function noteUse(date: Date): void {
+	if (Math.abs(date.getTime() - last.readMs) < DAY_MS) wiring.calendar.onClock?.("read");
+}
 
 /** @returns a date whose UTC fields are the local fields of the given one */
 function shifted(date: Date): Date {
@@ -18,13 +28,14 @@ function unshifted(localMs: number): number {
 
 class LocalDate extends EngineDate {
 	constructor(...given: unknown[]) {
-		if (given.length === 0) super(nowMs());
+		if (given.length === 0) super(LocalDate.now());
 		else if (given.length > 1) super(unshifted(EngineDate.UTC(...(given as [number, number]))));
 		else super(typeof given[0] === "string" ? LocalDate.parse(given[0]) : (given[0] as number));
 	}
 
 	static override now(): number {
-		return nowMs();
+		last.readMs = nowMs();
+		return last.readMs;
 	}
 
 	static override parse(text: string): number {
@@ -55,7 +66,7 @@ class LocalDate extends EngineDate {
 }
 
 function define(name: string, value: (this: Date, ...values: number[]) => unknown): void {
-	Object.defineProperty(LocalDate.prototype, name, { value });
+	Object.defineProperty(LocalDate.prototype, name, { value, configurable: true });
 }
 
 for (const field of FIELDS) {
@@ -66,6 +77,17 @@ for (const field of FIELDS) {
 		define(`set${field}`, function (...values) {
 			return this.setTime(unshifted(shifted(this)[`setUTC${field}`](...(values as [number]))));
 		});
+}
+// The year is not among these, because a program reads it to learn whether the clock is set.
+for (const name of [
+	...["Month", "Date", "Day", "Hours"].flatMap((field) => [`get${field}`, `getUTC${field}`]),
+	...["setHours", "toISOString", "toDateString", "toTimeString"],
+]) {
+	const method = Reflect.get(LocalDate.prototype, name);
+	define(name, function (...values) {
+		noteUse(this);
+		return method.apply(this, values);
+	});
 }
 // XS has no locales.
 for (const part of ["", "Date", "Time"] as const)

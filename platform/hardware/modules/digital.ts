@@ -1,4 +1,6 @@
 /** The SDK's module `embedded:io/digital`, as its digitalbank.c behaves on an ESP32. */
+
+import chip from "./chip";
 import { isMode, MODES } from "./gpio";
 import { freePin, giveBack, Io, type Options, take } from "./io";
 import wiring from "./wiring";
@@ -29,7 +31,7 @@ export default class Digital extends Io {
 	constructor(options: DigitalOptions) {
 		super(options, "number");
 		const { edge = 0, initialValue = 0, mode, onReadable } = options;
-		this.#pin = freePin(options.pin);
+		this.#pin = freePin(options.pin, mode);
 		if (!isMode(mode)) throw new RangeError("invalid mode: give one such as Digital.Output");
 		this.#mode = mode;
 		this.#inversion = options.activeLow ? 1 : 0;
@@ -72,7 +74,9 @@ export default class Digital extends Io {
 
 	protected onClose(): void {
 		wiring.listeners.delete(this.#listener);
-		wiring.release(this.#pin);
+		// The SDK calls gpio_reset_pin, which turns the pull-up on. `setPin` can stand for a stronger pull-down.
+		if (chip.name && this.#mode >= MODES.Output) wiring.drive(this.#pin, wiring.level(this.#pin, true));
+		else wiring.release(this.#pin);
 		giveBack(this.#pin);
 	}
 }

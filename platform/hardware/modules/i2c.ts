@@ -1,5 +1,6 @@
 /** The SDK's module `embedded:io/i2c`, as its _i2c.c behaves on an ESP32. */
 import type { I2CDevice } from "../wiring";
+import chip from "./chip";
 import { type Bytes, bytesOf, checkRange, freePin, giveBack, Io, type Options, take } from "./io";
 import wiring from "./wiring";
 
@@ -8,14 +9,29 @@ export interface I2COptions extends Options {
 	readonly clock: number;
 	readonly address: number;
 	readonly hz: number;
+	readonly port?: number;
+	/** In milliseconds; -1 waits forever. */
+	readonly timeout?: number;
 }
 
-const opened = new Set<I2C>();
+const TIMEOUT_MS = 400;
+const PROBE_MS = 1000;
+
+const opened: I2C[] = [];
+
+/** While the bus hangs, a call blocks the whole board until its timeout. */
+function timesOut(timeoutMs: number): boolean {
+	if (!wiring.isI2CHeld) return false;
+	if (timeoutMs < 0) wiring.platform.onMistake("the I2C bus hangs, so a chip would block forever; give a timeout");
+	wiring.platform.timers.delay(timeoutMs);
+	return true;
+}
 
 export default class I2C extends Io {
 	readonly #data: number;
 	readonly #clock: number;
 	readonly #address: number;
+	readonly #timeoutMs: number;
 
 	constructor(options: I2COptions) {
 		super(options, "buffer");
@@ -25,11 +41,13 @@ export default class I2C extends Io {
 		this.#clock = Number(options.clock);
 		this.#address = checkRange(options.address | 0, "address", 0, 127);
 		checkRange(options.hz | 0, "hz", 1, 20_000_000);
+		checkRange(Number(options.port) | 0, "port", 0, chip.i2cBuses - 1);
+		this.#timeoutMs = options.timeout ?? TIMEOUT_MS;
 		const others = this.#onSameBus();
 		if (others.length === 0) take(freePin(options.data), freePin(options.clock));
 		if (others.some((other) => other.#address === this.#address))
 			throw new RangeError("duplicate address: this device is open already; close it first");
-		opened.add(this);
+		opened.push(this);
 	}
 
 	/** @param into a buffer to fill, or a number of bytes @returns the number of bytes in the first case, else a new buffer */
@@ -41,7 +59,7 @@ export default class I2C extends Io {
 	write(buffer: Bytes): number | undefined {
 		const bytes = bytesOf(buffer).slice();
 		this.checkOpen();
-		if (bytes.length === 0) return wiring.i2cDevice(this.#address) === null ? 1 : undefined;
+		if (bytes.length === 0) return timesOut(PROBE_MS) || wiring.i2cDevice(this.#address) === null ? 1 : undefined;
 		this.#ask("write", (device) => device.write?.(bytes));
 		return undefined;
 	}
@@ -64,6 +82,7 @@ export default class I2C extends Io {
 		this.checkOpen();
 		const device = wiring.i2cDevice(this.#address);
 		const subject = `${verb} failed: the I2C address 0x${this.#address.toString(16)}`;
+		if (timesOut(this.#timeoutMs)) throw new Error(`${subject} has not answered in time, because the bus hangs`);
 		if (device === null) throw new Error(`${subject} has no simulated device; connect one with attachI2C`);
 		try {
 			return question(device);
@@ -73,11 +92,11 @@ export default class I2C extends Io {
 	}
 
 	#onSameBus(): I2C[] {
-		return [...opened].filter((other) => other.#data === this.#data && other.#clock === this.#clock);
+		return opened.filter((other) => other.#data === this.#data && other.#clock === this.#clock);
 	}
 
 	protected onClose(): void {
-		opened.delete(this);
+		opened.splice(opened.indexOf(this), 1);
 		if (this.#onSameBus().length === 0) giveBack(this.#data, this.#clock);
 	}
 }

@@ -1,5 +1,5 @@
 /** What the classes of ECMA-419 have in common (builtinCommon.c of the SDK). */
-import { checkedPin } from "./gpio";
+import { checkedPin, MODES } from "./gpio";
 
 export interface Options {
 	readonly format?: string;
@@ -8,22 +8,22 @@ export interface Options {
 
 export type Bytes = ArrayBufferLike | ArrayBufferView;
 
-/** The pins of open objects. */
-const taken = new Set<number>();
+/** By pin: true while an open object uses it. */
+const taken: Record<number, boolean> = {};
 
 /** @returns the number of a pin that no open object uses */
-export function freePin(given: unknown): number {
-	const pin = checkedPin(given);
-	if (taken.has(pin)) throw new Error(`in use: pin ${pin} is open already; close it first, or choose another`);
+export function freePin(given: unknown, mode: number = MODES.Output): number {
+	const pin = checkedPin(given, mode);
+	if (taken[pin]) throw new Error(`in use: pin ${pin} is open already; close it first, or choose another`);
 	return pin;
 }
 
 export function take(...pins: number[]): void {
-	for (const pin of pins) taken.add(pin);
+	for (const pin of pins) taken[pin] = true;
 }
 
 export function giveBack(...pins: number[]): void {
-	for (const pin of pins) taken.delete(pin);
+	for (const pin of pins) taken[pin] = false;
 }
 
 /** @returns a view of the same memory. As in the SDK, an array or a text is refused */

@@ -3,15 +3,15 @@ import { checkedPin, isMode, MODES } from "./gpio";
 import wiring from "./wiring";
 
 /** By pin. The mode belongs to the pin, and not to an object: the last one that sets it decides for all. */
-const modes = new Map<number, number>();
+const modes: Record<number, number> = {};
 
 function isOutput(pin: number): boolean {
-	return (modes.get(pin) ?? MODES.Input) >= MODES.Output;
+	return (modes[pin] ?? MODES.Input) >= MODES.Output;
 }
 
 function setMode(pin: number, mode: number): void {
 	if (!isMode(mode)) throw new Error(`there is no mode ${mode}; give one such as Digital.Output`);
-	modes.set(pin, mode);
+	modes[checkedPin(pin, mode)] = mode;
 	if (isOutput(pin)) wiring.drive(pin, 0);
 	else wiring.release(pin);
 }
@@ -45,8 +45,8 @@ export default class Digital {
 	}
 
 	static write(given: number, value: number): void {
-		const pin = checkedPin(given);
-		modes.set(pin, MODES.Output);
+		const pin = checkedPin(given, MODES.Output);
+		modes[pin] = MODES.Output;
 		wiring.drive(pin, value | 0 ? 1 : 0);
 	}
 
@@ -56,7 +56,7 @@ export default class Digital {
 
 	read(): number {
 		const pin = this.#open();
-		if (!isOutput(pin)) return wiring.level(pin, modes.get(pin) === MODES.InputPullUp);
+		if (!isOutput(pin)) return wiring.level(pin, modes[pin] === MODES.InputPullUp);
 		wiring.platform.onMistake(`pin ${pin} is an output, which always reads 0 on a chip; keep its level in a variable`);
 		return 0;
 	}

@@ -1,5 +1,6 @@
-/** The global `device` and the module `embedded:provider/builtin`, with the default pins of the target esp32/esp32c6. */
+/** The global `device` and the module `embedded:provider/builtin`, with the default pins of the chip's plain target. */
 import Analog from "./analog";
+import chip from "./chip";
 import Digital from "./digital";
 import I2C from "./i2c";
 import PWM from "./pwm";
@@ -8,8 +9,8 @@ import SMBus from "./smbus";
 
 export default {
 	io: { Analog, Digital, I2C, PWM, Serial, SMBus },
-	Analog: { default: { io: Analog, pin: 0 } },
-	I2C: { default: { io: I2C, data: 6, clock: 7 } },
-	Serial: { default: { io: Serial, port: 0, receive: 17, transmit: 16 } },
-	pin: { button: 9 },
+	Analog: { default: { io: Analog, ...chip.defaults.analog } },
+	I2C: { default: { io: I2C, ...chip.defaults.i2c } },
+	Serial: { default: { io: Serial, ...chip.defaults.serial } },
+	pin: chip.defaults.pin,
 };

@@ -1,13 +1,13 @@
 /** The SDK's module `embedded:io/pwm`, as its _pwm.c behaves on an ESP32. */
+
+import chip from "./chip";
 import { checkRange, freePin, giveBack, Io, type Options, take } from "./io";
 import wiring from "./wiring";
 
-/** The SDK uses four of the chip's channels. */
+/** manifest-io.json gives the SDK four of the chip's channels. */
 const CHANNELS = 4;
 /** The counter needs this clock for `hz` cycles of 2 ** `resolution` steps. */
 const CLOCK_HZ_MAX = 80_000_000;
-/** The lowest frequency of an ESP32 or C6, for resolutions from 8 bits on. */
-const LOWEST_HZ = [65, 33, 17, 9, 5, 3, 2];
 
 interface PwmOptions extends Options {
 	readonly pin?: number;
@@ -17,7 +17,7 @@ interface PwmOptions extends Options {
 	readonly from?: PWM;
 }
 
-let channels = 0;
+const channels = { open: 0 };
 
 export default class PWM extends Io {
 	readonly #pin: number;
@@ -30,12 +30,13 @@ export default class PWM extends Io {
 		super(options, "number");
 		const { from, hz = from?.hz ?? 1024, resolution = from?.resolution ?? 10 } = options;
 		this.#pin = from ? from.#pin : freePin(options.pin);
-		this.#resolution = checkRange(resolution | 0, "resolution", 1, 20);
+		this.#resolution = checkRange(resolution | 0, "resolution", 1, chip.pwmBits);
 		const highestHz = Math.floor(CLOCK_HZ_MAX / 2 ** this.#resolution);
-		this.#hz = checkRange(hz | 0, "hz for this resolution", LOWEST_HZ[this.#resolution - 8] ?? 1, highestHz);
-		if (!from && channels === CHANNELS) throw new Error(`no ledc channel: only ${CHANNELS} PWM outputs can be open`);
+		this.#hz = checkRange(hz | 0, "hz for this resolution", chip.pwmLowestHz[this.#resolution - 8] ?? 1, highestHz);
+		if (!from && channels.open === CHANNELS)
+			throw new Error(`no ledc channel: only ${CHANNELS} PWM outputs can be open`);
 		from?.close();
-		channels++;
+		channels.open++;
 		take(this.#pin);
 		this.#drive(from ? from.#steps : 0);
 	}
@@ -63,7 +64,7 @@ export default class PWM extends Io {
 	}
 
 	protected onClose(): void {
-		channels--;
+		channels.open--;
 		wiring.release(this.#pin);
 		giveBack(this.#pin);
 	}

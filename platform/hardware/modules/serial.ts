@@ -2,6 +2,8 @@
  * The SDK's module `embedded:io/serial`, as its serial.c behaves on an ESP32. It has no buffers besides the two FIFOs of the
  * UART, and bytes move at the baud rate.
  */
+
+import { MODES } from "./gpio";
 import { type Bytes, bytesOf, checkRange, freePin, giveBack, Io, type Options, take } from "./io";
 import wiring from "./wiring";
 
@@ -34,14 +36,22 @@ export default class Serial extends Io {
 	#isMoving = true;
 	#isOpen = true;
 	#owesWritable = true;
+	/** True if bytes have reached the FIFO while the board was blocked. */
+	#owesReadable = false;
+	/** `Platform.blockedMs` at the last look. */
+	#blockedMs = 0;
 
 	constructor(options: SerialOptions) {
 		super(options, "buffer", "number");
 		const { baud, port = 0, receive, transmit } = options;
 		this.#options = { ...options };
-		this.#pins = [transmit, receive].filter((pin) => pin !== undefined).map(freePin);
+		this.#pins = [transmit, receive]
+			.filter((pin) => pin !== undefined)
+			.map((pin) => freePin(pin, pin === transmit ? MODES.Output : MODES.Input));
 		if (this.#pins.length === 0) throw new Error("invalid: Serial needs the pin transmit, the pin receive, or both");
-		this.#port = checkRange(port | 0, "port", 0, 2);
+		this.#port = port | 0;
+		// Where a chip has a third UART, serial.c connects its pins, but reads and writes the registers of the second.
+		if (this.#port >>> 0 > 1) throw new RangeError("invalid port: the SDK can use only port 1 beside the console");
 		if (this.#port === 0) throw new RangeError("port in use: port 0 is the board's console; give the option port: 1");
 		this.#bytesPerStep = Math.ceil((checkRange(baud | 0, "baud", 1, 20_000_000) * STEP_MS) / 1000 / BITS_PER_BYTE);
 		this.#timer = wiring.platform.timers.set(() => this.#step(), 0, STEP_MS);
@@ -76,6 +86,7 @@ export default class Serial extends Io {
 	}
 
 	#arrive(bytes: Uint8Array): void {
+		this.#catchUp();
 		this.#arriving = this.#arriving.concat(Array.from(bytes));
 		this.#move();
 	}
@@ -85,20 +96,40 @@ export default class Serial extends Io {
 		this.#isMoving = true;
 	}
 
+	/** The line does not stop while the board is blocked. */
+	#catchUp(): void {
+		const { platform } = wiring;
+		const sinceMs = (platform.blockedMs?.() ?? 0) - this.#blockedMs;
+		const count = Math.min(this.#arriving.length, Math.floor((sinceMs * this.#options.baud) / 1000 / BITS_PER_BYTE));
+		this.#blockedMs += sinceMs;
+		if (count === 0) return;
+		const room = FIFO_BYTES - this.#received.length;
+		this.#received.push(...this.#arriving.splice(0, count).slice(0, room));
+		this.#owesReadable = true;
+		platform.timers.schedule(this.#timer, 0, STEP_MS);
+		if (count > room)
+			platform.onWarning?.(
+				`the serial port has lost ${count - room} bytes, because it holds only ${FIFO_BYTES} while the board is blocked, ` +
+					"as by each erase of the flash. Use shorter messages or a lower baud rate",
+			);
+	}
+
 	#step(): void {
-		this.#receive(this.#arriving.splice(0, Math.min(this.#bytesPerStep, FULL_BYTES)));
+		this.#catchUp();
+		this.#receive(this.#owesReadable ? [] : this.#arriving.splice(0, Math.min(this.#bytesPerStep, FULL_BYTES)));
 		if (this.#isOpen) this.#send(this.#leaving.splice(0, this.#bytesPerStep));
 		this.#isMoving = this.#arriving.length + this.#leaving.length > 0;
 		if (this.#isOpen && !this.#isMoving) wiring.platform.timers.schedule(this.#timer);
 	}
 
 	#receive(bytes: number[]): void {
-		if (bytes.length === 0) return;
+		if (bytes.length === 0 && !this.#owesReadable) return;
+		this.#owesReadable = false;
 		if (this.#received.push(...bytes) > FIFO_BYTES) {
 			this.#received.length = FIFO_BYTES;
 			wiring.platform.onMistake(`the serial port holds ${FIFO_BYTES} bytes, and loses the rest; read in onReadable`);
 		}
-		this.#options.onReadable?.call(this, this.#received.length);
+		if (this.#received.length > 0) this.#options.onReadable?.call(this, this.#received.length);
 	}
 
 	#send(bytes: number[]): void {

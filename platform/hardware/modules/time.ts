@@ -7,6 +7,7 @@ export default {
 	set(seconds: number): void {
 		if (seconds > 0xffffffff)
 			wiring.platform.onMistake(`Time.set takes seconds, and ${seconds} looks like milliseconds`);
+		wiring.platform.onClock?.("set");
 		setNowMs(1000 * (seconds >>> 0));
 	},
 	get timezone(): number {
