@@ -21,6 +21,7 @@ export const RELEASES: readonly Release[] = Array.from(
 	readFileSync(PAGE, "utf8").matchAll(/^\| (\d+\.\d+\.\d+) \| (\w+) \| (\d+) \|$/gm),
 	([, version, commit, level]) => ({ version, commit, level: Number(level) }),
 );
+export const LAST_RELEASE = RELEASES[RELEASES.length - 1];
 
 function sumLine(file: string): string {
 	return `${createHash("sha256")
@@ -34,15 +35,31 @@ export function sums(): { readonly noted: string[]; readonly found: string[] } {
 	return { noted: readFileSync(SUMS, "utf8").trim().split("\n").sort(), found: files.map(sumLine).sort() };
 }
 
+/**
+ * A file that begins with `since COMMIT` has only what differs from the list of that release: the new lines, and behind a
+ * minus sign those that they replace, as when an argument takes one more type.
+ * @returns the whole list
+ */
 export function listOf(commit: string, kind: Kind): string[] {
-	return readFileSync(join(FOLDER, `${commit}.${kind}.txt`), "utf8")
+	const lines = readFileSync(join(FOLDER, `${commit}.${kind}.txt`), "utf8")
 		.trim()
 		.split("\n");
+	const [, earlier] = /^since (\w+)$/.exec(lines[0]) ?? [];
+	if (earlier === undefined) return lines;
+	const kept = listOf(earlier, kind).filter((line) => !lines.includes(`- ${line}`));
+	return [...kept, ...lines.slice(1).filter((line) => !line.startsWith("- "))];
 }
 
-/** @throws Error EEXIST if the release has that list already */
+/**
+ * Records how a new release differs from the last one of the table.
+ * @throws Error EEXIST if the release has that list already
+ */
 export function writeList(commit: string, kind: Kind, lines: readonly string[]): void {
 	const file = `${commit}.${kind}.txt`;
-	writeFileSync(join(FOLDER, file), `${lines.join("\n")}\n`, { flag: "wx" });
+	const known = listOf(LAST_RELEASE.commit, kind);
+	const added = lines.filter((line) => !known.includes(line));
+	const replaced = known.filter((line) => !lines.includes(line)).map((line) => `- ${line}`);
+	const text = [`since ${LAST_RELEASE.commit}`, ...added, ...replaced].join("\n");
+	writeFileSync(join(FOLDER, file), `${text}\n`, { flag: "wx" });
 	appendFileSync(SUMS, `${sumLine(file)}\n`);
 }

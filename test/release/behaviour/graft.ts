@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import { dirname, join } from "node:path";
 import { BUILD, ROOT } from "../../../host/paths";
 import { checkOut } from "../builds";
-import { RELEASES, type Release } from "../released";
+import { LAST_RELEASE, type Release } from "../released";
 
 const CLIENT = ["client", "commands", "optimistic", "store-calls", "transaction-builder"];
 const RECIPES = ["barrier", "cached-value", "call-promises", "counter", "driver", "election", "lock", "queue"];
@@ -18,19 +18,23 @@ const PUBLIC = [
 	["host/cli/balsa.mjs", "scripts/cli/balsa.mjs"],
 	["host/cli/main.ts", "scripts/cli/main.ts"],
 	["host/exports/application.ts"],
-	["host/exports/testing.ts"],
+	["host/exports/application-recipes.ts", "core/application/recipes/all.ts"],
+	["host/exports/client.ts"],
+	["host/exports/testing.ts", "host/testing/boards.ts"],
 	["host/gateway/gateway.ts", "scripts/gateway/gateway.ts"],
 	["platform/node/client/client.ts", "platform/node/client.ts"],
 	["platform/node/member/member.ts", "platform/node/member.ts"],
 	["platform/node/refusal.ts"],
 	["scripts/build/package/make.mjs"],
+	// Not public, but it puts a `Cluster` together for the tests of the module `balsa`.
+	["test/core/application/plant.ts"],
 	...CLIENT.map((name) => [`core/client/${name}.ts`]),
 	...RECIPES.map((name) => [`core/client/recipes/${name}.ts`]),
 ];
 
 /** Where releases have tests of public behaviour that need no XS, no emulator and no browser. The bundler is internal. */
 const TESTS =
-	/^(examples\/|test\/(package|examples|platform\/node|core\/client|\w+\/(cli(?!\/adopt|\/bundle)|gateway|testing)))\b.*\.test\./;
+	/^(examples\/|test\/(package|examples|platform\/node|core\/(application|client)|\w+\/(cli(?!\/adopt|\/bundle)|connect|gateway|mqtt|testing)))\b.*\.test\./;
 
 /** The first line of a module that passes today's on. */
 const MARK = "// Today's code.\n";
@@ -53,14 +57,18 @@ export function graft(release: Release): string {
 	for (const paths of PUBLIC) {
 		const found = paths.map((path) => join(root, path)).filter(existsSync);
 		// Otherwise the release would silently be tested against itself.
-		assert.ok(found.length > 0 || release !== RELEASES.at(-1), `add the path that ${paths[0]} has in the release`);
+		assert.ok(found.length > 0 || release !== LAST_RELEASE, `add the path that ${paths[0]} has in the release`);
 		for (const path of found) writeFileSync(path, passOn(paths[0]));
 	}
 	link(join(ROOT, "node_modules"), join(root, "node_modules"));
-	for (const programs of ["etcd", "etcd3gw"]) link(join(BUILD, programs), join(root, "build", programs));
+	for (const programs of ["etcd", "etcd3gw", "mosquitto"]) link(join(BUILD, programs), join(root, "build", programs));
 	// The examples import the package by its name.
 	const entries = join(ROOT, "host/exports");
-	const paths = { balsa: [join(entries, "application.ts")], "balsa/*": [join(entries, "*.ts")] };
+	const paths = {
+		balsa: [join(entries, "application.ts")],
+		"balsa/recipes": [join(entries, "application-recipes.ts")],
+		"balsa/*": [join(entries, "*.ts")],
+	};
 	writeFileSync(join(root, "tsconfig.json"), JSON.stringify({ compilerOptions: { target: "es2022", paths } }));
 	return root;
 }
@@ -70,7 +78,8 @@ function usesToday(root: string, file: string, seen = new Set<string>()): boolea
 	if (seen.has(file) || !existsSync(join(root, file))) return false;
 	seen.add(file);
 	const text = readFileSync(join(root, file), "utf8").replace(/^import type .*/gm, "");
-	if (!/^(test|examples)\//.test(file)) return text.startsWith(MARK);
+	if (text.startsWith(MARK)) return true;
+	if (!/^(test|examples)\//.test(file)) return false;
 	if (/^import .* from "balsa\b|"scripts\/build\/package\/make\.mjs"/m.test(text)) return true;
 	const named = Array.from(text.matchAll(/"(\.\.?\/[\w./-]+)"/g), ([, path]) => join(dirname(file), path));
 	return named.some((path) => usesToday(root, path.endsWith(".mjs") ? path : `${path}.ts`, seen));

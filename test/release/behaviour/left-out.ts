@@ -46,6 +46,10 @@ const CORRECTED: readonly Group[] = [
 		why: "The package of 0.2.0 had the version 0.1.0 in its name.",
 		tests: [["0.2.0", "names the package beside the project"]],
 	},
+	{
+		why: "An ephemeral put that had failed replaced a value that its board had never seen, and that may be the newer one.",
+		tests: [["0.3.0", "gets the value of a put that an outage has failed, also over another one"]],
+	},
 ];
 
 const INTERNAL: readonly Group[] = [
@@ -53,8 +57,8 @@ const INTERNAL: readonly Group[] = [
 		why: "They reach into a running member, or replace its clock.",
 		tests: [
 			["0.1.0", "reads all 64 events of a ring in their order"],
-			["0.1.0 0.2.0", "restores a full store into a tree"],
-			["0.1.0 0.2.0", "show after an hour how long the flash lasts"],
+			["0.1.0 0.2.0 0.3.0", "restores a full store into a tree"],
+			["0.1.0 0.2.0 0.3.0", "show after an hour how long the flash lasts"],
 		],
 	},
 	{
@@ -80,7 +84,7 @@ const INTERNAL: readonly Group[] = [
 	},
 	{
 		why: "It asks the name service, and these tests stay on loopback.",
-		tests: [["0.1.0 0.2.0", "accepts a host name with an underscore"]],
+		tests: [["0.1.0 0.2.0 0.3.0", "accepts a host name with an underscore"]],
 	},
 ];
 

@@ -4,12 +4,12 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { IS_WHOLE, inHistory } from "../builds";
-import { RELEASES, type Release } from "../released";
+import { LAST_RELEASE, RELEASES, type Release } from "../released";
 import { graft, testsIn } from "./graft";
 import { LEFT_OUT } from "./left-out";
 
-/** The files that `npm test -- --all` has time for: those of `balsa/testing`, which also run the module `balsa`. */
-const IN_EACH_RUN = /^(examples|test\/host\/testing)\//;
+/** The files that `npm test -- --all` has time for: the last release's tests of `Cluster`, its recipes and `balsa/testing`. */
+const IN_EACH_RUN = /^(examples|test\/(core\/application|host\/(connect|testing)|platform\/node\/application))\b/;
 /** Ends a file that hangs. */
 const FILE_MS_MAX = 300_000;
 const MOCHA = ["node_modules/mocha/bin/mocha.js", "--no-config", "--timeout=120000", "--exit", "--forbid-pending"];
@@ -50,6 +50,6 @@ function describeTests(release: Release): void {
 		if (IS_WHOLE || IN_EACH_RUN.test(file)) it(file, () => run(root, file, titles));
 }
 
-for (const release of RELEASES)
+for (const release of IS_WHOLE ? RELEASES : [LAST_RELEASE])
 	describe(`the tests of ${release.version} with today's code:`, () =>
 		inHistory([release], () => describeTests(release)));

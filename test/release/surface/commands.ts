@@ -1,4 +1,4 @@
-/** What people type: commands and options of `balsa`, npm scripts, variables, and the console of an ESP32. */
+/** What people type: commands and options of `balsa`, manifests, npm scripts, variables, and the console of an ESP32. */
 import { execSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -97,5 +97,6 @@ function consoleLines(): string[] {
 
 export function commandLines(): string[] {
 	const balsa = program(PROCESS_OUTPUT, PROCESS_INPUT);
-	return [...linesOf(balsa, "command balsa"), ...scriptLines(), ...variableLines(), ...consoleLines()];
+	const manifests = readdirSync(ROOT).flatMap((name) => (name.startsWith("manifest") ? `include ${name}` : []));
+	return [...linesOf(balsa, "command balsa"), ...manifests, ...scriptLines(), ...variableLines(), ...consoleLines()];
 }

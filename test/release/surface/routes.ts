@@ -10,7 +10,9 @@ import type { ClientOptions } from "../../../platform/node/client/client";
 
 const GATEWAY = join(import.meta.dirname, "../../../host/gateway");
 const PROBES = ["/health", "/health/1", "/health/9", "/metrics", "/ready", "/ready/1"];
-const VIEW_ROUTES = ["GET /", "GET /events", "POST /strike"];
+const VIEW_ROUTES = ["GET /", "GET /events", "POST /strike", "GET /overview.html"];
+/** They need a cluster. Without a token, a route that exists answers 403, and any other 404. */
+const WITHOUT_TOKEN = ["GET /boards", "GET /keys", "POST /input", "POST /value"];
 
 /** @returns the names of Balsa's own metrics with their kinds, and the labels of those that have no rare samples */
 function metricLines(text: string): string[] {
@@ -80,9 +82,10 @@ export async function viewLines(): Promise<string[]> {
 	view.strike = async () => {};
 	const ask = async (route: string) => {
 		const [method, path] = route.split(" ");
-		const response = await fetch(new URL(`${path}?token=${view.token}&fault=kill&node=1`, view.url), { method });
+		const token = WITHOUT_TOKEN.includes(route) ? "" : view.token;
+		const response = await fetch(new URL(`${path}?token=${token}&fault=kill&node=1`, view.url), { method });
 		await response.body?.cancel();
 		return `route view ${route}: ${response.status}`;
 	};
-	return Promise.all(VIEW_ROUTES.map(ask)).finally(() => view.close());
+	return Promise.all([...VIEW_ROUTES, ...WITHOUT_TOKEN].map(ask)).finally(() => view.close());
 }
