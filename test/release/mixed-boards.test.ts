@@ -1,0 +1,150 @@
+/** During a rolling update, boards of the last release and of today's code share a job, a budget, a queue and a counter. */
+import assert from "node:assert/strict";
+import type { Kit } from "./behaviour/site";
+import { inHistory } from "./builds";
+import { MixedBoards } from "./mixed-boards";
+import { LAST_RELEASE } from "./released";
+
+const IDS = [1, 2, 3, 4, 5];
+const TOTAL = 32;
+const TASKS = ["add", "finish", "fuse", "pump", "push"];
+
+/** What all boards have done. */
+class Ledger {
+	readonly sums: number[] = [];
+	/** The sum of the values of all items. */
+	pushed = 0;
+	readonly finished: string[] = [];
+	readonly tokens: number[] = [];
+}
+
+/** The program of one boot. */
+class Program {
+	readonly held = { pump: 0, fuse: 0 };
+	item: string | undefined;
+	/** Once this is false, `isProducing` follows when no write is under way. */
+	mayProduce = true;
+	isProducing = true;
+	readonly done = new Set<string>();
+	readonly #kit: Kit;
+	readonly #ledger: Ledger;
+
+	constructor(kit: Kit, id: number, ledger: Ledger, fail: (error: unknown) => void) {
+		this.#kit = kit;
+		this.#ledger = ledger;
+		Promise.all([this.#takeTurns("pump", 1), this.#takeTurns("fuse", 8 + 2 * id), this.#produce(), this.#work()]).catch(
+			fail,
+		);
+	}
+
+	/** Holds the job or its share for a while, again and again, so that each board hands over to others. */
+	async #takeTurns(name: "pump" | "fuse", amount: number): Promise<void> {
+		const { cluster, delay, share } = this.#kit;
+		const onStop = () => (this.held[name] = 0);
+		const onStart = (token: number) => {
+			this.held[name] = amount;
+			this.done.add(name);
+			if (name === "pump") this.#ledger.tokens.push(token);
+		};
+		for (const options = { onStart, onStop }; ; await delay(500)) {
+			const job =
+				name === "pump" ? cluster.lead(name, options) : share(cluster, name, { ...options, total: TOTAL, amount });
+			while (this.held[name] === 0) await delay(100);
+			await delay(1000);
+			// In an outage this waits, so that the lease ends the job.
+			await cluster.read("sum").catch(() => {});
+			job.close();
+		}
+	}
+
+	async #produce(): Promise<void> {
+		const { add, cluster, delay, Queue } = this.#kit;
+		for (const queue = new Queue(cluster, "work"); this.mayProduce; await delay(2000)) {
+			const sum = await add(cluster, "sum");
+			this.#ledger.sums.push(sum);
+			await queue.push(`${sum}`);
+			this.#ledger.pushed += sum;
+			this.done.add("add").add("push");
+		}
+		this.isProducing = false;
+	}
+
+	async #work(): Promise<void> {
+		const { cluster, delay, Queue } = this.#kit;
+		for (const queue = new Queue(cluster, "work"); ; ) {
+			const item = await queue.take();
+			this.item = item.value;
+			for (let step = 0; step < 12 && item.isHeld; step++) await delay(100);
+			this.item = undefined;
+			if (!(await item.finish({ add: { finished: Number(item.value) } }))) continue;
+			this.#ledger.finished.push(item.value);
+			this.done.add("finish");
+		}
+	}
+}
+
+function assertDistinct(values: readonly unknown[], what: string): void {
+	assert.equal(new Set(values).size, values.length, what);
+}
+
+function checkSafety(programs: readonly Program[]): void {
+	const held = (name: "pump" | "fuse") => programs.reduce((sum, program) => sum + program.held[name], 0);
+	assert.ok(held("pump") <= 1, "two boards hold the job");
+	assert.ok(held("fuse") <= TOTAL, "the shares exceed the budget");
+	assertDistinct(
+		programs.flatMap(({ item }) => item ?? []),
+		"two boards work on one item",
+	);
+}
+
+async function roll(): Promise<void> {
+	const ledger = new Ledger();
+	const programs: Program[] = [];
+	let failure: unknown;
+	const boards = await MixedBoards.start(LAST_RELEASE, IDS.length, (kit, id) => {
+		programs[id - 1] = new Program(kit, id, ledger, (error) => (failure ??= error));
+	});
+	boards.rule = () => {
+		assert.ifError(failure);
+		checkSafety(programs);
+	};
+	/** A power cut during `add` or `push` would leave the exact sums unknown. */
+	const stopProducing = async (program: Program) => {
+		program.mayProduce = false;
+		await boards.until(() => !program.isProducing);
+	};
+	await boards.advance(10_000);
+
+	// Board 1 returns to the release once, as after a failed trial.
+	for (const id of [1, 2, 1, 3, 4, 5, 1]) {
+		await stopProducing(programs[id - 1]);
+		boards.swap(id);
+		await boards.advance(1000);
+		// Each build in turn loses the network while it holds the job.
+		for (const isUpdated of new Set(IDS.map((each) => boards.isUpdated(each)))) {
+			const holder = () =>
+				IDS.find((each) => programs[each - 1].held.pump && boards.isUpdated(each) === isUpdated) ?? 0;
+			await boards.until(() => holder() > 0);
+			boards.cutOff = holder();
+			await boards.advance(9000);
+			boards.cutOff = 0;
+		}
+		for (const { done } of programs) done.clear();
+		await boards.until(() => programs.every(({ done }) => TASKS.every((task) => done.has(task))));
+	}
+
+	for (const program of programs) await stopProducing(program);
+	await boards.advance(20_000);
+	const { cluster } = boards.board(1);
+	assert.deepEqual([...cluster.list("work/")], []);
+	assert.deepEqual([cluster.get("sum"), cluster.get("finished")], [`${ledger.sums.length}`, `${ledger.pushed}`]);
+	assertDistinct(ledger.sums, "two calls of add got one sum");
+	assertDistinct(ledger.finished, "an item was finished twice");
+	assert.deepEqual(
+		ledger.tokens,
+		[...ledger.tokens].sort((one, other) => one - other),
+	);
+}
+
+describe(`boards of ${LAST_RELEASE.version} and of today's code`, () =>
+	inHistory([LAST_RELEASE], () => it("share a job, a budget, a queue and a counter through a rolling update", roll)));

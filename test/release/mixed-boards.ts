@@ -1,0 +1,65 @@
+/**
+ * Simulated boards of a release and of today's code in one network. Each build simulates all boards, and of two twins
+ * only one has power. That needs three internal parts of `balsa/testing`: the network's `send`, a flash and its settings.
+ */
+import type { Board, Boards } from "../../host/exports/testing";
+import { addressNumber } from "../../platform/node/drivers/network";
+import { type Kit, kitOf, startBoards } from "./behaviour/site";
+import type { Release } from "./released";
+
+const STEP_MS = 10;
+
+export class MixedBoards {
+	/** The id of a board that reaches no other; 0 for none. */
+	cutOff = 0;
+	/** It is checked after each step. */
+	rule = () => {};
+	readonly #builds: readonly [old: Boards, today: Boards];
+
+	/** All boards begin with the release. */
+	static async start(release: Release, boards: number, main: (kit: Kit, id: number) => unknown): Promise<MixedBoards> {
+		const start = (build?: Release) => startBoards(build, (imports, id) => main(kitOf(imports), id), { boards });
+		return new MixedBoards(await start(release), await start());
+	}
+
+	private constructor(old: Boards, today: Boards) {
+		this.#builds = [old, today];
+		for (const board of today.all) board.cutPower();
+		const senders = this.#builds.map(({ network }) => network.send.bind(network));
+		for (const { network } of this.#builds)
+			network.send = (datagram) => {
+				const apart = addressNumber(`${network.subnet}.${10 + this.cutOff}`);
+				if (datagram.from !== apart && datagram.to !== apart) for (const send of senders) send(datagram);
+			};
+	}
+
+	isUpdated(id: number): boolean {
+		return this.#builds[1].all[id - 1].isOn;
+	}
+
+	board(id: number, isUpdated = this.isUpdated(id)): Board {
+		return this.#builds[Number(isUpdated)].all[id - 1];
+	}
+
+	/** Cuts a board's power, and boots the other build from its flash and its settings. */
+	swap(id: number): void {
+		const [from, to] = [this.board(id), this.board(id, !this.isUpdated(id))];
+		from.cutPower();
+		to.chip.flash.bytes.set(from.chip.flash.bytes);
+		to.chip.nvs.clear();
+		for (const [name, value] of from.chip.nvs) to.chip.nvs.set(name, value);
+		to.powerOn();
+	}
+
+	async advance(milliseconds: number): Promise<void> {
+		for (let passedMs = 0; passedMs < milliseconds; passedMs += STEP_MS) {
+			for (const boards of this.#builds) await boards.advance(STEP_MS);
+			this.rule();
+		}
+	}
+
+	async until(holds: () => boolean): Promise<void> {
+		for (let passedMs = 0; !holds(); passedMs += STEP_MS, await this.advance(STEP_MS))
+			if (passedMs > 60_000) throw new Error(`after a minute this does not hold: ${holds}`);
+	}
+}
