@@ -216,7 +216,7 @@ export const JOBS: Stories = {
 			for (let round = 0; round < 8; round++) {
 				const item = await site.run(2, take);
 				values.push(item.value);
-				await site.run(2, () => (round < 5 ? item.release() : item.finish()));
+				await site.run<unknown>(2, () => (round < 5 ? item.release() : item.finish()));
 			}
 			site.note("the order after five releases", values);
 		},
