@@ -6,7 +6,6 @@ import type { Client } from "../client/client";
 import type { Limits } from "../limits";
 import type { Clock, Entropy, Firmware } from "../ports";
 import type { Replica } from "../replica/replica";
-import type { OutputDriver } from "./output";
 
 /**
  * How a program's calls reach the leader: through this board's node (link.ts), or from a client board (remote-link.ts).
@@ -56,4 +55,19 @@ export interface Host {
 	print(line: string): void;
 	/** Asks for a turn of the node and of the runtime, soon after the caller has returned. */
 	wake(): void;
+}
+
+/** What a platform does for the outputs of jobs. On a board it is native code with a timer of its own (platform/native/outputs.h). */
+export interface OutputDriver {
+	/**
+	 * Makes a pin an output that is off.
+	 * @param offLevel 0, or 1 for a load that is active low
+	 * @throws RangeError if the board cannot drive this pin
+	 */
+	open(pin: number, offLevel: number): void;
+	/**
+	 * Keeps the pin on until a time of the host's clock. 0 switches it off.
+	 * @returns false if the pin's previous deadline has passed. It then stays off until it has been driven with 0
+	 */
+	drive(pin: number, untilMs: number): boolean;
 }

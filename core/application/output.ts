@@ -3,21 +3,7 @@
  * and the platform switches the pin off at that time, whatever the program does meanwhile.
  */
 import { checkOptions } from "./data";
-
-/** What a platform does for these pins. On a board it is native code with a timer of its own (platform/native/outputs.h). */
-export interface OutputDriver {
-	/**
-	 * Makes a pin an output that is off.
-	 * @param offLevel 0, or 1 for a load that is active low
-	 * @throws RangeError if the board cannot drive this pin
-	 */
-	open(pin: number, offLevel: number): void;
-	/**
-	 * Keeps the pin on until a time of the host's clock. 0 switches it off.
-	 * @returns false if the pin's previous deadline has passed. It then stays off until it has been driven with 0
-	 */
-	drive(pin: number, untilMs: number): boolean;
-}
+import type { OutputDriver } from "./host";
 
 /** A pin that is on only while this board holds a job. `Leadership.output` returns it. */
 export interface Output {

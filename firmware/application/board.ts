@@ -1,9 +1,8 @@
 /** The whole firmware of an ESP32, as the host of an application. */
 import config from "mc/config";
 import Timer from "timer";
-import type { Host } from "../../core/application/host";
+import type { Host, OutputDriver } from "../../core/application/host";
 import type { ClusterOptions } from "../../core/application/options";
-import type { OutputDriver } from "../../core/application/output";
 import { Runtime } from "../../core/application/runtime";
 import { snapshotSectors } from "../../core/journal/medium/layout";
 import { READY } from "../../core/journal/status";

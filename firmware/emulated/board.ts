@@ -1,8 +1,7 @@
 /** The emulated board as the host of an application that runs beside a node. */
 import { Cluster } from "../../core/application/cluster";
-import type { Host } from "../../core/application/host";
+import type { Host, OutputDriver } from "../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
-import type { OutputDriver } from "../../core/application/output";
 import { Runtime } from "../../core/application/runtime";
 import { STARTING } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";

@@ -1,5 +1,4 @@
 /** The outputs of jobs on simulated pins, as platform/native/outputs.h drives them on a board. */
-import type { OutputDriver } from "../../core/application/output";
 import type { Wiring } from "./wiring";
 
 interface Pin {
@@ -9,7 +8,7 @@ interface Pin {
 	isOn: boolean;
 }
 
-export class SimulatedOutputs implements OutputDriver {
+export class SimulatedOutputs {
 	/** When `expire` must be called, also while the program is blocked. */
 	dueMs = Infinity;
 	readonly #wiring: Wiring;

@@ -2,9 +2,8 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster } from "../../../core/application/cluster";
-import type { Host } from "../../../core/application/host";
+import type { Host, OutputDriver } from "../../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
-import type { OutputDriver } from "../../../core/application/output";
 import { Runtime } from "../../../core/application/runtime";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import type { Limits } from "../../../core/limits";

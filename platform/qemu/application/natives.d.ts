@@ -18,7 +18,7 @@ export function inputMillivolts(pin: number): number;
 /** @returns the host's time in seconds since 1970, up to a second old */
 export function hostSeconds(): number;
 
-/** As `OutputDriver` of core/application/output.ts. */
+/** As `OutputDriver` of core/application/host.ts. */
 export function outputOpen(pin: number, offLevel: number): void;
 export function outputDrive(pin: number, untilMs: number): boolean;
 /** @returns the level of such an output; 0 for any other pin */
