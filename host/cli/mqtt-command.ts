@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
 import type { Login } from "../mqtt/broker";
-import { readEntities } from "../mqtt/entities";
+import { readEntities } from "../overview/entities";
 import { readText } from "../system/text-file";
 import { usage } from "../terminal/exit";
 import { example } from "../terminal/help";

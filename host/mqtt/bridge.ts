@@ -2,13 +2,13 @@
 import { FORBIDDEN } from "../../core/reasons";
 import { type BalsaClient, withPrefix } from "../../platform/node/client/client";
 import type { Target } from "../connect/target";
+import type { Entity } from "../overview/entities";
 import { Health } from "../overview/health";
 import { Writer } from "../overview/writer";
 import { failureOf } from "../terminal/exit";
 import { Broker, type BrokerOptions } from "./broker";
 import { Commands } from "./commands";
 import { Discovery } from "./discovery";
-import type { Entity } from "./entities";
 import { follow, pause } from "./follow";
 import { Publisher } from "./publisher";
 import { Retained } from "./retained";

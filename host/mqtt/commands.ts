@@ -1,6 +1,7 @@
 /** Turns the messages on command topics into writes. */
+
+import { type Entity, objectionTo } from "../overview/entities";
 import type { Writer } from "../overview/writer";
-import { type Entity, objectionTo } from "./entities";
 import { keyAt } from "./topics";
 
 export class Commands {

@@ -1,7 +1,8 @@
 /** The messages by which Home Assistant discovers the cluster: https://www.home-assistant.io/integrations/mqtt/ */
+
+import type { Entity } from "../overview/entities";
 import { VERSION } from "../paths";
 import { escaped } from "../terminal/terminal-text";
-import type { Entity } from "./entities";
 import { idOf, type Topics } from "./topics";
 
 export type Message = readonly [topic: string, payload: string | Uint8Array];

@@ -1,7 +1,7 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
-import type { BoardHealth } from "../../sim/stream/overview";
 import { isOfJob, jobsOf } from "../overview/jobs";
+import type { BoardHealth } from "../overview/model";
 import type { Discovery, Message } from "./discovery";
 import type { Retained } from "./retained";
 import type { Topics } from "./topics";

@@ -1,9 +1,9 @@
 /** The health of each board, by the rules of `balsa status`. */
 import type { BalsaClient } from "../../platform/node/client/client";
-import type { BoardHealth } from "../../sim/stream/overview";
 import { roleOf } from "../../sim/stream/views";
 import { allProblems, survey } from "../admin/status-survey";
 import type { Target } from "../connect/target";
+import type { BoardHealth } from "./model";
 
 /** A board that is silent for so long counts as absent. */
 const TIMEOUT_MS = 1500;

@@ -1,10 +1,10 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
 import { DONE, FORBIDDEN } from "../../core/reasons";
 import { type BalsaClient, type Pair, withPrefix } from "../../platform/node/client/client";
-import type { BoardsReply, KeyRow, KeysReply } from "../../sim/stream/overview";
 import type { Target } from "../connect/target";
 import { Health } from "../overview/health";
 import { isOfJob, jobsOf } from "../overview/jobs";
+import type { BoardsReply, KeyRow, KeysReply } from "../overview/model";
 import { Writer } from "../overview/writer";
 import { failureOf, refused } from "../terminal/exit";
 import { textOf } from "../terminal/parse";

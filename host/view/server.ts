@@ -8,8 +8,8 @@ import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { isPaletteFault, type PaletteFault } from "../../sim/options/palette";
-import type { KeysReply } from "../../sim/stream/overview";
 import { KEPT_EVENTS, type StreamEvent, trackOf } from "../../sim/stream/stream";
+import type { KeysReply } from "../overview/model";
 import { pageFiles } from "./files";
 import type { Overview } from "./overview";
 

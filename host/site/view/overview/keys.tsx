@@ -1,6 +1,6 @@
 /** The keys with their values, and the form that changes one. */
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { KeyRow, KeysReply } from "../../../../sim/stream/overview";
+import type { KeyRow, KeysReply } from "../../../overview/model";
 import { order } from "./server";
 
 /** More than any profile stores, and less than a request holds. */

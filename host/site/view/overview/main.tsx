@@ -1,6 +1,6 @@
 /** The overview: the keys of an application, who leads which job, and the health of the boards. */
 import { type ComponentChildren, render } from "preact";
-import type { BoardsReply, KeysReply } from "../../../../sim/stream/overview";
+import type { BoardsReply, KeysReply } from "../../../overview/model";
 import { Inputs } from "./inputs";
 import { Keys } from "./keys";
 import { TOKEN, usePolled } from "./server";

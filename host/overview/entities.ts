@@ -1,7 +1,8 @@
 /** The file of `--entities`: the keys that Home Assistant shows, and the values that a command may give them. */
-import { isOfJob } from "../overview/jobs";
+
 import { readText } from "../system/text-file";
 import { usage } from "../terminal/exit";
+import { isOfJob } from "./jobs";
 
 export type Entity = { readonly key: string; readonly name: string } & (
 	| { readonly type: "switch"; readonly on: string; readonly off: string }
