@@ -106,7 +106,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"platform/moddable/": ["core/", "embedded:", "timer"],
 	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],
 	"sim/": ["core/"],
-	"host/site/view/": ["sim/", "preact", "preact/"],
+	"host/site/view/": ["host/overview/model", "sim/", "preact", "preact/"],
 	"host/": ["core/", "firmware/", "platform/", "sim/", LIBRARIES],
 	"scripts/": ["core/", "examples/", "firmware/", "host/", "platform/", "sim/", LIBRARIES],
 };

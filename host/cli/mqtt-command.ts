@@ -2,7 +2,8 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
 import type { Login } from "../mqtt/broker";
-import { readEntities } from "../overview/entities";
+import { readEntities } from "../overview/entities-file";
+import { isSensor } from "../overview/model";
 import { readText } from "../system/text-file";
 import { usage } from "../terminal/exit";
 import { example } from "../terminal/help";
@@ -75,8 +76,8 @@ async function run(broker: string, options: MqttOptions, output: Output): Promis
 	const { prefix, topic } = options;
 	const url = brokerOf(broker);
 	const login = { ...userOf(options), ...tlsOf(url, options) };
-	const entities = options.entities === undefined ? [] : readEntities(options.entities, prefix);
-	const control = entities.find(({ type }) => type !== "sensor");
+	const entities = options.entities === undefined ? [] : readEntities(options.entities, prefix, options.warn);
+	const control = entities.find((entity) => !isSensor(entity));
 	if (options.readOnly && control !== undefined)
 		throw usage(`with --read-only, "${control.key}" cannot be a ${control.type}: declare it as a sensor`);
 	const { Bridge } = await import("../mqtt/bridge");
@@ -110,7 +111,7 @@ export function addMqttCommand(balsa: Command, output: Output): void {
 			topicOf,
 			"balsa",
 		)
-		.option("--entities <file>", "JSON that declares keys as switch, number, select or sensor")
+		.option("--entities <file>", "JSON that declares keys as switch, number, select, sensor or binary_sensor")
 		.option("--read-only", "only publish keys, and accept no writes from MQTT")
 		.option("--discovery-prefix <topic>", "where Home Assistant looks for devices", topicOf, "homeassistant")
 		.option("--no-discovery", "announce nothing to Home Assistant")

@@ -2,12 +2,13 @@
 import { FORBIDDEN } from "../../core/reasons";
 import { type BalsaClient, withPrefix } from "../../platform/node/client/client";
 import type { Target } from "../connect/target";
-import type { Entity } from "../overview/entities";
 import { Health } from "../overview/health";
+import { Leases } from "../overview/jobs";
+import type { Entity } from "../overview/model";
 import { Writer } from "../overview/writer";
 import { failureOf } from "../terminal/exit";
 import { Broker, type BrokerOptions } from "./broker";
-import { Commands } from "./commands";
+import { type Command, Commands } from "./commands";
 import { Discovery } from "./discovery";
 import { follow, pause } from "./follow";
 import { Publisher } from "./publisher";
@@ -45,17 +46,18 @@ export class Bridge {
 		const retained = this.#retained;
 		const discovery = discoveryPrefix === undefined ? undefined : new Discovery(discoveryPrefix, topics);
 		const commands = new Commands(new Writer(client, timeoutMs), prefix, entities);
-		const onCommand = (levels: string, payload: Buffer, isRetained: boolean) =>
+		const obey = (command: Command) =>
 			void commands
-				.obey(levels, payload, isRetained)
-				.catch((error: Error) => warn(`${topics.commands}${levels}: ${error.message}`));
+				.obey(command)
+				.catch((error: Error) => warn(`${topics.commands}${command.levels}: ${error.message}`));
+		const onCommand = isReadOnly ? undefined : obey;
 		const filters = [...topics.retained, ...(discovery ? [discovery.filter] : [])];
 		this.#client = client;
 		this.#options = options;
 		this.#health = new Health(client, target);
 		this.#topics = topics;
-		this.#publisher = new Publisher(retained, topics, discovery);
-		this.#broker = new Broker({ ...options, topics, retained, filters, onCommand: isReadOnly ? undefined : onCommand });
+		this.#publisher = new Publisher(retained, topics, discovery, entities, new Leases(client));
+		this.#broker = new Broker({ ...options, topics, retained, filters, onCommand, onState: this.#hear.bind(this) });
 		retained.set(topics.status, "online");
 		retained.set(topics.cluster, "offline");
 		if (discovery) for (const entity of entities) retained.set(...discovery.key(entity));
@@ -86,8 +88,8 @@ export class Bridge {
 			this.#client,
 			prefix,
 			{
-				onAll: (pairs) => {
-					this.#publisher.setKeys(pairs);
+				onAll: async (pairs) => {
+					await this.#publisher.setKeys(pairs);
 					this.#know("keys");
 					this.#setOutage("");
 				},
@@ -102,8 +104,19 @@ export class Bridge {
 		for (; !signal.aborted; await pause(HEALTH_MS, signal)) {
 			const boards = await this.#health.ask();
 			this.#publisher.setBoards(boards);
-			if (boards.some(({ role }) => role === "leader")) this.#know("boards");
+			if (boards.every(({ role }) => role !== "leader")) continue;
+			this.#know("boards");
+			await this.#publisher.reviewWaiters();
 		}
+	}
+
+	#hear(topic: string, payload: Buffer, isLeftOver: boolean): void {
+		const job = this.#topics.jobAt(topic);
+		if (job !== undefined && `${job}/`.startsWith(this.#options.prefix)) {
+			if (isLeftOver) this.#publisher.expectJob(job);
+			else if (payload.length === 0) this.#publisher.forgetJob(job);
+		}
+		this.#retained.hear(topic, payload);
 	}
 
 	#know(what: string): void {

@@ -2,11 +2,15 @@
  * The connection to the broker, over MQTT 5. Each connection has a new client and a clean session, so neither side has a
  * queue from which an old command or an old value could come.
  */
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { connect, type IClientOptions, type MqttClient, ReasonCodes } from "mqtt";
+import { connect, type IClientOptions, type IConnackPacket, type MqttClient, ReasonCodes } from "mqtt";
 import { refused } from "../terminal/exit";
+import type { Command } from "./commands";
+import { measureDelay } from "./delay";
 import { pause } from "./follow";
 import type { Retained } from "./retained";
+import { PING, PONG, Rival } from "./rival";
 import type { Topics } from "./topics";
 
 export type Login = Pick<IClientOptions, "username" | "password" | "ca" | "cert" | "key">;
@@ -18,8 +22,10 @@ export interface BrokerOptions {
 	readonly retained: Retained;
 	/** The filters for all topics of `retained`. */
 	readonly filters: readonly string[];
-	/** Gets the levels after `topics.commands`. Without it, the bridge does not subscribe to commands. */
-	readonly onCommand: ((levels: string, payload: Buffer, isRetained: boolean) => void) | undefined;
+	/** Gets what others publish on those topics, and what the broker had retained there before this connection. */
+	readonly onState: (topic: string, payload: Buffer, isLeftOver: boolean) => void;
+	/** Without it, the bridge does not subscribe to commands. */
+	readonly onCommand: ((command: Command) => void) | undefined;
 	readonly say: (line: string) => void;
 	readonly warn: (line: string) => void;
 }
@@ -35,6 +41,8 @@ const UNACKNOWLEDGED_MAX = 16;
 const LOGIN_REFUSED = [0x86, 0x87, 0x8a];
 /** The same table, and the code of MQTT 3.1.1. */
 const VERSION_REFUSED = [0x84, 1];
+/** The other side has accepted the connection, and has not understood it. */
+const HUNG_UP = ["ECONNRESET", "EPIPE", "EPROTO"];
 
 type Failure = Error & { readonly code?: number | string };
 
@@ -46,26 +54,63 @@ function adviceOn({ code = "" }: Failure): string | undefined {
 	return LOGIN_REFUSED.includes(code) ? "check --username, --password-file and the user's rights" : undefined;
 }
 
+/** @returns the likely cause of any other failure, and what to do */
+function guessAt({ code }: Failure, url: URL, wasConnected: boolean): string {
+	if (wasConnected) return "the broker may have stopped, or the network may have failed";
+	if (code === "ENOTFOUND" || code === "EAI_AGAIN") return "check the broker's host name";
+	if (!HUNG_UP.includes(`${code}`)) return "check that the broker runs there";
+	return url.protocol === "mqtt:"
+		? "that port may expect TLS: try mqtts://, or check the port"
+		: "that port may not speak TLS, or may demand --cert-file: try mqtt://, or check the port";
+}
+
+/** Runs `begin` once the client has connected. @returns why the connection has ended, or what `begin` has thrown */
+function untilLost(
+	client: MqttClient,
+	signal: AbortSignal,
+	begin: (packet: IConnackPacket) => Promise<void>,
+): Promise<Failure> {
+	let stop = (): void => {};
+	return new Promise<Failure>((resolve) => {
+		stop = () => resolve(Object.assign(new Error("the connection has ended"), { code: "ECONNRESET" }));
+		signal.addEventListener("abort", stop);
+		client.on("error", resolve).on("close", stop);
+		client.on("disconnect", ({ reasonCode = 0 }) =>
+			resolve(new Error(`the broker has ended the connection: ${ReasonCodes[reasonCode as 0]}`)),
+		);
+		client.on("connect", (packet) => begin(packet).catch(resolve));
+	}).finally(() => signal.removeEventListener("abort", stop));
+}
+
 export class Broker {
 	readonly #options: BrokerOptions;
+	readonly #rival: Rival;
+	/** Marks this process's messages. With MQTT's No Local instead, some brokers would hide what an earlier run has left. */
+	readonly #run = randomBytes(4).toString("hex");
+	readonly #marked = { qos: 1, retain: true, properties: { userProperties: { run: this.#run } } } as const;
+	/** Whether the broker has accepted the latest connection. */
+	#wasConnected = false;
 	#hasServed = false;
 	#lastWarning = "";
 
 	constructor(options: BrokerOptions) {
+		const { topics } = options;
+		const why = `another bridge serves ${topics.base}/ at this broker, so this one waits until that has ended`;
 		this.#options = options;
+		this.#rival = new Rival(topics, () => this.#warn(`${why}. To run both, give each its own --topic`));
 	}
 
 	/** Stays connected until the signal. @throws CommandFailure if the broker refuses the bridge from the start */
 	async run(signal: AbortSignal): Promise<void> {
-		const { href } = this.#options.url;
+		const { url } = this.#options;
 		while (!signal.aborted) {
-			const failure = await this.#serve(signal);
+			const failure = (await this.#awaitTurn(signal)) ?? (await this.#serve(signal));
 			if (signal.aborted) return;
 			const advice = adviceOn(failure);
 			// A host name with several addresses fails with a code alone.
-			const why = `NO_BROKER: ${href}: ${failure.message.trim() || failure.code}`;
+			const why = `NO_BROKER: ${url.href}: ${failure.message.trim() || failure.code}`;
 			if (advice !== undefined && !this.#hasServed) throw refused(`${why}; ${advice}`);
-			this.#warn(`${why}; ${advice ?? "check that the broker runs there"}. The bridge keeps trying`);
+			this.#warn(`${why}; ${advice ?? guessAt(failure, url, this.#wasConnected)}. The bridge keeps trying`);
 			await pause(RETRY_MS, signal);
 		}
 	}
@@ -76,40 +121,47 @@ export class Broker {
 		this.#lastWarning = line;
 	}
 
-	#connect(): MqttClient {
-		const { login, topics, url } = this.#options;
+	#connect(identity: Pick<IClientOptions, "clientId" | "will">): MqttClient {
+		const { login, url } = this.#options;
 		const isSecure = url.protocol === "mqtts:";
+		this.#wasConnected = false;
 		return connect({
+			...identity,
 			...login,
 			protocol: isSecure ? "mqtts" : "mqtt",
 			host: url.hostname.replace(/[[\]]/g, ""),
 			port: Number(url.port || (isSecure ? 8883 : 1883)),
 			protocolVersion: 5,
-			// With the same id, the broker ends a dead connection at once. Its last will cannot follow the new "online".
-			clientId: topics.id,
 			clean: true,
 			reconnectPeriod: 0,
 			connectTimeout: CONNECT_MS,
 			keepalive: KEEPALIVE_SECONDS,
-			will: { topic: topics.status, payload: Buffer.from("offline"), qos: 1, retain: true },
+		}).on("connect", () => (this.#wasConnected = true));
+	}
+
+	/** Waits while another bridge runs. @returns why the wait was cut short; undefined if this bridge may serve */
+	async #awaitTurn(signal: AbortSignal): Promise<Failure | undefined> {
+		const client = this.#connect({ clientId: `${this.#options.topics.id}-${this.#run}` });
+		const failure = await untilLost(client, signal, async () => {
+			await this.#rival.outwait(client, signal);
+			client.end();
 		});
+		client.end(true);
+		// A broker that refuses this client id or the question may still accept the bridge itself.
+		return this.#rival.isThere || signal.aborted ? failure : undefined;
 	}
 
 	/** Serves one connection. @returns why it has ended */
 	async #serve(signal: AbortSignal): Promise<Failure> {
-		const client = this.#connect();
-		let stop = (): void => {};
-		const failure = await new Promise<Failure>((resolve) => {
-			stop = () => resolve(new Error("the connection has ended (does another bridge have the same --topic?)"));
-			signal.addEventListener("abort", stop);
-			client.on("error", resolve).on("close", stop);
-			client.on("disconnect", ({ reasonCode = 0 }) =>
-				resolve(new Error(`the broker has ended the connection: ${ReasonCodes[reasonCode as 0]}`)),
-			);
-			client.on("message", (topic, payload, { retain }) => this.#hear(topic, payload, retain));
-			client.on("connect", ({ properties }) => this.#begin(client, properties?.receiveMaximum).catch(resolve));
+		const { id, status } = this.#options.topics;
+		// With the same id, the broker ends a dead connection at once. Its last will cannot follow the new "online".
+		const client = this.#connect({
+			clientId: id,
+			will: { topic: status, payload: Buffer.from("offline"), qos: 1, retain: true },
 		});
-		signal.removeEventListener("abort", stop);
+		const failure = await untilLost(client, signal, ({ properties }) =>
+			this.#begin(client, properties?.receiveMaximum),
+		);
 		this.#options.retained.onDue = () => {};
 		if (signal.aborted && client.connected) await this.#leave(client);
 		client.end(true);
@@ -117,16 +169,14 @@ export class Broker {
 	}
 
 	async #begin(client: MqttClient, receiveMaximum = UNACKNOWLEDGED_MAX): Promise<void> {
-		const { filters, onCommand, retained, say, topics, url } = this.#options;
-		// `rap` keeps the flag of a retained message that arrives at once, and `nl` leaves out the bridge's own messages.
-		const wanted = [...filters, ...(onCommand === undefined ? [] : [`${topics.commands}#`])];
-		await client.subscribeAsync(wanted, { qos: 0, nl: true, rap: true });
+		const { retained, say, topics, url } = this.#options;
+		await this.#subscribe(client);
 		let room = Math.min(receiveMaximum, UNACKNOWLEDGED_MAX);
 		const publish = () => {
 			const message = room > 0 ? retained.next() : undefined;
 			if (message === undefined) return;
 			room--;
-			client.publish(...message, { qos: 1, retain: true }, (error) => {
+			client.publish(...message, this.#marked, (error) => {
 				if (retained.onDue !== publish) return;
 				if (error) this.#warn(`the broker refuses a topic: ${error.message}; check the user's rights (docs/mqtt.md)`);
 				room++;
@@ -140,17 +190,28 @@ export class Broker {
 		say(`connected to ${url.href}; the keys are under ${topics.base}/state/`);
 	}
 
-	#hear(topic: string, payload: Buffer, isRetained: boolean): void {
-		const { onCommand, retained, topics } = this.#options;
-		// The filter for commands also matches the topic without its last slash.
-		if (`${topic}/`.startsWith(topics.commands)) onCommand?.(topic.slice(topics.commands.length), payload, isRetained);
-		else retained.hear(topic, payload);
+	async #subscribe(client: MqttClient): Promise<void> {
+		const { filters, onCommand, onState, topics } = this.#options;
+		const delayMs = measureDelay(client);
+		client.on("message", (topic, payload, { properties, retain }) => {
+			// The filter for commands also matches the topic without its last slash.
+			if (`${topic}/`.startsWith(topics.commands))
+				onCommand?.({ levels: topic.slice(topics.commands.length), payload, isRetained: retain, ageMs: delayMs() });
+			else if (topic === topics.bridge) {
+				if (`${payload}` === PING) client.publish(topic, PONG);
+			} else if (retain || properties?.userProperties?.["run"] !== this.#run) onState(topic, payload, retain);
+		});
+		// The bridge also works for a user who lacks the right to this topic.
+		client.subscribe(topics.bridge, () => {});
+		await client.subscribeAsync([...filters]);
+		// `rap` keeps the flag of a retained message that arrives at once.
+		if (onCommand !== undefined) await client.subscribeAsync(`${topics.commands}#`, { qos: 0, rap: true });
 	}
 
 	/** A broker publishes no last will after an orderly end. If it does not answer in time, the last will does the job. */
 	async #leave(client: MqttClient): Promise<void> {
 		const closed = once(client.stream, "close", { signal: AbortSignal.timeout(GOODBYE_MS) });
-		client.publish(this.#options.topics.status, "offline", { qos: 1, retain: true }, () => client.end());
+		client.publish(this.#options.topics.status, "offline", this.#marked, () => client.end());
 		await closed.catch(() => client.stream.destroy());
 	}
 }

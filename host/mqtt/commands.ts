@@ -1,8 +1,18 @@
 /** Turns the messages on command topics into writes. */
 
-import { type Entity, objectionTo } from "../overview/entities";
+import { checkCommand } from "../overview/entities";
+import type { Entity } from "../overview/model";
 import type { Writer } from "../overview/writer";
 import { keyAt } from "./topics";
+
+export interface Command {
+	/** The levels of the topic that name the key. */
+	readonly levels: string;
+	readonly payload: Buffer;
+	readonly isRetained: boolean;
+	/** How long it may have waited on its way from the broker. */
+	readonly ageMs: number;
+}
 
 export class Commands {
 	readonly #writer: Writer;
@@ -15,8 +25,8 @@ export class Commands {
 		this.#entities = entities;
 	}
 
-	/** @param levels of the topic that name the key @throws Error that says why the command failed */
-	async obey(levels: string, payload: Buffer, isRetained: boolean): Promise<void> {
+	/** @throws Error that says why the command failed */
+	async obey({ ageMs, isRetained, levels, payload }: Command): Promise<void> {
 		// This is how a client removes a retained message.
 		if (payload.length === 0) return;
 		if (isRetained) throw new Error("a retained command may be old, so it is ignored; publish it without retain");
@@ -25,8 +35,7 @@ export class Commands {
 		if (!key.subarray(0, this.#prefix.length).equals(this.#prefix))
 			throw new Error(`the key does not begin with "${this.#prefix}"; change it or --prefix`);
 		const entity = this.#entities.find((each) => key.equals(Buffer.from(each.key)));
-		const objection = entity && objectionTo(entity, payload.toString());
-		if (objection !== undefined) throw new Error(objection);
-		await this.#writer.put(key, payload);
+		if (entity !== undefined) checkCommand(entity, payload.toString());
+		await this.#writer.put(key, payload, { ageMs });
 	}
 }

@@ -1,26 +1,37 @@
 /** The messages by which Home Assistant discovers the cluster: https://www.home-assistant.io/integrations/mqtt/ */
 
-import type { Entity } from "../overview/entities";
+import { QUANTITIES } from "../overview/device-classes";
+import { type Entity, isSensor } from "../overview/model";
 import { VERSION } from "../paths";
 import { escaped } from "../terminal/terminal-text";
 import { idOf, type Topics } from "./topics";
 
 export type Message = readonly [topic: string, payload: string | Uint8Array];
 
-/** A deleted key has an empty payload, which Home Assistant would ignore. "None" makes its state unknown. */
-const UNKNOWN_IF_EMPTY = "{{ value or 'None' }}";
+/** Home Assistant ignores a value that it does not expect, and keeps showing the old one. "None" makes the state unknown. */
+const onlyIf = (condition: string) => `{{ value if ${condition} else 'None' }}`;
+const among = (values: readonly string[]) => onlyIf(`value in ${JSON.stringify(values)}`);
+const between = (min: number, max: number) =>
+	onlyIf(`value | float(none) is number and ${min} <= value | float <= ${max}`);
+const ANY_NUMBER = between(-1e308, 1e308);
+/** A deleted key has an empty payload. */
+const ANY_TEXT = "{{ value or 'None' }}";
 
-/** @returns the fields that only this type of entity has */
+/** @returns the fields that depend on the type of the entity */
 function fieldsOf(entity: Entity): object {
 	switch (entity.type) {
 		case "switch":
-			return { payload_on: entity.on, payload_off: entity.off };
+		case "binary_sensor":
+			return { payload_on: entity.on, payload_off: entity.off, value_template: among([entity.on, entity.off]) };
 		case "number":
-			return { min: entity.min, max: entity.max, step: entity.step, unit_of_measurement: entity.unit };
+			return { min: entity.min, max: entity.max, step: entity.step, value_template: between(entity.min, entity.max) };
 		case "select":
-			return { options: entity.options };
-		case "sensor":
-			return { unit_of_measurement: entity.unit };
+			return { options: entity.options, value_template: among(entity.options) };
+		case "sensor": {
+			const { device_class = "", state_class, unit } = entity;
+			const isNumber = (unit ?? state_class) !== undefined || QUANTITIES.includes(device_class);
+			return { state_class, value_template: isNumber ? ANY_NUMBER : ANY_TEXT };
+		}
 	}
 }
 
@@ -41,8 +52,10 @@ export class Discovery {
 		return this.#message(entity.type, `key-${idOf(key)}`, {
 			name: entity.name,
 			state_topic: this.#topics.state(key),
-			value_template: UNKNOWN_IF_EMPTY,
-			...(entity.type === "sensor" ? {} : { command_topic: this.#topics.command(key), qos: 1 }),
+			unit_of_measurement: entity.unit,
+			device_class: entity.device_class,
+			icon: entity.icon,
+			...(isSensor(entity) ? {} : { command_topic: this.#topics.command(key), qos: 1 }),
 			...fieldsOf(entity),
 		});
 	}

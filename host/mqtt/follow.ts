@@ -7,9 +7,9 @@ import { failureOf } from "../terminal/exit";
 
 export interface Follower {
 	/** Gets all keys, in place of those that it has. */
-	onAll(pairs: readonly Pair[]): void;
+	onAll(pairs: readonly Pair[]): Promise<void>;
 	/** Gets the changes of one revision. */
-	onChanges(events: readonly WatchEvent[]): void;
+	onChanges(events: readonly WatchEvent[]): Promise<void>;
 	/** Hears why the keys may be out of date. After that, `onAll` comes again. */
 	onLost(why: string): void;
 }
@@ -34,7 +34,7 @@ async function followOnce(
 	const { isOneState, pairs, reason, revision } = await client.range(from, to);
 	if (reason !== DONE) return failureOf(reason).message;
 	if (!isOneState) return "the keys change faster than they can be read; choose fewer with --prefix";
-	follower.onAll(pairs);
+	await follower.onAll(pairs);
 	const lost = new AbortController();
 	const { signal } = lost;
 	const stop = () => lost.abort("");
@@ -42,7 +42,7 @@ async function followOnce(
 	const watch = async () => {
 		const onPlace = () => lost.abort(NO_PLACE);
 		for await (const { events } of client.watch(from, to, { revision: revision + 1, signal, onPlace }))
-			follower.onChanges(events);
+			await follower.onChanges(events);
 	};
 	const probe = async () => {
 		for (await pause(PROBE_MS, signal); !signal.aborted; await pause(PROBE_MS, signal)) {

@@ -1,7 +1,9 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
+
+import { isBookkeeping, isWaiter, spelledLease } from "../../core/client/keys";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
-import { isOfJob, jobsOf } from "../overview/jobs";
-import type { BoardHealth } from "../overview/model";
+import { jobsOf, type Leases } from "../overview/jobs";
+import type { BoardHealth, Entity } from "../overview/model";
 import type { Discovery, Message } from "./discovery";
 import type { Retained } from "./retained";
 import type { Topics } from "./topics";
@@ -11,37 +13,72 @@ const VACANT_JOBS_MAX = 64;
 
 export class Publisher {
 	readonly #retained: Retained;
+	readonly #leases: Leases;
 	readonly #topics: Topics;
 	readonly #discovery: Discovery | undefined;
 	/** The topics of the keys that are published. */
 	readonly #states = new Set<string>();
-	/** By a name that only this key has: the places in the lines of jobs. */
-	readonly #places = new Map<string, Pair>();
+	/** By topic: the keys that are spelled like the waiters of jobs. */
+	readonly #waiters = new Map<string, Pair>();
 	/** By topic: the names of the jobs that were seen. */
 	readonly #jobs = new Map<string, Uint8Array>();
+	/** The jobs that entities name. They are never forgotten. */
+	readonly #declared: readonly Uint8Array[];
+	#hasKeys = false;
 
-	constructor(retained: Retained, topics: Topics, discovery: Discovery | undefined) {
+	constructor(
+		retained: Retained,
+		topics: Topics,
+		discovery: Discovery | undefined,
+		entities: readonly Entity[],
+		leases: Leases,
+	) {
+		this.#leases = leases;
+		this.#declared = entities.flatMap(({ job }) => (job === undefined ? [] : [Buffer.from(job)]));
 		this.#retained = retained;
 		this.#topics = topics;
 		this.#discovery = discovery;
 	}
 
-	setKeys(pairs: readonly Pair[]): void {
+	/** Shows a job even while nobody holds it, because a topic of an earlier run names it. */
+	expectJob(name: Uint8Array): void {
+		this.#jobs.set(this.#topics.lead(name), name);
+		this.#showJobs();
+	}
+
+	/** Removes the topic of a job, unless somebody holds it. */
+	forgetJob(name: Uint8Array): void {
+		this.#jobs.delete(this.#topics.lead(name));
+		this.#showJobs();
+	}
+
+	async setKeys(pairs: readonly Pair[]): Promise<void> {
+		await this.#leases.learn(pairs);
+		this.#hasKeys = true;
 		const gone = new Set(this.#states);
-		this.#places.clear();
+		this.#waiters.clear();
 		for (const pair of pairs) gone.delete(this.#take(pair, false));
 		for (const topic of gone) this.#setState(topic, undefined);
 		this.#showJobs();
 	}
 
-	changeKeys(events: readonly WatchEvent[]): void {
+	async changeKeys(events: readonly WatchEvent[]): Promise<void> {
+		await this.#leases.learn(events.filter(({ isDeletion }) => !isDeletion));
 		for (const event of events) this.#take(event, event.isDeletion);
-		if (events.some(({ key }) => isOfJob(key))) this.#showJobs();
+		if (events.some(({ key }) => spelledLease(key) !== 0)) this.#showJobs();
+	}
+
+	/** A waiter that was overwritten becomes an ordinary key when its lease ends, and no event tells of that. */
+	async reviewWaiters(): Promise<void> {
+		await this.#leases.learn([...this.#waiters.values()]);
+		for (const pair of this.#waiters.values()) this.#take(pair, false);
+		this.#showJobs();
 	}
 
 	setBoards(boards: readonly BoardHealth[]): void {
 		const messages = boards.flatMap(({ id, problems, role }): Message[] => {
-			const health = { isHealthy: problems.length === 0, role, problems: problems.map(({ name }) => name) };
+			const error = problems.find((problem) => problem.error !== undefined)?.error;
+			const health = { isHealthy: problems.length === 0, role, problems: problems.map(({ name }) => name), error };
 			return [
 				[this.#topics.board(id), JSON.stringify(health)],
 				...(this.#discovery ? [this.#discovery.board(id)] : []),
@@ -53,9 +90,10 @@ export class Publisher {
 	/** @returns the key's topic */
 	#take(pair: Pair, isDeletion: boolean): string {
 		const topic = this.#topics.state(pair.key);
-		if (!isOfJob(pair.key)) this.#setState(topic, isDeletion ? undefined : pair.value);
-		else if (isDeletion) this.#places.delete(topic);
-		else this.#places.set(topic, pair);
+		const isShown = !isDeletion && !isWaiter(pair, this.#leases) && !isBookkeeping(pair);
+		this.#setState(topic, isShown ? pair.value : undefined);
+		if (isDeletion) this.#waiters.delete(topic);
+		else if (spelledLease(pair.key) !== 0) this.#waiters.set(topic, pair);
 		return topic;
 	}
 
@@ -66,8 +104,9 @@ export class Publisher {
 	}
 
 	#showJobs(): void {
+		if (!this.#hasKeys) return;
 		const holders = new Map<string, string | Uint8Array>();
-		for (const { holder, name } of jobsOf(this.#places.values())) {
+		for (const { holder, name } of jobsOf(this.#waiters.values(), this.#leases)) {
 			const topic = this.#topics.lead(name);
 			holders.set(topic, holder.length === 0 ? "unnamed" : holder);
 			// The job that was held last is forgotten last.
@@ -76,6 +115,7 @@ export class Publisher {
 		}
 		const vacant = [...this.#jobs.keys()].filter((topic) => !holders.has(topic));
 		for (const topic of vacant.slice(0, -VACANT_JOBS_MAX)) this.#jobs.delete(topic);
+		for (const name of this.#declared) this.#jobs.set(this.#topics.lead(name), name);
 		const messages = [...this.#jobs].flatMap(([topic, name]): Message[] => [
 			[topic, holders.get(topic) ?? "nobody"],
 			...(this.#discovery ? [this.#discovery.lead(name)] : []),

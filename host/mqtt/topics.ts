@@ -41,6 +41,8 @@ export class Topics {
 	readonly status: string;
 	/** Whether the cluster serves, so that the topics of keys and jobs are current. */
 	readonly cluster: string;
+	/** Where a new bridge asks whether another one runs. */
+	readonly bridge: string;
 	/** What each command topic begins with. */
 	readonly commands: string;
 	/** The filters for the retained topics. */
@@ -51,6 +53,7 @@ export class Topics {
 		this.id = `balsa-${idOf(Buffer.from(base))}`;
 		this.status = `${base}/status`;
 		this.cluster = `${base}/cluster`;
+		this.bridge = `${base}/bridge`;
 		this.commands = `${base}/set/`;
 		this.retained = [this.status, this.cluster, `${base}/state/#`, `${base}/lead/#`, `${base}/board/+`];
 	}
@@ -65,6 +68,12 @@ export class Topics {
 
 	lead(name: Uint8Array): string {
 		return `${this.base}/lead/${levelsOf(name)}`;
+	}
+
+	/** @returns the name of the job that has this topic, if any */
+	jobAt(topic: string): Buffer | undefined {
+		const start = `${this.base}/lead/`;
+		return topic.startsWith(start) ? keyAt(topic.slice(start.length)) : undefined;
 	}
 
 	board(id: number): string {

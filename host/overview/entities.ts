@@ -1,25 +1,9 @@
-/** The file of `--entities`: the keys that Home Assistant shows, and the values that a command may give them. */
-
-import { readText } from "../system/text-file";
-import { usage } from "../terminal/exit";
-import { isOfJob } from "./jobs";
-
-export type Entity = { readonly key: string; readonly name: string } & (
-	| { readonly type: "switch"; readonly on: string; readonly off: string }
-	| {
-			readonly type: "number";
-			readonly min: number;
-			readonly max: number;
-			readonly step: number;
-			readonly unit?: string;
-	  }
-	| { readonly type: "select"; readonly options: readonly string[] }
-	| { readonly type: "sensor"; readonly unit?: string }
-);
+/** The rules for an entity: what Home Assistant accepts, and the values that a person may give its key. */
+import { BINARY_CLASSES, QUANTITIES, STATE_CLASSES, SWITCH_CLASSES, TEXT_CLASSES, UNITS } from "./device-classes";
+import { type Entity, expectedInstead, isSensor } from "./model";
 
 /** The smallest step that Home Assistant accepts. */
 const STEP_MIN = 0.001;
-const DECIMAL = /^-?\d+(\.\d+)?$/;
 
 type Rule = readonly [holds: (value: unknown) => boolean, must: string];
 
@@ -27,8 +11,13 @@ const isText = (value: unknown): value is string => typeof value === "string" &&
 /** Home Assistant trims a state, and takes "None" for an unknown one. */
 const isState = (value: unknown) => isText(value) && value === value.trim() && value.toLowerCase() !== "none";
 
+const optional = ([holds, must]: Rule): Rule => [(value) => value === undefined || holds(value), must];
+const oneOf = (names: string[]) => optional([(value) => names.includes(value as string), `one of ${names.join(", ")}`]);
+
 const TEXT: Rule = [isText, "a text"];
-const UNIT: Rule = [(value) => value === undefined || isText(value), "a text"];
+const UNIT = optional(TEXT);
+const ICON: Rule = [(value) => isText(value) && /^[\w-]+:\S+$/.test(value), 'like "mdi:pump"'];
+const VALUE: Rule = [(value) => isText(value) || Number.isFinite(value), "a text or a number"];
 const STATE: Rule = [isState, 'a text other than "none", without spaces around it'];
 const NUMBER: Rule = [Number.isFinite, "a number"];
 const STEP: Rule = [(value) => Number.isFinite(value) && Number(value) >= STEP_MIN, `a number of at least ${STEP_MIN}`];
@@ -37,65 +26,77 @@ const OPTIONS: Rule = [
 	`a list of two or more different options, each ${STATE[1]}`,
 ];
 
+const COMMON = { name: TEXT, default: optional(VALUE), job: optional(TEXT), icon: optional(ICON) };
+const ON_AND_OFF = { on: "on", off: "off" };
 const TYPES: Readonly<Record<string, { rules: Record<string, Rule>; defaults?: object }>> = {
-	switch: { rules: { on: STATE, off: STATE }, defaults: { on: "on", off: "off" } },
-	number: { rules: { min: NUMBER, max: NUMBER, step: STEP, unit: UNIT }, defaults: { step: 1 } },
+	switch: { rules: { on: STATE, off: STATE, device_class: oneOf(SWITCH_CLASSES) }, defaults: ON_AND_OFF },
+	number: {
+		rules: { min: NUMBER, max: NUMBER, step: STEP, unit: UNIT, device_class: oneOf(QUANTITIES) },
+		defaults: { step: 1 },
+	},
 	select: { rules: { options: OPTIONS } },
-	sensor: { rules: { unit: UNIT } },
+	sensor: {
+		rules: { unit: UNIT, device_class: oneOf([...QUANTITIES, ...TEXT_CLASSES]), state_class: oneOf(STATE_CLASSES) },
+	},
+	binary_sensor: { rules: { on: STATE, off: STATE, device_class: oneOf(BINARY_CLASSES) }, defaults: ON_AND_OFF },
 };
+
+/** Its field is "" if the key itself is wrong. */
+export type Mistake = Error & { readonly field: string };
+
+function demand(holds: boolean, field: string, message: string): asserts holds {
+	if (!holds) throw Object.assign(new Error(message), { field });
+}
 
 function isObject(value: unknown): value is Record<string, unknown> {
 	return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** @throws Error that says what is wrong */
-function entityOf(key: string, declared: unknown): Entity {
+function checkUnit({ device_class: kind = "", state_class, unit }: Entity): void {
+	if (TEXT_CLASSES.includes(kind))
+		demand(!unit && !state_class, "device_class", `the class ${kind} has neither "unit" nor "state_class"`);
+	const [owner, units] = state_class === "measurement_angle" ? [state_class, ["°"]] : [kind, UNITS[kind]];
+	if (units === undefined) return;
+	// Home Assistant takes the micro sign for the Greek letter.
+	const fits = unit === undefined ? units.length === 0 : units.includes(unit.replace("\u00b5", "\u03bc"));
+	const must = units.length === 0 ? "left out" : `one of ${units.join(", ")}`;
+	demand(fits, "unit", `for the class ${owner}, "unit" must be ${must}`);
+}
+
+/** Checks the fields against each other. */
+function checkWhole(entity: Entity, prefix: string): void {
+	if (entity.type === "number") demand(entity.min < entity.max, "max", '"max" must be above "min"');
+	if ("on" in entity) demand(entity.on !== entity.off, "on", '"on" and "off" must differ');
+	else checkUnit(entity);
+	const expected = entity.default && expectedInstead(entity, entity.default);
+	demand(!expected, "default", `"default" must be ${expected}`);
+	if (entity.job !== undefined)
+		demand(`${entity.job}/`.startsWith(prefix), "job", `its job is not under "${prefix}"; change "job" or --prefix`);
+}
+
+/** @param prefix that the key must have @throws Mistake */
+export function entityOf(key: string, declared: unknown, prefix: string): Entity {
+	demand(key !== "", "", "name a key of your program");
+	demand(key.startsWith(prefix), "", `it does not begin with "${prefix}"; change it or --prefix`);
 	const { type, ...given } = isObject(declared) ? declared : { type: undefined };
-	if (typeof type !== "string" || !Object.hasOwn(TYPES, type))
-		throw new Error(`give it an object whose "type" is one of ${Object.keys(TYPES).join(", ")}`);
-	const rules = { name: TEXT, ...TYPES[type].rules };
+	const isKnown = typeof type === "string" && Object.hasOwn(TYPES, type);
+	demand(isKnown, "type", `give it an object whose "type" is one of ${Object.keys(TYPES).join(", ")}`);
+	const rules = { ...COMMON, ...TYPES[type].rules };
+	const names = Object.keys(rules);
 	const fields: Record<string, unknown> = { name: key, ...TYPES[type].defaults, ...given };
 	for (const field of Object.keys(given))
-		if (!Object.hasOwn(rules, field))
-			throw new Error(`a ${type} has no "${field}"; its fields are ${Object.keys(rules).join(", ")}`);
+		demand(names.includes(field), field, `a ${type} has no "${field}"; its fields are ${names.join(", ")}`);
 	for (const [field, [holds, must]] of Object.entries(rules))
-		if (!holds(fields[field])) throw new Error(`"${field}" must be ${must}`);
+		demand(holds(fields[field]), field, `"${field}" must be ${must}`);
+	if ("default" in fields) fields["default"] = String(fields["default"]);
 	const entity = { ...fields, key, type } as Entity;
-	if (entity.type === "number" && entity.min >= entity.max) throw new Error('"max" must be above "min"');
-	if (entity.type === "switch" && entity.on === entity.off) throw new Error('"on" and "off" must differ');
+	checkWhole(entity, prefix);
 	return entity;
 }
 
-function entitiesOf(declared: unknown, prefix: string): Entity[] {
-	if (!isObject(declared)) throw new Error('it must be like { "pump/mode": { "type": "switch" } }');
-	return Object.entries(declared).map(([key, fields]) => {
-		try {
-			if (key === "" || isOfJob(Buffer.from(key))) throw new Error("name a key of your program");
-			if (!key.startsWith(prefix)) throw new Error(`it does not begin with "${prefix}"; change it or --prefix`);
-			return entityOf(key, fields);
-		} catch (error) {
-			throw new Error(`the key "${key}": ${(error as Error).message}`);
-		}
-	});
-}
-
-/** @param prefix that each key must have @throws CommandFailure that names the file, the key and the field */
-export function readEntities(path: string, prefix: string): Entity[] {
-	try {
-		return entitiesOf(JSON.parse(readText(path, "a list of entities")), prefix);
-	} catch (error) {
-		const kind = error instanceof SyntaxError ? "it is not JSON: " : "";
-		throw usage(`--entities ${path}: ${kind}${(error as Error).message} (docs/mqtt.md)`);
-	}
-}
-
-/** @returns why a command must not give the entity this value; undefined if it may */
-export function objectionTo(entity: Entity, value: string): string | undefined {
-	if (entity.type === "sensor") return "the key is declared as a sensor, which takes no commands";
-	if (entity.type === "number") {
-		const isValid = DECIMAL.test(value) && Number(value) >= entity.min && Number(value) <= entity.max;
-		return isValid ? undefined : `send a number from ${entity.min} to ${entity.max}`;
-	}
-	const values = entity.type === "switch" ? [entity.on, entity.off] : entity.options;
-	return values.includes(value) ? undefined : `send one of ${values.join(", ")}`;
+/** @throws Error that says why a person must not give the entity this value */
+export function checkCommand(entity: Entity, value: string): void {
+	if (isSensor(entity)) throw new Error("the key is declared as a sensor, which takes no commands");
+	const expected = expectedInstead(entity, value);
+	if (expected !== undefined) throw new Error(`send ${expected}`);
 }

@@ -25,7 +25,7 @@ export class Health {
 		const boards = found.rows.map(({ answer: { status }, member: { id } }) => ({
 			id,
 			role: status === undefined ? "silent" : roleOf(status["role"], status["memberRole"]),
-			problems: problems.filter(({ members }) => members.includes(id)).map(({ name, text }) => ({ name, text })),
+			problems: problems.filter(({ members }) => members.includes(id)).map(({ isOfCluster, members, ...rest }) => rest),
 		}));
 		// Only a leader knows for certain that a member was removed.
 		const missed = found.leader === 0 ? this.#ids.filter((id) => boards.every((board) => board.id !== id)) : [];

@@ -1,8 +1,9 @@
-/** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/recipes/line.ts). */
-import { EXCLUDING, isPlace, PLACE_BYTES } from "../../core/client/recipes/line";
-import type { Pair } from "../../platform/node/client/client";
+/** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/keys.ts). */
+import { isSharing, isWaiter, spelledLease, WAITER_BYTES } from "../../core/client/keys";
+import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../core/reasons";
+import type { BalsaClient, Pair } from "../../platform/node/client/client";
 
-const SLASH = 0x2f;
+const KNOWN_LEASES_MAX = 10_000;
 
 export interface Job {
 	readonly name: Uint8Array;
@@ -12,23 +13,45 @@ export interface Job {
 	readonly waiting: number;
 }
 
-/** @returns true if the key is a candidate's place in the line of a job */
-export function isOfJob(key: Uint8Array): boolean {
-	return key[key.length - PLACE_BYTES] === SLASH && isPlace(key);
+/** Tells a waiter that somebody has overwritten from a program's key that is only spelled like one. */
+export class Leases {
+	readonly #client: BalsaClient;
+	readonly #exists = new Map<number, boolean>();
+
+	constructor(client: BalsaClient) {
+		this.#client = client;
+	}
+
+	hasLease(id: number): boolean {
+		return this.#exists.get(id) === true;
+	}
+
+	/** Asks for each lease that a key spells without being attached to it. A lease that has ended never returns. */
+	async learn(pairs: Iterable<Pick<Pair, "key" | "lease">>): Promise<void> {
+		if (this.#exists.size > KNOWN_LEASES_MAX) this.#exists.clear();
+		for (const { key, lease } of pairs) {
+			const id = spelledLease(key);
+			if (id === 0 || id === lease || this.#exists.get(id) === false) continue;
+			const { reason } = await this.#client.timeToLive(id);
+			// FORBIDDEN means that the lease has keys outside this client's prefix.
+			if (![DONE, FORBIDDEN, LEASE_NOT_FOUND].includes(reason)) return;
+			this.#exists.set(id, reason !== LEASE_NOT_FOUND);
+		}
+	}
 }
 
 /** @returns the jobs, sorted by name. A lock that readers share has no single holder, and is left out */
-export function jobsOf(pairs: Iterable<Pair>): Job[] {
+export function jobsOf(pairs: Iterable<Pair>, leases: Leases): Job[] {
 	const lines = new Map<string, { front: Pair; waiting: number }>();
-	const places = [...pairs].filter(({ key }) => isOfJob(key));
-	for (const place of places.sort((a, b) => a.createRevision - b.createRevision)) {
-		const name = Buffer.from(place.key.subarray(0, -PLACE_BYTES)).toString("hex");
+	const waiters = [...pairs].filter((pair) => isWaiter(pair, leases));
+	for (const waiter of waiters.sort((a, b) => a.createRevision - b.createRevision)) {
+		const name = Buffer.from(waiter.key.subarray(0, -WAITER_BYTES)).toString("hex");
 		const line = lines.get(name);
-		if (line === undefined) lines.set(name, { front: place, waiting: 0 });
+		if (line === undefined) lines.set(name, { front: waiter, waiting: 0 });
 		else line.waiting++;
 	}
 	return [...lines.values()]
-		.filter(({ front }) => front.key.at(1 - PLACE_BYTES) === EXCLUDING.charCodeAt(0))
-		.map(({ front, waiting }) => ({ name: front.key.subarray(0, -PLACE_BYTES), holder: front.value, waiting }))
+		.filter(({ front }) => !isSharing(front.key))
+		.map(({ front, waiting }) => ({ name: front.key.subarray(0, -WAITER_BYTES), holder: front.value, waiting }))
 		.sort((a, b) => Buffer.compare(a.name, b.name));
 }

@@ -1,17 +1,40 @@
 /** Writes the values that a person sets on the page or through MQTT: in their order, and soon or never. */
+
+import { spelledLease } from "../../core/client/keys";
 import { BUSY, CONFLICT, DONE } from "../../core/reasons";
 import type { BalsaClient, Comparison } from "../../platform/node/client/client";
 import { failureOf, refused } from "../terminal/exit";
-import { isOfJob } from "./jobs";
+import { Leases } from "./jobs";
 
 const WAITING_MAX = 256;
 const CLOSE_TIMEOUT_MS = 1000;
 
+interface Write {
+	readonly key: Uint8Array;
+	readonly value: Uint8Array;
+	readonly revision: number | undefined;
+	readonly endMs: number;
+	/** Equal for writes that may replace each other. A write with a revision has a symbol of its own. */
+	readonly group: string | symbol;
+	resolve(): void;
+	reject(error: unknown): void;
+}
+
+export interface PutOptions {
+	/** The modification revision that the key must have, 0 if it must not exist. */
+	readonly revision?: number;
+	/** The time that the write has already spent on its way here. */
+	readonly ageMs?: number;
+}
+
 export class Writer {
 	readonly #client: BalsaClient;
 	readonly #timeoutMs: number;
-	#last: Promise<unknown> = Promise.resolve();
-	#waiting = 0;
+	readonly #waiting: Write[] = [];
+	#isWorking = false;
+	#busiest: Write["group"] = "";
+	/** The durations of the last two writes. The shorter one is the pace, so that an election does not count. */
+	#tookMs = [0, 0];
 
 	/** @param timeoutMs for each write, including its wait for earlier ones */
 	constructor(client: BalsaClient, timeoutMs: number) {
@@ -21,31 +44,67 @@ export class Writer {
 
 	/**
 	 * Sets a key, unless it belongs to a job or has a lease. A put would detach the lease, and the key would outlive its board.
-	 * @param revision the modification revision that the key must have, 0 if it must not exist
+	 * If there is no room or no time for all writes, a write also ends when a later one for its key takes its place.
 	 * @throws CommandFailure that says why the write failed
 	 */
-	async put(key: Uint8Array, value: Uint8Array, revision?: number): Promise<void> {
-		if (isOfJob(key)) throw refused("KEY_OF_A_JOB: `lead` or a lock owns this key; choose another");
-		if (this.#waiting >= WAITING_MAX) throw failureOf(BUSY, "too many writes wait; try again");
-		const endMs = performance.now() + this.#timeoutMs;
-		this.#waiting++;
-		const written = this.#last.then(() => this.#write(key, value, revision, Math.ceil(endMs - performance.now())));
-		const leave = () => this.#leave();
-		this.#last = written.then(leave, leave);
-		return written;
+	async put(key: Uint8Array, value: Uint8Array, { ageMs = 0, revision }: PutOptions = {}): Promise<void> {
+		if (ageMs >= this.#timeoutMs)
+			throw refused(`the change may be ${Math.ceil(ageMs / 1000)} s old, so it was dropped; try again`);
+		const endMs = performance.now() + this.#timeoutMs - ageMs;
+		const group = revision === undefined ? Buffer.from(key).toString("hex") : Symbol();
+		return new Promise((resolve, reject) => {
+			if (this.#waiting.push({ key, value, revision, endMs, group, resolve, reject }) > WAITING_MAX && !this.#merge())
+				this.#waiting.pop()?.reject(failureOf(BUSY, "too many writes wait; try again"));
+			if (!this.#isWorking) void this.#work();
+		});
 	}
 
-	/** An idle session would take the place of a board's. It might also expire, and leave the next outcome unknown. */
-	async #leave(): Promise<void> {
-		if (--this.#waiting === 0) await this.#client.closeSession(CLOSE_TIMEOUT_MS);
+	async #work(): Promise<void> {
+		this.#isWorking = true;
+		while (this.#waiting.length > 0) {
+			if (this.#isBehind() && this.#merge()) continue;
+			const [write] = this.#waiting.splice(0, 1);
+			await this.#write(write).then(write.resolve, write.reject);
+			// An idle session would take the place of a board's. It might also expire, and leave the next outcome unknown.
+			if (this.#waiting.length === 0) await this.#client.closeSession(CLOSE_TIMEOUT_MS);
+		}
+		this.#isWorking = false;
 	}
 
-	async #write(key: Uint8Array, value: Uint8Array, revision: number | undefined, leftMs: number): Promise<void> {
+	/** @returns true if some write would miss its time at half the pace, and merging cannot be put off any longer */
+	#isBehind(): boolean {
+		const [nowMs, paceMs] = [performance.now(), Math.min(...this.#tookMs)];
+		const keys = new Set(this.#waiting.map(({ group }) => group)).size;
+		if (this.#waiting[0].endMs - nowMs > this.#timeoutMs / 2 + keys * paceMs) return false;
+		return this.#waiting.some(({ endMs }, before) => endMs > nowMs && endMs < nowMs + 2 * paceMs * (before + 1));
+	}
+
+	/** Leaves out the oldest write of the busiest key, so a pulse on another key stays. @returns false if no key has two */
+	#merge(): boolean {
+		const counts = new Map<Write["group"], number>();
+		for (const { group } of this.#waiting) counts.set(group, (counts.get(group) ?? 0) + 1);
+		const most = Math.max(...counts.values());
+		if (most < 2) return false;
+		// In a tie, the end of a flood gives way to a pulse.
+		if (counts.get(this.#busiest) !== most) [this.#busiest] = [...counts].filter(([, count]) => count === most)[0];
+		const oldest = this.#waiting.findIndex(({ group }) => group === this.#busiest);
+		this.#waiting.splice(oldest, 1)[0].resolve();
+		return true;
+	}
+
+	async #write({ endMs, key, revision, value }: Write): Promise<void> {
+		const leases = new Leases(this.#client);
+		await leases.learn([{ key, lease: 0 }]);
+		if (leases.hasLease(spelledLease(key)))
+			throw refused("KEY_OF_A_JOB: `lead` or a lock owns this key; choose another");
+		const startMs = performance.now();
+		const leftMs = Math.ceil(endMs - startMs);
 		if (leftMs <= 0) throw failureOf(BUSY, "earlier writes took all the time, so this one was not sent; try again");
 		const conditions: Comparison[] = [{ key, target: "lease", relation: "=", than: 0 }];
 		if (revision !== undefined) conditions.push({ key, target: "modRevision", relation: "=", than: revision });
 		const { holds, reason } = await this.#client.transact(conditions, [{ kind: "put", key, value }], [], leftMs);
 		if (reason !== DONE) throw failureOf(reason);
+		this.#tookMs = [this.#tookMs[1], performance.now() - startMs];
 		if (holds) return;
 		if (revision === undefined) throw refused("KEY_HAS_A_LEASE: a board or a program owns this key; choose another");
 		if (revision === 0) throw failureOf(CONFLICT, "the key exists already; change its value in the list");

@@ -1,17 +1,20 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
+import { EXCLUDING, isBookkeeping, isWaiter } from "../../core/client/keys";
 import { DONE, FORBIDDEN } from "../../core/reasons";
-import { type BalsaClient, type Pair, withPrefix } from "../../platform/node/client/client";
+import { type BalsaClient, type Data, type Pair, withPrefix } from "../../platform/node/client/client";
 import type { Target } from "../connect/target";
+import { checkCommand } from "../overview/entities";
 import { Health } from "../overview/health";
-import { isOfJob, jobsOf } from "../overview/jobs";
-import type { BoardsReply, KeyRow, KeysReply } from "../overview/model";
-import { Writer } from "../overview/writer";
+import { jobsOf, Leases } from "../overview/jobs";
+import type { BoardsReply, Entity, KeyRow, KeysReply } from "../overview/model";
+import { type PutOptions, Writer } from "../overview/writer";
 import { failureOf, refused } from "../terminal/exit";
 import { textOf } from "../terminal/parse";
 import { escaped } from "../terminal/terminal-text";
 import { applicationOutputs } from "./emulated";
 
 type Keys = Omit<KeysReply, "mayWrite">;
+type Known = Pick<Keys, "keys" | "jobs" | "entities" | "readMs">;
 
 const KEYS_MAX = 200;
 /** A write should outlast an election. */
@@ -38,6 +41,12 @@ function rowOf({ key, lease, modRevision, value }: Pair): KeyRow {
 	};
 }
 
+function valueAmong(pairs: readonly Pair[], entity: Entity): string | undefined {
+	const wanted = Buffer.from(entity.key);
+	const pair = pairs.find(({ key }) => wanted.equals(key));
+	return pair === undefined ? entity.default : shown(pair.value);
+}
+
 /** @returns a function whose callers share the question that is under way, so that many pages cost little more than one */
 function shared<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
 	let underWay: Promise<Answer> | undefined;
@@ -45,22 +54,33 @@ function shared<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
 }
 
 export class Overview {
-	readonly keys = shared(() => this.#askKeys());
+	keys = shared(() => this.#askKeys());
 	readonly boards = shared(() => this.#askBoards());
 	readonly #outputs = shared(async () => (this.#isEmulated ? applicationOutputs() : undefined));
 	readonly #client: BalsaClient;
 	readonly #prefix: string;
 	readonly #isEmulated: boolean;
 	readonly #health: Health;
+	readonly #leases: Leases;
 	readonly #writer: Writer;
-	#last: Pick<Keys, "keys" | "jobs"> = { keys: [], jobs: [] };
+	readonly #entities: readonly Entity[];
+	#last: Known;
 
 	/** @param prefix of the keys that are shown and may be changed */
-	constructor(client: BalsaClient, target: Target, prefix: string, timeoutMs: number) {
+	constructor(
+		client: BalsaClient,
+		target: Target,
+		prefix: string,
+		timeoutMs: number,
+		entities: readonly Entity[] = [],
+	) {
+		this.#entities = entities;
+		this.#last = { keys: [], jobs: [], entities, readMs: 0 };
 		this.#client = client;
 		this.#prefix = prefix;
 		this.#isEmulated = target.control !== undefined;
 		this.#health = new Health(client, target);
+		this.#leases = new Leases(client);
 		this.#writer = new Writer(client, Math.max(timeoutMs, WRITE_MS_MIN));
 	}
 
@@ -70,28 +90,67 @@ export class Overview {
 	}
 
 	/** @param revision of the value that the person saw, 0 for a new key @throws CommandFailure */
-	async put(key: Buffer, value: string, revision: number): Promise<void> {
+	async put(key: Buffer, value: string, revision: number, ageMs: number): Promise<void> {
 		const prefix = Buffer.from(this.#prefix);
 		if (!key.subarray(0, prefix.length).equals(prefix))
 			throw refused(`The key must begin with "${prefix}", which is the --prefix of \`balsa view\`.`);
-		await this.#writer.put(key, Buffer.from(value), revision);
+		await this.#write(key, value, { revision, ageMs });
+	}
+
+	/** Sets an entity, whatever its value is now: a person who switches a pump off means it. @throws Error */
+	async set(key: string, value: string, ageMs: number): Promise<void> {
+		const entity = this.#entities.find((each) => each.key === key);
+		if (entity === undefined) throw refused("the file of --entities has no such key");
+		checkCommand(entity, value);
+		await this.#write(Buffer.from(key), value, { ageMs });
+	}
+
+	async #write(key: Buffer, value: string, options: PutOptions): Promise<void> {
+		await this.#writer.put(key, Buffer.from(value), options);
+		// A question that is under way may still bring the old value, and a switch would flip back.
+		this.keys = shared(() => this.#askKeys());
 	}
 
 	async #askKeys(): Promise<Keys> {
-		const prefix = this.#prefix;
-		const { more, pairs, reason } = await this.#client.range(...withPrefix(prefix), { limit: KEYS_MAX });
-		if (reason === FORBIDDEN) this.#last = { keys: [], jobs: [] };
-		if (reason !== DONE)
-			return { ...this.#last, prefix, note: `Keys and jobs may be out of date. ${failureOf(reason).message}` };
-		this.#last = {
-			keys: pairs.filter(({ key }) => !isOfJob(key)).map(rowOf),
+		const [prefix, leases] = [this.#prefix, this.#leases];
+		try {
+			const { more, pairs } = await this.#read(...withPrefix(prefix));
 			// The cut may have taken the holder of the last job.
-			jobs: jobsOf(pairs)
-				.filter(({ name }) => !more || !isAbout(name, pairs[pairs.length - 1].key))
-				.map(({ holder, name, waiting }) => ({ name: shown(name), holder: shown(holder), waiting })),
-		};
-		const note = more ? `These are the first ${KEYS_MAX} keys, and their jobs. Choose others with --prefix.` : "";
-		return { ...this.#last, prefix, note };
+			const jobs = jobsOf(pairs, leases).filter(({ name }) => !more || !isAbout(name, pairs[pairs.length - 1].key));
+			const declared = more ? await this.#readDeclared() : pairs;
+			const allJobs = new Map([...jobs, ...jobsOf(declared, leases)].map((job) => [shown(job.name), job]));
+			this.#last = {
+				keys: pairs.filter((pair) => !isWaiter(pair, leases) && !isBookkeeping(pair)).map(rowOf),
+				jobs: Array.from(allJobs, ([name, { holder, waiting }]) => ({ name, holder: shown(holder), waiting })),
+				entities: this.#entities.map((entity) => ({ ...entity, value: valueAmong(declared, entity) })),
+				readMs: Date.now(),
+			};
+			const note = more ? `These are the first ${KEYS_MAX} keys, and their jobs. Choose others with --prefix.` : "";
+			return { ...this.#last, prefix, note, isCurrent: true };
+		} catch (error) {
+			const note = `Keys and jobs may be out of date. ${(error as Error).message}`;
+			return { ...this.#last, prefix, note, isCurrent: false };
+		}
+	}
+
+	async #read(from: Data, to: Data, limit = KEYS_MAX): Promise<{ more: boolean; pairs: readonly Pair[] }> {
+		const answer = await this.#client.range(from, to, { limit });
+		if (answer.reason === FORBIDDEN) this.#last = { keys: [], jobs: [], entities: this.#entities, readMs: 0 };
+		if (answer.reason !== DONE) throw failureOf(answer.reason);
+		await this.#leases.learn(answer.pairs);
+		return answer;
+	}
+
+	/** Reads the keys of the entities and of their jobs, which need not be among the first keys. */
+	async #readDeclared(): Promise<Pair[]> {
+		const pairs: Pair[] = [];
+		for (const { key } of this.#entities) {
+			const { pairs: first } = await this.#read(...withPrefix(key), 1);
+			pairs.push(...first.filter((pair) => Buffer.from(key).equals(pair.key)));
+		}
+		for (const job of new Set(this.#entities.flatMap(({ job }) => job ?? [])))
+			pairs.push(...(await this.#read(...withPrefix(`${job}/${EXCLUDING}`))).pairs);
+		return pairs;
 	}
 
 	async #askBoards(): Promise<BoardsReply> {

@@ -9,7 +9,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { isPaletteFault, type PaletteFault } from "../../sim/options/palette";
 import { KEPT_EVENTS, type StreamEvent, trackOf } from "../../sim/stream/stream";
-import type { KeysReply } from "../overview/model";
+import { KEYS_FRESH_MS, type KeysReply } from "../overview/model";
 import { pageFiles } from "./files";
 import type { Overview } from "./overview";
 
@@ -20,7 +20,15 @@ const BACKLOG_EVENTS = 10_000;
 const UNREAD_BYTES_MAX = 32 * 1024 * 1024;
 const CONNECTIONS_MAX = 64;
 
-const ROUTES = ["GET /events", "GET /keys", "GET /boards", "POST /strike", "POST /input", "POST /value"];
+const ROUTES = [
+	"GET /events",
+	"GET /keys",
+	"GET /boards",
+	"POST /strike",
+	"POST /input",
+	"POST /value",
+	"POST /control",
+];
 
 type Reply = readonly [status: number, body: string | Buffer, type?: string];
 
@@ -46,9 +54,11 @@ function json(content: object): Reply {
 }
 
 export class ViewServer {
-	readonly token = newToken();
+	token = newToken();
 	/** Does all that `token` does, and changes values too. Without it, no request changes a value. */
 	writeToken: string | undefined;
+	/** Whether the page opens on the overview even without an application. */
+	isForOwner = false;
 	overview: Overview | undefined;
 	/** Causes a fault on emulated boards. */
 	strike: ((fault: PaletteFault, node: number) => Promise<void>) | undefined;
@@ -79,6 +89,12 @@ export class ViewServer {
 	get url(): string {
 		const { address, family, port } = this.#server.address() as AddressInfo;
 		return `http://${family === "IPv6" ? `[${address}]` : address}:${port}/`;
+	}
+
+	/** Also ends the streams that earlier tokens have opened. */
+	setTokens(token: string, writeToken: string | undefined): void {
+		if (token !== this.token || writeToken !== this.writeToken) for (const viewer of this.#viewers) viewer.destroy();
+		[this.token, this.writeToken] = [token, writeToken];
 	}
 
 	publish(events: readonly StreamEvent[]): void {
@@ -128,11 +144,11 @@ export class ViewServer {
 		if (path === "/boards") return json(await this.overview.boards());
 		if (!mayWrite) return [403, "This link changes no value. Open the first link of `balsa view --allow-writes`."];
 		if (isOfOtherPage(request)) return [403, "Only the page of `balsa view` may change a value."];
-		return put(this.overview, query);
+		return (path === "/control" ? control : put)(this.overview, query);
 	}
 
 	async #opensOnOverview(): Promise<boolean> {
-		return this.writeToken !== undefined || (await this.overview?.hasApplication()) === true;
+		return this.isForOwner || (await this.overview?.hasApplication()) === true;
 	}
 
 	async #strike(query: URLSearchParams): Promise<Reply> {
@@ -154,11 +170,21 @@ export class ViewServer {
 	}
 }
 
+/** A request can hang in the network, or in a paused server. `seen` is the `readMs` of what the page showed. */
+function ageOf(query: URLSearchParams): number {
+	return Math.max(0, Date.now() - (Number(query.get("seen")) || Date.now()) - KEYS_FRESH_MS);
+}
+
+async function control(overview: Overview, query: URLSearchParams): Promise<Reply> {
+	await overview.set(query.get("key") ?? "", query.get("value") ?? "", ageOf(query));
+	return [200, ""];
+}
+
 async function put(overview: Overview, query: URLSearchParams): Promise<Reply> {
 	const [key, value, revision] = [query.get("key") ?? "", query.get("value"), query.get("revision") ?? ""];
 	if (!/^([0-9a-f]{2})+$/.test(key) || value === null || !/^\d{1,14}$/.test(revision))
 		return [400, "Give a key in hexadecimal, a value, and the revision that the key has now."];
-	await overview.put(Buffer.from(key, "hex"), value, Number(revision));
+	await overview.put(Buffer.from(key, "hex"), value, Number(revision), ageOf(query));
 	return [200, ""];
 }
 

@@ -1,6 +1,6 @@
 /** `npm start -- --app` with five boards that have a key: the pump, and rolling updates of it while a client writes. */
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasApplication, imageOf } from "../../host/admin/update/image";
@@ -14,7 +14,7 @@ import { BalsaClient } from "../../platform/node/client/client";
 import { Writer } from "../../scripts/harness/boards/writer";
 import { CHROMIUM, launch, newPage, visit } from "../../scripts/harness/browser";
 import { HAS_MOSQUITTO, Mosquitto } from "../host/mqtt/mosquitto";
-import { button, see } from "../host/site/panes";
+import { button, PHONE, see } from "../host/site/panes";
 import { Program } from "./program";
 
 const PUMP = join(ROOT, "examples/pump/main.js");
@@ -175,6 +175,31 @@ describe("the pump on five emulated boards", () => {
 			}
 		},
 	);
+
+	(CHROMIUM === undefined ? it.skip : it)("stops at one tap on the page of a new project", async () => {
+		const project = join(folder, "project");
+		// A project that has Balsa already saves the time to pack it.
+		mkdirSync(join(project, "node_modules/balsa"), { recursive: true });
+		writeFileSync(join(project, "package.json"), "{}");
+		await done("new", project);
+		assert.deepEqual(readFileSync(join(project, "main.js")), readFileSync(PUMP));
+		await done("delete", "pump/mode");
+		const words = [process.execPath, join(ROOT, "host/cli/balsa.mjs"), "view", "--allow-writes"];
+		const view = new Program("sh", ["-c", 'cd "$0" && exec "$@"', project, ...words]);
+		const browser = await launch();
+		try {
+			await view.until(/cannot: .*\n/);
+			const page = await newPage(browser, { ...PHONE, deviceScaleFactor: 2 });
+			await visit(page, view.output.split(/\s/)[1]);
+			await see(page, "body:has([data-tone=well]):has-text('Running on board'):has-text('pin 4 is on')");
+			await page.screenshot({ path: join(BUILD, "screenshots", "overview-pump.png") });
+			await page.getByRole("switch", { name: "Pump" }).tap();
+			await see(page, "li:has(.saved):has-text('Switched off')");
+			await launcher.until(() => pumping() === 0);
+		} finally {
+			await Promise.all([browser.close(), end(view), done("put", "pump/mode", "auto")]);
+		}
+	});
 
 	it("moves to another board when its board dies", async () => {
 		const id = await pumpBut();

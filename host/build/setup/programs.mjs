@@ -16,6 +16,7 @@ import { ask, run, SetupFailure, say } from "./run.mjs";
 const FOLDERS = {
 	etcd: { packages: ["etcd-client", "etcd-server"], programs: { etcd: "--version", etcdctl: "version" } },
 	etcd3gw: { packages: ["python3-etcd3gw"], hasNeeds: true, programs: {}, others: /^usr\/lib$/ },
+	jinja: { packages: ["python3-jinja2"], hasNeeds: true, programs: {}, others: /^usr\/lib$/ },
 	// Its program is in sbin, and needs libraries that few machines have.
 	mosquitto: {
 		packages: ["mosquitto"],

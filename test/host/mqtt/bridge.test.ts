@@ -11,13 +11,14 @@ import { BalsaClient, type Data } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { putWaiter } from "../overview/waiter";
 import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto";
 
 const WAIT_MS = 60_000;
 const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 const IDS = [1, 2, 3];
 /** The example of the manual. */
-const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqtt.md"), "utf8")) ?? [];
+const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/entities.md"), "utf8")) ?? [];
 
 (HAS_MOSQUITTO ? describe : describe.skip)("balsa mqtt", () => {
 	let cluster: HostCluster;
@@ -132,6 +133,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqt
 
 	it("says why it refuses a command, and changes nothing", async () => {
 		await put("pump/alive", "1", (await client.grant(300)).lease);
+		const waiter = await putWaiter(client, "pump", "board 1");
 		const { revision } = await client.get("pump/mode");
 		await refuse("balsa/set/safe/code", "1", /does not begin with "pump\/"/);
 		await refuse("balsa/set/pump/%6Dode", "off", /names no key/);
@@ -139,15 +141,15 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqt
 		await refuse("balsa/set/pump/speed", "101", /from 0 to 100/);
 		await refuse("balsa/set/pump/pressure", "1", /sensor/);
 		await refuse("balsa/set/pump/alive", "2", /KEY_HAS_A_LEASE/);
-		await refuse("balsa/set/pump/w000000000001", "me", /KEY_OF_A_JOB/);
+		await refuse(`balsa/set/${waiter.key}`, "me", /KEY_OF_A_JOB/);
 		await refuse("balsa/set/pump/note", Buffer.alloc(100_000, 1), /TOO_LARGE/);
 		assert.equal((await client.get("pump/mode")).revision, revision);
 	});
 
 	it("names the holder of a job, which is the oldest candidate", async () => {
-		const [first, second] = [await client.grant(300), await client.grant(300)];
-		await put("pump/w00000000000b", "board 2", first.lease);
-		await put("pump/w00000000000a", "board 1", second.lease);
+		const [second, first] = [await client.grant(300), await client.grant(300)];
+		await putWaiter(client, "pump", "board 2", first.lease);
+		await putWaiter(client, "pump", "board 1", second.lease);
 		await put("pump/mode", "off");
 		await see("balsa/state/", { "pump/mode": "off" });
 		await see("balsa/lead/", { pump: "board 2" });
@@ -158,9 +160,9 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqt
 	});
 
 	it("announces the boards, the job and the declared keys to Home Assistant", async () => {
-		await put("pump/w00000000000a", "board 1");
+		await putWaiter(client, "pump", "board 1");
 		const ask = () => broker.retained("homeassistant/#");
-		const found = await waitFor("8 entities", WAIT_MS, ask, (seen) => Object.keys(seen).length === 8, JSON.stringify);
+		const found = await waitFor("9 entities", WAIT_MS, ask, (seen) => Object.keys(seen).length === 9, JSON.stringify);
 		const check = (component: string, object: string, fields: object) =>
 			assert.deepEqual(JSON.parse(found[`homeassistant/${component}/balsa-balsa/${object}/config`]), {
 				unique_id: `balsa-balsa-${object}`,
@@ -170,18 +172,35 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqt
 				availability_mode: "all",
 				...fields,
 			});
-		const state = (key: string) => ({ state_topic: `balsa/state/${key}`, value_template: "{{ value or 'None' }}" });
-		const control = (key: string) => ({ ...state(key), command_topic: `balsa/set/${key}`, qos: 1 });
+		const state = (key: string, condition: string) => ({
+			state_topic: `balsa/state/${key}`,
+			value_template: `{{ value if ${condition} else 'None' }}`,
+		});
+		const control = (key: string, condition: string) => ({
+			...state(key, condition),
+			command_topic: `balsa/set/${key}`,
+			qos: 1,
+		});
+		const between = (min: number, max: number) => `value | float(none) is number and ${min} <= value | float <= ${max}`;
 		check("switch", "key-pump_2Fmode", {
-			...control("pump/mode"),
+			...control("pump/mode", 'value in ["auto","off"]'),
 			name: "Pump",
 			payload_on: "auto",
 			payload_off: "off",
 		});
 		const range = { min: 0, max: 100, step: 5, unit_of_measurement: "%" };
-		check("number", "key-pump_2Fspeed", { ...control("pump/speed"), name: "Speed", ...range });
-		check("select", "key-pump_2Fsource", { ...control("pump/source"), name: "pump/source", options: ["well", "tank"] });
-		check("sensor", "key-pump_2Fpressure", { ...state("pump/pressure"), name: "Pressure", unit_of_measurement: "bar" });
+		check("number", "key-pump_2Fspeed", { ...control("pump/speed", between(0, 100)), name: "Speed", ...range });
+		check("select", "key-pump_2Fsource", {
+			...control("pump/source", 'value in ["well","tank"]'),
+			name: "Source",
+			options: ["well", "tank"],
+		});
+		check("sensor", "key-pump_2Fpressure", {
+			...state("pump/pressure", between(-1e308, 1e308)),
+			name: "Pressure",
+			unit_of_measurement: "bar",
+			device_class: "pressure",
+		});
 		check("sensor", "lead-pump", { name: "Holder of pump", state_topic: "balsa/lead/pump" });
 		check("binary_sensor", "board-3", {
 			name: "Board 3",
@@ -302,6 +321,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/mqt
 			);
 		const [right, wrong, wary] = [login("right", "--ca-file", cert), login("wrong", "--ca-file", cert), login("right")];
 		await right.until(/^connected to mqtts:/m);
+		await start(secure.url).until(/may expect TLS: try mqtts:/);
 		assert.deepEqual([await wrong.ended(), await wary.ended()], [1, 1]);
 		assert.match(wrong.output, /NO_BROKER: .*Not authorized; check --username/);
 		assert.match(wary.output, /NO_BROKER: .*self.signed certificate; check the address, --ca-file/);

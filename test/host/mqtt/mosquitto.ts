@@ -21,7 +21,7 @@ function environment(): NodeJS.ProcessEnv {
 	return { LD_LIBRARY_PATH: libraries.join(delimiter) };
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
 	const server = createServer().listen(0, "127.0.0.1");
 	await once(server, "listening");
 	const { port } = server.address() as AddressInfo;

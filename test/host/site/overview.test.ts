@@ -12,6 +12,7 @@ import type { BalsaClient, Data } from "../../../platform/node/client/client";
 import { drawn, launch, newPage, visit } from "../../../scripts/harness/browser";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { putWaiter } from "../overview/waiter";
 import { button, describeInBrowser, see } from "./panes";
 
 const WAIT_MS = 60_000;
@@ -24,6 +25,7 @@ describeInBrowser("the overview", () => {
 	let page: Page;
 	/** The links of a command with --allow-writes, and that of a command without. */
 	let [writing, showing, plain] = ["", "", ""];
+	let waiter = "";
 	const programs: Program[] = [];
 
 	async function view(...more: string[]): Promise<string[]> {
@@ -59,6 +61,8 @@ describeInBrowser("the overview", () => {
 		await put("safe/code", "swordfish");
 		await put("pump/mode", "auto");
 		await put(`pump/${MARKUP}`, MARKUP + "W".repeat(40));
+		await put("pump/receipt/c7", "0a1b2c3d4e");
+		await put("pump/r202612291200", "17");
 		await put("pump/raw", Uint8Array.of(0xff, 0x0a));
 		await put("pump/alive", "1", (await client.grant(300, WAIT_MS)).lease);
 	});
@@ -72,8 +76,8 @@ describeInBrowser("the overview", () => {
 
 	it("opens once there is a job, and is one click from the picture of Raft", async () => {
 		assert.equal((await fetch(plain)).redirected, false);
-		await put("pump/w00000000000b", "board 2");
-		await put("pump/w00000000000a", "board 1");
+		waiter = (await putWaiter(client, "pump", "board 2")).key;
+		await putWaiter(client, "pump", "board 1");
 		await visit(page, plain);
 		assert.deepEqual(await page.locator("[aria-label=Jobs] li > *").allTextContents(), [
 			"pump",
@@ -90,11 +94,11 @@ describeInBrowser("the overview", () => {
 
 	it("shows keys as text, fits a phone, and passes axe", async () => {
 		await visit(page, writing);
-		const names = ["pump/<img src=x onerror=alert(1)>", "pump/alive", "pump/mode", "pump/raw"];
+		const names = ["pump/<img src=x onerror=alert(1)>", "pump/alive", "pump/mode", "pump/r202612291200", "pump/raw"];
 		assert.deepEqual(await page.locator("[aria-label=Keys] .name").allTextContents(), names);
 		assert.equal(await page.locator("img").count(), 0);
 		assert.equal(await page.locator("[aria-label=Keys] .value").last().textContent(), "\\xff\\n");
-		assert.equal(await button(page, /^Change/).count(), 2);
+		assert.equal(await button(page, /^Change/).count(), 3);
 		await button(page, "Change pump/mode").tap();
 		await drawn(page);
 		await page.screenshot({ path: join(BUILD, "screenshots", "overview.png"), fullPage: true });
@@ -119,9 +123,16 @@ describeInBrowser("the overview", () => {
 		assert.equal(await get("pump/mode"), "off & ü?");
 	});
 
+	it("replaces the old value with what is typed, and says that it is saved", async () => {
+		await button(page, "Change pump/mode").tap();
+		await page.keyboard.type("off\n");
+		await see(page, "li:has(:text-is('off')) .saved");
+		assert.equal(await get("pump/mode"), "off");
+	});
+
 	it("adds a key", async () => {
 		await button(page, "Add a key").tap();
-		await page.locator("[name=key]").fill("pump/größe");
+		await page.keyboard.type("größe");
 		await page.getByLabel("New value").fill("40");
 		await page.keyboard.press("Enter");
 		await seeValue("pump/größe", "40");
@@ -133,7 +144,7 @@ describeInBrowser("the overview", () => {
 		assert.equal(await post(await change(plain, "pump/mode")), 403);
 		assert.equal(await post(await change(showing, "pump/mode")), 403);
 		for (const token of ["", "0".repeat(32)]) assert.equal(await post(await change(writing, "pump/mode", token)), 403);
-		for (const key of ["safe/code", "pump/alive", "pump/w00000000000b"])
+		for (const key of ["safe/code", "pump/alive", waiter])
 			assert.equal(await post(await change(writing, key)), 409, key);
 		for (const path of ["keys", "boards"]) assert.equal((await fetch(new URL(path, writing))).status, 403);
 		const url = await change(writing, "pump/mode");
@@ -153,9 +164,11 @@ describeInBrowser("the overview", () => {
 	it("tells of a board that is silent, and of a command that has ended", async () => {
 		cluster.crash(((await client.get("pump/mode", WAIT_MS)).leader % 3) + 1);
 		await visit(page, showing);
-		await see(page, "li:has(.unwell:text-is('NO_ANSWER')):has-text('check the power')");
+		await see(page, ".unwell:text-is('no answer')");
+		await see(page, "li:has-text('NO_ANSWER: check the power')");
 		assert.equal(await page.getByRole("button").count(), 0);
 		programs[0].child.kill("SIGKILL");
-		await see(page, ".notice:has-text('does not answer to this link')");
+		await see(page, "h1:text-is('No connection')");
+		assert.equal(await page.locator(".well, .value").count(), 0);
 	});
 });

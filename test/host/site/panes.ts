@@ -5,6 +5,8 @@ import { CHROMIUM } from "../../../scripts/harness/browser";
 /** `npm test -- --all` installs Chromium, and allows no skipped test. */
 export const describeInBrowser = CHROMIUM === undefined ? describe.skip : describe;
 
+export const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true };
+
 export function button(page: Page, name: string | RegExp): Locator {
 	return page.getByRole("button", { name, exact: true });
 }

@@ -1,45 +1,77 @@
 /** The overview's questions and orders to `balsa view`. */
-import { useEffect, useState } from "preact/hooks";
-import { NO_SERVER } from "../sources";
+import { type BoardsReply, KEYS_FRESH_MS, type KeysReply } from "../../../overview/model";
 
 const POLL_MS = 1000;
-/** A phone that has left the network would otherwise show old values for minutes, without a word. */
 const SILENCE_MS = 20_000;
 
 export const TOKEN = new URLSearchParams(location.hash.slice(1)).get("live");
 
-export interface Outcome {
-	readonly isDone: boolean;
+interface Outcome {
+	/** That of HTTP, or 0 if no answer came. */
+	readonly status: number;
 	readonly text: string;
 }
 
-async function call(path: string, fields: Record<string, string>, init: RequestInit): Promise<Outcome | undefined> {
+async function call(method: string, path: string, fields: Record<string, string> = {}): Promise<Outcome> {
 	try {
-		const response = await fetch(`${path}?${new URLSearchParams({ token: `${TOKEN}`, ...fields })}`, init);
-		return { isDone: response.ok, text: await response.text() };
+		const url = `${path}?${new URLSearchParams({ token: `${TOKEN}`, ...fields })}`;
+		const response = await fetch(url, { method, signal: AbortSignal.timeout(SILENCE_MS) });
+		return { status: response.status, text: await response.text() };
 	} catch {
-		return undefined;
+		return { status: 0, text: "No answer came." };
 	}
 }
 
-export async function order(path: string, fields: Record<string, string>): Promise<Outcome> {
-	const unknown = { isDone: false, text: "`balsa view` did not answer, so the change may or may not have happened." };
-	return (await call(path, fields, { method: "POST" })) ?? unknown;
+export function order(path: string, fields: Record<string, string>): Promise<Outcome> {
+	return call("POST", path, fields);
 }
 
-/** Asks again and again while the page is visible. @returns the last reply, and why it is out of date or "" */
-export function usePolled<Reply>(path: string): readonly [Reply | undefined, string] {
-	const [reply, setReply] = useState<Reply>();
-	const [problem, setProblem] = useState("");
-	useEffect(() => {
-		const ask = async () => {
-			const outcome = await call(path, {}, { signal: AbortSignal.timeout(SILENCE_MS) });
-			if (outcome?.isDone) setReply(JSON.parse(outcome.text));
-			setProblem(outcome?.isDone ? "" : (outcome?.text ?? NO_SERVER));
-			// A hidden page gets no frames.
-			setTimeout(() => requestAnimationFrame(ask), POLL_MS);
-		};
-		void ask();
-	}, [path]);
-	return [reply, problem];
+/** The latest reply to a question that the page asks again and again. */
+class Polled<Reply> {
+	reply: Reply | undefined;
+	/** That of the latest outcome. */
+	status = 200;
+	readonly #path: string;
+	readonly #freshMs: number;
+	#onChange = () => {};
+	#questions = 0;
+	/** The number of the question that was answered last, and when it was asked. Only `Date` runs while a phone sleeps. */
+	#answered = { question: 0, ms: 0 };
+
+	/** @param freshMs how long a reply counts as current, from the moment of its question */
+	constructor(path: string, freshMs: number) {
+		this.#path = path;
+		this.#freshMs = freshMs;
+	}
+
+	get isFresh(): boolean {
+		return this.status === 200 && Math.abs(Date.now() - this.#answered.ms) < this.#freshMs;
+	}
+
+	async ask(): Promise<void> {
+		const asked = { question: ++this.#questions, ms: Date.now() };
+		const { status, text } = await call("GET", this.#path);
+		if (asked.question < this.#answered.question) return;
+		[this.status, this.#answered] = [status, asked];
+		try {
+			if (status === 200) this.reply = JSON.parse(text);
+		} catch {
+			// The login page of a guest network has answered instead.
+			this.status = 0;
+		}
+		this.#onChange();
+	}
+
+	/** Asks while the page is visible: a hidden page gets no frames. */
+	async poll(onChange: () => void): Promise<void> {
+		this.#onChange = onChange;
+		for (;;) {
+			await this.ask();
+			await new Promise((resolve) => setTimeout(() => requestAnimationFrame(resolve), POLL_MS));
+		}
+	}
 }
+
+export const KEYS = new Polled<KeysReply>("keys", KEYS_FRESH_MS);
+/** The server waits some seconds for each silent board. */
+export const BOARDS = new Polled<BoardsReply>("boards", 15_000);

@@ -1,0 +1,54 @@
+/** What Home Assistant is told of an entity. Its templates run in Jinja, as they do there. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { Discovery } from "../../../host/mqtt/discovery";
+import { Topics } from "../../../host/mqtt/topics";
+import { entityOf } from "../../../host/overview/entities";
+import { BUILD } from "../../../host/paths";
+
+const MODULES = join(BUILD, "jinja/usr/lib/python3/dist-packages");
+const RENDER = `import jinja2, json, sys
+print(json.dumps([jinja2.Template(text).render(value=value) for text, value in json.load(sys.stdin.buffer)]))`;
+
+function announced(declared: object) {
+	const [topic, payload] = new Discovery("ha", new Topics("balsa")).key(entityOf("k", declared, ""));
+	return { topic, ...JSON.parse(`${payload}`) };
+}
+
+describe("the announcement of an entity", () => {
+	it("has its classes and its icon, and no command topic for a binary sensor", () => {
+		const door = announced({ type: "binary_sensor", on: "1", off: "0", device_class: "door", icon: "mdi:gate" });
+		assert.deepEqual(
+			[door.topic, door.payload_on, door.payload_off, door.device_class, door.icon, door.command_topic],
+			["ha/binary_sensor/balsa-balsa/key-k/config", "1", "0", "door", "mdi:gate", undefined],
+		);
+		assert.equal(announced({ type: "sensor", state_class: "total" }).state_class, "total");
+	});
+
+	(existsSync(MODULES) ? it : it.skip)(
+		"makes the state unknown for each value that Home Assistant would ignore",
+		() => {
+			const odd = [`it's "hot"`, "}} {{ 7 }}", "a\\nb", "grün 🌱", "{% raw %}"];
+			const cases: [declared: object, shown: string[], unknown: string[]][] = [
+				[{ type: "switch", on: "auto" }, ["auto", "off"], ["on", "OFF", "au", ""]],
+				[{ type: "binary_sensor", on: "1", off: "0" }, ["1", "0"], ["2", ""]],
+				[{ type: "select", options: odd }, odd, ["7", ""]],
+				[{ type: "number", min: -5, max: 0.5 }, ["-5", "0", "0.50"], ["-6", "1", "fast", "NaN", ""]],
+				[{ type: "sensor", unit: "bar" }, ["0", "-2.5", "1e21"], ["NaN", "Infinity", "error", ""]],
+				[{ type: "sensor" }, ["0", "error"], [""]],
+			];
+			const input = JSON.stringify(
+				cases.flatMap(([declared, ...values]) =>
+					values.flat().map((value) => [announced(declared).value_template, value]),
+				),
+			);
+			const states = execFileSync("/usr/bin/python3", ["-Bc", RENDER], { input, env: { PYTHONPATH: MODULES } });
+			assert.deepEqual(
+				JSON.parse(`${states}`),
+				cases.flatMap(([, shown, unknown]) => [...shown, ...unknown.map(() => "None")]),
+			);
+		},
+	);
+});
