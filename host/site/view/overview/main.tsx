@@ -19,7 +19,7 @@ const ASKING: Summary = { tone: "unknown", title: "Waiting for an answer…", ad
 const REVOKED: Summary = {
 	tone: "unknown",
 	title: "This link no longer works",
-	advice: "Ask whoever looks after the boards for the new link, which “balsa view” prints.",
+	advice: "Ask your installer for the new link, which “balsa view” prints.",
 };
 const CUT_OFF: Summary = {
 	tone: "unknown",

@@ -19,7 +19,7 @@ const PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>
 	STARTING: ["Waiting for the start of", "starting"],
 	NO_LEADER: ["The work is interrupted on", "waits for the others"],
 };
-const ASK_FOR_HELP = "If this lasts, show this page to whoever looks after the boards.";
+const ASK_FOR_HELP = "If this lasts, show this page to your installer.";
 
 const listed = (words: readonly string[]) => new Intl.ListFormat("en-GB").format(words);
 const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have");
