@@ -7,8 +7,8 @@ export interface Output {
 	out(data: string | Uint8Array): void;
 	/** Writes one line for people. */
 	error(line: string): void;
-	/** Resolves when a slow reader has taken what was written. */
-	drained?(): Promise<void>;
+	/** Resolves when a slow reader has taken what was written, or at once while at most `keptBytes` wait for it. */
+	drained?(keptBytes?: number): Promise<void>;
 }
 
 /** For a command whose output is its result. balsa.mjs ends the command if stdout fails. */
@@ -20,8 +20,10 @@ export const PROCESS_OUTPUT: Output = Object.freeze({
 		// The console ignores errors of its stream, so the exit code still tells the result.
 		console.error(inert(line));
 	},
-	async drained() {
-		if (process.stdout.writableNeedDrain) await new Promise((resolve) => process.stdout.write("", resolve));
+	async drained(keptBytes = 0) {
+		const { writableLength, writableNeedDrain } = process.stdout;
+		if (writableNeedDrain && writableLength > keptBytes)
+			await new Promise((resolve) => process.stdout.write("", resolve));
 	},
 });
 

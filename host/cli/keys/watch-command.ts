@@ -20,6 +20,9 @@ import {
 	positive,
 } from "./key-input";
 
+/** A board's history is short, so the command keeps this much for a reader that pauses. */
+const UNREAD_BYTES_MAX = 8 * 1024 * 1024;
+
 interface WatchOptions extends KeyOptions, BoundsOptions {
 	rev?: number;
 	prevValue?: boolean;
@@ -37,7 +40,7 @@ export async function untilEnded(work: (signal: AbortSignal) => Promise<void>): 
 	});
 }
 
-/** Waits for a slow reader, because lines would pile up in memory. The signal ends the wait. */
+/** Waits for a reader that is far behind, because lines would pile up in memory. The signal ends the wait. */
 export function untilRead(output: Output, signal: AbortSignal): Promise<void> {
 	return new Promise((resolve) => {
 		const end = () => {
@@ -46,7 +49,7 @@ export function untilRead(output: Output, signal: AbortSignal): Promise<void> {
 		};
 		signal.addEventListener("abort", end);
 		if (signal.aborted || output.drained === undefined) end();
-		else void output.drained().then(end);
+		else void output.drained(UNREAD_BYTES_MAX).then(end);
 	});
 }
 
@@ -104,7 +107,8 @@ export function addWatchCommand(balsa: Command, output: Output): void {
 			"after",
 			`
 Columns are separated by tabs, with the same escapes as in \`balsa range\`. No change is left out or printed twice, also
-when members fail. If the watch was away, or its reader paused, for longer than the history lasts, it ends as COMPACTED.
+when members fail. It keeps 8 MiB of lines for a reader that pauses, and then waits. If the watch has waited or was away
+for longer than the history lasts, it ends as COMPACTED.
 ${example("watch colour", "watch devices/ --prefix --prev-value", "watch '' --prefix --rev 1 --json")}`,
 		)
 		.action(async (name: string, options: WatchOptions) => watch(output, options, name));

@@ -2,12 +2,16 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { main } from "../../../host/cli/main";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
 
 const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
+/** Reports each printed line on stderr, so that a writer need not outrun the watch on a busy machine. */
+const REPORTING = `data:text/javascript,const { stdout } = process, write = stdout.write.bind(stdout);
+	stdout.write = (...given) => (console.error(), write(...given));`;
 
 function watchWords(cluster: HostCluster, words: string[]): string[] {
 	const addresses = [1, 2, 3].map((id) => `${id}=${cluster.address(id)}`).join(",");
@@ -106,6 +110,23 @@ describe("balsa watch", () => {
 		const { code, error } = await cluster.balsa("watch", "colour", "--rev", "1");
 		assert.equal(code, 1);
 		assert.match(error, /COMPACTED: the history begins at revision (\d+): read the keys, or watch with --rev \1\n$/);
+	});
+
+	it("keeps more changes than the history and the pipe hold for a reader that pauses", async () => {
+		const client = await cluster.client();
+		const child = spawn(process.execPath, ["--import", REPORTING, COMMAND, ...watchWords(cluster, ["busy"])]);
+		const report = () => once(child.stderr, "data", { signal: AbortSignal.timeout(60_000) });
+		try {
+			await report();
+			// Each zero is printed as four characters, which makes 600 KB.
+			for (let count = 0; count < 300; count++) await Promise.all([report(), client.put("busy", new Uint8Array(500))]);
+			child.kill("SIGTERM");
+			const [out, [code]] = await Promise.all([text(child.stdout), once(child, "exit")]);
+			assert.deepEqual([code, out.match(/\tput\tbusy\t/g)?.length], [0, 300]);
+		} finally {
+			client.destroy();
+			child.kill("SIGKILL");
+		}
 	});
 
 	it("asks for no more while its reader has stopped, loses nothing, and still ends on a signal", async () => {
