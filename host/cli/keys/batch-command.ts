@@ -10,6 +10,7 @@ import { type Input, readAll } from "../../terminal/input";
 import { line } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
 import { addTextOptions, type TextOptions, warnerOf } from "./transaction-command";
+import type { Warn } from "./transaction-line";
 import { parseWrites, type WriteLine } from "./transaction-text";
 import { writeOnce } from "./writes";
 
@@ -70,9 +71,9 @@ export function addBatchCommand(balsa: Command, output: Output, input: Input): v
 		.addHelpText("after", `${FORMAT}\n${example("batch settings.txt")}`)
 		.action(async (file: string | undefined, options: TextOptions) => {
 			const text = await textFrom(file, input);
-			const isHex = options.hex === true;
+			const writes = (warn?: Warn) => parseWrites(text, options.hex === true, warn, options.loose);
 			let count = 0;
-			for (const _ of parseWrites(text, isHex, warnerOf(options, output))) count++;
+			for (const _ of writes(warnerOf(options, output))) count++;
 			if (count === 0) return;
 			const print = async ({ number }: WriteLine, { reason, revision }: Answer) => {
 				const fields = { line: number, outcome: reasonName(reason), ...(reason === DONE ? { revision } : {}) };
@@ -80,7 +81,7 @@ export function addBatchCommand(balsa: Command, output: Output, input: Input): v
 				else output.out(`${Object.values(fields).join("\t")}\n`);
 				await output.drained?.();
 			};
-			const worst = await writeOnce(options, (client) => sendAll(client, parseWrites(text, isHex), print));
+			const worst = await writeOnce(options, (client) => sendAll(client, writes(), print));
 			if (hasFailed(worst)) throw failureOf(worst.reason);
 		});
 }

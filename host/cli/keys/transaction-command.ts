@@ -47,22 +47,22 @@ async function textFrom(file: string | undefined, input: Input): Promise<Uint8Ar
 }
 
 export interface TextOptions extends KeyOptions {
+	loose?: boolean;
 	strict?: boolean;
 }
 
 export function addTextOptions(command: Command): Command {
-	return addKeyOptions(command).option(
-		"--strict",
-		"send nothing if a line has a warning, such as for typographic quotes",
-	);
+	return addKeyOptions(command)
+		.option("--strict", "send nothing if a line has a warning, such as for typographic quotes")
+		.option("--loose", "read #b in `del a #b` as a comment, and ignore the spaces in `mod( a )`");
 }
 
-/** @returns what prints the first warnings about a text, or refuses the text */
+/** @returns what prints the first warnings about a text and each about an ambiguous line, or refuses the text */
 export function warnerOf({ strict }: TextOptions, output: Output): Warn {
 	let count = 0;
-	return (message) => {
+	return (message, isAmbiguous) => {
 		if (strict) throw usage(message);
-		if (++count <= WARNINGS_MAX) output.error(`balsa: warning: ${message}`);
+		if (isAmbiguous || ++count <= WARNINGS_MAX) output.error(`balsa: warning: ${message}`);
 		else if (count === WARNINGS_MAX + 1) output.error("balsa: warning: more lines have warnings");
 	};
 }
@@ -76,7 +76,8 @@ export function addTransactionCommands(balsa: Command, output: Output, input: In
 		)
 		.action(async (file: string | undefined, options: TextOptions) => {
 			const text = await textFrom(file, input);
-			const { comparisons, elses, thens } = parseTransaction(text, options.hex === true, warnerOf(options, output));
+			const warn = warnerOf(options, output);
+			const { comparisons, elses, thens } = parseTransaction(text, options.hex === true, warn, options.loose);
 			const answer = await writeOnce(options, (client) => transact(client, comparisons, thens, elses));
 			if (answer.reason === BAD_REQUEST)
 				throw failureOf(BAD_REQUEST, "two requests of one part change the same key; a revision has one state of a key");

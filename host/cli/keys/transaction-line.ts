@@ -25,8 +25,11 @@ function isQuoted(word: string): boolean {
 	return word.startsWith('"') || word.startsWith("'");
 }
 
-/** Gets a message about a line that is valid, but may not mean what its author sees. It may throw. */
-export type Warn = (message: string) => void;
+/**
+ * Gets a message about a line that is valid, but may not mean what its author sees. It may throw.
+ * @param isAmbiguous true if `--loose` would read the line in another way
+ */
+export type Warn = (message: string, isAmbiguous: boolean) => void;
 
 /** Errors and warnings name the line. */
 export class Line {
@@ -36,6 +39,7 @@ export class Line {
 	private readonly isHex: boolean;
 	/** Why the line may not mean what its author sees; "" if there is no reason. */
 	private doubt = "";
+	private isAmbiguous = false;
 
 	constructor(text: string, number: number, isHex: boolean) {
 		this.text = text.trim();
@@ -53,15 +57,21 @@ export class Line {
 		return `line ${this.number}: ${what}: ${shown}`;
 	}
 
-	/** Release 0.1.0 took such lines as they stand, so they are no errors. */
+	/** Scripts may rely on such a line as it stands, so a doubt is no error. */
 	suspect(doubt: string): void {
 		this.doubt ||= doubt;
 	}
 
+	/** Notes that the line has two readings, which matters more than any other doubt. */
+	noteAmbiguity(doubt: string): void {
+		this.doubt = doubt;
+		this.isAmbiguous = true;
+	}
+
 	/** @returns what the parser makes of the line, after a warning if it has a doubt */
-	read<Result>(parse: (line: Line) => Result, warn: Warn | undefined): Result {
-		const result = parse(this);
-		if (this.doubt !== "") warn?.(this.about(this.doubt));
+	read<Result>(parse: () => Result, warn: Warn | undefined): Result {
+		const result = parse();
+		if (this.doubt !== "") warn?.(this.about(this.doubt), this.isAmbiguous);
 		return result;
 	}
 

@@ -49,7 +49,7 @@ const ALLOWED: ReadonlyMap<string, readonly string[]> = new Map([
 const KNOWN_OPTION = /^[-‐-―−]+(prefix|from-key|keys-only|limit|lease)(=|$)/;
 const TAKES_NUMBER = /^--(limit|lease)$/;
 
-function comparisonOf(line: Line): Comparison {
+function comparisonOf(line: Line, isLoose: boolean): Comparison {
 	const [all = "", name = "", inner = "", relation, word = ""] = COMPARISON.exec(line.text) ?? [];
 	const target = TARGETS.get(name.toLowerCase());
 	if (target === undefined || (all.length < line.text.length && !line.isComment(all.length))) {
@@ -59,9 +59,10 @@ function comparisonOf(line: Line): Comparison {
 		);
 	}
 	line.checkBare([inner.trim(), word]);
-	// Release 0.1.0 refused spaces before the bracket and around quotes, and took other spaces as part of the key.
-	const key = line.text.startsWith(`${name}(`) && !/["']/.test(inner) ? inner : inner.trim();
-	if (key !== inner.trim()) line.suspect("the spaces belong to the key; remove them, or put the key in quotes");
+	// Spaces around a key belong to it, unless the key is quoted or there is also a space before the bracket.
+	const key = !isLoose && line.text.startsWith(`${name}(`) && !/["']/.test(inner) ? inner : inner.trim();
+	if (key !== inner.trim())
+		line.noteAmbiguity("the spaces belong to the key; remove them, put the key in quotes, or give --loose");
 	if (/^[=<>]/.test(word)) line.suspect(`the relation is ${relation}, and the value begins with ${word[0]}`);
 	const about = { key: line.data(key), relation: relation as Comparison["relation"] };
 	if (about.key.length === 0) throw line.wrong("a key has at least one byte");
@@ -128,19 +129,21 @@ function rangeWithHash({ number, text }: Line): Request | undefined {
 	}
 }
 
-function requestIn(line: Line): Request {
+function requestIn(line: Line, isLoose: boolean): Request {
 	const words = line.words((before) => isWhole(line, before));
 	const request = requestOf(line, words);
 	const { data, kind, options } = request;
 	const mayGoOn = kind !== "put" && data.length === 1 && !options.has("prefix") && !options.has("from-key");
-	const range = mayGoOn && line.text.includes("#") ? rangeWithHash(line) : undefined;
+	const range = !isLoose && mayGoOn && line.text.includes("#") ? rangeWithHash(line) : undefined;
 	if (range !== undefined)
-		line.suspect(`${range.data[1]} is the end of a range; a comment needs # and a space before its text`);
+		line.noteAmbiguity(
+			`${range.data[1]} is the end of a range that is empty, so this line finds no key; for a comment, put a space between # and its text, or give --loose`,
+		);
 	return range ?? request;
 }
 
-function operationOf(line: Line): Operation {
-	const { data, kind, options } = requestIn(line);
+function operationOf(line: Line, isLoose: boolean): Operation {
+	const { data, kind, options } = requestIn(line, isLoose);
 	const numberOf = (name: string) => (options.has(name) ? line.number48(options.get(name) ?? "", positive) : 0);
 	if (kind === "put") {
 		if (data.length !== 2) throw line.wrong("put takes a key and a value; quote what has spaces");
@@ -174,7 +177,7 @@ function keysOf(
 }
 
 /** @param isHex keys and values are hexadecimal digits @throws CommandFailure that names the wrong line */
-export function parseTransaction(text: Uint8Array, isHex: boolean, warn?: Warn): TransactionText {
+export function parseTransaction(text: Uint8Array, isHex: boolean, warn?: Warn, isLoose = false): TransactionText {
 	const comparisons: Comparison[] = [];
 	const lists: [Operation[], Operation[]] = [[], []];
 	let part = 0;
@@ -185,8 +188,8 @@ export function parseTransaction(text: Uint8Array, isHex: boolean, warn?: Warn):
 		// Empty lines before the first comparison, as below a heading, end no part.
 		if (!isBegun && TARGETS.has(line.text.split("(", 1)[0].trim().toLowerCase())) part = 0;
 		isBegun = true;
-		if (part === 0) comparisons.push(line.read(comparisonOf, warn));
-		else if (part <= 2) lists[part - 1].push(line.read(operationOf, warn));
+		if (part === 0) comparisons.push(line.read(() => comparisonOf(line, isLoose), warn));
+		else if (part <= 2) lists[part - 1].push(line.read(() => operationOf(line, isLoose), warn));
 		else throw line.wrong("a transaction has three parts, and an empty line ends each");
 	}
 	return { comparisons, thens: lists[0], elses: lists[1] };
@@ -199,10 +202,10 @@ export interface WriteLine {
 }
 
 /** Reads a put or del from each line that is not empty or a comment. @throws CommandFailure that names the wrong line */
-export function* parseWrites(text: Uint8Array, isHex: boolean, warn?: Warn): Generator<WriteLine> {
+export function* parseWrites(text: Uint8Array, isHex: boolean, warn?: Warn, isLoose = false): Generator<WriteLine> {
 	for (const line of linesOf(text, isHex)) {
 		if (line.text === "" || line.isComment()) continue;
-		const write = line.read(operationOf, warn);
+		const write = line.read(() => operationOf(line, isLoose), warn);
 		if (write.kind === "get") throw line.wrong("only put and del can stand here");
 		yield { number: line.number, write };
 	}
