@@ -1,8 +1,8 @@
 /** A user's project: a folder whose manifest.json includes an application manifest of Balsa. It has its own local cluster. */
-import { existsSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { readText } from "../system/text-file";
-import { CLUSTER_FOLDER } from "./state";
+import { CLUSTER_FOLDER, isAlive, readState } from "./state";
 
 type ProfileName = "A" | "M" | "F";
 
@@ -51,13 +51,49 @@ export function hasCluster(folder: string): boolean {
 	return existsSync(join(folder, "identity.json"));
 }
 
-/** @returns the folder of the cluster that a command means: that of the project around it, once that has been started */
+/** The file that names the folder and the launcher of the project's last `balsa start --folder`. */
+function notePath(project: Project): string {
+	return `${project.folder}-elsewhere.json`;
+}
+
+/** Lets the commands in a project find the cluster that this process runs in another folder. */
+export function noteElsewhere(project: Project, folder: string): void {
+	try {
+		mkdirSync(dirname(project.folder), { recursive: true });
+		writeFileSync(notePath(project), JSON.stringify({ folder: resolve(folder), pid: process.pid }));
+	} catch {
+		// A project that cannot be written is a reason to give --folder. BALSA_STATE still finds the cluster.
+	}
+}
+
+/** @returns the process id of the launcher that runs a cluster in this folder; 0 if there is none */
+function launcherIn(folder: string): number {
+	const pid = readState(folder)?.pid ?? 0;
+	return pid > 0 && isAlive(pid) ? pid : 0;
+}
+
+/** @returns the noted folder, while the launcher that has noted it runs. A later one may belong to another project */
+function runningElsewhere(project: Project): string | undefined {
+	try {
+		const { folder, pid } = JSON.parse(readFileSync(notePath(project), "utf8"));
+		return launcherIn(folder) === pid ? folder : undefined;
+	} catch {
+		return undefined;
+	}
+}
+
+/**
+ * @returns the folder of the cluster that a command means: that of the project around it, once that has been started.
+ * While that cluster is off, it is the one that was started in the project with `--folder`
+ */
 export function currentFolder(): string {
 	try {
 		const project = projectAround(".");
-		if (project !== undefined && hasCluster(project.folder)) return project.folder;
+		if (project === undefined) return CLUSTER_FOLDER;
+		const usual = hasCluster(project.folder) ? project.folder : CLUSTER_FOLDER;
+		return launcherIn(usual) > 0 ? usual : (runningElsewhere(project) ?? usual);
 	} catch {
 		// The working directory has been removed.
+		return CLUSTER_FOLDER;
 	}
-	return CLUSTER_FOLDER;
 }

@@ -12,7 +12,7 @@ import { ensureKey } from "../cluster/cluster-key";
 import { waitFor } from "../cluster/expect";
 import { MEMBERS, startLocalCluster } from "../cluster/local-cluster";
 import { checkTools } from "../cluster/machines/emulator";
-import { hasCluster, type Project, projectAround } from "../cluster/project";
+import { hasCluster, noteElsewhere, type Project, projectAround } from "../cluster/project";
 import { CLUSTER_FOLDER, lockFolder, START } from "../cluster/state";
 import { IS_INSTALLED, ROOT } from "../paths";
 import { onEnding } from "../system/ending";
@@ -141,7 +141,8 @@ function beginProject({ folder }: Project): void {
 
 async function start(options: StartOptions, typedIn: string): Promise<void> {
 	const { app, client, key, processes, restore } = options;
-	const project = options.folder === undefined ? projectAround(typedIn) : undefined;
+	const around = projectAround(typedIn);
+	const project = options.folder === undefined ? around : undefined;
 	const folder = options.folder ?? project?.folder ?? CLUSTER_FOLDER;
 	if (project !== undefined && !hasCluster(folder)) beginProject(project);
 	const shownFolder = IS_INSTALLED ? resolve(folder) : relative(process.cwd(), resolve(folder)) || ".";
@@ -172,6 +173,7 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 		},
 		profileNamed(profile).limits,
 	);
+	if (around !== undefined && project === undefined) noteElsewhere(around, folder);
 	await watch.begin(cluster);
 	say("Waiting for a leader …");
 	await waitFor(

@@ -25,7 +25,7 @@ export function addStartOptions(command: Command): Command {
 		)
 		.option(
 			"--folder <dir>",
-			`folder that keeps the boards' data for the next start; another folder starts a new cluster. \`balsa\` finds a cluster in another folder by BALSA_STATE=DIR/state.json (default: build/cluster in a project, else ${CLUSTER_FOLDER})`,
+			`folder that keeps the boards' data for the next start; another folder starts a new cluster. Commands in the same project find that cluster, and others need BALSA_STATE=DIR/state.json (default: build/cluster in a project, else ${CLUSTER_FOLDER})`,
 		)
 		.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
 		.option("--restore <file>", "a new cluster begins with the keys and the settings of this backup (docs/operate.md)")

@@ -1,11 +1,14 @@
 /** Which local cluster a command means. test/boards/install.test.ts starts that of a project. */
 import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { currentFolder, projectAround } from "../../../host/cluster/project";
+import { currentFolder, noteElsewhere, projectAround } from "../../../host/cluster/project";
 import { CLUSTER_FOLDER } from "../../../host/cluster/state";
 import { ROOT } from "../../../host/paths";
+import { until } from "./wait";
 
 describe("a project", () => {
 	const before = process.cwd();
@@ -50,5 +53,39 @@ describe("a project", () => {
 		assert.equal(currentFolder(), join(root, "pump/build/cluster"));
 		process.chdir(root);
 		assert.equal(currentFolder(), CLUSTER_FOLDER);
+	});
+
+	it("prefers its own running cluster to one in another folder, and never takes that of another launcher", () => {
+		write("manifest.json", '{ "include": ["./manifest-application.json"] }');
+		write("build/cluster/identity.json", "{}");
+		process.chdir(root);
+		noteElsewhere(projectAround(root) ?? assert.fail(), "old");
+		for (const [running, pid, expected] of [
+			["old", process.ppid, "build/cluster"],
+			["old", process.pid, "old"],
+			["build/cluster", process.ppid, "build/cluster"],
+		] as const) {
+			write(`${running}/state.json`, JSON.stringify({ pid }));
+			assert.equal(currentFolder(), join(root, expected));
+		}
+	});
+
+	it("has commands that find the cluster of `balsa start --folder`, after it has had its own", async () => {
+		write("manifest.json", '{ "include": ["./manifest-application.json"] }');
+		write("build/cluster/identity.json", "{}");
+		const balsa = join(ROOT, "host/cli/balsa.mjs");
+		const options = { cwd: root, env: { ...process.env, BALSA_STATE: undefined } };
+		const words = ["start", "--processes", "--timeouts", "boards", "--folder", "old"];
+		const launcher = spawn(process.execPath, [balsa, ...words], options);
+		const closed = once(launcher, "close");
+		let output = "";
+		for (const stream of [launcher.stdout, launcher.stderr]) stream.on("data", (data) => (output += data));
+		try {
+			await until("the cluster is ready", () => /^(Ready after|balsa)/m.test(output));
+			assert.equal(`${execFileSync(process.execPath, [balsa, "put", "a", "1"], options)}`, "revision 1\n");
+		} finally {
+			launcher.kill();
+			await closed;
+		}
 	});
 });
