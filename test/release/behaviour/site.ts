@@ -97,7 +97,8 @@ export class Site {
 	#orders: { readonly id: number; readonly act: Act }[] = [];
 	readonly #callbacks = new Map<string, string[]>();
 
-	static async observe(release: Release | undefined, story: Story, seed = 1): Promise<Notes> {
+	/** @param release undefined for today's code */
+	static async start(release: Release | undefined, story: Partial<Story>, seed = 1): Promise<Site> {
 		const site = new Site();
 		const main = (imports: Imports, id: number) => {
 			const kit = kitOf(imports, story.options?.());
@@ -106,6 +107,11 @@ export class Site {
 		};
 		site.boards = await startBoards(release, main, { ...story.boards, seed });
 		await site.boards.advance(SETTLE_MS);
+		return site;
+	}
+
+	static async observe(release: Release | undefined, story: Story, seed = 1): Promise<Notes> {
+		const site = await Site.start(release, story, seed);
 		await story.tell(site);
 		return site.notes;
 	}

@@ -1,0 +1,35 @@
+/** Writes what the boards of a program store, with the code of the last release (README.md). */
+import { writeFileSync } from "node:fs";
+import { gzipSync } from "node:zlib";
+import { PROGRAM, Site } from "../release/behaviour/site";
+import { LAST_RELEASE } from "../release/released";
+import { Golden } from "./golden";
+
+/** The longest lease, so that a test can tell whether a lease was revoked or has expired. */
+const seconds = 300;
+
+const site = await Site.start(LAST_RELEASE, { boards: { clients: { program: PROGRAM, prefix: "sensors/" } } });
+await site.run(101, ({ add, cluster }) => add(cluster, "sensors/pulses", 5));
+await site.run(1, async (kit) => {
+	const { add, cluster, lastKnown, Queue, share } = kit;
+	const queue = new Queue(cluster, "jobs", { seconds });
+	for (const value of ["finished", "held", "grün"]) await queue.push(value);
+	await (await queue.take()).finish({ add: { done: 1 } });
+	await queue.take();
+	await add(cluster, "stock", -3);
+	cluster.lead("pump", { ...site.job(kit), seconds });
+	share(cluster, "fuse", { ...site.job(kit), total: 32, amount: 20, seconds });
+	lastKnown(cluster, "settings/");
+	await cluster.put("settings/heat", "on");
+});
+// `lastKnown` takes a snapshot, so the last item is only in the log.
+await site.boards.advance(30_000);
+await site.run(2, ({ cluster, Queue }) => new Queue(cluster, "jobs").push(Uint8Array.of(0, 255)));
+await site.run(101, ({ cluster }) => cluster.sleep(60_000));
+
+const golden = new Golden(`commit-${LAST_RELEASE.commit}`);
+const keep = (name: string, content: Uint8Array | string) => writeFileSync(golden.path(name), content, { flag: "wx" });
+const { all, clients } = site.boards;
+const settings = Object.fromEntries([...all, ...clients].map(({ chip, id }) => [id, Object.fromEntries(chip.nvs)]));
+keep("application-settings.json", `${JSON.stringify(settings, null, "\t")}\n`);
+for (const { chip, id } of all) keep(`application-${id}.flash.gz`, gzipSync(chip.flash.bytes, { level: 9 }));
