@@ -8,7 +8,7 @@ import { LAST_RELEASE, RELEASES, type Release } from "../released";
 import { graft, testsIn } from "./graft";
 import { LEFT_OUT } from "./left-out";
 
-/** The files that `npm test -- --all` has time for: the last release's tests of `Cluster`, its recipes and `balsa/testing`. */
+/** What `npm test -- --all` runs of the last release. Of earlier ones, it has time only for the examples. */
 const IN_EACH_RUN = /^(examples|test\/(core\/application|host\/(connect|testing)|platform\/node\/application))\b/;
 /** Ends a file that hangs. */
 const FILE_MS_MAX = 300_000;
@@ -47,9 +47,10 @@ function describeTests(release: Release): void {
 	});
 
 	for (const file of files.filter((each) => !titles.includes(each)))
-		if (IS_WHOLE || IN_EACH_RUN.test(file)) it(file, () => run(root, file, titles));
+		if (IS_WHOLE || (release === LAST_RELEASE ? IN_EACH_RUN : /^examples/).test(file))
+			it(file, () => run(root, file, titles));
 }
 
-for (const release of IS_WHOLE ? RELEASES : [LAST_RELEASE])
+for (const release of RELEASES)
 	describe(`the tests of ${release.version} with today's code:`, () =>
 		inHistory([release], () => describeTests(release)));
