@@ -16,6 +16,12 @@ export interface Chip {
 	readonly hasMoreRam?: boolean;
 }
 
+/**
+ * The SDK gives PWM the channels 4 to 7, so a chip with six channels would have only two outputs. These flags give it 2 to 5.
+ * The `defines` of a manifest cannot do that, because modules/io/pwm/esp32/_pwm.c does not include mc.defines.h.
+ */
+const SIX_CHANNELS = "-DMODDEF_PWM_LEDC_CHANNEL=2 -DMODDEF_PWM_LEDC_CHANNEL_MAP=0x3C";
+
 const CHIPS: { readonly [name: string]: Chip } = {
 	esp32: { id: 0, brownOutLevel: 7 },
 	esp32c3: {
@@ -23,6 +29,7 @@ const CHIPS: { readonly [name: string]: Chip } = {
 		brownOutLevel: 5,
 		// Code and heap share the RAM. With the code of Wi-Fi in it, only four packets would find room.
 		settings: ["CONFIG_ESP_WIFI_IRAM_OPT=n", "CONFIG_ESP_WIFI_RX_IRAM_OPT=n"],
+		compilerFlags: SIX_CHANNELS,
 		heapEnd: 0x3fcde710,
 	},
 	esp32c6: {
@@ -31,7 +38,7 @@ const CHIPS: { readonly [name: string]: Chip } = {
 		// With the radio for Thread and Zigbee, Kconfig lets Wi-Fi sleep whatever sdkconfig.defaults says.
 		settings: ["CONFIG_IEEE802154_ENABLED=n"],
 		// The SDK compiles without atomic instructions, and ESP-IDF has no functions in their place for this chip.
-		compilerFlags: "-march=rv32imac_zicsr_zifencei",
+		compilerFlags: `-march=rv32imac_zicsr_zifencei ${SIX_CHANNELS}`,
 		heapEnd: 0x4087e610,
 		hasMoreRam: true,
 	},
