@@ -24,14 +24,15 @@ const BUILDS = Object.freeze({
 });
 
 function standInFor(module: string, natives: string): string {
-	if (module !== "natives") return `import { SDK } from "./stand-ins"; export default SDK["${module}"];`;
+	if (module !== "natives")
+		return `import { SDK } from "../../../firmware/emulated/chip/stand-ins"; export default SDK["${module}"];`;
 	const names =
 		readFileSync(join(ROOT, "platform/moddable/natives.js"), "utf8").match(/(?<=^export function )\w+/gm) ?? [];
 	return `import { native } from "${natives}"; ${names.map((name) => `export const ${name} = native("${name}");`).join("")}`;
 }
 
 /** @param natives the module whose function `native` gives the natives of an ESP32 */
-export const standIns = (natives = "./stand-ins"): Plugin => ({
+export const standIns = (natives = "../../../firmware/emulated/chip/stand-ins"): Plugin => ({
 	name: "stand-ins",
 	setup(builder) {
 		const namespace = "stand-in";

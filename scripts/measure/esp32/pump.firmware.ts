@@ -1,6 +1,7 @@
 /** Runs examples/pump with the ESP32's whole firmware, fills its store, and counts what it allocates while nothing changes. */
 import type { Cluster } from "../../../core/application/cluster";
 import pump from "../../../examples/pump/main.js";
+import { state } from "../../../firmware/emulated/chip/stand-ins";
 import {
 	CHUNK_BYTES_ALLOCATED,
 	counter,
@@ -12,7 +13,6 @@ import {
 } from "../../../platform/qemu/board";
 import { report } from "../firmware/footprint.firmware";
 import { CLUSTER, run } from "./budget.firmware";
-import { state } from "./stand-ins";
 
 const STEP_MS = 20;
 const QUIET_MS = 60_000;

@@ -3,12 +3,12 @@ import type { Limits } from "../../../../core/limits";
 import type { Flash, Network } from "../../../../core/ports";
 import { formatNode } from "../../../../core/replica/format";
 import { LsmReplica } from "../../../../core/replica/lsm/replica";
+import { native as loneNative, state } from "../../../../firmware/emulated/chip/stand-ins";
 import { DEFAULT_PORT, initialConfiguration, parseAddress, parseIdentity } from "../../../../firmware/esp32/identity";
 import { parseKey } from "../../../../firmware/esp32/key";
 import { NATIVE_CIPHER } from "../../../../platform/native/cipher";
 import { flashErase, flashProgram, flashRead, flashSize, random32 } from "../../../../platform/qemu/board";
 import { CLUSTER, KEY, membersText } from "../budget.firmware";
-import { native as loneNative, state } from "../stand-ins";
 
 export const MEMBERS = 3;
 
@@ -84,7 +84,7 @@ const NATIVES: Partial<typeof import("../../../../platform/moddable/natives")> =
 	datagramSend: (address, port, buffer, length) => socketOf(1).send(address, port, buffer, length),
 };
 
-/** As `native` of ../stand-ins.ts, for a board with a network. */
+/** As `native` of stand-ins.ts, for a board with a network. */
 export function native(name: keyof typeof NATIVES): unknown {
 	return NATIVES[name] ?? loneNative(name);
 }

@@ -11,11 +11,11 @@ import { LsmReplica } from "../../../../core/replica/lsm/replica";
 import type { Member } from "../../../../core/replica/member";
 import type { Replica } from "../../../../core/replica/replica";
 import { ApplicationBoard } from "../../../../firmware/application/board";
+import { state } from "../../../../firmware/emulated/chip/stand-ins";
 import { bytesOf } from "../../../../firmware/esp32/text";
 import { measureCollection } from "../../../../platform/qemu/bare/collection";
 import { counter, exit, NATIVE_STACK_PEAK, print, STACK_PEAK, setTurn } from "../../../../platform/qemu/board";
 import { adopt, CLUSTER, run, runBoard, STEP_MS } from "../budget.firmware";
-import { state } from "../stand-ins";
 import { MEMBERS, partitionBytes, socketOf, startPeer } from "./peers";
 import { startProgram } from "./program";
 
