@@ -16,6 +16,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { VERSION } from "../host/paths";
+import { installPackage } from "../scripts/build/package/projects";
 import { Program } from "./boards/program";
 import { BoardsInProcesses } from "./boards-in-processes";
 import { HAS_MOSQUITTO, Mosquitto } from "./host/mqtt/mosquitto";
@@ -94,11 +95,7 @@ describe("the package", () => {
 
 	before(async () => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-package-"));
-		const { stdout } = await run("node", ["scripts/build/package/make.mjs", folder], { cwd: ROOT });
-		writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "empty", private: true, type: "module" }));
-		await run("npm", ["install", "--offline", "--omit=optional", "--no-audit", "--no-fund", stdout.trim()], {
-			cwd: folder,
-		});
+		installPackage(folder);
 		assert.deepEqual(readdirSync(join(folder, "node_modules")).sort(), [".bin", ".package-lock.json", "balsa"]);
 	});
 	after(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,12 +1,12 @@
 /**
- * `npm run check:moddable`: checks the firmware, and applications that include the library, against a real Moddable SDK, as
- * far as that works without ESP-IDF: manifest, settings, types, bytecode, preload. `npm run build:esp32` links an image.
- * This command ends with 1 after a problem, and with 3 without an SDK.
+ * `npm run check:moddable`: checks the firmware and all projects against a real Moddable SDK, as far as that works without
+ * ESP-IDF: manifest, settings, types, bytecode, preload. The projects use the command of the installed package, as a user
+ * does. It ends with 1 after a problem, and with 3 without an SDK.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { Build } from "../../host/build/moddable/build";
-import { configure, preload, withSdk } from "../../host/build/moddable/build";
+import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build";
+import { checkModules } from "../../host/build/moddable/check";
 import {
 	creationOf,
 	findDevice,
@@ -18,95 +18,141 @@ import {
 	ownModules,
 	ownWarnings,
 } from "../../host/build/moddable/findings";
+import { contentsOf, readManifest } from "../../host/build/moddable/manifest";
 import { writePreload } from "../../host/build/moddable/preload";
 import { findUnchecked } from "../../host/build/moddable/release";
 import { compileForRiscv } from "../../host/build/moddable/riscv";
 import { writeSettings } from "../../host/build/moddable/sdkconfig";
-import { writeFirmware } from "../../host/build/moddable/translated";
 import { ROOT } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
+import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "./package/projects";
 
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");
 const LSM = join(ROOT, "manifest-lsm.json");
 const PROFILE_F = join(ROOT, "manifest-profile-f.json");
 const APPLICATION = join(ROOT, "firmware/application/manifest.json");
-const GREENHOUSE = join(ROOT, "examples/greenhouse/manifest.json");
-/** By name. */
-const APPLICATIONS = Object.freeze({
-	"balsa-f": PROFILE_F,
-	"balsa-application": join(ROOT, "examples/moddable/manifest.json"),
-	"balsa-pump": join(ROOT, "examples/pump/manifest.json"),
-	"balsa-door": join(ROOT, "examples/door/manifest.json"),
-	"balsa-sensor": join(ROOT, "examples/sensor/manifest.json"),
-	"balsa-led": join(ROOT, "examples/moddable/led/manifest.json"),
-	...(existsSync(GREENHOUSE) && { "balsa-greenhouse": GREENHOUSE }),
-});
+/** Each project is checked for these in the default form, and for the first also in the plain form. */
+const TARGETS = ["esp32/esp32c3", "esp32/esp32c6", "esp32/esp32s3"];
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
 const BOARDS = ["esp32c3_cdc", "xiao_esp32c3", "xiao_esp32s3", "esp32c6", "m5stack_core2", "esp32s3", "wrover_kit"];
 const PASSED = "the settings are right and the modules compile; `npm run build:esp32` makes an image";
 
-/** @returns what is wrong with a build's manifest and settings */
-function checkSettings(title: string, build: Build): string[] {
-	const makefile = readFileSync(build.makefile, "utf8");
-	const problems = [...findPreloads(makefile), ...findDevice(makefile, readFileSync(build.sdkconfig, "utf8"))];
-	problems.push(...findStack(makefile), ...findRainbow(readFileSync(join(build.makefile, "../mc.config.js"), "utf8")));
-	console.log(`${title}: ${problems.length === 0 ? "its settings are right" : problems.join("; ")}`);
+interface Case {
+	readonly title: string;
+	/** @returns what is wrong */
+	check(): Promise<string[]> | string[];
+}
+
+const read = (path: string): string => readFileSync(path, "utf8");
+
+function settingsOf({ makefile, sdkconfig }: Build, isFirmware = true): string[] {
+	const text = read(makefile);
+	const rainbow = isFirmware ? findRainbow(read(join(makefile, "../mc.config.js"))) : [];
+	return [...findPreloads(text), ...findDevice(text, read(sdkconfig)), ...findStack(text), ...rainbow];
+}
+
+function printSizes(build: Build): void {
+	const makefile = read(build.makefile);
+	const modules = ownModules(makefile);
+	const bytes = modules.reduce((sum, module) => sum + statSync(join(build.bytecode, `${module}.xsb`)).size, 0);
+	const { aliasBytes, keys, slotBytes } = findLink(read(build.linked));
+	console.log(`  ${bytes} bytes of bytecode in ${modules.length} modules, and ${keys} keys`);
+	console.log(`  ${slotBytes} bytes of preloaded slots in flash, and ${aliasBytes} bytes of aliases in RAM`);
+	console.log(`  ${creationOf(makefile)}`);
+}
+
+/** @param folder what `checkModules` has left @returns what is wrong there */
+function judge(sdk: string, folder: string, manifest: string, target: string, isPlain: boolean): string[] {
+	const build = buildIn(folder, target);
+	const built = isPlain ? manifest : join(folder, "translated/manifest.json");
+	if (!existsSync(built)) return ["Balsa's functions were not translated"];
+	printSizes(build);
+	const { first, modules } = readManifest(built, target);
+	// An application with only the library decides about the target's LED itself.
+	const problems = [...settingsOf(build, first !== "main"), ...ownWarnings(read(join(folder, "build.log")))];
+	// The tests without an SDK rely on `readManifest`.
+	const real = contentsOf(read(build.makefile), sdk);
+	const differing = [...modules.keys(), ...real.modules.keys()].filter(
+		(name) => modules.get(name) !== real.modules.get(name),
+	);
+	if (first !== real.first) differing.push(first);
+	if (differing.length > 0) problems.push(`mcconfig and readManifest disagree about ${differing.join(", ")}`);
 	return problems;
 }
 
-/** Compiles and preloads the modules of a build, and prints its sizes. That takes minutes: the SDK starts tsc for each module. */
-function checkModules(target: string, build: Build, problems: string[]): void {
-	const makefile = readFileSync(build.makefile, "utf8");
-	problems.push(...checkSettings(target, build));
-	if (problems.length > 0) return;
-	const output = preload(build);
-	const modules = ownModules(makefile);
-	problems.push(...ownWarnings(output));
-	const sizes = modules
-		.map((module) => ({ module, bytes: statSync(join(build.bytecode, `${module}.xsb`)).size }))
-		.sort((one, other) => other.bytes - one.bytes);
-	const total = sizes.reduce((sum, { bytes }) => sum + bytes, 0);
-	const linked = findLink(readFileSync(build.linked, "utf8"));
-	console.log(`\n${target}: bytes of bytecode`);
-	for (const { module, bytes } of sizes) console.log(`  ${String(bytes).padStart(7)}  ${module}`);
-	console.log(`  ${String(total).padStart(7)}  in total, ${modules.length} modules`);
-	console.log(`preloaded, with the parts of XS and the SDK that are used:`);
-	console.log(`  ${String(linked.slotBytes).padStart(7)}  bytes of slots in flash (${linked.slots})`);
-	console.log(`  ${String(linked.aliasBytes).padStart(7)}  bytes of aliases in RAM (${linked.aliases})`);
-	console.log(`  ${String(linked.keys).padStart(7)}  keys`);
-	console.log(`${creationOf(makefile)}`);
+function settingsCase(sdk: string, scratch: string, target: string): Case {
+	const check = () => {
+		const { SDKCONFIGPATH } = writeSettings(sdk, scratch, target, { profile: "M" }).variables;
+		return settingsOf(configure(sdk, scratch, MANIFEST, "settings", target, SDKCONFIGPATH));
+	};
+	return { title: `settings ${target}`, check };
 }
 
 /** The firmware of `npm run build:esp32`. */
-async function checkTranslated(sdk: string, scratch: string, problems: string[]): Promise<void> {
-	const folder = join(scratch, "translated-firmware");
-	const { translated } = await writeFirmware(folder);
-	const build = configure(sdk, folder, join(folder, "manifest.json"), "balsa", "esp32");
-	checkModules("esp32, translated", build, problems);
-	if (problems.length > 0) return;
-	console.log(
-		`${translated.length} translated functions compile for RISC-V: ${compileForRiscv(sdk, folder, build)} bytes`,
-	);
+function firmwareCases(sdk: string, scratch: string, name: string, manifest: string): Case[] {
+	const [folder, target] = [join(scratch, name), "esp32"];
+	return [false, true].map((interpreter) => ({
+		title: `${name} ${target} ${interpreter ? "plain" : "default"}`,
+		async check() {
+			await checkModules(sdk, scratch, folder, { interpreter, manifest, target, warn: console.error });
+			const bytes = interpreter ? 0 : compileForRiscv(sdk, join(folder, "translated"), buildIn(folder, target));
+			if (bytes > 0) console.log(`  ${bytes} bytes of compact code, compiled for RISC-V`);
+			return judge(sdk, folder, manifest, target, interpreter);
+		},
+	}));
 }
 
-async function check(sdk: string, scratch: string, applications: boolean): Promise<number> {
-	const problems = findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions.csv"), "utf8"), "factory");
-	problems.push(
-		...findPartitions(readFileSync(join(ROOT, "platform/moddable/partitions-ota.csv"), "utf8"), "ota_1", 8),
-	);
-	for (const target of BOARDS.map((board) => `esp32/${board}`)) {
-		const { SDKCONFIGPATH } = writeSettings(sdk, scratch, target, { profile: "M" }).variables;
-		problems.push(...checkSettings(target, configure(sdk, scratch, MANIFEST, "balsa", target, SDKCONFIGPATH)));
+function projectCases(sdk: string, scratch: string, name: string): Case[] {
+	let project: string | undefined;
+	const caseOf = (target: string, isPlain: boolean): Case => ({
+		title: `${name} ${target} ${isPlain ? "plain" : "default"}`,
+		check() {
+			if (!existsSync(join(scratch, BALSA))) {
+				installPackage(scratch);
+				addTools(scratch);
+			}
+			project ??= writeProject(scratch, name);
+			run(BALSA, ["esp32", "build", target, "--check", ...(isPlain ? ["--interpreter"] : [])], process.env, project);
+			return judge(sdk, join(project, "build/check"), join(project, "manifest.json"), target, isPlain);
+		},
+	});
+	return [...TARGETS.map((target) => caseOf(target, false)), caseOf(TARGETS[0], true)];
+}
+
+function* casesOf(sdk: string, scratch: string, applications: boolean): Generator<Case> {
+	const table = (name: string) => read(join(ROOT, `platform/moddable/${name}.csv`));
+	yield { title: "partitions", check: () => findPartitions(table("partitions"), "factory") };
+	yield { title: "partitions for updates", check: () => findPartitions(table("partitions-ota"), "ota_1", 8) };
+	yield* BOARDS.map((board) => settingsCase(sdk, scratch, `esp32/${board}`));
+	yield* firmwareCases(sdk, scratch, "firmware", MANIFEST);
+	if (!applications) return;
+	yield* firmwareCases(sdk, scratch, "firmware-f", PROFILE_F);
+	for (const name of PROJECTS) yield* projectCases(sdk, scratch, name);
+}
+
+async function problemsOf({ check }: Case): Promise<string[]> {
+	try {
+		return await check();
+	} catch (error) {
+		if (error instanceof BuildFailed) return [error.message];
+		throw error;
 	}
-	checkModules("esp32", configure(sdk, scratch, MANIFEST, "balsa", "esp32"), problems);
+}
+
+async function check(sdk: string, scratch: string, applications: boolean, only = /./): Promise<number> {
 	const unchecked = findUnchecked(sdk);
-	if (unchecked === undefined) await checkTranslated(sdk, scratch, problems);
-	else console.error(`${unchecked} The check of the compact code is left out.`);
-	for (const [name, manifest] of applications ? Object.entries(APPLICATIONS) : [])
-		checkModules(`the application ${name}`, configure(sdk, scratch, manifest, name, "esp32"), problems);
+	if (unchecked !== undefined) console.error(`${unchecked} The check of the compact code is left out.`);
+	const cases = [...casesOf(sdk, scratch, applications)].filter(
+		({ title }) => only.test(title) && !(unchecked && title.endsWith("default")),
+	);
+	const problems = cases.length === 0 ? [`no case matches ${only}`] : [];
+	for (const each of cases) {
+		console.log(each.title);
+		problems.push(...(await problemsOf(each)).map((problem) => `${each.title}: ${problem}`));
+	}
 	for (const problem of problems) console.error(`\n${problem}`);
-	console.log(problems.length === 0 ? `\n${PASSED}` : `\n${problems.length} problems`);
+	console.log(problems.length === 0 ? `\n${cases.length} cases: ${PASSED}` : `\n${problems.length} problems`);
 	return problems.length === 0 ? 0 : 1;
 }
 
@@ -114,12 +160,17 @@ const options = npmCommand(
 	"check:moddable",
 	"Checks the firmware with the tools of the Moddable SDK that $MODDABLE names.",
 )
-	.option("--no-applications", "leave out the firmware of profile F, and the examples that include the library")
+	.option("--no-applications", "leave out the firmware of profile F, the new projects and the examples")
+	.option(
+		"--only <pattern>",
+		"check the cases whose titles match, for example 'pump.*c3 default'",
+		(text) => new RegExp(text),
+	)
 	.option("--write-preload", "only update the lists of preloaded modules in the manifests")
 	.parse()
-	.opts<{ applications: boolean; writePreload?: boolean }>();
+	.opts<{ applications: boolean; only?: RegExp; writePreload?: boolean }>();
 if (options.writePreload)
 	console.log(
 		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F, APPLICATION].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
 	);
-else process.exitCode = await withSdk((sdk, scratch) => check(sdk, scratch, options.applications));
+else process.exitCode = await withSdk((sdk, scratch) => check(sdk, scratch, options.applications, options.only));

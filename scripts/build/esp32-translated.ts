@@ -1,7 +1,8 @@
 /** `npm run build:translated`: writes the sources that `npm run build:esp32` builds, for an `mcconfig` of your own. */
 import { join, relative } from "node:path";
-import { writeFirmware } from "../../host/build/moddable/translated";
-import { BUILD } from "../../host/paths";
+import { readManifest } from "../../host/build/moddable/manifest";
+import { writeTranslated } from "../../host/build/moddable/translated";
+import { BUILD, ROOT } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
 
 npmCommand(
@@ -10,7 +11,8 @@ npmCommand(
 ).parse();
 
 const folder = join(BUILD, "esp32-translated");
-const { refused, translated } = await writeFirmware(folder);
+const manifest = join(ROOT, "manifest.json");
+const { refused, translated } = await writeTranslated(folder, manifest, readManifest(manifest));
 console.error(
 	`${translated.length} functions are translated, and ${refused.length} stay with the engine's interpreter.`,
 );

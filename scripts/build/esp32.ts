@@ -5,11 +5,10 @@
 import { basename, join } from "node:path";
 import { BuildFailed, EXIT_NO_SDK, findEspIdf, findSdk, withSdk } from "../../host/build/moddable/build";
 import { buildImage } from "../../host/build/moddable/firmware";
-import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release";
+import { findUnchecked } from "../../host/build/moddable/release";
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";
 import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
 import { FLASH_BAUD } from "../../host/build/moddable/tools";
-import { writeFirmware } from "../../host/build/moddable/translated";
 import { BUILD, ROOT } from "../../host/paths";
 
 const NO_IDF = "NO_SDK: $IDF_PATH does not name ESP-IDF. Run its export.sh; docs/esp32.md says how to get it.";
@@ -25,22 +24,16 @@ const command = targetCommand(
 const [target, ...values] = command.args;
 const options = command.opts<Variant & { interpreter?: boolean; translated?: boolean }>();
 
-async function writeManifest(work: string): Promise<string> {
-	await writeFirmware(join(work, "translated"), manifestOf(options));
-	return join(work, "translated/manifest.json");
-}
-
 async function build(sdk: string, scratch: string): Promise<number> {
 	const { flash, interpreter, profile, translated } = options;
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined && translated) throw new BuildFailed(unchecked);
-	if (unchecked !== undefined) console.error(`${unchecked} ${PORTABLE_IMAGE}`);
-	const manifest = interpreter || unchecked !== undefined ? () => join(ROOT, manifestOf(options)) : writeManifest;
+	const order = { ...options, target, values, manifest: join(ROOT, manifestOf(options)), warn: console.error };
 	const kind = (translated && "translated") || (interpreter && "interpreter");
 	const words = [basename(target), profile === "F" && "f", kind, flash && `${flash}mb`];
 	const folder = join(BUILD, "esp32", words.filter(Boolean).join("-"));
 	console.error(`building in ${folder}; that takes some minutes`);
-	const { chip, files, lines } = await buildImage(sdk, scratch, folder, { ...options, target, values, manifest });
+	const { chip, files, lines } = await buildImage(sdk, scratch, folder, order);
 	const esptool = `python -m esptool --chip ${chip} --port PORT --baud \${ESPTOOL_BAUD:-${FLASH_BAUD}} write-flash ${files.join(" ")}`;
 	console.log([`the firmware links for ${target}`, ...lines, `flash it    (cd "${folder}" && ${esptool})`].join("\n"));
 	return 0;

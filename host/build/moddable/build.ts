@@ -1,8 +1,8 @@
 /** Runs the SDK's command-line tools: mcconfig, and the part of its makefile that works without ESP-IDF. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { delimiter, join, resolve } from "node:path";
 import { ROOT } from "../../paths";
 import { INSTALL_SDK } from "./release";
 
@@ -37,7 +37,7 @@ const ERROR =
 	/(^|\s)\w*error(:| TS\d)|^CMake Error|^Expected ESP IDF|undefined reference|multiple definition|overflowed by|(:|command) not found$/i;
 export const EXIT_NO_SDK = 3;
 export const NO_SDK = `NO_SDK: $MODDABLE does not name a Moddable SDK. To get one, run ${INSTALL_SDK} (docs/esp32.md).`;
-const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
+export const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 
 /** @returns the first errors in a tool's output, each with the lines that follow it; or else its last lines */
 export function errorsOf(output: string): string {
@@ -104,7 +104,7 @@ export function workIn(output: string, target: string): string {
 
 /**
  * Resolves the manifest for a target of the SDK and writes its makefile.
- * @param name of a folder for the output
+ * @param name of a folder for the output, in `scratch` unless it is a whole path
  * @param sdkconfig folder with settings of ESP-IDF in place of the library's
  */
 export function configure(
@@ -114,12 +114,18 @@ export function configure(
 	name: string,
 	target: string,
 	sdkconfig?: string,
+	inherited = process.env,
 ): Build {
-	const environment: NodeJS.ProcessEnv = { ...environmentOf(sdk), SDKCONFIGPATH: sdkconfig };
+	const environment: NodeJS.ProcessEnv = { ...environmentOf(sdk, inherited), SDKCONFIGPATH: sdkconfig };
 	environment["IDF_PATH"] = standInForEspIdf(scratch, environment);
-	const output = join(scratch, name, target.replaceAll("/", "-"));
+	const output = resolve(scratch, name);
 	mkdirSync(output, { recursive: true });
 	run("mcconfig", ["-p", target, "-o", output, manifest], environment, scratch);
+	return buildIn(output, target, environment);
+}
+
+/** @param output the folder that mcconfig was given */
+export function buildIn(output: string, target: string, environment = process.env): Build {
 	const folder = workIn(output, target);
 	const project = readdirSync(folder).find((name) => name.startsWith("xsProj-"));
 	if (project === undefined) throw new BuildFailed(`mcconfig made no project for ${target}`);
@@ -130,15 +136,6 @@ export function configure(
 		bytecode: join(folder, "modules"),
 		environment,
 	};
-}
-
-/** Checks types, compiles to bytecode and preloads the modules. It compiles no C. @returns the tools' output */
-export function preload(build: Build): string {
-	const header = join(build.sdkconfig, "../build/config");
-	mkdirSync(header, { recursive: true });
-	// ESP-IDF's own configuration step would write this file; the script's part of the build only waits for it.
-	writeFileSync(join(header, "sdkconfig.h"), "");
-	return run("make", [JOBS, "-f", build.makefile, build.linked], build.environment, join(build.makefile, ".."));
 }
 
 /** Builds an application as a program for Linux, which needs the headers of GLib. @returns its path */

@@ -8,16 +8,11 @@ import { BuildFailed, environmentOf, errorsOf, run, workIn } from "./build";
 import { chipOf } from "./chips";
 import { findDevice } from "./findings";
 import { judgeImage } from "./image";
-import { type Variant, writeSettings } from "./sdkconfig";
+import { type Order, prepare } from "./prepare";
 
-export interface Order extends Variant {
-	readonly target: string;
+interface ImageOrder extends Order {
 	/** NAME=VALUE, for the module mc/config. */
 	readonly values: readonly string[];
-	/** @param work an empty folder for sources that must be written first @returns the path of the manifest */
-	manifest(work: string): string | Promise<string>;
-	/** For the tools; by default that of this process. */
-	readonly environment?: NodeJS.ProcessEnv;
 }
 
 export interface Image {
@@ -67,7 +62,7 @@ function judge(chip: string, work: string, folder: string): Image {
  * Replaces all that `folder` has. The output of the tools is in its build.log, also after a failure.
  * @throws BuildFailed then the folder has no files to flash
  */
-export async function buildImage(sdk: string, scratch: string, folder: string, order: Order): Promise<Image> {
+export async function buildImage(sdk: string, scratch: string, folder: string, order: ImageOrder): Promise<Image> {
 	const { environment, target, values } = order;
 	const output = join(folder, "work");
 	rmSync(folder, { recursive: true, force: true });
@@ -75,8 +70,8 @@ export async function buildImage(sdk: string, scratch: string, folder: string, o
 	const log = join(folder, "build.log");
 	let printed = "";
 	try {
-		const { chip, variables } = writeSettings(sdk, scratch, target, order, output);
-		const options = ["-m", "-t", "build", "-p", target, "-o", output, await order.manifest(output), ...values];
+		const { chip, manifest, variables } = await prepare(sdk, scratch, output, order);
+		const options = ["-m", "-t", "build", "-p", target, "-o", output, manifest, ...values];
 		printed = run("mcconfig", options, { ...environmentOf(sdk, environment), ...variables }, output);
 		return judge(chip, workIn(output, target), folder);
 	} catch (error) {

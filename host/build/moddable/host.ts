@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { BUILD, MBEDTLS, NATIVE, QEMU, ROOT } from "../../paths";
 import { MBEDTLS_FILES } from "../toolchain/engine";
 import { BuildFailed, makeForHost } from "./build";
+import { readManifest } from "./manifest";
 import { findUnchecked } from "./release";
 import { type Program, writeModules } from "./translated";
 
@@ -34,7 +35,8 @@ export async function buildForHost(sdk: string, name: string, entry: string, how
 	// The folder is always the same, so the engine is compiled only once.
 	const output = join(BUILD, "moddable-host");
 	const folder = join(output, "applications", name);
-	const { modules, preload } = (await writeModules(folder, { ...how, modules: { main: entry } })).fields;
+	const library = readManifest(join(ROOT, "manifest-lsm.json"));
+	const { modules, preload } = (await writeModules(folder, library, { ...how, modules: { main: entry } })).fields;
 	const natives = {
 		"core/bytes": [join(NATIVE, "bytes"), join(NATIVE, "cbor")],
 		"platform/native/crypto": [join(NATIVE, "crypto"), ...CIPHER],

@@ -1,35 +1,66 @@
-/** Finds the modules of Balsa that a user's program imports, by the makefile that mcconfig writes for its manifest. */
-import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { join, relative } from "node:path";
-import { ROOT } from "../../paths";
+/** Reads from a module's syntax which modules it imports, and which functions in C it needs. */
+import { readFileSync } from "node:fs";
+import { posix } from "node:path";
+import { parse } from "@babel/parser";
+import { type Node, traverseFast } from "@babel/types";
 
-/** A module of TypeScript depends on a file whose path has the module's name, and then the path of its source. */
-const RULE = /^\$\(MODULES_DIR\)\/(\S+)\.xsb: (?:\$\(TMP_DIR\)\/tsc\/\1(\S+)\.js|(\S+))/gm;
+/** XS binds a function or a class to C with `@ "symbol"`, which no other parser reads. */
+const NATIVE = /(\)|\bclass\b[\w\s$.]*?)\s*@\s*"(\w+)"/g;
 
-const isBalsas = (path: string): boolean => /^(core|firmware|platform)\//.test(relative(realpathSync(ROOT), path));
+export interface Import {
+	/** Of the imported module. */
+	readonly name: string;
+	/** The offsets of the specifier in the text, with its quotes. */
+	readonly start: number;
+	readonly end: number;
+}
 
-/** @returns by name, the source of each such module; or the reason why the program needs Balsa's modules as they are */
-export function importedModules(makefile: string): Record<string, string> | string {
-	const modules = Array.from(makefile.matchAll(RULE), ([, name, typed, plain]) => ({
-		name,
-		path: plain ?? `${typed}.ts`,
-	}))
-		.filter(({ path }) => existsSync(path))
-		.map(({ name, path }) => ({ name, path: realpathSync(path) }));
-	const own = modules.filter(({ path }) => isBalsas(path));
-	if (!own.some(({ name }) => name === "core/bytes"))
-		return "the manifest includes another copy of Balsa than this command's; run the project's own with `npx balsa`";
-	const imported: Record<string, string> = {};
-	// The first module is not in the bundle, so what it imports must stay too.
-	const outside = modules.filter((module) => !own.includes(module) || module.name === "firmware/application/start");
-	for (const { path } of outside) {
-		const text = readFileSync(path, "utf8");
-		// A name in quotes counts wherever it stands, so `importNow` and the like find their modules too.
-		for (const { name, path: source } of own.filter((each) => new RegExp(`["'\`]${each.name}["'\`]`).test(text))) {
-			if (path.endsWith(".ts") && source.endsWith(".ts")) return `${path} needs the types of ${name}`;
-			// A module with natives stays as it is.
-			if (!/ @ "/.test(readFileSync(source, "utf8"))) imported[name] = join(ROOT, relative(realpathSync(ROOT), source));
-		}
-	}
-	return Object.keys(imported).length > 0 ? imported : "the program imports no module of Balsa";
+export interface Imports {
+	readonly certain: readonly Import[];
+	/** All other strings of the module. One of them may reach an import whose specifier is computed. */
+	readonly possible: readonly Import[];
+	readonly hasComputed: boolean;
+}
+
+/** @returns the symbols in C to which a module binds */
+export function nativesOf(path: string): string[] {
+	return Array.from(readFileSync(path, "utf8").matchAll(NATIVE), ([, , symbol]) => symbol);
+}
+
+/** @returns the expression that names a module, if the node imports one */
+function specifierOf(node: Node): Node | null | undefined {
+	if ("source" in node) return node.source;
+	if (node.type === "TSImportType") return node.argument;
+	return undefined;
+}
+
+function stringOf(node: Node): string | undefined {
+	if (node.type === "TemplateLiteral" && node.expressions.length === 0) return node.quasis[0].value.raw;
+	return node.type === "StringLiteral" ? node.value : undefined;
+}
+
+/** As `fxFindModule` of the SDK: a relative specifier begins at the importer's name, and not at its file. */
+function nameOf(specifier: string, importer: string): string {
+	const name = specifier.replace(/^moddable:|\.m?js$/g, "");
+	return name.startsWith(".") ? posix.join(importer, "..", name) : name;
+}
+
+/** @param importer the module's name @throws SyntaxError */
+export function importsOf(importer: string, text: string, isTyped = false): Imports {
+	const standard = text.replace(NATIVE, (all, head) => (head === ")" ? "){}" : head).padEnd(all.length));
+	const options = { sourceType: "module", createImportExpressions: true, errorRecovery: true } as const;
+	const specifiers = new Set<Node>();
+	const found = { certain: [] as Import[], possible: [] as Import[], hasComputed: false };
+	traverseFast(parse(standard, { ...options, plugins: isTyped ? ["typescript"] : [] }), (node) => {
+		const [specifier, string] = [specifierOf(node), stringOf(node)];
+		if (specifier) specifiers.add(specifier);
+		if (specifier && stringOf(specifier) === undefined) found.hasComputed = true;
+		// The SDK's `Modules.importNow` and `Worker`, and a `Compartment`, take names of modules.
+		if (node.type === "Identifier" && /^(importNow|(Shared)?Worker|Compartment)$/.test(node.name))
+			found.hasComputed = true;
+		if (string === undefined) return;
+		const list = specifiers.has(node) ? found.certain : found.possible;
+		list.push({ name: nameOf(string, importer), start: node.start ?? 0, end: node.end ?? 0 });
+	});
+	return found;
 }

@@ -20,7 +20,7 @@ const HEADERS = Object.freeze({
 });
 
 /**
- * @param application the folder that `writeFirmware` has written
+ * @param application the folder that `writeTranslated` has written
  * @param build its build, after the linker has written mc.xs.h
  * @returns bytes of code and constants
  */

@@ -32,7 +32,7 @@ export interface Variant {
 	readonly flash?: string;
 }
 
-interface Settings {
+export interface Settings {
 	readonly chip: string;
 	/** For the environment of mcconfig. */
 	readonly variables: { readonly SDKCONFIGPATH: string; readonly [name: string]: string };

@@ -4,26 +4,23 @@ import { npmCommand } from "../../terminal/npm-command";
 import { boardProfileOption } from "../board-options";
 
 /** The last word of a target becomes the name of a folder that is replaced. */
-function checkTarget(target: string): string {
+export function checkTarget(target: string): string {
 	if (!/(^|[/:])\w[\w.-]*\/?$/.test(target)) throw new InvalidArgumentError("Write esp32 or esp32/BOARD.");
 	return target;
 }
 
+export const isValue = (word: string): boolean => /^\w+=/.test(word);
+
 function addValue(value: string, values: readonly string[] = []): string[] {
-	if (!/^\w+=/.test(value)) throw new InvalidArgumentError("Write NAME=VALUE.");
+	if (!isValue(value)) throw new InvalidArgumentError("Write NAME=VALUE.");
 	return [...values, value];
 }
 
-/** Adds the argument for the target, and the option of a `Variant` for its flash. */
-export function addTarget(command: Command): Command {
-	return command
-		.argument("<target>", "a target of the Moddable SDK, for example esp32/esp32c6", checkTarget)
-		.addOption(
-			new Option("--flash <megabytes>", "a board with so much flash gets two slots, for `balsa update`").choices([
-				"8",
-				"16",
-			]),
-		);
+export const TARGET_HELP = "a target of the Moddable SDK, for example esp32/esp32c6";
+
+export function flashOption(): Option {
+	const help = "a board with so much flash gets two slots, for `balsa update`";
+	return new Option("--flash <megabytes>", help).choices(["8", "16"]);
 }
 
 export function interpreterOption(): Option {
@@ -36,7 +33,8 @@ export function valuesArgument(): Argument {
 
 /** @returns a command whose first argument is the target, and whose options are a `Variant` */
 export function targetCommand(name: string, description: string): Command {
-	return addTarget(npmCommand(name, description)).addOption(
-		boardProfileOption("F needs 8 MB of flash, and has one slot").default("M"),
-	);
+	return npmCommand(name, description)
+		.argument("<target>", TARGET_HELP, checkTarget)
+		.addOption(flashOption())
+		.addOption(boardProfileOption("F needs 8 MB of flash, and has one slot").default("M"));
 }

@@ -36,15 +36,19 @@ function lacking(problems: readonly string[]): BuildFailed {
 	);
 }
 
-/** @returns the SDK's folder, and the environment for its tools @throws BuildFailed NO_TOOLS */
-export function buildTools(project: string): { sdk: string; environment: NodeJS.ProcessEnv } {
-	const [sdk, idf] = [findSdk(), findEspIdf()];
-	const inherited = exported();
+/**
+ * @param links false for a check, which needs no ESP-IDF
+ * @returns the SDK's folder, and the environment for its tools
+ * @throws BuildFailed NO_TOOLS
+ */
+export function buildTools(project: string, links: boolean): { sdk: string; environment: NodeJS.ProcessEnv } {
+	const [sdk, idf] = [findSdk(), links ? findEspIdf() : undefined];
+	const inherited = links ? exported() : process.env;
 	const own = { ...inherited, PATH: [join(project, "node_modules/.bin"), inherited["PATH"]].join(delimiter) };
 	const environment = sdk === undefined ? own : environmentOf(sdk, own);
 	const problems = [
 		...(sdk === undefined ? [`the Moddable SDK, which $MODDABLE must name: ${INSTALL_SDK}`] : []),
-		...(idf === undefined ? [`ESP-IDF, which $IDF_PATH must name: ${GET_IDF}`] : []),
+		...(links && idf === undefined ? [`ESP-IDF, which $IDF_PATH must name: ${GET_IDF}`] : []),
 		...Object.entries(PROGRAMS)
 			.filter(([name, advice]) => !isInPath(name, environment) && (idf !== undefined || !advice.includes(GET_IDF)))
 			.map(([name, advice]) => `${name}: ${advice}`),

@@ -1,42 +1,94 @@
 /**
  * Writes a manifest for the Moddable SDK that includes another one, and puts a bundle with translated functions in the
- * place of Balsa's modules (decision 33). Each module that the program imports stays, and exports from that bundle.
+ * place of Balsa's modules (decision 33). The first module, and each one that the program imports, get a stand-in that
+ * exports from the bundle. The bundler follows their imports, so no list says what an image needs.
  */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { ROOT } from "../../paths";
 import { type Natives, translateToNatives } from "../natives/natives";
 import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle";
+import { importsOf, nativesOf } from "./imports";
+import { type Contents, isBalsas } from "./manifest";
 
 const RUNTIME = join(ROOT, "platform/moddable/translated");
 
-/** By the names that manifest-library.json gives them. */
-const NATIVE_MODULES: readonly NativeModule[] = Object.entries({
-	"core/bytes": "platform/native/bytes",
-	"platform/native/crypto": "platform/native/crypto",
-	"platform/native/update": "platform/native/update",
-	"platform/moddable/natives": "platform/moddable/natives",
-	"platform/moddable/sleep/natives": "platform/moddable/sleep/natives",
-}).map(([name, path]) => ({
-	name,
-	javascript: join(ROOT, `${path}.js`),
-	sources: [],
-	replaces: [join(ROOT, name), join(ROOT, path)],
-}));
+/** A module with natives stays as it is. So does one without exports, which is there only for what its top level does. */
+function isBundled(path: string): boolean {
+	return isBalsas(path) && nativesOf(path).length === 0 && /^export /m.test(readFileSync(path, "utf8"));
+}
 
-/** Finds Balsa's modules by their names, and leaves the imports of the SDK's modules as they are. */
-const BY_NAME: Plugin = {
-	name: "by-name",
-	setup: ({ onResolve }) =>
-		onResolve({ filter: /^[^./]/ }, ({ path }) => {
-			const file = join(ROOT, `${path}.ts`);
-			return existsSync(file) ? { path: file } : { external: true };
+/** @returns Balsa's modules that the bundle imports by their names */
+function besideBundle({ modules }: Contents): NativeModule[] {
+	return [...modules]
+		.filter(([, path]) => isBalsas(path) && !isBundled(path))
+		.map(([name, path]) => ({ name, javascript: path, sources: [], replaces: [join(ROOT, name), path.slice(0, -3)] }));
+}
+
+/** Finds Balsa's modules by their names, and leaves all other imports as they are. */
+function byName({ modules }: Contents): Plugin {
+	return {
+		name: "by-name",
+		setup: ({ onResolve }) =>
+			onResolve({ filter: /^[^./]/ }, ({ path: name }) => {
+				const path = modules.get(name);
+				return path !== undefined && isBundled(path) ? { path } : { external: true };
+			}),
+	};
+}
+
+/** @returns each import by which a module outside the bundle reaches into it @throws SyntaxError */
+function crossingsOf({ modules }: Contents): { importer: string; name: string; path: string }[] {
+	const outside = [...modules]
+		.filter(([, path]) => !isBundled(path))
+		.map(([name, importer]) => {
+			const text = readFileSync(importer, "utf8");
+			try {
+				return {
+					importer,
+					...importsOf(name, importer.endsWith(".json") ? `(${text})` : text, importer.endsWith(".ts")),
+				};
+			} catch (error) {
+				throw new SyntaxError(`${importer}: ${(error as Error).message}`);
+			}
+		});
+	const hasComputed = outside.some((each) => each.hasComputed);
+	return outside.flatMap(({ certain, importer, possible }) =>
+		[...certain, ...(hasComputed ? possible : [])].flatMap(({ name }) => {
+			const path = modules.get(name);
+			return path !== undefined && isBundled(path) ? { importer, name, path } : [];
 		}),
-};
+	);
+}
+
+/** @returns by name, the source of each module that needs a stand-in */
+function entriesOf(contents: Contents): Program["modules"] {
+	const imported = new Set([contents.first, ...crossingsOf(contents).map(({ name }) => name)]);
+	return Object.fromEntries(
+		[...contents.modules].filter(([name, path]) => imported.has(name) && isBundled(path)).sort(),
+	);
+}
+
+export const OTHER_COPY =
+	"the manifest includes another copy of Balsa than this command's; run the project's own with `npx balsa`";
+
+/** @returns why the SDK needs Balsa's modules as they are; undefined if they can be translated */
+export function findObstacle(contents: Contents): string | undefined {
+	if (![...contents.modules.values()].some(isBalsas)) return OTHER_COPY;
+	try {
+		const typed = crossingsOf(contents).find(({ importer, path }) => importer.endsWith(".ts") && path.endsWith(".ts"));
+		if (typed !== undefined) return `${typed.importer} needs the types of ${typed.name}`;
+	} catch (error) {
+		// The SDK's compiler decides whether the module is wrong.
+		if (error instanceof SyntaxError) return error.message;
+		throw error;
+	}
+	return Object.keys(entriesOf(contents)).length === 0 ? "the program imports no module of Balsa" : undefined;
+}
 
 export interface Program {
-	/** By name: the source of each module that stays. */
+	/** By name: the source of each module that gets a stand-in. */
 	readonly modules: Readonly<Record<string, string>>;
 	/** Says by its title, "FILE NAME", whether a function is translated. */
 	readonly chooses?: (title: string) => boolean;
@@ -47,11 +99,7 @@ export interface Program {
 
 async function exportsOf(path: string, plugins: Plugin[]): Promise<string[]> {
 	const options = { bundle: true, format: "esm", metafile: true, write: false, logLevel: "silent" } as const;
-	const { metafile } = await build({
-		...options,
-		entryPoints: [path],
-		plugins: [...plugins, nativeModules(NATIVE_MODULES)],
-	});
+	const { metafile } = await build({ ...options, entryPoints: [path], plugins });
 	return Object.values(metafile.outputs)[0].exports;
 }
 
@@ -64,9 +112,10 @@ function standIn(number: number, names: readonly string[], isPreloaded: boolean)
 }
 
 /** Replaces all that the folder has. @returns the functions, and the fields of a manifest in that folder */
-export async function writeModules(folder: string, program: Program) {
+export async function writeModules(folder: string, contents: Contents, program: Program) {
 	const { chooses = () => true, modules, preload: isPreloaded = true } = program;
-	const plugins = [...(program.plugins ?? []), BY_NAME];
+	const plugins = [...(program.plugins ?? []), byName(contents)];
+	const beside = besideBundle(contents);
 	const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
 	rmSync(folder, { recursive: true, force: true });
 	mkdirSync(folder, { recursive: true });
@@ -74,7 +123,7 @@ export async function writeModules(folder: string, program: Program) {
 	const imports = paths.map((path, i) => `import * as m${i} from ${JSON.stringify(path)};`);
 	const copies = paths.map((_, i) => `Object.freeze({ ...m${i} })`);
 	write("entry.js", `${imports.join("\n")}\nexport default Object.freeze([${copies}]);\n`);
-	const bundled = await bundle(join(folder, "entry.js"), isPreloaded, NATIVE_MODULES, plugins);
+	const bundled = await bundle(join(folder, "entry.js"), isPreloaded, beside, plugins);
 	const natives = translateToNatives(bundled, chooses, isPreloaded);
 	write(
 		"balsa-bundle.js",
@@ -83,7 +132,7 @@ export async function writeModules(folder: string, program: Program) {
 	// The linker cannot run a native, and a program's top level may call Balsa. So this module is preloaded last.
 	write("balsa-install.js", 'import { $install } from "balsa-bundle";\n$install();\n');
 	for (const [i, path] of paths.entries())
-		write(`module-${i}.js`, standIn(i, await exportsOf(path, plugins), isPreloaded));
+		write(`module-${i}.js`, standIn(i, await exportsOf(path, [...plugins, nativeModules(beside)]), isPreloaded));
 	write("balsa-code.c", natives.c);
 	// The SDK takes only one file of C with each name.
 	for (const name of readdirSync(RUNTIME))
@@ -96,27 +145,14 @@ export async function writeModules(folder: string, program: Program) {
 	return { natives, fields: { modules: { ...standIns, "*": own }, preload } };
 }
 
-/** @returns the paths of Balsa's modules for an ESP32, except for those with natives and the one that starts an application */
-function ownSources(): string[] {
-	const kept = [...NATIVE_MODULES.map(({ javascript }) => javascript), join(ROOT, "firmware/application/start.js")];
-	return ["core", "firmware", "platform/moddable", "platform/native"]
-		.flatMap((part) => readdirSync(join(ROOT, part), { recursive: true }).map((name) => join(ROOT, part, `${name}`)))
-		.filter((path) => /(?<!\.d)\.[jt]s$/.test(path) && !kept.includes(path));
-}
-
 /**
  * Replaces all that the folder has, and writes its manifest.json.
  * @param manifest the path of one that includes manifest-library.json
+ * @param contents of that manifest
  */
-export async function writeTranslated(folder: string, manifest: string, modules: Program["modules"]): Promise<Natives> {
-	const { fields, natives } = await writeModules(folder, { modules });
-	const whole = { include: [manifest], ...fields, modules: { ...fields.modules, "~": ownSources() } };
-	writeFileSync(join(folder, "manifest.json"), JSON.stringify(whole, null, "\t"));
+export async function writeTranslated(folder: string, manifest: string, contents: Contents): Promise<Natives> {
+	const { fields, natives } = await writeModules(folder, contents, { modules: entriesOf(contents) });
+	const modules = { ...fields.modules, "~": [...contents.modules.values()].filter(isBundled) };
+	writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: [manifest], ...fields, modules }, null, "\t"));
 	return natives;
-}
-
-/** As `writeTranslated`, for Balsa's own firmware. @param name of its manifest */
-export function writeFirmware(folder: string, name = "manifest.json"): Promise<Natives> {
-	const { main } = JSON.parse(readFileSync(join(ROOT, name), "utf8")).creation;
-	return writeTranslated(folder, join(ROOT, name), { [main]: join(ROOT, `${main}.ts`) });
 }

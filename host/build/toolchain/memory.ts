@@ -41,7 +41,7 @@ export const KEYED_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 3_584, chunk
 export const TREE_MEMORY: EngineMemory = { ...BOARD_MEMORY, slots: 4_352, chunkBytes: 83_968, stackSlots: 576 };
 
 /** The pools in a manifest of Moddable. */
-interface Creation {
+export interface Creation {
 	readonly heap: { readonly initial: number };
 	readonly chunk: { readonly initial: number };
 	readonly stack: number;

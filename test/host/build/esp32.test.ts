@@ -7,6 +7,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { readManifest } from "../../../host/build/moddable/manifest";
 import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
 import { BUILD, ROOT } from "../../../host/paths";
 import { pathWithoutLinux } from "../../other-system";
@@ -21,7 +22,7 @@ name=empty
 while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; *.json) manifest=$1 ;; esac; shift; done
 work=$output/tmp/esp32/${BOARD}/release/$name
 mkdir -p "$work/xsProj-esp32c6"
-printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,%s\\n' "\${STACK:-512}" > "$work/makefile"
+printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,%s,%s\\n' "\${STACK:-512}" "\${FIRST:-main}" > "$work/makefile"
 [ ! -f "$MODDABLE/rules" ] || cat "$MODDABLE/rules" >> "$work/makefile"
 [ $name = balsa ] || exit 0
 cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
@@ -36,6 +37,13 @@ exit \${ENDS_WITH:-0}
 const PYTHON = `#!/bin/sh
 case "$*" in *version) echo "esptool v5.2.0" ;; *dead*) echo "no answer"; exit 2 ;; *) ls xs_esp32.bin && echo "$*" >> "$IDF_PATH/flashed" ;; esac
 `;
+
+/** @returns the lines of a makefile for these modules, by name */
+function rulesOf(modules: Iterable<readonly [string, string]>): string {
+	const input = (name: string, file: string) =>
+		file.endsWith(".ts") ? `$(TMP_DIR)/tsc/${name}${file.slice(0, -3)}.js` : file;
+	return Array.from(modules, ([name, file]) => `$(MODULES_DIR)/${name}.xsb: ${input(name, file)}\n`).join("");
+}
 
 const UNCHECKED = new RegExp(`UNCHECKED_SDK: .*xs-dev update --release ${CHECKED_RELEASE}`);
 
@@ -77,7 +85,8 @@ describe("the builds for an ESP32", () => {
 	});
 
 	it("gives a C6 its flags, prints the sizes, and leaves the files to flash", () => {
-		const { status, stderr, stdout } = build();
+		write("rules", rulesOf(readManifest(join(ROOT, "manifest.json")).modules));
+		const { status, stderr, stdout } = build({ FIRST: "firmware/main" });
 		assert.equal(status, 0, stderr);
 		assert.match(
 			stdout,
@@ -142,14 +151,10 @@ describe("the builds for an ESP32", () => {
 			const path = pathWithoutLinux(join(sdks, "path"), ["cat", "cp", "git", "mkdir"]);
 			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
 			include(join(ROOT, "manifest-application.json"));
-			const rule = (name: string, file: string) =>
-				`$(MODULES_DIR)/${name}.xsb: ${file.endsWith(".ts") ? `$(TMP_DIR)/tsc/${name}${file.slice(0, -3)}.js` : file}\n`;
-			const own = { balsa: "firmware/application/profile-a.js", "core/bytes": "platform/native/bytes.js" };
-			const rules = Object.entries({ ...own, "core/reply": "core/reply.ts", "core/entry": "core/entry.ts" });
+			const own = readManifest(join(ROOT, "manifest-application.json")).modules;
 			const run = (main: string, options = "") => {
 				write(`project/${main}`, 'import "balsa"; import "core/bytes"; import "core/reply";');
-				const lines = rules.map(([name, file]) => rule(name, join(ROOT, file)));
-				write("rules", [...lines, rule("main", join(sdks, "project", main))].join(""));
+				write("rules", rulesOf([...own, ["main", join(sdks, "project", main)]]));
 				const { status, stderr } = balsa(BUILD_IT + options, { PATH: path });
 				assert.equal(status, 0, stderr);
 				return stderr + readFileSync(join(sdks, "project/build/image/build.log"), "utf8");
@@ -178,6 +183,19 @@ describe("the builds for an ESP32", () => {
 			}
 			const enough = balsa(`${BUILD_IT} --print`, { PATH, STACK: "576" });
 			assert.deepEqual([enough.status, enough.stderr], [0, ""]);
+		});
+
+		it("take the target from the manifest, unless the command names one", () => {
+			const PATH = pathWithoutLinux(join(sdks, "path"), ["git", "mkdir"]);
+			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
+			const printed = (line: string, target?: string) => {
+				write("project/manifest.json", JSON.stringify({ balsa: target && { target, chip: "esp32c6" } }));
+				const { status, stderr, stdout } = balsa(`${line} --print`, { PATH });
+				return `${status} ${stdout}${stderr}`;
+			};
+			assert.match(printed("build"), /^2 .*name a target/);
+			assert.match(printed("build ledPin=2", `esp32/${BOARD}`), /^0 .* -p esp32\/stand-in.* 'ledPin=2'\n$/);
+			assert.match(printed(BUILD_IT, "esp32/esp32c6"), /^0 .* -p esp32\/stand-in/);
 		});
 
 		it("run export.sh, take the partitions of the manifest's profile, and flash each board", () => {

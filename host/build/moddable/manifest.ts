@@ -1,0 +1,140 @@
+/**
+ * What a manifest puts into an image. With the SDK, mcconfig's makefile says so. Without it, `readManifest` follows the
+ * rules of the SDK's tools/mcmanifest.js, and `npm run check:moddable` compares the two.
+ */
+import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { readLimited } from "../../../platform/node/files/limited-file";
+import { Refusal } from "../../../platform/node/refusal";
+import { ROOT } from "../../paths";
+import { JSON_BYTES_MAX, markedEncoding } from "../../system/text-file";
+import type { Creation } from "../toolchain/memory";
+
+/** The modules of an image, without the SDK's own. */
+export interface Contents {
+	/** By name: the path of each module's source. */
+	readonly modules: ReadonlyMap<string, string>;
+	/** The name of the module that XS starts. */
+	readonly first: string;
+}
+
+export interface Manifest extends Contents {
+	/** Names of modules, in the order in which the linker runs them. */
+	readonly preload: readonly string[];
+	/** Paths of the files in C. */
+	readonly sources: readonly string[];
+	readonly creation: Creation;
+	readonly config: object;
+}
+
+type List<Item = string> = Item | readonly Item[] | undefined;
+
+/** A manifest's file, or its section for a platform. */
+interface Part {
+	readonly path: string;
+	readonly include?: List<unknown>;
+	readonly modules?: Readonly<Record<string, List<unknown>>>;
+	readonly preload?: List;
+	readonly creation?: object;
+	readonly config?: object;
+	readonly platforms?: Readonly<Record<string, object>>;
+}
+
+/** A module of TypeScript depends on a file whose path has the module's name, and then the path of its source. */
+const RULE = /^\$\(MODULES_DIR\)\/(\S+)\.xsb: (?:\$\(TMP_DIR\)\/tsc\/\1(\S+)\.js|(\S+))/gm;
+const MODULE = /^(?!manifest.*\.json$).*(?<!\.d)\.(m?js|ts|json)$/;
+
+export const isBalsas = (path: string): boolean =>
+	/^(core|firmware|platform)\//.test(relative(realpathSync(ROOT), path));
+
+/** @param makefile what mcconfig has written for a manifest */
+export function contentsOf(makefile: string, sdk: string): Contents {
+	const isSdks = (path: string) => /^(build|modules)\//.test(relative(realpathSync(sdk), path));
+	const modules = Array.from(makefile.matchAll(RULE), ([, name, typed, plain]) => [name, plain ?? `${typed}.ts`])
+		.filter(([, path]) => existsSync(path))
+		.map(([name, path]) => [name, realpathSync(path)] as const)
+		.filter(([name, path]) => !isSdks(path) && !name.startsWith("mc/"));
+	return { modules: new Map(modules), first: /^CREATION = -c [\d,]+,([^,\d][^,\n]*)/m.exec(makefile)?.[1] ?? "main" };
+}
+
+/** Only mcconfig can follow a path with a variable, such as $(MODDABLE), or an include from git. */
+function pathsIn({ path }: Part, list: List<unknown>): string[] {
+	const known = [list].flat().filter((each): each is string => typeof each === "string" && !each.includes("$("));
+	return known.map((each) => resolve(dirname(path), each));
+}
+
+function parsed(path: string): Part {
+	const bytes = readLimited(path, JSON_BYTES_MAX, "a manifest");
+	if (markedEncoding(bytes) !== undefined)
+		throw new Refusal(
+			"BAD_MANIFEST",
+			`${path} begins with a byte order mark, which the SDK's mcconfig does not read: save it as UTF-8 without one`,
+		);
+	try {
+		return Object.assign(JSON.parse(bytes.toString()), { path });
+	} catch (error) {
+		throw new Refusal("BAD_MANIFEST", `${path} is not a manifest in JSON: ${(error as Error).message}`);
+	}
+}
+
+/** @returns a manifest behind all that it includes, so a later part counts more @throws Refusal NO_MANIFEST, BAD_MANIFEST */
+export function partsOf(path: string, target: string, seen = new Set<string>()): Part[] {
+	const advice = seen.size === 0 ? "go to the folder of a project; `balsa new` writes one" : "run `npm install`";
+	if (!existsSync(path)) throw new Refusal("NO_MANIFEST", `${path} does not exist: ${advice}`);
+	if (seen.has(realpathSync(path))) return [];
+	seen.add(realpathSync(path));
+	const whole = parsed(path);
+	const { platforms = {} } = whole;
+	const names = [target, ...(target.includes("/") ? ["esp32/*"] : []), "esp32", "..."];
+	const own: Part[] = [whole, { ...names.map((name) => platforms[name]).find(Boolean), path }];
+	return [...own.flatMap((part) => pathsIn(part, part.include)).flatMap((each) => partsOf(each, target, seen)), ...own];
+}
+
+/** @param pattern a path that may lack its suffix, or end with "*" @returns each file, and its part of a module's name */
+function matches(pattern: string): { path: string; stem: string }[] {
+	const [folder, [start, afterStar]] = [dirname(pattern), basename(pattern).split("*")];
+	const files = existsSync(folder) ? readdirSync(folder).filter((file) => /^[^.].*\.\w+$/.test(file)) : [];
+	return files.flatMap((file) => {
+		const stem = file.replace(/\.\w+$/, "");
+		if (afterStar === undefined ? start !== stem && start !== file : !stem.startsWith(start)) return [];
+		return { path: realpathSync(join(folder, file)), stem: afterStar === undefined ? stem : stem.slice(start.length) };
+	});
+}
+
+function merged(into: Record<string, unknown>, from: object | undefined): Record<string, unknown> {
+	for (const [name, value] of Object.entries(from ?? {}))
+		into[name] = value?.constructor === Object ? merged({ ...Object(into[name]) }, value) : value;
+	return into;
+}
+
+/** @throws Refusal NO_MANIFEST, BAD_MANIFEST */
+export function readManifest(path: string, target = "esp32"): Manifest {
+	const parts = partsOf(path, target);
+	const listed = parts.flatMap((part) =>
+		Object.entries(part.modules ?? {}).flatMap(([key, list]) =>
+			pathsIn(part, list)
+				.flatMap(matches)
+				.map(({ path, stem }) => ({ name: key.replace("*", stem), path })),
+		),
+	);
+	const leftOut = new Set(listed.filter(({ name }) => name === "~").map(({ path }) => path));
+	const files = listed.filter(({ path }) => !leftOut.has(path));
+	const modules = new Map<string, string>();
+	for (const { name, path } of files) if (MODULE.test(basename(path)) && !modules.has(name)) modules.set(name, path);
+	const named = (pattern: string) =>
+		[...modules].flatMap(([name, path]) =>
+			// mcconfig's "*" does not find TypeScript.
+			name === pattern || (pattern.endsWith("*") && name.startsWith(pattern.slice(0, -1)) && !path.endsWith(".ts"))
+				? name
+				: [],
+		);
+	const creation = parts.map((part) => part.creation).reduce<Record<string, unknown>>(merged, { main: "main" });
+	return {
+		modules,
+		first: String(creation["main"]),
+		preload: [...new Set(parts.flatMap((part) => part.preload ?? []).flatMap(named))],
+		sources: [...new Set(files.map(({ path }) => path))].filter((path) => path.endsWith(".c")),
+		creation: creation as unknown as Creation,
+		config: parts.map((part) => part.config).reduce<Record<string, unknown>>(merged, {}),
+	};
+}

@@ -1,0 +1,64 @@
+/** The one way from a manifest to what mcconfig gets, for `balsa esp32 build`, `build:esp32` and `check:moddable`. */
+import { mkdtempSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { Refusal } from "../../../platform/node/refusal";
+import { configure } from "./build";
+import { findStack, hasTree } from "./findings";
+import { contentsOf, partsOf } from "./manifest";
+import { findUnchecked, PORTABLE_IMAGE } from "./release";
+import { type Settings, writeSettings } from "./sdkconfig";
+
+export interface Order {
+	/** Its path. */
+	readonly manifest: string;
+	readonly target: string;
+	/** Megabytes. */
+	readonly flash?: string;
+	/** True for the plain image, in which no function is translated. */
+	readonly interpreter?: boolean;
+	/** For the tools; by default that of this process. */
+	readonly environment?: NodeJS.ProcessEnv;
+	warn(line: string): void;
+}
+
+interface Prepared extends Settings {
+	/** The path of the manifest to build. */
+	readonly manifest: string;
+}
+
+/** @returns the profile whose partition table the image needs. Only F has its own @throws Refusal as `partsOf` */
+export function layoutOf({ manifest, target }: Order): "F" | "M" {
+	return partsOf(manifest, target).some(({ path }) => basename(path) === "manifest-lsm.json") ? "F" : "M";
+}
+
+/**
+ * @param work a folder for the settings and for the translated sources
+ * @throws BuildFailed
+ * @throws Refusal SMALL_STACK
+ */
+export async function prepare(sdk: string, scratch: string, work: string, order: Order): Promise<Prepared> {
+	const { interpreter, manifest, target, warn } = order;
+	const unchecked = findUnchecked(sdk);
+	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
+	const plain = { ...writeSettings(sdk, scratch, target, { ...order, profile: layoutOf(order) }, work), manifest };
+	const makefile = readFileSync(
+		configure(sdk, scratch, manifest, mkdtempSync(join(scratch, "plain-")), target).makefile,
+		"utf8",
+	);
+	for (const problem of findStack(makefile)) {
+		// Profile F is known to overflow a smaller stack. Other programs may run no member, and so need less.
+		if (hasTree(makefile)) throw new Refusal("SMALL_STACK", problem);
+		warn(`SMALL_STACK: ${problem}`);
+	}
+	if (interpreter || unchecked !== undefined) return plain;
+	// The parser and the bundler are optional dependencies.
+	const { findObstacle, writeTranslated } = await import("./translated");
+	const contents = contentsOf(makefile, sdk);
+	const obstacle = findObstacle(contents);
+	if (obstacle !== undefined) {
+		warn(`Balsa's functions are not translated, so the image is slower: ${obstacle}`);
+		return plain;
+	}
+	await writeTranslated(join(work, "translated"), manifest, contents);
+	return { ...plain, manifest: join(work, "translated/manifest.json") };
+}
