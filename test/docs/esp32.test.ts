@@ -1,4 +1,4 @@
-/** What a reader must learn before she installs the SDK or flashes a board. */
+/** What a reader must learn before installing the SDK or flashing a board. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";

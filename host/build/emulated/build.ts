@@ -132,21 +132,29 @@ async function sizesOf({ tools }: Processor, elf: string): Promise<Map<string, n
 	return sizes;
 }
 
+/** Compiles the C that an image needs, and preloads its modules. @returns the path of an ELF file in the folder */
+export async function linkBoard(image: Image, options: Partial<BuildOptions>, folder: string): Promise<string> {
+	const { memory = BOARD_MEMORY, preload = true, processor = CORTEX_M, report = () => {} } = options;
+	const { bytecode, natives, sources } = image;
+	const [compiler, flags] = [`${processor.tools}gcc`, boardFlags(processor)];
+	const pools = memory.isExternal === true ? ["-DBALSA_POOLS_EXTERNAL=1"] : [];
+	const objects = [
+		...(await boardObjects(processor, preload, sources, report)),
+		...(await imageObjects(compiler, [...flags, ...pools], bytecode.tables, memory)),
+		...(await compactCodeObjects(natives, bytecode, flags, { compiler, report })),
+	];
+	const first = await link(processor, objects, join(folder, "first.elf"));
+	return preload ? linkPreloaded(processor, first, objects, report) : first;
+}
+
 /** @returns the ELF file for the processor's emulator, in build/firmware */
 export function buildBoard(options: BuildOptions): Promise<BuildResult> {
 	const { name, memory = BOARD_MEMORY, preload = true, processor = CORTEX_M, report = () => {} } = options;
 	if (memory !== WIDE_MEMORY && memory.isExternal !== true) checkMemory(memory);
-	const [compiler, flags] = [`${processor.tools}gcc`, boardFlags(processor)];
-	const pools = memory.isExternal === true ? ["-DBALSA_POOLS_EXTERNAL=1"] : [];
 	return inFolder(async (folder) => {
-		const { bytecode, natives, sources } = await makeImage(options, preload, folder, report);
-		const objects = [
-			...(await boardObjects(processor, preload, sources, report)),
-			...(await imageObjects(compiler, [...flags, ...pools], bytecode.tables, memory)),
-			...(await compactCodeObjects(natives, bytecode, flags, { compiler, report })),
-		];
-		const first = await link(processor, objects, join(folder, "first.elf"));
-		const elf = preload ? await linkPreloaded(processor, first, objects, report) : first;
+		const image = await makeImage(options, preload, folder, report);
+		const { bytecode, natives } = image;
+		const elf = await linkBoard(image, options, folder);
 		const sizes = await sizesOf(processor, elf);
 		const size = (...sections: string[]) => sections.reduce((sum, section) => sum + (sizes.get(section) ?? 0), 0);
 		const path = join(options.folder ?? OUTPUTS.board, `${name}.elf`);

@@ -63,7 +63,7 @@ export function nativeModules(modules: readonly NativeModule[], used = new Set<s
 }
 
 export interface Bundle {
-	/** The module "main". */
+	/** One module. */
 	code: string;
 	/** Names of the native modules that the bundle imports. */
 	natives: string[];

@@ -8,6 +8,9 @@ import { bytecodeCompilerObjects, HOST_COMPILER, type Report } from "./engine";
 import { linesTable, readLines } from "./lines";
 import { linkTool } from "./objects";
 
+/** The module that platform/qemu/engine/run.c starts. The name "main" stays free for a user's program. */
+const FIRST = "$main";
+
 export interface Bytecode {
 	/** C files with the image's tables. */
 	readonly tables: string[];
@@ -30,7 +33,7 @@ export async function inFolder<T>(work: (folder: string) => Promise<T>): Promise
 /** Writes the tables into a folder. */
 export async function compileBytecode(
 	bundle: Pick<Bundle, "code" | "origin">,
-	natives: readonly NativeModule[],
+	natives: readonly Pick<NativeModule, "javascript" | "name" | "origin">[],
 	folder: string,
 	report: Report,
 ): Promise<Bytecode> {
@@ -39,9 +42,9 @@ export async function compileBytecode(
 		join(folder, name),
 	);
 	writeFileSync(main, bundle.code);
-	const paths = [`main=${main}`, ...natives.map(({ name, javascript }) => `${name}=${javascript}`)];
+	const paths = [`${FIRST}=${main}`, ...natives.map(({ name, javascript }) => `${name}=${javascript}`)];
 	const sizes = await must(compiler, [code, rows, names, ...paths]);
-	const modules = new Map([["main", bundle.origin]]);
+	const modules = new Map([[FIRST, bundle.origin]]);
 	for (const { javascript, name, origin } of natives)
 		modules.set(name, origin ?? ((line) => ({ file: relative(ROOT, javascript), line })));
 	writeFileSync(lines, linesTable(readLines(readFileSync(rows, "utf8"), modules)));

@@ -22,6 +22,7 @@ import { readJson } from "../../system/text-file";
 import { refused, usage } from "../../terminal/exit";
 import { example, quoted } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
+import { addMemoryCommand } from "./memory-command";
 
 /** In the project. Each build replaces it. */
 const FOLDER = "build/image";
@@ -126,4 +127,5 @@ export function addEsp32Commands(balsa: Command, output: Output): void {
 		.addHelpText("after", `\n${PORTS}.\nThe rate is ${FLASH_BAUD} baud, unless $ESPTOOL_BAUD names another.`)
 		.addHelpText("after", example("esp32 flash /dev/ttyUSB*", "esp32 flash /dev/ttyUSB3 --erase"))
 		.action((ports: string[], options: { erase?: boolean }) => flash(ports, options, output));
+	addMemoryCommand(esp32, output);
 }

@@ -26,6 +26,8 @@ void application_runJobs(txMachine* the)
 	fxEndJob(the);
 }
 
+void application_collectGarbage(txMachine* the) { fxCollectGarbage(the); }
+
 void application_seedRandom(txMachine* the)
 {
 	(void)the;

@@ -23,3 +23,6 @@ export function outputOpen(pin: number, offLevel: number): void;
 export function outputDrive(pin: number, untilMs: number): boolean;
 /** @returns the level of such an output; 0 for any other pin */
 export function outputLevel(pin: number): number;
+
+/** Collects both pools, so that their counters show what is alive. */
+export function collectGarbage(): void;

@@ -19,7 +19,7 @@
 
 extern const txString gxIDStrings[XS_ID_COUNT];
 
-enum { FIRST_MODULE = 4, MODULES_MAX = 64, NAMES_MAX = 16384, PARSER_BYTES = 4 * 1024 * 1024, PARSER_SYMBOLS = 1993 };
+enum { FIRST_MODULE = 4, MODULES_MAX = 255, NAMES_MAX = 16384, PARSER_BYTES = 4 * 1024 * 1024, PARSER_SYMBOLS = 1993 };
 
 /* Functions that the engine's compiler expects from its host program. */
 __attribute__((noreturn)) void fxAbort(void* console, int status)

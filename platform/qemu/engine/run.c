@@ -43,7 +43,7 @@ void engineRunMain(xsMachine* machine, int call)
 		xsVars(1);
 		xsTry
 		{
-			xsVar(0) = xsAwaitImport("main", XS_IMPORT_DEFAULT);
+			xsVar(0) = xsAwaitImport("$main", XS_IMPORT_DEFAULT);
 			if (xsTypeOf(xsVar(0)) != xsReferenceType) xsTypeError("the main module exports no default function");
 			if (call) xsCallFunction0(xsVar(0), xsUndefined);
 		}

@@ -1,0 +1,76 @@
+/** The member that a client board talks to. It runs in the same engine, and takes all of its memory at its start. */
+import { Command, PUT, REGISTER } from "../../../core/command";
+import { PROFILE_A } from "../../../core/limits";
+import type { Network } from "../../../core/ports";
+import type { Member } from "../../../core/replica/member";
+import { Replica } from "../../../core/replica/replica";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher";
+import type { Plan } from "../../../platform/qemu/chip/plan";
+import { BoardEntropy } from "../../../platform/qemu/entropy";
+import { BoardFlash } from "../../../platform/qemu/flash";
+import { DEFAULT_PORT } from "../../esp32/identity";
+
+/** One end of a cable. */
+class Socket implements Network {
+	sourceAddress = 1;
+	readonly sourcePort = DEFAULT_PORT;
+	readonly waiting: Uint8Array[] = [];
+	other!: Socket;
+
+	receive(buffer: Uint8Array): number {
+		const datagram = this.waiting.shift() ?? [];
+		buffer.set(datagram);
+		return datagram.length;
+	}
+
+	send(address: number, _port: number, buffer: Uint8Array, length: number): void {
+		this.sourceAddress = address;
+		this.other.waiting.push(buffer.slice(0, length));
+	}
+}
+
+export class ServingMember {
+	/** The client's. */
+	readonly socket = new Socket();
+	onReadable = (): void => {};
+	private readonly node: Replica;
+	/** The member has started so long before the client. */
+	private aheadMs = 0;
+
+	constructor(clock: { readonly nowMs: number }, { key, value }: NonNullable<Plan["record"]>) {
+		const network = new Socket();
+		[network.other, this.socket.other] = [this.socket, network];
+		const ports = {
+			network,
+			flash: new BoardFlash(),
+			clock: { milliseconds: () => this.aheadMs + clock.nowMs },
+			entropy: new BoardEntropy(),
+			trace: { event() {} },
+			gauges: { gauge: () => 0 },
+			cipher: NATIVE_CIPHER,
+		};
+		this.node = new Replica(ports, PROFILE_A);
+		const session = this.apply({ operation: REGISTER }, [], []);
+		this.apply({ operation: PUT, session, sequence: 1 }, key, value);
+	}
+
+	get revision(): number {
+		return (this.node.member as Member).store.revision;
+	}
+
+	turn(): void {
+		while (this.node.turn() === 0);
+		if (this.socket.waiting.length > 0) this.onReadable();
+	}
+
+	/** @returns the command's index in the log */
+	private apply(fields: Partial<Command>, key: readonly number[], value: readonly number[]): number {
+		const { raft } = this.node.member as Member;
+		const command = Object.assign(new Command(), fields, { keyLength: key.length, valueLength: value.length });
+		const bytes = new Uint8Array(PROFILE_A.commandBytes);
+		const length = command.write(bytes, 0, bytes.length, Uint8Array.from(key), Uint8Array.from(value));
+		while (this.node.propose(bytes, 0, length) < 0) this.aheadMs += Math.ceil(this.node.turn());
+		while (raft.appliedIndex < raft.log.lastIndex) this.aheadMs += Math.ceil(this.node.turn());
+		return raft.appliedIndex;
+	}
+}

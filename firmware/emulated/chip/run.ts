@@ -1,0 +1,173 @@
+/**
+ * Stands in for the SDK's event loop under a chip's image, in simulated time, and measures the free memory.
+ * host/build/chip/memory.ts reads the lines that begin with "chip: ".
+ */
+import LocalDate from "../../../platform/hardware/modules/date";
+import { fromArrayBuffer, fromString } from "../../../platform/hardware/modules/text";
+import type { Timers } from "../../../platform/hardware/timers";
+import type { Connections } from "../../../platform/hardware/wiring";
+import { collectGarbage, runJobs } from "../../../platform/qemu/application/natives";
+import {
+	CHUNK_BYTES_CAPACITY,
+	CHUNK_BYTES_USED,
+	counter,
+	exit,
+	flashSetTimes,
+	print,
+	SLOTS_CAPACITY,
+	SLOTS_USED,
+	stopWatchdog,
+} from "../../../platform/qemu/board";
+import plan from "../../../platform/qemu/chip/plan";
+import wiring, { INPUT_MS, rewire } from "../../../platform/qemu/chip/wiring";
+import type { ServingMember } from "./member";
+import { native as loneNative, SDK as SMALL_SDK, state } from "./stand-ins";
+
+const SLOT_BYTES = 16;
+/** It is a prime, so that the samples do not always meet the same phase of a program's timers. */
+const SAMPLE_MS = 997;
+
+/** Modules are in flash, so these are globals. */
+const globals = (): { abort?: (reason: string, thrown: unknown) => unknown; chipRun: Run } => globalThis as never;
+
+const freeSlots = (): number => counter(SLOTS_CAPACITY) - counter(SLOTS_USED);
+const freeChunkBytes = (): number => counter(CHUNK_BYTES_CAPACITY) - counter(CHUNK_BYTES_USED);
+
+class Run {
+	member: ServingMember | undefined;
+	private revision = 0;
+	private ballast: object | undefined;
+	/** Free bytes in the samples of this period. */
+	private leastOfSlots = Infinity;
+	private leastOfChunks = Infinity;
+	private most = 0;
+
+	/** Takes memory until so much is free. Then the image has exactly its chip's pools, whatever the stand-ins have taken. */
+	leave(slots: number, chunkBytes: number): void {
+		this.revision = this.member?.revision ?? 0;
+		collectGarbage();
+		if (freeSlots() < slots || freeChunkBytes() < chunkBytes) throw new Error("the simulated devices are too large");
+		this.ballast = new ArrayBuffer(freeChunkBytes() - chunkBytes);
+		// A balanced tree, because the collector would follow a long list by recursion.
+		const tree = (count: number): object | undefined =>
+			count === 0 ? undefined : { left: tree(count >> 1), right: tree((count - 1) >> 1) };
+		do {
+			this.ballast = { left: this.ballast, right: tree(Math.max(0, freeSlots() - slots - 3) >> 2) };
+			collectGarbage();
+		} while (freeSlots() > slots);
+	}
+
+	sample(): void {
+		collectGarbage();
+		this.leastOfSlots = Math.min(this.leastOfSlots, SLOT_BYTES * freeSlots());
+		this.leastOfChunks = Math.min(this.leastOfChunks, freeChunkBytes());
+		this.most = Math.max(this.most, SLOT_BYTES * freeSlots() + freeChunkBytes());
+	}
+
+	endPeriod(): void {
+		this.sample();
+		print(`chip: period ${wiring.clock.nowMs} ${this.leastOfSlots} ${this.leastOfChunks} ${this.most}`);
+		this.leastOfSlots = this.leastOfChunks = Infinity;
+		this.most = 0;
+	}
+
+	end(): void {
+		if (this.member !== undefined) print(`chip: writes ${this.member.revision - this.revision}`);
+		print("chip: end");
+		exit(0);
+	}
+}
+
+const NATIVES: Readonly<Record<string, unknown>> = Object.freeze({
+	milliseconds: () => wiring.clock.nowMs,
+	restart: () => exit(1),
+	outputOpen: (pin: number, offLevel: number) => wiring.openForJob(pin, offLevel),
+	outputDrive(pin: number, untilMs: number) {
+		wiring.drive(pin, Number(untilMs > wiring.clock.nowMs));
+		return true;
+	},
+	// A chip wakes with a new heap, so one waking shows all.
+	deepSleep() {
+		globals().chipRun.endPeriod();
+		globals().chipRun.end();
+	},
+	datagramOpen: (_port: number, onReadable: () => void) =>
+		Object.assign(globals().chipRun.member ?? {}, { onReadable }),
+	datagramReceive: (buffer: Uint8Array) => globals().chipRun.member?.socket.receive(buffer) ?? 0,
+	datagramAddress: () => globals().chipRun.member?.socket.sourceAddress,
+	datagramPort: () => globals().chipRun.member?.socket.sourcePort,
+	datagramSend: (address: number, port: number, buffer: Uint8Array, length: number) =>
+		globals().chipRun.member?.socket.send(address, port, buffer, length),
+});
+
+/** As `native` of stand-ins.ts. */
+export function native(name: string): unknown {
+	return NATIVES[name] ?? loneNative(name as never);
+}
+
+/** The default exports of the SDK's modules that platform/hardware lacks. */
+export const SDK = Object.freeze({
+	...SMALL_SDK,
+	timer: Object.freeze({
+		set: (...given) => wiring.platform.timers.set(...given),
+		repeat: (...given) => wiring.platform.timers.repeat(...given),
+		schedule: (...given) => wiring.platform.timers.schedule(...given),
+		clear: (timer) => wiring.platform.timers.clear(timer),
+		delay: (delayMs) => wiring.platform.timers.delay(delayMs),
+	} satisfies Partial<Timers>),
+});
+
+// What the SDK's engine has, and ours lacks.
+Object.assign(globalThis, { trace: (...texts: unknown[]) => print(`trace: ${texts.join("").trimEnd()}`) });
+Object.assign(ArrayBuffer, { fromString });
+Object.assign(String, { fromArrayBuffer });
+
+function onUnhandled(thrown: unknown): void {
+	if (globals().abort?.("unhandled rejection", thrown) !== false) throw thrown;
+}
+
+/** Makes all stand-ins, before the image takes any memory. */
+function setUp(connect?: (board: Connections) => void, Member?: typeof ServingMember): Run {
+	stopWatchdog();
+	flashSetTimes(0, 0);
+	collectGarbage();
+	const [slots, chunkBytes] = [freeSlots() - plan.room.slots, freeChunkBytes() - plan.room.chunkBytes];
+	const run = new Run();
+	rewire();
+	Object.assign(globalThis, { chipRun: run, Date: LocalDate });
+	Object.assign(state().settings, plan.settings);
+	connect?.(wiring);
+	run.member = Member && plan.record && new Member(wiring.clock, plan.record);
+	run.leave(slots, chunkBytes);
+	return run;
+}
+
+/**
+ * @param first the name of the image's first module
+ * @param connect the program's simulated devices
+ * @param Member for a client board
+ */
+export function boot(first: string, connect?: (board: Connections) => void, Member?: typeof ServingMember): void {
+	const run = setUp(connect, Member);
+	const { clock, platform } = wiring;
+	import(first).then((module) => platform.timers.set(() => module.default?.()));
+	for (let period = 1, sampleMs = 0, inputMs = INPUT_MS; period <= plan.periods; period++) {
+		while (clock.nowMs < (60_000 * plan.minutes * period) / plan.periods) {
+			runJobs(onUnhandled);
+			platform.timers.fire();
+			run.member?.turn();
+			if (clock.nowMs >= inputMs) {
+				inputMs += INPUT_MS;
+				wiring.changeInputs();
+			}
+			if (clock.nowMs >= sampleMs) {
+				sampleMs += SAMPLE_MS;
+				run.sample();
+			}
+			runJobs(onUnhandled);
+			clock.nowMs += Math.max(1, Math.min(platform.timers.idleMs, SAMPLE_MS));
+		}
+		run.endPeriod();
+	}
+	run.end();
+}

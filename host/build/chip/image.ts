@@ -1,0 +1,134 @@
+/**
+ * Links the files of a chip's image for the emulated board. They are the very files that the SDK gets, each as a module of
+ * its own, and are preloaded in the same order. Only the SDK's modules, and the natives that call ESP-IDF, have stand-ins.
+ */
+import { writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Plugin } from "esbuild";
+import { CHIP_MODELS } from "../../../platform/hardware/chips";
+import { Refusal } from "../../../platform/node/refusal";
+import type { Plan } from "../../../platform/qemu/chip/plan";
+import { NATIVE, QEMU, ROOT } from "../../paths";
+import { devicesOf, SIMULATED } from "../board-modules";
+import { linkBoard } from "../emulated/build";
+import { nativesOf } from "../moddable/imports";
+import { isBalsas, type Manifest } from "../moddable/manifest";
+import { type Target, targetIn } from "../project";
+import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle";
+import { compileBytecode } from "../toolchain/bytecode";
+import type { Report } from "../toolchain/engine";
+import { loadedBy, type Module, translate } from "./modules";
+
+const HARDWARE = join(ROOT, "platform/hardware/modules");
+const JOBS = join(QEMU, "application/natives");
+/** The bundle of all stand-ins. No manifest has a name that begins like this. */
+const CHIP = "$chip";
+const NATIVES: readonly NativeModule[] = [
+	...NATIVE_MODULES,
+	{
+		name: "jobs",
+		javascript: `${JOBS}.js`,
+		sources: [`${JOBS}.c`, join(QEMU, "application/outputs.c")],
+		replaces: [JOBS],
+	},
+].map((module) => ({ ...module, name: `${CHIP}/${module.name}` }));
+/** The SDK's event loop is C. The frames of its stand-in lie on the engine's stack. */
+const LOOP_STACK_SLOTS = 64;
+/** A chip gets more names as it needs them. Each takes slots too, so those run out first. */
+const NAMES = 8192;
+
+const quoted = JSON.stringify;
+
+function resolving(plan: Plan, target: Target | undefined): Plugin {
+	return {
+		name: "chip",
+		setup({ onLoad, onResolve }) {
+			onResolve({ filter: /^\.\/wiring$/ }, ({ importer }) =>
+				dirname(importer) === HARDWARE ? { path: join(QEMU, "chip/wiring.ts") } : undefined,
+			);
+			onResolve({ filter: /\/plan$/ }, ({ importer }) =>
+				isBalsas(importer) ? { namespace: "plan", path: "plan" } : undefined,
+			);
+			const model = target && { contents: `export default ${quoted(CHIP_MODELS[target.chip])};` };
+			onLoad({ filter: /hardware.modules.chip\.ts$/ }, () => model);
+			onLoad({ filter: /./, namespace: "plan" }, () => ({ contents: `export default ${quoted(plan)};` }));
+		},
+	};
+}
+
+const exportOf = (name: string): string => `$${name.replace(/\W/g, "_")}`;
+
+/** @param ofSdk the names of the SDK's modules that the image loads @returns the text of the bundle's entry */
+function chipEntry({ first, modules }: Manifest, ofSdk: readonly string[], { record }: Plan): string {
+	const own = (name: string) => quoted(join(ROOT, "firmware/emulated/chip", name));
+	const devices = devicesOf(modules.get("main") ?? "");
+	const simulated = ofSdk.filter((name) => name in SIMULATED);
+	return [
+		`import { boot } from ${own("run")}; export { native, SDK } from ${own("run")};`,
+		...simulated.map(
+			(name) => `export { default as ${exportOf(name)} } from ${quoted(join(HARDWARE, SIMULATED[name]))};`,
+		),
+		devices === undefined ? "const connect = undefined;" : `import connect from ${quoted(devices)};`,
+		record === undefined ? "const ServingMember = undefined;" : `import { ServingMember } from ${own("member")};`,
+		`export default () => boot(${quoted(first)}, connect, ServingMember);`,
+	].join("\n");
+}
+
+function sdkStandIn(name: string, { config }: Manifest): string {
+	if (name === "mc/config") return `export default Object.freeze(${quoted({ sntp: "pool.ntp.org", ...config })});`;
+	const value = name in SIMULATED ? `chip.${exportOf(name)}` : `chip.SDK[${quoted(name)}]`;
+	const global = name === "embedded:provider/builtin" ? `globalThis.device = ${value};` : "";
+	return `import * as chip from "${CHIP}"; export default ${value}; ${global}`;
+}
+
+/** @param translated the folder with the compact code @throws Refusal BAD_PROGRAM */
+function codeOf({ code, path }: Module, translated: string): string {
+	if (nativesOf(path).length === 0 || [NATIVE, translated].includes(dirname(path))) return code;
+	if (!isBalsas(path))
+		throw new Refusal(
+			"BAD_PROGRAM",
+			`${path} has functions in C, which run only on a chip. Read the free memory there, with \`balsa status\``,
+		);
+	const replaced = code.replace(/function (\w+)\(.*\) @ "\w+"/g, 'const $1 = native("$1")');
+	return `import { native } from "${CHIP}"; ${replaced}`;
+}
+
+/**
+ * @param path of the project's manifest
+ * @param folder an empty one, for the sources and the result
+ * @returns the path of the ELF file
+ */
+export async function buildChipImage(path: string, plan: Plan, folder: string, report: Report): Promise<string> {
+	const translated = join(folder, "translated");
+	const target = targetIn(dirname(path));
+	const { manifest, natives } = await translate(path, target?.target ?? "esp32", translated);
+	const loaded = [...loadedBy(manifest)];
+	const ofSdk = loaded.flatMap(([name, module]) => (module === undefined ? name : []));
+	writeFileSync(join(folder, "chip.js"), chipEntry(manifest, ofSdk, plan));
+	const chip = await bundle(join(folder, "chip.js"), true, NATIVES, [resolving(plan, target)], true);
+	const used = NATIVES.filter(({ name }) => chip.natives.includes(name));
+	const written = [
+		{ ...chip, name: CHIP },
+		...loaded.map(([name, module]) => ({
+			name,
+			code: module === undefined ? sdkStandIn(name, manifest) : codeOf(module, translated),
+			origin: module?.origin ?? (() => undefined),
+		})),
+	].map(({ code, name, origin }, at) => {
+		writeFileSync(join(folder, `${at}.js`), code);
+		return { name, origin, javascript: join(folder, `${at}.js`) };
+	});
+	const imports = [...ofSdk, ...manifest.preload].map((name) => `import ${quoted(name)};`);
+	const entry = { code: `export { default } from "${CHIP}"; ${imports.join("")}`, origin: () => undefined };
+	const bytecode = await compileBytecode(entry, [...written, ...used], folder, report);
+	const portable = manifest.sources.filter((path) => dirname(path) === NATIVE);
+	const sources = [...new Set([...portable, ...used.flatMap((module) => module.sources)])];
+	const { chunk, heap, stack } = manifest.creation;
+	const memory = {
+		slots: heap.initial + plan.room.slots,
+		chunkBytes: chunk.initial + plan.room.chunkBytes,
+		stackSlots: stack + LOOP_STACK_SLOTS,
+		names: NAMES,
+	};
+	return linkBoard({ bytecode, natives, sources }, { memory, report }, folder);
+}

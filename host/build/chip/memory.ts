@@ -1,0 +1,121 @@
+/** Runs a project's image in XS, with the pools of its manifest, and says how much memory stays free. */
+import { realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { Refusal } from "../../../platform/node/refusal";
+import { writeFlash } from "../../cluster/flash-file";
+import { run } from "../../system/process";
+import { boardParameters } from "../emulated/emulator";
+import { readManifest } from "../moddable/manifest";
+import { targetIn } from "../project";
+import { inFolder } from "../toolchain/bytecode";
+import type { Report } from "../toolchain/engine";
+import { CORTEX_M } from "../toolchain/processors";
+import { adopted, journalOf } from "./adoption";
+import { buildChipImage } from "./image";
+
+/** For simulated devices, and for the member that serves a client board. */
+const ROOM = { slots: 4096, chunkBytes: 131_072 };
+const PERIODS_PER_MINUTE = 4;
+const PERIOD_MS = 60_000 / PERIODS_PER_MINUTE;
+/** The emulator takes less than a second for a period. */
+const SILENCE_MS = 120_000;
+const LINES_SHOWN = 16;
+
+interface MemoryOptions {
+	/** Of simulated time. */
+	readonly minutes: number;
+	/** For a program that has only the library: how its journal is formatted. */
+	readonly journal?: { readonly profile: string; readonly hasKey: boolean };
+	readonly report?: Report;
+}
+
+export interface Memory {
+	/** Of simulated time. A client board's run ends when it sleeps. */
+	readonly seconds: number;
+	/** The least that was free in each of the two pools, and their sum. */
+	readonly freeSlotBytes: number;
+	readonly freeChunkBytes: number;
+	readonly freeBytes: number;
+	/** 0 unless the free memory was still shrinking at the end. */
+	readonly shrinksBytesPerHour: number;
+	/** The pins that the program has switched on. */
+	readonly outputs: readonly number[];
+}
+
+/**
+ * What a program holds only for a moment does not lower the most that is free in a quarter of the run. A leak lowers it from
+ * each quarter to the next. The first quarter does not count, because the program is still starting.
+ * @param periods for each, the most bytes that were free
+ * @returns bytes an hour
+ */
+export function shrinkage(periods: readonly number[], periodMs = PERIOD_MS): number {
+	const length = Math.floor(periods.length / 4);
+	const [second, third, last] = [1, 2, 3].map((at) => Math.max(...periods.slice(at * length, (at + 1) * length)));
+	if (!(second > third && third > last)) return 0;
+	return Math.ceil(((second - last) * 3_600_000) / (2 * length * periodMs));
+}
+
+/** @returns the numbers of each line of this kind that firmware/emulated/chip has printed */
+function rowsOf(output: string, kind: string): number[][] {
+	return Array.from(output.matchAll(new RegExp(`^chip: ${kind} (.*)`, "gm")), ([, row]) => row.split(" ").map(Number));
+}
+
+function memoryOf(output: string, minutes: number): Memory {
+	const rows = rowsOf(output, "period");
+	const [freeSlotBytes, freeChunkBytes] = [1, 2].map((at) => Math.min(...rows.map((row) => row[at])));
+	const hasSlept = rows.length < minutes * PERIODS_PER_MINUTE;
+	return {
+		seconds: Math.floor(rows[rows.length - 1][0] / 1000),
+		freeBytes: freeSlotBytes + freeChunkBytes,
+		freeSlotBytes,
+		freeChunkBytes,
+		shrinksBytesPerHour: hasSlept ? 0 : shrinkage(rows.map((row) => row[3])),
+		outputs: rowsOf(output, "pin").flat(),
+	};
+}
+
+function failureOf(output: string, isTimedOut: boolean): Refusal {
+	const seconds = ((rowsOf(output, "period").length + 1) * PERIOD_MS) / 1000;
+	const lines = output
+		.split(/\r?\n/)
+		.filter((line) => !/^(chip: |qemu-|\s*$)|^ at .*\b(emulated|hardware)\//.test(line));
+	const last = lines.slice(-LINES_SHOWN).join("\n  ");
+	if (/^engine: not enough memory/m.test(output))
+		return new Refusal(
+			"OUT_OF_MEMORY",
+			`the program does not fit its chip, whose memory ran out within ${seconds} s. Keep less data, or enlarge the pools (docs/esp32.md). The board printed:\n  ${last}`,
+		);
+	const what = isTimedOut ? "hung" : "failed";
+	return new Refusal("CRASHED", `the program ${what} within ${seconds} s. Correct it. The board printed:\n  ${last}`);
+}
+
+/**
+ * @param path of the project's manifest
+ * @returns the figures, and all that the board has printed
+ * @throws Refusal OUT_OF_MEMORY, CRASHED, and those of a wrong manifest or program
+ */
+export function measureMemory(path: string, options: MemoryOptions): Promise<Memory & { output: string }> {
+	const { journal, minutes, report = () => {} } = options;
+	return inFolder(async (folder) => {
+		const target = targetIn(dirname(path))?.target;
+		const kind = /profile-(\w+)\.js$/.exec(readManifest(path, target).modules.get("balsa") ?? "")?.[1];
+		const isClient = kind === "client";
+		const profile = journal?.profile ?? (isClient ? "A" : kind?.toUpperCase());
+		if (profile === undefined)
+			throw new Refusal(
+				"BAD_MANIFEST",
+				`${path} lacks the module balsa: include "./node_modules/balsa/manifest-application.json"`,
+			);
+		const plan = { minutes, periods: minutes * PERIODS_PER_MINUTE, room: ROOM, ...adopted(isClient) };
+		const elf = await buildChipImage(path, plan, realpathSync(folder), report);
+		const flash = join(folder, "flash");
+		writeFlash(flash, journalOf(profile, journal?.hasKey ?? true));
+		const parameters = boardParameters({ elf, flash, exitOnReset: true });
+		const { isTimedOut, output } = await run(CORTEX_M.emulator, parameters, {
+			timeoutMs: SILENCE_MS,
+			isForSilence: true,
+		});
+		if (!/^chip: end/m.test(output)) throw failureOf(output, isTimedOut);
+		return { ...memoryOf(output, minutes), output };
+	});
+}

@@ -1,0 +1,12 @@
+/** Installs what emulated boards need, as `npm start` does. */
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { BUILD, IS_INSTALLED, ROOT } from "../../paths";
+import { CommandFailure, EXIT_REFUSED } from "../../terminal/exit";
+
+/** The set-up says itself why it fails. @param progress gets its standard output */
+export function setUpBoards(progress: { readonly fd: number } = process.stdout): void {
+	const words = [join(ROOT, "host/build/setup.mjs"), ...(IS_INSTALLED ? ["--cache", BUILD] : ["--boards"])];
+	const { status } = spawnSync(process.execPath, words, { stdio: ["ignore", progress.fd, "inherit"] });
+	if (status !== 0) throw new CommandFailure(status ?? EXIT_REFUSED, "");
+}

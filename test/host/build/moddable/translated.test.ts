@@ -1,0 +1,88 @@
+/** What a build hands to the SDK, followed from its first module. test/boards/images.test.ts also runs it. */
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { loadedBy, translate } from "../../../../host/build/chip/modules";
+import { readManifest } from "../../../../host/build/moddable/manifest";
+import { findObstacle } from "../../../../host/build/moddable/translated";
+import { ROOT } from "../../../../host/paths";
+
+const TARGET = "esp32/esp32c3";
+
+describe("the modules of an image", () => {
+	let folder = "";
+	beforeEach(() => {
+		folder = realpathSync(mkdtempSync(join(tmpdir(), "balsa-image-")));
+	});
+	afterEach(() => rmSync(folder, { recursive: true }));
+
+	/** @returns the path of the manifest of a project with these files */
+	function project(files: Record<string, string>, fields = {}, include = "manifest-library.json"): string {
+		const manifest = JSON.stringify({ include: join(ROOT, include), modules: { "*": "./*" }, ...fields });
+		for (const [name, text] of Object.entries({ ...files, "manifest.json": manifest })) {
+			mkdirSync(dirname(join(folder, name)), { recursive: true });
+			writeFileSync(join(folder, name), text);
+		}
+		return join(folder, "manifest.json");
+	}
+
+	async function standInsOf(files: Record<string, string>): Promise<string[]> {
+		const { manifest } = await translate(project(files), TARGET, join(folder, "out"));
+		return [...manifest.modules].flatMap(([name, path]) => (/module-\d+\.js$/.test(path) ? name : []));
+	}
+
+	for (const name of ["pump", "sensor"])
+		it(`are all there for the ${name}, in the default and in the plain form`, async () => {
+			const path = join(ROOT, "examples", name, "manifest.json");
+			for (const manifest of [readManifest(path, TARGET), (await translate(path, TARGET, folder)).manifest]) {
+				const loaded = loadedBy({ ...manifest, preload: [] });
+				for (const each of ["main", "balsa", "platform/moddable/natives"]) assert.ok(loaded.get(each), each);
+			}
+		});
+
+	it("are refused if a module or a native is missing", () => {
+		const without = (path: string) => () =>
+			loadedBy(
+				readManifest(
+					project({ "main.js": 'import "core/reply";' }, { modules: { main: "./main", "~": join(ROOT, path) } }),
+				),
+			);
+		assert.throws(without("core/reply"), /NO_MODULE: main imports core\/reply/);
+		assert.throws(without("platform/moddable/console.c"), /natives needs the function xs_balsa_console/);
+	});
+
+	it("follow each kind of import, and neither comments nor other strings", async () => {
+		const files = {
+			"main.js": `import "./core/reply.js"; // import "core/level";\nimport(\`core/entry\`); trace("core/limits");`,
+			"driver.js": 'export * from "core/reasons"; class A @ "xs_a" { get b() @ "xs_b"; c(d) @ "xs_c" }',
+			"table.json": '{ "a": "core/work" }',
+		};
+		assert.deepEqual(await standInsOf(files), ["core/entry", "core/reasons", "core/reply"]);
+	});
+
+	it("include each one that a computed import may name", async () => {
+		for (const call of ["import", "Modules.importNow"]) {
+			const files = { "main.js": `import name from "name"; ${call}(name);`, "name.js": 'export default "core/reply";' };
+			assert.deepEqual(await standInsOf(files), ["core/reply"]);
+		}
+	});
+
+	it("stay as they are for a program that needs their types, or that does not parse", () => {
+		const obstacle = (text: string) => findObstacle(readManifest(project({ "main.ts": text }))) ?? "";
+		assert.match(obstacle('import type { Flash } from "core/ports";'), /needs the types of core\/ports/);
+		assert.match(obstacle('let flash: import("core/ports").Flash;'), /needs the types of core\/ports/);
+		assert.match(obstacle("\nlet = = 1"), /main.ts: .*\(2:/);
+	});
+
+	it("get the pools and the section of the project's own manifest", () => {
+		const platforms = { esp32: { modules: { pins: "./any" } }, [TARGET]: { modules: { pins: "./c3" } } };
+		const fields = { creation: { chunk: { initial: 1000 } }, modules: {}, platforms };
+		const path = project({ "any.js": "", "c3.js": "" }, fields, "manifest-application.json");
+		const { creation } = JSON.parse(readFileSync(join(ROOT, "manifest-application.json"), "utf8"));
+		const { chunk, heap } = readManifest(path).creation;
+		assert.deepEqual([chunk, heap], [{ initial: 1000, incremental: 0 }, creation.heap]);
+		assert.equal(readManifest(path, TARGET).modules.get("pins"), join(folder, "c3.js"));
+		assert.equal(readManifest(path, "esp32/esp32c6").modules.get("pins"), join(folder, "any.js"));
+	});
+});

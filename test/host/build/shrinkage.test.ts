@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { shrinkage } from "../../../host/build/chip/memory";
+
+/** @returns the verdict on a run of 40 minutes */
+const judged = (usedAt: (minute: number) => number): number =>
+	shrinkage(
+		Array.from({ length: 40 }, (_, minute) => 20_000 - usedAt(minute)),
+		60_000,
+	);
+
+describe("the trend of a program's free memory", () => {
+	it("shows a small leak, also beside a large batch that comes and goes", () => {
+		assert.equal(
+			judged((minute) => 16 * minute),
+			960,
+		);
+		assert.equal(
+			judged((minute) => 16 * minute + 1000 * (minute % 5)),
+			960,
+		);
+	});
+
+	it("is steady for a buffer that has filled, for a single step, and for a batch", () => {
+		assert.equal(
+			judged((minute) => 100 * Math.min(minute, 20)),
+			0,
+		);
+		assert.equal(
+			judged((minute) => (minute > 25 ? 500 : 0)),
+			0,
+		);
+		assert.equal(
+			judged((minute) => 1000 * (minute % 7)),
+			0,
+		);
+	});
+});
