@@ -57,6 +57,11 @@ export function checkOut(commit: string, name = commit): string {
 	return root;
 }
 
+/** @param release undefined for today's code */
+export function rootOf(release: Release | undefined): string {
+	return release === undefined ? ROOT : checkOut(release.commit);
+}
+
 export function releasedBuild({ commit }: Release): Promise<Build> {
 	return buildIn(checkOut(commit));
 }

@@ -7,14 +7,22 @@ import { VERSION } from "../../../host/paths";
 import { IS_WHOLE, inHistory } from "../builds";
 import { LAST_RELEASE, RELEASES, type Release } from "../released";
 import { DIFFERENCES } from "./differences";
-import { Site } from "./site";
+import { type Notes, Site, type Story } from "./site";
 import { CALLS } from "./stories/calls";
 import { JOBS } from "./stories/jobs";
 import { KEYS } from "./stories/keys";
+import { SCRIPTS, type Script } from "./stories/scripts";
 
-const STORIES = Object.entries({ ...CALLS, ...KEYS, ...JOBS });
+const STORIES = Object.entries<Story | Script>({ ...CALLS, ...KEYS, ...JOBS, ...SCRIPTS });
 const ADVICE =
 	"Keep the old behaviour, and offer the new one as an option. List only an addition or a corrected wrong result in differences.ts";
+
+async function observe(release: Release | undefined, story: Story | Script, seed = 1): Promise<Notes> {
+	if ("observe" in story) return story.observe(release);
+	const site = await Site.start(release, story, seed);
+	await story.tell(site);
+	return site.notes;
+}
 
 function storiesOf({ version }: Release): typeof STORIES {
 	return STORIES.filter(([, { since }]) => since.localeCompare(version, "en", { numeric: true }) <= 0);
@@ -25,7 +33,7 @@ function describeComparison(earlier: Release, later: Release | undefined): void 
 	const listed = (DIFFERENCES[later?.version ?? VERSION] ?? []).flatMap(({ notes }) => notes);
 	for (const [name, story] of storiesOf(earlier))
 		it(name, async () => {
-			const [before, after] = [await Site.observe(earlier, story), await Site.observe(later, story)];
+			const [before, after] = [await observe(earlier, story), await observe(later, story)];
 			const explained = new Map(listed.filter(([own]) => own === name).map(([, label, text]) => [label, text]));
 			const lines = [...before]
 				.filter(([label, text]) => after.get(label) !== text && after.get(label) !== explained.get(label))
@@ -53,7 +61,7 @@ describe("the stories", () => {
 	if (IS_WHOLE)
 		for (const [name, story] of storiesOf(LAST_RELEASE))
 			it(`do not depend on the seed: ${name}`, async () => {
-				const first = await Site.observe(LAST_RELEASE, story);
-				for (const seed of [2, 3, 4]) assert.deepEqual(await Site.observe(LAST_RELEASE, story, seed), first);
+				const first = await observe(LAST_RELEASE, story);
+				for (const seed of [2, 3, 4]) assert.deepEqual(await observe(LAST_RELEASE, story, seed), first);
 			});
 });

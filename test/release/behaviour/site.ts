@@ -4,8 +4,7 @@ import { inspect } from "node:util";
 import type Timer from "timer";
 import type * as Recipes from "../../../host/exports/application-recipes";
 import type { Board, Boards, BoardsOptions } from "../../../host/exports/testing";
-import { ROOT } from "../../../host/paths";
-import { checkOut } from "../builds";
+import { rootOf } from "../builds";
 import type { Release } from "../released";
 
 export const PROGRAM = new URL("./any.program.js", import.meta.url);
@@ -42,7 +41,7 @@ export async function startBoards(
 	main: (imports: Imports, id: number) => unknown,
 	options: Partial<BoardsOptions> = {},
 ): Promise<Boards> {
-	const testing = await import(join(release ? checkOut(release.commit) : ROOT, "host/exports/testing.ts"));
+	const testing = await import(join(rootOf(release), "host/exports/testing.ts"));
 	const modules = { test: (board: Board) => (imports: Imports) => main(imports, board.id) };
 	// 0.2.0 has no recipes, and lets a callback throw without an option.
 	const own =
@@ -79,6 +78,15 @@ export async function outcomeOf(call: () => unknown): Promise<string> {
 	}
 }
 
+/** Puts keys until the store has room for no other. */
+export async function fill(cluster: Cluster): Promise<void> {
+	try {
+		for (let at = 0; ; at++) await cluster.put(`filler${at}`, "");
+	} catch (error) {
+		if (errorText(error) !== "NO_SPACE") throw error;
+	}
+}
+
 export interface Story {
 	/** The first version that has the calls of the story. */
 	readonly since: string;
@@ -108,12 +116,6 @@ export class Site {
 		site.boards = await startBoards(release, main, { ...story.boards, seed });
 		await site.boards.advance(SETTLE_MS);
 		return site;
-	}
-
-	static async observe(release: Release | undefined, story: Story, seed = 1): Promise<Notes> {
-		const site = await Site.start(release, story, seed);
-		await story.tell(site);
-		return site.notes;
 	}
 
 	#obey(id: number, kit: Kit): void {
@@ -194,11 +196,8 @@ export class Site {
 		await this.boards.advance(SETTLE_MS);
 	}
 
-	/** Puts keys until the store has room for no other. */
-	async fill(): Promise<void> {
-		await this.run(3, async ({ cluster }) => {
-			for (let at = 0; (await outcomeOf(() => cluster.put(`filler${at}`, ""))) !== "rejects NO_SPACE"; at++);
-		});
+	fill(): Promise<void> {
+		return this.run(3, ({ cluster }) => fill(cluster));
 	}
 
 	async makeRoom(keys = 20): Promise<void> {

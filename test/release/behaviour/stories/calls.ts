@@ -11,9 +11,9 @@ const twelve = (call: (at: number) => unknown) =>
 	Promise.all(Array.from({ length: 12 }, (_, at) => outcomeOf(() => call(at))));
 
 /** The store has these before the calls. */
-const PAIRS = { old: "grün", changed: "1", deleted: "1", count: "7", mode: "on" };
+export const PAIRS = { old: "grün", changed: "1", deleted: "1", count: "7", mode: "on" };
 
-const OF_CLUSTER: Calls = {
+export const OF_CLUSTER: Calls = {
 	isReady: ({ cluster }) => cluster.isReady,
 	get: ({ cluster }) => [cluster.get("old"), cluster.get("missing"), cluster.get("old", BYTES)],
 	read: ({ cluster }) => Promise.all([cluster.read("old"), cluster.read("missing"), cluster.read("old", BYTES)]),
@@ -30,7 +30,7 @@ const OF_CLUSTER: Calls = {
 	delete: ({ cluster }) => Promise.all([cluster.delete("deleted"), cluster.delete("missing")]),
 };
 
-const OF_RECIPES: Calls = {
+export const OF_RECIPES: Calls = {
 	ready: async ({ cluster }) => (await cluster.ready()) === cluster.id,
 	isPassing: ({ cluster }) => cluster.put("filler", "").catch((error) => error.isPassing),
 	list: ({ cluster }) => [...cluster.list("c"), ...cluster.list("mode", BYTES)],
@@ -44,7 +44,7 @@ const OF_RECIPES: Calls = {
 	"update that deletes": ({ cluster, update }) => update(cluster, "deleted", () => undefined),
 };
 
-const AT_THE_LIMITS: Calls = {
+export const AT_THE_LIMITS: Calls = {
 	"the longest pair": ({ cluster }) => cluster.put("filler".padEnd(64), "v".repeat(256)),
 	"a long key": ({ cluster }) => cluster.put("k".repeat(200), ""),
 	"a long value": ({ cluster }) => cluster.put("k", "v".repeat(600)),
