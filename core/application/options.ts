@@ -1,6 +1,9 @@
 /** The options of `new Cluster()`. */
 import type { StateMachine } from "../state-machine";
-import { checkOptions } from "./data";
+import { checkOptions, checkRange } from "./data";
+
+/** A week. */
+const WAKING_MS_MAX = 604_800_000;
 
 /**
  * A command that the program adds to the board's serial console.
@@ -29,10 +32,32 @@ export interface ClusterOptions {
 	 * Replaces the key-value store by your own state machine (docs/state-machine.md). Use `propose` and `query` with it.
 	 */
 	readonly machine?: StateMachine;
+	/**
+	 * Only on a client board: the longest time of a waking, in milliseconds since the boot. If the program has not called
+	 * `sleep` by then, the board sleeps anyway, and a write that was under way may or may not happen. By default there is no
+	 * limit.
+	 */
+	readonly awakeMs?: number;
+	/**
+	 * Only on a client board: how many milliseconds the board sleeps after its program has failed or has exceeded `awakeMs`.
+	 * By default it sleeps for a minute, and doubles that after each further failure, up to 16 minutes.
+	 */
+	readonly retryMs?: number;
+}
+
+/** @throws TypeError or RangeError that names the option */
+export function checkClientOptions(options: ClusterOptions): void {
+	for (const [name, value] of Object.entries(options)) {
+		if (name !== "awakeMs" && name !== "retryMs")
+			throw new TypeError("a board that is only a client takes no options but awakeMs and retryMs");
+		if (value !== undefined) checkRange(value, name, 1, WAKING_MS_MAX);
+	}
 }
 
 /** @throws TypeError that names the option */
 export function checkClusterOptions(options: ClusterOptions): void {
+	if ((options?.awakeMs ?? options?.retryMs) !== undefined)
+		throw new TypeError("a member must stay awake; build this program with manifest-client.json");
 	checkOptions(options, { commands: "object", radio: "object", machine: "object" });
 	for (const [name, command] of Object.entries(options.commands ?? {}))
 		if (typeof command !== "function" || !/^\S+$/.test(name))

@@ -1,6 +1,15 @@
 /** The ports of one node together. */
 import type { Cipher, Clock, Entropy, Firmware, Flash, Gauges, Network, Trace } from "../ports";
 
+/** How the program beside a node has failed. */
+export interface ProgramState {
+	/** A PROGRAM constant of core/wire/records.ts. */
+	readonly kind: number;
+	readonly error: string;
+	/** By the node's clock. */
+	readonly atMs: number;
+}
+
 export interface NodePorts {
 	readonly network: Network;
 	readonly flash: Flash;
@@ -12,6 +21,8 @@ export interface NodePorts {
 	readonly cipher?: Cipher;
 	/** Needed for updates over the air. Only a node with a cluster key uses it. */
 	readonly firmware?: Firmware;
+	/** The program beside the node, whose failure the node reports to those who ask. */
+	readonly program?: { readonly failure?: ProgramState };
 	/** True if frames between members are authenticated but not encrypted (core/secure/hmac-seal.ts). All members must agree. */
 	readonly integrityOnly?: boolean;
 	/**

@@ -63,3 +63,19 @@ export const EVENT_ROWS = 64;
 export const WRITE_ROWS = 32;
 export const ROW_COLUMNS = 5;
 export const PAGE_ROWS = 16;
+
+// RECORDS with the limit RECORD_PROGRAM: how the program beside the node has failed, the microseconds since then, and the
+// code of each character of its error. The answer is empty if there is no program, or if it has not failed.
+
+export const RECORD_PROGRAM = 0xffff;
+export const ERROR_LENGTH_MAX = 200;
+
+/** The boot before this one was the trial of another image. The error, if there is one, is that image's. */
+export const PROGRAM_ROLLED_BACK = 1;
+/** Nobody has caught the rejection of a promise. */
+export const PROGRAM_ERROR = 2;
+/** The boot before this one ended with a crash. */
+export const PROGRAM_CRASHED = 3;
+/** The promise of the program's default export has rejected. */
+export const PROGRAM_ENDED = 4;
+export const PROGRAM_LEFT_OUT = 5;

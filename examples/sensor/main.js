@@ -6,7 +6,8 @@ const PERIOD_MS = 60_000;
 
 export default async function main() {
 	const soil = new Analog({ pin: 0 });
-	const cluster = new Cluster();
+	// Whatever goes wrong from here on, the board is asleep again after 15 s.
+	const cluster = new Cluster({ awakeMs: 15_000, retryMs: PERIOD_MS });
 	try {
 		await cluster.put(`sensors/${cluster.id}`, String(soil.read()));
 	} catch (error) {

@@ -8,22 +8,20 @@ import { snapshotSectors } from "../../core/journal/medium/layout";
 import { READY } from "../../core/journal/status";
 import { Superblock } from "../../core/journal/superblock";
 import type { Limits } from "../../core/limits";
-import { FIRMWARE_RECEIVED_BYTES } from "../../core/ports";
 import type { NodePorts } from "../../core/replica/node-ports";
 import type { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
-import { consoleFlush, outputDrive, outputOpen, restart } from "../../platform/moddable/natives";
+import { outputDrive, outputOpen } from "../../platform/moddable/natives";
 import { Board } from "../esp32/board";
-import { CALM_MS } from "../esp32/crashes";
 import { firstBoot } from "../esp32/first-boot";
 import { parseIdentity } from "../esp32/identity";
 import { checkJournalVersion, journalOwner, WIPING } from "../esp32/journal-owner";
 import { NEW_BOARD } from "../esp32/settings";
 import { messageOf } from "../esp32/text";
 import { firmwareBeside } from "./firmware";
-import { crashesOfBoot, isRescue, noteIfPossible, noteNeeds } from "./rescue";
+import type { Supervisor } from "./supervisor";
 
 /** A repeating timer is not freed after its call, so each turn can schedule the next one. */
 const REPEAT_MS = 60_000;
@@ -39,48 +37,27 @@ export class ApplicationBoard extends Board implements Host {
 	readonly runtime = new Runtime(this);
 	readonly firmware = firmwareBeside(this.runtime, Timer);
 	private readonly options: ClusterOptions;
-	/** True if an exception has ended the program's jobs, but not this boot. Most boots never need the field. */
-	declare private hasFailed?: true;
+	declare protected readonly crashes: Supervisor;
 	/** The application has a timer of its own, because its `onStop` must also come when the node has ended. */
 	private readonly timer = Timer.set(() => this.turn(), 0, REPEAT_MS);
 
-	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions) {
-		super(kind, limits, crashesOfBoot);
+	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions, supervisor: Supervisor) {
+		super(kind, limits, supervisor);
 		this.options = options;
 	}
 
 	get note(): NonNullable<Host["note"]> {
-		return { read: () => this.crashes.store.read(NOTE), write: (text) => noteIfPossible(NOTE, text) };
+		return { read: () => this.crashes.store.read(NOTE), write: (text) => this.crashes.noteIfPossible(text, NOTE) };
 	}
 
 	get outputs(): OutputDriver {
 		return OUTPUTS;
 	}
 
-	override start(): void {
-		super.start();
-		if (!isRescue()) return noteNeeds(this.options);
-		this.print(`the program has crashed too often, and is left out for ${CALM_MS / 1000} s; an update can replace it`);
-	}
-
-	/** A program that runs would crash again during a pause, and the radio would never start. */
-	protected override get pauseMs(): number {
-		return isRescue() ? this.crashes.laterPauseMs : 0;
-	}
-
-	protected override onCalm(): void {
-		if (isRescue() || this.hasFailed) this.retryProgram(0);
-		else super.onCalm();
-	}
-
-	/** Restarts the board, unless an update is under way. @param receivedBefore of its image, at the last look */
-	private retryProgram(receivedBefore: number): void {
-		const received = this.firmware.state(FIRMWARE_RECEIVED_BYTES);
-		if (received !== receivedBefore) return void Timer.set(() => this.retryProgram(received), CALM_MS);
-		this.print("the board restarts to try its program again");
-		this.crashes.planRetry();
-		consoleFlush();
-		restart();
+	/** The member may need the program, so a pause ends with the restart that tries the program again. */
+	protected override startAfter(pauseMs: number): void {
+		if (pauseMs === 0) super.startAfter(0);
+		else Timer.set(() => this.crashes.calm(), pauseMs);
 	}
 
 	/** @returns the id in the journal, or the id that this boot will give a new board by the values of its build, or 0 */
@@ -117,7 +94,7 @@ export class ApplicationBoard extends Board implements Host {
 		// The journal of a larger profile would open, and its log would give this node another state than the others.
 		if (isFormatted && superblock.snapshotSectors !== snapshotSectors(ports.flash, this.limits))
 			throw new Error(`OTHER_LIMITS: the journal is of another profile; build with its manifest. ${WIPING}`);
-		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware };
+		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware, program: this.crashes };
 		return new this.kind({ ...ports, ...shared }, this.limits, this.options.machine);
 	}
 
@@ -150,21 +127,5 @@ export class ApplicationBoard extends Board implements Host {
 
 	override restart(): void {
 		this.runtime.windDown(() => super.restart());
-	}
-
-	protected override onAbort(reason: string, thrown: unknown): unknown {
-		// A `put` that nobody awaits fails in every outage, and that must not restart the board.
-		if (reason === "unhandled rejection") this.print(`nobody has caught ${messageOf(thrown)}`);
-		else if (reason === "unhandled exception" && this.crashes.isLooping && !isRescue()) this.survive(thrown);
-		else return super.onAbort(reason, thrown);
-		return false;
-	}
-
-	/** Keeps the member running, so that an update can reach it. Other boards take the jobs. */
-	private survive(thrown: unknown): void {
-		if (this.hasFailed) return;
-		this.hasFailed = true;
-		this.print(`the program has crashed too often, so its jobs end and the board stays on: ${messageOf(thrown)}`);
-		this.runtime.closeAll();
 	}
 }

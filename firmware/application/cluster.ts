@@ -3,13 +3,18 @@ import { Cluster } from "../../core/application/cluster";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
-import { limitTrial } from "../../platform/native/update";
 import { isBuiltIn } from "../esp32/serial/console";
 import { ApplicationBoard } from "./board";
+import { CHIP, supervisorOfBoot } from "./chip";
+import { Supervisor } from "./supervisor";
 
 /** Modules are frozen into flash, so this is a global. */
 interface Globals {
 	balsa?: Cluster;
+}
+
+function memberSupervisor(): Supervisor {
+	return supervisorOfBoot((store, resetReason) => new Supervisor(CHIP, store, resetReason));
 }
 
 /** @param kind the class that runs these limits */
@@ -17,16 +22,20 @@ export function clusterClass(kind: typeof Replica, limits: Limits): new (options
 	// Moddable keeps a parameter of a preloaded closure in RAM, and a constant in flash.
 	const node = Object.freeze({ kind, limits });
 	return class extends Cluster {
+		/** For start.js. */
+		static readonly supervisor = memberSupervisor;
+
 		constructor(options: ClusterOptions = {}) {
 			const globals = globalThis as Globals;
 			if (globals.balsa !== undefined) throw new Error("a board has only one Cluster; pass the first one around");
-			limitTrial();
+			const supervisor = memberSupervisor();
 			checkClusterOptions(options);
 			const taken = Object.keys(options.commands ?? {}).find(isBuiltIn);
 			if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
-			const board = new ApplicationBoard(node.kind, node.limits, options);
+			const board = new ApplicationBoard(node.kind, node.limits, options, supervisor);
 			super(board.runtime, options.machine === undefined);
 			globals.balsa = this;
+			supervisor.attach(board.runtime, options);
 			board.start();
 		}
 	};

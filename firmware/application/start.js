@@ -5,20 +5,11 @@
  * (`setStepDoneRejected` in xsHosts.c). A broken update would neither say why nor return to the old image.
  */
 import Cluster from "balsa";
-import { beginsRescue } from "firmware/application/rescue";
-import Timer from "timer";
+
+function run() {
+	return import("main").then(({ default: main }) => ({ result: typeof main === "function" ? main() : undefined }));
+}
 
 export default function start() {
-	if (beginsRescue()) return void new Cluster();
-	import("main")
-		.then(({ default: main }) => {
-			// Do not return its promise: a `put` that it awaits fails in every outage, and that must not restart the board.
-			if (typeof main === "function") main();
-		})
-		.catch((error) =>
-			// An exception in a timer prints its stack, and restarts the board.
-			Timer.set(() => {
-				throw error;
-			}),
-		);
+	Cluster.supervisor().start(run, Cluster);
 }

@@ -7,13 +7,15 @@ import { STARTING } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
 import { outputDrive } from "../../platform/qemu/application/natives";
-import { print, setTurn } from "../../platform/qemu/board";
+import { counter, print, RESET_REASON, setTurn } from "../../platform/qemu/board";
 import { BoardClock } from "../../platform/qemu/clock";
 import { BoardEntropy } from "../../platform/qemu/entropy";
 import { firmwareBeside } from "../application/firmware";
+import { Supervisor } from "../application/supervisor";
 import { announce, boardId, portsOf } from "../qemu-node";
 import { ConsoleTrace } from "../shared/events";
 import { Program, say } from "./program";
+import { RETAINED } from "./retained";
 
 /** A program may wait for something before it makes its `Cluster`. After this time the console says what is missing. */
 const CLUSTER_MS = 3000;
@@ -26,7 +28,7 @@ export class EmulatedBoard implements Host {
 	readonly entropy = new BoardEntropy();
 	private readonly kind: typeof Replica;
 	private readonly runtime = new Runtime(this);
-	private readonly program = new Program();
+	private readonly program = new Program((platform) => new Supervisor(platform, RETAINED, counter(RESET_REASON)));
 	readonly firmware = firmwareBeside(this.runtime, this.program.timers);
 	private readonly events = new ConsoleTrace(print);
 	private isAnnounced = false;
@@ -67,8 +69,11 @@ export class EmulatedBoard implements Host {
 	private startNode(options: ClusterOptions): void {
 		if (this.node !== null) throw new Error("a board has only one Cluster; pass the first one around");
 		checkClusterOptions(options);
+		const { supervisor } = this.program;
+		supervisor.attach(this.runtime, options);
+		if (supervisor.pauseMs > 0) return;
 		const ports = portsOf(this.events, true);
-		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware };
+		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware, program: supervisor };
 		this.node = new this.kind({ ...ports, ...shared }, this.limits, options.machine);
 		this.wake();
 	}

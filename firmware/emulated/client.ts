@@ -1,20 +1,31 @@
 /** The firmware of an emulated board that is only a client. host/launcher/client-board.ts writes its key to its flash. */
 import { Cluster } from "../../core/application/cluster";
-import { Farewell } from "../../core/application/farewell";
-import type { Host, Remote } from "../../core/application/host";
-import { RemoteLink } from "../../core/application/remote-link";
-import { Runtime } from "../../core/application/runtime";
-import { DATAGRAM_BYTES, PROFILE_A } from "../../core/limits";
+import { type ClusterOptions, checkClientOptions } from "../../core/application/options";
+import { DATAGRAM_BYTES } from "../../core/limits";
+import { RESET_DEEP_SLEEP } from "../../core/text/resets";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
-import { flashRead, print, restart, setTurn } from "../../platform/qemu/board";
+import { counter, flashRead, print, RESET_REASON, restart, setTurn } from "../../platform/qemu/board";
 import { BoardClock } from "../../platform/qemu/clock";
 import { BoardEntropy } from "../../platform/qemu/entropy";
 import { BoardNetwork } from "../../platform/qemu/network";
 import { type Enrolment, parseContacts, parseEnrolment } from "../application/client/enrolment";
+import { ClientHost } from "../application/client/host";
+import { ClientSupervisor } from "../application/client/supervisor";
 import { Program, say } from "./program";
+import { RETAINED } from "./retained";
 
 const PORT = 7000;
 const SETTINGS_BYTES_MAX = 512;
+/** How often the board looks whether it should sleep. */
+const STEP_MS = 100;
+/** A setting, because this board wakes by an ordinary restart. */
+const SLEPT = "slept";
+
+function takeResetReason(): number {
+	const hasSlept = RETAINED.read(SLEPT) !== "";
+	RETAINED.write(SLEPT, "");
+	return hasSlept ? RESET_DEEP_SLEEP : counter(RESET_REASON);
+}
 
 /** @returns the lines at the start of the flash: the enrolment, and the contacts */
 function readSettings(): string[] {
@@ -23,27 +34,22 @@ function readSettings(): string[] {
 	return bytes.reduce((text, byte) => text + String.fromCharCode(byte), "").split("\n");
 }
 
-class EmulatedClient implements Host, Remote {
-	readonly node = null;
-	readonly limits = PROFILE_A;
+class EmulatedClient extends ClientHost {
 	readonly clock = new BoardClock();
 	readonly entropy = new BoardEntropy();
-	readonly link = new RemoteLink();
-	readonly remote = this;
-	readonly id: number;
-	readonly prefix: string;
-	private readonly runtime = new Runtime(this);
-	private readonly farewell = new Farewell();
-	private readonly program = new Program();
+	private readonly program = new Program((platform) => {
+		const deepSleep = (milliseconds: number) => this.deepSleep(milliseconds);
+		return new ClientSupervisor({ ...platform, deepSleep }, RETAINED, takeResetReason());
+	});
+	protected readonly supervisor = this.program.supervisor;
 	private readonly network = new BoardNetwork(PORT);
 	private isWoken = false;
 	private hasCluster = false;
-	/** How long the program wants to sleep; 0 for not yet. */
-	private sleepMs = 0;
+	private isAsleep = false;
 
 	constructor(enrolment: Enrolment, contacts: string) {
-		this.id = enrolment.key.user;
-		this.prefix = enrolment.prefix;
+		super();
+		this.enrolment = enrolment;
 		this.link.open(this, this.network, NATIVE_CIPHER, enrolment, parseContacts(contacts));
 		this.link.isOnline = true;
 	}
@@ -52,11 +58,12 @@ class EmulatedClient implements Host, Remote {
 		const board = this;
 		this.program.start(
 			class extends Cluster {
-				constructor(options: object = {}) {
+				constructor(options: ClusterOptions = {}) {
 					if (board.hasCluster) throw new Error("a board has only one Cluster; pass the first one around");
-					if (Object.keys(options).length > 0) throw new TypeError("a board that is only a client takes no options");
+					checkClientOptions(options);
 					super(board.runtime, true);
 					board.hasCluster = true;
+					board.supervisor.attach(board.runtime, options);
 				}
 			},
 		);
@@ -72,31 +79,21 @@ class EmulatedClient implements Host, Remote {
 		this.isWoken = true;
 	}
 
-	sleep(milliseconds: number): void {
-		this.sleepMs = milliseconds;
-		this.farewell.begin(this.runtime, this.link);
-	}
-
 	/** @returns milliseconds until the next turn at the latest */
 	private turn(): number {
-		const { link, runtime } = this;
 		this.isWoken = false;
-		runtime.calls.tick(runtime.nowMs);
-		link.receive(runtime.calls);
-		const runtimeMs = runtime.turn();
-		link.send();
-		const idleMs = Math.min(runtimeMs, this.program.turn());
-		if (this.sleepMs === 0) return this.isWoken ? 0 : idleMs;
-		const farewellMs = this.farewell.endMs - runtime.nowMs;
-		if (farewellMs <= 0) this.deepSleep();
-		return this.isWoken ? 0 : Math.max(0, Math.min(idleMs, farewellMs));
+		const idleMs = Math.min(this.exchange(), this.program.turn(), STEP_MS);
+		if (!this.isAsleep) this.sleepIfDue();
+		return this.isWoken ? 0 : idleMs;
 	}
 
 	/** As on a chip, the program stops, datagrams are lost, and waking is a new boot. */
-	private deepSleep(): void {
-		const { clock, network, sleepMs } = this;
+	private deepSleep(sleepMs: number): void {
+		const { clock, network } = this;
 		const wakeMs = clock.milliseconds() + sleepMs;
 		const lost = new Uint8Array(DATAGRAM_BYTES);
+		this.isAsleep = true;
+		RETAINED.write(SLEPT, "yes");
 		print("firmware: stops the application");
 		say(`sleeps for ${sleepMs} ms`);
 		setTurn(() => {

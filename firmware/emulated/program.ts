@@ -2,10 +2,13 @@
 import type { Cluster } from "../../core/application/cluster";
 import { ClusterError } from "../../core/application/errors";
 import * as recipes from "../../core/application/recipes/all";
+import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { runJobs, seedRandom } from "../../platform/qemu/application/natives";
 import program from "../../platform/qemu/application/program";
 import { BoardWiring } from "../../platform/qemu/application/wiring";
-import { print } from "../../platform/qemu/board";
+import { print, restart } from "../../platform/qemu/board";
+import type { Platform, Supervisor } from "../application/supervisor";
+import { CALM_MS } from "../esp32/crashes";
 import { messageOf } from "../esp32/text";
 
 /** Prints lines that the launcher shows as the program's own. */
@@ -13,15 +16,20 @@ export function say(text: string): void {
 	for (const line of text.split("\n")) print(`application: ${line}`);
 }
 
-function onUnhandled(reason: unknown): void {
-	say(`nobody has caught ${messageOf(reason)}`);
-}
-
-export class Program {
+export class Program<Kind extends Supervisor> {
 	readonly wiring = new BoardWiring(say);
 	readonly timers = this.wiring.platform.timers;
 	/** What `trace` has got since its last line ended; null for nothing. */
 	private traced: string | null = null;
+	readonly supervisor: Kind;
+	private readonly onUnhandled = (reason: unknown) => this.supervisor.onRejection(reason);
+
+	constructor(makeSupervisor: (platform: Platform) => Kind) {
+		const { timers, wiring } = this;
+		timers.repeat(() => this.supervisor.calm(), CALM_MS);
+		const callbackCount = () => wiring.callbackCount;
+		this.supervisor = makeSupervisor({ timers, firmware: NATIVE_FIRMWARE, callbackCount, print: say, restart });
+	}
 
 	/**
 	 * Lets the program begin in the next turn.
@@ -39,7 +47,8 @@ export class Program {
 			"./wiring": { default: this.wiring },
 			timer: { default: timers },
 		};
-		timers.set(() => program(modules, (...texts) => this.trace(texts.join(""))).catch((why) => this.crash(why)));
+		const run = () => program(modules, (...texts) => this.trace(texts.join("")));
+		timers.set(() => this.supervisor.start(run, BoardCluster));
 	}
 
 	/**
@@ -47,19 +56,23 @@ export class Program {
 	 * @returns milliseconds until the next turn at the latest
 	 */
 	turn(): number {
-		runJobs(onUnhandled);
-		const pollMs = this.wiring.poll();
-		this.timers.fire();
-		runJobs(onUnhandled);
-		if (this.traced !== null) this.trace("\n");
-		return Math.min(pollMs, this.timers.idleMs);
+		try {
+			runJobs(this.onUnhandled);
+			const pollMs = this.wiring.poll();
+			this.timers.fire();
+			runJobs(this.onUnhandled);
+			if (this.traced !== null) this.trace("\n");
+			return Math.min(pollMs, this.timers.idleMs);
+		} catch (thrown) {
+			if (!this.supervisor.survives(thrown)) this.crash(thrown);
+			return 0;
+		}
 	}
 
-	/** An exception in a timer restarts the board, as on a chip. */
+	/** Prints the same line as the engine does for an exception of the firmware. */
 	private crash(thrown: unknown): void {
-		this.timers.set(() => {
-			throw thrown;
-		});
+		print(`uncaught exception: ${(thrown instanceof Error && thrown.stack) || messageOf(thrown)}`);
+		this.supervisor.recover();
 	}
 
 	private trace(text: string): void {

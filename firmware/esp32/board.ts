@@ -27,13 +27,13 @@ import {
 	milliseconds,
 	multicastJoin,
 	random32,
-	restart,
 } from "../../platform/moddable/natives";
 import { DeviceNetwork } from "../../platform/moddable/network";
 import { Station } from "../../platform/moddable/station";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { ConsoleTrace } from "../shared/events";
+import { type AbortHook, printAbort, restartNow } from "./abort";
 import { countBoot } from "./boot-count";
 import { CALM_MS, type Crashes } from "./crashes";
 import { Discovery } from "./discovery";
@@ -58,11 +58,6 @@ const STEP_MS = 20;
 const TURN_MS_MAX = 60_000;
 /** An access point may forget its clients without telling them. So a board that has heard no member for this time joins again. */
 const SILENCE_MS = 120_000;
-
-interface Globals {
-	/** XS calls it before it restarts the board, with the reason and the thrown value. */
-	abort?: (reason: string, thrown: unknown) => unknown;
-}
 
 function freeLine(): string {
 	return `${freeBytes(0)} bytes (${freeBytes(1)} at least), largest block ${freeBytes(2)}, stack ${freeBytes(3)} at least`;
@@ -107,18 +102,20 @@ export class Board implements Actions {
 	private network: DeviceNetwork | null = null;
 	node: Replica | null = null;
 	private turnTimer: Timer | null = null;
-	private isAborting = false;
 
-	/** @param kind the class that runs these limits */
-	constructor(kind = Replica, limits = PROFILE_M, crashesOfBoot = countBoot) {
+	/**
+	 * @param kind the class that runs these limits
+	 * @param crashes if the caller has counted this boot, and handles the aborts of XS
+	 */
+	constructor(kind = Replica, limits = PROFILE_M, crashes?: Crashes) {
 		this.kind = kind;
 		this.limits = limits;
 		const mac = new Uint8Array(6);
 		macAddress(mac);
 		this.mac = formatMac(mac);
 		// Before the store opens, which fails if another firmware has left its own there.
-		(globalThis as Globals).abort = (reason, thrown) => this.onAbort(reason, thrown);
-		this.crashes = crashesOfBoot();
+		if (crashes === undefined) (globalThis as AbortHook).abort = (reason, thrown) => this.onAbort(reason, thrown);
+		this.crashes = crashes ?? countBoot();
 		this.settings = new Settings(this.crashes.store);
 	}
 
@@ -139,23 +136,17 @@ export class Board implements Actions {
 			this.print(`no LED and no button: ${messageOf(error)}`);
 		}
 		Timer.set(() => this.step(), STEP_MS, STEP_MS);
-		const { count } = this.crashes;
-		const { pauseMs } = this;
+		const { count, pauseMs } = this.crashes;
 		if (pauseMs > 0) {
 			this.state = `pauses for ${pauseMs / 1000} s after ${count} crashes in a row; \`restart\` tries at once`;
 			this.print(`node ${this.state}`);
 		}
+		this.startAfter(pauseMs);
+	}
+
+	protected startAfter(pauseMs: number): void {
 		Timer.set(() => this.startWhenFree(), pauseMs);
-		Timer.set(() => this.onCalm(), pauseMs + CALM_MS);
-	}
-
-	protected get pauseMs(): number {
-		return this.crashes.pauseMs;
-	}
-
-	/** The board has run for CALM_MS without a crash. */
-	protected onCalm(): void {
-		this.crashes.calm();
+		Timer.set(() => this.crashes.calm(), pauseMs + CALM_MS);
 	}
 
 	private startWhenFree(): void {
@@ -399,8 +390,7 @@ export class Board implements Actions {
 
 	restart(): void {
 		this.crashes.plan();
-		consoleFlush();
-		restart();
+		restartNow();
 	}
 
 	restartSoon(): void {
@@ -414,13 +404,10 @@ export class Board implements Actions {
 		if (server !== "") sendSyslog(server, this.mac, line);
 	}
 
-	/** Prints why XS stops: an uncaught exception, or no memory left. XS restarts the board unless this returns false. */
-	protected onAbort(reason: string, thrown: unknown): unknown {
-		// Without memory, the lines below call this again.
-		if (this.isAborting) return;
-		this.isAborting = true;
-		this.print(`stopped: ${reason}`);
-		if (thrown instanceof Error) this.print(thrown.stack ?? thrown.message);
-		return consoleFlush();
+	private onAbort(reason: string, thrown: unknown): void {
+		// If the next line finds no memory, XS calls the hook again.
+		(globalThis as AbortHook).abort = restartNow;
+		printAbort(this, reason, thrown);
+		restartNow();
 	}
 }

@@ -15,8 +15,9 @@ const KEY = "crashes";
 const PLANNED = "planned";
 
 export class Crashes {
-	/** Why the board started, in words; and how many crashes in a row came before. */
-	readonly reason: string;
+	/** Why the board started: an index into RESETS. */
+	readonly resetReason: number;
+	/** How many crashes in a row came before this boot. */
 	readonly count: number;
 	readonly store: TextStore;
 
@@ -27,10 +28,15 @@ export class Crashes {
 	constructor(store: TextStore, resetReason: number, isOnTrial: boolean) {
 		const before = isLater(store) ? "" : store.read(KEY);
 		this.store = store;
-		this.reason = RESETS[resetReason] ?? RESETS[0];
+		this.resetReason = resetReason;
 		const isCrash = !isOnTrial && before !== PLANNED && /software|panic|watchdog|lock-up/.test(this.reason);
 		this.count = isCrash ? Number(before) + 1 : 0;
 		this.note(isCrash ? String(this.count) : "");
+	}
+
+	/** Why the board started, in words. */
+	get reason(): string {
+		return RESETS[this.resetReason] ?? RESETS[0];
 	}
 
 	get isLooping(): boolean {
@@ -42,9 +48,9 @@ export class Crashes {
 		return this.isLooping ? CALM_MS : 0;
 	}
 
-	/** As `pauseMs`, for a board that has already left its program out of each boot of the loop. */
-	get laterPauseMs(): number {
-		return this.count >= 2 * CRASHES_MAX ? CALM_MS : 0;
+	/** True if the measures against a loop have not ended it. */
+	get isLoopingLong(): boolean {
+		return this.count >= 2 * CRASHES_MAX;
 	}
 
 	/** Call it when the node has run for CALM_MS. */

@@ -114,7 +114,7 @@ export class Settings {
 		this.write(PASSWORD, password);
 	}
 
-	/** Address, mask and gateway with spaces between them; "" if the router gives them. */
+	/** Address, mask, gateway and perhaps a name server, with spaces between them; "" if the router gives them. */
 	get fixedAddress(): string {
 		return this.store.read(ADDRESS);
 	}

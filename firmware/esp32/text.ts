@@ -2,6 +2,7 @@
 
 /** A character has at most four bytes, each written as %HH. */
 const ESCAPED_LENGTH_MAX = 12;
+const STACK_LINES_MAX = 7;
 
 /** @returns true for a later byte of a character of UTF-8 */
 export function isContinuation(byte: number): boolean {
@@ -50,5 +51,15 @@ export function inert(text: string): string {
 }
 
 export function messageOf(error: unknown): string {
-	return error instanceof Error ? error.message : String(error);
+	try {
+		return String(error instanceof Error ? error.message : error);
+	} catch {
+		return "an object";
+	}
+}
+
+/** @returns the first lines of an error's stack trace that name a function or a file */
+export function framesOf(error: unknown): string[] {
+	const lines = error instanceof Error ? String(error.stack).split("\n", STACK_LINES_MAX) : [];
+	return lines.map((line) => line.trim()).filter((line) => line.startsWith("at "));
 }

@@ -35,10 +35,18 @@ function namesOf({ journal, memberRole, refusal, role, stepDownReason }: Status)
 /** @param problems problems of the cluster; the member gets the names of its own ones */
 export function memberJson(member: Endpoint, answer: StatusAnswer, problems: readonly Problem[]): object {
 	const where = { id: member.id, address: `${member.address}:${member.port}` };
-	const names = problems.filter(({ members }) => members.includes(member.id)).map(({ name }) => name);
+	const own = problems.filter(({ members }) => members.includes(member.id));
+	const names = own.map(({ name }) => name);
+	const programError = own.find(({ error }) => error !== undefined)?.error;
 	const { reason, status } = answer;
 	if (status === undefined) return { ...where, error: reasonName(reason), problems: names };
-	return { ...where, ...status, ...namesOf(status), problems: names };
+	return {
+		...where,
+		...status,
+		...namesOf(status),
+		problems: names,
+		...(programError !== undefined && { programError }),
+	};
 }
 
 /** @param peer a row of the leader's table of peers */

@@ -17,6 +17,8 @@ export interface Problem {
 	readonly text: string;
 	/** True if it concerns the whole cluster, not a single node. */
 	readonly isOfCluster: boolean;
+	/** Only for a failed program: its error, which `text` also has. */
+	readonly error?: string;
 }
 
 /** A member that was asked, and its status. */

@@ -11,6 +11,7 @@ import { Connection } from "../../platform/node/client/connection";
 import { addressName, type Endpoint } from "../../platform/node/drivers/network";
 import type { Target } from "../connect/target";
 import { leaderOf, pathNotes, takesNothing } from "./path-notes";
+import { askPrograms } from "./program-problems";
 import { HEARD_MS, type Problem, problemsOf } from "./status-problems";
 
 /** Time limit for a question to a node that does not run. */
@@ -31,6 +32,8 @@ export interface Survey {
 	/** What the leader says of the members. */
 	readonly peers: readonly Peer[];
 	readonly isFull: boolean;
+	/** The failures of the members' programs. */
+	readonly programs?: readonly Problem[];
 }
 
 function leaderAmong(rows: readonly Surveyed[]): number {
@@ -111,15 +114,23 @@ export async function survey(client: BalsaClient, target: Target, timeoutMs: num
 	if (leaderAmong(rows) === 0 && rows.some((row) => runs(row) && row.answer.status?.["leader"] !== 0))
 		rows = await askAgain(client, rows, startMs, timeoutMs);
 	const leader = leaderAmong(rows);
-	if (leader === 0) return { rows, leader, peers: [], isFull: false };
+	const running = rows.filter(runs).map(({ member }) => member.id);
+	const programs = await askPrograms(client, running, timeoutMs);
+	if (leader === 0) return { rows, programs, leader, peers: [], isFull: false };
 	const [{ peers }, metrics] = await Promise.all([client.peers(leader, timeoutMs), client.metrics(leader, timeoutMs)]);
-	return { rows, leader, peers, isFull: metrics?.samples.some(([metric]) => metric === METRIC_STORE_FULL) === true };
+	return {
+		rows,
+		programs,
+		leader,
+		peers,
+		isFull: metrics?.samples.some(([metric]) => metric === METRIC_STORE_FULL) === true,
+	};
 }
 
 /** @returns the problems: those that the statuses show, and those that only a survey finds */
-export function allProblems({ isFull, leader, peers, rows }: Survey): Problem[] {
+export function allProblems({ isFull, leader, peers, programs = [], rows }: Survey): Problem[] {
 	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
-	const problems = problemsOf(asked, peers);
+	const problems = [...problemsOf(asked, peers), ...programs];
 	const add = (name: string, members: number[], text: string) =>
 		problems.push({ name, members, text, isOfCluster: false });
 	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);

@@ -2,13 +2,14 @@
 import type { Cluster } from "../../core/application/cluster";
 import { checkOptions } from "../../core/application/data";
 import type { Runtime } from "../../core/application/runtime";
-import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../../core/ports";
+import type { Supervisor } from "../../firmware/application/supervisor";
 import { SimulatedOutputs } from "../../platform/hardware/outputs";
 import { type Connections, type I2CDevice, type SerialDevice, Wiring } from "../../platform/hardware/wiring";
 import type { Random } from "../../sim/random";
 import { TICK_MS } from "./esp32/air";
 import type { Chip } from "./esp32/chip";
 import type { Modules } from "./esp32/firmware";
+import { updateNatives } from "./esp32/trial";
 import { boardScope, explainGlobals } from "./language/globals";
 import { Flash } from "./language/preloading";
 import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
@@ -16,8 +17,6 @@ import { type Observer, observed, observedRecipes } from "./observed";
 import type { Program } from "./program";
 
 const LINES_MAX = 1000;
-/** As platform/native/update.c waits before a restart. */
-const RESTART_MS = 100;
 /** The clock advances by a millisecond after this many readings in one turn, so that a busy-wait loop ends. */
 const READINGS_PER_MS = 100;
 
@@ -99,12 +98,13 @@ export class Board implements Connections {
 			},
 			ticks: () => bench.ticks + this.#readClock().uptimeMs,
 			dateMs: () => bench.startMs + this.#readClock().turnMs,
-			isOnline: () => chip.address !== "",
+			isOnline: () => chip.isOnline,
 			onOutput: (pin, level) => this.#write(pin, level),
 			onJobOutput: (pin, offLevel) => bench.restLevels.set(pin, offLevel),
 			onMistake: (explanation) => bench.onCrash(new Error(`board ${id}: ${explanation}`)),
 		});
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
+		chip.callbackCount = () => this.#wiring.callbackCount;
 		chip.start = (modules) => this.#start(modules);
 	}
 
@@ -286,10 +286,7 @@ export class Board implements Connections {
 	/** An exception that nobody catches fails the test. If the test expects it, the firmware gets it as on a chip. */
 	#abort(thrown: unknown): void {
 		if (!this.#bench.isExpected(thrown)) throw thrown;
-		const hook = this.#boot.globals["abort"] as ((reason: string, thrown: unknown) => unknown) | undefined;
-		if (hook?.("unhandled exception", thrown) === false) return;
-		this.#bench.onEvent(this, "an exception restarts the board");
-		this.chip.crash();
+		this.chip.abort(this.#boot.globals, thrown, () => this.#bench.onEvent(this, "an exception restarts the board"));
 	}
 
 	#readClock(): Chip {
@@ -316,15 +313,11 @@ export class Board implements Connections {
 		const { profile, program, random } = this.#bench;
 		const { timers } = this.chip;
 		const { restart } = modules["natives"] as { restart(): void };
-		const phase = this.#startsTrial ? PHASE_ON_TRIAL : 0;
-		const update = {
-			state: (which: number) => (which === FIRMWARE_PHASE ? phase : 0),
-			restart: () => timers.set(restart, RESTART_MS),
-			limitTrial: () => {},
-		};
+		const globals = {};
+		const update = updateNatives(this.#startsTrial, timers, restart, globals);
 		const flash = new Flash();
 		this.#startsTrial = false;
-		this.#boot = { modules: { ...modules, update }, globals: {} };
+		this.#boot = { modules: { ...modules, update }, globals };
 		this.#flash = flash;
 		this.#writes = [];
 		// A chip keeps its levels through a restart, until platform/moddable/job-outputs.c releases them before any script runs.
@@ -334,18 +327,23 @@ export class Board implements Connections {
 		enter(this.#boot);
 		const provided = this.#provided(modules["config"], flash);
 		const scope = boardScope(random, { trace: (...texts: unknown[]) => this.#print(texts.join("")), $flash: flash });
+		const Own = libraryOf(profile)["default"] as { new (): Cluster; supervisor(): Supervisor };
+		const supervisor = Own.supervisor();
+		// The test learns of a failure first, and the supervisor in the next turn of this board.
+		const passOn = (thrown: unknown) => new Promise<never>((_, reject) => timers.set(() => reject(thrown)));
+		const onEnd = (reason: unknown) => {
+			this.#bench.onThrown("nobody has caught", reason);
+			return passOn(reason);
+		};
+		const onCrash = (thrown: unknown) => {
+			if (!this.#bench.isExpected(thrown)) this.#bench.onCrash(thrown);
+			return passOn(thrown);
+		};
+		const run = () =>
+			program.run(provided, scope).then(({ result }) => ({ result: Promise.resolve(result).catch(onEnd) }), onCrash);
 		this.#begin = () => {
 			this.#begin = null;
-			// As firmware/application/start.js.
-			const { beginsRescue, default: Cluster } = libraryOf(profile) as {
-				beginsRescue(): boolean;
-				default: new () => object;
-			};
-			if (beginsRescue()) return void new Cluster();
-			program.run(provided, scope).catch((thrown) => {
-				if (!this.#bench.isExpected(thrown)) return this.#bench.onCrash(thrown);
-				timers.set(() => this.#abort(thrown));
-			});
+			supervisor.start(run, Own);
 		};
 		// In a turn of the board, so that what follows an `await` runs on this board too.
 		timers.set(() => this.#begin?.());

@@ -88,6 +88,13 @@ export class Timers {
 		timer.isFiring = timer.dueMs === nextMs && nextMs <= nowMs;
 	}
 
+	/** How many timers have not ended. */
+	get count(): number {
+		let count = 0;
+		for (let at = 0; at < this.#timers.length; at++) if (this.#timers[at] !== null) count++;
+		return count;
+	}
+
 	/** Milliseconds until the next timer is due, or Infinity. */
 	get idleMs(): number {
 		let dueMs = Infinity;

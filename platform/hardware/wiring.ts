@@ -84,6 +84,8 @@ export class Wiring implements Connections {
 	readonly #receivers = new Map<number, ((bytes: Uint8Array) => void) | null>();
 	/** They are called after each change of a digital input. */
 	readonly listeners = new Set<() => void>();
+	/** How many timers only simulate hardware, and never call the program. */
+	quietTimers = 0;
 	readonly #levels = new Map<number, number>();
 	readonly #volts = new Map<number, number>();
 
@@ -100,7 +102,13 @@ export class Wiring implements Connections {
 	reset(): void {
 		this.#outputs.clear();
 		this.#receivers.clear();
+		this.quietTimers = 0;
 		this.listeners.clear();
+	}
+
+	/** How many timers and inputs may call JavaScript. */
+	get callbackCount(): number {
+		return this.platform.timers.count - this.quietTimers + this.listeners.size;
 	}
 
 	setPin(number: number, level: number): void {

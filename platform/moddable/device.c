@@ -1,6 +1,6 @@
 /*
- * The ESP32's functions besides network and flash: time, random numbers, the factory address, the radio's power mode,
- * its health and a restart.
+ * The ESP32's functions besides sockets and flash: time, random numbers, the factory address, the radio's power mode,
+ * the IP stack, its health and a restart.
  */
 #include "xsmc.h"
 #include "xsHost.h"
@@ -8,6 +8,7 @@
 
 #include "esp_heap_caps.h"
 #include "esp_mac.h"
+#include "esp_netif.h"
 #include "esp_random.h"
 #include "esp_system.h"
 #include "esp_timer.h"
@@ -68,6 +69,21 @@ void xs_balsa_macAddress(xsMachine *the)
 void xs_balsa_keepRadioAwake(xsMachine *the)
 {
 	xsmcSetBoolean(xsResult, ESP_OK == esp_wifi_set_ps(WIFI_PS_NONE));
+}
+
+void xs_balsa_startIpStack(xsMachine *the)
+{
+	if (ESP_OK != esp_netif_init())
+		xsUnknownError("no IP stack");
+}
+
+/* setNameServer(address): the SDK's Wi-Fi class has no option for it. A member needs no names, so a failure is no error. */
+void xs_balsa_setNameServer(xsMachine *the)
+{
+	esp_netif_dns_info_t server = { .ip.type = ESP_IPADDR_TYPE_V4 };
+
+	if (ESP_OK == esp_netif_str_to_ip4(xsmcToString(xsArg(0)), &server.ip.u_addr.ip4))
+		(void)esp_netif_set_dns_info(esp_netif_get_handle_from_ifkey("WIFI_STA_DEF"), ESP_NETIF_DNS_MAIN, &server);
 }
 
 void xs_balsa_chipName(xsMachine *the)

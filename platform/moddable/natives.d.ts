@@ -8,6 +8,10 @@ export function random32(): number;
 export function macAddress(target: Uint8Array): void;
 /** Turns modem sleep off. Call it when Wi-Fi has started. @returns false if the radio refuses */
 export function keepRadioAwake(): boolean;
+/** Starts lwIP without the radio. Before that, opening any socket makes the chip panic. A second call does nothing. */
+export function startIpStack(): void;
+/** Gives the Wi-Fi station its name server, in dotted form. Call it after setting a fixed address, which clears them. */
+export function setNameServer(address: string): void;
 /** @returns the chip as ESP-IDF names it, for example "esp32c3" */
 export function chipName(): string;
 export function restart(): void;
@@ -24,6 +28,8 @@ export function outputDrive(pin: number, untilMs: number): boolean;
 export function heapUsedBytes(): number;
 /** @returns bytes of both pools of XS */
 export function heapBytes(): number;
+/** @returns how many timers, inputs and sockets may still call JavaScript; NaN with an SDK that Balsa does not know */
+export function callbackCount(): number;
 
 /** @returns false in a debug build, where the port is the debugger's */
 export function consoleOpen(): boolean;

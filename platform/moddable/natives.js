@@ -6,6 +6,8 @@ export function milliseconds() @ "xs_balsa_milliseconds";
 export function random32() @ "xs_balsa_random32";
 export function macAddress(target) @ "xs_balsa_macAddress";
 export function keepRadioAwake() @ "xs_balsa_keepRadioAwake";
+export function startIpStack() @ "xs_balsa_startIpStack";
+export function setNameServer(address) @ "xs_balsa_setNameServer";
 export function chipName() @ "xs_balsa_chipName";
 export function restart() @ "xs_balsa_restart";
 export function resetReason() @ "xs_balsa_resetReason";
@@ -16,6 +18,7 @@ export function outputDrive(pin, untilMs) @ "xs_balsa_outputDrive";
 
 export function heapUsedBytes() @ "xs_balsa_heapUsedBytes";
 export function heapBytes() @ "xs_balsa_heapBytes";
+export function callbackCount() @ "xs_balsa_callbackCount";
 
 export function consoleOpen() @ "xs_balsa_consoleOpen";
 export function consoleRead(target) @ "xs_balsa_consoleRead";

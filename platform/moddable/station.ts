@@ -6,7 +6,7 @@ import WiFi from "embedded:network/interface/wifi";
 import Timer from "timer";
 import type { Radio } from "./backoff";
 import { Reconnector } from "./backoff";
-import { keepRadioAwake, milliseconds } from "./natives";
+import { keepRadioAwake, milliseconds, setNameServer } from "./natives";
 
 /** Time between steps without a network to join: there is nothing to do until `join` names one. */
 const IDLE_MS = 3_600_000;
@@ -25,7 +25,8 @@ export class Station implements Radio {
 	/**
 	 * Starts the IP stack and the radio, which every other use of the network needs.
 	 * @param ssid name of the network to join, "" for none yet
-	 * @param fixed address, mask and gateway with spaces between them; "" to ask the router
+	 * @param fixed address, mask, gateway and name server with spaces between them; "" to ask the router. Without the
+	 * last, the gateway is the name server
 	 */
 	constructor(ssid: string, password: string, fixed = "") {
 		this.ssid = ssid;
@@ -33,8 +34,11 @@ export class Station implements Radio {
 		this.reconnector = new Reconnector(this);
 		// The SDK calls this in the middle of its own work, so only schedule a step here.
 		this.wifi = new WiFi({ onChanged: () => Timer.schedule(this.timer, 0, 1) });
-		const [address, mask, gateway] = fixed.split(" ");
-		if (fixed !== "") this.wifi.configure({ static: { address, mask, gateway } });
+		if (fixed !== "") {
+			const [address, mask, gateway, nameServer = gateway] = fixed.split(" ");
+			this.wifi.configure({ static: { address, mask, gateway } });
+			setNameServer(nameServer);
+		}
 		this.isAwake = keepRadioAwake();
 		this.timer = Timer.set(() => this.step(), 0, 1);
 	}

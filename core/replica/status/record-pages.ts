@@ -19,6 +19,7 @@ import {
 	METRIC_STORE_FULL,
 	METRIC_WATCHES,
 	PAGE_ROWS,
+	RECORD_PROGRAM,
 	RING_EVENTS,
 	RINGS,
 	ROW_COLUMNS,
@@ -86,6 +87,21 @@ export function writeMetrics(status: StatusRow, recorder: Recorder | null, respo
 	return at;
 }
 
+/** @returns bytes of the page */
+function writeProgramFailure({ ports }: StatusRow, responder: Responder): number {
+	const failure = ports.program?.failure;
+	if (failure === undefined) return 0;
+	const { fields } = responder.request;
+	fields[0] = failure.kind;
+	fields[1] = (ports.clock.milliseconds() - failure.atMs) * 1000;
+	let at = writeRow(responder, 0, 2);
+	for (let index = 0; index < failure.error.length; index++) {
+		fields[0] = failure.error.charCodeAt(index);
+		at = writeRow(responder, at, 1);
+	}
+	return at;
+}
+
 /**
  * Writes the answer to RECORDS: a page of one ring's rows, newest first.
  * @param limit of the request: the ring in the high byte, and how many rows to skip in the low byte
@@ -97,6 +113,7 @@ export function writeRecords(
 	responder: Responder,
 	limit: number,
 ): number {
+	if (limit === RECORD_PROGRAM) return writeProgramFailure(status, responder);
 	const { request } = responder;
 	const ring = limit >> 8;
 	if (recorder === null || ring >= RINGS) return 0;

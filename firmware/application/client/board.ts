@@ -1,32 +1,31 @@
 /** The whole firmware of an ESP32 that is only a client. It has no journal, so it can ask the leader as soon as it has an address. */
 import Timer from "timer";
-import { Farewell } from "../../../core/application/farewell";
-import type { Host, Remote } from "../../../core/application/host";
-import { RemoteLink } from "../../../core/application/remote-link";
-import { Runtime } from "../../../core/application/runtime";
-import { PROFILE_A } from "../../../core/limits";
+import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../core/text/resets";
 import { DeviceClock } from "../../../platform/moddable/clock";
 import { DeviceEntropy } from "../../../platform/moddable/entropy";
 import {
 	consoleFlush,
+	heapUsedBytes,
 	macAddress,
 	multicastAddress,
 	multicastJoin,
 	multicastReceive,
-	restart,
 } from "../../../platform/moddable/natives";
 import { DeviceNetwork } from "../../../platform/moddable/network";
 import { deepSleep } from "../../../platform/moddable/sleep/natives";
 import { Station } from "../../../platform/moddable/station";
 import { NATIVE_CIPHER } from "../../../platform/native/cipher";
+import { CALM_MS } from "../../esp32/crashes";
 import { askForMembers, FLAG_RESPONSE, readMembers } from "../../esp32/discovery";
 import { DnsReader, HEADER_BYTES } from "../../esp32/dns";
 import { formatCluster, formatMac } from "../../esp32/identity";
 import { Settings } from "../../esp32/settings";
 import { messageOf } from "../../esp32/text";
-import { crashesOfBoot, noteIfPossible } from "../rescue";
+import { CHIP, supervisorOfBoot } from "../chip";
 import { type Adoptee, ClientConsole } from "./console";
 import { CONTACTS, contactsText, ENROLMENT, type Enrolment, parseContacts, parseEnrolment } from "./enrolment";
+import { ClientHost } from "./host";
+import { ClientSupervisor } from "./supervisor";
 
 const STEP_MS = 20;
 /** A repeating timer is not freed after its call, so each turn can schedule the next one. */
@@ -37,6 +36,23 @@ const SEARCH_MS = 2000;
 const AWAKE_MS = 130_000;
 /** After a start by a person or by `balsa adopt`. A chip's own USB port is gone while it sleeps, so nothing could reach it otherwise. */
 const WELCOME_MS = 20_000;
+/** XS reports an uncaught rejection only when it collects the promise, and an idle board would never collect. */
+const COLLECT_MS = 3000;
+
+function flushAndSleep(milliseconds: number): void {
+	consoleFlush();
+	deepSleep(milliseconds);
+}
+
+export function clientSupervisor(): ClientSupervisor {
+	return supervisorOfBoot(
+		(store, reason) => new ClientSupervisor({ ...CHIP, deepSleep: flushAndSleep }, store, reason),
+	);
+}
+
+function mayHaveVisitor({ failedWakings, resetReason }: ClientSupervisor): boolean {
+	return failedWakings === 0 && [RESET_POWER_ON, RESET_PIN, RESET_USB, RESET_SOFTWARE].includes(resetReason);
+}
 
 function ownMac(): string {
 	const bytes = new Uint8Array(6);
@@ -44,43 +60,25 @@ function ownMac(): string {
 	return formatMac(bytes);
 }
 
-export class ClientBoard implements Host, Remote, Adoptee {
-	readonly node = null;
-	readonly limits = PROFILE_A;
+export class ClientBoard extends ClientHost implements Adoptee {
 	readonly clock = new DeviceClock();
 	readonly entropy = new DeviceEntropy();
-	readonly link = new RemoteLink();
-	readonly runtime = new Runtime(this);
+	protected readonly supervisor = clientSupervisor();
 	readonly mac = ownMac();
-	readonly store = crashesOfBoot().store;
+	readonly store = this.supervisor.store;
 	readonly settings = new Settings(this.store);
 	/** The setting at the boot. */
 	private readonly enrolledAs = this.store.read(ENROLMENT);
 	private readonly terminal = new ClientConsole(this);
 	private readonly timer = Timer.set(() => this.turn(), 0, REPEAT_MS);
 	private station: Station | null = null;
-	private enrolment: Enrolment | null = null;
 	/** The address with which the board has joined the group of mDNS, and when it may search again. */
 	private searchAddress = "";
 	private searchMs = 0;
 	/** The index of the leader when the contacts were saved last; -1 if they may have changed since. */
 	private savedLeader = 0;
-	/** How long the program wants to sleep; 0 for not yet. */
-	private sleepMs = 0;
-	private readonly farewell = new Farewell();
-	private awakeMs = /power-on|reset pin|USB|software/.test(crashesOfBoot().reason) ? WELCOME_MS : 0;
-
-	get remote(): Remote {
-		return this;
-	}
-
-	get id(): number {
-		return this.enrolment?.key.user ?? 0;
-	}
-
-	get prefix(): string {
-		return this.enrolment?.prefix ?? "";
-	}
+	/** The board does not sleep before this time. */
+	private awakeMs = mayHaveVisitor(this.supervisor) ? WELCOME_MS : 0;
 
 	get address(): string {
 		return this.station?.joinedAddress ?? "";
@@ -88,11 +86,12 @@ export class ClientBoard implements Host, Remote, Adoptee {
 
 	start(): void {
 		const { enrolledAs, settings, store } = this;
-		(globalThis as { abort?: unknown }).abort = (reason: string, thrown: unknown) => this.onAbort(reason, thrown);
+		Timer.set(() => this.supervisor.calm(), CALM_MS, CALM_MS);
+		Timer.set(() => heapUsedBytes(), COLLECT_MS, COLLECT_MS);
 		Timer.set(() => this.step(), STEP_MS, STEP_MS);
 		try {
 			settings.checkVersion();
-			// Start the radio first: the socket needs its IP stack, and the hardware's random bits need its noise.
+			// Start the radio first: the hardware's random bits need its noise.
 			this.station = new Station(settings.ssid, settings.password, settings.fixedAddress);
 			if (enrolledAs === "") throw new Error("it has no key; run `balsa adopt --client`");
 			const [enrolment, contacts] = [parseEnrolment(enrolledAs), parseContacts(store.read(CONTACTS))];
@@ -111,11 +110,6 @@ export class ClientBoard implements Host, Remote, Adoptee {
 		Timer.schedule(this.timer, 0, REPEAT_MS);
 	}
 
-	sleep(milliseconds: number): void {
-		this.sleepMs = milliseconds;
-		this.farewell.begin(this.runtime, this.link);
-	}
-
 	setNetwork(ssid: string, password: string): void {
 		this.settings.setNetwork(ssid, password);
 		this.station?.join(ssid, password);
@@ -130,19 +124,13 @@ export class ClientBoard implements Host, Remote, Adoptee {
 		// The request is repeated if the restart has swallowed its response.
 		if (this.store.read(ENROLMENT) === this.enrolledAs) return;
 		Timer.set(() => {
-			crashesOfBoot().plan();
-			consoleFlush();
-			restart();
+			this.supervisor.plan();
+			CHIP.restart();
 		});
 	}
 
 	private turn(): void {
-		const { link, runtime } = this;
-		runtime.calls.tick(runtime.nowMs);
-		link.receive(runtime.calls);
-		const idleMs = runtime.turn();
-		link.send();
-		Timer.schedule(this.timer, idleMs, REPEAT_MS);
+		Timer.schedule(this.timer, this.exchange(), REPEAT_MS);
 	}
 
 	/** In steady state it allocates nothing. */
@@ -157,9 +145,7 @@ export class ClientBoard implements Host, Remote, Adoptee {
 		const datagram = nowMs < this.searchMs ? multicastReceive() : undefined;
 		if (datagram !== undefined) this.readRumour(new DnsReader(new Uint8Array(datagram)), enrolment);
 		this.saveContacts();
-		if (this.sleepMs === 0 || nowMs < this.farewell.endMs || nowMs < this.awakeMs) return;
-		consoleFlush();
-		deepSleep(this.sleepMs);
+		if (nowMs >= this.awakeMs) this.sleepIfDue();
 	}
 
 	private search(nowMs: number): void {
@@ -185,14 +171,6 @@ export class ClientBoard implements Host, Remote, Adoptee {
 		const place = link.client?.leader.place ?? -1;
 		if (place < 0 || place === this.savedLeader || this.runtime.calls.count > 0) return;
 		this.savedLeader = place;
-		noteIfPossible(CONTACTS, contactsText(link.contacts));
-	}
-
-	/** XS restarts the board unless this returns false. A `put` that nobody awaits fails in every outage, and must not do that. */
-	private onAbort(reason: string, thrown: unknown): unknown {
-		const isRejection = reason === "unhandled rejection";
-		if (isRejection) this.print(`nobody has caught ${messageOf(thrown)}`);
-		else if (thrown instanceof Error) this.print(`stopped: ${thrown.stack ?? thrown.message}`);
-		return isRejection ? false : consoleFlush();
+		this.supervisor.noteIfPossible(contactsText(link.contacts), CONTACTS);
 	}
 }

@@ -1,6 +1,7 @@
 /** The default export of the module "balsa" on an ESP32 that is only a client. */
 import { Cluster } from "../../../core/application/cluster";
-import { ClientBoard } from "./board";
+import { type ClusterOptions, checkClientOptions } from "../../../core/application/options";
+import { ClientBoard, clientSupervisor } from "./board";
 
 /** Modules are frozen into flash, so this is a global. */
 interface Globals {
@@ -8,13 +9,18 @@ interface Globals {
 }
 
 export class ClientCluster extends Cluster {
-	constructor(options: object = {}) {
+	/** For start.js. */
+	static readonly supervisor = clientSupervisor;
+
+	constructor(options: ClusterOptions = {}) {
 		const globals = globalThis as Globals;
 		if (globals.balsa !== undefined) throw new Error("a board has only one Cluster; pass the first one around");
-		if (Object.keys(options).length > 0) throw new TypeError("a board that is only a client takes no options");
-		const board = new ClientBoard();
+		const supervisor = clientSupervisor();
+		checkClientOptions(options);
+		const board = supervisor.owning(() => new ClientBoard());
 		super(board.runtime, true);
 		globals.balsa = this;
-		board.start();
+		supervisor.attach(board.runtime, options);
+		supervisor.owning(() => board.start());
 	}
 }

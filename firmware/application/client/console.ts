@@ -1,5 +1,6 @@
 /** The serial line of a board that is only a client. It takes the requests of `balsa adopt --client` (../../esp32/serial/adoption.ts). */
 import { consoleOpen, consoleRead, consoleWrite } from "../../../platform/moddable/natives";
+import { printLine } from "../../esp32/abort";
 import { formatCluster } from "../../esp32/identity";
 import { CHECKED, checkedLine, checkedWords } from "../../esp32/serial/checked-line";
 import { LineReader } from "../../esp32/serial/line";
@@ -64,11 +65,11 @@ function respond(board: Adoptee, line: string): string {
 }
 
 export class ClientConsole {
-	private readonly isOpen = consoleOpen();
 	private readonly typed = new Uint8Array(READ_BYTES);
 	private readonly lines: LineReader;
 
 	constructor(board: Adoptee) {
+		consoleOpen();
 		this.lines = new LineReader((line) => this.print(respond(board, line)), consoleWrite);
 	}
 
@@ -78,9 +79,7 @@ export class ClientConsole {
 		for (let at = 0; at < count; at++) this.lines.push(this.typed[at]);
 	}
 
-	/** In a debug build, the line goes to the debugger. */
 	print(line: string): void {
-		if (!this.isOpen) (globalThis as { trace?: (text: string) => void }).trace?.(`${line}\n`);
-		else if (line !== "") consoleWrite(`${line}\r\n`);
+		if (line !== "") printLine(line);
 	}
 }

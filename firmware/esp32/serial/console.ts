@@ -36,7 +36,7 @@ const HELP: readonly string[] = Object.freeze([
 	"help                            this text",
 	"show                            the state of this board",
 	'wifi SSID [PASSWORD]            the network to join; "quotes" around spaces',
-	"ip ADDRESS MASK GATEWAY         a fixed address; `ip dhcp` asks the router again",
+	"ip ADDRESS MASK GATEWAY [DNS]   a fixed address; `ip dhcp` asks the router again",
 	"syslog ADDRESS[:PORT]           sends events there too; `syslog off` ends it",
 	"format CLUSTER NODE MEMBER...   makes a blank board node NODE of a cluster",
 	"    CLUSTER  16 hexadecimal digits, the same on every board; `new` draws them",
@@ -161,7 +161,7 @@ export class Console {
 	private setAddress(rest: string[]): void {
 		const isFixed = rest.join() !== "dhcp";
 		if (isFixed) {
-			if (rest.length !== 3) throw new Error("ip ADDRESS MASK GATEWAY, or ip dhcp");
+			if (rest.length !== 3 && rest.length !== 4) throw new Error("ip ADDRESS MASK GATEWAY [DNS], or ip dhcp");
 			// lwIP would read such a number as octal.
 			if (/\b0[0-9]/.test(rest.join())) throw new Error("write the numbers without leading zeros");
 			const [address, mask, gateway] = rest.map(parseAddress);

@@ -1,6 +1,7 @@
 /** A board's serial line, which three parties share: a person, `balsa adopt`, and a browser that speaks Improv. */
 import { between, type Slices } from "../../../core/slices";
 import { consoleOpen, consoleRead, consoleWrite } from "../../../platform/moddable/natives";
+import { printLine } from "../abort";
 import type { Task } from "../task";
 import { type Adoptee, respond } from "./adoption";
 import { CHECKED } from "./checked-line";
@@ -17,7 +18,6 @@ const PATIENCE_MS = 1000;
 export class Serial {
 	/** Lines for which the output had no room. */
 	linesLost = 0;
-	private readonly isOpen = consoleOpen();
 	private readonly typed = new Uint8Array(READ_BYTES);
 	/** How many bytes that has, and how many of them are handled. */
 	private count = 0;
@@ -31,6 +31,7 @@ export class Serial {
 	private heldMs = 0;
 
 	constructor(board: Actions & Adoptee & ImprovBoard, task: Task) {
+		consoleOpen();
 		this.board = board;
 		this.task = task;
 		this.improv = new Improv(board);
@@ -86,9 +87,7 @@ export class Serial {
 		this.print((yield* between(0, 1, respond(this.board, line))) || "refused: the line is damaged");
 	}
 
-	/** In a debug build, the line goes to the debugger. */
 	print(line: string): void {
-		if (!this.isOpen) (globalThis as { trace?: (text: string) => void }).trace?.(`${line}\n`);
-		else if (!consoleWrite(`${line}\r\n`)) this.linesLost++;
+		if (!printLine(line)) this.linesLost++;
 	}
 }

@@ -17,14 +17,19 @@ import {
 import type { BalsaClient } from "../../../platform/node/client/client";
 import type { FirmwareAnswer, FirmwareOrder, Slots } from "../../../platform/node/client/firmware";
 import type { Membership } from "../../../platform/node/client/membership";
+import type { ProgramFailure } from "../../../platform/node/client/records";
 import { CommandFailure, EXIT_UNKNOWN, failureOf, refused } from "../../terminal/exit";
+import { errorLine } from "../program-problems";
 import { type Image, imageName } from "./image";
+import { isMistake } from "./verdict";
 
 export interface UpdateOptions {
 	/** Time limit of each wait. */
 	readonly timeoutMs: number;
 	/** How long a member that has caught up stays on trial, so that its application can declare the image unhealthy. */
 	readonly trialMs: number;
+	/** True to confirm an image although its program has ended with an error. */
+	readonly acceptsErrors?: boolean;
 	/** Called with each stage, as text for people. */
 	readonly stage: (text: string) => void;
 }
@@ -64,11 +69,15 @@ export class MemberUpdate {
 			slots = await this.#booted();
 		}
 		if (slots.running === this.#image.id) slots = await this.#judge();
-		if (slots.running !== this.#image.id)
+		if (slots.running === this.#image.id) return slots;
+		const failure = await this.#client.programFailure(this.#id, ASK_MS);
+		if (failure?.name === "PROGRAM_ROLLED_BACK" && failure.error !== "")
 			throw refused(
-				`ROLLED_BACK: member ${this.#id} did not catch up with the new image or found it unhealthy, and runs ${imageName(slots.running)} again. Its console says why. If it only lost its power, repeat the command`,
+				`ROLLED_BACK: member ${this.#id} has crashed with the new image, and runs ${imageName(slots.running)} again: ${errorLine(failure)}. Correct the program, then repeat the command`,
 			);
-		return slots;
+		throw refused(
+			`ROLLED_BACK: member ${this.#id} did not catch up with the new image or found it unhealthy, and runs ${imageName(slots.running)} again. Its console says why. If it only lost its power, repeat the command`,
+		);
 	}
 
 	async #install(): Promise<void> {
@@ -163,9 +172,25 @@ export class MemberUpdate {
 	/** @returns false as soon as the member has returned to its old image */
 	async #keepsImage(trialMs: number): Promise<boolean> {
 		if (trialMs > 0) this.#options.stage(`is on trial for ${Math.ceil(trialMs / 1000)} s`);
-		for (const endMs = performance.now() + trialMs; performance.now() < endMs; await pause(LOOK_MS))
+		for (const endMs = performance.now() + trialMs; ; await pause(LOOK_MS)) {
+			const failure = await this.#client.programFailure(this.#id, ASK_MS);
+			// This question comes second, so that a failure of the old image is not taken for one of the new.
 			if ((await this.#booted()).running !== this.#image.id) return false;
-		return true;
+			if (failure?.name === "PROGRAM_ENDED" && isMistake(failure.error) && !this.#options.acceptsErrors)
+				await this.#refuseProgram(failure);
+			// A member that never answers ends its trial by itself.
+			if (failure === undefined || performance.now() < endMs) continue;
+			if (failure !== null)
+				this.#options.stage(`keeps the image, although its program has failed: ${errorLine(failure)}`);
+			return true;
+		}
+	}
+
+	async #refuseProgram(failure: ProgramFailure): Promise<never> {
+		await this.#reject(this.#image.id);
+		throw refused(
+			`ROLLED_BACK: the new program has ended with an error on member ${this.#id}, which returns to its old image: ${errorLine(failure)}. Correct the program, or keep it anyway with --accept-errors`,
+		);
 	}
 
 	async #reject(image: number): Promise<void> {

@@ -30,12 +30,12 @@ export async function bundleProgram(file: string): Promise<Pick<Bundle, "code" |
 	if (!existsSync(path) || !statSync(path).isFile())
 		throw new Refusal("NO_PROGRAM", `there is no file ${path}; give the main file of your program, such as main.js`);
 	const folder = dirname(path);
-	const contents = `${bootOf(path)} if (typeof main === "function") main();`;
+	const contents = `${bootOf(path)} $started.result = typeof main === "function" ? main() : undefined;`;
 	const { outputFiles } = await build({
 		stdin: { contents, resolveDir: folder, sourcefile: "boot" },
 		absWorkingDir: folder,
-		banner: { js: "export default async function ($provided, trace) {" },
-		footer: { js: "}" },
+		banner: { js: "export default async function ($provided, trace, $started = {}) {" },
+		footer: { js: "return $started; }" },
 		bundle: true,
 		format: "esm",
 		target: "es2022",

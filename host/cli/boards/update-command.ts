@@ -9,6 +9,7 @@ import type { Slots } from "../../../platform/node/client/firmware";
 import { readLimited } from "../../../platform/node/files/limited-file";
 import { hasApplication, type Image, imageName, imageOf } from "../../admin/update/image";
 import { MemberUpdate, TRIAL_SECONDS_MAX } from "../../admin/update/member-update";
+import { TRIAL_SECONDS } from "../../admin/update/verdict";
 import { addConnectionOptions, type JsonOptions, meetMembers, withClient } from "../../connect/connection";
 import { type Target, targetOf } from "../../connect/target";
 import { failureOf, refused, usage } from "../../terminal/exit";
@@ -19,13 +20,12 @@ import { addId, integer } from "../../terminal/parse";
 interface Options extends JsonOptions {
 	only?: number[];
 	trial?: number;
+	acceptErrors?: boolean;
 	check?: boolean;
 }
 
 /** Longer than a trial and a boot, so that the command sees a silent board return to its old image. */
 const TIMEOUT_MS = 90_000;
-/** Time for an application to declare its image unhealthy. */
-const TRIAL_SECONDS = 10;
 /** Time limit of the first questions. */
 const FIRST_MS = 10_000;
 /** No flash chip of a board is larger, and the ELF file of an emulated board has a tenth of it. */
@@ -91,9 +91,10 @@ async function update(client: BalsaClient, image: Image, options: Options, outpu
 	// The leader comes last: a bad image then costs no hand-over, and a good one only one.
 	const { leader } = await client.members(timeout);
 	const trialMs = 1000 * (options.trial ?? (hasApplication(image) ? TRIAL_SECONDS : 0));
+	const rules = { timeoutMs: options.timeout, trialMs, acceptsErrors: options.acceptErrors === true };
 	for (const id of boards.sort((a, b) => Number(a === leader) - Number(b === leader))) {
 		const stage = (text: string) => output.error(`member ${id} ${text}`);
-		const slots = await new MemberUpdate(client, id, image, { timeoutMs: options.timeout, trialMs, stage }).run();
+		const slots = await new MemberUpdate(client, id, image, { ...rules, stage }).run();
 		output.out(lineOf(id, slots, image, options.json));
 	}
 }
@@ -110,6 +111,7 @@ export function addUpdateCommand(balsa: Command, output: Output): void {
 			`how long the program may still call declareUnhealthy after its board has caught up (default: ${TRIAL_SECONDS} with an application, else 0)`,
 			integer(0, TRIAL_SECONDS_MAX),
 		)
+		.option("--accept-errors", "keep the image even if the program's async main function fails during the trial")
 		.option("--check", "send nothing, and show which image each member runs")
 		.option("--json", "print a line of JSON for each member")
 		.description("Send firmware to one board after the other. A board that does not catch up returns to its old image.")

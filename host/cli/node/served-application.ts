@@ -3,6 +3,8 @@ import { Cluster } from "../../../core/application/cluster";
 import { ClusterError } from "../../../core/application/errors";
 import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
 import * as recipes from "../../../core/application/recipes/all";
+import { RESET_POWER_ON } from "../../../core/text/resets";
+import { Supervisor } from "../../../firmware/application/supervisor";
 import { messageOf } from "../../../firmware/esp32/text";
 import { SimulatedOutputs } from "../../../platform/hardware/outputs";
 import { Timers } from "../../../platform/hardware/timers";
@@ -20,6 +22,12 @@ const ADVICE = "for other modules, write a program for Node.js that imports bals
 type Served = Pick<BalsaMember, "running" | "port" | "resign" | "close">;
 type Options = MemberOptions & Required<Pick<MemberOptions, "failed">>;
 
+/** A crash ends the process, as does a program that ends without a `Cluster`. So there is no restart and no setting. */
+function supervisorOf(timers: Timers, print: (line: string) => void): Supervisor {
+	const platform = { timers, firmware: { state: () => 0 }, callbackCount: () => NaN, print, restart() {} };
+	return new Supervisor(platform, { read: () => "", write() {} }, RESET_POWER_ON);
+}
+
 class Application {
 	readonly #options: Options;
 	readonly #output: Output;
@@ -30,17 +38,22 @@ class Application {
 	});
 	readonly #steps = setInterval(() => this.#step(), STEP_MS);
 	readonly #wiring = this.#newWiring();
+	readonly #supervisor = supervisorOf(this.#timers, (line) => this.#print(line));
 	#host: NodeHost | null = null;
 
 	constructor(options: Options, output: Output) {
 		this.#options = options;
 		this.#output = output;
-		// As on a board: a `put` that nobody awaits fails in every outage, and that must not end the member.
-		process.on("unhandledRejection", (error) => this.#print(`nobody has caught ${messageOf(error)}`));
 	}
 
 	/** @returns when the program has made its `Cluster`. Its default export may go on forever */
 	start(program: Program): Promise<NodeHost> {
+		const locate = (error: unknown) =>
+			error instanceof Error && Reflect.set(error, "stack", program.locate(error.stack ?? ""));
+		process.on("unhandledRejection", (error) => {
+			locate(error);
+			this.#supervisor.onRejection(error);
+		});
 		return new Promise((resolve, reject) => {
 			const provided = {
 				balsa: { default: this.#clusterClass(resolve), ClusterError },
@@ -51,14 +64,14 @@ class Application {
 			};
 			const trace = (...texts: unknown[]) => this.#output.out(program.locate(texts.join("")));
 			const ended = program.run(provided, { __proto__: null, trace, globalThis: Object.create(globalThis) });
-			// As on a board, the rejection of an async default export does not end a member that runs.
-			const onRejected = (error: unknown) => (this.#host === null ? reject(error) : Promise.reject(error));
-			const refuse = () =>
-				reject(new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends"));
-			ended.then(
-				({ result }) => Promise.resolve(result).then(refuse, onRejected),
-				(error) => (this.#host === null ? reject(error) : this.#fail(error)),
-			);
+			const refusal = new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends");
+			const onEnd = (error: unknown) => {
+				locate(error);
+				// This does nothing once the `Cluster` is made.
+				reject(error);
+			};
+			ended.then(({ result }) => Promise.resolve(result).then(() => onEnd(refusal), onEnd), onEnd);
+			this.#supervisor.start(() => ended, provided.balsa.default);
 		});
 	}
 
@@ -78,11 +91,16 @@ class Application {
 		});
 	}
 
-	#clusterClass(made: (host: NodeHost) => void): unknown {
+	#clusterClass(made: (host: NodeHost) => void): new () => Cluster {
 		const makeHost = ({ machine }: ClusterOptions) => {
 			if (this.#host !== null) throw new Error("a member has only one Cluster; pass the first one around");
 			const failed = (error: unknown) => this.#fail(error);
-			this.#host = new NodeHost({ ...this.#options, failed, ...(machine && { machine }) }, (line) => this.#print(line));
+			this.#host = new NodeHost(
+				{ ...this.#options, failed, ...(machine && { machine }) },
+				(line) => this.#print(line),
+				this.#supervisor,
+			);
+			this.#supervisor.attach(this.#host.runtime, {});
 			const { runtime } = this.#host;
 			this.#host.outputs = new SimulatedOutputs(this.#wiring, () => runtime.nowMs);
 			made(this.#host);

@@ -1,4 +1,7 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
+
+import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
+import type { AbortHook } from "../../../firmware/esp32/abort";
 import type { SimulatedOutputs } from "../../../platform/hardware/outputs";
 import { Timers } from "../../../platform/hardware/timers";
 import type * as Natives from "../../../platform/moddable/natives";
@@ -12,10 +15,6 @@ import { type Air, type Datagram, TICK_MS } from "./air";
 import { type FirmwareName, type Modules, startFirmware } from "./firmware";
 import { Radio } from "./radio";
 
-/** `esp_reset_reason_t` */
-const POWER_ON = 1;
-const SOFTWARE = 3;
-const DEEP_SLEEP = 8;
 /** As in console.c. */
 const INPUT_BYTES = 1024;
 const ERASE_MS = 45;
@@ -53,10 +52,12 @@ export class Chip {
 	wakeMs = Infinity;
 	/** Gets the output of the serial line. */
 	onOutput: (bytes: Buffer) => void = () => {};
+	/** Counts the timers and inputs that may call JavaScript. */
+	callbackCount = () => this.timers.count;
+	radio: Radio;
 	private readonly air: Air;
 	private readonly random: Random;
 	private input: number[] = [];
-	private radio: Radio;
 	/** The last byte of the address that the router gives. */
 	private host: number;
 	private rate = 1;
@@ -95,6 +96,11 @@ export class Chip {
 		return this.isOn ? this.radio.address : "";
 	}
 
+	/** True if the chip can reach a server by its name. */
+	get isOnline(): boolean {
+		return this.address !== "" && this.radio.nameServer !== "";
+	}
+
 	/** Ends the connection to the access point. @param host the last byte of the address that the chip gets next */
 	disconnect(host = this.host): void {
 		this.host = this.radio.host = host;
@@ -109,7 +115,22 @@ export class Chip {
 
 	/** Restarts the chip as a crash does. */
 	crash(): void {
-		this.boot(SOFTWARE);
+		this.boot(RESET_SOFTWARE);
+	}
+
+	/**
+	 * Handles an exception that nobody has caught, as `fxAbort` of the SDK does (firmware/esp32/abort.ts).
+	 * @param onStop is called unless the boot goes on
+	 */
+	abort({ abort: hook }: AbortHook, thrown: unknown, onStop: () => void): void {
+		let goesOn = false;
+		this.untilCut(() => {
+			goesOn = hook?.("unhandled exception", thrown) === false;
+		});
+		if (goesOn) return;
+		this.output("XS abort: JavaScript stack overflow\n");
+		onStop();
+		if (this.isOn || this.isRestarting) this.crash();
 	}
 
 	cutPower(): void {
@@ -117,7 +138,7 @@ export class Chip {
 		this.wakeMs = Infinity;
 	}
 
-	boot(resetReason = POWER_ON): void {
+	boot(resetReason = RESET_POWER_ON): void {
 		this.flash.powerOn();
 		this.wakeMs = Infinity;
 		this.isRestarting = false;
@@ -161,7 +182,7 @@ export class Chip {
 	/** @returns false if nothing was due */
 	run(): boolean {
 		const { nowMs } = this.air;
-		if (nowMs >= this.wakeMs) this.boot(DEEP_SLEEP);
+		if (nowMs >= this.wakeMs) this.boot(RESET_DEEP_SLEEP);
 		if (!this.isOn || nowMs < this.turnMs) return false;
 		this.uptimeMs = Math.max(this.uptimeMs, Math.floor((nowMs - this.bootMs) * this.rate));
 		this.turnMs = nowMs;
@@ -173,7 +194,7 @@ export class Chip {
 			this.timers.fire(TICK_MS);
 		});
 		this.busyUntilMs = this.turnMs + this.flash.busyMs;
-		if (this.isRestarting) this.boot(SOFTWARE);
+		if (this.isRestarting) this.boot(RESET_SOFTWARE);
 		return true;
 	}
 
@@ -213,7 +234,7 @@ export class Chip {
 			delete: (key: string) => this.store(key, ""),
 		};
 		function WiFi(options: { onChanged: () => void }) {
-			return Object.assign(radio, options);
+			return Object.assign(radio, options, { hasIpStack: true });
 		}
 		function Digital(pin: number) {
 			return { read: () => pins[pin] ?? 1, write: (level: number) => (pins[pin] = level) };
@@ -254,6 +275,7 @@ export class Chip {
 			freeBytes: () => 0,
 			heapUsedBytes: () => 0,
 			heapBytes: () => 0,
+			callbackCount: () => this.callbackCount(),
 			consoleOpen: () => true,
 			consoleRead: (target) => {
 				const bytes = this.input.splice(0, target.length);

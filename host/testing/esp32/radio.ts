@@ -24,6 +24,10 @@ export class Radio {
 	address = "";
 	/** True if the access point has forgotten this station without telling it. Nothing passes until it joins again. */
 	isForgotten = false;
+	/** Without it, a real chip panics when the program opens a socket. */
+	hasIpStack = false;
+	/** The router names one, unless the address is fixed. */
+	nameServer: string;
 	onChanged = () => {};
 	private onReadable = () => {};
 	private wanted = { SSID: "", password: "", endMs: 0 };
@@ -39,6 +43,7 @@ export class Radio {
 	constructor(air: Air, host: number) {
 		this.air = air;
 		this.host = host;
+		this.nameServer = `${air.subnet}.1`;
 	}
 
 	connect(options: { SSID: string; password?: string }): void {
@@ -55,6 +60,7 @@ export class Radio {
 
 	configure(options: { static: { address: string } }): void {
 		this.fixed = options.static.address;
+		this.nameServer = "";
 	}
 
 	get hasWork(): boolean {
@@ -102,6 +108,8 @@ export class Radio {
 		const { multicast, node } = this;
 		return {
 			keepRadioAwake: () => true,
+			startIpStack: () => void (this.hasIpStack = true),
+			setNameServer: (address: string) => void (this.nameServer = address),
 			datagramOpen: (port: number, onReadable: () => void) => {
 				node.port = port;
 				this.onReadable = onReadable;

@@ -56,6 +56,7 @@ export default class Serial extends Io {
 		this.#bytesPerStep = Math.ceil((checkRange(baud | 0, "baud", 1, 20_000_000) * STEP_MS) / 1000 / BITS_PER_BYTE);
 		this.#timer = wiring.platform.timers.set(() => this.#step(), 0, STEP_MS);
 		if (receive !== undefined) wiring.listenToSerial(this.#port, (bytes) => this.#arrive(bytes));
+		if (!options.onReadable && !options.onWritable) wiring.quietTimers++;
 		take(...this.#pins);
 	}
 
@@ -144,6 +145,7 @@ export default class Serial extends Io {
 		this.#isOpen = false;
 		wiring.platform.timers.clear(this.#timer);
 		wiring.listenToSerial(this.#port, null);
+		if (!this.#options.onReadable && !this.#options.onWritable) wiring.quietTimers--;
 		giveBack(...this.#pins);
 	}
 }

@@ -2,7 +2,7 @@
 import { askNode } from "../../../core/client/node-calls";
 import { DONE } from "../../../core/reasons";
 import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
-import { EVENT_ROWS, PAGE_ROWS, ROW_COLUMNS } from "../../../core/wire/records";
+import { EVENT_ROWS, PAGE_ROWS, RECORD_PROGRAM, ROW_COLUMNS } from "../../../core/wire/records";
 import { checkType, memberOf, wholeOf } from "../arguments";
 import { integersOf, named, rowsOf, type Status } from "./answers";
 import type { Connection } from "./connection";
@@ -32,11 +32,35 @@ export interface Ring extends RingPosition {
 	readonly missed: number;
 }
 
+/** How the program on a member has failed (docs/debugging.md). */
+export interface ProgramFailure {
+	/**
+	 * PROGRAM_ERROR, PROGRAM_CRASHED, PROGRAM_ENDED or PROGRAM_LEFT_OUT, as in `balsa status`. PROGRAM_ROLLED_BACK means
+	 * that the member has returned from the trial of another image, whose error this is.
+	 */
+	readonly name: string;
+	/** The first 200 characters of the error's name, message and stack. */
+	readonly error: string;
+	/** Milliseconds since the failure. */
+	readonly ageMs: number;
+}
+
+/** By the PROGRAM constants of core/wire/records.ts. */
+const FAILURE_NAMES = [undefined, "ROLLED_BACK", "ERROR", "CRASHED", "ENDED", "LEFT_OUT"];
+
+/** @returns null for the empty answer of a member whose program has not failed */
+export function programFailureOf([kind, age = 0, ...codes]: readonly number[]): ProgramFailure | null {
+	if (kind === undefined) return null;
+	const error = String.fromCodePoint(...codes.filter((code) => code <= 0x10ffff));
+	return { name: `PROGRAM_${FAILURE_NAMES[kind] ?? "ERROR"}`, error, ageMs: Math.floor(age / 1000) };
+}
+
+/** @returns undefined if the member does not answer */
 async function ask(connection: Connection, member: number, operation: number, limit: number, timeoutMs?: number) {
 	const { integers } = await connection.call(
 		timeoutMs,
 		(client, call) => askNode(client, call, memberOf(member), operation, limit),
-		(call) => ({ integers: call?.reason === DONE ? integersOf(call) : [] }),
+		(call) => ({ integers: call?.reason === DONE ? integersOf(call) : undefined }),
 	);
 	return integers;
 }
@@ -47,20 +71,21 @@ export async function readMetrics(
 	member: number,
 	timeoutMs?: number,
 ): Promise<NodeMetrics | undefined> {
-	const [columns, ...rest] = await ask(connection, member, OPERATION_METRICS, 0, timeoutMs);
+	const [columns, ...rest] = (await ask(connection, member, OPERATION_METRICS, 0, timeoutMs)) ?? [];
 	if (columns === undefined) return undefined;
 	return { status: named(STATUS_NAMES, rest.slice(0, columns)), samples: rowsOf(rest.slice(columns), 3) };
 }
 
+/** Asks a member about its program, for `BalsaClient.programFailure`. */
+export async function readProgramFailure(connection: Connection, member: number, timeoutMs?: number) {
+	const integers = await ask(connection, member, OPERATION_RECORDS, RECORD_PROGRAM, timeoutMs);
+	return integers && programFailureOf(integers);
+}
+
 async function readPage(connection: Connection, member: number, ring: number, skip: number, timeoutMs?: number) {
 	const askedMs = performance.now();
-	const [boot, moment, taken, ...rest] = await ask(
-		connection,
-		member,
-		OPERATION_RECORDS,
-		ring * 0x100 + skip,
-		timeoutMs,
-	);
+	const [boot, moment, taken, ...rest] =
+		(await ask(connection, member, OPERATION_RECORDS, ring * 0x100 + skip, timeoutMs)) ?? [];
 	if (taken === undefined) return undefined;
 	// The node has read its clock at some time of the round trip (Cristian 1989).
 	const errorMs = (performance.now() - askedMs) / 2;

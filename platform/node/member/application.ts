@@ -7,6 +7,7 @@ import { type ClusterOptions, checkClusterOptions } from "../../../core/applicat
 import { Runtime } from "../../../core/application/runtime";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import type { Limits } from "../../../core/limits";
+import type { NodePorts } from "../../../core/replica/node-ports";
 import type { Replica } from "../../../core/replica/replica";
 import { Alarm } from "../drivers/alarm";
 import { NodeClock } from "../drivers/clock";
@@ -19,6 +20,8 @@ import { profileOfFile } from "./profile";
 /** How long a planned stop waits until the cluster has revoked the leases. Otherwise they end by themselves. */
 const FAREWELL_MS = 1000;
 const FAREWELL_LOOK_MS = 10;
+
+type Program = NonNullable<NodePorts["program"]>;
 
 export interface NodeClusterOptions extends ClusterOptions {
 	/** Only on Node.js, which needs it: the member that this process is, as for `BalsaMember.open`. */
@@ -42,14 +45,14 @@ export class NodeHost implements Host {
 	#hasEnded = false;
 
 	/** @throws Refusal NO_DATA */
-	constructor(options: MemberOptions, print: (line: string) => void) {
+	constructor(options: MemberOptions, print: (line: string) => void, program: Program = {}) {
 		const path = flashPath(options.data, options.id);
 		if (!existsSync(path)) throw new Refusal("NO_DATA", `${path} does not exist; create it with \`balsa format\``);
 		this.id = options.id;
 		this.limits = profileOfFile(path).limits;
 		this.print = print;
 		this.note = new NoteFile(path);
-		this.opened = this.#open(options);
+		this.opened = this.#open(options, program);
 	}
 
 	get node(): Replica | null {
@@ -78,7 +81,7 @@ export class NodeHost implements Host {
 		this.runtime.closeAll();
 	}
 
-	async #open(options: MemberOptions): Promise<BalsaMember> {
+	async #open(options: MemberOptions, program: Program): Promise<BalsaMember> {
 		const failed = (error: unknown) => {
 			this.close();
 			if (options.failed === undefined) throw error;
@@ -90,7 +93,7 @@ export class NodeHost implements Host {
 				...options,
 				failed,
 				waitsToReturn,
-				guest: { share: (network) => this.runtime.share(network), turn: () => this.#turn() },
+				guest: { program, share: (network) => this.runtime.share(network), turn: () => this.#turn() },
 			});
 			if (this.#hasEnded) member.close();
 			else this.#member = member;

@@ -15,6 +15,7 @@ import type { Network, Trace } from "../../../core/ports";
 import { LEADER } from "../../../core/raft/data/role";
 import { LsmReplica } from "../../../core/replica/lsm/replica";
 import type { Member } from "../../../core/replica/member";
+import type { NodePorts } from "../../../core/replica/node-ports";
 import type { Replica } from "../../../core/replica/replica";
 import type { StateMachine } from "../../../core/state-machine";
 import { WORK_PER_TURN } from "../../../core/work";
@@ -48,7 +49,7 @@ export interface MemberOptions {
 	readonly machine?: StateMachine;
 	readonly trace?: Trace;
 	/** @internal For the module `balsa`, which shares the member's socket and gets a turn after each of the member's. */
-	readonly guest?: { share(network: Network): Network; turn(): void };
+	readonly guest?: Pick<NodePorts, "program"> & { share(network: Network): Network; turn(): void };
 	/** True if frames between members are authenticated but not encrypted. All members must agree. */
 	readonly integrityOnly?: boolean;
 	/**
@@ -141,6 +142,7 @@ export class BalsaMember {
 					entropy: new NodeEntropy(),
 					trace: { event: (...numbers) => options.trace?.event(...numbers), memory: (bytes) => new ArrayBuffer(bytes) },
 					gauges: new NodeGauges(),
+					program: options.guest?.program ?? {},
 					cipher: NODE_CIPHER,
 					integrityOnly: options.integrityOnly === true,
 					workPerTurn: SPEED * WORK_PER_TURN,

@@ -26,3 +26,9 @@ export function outputLevel(pin: number): number;
 
 /** Collects both pools, so that their counters show what is alive. */
 export function collectGarbage(): void;
+
+/** @returns the text of the last `retain`, also after a restart; "" after a power cut */
+export function retained(): string;
+
+/** @throws RangeError for a text of 2 KiB or more */
+export function retain(text: string): void;

@@ -5,28 +5,32 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as settle } from "node:timers/promises";
 import { compileFunction } from "node:vm";
+import { RESET_POWER_ON } from "../../../core/text/resets";
+import { Supervisor } from "../../../firmware/application/supervisor";
 import { configure, findSdk } from "../../../host/build/moddable/build";
 import { ROOT } from "../../../host/paths";
+import { Timers } from "../../../platform/hardware/timers";
 
 const SDK = findSdk();
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
 /** Runs the first module of the manifest. @returns the messages of what its timers throw, which restarts a board */
-async function restartsOf(importMain: () => Promise<object>, Cluster?: new () => object): Promise<string[]> {
+async function restartsOf(importMain: () => Promise<object>): Promise<string[]> {
 	const text = read(`${JSON.parse(read("firmware/application/manifest.json")).creation.main}.js`)
 		.replace(/^import .*/gm, "")
 		.replace('import("main")', "importMain()")
 		.replace("export default", "return");
-	const thrown: string[] = [];
-	const set = (callback: () => void) => assert.throws(callback, (error: Error) => thrown.push(error.message) > 0);
-	compileFunction(text, ["Timer", "importMain", "beginsRescue", "Cluster"])(
-		{ set },
-		importMain,
-		() => !!Cluster,
-		Cluster,
-	)();
+	const timers = new Timers({ milliseconds: () => 0, delay() {} });
+	const platform = { timers, firmware: { state: () => 0 }, callbackCount: () => 0, print() {}, restart() {} };
+	const supervisor = () => new Supervisor(platform, { read: () => "", write() {} }, RESET_POWER_ON);
+	compileFunction(text, ["importMain", "Cluster"])(importMain, { supervisor })();
 	await settle();
-	return thrown;
+	try {
+		timers.fire();
+		return [];
+	} catch (error) {
+		return [(error as Error).message];
+	}
 }
 
 describe("an application on an ESP32", () => {
@@ -45,14 +49,6 @@ describe("an application on an ESP32", () => {
 		const outage = Promise.reject(new Error("NO_LEADER"));
 		outage.catch(() => {});
 		assert.deepEqual(await restartsOf(async () => ({ default: () => outage })), []);
-	});
-
-	it("is left out of a rescue, in which the member runs alone", async () => {
-		let members = 0;
-		class Cluster {
-			readonly number = ++members;
-		}
-		assert.deepEqual([await restartsOf(async () => assert.fail("top"), Cluster), members], [[], 1]);
 	});
 
 	it("leaves the Wi-Fi to Balsa with manifest-io.json", () =>

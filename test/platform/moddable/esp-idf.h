@@ -33,6 +33,15 @@ size_t heap_caps_get_largest_free_block(uint32_t capabilities);
 unsigned uxTaskGetStackHighWaterMark(void *task);
 unsigned uxQueueSpacesAvailable(void *queue);
 
+enum { ESP_IPADDR_TYPE_V4, ESP_NETIF_DNS_MAIN = 0 };
+typedef struct esp_netif_obj esp_netif_t;
+typedef struct { uint32_t addr; } esp_ip4_addr_t;
+typedef struct { struct { union { esp_ip4_addr_t ip4; } u_addr; uint8_t type; } ip; } esp_netif_dns_info_t;
+esp_err_t esp_netif_init(void);
+esp_err_t esp_netif_str_to_ip4(const char *text, esp_ip4_addr_t *address);
+esp_netif_t *esp_netif_get_handle_from_ifkey(const char *key);
+esp_err_t esp_netif_set_dns_info(esp_netif_t *interface, int type, esp_netif_dns_info_t *server);
+
 typedef struct {
 	uint32_t size, erase_size;
 } esp_partition_t;

@@ -1,0 +1,54 @@
+/** Prepares an ESP32 for the user's program, which may fail or wait for good before it makes its `Cluster`. */
+import Timer from "timer";
+import { callbackCount, resetReason, startIpStack } from "../../platform/moddable/natives";
+import { DeviceTextStore } from "../../platform/moddable/settings-store";
+import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
+import { limitTrial } from "../../platform/native/update";
+import { type AbortHook, printAbort, printLine, restartNow } from "../esp32/abort";
+import type { TextStore } from "../esp32/settings";
+import type { Platform, Supervisor } from "./supervisor";
+
+/** Modules are frozen into flash, so these are globals. */
+interface Globals extends AbortHook {
+	balsaSupervisor?: Supervisor;
+}
+
+export const CHIP: Platform = Object.freeze({
+	timers: Timer,
+	firmware: NATIVE_FIRMWARE,
+	callbackCount,
+	print: printLine,
+	restart: restartNow,
+});
+
+/**
+ * @param make is called only the first time
+ * @returns the supervisor of this boot
+ */
+export function supervisorOfBoot<Kind extends Supervisor>(make: (store: TextStore, resetReason: number) => Kind): Kind {
+	const globals = globalThis as Globals;
+	if (globals.balsaSupervisor === undefined) {
+		limitTrial();
+		// Before the store opens, which fails if another firmware has left its own there.
+		globals.abort = onAbort;
+		startIpStack();
+		globals.balsaSupervisor = make(new DeviceTextStore(), resetReason());
+	}
+	return globals.balsaSupervisor as Kind;
+}
+
+function onAbort(reason: string, thrown: unknown): boolean {
+	const globals = globalThis as Globals;
+	const supervisor = globals.balsaSupervisor;
+	// If the lines below throw or find no memory, XS calls the hook again.
+	globals.abort = restartNow;
+	if (reason === "unhandled rejection") supervisor?.onRejection(thrown);
+	else if (reason !== "unhandled exception" || !supervisor?.survives(thrown)) {
+		printAbort(supervisor ?? CHIP, reason, thrown);
+		if (reason !== "unhandled exception") supervisor?.onCrash(reason);
+		if (supervisor === undefined) restartNow();
+		else supervisor.recover();
+	}
+	globals.abort = onAbort;
+	return false;
+}

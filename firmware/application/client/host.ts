@@ -1,0 +1,64 @@
+/** What a client board does on a chip and on an emulated board: its turn, and the end of its waking. */
+import { Farewell } from "../../../core/application/farewell";
+import type { Host, Remote } from "../../../core/application/host";
+import { RemoteLink } from "../../../core/application/remote-link";
+import { Runtime } from "../../../core/application/runtime";
+import { PROFILE_A } from "../../../core/limits";
+import type { Clock, Entropy } from "../../../core/ports";
+import type { Enrolment } from "./enrolment";
+import type { ClientSupervisor } from "./supervisor";
+
+export abstract class ClientHost implements Host, Remote {
+	readonly node = null;
+	readonly limits = PROFILE_A;
+	readonly link = new RemoteLink();
+	readonly runtime = new Runtime(this);
+	abstract readonly clock: Clock;
+	abstract readonly entropy: Entropy;
+	protected abstract readonly supervisor: ClientSupervisor;
+	/** null until the board is adopted and its link is open. */
+	protected enrolment: Enrolment | null = null;
+	/** How long the program wants to sleep; 0 for not yet. */
+	private sleepMs = 0;
+	private readonly farewell = new Farewell();
+
+	get remote(): Remote {
+		return this;
+	}
+
+	get id(): number {
+		return this.enrolment?.key.user ?? 0;
+	}
+
+	get prefix(): string {
+		return this.enrolment?.prefix ?? "";
+	}
+
+	abstract print(line: string): void;
+	abstract wake(): void;
+
+	sleep(milliseconds: number): void {
+		this.sleepMs = milliseconds;
+		this.farewell.begin(this.runtime, this.link);
+	}
+
+	/**
+	 * Takes the answers, runs the program's calls, and sends their requests.
+	 * @returns milliseconds until the next turn at the latest
+	 */
+	protected exchange(): number {
+		const { link, runtime } = this;
+		runtime.calls.tick(runtime.nowMs);
+		link.receive(runtime.calls);
+		const idleMs = runtime.turn();
+		link.send();
+		return idleMs;
+	}
+
+	protected sleepIfDue(): void {
+		const { sleepMs, supervisor } = this;
+		const { nowMs } = this.runtime;
+		if (sleepMs > 0 && nowMs >= this.farewell.endMs) supervisor.sleep(sleepMs);
+		else if (sleepMs === 0 && supervisor.hasFailed(nowMs)) supervisor.sleepAfterFailure();
+	}
+}

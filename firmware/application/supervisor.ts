@@ -1,0 +1,247 @@
+/**
+ * Starts the user's program, and decides what follows when it fails (docs/debugging.md). Chips, simulated and emulated
+ * boards and `balsa serve` all use it.
+ *
+ * A program that crashes again and again must not keep its board out of reach of the update that would replace it. So after
+ * five crashes in a row, the board runs its member without the program for a while. A program that brings the radio or the
+ * state machine cannot be left out. Its exceptions then stop restarting the board.
+ */
+import { ClusterError } from "../../core/application/errors";
+import type { ClusterOptions } from "../../core/application/options";
+import type { Runtime } from "../../core/application/runtime";
+import {
+	FIRMWARE_PHASE,
+	FIRMWARE_RECEIVED_BYTES,
+	FIRMWARE_RUNNING,
+	type Firmware,
+	PHASE_ON_TRIAL,
+} from "../../core/ports";
+import type { ProgramState } from "../../core/replica/node-ports";
+import { RESET_SOFTWARE } from "../../core/text/resets";
+import {
+	ERROR_LENGTH_MAX,
+	PROGRAM_CRASHED,
+	PROGRAM_ENDED,
+	PROGRAM_ERROR,
+	PROGRAM_LEFT_OUT,
+	PROGRAM_ROLLED_BACK,
+} from "../../core/wire/records";
+import { CALM_MS, Crashes } from "../esp32/crashes";
+import type { TextStore } from "../esp32/settings";
+import { framesOf, messageOf } from "../esp32/text";
+
+/** A setting: whether the member can run without the program. It is missing until a program has made its `Cluster`. */
+const NEEDS = "program";
+const OPTIONAL = "optional";
+const NEEDED = "needed";
+/** A setting that only the next boot reads: the number of the running image, a space, and the error of its crash. */
+const LAST_ERROR = "error";
+/** How often the supervisor looks whether a program that has failed has anything left to run. */
+const LOOK_MS = 100;
+
+/** What the supervisor needs of a kind of board. */
+export interface Platform {
+	readonly timers: { set(callback: () => void, delayMs?: number, repeatMs?: number): unknown };
+	readonly firmware: Pick<Firmware, "state">;
+	/** Counts the timers, inputs and sockets that may still call JavaScript. */
+	callbackCount(): number;
+	/** Prints a line while the program has no `Cluster` yet. */
+	print(line: string): void;
+	restart(): void;
+}
+
+/** Evaluates the program, and calls its default export. It resolves with what that has returned, without awaiting it. */
+export type Run = () => Promise<{ readonly result: unknown }>;
+
+/** @returns the error and its first frames in one line */
+function describe(thrown: unknown): string {
+	const name = thrown instanceof Error ? `${thrown.name}: ` : "";
+	// All frames of a failed call are Balsa's own.
+	const frames = thrown instanceof ClusterError ? [] : framesOf(thrown).slice(0, 2);
+	return [name + messageOf(thrown), ...frames].join(", ").slice(0, ERROR_LENGTH_MAX);
+}
+
+export class Supervisor extends Crashes {
+	/** Most boots never need the fields that are only declared. */
+	declare failure?: ProgramState;
+	declare private isLooking?: true;
+	protected readonly platform: Platform;
+	/** null until the `Cluster` is made. */
+	protected runtime: Runtime | null = null;
+	/** The part of `callbackCount` that is not the program's. */
+	private ownCallbacks: number;
+
+	/** Counts this boot. Call it before the program runs, and not in a timer. */
+	constructor(platform: Platform, store: TextStore, resetReason: number) {
+		const isOnTrial = platform.firmware.state(FIRMWARE_PHASE) === PHASE_ON_TRIAL;
+		super(store, resetReason, isOnTrial);
+		this.platform = platform;
+		this.ownCallbacks = platform.callbackCount();
+		if (this.count > 0) this.recallCrash();
+		// The old image must not take the end of a trial for a crash of its own.
+		if (isOnTrial) this.noteError("");
+		else this.noteIfPossible("", LAST_ERROR);
+	}
+
+	get isLeftOut(): boolean {
+		return this.failure?.kind === PROGRAM_LEFT_OUT;
+	}
+
+	/** Only the console runs if the member may need the program, or if leaving the program out has not helped. */
+	override get pauseMs(): number {
+		return this.isLeftOut && (this.isLoopingLong || this.store.read(NEEDS) !== OPTIONAL) ? CALM_MS : 0;
+	}
+
+	protected get mustLeaveOut(): boolean {
+		return this.store.read(NEEDS) === NEEDED ? this.isLoopingLong : this.isLooping;
+	}
+
+	/** @param Cluster the default export of the module "balsa" */
+	start(run: Run, Cluster: new () => unknown): void {
+		if (this.mustLeaveOut) {
+			this.fail(PROGRAM_LEFT_OUT, this.failure?.error ?? "");
+			new Cluster();
+			this.onLeftOut();
+			return;
+		}
+		run().then(
+			// A `put` that `main` awaits fails in every outage, and that must not restart the board.
+			({ result }) => void Promise.resolve(result).catch((reason) => this.onRejection(reason, PROGRAM_ENDED)),
+			(thrown) => this.crash(thrown),
+		);
+	}
+
+	/** Call it when the `Cluster` is made. */
+	attach(runtime: Runtime, { machine, radio }: ClusterOptions): void {
+		this.runtime = runtime;
+		if (!this.isLeftOut) this.noteIfPossible(machine === undefined && radio === undefined ? OPTIONAL : NEEDED, NEEDS);
+	}
+
+	/** Runs a function whose timers and sockets belong to Balsa, and last until the next boot. */
+	owning<Result>(act: () => Result): Result {
+		const before = this.platform.callbackCount();
+		const result = act();
+		this.ownCallbacks += this.platform.callbackCount() - before;
+		return result;
+	}
+
+	/** Reports a rejection that nobody has caught. The board goes on. */
+	onRejection(reason: unknown, kind = PROGRAM_ERROR): void {
+		const call = reason instanceof ClusterError ? reason : null;
+		this.print(`nobody has caught ${messageOf(reason)}`);
+		if (call === null) for (const frame of framesOf(reason)) this.print(`  ${frame}`);
+		// A planned restart closes the `Cluster`, and a `put` that nobody awaits fails in every outage.
+		const isOrdinary = call?.code === "CLOSED" || (kind === PROGRAM_ERROR && call?.isPassing);
+		if (!isOrdinary) this.fail(kind, describe(reason));
+		if (!this.isLooking && (this.runtime === null || this.runtime.host.remote)) this.awaitEnd(reason);
+	}
+
+	/**
+	 * Handles an exception that nobody has caught.
+	 * @returns false if the caller must print it and restart the board
+	 */
+	survives(thrown: unknown): boolean {
+		if (this.runtime === null || !this.isLooping || this.mustLeaveOut) {
+			this.onCrash(describe(thrown));
+			return false;
+		}
+		if (this.isLeftOut) return true;
+		this.fail(PROGRAM_LEFT_OUT, describe(thrown));
+		this.print(`the program has crashed too often, so its jobs end and the board stays on: ${messageOf(thrown)}`);
+		this.runtime.closeAll();
+		return true;
+	}
+
+	/** Call it before a crash restarts the board. */
+	onCrash(error: string): void {
+		this.noteError(error);
+	}
+
+	/** Restarts the board after a crash. */
+	recover(): void {
+		this.platform.restart();
+	}
+
+	override calm(): void {
+		if (this.isLeftOut) this.retry(0);
+		else super.calm();
+	}
+
+	print(line: string): void {
+		(this.runtime?.host ?? this.platform).print(line);
+	}
+
+	/** Settings that are full must not stop a board which works without the note. */
+	noteIfPossible(text: string, key: string): void {
+		try {
+			this.note(text, key);
+		} catch {
+			// The next change of a setting prints the error.
+		}
+	}
+
+	protected onLeftOut(): void {
+		this.print(`the program has crashed too often, and is left out for ${CALM_MS / 1000} s; an update can replace it`);
+	}
+
+	/** The program has failed, and has nothing left to run. Without a `Cluster`, the board would stay silent for good. */
+	protected onEnd(reason: unknown): void {
+		if (this.runtime === null) this.crash(reason);
+	}
+
+	private awaitEnd(reason: unknown): void {
+		const { platform } = this;
+		let idleLooks = 0;
+		const look = () => {
+			const isIdle = platform.callbackCount() <= this.ownCallbacks && this.runtime?.isIdle !== false;
+			idleLooks = isIdle ? idleLooks + 1 : 0;
+			// At the first look, the job of a promise may still be waiting.
+			if (idleLooks === 2) this.onEnd(reason);
+		};
+		this.isLooking = true;
+		this.owning(() => platform.timers.set(look, LOOK_MS, LOOK_MS));
+	}
+
+	/** An exception in a timer is a crash on each platform. */
+	private crash(thrown: unknown): void {
+		this.platform.timers.set(() => {
+			throw thrown;
+		});
+	}
+
+	/** A failure that lasts stays on show when a lesser one follows it. */
+	private fail(kind: number, error: string): void {
+		const before = this.failure?.kind ?? 0;
+		if (before < PROGRAM_ENDED || kind > before) this.failure = { kind, error, atMs: this.runtime?.nowMs ?? 0 };
+	}
+
+	private get image(): string {
+		return `${this.platform.firmware.state(FIRMWARE_RUNNING)} `;
+	}
+
+	private noteError(error: string): void {
+		this.noteIfPossible(this.image + error, LAST_ERROR);
+	}
+
+	private recallCrash(): void {
+		const note = this.store.read(LAST_ERROR);
+		const isSoftware = this.resetReason === RESET_SOFTWARE;
+		const error = note.slice(note.indexOf(" ") + 1) || (isSoftware ? "" : `restart by ${this.reason}`);
+		if (note !== "" && !note.startsWith(this.image)) this.fail(PROGRAM_ROLLED_BACK, error);
+		else this.fail(PROGRAM_CRASHED, error || "restart without a message, as when memory or stack runs out");
+	}
+
+	/**
+	 * Restarts the board, unless an update is under way.
+	 * @param receivedBefore bytes of the update's image at the last look
+	 */
+	private retry(receivedBefore: number): void {
+		const { platform } = this;
+		const received = platform.firmware.state(FIRMWARE_RECEIVED_BYTES);
+		if (received !== receivedBefore) return void platform.timers.set(() => this.retry(received), CALM_MS);
+		this.print("the board restarts to try its program again");
+		this.onCrash(this.failure?.error ?? "");
+		this.planRetry();
+		platform.restart();
+	}
+}

@@ -1,0 +1,32 @@
+/** The natives of updates on a simulated board, together with the verdict that `balsa update` would give on its trial. */
+import { FIRMWARE_PHASE, PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/ports";
+import { PROGRAM_ENDED } from "../../../core/wire/records";
+import type { Supervisor } from "../../../firmware/application/supervisor";
+import type { Timers } from "../../../platform/hardware/timers";
+import { isMistake, TRIAL_SECONDS } from "../../admin/update/verdict";
+
+/** As platform/native/update.c waits before a restart, and for the confirmation of an image. */
+const RESTART_MS = 100;
+const TRIAL_MS_MAX = 60_000;
+
+/** @param globals of the firmware in this boot */
+export function updateNatives(
+	isOnTrial: boolean,
+	timers: Timers,
+	restart: () => void,
+	globals: Record<string, unknown>,
+) {
+	const hasMistake = () => {
+		const { failure } = globals["balsaSupervisor"] as Supervisor;
+		return failure?.kind === PROGRAM_ENDED && isMistake(failure.error);
+	};
+	return {
+		state: (which: number) => (which === FIRMWARE_PHASE && isOnTrial ? PHASE_ON_TRIAL : PHASE_CONFIRMED),
+		restart: () => timers.set(restart, RESTART_MS),
+		limitTrial() {
+			if (!isOnTrial) return;
+			timers.set(() => hasMistake() && restart(), 1000 * TRIAL_SECONDS);
+			timers.set(() => globals["balsa"] ?? restart(), TRIAL_MS_MAX);
+		},
+	};
+}
