@@ -3,6 +3,7 @@
  * copy, which V8 then optimizes, and its natives act on the board that runs now.
  */
 
+import { compileFunction } from "node:vm";
 import { QUICK_CIPHER } from "./cipher";
 import { compileFirmware, type Modules } from "./esp32/firmware";
 
@@ -37,10 +38,10 @@ export function on<Result>(boot: Boot, act: () => Result): Result {
 	}
 }
 
+/** Each function is compiled from a text of its own, so that V8 optimizes each for the one native that it calls. */
 function forwarded(module: string, names: readonly string[]): Functions {
-	return Object.fromEntries(
-		names.map((name) => [name, (...given: unknown[]) => (running.modules[module] as Functions)[name](...given)]),
-	);
+	const functions = names.map((name) => `${name}: (...given) => boot().modules["${module}"].${name}(...given)`);
+	return compileFunction(`return { ${functions.join()} };`, ["boot"])(() => running);
 }
 
 function mirrored(target: () => object): object {

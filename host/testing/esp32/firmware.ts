@@ -32,6 +32,8 @@ export function compileFirmware(entry: string, ...others: string[]): Load {
 		bundle: true,
 		write: false,
 		format: "cjs",
+		// It puts the values of constants in their place, which V8 cannot do with the variables of a bundle.
+		minifySyntax: true,
 		external: ["*/natives", "./crypto", "*/update", "embedded:*", "mc/config", "pins/digital", "timer"],
 	}).outputFiles;
 	const load = compileFunction(bundle.text, ["module", "require", "globalThis"], { filename: "esp32-firmware.js" });

@@ -13,8 +13,12 @@ class Socket {
 	last: Datagram | undefined;
 	readonly waiting: Datagram[] = [];
 
+	offer(datagram: Datagram, room: number): void {
+		if (this.port === datagram.toPort && this.waiting.length < room) this.waiting.push(datagram);
+	}
+
 	take(): Uint8Array | undefined {
-		this.last = this.waiting.shift();
+		this.last = this.waiting.length > 0 ? this.waiting.shift() : undefined;
 		return this.last?.bytes;
 	}
 }
@@ -83,11 +87,8 @@ export class Radio {
 		const { own } = this;
 		if (datagram.from === own || (datagram.to !== own && datagram.to !== MDNS_GROUP)) return;
 		// The receive rings of the real drivers hold about this many datagrams.
-		for (const [socket, room] of [
-			[this.node, 150],
-			[this.multicast, 7],
-		] as const)
-			if (socket.port === datagram.toPort && socket.waiting.length < room) socket.waiting.push(datagram);
+		this.node.offer(datagram, 150);
+		this.multicast.offer(datagram, 7);
 	}
 
 	private sender(socket: Socket) {
@@ -115,7 +116,8 @@ export class Radio {
 				this.onReadable = onReadable;
 			},
 			datagramReceive: (buffer: Uint8Array) => {
-				const bytes = node.take() ?? [];
+				const bytes = node.take();
+				if (bytes === undefined) return 0;
 				buffer.set(bytes);
 				return bytes.length;
 			},
