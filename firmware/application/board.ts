@@ -20,6 +20,7 @@ import { parseIdentity } from "../esp32/identity";
 import { checkJournalVersion, journalOwner, WIPING } from "../esp32/journal-owner";
 import { NEW_BOARD } from "../esp32/settings";
 import { messageOf } from "../esp32/text";
+import { memberSupervisor } from "./chip";
 import { firmwareBeside } from "./firmware";
 import type { Supervisor } from "./supervisor";
 
@@ -41,8 +42,8 @@ export class ApplicationBoard extends Board implements Host {
 	/** The application has a timer of its own, because its `onStop` must also come when the node has ended. */
 	private readonly timer = Timer.set(() => this.turn(), 0, REPEAT_MS);
 
-	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions, supervisor: Supervisor) {
-		super(kind, limits, supervisor);
+	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions) {
+		super(kind, limits, memberSupervisor());
 		this.options = options;
 	}
 

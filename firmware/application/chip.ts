@@ -6,7 +6,7 @@ import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { limitTrial } from "../../platform/native/update";
 import { type AbortHook, printAbort, printLine, restartNow } from "../esp32/abort";
 import type { TextStore } from "../esp32/settings";
-import type { Platform, Supervisor } from "./supervisor";
+import { type Platform, Supervisor } from "./supervisor";
 
 /** Modules are frozen into flash, so these are globals. */
 interface Globals extends AbortHook {
@@ -35,6 +35,10 @@ export function supervisorOfBoot<Kind extends Supervisor>(make: (store: TextStor
 		globals.balsaSupervisor = make(new DeviceTextStore(), resetReason());
 	}
 	return globals.balsaSupervisor as Kind;
+}
+
+export function memberSupervisor(): Supervisor {
+	return supervisorOfBoot((store, reason) => new Supervisor(CHIP, store, reason));
 }
 
 function onAbort(reason: string, thrown: unknown): boolean {

@@ -5,16 +5,11 @@ import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
 import { isBuiltIn } from "../esp32/serial/console";
 import { ApplicationBoard } from "./board";
-import { CHIP, supervisorOfBoot } from "./chip";
-import { Supervisor } from "./supervisor";
+import { memberSupervisor } from "./chip";
 
 /** Modules are frozen into flash, so this is a global. */
 interface Globals {
 	balsa?: Cluster;
-}
-
-function memberSupervisor(): Supervisor {
-	return supervisorOfBoot((store, resetReason) => new Supervisor(CHIP, store, resetReason));
 }
 
 /** @param kind the class that runs these limits */
@@ -32,7 +27,7 @@ export function clusterClass(kind: typeof Replica, limits: Limits): new (options
 			checkClusterOptions(options);
 			const taken = Object.keys(options.commands ?? {}).find(isBuiltIn);
 			if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
-			const board = new ApplicationBoard(node.kind, node.limits, options, supervisor);
+			const board = new ApplicationBoard(node.kind, node.limits, options);
 			super(board.runtime, options.machine === undefined);
 			globals.balsa = this;
 			supervisor.attach(board.runtime, options);

@@ -193,8 +193,10 @@ export class Supervisor extends Crashes {
 		const { platform } = this;
 		let idleLooks = 0;
 		const look = () => {
-			const isIdle = platform.callbackCount() <= this.ownCallbacks && this.runtime?.isIdle !== false;
-			idleLooks = isIdle ? idleLooks + 1 : 0;
+			const isQuiet = platform.callbackCount() <= this.ownCallbacks;
+			// The runtime forgets a call that has ended only in its next turn.
+			if (isQuiet) this.runtime?.host.wake();
+			idleLooks = isQuiet && this.runtime?.isIdle !== false ? idleLooks + 1 : 0;
 			// At the first look, the job of a promise may still be waiting.
 			if (idleLooks === 2) this.onEnd(reason);
 		};

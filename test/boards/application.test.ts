@@ -45,6 +45,23 @@ const watch = cluster.watch("pump/mode", function onMode() {
 Promise.reject(new Error("this"));
 `;
 
+/** It has a typing mistake, and crashes while pin 1 is low. */
+const FAILING = `
+import Timer from "timer";
+import Digital from "pins/digital";
+import Cluster from "balsa";
+
+export default async function main() {
+	const cluster = new Cluster();
+	const fuse = new Digital(1, Digital.InputPullUp);
+	Timer.repeat(() => {
+		if (fuse.read() === 0) throw new RangeError("the fuse is at 90 °C");
+	}, 100);
+	await cluster.ready();
+	cluster.wacth("pump/", () => {});
+}
+`;
+
 describe("the pump on five emulated boards", () => {
 	let folder: string;
 	let launcher: Program;
@@ -256,10 +273,32 @@ describe("the pump on five emulated boards", () => {
 		assert.doesNotMatch(launcher.output, /uncaught|engine: /);
 	});
 
+	it("stops an update whose program fails, unless told otherwise, and shows each failure in the status", async () => {
+		const update = ["update", join(folder, "failing.js"), "--only", "1"];
+		const status = async () => (await balsa(["status"])).text;
+		const untilStatus = (line: RegExp) => waitFor(line.source, PATIENCE_MS, status, (text) => line.test(text), String);
+		writeFileSync(update[1], FAILING);
+		const { code, text } = await balsa(update);
+		assert.equal(code, 1);
+		assert.match(text, /ROLLED_BACK: .*member 1.*TypeError: .*failing\.js:13.*--accept-errors/);
+		await untilStatus(/PROGRAM_ERROR: the program of member 1 .*Error: this/);
+
+		await done(...update, "--accept-errors", "--trial", 1);
+		await untilStatus(/PROGRAM_ENDED: the program of member 1 .*failing\.js:13/);
+		await done("node", "pin", 1, 1, 0);
+		await untilStatus(/PROGRAM_LEFT_OUT: the program of member 1 .*RangeError: the fuse is at 90 °C/);
+	});
+
 	it("gives way to the greenhouse, whose fan follows the simulated thermometer", async () => {
 		await done("node", "analog", 1, 1, 3);
 		await done("update", join(ROOT, "examples/greenhouse/main.ts"), "--only", 1, "--trial", 0);
 		await launcher.until(/board 1: pin 5 is 0\.5\n/);
+	});
+
+	it("gives the error of an image that has crashed on trial, and does not blame the old one", async () => {
+		const { text } = await balsa(["update", join(folder, "failing.js"), "--only", "1"]);
+		assert.match(text, /ROLLED_BACK: member 1 has crashed with the new image.*the fuse is at 90 °C/);
+		assert.doesNotMatch((await balsa(["status"])).text, /program of member 1/);
 	});
 
 	it("gives way to the table of cases, in which the board gives what a chip gives", async () => {

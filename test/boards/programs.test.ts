@@ -19,8 +19,9 @@ import Digital from "pins/digital";
 import Timer from "timer";
 
 new Digital(4, Digital.Output).write(1);
-const cluster = new Cluster();
+const cluster = new Cluster({ retryMs: 1000 });
 await cluster.put("awake", "yes");
+if (await cluster.delete("throw")) throw new Error("no sensor");
 trace("boot ", await add(cluster, "boots"), "\\n");
 cluster.sleep(3000);
 Timer.set(() => trace("dreams\\n"), 1500);
@@ -121,6 +122,9 @@ describe("the examples on emulated boards", () => {
 		const waking = ["starts as client 1", "pin 4 is 1"];
 		const expected = [...waking, "boot 1", "pin 4 is 0", "sleeps for 3000 ms", ...waking, "boot 2"];
 		assert.deepEqual(lines.filter((text, at) => at > 2 || text !== "pin 4 is 0").slice(0, expected.length), expected);
+
+		await balsa("put throw once");
+		await launcher.until(/no sensor.*board 99: sleeps for 1000 ms.*board 99: boot \d/s);
 	});
 
 	it("refuses a client board for a cluster without a key", async () => {

@@ -65,6 +65,15 @@ const OUTPUTS: Parts = {
 	link: [],
 };
 
+const CALLBACKS: Parts = {
+	sources: [join(DRIVERS, "callbacks.c"), join(HERE, "model/holders.c")],
+	modules: () => [
+		bind(join(DRIVERS, "natives"), "xs_balsa_", /^callback/),
+		bind(join(HERE, "model/holders"), "xs_model_"),
+	],
+	link: [],
+};
+
 async function run(program: string, sanitizers: string, parts = INPUT_AND_OUTPUT): Promise<void> {
 	const sanitize = [`-fsanitize=${sanitizers}`, "-fno-sanitize-recover=all"];
 	const flags = [...espHeaders(FOLDER), "-DESP_PLATFORM", "-O0", "-Wall", "-Werror", ...sanitize];
@@ -85,6 +94,7 @@ describeXs("the drivers of an ESP32", () => {
 	it("have no data race between lwIP and the script", () => run("sockets", "thread"));
 	it("keep a journal through power cuts, and feed the watchdog in a format", () =>
 		run("partition", "address,undefined"));
+	it("count the timers, inputs and sockets that may call the program", () => run("callbacks", "undefined", CALLBACKS));
 	it("lose only a datagram if the cipher finds no memory, and count no garbage as used", () =>
 		run("memory", "undefined", MEMORY));
 	it("switch a job's outputs off at their deadline, and release all outputs at a restart and a boot", () =>

@@ -140,6 +140,21 @@ describe("an application on Node.js", () => {
 		await served.ended;
 	});
 
+	it("tells `balsa status` that main has ended with an error, in text that cannot steer a terminal", async () => {
+		const served = serveText(
+			'export default async function main() { new Cluster(); throw new Error("21 °C 🌱\\n\\x1b[2J"); }',
+		);
+		let status = await balsa("status");
+		while (!status.out.includes("PROGRAM_") || status.out.includes("NO_LEADER")) status = await balsa("status");
+		const error = /Error: 21 °C 🌱 \\x1b\[2J, at main \(.*program\.js:1:/;
+		assert.match(status.out, new RegExp(`^PROGRAM_ENDED: the program of member 1 .*${error.source}`, "m"));
+		const [failed, healthy] = JSON.parse((await balsa("status", "--json")).out);
+		assert.match(failed.programError, error);
+		assert.deepEqual([status.code, failed.problems, healthy.programError], [0, ["PROGRAM_ENDED"], undefined]);
+		process.emit("SIGTERM");
+		await served.ended;
+	});
+
 	it("refuses a program that cannot run", async () => {
 		for (const [text, refusal] of [
 			['import "wifi";', /BAD_PROGRAM: .*"wifi".*program for Node.js/s],
