@@ -8,6 +8,8 @@ export default function main() {
 	const pump = new Digital(4, Digital.Output);
 	const cluster = new Cluster();
 	Timer.repeat(() => health.check("timer"), 500);
+	cluster.ready().then(() => health.checkCopy(cluster));
+	cluster.watch("sensor/", (key, value) => health.checkValue(key, value));
 	cluster.lead("pump", {
 		onStart() {
 			health.check("onStart");

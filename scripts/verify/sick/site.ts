@@ -1,7 +1,9 @@
 /**
  * Makes a minority of simulated boards sick, and checks that the others do not suffer: there are never two pumps, no time
- * without a pump is longer than the manual says, and no write of a healthy board fails.
+ * without a pump is longer than the manual says, and no write of a healthy board fails. No board may see a value that
+ * is older than a write that had finished before its boot.
  */
+import type { Cluster } from "../../../core/application/cluster";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import { Random } from "../../../sim/random";
@@ -64,6 +66,8 @@ class Site {
 	readonly #random: Random;
 	/** By sick board: its habit, and when that strikes next. */
 	readonly #sick = new Map<Board, Habit & { dueMs: number }>();
+	/** By key: the highest value whose write has finished. The values of a key rise. */
+	readonly #finished = new Map<string, number>();
 	#pumpedMs = 0;
 	#failure = "";
 
@@ -71,10 +75,20 @@ class Site {
 		this.#random = random;
 	}
 
-	/** The stand-in `health` of a board. */
-	healthOf(board: Board): { check(place: string): void } {
+	/** The stand-in `health` for one boot of a board. */
+	healthOf(board: Board): object {
+		const finished = new Map(this.#finished);
+		const checkValue = (key: string, value = "0") => {
+			if (Number(value) < (finished.get(key) ?? 0))
+				this.#failure ||= `board ${board.id} sees ${key} = ${value}, which was ${finished.get(key)} before its boot`;
+		};
 		return {
-			check: (place) => {
+			checkValue,
+			checkCopy(cluster: Cluster) {
+				for (const key of finished.keys()) checkValue(key, cluster.get(key));
+				for (const [key, value] of cluster.list("sensor/")) checkValue(key, value);
+			},
+			check: (place: string) => {
 				const habit = this.#sick.get(board);
 				if (habit?.throwsIn === place && this.#strikes(habit)) throw new Error("sick");
 			},
@@ -132,8 +146,12 @@ class Site {
 		const { boards } = this;
 		const startMs = boards.nowMs;
 		this.writes++;
-		board.cluster.put(`sensor/${board.id}`, String(startMs)).then(
-			() => (this.slowestWriteMs = Math.max(this.slowestWriteMs, boards.nowMs - startMs)),
+		const key = `sensor/${board.id}`;
+		board.cluster.put(key, String(startMs)).then(
+			() => {
+				this.slowestWriteMs = Math.max(this.slowestWriteMs, boards.nowMs - startMs);
+				this.#finished.set(key, startMs);
+			},
 			(error) => (this.#failure ||= `the write of board ${board.id} at ${startMs} ms has failed: ${error.message}`),
 		);
 	}
