@@ -63,7 +63,7 @@ export class Chip {
 	private rate = 1;
 	private bootMs = 0;
 	/** Nothing runs until then, because the flash works or the script is held up. */
-	private busyUntilMs = 0;
+	busyUntilMs = 0;
 	private isRestarting = false;
 
 	/**
