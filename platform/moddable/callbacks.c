@@ -27,7 +27,7 @@ static void countRoot(txMachine *the, txSlot *root)
 		gCount++;
 	else if (!(host->flag & XS_HOST_HOOKS_FLAG))
 		/* An older class, such as Socket, may call any of its methods. Analog and PWM, which have a resolution, never do. */
-		gCount += !mxBehaviorHasProperty(the, root->value.reference, fxID(the, "resolution"), 0);
+		gCount += !xsmcHas(*root, fxID(the, "resolution"));
 	else if (NULL != host->value.host.data && NULL != host->value.host.variant.hooks->marker)
 		/* The other classes show their callbacks to the garbage collector. */
 		host->value.host.variant.hooks->marker(the, host->value.host.data, countMarked);
