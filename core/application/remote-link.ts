@@ -1,12 +1,16 @@
-/** The client of a client board. It has its own client key, and updates its list of members from discovery. */
+/** The client of a client board. It has its own client key, and follows the members to new addresses. */
 import { Client } from "../client/client";
 import { NO_ENDPOINT } from "../client/endpoints";
 import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
+import { Scout, type ScoutDriver } from "../client/scout";
 import { DATAGRAM_BYTES } from "../limits";
 import type { Cipher, Network } from "../ports";
 import { ClientNetwork } from "../secure/client-network";
 import { type ClientKey, ClientSeal } from "../secure/client-seal";
 import type { Host, Route } from "./host";
+
+/** How often a board that stays awake asks the leader for the addresses. */
+const REFRESH_MS = 10_000;
 
 export interface Credentials {
 	readonly clusterHigh: number;
@@ -20,15 +24,28 @@ export interface Contact {
 	readonly port: number;
 }
 
-export class RemoteLink implements Route {
+export class RemoteLink implements Route, ScoutDriver {
 	client: Client | null = null;
 	/** The host sets it while the board is in a network. */
 	isOnline = false;
+	/** True if an address has changed. The host clears it when it has saved the `contacts`. */
+	hasMoved = false;
+	private scout: Scout | null = null;
 	private network: Network | null = null;
 	private readonly inbox = new Uint8Array(DATAGRAM_BYTES);
 
 	get hasLeader(): boolean {
 		return this.isOnline && this.client !== null && this.client.members.count > 0;
+	}
+
+	/** When the host must give the link its next turn, even if no call is under way. */
+	get dueMs(): number {
+		return this.isOnline && this.scout !== null ? this.scout.dueMs : Infinity;
+	}
+
+	/** True for about a second at most, while a new address waits for its proof. The board should not sleep yet. */
+	get isProving(): boolean {
+		return this.isOnline && this.scout?.isProving === true;
 	}
 
 	/** True if a member is silent, or the leader is not in the list. Then the host should search for the members. */
@@ -54,7 +71,7 @@ export class RemoteLink implements Route {
 
 	/** @param contacts the first is asked first */
 	open(
-		{ entropy, limits }: Host,
+		{ clock, entropy, limits }: Host,
 		driver: Network,
 		cipher: Cipher,
 		own: Credentials,
@@ -65,20 +82,25 @@ export class RemoteLink implements Route {
 		const random = () => entropy.random32();
 		this.client = new Client(room, own.clusterHigh, own.clusterLow, random(), random(), random());
 		this.network = new ClientNetwork(driver, new ClientSeal(cipher, entropy, own.key, limits.commandBytes));
-		for (const contact of contacts) this.learn(contact);
+		this.scout = new Scout(this.client, this, Math.floor(clock.milliseconds()) + REFRESH_MS, REFRESH_MS);
+		for (const { address, id, port } of contacts) this.found(id, address, port);
+		this.hasMoved = false;
 		if (contacts.length > 0) this.client.leader.seen(0, 0);
 	}
 
-	/**
-	 * Records the address of a member. The address may be forged, but only a real member can send an authentic answer.
-	 */
+	/** Takes a result of a search. It may be forged, so the member must prove it. */
 	learn({ address, id, port }: Contact): void {
+		this.scout?.rumour(id, address, port);
+	}
+
+	found(id: number, address: number, port: number): void {
 		if (this.client === null || id > 255) return;
 		const { attempts, members } = this.client;
-		// If the list is full, one of its members must have left the cluster. Each search replaces a random slot.
+		// If the list is full, one of its members must have left the cluster. Replace a random one.
 		if (members.count === members.ids.length && members.placeOf(id) === NO_ENDPOINT)
 			members.ids[attempts.jitter.below(members.count)] = id;
 		members.set(id, address, port);
+		this.hasMoved = true;
 	}
 
 	/**
@@ -90,14 +112,18 @@ export class RemoteLink implements Route {
 		if (client === null || network === null) return;
 		for (let length = network.receive(inbox); length !== 0; length = network.receive(inbox)) {
 			if (length < 0) continue;
-			client.receive(inbox, length);
+			this.scout?.receive(inbox, length, network.sourceAddress, network.sourcePort);
 			listener.settle(client);
 		}
 	}
 
 	send(): void {
-		const { client, network } = this;
-		while (client?.nextDatagram())
-			network?.send(client.sendAddress, client.sendPort, client.datagram, client.datagramLength);
+		const { client } = this;
+		if (this.isOnline) this.scout?.turn();
+		while (client?.nextDatagram()) this.sendTo(client.sendAddress, client.sendPort, client.datagramLength);
+	}
+
+	sendTo(address: number, port: number, length: number): void {
+		if (this.client !== null) this.network?.send(address, port, this.client.datagram, length);
 	}
 }

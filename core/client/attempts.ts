@@ -186,11 +186,16 @@ export class Attempts {
 		this.begin(call, memberIndex);
 	}
 
+	/** @returns the number for a new request */
+	nextRequest(): number {
+		this.request = (this.request + 1) % 0x100000000;
+		return this.request;
+	}
+
 	/** Sends the call's request for the first time, to the member at `memberIndex`. */
 	begin(call: Call, memberIndex: number): void {
 		assert(this.members.count > 0, "a client without members");
-		this.request = (this.request + 1) % 0x100000000;
-		call.request = this.request;
+		call.request = this.nextRequest();
 		call.silences = 0;
 		call.silent = 0;
 		call.echoed = 0;

@@ -22,11 +22,7 @@ import {
 	OPERATION_STATUS,
 	OPERATION_WATCH,
 	OPERATION_WRITE,
-	REQUEST_NUMBER,
-	responseKind,
-	STATUS_RESPONSE,
 } from "../wire/client-messages";
-import { CLIENT_ID } from "../wire/frame";
 import { Attempts } from "./attempts";
 import { ANSWERED, type Call, DUE, FREE, RESTING, WAITING } from "./call";
 import { Datagrams } from "./datagrams";
@@ -34,7 +30,7 @@ import { Endpoints, NO_ENDPOINT } from "./endpoints";
 import type { Leader } from "./leader";
 import { type ClientLimits, isSlice, isWhole } from "./limits";
 import { Question } from "./question";
-import { onDeadline, onResponse, onSilence, onStatus, patienceMs } from "./retry-policy";
+import { onDatagram, onDeadline, onSilence, patienceMs } from "./retry-policy";
 import { TIMEOUT_MS } from "./timing";
 
 /** The limit of a request is a u16 on the wire. Its operation and its flags are bytes. */
@@ -218,24 +214,7 @@ export class Client {
 	 */
 	receive(bytes: Uint8Array, length: number): void {
 		const kind = this.datagrams.read(bytes, length);
-		if (kind < 0) return;
-		const { attempts } = this;
-		const response = this.datagrams.response;
-		const call = attempts.underWay(response.fields[REQUEST_NUMBER]);
-		// A node that was never formatted has no id, so the answer counts as the asked member's.
-		const { sender } = this.datagrams.frame;
-		const memberIndex = sender === CLIENT_ID && call !== null ? call.target : this.members.placeOf(sender);
-		if (memberIndex === NO_ENDPOINT || call === null || kind !== responseKind(call.operation)) {
-			if (call !== null && kind === STATUS_RESPONSE && attempts.paths.echoed(call, memberIndex)) return;
-			// Mark: a client gets an answer to a call that has ended
-			attempts.lateAnswers++;
-			return;
-		}
-		attempts.paths.heard(call, memberIndex);
-		call.answer = bytes;
-		call.member = this.members.ids[memberIndex];
-		if (kind === STATUS_RESPONSE) onStatus(attempts, call, response);
-		else onResponse(attempts, call, response, memberIndex);
+		if (kind >= 0) onDatagram(this, kind, bytes);
 	}
 
 	/**
@@ -251,7 +230,7 @@ export class Client {
 		this.sendPort = this.members.ports[call.target];
 		if (!call.hasAskedStatus && attempts.paths.asksStatus(call)) {
 			call.hasAskedStatus = true;
-			this.datagramLength = this.datagrams.writeStatus(call, receiver);
+			this.datagramLength = this.datagrams.writeAboutNode(call.request, receiver, OPERATION_STATUS, 0);
 			return true;
 		}
 		const pageBytes = attempts.paths.bytesFor(call);

@@ -10,7 +10,6 @@ import {
 	NONCE_HIGH,
 	NONCE_LOW,
 	OPERATION_REGISTER,
-	OPERATION_STATUS,
 	READ_REQUEST_FLAGS,
 	READ_REQUEST_NOT_BEFORE,
 	READ_REQUEST_REVISION,
@@ -104,21 +103,21 @@ export class Datagrams {
 	}
 
 	/**
-	 * Encodes a status request, with the call's request number, for a member that left the call unanswered.
+	 * Encodes a question about a node that is not a call of its own.
 	 * @returns bytes of the datagram
 	 */
-	writeStatus(call: Call, receiver: number): number {
+	writeAboutNode(number: number, receiver: number, operation: number, limit: number): number {
 		const { datagram, request } = this;
 		const fields = request.fields;
 		this.frame.beginTo(datagram, this.isClusterless ? CLIENT_ID : receiver, 0);
 		fields[0] = REQUEST;
 		fields[NONCE_HIGH] = this.nonceHigh;
 		fields[NONCE_LOW] = this.nonceLow;
-		fields[REQUEST_NUMBER] = call.request;
-		fields[REQUEST_OPERATION] = OPERATION_STATUS;
-		fields[REQUEST_LIMIT] = 0;
+		fields[REQUEST_NUMBER] = number;
+		fields[REQUEST_OPERATION] = operation;
+		fields[REQUEST_LIMIT] = limit;
 		fields[REQUEST_BYTES] = 0;
-		const end = this.codec.encodeRequest(datagram, request, call.bytes, 0, 0, call.bytes, 0, 0);
+		const end = this.codec.encodeRequest(datagram, request, this.commandBytes, 0, 0, this.commandBytes, 0, 0);
 		return this.frame.seal(datagram, end);
 	}
 

@@ -36,16 +36,21 @@ import {
 	OPERATION_TRANSFER,
 	OPERATION_WATCH,
 	OPERATION_WRITE,
+	REQUEST_NUMBER,
 	RESPONSE_LEADER,
 	RESPONSE_MORE,
 	RESPONSE_OFFER,
 	RESPONSE_REASON,
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
+	responseKind,
+	STATUS_RESPONSE,
 } from "../wire/client-messages";
+import { CLIENT_ID } from "../wire/frame";
 import type { Attempts } from "./attempts";
 import { type Call, WAITING } from "./call";
-import { NO_ENDPOINT } from "./endpoints";
+import type { Datagrams } from "./datagrams";
+import { type Endpoints, NO_ENDPOINT } from "./endpoints";
 import { endReason } from "./paths";
 import {
 	ELECTION_REST_MS,
@@ -78,8 +83,35 @@ function isFinal(reason: number, operation: number): boolean {
 	return reason === OUTCOME_UNKNOWN && (operation === OPERATION_TRANSFER || operation === OPERATION_CHANGE);
 }
 
+/** The parts of a client that handle a datagram. */
+interface Receiver {
+	readonly attempts: Attempts;
+	readonly datagrams: Datagrams;
+	readonly members: Endpoints;
+}
+
+/** Passes the response that `datagrams.read` has decoded to its call. */
+export function onDatagram({ attempts, datagrams, members }: Receiver, kind: number, bytes: Uint8Array): void {
+	const response = datagrams.response;
+	const call = attempts.underWay(response.fields[REQUEST_NUMBER]);
+	// A node that was never formatted has no id, so the answer counts as the asked member's.
+	const { sender } = datagrams.frame;
+	const memberIndex = sender === CLIENT_ID && call !== null ? call.target : members.placeOf(sender);
+	if (memberIndex === NO_ENDPOINT || call === null || kind !== responseKind(call.operation)) {
+		if (call !== null && kind === STATUS_RESPONSE && attempts.paths.echoed(call, memberIndex)) return;
+		// Mark: a client gets an answer to a call that has ended
+		attempts.lateAnswers++;
+		return;
+	}
+	attempts.paths.heard(call, memberIndex);
+	call.answer = bytes;
+	call.member = members.ids[memberIndex];
+	if (kind === STATUS_RESPONSE) onStatus(attempts, call, response);
+	else onResponse(attempts, call, response, memberIndex);
+}
+
 /** Handles the response of the member at `memberIndex` to a call under way. */
-export function onResponse(attempts: Attempts, call: Call, response: ClientMessage, memberIndex: number): void {
+function onResponse(attempts: Attempts, call: Call, response: ClientMessage, memberIndex: number): void {
 	const reason = response.fields[RESPONSE_REASON];
 	if (isFinal(reason, call.operation)) {
 		onFinal(attempts, call, response, memberIndex);
@@ -222,7 +254,7 @@ export function onDeadline(attempts: Attempts, call: Call): void {
 }
 
 /** Ends a status call with the member's answer. */
-export function onStatus(attempts: Attempts, call: Call, response: ClientMessage): void {
+function onStatus(attempts: Attempts, call: Call, response: ClientMessage): void {
 	call.answerOffset = response.offset;
 	call.answerLength = response.length;
 	attempts.answer(call, DONE);

@@ -42,7 +42,7 @@ import { METRIC_PROPOSALS_FAILED } from "../wire/records";
 import type { Work } from "../work";
 import { answerFirmwareOrder } from "./admin/firmware-orders";
 import type { KeyOrders } from "./admin/key-orders";
-import { Members } from "./admin/members";
+import { type AddressBook, Members } from "./admin/members";
 import { Answers, type LeaseEnds } from "./calls/answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
 import { Queries } from "./calls/queries";
@@ -54,6 +54,7 @@ import type { Recorder } from "./recorder";
 
 /** The parts of a member that serve calls. */
 interface RequestParts {
+	readonly addresses: AddressBook;
 	readonly raft: Raft;
 	readonly machine: StateMachine;
 	readonly responder: Responder;
@@ -86,7 +87,7 @@ export class Requests {
 	/** null if the state machine is not the store. */
 	private readonly registrations: Registrations | null;
 
-	constructor({ machine, raft, recorder, responder, storage, work }: RequestParts, ports: NodePorts) {
+	constructor({ addresses, machine, raft, recorder, responder, storage, work }: RequestParts, ports: NodePorts) {
 		const { limits } = raft;
 		this.answers = new Answers(raft, machine, ports.network, responder, recorder);
 		this.answers.leaseEnds = storage.leaseEnds;
@@ -94,7 +95,7 @@ export class Requests {
 		this.raft = raft;
 		this.machine = machine;
 		this.responder = responder;
-		this.members = new Members(raft, limits);
+		this.members = new Members(addresses, limits);
 		this.reads =
 			machine instanceof Store
 				? new Reads(raft, machine, this.answers, ports, limits)

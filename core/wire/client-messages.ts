@@ -128,6 +128,10 @@ export const OPERATION_TRANSFER = 20;
 export const OPERATION_DRAIN = 21;
 /** What a leader knows about its peers (core/wire/status.ts, PEER_COLUMNS). Any node answers at any time. */
 export const OPERATION_PEERS = 22;
+/** As the limit of OPERATION_PEERS, it asks where the node reaches its peers now (`addresses` in messages.cddl). */
+export const PEERS_ADDRESSES = 1;
+/** A row of that answer has an id, an address and a port. */
+export const ADDRESS_COLUMNS = 3;
 /** The node's status with its metrics, and a page of one of its rings (core/wire/records.ts). */
 export const OPERATION_METRICS = 27;
 export const OPERATION_RECORDS = 28;

@@ -1,14 +1,16 @@
 /** Asks all members of a cluster for their statuses, also those that the command line does not name. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { membersOfAny } from "../../core/client/administration";
+import { askNode } from "../../core/client/node-calls";
 import { READY } from "../../core/journal/status";
 import { LEADER } from "../../core/raft/data/role";
 import { DONE } from "../../core/reasons";
+import { MEMBERS_OF_ANY, OPERATION_MEMBERS } from "../../core/wire/client-messages";
 import { METRIC_STORE_FULL } from "../../core/wire/records";
 import { membersOf } from "../../platform/node/client/answers";
-import { BalsaClient, type Peer, type StatusAnswer } from "../../platform/node/client/client";
-import { Connection } from "../../platform/node/client/connection";
-import { addressName, type Endpoint } from "../../platform/node/drivers/network";
+import type { BalsaClient, Peer, StatusAnswer } from "../../platform/node/client/client";
+import type { Verb } from "../../platform/node/client/connection";
+import type { Endpoint } from "../../platform/node/drivers/network";
+import { statusAt } from "../connect/identify";
 import type { Target } from "../connect/target";
 import { leaderOf, pathNotes, takesNothing } from "./path-notes";
 import { askPrograms } from "./program-problems";
@@ -46,45 +48,46 @@ function runs({ answer }: Surveyed): boolean {
 }
 
 /** A node that does not run answers only in cluster 0, so a silent member is asked there for the reason. */
-async function ask(client: BalsaClient, member: Endpoint, timeoutMs: number): Promise<Surveyed> {
-	const answer = await client.status(member.id, timeoutMs);
+async function ask(client: BalsaClient, asked: Endpoint, timeoutMs: number): Promise<Surveyed> {
+	const answer = await client.status(asked.id, timeoutMs);
+	const member = client.connection.endpoints.find(({ id }) => id === asked.id) ?? asked;
 	if (answer.status !== undefined) return { member, answer };
-	const stranger = await BalsaClient.open({ clusterHigh: 0, clusterLow: 0, members: [member] });
-	const reason = await stranger.status(member.id, Math.min(SILENT_MS, timeoutMs)).finally(() => stranger.destroy());
+	const reason = await statusAt({ clusterHigh: 0, clusterLow: 0 }, member, Math.min(SILENT_MS, timeoutMs));
 	return { member, answer: reason.status === undefined ? answer : reason };
 }
 
-/** @returns the members as this one knows them, whether it leads or not */
-async function membersAt(target: Target, member: Endpoint, timeoutMs: number): Promise<Endpoint[]> {
-	const connection = await Connection.open({ ...target, members: [member] });
-	const { membership } = await connection.call(timeoutMs, membersOfAny, membersOf).finally(() => connection.destroy());
-	const latest = new Map(membership?.rows.map((row) => [row.id, row]));
-	return Array.from(
-		latest.values(),
-		({ address, id, port }) => target.locate?.(id) ?? { id, address: addressName(address), port },
-	);
+/** @returns the members as this one knows them, whether it leads or not. The client can then ask each of them */
+async function membersAt(client: BalsaClient, source: number, timeoutMs: number): Promise<Endpoint[]> {
+	const { connection } = client;
+	const verb: Verb = (core, call) => askNode(core, call, source, OPERATION_MEMBERS, MEMBERS_OF_ANY);
+	const answer = await connection.call(timeoutMs, verb, membersOf);
+	connection.introduce(answer);
+	const members = connection.endpoints.filter(({ id }) => answer.membership?.rows.some((row) => row.id === id));
+	return members.sort((one, other) => one.id - other.id);
+}
+
+/** @returns the best member to ask for the others: the leader, or else any that runs */
+function sourceAmong(rows: readonly Surveyed[]): Surveyed | undefined {
+	const leader = leaderAmong(rows);
+	return rows.find(({ member }) => member.id === leader) ?? rows.find(runs);
 }
 
 /** Asks the members that are not among `rows` yet. */
-async function askOthers(
-	client: BalsaClient,
-	target: Target,
-	rows: readonly Surveyed[],
-	timeoutMs: number,
-): Promise<Surveyed[]> {
-	const leader = leaderAmong(rows);
-	const source = rows.find(({ member }) => member.id === leader) ?? rows.find(runs);
-	if (source === undefined) return [];
+async function askOthers(client: BalsaClient, rows: readonly Surveyed[], timeoutMs: number): Promise<Surveyed[]> {
 	const isOther = (id: number) => rows.every(({ member }) => member.id !== id);
+	// The members of the command line may have died since the client has learned of others.
+	const learned = client.connection.endpoints.filter(({ id }) => isOther(id));
+	const askLearned = async (member: Endpoint) => ({ member, answer: await client.status(member.id, timeoutMs) });
+	const source = sourceAmong(rows) ?? sourceAmong(await Promise.all(learned.map(askLearned)));
+	if (source === undefined) return [];
 	const { peers } = await client.peers(source.member.id, timeoutMs);
-	// The question for the addresses would wake a cluster that rests.
+	// Ask for the configuration only if a member is missing, because that question wakes a quiesced cluster.
 	if (!peers.some(({ id }) => isOther(id))) return [];
-	const others = (await membersAt(target, source.member, timeoutMs)).filter(({ id }) => isOther(id));
-	const isBeating = leader !== 0 && source.answer.status?.["quiet"] !== 1;
+	const others = (await membersAt(client, source.member.id, timeoutMs)).filter(({ id }) => isOther(id));
+	const isBeating = leaderAmong([source]) !== 0 && source.answer.status?.["quiet"] !== 1;
 	return Promise.all(
 		others.map((member) => {
 			const isMissed = isBeating && peers.every(({ id, silentMs }) => id !== member.id || silentMs > timeoutMs);
-			client.learn(member);
 			return ask(client, member, isMissed ? Math.min(MISSED_MS, timeoutMs) : timeoutMs);
 		}),
 	);
@@ -110,7 +113,7 @@ async function askAgain(
 export async function survey(client: BalsaClient, target: Target, timeoutMs: number): Promise<Survey> {
 	const startMs = performance.now();
 	let rows = await Promise.all(target.members.map((member) => ask(client, member, timeoutMs)));
-	rows.push(...(await askOthers(client, target, rows, timeoutMs)));
+	rows.push(...(await askOthers(client, rows, timeoutMs)));
 	if (leaderAmong(rows) === 0 && rows.some((row) => runs(row) && row.answer.status?.["leader"] !== 0))
 		rows = await askAgain(client, rows, startMs, timeoutMs);
 	const leader = leaderAmong(rows);

@@ -1,9 +1,10 @@
 /** The command gateway: etcd's API for the cluster. */
+import { once } from "node:events";
 import { setFlagsFromString } from "node:v8";
 import { type Command, InvalidArgumentError } from "commander";
 import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
-import { targetOf } from "../connect/target";
+import { awaitTarget } from "../connect/target";
 import type { GatewayOptions } from "../gateway/gateway";
 import { refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
@@ -55,12 +56,14 @@ function rightsLine(key: ClientSecret | undefined, { secretFile, trustedCaFile }
 
 /** Runs the gateway until the process is told to end. */
 async function run(options: GatewayCommandOptions, output: Output): Promise<void> {
-	const asked = new Promise<void>((resolve) => {
-		for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve());
-	});
+	const ending = new AbortController();
+	const asked = once(ending.signal, "abort");
+	for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => ending.abort());
 	const { advertiseClientUrls, listen, listenMetrics, otlpEndpoint } = options;
 	const tls = tlsOf(options);
-	const cluster = { ...(await targetOf(options)), timeoutMs: options.timeout };
+	const target = await awaitTarget(options, ending.signal);
+	if (target === undefined) return;
+	const cluster = { ...target, timeoutMs: options.timeout };
 	// On a machine with much memory, V8 lets the heap grow to four times what lives in it.
 	setFlagsFromString("--optimize-for-size --heap-growing-percent=25");
 	// gRPC takes longer to load than most commands run.

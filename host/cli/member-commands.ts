@@ -1,4 +1,5 @@
 /** The command member: changes the members, and the values that all members share. */
+
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type Configuration, isVoting, PRIORITY_MAX } from "../../core/configuration";
 import { UNREACHABLE } from "../../core/reasons";
@@ -19,6 +20,7 @@ import { membersJson, memberTable } from "../admin/member-table";
 import { TIMEOUTS, type TimeoutsName, timeoutsOption } from "../admin/timeouts";
 import { MEMBER_PORT } from "../cluster/switch/addresses";
 import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
+import { statusAt } from "../connect/identify";
 import { resolveMember, type Target } from "../connect/target";
 import { failureOf, refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
@@ -26,7 +28,7 @@ import type { Output } from "../terminal/output";
 import { integer, type MemberAddress, type MemberName, memberAddress, memberId, memberName } from "../terminal/parse";
 
 interface NewcomerOptions extends JsonOptions {
-	/** The id of this request; its value does not matter. */
+	/** Where the new node listens. The `id` in it is ignored. */
 	address?: MemberAddress;
 	witness?: boolean;
 }
@@ -113,7 +115,7 @@ async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands
 		throw usage(`--address HOST:PORT must give the address of member ${id}`);
 	client.learn(where);
 	const isAsked = name.incarnation === undefined;
-	const status = isAsked ? (await client.status(id, Math.min(STATUS_MS, options.timeout))).status : undefined;
+	const status = isAsked ? (await statusAt(target, where, Math.min(STATUS_MS, options.timeout))).status : undefined;
 	const incarnation = name.incarnation ?? status?.incarnation;
 	if (incarnation === undefined)
 		throw failureOf(

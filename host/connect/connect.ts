@@ -9,7 +9,6 @@ import { type ClientOptions, resolveOptions } from "../../platform/node/client/c
 import { Connection } from "../../platform/node/client/connection";
 import { RemoteCluster } from "../../platform/node/client/remote-cluster";
 import { RemoteHost } from "../../platform/node/client/remote-host";
-import { addressName } from "../../platform/node/drivers/network";
 import type { FindOptions } from "./find";
 
 const TIMEOUT_MS_MAX = 3_600_000;
@@ -17,7 +16,7 @@ const TIMEOUT_MS_MAX = 3_600_000;
 export interface ConnectOptions extends FindOptions {
 	/** How long `connect` and each later call try before they reject, in milliseconds. By default 10,000. */
 	readonly timeoutMs?: number | undefined;
-	/** The prefix to which the client key is limited. Only `update` and `add` need it, to store their receipt there. */
+	/** The prefix to which the client key is limited. The recipes and `ttlSeconds` keep their own keys there. */
 	readonly prefix?: string | undefined;
 	/** True if the cluster runs a state machine of your own. Then `propose` and `query` replace the calls of the store. */
 	readonly machine?: boolean | undefined;
@@ -67,12 +66,9 @@ export async function connect(options: ConnectOptions = {}): Promise<RemoteClust
 
 /** Asks the leader for the members, so that the client can go on when the members that it was given are down. */
 async function meetLeader(connection: Connection, target: ClientOptions): Promise<void> {
-	const { membership, reason } = await connection.call(undefined, members, membersOf);
-	if (membership === undefined) throw failureOf(reason, target);
-	// The addresses that members use for each other may not work from here, so they never replace a given one.
-	for (const { address, id, port } of membership.rows)
-		if (address !== 0 && !target.members.some((given) => given.id === id))
-			connection.learn(target.locate?.(id) ?? { id, address: addressName(address), port });
+	const answer = await connection.call(undefined, members, membersOf);
+	if (answer.membership === undefined) throw failureOf(answer.reason, target);
+	connection.introduce(answer);
 }
 
 function failureOf(reason: number, target: ClientOptions): ClusterError {

@@ -1,10 +1,9 @@
 /** Options of every command that connects to a cluster, and the client that they describe. */
 import { type Command, Option } from "commander";
 import { BalsaClient } from "../../platform/node/client/client";
-import { addressName } from "../../platform/node/drivers/network";
 import { failureOf } from "../terminal/exit";
 import { clusterAddresses, clusterId, milliseconds } from "../terminal/parse";
-import { type Target, type TargetOptions, targetOf } from "./target";
+import { awaitTarget, type Target, type TargetOptions, targetOf } from "./target";
 
 export interface ConnectionOptions extends TargetOptions {
 	timeout: number;
@@ -44,7 +43,24 @@ export async function withClient<Result>(
 	options: ConnectionOptions,
 	task: (client: BalsaClient, target: Target) => Promise<Result>,
 ): Promise<Result> {
-	const target = await targetOf(options);
+	return withTarget(await targetOf(options), options, task);
+}
+
+/** As `withClient`, for a service: it waits for a cluster that cannot be found yet. The signal ends that wait. */
+export async function withAwaitedClient(
+	options: ConnectionOptions,
+	signal: AbortSignal,
+	task: (client: BalsaClient, target: Target) => Promise<void>,
+): Promise<void> {
+	const target = await awaitTarget(options, signal);
+	if (target !== undefined) await withTarget(target, options, task);
+}
+
+async function withTarget<Result>(
+	target: Target,
+	options: ConnectionOptions,
+	task: (client: BalsaClient, target: Target) => Promise<Result>,
+): Promise<Result> {
 	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
 	try {
 		return await task(client, target);
@@ -55,11 +71,8 @@ export async function withClient<Result>(
 
 /** @returns the ids of all members, in ascending order; the client then knows their addresses @throws CommandFailure */
 export async function meetMembers(client: BalsaClient, options: ConnectionOptions): Promise<number[]> {
-	// The addresses that members use for each other may not work from here.
-	const given = (await targetOf(options)).members.map(({ id }) => id);
-	const { membership, reason } = await client.members(options.timeout);
-	if (membership === undefined) throw failureOf(reason);
-	for (const { address, id, port } of membership.rows)
-		if (address !== 0 && !given.includes(id)) client.learn({ id, address: addressName(address), port });
-	return [...new Set(membership.rows.map(({ id }) => id))];
+	const answer = await client.members(options.timeout);
+	if (answer.membership === undefined) throw failureOf(answer.reason);
+	client.connection.introduce(answer);
+	return [...new Set(answer.membership.rows.map(({ id }) => id))];
 }

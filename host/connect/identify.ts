@@ -3,7 +3,7 @@
  * says nothing. So each address is asked under one id after the other, beginning with its position in the list.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { BalsaClient, type ClientOptions } from "../../platform/node/client/client";
+import { BalsaClient, type ClientOptions, type StatusAnswer } from "../../platform/node/client/client";
 import { MEMBERS_MAX } from "../../platform/node/client/membership";
 import type { Endpoint } from "../../platform/node/drivers/network";
 import type { MemberAddress } from "../terminal/parse";
@@ -15,6 +15,21 @@ const BETWEEN_MS = 15;
 /** How long the last guess may take if some member has answered, and if none has. */
 const LAST_MS = 150;
 const SILENCE_MS = 1000;
+
+/** Opens a client that asks only at the given addresses, and does not follow a member elsewhere. */
+function openAt(cluster: Omit<ClientOptions, "members">, members: readonly Endpoint[]): Promise<BalsaClient> {
+	return BalsaClient.open({ ...cluster, members, locate: () => undefined });
+}
+
+/** Asks the node at exactly this address for its status. Another node with its id may run elsewhere. */
+export async function statusAt(
+	cluster: Omit<ClientOptions, "members">,
+	node: Endpoint,
+	timeoutMs: number,
+): Promise<StatusAnswer> {
+	const client = await openAt(cluster, [node]);
+	return client.status(node.id, timeoutMs).finally(() => client.destroy());
+}
 
 class Search {
 	/** By the id that the position suggests: the true one. */
@@ -28,7 +43,8 @@ class Search {
 		this.#cluster = cluster;
 	}
 
-	async run(): Promise<void> {
+	async run(ended?: AbortSignal): Promise<void> {
+		ended?.addEventListener("abort", () => this.#done.abort());
 		const { signal } = this.#done;
 		const pause = (ms: number) => sleep(ms, undefined, { signal }).catch(() => undefined);
 		// The nearest ids first: 0, +1, -1, +2 …
@@ -45,7 +61,7 @@ class Search {
 		const shifted = (id: number) => ((id - 1 + shift) % MEMBERS_MAX) + 1;
 		const open = this.#cluster.members.filter(({ id }) => !this.found.has(id));
 		const members = open.map(({ address, id, port }) => ({ id: shifted(id), address, port }));
-		const client = await BalsaClient.open({ ...this.#cluster, members });
+		const client = await openAt(this.#cluster, members);
 		this.#clients.push(client);
 		for (const { id } of open)
 			void client.status(shifted(id)).then(({ status }) => {
@@ -58,10 +74,16 @@ class Search {
 /** A command may ask for its target several times. */
 const SEARCHES = new WeakMap<readonly MemberAddress[], Promise<ReadonlyMap<number, number>>>();
 
-async function search(cluster: ClientOptions): Promise<ReadonlyMap<number, number>> {
+async function search(cluster: ClientOptions, signal?: AbortSignal): Promise<ReadonlyMap<number, number>> {
 	const one = new Search(cluster);
-	if (cluster.members.length > 0) await one.run();
+	if (cluster.members.length > 0) await one.run(signal);
 	return one.found;
+}
+
+/** @returns the members that answer at the addresses in `cluster`, with their true ids */
+export async function whoAnswers(cluster: ClientOptions, signal: AbortSignal): Promise<Endpoint[]> {
+	const found = await search(cluster, signal);
+	return cluster.members.map((member) => ({ ...member, id: found.get(member.id) ?? 0 })).filter(({ id }) => id > 0);
 }
 
 /**

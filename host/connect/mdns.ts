@@ -6,8 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { decode, encode } from "dns-packet";
 import { type ClusterId, clusterIdText } from "../../platform/node/drivers/cluster-id";
 import type { Endpoint } from "../../platform/node/drivers/network";
-import { refused } from "../terminal/exit";
+import { EXIT_REFUSED, refused } from "../terminal/exit";
 import { clusterId } from "../terminal/parse";
+import { Absent } from "./absent";
 
 const SERVICE = "_balsa._udp.local";
 const INSTANCE = /^(\d{1,3})-([0-9a-f]{16})\._balsa\._udp\.local$/;
@@ -44,9 +45,39 @@ async function query(socket: Socket): Promise<void> {
 	const question = encode({ type: "query", questions: [{ name: SERVICE, type: "PTR" }] });
 	for (const own of Object.values(networkInterfaces()).flat()) {
 		if (own?.family !== "IPv4") continue;
-		socket.setMulticastInterface(own.address);
+		try {
+			socket.setMulticastInterface(own.address);
+		} catch {
+			continue;
+		}
 		await new Promise((resolve) => socket.send(question, Number(port), group, resolve));
 	}
+}
+
+/** Sends queries for as long as `goesOn` says, and passes on each member of the wanted cluster that answers. */
+async function browse(
+	wanted: ClusterId | undefined,
+	found: (member: Found) => void,
+	goesOn: (queries: number) => boolean,
+): Promise<void> {
+	const socket = createSocket("udp4", (datagram, { address }) => {
+		for (const member of membersIn(datagram, address))
+			if (wanted === undefined || member.cluster === clusterIdText(wanted)) found(member);
+	});
+	try {
+		await once(socket.bind(), "listening");
+		for (let queries = 0; goesOn(queries); queries++) {
+			await query(socket);
+			await sleep(QUERY_MS);
+		}
+	} finally {
+		socket.close();
+	}
+}
+
+/** Searches briefly for the members of a known cluster. */
+export function rediscover(cluster: ClusterId, found: (member: Endpoint) => void, signal: AbortSignal): Promise<void> {
+	return browse(cluster, found, (queries) => queries < QUERIES_MIN && !signal.aborted);
 }
 
 /**
@@ -55,24 +86,16 @@ async function query(socket: Socket): Promise<void> {
  */
 export async function discover(wanted?: ClusterId): Promise<ClusterId & { members: Endpoint[] }> {
 	const found = new Map<string, Found>();
-	const socket = createSocket("udp4", (datagram, { address }) => {
-		for (const member of membersIn(datagram, address))
-			if (found.size < MEMBERS_MAX && (wanted === undefined || member.cluster === clusterIdText(wanted)))
-				found.set(`${member.cluster} ${member.id}`, member);
-	});
-	try {
-		await once(socket.bind(), "listening");
-		for (let queries = 0; queries < (found.size > 0 ? QUERIES_MIN : QUERIES_MAX); queries++) {
-			await query(socket);
-			await sleep(QUERY_MS);
-		}
-	} finally {
-		socket.close();
-	}
+	await browse(
+		wanted,
+		(member) => found.size < MEMBERS_MAX && found.set(`${member.cluster} ${member.id}`, member),
+		(queries) => queries < (found.size > 0 ? QUERIES_MIN : QUERIES_MAX),
+	);
 	const members = [...found.values()].sort((one, other) => one.id - other.id);
 	const clusters = [...new Set(members.map(({ cluster }) => cluster))].sort();
 	if (clusters.length === 0)
-		throw refused(
+		throw new Absent(
+			EXIT_REFUSED,
 			"NO_BOARDS: no board of the cluster answered by mDNS. Join their network, and let datagrams from port 5353 through the firewall; or give --cluster their addresses",
 		);
 	if (clusters.length > 1)

@@ -1,6 +1,8 @@
 /**
  * Finds the cluster that a command connects to: the one on the command line, or else the local cluster.
  */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ClientOptions } from "../../platform/node/client/client-options";
 import type { ClusterId } from "../../platform/node/drivers/cluster-id";
 import { addressOf, type NamedEndpoint, noAddress, resolveAll, type Warn } from "../../platform/node/drivers/names";
 import type { Endpoint } from "../../platform/node/drivers/network";
@@ -9,11 +11,13 @@ import { keyOf } from "../cluster/cluster-key";
 import { currentFolder } from "../cluster/project";
 import { type ClusterState, isAlive, type MemberRecord, START, statePath } from "../cluster/state";
 import { readJson } from "../system/text-file";
-import { refused, usage } from "../terminal/exit";
+import { EXIT_USAGE, refused, usage } from "../terminal/exit";
 import type { MemberAddress } from "../terminal/parse";
+import { Absent } from "./absent";
 import { identified } from "./identify";
+import { searchFor } from "./search";
 
-export interface Target extends ClusterId {
+export interface Target extends ClusterId, Pick<ClientOptions, "search"> {
 	readonly members: readonly NamedEndpoint[];
 	readonly warn?: Warn;
 	readonly key?: ClientSecret;
@@ -25,6 +29,8 @@ export interface Target extends ClusterId {
 	readonly locate?: (id: number) => Endpoint | undefined;
 }
 
+/** The pause between two searches for a cluster that is not there yet. */
+const AWAIT_MS = 2000;
 /** Tests use another path. */
 const STATE_PATH_VARIABLE = "BALSA_STATE";
 
@@ -43,7 +49,8 @@ export function localTarget(): Target {
 	const state = readState();
 	// A launcher that was killed with -9 leaves its state file behind, and another process may use the ports by now.
 	if (state === undefined || !isAlive(state.pid))
-		throw usage(
+		throw new Absent(
+			EXIT_USAGE,
 			`no cluster runs here: start one with ${START} and wait until it has a leader, or name one with --cluster and --cluster-id`,
 		);
 	return {
@@ -81,7 +88,8 @@ function resolveMembers(members: readonly MemberAddress[], warn: Warn | undefine
 	const resolved =
 		RESOLVED.get(members) ??
 		resolveAll(named, warn).catch((error: Error) => {
-			throw usage(error.message);
+			RESOLVED.delete(members);
+			throw new Absent(EXIT_USAGE, error.message);
 		});
 	RESOLVED.set(members, resolved);
 	return resolved;
@@ -95,18 +103,40 @@ export async function targetOf(options: TargetOptions): Promise<Target> {
 	}
 	if (options.cluster === "mdns") {
 		const { discover } = await import("./mdns");
-		return { ...keyOf(options), ...(await discover(options.clusterId)) };
+		const found = { ...keyOf(options), ...(await discover(options.clusterId)) };
+		return { ...found, search: searchFor(found, []) };
 	}
 	const local = options.clusterId === undefined ? readState() : undefined;
 	if (options.clusterId === undefined && local === undefined)
 		throw usage("--cluster needs --cluster-id, because every datagram names its cluster");
 	const { clusterHigh, clusterLow } = (options.clusterId ?? local) as ClusterId;
-	return identified(options.cluster, {
+	const given = options.cluster;
+	const named = {
 		...(local === undefined ? {} : keyOf(local)),
 		...keyOf(options),
 		clusterHigh,
 		clusterLow,
-		members: await resolveMembers(options.cluster, options.warn),
+		members: await resolveMembers(given, options.warn),
 		...(options.warn === undefined ? {} : { warn: options.warn }),
-	});
+	};
+	const guessed = named.members.filter((_, at) => given[at].isGuessed);
+	return { ...(await identified(given, named)), search: searchFor(named, guessed) };
+}
+
+/**
+ * As `targetOf`, but waits for a cluster that cannot be found yet, and says so once.
+ * @returns undefined if the signal has ended the wait
+ */
+export async function awaitTarget(options: TargetOptions, signal: AbortSignal): Promise<Target | undefined> {
+	for (let tries = 0; !signal.aborted; tries++) {
+		try {
+			const target = await targetOf(options);
+			return signal.aborted ? undefined : target;
+		} catch (error) {
+			if (!(error instanceof Absent)) throw error;
+			if (tries === 0) options.warn?.(`${error.message}. Waiting for the cluster`);
+		}
+		await sleep(AWAIT_MS, undefined, { signal }).catch(() => undefined);
+	}
+	return undefined;
 }

@@ -2,10 +2,11 @@
 import { status } from "@grpc/grpc-js";
 import { U48_MAX } from "../../core/command";
 import { LEASE_NOT_FOUND } from "../../core/reasons";
-import { type Answer, BalsaClient, type ClientOptions } from "../../platform/node/client/client";
+import { type Answer, BalsaClient, type ClientOptions, type StatusAnswer } from "../../platform/node/client/client";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import { addressName, type Endpoint } from "../../platform/node/drivers/network";
+import type { Endpoint } from "../../platform/node/drivers/network";
 import type { Asked } from "../admin/status-problems";
+import { statusAt } from "../connect/identify";
 import { check, etcdFailure } from "./failure";
 import { Feeds } from "./feeds/feeds";
 import { shared } from "./feeds/shared";
@@ -60,7 +61,7 @@ export class Backend {
 		this.#isWritten = isUser;
 		this.feeds = new Feeds(watcher, isUser);
 		this.lines = new Lines(client, this.feeds);
-		this.#writers = new Writers(cluster);
+		this.#writers = new Writers(() => ({ ...cluster, members: client.connection.endpoints }));
 		this.#cluster = cluster;
 		this.#ids = new Set(cluster.members.map(({ id }) => id));
 		this.clusterName = clusterIdText(cluster);
@@ -109,9 +110,9 @@ export class Backend {
 		return Promise.all(ids.map(async (id) => ({ id, status: (await this.client.status(id, timeoutMs)).status })));
 	}
 
-	/** Lets `client` ask a node. @param node as members reach it; this machine reaches an emulated board elsewhere */
-	learn(node: Endpoint): void {
-		this.client.learn(this.#cluster.locate?.(node.id) ?? node);
+	/** Asks a new node. @param node as members reach it; this machine reaches an emulated board elsewhere */
+	statusAt(node: Endpoint, timeoutMs: number): Promise<StatusAnswer> {
+		return statusAt(this.#cluster, this.#cluster.locate?.(node.id) ?? node, timeoutMs);
 	}
 
 	/** The members that the leader named last. */
@@ -121,12 +122,9 @@ export class Backend {
 
 	/** @returns the members that the leader names, or that it named last. `client` can ask each of them */
 	async memberIds(timeoutMs: number): Promise<number[]> {
-		const { membership } = await this.client.members(Math.min(MEMBERS_MS, timeoutMs));
-		if (membership !== undefined) this.#ids = new Set(membership.rows.map(({ id }) => id));
-		for (const { address, id, port } of membership?.rows ?? []) {
-			const isKnown = this.#cluster.members.some((member) => member.id === id);
-			if (!isKnown) this.learn({ id, address: addressName(address), port });
-		}
+		const answer = await this.client.members(Math.min(MEMBERS_MS, timeoutMs));
+		if (answer.membership !== undefined) this.#ids = new Set(answer.membership.rows.map(({ id }) => id));
+		this.client.connection.introduce(answer);
 		return this.knownIds;
 	}
 

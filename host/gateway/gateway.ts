@@ -34,7 +34,7 @@ export interface GatewayOptions {
 	readonly tls?: TlsFiles;
 	/** HOST:PORT of its pages for monitoring (probes.ts); without it, there are none. */
 	readonly listenMetrics?: string;
-	/** URL of an OpenTelemetry collector that gets the ways of writes. */
+	/** URL of an OpenTelemetry collector that gets a trace of each write, as `balsa trace` shows it. */
 	readonly otlpEndpoint?: string | undefined;
 }
 

@@ -25,8 +25,7 @@ async function newcomerAt(backend: Backend, url: string | undefined, timeoutMs: 
 	const { address, port } = await resolveMember({ ...at, id });
 	const place = { id, address: addressNumber(address), port };
 	if (incarnation !== undefined) return { ...place, incarnation, isWitness: false };
-	backend.learn({ id, address, port });
-	const { status: found } = await backend.client.status(id, timeoutMs);
+	const { status: found } = await backend.statusAt({ id, address, port }, timeoutMs);
 	if (found === undefined) throw failureOf(UNREACHABLE);
 	return { ...place, incarnation: found["incarnation"], isWitness: found["witness"] === 1 };
 }

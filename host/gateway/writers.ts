@@ -24,11 +24,12 @@ interface Writer {
 }
 
 export class Writers {
-	readonly #cluster: ClientOptions;
+	readonly #cluster: () => ClientOptions;
 	readonly #writers = new Set<Writer>();
 	#isClosed = false;
 
-	constructor(cluster: ClientOptions) {
+	/** @param cluster gives the present addresses, because a client may be opened long after the start */
+	constructor(cluster: () => ClientOptions) {
 		this.#cluster = cluster;
 	}
 
@@ -74,7 +75,7 @@ export class Writers {
 		const free = writers.find(({ writes }) => writes < WINDOW);
 		if (free !== undefined) return free;
 		if (writers.length < WRITERS_MAX) {
-			const writer = { client: BalsaClient.open(this.#cluster), writes: 0, idle: undefined };
+			const writer = { client: BalsaClient.open(this.#cluster()), writes: 0, idle: undefined };
 			this.#writers.add(writer);
 			return writer;
 		}

@@ -9,26 +9,64 @@ import { NO_ROOM, writeIntegers } from "../../bytes";
 import { Configuration, isVoting, isWitness, NOBODY, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../configuration";
 import type { Limits } from "../../limits";
 import { NO_CALL } from "../../raft/data/proposals";
+import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { BAD_REQUEST } from "../../reasons";
+import { ADDRESS_COLUMNS } from "../../wire/client-messages";
 import { ConfigurationCodec } from "../../wire/configuration";
 
 /** Numbers before the match indexes: the commit index and the last index. */
 const INDICES = 2;
 
+/** Where the node reaches the member in each slot (effects/addresses.ts). */
+export interface AddressBook {
+	readonly raft: Raft;
+	readonly addresses: Float64Array;
+	readonly ports: Float64Array;
+	hasMoved(): boolean;
+}
+
 export class Members {
-	private readonly raft: Raft;
+	readonly addresses: AddressBook;
 	private readonly codec = new ConfigurationCodec();
 	private readonly asked: Configuration;
 	private readonly fields: Float64Array;
 	private readonly row: DataView;
 
-	constructor(raft: Raft, limits: Limits) {
-		this.raft = raft;
+	constructor(addresses: AddressBook, limits: Limits) {
+		this.addresses = addresses;
 		// Room for one member too many, so that the change is refused as MEMBER_LIMIT.
 		this.asked = new Configuration(limits.members + 1);
 		this.fields = new Float64Array(INDICES + limits.members);
 		this.row = new DataView(this.fields.buffer);
+	}
+
+	/** A field would cost a board RAM. */
+	private get raft(): Raft {
+		return this.addresses.raft;
+	}
+
+	/**
+	 * Writes where this node reaches the other members, for core/client/scout.ts, at the start of `target`.
+	 * @returns its bytes, 0 when it does not fit
+	 */
+	writeAddresses(target: Uint8Array, limit: number): number {
+		const { addresses, fields, raft, row } = this;
+		const { configuration, progress } = raft;
+		const isBeating = raft.role === LEADER && !raft.isQuiesced;
+		fields[0] = 0;
+		fields[1] = raft.leader === NOBODY ? 0 : raft.slots.ids[raft.leader];
+		let at = writeIntegers(target, 0, limit, row, 0, 2);
+		for (let slot = 0; slot < configuration.count && at !== NO_ROOM; slot++) {
+			if (slot === raft.self || configuration.ids[slot] === 0) continue;
+			// A sensor would stay awake to look for a dead member.
+			if (isBeating && raft.nowMs - progress.contactMs[slot] > configuration.electionMsMax) continue;
+			fields[0] = configuration.ids[slot];
+			fields[1] = addresses.addresses[slot];
+			fields[2] = addresses.ports[slot];
+			at = writeIntegers(target, at, limit, row, 0, ADDRESS_COLUMNS);
+		}
+		return at === NO_ROOM ? 0 : at;
 	}
 
 	/**

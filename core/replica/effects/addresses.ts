@@ -36,7 +36,7 @@ export class Addresses {
 	readonly unansweredMs: Float64Array;
 	/** How often the node has changed the address that it sends to, since boot. */
 	moves = 0;
-	private readonly raft: Raft;
+	readonly raft: Raft;
 	private readonly trace: Trace;
 	/** By slot: the id of the node that these addresses belong to. */
 	private readonly ids: Uint8Array;
@@ -100,6 +100,13 @@ export class Addresses {
 	/** @returns the endpoint to which the node sends to the member in `slot` */
 	endpoint(slot: number): number {
 		return endpointOf(this.addresses[slot], this.ports[slot]);
+	}
+
+	/** @returns true if the node reaches some member at another address than that in the configuration */
+	hasMoved(): boolean {
+		const { hints } = this;
+		for (let slot = 0; slot < hints.length; slot++) if (this.endpoint(slot) !== hints[slot]) return true;
+		return false;
 	}
 
 	/** Notes that the member in `slot` has answered a HELLO from this address. */

@@ -43,7 +43,9 @@ import {
 	OPERATION_STATUS,
 	OPERATION_WATCH,
 	OPERATION_WRITE,
+	PEERS_ADDRESSES,
 	READ_REQUEST_REVISION,
+	REQUEST_LIMIT,
 	REQUEST_OPERATION,
 } from "../../wire/client-messages";
 import type { Answers } from "../calls/answers";
@@ -155,8 +157,9 @@ export class Guard {
 		if (this.isAdministrator) return true;
 		this.request = bytes;
 		const operation = request.fields[REQUEST_OPERATION];
-		// A client finds the leader with it.
+		// A client finds the leader with these two.
 		if (operation === OPERATION_MEMBERS) return rights !== 0;
+		if (operation === OPERATION_PEERS && request.fields[REQUEST_LIMIT] === PEERS_ADDRESSES) return rights !== 0;
 		// The node applies the command whichever of both operations brings it.
 		if (operation === OPERATION_WRITE || operation === OPERATION_REGISTER)
 			return (rights & MAY_WRITE) !== 0 && this.allowsCommand(request.offset, request.length);

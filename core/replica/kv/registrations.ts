@@ -33,8 +33,10 @@ import {
 	RESPONSE,
 	RESPONSE_OFFER,
 } from "../../wire/client-messages";
+import type { Members } from "../admin/members";
 import type { Answers } from "../calls/answers";
 import { ORIGIN_SILENT } from "../calls/calls";
+import { PAGE_BYTES } from "../calls/responder";
 
 /**
  * A session is idle after so long without a command. By then its client has retried a request whose answer was lost.
@@ -49,6 +51,7 @@ const PRECEDENCE_MS = 3000;
 /** The two ways to go on with a client's write: propose it or refuse it (requests.ts). */
 interface Writes {
 	readonly answers: Answers;
+	readonly members: Members;
 	append(bytes: Uint8Array, offset: number, length: number): void;
 	refuseWrite(reason: number): void;
 }
@@ -202,7 +205,10 @@ export class Registrations {
 		const { answers, raft, store } = this;
 		answers.begin(call, DONE, store.revision, RESPONSE);
 		answers.responder.response.fields[RESPONSE_OFFER] = raft.commitIndex;
-		answers.end(call, answers.responder.page, 0, 0);
+		// A sensor gets an offer at each waking, so it learns of new addresses without a datagram of its own.
+		const { members } = this.writes;
+		const { page } = answers.responder;
+		answers.end(call, page, 0, members.addresses.hasMoved() ? members.writeAddresses(page, PAGE_BYTES) : 0);
 	}
 
 	/**

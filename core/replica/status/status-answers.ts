@@ -10,6 +10,7 @@ import {
 	OPERATION_METRICS,
 	OPERATION_RECORDS,
 	OPERATION_STATUS,
+	PEERS_ADDRESSES,
 	REQUEST,
 	REQUEST_LIMIT,
 	REQUEST_OPERATION,
@@ -62,6 +63,8 @@ export class StatusAnswers {
 			end = writeMetrics(status, this.recorder, responder);
 		} else if (operation === OPERATION_RECORDS) {
 			end = writeRecords(status, this.recorder, responder, responder.request.fields[REQUEST_LIMIT]);
+		} else if (status.source !== null && responder.request.fields[REQUEST_LIMIT] === PEERS_ADDRESSES) {
+			end = status.source.requests.members.writeAddresses(page, PAGE_BYTES);
 		} else if (status.source !== null) {
 			end = peers.write(status.source.raft, status.sealed, page, PAGE_BYTES);
 		}

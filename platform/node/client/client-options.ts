@@ -20,6 +20,11 @@ export interface ClientOptions extends ClusterId {
 	 * These are the ones that members use for each other, so they must work from here too.
 	 */
 	readonly locate?: (id: number) => Endpoint | undefined;
+	/**
+	 * Looks for members while none answers, until the signal. A client that has it also refreshes its addresses while idle.
+	 * @internal
+	 */
+	readonly search?: (found: (member: Endpoint) => void, signal: AbortSignal) => Promise<void>;
 	/** Gets problems that fail no call, such as a host name that stops resolving. By default `process.emitWarning`. */
 	readonly warn?: Warn | undefined;
 }
@@ -48,7 +53,7 @@ function keyOf(key: ClientSecret): ClientSecret {
  */
 export async function resolveOptions(options: ClientOptions): Promise<ClientOptions> {
 	checkType(options, "options", "object");
-	const { key, locate, timeoutMs, warn } = options;
+	const { key, locate, search, timeoutMs, warn } = options;
 	checkType(options.members, "members", "array");
 	if (locate) checkType(locate, "locate", "function");
 	if (warn) checkType(warn, "warn", "function");
@@ -60,6 +65,7 @@ export async function resolveOptions(options: ClientOptions): Promise<ClientOpti
 		key: key === undefined ? undefined : keyOf(key),
 		...(timeoutMs === undefined || timeoutMs === null ? {} : { timeoutMs: timeoutOf(timeoutMs) }),
 		...(locate ? { locate } : {}),
+		...(typeof search === "function" ? { search } : {}),
 		warn: warn || undefined,
 		members: await resolveAll(members, warn || undefined).catch((error: Error) => {
 			throw new Error(`no address among members: ${error.message}`);

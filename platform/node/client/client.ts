@@ -91,13 +91,17 @@ function resultAs<Name extends string>(name: Name): (call: Call | undefined) => 
 export class BalsaClient {
 	/** For locks, elections and other recipes: `new Lock(client.driver, "printer")` (docs/recipes.md). */
 	readonly driver: RecipeDriver;
-	readonly #connection: Connection;
+	/**
+	 * For Balsa's own programs, which need the addresses that the client has learned.
+	 * @internal
+	 */
+	readonly connection: Connection;
 	readonly #members: readonly Endpoint[];
 
 	/** Use `BalsaClient.open`. */
 	private constructor(connection: Connection, members: readonly Endpoint[]) {
 		this.driver = new RecipeDriver(connection);
-		this.#connection = connection;
+		this.connection = connection;
 		this.#members = members;
 	}
 
@@ -112,7 +116,7 @@ export class BalsaClient {
 
 	/** Opens the session now. Otherwise the first write opens it. */
 	async register(timeoutMs?: number): Promise<Answer> {
-		return this.#connection.call(timeoutMs, (client, call) => client.register(call));
+		return this.connection.call(timeoutMs, (client, call) => client.register(call));
 	}
 
 	/**
@@ -121,7 +125,7 @@ export class BalsaClient {
 	 */
 	async put(key: Data, value: Data, timeoutMs?: number, lease = 0): Promise<Answer> {
 		const [name, content] = [bytesOf(key), bytesOf(value, "value")];
-		return this.#connection.call(timeoutMs, (client, call) =>
+		return this.connection.call(timeoutMs, (client, call) =>
 			client.put(call, name, 0, name.length, content, 0, content.length, wholeOf(lease, "lease")),
 		);
 	}
@@ -129,13 +133,13 @@ export class BalsaClient {
 	/** Deletes a key. */
 	async delete(key: Data, timeoutMs?: number): Promise<Answer> {
 		const name = bytesOf(key);
-		return this.#connection.call(timeoutMs, (client, call) => client.delete(call, name, 0, name.length));
+		return this.connection.call(timeoutMs, (client, call) => client.delete(call, name, 0, name.length));
 	}
 
 	/** Deletes the keys from `from` to `to` exclusive (empty: no end), in one revision. `withPrefix` gives both bounds. */
 	async deleteRange(from: Data, to: Data, timeoutMs?: number): Promise<CountAnswer> {
 		const [first, end] = [bytesOf(from, "from"), bytesOf(to, "to")].map((key) => (key.length === 0 ? NO_END : key));
-		return this.#connection.call(
+		return this.connection.call(
 			timeoutMs,
 			(client, call) => deleteRange(client, call, first, 0, first.length, end, 0, end.length),
 			countOf,
@@ -148,7 +152,7 @@ export class BalsaClient {
 	 */
 	async compareAndPut(key: Data, expected: number, value: Data, timeoutMs?: number): Promise<Answer> {
 		const [name, content] = [bytesOf(key), bytesOf(value, "value")];
-		return this.#connection.call(timeoutMs, (client, call) =>
+		return this.connection.call(timeoutMs, (client, call) =>
 			client.compareAndPut(call, wholeOf(expected, "expected"), name, 0, name.length, content, 0, content.length),
 		);
 	}
@@ -163,7 +167,7 @@ export class BalsaClient {
 		elses: readonly Operation[] = [],
 		timeoutMs?: number,
 	): Promise<TransactionAnswer> {
-		return transact(this.#connection, comparisons, thens, elses, timeoutMs);
+		return transact(this.connection, comparisons, thens, elses, timeoutMs);
 	}
 
 	/**
@@ -172,17 +176,17 @@ export class BalsaClient {
 	 * @param isolation SERIALIZABLE or SNAPSHOT_ISOLATION (core/client/optimistic.ts)
 	 */
 	async optimistic<Result>(isolation: number, task: Task<Result>, timeoutMs?: number): Promise<TaskAnswer<Result>> {
-		return attempt(this.#connection, isolation, task, timeoutMs);
+		return attempt(this.connection, isolation, task, timeoutMs);
 	}
 
 	/** Forgets the history before a revision, which can still be read. */
 	async compact(revision: number, timeoutMs?: number): Promise<Answer> {
-		return this.#connection.call(timeoutMs, (client, call) => compact(client, call, wholeOf(revision, "revision")));
+		return this.connection.call(timeoutMs, (client, call) => compact(client, call, wholeOf(revision, "revision")));
 	}
 
 	/** Begins a lease. The answer carries its id as `lease`. */
 	async grant(seconds: number, timeoutMs?: number): Promise<Answer> {
-		return this.#connection.call(
+		return this.connection.call(
 			timeoutMs,
 			(client, call) => grant(client, call, wholeOf(seconds, "seconds", 1, U32_MAX)),
 			resultAs("lease"),
@@ -191,22 +195,22 @@ export class BalsaClient {
 
 	/** Gives a lease its full time again. The answer says until when the caller may rely on it. */
 	async keepAlive(lease: number, timeoutMs?: number): Promise<KeepAliveAnswer> {
-		return keepLeaseAlive(this.#connection, lease, timeoutMs);
+		return keepLeaseAlive(this.connection, lease, timeoutMs);
 	}
 
 	/** Reads how long a lease still lives, and its keys. */
 	async timeToLive(lease: number, timeoutMs?: number): Promise<LeaseAnswer> {
-		return readLease(this.#connection, lease, timeoutMs);
+		return readLease(this.connection, lease, timeoutMs);
 	}
 
 	/** Reads all leases and how long each still lives. */
 	async leases(timeoutMs?: number): Promise<LeasesAnswer> {
-		return readLeases(this.#connection, timeoutMs);
+		return readLeases(this.connection, timeoutMs);
 	}
 
 	/** Ends a lease and deletes its keys. */
 	async revoke(lease: number, timeoutMs?: number): Promise<CountAnswer> {
-		return this.#connection.call(timeoutMs, (client, call) => revoke(client, call, wholeOf(lease, "lease")), countOf);
+		return this.connection.call(timeoutMs, (client, call) => revoke(client, call, wholeOf(lease, "lease")), countOf);
 	}
 
 	/**
@@ -215,7 +219,7 @@ export class BalsaClient {
 	 */
 	async propose(command: Data, timeoutMs?: number): Promise<Answer> {
 		const bytes = bytesOf(command, "command");
-		return this.#connection.call(timeoutMs, (client, call) => propose(client, call, bytes, 0, bytes.length));
+		return this.connection.call(timeoutMs, (client, call) => propose(client, call, bytes, 0, bytes.length));
 	}
 
 	/** Reads a key, linearizably. */
@@ -226,7 +230,7 @@ export class BalsaClient {
 	/** Reads a key as it was at a revision, 0 for the latest. */
 	async getAt(key: Data, revision: number, timeoutMs?: number): Promise<Answer> {
 		const name = bytesOf(key);
-		return this.#connection.call(timeoutMs, (client, call) =>
+		return this.connection.call(timeoutMs, (client, call) =>
 			client.get(call, name, 0, name.length, wholeOf(revision ?? 0, "revision")),
 		);
 	}
@@ -238,7 +242,7 @@ export class BalsaClient {
 	 */
 	async getFrom(member: number, how: number, key: Data, notBefore: number, timeoutMs?: number): Promise<Answer> {
 		const name = bytesOf(key);
-		return this.#connection.call(timeoutMs, (client, call) => {
+		return this.connection.call(timeoutMs, (client, call) => {
 			const [way, least] = [wholeOf(how ?? 0, "how", 0, LOCAL), wholeOf(notBefore ?? 0, "notBefore")];
 			return getFrom(client, call, memberOf(member), way, least, name, 0, name.length);
 		});
@@ -246,7 +250,7 @@ export class BalsaClient {
 
 	/** Asks the leader to hand over. @param target id of the next leader, 0 for any member */
 	async transfer(target: number, timeoutMs?: number): Promise<Answer> {
-		return this.#connection.call(timeoutMs, (client, call) =>
+		return this.connection.call(timeoutMs, (client, call) =>
 			transfer(client, call, wholeOf(target, "target", 0, 0xffff)),
 		);
 	}
@@ -256,7 +260,7 @@ export class BalsaClient {
 		const asked = await this.status(member, timeoutMs);
 		if (asked.status === undefined) return asked;
 		const order = nextDrainOrder(asked.status["drainOrder"], isDraining);
-		return this.#connection.call(timeoutMs, (client, call) => drain(client, call, memberOf(member), order));
+		return this.connection.call(timeoutMs, (client, call) => drain(client, call, memberOf(member), order));
 	}
 
 	/**
@@ -265,7 +269,7 @@ export class BalsaClient {
 	 */
 	async changeKeys(member: number, step: number, secret: Secret, timeoutMs?: number): Promise<Answer> {
 		checkType(secret, "secret", "object");
-		return this.#connection.call(timeoutMs, (client, call) => {
+		return this.connection.call(timeoutMs, (client, call) => {
 			const which = wholeOf(step, "step", 0, 0xffff);
 			const id = Uint8Array.of(wholeOf(secret.id, "secret.id", 0, 255));
 			const bytes = which === KEYS_ADD ? Buffer.concat([id, bytesOf(secret.bytes, "secret.bytes")]) : id;
@@ -275,12 +279,12 @@ export class BalsaClient {
 
 	/** Gives a member one step of an update of its firmware. `balsa update` takes all steps (docs/update.md). */
 	async update(member: number, order: FirmwareOrder, timeoutMs?: number): Promise<FirmwareAnswer> {
-		return orderFirmware(this.#connection, member, order, timeoutMs);
+		return orderFirmware(this.connection, member, order, timeoutMs);
 	}
 
 	/** Asks the leader for the members. */
 	async members(timeoutMs?: number): Promise<MembersAnswer> {
-		return this.#connection.call(timeoutMs, (client, call) => members(client, call), membersOf);
+		return this.connection.call(timeoutMs, (client, call) => members(client, call), membersOf);
 	}
 
 	/**
@@ -291,17 +295,17 @@ export class BalsaClient {
 		if (!ArrayBuffer.isView(next?.ids)) throw new TypeError("next must be a Configuration");
 		const bytes = new Uint8Array(LIMITS.requestBytes);
 		const length = new MembersPage(0).write(bytes, next);
-		return this.#connection.call(timeoutMs, (client, call) => change(client, call, bytes, 0, length), membersOf);
+		return this.connection.call(timeoutMs, (client, call) => change(client, call, bytes, 0, length), membersOf);
 	}
 
 	/** Adds a member that the client may ask, or changes its address. If there is no room, the client ignores the member. */
 	learn(member: Endpoint): void {
-		this.#connection.learn(member);
+		this.connection.learn(member);
 	}
 
 	/** Reads one page of the keys from `from` to `to` exclusive (empty: no end). @param options as for `range` */
 	async rangePage(from: Data, to: Data, options: RangeOptions | number = {}, timeoutMs?: number): Promise<RangeAnswer> {
-		return readPage(this.#connection, bytesOf(from, "from"), bytesOf(to, "to"), rangeOptions(options), timeoutMs);
+		return readPage(this.connection, bytesOf(from, "from"), bytesOf(to, "to"), rangeOptions(options), timeoutMs);
 	}
 
 	/**
@@ -311,17 +315,17 @@ export class BalsaClient {
 	 * @param options a number is the limit
 	 */
 	async range(from: Data, to: Data, options: RangeOptions | number = {}, timeoutMs?: number): Promise<RangeAnswer> {
-		return readRange(this.#connection, bytesOf(from, "from"), bytesOf(to, "to"), rangeOptions(options), timeoutMs);
+		return readRange(this.connection, bytesOf(from, "from"), bytesOf(to, "to"), rangeOptions(options), timeoutMs);
 	}
 
 	/** Counts the keys from `from` to `to` exclusive (empty: no end). @param revision as for `getAt` */
 	async count(from: Data, to: Data, revision = 0, timeoutMs?: number): Promise<CountAnswer> {
-		return countRange(this.#connection, bytesOf(from, "from"), bytesOf(to, "to"), revision ?? 0, timeoutMs);
+		return countRange(this.connection, bytesOf(from, "from"), bytesOf(to, "to"), revision ?? 0, timeoutMs);
 	}
 
 	/** Asks a member for its status. @param member its id */
 	async status(member: number, timeoutMs?: number): Promise<StatusAnswer> {
-		return this.#connection.call(
+		return this.connection.call(
 			timeoutMs,
 			(client, call) => client.status(call, memberOf(member)),
 			(call) => (call?.reason === DONE ? { status: statusOf(call) } : {}),
@@ -335,7 +339,7 @@ export class BalsaClient {
 
 	/** Asks a member for its status and its metrics, in one datagram. @returns undefined if it does not answer */
 	async metrics(member: number, timeoutMs?: number): Promise<NodeMetrics | undefined> {
-		return readMetrics(this.#connection, member, timeoutMs);
+		return readMetrics(this.connection, member, timeoutMs);
 	}
 
 	/**
@@ -353,12 +357,12 @@ export class BalsaClient {
 	 * @returns undefined if the member does not answer, or keeps no records
 	 */
 	async records(member: number, ring: number, since?: RingPosition, timeoutMs?: number): Promise<Ring | undefined> {
-		return readRing(this.#connection, member, ring, since, timeoutMs);
+		return readRing(this.connection, member, ring, since, timeoutMs);
 	}
 
 	/** Asks a member what it knows of the others. Only a leader knows their progress. */
 	async peers(member: number, timeoutMs?: number): Promise<PeersAnswer> {
-		return this.#connection.call(
+		return this.connection.call(
 			timeoutMs,
 			(client, call) => peers(client, call, memberOf(member)),
 			(call) => ({ peers: call?.reason === DONE ? peersOf(call) : [] }),
@@ -371,16 +375,16 @@ export class BalsaClient {
 	 * @throws WatchFailure while it is read, if the history no longer reaches the wanted revision
 	 */
 	watch(from: Data, to?: Data, options: WatchOptions = {}): AsyncGenerator<Revision, void> {
-		return watchRange(this.#connection, from, to, options);
+		return watchRange(this.connection, from, to, options);
 	}
 
 	/** Closes the session, if there is one. This frees its row in the cluster's table at once. */
 	async closeSession(timeoutMs?: number): Promise<Answer> {
-		return this.#connection.call(timeoutMs, (client, call) => client.close(call));
+		return this.connection.call(timeoutMs, (client, call) => client.close(call));
 	}
 
 	/** Closes the socket. Calls under way end as if they had timed out. */
 	destroy(): void {
-		this.#connection.destroy();
+		this.connection.destroy();
 	}
 }

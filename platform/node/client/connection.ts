@@ -7,6 +7,7 @@ import { membersOfAny } from "../../../core/client/administration";
 import type { Call } from "../../../core/client/call";
 import { Client } from "../../../core/client/client";
 import type { ClientLimits } from "../../../core/client/limits";
+import { Scout, type ScoutDriver } from "../../../core/client/scout";
 import type { Watch } from "../../../core/client/watch";
 import { WINDOW } from "../../../core/command";
 import { DATAGRAM_BYTES } from "../../../core/limits";
@@ -22,7 +23,7 @@ import { NodeEntropy } from "../drivers/entropy";
 import { endpointOf, hasAddress, type NamedEndpoint, Names, WARN, type Warn } from "../drivers/names";
 import { addressName, addressNumber, directSocket, type Endpoint } from "../drivers/network";
 import type { ClientSecret } from "../files/secret-file";
-import { type Answer, answerOf, badRequest, membersOf, refusal } from "./answers";
+import { type Answer, answerOf, badRequest, type MembersAnswer, membersOf, refusal } from "./answers";
 import { Burst } from "./burst";
 import type { ClientOptions } from "./client-options";
 
@@ -35,6 +36,9 @@ export const LIMITS: ClientLimits = Object.freeze({
 });
 /** Timeout of the request that asks for the address of an unknown leader. */
 const MEET_MS = 1000;
+/** When a client that follows the cluster first asks for the addresses, which is after most commands have ended. */
+const FIRST_REFRESH_MS = 500;
+const REFRESH_MS = 2000;
 /** A timer stands still while the host sleeps. So none is longer than this, and the client soon notices that it woke. */
 export const TIMER_MS_MAX = 200;
 /** The port of a member whose host name has no address. The client sends nothing there. */
@@ -66,7 +70,7 @@ export class Connection {
 	readonly #seal: ClientSeal | undefined;
 	readonly #members: readonly Endpoint[];
 	readonly #waiting = new Map<number, (call: Call) => void>();
-	readonly #defaultTimeoutMs: number;
+	readonly defaultTimeoutMs: number;
 	readonly #burst: Burst;
 	// Node.js reads its sockets between a timer and an immediate.
 	readonly #alarm = new Alarm(() => setImmediate(() => this.#input(() => this.#burst.release())));
@@ -77,6 +81,11 @@ export class Connection {
 	#isOpen = true;
 	readonly #locate: ClientOptions["locate"];
 	#isLearning = false;
+	/** undefined with `locate`, which knows better than the members. */
+	readonly #scout: Scout | undefined;
+	readonly #search: ClientOptions["search"];
+	/** Ends the search that is under way. */
+	#searching: AbortController | undefined;
 	readonly #names: Names;
 	/** Gets problems that fail no call. */
 	readonly warn: Warn;
@@ -102,12 +111,27 @@ export class Connection {
 		this.warn = options.warn ?? WARN;
 		this.#names = new Names((member) => this.#setAddress(member), this.warn);
 		for (const member of options.members) this.learn(member);
-		this.#defaultTimeoutMs = options.timeoutMs ?? this.#client.timeoutMs;
+		this.defaultTimeoutMs = options.timeoutMs ?? this.#client.timeoutMs;
 		this.#socket = socket;
 		this.#seal = options.key === undefined ? undefined : sealOf(options, options.key);
 		socket.on("message", (datagram, { address, port }) => this.#hear(datagram, address, port));
 		// Ignore errors: a datagram that could not be sent is lost like any other, and the client sends it again.
 		socket.on("error", () => {});
+		this.#search = options.search;
+		this.#scout = options.locate === undefined ? this.#newScout() : undefined;
+		if (options.search !== undefined) this.#alarm.set(FIRST_REFRESH_MS);
+	}
+
+	#newScout(): Scout {
+		const driver: ScoutDriver = {
+			sendTo: (address, port, length) => this.#send(copyOf(this.#client.datagram, length), addressName(address), port),
+			found: (id, address, port) => {
+				if (this.#makeRoom(id)) this.#client.members.set(id, address, port);
+			},
+			lost: () => void this.#searchMembers(),
+		};
+		if (this.#search === undefined) return new Scout(this.#client, driver, Infinity, Infinity);
+		return new Scout(this.#client, driver, this.now() + FIRST_REFRESH_MS, REFRESH_MS);
 	}
 
 	/**
@@ -150,6 +174,44 @@ export class Connection {
 		this.#names.set(member);
 	}
 
+	/** The members that the client can ask, at their present addresses. */
+	get endpoints(): NamedEndpoint[] {
+		const { addresses, count, ids, ports } = this.#client.members;
+		return Array.from(ids.subarray(0, count), (id, at) => {
+			const named = this.#names.members.find((member) => member.id === id);
+			if (named !== undefined && ports[at] === NO_PORT) return named;
+			return { ...named, id, address: addressName(addresses[at]), port: ports[at] };
+		});
+	}
+
+	/**
+	 * Lets the client ask all members of a configuration. Its addresses may be old, or may not work from here. So for a
+	 * member that the client knows, they are only rumours.
+	 */
+	introduce({ member: reporter, membership }: MembersAnswer): void {
+		const latest = new Map(membership?.rows.map((row) => [row.id, row]));
+		this.#input(() => {
+			for (const { address, id, port } of latest.values()) {
+				const isGiven = this.#members.some((member) => member.id === id);
+				const located = isGiven ? undefined : this.#locate?.(id);
+				if (located !== undefined) this.learn(located);
+				else if (this.#client.members.placeOf(id) >= 0) this.#scout?.report(reporter, id, address, port);
+				else if (address !== 0) this.learn({ id, address: addressName(address), port });
+			}
+		});
+	}
+
+	/** Looks for members when none answers. They may also be back at the addresses that the client was given. */
+	async #searchMembers(): Promise<void> {
+		const rumour = ({ address, id, port }: Endpoint) => this.#scout?.rumour(id, addressNumber(address), port);
+		for (const member of this.#names.members) rumour(member);
+		if (this.#search === undefined || this.#searching !== undefined) return;
+		this.#searching = new AbortController();
+		// A search fails while this machine has no network. The scout's next round begins another.
+		await this.#search((member) => this.#input(() => rumour(member)), this.#searching.signal).catch(() => undefined);
+		this.#searching = undefined;
+	}
+
 	#setAddress(member: Endpoint): void {
 		this.#client.members.set(member.id, addressNumber(member.address), hasAddress(member) ? member.port : NO_PORT);
 	}
@@ -179,6 +241,7 @@ export class Connection {
 		this.#drain();
 		this.#alarm.clear();
 		this.#names.clear();
+		this.#searching?.abort();
 		this.#socket.close();
 	}
 
@@ -221,7 +284,7 @@ export class Connection {
 	/** @returns the answer if the call is refused at once */
 	#begin(timeoutMs: number | undefined, verb: Verb, call: number): Answer | undefined {
 		try {
-			this.#client.timeoutMs = timeoutOf(timeoutMs ?? this.#defaultTimeoutMs);
+			this.#client.timeoutMs = timeoutOf(timeoutMs ?? this.defaultTimeoutMs);
 			const reason = verb(this.#client, call);
 			return reason === DONE ? undefined : refusal(reason);
 		} catch (error) {
@@ -257,7 +320,8 @@ export class Connection {
 		if (length <= 0) return;
 		const client = this.#client;
 		client.tick(Math.max(client.attempts.nowMs, Math.min(this.now(), client.nextDeadlineMs() - 1)));
-		client.receive(datagram, length);
+		if (this.#scout === undefined) client.receive(datagram, length);
+		else this.#scout.receive(datagram, length, addressNumber(address), port);
 		this.#burst.received();
 		this.#drain();
 	}
@@ -284,6 +348,7 @@ export class Connection {
 
 	#drain(): void {
 		const client = this.#client;
+		if (this.#isOpen) this.#scout?.turn();
 		for (let call = client.attempts.nextDue(); call !== null; call = client.attempts.nextDue()) {
 			if (call.silent !== 0) this.#doubt(call.silent);
 			client.nextDatagram();
@@ -305,6 +370,7 @@ export class Connection {
 		if (client.leader.stranger !== 0 && this.#isOpen) void this.#meet(client.leader.stranger);
 		const waitMs = client.nextDeadlineMs() - this.now();
 		if (this.#isOpen && waitMs < Infinity) this.#alarm.set(Math.max(0, Math.min(waitMs, TIMER_MS_MAX)));
+		if (this.#isOpen && this.#scout !== undefined) this.#alarm.set(Math.max(0, this.#scout.dueMs - this.now()));
 	}
 
 	/**
@@ -332,10 +398,7 @@ export class Connection {
 		if (this.#locate !== undefined) return this.#ask(this.#locate, stranger);
 		this.#isLearning = true;
 		try {
-			const { membership } = await this.call(MEET_MS, membersOfAny, membersOf);
-			for (const { address, id, port } of membership?.rows ?? [])
-				if (address !== 0 && !this.#members.some((member) => member.id === id))
-					this.learn({ id, address: addressName(address), port });
+			this.introduce(await this.call(MEET_MS, membersOfAny, membersOf));
 		} catch {
 			// The page does not decode. The next answer that names an unknown leader makes the client ask again.
 		} finally {

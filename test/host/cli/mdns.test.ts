@@ -34,7 +34,8 @@ describe("--cluster mdns", () => {
 	it("finds the members and the id of the only cluster", async () => {
 		benches = [new Bench(3).form()];
 		const members = [1, 2, 3].map((id) => ({ id, address: "127.0.0.1", port: 7000 }));
-		assert.deepEqual(await targetOf({ cluster: "mdns" }), { ...clusterId(CLUSTER), members });
+		const { search: _, ...target } = await targetOf({ cluster: "mdns" });
+		assert.deepEqual(target, { ...clusterId(CLUSTER), members });
 	});
 
 	it("does not guess among two clusters", async () => {

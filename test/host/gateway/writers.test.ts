@@ -35,7 +35,7 @@ describe("writes at the gateway", () => {
 
 	it("share four sessions, however many are under way", async () => {
 		const served = await ServedCluster.start();
-		const writers = new Writers(served.target);
+		const writers = new Writers(() => served.target);
 		try {
 			const put = (at: number) => writers.use((client) => client.put("key", `${at}`));
 			const answers = await Promise.all(Array.from({ length: 2 * CLIENTS }, (_, at) => put(at)));
