@@ -29,6 +29,7 @@ export const SIMULATED: Readonly<Record<string, string>> = Object.freeze({
 
 /** A module of its own, so that the devices are connected before the top level of the program runs. */
 const DEVICES = "./connect-devices";
+const JOB_PINS = "balsa:job-pins";
 
 /** What every program may import. */
 export const BOARD_MODULES: readonly string[] = Object.keys({ ...PROVIDED, ...SIMULATED });
@@ -46,7 +47,8 @@ export function devicesOf(mainFile: string): string | undefined {
 /** @returns the text of a module that connects the devices, evaluates the program, and has its default export as `main` */
 export function bootOf(mainFile: string): string {
 	const devices = devicesOf(mainFile) === undefined ? "" : `import ${JSON.stringify(DEVICES)};`;
-	return `${devices} import * as program from ${JSON.stringify(`./${basename(mainFile)}`)};
+	const jobPins = targetIn(dirname(mainFile)) === undefined ? "" : `import "${JOB_PINS}";`;
+	return `${jobPins}${devices} import * as program from ${JSON.stringify(`./${basename(mainFile)}`)};
 		const { default: main } = { ...program };`;
 }
 
@@ -61,6 +63,7 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 		setup(builder) {
 			builder.onResolve({ filter: /./ }, ({ importer, path }) => {
 				if (path === join(hardware, "globals")) return simulated("globals");
+				if (path === JOB_PINS) return { ...simulated("job-pins"), sideEffects: true };
 				if (path === DEVICES) return { namespace: "devices", path };
 				if (dirname(importer) === hardware)
 					return path === "./wiring" ? { namespace, path, sideEffects: false } : simulated(path);

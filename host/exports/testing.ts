@@ -9,4 +9,5 @@ export type { Connections, I2CDevice, SerialDevice } from "../../platform/hardwa
 export type { Board, Link } from "../testing/board";
 export { Boards, type BoardsOptions, type Rule } from "../testing/boards";
 export type { ClientsOptions } from "../testing/clients";
+export type { FaultReport } from "../testing/faults/report";
 export { type FaultOptions, RuleBroken, tryFaults } from "../testing/faults/try-faults";

@@ -2,6 +2,7 @@
 import type { Cluster } from "../../core/application/cluster";
 import { checkOptions } from "../../core/application/data";
 import type { Runtime } from "../../core/application/runtime";
+import type { Member } from "../../core/replica/member";
 import type { Supervisor } from "../../firmware/application/supervisor";
 import { SimulatedOutputs } from "../../platform/hardware/outputs";
 import { type Connections, type I2CDevice, type SerialDevice, Wiring } from "../../platform/hardware/wiring";
@@ -15,6 +16,8 @@ import { Flash } from "./language/preloading";
 import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
 import { type Observer, observed, observedRecipes } from "./observed";
 import type { Program } from "./program";
+import { Monitor } from "./usage/monitor";
+import type { Usage } from "./usage/usage";
 
 const LINES_MAX = 1000;
 /** The clock advances by a millisecond after this many readings in one turn, so that a busy-wait loop ends. */
@@ -36,6 +39,11 @@ export interface Link {
 export interface Bench {
 	readonly profile: LibraryName;
 	readonly program: Program;
+	/** The memory that a chip leaves to the program. */
+	readonly freeBytes: number;
+	/** True if the clock begins in 1970 at power-on, as on a chip. */
+	readonly isClockUnset: boolean;
+	readonly usage: Usage;
 	readonly modules: readonly (readonly [name: string, make: (board: Board) => unknown])[];
 	readonly links: Map<Board | null, Link>;
 	/** By pin: the level of a job's output while nothing drives it. Boards with one program are taken to be wired alike. */
@@ -83,6 +91,9 @@ export class Board implements Connections {
 	#flash = new Flash();
 	/** Starts the program; null once it has. */
 	#begin: (() => void) | null = null;
+	#monitor: Monitor | null = null;
+	#poweredMs = 0;
+	#blockedMs = 0;
 	#readings = 0;
 	#partLine = "";
 	#startsTrial = false;
@@ -99,6 +110,13 @@ export class Board implements Connections {
 			ticks: () => bench.ticks + this.#readClock().uptimeMs,
 			dateMs: () => bench.startMs + this.#readClock().turnMs,
 			isOnline: () => chip.isOnline,
+			unsetMs: () => this.#readClock().turnMs + (bench.isClockUnset ? -this.#poweredMs : bench.startMs),
+			onClock: (use) => (bench.usage.clock[use] = true),
+			blockedMs: () => this.#blockedMs,
+			onWarning: (explanation) => {
+				this.#print(`warning: ${explanation}\n`);
+				bench.usage.warn(explanation);
+			},
 			onOutput: (pin, level) => this.#write(pin, level),
 			onJobOutput: (pin, offLevel) => bench.restLevels.set(pin, offLevel),
 			onMistake: (explanation) => bench.onCrash(new Error(`board ${id}: ${explanation}`)),
@@ -137,6 +155,21 @@ export class Board implements Connections {
 	inside<Result>(act: (runtime: Runtime) => Result): Result {
 		const Own = libraryOf(this.#bench.profile)["default"] as typeof Cluster;
 		return on(this.#boot, () => act(Own.runtimeOf(this.#boot.globals["balsa"] as Cluster, "the test", false)));
+	}
+
+	/** @internal */
+	get program(): Program {
+		return this.#bench.program;
+	}
+
+	/** @internal */
+	get monitor(): Monitor | null {
+		return this.isOn ? this.#monitor : null;
+	}
+
+	/** @internal */
+	get member(): Member | null {
+		return this.isOn && this.#boot.globals["balsa"] ? this.inside(({ host }) => host.node?.member ?? null) : null;
 	}
 
 	/**
@@ -252,6 +285,7 @@ export class Board implements Connections {
 	 */
 	powerOn(options: { readonly isOnTrial?: boolean } = {}): void {
 		this.#startsTrial = options.isOnTrial === true;
+		this.#poweredMs = this.#bench.nowMs();
 		this.chip.writesLeft = Infinity;
 		this.chip.boot();
 	}
@@ -274,6 +308,7 @@ export class Board implements Connections {
 		enter(this.#boot);
 		if (this.#writes.length > 0) this.#showWrites();
 		this.#readings = 0;
+		if (this.#bench.nowMs() < this.chip.busyUntilMs) this.#blockedMs += TICK_MS;
 		try {
 			if (!this.chip.run()) return false;
 		} catch (thrown) {
@@ -295,6 +330,7 @@ export class Board implements Connections {
 	}
 
 	#write(pin: number, level: number): void {
+		this.#bench.usage.noteOutput(pin, level);
 		this.#writes.push({ dueMs: this.chip.turnMs, pin, level });
 		this.#showWrites();
 	}
@@ -326,12 +362,17 @@ export class Board implements Connections {
 		this.chip.outputs = new SimulatedOutputs(this.#wiring, () => this.chip.uptimeMs);
 		enter(this.#boot);
 		const provided = this.#provided(modules["config"], flash);
-		const scope = boardScope(random, { trace: (...texts: unknown[]) => this.#print(texts.join("")), $flash: flash });
+		const scope = boardScope(random, {
+			trace: (...texts: unknown[]) => this.#print(texts.join("")),
+			$flash: flash,
+			$probe: this.#monitor,
+		});
 		const Own = libraryOf(profile)["default"] as { new (): Cluster; supervisor(): Supervisor };
 		const supervisor = Own.supervisor();
 		// The test learns of a failure first, and the supervisor in the next turn of this board.
 		const passOn = (thrown: unknown) => new Promise<never>((_, reject) => timers.set(() => reject(thrown)));
 		const onEnd = (reason: unknown) => {
+			this.#bench.usage.noteLeft(reason, "the main function");
 			this.#bench.onThrown("nobody has caught", reason);
 			return passOn(reason);
 		};
@@ -352,16 +393,20 @@ export class Board implements Connections {
 	#provided(config: unknown, flash: Flash): Record<string, Record<string, unknown>> {
 		const bench = this.#bench;
 		const library = libraryOf(bench.profile);
+		const standIns = bench.modules.map(([name, make]) => [name, { default: make(this) }]);
+		this.#monitor = new Monitor(bench, this.chip.timers, flash, standIns);
 		const observer: Observer = {
 			onMake: () => flash.refuse("new Cluster"),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
 			onLead: (name, leaseMs) => {
+				if (leaseMs > 0) bench.usage.noteStart(name, this.id);
 				if (leaseMs > 0) this.#jobs.set(name, leaseMs);
 				else this.#jobs.delete(name);
 				bench.onEvent(this, `${leaseMs > 0 ? "onStart" : "onStop"} of ${name}`);
 			},
 			onWrite: (call, outcome) => {
 				if (outcome !== "") bench.onEvent(this, `${call}: ${outcome}`);
+				bench.usage.noteWrite(outcome);
 				bench.onWrite(this, outcome);
 			},
 		};
@@ -369,9 +414,9 @@ export class Board implements Connections {
 			balsa: { default: observed(library["default"] as never, observer), ClusterError: library["ClusterError"] },
 			"balsa/recipes": observedRecipes(library as never, observer),
 			"mc/config": { default: config },
-			timer: { default: flash.guarded(this.chip.timers, "a timer") },
+			timer: { default: flash.guarded(this.#monitor.timers, "a timer") },
 			"./wiring": { default: flash.guarded(this.#wiring, "pins, buses or the clock") },
-			...Object.fromEntries(bench.modules.map(([name, make]) => [name, { default: make(this) }])),
+			...Object.fromEntries(standIns),
 		};
 	}
 

@@ -1,9 +1,11 @@
 /** Simulated ESP32 boards that run one application, with the real firmware. The same seed gives the same run. */
+import { dirname } from "node:path";
 import { inspect } from "node:util";
 import { checkOptions, checkRange } from "../../core/application/data";
 import { DRIFT_PER_MILLE } from "../../core/configuration";
 import { PROFILE_A, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { Random } from "../../sim/random";
+import { targetIn } from "../build/project";
 import { type Bench, Board } from "./board";
 import { type ClientsOptions, checkClients, enrol, FIRST_CLIENT } from "./clients";
 import { TICK_MS } from "./esp32/air";
@@ -11,10 +13,13 @@ import { Chip } from "./esp32/chip";
 import { explainGlobals, renamedGlobals } from "./language/globals";
 import { checkingIncludes } from "./language/manifest";
 import { preloading } from "./language/preloading";
-import type { ProfileName } from "./library";
+import { probed } from "./language/probes";
+import type { LibraryName, ProfileName } from "./library";
 import { TestNetwork } from "./network";
 import { compileProgram, type Program, programPath } from "./program";
 import { promises, reported, settled, watchingPromises } from "./promises";
+import { freeBytesOf } from "./usage/memory";
+import { Usage } from "./usage/usage";
 
 const SSID = "test";
 const CLUSTER = "5d1c0a7be2f94c36";
@@ -24,9 +29,13 @@ const WAIT_MS = 60_000;
 const RULE_MS = 100;
 /** How often the uncaught rejections are collected. */
 const REJECTIONS_MS = 1000;
+/** How often the variables of the programs are measured. */
+const MEMORY_MS = 20_000;
 const START = "2026-01-01T00:00:00Z";
 /** The codes of a call that an outage has ended. A correct program may leave them uncaught. */
 const OUTAGES = ["OUTCOME_UNKNOWN", "NO_LEADER", "UNREACHABLE", "BUSY", "CLOSED"];
+export const STRICT_ADVICE =
+	"This warning fails a strict test. If it is intended, give a pattern for it in the option expectedErrors";
 
 /** A condition on the boards. It holds unless it returns `false` or throws. It must not be `async`. */
 export type Rule = (boards: Boards) => unknown;
@@ -63,9 +72,11 @@ export interface BoardsOptions {
 	readonly ticks?: number;
 	/**
 	 * Allows exceptions of the program whose name and message match this pattern. Any other exception fails the test. An
-	 * allowed exception in a timer restarts the board, as it does on a chip.
+	 * allowed exception in a timer restarts the board, as it does on a chip. Warnings that match are left out too.
 	 */
 	readonly expectedErrors?: RegExp;
+	/** Give `true` to fail the test for each warning. Otherwise warnings are only printed. */
+	readonly strict?: boolean;
 	/** Gets each line that a board prints, with the time and the board's id. */
 	readonly log?: (line: string) => void;
 }
@@ -83,6 +94,7 @@ export const BOARDS_OPTIONS = Object.freeze({
 	date: "any",
 	ticks: "number",
 	expectedErrors: "object",
+	strict: "boolean",
 	log: "function",
 });
 
@@ -115,8 +127,18 @@ async function programOf({ modules = {}, program }: BoardsOptions): Promise<Prog
 		throw new TypeError("the option program must be the path or the URL of the application's main file");
 	const standIns = Object.fromEntries(Object.keys(modules).map((name) => [name, ["default"]]));
 	const path = programPath(program);
-	const language = { define: renamedGlobals(), plugins: [preloading(path), checkingIncludes(path)] };
+	const language = { define: renamedGlobals(), plugins: [preloading(path), checkingIncludes(path)], probing: probed };
 	return compileProgram(path, "the option modules adds others", standIns, language);
+}
+
+/** @returns the part of a bench that differs between members and clients */
+function firmwareOf(program: Program, profile: LibraryName, { date }: BoardsOptions) {
+	const isClockUnset = date === undefined && targetIn(dirname(program.path)) !== undefined;
+	return { profile, program, isClockUnset, freeBytes: freeBytesOf(program.path, profile) };
+}
+
+export function isExpected(text: string, { expectedErrors }: BoardsOptions): boolean {
+	return expectedErrors !== undefined && text.search(expectedErrors) >= 0;
 }
 
 /**
@@ -140,7 +162,13 @@ export class Boards {
 	 * Lets `tryFaults` observe the programs.
 	 * @internal
 	 */
-	readonly hooks: Pick<Bench, "onEvent" | "onWrite"> = { onEvent() {}, onWrite() {} };
+	readonly hooks: Pick<Bench, "onEvent" | "onWrite"> & { onWarning(text: string): void } = {
+		onEvent() {},
+		onWrite() {},
+		onWarning: (text) => console.error(`warning: ${text}`),
+	};
+	/** @internal */
+	readonly usage = new Usage((text) => this.#warn(text));
 	readonly #options: BoardsOptions;
 	readonly #programs: Programs;
 	readonly #random: Random;
@@ -182,8 +210,8 @@ export class Boards {
 		const random = new Random(seed);
 		const network = Object.assign(new TestNetwork(random), { ssid: SSID, password: "" });
 		const bench: Bench = {
-			profile,
-			program,
+			...firmwareOf(program, profile, options),
+			usage: this.usage,
 			modules: Object.entries(modules).map(([name, make]) => [name, (board: Board) => make(board, this)]),
 			links: network.links,
 			restLevels: new Map(),
@@ -197,7 +225,7 @@ export class Boards {
 			onLine: ({ id }, line) => log?.(`${(this.nowMs / 1000).toFixed(2)} s, board ${id}: ${line}`),
 			onPin: () => this.#askRule(),
 			onCrash: (error) => this.#fail(error),
-			isExpected: (thrown) => this.#isExpected(this.#textOf(thrown)),
+			isExpected: (thrown) => isExpected(this.#textOf(thrown), options),
 		};
 		const ids = Array.from({ length: boards }, (_, at) => at + 1);
 		const members = ids.map((id) => `${id}=${network.subnet}.${10 + id}`).join();
@@ -217,8 +245,7 @@ export class Boards {
 			chip.clockRate = 1 + random.between(-DRIFT_PER_MILLE, DRIFT_PER_MILLE) / 1000;
 			return new Board(FIRST_CLIENT + at, chip, {
 				...bench,
-				profile: "client",
-				program: clientProgram,
+				...firmwareOf(clientProgram, "client", options),
 				restLevels: new Map(),
 			});
 		});
@@ -300,7 +327,7 @@ export class Boards {
 	 * assert.equal(holder.pin(4), 1);
 	 */
 	async advance(milliseconds: number): Promise<void> {
-		await this.#run(() => false, milliseconds);
+		await this.pass(() => false, milliseconds);
 	}
 
 	/**
@@ -312,7 +339,7 @@ export class Boards {
 	 * await boards.until(() => boards.high(4).length === 1, 12_200);
 	 */
 	async until(condition: (boards: Boards) => unknown, withinMs = WAIT_MS): Promise<void> {
-		if (!(await this.#run(() => Boolean(ask(condition, this)), withinMs)))
+		if (!(await this.pass(() => Boolean(ask(condition, this)), withinMs)))
 			throw new Error(`after ${withinMs} ms this still does not hold: ${condition}`);
 	}
 
@@ -329,12 +356,15 @@ export class Boards {
 		let hasEnded = false;
 		const note = () => (hasEnded = true);
 		call.then(note, note);
-		if (await this.#run(() => hasEnded, WAIT_MS)) return call;
+		if (await this.pass(() => hasEnded, WAIT_MS)) return call;
 		throw new Error(`the call has not ended after ${WAIT_MS} ms; perhaps its board has lost power`);
 	}
 
-	/** @returns false if the time was over first */
-	async #run(isDone: () => boolean, milliseconds: number): Promise<boolean> {
+	/**
+	 * @returns false if the time was over first
+	 * @internal
+	 */
+	async pass(isDone: () => boolean, milliseconds: number): Promise<boolean> {
 		if (!(milliseconds >= 0)) throw new RangeError("give the time as a number of milliseconds, 0 or more");
 		if (isAdvancing) throw new Error("time is passing already; await each call of advance, until and wait");
 		const onRejection = (reason: unknown) => this.#onThrown("nobody has caught", reason);
@@ -366,6 +396,7 @@ export class Boards {
 			}
 			network.sender = null;
 			if (network.nowMs % RULE_MS === 0) this.#askRule();
+			if (network.nowMs % MEMORY_MS === RULE_MS) for (const { monitor } of network.boards) monitor?.checkMemory();
 			if (network.nowMs % (promises.changes === reportedChanges ? WAIT_MS : REJECTIONS_MS) === 0) {
 				await reported();
 				settledChanges = reportedChanges = promises.changes;
@@ -386,9 +417,12 @@ export class Boards {
 
 	#onThrown(where: string, thrown: unknown): void {
 		const text = this.#textOf(thrown);
-		const isOutage = text.startsWith("ClusterError") && OUTAGES.includes((thrown as { code: string }).code);
-		if (isOutage || this.#isExpected(text)) return;
-		const origin = thrown instanceof Error ? (thrown.stack?.match(/\n +at .*/)?.[0] ?? "") : "";
+		const code = text.startsWith("ClusterError") ? (thrown as { code: string }).code : "";
+		// A program starts again after a planned restart has closed its Cluster, and a job after its callback has failed.
+		if (OUTAGES.includes(code) && code !== "CLOSED" && !/onSt(art|op)/.test(where))
+			this.usage.noteUncaught(thrown as Error);
+		if (OUTAGES.includes(code) || isExpected(text, this.#options)) return;
+		const origin = this.originOf(thrown) || (Object(thrown).stack?.match?.(/\n +at .*/)?.[0] ?? "");
 		const advice = "If the program is meant to throw this, give the option expectedErrors";
 		this.#fail(new Error(`${where} ${text}${origin}\n${advice}`, { cause: thrown }));
 	}
@@ -397,9 +431,19 @@ export class Boards {
 		return thrown instanceof Error ? String(this.#explained(thrown)) : inspect(thrown);
 	}
 
-	#isExpected(text: string): boolean {
-		const { expectedErrors } = this.#options;
-		return expectedErrors !== undefined && text.search(expectedErrors) >= 0;
+	#warn(text: string): void {
+		if (isExpected(text, this.#options)) return;
+		if (this.#options.strict) this.#fail(new Error(`${text}\n${STRICT_ADVICE}`));
+		else this.hooks.onWarning(text);
+	}
+
+	/**
+	 * @returns the frame of an error's stack that names the program's own line, or ""
+	 * @internal
+	 */
+	originOf(thrown: unknown): string {
+		const stack = thrown instanceof Error ? `${thrown.stack}` : "";
+		return this.#programs.map((program) => program?.frameIn(stack)).find(Boolean) ?? "";
 	}
 
 	/**

@@ -100,12 +100,15 @@ export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
 	for (const verb of ["put", "delete", "transaction", "propose"] as const)
 		Reflect.set(Observed.prototype, verb, async function (this: Cluster, ...given: unknown[]) {
 			const call = callText(verb, given);
+			const caller = new Error();
 			observer.onWrite(call, "");
 			try {
 				const result = await Reflect.apply(Real.prototype[verb], this, given);
 				observer.onWrite(verb === "transaction" && !result ? `${call}, whose condition was false` : call, "done");
 				return result;
 			} catch (error) {
+				// The error of an answer is made in a later turn, far from the line of the program.
+				if (error instanceof Error) error.stack += `${caller.stack}`.replace(/^.*\n.*/, "");
 				observer.onWrite(call, (error as { code?: string }).code ?? String(error));
 				throw error;
 			}

@@ -1,16 +1,18 @@
 /** Compiles the file of an application, with all that it imports, into a function that a simulated board calls at each boot. */
 import { existsSync } from "node:fs";
 import { SourceMap } from "node:module";
-import { dirname, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
 import { type BuildOptions, build } from "esbuild";
 import { BOARD_MODULES, bootOf, type Exported, resolving } from "../build/board-modules";
+import type { Probed, probed } from "./language/probes";
 
 /** By name: the modules that the board provides, as namespaces. */
 type Provided = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
-export interface Program {
+export interface Program extends Omit<Probed, "code"> {
+	readonly path: string;
 	/**
 	 * Evaluates the program, and calls its default export as Moddable does.
 	 * @param scope has variables that hide the globals of Node.js
@@ -19,10 +21,21 @@ export interface Program {
 	run(provided: Provided, scope: object): Promise<{ readonly result: unknown }>;
 	/** @returns the text with each frame of a stack trace mapped to the file and line of the program's source */
 	locate(text: string): string;
+	/** @returns the first frame of a stack trace that is in the user's files, with the line break before it; or "" */
+	frameIn(stack: string): string;
+	/** @returns the file and the line of that frame, such as "main.js:12" */
+	lineIn(stack: string): string;
+}
+
+interface Language extends Pick<BuildOptions, "define" | "plugins"> {
+	/** With it, the program's scope needs a `$probe`. */
+	readonly probing?: typeof probed;
 }
 
 /** The name of the bundle in a stack trace. */
 const BUNDLE = "balsa-program";
+/** The parts of a bundle that a chip does not get from the user. */
+const SIMULATION = /^(boot$|board:|devices:)|\.devices\.[jt]s$|hardware\/modules\/[\w-]+\.ts$/;
 /** Each bundle has a number in its name, because the members and the clients of a test have different programs. */
 let bundles = 0;
 
@@ -41,15 +54,15 @@ export async function compileProgram(
 	path: string,
 	advice: string,
 	others: Exported = {},
-	{ define = {}, plugins = [] }: Pick<BuildOptions, "define" | "plugins"> = {},
+	{ define = {}, plugins = [], probing }: Language = {},
 ): Promise<Program> {
 	const folder = dirname(path);
 	const resolution = resolving(path, others);
 	const contents = `${bootOf(path)} $started.result = typeof main === "function" ? main() : undefined;`;
 	const { outputFiles } = await build({
 		stdin: { contents, resolveDir: folder, sourcefile: "boot" },
-		banner: { js: 'with ($scope) return (async function ($started) { "use strict";' },
-		footer: { js: "return $started; })({});" },
+		banner: { js: 'with ($scope) return (async function ($started, $probe) { "use strict";' },
+		footer: { js: "return $started; })({}, $scope.$probe);" },
 		bundle: true,
 		write: false,
 		format: "esm",
@@ -66,15 +79,36 @@ export async function compileProgram(
 	const [code, mapText] = [BUNDLE, ".map"].map(
 		(end) => outputFiles.find((file) => file.path.endsWith(end))?.text ?? "",
 	);
-	const map = new SourceMap(JSON.parse(mapText));
+	return loaded(path, code, new SourceMap(JSON.parse(mapText)), probing);
+}
+
+function loaded(path: string, bundle: string, map: SourceMap, probing: Language["probing"]): Program {
+	const folder = dirname(path);
+	const pathOf = (source: string) => resolve(folder, decodeURIComponent(source));
+	const files = map.payload.sources.filter((source) => !SIMULATION.test(source)).map(pathOf);
 	const originOf = (position: string, line: string, column: string) => {
 		const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
 		if (!("originalSource" in entry)) return position;
-		return `${resolve(folder, decodeURIComponent(entry.originalSource))}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
+		return `${pathOf(entry.originalSource)}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
 	};
+	const whereOf = (line: number, column: number) => {
+		const entry = map.findEntry(line - 1, column);
+		const isOwn =
+			"originalSource" in entry && entry.generatedLine === line - 1 && !SIMULATION.test(entry.originalSource);
+		return isOwn ? `${decodeURIComponent(entry.originalSource)}:${entry.originalLine + 1}` : "";
+	};
+	const { code, ...own } = probing?.(bundle, whereOf) ?? { code: bundle, ownCode: "", texts: new Set<string>() };
 	const filename = `${BUNDLE}-${++bundles}`;
-	return {
-		run: compileFunction(code, ["$provided", "$scope"], { filename }) as Program["run"],
-		locate: (text) => text.replace(new RegExp(`${filename}:(\\d+):(\\d+)`, "g"), originOf),
+	const locate = (text: string) => text.replace(new RegExp(`${filename}:(\\d+):(\\d+)`, "g"), originOf);
+	const fileOf = (frame: string) => files.find((file) => frame.includes(`${file}:`));
+	const frameIn = (stack: string) =>
+		locate(stack)
+			.match(/\n +at .*/g)
+			?.find(fileOf) ?? "";
+	const lineIn = (stack: string) => {
+		const frame = frameIn(stack);
+		return relative(folder, fileOf(frame) ?? path) + (frame.match(/(:\d+):\d+\)?$/)?.[1] ?? "");
 	};
+	const run = compileFunction(code, ["$provided", "$scope"], { filename }) as Program["run"];
+	return { ...own, path, run, locate, frameIn, lineIn };
 }

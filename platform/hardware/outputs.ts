@@ -23,7 +23,7 @@ export class SimulatedOutputs {
 	open(number: number, offLevel: number): void {
 		this.#wiring.openForJob(number, offLevel);
 		this.#pins.set(number, { offLevel, untilMs: 0, isOn: false });
-		this.#wiring.drive(number, offLevel);
+		this.#wiring.driveForJob(number, offLevel);
 	}
 
 	drive(number: number, untilMs: number): boolean {
@@ -40,7 +40,7 @@ export class SimulatedOutputs {
 			const wasOn = pin.isOn;
 			pin.isOn = this.#nowMs() < pin.untilMs;
 			if (pin.isOn) this.dueMs = Math.min(this.dueMs, pin.untilMs);
-			if (pin.isOn !== wasOn) this.#wiring.drive(number, Number(pin.isOn) ^ pin.offLevel);
+			if (pin.isOn !== wasOn) this.#wiring.driveForJob(number, Number(pin.isOn) ^ pin.offLevel);
 		}
 	}
 }

@@ -88,6 +88,8 @@ export class Wiring implements Connections {
 	quietTimers = 0;
 	readonly #levels = new Map<number, number>();
 	readonly #volts = new Map<number, number>();
+	readonly #jobPins = new Set<number>();
+	#checkJobPin?: (number: number) => void;
 
 	constructor(platform: Platform) {
 		this.platform = platform;
@@ -101,6 +103,7 @@ export class Wiring implements Connections {
 	/** Forgets what the program has done, as a boot does. Inputs and devices stay. */
 	reset(): void {
 		this.#outputs.clear();
+		this.#jobPins.clear();
 		this.#receivers.clear();
 		this.quietTimers = 0;
 		this.listeners.clear();
@@ -151,14 +154,28 @@ export class Wiring implements Connections {
 	}
 
 	drive(number: number, level: number): void {
+		if (this.#jobPins.has(number))
+			this.platform.onMistake(
+				`pin ${number} is the output of a job; write to that output, and do not open the pin again`,
+			);
+		this.driveForJob(number, level);
+	}
+
+	driveForJob(number: number, level: number): void {
 		const isNew = this.#outputs.get(number) !== level;
 		this.#outputs.set(number, level);
 		this.platform.onOutput(number, level, isNew);
 	}
 
+	checkJobPinsWith(check: (number: number) => void): void {
+		this.#checkJobPin = check;
+	}
+
 	/** @throws RangeError for a pin that cannot be the output of a job */
 	openForJob(number: number, offLevel: number): void {
+		this.#checkJobPin?.(number);
 		if (number > 48) throw new RangeError(`no ESP32 has a pin ${number}; choose one from 0 to 48`);
+		this.#jobPins.add(number);
 		this.platform.onJobOutput?.(number, offLevel);
 	}
 

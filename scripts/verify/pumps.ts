@@ -5,7 +5,7 @@
  */
 import { npmCommand } from "../../host/terminal/npm-command";
 import { Boards } from "../../host/testing/boards";
-import { RuleBroken, tryFaults } from "../../host/testing/faults/try-faults";
+import { RuleBroken, tryQuietly } from "../../host/testing/faults/try-faults";
 import { tryFailingHolders } from "./sick/failing-holders";
 import { trySickBoards } from "./sick/site";
 
@@ -30,7 +30,7 @@ async function sweep(first: number, seeds: number, isLoud: boolean): Promise<voi
 	let failures = 0;
 	for (let seed = first; seed < first + seeds; ) {
 		try {
-			await tryFaults({ ...PUMPS, goal, seed, seeds: first + seeds - seed, ...(isLoud ? { log: console.log } : {}) });
+			await tryQuietly({ ...PUMPS, goal, seed, seeds: first + seeds - seed, ...(isLoud ? { log: console.log } : {}) });
 			break;
 		} catch (error) {
 			if (!(error instanceof RuleBroken)) throw error;

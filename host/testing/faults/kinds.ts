@@ -1,7 +1,8 @@
 /** The faults of `tryFaults`. Each does something to the boards, and lets time pass. */
 import type { Random } from "../../../sim/random";
 import type { Board } from "../board";
-import { type Stage, seconds } from "./stage";
+import { seconds } from "./duration";
+import type { Stage } from "./stage";
 
 export type Fault = (stage: Stage, random: Random) => Promise<void>;
 
@@ -39,12 +40,19 @@ function underLease(leaseMs: number, random: Random): number {
 }
 
 /** A duration after which another board has taken the job. */
-function overLease(leaseMs: number, random: Random): number {
+export function overLease(leaseMs: number, random: Random): number {
 	return leaseMs + TAKEOVER_MS + random.below(3000);
 }
 
 function aroundLease(leaseMs: number, random: Random): number {
 	return random.chance(300) ? underLease(leaseMs, random) : leaseMs + random.below(TAKEOVER_MS + 3000);
+}
+
+/** Lets a fault that has just begun last for a time, and repairs it. */
+export async function strike(stage: Stage, board: Board, text: string, durationMs: number): Promise<void> {
+	stage.record(`${named(board)}: ${text} for ${seconds(durationMs)}`);
+	await stage.pass(durationMs);
+	stage.repair();
 }
 
 /**
@@ -55,14 +63,17 @@ function aimed(begin: (board: Board, stage: Stage, random: Random) => string, du
 	return async (stage, random) => {
 		const { board, leaseMs } = await stage.leader(random);
 		const durationMs = durationOf(leaseMs, random);
-		stage.record(`${named(board)}: ${begin(board, stage, random)} for ${seconds(durationMs)}`);
-		await stage.pass(durationMs);
-		stage.repair();
+		await strike(stage, board, begin(board, stage, random), durationMs);
 		await stage.pass(random.below(3000));
 	};
 }
 
-function cutOff(board: Board, { boards }: Stage): string {
+export function powerCut(board: Board): string {
+	board.cutPower();
+	return "the power fails";
+}
+
+export function cutOff(board: Board, { boards }: Stage): string {
 	boards.split(board);
 	return "cut off from the others";
 }
@@ -126,10 +137,7 @@ export const LOST_ANSWER: Fault = atWrite(
 export const KINDS: readonly Fault[] = [
 	aimed(cutOff, underLease),
 	aimed(cutOff),
-	aimed((board) => {
-		board.cutPower();
-		return "the power fails";
-	}),
+	aimed(powerCut),
 	aimed((board, _, random) => {
 		const isDeaf = random.chance(500);
 		board.setLink({ isDeaf, isMute: !isDeaf });

@@ -2,21 +2,22 @@
 import { relative } from "node:path";
 import { checkOptions, checkRange } from "../../../core/application/data";
 import { Random } from "../../../sim/random";
-import { BOARDS_OPTIONS, Boards, type BoardsOptions, type Programs, programsOf } from "../boards";
-import { type Fault, KINDS, LOST_ANSWER, TAKEOVER } from "./kinds";
-import { Stage, type StageOptions } from "./stage";
+import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } from "../boards";
+import type { Costs } from "./calm";
+import { DAY_MS, duration } from "./duration";
+import { type FaultReport, reportText, Totals } from "./report";
+import { type Extras, mayHaveOutlasted, type Outcome, planOf, type RunOptions, run, shrunk } from "./run";
+import { EXTRA_MS, messageOf } from "./stage";
 
 const SEEDS = 20;
-const FAULTS = 6;
-/** A longer plan is not shrunk, because each of its faults would cost another run. */
-const SHRUNK_FAULTS_MAX = 30;
+/** Half a minute later, the day, the month and the year change. */
+const YEARS_END = "2026-12-31T23:59:30Z";
+const UNMEASURED: Costs = { store: { keys: 0, bytes: 0, keysPerHour: 0, bytesPerHour: 0 }, flashYears: Number.NaN };
 
 /** The options of `tryFaults`, which include those of `Boards.start`. */
-export interface FaultOptions extends BoardsOptions, StageOptions {
+export interface FaultOptions extends RunOptions {
 	/** The number of runs, with consecutive seeds from `seed` on. By default 20, or 1 if `seed` is given. */
 	readonly seeds?: number;
-	/** The number of faults in each run, by default 6. */
-	readonly faults?: number;
 }
 
 /**
@@ -29,9 +30,8 @@ export class RuleBroken extends Error {
 
 	/** @internal */
 	constructor(seed: number, story: readonly string[], cause: unknown) {
-		const what = cause instanceof Error ? cause.message : String(cause);
 		const again = `Repeat it with the options seed: ${seed}, log: console.log, or with: BALSA_SEED=${seed} ${command()}`;
-		super([`seed ${seed}: ${what}`, ...story, again].join("\n"), { cause });
+		super([`seed ${seed}: ${messageOf(cause)}`, ...story, again].join("\n"), { cause });
 		this.seed = seed;
 	}
 }
@@ -44,62 +44,43 @@ function command(): string {
 	return ["node", ...process.execArgv, relative(".", file), ...words].map(quoted).join(" ");
 }
 
-/** Each fault has random numbers of its own, so that it stays the same when another one is left out. */
-type Plan = readonly { readonly fault: Fault; readonly seed: number }[];
-
-interface Failure {
-	readonly error: unknown;
-	readonly timeline: readonly string[];
-	/** The faults that had begun. */
-	readonly plan: Plan;
+/** @returns a start that a board reaches only after weeks, for some seeds and only where the test has not chosen one */
+function lateStart({ date, seed = 1, ticks }: RunOptions): Pick<RunOptions, "date" | "ticks"> {
+	const wrap = [0, 0, 2 ** 31, 2 ** 32, 0, 2 ** 31][seed % 6];
+	if (wrap > 0 && ticks === undefined) return { ticks: wrap - new Random(seed).between(8000, 30_000) };
+	return seed % 6 === 4 && date === undefined ? { date: YEARS_END } : {};
 }
 
-/**
- * Chooses the faults of a run. No kind is repeated until all kinds have been used, so that a few seeds cover them all.
- */
-function planOf(seed: number, count: number, hasWorkload: boolean): Plan {
-	const random = new Random(~seed);
-	const faults = hasWorkload ? [TAKEOVER, LOST_ANSWER] : [TAKEOVER];
-	while (faults.length < count) faults.push(...random.shuffle([...KINDS]));
-	return random.shuffle(faults.slice(0, count)).map((fault) => ({ fault, seed: random.next() }));
+/** Runs one seed. A failure in its result is certain, unless the test is strict. */
+async function trySeed(options: RunOptions, programs: Programs, extras: Extras): Promise<Outcome> {
+	const from = (start: Partial<RunOptions>) => run({ ...options, ...start }, programs, planOf(options, extras));
+	const doubted = ({ failure, ...outcome }: Outcome, when: string): Outcome => ({
+		...outcome,
+		warnings: [...outcome.warnings, `seed ${options.seed} fails ${when}: ${messageOf(failure?.error)}`],
+	});
+	const start = lateStart(options);
+	const late = await from(start);
+	if (!late.failure) return late;
+	const plain = start.date || start.ticks ? await from({ log() {} }) : late;
+	if (plain.failure && !options.strict && (await mayHaveOutlasted(plain, programs)))
+		return doubted(plain, "in its extra time");
+	if (plain.failure) return plain;
+	if (start.ticks === undefined) return options.strict ? late : doubted(late, `if it starts at ${start.date}`);
+	// A program that also fails far from the wrap only relies on ticks that begin at 0, as they do on a chip.
+	return (await from({ ticks: start.ticks - DAY_MS, log() {} })).failure ? plain : late;
 }
 
-async function run(options: FaultOptions, programs: Programs, seed: number, plan: Plan): Promise<Failure | null> {
-	const boards = new Boards({ ...options, seed }, programs);
-	const stage = new Stage(boards, seed, options);
-	let begun = 0;
-	try {
-		// A board that loses power during its very first format needs a person.
-		await boards.until(() => boards.all.every(({ chip }) => chip.nvs.has("identity")));
-		await boards.adoptClients();
-		await stage.pass(new Random(seed).below(8000));
-		for (const step of plan) {
-			begun++;
-			await step.fault(stage, new Random(step.seed));
-		}
-		await stage.finish();
-		return null;
-	} catch (error) {
-		return { error, timeline: stage.timeline, plan: plan.slice(0, begun) };
-	}
-}
-
-/**
- * Shrinks a failing plan. It first looks for a single fault that causes the same failure, and otherwise drops each
- * fault that the failure does not need.
- */
-async function shrunk(failure: Failure, plan: Plan, repeat: (plan: Plan) => Promise<Failure | null>): Promise<Failure> {
-	const kindOf = ({ error }: Failure) => String(error).split("\n")[0].replace(/\d+/g, "");
-	const again = async (smaller: Plan) => {
-		const other = await repeat(smaller);
-		return other !== null && kindOf(other) === kindOf(failure) ? other : null;
-	};
-	if (plan.length > SHRUNK_FAULTS_MAX) return failure;
-	let smallest = failure;
-	for (const step of plan) if (smallest.plan.length > 1) smallest = (await again([step])) ?? smallest;
-	for (const step of smallest.plan)
-		if (smallest.plan.includes(step)) smallest = (await again(smallest.plan.filter((one) => one !== step))) ?? smallest;
-	return smallest;
+function storyOf({ failure, options, stage }: Outcome, given: RunOptions): string[] {
+	const { date, ticks = 0 } = options;
+	const origin = stage.boards.originOf(failure?.error);
+	return [
+		...(messageOf(failure?.error).includes(origin) ? [] : [origin.slice(1)]),
+		...(date === given.date ? [] : [`  This run starts at ${date}.`]),
+		...(options.ticks === given.ticks
+			? []
+			: [`  Time.ticks wraps soon after each boot, as it does after ${duration(ticks)}. Use Time.delta.`]),
+		...stage.timeline.lines,
+	];
 }
 
 /** @returns the first seed and the number of seeds. The variable BALSA_SEED comes before the options */
@@ -113,39 +94,64 @@ function seedsOf({ seed, seeds }: FaultOptions): [number, number] {
 /**
  * Tests a program under random faults, with one run for each seed. The faults isolate, slow down and restart the board
  * that holds a job, hit boards in the middle of a write, cut the power, split the network and change addresses. The
- * clocks of the boards drift. The environment variable `BALSA_SEED` selects a single run.
+ * clocks of the boards drift. Runs go on until the program's slow timers have fired, and the first one measures what the
+ * program uses up. The environment variable `BALSA_SEED` selects a single run.
+ * @returns what was exercised, what the program costs, and warnings. The same report is printed on standard error
  * @throws `RuleBroken` for the first seed in which `rule`, `goal` or `atEnd` does not hold, or the program throws
  * @example
  * import { tryFaults } from "balsa/testing";
  *
- * await tryFaults({
+ * const { flashYears } = await tryFaults({
  * 	program: new URL("./main.js", import.meta.url),
  * 	seeds: 1,
  * 	faults: 2,
  * 	rule: (boards) => boards.high(4).length <= 1, // Never two pumps.
  * 	goal: (boards) => boards.high(4).length === 1, // One pump, soon after each fault.
  * });
+ * assert.ok(flashYears > 20);
  */
-export async function tryFaults(options: FaultOptions): Promise<void> {
+export async function tryFaults(options: FaultOptions): Promise<FaultReport> {
+	const report = await tryQuietly(options);
+	console.error(reportText(report));
+	return report;
+}
+
+function check(options: FaultOptions): void {
 	checkOptions(options, {
 		...BOARDS_OPTIONS,
-		...{ seeds: "number", faults: "number", goalMs: "number", pauseMs: "number" },
+		...{ seeds: "number", faults: "number", goalMs: "number", pauseMs: "number", extraMs: "number" },
 		...{ goal: "function", workload: "function", atEnd: "function" },
 	});
-	const { faults = FAULTS, goalMs = 0, pauseMs = 0 } = options;
+	checkRange(options.faults ?? 0, "faults", 0, 1e6);
+	for (const name of ["goalMs", "pauseMs", "extraMs"] as const) checkRange(options[name] ?? 0, name, 0, 1e9);
+}
+
+/** `tryFaults` without the printed report. */
+export async function tryQuietly(options: FaultOptions): Promise<FaultReport> {
+	check(options);
 	const [first, seeds] = seedsOf(options);
 	checkRange(seeds, "seeds", 1, 1e9);
-	checkRange(faults, "faults", 0, 1e6);
-	checkRange(goalMs, "goalMs", 0, 1e9);
-	checkRange(pauseMs, "pauseMs", 0, 1e9);
 	const programs = await programsOf(options);
-	for (let seed = first; seed < first + seeds; seed++) {
-		const plan = planOf(seed, faults, options.workload !== undefined);
-		const failure = await run(options, programs, seed, plan);
-		if (failure === null) continue;
-		const { error, timeline } = await shrunk(failure, plan, (fewer) =>
-			run({ ...options, log() {} }, programs, seed, fewer),
-		);
-		throw new RuleBroken(seed, timeline, error);
+	const totals = new Totals();
+	let costs = UNMEASURED;
+	// Later seeds only leave out steps at their end, so a failure also repeats when its seed runs alone.
+	for (let seed = first, spentMs = 0; seed < first + seeds; seed++) {
+		const outcome = await trySeed({ ...options, seed }, programs, {
+			followsTimers: spentMs < (options.extraMs ?? EXTRA_MS) / 2,
+			onCosts: seed === first && options.extraMs !== 0 ? (measured) => (costs = measured) : undefined,
+		});
+		if (outcome.failure) {
+			const smallest = await shrunk(outcome, programs);
+			throw new RuleBroken(seed, storyOf(smallest, options), smallest.failure?.error);
+		}
+		spentMs += outcome.stage.effortMs;
+		totals.add(outcome.stage.boards);
+		for (const text of outcome.warnings) if (!isExpected(text, options)) totals.warn(text);
 	}
+	for (const text of totals.conclusions()) {
+		if (isExpected(text, options)) continue;
+		if (options.strict) throw new RuleBroken(first, [STRICT_ADVICE], new Error(text));
+		totals.warn(text);
+	}
+	return totals.report(costs);
 }

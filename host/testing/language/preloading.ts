@@ -63,6 +63,14 @@ export class Flash {
 	/** V8 cannot freeze the bytes of a buffer, so `check` compares them with a copy. */
 	readonly #buffers: { readonly name: string; readonly bytes: Uint8Array; readonly copy: Uint8Array }[] = [];
 
+	get isPreloading(): boolean {
+		return this.#module !== "";
+	}
+
+	has(value: unknown): boolean {
+		return this.#seen.has(value);
+	}
+
 	begin(module: string): void {
 		this.#module = module;
 	}
@@ -102,10 +110,12 @@ export class Flash {
 	}
 
 	#freeze(value: unknown, name: string): void {
-		if (Object(value) !== value || this.#seen.has(value)) return;
+		if (!value || this.#seen.has(value)) return;
 		this.#seen.add(value);
+		if (Object(value) !== value) return;
 		if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
 			const bytes = new Uint8Array(value instanceof ArrayBuffer ? value : value.buffer);
+			this.#seen.add(bytes.buffer);
 			this.#buffers.push({ name, bytes, copy: bytes.slice() });
 			return;
 		}

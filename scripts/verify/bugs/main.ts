@@ -1,7 +1,8 @@
-/** `npm run bugs`: prints how often `tryFaults`, with its default options, finds each mistake of programs.js. */
-import { RuleBroken, tryFaults } from "../../../host/exports/testing";
+/** `npm run bugs`: prints how often a strict `tryFaults` finds each mistake of table.ts. */
+
 import { npmCommand } from "../../../host/terminal/npm-command";
 import { integer } from "../../../host/terminal/parse";
+import { RuleBroken, tryQuietly } from "../../../host/testing/faults/try-faults";
 import { optionsOf, TESTS } from "./table";
 
 /** As many as `tryFaults` runs by default. */
@@ -9,7 +10,7 @@ const SEEDS = 20;
 
 /** @returns the failure, or null */
 function attempt(name: string, hasBug: boolean, seed: number): Promise<RuleBroken | null> {
-	return tryFaults({ ...optionsOf(name, hasBug), seed, seeds: SEEDS }).then(
+	return tryQuietly({ ...optionsOf(name, hasBug), seed, seeds: SEEDS }).then(
 		() => null,
 		(error) => (error instanceof RuleBroken ? error : Promise.reject(error)),
 	);

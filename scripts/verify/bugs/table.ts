@@ -1,4 +1,4 @@
-/** For each program of programs.js: the test that its author would write. */
+/** For each program of programs.js and slow-programs.js: the test that its author would write. */
 import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
 
 type Test = Omit<FaultOptions, "program">;
@@ -29,6 +29,22 @@ const COUNTER: Test = {
 	},
 };
 
+const SLOW: Readonly<Record<string, Test>> = {
+	"leaves a burner on that lights after two minutes": { rule },
+	"does not cancel a start that is delayed by half an hour": { rule },
+	"counts a minimum pause of ten minutes, and then never stops": { rule },
+	"compares ticks, which wrap after 25 days": JOB,
+	"subtracts unsigned ticks, which wrap after 50 days": JOB,
+	"sets a timer for a month": JOB,
+	"goes by a clock that it never sets": JOB,
+	"takes tomorrow for the day of the month plus one": JOB,
+	"has a buffer for a day of readings": JOB,
+	"keeps every reading": JOB,
+	"starts another repeating timer at each check": JOB,
+	"writes a value that has not changed": JOB,
+	"stores each total under a new key": JOB,
+};
+
 export const TESTS: Readonly<Record<string, Test>> = {
 	"ignores onStop": JOB,
 	"keeps its flag in onStop": JOB,
@@ -50,6 +66,7 @@ export const TESTS: Readonly<Record<string, Test>> = {
 		atEnd: (boards) => boards.all.every(({ id }) => boards.notes[id] > boards.nowMs - 12_000),
 	},
 	"misspells a name in onStop": JOB,
+	...SLOW,
 };
 
 /** @returns the options of `tryFaults` for one program, with or without its mistake */
@@ -58,7 +75,9 @@ export function optionsOf(name: string, hasBug: boolean): FaultOptions {
 		name,
 		hasBug,
 		note: (what: string) => (boards.notes[what] = (boards.notes[what] ?? 0) + 1),
+		seconds: () => Date.UTC(2026, 0, 1) / 1000 + boards.nowMs / 1000,
 		beat: () => (boards.notes[board.id] = boards.nowMs),
 	});
-	return { ...TESTS[name], program: new URL("./programs.js", import.meta.url), modules: { choice } };
+	const program = new URL(name in SLOW ? "./slow-programs.js" : "./programs.js", import.meta.url);
+	return { ...TESTS[name], program, strict: true, modules: { choice } };
 }

@@ -59,13 +59,13 @@ describe("a simulated board", () => {
 		);
 	});
 
-	it("fails a test for an exception in a callback, with her line of TypeScript, unless the test expects it", async () => {
+	it("fails a test for an exception in a callback, with its line of TypeScript, unless the test expects it", async () => {
 		const text = `${IMPORTS}\ninterface Unused {\n}\nnew Cluster().lead("a", { onStop() {},\nonStart: (): void => drvie() });`;
 		await assert.rejects(traced({ "main.ts": text }), /board 1: onStart has thrown ReferenceError.*\n.*main\.ts:5:/);
 		await traced({ "main.ts": text }, { expectedErrors: /drvie is not defined/ });
 	});
 
-	it("names her line in the stack of an exception in a timer", () =>
+	it("names the program's line in the stack of an exception in a timer", () =>
 		assert.rejects(traced(`${IMPORTS}\n\nTimer.set(() => null.a);`), (error: Error) =>
 			/main\.js:3:/.test(`${error.stack}`),
 		));

@@ -1,0 +1,137 @@
+/** Lets the boards run without faults, and measures what a program uses up over time: flash, room in the store, memory. */
+import { ERASES_MAX, windowErases } from "../../../core/journal/wear";
+import { capacityBytes } from "../../../core/store/capacity";
+import type { Store } from "../../../core/store/store";
+import type { Boards } from "../boards";
+import { DAY_MS, duration, HOUR_MS, YEAR_MS } from "./duration";
+import type { Stage } from "./stage";
+
+/** A program without timers shows within this time whether it writes by itself. */
+const SHORT_MS = 60_000;
+const SAMPLES_PER_HOUR = 12;
+/** A buffer that is still filling up looks like a leak, so growth counts only after so many hours. */
+const GROWING_HOURS = 3;
+export const YEARS_MAX = 100;
+const YEARS_MIN = 5;
+/** Signs in a program's code that its variables, or its keys, may have a bound that the test has not reached. */
+const TRIMS_MEMORY =
+	/\.(shift|splice|pop|slice|filter|delete)\(|\.clear\(\)|\.length = |delete |(\)|\+\+|\[\w+) % |\.get[HD]/;
+const TRIMS_STORE = /delete|\.finish\(| % |\.get(UTC)?[HD]/;
+
+export interface Costs {
+	/** The keys and their bytes that the store holds after the first run, and how much both grow in an hour without faults. */
+	readonly store: {
+		readonly keys: number;
+		readonly bytes: number;
+		readonly keysPerHour: number;
+		readonly bytesPerHour: number;
+	};
+	/**
+	 * The years until a member's flash is worn out, at the rate of writes in an hour without faults. It is at most 100, and
+	 * `NaN` if that hour has not run, as with `extraMs: 0`.
+	 */
+	readonly flashYears: number;
+}
+
+/** Something that may grow until it has no room. */
+interface Gauge {
+	readonly what: string;
+	readonly unit: string;
+	readonly amount: number;
+	readonly room: number;
+	readonly mayTrim: boolean;
+}
+
+interface Reading {
+	readonly atMs: number;
+	/** Of the most worn sector, once the wear has spread. */
+	readonly erases: number;
+	readonly gauges: ReadonlyMap<string, Gauge>;
+}
+
+function read({ all, network, nowMs }: Boards): Reading {
+	const gauges = new Map<string, Gauge>();
+	let code = "";
+	for (const { id, monitor, program } of network.boards) {
+		code += program.ownCode;
+		if (monitor === null) continue;
+		const common = { unit: "bytes", room: monitor.setting.freeBytes, mayTrim: TRIMS_MEMORY.test(program.ownCode) };
+		for (const [what, amount] of monitor.sizes()) gauges.set(`${id} ${what}`, { ...common, what, amount });
+	}
+	const member = all.map((board) => board.member).find(Boolean);
+	if (!member) return { atMs: nowMs, erases: Number.NaN, gauges };
+	// A program may have a state machine of its own.
+	const { keys, limits } = member.machine as Partial<Store>;
+	if (keys && limits) {
+		const common = { what: "the store", mayTrim: TRIMS_STORE.test(code) };
+		gauges.set("keys", { ...common, unit: "keys", amount: keys.count, room: limits.keys });
+		gauges.set("bytes", { ...common, unit: "bytes", amount: keys.used, room: capacityBytes(limits) });
+	}
+	const { log, snapshots } = member.journal;
+	const ofLog = windowErases(snapshots.layout, log.ring.headSequence / log.ring.sectors, snapshots.nextSequence);
+	return { atMs: nowMs, erases: Math.max(ofLog, member.treeWear?.treeErases ?? 0), gauges };
+}
+
+function amountIn({ gauges }: Reading, name: string): number {
+	return gauges.get(name)?.amount ?? 0;
+}
+
+function perHour(readings: readonly Reading[], amountOf: (reading: Reading) => number): number {
+	const [first, last] = [readings[0], readings[readings.length - 1]];
+	return ((amountOf(last) - amountOf(first)) * HOUR_MS) / (last.atMs - first.atMs) || 0;
+}
+
+/** @returns a warning for each gauge that has never fallen, still grows as fast as before, and will run out of room */
+function leaksIn(hours: readonly Reading[][]): string[] {
+	const readings = hours.flat();
+	return [...readings[readings.length - 1].gauges].flatMap(([name, { amount, mayTrim, room, unit, what }]) => {
+		const rates = hours.map((hour) => perHour(hour, (reading) => amountIn(reading, name)));
+		const rate = rates[rates.length - 1];
+		const hasFallen = readings.slice(1).some((reading, at) => amountIn(reading, name) < amountIn(readings[at], name));
+		const isSteady = Math.min(...rates) > 0 && (rates.length === 1 || rate >= 0.9 * Math.min(...rates.slice(0, -1)));
+		const leftMs = (Math.max(0, room - amount) / rate) * HOUR_MS;
+		if (hasFallen || !isSteady || leftMs > (mayTrim ? DAY_MS : YEAR_MS / 4)) return [];
+		const end = `runs out of room within ${duration((room / rate) * HOUR_MS)}`;
+		return [`${what} grows by ${Math.round(rate)} ${unit} an hour, so a board ${end}. Give it a bound`];
+	});
+}
+
+async function passHour(stage: Stage): Promise<Reading[]> {
+	const { boards, hourMs } = stage;
+	const { writes } = boards.usage;
+	const readings = [read(boards)];
+	const isQuiet = () =>
+		boards.usage.writes === writes && boards.network.boards.every(({ monitor }) => monitor?.timers.running.size === 0);
+	stage.allow(hourMs);
+	await stage.pass(SHORT_MS, () => stage.leftMs <= 0);
+	if (isQuiet()) return [...readings, read(boards)];
+	for (let left = SAMPLES_PER_HOUR - 1; left >= 0; left--) {
+		await stage.pass(hourMs, () => stage.leftMs <= (left * hourMs) / SAMPLES_PER_HOUR);
+		readings.push(read(boards));
+	}
+	return readings;
+}
+
+export async function measureCosts(stage: Stage): Promise<Costs> {
+	const { usage } = stage.boards;
+	const hours = [await passHour(stage)];
+	while (hours.length < GROWING_HOURS && leaksIn(hours).length > 0) hours.push(await passHour(stage));
+	// For the outputs that have changed only now.
+	stage.allow(stage.extraMs / 2);
+	for (const leak of leaksIn(hours)) usage.warn(leak);
+	const readings = hours.flat();
+	const lifeMs =
+		(ERASES_MAX /
+			Math.max(
+				0,
+				perHour(readings, ({ erases }) => erases),
+			)) *
+		HOUR_MS;
+	if (lifeMs < YEARS_MIN * YEAR_MS)
+		usage.warn(
+			`the flash of every member wears out within ${duration(lifeMs)}. Write less often, or only what has changed`,
+		);
+	const [keys, bytes] = ["keys", "bytes"].map((name) => amountIn(readings[readings.length - 1], name));
+	const [keysPerHour, bytesPerHour] = ["keys", "bytes"].map((name) => perHour(readings, (one) => amountIn(one, name)));
+	return { store: { keys, bytes, keysPerHour, bytesPerHour }, flashYears: Math.min(lifeMs / YEAR_MS, YEARS_MAX) };
+}

@@ -1,0 +1,101 @@
+/** Adds up the runs of `tryFaults`, and describes them. */
+import type { Boards } from "../boards";
+import { kindOf, type TimerKind } from "../usage/usage";
+import { type Costs, YEARS_MAX } from "./calm";
+import { duration, YEAR_MS } from "./duration";
+
+/** The result of `tryFaults`: what the runs have exercised, and what the program costs. */
+export interface FaultReport extends Costs {
+	/** The number of runs. */
+	readonly runs: number;
+	/** The simulated time of all runs together. */
+	readonly simulatedMs: number;
+	/** How often a job has moved to another board. */
+	readonly handovers: number;
+	/** The writes that the programs have begun. */
+	readonly writes: number;
+	/** The pins of the outputs that have never changed. */
+	readonly idleOutputs: readonly number[];
+	/** The timers of 10 s or more that have never fired, each with the file and line that sets it. */
+	readonly unreachedTimers: readonly { readonly where: string; readonly delayMs: number }[];
+	/** The endless loops and main functions that a failed call has ended. */
+	readonly ended: readonly string[];
+	/** What is probably wrong with the program or the test. */
+	readonly warnings: readonly string[];
+}
+
+export class Totals {
+	readonly #sums = { runs: 0, simulatedMs: 0, handovers: 0, writes: 0 };
+	readonly #clock = { set: false, read: false };
+	/** By pin: whether it has changed. */
+	readonly #outputs = new Map<number, boolean>();
+	readonly #timers = new Map<string, TimerKind>();
+	readonly #ended = new Set<string>();
+	readonly #warnings = new Map<string, string>();
+	#hasJobs = false;
+
+	add({ nowMs, usage }: Boards): void {
+		this.#sums.runs++;
+		this.#sums.simulatedMs += nowMs;
+		this.#sums.handovers += usage.handovers;
+		this.#sums.writes += usage.writes;
+		this.#clock.set ||= usage.clock.set;
+		this.#clock.read ||= usage.clock.read;
+		this.#hasJobs ||= usage.holders.size > 0;
+		for (const [pin, { hasChanged }] of usage.outputs) if (!this.#outputs.get(pin)) this.#outputs.set(pin, hasChanged);
+		for (const [name, kind] of usage.timers) if (!this.#timers.get(name)?.hasFired) this.#timers.set(name, kind);
+		for (const what of usage.ended) this.#ended.add(what);
+	}
+
+	warn(text: string): void {
+		if (!this.#warnings.has(kindOf(text))) this.#warnings.set(kindOf(text), text);
+	}
+
+	/** @returns the warnings that only all runs together justify */
+	*conclusions(): Generator<string> {
+		const changes = [...this.#outputs.values()];
+		if (this.#clock.read && !this.#clock.set)
+			yield "the program goes by the date or the time of day, but never sets the clock, so a chip would be in 1970. Get the time with SNTP, and call Time.set";
+		if (!changes.includes(true) && (this.#hasJobs ? changes.length > 0 : this.#sums.writes === 0))
+			yield "no output has ever changed, so the test may have exercised nothing. Give the program its inputs with wire or workload, or more time with extraMs";
+	}
+
+	report(costs: Costs): FaultReport {
+		const unreached = [...this.#timers.values()].filter(({ hasFired }) => !hasFired);
+		return {
+			...this.#sums,
+			...costs,
+			idleOutputs: [...this.#outputs].flatMap(([pin, hasChanged]) => (hasChanged ? [] : [pin])),
+			unreachedTimers: unreached.map(({ delayMs, where }) => ({ where, delayMs })),
+			ended: [...this.#ended],
+			warnings: [...this.#warnings.values()],
+		};
+	}
+}
+
+function counted(count: number, noun: string): string {
+	return `${Math.round(count)} ${noun}${Math.round(count) === 1 ? "" : "s"}`;
+}
+
+export function reportText(report: FaultReport): string {
+	const { flashYears, handovers, runs, simulatedMs, store, writes } = report;
+	const listed = (title: string, items: readonly string[]) =>
+		items.length > 0 ? [`${title}: ${items.join(", ")}`] : [];
+	const size = (keys: number, bytes: number) => `${counted(keys, "key")} and ${counted(bytes, "byte")}`;
+	const growth =
+		store.bytesPerHour > 0 ? `grows by ${size(store.keysPerHour, store.bytesPerHour)} an hour` : "does not grow";
+	const life = `the flash lasts ${flashYears < YEARS_MAX ? "about" : "more than"} ${duration(flashYears * YEAR_MS)}`;
+	return [
+		`tryFaults: ${counted(runs, "run")}, ${duration(simulatedMs)} of simulated time, ${counted(handovers, "handover")}, ${counted(writes, "write")}`,
+		...(Number.isNaN(flashYears) ? [] : [`the store has ${size(store.keys, store.bytes)}, and ${growth}`, life]),
+		...listed(
+			"outputs that never changed",
+			report.idleOutputs.map((pin) => `pin ${pin}`),
+		),
+		...listed(
+			"timers that never fired",
+			report.unreachedTimers.map(({ delayMs, where }) => `${duration(delayMs)} at ${where}`),
+		),
+		...report.warnings.map((warning) => `warning: ${warning}`),
+	].join("\n  ");
+}

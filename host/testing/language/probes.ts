@@ -1,0 +1,105 @@
+/**
+ * Adds calls of `$probe` to a bundled program, for what a test cannot see from outside: the program's variables, its
+ * buffers, and the end of a loop that should never end. No line moves, so the source map stays right.
+ */
+import { parse } from "@babel/parser";
+import type { Node } from "@babel/types";
+
+export interface Probe {
+	variable(name: string, read: () => unknown): void;
+	class(made: { prototype: unknown }): void;
+	/** @returns the buffer */
+	buffer(where: string, made: unknown): unknown;
+	/** An exception leaves an endless loop. @returns the exception */
+	left(where: string, thrown: unknown): unknown;
+}
+
+export interface Probed {
+	readonly code: string;
+	/** The lines of the bundle that are the user's. */
+	readonly ownCode: string;
+	/** The literal texts in them. */
+	readonly texts: ReadonlySet<string>;
+}
+
+type Insertion = readonly [offset: number | null | undefined, text: string];
+
+const BUFFER = /^(ArrayBuffer|(Big)?(Int|Uint|Float)\d+(Clamped)?Array)$/;
+const FUNCTION = /Function|Method/;
+const BREAKABLE = /Function|Method|^(For|While|DoWhile|Switch)/;
+
+/** @param closed the types of nodes whose children are left out @returns each node below one, with its parent */
+function* below(parent: Node, closed?: RegExp): Generator<[Node, Node]> {
+	for (const child of Object.values(parent).flat() as Node[]) {
+		if (typeof child?.type !== "string") continue;
+		yield [child, parent];
+		if (!closed?.test(child.type)) yield* below(child, closed);
+	}
+}
+
+function has(parent: Node, isWanted: (node: Node) => unknown, closed?: RegExp): boolean {
+	return [...below(parent, closed)].some(([node]) => isWanted(node));
+}
+
+/** @returns the body of a loop without an exit, or of an async function whose last statement repeats the function */
+function endlessBody(node: Node, parent: Node): Node | null {
+	if (node.type === "ForStatement" || node.type === "WhileStatement" || node.type === "DoWhileStatement") {
+		const hasExit =
+			(node.test && !("value" in node.test && node.test.value)) ||
+			has(node, (one) => one.type === "ReturnStatement" || (one.type === "BreakStatement" && one.label), FUNCTION) ||
+			has(node, (one) => one.type === "BreakStatement", BREAKABLE);
+		return hasExit ? null : node.body;
+	}
+	if (!("async" in node && node.async && "body" in node && node.body.type === "BlockStatement")) return null;
+	const id = ("id" in node && node.id) || (parent.type === "VariableDeclarator" && parent.id);
+	const last = node.body.body.at(-1);
+	const isOwn = (one: Node) => one.type === "Identifier" && id && id.type === "Identifier" && one.name === id.name;
+	return last?.type === "ExpressionStatement" && has(last, isOwn) ? node.body : null;
+}
+
+function insertionsFor(node: Node, parent: Node, where: string): Insertion[] {
+	const quoted = JSON.stringify(where);
+	const variable = (name: string) => `$probe.variable(${JSON.stringify(`${name} at ${where}`)}, () => ${name});`;
+	if (node.type === "VariableDeclaration" && parent.type === "BlockStatement")
+		return node.declarations.map(({ id }) => [node.end, id.type === "Identifier" ? variable(id.name) : ""]);
+	if (node.type === "ClassPrivateProperty" && !node.static)
+		return [[node.end, `#$${node.start} = ${variable(`this.#${node.key.id.name}`)}`]];
+	if (node.type === "ClassBody") return [[Number(node.start) + 1, "static { $probe.class(this); }"]];
+	if (node.type === "NewExpression" && node.callee.type === "Identifier" && BUFFER.test(node.callee.name))
+		return [
+			[node.start, `$probe.buffer(${quoted}, `],
+			[node.end, ")"],
+		];
+	const body = endlessBody(node, parent);
+	if (body === null) return [];
+	return [
+		[body.start, "{ try { "],
+		[body.end, ` } catch (thrown) { throw $probe.left(${quoted}, thrown); } }`],
+	];
+}
+
+/** @param whereOf returns the user's file and line for a position in the bundle, or "" if the code is not the user's */
+export function probed(code: string, whereOf: (line: number, column: number) => string): Probed {
+	const insertions: Insertion[] = [];
+	const texts = new Set<string>();
+	const ownLines = new Set<number>();
+	for (const [node, parent] of below(parse(code, { allowReturnOutsideFunction: true, attachComment: false }).program)) {
+		const { column = 0, line = 0 } = node.loc?.start ?? {};
+		const where = whereOf(line, column);
+		if (where === "") continue;
+		ownLines.add(line);
+		if (node.type === "StringLiteral") texts.add(node.value);
+		if (node.type === "TemplateElement") texts.add(node.value.cooked ?? "");
+		insertions.push(...insertionsFor(node, parent, where));
+	}
+	// From the end, so that the offsets stay valid. At the same offset, the text of an inner node lands first.
+	insertions.sort(([one], [other]) => Number(other) - Number(one));
+	return {
+		code: insertions.reduce((all, [at, text]) => all.slice(0, Number(at)) + text + all.slice(Number(at)), code),
+		ownCode: code
+			.split("\n")
+			.filter((_, at) => ownLines.has(at + 1))
+			.join("\n"),
+		texts,
+	};
+}

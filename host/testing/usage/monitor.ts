@@ -1,0 +1,82 @@
+/** Watches one boot of a program from inside. */
+import type { Timers } from "../../../platform/hardware/timers";
+import type { Flash } from "../language/preloading";
+import type { Probe } from "../language/probes";
+import type { Program } from "../program";
+import { SLOT_BYTES, Variables } from "./memory";
+import { ProgramTimers } from "./timers";
+import type { Usage } from "./usage";
+
+/** A timer keeps its object and its callback. */
+const TIMER_BYTES = 4 * SLOT_BYTES;
+
+interface Setting {
+	readonly program: Program;
+	readonly usage: Usage;
+	readonly freeBytes: number;
+}
+
+export class Monitor implements Probe {
+	readonly timers: ProgramTimers;
+	readonly setting: Setting;
+	readonly #flash: Flash;
+	readonly #variables: Variables;
+	#fits = true;
+
+	/** @param standIns what the test has given to the program */
+	constructor(setting: Setting, timers: Timers, flash: Flash, standIns: readonly unknown[]) {
+		this.timers = new ProgramTimers(timers, setting.usage, () => setting.program.lineIn(new Error().stack ?? ""));
+		this.setting = setting;
+		this.#flash = flash;
+		this.#variables = new Variables(standIns, setting.program.texts);
+	}
+
+	variable(name: string, read: () => unknown): void {
+		this.#variables.declare(name, read);
+	}
+
+	class(made: { prototype: unknown }): void {
+		this.#variables.declareClass(made);
+	}
+
+	buffer(where: string, made: Uint8Array): unknown {
+		const isInFlash = this.#flash.isPreloading || this.#flash.has(made.buffer);
+		if (!isInFlash) this.#checkFit(made.byteLength, where);
+		return made;
+	}
+
+	left(where: string, thrown: unknown): unknown {
+		this.setting.usage.noteLeft(thrown, `the loop at ${where}`);
+		return thrown;
+	}
+
+	/** @returns by name, the bytes of everything that may grow */
+	sizes(): [string, number][] {
+		const variables = this.#variables
+			.measure()
+			.map(({ bytes, name }): [string, number] => [`the variable ${name}`, bytes]);
+		return [...variables, ["the memory of running timers", TIMER_BYTES * this.timers.running.size]];
+	}
+
+	/** Warns if the variables do not fit into a chip. */
+	checkMemory(): void {
+		if (!this.#fits) return;
+		const all = this.#variables
+			.measure((value) => this.#flash.has(value))
+			.sort((one, other) => other.bytes - one.bytes);
+		// The variables of functions that run repeatedly need not exist at the same time.
+		const counted = all.filter(({ isRepeated }, at) => at === 0 || !isRepeated);
+		const bytes = counted.reduce((sum, each) => sum + each.bytes, 0);
+		if (all.length > 0) this.#checkFit(bytes, all[0].name.replace(/^\S+ at /, ""));
+	}
+
+	#checkFit(bytes: number, where: string): void {
+		const { freeBytes, usage } = this.setting;
+		if (bytes <= freeBytes) return;
+		this.#fits = false;
+		usage.warn(
+			`the program does not fit into a chip: its data takes ${bytes} bytes or more, and at most ${freeBytes} are free. ` +
+				`The largest part is made at ${where}. Keep less, and check with \`balsa esp32 memory\``,
+		);
+	}
+}

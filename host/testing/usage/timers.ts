@@ -1,0 +1,78 @@
+/** The module `timer` as a program gets it. It keeps track of the program's timers, apart from those of the firmware. */
+import type { Timers } from "../../../platform/hardware/timers";
+import type { TimerKind, Usage } from "./usage";
+
+/** The ordinary faults of a run leave enough time for shorter timers. */
+const SLOW_MS = 10_000;
+
+type Timer = ReturnType<Timers["set"]>;
+type Callback = Timer["callback"];
+
+export class ProgramTimers {
+	/** The timers that have not ended. Only a slow one has a kind. */
+	readonly running = new Map<Timer, TimerKind | null>();
+	readonly #callbacks = new WeakMap<Timer, Callback>();
+	readonly #timers: Timers;
+	readonly #usage: Usage;
+	readonly #caller: () => string;
+
+	/** @param caller returns the line of the program that runs now */
+	constructor(timers: Timers, usage: Usage, caller: () => string) {
+		this.#timers = timers;
+		this.#usage = usage;
+		this.#caller = caller;
+	}
+
+	set(callback: Callback, delayMs = 0, repeatMs = 0): Timer {
+		const noted = typeof callback === "function" ? (timer: Timer) => this.#call(callback, timer) : callback;
+		const timer = this.#timers.set(noted, delayMs, repeatMs);
+		this.#callbacks.set(timer, callback);
+		this.running.set(timer, this.#kindOf(timer, delayMs, repeatMs));
+		return timer;
+	}
+
+	repeat(callback: Callback, repeatMs: number): Timer {
+		return this.set(callback, repeatMs, repeatMs);
+	}
+
+	schedule(timer: Timer, ...times: number[]): void {
+		this.#timers.schedule(timer, ...times);
+		this.running.set(timer, this.#kindOf(timer, ...times));
+	}
+
+	clear(timer: Timer): void {
+		this.#timers.clear(timer);
+		this.running.delete(timer);
+	}
+
+	delay(delayMs: number): void {
+		this.#timers.delay(delayMs);
+	}
+
+	#call(callback: Callback, timer: Timer): void {
+		const kind = this.running.get(timer);
+		if (kind) kind.hasFired = true;
+		this.#usage.timerCalls++;
+		try {
+			callback(timer);
+		} finally {
+			if (timer.repeatMs === 0) this.running.delete(timer);
+		}
+	}
+
+	#kindOf(timer: Timer, firstMs = 0, repeatMs = 0): TimerKind | null {
+		const delayMs = Math.max(firstMs, repeatMs);
+		if (!(delayMs >= SLOW_MS)) return null;
+		if (delayMs >= 2 ** 31) {
+			this.#usage.warn(
+				`the timer at ${this.#caller()} fires too early, because its delay overflows after 24.8 days. Count days instead`,
+			);
+			return null;
+		}
+		// Finding the line is slow, and a program may restart a timeout many times a second.
+		const name = `${this.#callbacks.get(timer)} ${Math.round(Math.log2(delayMs))}`;
+		const kind = this.#usage.timers.get(name) ?? { name, where: this.#caller(), delayMs, hasFired: false };
+		this.#usage.timers.set(name, kind);
+		return kind;
+	}
+}

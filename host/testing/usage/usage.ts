@@ -1,0 +1,80 @@
+/** What the programs of one run have done, for the report and the warnings. */
+
+export interface Output {
+	/** The level with which the program has opened it. */
+	readonly firstLevel: number;
+	hasChanged: boolean;
+}
+
+/** The slow timers that have the same callback and about the same delay. */
+export interface TimerKind {
+	readonly name: string;
+	/** The file and the line. */
+	readonly where: string;
+	readonly delayMs: number;
+	hasFired: boolean;
+}
+
+/** @returns the same text for warnings that differ only in their figures, and not in the line that they name */
+export function kindOf(warning: string): string {
+	return warning.replace(/(?<![:\d])\d[\d.,]*( (s|minutes|hours|days|years)\b)?/g, "");
+}
+
+export class Usage {
+	writes = 0;
+	timerCalls = 0;
+	handovers = 0;
+	/** Whether a program has set the clock, and whether it has read the date or the time of day. */
+	readonly clock = { set: false, read: false };
+	/** By pin. */
+	readonly outputs = new Map<number, Output>();
+	/** By name of a job: the id of the board that has started it last. */
+	readonly holders = new Map<string, number>();
+	readonly timers = new Map<string, TimerKind>();
+	/** The loops and main functions that a failed call has ended. */
+	readonly ended = new Set<string>();
+	/** By error: the endless loop or the main function that it has left. */
+	readonly #left = new WeakMap<object, string>();
+	readonly #warned = new Set<string>();
+	readonly #onWarning: (text: string) => void;
+
+	constructor(onWarning: (text: string) => void) {
+		this.#onWarning = onWarning;
+	}
+
+	/** Passes on the first warning of each kind. */
+	warn(text: string): void {
+		if (this.#warned.has(kindOf(text))) return;
+		this.#warned.add(kindOf(text));
+		this.#onWarning(text);
+	}
+
+	noteOutput(pin: number, level: number): void {
+		const output = this.outputs.get(pin);
+		if (output === undefined) this.outputs.set(pin, { firstLevel: level, hasChanged: false });
+		else output.hasChanged ||= level !== output.firstLevel;
+	}
+
+	noteStart(job: string, id: number): void {
+		if ((this.holders.get(job) ?? id) !== id) this.handovers++;
+		this.holders.set(job, id);
+	}
+
+	/** @param outcome as in `Observer.onWrite` */
+	noteWrite(outcome: string): void {
+		if (outcome === "") this.writes++;
+		if (outcome === "NO_SPACE") this.warn("the store is full, so a write has failed. Delete old keys, or reuse them");
+	}
+
+	noteLeft(thrown: unknown, what: string): void {
+		if (thrown instanceof Error && !this.#left.has(thrown)) this.#left.set(thrown, what);
+	}
+
+	/** An outage has failed a call, and the program has not caught its error. */
+	noteUncaught(error: object): void {
+		const what = this.#left.get(error);
+		if (what === undefined) return;
+		this.ended.add(what);
+		this.warn(`${what} has ended, because a call failed in an outage. Catch the error, and try again later`);
+	}
+}
