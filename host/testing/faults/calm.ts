@@ -113,12 +113,13 @@ async function passHour(stage: Stage): Promise<Reading[]> {
 }
 
 export async function measureCosts(stage: Stage): Promise<Costs> {
-	const { usage } = stage.boards;
+	// These warnings do not end the run of a strict test, because no timeline could explain them.
+	const { onWarning } = stage.boards.hooks;
 	const hours = [await passHour(stage)];
 	while (hours.length < GROWING_HOURS && leaksIn(hours).length > 0) hours.push(await passHour(stage));
 	// For the outputs that have changed only now.
 	stage.allow(stage.extraMs / 2);
-	for (const leak of leaksIn(hours)) usage.warn(leak);
+	for (const leak of leaksIn(hours)) onWarning(leak);
 	const readings = hours.flat();
 	const lifeMs =
 		(ERASES_MAX /
@@ -128,7 +129,7 @@ export async function measureCosts(stage: Stage): Promise<Costs> {
 			)) *
 		HOUR_MS;
 	if (lifeMs < YEARS_MIN * YEAR_MS)
-		usage.warn(
+		onWarning(
 			`the flash of every member wears out within ${duration(lifeMs)}. Write less often, or only what has changed`,
 		);
 	const [keys, bytes] = ["keys", "bytes"].map((name) => amountIn(readings[readings.length - 1], name));

@@ -75,7 +75,9 @@ function storyOf({ failure, options, stage }: Outcome, given: RunOptions): strin
 	const origin = stage.boards.originOf(failure?.error);
 	return [
 		...(messageOf(failure?.error).includes(origin) ? [] : [origin.slice(1)]),
-		...(date === given.date ? [] : [`  This run starts at ${date}.`]),
+		...(date === given.date
+			? []
+			: [`  This run starts at ${date}. If the test needs another time, give the option date.`]),
 		...(options.ticks === given.ticks
 			? []
 			: [`  Time.ticks wraps soon after each boot, as it does after ${duration(ticks)}. Use Time.delta.`]),
@@ -126,13 +128,21 @@ function check(options: FaultOptions): void {
 	for (const name of ["goalMs", "pauseMs", "extraMs"] as const) checkRange(options[name] ?? 0, name, 0, 1e9);
 }
 
-/** `tryFaults` without the printed report. */
-export async function tryQuietly(options: FaultOptions): Promise<FaultReport> {
+/**
+ * `tryFaults` without the printed report.
+ * @param shrinks false saves time if nobody reads the timeline of a failure
+ */
+export async function tryQuietly(options: FaultOptions, shrinks = true): Promise<FaultReport> {
 	check(options);
 	const [first, seeds] = seedsOf(options);
 	checkRange(seeds, "seeds", 1, 1e9);
 	const programs = await programsOf(options);
 	const totals = new Totals();
+	const warn = (seed: number, text: string) => {
+		if (isExpected(text, options)) return;
+		if (options.strict) throw new RuleBroken(seed, [STRICT_ADVICE], new Error(text));
+		totals.warn(text);
+	};
 	let costs = UNMEASURED;
 	// Later seeds only leave out steps at their end, so a failure also repeats when its seed runs alone.
 	for (let seed = first, spentMs = 0; seed < first + seeds; seed++) {
@@ -141,17 +151,13 @@ export async function tryQuietly(options: FaultOptions): Promise<FaultReport> {
 			onCosts: seed === first && options.extraMs !== 0 ? (measured) => (costs = measured) : undefined,
 		});
 		if (outcome.failure) {
-			const smallest = await shrunk(outcome, programs);
+			const smallest = shrinks ? await shrunk(outcome, programs) : outcome;
 			throw new RuleBroken(seed, storyOf(smallest, options), smallest.failure?.error);
 		}
 		spentMs += outcome.stage.effortMs;
 		totals.add(outcome.stage.boards);
-		for (const text of outcome.warnings) if (!isExpected(text, options)) totals.warn(text);
+		for (const text of outcome.warnings) warn(seed, text);
 	}
-	for (const text of totals.conclusions()) {
-		if (isExpected(text, options)) continue;
-		if (options.strict) throw new RuleBroken(first, [STRICT_ADVICE], new Error(text));
-		totals.warn(text);
-	}
+	for (const text of totals.conclusions()) warn(first, text);
 	return totals.report(costs);
 }

@@ -10,7 +10,7 @@ const SEEDS = 20;
 
 /** @returns the failure, or null */
 function attempt(name: string, hasBug: boolean, seed: number): Promise<RuleBroken | null> {
-	return tryQuietly({ ...optionsOf(name, hasBug), seed, seeds: SEEDS }).then(
+	return tryQuietly({ ...optionsOf(name, hasBug), seed, seeds: SEEDS }, !hasBug).then(
 		() => null,
 		(error) => (error instanceof RuleBroken ? error : Promise.reject(error)),
 	);
