@@ -59,6 +59,8 @@ export function preloading(mainFile: string): Plugin {
 export class Flash {
 	/** The file whose top level runs now; "" for none. */
 	#module = "";
+	/** The variables that have been declared since `begin`, also inside functions. */
+	readonly #declared = new Map<string, () => unknown>();
 	readonly #seen = new Set<unknown>();
 	/** V8 cannot freeze the bytes of a buffer, so `check` compares them with a copy. */
 	readonly #buffers: { readonly name: string; readonly bytes: Uint8Array; readonly copy: Uint8Array }[] = [];
@@ -75,8 +77,14 @@ export class Flash {
 		this.#module = module;
 	}
 
+	declare(name: string, read: () => unknown): void {
+		if (this.isPreloading) this.#declared.set(name, read);
+	}
+
 	end(variables: Readonly<Record<string, unknown>>): void {
 		for (const [name, value] of Object.entries(variables)) this.#freeze(value, `${name} of ${this.#module}`);
+		for (const [name, read] of this.#declared) this.#freeze(read(), name);
+		this.#declared.clear();
 		this.#module = "";
 	}
 

@@ -32,6 +32,7 @@ export class Monitor implements Probe {
 	}
 
 	variable(name: string, read: () => unknown): void {
+		this.#flash.declare(name, read);
 		this.#variables.declare(name, read);
 	}
 

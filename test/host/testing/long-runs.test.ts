@@ -1,0 +1,166 @@
+/** `tryFaults` finds the mistakes that need time or resources, and does not fail a correct test for running longer. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import type { Boards, FaultOptions } from "../../../host/exports/testing";
+import { reportText } from "../../../host/testing/faults/report";
+import { tryQuietly } from "../../../host/testing/faults/try-faults";
+import { freeBytesOf } from "../../../host/testing/usage/memory";
+import { optionsOf } from "../../../scripts/verify/bugs/table";
+import { projects } from "./project";
+
+const MINUTE = 60_000;
+const START = "const cluster = new Cluster(), sleep = (ms) => new Promise((done) => Timer.set(done, ms));";
+const PUMP = `${START} cluster.lead("pump").output(4).write(1);`;
+const pumps = (boards: Boards) => boards.high(4).length;
+
+describe("tryFaults", () => {
+	const project = projects();
+	/** One board without a key and without faults runs fastest. */
+	const tried = (code: string, options: Partial<FaultOptions> = {}, manifest?: object) =>
+		tryQuietly({ program: project(code, manifest), boards: 1, key: false, seeds: 1, faults: 0, ...options });
+	const warnings = async (...given: Parameters<typeof tried>) => (await tried(...given)).warnings.join("\n");
+
+	for (const [name, options, message] of [
+		[
+			"leaves a burner on that lights after two minutes",
+			{ seed: 1 },
+			/shortly after its timer at slow-programs.js:\d+/,
+		],
+		["leaves a burner on that lights after two minutes", { seed: 1, faults: 1 }, /shortly after its timer/],
+		[
+			"counts a minimum pause of ten minutes, and then never stops",
+			{ seed: 1, extraMs: 22 * MINUTE },
+			/the rule does not/,
+		],
+		["compares ticks, which wrap after 25 days", { seed: 2, extraMs: 0 }, /Time.ticks wraps/],
+	] as const)
+		it(`fails a program that ${name}, with ${JSON.stringify(options)}`, () =>
+			assert.rejects(tryQuietly({ ...optionsOf(name, true), strict: false, key: false, ...options }), message));
+
+	it("reports what it has exercised and what it has not", async () => {
+		const code = `${PUMP} new Digital(5, Digital.Output);\nTimer.set(() => {}, 86_400_000); Timer.set(() => {}, 30_000);`;
+		const report = await tried(code, { boards: 3, faults: 1, extraMs: 2 * MINUTE, strict: true });
+		assert.deepEqual([report.handovers, report.idleOutputs, report.store.keys, report.flashYears], [1, [5], 3, 100]);
+		assert.deepEqual(report.unreachedTimers, [{ where: "main.js:2", delayMs: 86_400_000 }]);
+		assert.match(reportText(report), /1 run, .* 1 handover.*never changed: pin 5.*24 hours at main.js:2$/s);
+	});
+
+	for (const [what, wrong, right, warning] of [
+		["a buffer", "new Float32Array(86_400).fill(1)", "new Float32Array(1440).fill(1)", /345600 bytes.*main.js:1/],
+		["two arrays", "var a = Array(1000).fill(0), b = [...a]", "var a = Array(1000).fill(0), b = a", /does not fit/],
+		["a clock that is never set", "new Date().getHours()", "new Date().getHours(); Time.set(1e9)", /in 1970/],
+		["a delay of a month", "Timer.set(() => {}, 26e8)", "Timer.set(() => {}, 20e8)", /overflows/],
+	] as const)
+		it(`warns of ${what}, and fails a strict test unless that expects it`, async () => {
+			assert.match(await warnings(PUMP + wrong, { extraMs: 0 }), warning);
+			await assert.rejects(tried(PUMP + wrong, { extraMs: 0, strict: true }), warning);
+			await tried(PUMP + wrong, { extraMs: 0, strict: true, expectedErrors: warning });
+			await tried(PUMP + right, { extraMs: 0, strict: true });
+		});
+
+	it("counts no table in flash, and follows the pools of the manifests", async () => {
+		const code = `const bytes = new Uint8Array(50_000), all = Array(5000).fill(1); export default () => { ${PUMP} trace(bytes[0], all[0]); };`;
+		await tried(code, { strict: true }, { preload: "main" });
+		await tried(code, { strict: true }, { creation: { chunk: { initial: 200_000 } } });
+		for (const [profile, name] of [
+			["A", "application"],
+			["M", "application-m"],
+			["F", "application-f"],
+			["client", "client"],
+		] as const) {
+			const manifest = JSON.parse(readFileSync(new URL(`../../../manifest-${name}.json`, import.meta.url), "utf8"));
+			assert.equal(freeBytesOf(project("", manifest), profile), freeBytesOf(project(""), profile), profile);
+		}
+	});
+
+	it("warns of variables and of a store that keep growing, but not of those with a bound", async () => {
+		const code = (bound: number) => `${PUMP} let text = "", count = 0;
+			const log = new (class { #all = []; add() { if (this.#all.push(1) > ${bound}) this.#all.shift(); } })();
+			Timer.repeat(() => { log.add(); if (++count < ${bound}) cluster.put("k" + count, (text += "a reading")[0]); }, 9000);`;
+		const { store, warnings } = await tried(code(1e9), { extraMs: 5 * MINUTE });
+		assert.match(warnings.join("\n"), /text at main.js:1 grows.*#all at main.js:2 grows.*the store grows by \d+ keys/s);
+		assert.ok(Math.abs(store.keysPerHour - 400) < 10, `${store.keysPerHour}`);
+		await tried(code(50), { extraMs: 5 * MINUTE, strict: true });
+	});
+
+	it("gives the life of the flash, and warns of a short one", async () => {
+		const writing = (ms: number) =>
+			tried(`${START} Timer.repeat(() => cluster.put("a", "1"), ${ms});`, { extraMs: 20 * MINUTE });
+		const [quick, slow] = [await writing(50), await writing(1000)];
+		assert.match(quick.warnings.join(), /flash of every member wears out/);
+		assert.deepEqual(slow.warnings, []);
+		assert.ok(Math.abs(slow.flashYears / quick.flashYears - 20) < 4, `${slow.flashYears} and ${quick.flashYears}`);
+	});
+
+	it("warns of a program that has done nothing, and fails it for a goal that gives 0", async () => {
+		assert.match(await warnings(START, { goal() {} }), /exercised nothing/);
+		await assert.rejects(tried(START, { goal: pumps }), /the goal does not hold/);
+	});
+
+	const PUT = 'await cluster.put("a", "1");';
+	for (const [code, ended] of [
+		[`export default async () => { for (;;) { ${PUT} await sleep(500); } }`, ["the loop at main.js:1"]],
+		[
+			`(async () => { again: while (true) { await cluster.read("a"); await sleep(500); continue again; } })()`,
+			["the loop at main.js:1"],
+		],
+		[`async function beat() { ${PUT} Timer.set(beat, 500); } beat();`, ["the loop at main.js:1"]],
+		[`export default async () => { await sleep(9000); ${PUT} }`, ["the main function"]],
+		[`Timer.repeat(async () => { for (;;) { ${PUT} break; } }, 3000)`, []],
+	] as const)
+		it(`says what an outage ends in ${code}`, async () => {
+			const rule = (boards: Boards) => {
+				if (boards.nowMs >= 8000 && boards.nowMs < 22_000) boards.all[0].setLink({ isDeaf: true });
+				if (boards.nowMs === 22_000) boards.heal();
+			};
+			const report = await tried(PUMP + code, { boards: 2, extraMs: 0, rule });
+			assert.deepEqual([report.ended, report.warnings.length], [ended, ended.length]);
+		});
+
+	it("keeps faults, failed calls and single events in the timeline, and folds what repeats", async () => {
+		const code = `${START} let count = 0;
+			Timer.repeat(() => cluster.put("beat", "" + ++count), 1000);
+			Timer.set(() => cluster.put("big", "x".repeat(300)).catch(() => cluster.put("mode", "broken")), 4000);`;
+		const { message } = await tried(code, { boards: 3, rule: ({ nowMs }) => nowMs < MINUTE }).catch((error) => error);
+		assert.match(message, /put beat .* \(and \d\d more like it.*VALUE_TOO_LARGE.*put mode = "broken"/s);
+		assert.ok(message.split("\n").length < 30, message);
+	});
+
+	for (const call of [
+		'await cluster.put("celsius", 21)',
+		'cluster.put("a", "x".repeat(300))',
+		"await cluster.read(1)",
+		"Timer.set(() => cluster.get(1))",
+	])
+		it(`names the line of ${call}`, () =>
+			assert.rejects(tried(`${START} export default async () => {\n\n${call}; }`), { message: /main\.js:3:/ }));
+
+	it("only warns if a goal, or a rule that may need the workload, ends after the ordinary run", async () => {
+		const code = `${START} Digital.write(4, 1); Timer.set(() => Digital.write(4, 0), 90_000);`;
+		assert.match(await warnings(code, { goal: pumps }), /extra time of seed 1: the goal does not hold/);
+		const rule = (boards: Boards) => pumps(boards) === 1;
+		assert.match(await warnings(code, { rule, workload() {} }), /fails in its extra time: the rule/);
+		await assert.rejects(tried(code, { rule }), /the rule does not hold/);
+	});
+
+	it("runs the workload in the extra time only if the test asks", async () => {
+		let lastMs = 0;
+		const workload = ({ nowMs }: Boards) => (lastMs = nowMs);
+		const code = `${PUMP} Timer.set(() => {}, 90_000);`;
+		assert.ok((await tried(code, { workload })).simulatedMs > 90_000 && lastMs < 10_000);
+		await tried(code, { workload, extraMs: 5 * MINUTE });
+		assert.ok(lastMs > 90_000);
+	});
+
+	it("does not fail a program whose ticks must begin at 0, and leaves given ticks and dates alone", async () => {
+		await tried(`${START} new Digital(4, Digital.Output).write(Time.ticks >>> 0 < 1000);`, {
+			seeds: 3,
+			goal: pumps,
+			strict: true,
+		});
+		const seen = new Set<string>();
+		const log = (line: string) => line.includes("> ") && seen.add(line.split("> ")[1]);
+		await tried(`${PUMP} trace("> ", Time.ticks, " ", Date.now(), "\\n");`, { seeds: 4, ticks: 7, date: 9, log });
+		assert.deepEqual([...seen], ["7 9"]);
+	});
+});
