@@ -347,7 +347,7 @@ export class BalsaClient {
 	 * @returns null if there is none, and undefined if the member does not answer
 	 */
 	async programFailure(member: number, timeoutMs?: number): Promise<ProgramFailure | null | undefined> {
-		return readProgramFailure(this.#connection, member, timeoutMs);
+		return readProgramFailure(this.connection, member, timeoutMs);
 	}
 
 	/**
