@@ -75,7 +75,7 @@ export class ClientBoard extends ClientHost implements Adoptee {
 	/** The address with which the board has joined the group of mDNS, and when it may search again. */
 	private searchAddress = "";
 	private searchMs = 0;
-	/** The index of the leader when the contacts were saved last; -1 if they may have changed since. */
+	/** The index of the leader when the contacts were saved last. */
 	private savedLeader = 0;
 	/** The board does not sleep before this time. */
 	private awakeMs = mayHaveVisitor(this.supervisor) ? WELCOME_MS : 0;
@@ -160,17 +160,17 @@ export class ClientBoard extends ClientHost implements Adoptee {
 		reader.at = HEADER_BYTES;
 		readMembers(reader, answers, formatCluster(enrolment), (id, port) => {
 			this.link.learn({ id, address: multicastAddress(), port });
-			this.savedLeader = -1;
 			this.wake();
 		});
 	}
 
-	/** Lets the next boot ask the leader first. It writes only after an election or a search. */
+	/** Lets the next boot ask the leader first. It writes only after an election or a move. */
 	private saveContacts(): void {
 		const { link } = this;
 		const place = link.client?.leader.place ?? -1;
-		if (place < 0 || place === this.savedLeader || this.runtime.calls.count > 0) return;
+		if (place < 0 || (place === this.savedLeader && !link.hasMoved) || this.runtime.calls.count > 0) return;
 		this.savedLeader = place;
+		link.hasMoved = false;
 		this.supervisor.noteIfPossible(contactsText(link.contacts), CONTACTS);
 	}
 }

@@ -52,13 +52,15 @@ export abstract class ClientHost implements Host, Remote {
 		link.receive(runtime.calls);
 		const idleMs = runtime.turn();
 		link.send();
-		return idleMs;
+		return Math.min(idleMs, Math.max(0, link.dueMs - runtime.nowMs));
 	}
 
 	protected sleepIfDue(): void {
 		const { sleepMs, supervisor } = this;
 		const { nowMs } = this.runtime;
-		if (sleepMs > 0 && nowMs >= this.farewell.endMs) supervisor.sleep(sleepMs);
-		else if (sleepMs === 0 && supervisor.hasFailed(nowMs)) supervisor.sleepAfterFailure();
+		const hasFailed = supervisor.hasFailed(nowMs);
+		const isDone = nowMs >= this.farewell.endMs && !this.link.isProving;
+		if (sleepMs > 0 && (isDone || hasFailed)) supervisor.sleep(sleepMs);
+		else if (hasFailed) supervisor.sleepAfterFailure();
 	}
 }
