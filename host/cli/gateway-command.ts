@@ -4,13 +4,14 @@ import { setFlagsFromString } from "node:v8";
 import { type Command, InvalidArgumentError } from "commander";
 import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
-import { awaitTarget } from "../connect/target";
+import { awaitTarget, targetOf } from "../connect/target";
 import type { GatewayOptions } from "../gateway/gateway";
 import { refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
 
 interface GatewayCommandOptions extends ConnectionOptions {
+	keepTrying?: boolean;
 	listen: string;
 	listenMetrics: string;
 	advertiseClientUrls?: string;
@@ -61,7 +62,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 	for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => ending.abort());
 	const { advertiseClientUrls, listen, listenMetrics, otlpEndpoint } = options;
 	const tls = tlsOf(options);
-	const target = await awaitTarget(options, ending.signal);
+	const target = await (options.keepTrying ? awaitTarget(options, ending.signal) : targetOf(options));
 	if (target === undefined) return;
 	const cluster = { ...target, timeoutMs: options.timeout };
 	// On a machine with much memory, V8 lets the heap grow to four times what lives in it.
@@ -103,6 +104,7 @@ export function addGatewayCommand(balsa: Command, output: Output): void {
 			listenAddress,
 			LISTEN_METRICS,
 		)
+		.option("--keep-trying", "wait for a cluster that cannot be found yet, instead of ending")
 		.option("--advertise-client-urls <url>", "the gateway's URL in etcd's list of members; by default that of --listen")
 		.option("--otlp-endpoint <url>", "an OpenTelemetry collector that gets what `balsa trace` shows", webAddress)
 		.option("--cert-file <path>", "certificate of the gateway, for TLS")
