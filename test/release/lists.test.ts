@@ -41,12 +41,11 @@ describe("the lists of the releases", () => {
 		}
 	});
 
-	it("today's modules have the exports and types of each", () => {
-		for (const { commit, version } of RELEASES) {
+	for (const { commit, version } of RELEASES)
+		it(`today's modules have the exports and types of ${version}`, () => {
 			const released = listOf(commit, "surface").filter(isOfModules);
 			assertNone(losses(released, moduleLines(released)), version);
-		}
-	});
+		});
 
 	it("today's programs have the commands, outputs and routes of each", async () => {
 		const today = await programLines();

@@ -76,7 +76,7 @@ function linesOf({ checker }: Project, exports: readonly Export[], isBothWays: b
 		const home = homes.get(each.name.id)!;
 		return `export ${each.module} ${each.text}${home === each ? "" : ` is that of ${home.module}`}`;
 	});
-	return [...names, ...shapes.lines()];
+	return [...names, ...(isBothWays ? shapes.implied : []), ...shapes.lines()];
 }
 
 /** @returns which manifest brings each module */

@@ -40,6 +40,10 @@ function reverse(way: Way): Way {
 	return way === "gives" ? "takes" : "gives";
 }
 
+function partsOf(type: Type, kinds: TypeFlags): readonly Type[] {
+	return type.flags & kinds && (type.isUnionType() || type.isIntersectionType()) ? type.getTypes() : [type];
+}
+
 function nodeOf(handle?: NodeHandle): { modifierFlags?: number; questionToken?: object; initializer?: object } {
 	return (handle?.resolve() ?? {}) as object;
 }
@@ -51,6 +55,8 @@ function isHidden(declaration?: NodeHandle): boolean {
 export class Shapes {
 	/** The ways in which each exported type is used, by its name's id. */
 	readonly ways = new Map<number, Set<Way>>();
+	/** Lines that follow from the others, as when a result has become a subtype. A release does not record them. */
+	readonly implied = new Set<string>();
 	readonly #checker: Checker;
 	readonly #exported: ReadonlySet<number>;
 	/** By place and way: the types there. */
@@ -89,6 +95,26 @@ export class Shapes {
 
 	#add(place: string, way: Way, type: Type): void {
 		this.#note(place, way, this.#names(place, way, type));
+		for (const name of way === "gives" ? this.#supertypes(type) : this.#subtypes(type))
+			this.implied.add(`${place} ${way} ${name}`);
+	}
+
+	/** @returns the interfaces that a type extends, and `Promise<void>` for a `Promise<X & void>` */
+	#supertypes(type: Type): string[] {
+		if (type.isTypeReference() && type.getSymbol()?.name === "Promise") {
+			const parts = partsOf(this.#checker.getTypeArguments(type)[0], TypeFlags.Intersection);
+			return parts.some(({ flags }) => flags & TypeFlags.Void) ? ["Promise<void>"] : [];
+		}
+		const bases = (type.isClassOrInterface() && type.getBaseTypes()) || [];
+		return bases.flatMap((base) => [`${base.getSymbol()?.name}`, ...this.#supertypes(base)]);
+	}
+
+	/** @returns `X` for a type that has `Partial<X>` as a part, and still accepts an `X` */
+	#subtypes(type: Type): string[] {
+		return partsOf(type, TypeFlags.Union | TypeFlags.Intersection)
+			.flatMap((part) => (part.getAliasSymbol()?.name === "Partial" ? part.getAliasTypeArguments() : []))
+			.filter((whole) => this.#checker.isTypeAssignableTo(whole, type))
+			.map((whole) => `${whole.getSymbol()?.name}`);
 	}
 
 	/** @param self the exported name that is being spelled out @returns the name of each part of a union */
