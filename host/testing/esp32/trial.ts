@@ -22,7 +22,7 @@ export function updateNatives(
 	};
 	return {
 		state: (which: number) => (which === FIRMWARE_PHASE && isOnTrial ? PHASE_ON_TRIAL : PHASE_CONFIRMED),
-		restart: () => timers.set(restart, RESTART_MS),
+		restart: () => void timers.set(restart, RESTART_MS),
 		limitTrial() {
 			if (!isOnTrial) return;
 			timers.set(() => hasMistake() && restart(), 1000 * TRIAL_SECONDS);
