@@ -1,6 +1,6 @@
 /** The SDK's module `timer`, as its modTimer.c behaves on an ESP32. */
 
-interface Timer {
+export interface Timer {
 	readonly callback: (timer: Timer) => void;
 	dueMs: number;
 	/** 0 for a timer that ends after its next call. */

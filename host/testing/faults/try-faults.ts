@@ -112,10 +112,11 @@ function seedsOf({ seed, seeds }: FaultOptions): [number, number] {
  * });
  * assert.ok(flashYears > 20);
  */
-export async function tryFaults(options: FaultOptions): Promise<FaultReport> {
+// biome-ignore lint/suspicious/noConfusingVoidType: a test of node:test in TypeScript may return only a promise of void
+export async function tryFaults(options: FaultOptions): Promise<FaultReport & void> {
 	const report = await tryQuietly(options);
 	console.error(reportText(report));
-	return report;
+	return report as never;
 }
 
 function check(options: FaultOptions): void {

@@ -1,11 +1,10 @@
 /** The module `timer` as a program gets it. It keeps track of the program's timers, apart from those of the firmware. */
-import type { Timers } from "../../../platform/hardware/timers";
+import type { Timer, Timers } from "../../../platform/hardware/timers";
 import type { TimerKind, Usage } from "./usage";
 
 /** The ordinary faults of a run leave enough time for shorter timers. */
 const SLOW_MS = 10_000;
 
-type Timer = ReturnType<Timers["set"]>;
 type Callback = Timer["callback"];
 
 export class ProgramTimers {

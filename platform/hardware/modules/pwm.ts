@@ -4,7 +4,7 @@ import chip from "./chip";
 import { checkRange, freePin, giveBack, Io, type Options, take } from "./io";
 import wiring from "./wiring";
 
-/** manifest-io.json gives the SDK four of the chip's channels. */
+/** host/build/moddable/chips.ts gives the SDK four of the chip's channels. */
 const CHANNELS = 4;
 /** The counter needs this clock for `hz` cycles of 2 ** `resolution` steps. */
 const CLOCK_HZ_MAX = 80_000_000;
