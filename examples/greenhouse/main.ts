@@ -9,7 +9,7 @@ const WATERING_MINUTES = 10;
 /** The probe's reading rises as the soil dries. */
 const DRY = 2500;
 
-/** A chip's clock begins in 1970 at each boot. It drifts too, so ask again each hour. */
+/** A chip's clock begins in 1970 at power-on. It drifts too, so ask again each hour. */
 function askTime(): void {
 	new SNTP({ host: "pool.ntp.org" }, (message, seconds) => {
 		if (message === SNTP.time) Time.set(seconds as number);

@@ -399,14 +399,14 @@ export class Board implements Connections {
 			onMake: () => flash.refuse("new Cluster"),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
 			onLead: (name, leaseMs) => {
-				if (leaseMs > 0) bench.usage.noteStart(name, this.id);
+				if (leaseMs > 0) this.#monitor?.noteStart(name, this.id);
 				if (leaseMs > 0) this.#jobs.set(name, leaseMs);
 				else this.#jobs.delete(name);
 				bench.onEvent(this, `${leaseMs > 0 ? "onStart" : "onStop"} of ${name}`);
 			},
 			onWrite: (call, outcome) => {
 				if (outcome !== "") bench.onEvent(this, `${call}: ${outcome}`);
-				bench.usage.noteWrite(outcome);
+				bench.usage.noteWrite(call, outcome, bench.nowMs());
 				bench.onWrite(this, outcome);
 			},
 		};

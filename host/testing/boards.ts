@@ -30,7 +30,7 @@ const RULE_MS = 100;
 /** How often the uncaught rejections are collected. */
 const REJECTIONS_MS = 1000;
 /** How often the variables of the programs are measured. */
-const MEMORY_MS = 20_000;
+const MEMORY_MS = 10_000;
 const START = "2026-01-01T00:00:00Z";
 /** The codes of a call that an outage has ended. A correct program may leave them uncaught. */
 const OUTAGES = ["OUTCOME_UNKNOWN", "NO_LEADER", "UNREACHABLE", "BUSY", "CLOSED"];

@@ -62,6 +62,15 @@ function observedJob(observer: Observer, name: string, options: Partial<LeadOpti
 export function observedRecipes(real: typeof recipes, observer: Observer): typeof recipes {
 	return {
 		...real,
+		// A full queue refuses an item without a write.
+		Queue: class extends real.Queue {
+			override push(...given: Parameters<recipes.Queue["push"]>) {
+				return super.push(...given).catch((error) => {
+					if (error?.code === "NO_SPACE") observer.onWrite("push", error.code);
+					throw error;
+				});
+			}
+		},
 		lastKnown(cluster, prefix, options) {
 			const onChange = options?.onChange?.bind?.(options);
 			const told = onChange ? { ...options, onChange: watched(observer, "onChange of lastKnown", onChange) } : options;

@@ -3,6 +3,7 @@ import { ERASES_MAX, windowErases } from "../../../core/journal/wear";
 import { capacityBytes } from "../../../core/store/capacity";
 import type { Store } from "../../../core/store/store";
 import type { Boards } from "../boards";
+import { mayBoundMemory, mayBoundStore } from "../usage/bounds";
 import { DAY_MS, duration, HOUR_MS, YEAR_MS } from "./duration";
 import type { Stage } from "./stage";
 
@@ -13,10 +14,8 @@ const SAMPLES_PER_HOUR = 12;
 const GROWING_HOURS = 3;
 export const YEARS_MAX = 100;
 const YEARS_MIN = 5;
-/** Signs in a program's code that its variables, or its keys, may have a bound that the test has not reached. */
-const TRIMS_MEMORY =
-	/\.(shift|splice|pop|slice|filter|delete)\(|\.clear\(\)|\.length = |delete |(\)|\+\+|\[\w+) % |\.get[HD]/;
-const TRIMS_STORE = /delete|\.finish\(| % |\.get(UTC)?[HD]/;
+/** So many keys of one form, none of which was written twice, are taken for one key per event. */
+const NEW_KEYS = 20;
 
 export interface Costs {
 	/** The keys and their bytes that the store holds after the first run, and how much both grow in an hour without faults. */
@@ -51,11 +50,9 @@ interface Reading {
 
 function read({ all, network, nowMs }: Boards): Reading {
 	const gauges = new Map<string, Gauge>();
-	let code = "";
 	for (const { id, monitor, program } of network.boards) {
-		code += program.ownCode;
 		if (monitor === null) continue;
-		const common = { unit: "bytes", room: monitor.setting.freeBytes, mayTrim: TRIMS_MEMORY.test(program.ownCode) };
+		const common = { unit: "bytes", room: monitor.setting.freeBytes, mayTrim: mayBoundMemory(program) };
 		for (const [what, amount] of monitor.sizes()) gauges.set(`${id} ${what}`, { ...common, what, amount });
 	}
 	const member = all.map((board) => board.member).find(Boolean);
@@ -63,7 +60,7 @@ function read({ all, network, nowMs }: Boards): Reading {
 	// A program may have a state machine of its own.
 	const { keys, limits } = member.machine as Partial<Store>;
 	if (keys && limits) {
-		const common = { what: "the store", mayTrim: TRIMS_STORE.test(code) };
+		const common = { what: "the store", mayTrim: network.boards.some(({ program }) => mayBoundStore(program)) };
 		gauges.set("keys", { ...common, unit: "keys", amount: keys.count, room: limits.keys });
 		gauges.set("bytes", { ...common, unit: "bytes", amount: keys.used, room: capacityBytes(limits) });
 	}
@@ -110,6 +107,20 @@ async function passHour(stage: Stage): Promise<Reading[]> {
 		readings.push(read(boards));
 	}
 	return readings;
+}
+
+/** Warns of what grows with each event. The hour without faults cannot show that, because it has no workload. */
+export function checkWorkload(boards: Boards): void {
+	const { hooks, usage } = boards;
+	for (const name of usage.appended)
+		hooks.onWarning(`the variable ${name} grows, and nothing shortens it. Give it a bound`);
+	const { amount = 0, mayTrim } = read(boards).gauges.get("keys") ?? {};
+	for (const [form, keys] of usage.newKeys) {
+		const times = new Set([...(keys?.values() ?? [])].map((atMs) => Math.floor(atMs / 1000)));
+		// A program that writes its defaults does that within a few seconds.
+		if (keys && !mayTrim && Math.min(amount, keys.size, 2 * times.size) >= NEW_KEYS)
+			hooks.onWarning(`each write makes a new key of the form ${form}, so the store will fill up. Delete old keys`);
+	}
 }
 
 export async function measureCosts(stage: Stage): Promise<Costs> {

@@ -83,7 +83,9 @@ export function reportText(report: FaultReport): string {
 		items.length > 0 ? [`${title}: ${items.join(", ")}`] : [];
 	const size = (keys: number, bytes: number) => `${counted(keys, "key")} and ${counted(bytes, "byte")}`;
 	const growth =
-		store.bytesPerHour > 0 ? `grows by ${size(store.keysPerHour, store.bytesPerHour)} an hour` : "does not grow";
+		store.bytesPerHour > 0
+			? `grows by ${size(store.keysPerHour, store.bytesPerHour)} an hour`
+			: "does not grow by itself";
 	const life = `the flash lasts ${flashYears < YEARS_MAX ? "about" : "more than"} ${duration(flashYears * YEAR_MS)}`;
 	return [
 		`tryFaults: ${counted(runs, "run")}, ${duration(simulatedMs)} of simulated time, ${counted(handovers, "handover")}, ${counted(writes, "write")}`,

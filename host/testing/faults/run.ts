@@ -1,7 +1,7 @@
 /** One run of `tryFaults`: its plan, and the search for the fewest faults that a failure needs. */
 import { Random } from "../../../sim/random";
 import { Boards, type BoardsOptions, type Programs } from "../boards";
-import { type Costs, measureCosts } from "./calm";
+import { type Costs, checkWorkload, measureCosts } from "./calm";
 import { HOUR_MS } from "./duration";
 import { type Fault, KINDS, LOST_ANSWER, TAKEOVER } from "./kinds";
 import { followOutput, followTimers, pending } from "./slow";
@@ -63,6 +63,7 @@ export function planOf({ faults, seed = 1, workload }: RunOptions, { followsTime
 			if (spare === 0 && !workload && step.fault === TAKEOVER && pending(stage, stage.extraMs).length > 0) spare = 1;
 			else yield step;
 		}
+		// This step ends the ordinary part, so that the next one is chosen by the timers that run afterwards.
 		yield extra(async () => {});
 		if (followsTimers) for (const fault of followTimers(stage, seed, spare)) yield extra(fault);
 		else if (spare === 1) yield extra(TAKEOVER);
@@ -90,6 +91,7 @@ export async function run(options: RunOptions, programs: Programs, plan: Plan): 
 			await step.fault(stage, new Random(step.seed));
 		}
 		await stage.finish();
+		if (options.workload) checkWorkload(boards);
 		return outcome;
 	} catch (error) {
 		return { ...outcome, failure: { error } };

@@ -57,11 +57,15 @@ function endlessBody(node: Node, parent: Node): Node | null {
 	return last?.type === "ExpressionStatement" && has(last, isOwn) ? node.body : null;
 }
 
-function insertionsFor(node: Node, parent: Node, where: string): Insertion[] {
+function insertionsFor(node: Node, parent: Node, where: string, code: string): Insertion[] {
 	const quoted = JSON.stringify(where);
 	const variable = (name: string) => `$probe.variable(${JSON.stringify(`${name} at ${where}`)}, () => ${name});`;
 	if (node.type === "VariableDeclaration" && parent.type === "BlockStatement")
 		return node.declarations.map(({ id }) => [node.end, id.type === "Identifier" ? variable(id.name) : ""]);
+	if (node.type === "ExpressionStatement" && parent.type === "BlockStatement") {
+		const [global] = /^globalThis\.[\w$]+(?= = )/.exec(code.slice(Number(node.start), Number(node.end))) ?? [];
+		return global ? [[node.end, variable(global)]] : [];
+	}
 	if (node.type === "ClassPrivateProperty" && !node.static)
 		return [[node.end, `#$${node.start} = ${variable(`this.#${node.key.id.name}`)}`]];
 	if (node.type === "ClassBody") return [[Number(node.start) + 1, "static { $probe.class(this); }"]];
@@ -90,7 +94,7 @@ export function probed(code: string, whereOf: (line: number, column: number) => 
 		ownLines.add(line);
 		if (node.type === "StringLiteral") texts.add(node.value);
 		if (node.type === "TemplateElement") texts.add(node.value.cooked ?? "");
-		insertions.push(...insertionsFor(node, parent, where));
+		insertions.push(...insertionsFor(node, parent, where, code));
 	}
 	// From the end, so that the offsets stay valid. At the same offset, the text of an inner node lands first.
 	insertions.sort(([one], [other]) => Number(other) - Number(one));

@@ -3,6 +3,7 @@
  * rarely wrong: it leaves out closures, promises and the objects of Balsa.
  */
 import { dirname } from "node:path";
+import { isProxy } from "node:util/types";
 import { manifestIn } from "../../build/project";
 import type { LibraryName } from "../library";
 
@@ -65,7 +66,8 @@ export class Variables {
 		let bytes = 0;
 		for (const left = [root]; left.length > 0; ) {
 			const value = left.pop();
-			if (!value || seen.has(value) || (typeof value !== "object" && typeof value !== "string")) continue;
+			if (!value || seen.has(value) || isProxy(value) || (typeof value !== "object" && typeof value !== "string"))
+				continue;
 			seen.add(value);
 			const parts = this.#partsOf(value);
 			for (const part of parts) left.push(part);

@@ -3,6 +3,7 @@ import type { Timers } from "../../../platform/hardware/timers";
 import type { Flash } from "../language/preloading";
 import type { Probe } from "../language/probes";
 import type { Program } from "../program";
+import { onlyAppendsTo } from "./bounds";
 import { SLOT_BYTES, Variables } from "./memory";
 import { ProgramTimers } from "./timers";
 import type { Usage } from "./usage";
@@ -21,6 +22,8 @@ export class Monitor implements Probe {
 	readonly setting: Setting;
 	readonly #flash: Flash;
 	readonly #variables: Variables;
+	/** By the name of a figure: its last value, and how often it has risen since it last fell. */
+	readonly #figures = new Map<string, { readonly value: number; readonly rises: number }>();
 	#fits = true;
 
 	/** @param standIns what the test has given to the program */
@@ -51,6 +54,21 @@ export class Monitor implements Probe {
 		return thrown;
 	}
 
+	noteStart(job: string, id: number): void {
+		const { usage } = this.setting;
+		const repeating = [...this.timers.running.keys()].filter(({ repeatMs }) => repeatMs > 0);
+		usage.noteStart(job, id);
+		if (this.#risesOf(`timers of ${job}`, repeating.length) >= 2)
+			usage.warn(`each start of the job ${job} leaves another repeating timer behind. Clear it in onStop`);
+	}
+
+	#risesOf(name: string, value: number): number {
+		const last = this.#figures.get(name);
+		const rises = last && value >= last.value ? last.rises + Number(value > last.value) : 0;
+		this.#figures.set(name, { value, rises });
+		return rises;
+	}
+
 	/** @returns by name, the bytes of everything that may grow */
 	sizes(): [string, number][] {
 		const variables = this.#variables
@@ -59,12 +77,16 @@ export class Monitor implements Probe {
 		return [...variables, ["the memory of running timers", TIMER_BYTES * this.timers.running.size]];
 	}
 
-	/** Warns if the variables do not fit into a chip. */
+	/** Warns if the variables do not fit into a chip, and notes those that grow. */
 	checkMemory(): void {
 		if (!this.#fits) return;
 		const all = this.#variables
 			.measure((value) => this.#flash.has(value))
 			.sort((one, other) => other.bytes - one.bytes);
+		const { program, usage } = this.setting;
+		for (const { bytes, isRepeated, name } of all)
+			if (!isRepeated && this.#risesOf(name, bytes) === 3 && onlyAppendsTo(program, name.split(" ")[0]))
+				usage.appended.add(name);
 		// The variables of functions that run repeatedly need not exist at the same time.
 		const counted = all.filter(({ isRepeated }, at) => at === 0 || !isRepeated);
 		const bytes = counted.reduce((sum, each) => sum + each.bytes, 0);

@@ -33,6 +33,10 @@ export class Usage {
 	readonly timers = new Map<string, TimerKind>();
 	/** The loops and main functions that a failed call has ended. */
 	readonly ended = new Set<string>();
+	/** The arrays that have kept growing, in a program that never shortens one. */
+	readonly appended = new Set<string>();
+	/** By the form of a key, such as "log/N": when each such key was written. It is null once a key was written twice. */
+	readonly newKeys = new Map<string, Map<string, number> | null>();
 	/** By error: the endless loop or the main function that it has left. */
 	readonly #left = new WeakMap<object, string>();
 	readonly #warned = new Set<string>();
@@ -60,10 +64,17 @@ export class Usage {
 		this.holders.set(job, id);
 	}
 
-	/** @param outcome as in `Observer.onWrite` */
-	noteWrite(outcome: string): void {
+	/** The first two parameters are those of `Observer.onWrite`. */
+	noteWrite(call: string, outcome: string, nowMs: number): void {
 		if (outcome === "") this.writes++;
-		if (outcome === "NO_SPACE") this.warn("the store is full, so a write has failed. Delete old keys, or reuse them");
+		if (outcome === "NO_SPACE")
+			this.warn("a write has failed, because the store or a queue is full. Remove what is old");
+		if (outcome !== "done") return;
+		for (const [, key] of call.matchAll(/(\S+) = "/g)) {
+			const form = key.replace(/-?\d+/g, "N");
+			const keys = this.newKeys.has(form) ? this.newKeys.get(form) : new Map();
+			this.newKeys.set(form, keys && !keys.has(key) ? keys.set(key, nowMs) : null);
+		}
 	}
 
 	noteLeft(thrown: unknown, what: string): void {

@@ -48,6 +48,7 @@ describe("tryFaults", () => {
 	for (const [what, wrong, right, warning] of [
 		["a buffer", "new Float32Array(86_400).fill(1)", "new Float32Array(1440).fill(1)", /345600 bytes.*main.js:1/],
 		["two arrays", "var a = Array(1000).fill(0), b = [...a]", "var a = Array(1000).fill(0), b = a", /does not fit/],
+		["a global", "globalThis.a = Array(9000).fill(0)", "globalThis.a = [0]", /does not fit/],
 		["a clock that is never set", "new Date().getHours()", "new Date().getHours(); Time.set(1e9)", /in 1970/],
 		["a delay of a month", "Timer.set(() => {}, 26e8)", "Timer.set(() => {}, 20e8)", /overflows/],
 	] as const)
@@ -81,6 +82,41 @@ describe("tryFaults", () => {
 		assert.match(warnings.join("\n"), /text at main.js:1 grows.*#all at main.js:2 grows.*the store grows by \d+ keys/s);
 		assert.ok(Math.abs(store.keysPerHour - 400) < 10, `${store.keysPerHour}`);
 		await tried(code(50), { extraMs: 5 * MINUTE, strict: true });
+	});
+
+	it("warns of an array and of keys that grow with each event of the workload", async () => {
+		const workload = ({ all }: Boards) => [0, 1].map((level) => all[0].setPin(0, level));
+		const pressing = (code: string) =>
+			warnings(
+				`${PUMP} const all = []; new device.io.Digital({ pin: 0, mode: 1, edge: 2, onReadable() { ${code} } });`,
+				{ workload, faults: 3, extraMs: 0 },
+			);
+		assert.match(await pressing('cluster.put("log/" + all.push(1), "")'), /variable all at .* form log\/N/s);
+		assert.equal(await pressing('if (all.push(1) > 99) all.shift(); cluster.put("log/" + all.length % 99, "")'), "");
+	});
+
+	it("warns of a timer that each start of a job leaves behind", async () => {
+		const code = (onStop: string) => `${START} let job, timer;
+			const options = { onStart() { timer = Timer.repeat(() => {}, 1000); }, onStop() { ${onStop} } };
+			Timer.repeat(() => (job = job ? void job.close() : cluster.lead("a", options)), 1500);`;
+		assert.match(await warnings(code(""), { extraMs: 0 }), /each start of the job a leaves/);
+		assert.equal(await warnings(code("Timer.clear(timer)"), { extraMs: 0 }), "");
+	});
+
+	it("warns of a queue that has filled up, even if the program ignores the error", async () => {
+		const code = `import { Queue } from "balsa/recipes"; ${START} const queue = new Queue(cluster, "q");
+			Timer.repeat(() => queue.push("x").catch(() => {}), 200);`;
+		assert.match(await warnings(code, { extraMs: 0 }), /a queue is full/);
+	});
+
+	it("looks into a program without changing what it does", async () => {
+		const code = `${PUMP} const fail = () => null.a, trap = new Proxy({}, { getPrototypeOf: fail, ownKeys: fail });
+			const loop = { get a() { fail(); } }; loop.loop = loop;
+			class Sized extends Array { static #one = 1; #none; #two = new Uint8Array(new ArrayBuffer(2)); size = this.#two.length; }
+			function* ones() { for (;;) do if (trap) yield 1; else yield 0; while (true); }
+			if (loop) var sum = new Sized().size + ones().next().value;
+			if (sum !== 3) fail();`;
+		await tried(code, { strict: true });
 	});
 
 	it("gives the life of the flash, and warns of a short one", async () => {
