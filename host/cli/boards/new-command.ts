@@ -56,7 +56,7 @@ function projectFiles(name: string, main: string): Record<string, string> {
 			include: [isTyped ? "**/*.ts" : "**/*.js"],
 			exclude: ["build", "node_modules", "**/*.test.*"],
 		}),
-		".gitignore": ["/node_modules/", "/build/", "/cluster.key", "/cluster.env", ""].join("\n"),
+		".gitignore": ["/node_modules/", "/build/", "/cluster.key", "/cluster.env", "/links.json", ""].join("\n"),
 	};
 }
 
