@@ -3,10 +3,12 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { DONE } from "../../../core/reasons";
+import { PROGRAM_ENDED } from "../../../core/wire/records";
 import { waitFor } from "../../../host/cluster/expect";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { withProgram } from "../overview/failed-program";
 import { putWaiter } from "../overview/waiter";
 import { HAS_MOSQUITTO, Mosquitto } from "./mosquitto";
 import { Relay } from "./relay";
@@ -173,6 +175,15 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 		await client.revoke(lease, WAIT_MS);
 		await see("balsa/lead/pump", "nobody");
 		await see(`balsa/state/${key}`, "overwritten");
+	});
+
+	it("publishes the error of a program that has failed", async () => {
+		const fail = await withProgram(cluster, 2);
+		fail(PROGRAM_ENDED, "TypeError: wacth");
+		await serving();
+		const ask = async () => (await broker.retained("balsa/board/2"))["balsa/board/2"];
+		const wanted = /"isHealthy":false,.*"problems":\["PROGRAM_ENDED"\],"error":"TypeError: wacth"/;
+		await waitFor("the error", WAIT_MS, ask, (health) => wanted.test(health));
 	});
 
 	const PARTS = ["boards", "broker", "bridge"] as const;

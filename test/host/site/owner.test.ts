@@ -6,12 +6,14 @@ import axe from "axe-core";
 import jsQR from "jsqr";
 import type { Browser, Page } from "playwright-core";
 import { DONE } from "../../../core/reasons";
+import { PROGRAM_CRASHED, PROGRAM_ENDED, PROGRAM_LEFT_OUT } from "../../../core/wire/records";
 import { BUILD, ROOT } from "../../../host/paths";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { launch, newPage, visit } from "../../../scripts/harness/browser";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { freePort } from "../mqtt/mosquitto";
+import { withProgram } from "../overview/failed-program";
 import { putWaiter } from "../overview/waiter";
 import { button, describeInBrowser, PHONE, see } from "./panes";
 
@@ -198,6 +200,22 @@ describeInBrowser("the owner's page", () => {
 		await view.until(/revoke/);
 		await visit(page, links()[0]);
 		await seeTitle("All is well");
+	});
+
+	it("names the board whose program has failed, and shows its error as text", async () => {
+		const fail = await withProgram(cluster, 2);
+		const kinds = {
+			"has crashed": PROGRAM_CRASHED,
+			"has ended with an error": PROGRAM_ENDED,
+			"does not run": PROGRAM_LEFT_OUT,
+		};
+		for (const [words, kind] of Object.entries(kinds)) {
+			fail(kind, `TypeError: ${MARKUP} at main.js:${kind}`);
+			await seeTitle(`The program ${words} on board 2`);
+			await see(page, `li:has-text("Board 2") p:text-is("TypeError: ${MARKUP} at main.js:${kind}")`);
+		}
+		await look("failed-program");
+		fail();
 	});
 
 	it("says what has stopped as one board after the other dies", async () => {

@@ -130,10 +130,10 @@ function summarize(keys: KeysReply | undefined, boards: readonly BoardHealth[] |
 
 function Overview() {
 	const keys = KEYS.reply && { ...KEYS.reply, isCurrent: KEYS.reply.isCurrent && KEYS.isFresh };
-	// While the keys are overdue, only bad news of the boards is believed.
-	const isCredible =
-		KEYS.isFresh || (KEYS.status === 200 && BOARDS.reply?.boards.every(({ role }) => role !== "leader"));
-	const boards = BOARDS.isFresh && isCredible ? BOARDS.reply?.boards : undefined;
+	// The keys fall silent some seconds before the boards are found dead. Meanwhile, a leader's good news is not believed.
+	const hasFallenSilent = keys === undefined || (!keys.isCurrent && keys.readMs > 0);
+	const isDoubtful = hasFallenSilent && BOARDS.reply?.boards.some(({ role }) => role === "leader");
+	const boards = BOARDS.isFresh && KEYS.status === 200 && !isDoubtful ? BOARDS.reply?.boards : undefined;
 	const summary = summarize(keys, boards);
 	document.title = `${summary.title} · Balsa`;
 	return (
