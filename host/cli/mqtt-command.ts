@@ -1,6 +1,6 @@
 /** The command mqtt: a bridge to an MQTT broker and to Home Assistant. */
 import { type Command, InvalidArgumentError } from "commander";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
+import { addConnectionOptions, type ConnectionOptions, withAwaitedClient } from "../connect/connection";
 import type { Login } from "../mqtt/broker";
 import { readEntities } from "../overview/entities-file";
 import { isSensor } from "../overview/model";
@@ -81,21 +81,23 @@ async function run(broker: string, options: MqttOptions, output: Output): Promis
 	if (options.readOnly && control !== undefined)
 		throw usage(`with --read-only, "${control.key}" cannot be a ${control.type}: declare it as a sensor`);
 	const { Bridge } = await import("../mqtt/bridge");
-	await withClient(options, (client, target) => {
-		const bridge = new Bridge(client, target, {
-			url,
-			login,
-			topic,
-			prefix,
-			entities,
-			discoveryPrefix: options.discovery ? options.discoveryPrefix : undefined,
-			isReadOnly: options.readOnly === true,
-			timeoutMs: options.timeout,
-			say: (line) => output.out(`${line}\n`),
-			warn: (line) => output.error(`balsa: warning: ${line}`),
-		});
-		return untilEnded((signal) => bridge.run(signal));
-	});
+	await untilEnded((signal) =>
+		withAwaitedClient(options, signal, (client, target) => {
+			const bridge = new Bridge(client, target, {
+				url,
+				login,
+				topic,
+				prefix,
+				entities,
+				discoveryPrefix: options.discovery ? options.discoveryPrefix : undefined,
+				isReadOnly: options.readOnly === true,
+				timeoutMs: options.timeout,
+				say: (line) => output.out(`${line}\n`),
+				warn: (line) => output.error(`balsa: warning: ${line}`),
+			});
+			return bridge.run(signal);
+		}),
+	);
 }
 
 export function addMqttCommand(balsa: Command, output: Output): void {

@@ -32,6 +32,7 @@ export function addViewCommand(balsa: Command, output: Output): void {
 			"--share <file>",
 			"serve the page to phones in your network, print a QR code, and keep the links valid until this file is deleted",
 		)
+		.option("--keep-trying", "wait for a cluster that cannot be found yet; --share implies this")
 		.addHelpText(
 			"after",
 			`

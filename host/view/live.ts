@@ -30,7 +30,6 @@ export class Live {
 	/** undefined for a real cluster. */
 	readonly emulated: Emulated | undefined;
 	readonly #client: BalsaClient;
-	readonly #target: Target;
 	readonly #prefix: string;
 	readonly #startMs = performance.now();
 	readonly #batch: StreamEvent[] = [];
@@ -48,7 +47,6 @@ export class Live {
 	/** @param prefix of the keys that are shown */
 	constructor(client: BalsaClient, target: Target, prefix: string) {
 		this.#client = client;
-		this.#target = target;
 		this.#prefix = prefix;
 		this.#log = new ClusterLog(
 			client,
@@ -75,9 +73,9 @@ export class Live {
 		for (let lastMs = 0; !signal.aborted; await sleep(BATCH_MS)) {
 			if (this.#failure !== undefined) throw this.#failure;
 			await emulated?.look((id) => this.#views.get(id)?.role ?? "");
-			for (const member of emulated?.members ?? this.#target.members) {
+			for (const member of emulated?.members ?? this.#client.connection.endpoints) {
 				if (this.#views.has(member.id)) continue;
-				this.#client.learn(member);
+				if (emulated !== undefined) this.#client.learn(member);
 				this.#show({ ...DARK, id: member.id, role: "silent" });
 			}
 			for (const id of this.#views.keys()) {

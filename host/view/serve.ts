@@ -2,8 +2,10 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { renderUnicodeCompact } from "uqr";
+import type { BalsaClient } from "../../platform/node/client/client";
 import { projectAround } from "../cluster/project";
-import { type ConnectionOptions, withClient } from "../connect/connection";
+import { type ConnectionOptions, withAwaitedClient, withClient } from "../connect/connection";
+import type { Target } from "../connect/target";
 import { readEntities } from "../overview/entities-file";
 import type { Entity } from "../overview/model";
 import { refused, usage } from "../terminal/exit";
@@ -20,6 +22,7 @@ export interface ViewOptions extends ConnectionOptions {
 	allowWrites?: boolean;
 	entities?: string;
 	share?: string;
+	keepTrying?: boolean;
 }
 
 const SHARED_ADDRESS = "0.0.0.0:7080";
@@ -77,22 +80,30 @@ export async function serve(options: ViewOptions, output: Output, outer: AbortSi
 	if (share !== undefined && /:0+$/.test(`${listen}`))
 		throw usage("a link that lasts needs a fixed port: give --listen a port other than 0");
 	const entities = entitiesOf(options);
-	await withClient(options, async (client, target) => {
+	const ended = new AbortController();
+	const signal = AbortSignal.any([outer, ended.signal]);
+
+	async function withServer(task: (server: ViewServer) => Promise<void>): Promise<void> {
 		const server = await ViewServer.open(listen).catch((error: Error) => {
 			throw refused(`NO_VIEW: ${error.message}; if the address is in use, give another with --listen`);
 		});
+		server.isForOwner = options.allowWrites === true || share !== undefined || entities.length > 0;
+		await Promise.all([offerLinks(server, options, output, signal), task(server)]).finally(() => {
+			ended.abort();
+			server.close();
+		});
+	}
+
+	async function show(server: ViewServer, client: BalsaClient, target: Target): Promise<void> {
 		const live = new Live(client, target, prefix);
 		server.strike = live.emulated?.strike.bind(live.emulated);
 		server.setInput = live.emulated && setInput;
 		server.overview = new Overview(client, target, prefix, timeout, entities);
-		server.isForOwner = options.allowWrites === true || share !== undefined || entities.length > 0;
-		const ended = new AbortController();
-		const signal = AbortSignal.any([outer, ended.signal]);
-		try {
-			await Promise.all([offerLinks(server, options, output, signal), live.run(server.publish.bind(server), signal)]);
-		} finally {
-			ended.abort();
-			server.close();
-		}
-	});
+		await live.run((events) => server.publish(events), signal);
+	}
+
+	// A bookmark must also open while the boards are off, so a command that waits for them starts its server first.
+	if (options.keepTrying || share !== undefined)
+		await withServer((server) => withAwaitedClient(options, signal, (client, target) => show(server, client, target)));
+	else await withClient(options, (client, target) => withServer((server) => show(server, client, target)));
 }

@@ -139,11 +139,12 @@ export class ViewServer {
 		if (path === "/strike") return this.#strike(query);
 		if (path === "/input")
 			return this.setInput ? [200, await this.setInput(query)] : [403, "Only emulated boards have inputs to set."];
-		if (this.overview === undefined) return NO_PAGE;
+		if (method === "POST" && !mayWrite)
+			return [403, "This link changes no value. Open the first link of `balsa view --allow-writes`."];
+		if (method === "POST" && isOfOtherPage(request)) return [403, "Only the page of `balsa view` may change a value."];
+		if (this.overview === undefined) return [503, "No board has been found yet."];
 		if (path === "/keys") return json({ ...(await this.overview.keys()), mayWrite } satisfies KeysReply);
 		if (path === "/boards") return json(await this.overview.boards());
-		if (!mayWrite) return [403, "This link changes no value. Open the first link of `balsa view --allow-writes`."];
-		if (isOfOtherPage(request)) return [403, "Only the page of `balsa view` may change a value."];
 		return (path === "/control" ? control : put)(this.overview, query);
 	}
 

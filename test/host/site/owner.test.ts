@@ -231,4 +231,16 @@ describeInBrowser("the owner's page", () => {
 		await seeNothingAsCurrent("No board answers");
 		await seeAt("Pump", "Last known: On");
 	});
+
+	it("opens while the cluster cannot be found, which ends a command without --share", async () => {
+		const [link] = links();
+		const withoutCluster = (...words: string[]) =>
+			new Program(process.execPath, ["host/cli/balsa.mjs", "view", ...words], { BALSA_STATE: file("none") });
+		await end();
+		assert.equal(await withoutCluster().ended(), 2);
+		view = withoutCluster("--allow-writes", "--share", file("links.json"), "--listen", `127.0.0.1:${port}`);
+		await view.until(/revoke/);
+		await visit(page, link);
+		await seeTitle("No board answers");
+	});
 });

@@ -124,6 +124,8 @@ function Problems({ boards = [], note }: { boards: readonly BoardHealth[] | unde
 
 function summarize(keys: KeysReply | undefined, boards: readonly BoardHealth[] | undefined): Summary {
 	if (KEYS.status === 403) return REVOKED;
+	// The server has not found any board yet.
+	if (KEYS.status === 503) return summaryOf(keys, []);
 	if (KEYS.status !== 200) return CUT_OFF;
 	return boards === undefined ? ASKING : summaryOf(keys, boards);
 }

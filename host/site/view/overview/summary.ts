@@ -83,7 +83,7 @@ function troubleOf(boards: readonly BoardHealth[]): Summary | undefined {
 		const struck = unwell.filter(({ problems }) => problems.some(({ name }) => name === problem));
 		if (struck.length === 0) continue;
 		const check = `Check the power and the network of ${named(struck)}.`;
-		const tone = struck.length === boards.length ? "alarm" : "warning";
+		const tone = unwell.length === boards.length ? "alarm" : "warning";
 		return { tone, title: `${title} ${named(struck)}`, advice: problem === "NO_ANSWER" ? check : ASK_FOR_HELP };
 	}
 	return { tone: "warning", title: `Something is wrong with ${named(unwell)}`, advice: ASK_FOR_HELP };
