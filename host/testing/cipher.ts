@@ -1,11 +1,11 @@
 /**
  * The port `Cipher` for simulated boards. It produces the same bytes as platform/node/drivers/cipher.ts, but faster.
  * OpenSSL's CCM needs a new context for each frame, which would take most of a simulation's time. So this file builds
- * CCM (RFC 3610) on aes.ts. It does not run in constant time: never use it for real keys.
+ * CCM (RFC 3610) on the AES of a library. It does not run in constant time: never use it for real keys.
  */
-import { type Cipher, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
+import { unsafe as aes } from "@noble/ciphers/aes";
+import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { encrypt, expand } from "./aes";
 
 const BLOCK_BYTES = 16;
 const KEYS_MAX = 256;
@@ -15,46 +15,61 @@ const COUNTER_FLAGS = 0x01;
 const TAG_FLAGS = 0x19;
 const HEAD_FLAG = 0x40;
 
+/** A block is four little-endian words. */
 const mac = new Int32Array(4);
 const stream = new Int32Array(4);
 
 function wordAt(bytes: Uint8Array, at: number): number {
-	return (bytes[at] << 24) | (bytes[at + 1] << 16) | (bytes[at + 2] << 8) | bytes[at + 3];
+	return bytes[at] | (bytes[at + 1] << 8) | (bytes[at + 2] << 16) | (bytes[at + 3] << 24);
 }
 
 function byteOf(block: Int32Array, at: number): number {
-	return block[at >> 2] >> (24 - 8 * (at & 3));
+	return block[at >> 2] >> (8 * (at & 3));
+}
+
+/** @returns the two big-endian bytes of a number, as the low half of a word */
+function halfOf(number: number): number {
+	return (number >> 8) | ((number & 0xff) << 8);
+}
+
+function encrypt(key: Uint32Array, block: Int32Array): void {
+	({
+		s0: block[0],
+		s1: block[1],
+		s2: block[2],
+		s3: block[3],
+	} = aes.encrypt(key, block[0], block[1], block[2], block[3]));
 }
 
 /** The round keys, by the first bits of their key. */
-const keys = new Map<number, Int32Array>();
+const keys = new Map<number, Uint32Array>();
 
-function keyAt(bytes: Uint8Array, offset: number): Int32Array {
+function keyAt(bytes: Uint8Array, offset: number): Uint32Array {
 	const name = wordAt(bytes, offset) >> 2;
 	let key = keys.get(name);
-	for (let i = 0; i < 4; i++) if (key !== undefined && key[i] !== wordAt(bytes, offset + 4 * i)) key = undefined;
+	for (let i = 0; i < 4; i++) if (key !== undefined && (key[i] | 0) !== wordAt(bytes, offset + 4 * i)) key = undefined;
 	if (key !== undefined) return key;
 	if (keys.size === KEYS_MAX) keys.clear();
-	key = expand([0, 4, 8, 12].map((at) => wordAt(bytes, offset + at)));
+	key = aes.expandKeyLE(Uint8Array.from(bytes.subarray(offset, offset + KEY_BYTES)));
 	keys.set(name, key);
 	return key;
 }
 
 /** Encrypts a block that consists of the flags, the nonce and a number. */
-function begin(key: Int32Array, block: Int32Array, flags: number, frame: Uint8Array, nonce: number, n: number): void {
-	block[0] = (flags << 24) | (wordAt(frame, nonce) >>> 8);
+function begin(key: Uint32Array, block: Int32Array, flags: number, frame: Uint8Array, nonce: number, n: number): void {
+	block[0] = flags | (wordAt(frame, nonce) << 8);
 	block[1] = wordAt(frame, nonce + 3);
 	block[2] = wordAt(frame, nonce + 7);
-	block[3] = (wordAt(frame, nonce + 9) << 16) | n;
+	block[3] = (wordAt(frame, nonce + 9) >>> 16) | (halfOf(n) << 16);
 	encrypt(key, block);
 }
 
 /** Adds bytes to the MAC, padded to whole blocks. @param filled the bytes that the first block has already */
-function absorb(key: Int32Array, bytes: Uint8Array, offset: number, length: number, filled: number): void {
+function absorb(key: Uint32Array, bytes: Uint8Array, offset: number, length: number, filled: number): void {
 	for (let i = 0; i < length; ) {
 		const at = (filled + i) & (BLOCK_BYTES - 1);
 		const isWord = (at & 3) === 0 && i + 4 <= length;
-		mac[at >> 2] ^= isWord ? wordAt(bytes, offset + i) : bytes[offset + i] << (24 - 8 * (at & 3));
+		mac[at >> 2] ^= isWord ? wordAt(bytes, offset + i) : bytes[offset + i] << (8 * (at & 3));
 		i += isWord ? 4 : 1;
 		if ((filled + i) % BLOCK_BYTES === 0 || i === length) encrypt(key, mac);
 	}
@@ -62,7 +77,7 @@ function absorb(key: Int32Array, bytes: Uint8Array, offset: number, length: numb
 
 /** A short frame that was sealed lately. Its receiver runs in the same process, and need not compute its text again. */
 interface Sealed {
-	key: Int32Array | null;
+	key: Uint32Array | null;
 	shape: number;
 	readonly frame: Uint8Array;
 	readonly text: Uint8Array;
@@ -75,7 +90,7 @@ const sealed = Array.from(
 );
 
 let newest = 0;
-/** By the first two bytes of a tag: where its frame is in the ring. */
+/** By two bytes of a tag: where its frame is in the ring. */
 const indexes = new Uint8Array(2 ** 16);
 
 /** @returns one number for the layout of a frame; 0 for one that is not kept */
@@ -90,7 +105,7 @@ export const QUICK_CIPHER: Cipher = {
 	seal(keyBytes, keyOffset, target, headBytes, nonce, at, source, offset, length) {
 		const key = keyAt(keyBytes, keyOffset);
 		begin(key, mac, TAG_FLAGS | (headBytes === 0 ? 0 : HEAD_FLAG), target, nonce, length);
-		mac[0] ^= headBytes << 16;
+		mac[0] ^= halfOf(headBytes);
 		absorb(key, target, 0, headBytes, 2);
 		absorb(key, source, offset, length, 0);
 		begin(key, stream, COUNTER_FLAGS, target, nonce, 0);
