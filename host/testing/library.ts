@@ -22,6 +22,22 @@ type Functions = Record<string, (...parameters: unknown[]) => unknown>;
 const libraries = new Map<LibraryName, Record<string, unknown>>();
 let running: Boot;
 
+/** The boot in which each promise was settled. */
+const settlers = new WeakMap<Promise<unknown>, Boot>();
+
+export function noteSettled(promise: Promise<unknown>): void {
+	settlers.set(promise, running);
+}
+
+/** Gives the firmware a rejection that nobody has caught, as XS does. If that boot has ended, its timers never run. */
+export function passRejection(reason: unknown, promise: Promise<unknown>): void {
+	const boot = settlers.get(promise);
+	if (boot === undefined) return;
+	(boot.modules["timer"] as Functions)["set"](() =>
+		(boot.globals as Functions)["abort"]("unhandled rejection", reason),
+	);
+}
+
 /** Lets the library act on this board from now on. */
 export function enter(boot: Boot): void {
 	running = boot;

@@ -1,12 +1,18 @@
 /** Lets the promises of a simulated board run in its own turn, and catches their rejections. */
 import { setImmediate } from "node:timers/promises";
 import { promiseHooks } from "node:v8";
+import { noteSettled, passRejection } from "./library";
 
 /** Counts the promises that are made or settled. Most turns do neither, and need not wait for `settled`, which is slow. */
 export const promises = { changes: 0 };
 
 function count(): void {
 	promises.changes++;
+}
+
+function onSettled(promise: Promise<unknown>): void {
+	count();
+	noteSettled(promise);
 }
 
 /**
@@ -21,14 +27,17 @@ export async function watchingPromises<Result>(
 	const others = process.rawListeners("unhandledRejection") as (() => void)[];
 	// The program may still await a promise in a later turn, which Node.js would warn of.
 	if (process.listenerCount("rejectionHandled") === 0) process.on("rejectionHandled", () => {});
-	process.removeAllListeners("unhandledRejection").on("unhandledRejection", onRejection);
-	const stopCounting = promiseHooks.createHook({ init: count, settled: count });
+	process
+		.removeAllListeners("unhandledRejection")
+		.on("unhandledRejection", onRejection)
+		.on("unhandledRejection", passRejection);
+	const stopCounting = promiseHooks.createHook({ init: count, settled: onSettled });
 	try {
 		return await work();
 	} finally {
 		stopCounting();
 		await reported();
-		process.off("unhandledRejection", onRejection);
+		process.off("unhandledRejection", onRejection).off("unhandledRejection", passRejection);
 		for (const listener of others) process.on("unhandledRejection", listener);
 	}
 }

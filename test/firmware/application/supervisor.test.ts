@@ -96,6 +96,14 @@ describe("a member whose program fails", () => {
 		assert.deepEqual([state.runs, failureOf(board)?.kind], [1, wire.PROGRAM_ENDED]);
 	});
 
+	it("reports another uncaught rejection, with at most 200 characters", async () => {
+		const { board, boards } = await start(
+			({ Cluster }) => void [new Cluster(), Promise.reject("bad program".repeat(50))],
+		);
+		await boards.advance(10_000);
+		assert.deepEqual([failureOf(board)?.kind, failureOf(board)?.error.length], [wire.PROGRAM_ERROR, 200]);
+	});
+
 	it("reports nothing if a waiting call ends because the Cluster is closed", async () => {
 		const { board, boards } = await start(({ Cluster, Queue }) => new Queue(new Cluster(), "jobs").take());
 		await boards.advance(10_000);
@@ -180,6 +188,13 @@ describe("a client board whose program fails", () => {
 			await waking(boards, board);
 			assert.equal(boards.all[0].cluster.get("sensors/soil"), "0");
 		}
+	});
+
+	it("also sleeps if main has not returned the promise that rejects", async () => {
+		const { board, boards } = await asleep((parts, own) => void sensor(parts, own));
+		boards.setWifi(false);
+		const [seconds, minutes] = await waking(boards, board);
+		assert.deepEqual([seconds <= 12, minutes], [true, 1]);
 	});
 
 	const ALIVE: Record<string, (parts: Parts) => () => void> = {
