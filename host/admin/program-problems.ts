@@ -1,7 +1,7 @@
 /** Asks members whether their programs have failed, and words the answers as problems. */
 import { inert } from "../../firmware/esp32/text";
 import type { BalsaClient } from "../../platform/node/client/client";
-import type { ProgramFailure } from "../../platform/node/client/records";
+import { type ProgramFailure, readProgramFailure } from "../../platform/node/client/records";
 import type { Problem } from "./status-problems";
 
 /** A failure after which the program goes on is a problem for so long. */
@@ -31,6 +31,6 @@ export function programProblems(id: number, failure: ProgramFailure | null | und
 }
 
 export async function askPrograms(client: BalsaClient, ids: readonly number[], timeoutMs: number): Promise<Problem[]> {
-	const ask = async (id: number) => programProblems(id, await client.programFailure(id, timeoutMs));
+	const ask = async (id: number) => programProblems(id, await readProgramFailure(client.connection, id, timeoutMs));
 	return (await Promise.all(ids.map(ask))).flat();
 }

@@ -17,7 +17,7 @@ import {
 import type { BalsaClient } from "../../../platform/node/client/client";
 import type { FirmwareAnswer, FirmwareOrder, Slots } from "../../../platform/node/client/firmware";
 import type { Membership } from "../../../platform/node/client/membership";
-import type { ProgramFailure } from "../../../platform/node/client/records";
+import { type ProgramFailure, readProgramFailure } from "../../../platform/node/client/records";
 import { CommandFailure, EXIT_UNKNOWN, failureOf, refused } from "../../terminal/exit";
 import { errorLine } from "../program-problems";
 import { type Image, imageName } from "./image";
@@ -70,7 +70,7 @@ export class MemberUpdate {
 		}
 		if (slots.running === this.#image.id) slots = await this.#judge();
 		if (slots.running === this.#image.id) return slots;
-		const failure = await this.#client.programFailure(this.#id, ASK_MS);
+		const failure = await readProgramFailure(this.#client.connection, this.#id, ASK_MS);
 		if (failure?.name === "PROGRAM_ROLLED_BACK" && failure.error !== "")
 			throw refused(
 				`ROLLED_BACK: member ${this.#id} has crashed with the new image, and runs ${imageName(slots.running)} again: ${errorLine(failure)}. Correct the program, then repeat the command`,
@@ -173,7 +173,7 @@ export class MemberUpdate {
 	async #keepsImage(trialMs: number): Promise<boolean> {
 		if (trialMs > 0) this.#options.stage(`is on trial for ${Math.ceil(trialMs / 1000)} s`);
 		for (const endMs = performance.now() + trialMs; ; await pause(LOOK_MS)) {
-			const failure = await this.#client.programFailure(this.#id, ASK_MS);
+			const failure = await readProgramFailure(this.#client.connection, this.#id, ASK_MS);
 			// This question comes second, so that a failure of the old image is not taken for one of the new.
 			if ((await this.#booted()).running !== this.#image.id) return false;
 			if (failure?.name === "PROGRAM_ENDED" && isMistake(failure.error) && !this.#options.acceptsErrors)

@@ -50,15 +50,7 @@ import {
 import { attempt, type Task, type TaskAnswer } from "./optimistic";
 import { countRange, type RangeOptions, rangeOptions, readPage, readRange } from "./range";
 import { RecipeDriver } from "./recipe-driver";
-import {
-	type NodeMetrics,
-	type ProgramFailure,
-	type Ring,
-	type RingPosition,
-	readMetrics,
-	readProgramFailure,
-	readRing,
-} from "./records";
+import { type NodeMetrics, type Ring, type RingPosition, readMetrics, readRing } from "./records";
 import { type Comparison, type Operation, type TransactionAnswer, transact } from "./transaction";
 import { type Revision, type WatchOptions, watchRange } from "./watch";
 
@@ -340,14 +332,6 @@ export class BalsaClient {
 	/** Asks a member for its status and its metrics, in one datagram. @returns undefined if it does not answer */
 	async metrics(member: number, timeoutMs?: number): Promise<NodeMetrics | undefined> {
 		return readMetrics(this.connection, member, timeoutMs);
-	}
-
-	/**
-	 * Asks a member for the latest failure of its program in this boot, or for the crash that ended the boot before.
-	 * @returns null if there is none, and undefined if the member does not answer
-	 */
-	async programFailure(member: number, timeoutMs?: number): Promise<ProgramFailure | null | undefined> {
-		return readProgramFailure(this.connection, member, timeoutMs);
 	}
 
 	/**

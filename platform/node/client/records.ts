@@ -49,7 +49,7 @@ export interface ProgramFailure {
 const FAILURE_NAMES = [undefined, "ROLLED_BACK", "ERROR", "CRASHED", "ENDED", "LEFT_OUT"];
 
 /** @returns null for the empty answer of a member whose program has not failed */
-export function programFailureOf([kind, age = 0, ...codes]: readonly number[]): ProgramFailure | null {
+function programFailureOf([kind, age = 0, ...codes]: readonly number[]): ProgramFailure | null {
 	if (kind === undefined) return null;
 	const error = String.fromCodePoint(...codes.filter((code) => code <= 0x10ffff));
 	return { name: `PROGRAM_${FAILURE_NAMES[kind] ?? "ERROR"}`, error, ageMs: Math.floor(age / 1000) };
@@ -76,7 +76,10 @@ export async function readMetrics(
 	return { status: named(STATUS_NAMES, rest.slice(0, columns)), samples: rowsOf(rest.slice(columns), 3) };
 }
 
-/** Asks a member about its program, for `BalsaClient.programFailure`. */
+/**
+ * Asks a member for the latest failure of its program in this boot, or for the crash that ended the boot before.
+ * @returns null if there is none, and undefined if the member does not answer
+ */
 export async function readProgramFailure(connection: Connection, member: number, timeoutMs?: number) {
 	const integers = await ask(connection, member, OPERATION_RECORDS, RECORD_PROGRAM, timeoutMs);
 	return integers && programFailureOf(integers);
