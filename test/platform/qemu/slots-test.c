@@ -19,7 +19,7 @@ void boardPrint(const char* text) { (void)text; }
 uint32_t flashBytes(void) { return 1 << 20; }
 uint32_t loaderRunningSlot(void) { return running; }
 uint32_t slotsRunningImage(void) { return factoryImage; }
-const void* chipAt(uint32_t at) { return &chip[(at - SLOTS_AT) / SLOT_BYTES][at % SLOT_BYTES]; }
+const void* chipAt(uint32_t at) { return &chip[(at - SLOTS_AT) / SLOT_BYTES][(at - SLOTS_AT) % SLOT_BYTES]; }
 
 /* In the last byte before a cut, only some bits change. */
 static void change(uint8_t* cell, uint8_t value)
