@@ -141,7 +141,7 @@ export class Scout {
 		}
 		if (!this.knows(sender, answered.address, answered.port)) {
 			if (address !== answered.address || port !== answered.port) return;
-			this.adopt(sender, address, port);
+			this.adopt(answered);
 		}
 		answered.request = -1;
 		answered.tries = 0;
@@ -258,7 +258,7 @@ export class Scout {
 	}
 
 	/** Takes a proven address. Calls that have asked at the old one need not wait for their timers. */
-	private adopt(id: number, address: number, port: number): void {
+	private adopt({ address, id, port }: Probe): void {
 		const { attempts, members } = this.client;
 		this.driver.found(id, address, port);
 		const memberIndex = members.placeOf(id);

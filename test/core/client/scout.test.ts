@@ -28,9 +28,10 @@ class Site {
 	#reason: number | undefined;
 
 	/** @param given how many of the five members the client knows at first */
-	constructor(seed: number, given = 5) {
+	constructor(seed: number, given = 5, quietAfterMs = 0) {
 		const world = new World({
 			seed,
+			quietAfterMs,
 			nodes: 5,
 			limits: PROFILE_M,
 			flashBytes: 512 * 1024,
@@ -55,6 +56,8 @@ class Site {
 		this.link.open(host as Host, end, NODE_CIPHER, { ...CLUSTER, key: KEY }, contacts);
 		this.link.isOnline = true;
 		this.client = this.link.client as Client;
+		// As a board's calls do (core/application/calls.ts). With pauses of 4 s, four lost datagrams would use up a call.
+		this.client.attempts.patienceMsMax = 500;
 		const step = () => {
 			this.#turn();
 			world.after(20, step);
@@ -106,7 +109,7 @@ describe("the scout of a client", () => {
 		["a slow", 0, 200],
 	] as const)
 		it(`follows members that move one after another, over ${name} link`, () => {
-			for (let seed = 1; seed <= 3; seed++) {
+			for (let seed = 1; seed <= 4; seed++) {
 				const site = new Site(seed, 1);
 				const { world } = site;
 				site.route = (address, send) => world.random.chance(lossPerMille) || world.after(delayMs, () => send(address));
@@ -164,11 +167,13 @@ describe("the scout of a client", () => {
 		assert.ok(!site.sent.includes(site.world.nodes[0].address) && site.sent.length < 25, `${site.sent.length}`);
 	});
 
-	it("sends one datagram in each period while nothing moves", () => {
-		const site = new Site(1);
+	it("sends one datagram in each period while nothing moves, and lets the cluster stay quiesced", () => {
+		const site = new Site(1, 5, 3000);
 		site.pass(15_000);
 		site.sent.length = 0;
-		site.pass(60_000);
+		const { world } = site;
+		const hasWoken = () => world.nodes.some(({ replica }) => !replica?.member?.raft.isQuiesced);
+		assert.equal(world.runUntil(hasWoken, world.nowMs + 60_000), false);
 		assert.equal(site.sent.length, 6);
 	});
 });
