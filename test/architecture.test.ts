@@ -194,6 +194,17 @@ describe("architecture", () => {
 		);
 	});
 
+	it("watches, jobs and recipes know the node only through core/application/member", () => {
+		const hosts = ["member/", "host", "link"].map((name) => `core/application/${name}`);
+		const wrong = IMPORTS.filter(
+			({ from, target }) =>
+				from.startsWith("core/application/") &&
+				!hosts.some((name) => isNamed(from, name)) &&
+				/^core\/(raft|store|replica|journal)\//.test(target),
+		);
+		assert.deepEqual(wrong, []);
+	});
+
 	it("no files import each other in a cycle, by types or dynamic imports either", () => {
 		const imports = [...IMPORTS, ...filesIn("test").flatMap(importsOf)];
 		assert.deepEqual(cyclesOf(imports.map(({ from, target }) => [from, target])), []);

@@ -1,9 +1,8 @@
 /** The queue in which a program's calls wait for a leader and for a free slot in the client. It allocates nothing. */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
-import { RETRY_MS_MAX, RETRY_MS_MIN } from "../client/timing";
+import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../client/timing";
 import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
-import type { Store } from "../store/store";
 import type { Host, Route } from "./host";
 import { Link } from "./link";
 
@@ -12,6 +11,10 @@ import { Link } from "./link";
  * which brings idle sessions closer to eviction (core/store/sessions.ts).
  */
 const SESSION_PAUSE_MS = 50;
+
+interface Sessions {
+	hasEvicted(session: number): boolean;
+}
 
 export abstract class Request {
 	/** The next request in the queue. Only `Calls` changes this field and the two below. */
@@ -24,6 +27,11 @@ export abstract class Request {
 	/** True for Balsa's own requests, such as lease renewals. They go first, and are not included in `Calls.count`. */
 	get isUrgent(): boolean {
 		return false;
+	}
+
+	/** False while the request waits for something other than the client. */
+	get mayBegin(): boolean {
+		return true;
 	}
 
 	/**
@@ -51,6 +59,11 @@ export class Calls {
 
 	constructor(host: Host) {
 		this.link = host.remote?.link ?? new Link(host, this);
+	}
+
+	/** The timeout of a call unless the program chooses another. */
+	get timeoutMs(): number {
+		return TIMEOUT_MS;
 	}
 
 	add(request: Request, deadlineMs: number): void {
@@ -98,18 +111,18 @@ export class Calls {
 	}
 
 	/** Begins the requests that can begin, and ends those that have waited too long. */
-	turn(store: Store | null): void {
+	turn(sessions: Sessions): void {
 		const { link, nowMs } = this;
 		const { client } = link;
 		const isPaused = nowMs < this.pausedUntilMs;
 		this.dueMs = isPaused ? this.pausedUntilMs : Infinity;
 		if (this.first === null) return;
-		if (client !== null && store !== null) dropEvictedSession(client, store);
+		if (client !== null) dropEvictedSession(client, sessions);
 		for (let request: Request | null = this.first, next = null; request !== null; request = next) {
 			next = request.next as Request | null;
 			if (request.number !== 0) continue;
 			if (nowMs >= request.deadlineMs) this.end(request, link.hasLeader ? BUSY : NO_LEADER, null);
-			else if (client === null || !link.hasLeader || isPaused || !this.begin(request, client))
+			else if (client === null || !link.hasLeader || isPaused || !request.mayBegin || !this.begin(request, client))
 				this.dueMs = Math.min(this.dueMs, request.deadlineMs);
 		}
 		if (client === null) return;
@@ -141,8 +154,7 @@ function followRoundTrip({ attempts }: Client, tookMs: number): void {
  * Drops the client's session if this board's copy shows that the store has evicted it. A write in that session would
  * otherwise end as OUTCOME_UNKNOWN.
  */
-function dropEvictedSession({ attempts }: Client, store: Store): void {
+function dropEvictedSession({ attempts }: Client, sessions: Sessions): void {
 	const { id } = attempts.session;
-	const isEvicted = id !== 0 && store.appliedIndex >= id && store.sessions.find(id) === undefined;
-	if (isEvicted && attempts.free(true) !== null) attempts.session.gone();
+	if (id !== 0 && sessions.hasEvicted(id) && attempts.free(true) !== null) attempts.session.gone();
 }

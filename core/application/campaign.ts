@@ -1,33 +1,31 @@
 /**
  * One board's part in `Cluster.lead`. The boards that compete for a job form a queue of waiters. Each waiter is a key
- * that is attached to its board's lease, and the keys are ordered by create revision (core/client/recipes/line.ts). A
+ * that is attached to its board's lease, and the keys are ordered by create revision (core/client/keys.ts). A
  * board holds the job while both of these are true:
  *
  * 1. By the board's own clock, its lease is still alive (lease.ts).
- * 2. The board's copy of the store has the board's key, and no older key of the queue.
+ * 2. The board's view of the store has the board's key, and no older key of the queue.
  *
- * The copy may be behind, but that is safe, because a new key can never get in front of an existing one. An older key
+ * The view may be behind, but that is safe, because a new key can never get in front of an existing one. An older key
  * disappears in only two ways: its lease ends, in which case its board has already stopped by rule 1; or its board
  * deletes it after `onStop`.
  */
 import { compare } from "../bytes";
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
-import { EXCLUDING, isPlace, PLACE_BYTES } from "../client/recipes/line";
-import { keyOf, sortable } from "../client/recipes/names";
+import { EXCLUDING, isWaiter, SHARING, WAITER_BYTES } from "../client/keys";
+import { endOf, keyOf, sortable } from "../client/recipes/names";
 import { DELETE } from "../command";
 import type { Limits } from "../limits";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../reasons";
-import { NO_LEASE } from "../store/leases";
-import type { Store } from "../store/store";
 import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
-import { Chore } from "./chore";
-import { checkRange } from "./data";
+import { Chore, doubled } from "./chore";
+import { checkRange, textOf } from "./data";
 import { CLOSED, ClusterError, guarded } from "./errors";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
-import { rangeOf } from "./member/copy";
 import { type Output, Outputs } from "./output";
 import type { Activity, Runtime } from "./runtime";
+import type { Entry, View } from "./view";
 
 /** After a failed `onStart`, the board stays out of the queue for a backoff that doubles with each further failure. */
 const PAUSE_MS_MIN = 1000;
@@ -57,10 +55,19 @@ export interface LeadOptions {
 	onStop(): unknown;
 }
 
-/** This board's part in a job. `Cluster.lead` and `share` return it. */
+/** This board's part in a job. */
 export interface Leadership {
 	/** The fencing token that `onStart` got, while this board holds the job. Otherwise 0. */
 	readonly token: number;
+	/**
+	 * Stops competing for the job. If this board holds the job, `onStop` runs first, and then the next board starts
+	 * without waiting for the lease to expire.
+	 */
+	close(): void;
+}
+
+/** A `Leadership` that can also drive pins. `Cluster.lead` returns it. */
+export interface Job extends Leadership {
 	/**
 	 * Opens a pin that is on only while this board holds the job. A timer below the JavaScript engine switches it off
 	 * before another board can get the job, even if the program hangs. In a planned handover, the pin stays on until
@@ -71,11 +78,6 @@ export interface Leadership {
 	 * pump.write(1); // The pin is high only while this board holds the job.
 	 */
 	output(pin: number, options?: { readonly activeLow?: boolean }): Output;
-	/**
-	 * Stops competing for the job. If this board holds the job, `onStop` runs first, and then the next board starts
-	 * without waiting for the lease to expire.
-	 */
-	close(): void;
 }
 
 /**
@@ -88,8 +90,8 @@ export function checkCampaign(
 	options: Partial<LeadOptions>,
 	{ keyBytes }: Limits,
 ): number {
-	if (name.length + PLACE_BYTES > keyBytes)
-		throw new RangeError(`the name for ${verb} must have at most ${keyBytes - PLACE_BYTES} bytes`);
+	if (name.length + WAITER_BYTES > keyBytes)
+		throw new RangeError(`the name for ${verb} must have at most ${keyBytes - WAITER_BYTES} bytes`);
 	if (options.onStart && !options.onStop)
 		throw new TypeError(`${verb} needs the options onStart and onStop together, to switch off what it switches on`);
 	const { seconds = LEASE_SECONDS } = options;
@@ -97,18 +99,19 @@ export function checkCampaign(
 	return seconds;
 }
 
-export class Campaign extends Chore implements Activity, Leadership {
+export class Campaign extends Chore implements Activity, Job {
 	token = 0;
 	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */
 	key: Uint8Array;
 	private readonly name: Uint8Array;
 	private readonly options: Partial<LeadOptions>;
 	private readonly lease: Lease;
+	private readonly view: View;
 	/** The id of the lease to which `key` is attached. */
 	private keyLease = 0;
 	/** The create revision of `key`, which is its queue position and the token. 0 while the key must still be written. */
 	private position = 0;
-	/** The revision of the store at the last `look`. */
+	/** `View.changes` at the last `look`; 0 if the board must look again. */
 	private lookedAt = 0;
 	/** True if `look` has found that no older waiter is in the way. */
 	private isFirst = false;
@@ -127,6 +130,7 @@ export class Campaign extends Chore implements Activity, Leadership {
 		this.name = name;
 		this.key = name;
 		this.options = options;
+		this.view = runtime.view(keyOf(name, `/${SHARING}0`), endOf(keyOf(name, `/${EXCLUDING}0`)));
 		// Two campaigns with one name and one lease would have the same key.
 		const isRival = (one: Activity, lease: Lease) =>
 			one instanceof Campaign &&
@@ -147,6 +151,21 @@ export class Campaign extends Chore implements Activity, Leadership {
 		return "lead";
 	}
 
+	protected override get details(): string {
+		return `${this.subject}("${textOf(this.name)}")`;
+	}
+
+	/** The value of the key. */
+	protected get label(): string {
+		const { id, remote } = this.runtime.host;
+		return this.options.label ?? remote?.label ?? `board ${id}`;
+	}
+
+	/** True if the key must be written again, because its label has changed. */
+	protected get isOutdated(): boolean {
+		return false;
+	}
+
 	/** The letter in the key that says whether this waiter excludes the others or shares with them. */
 	protected get kind(): string {
 		return EXCLUDING;
@@ -157,8 +176,8 @@ export class Campaign extends Chore implements Activity, Leadership {
 		return 0;
 	}
 
-	/** @returns the amount used by the waiter whose key the store's view has just found */
-	protected amountOf(_store: Store): number {
+	/** @returns the amount that another waiter uses */
+	protected amountOf(_waiter: Entry): number {
 		return 1;
 	}
 
@@ -183,28 +202,30 @@ export class Campaign extends Chore implements Activity, Leadership {
 	}
 
 	close(): void {
-		if (!this.isClosed) this.lease.holders--;
+		if (!this.isClosed) this.lease.release();
 		this.isClosed = true;
+		this.view.close?.();
 		this.resign();
 	}
 
-	turn(nowMs: number, store: Store | null): number {
-		const { lease } = this;
+	turn(nowMs: number): number {
+		const { lease, view } = this;
 		if (this.keyLease !== lease.id) this.leave();
-		if (store !== null && this.position > 0 && store.revision >= this.position && store.revision !== this.lookedAt)
-			this.look(store);
+		if (this.position > 0 && view.reach(this.position) && view.changes !== this.lookedAt) this.look();
+		const isCurrent = this.position > 0 && view.reach(lease.revision);
+		view.listen?.(this.lookedAt !== 0 && !this.isFirst);
 		if (!this.isFirst || nowMs >= lease.untilMs || this.outputs?.extend(lease.untilMs) === false) {
 			this.outputs?.cut();
 			this.stop();
 		}
 		if (nowMs < this.stopsByMs) return this.stopsByMs;
 		if (this.stopsByMs !== 0) this.endStop();
-		if (this.isLeaving) return this.withdraw(nowMs, store);
+		if (this.isLeaving) return this.withdraw(nowMs);
 		if (nowMs >= lease.untilMs) return Infinity;
 		// After an outage the lease may have survived, and the key not.
-		if (this.isFirst && this.token === 0 && store !== null && store.revision >= lease.revision) this.start();
-		if (this.token !== 0) return lease.untilMs;
-		return this.position === 0 && !this.isLeaving ? this.attempt(nowMs, store) : Infinity;
+		if (this.isFirst && this.token === 0 && isCurrent) this.start();
+		const mustPut = !this.isLeaving && (this.position === 0 || this.isOutdated);
+		return Math.min(mustPut ? this.attempt(nowMs) : Infinity, this.token === 0 ? Infinity : lease.untilMs);
 	}
 
 	private resign(): void {
@@ -218,9 +239,8 @@ export class Campaign extends Chore implements Activity, Leadership {
 	 * Deletes the key, unless the end of the lease will do that. Unless the campaign is closed, it then joins the queue
 	 * again after its backoff.
 	 */
-	private withdraw(nowMs: number, store: Store | null): number {
-		const { lease } = this;
-		if (this.hasKey) return lease.holders > 0 || lease.jobs > 0 ? this.attempt(nowMs, store) : Infinity;
+	private withdraw(nowMs: number): number {
+		if (this.hasKey) return this.lease.isWanted ? this.attempt(nowMs) : Infinity;
 		if (this.isClosed || this.isUnderWay) return Infinity;
 		this.leave();
 		this.isLeaving = false;
@@ -235,29 +255,28 @@ export class Campaign extends Chore implements Activity, Leadership {
 	}
 
 	/** Checks whether this board's key is the oldest in the queue, or the older waiters leave room for it. */
-	private look(store: Store): void {
-		const { keys, revision, view } = store;
-		const { key, name, position } = this;
-		this.lookedAt = revision;
-		const { found } = view;
-		const isOwn = view.get(key, 0, key.length, 0) && found.createRevision === position && found.lease === this.keyLease;
-		if (!isOwn) return this.leave();
-		if (this.isFirst) return;
-		let { room } = this;
-		for (view.seek(rangeOf(keyOf(name, "/")), 0, NO_LEASE); view.next(); ) {
-			if (found.keyLength !== key.length || found.createRevision >= position) continue;
-			// A waiter is recognized by the name of its key, not by its lease. Somebody may have overwritten the key without
-			// the lease, and its board will then write it again.
-			if (isPlace(keys.bytes.subarray(found.keyOffset, found.keyOffset + key.length))) room -= this.amountOf(store);
-			if (room < 0) return;
-		}
-		this.isFirst = true;
+	private look(): void {
+		const { view } = this;
+		this.lookedAt = view.changes;
+		const own = view.find(this.key);
+		if (own?.createRevision !== this.position || own.lease !== this.keyLease) return this.leave();
+		this.isFirst ||= this.usedAhead(EXCLUDING) + this.usedAhead(SHARING) <= this.room;
+	}
+
+	/** @returns the total amount of the older waiters of one kind */
+	private usedAhead(kind: string): number {
+		const { key, position, view } = this;
+		let used = 0;
+		for (const other of view.entries(keyOf(this.name, `/${kind}0`)))
+			if (other.createRevision < position && other.key.length === key.length && isWaiter(other, view))
+				used += this.amountOf(other);
+		return used;
 	}
 
 	private start(): void {
 		const { options, position, runtime } = this;
 		this.token = position;
-		this.lease.jobs++;
+		this.lease.beginJob();
 		if (this.outputs) {
 			// The remembered levels apply only in the next turn, so that `onStart` and the watches can correct them first.
 			this.outputs.untilMs = this.lease.untilMs;
@@ -265,7 +284,7 @@ export class Campaign extends Chore implements Activity, Leadership {
 		}
 		const onEnd = (hasSucceeded: boolean) => {
 			if (this.token !== position || options.keepOnError) return;
-			this.pauseMs = hasSucceeded ? 0 : Math.min(Math.max(2 * this.pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX);
+			this.pauseMs = hasSucceeded ? 0 : doubled(this.pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
 			if (!hasSucceeded) this.resign();
 		};
 		guarded(runtime, CALLBACK_START, "onStart", () => options.onStart?.(position), onEnd);
@@ -288,8 +307,7 @@ export class Campaign extends Chore implements Activity, Leadership {
 	private endStop(): void {
 		this.outputs?.cut();
 		this.stopsByMs = 0;
-		this.lease.jobs--;
-		this.runtime.host.wake();
+		this.lease.endJob();
 	}
 
 	begin(client: Client, call: number): number {
@@ -297,11 +315,12 @@ export class Campaign extends Chore implements Activity, Leadership {
 			const mayGo = this.hasKey && !this.isStopping;
 			return mayGo ? client.delete(call, this.key, 0, this.key.length) : KEY_NOT_FOUND;
 		}
+		if (this.keyLease !== this.lease.id) this.leave();
 		this.keyLease = this.lease.id;
 		// Without a lease the key would stay forever.
 		if (this.keyLease === 0) return LEASE_NOT_FOUND;
 		const key = keyOf(this.name, `/${this.kind}${sortable(this.keyLease)}`);
-		const label = keyOf(this.options.label ?? `board ${this.runtime.host.node?.frame.id}`, "");
+		const label = keyOf(this.label, "");
 		this.key = key;
 		return client.put(call, key, 0, key.length, label, 0, label.length, this.keyLease);
 	}
@@ -310,6 +329,11 @@ export class Campaign extends Chore implements Activity, Leadership {
 	protected ended(reason: number, call: Call | null): void {
 		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
 		if (call.command === DELETE) this.keyLease = 0;
-		else this.position = call.createRevision;
+		else if (call.createRevision !== this.position && this.keyLease === this.lease.id) {
+			this.leave();
+			// A key that is older than its lease was somebody else's. Its create revision would overtake the holder.
+			if (call.createRevision <= this.lease.grantRevision) this.isLeaving = true;
+			else this.position = call.createRevision;
+		}
 	}
 }

@@ -1,16 +1,31 @@
 /**
  * A chore is a request that Balsa repeats by itself, such as a lease renewal. After a refusal, a chore waits until the
- * store has changed, because each refused request is a log entry that wears the flash.
+ * store has changed, because each refused request is a log entry that wears the flash. A client does not see that, and
+ * backs off instead.
  */
 import type { Call } from "../client/call";
 import { TIMEOUT_MS } from "../client/timing";
-import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND, reasonName } from "../reasons";
-import type { Store } from "../store/store";
+import {
+	DONE,
+	FORBIDDEN,
+	KEY_NOT_FOUND,
+	KEY_TOO_LARGE,
+	LEASE_NOT_FOUND,
+	reasonName,
+	VALUE_TOO_LARGE,
+} from "../reasons";
 import { Request } from "./calls";
 import { isLasting } from "./errors";
 import type { Runtime } from "./runtime";
+import { NO_STATE } from "./view";
 
 const REFUSED_PAUSE_MS = 250;
+const REFUSED_PAUSE_MS_MAX = 60_000;
+
+/** @returns the next pause of an exponential backoff */
+export function doubled(pauseMs: number, leastMs: number, mostMs: number): number {
+	return Math.min(Math.max(2 * pauseMs, leastMs), mostMs);
+}
 
 export abstract class Chore extends Request {
 	protected readonly runtime: Runtime;
@@ -20,6 +35,8 @@ export abstract class Chore extends Request {
 	private changes = 0;
 	/** Why the last request was refused; DONE if it was not. */
 	private refusal = DONE;
+	/** Only on a client: the pause after the last request. */
+	declare private backoffMs?: number;
 
 	constructor(runtime: Runtime) {
 		super();
@@ -33,18 +50,24 @@ export abstract class Chore extends Request {
 	/** Names the chore in a message on the console. */
 	protected abstract get subject(): string;
 
+	/** The same with the arguments, for a refusal that they may have caused. */
+	protected get details(): string {
+		return this.subject;
+	}
+
 	/**
 	 * Makes the request if it is due.
 	 * @returns when it will be due, or Infinity if it waits for something other than time
 	 */
-	protected attempt(nowMs: number, store: Store | null, timeoutMs = TIMEOUT_MS): number {
-		const { calls } = this.runtime;
-		const changes = store === null ? this.changes : store.revision + store.leases.changes;
+	protected attempt(nowMs: number, timeoutMs = TIMEOUT_MS): number {
+		const { calls, copy, host } = this.runtime;
 		if (this.isUnderWay || !calls.link.hasLeader) return Infinity;
 		if (nowMs < this.dueMs) return this.dueMs;
+		const changes = copy.changes === NO_STATE ? this.changes : copy.changes;
+		const isInVain = !host.remote && this.refusal !== DONE && changes === this.changes;
 		// Try again after a while even without a change, because sessions are evicted as the log grows, and `changes` does
 		// not count that.
-		if (this.refusal !== DONE && changes === this.changes && nowMs < this.dueMs + 6 * TIMEOUT_MS) return Infinity;
+		if (isInVain && nowMs < this.dueMs + REFUSED_PAUSE_MS_MAX) return Infinity;
 		this.changes = changes;
 		this.isUnderWay = true;
 		calls.add(this, nowMs + timeoutMs);
@@ -53,12 +76,23 @@ export abstract class Chore extends Request {
 
 	end(reason: number, call: Call | null): void {
 		const refusal = isLasting(reason) && reason !== LEASE_NOT_FOUND && reason !== KEY_NOT_FOUND ? reason : DONE;
-		if (refusal !== DONE && refusal !== this.refusal)
-			this.runtime.host.print(`${this.subject} waits for room in the cluster: ${reasonName(reason)}`);
+		if (refusal !== DONE && refusal !== this.refusal) this.warn(refusal);
 		this.refusal = refusal;
 		this.isUnderWay = false;
-		this.dueMs = isLasting(reason) ? this.runtime.nowMs + REFUSED_PAUSE_MS : 0;
+		const { host, nowMs } = this.runtime;
+		this.dueMs = isLasting(reason) ? nowMs + REFUSED_PAUSE_MS : 0;
+		if (host.remote) {
+			this.backoffMs = refusal === DONE ? 0 : doubled(this.backoffMs ?? 0, REFUSED_PAUSE_MS, REFUSED_PAUSE_MS_MAX);
+			if (reason !== DONE) this.dueMs = nowMs + (this.backoffMs || REFUSED_PAUSE_MS);
+		}
 		this.ended(reason, call);
+	}
+
+	private warn(reason: number): void {
+		const { host } = this.runtime;
+		if (reason === FORBIDDEN || reason === KEY_TOO_LARGE || reason === VALUE_TOO_LARGE)
+			host.print(`${reasonName(reason)}: the cluster refuses ${this.details}, which keeps trying`);
+		else host.print(`${this.subject} waits for room in the cluster: ${reasonName(reason)}`);
 	}
 
 	protected abstract ended(reason: number, call: Call | null): void;

@@ -4,28 +4,49 @@
  */
 import type { Client } from "../client/client";
 import { propose } from "../client/commands";
+import { isHidden } from "../client/keys";
 import { TRANSACTION } from "../command";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../ports";
-import { BUSY, DONE, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
-import { Campaign, checkCampaign, type Leadership, type LeadOptions } from "./campaign";
-import { bytesFrom, checkOptions, type Data, keyFrom, textFrom, valueAt, valueFrom } from "./data";
+import { DONE, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
+import { Campaign, checkCampaign, type Job, type LeadOptions } from "./campaign";
+import {
+	type AsBytes,
+	bytesFrom,
+	type CallOptions,
+	checkCall,
+	checkOptions,
+	checkRange,
+	type Data,
+	keyFrom,
+	type ReadOptions,
+	textOf,
+	valueAs,
+	valueFrom,
+} from "./data";
 import { CLOSED, ClusterError, isPassing } from "./errors";
+import { Expiry, TTL_SECONDS_MAX } from "./expiry";
 import { LastBoot } from "./lease";
-import { keysWith } from "./member/copy";
 import { Presence } from "./presence";
 import { type Order, promise } from "./promised";
 import type { Runtime } from "./runtime";
-import { programOf, type Transaction } from "./transaction";
-import { until } from "./waiting";
-import { isHidden, type OnChange, Watcher } from "./watcher";
+import { Draft, programOf, type Transaction } from "./transaction";
+import { Wait } from "./waiting";
+import { type OnChange, Watcher } from "./watcher";
 
 /** A week. */
 const SLEEP_MS_MAX = 604_800_000;
 
-/** The option that makes a call return each value as a `Uint8Array` instead of a string. */
-export interface AsBytes {
-	/** Always `true`. Leave the option out to get strings. */
-	readonly bytes: true;
+/** The options of `Cluster.put`. */
+export interface PutOptions extends CallOptions {
+	/** Lets the key live only as long as this board. */
+	readonly ephemeral?: boolean;
+	/** With `false`, an ephemeral key that somebody has deleted returns only after an outage has ended the board's lease. */
+	readonly restore?: boolean;
+	/**
+	 * Deletes the key unless it is put again within this many seconds after the call. It is never deleted earlier, and
+	 * usually within twice that time.
+	 */
+	readonly ttlSeconds?: number;
 }
 
 function wantsBytes(options: { readonly bytes?: boolean }): boolean {
@@ -33,8 +54,13 @@ function wantsBytes(options: { readonly bytes?: boolean }): boolean {
 	return options.bytes === true;
 }
 
+/** A bound method that is passed to `Array.map` gets an index as its second argument. */
+function laxly(options: CallOptions): CallOptions {
+	return typeof options === "number" ? {} : options;
+}
+
 function subjectOf(verb: string, key: Uint8Array): string {
-	return `the ${verb} of ${textFrom(key, 0, key.length)}`;
+	return `the ${verb} of ${textOf(key)}`;
 }
 
 /**
@@ -43,7 +69,7 @@ function subjectOf(verb: string, key: Uint8Array): string {
  *
  * Each member keeps a local copy of the store. `get`, `list` and `watch` use that copy, so they also work during an
  * outage, but they may be behind. `read`, `put`, `delete` and `transaction` go to the Raft leader. Up to eight of those
- * calls may wait at once, each for up to 10 s. A call that fails rejects with a `ClusterError`.
+ * calls may wait at once, each for 10 s or its option `timeoutMs`. A call that fails rejects with a `ClusterError`.
  * @example
  * import Cluster from "balsa";
  *
@@ -69,10 +95,10 @@ export class Cluster {
 	 * Gives the module `balsa/recipes` the runtime behind a `Cluster`.
 	 * @internal
 	 */
-	static runtimeOf(cluster: Cluster, verb: string, needsCopy = true): Runtime {
+	static runtimeOf(cluster: Cluster, verb: string, needsView = true): Runtime {
 		if (!(cluster instanceof Cluster)) throw new TypeError(`${verb} needs the Cluster as its first argument`);
 		cluster.#check(verb, true);
-		if (needsCopy) cluster.#checkCopy(verb);
+		if (needsView) cluster.#checkCopy(verb);
 		return cluster.#runtime;
 	}
 
@@ -98,17 +124,17 @@ export class Cluster {
 	}
 
 	/**
-	 * Waits until this board has an id and its first copy of the store, however long that takes. A client board has no
+	 * Waits until this board has an id and its first copy of the store, by default without a limit. A client board has no
 	 * copy, so it waits for its id and the network.
 	 * @returns the id of this board
 	 * @example
 	 * const id = await cluster.ready();
 	 * trace("board ", id, " is ready\n"); // board 1 is ready
 	 */
-	async ready(): Promise<number> {
+	async ready(options: CallOptions = {}): Promise<number> {
 		this.#check("ready", true);
-		const { remote } = this.#runtime.host;
-		await until(this.#runtime, "ready", (store) => remote?.link.hasLeader ?? store !== null);
+		checkCall(options);
+		await new Wait(this.#runtime, "ready", options).until(() => this.#runtime.isReady);
 		return this.id;
 	}
 
@@ -126,15 +152,14 @@ export class Cluster {
 	get(key: Data, options = {}): string | Uint8Array | undefined {
 		const [bytes, asBytes] = [this.#key(key, "get"), wantsBytes(options)];
 		this.#checkCopy("get");
-		const store = this.#runtime.copy.finish();
-		if (store === null || !store.view.get(bytes, 0, bytes.length, 0)) return undefined;
-		const { valueLength, valueOffset } = store.view.found;
-		return valueAt(store.keys.bytes, valueOffset, valueLength, asBytes);
+		const { copy } = this.#runtime;
+		const entry = copy.finish() ? copy.get(bytes) : undefined;
+		return entry && valueAs(entry.value, asBytes);
 	}
 
 	/**
 	 * Lists the keys that begin with a prefix, with their values, from this board's copy of the store. The keys come in
-	 * byte order, and the internal keys of `lead`, `share` and locks are left out. The list is read one key at a time, so
+	 * byte order, and receipts and the keys of jobs and locks are left out. The list is read one key at a time, so
 	 * a loop sees one consistent state only if it does not `await`.
 	 * @example
 	 * await cluster.put("sensors/cellar", "12.5");
@@ -150,11 +175,9 @@ export class Cluster {
 	}
 
 	*#pairs(prefix: Uint8Array, asBytes: boolean): Iterable<[string, string | Uint8Array]> {
-		for (const { keys, view } of keysWith(prefix, () => this.#runtime.copy.finish())) {
-			const { keyLength, keyOffset, valueLength, valueOffset } = view.found;
-			const key = textFrom(keys.bytes, keyOffset, keyLength);
-			if (!isHidden(key)) yield [key, valueAt(keys.bytes, valueOffset, valueLength, asBytes)];
-		}
+		const { copy } = this.#runtime;
+		for (const entry of copy.entries(prefix))
+			if (!isHidden(entry, copy)) yield [textOf(entry.key), valueAs(entry.value, asBytes)];
 	}
 
 	/**
@@ -189,15 +212,18 @@ export class Cluster {
 	 * await cluster.put("door", "open");
 	 * trace(await cluster.read("door"), "\n"); // open
 	 */
-	read(key: Data): Promise<string | undefined>;
-	read(key: Data, options: AsBytes): Promise<Uint8Array | undefined>;
-	async read(key: Data, options = {}): Promise<string | Uint8Array | undefined> {
-		const [bytes, asBytes] = [this.#key(key, "read"), wantsBytes(options)];
+	read(key: Data, options?: CallOptions & { readonly bytes?: false }): Promise<string | undefined>;
+	read(key: Data, options: AsBytes & CallOptions): Promise<Uint8Array | undefined>;
+	async read(key: Data, options: ReadOptions = {}): Promise<string | Uint8Array | undefined> {
+		const bytes = this.#key(key, "read");
+		const timeoutMs = checkCall(options, { bytes: "boolean" });
+		const asBytes = options.bytes;
 		return promise(this.#runtime, {
 			subject: subjectOf("read", bytes),
+			timeoutMs,
 			verb: (client, call) => client.get(call, bytes, 0, bytes.length),
 			result: ({ answer, answerLength, answerOffset, reason }) =>
-				reason === DONE ? valueAt(answer, answerOffset, answerLength, asBytes) : undefined,
+				reason === DONE ? valueAs(answer.slice(answerOffset, answerOffset + answerLength), asBytes) : undefined,
 		});
 	}
 
@@ -213,26 +239,37 @@ export class Cluster {
 	 * await cluster.put(`online/${cluster.id}`, "yes", { ephemeral: true });
 	 * trace(cluster.get("online/1"), "\n"); // yes
 	 */
-	async put(
-		key: Data,
-		value: Data,
-		options: { readonly ephemeral?: boolean; readonly restore?: boolean } = {},
-	): Promise<void> {
+	async put(key: Data, value: Data, options: PutOptions = {}): Promise<void> {
 		const [name, bytes] = [this.#key(key, "put"), valueFrom(value, this.#runtime.host.limits)];
-		checkOptions(options, { ephemeral: "boolean", restore: "boolean" });
+		const timeoutMs = checkCall(options, { ephemeral: "boolean", restore: "boolean", ttlSeconds: "number" });
+		const { ephemeral, restore = true, ttlSeconds } = options;
 		const subject = subjectOf("put", name);
 		const put = (client: Client, call: number, lease = 0) =>
 			client.put(call, name, 0, name.length, bytes, 0, bytes.length, lease);
-		if (!options.ephemeral) return this.#change([name], { subject, verb: put, result() {} });
+		if (ttlSeconds !== undefined) {
+			if (ephemeral) throw new TypeError("a key is either ephemeral or has ttlSeconds; leave out one of the options");
+			checkRange(ttlSeconds, "ttlSeconds", 1, TTL_SECONDS_MAX);
+			const expiry = new Expiry(this.#runtime, subject, { timeoutMs: timeoutMs ?? this.#runtime.calls.timeoutMs });
+			const putWith = (lease: number) =>
+				this.#change([name], {
+					subject,
+					timeoutMs: expiry.timeoutMs,
+					verb: (client, call) => put(client, call, lease),
+					result() {},
+				});
+			return this.#runtime.traced(expiry.put(name, bytes, ttlSeconds, putWith));
+		}
+		if (!ephemeral) return this.#change([name], { subject, timeoutMs, verb: put, result() {} });
 		this.#checkCopy("an ephemeral key");
 		this.#presence ??= this.#runtime.begin(new Presence(this.#runtime));
 		const presence = this.#presence;
-		const { lease } = presence;
-		const known = this.#runtime.host.node?.member?.machine.revision ?? 0;
-		const wish = { key: name, value: bytes, restore: options.restore ?? true, known };
+		const { known, lease } = presence;
+		const wish = { key: name, value: bytes, restore, known };
 		return promise(this.#runtime, {
 			subject,
-			verb: (client, call) => (this.#runtime.nowMs < lease.untilMs ? put(client, call, lease.id) : BUSY),
+			timeoutMs,
+			mayBegin: () => lease.isAlive,
+			verb: (client, call) => put(client, call, lease.id),
 			result: (call) => presence.keep(wish, call),
 			failed(reason) {
 				const goesOn = isPassing(reason) || reason === LEASE_NOT_FOUND;
@@ -250,10 +287,11 @@ export class Cluster {
 	 * await cluster.put("alarm", "frost");
 	 * trace(await cluster.delete("alarm"), "\n"); // true
 	 */
-	async delete(key: Data): Promise<boolean> {
+	async delete(key: Data, options: CallOptions = {}): Promise<boolean> {
 		const name = this.#key(key, "delete");
 		return this.#change([name], {
 			subject: subjectOf("deletion", name),
+			timeoutMs: checkCall(laxly(options)),
 			verb: (client, call) => client.delete(call, name, 0, name.length),
 			result: ({ reason }) => reason === DONE,
 		});
@@ -273,11 +311,13 @@ export class Cluster {
 	 * });
 	 * trace(isDone, " ", cluster.get("speed"), "\n"); // true 40
 	 */
-	async transaction(transaction: Transaction): Promise<boolean> {
-		this.#check("transaction", true);
+	async transaction(transaction: Transaction, options: CallOptions = {}): Promise<boolean> {
+		// After `close`, a worker may still finish its item.
+		if (!(transaction instanceof Draft)) this.#check("transaction", true);
 		const { changed, program } = programOf(transaction, this.#runtime.host.limits);
 		return this.#change(changed, {
 			subject: "the transaction",
+			timeoutMs: checkCall(laxly(options)),
 			verb: (client, call) => client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
 			result: ({ holds }) => holds,
 		});
@@ -303,7 +343,7 @@ export class Cluster {
 	 * });
 	 * job.output(4).write(1);
 	 */
-	lead(name: Data, options: Partial<LeadOptions> = {}): Leadership {
+	lead(name: Data, options: Partial<LeadOptions> = {}): Job {
 		const { limits } = this.#runtime.host;
 		const bytes = this.#key(name, "lead");
 		this.#checkCopy("lead");
@@ -331,11 +371,12 @@ export class Cluster {
 	 * // Button 2 has been pressed 5 times. The counter's revision is the sum of all presses.
 	 * trace(await cluster.propose(Uint8Array.of(2, 5, 0)), "\n"); // 5
 	 */
-	async propose(command: Data): Promise<number> {
+	async propose(command: Data, options: CallOptions = {}): Promise<number> {
 		this.#check("propose", false);
 		const bytes = bytesFrom(command, "the command");
 		return promise(this.#runtime, {
 			subject: "the command",
+			timeoutMs: checkCall(laxly(options)),
 			verb: (client, call) => propose(client, call, bytes, 0, bytes.length),
 			result: ({ revision }) => revision,
 		});
@@ -354,11 +395,12 @@ export class Cluster {
 	 * const [presses] = await cluster.query(Uint8Array.of(2));
 	 * trace(presses, "\n"); // 5
 	 */
-	async query(question: Data): Promise<Uint8Array> {
+	async query(question: Data, options: CallOptions = {}): Promise<Uint8Array> {
 		this.#check("query", false);
 		const bytes = bytesFrom(question, "the question");
 		return promise(this.#runtime, {
 			subject: "the query",
+			timeoutMs: checkCall(laxly(options)),
 			verb: (client, call) => client.get(call, bytes, 0, bytes.length),
 			result: ({ answer, answerLength, answerOffset }) => answer.slice(answerOffset, answerOffset + answerLength),
 		});
@@ -424,7 +466,8 @@ export class Cluster {
 	}
 
 	#checkCopy(verb: string): void {
-		if (this.#runtime.host.remote)
+		const { remote } = this.#runtime.host;
+		if (remote && !remote.view)
 			throw new TypeError(`${verb} needs a copy of the store, which a board that is only a client lacks; use read`);
 	}
 

@@ -7,6 +7,27 @@ import { ClusterError } from "./errors";
 /** A key or a value. A string is stored as UTF-8. A key must not be empty or begin with a zero byte. */
 export type Data = string | Uint8Array | ArrayBuffer;
 
+/** The option of each call that can wait. */
+export interface CallOptions {
+	/**
+	 * How long the call may take, in milliseconds. After that time it rejects with a `ClusterError`, whose
+	 * `mayHaveHappened` says whether it may have had its effect anyway.
+	 */
+	readonly timeoutMs?: number | undefined;
+}
+
+/** The option that makes a call return each value as a `Uint8Array` instead of a string. */
+export interface AsBytes {
+	/** Always `true`. Leave the option out to get strings. */
+	readonly bytes: true;
+}
+
+/** The options of a call that waits for values. */
+export type ReadOptions = CallOptions & { readonly bytes?: boolean };
+
+/** A week. */
+const TIMEOUT_MS_MAX = 604_800_000;
+
 /** By number of continuation bytes: the smallest code point that needs them. A smaller one would be overlong. */
 const LEAST_CODES: readonly number[] = Object.freeze([0, 0x80, 0x800, 0x10000]);
 const REPLACEMENT = 0xfffd;
@@ -54,6 +75,22 @@ export function checkOptions(options: unknown, types: Readonly<Record<string, st
 	}
 }
 
+/**
+ * Checks the options of a call that can wait.
+ * @param types its options besides `timeoutMs`
+ * @returns its timeout
+ */
+export function checkCall(options: CallOptions, types: Readonly<Record<string, string>> = {}): number | undefined {
+	checkOptions(options, { ...types, timeoutMs: "number" });
+	return timeoutFrom(options);
+}
+
+export function timeoutFrom({ timeoutMs }: CallOptions): number | undefined {
+	if (timeoutMs === undefined) return undefined;
+	if (timeoutMs > 0 && timeoutMs <= TIMEOUT_MS_MAX) return Math.ceil(timeoutMs);
+	throw new RangeError(`the option timeoutMs must be above 0, and at most ${TIMEOUT_MS_MAX}`);
+}
+
 /** @throws RangeError that names the option */
 export function checkRange(value: number, name: string, least: number, most: number): void {
 	if (!(Number.isInteger(value) && value >= least && value <= most))
@@ -75,7 +112,11 @@ export function textFrom(bytes: Uint8Array, offset: number, length: number): str
 	return text;
 }
 
+export function textOf(bytes: Uint8Array): string {
+	return textFrom(bytes, 0, bytes.length);
+}
+
 /** @returns a value in the form that the application has asked for */
-export function valueAt(bytes: Uint8Array, offset: number, length: number, asBytes: boolean): string | Uint8Array {
-	return asBytes ? bytes.slice(offset, offset + length) : textFrom(bytes, offset, length);
+export function valueAs(bytes: Uint8Array, asBytes: boolean | undefined): string | Uint8Array {
+	return asBytes ? bytes : textOf(bytes);
 }

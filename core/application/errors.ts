@@ -12,6 +12,10 @@ const EVENT_PAUSE_MS = 60_000;
 
 /** Used like a reason of core/reasons.ts: the program has closed its `Cluster`. */
 export const CLOSED = -1;
+/** Likewise: the call's own timeout has passed, or its signal has cancelled it. */
+export const TIMEOUT = -2;
+export const CANCELLED = -3;
+const OWN_CODES: readonly string[] = Object.freeze(["CLOSED", "TIMEOUT", "CANCELLED"]);
 
 /**
  * The error of a call that the cluster has refused or has not answered. A wrong argument is a `TypeError` or a
@@ -41,6 +45,8 @@ export class ClusterError extends Error {
 	 *   cluster's profile (docs/store.md). Make it smaller.
 	 * - `FORBIDDEN`: the client key of this board does not allow the call. Use only keys with the prefix that the board
 	 *   was adopted with.
+	 * - `TIMEOUT`: the time of the option `timeoutMs` has passed, and nothing was applied. Try again later.
+	 * - `CANCELLED`: the option `signal` has ended the call, and nothing was applied.
 	 * - `CLOSED`: the program has called `close()`. A new `Cluster` needs a restart of the board.
 	 */
 	readonly code: string;
@@ -54,7 +60,7 @@ export class ClusterError extends Error {
 	 * @internal
 	 */
 	constructor(reason: number, subject: string, goesOn = false) {
-		const code = reason === CLOSED ? "CLOSED" : reasonName(reason);
+		const code = reason < 0 ? OWN_CODES[-1 - reason] : reasonName(reason);
 		const isUnknown = reason === OUTCOME_UNKNOWN;
 		const outcome = isUnknown ? "may have happened; read to find out" : "did not happen";
 		super(`${code}: ${subject} ${goesOn ? "is late; the board keeps trying" : outcome}`);
@@ -79,7 +85,7 @@ export function isLasting(reason: number): boolean {
  * sessions are evicted.
  */
 export function isPassing(reason: number): boolean {
-	return reason === SESSION_LIMIT || (reason !== CLOSED && !isLasting(reason));
+	return reason === SESSION_LIMIT || (reason !== CLOSED && reason !== CANCELLED && !isLasting(reason));
 }
 
 /**
@@ -111,7 +117,7 @@ export function guarded(
 }
 
 /** Prints the exception with its stack, and notes an event for `balsa log`. */
-function report(runtime: Runtime, kind: number, name: string, thrown: unknown): void {
+export function report(runtime: Runtime, kind: number, name: string, thrown: unknown): void {
 	const { host, nowMs } = runtime;
 	const error = thrown instanceof Error ? thrown : null;
 	host.print(`${name} has thrown ${error === null ? textOf(thrown) : `${error.name}: ${error.message}`}`);

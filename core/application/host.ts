@@ -6,6 +6,7 @@ import type { Client } from "../client/client";
 import type { Limits } from "../limits";
 import type { Clock, Entropy, Firmware } from "../ports";
 import type { Replica } from "../replica/replica";
+import type { View } from "./view";
 
 /**
  * How a program's calls reach the leader: through this board's node (link.ts), or from a client board (remote-link.ts).
@@ -19,11 +20,15 @@ export interface Route {
 	follow?(): void;
 }
 
-/** What a client board has instead of a node. */
+/** What a client has instead of a node. */
 export interface Remote {
 	readonly link: Route;
 	/** The board's client key gives access only to keys that begin with this prefix. */
 	readonly prefix: string;
+	/** The default label of its jobs. */
+	readonly label?: string;
+	/** As `Runtime.view`. A client board has no views. */
+	view?(from: Uint8Array, to?: Uint8Array): View;
 	/** Puts the board into deep sleep, soon after the caller has returned. */
 	sleep(milliseconds: number): void;
 }

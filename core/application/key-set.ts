@@ -10,8 +10,9 @@ export class KeySet {
 	/** @returns the offset of the key's length, or -1 */
 	private find(key: Uint8Array): number {
 		const { bytes } = this;
+		const last = key[key.length - 1];
 		for (let at = 0; at < bytes.length; at += 1 + bytes[at])
-			if (compare(bytes, at + 1, bytes[at], key, 0, key.length) === 0) return at;
+			if (bytes[at + bytes[at]] === last && compare(bytes, at + 1, bytes[at], key, 0, key.length) === 0) return at;
 		return -1;
 	}
 
@@ -24,13 +25,15 @@ export class KeySet {
 		this.bytes.set(key, before.length + 1);
 	}
 
-	delete(key: Uint8Array): void {
+	/** @returns false if the set did not have the key */
+	delete(key: Uint8Array): boolean {
 		const { bytes } = this;
 		const at = this.find(key);
-		if (at < 0) return;
+		if (at < 0) return false;
 		const length = bytes.length - 1 - key.length;
 		copy(bytes, at, bytes, at + 1 + key.length, length - at);
 		this.bytes = bytes.slice(0, length);
+		return true;
 	}
 
 	/** Visits the keys that the set has now. The visitor may delete its key. */

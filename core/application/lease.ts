@@ -15,10 +15,6 @@ import { grant, revoke } from "../client/store-calls";
 import { TIMEOUT_MS } from "../client/timing";
 import { GRANT, REVOKE } from "../command";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
-import { leaderAgeMs } from "../replica/calls/node-reads";
-import type { Member } from "../replica/member";
-import { NO_LEASE } from "../store/leases";
-import type { Store } from "../store/store";
 import { Chore } from "./chore";
 import { isPassing } from "./errors";
 import { notedLeases, noteLeases } from "./member/lease-notes";
@@ -42,12 +38,14 @@ export class Lease extends Chore implements Activity {
 	untilMs = 0;
 	/** The cluster's revision at the last answer. */
 	revision = 0;
-	/** How many campaigns and sets of ephemeral keys want a lease. */
-	holders = 0;
+	/** The cluster's revision at the grant. */
+	grantRevision = 0;
+	/** How many campaigns, queues and sets of ephemeral keys want a lease. */
+	private holders = 0;
 	/**
 	 * How many jobs run under this lease, each until the end of its `onStop`. The lease is not revoked while one runs.
 	 */
-	jobs = 0;
+	private jobs = 0;
 	/** True from the decision to revoke it until it is gone. */
 	isEnding = false;
 	readonly seconds: number;
@@ -72,8 +70,37 @@ export class Lease extends Chore implements Activity {
 		return lease;
 	}
 
+	/** Undoes one `hold`. */
+	release(): void {
+		this.holders--;
+		this.runtime.host.wake();
+	}
+
+	beginJob(): void {
+		this.jobs++;
+	}
+
+	endJob(): void {
+		this.jobs--;
+		this.runtime.host.wake();
+	}
+
+	/** Renews the lease at once, because the clock may have stood still. */
+	hurry(): void {
+		this.dueMs = 0;
+	}
+
+	/** True while the board may rely on the lease. */
+	get isAlive(): boolean {
+		return this.runtime.nowMs < this.untilMs;
+	}
+
+	get isWanted(): boolean {
+		return this.holders > 0 || this.jobs > 0;
+	}
+
 	get isOver(): boolean {
-		return this.holders === 0 && this.jobs === 0 && this.id === 0 && !this.isUnderWay;
+		return !this.isWanted && this.id === 0 && !this.isUnderWay;
 	}
 
 	protected get subject(): string {
@@ -87,19 +114,18 @@ export class Lease extends Chore implements Activity {
 	/** Does nothing, because the lease ends when its last holder has left. */
 	close(): void {}
 
-	turn(nowMs: number, store: Store | null): number {
-		const member = this.runtime.host.node?.member;
-		const isWanted = this.holders > 0 || this.jobs > 0;
-		if (!member || (this.id === 0 && !isWanted)) return Infinity;
-		if (this.id !== 0 && !this.isEnding && (!isWanted || (nowMs >= this.renewsUntilMs && this.givesWay(nowMs, member))))
+	turn(nowMs: number): number {
+		const { isWanted } = this;
+		if (this.id === 0 && !isWanted) return Infinity;
+		if (this.id !== 0 && !this.isEnding && (!isWanted || (nowMs >= this.renewsUntilMs && this.givesWay(nowMs))))
 			this.abandon();
-		if (this.isEnding) return this.revoke(nowMs, store);
+		if (this.isEnding) return this.revoke(nowMs);
 		// Do not renew while the copy is not keeping up. The board would never see that it is first in the queue, and would
 		// block the others.
-		if (member.machine.revision < this.revision || (store === null && !member.work.isMidway)) return Infinity;
-		if (this.id === 0) return this.attempt(nowMs, store);
+		if (!this.runtime.copy.keepsUp(this.revision)) return Infinity;
+		if (this.id === 0) return this.attempt(nowMs);
 		const leftMs = this.renewsUntilMs - nowMs;
-		return leftMs > 0 ? this.attempt(nowMs, store, Math.min(leftMs, TIMEOUT_MS)) : Infinity;
+		return leftMs > 0 ? this.attempt(nowMs, Math.min(leftMs, TIMEOUT_MS)) : Infinity;
 	}
 
 	/**
@@ -107,10 +133,11 @@ export class Lease extends Chore implements Activity {
 	 * fault lies with this board. After an election, the whole cluster may have been affected, and the new leader has
 	 * restarted the time of every lease anyway. So the board gets one more chance to renew in each term.
 	 */
-	private givesWay(nowMs: number, { raft }: Member): boolean {
-		if (raft.nowMs - leaderAgeMs(raft) < this.renewsUntilMs) return false;
-		if (raft.term <= this.term) return true;
-		this.term = raft.term;
+	private givesWay(nowMs: number): boolean {
+		const term = this.runtime.copy.termSince(this.renewsUntilMs);
+		if (term < 0) return false;
+		if (term <= this.term) return true;
+		this.term = term;
 		this.renewsUntilMs = nowMs + this.reliedMs / 2;
 		return false;
 	}
@@ -123,10 +150,9 @@ export class Lease extends Chore implements Activity {
 		this.runtime.host.wake();
 	}
 
-	private revoke(nowMs: number, store: Store | null): number {
+	private revoke(nowMs: number): number {
 		if (this.jobs > 0 || this.isUnderWay) return Infinity;
-		const isGone = store !== null && store.appliedIndex >= this.id && store.leases.find(this.id) === NO_LEASE;
-		if (!isGone) return this.attempt(nowMs, store);
+		if (!this.runtime.copy.hasEnded(this.id)) return this.attempt(nowMs);
 		this.forget();
 		return nowMs;
 	}
@@ -153,6 +179,7 @@ export class Lease extends Chore implements Activity {
 		this.term = call.term;
 		if (call.command !== GRANT) return;
 		this.id = call.lease;
+		this.grantRevision = call.revision;
 		const { activities, host } = this.runtime;
 		noteLeases(
 			host,

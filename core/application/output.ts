@@ -5,7 +5,7 @@
 import { checkOptions } from "./data";
 import type { OutputDriver } from "./host";
 
-/** A pin that is on only while this board holds a job. `Leadership.output` returns it. */
+/** A pin that is on only while this board holds a job. `Job.output` returns it. */
 export interface Output {
 	/**
 	 * Says whether the load should be on. The wish is remembered, and applies whenever this board holds the job.

@@ -1,17 +1,18 @@
-/** The ephemeral keys of this board. Whenever one is missing from the board's copy, the board writes it again. */
+/** The ephemeral keys of this board. Whenever one is missing from the board's view, the board writes it again. */
 import { compare } from "../bytes";
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
+import { nextKey } from "../client/recipes/names";
 import { transact } from "../client/store-calls";
 import { TransactionBuilder } from "../client/transaction-builder";
 import { TRANSACTION } from "../command";
 import { EQUAL, TARGET_MOD_REVISION } from "../program";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
-import type { Store } from "../store/store";
-import { Chore } from "./chore";
+import { Chore, doubled } from "./chore";
 import { Lease } from "./lease";
 import type { Activity, Runtime } from "./runtime";
+import type { View } from "./view";
 
 const SECONDS = 10;
 /** A key that is deleted again and again returns after a pause that doubles, because each return wears the flash. */
@@ -29,9 +30,10 @@ interface Wish {
 }
 
 interface Pair extends Wish {
+	readonly view: View;
 	/** The lease with which the key was put last; 0 while the program's own put has not succeeded yet. */
 	lease: number;
-	/** The revision after the last attempt. An older copy says nothing about the key. */
+	/** The revision after the last attempt. An older view says nothing about the key. */
 	revision: number;
 	/** The key does not return before this time. */
 	dueMs: number;
@@ -56,53 +58,61 @@ export class Presence extends Chore implements Activity {
 	}
 
 	close(): void {
-		if (!this.isOver) this.lease.holders--;
+		if (!this.isOver) this.lease.release();
 		this.isOver = true;
+	}
+
+	/** The latest revision that the board has heard of. */
+	get known(): number {
+		return Math.max(this.runtime.copy.applied, this.lease.revision);
 	}
 
 	/** @param call the put, if it has succeeded */
 	keep(wish: Wish, call?: Call): void {
 		this.forget(wish.key);
-		this.pairs.push({ ...wish, lease: call?.expected ?? 0, revision: call?.revision ?? 0, dueMs: 0, pauseMs: 0 });
+		const view = this.runtime.view(wish.key, nextKey(wish.key));
+		this.pairs.push({ ...wish, view, lease: call?.expected ?? 0, revision: call?.revision ?? 0, dueMs: 0, pauseMs: 0 });
 	}
 
 	forget(key: Uint8Array): void {
 		this.pairs = this.pairs.filter((pair) => compare(pair.key, 0, pair.key.length, key, 0, key.length) !== 0);
 	}
 
-	private missing(store: Store | null): Pair | null {
+	private missing(): Pair | null {
 		const { pairs } = this;
-		if (this.isOver || store === null) return null;
-		for (let at = 0; at < pairs.length; at++) if (this.isDue(pairs[at], store)) return pairs[at];
+		if (this.isOver) return null;
+		for (let at = 0; at < pairs.length; at++) if (this.isDue(pairs[at])) return pairs[at];
 		return null;
 	}
 
-	private isDue(pair: Pair, { revision, view }: Store): boolean {
-		const { id } = this.lease;
-		if (revision < pair.revision) return false;
-		if (!view.get(pair.key, 0, pair.key.length, 0))
-			return pair.lease !== id || (pair.restore && this.runtime.nowMs >= pair.dueMs);
-		if (pair.lease === 0 && (view.found.modRevision <= pair.known || view.found.lease === id)) return true;
+	private isDue(pair: Pair): boolean {
+		const { id, revision } = this.lease;
+		const { view } = pair;
+		view.reach(revision);
+		if (view.revision < pair.revision) return false;
+		const found = view.find(pair.key);
+		if (!found) return pair.lease !== id || (pair.restore && this.runtime.nowMs >= pair.dueMs);
+		const known = Math.max(pair.known, this.runtime.copy.bootRevision);
+		if (pair.lease === 0 && (found.modRevision <= known || found.lease === id)) return true;
 		// There is no need to look again until the store has changed.
-		pair.revision = revision + 1;
+		pair.revision = view.revision + 1;
 		return false;
 	}
 
-	turn(nowMs: number, store: Store | null): number {
+	turn(nowMs: number): number {
 		const mayPut = nowMs < this.lease.untilMs && !this.isUnderWay;
-		return mayPut && this.missing(store) !== null ? this.attempt(nowMs, store) : Infinity;
+		return mayPut && this.missing() !== null ? this.attempt(nowMs) : Infinity;
 	}
 
 	begin(client: Client, call: number): number {
-		const { copy, host } = this.runtime;
+		const { host } = this.runtime;
 		const { id } = this.lease;
 		// Without a lease the key would stay forever.
-		const store = id === 0 ? null : copy.look();
-		this.sent = this.missing(store);
+		this.sent = id === 0 ? null : this.missing();
 		this.sentLease = id;
 		if (this.sent === null) return LEASE_NOT_FOUND;
-		const { key, value } = this.sent;
-		const seen = store?.view.get(key, 0, key.length, 0) ? store.view.found.modRevision : 0;
+		const { key, value, view } = this.sent;
+		const seen = view.find(key)?.modRevision ?? 0;
 		// Another writer may have set the key meanwhile, and its value stays.
 		const builder = new TransactionBuilder(host.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
 		builder.compare(TARGET_MOD_REVISION, EQUAL, seen, key, 0, key.length);
@@ -118,7 +128,7 @@ export class Presence extends Chore implements Activity {
 		pair.revision = call.revision;
 		if (call.command === TRANSACTION && !call.holds) return;
 		const isAgain = pair.lease === this.sentLease && call.sentMs < pair.dueMs + PAUSE_MS_MAX;
-		pair.pauseMs = isAgain ? Math.min(Math.max(2 * pair.pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX) : 0;
+		pair.pauseMs = isAgain ? doubled(pair.pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX) : 0;
 		pair.dueMs = call.sentMs + pair.pauseMs;
 		pair.lease = this.sentLease;
 	}

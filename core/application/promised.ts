@@ -2,7 +2,6 @@
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import type { Verb } from "../client/recipes/driver";
-import { TIMEOUT_MS } from "../client/timing";
 import { BUSY, DONE, KEY_NOT_FOUND } from "../reasons";
 import { Request } from "./calls";
 import { CLOSED, ClusterError } from "./errors";
@@ -14,7 +13,9 @@ export const CALLS_MAX = 8;
 export interface Order<Result> {
 	/** The call in words, for its error. */
 	readonly subject: string;
+	readonly timeoutMs?: number | undefined;
 	readonly verb: Verb;
+	mayBegin?(): boolean;
 	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the bytes of the answer are gone. */
 	result(call: Call): Result;
 	/**
@@ -31,8 +32,8 @@ export interface Order<Result> {
 export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise<Result> {
 	if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, order.subject);
 	const request = new Promised(runtime, order);
-	runtime.calls.add(request, runtime.nowMs + TIMEOUT_MS);
-	return runtime.begin(request).promise;
+	runtime.calls.add(request, runtime.nowMs + (order.timeoutMs ?? runtime.calls.timeoutMs));
+	return runtime.traced(runtime.begin(request).promise);
 }
 
 class Promised<Result> extends Request implements Activity {
@@ -66,6 +67,10 @@ class Promised<Result> extends Request implements Activity {
 		this.runtime.host.wake();
 	}
 
+	override get mayBegin(): boolean {
+		return this.order.mayBegin?.() ?? true;
+	}
+
 	begin(client: Client, call: number): number {
 		return this.order.verb(client, call);
 	}
@@ -83,10 +88,7 @@ class Promised<Result> extends Request implements Activity {
 	turn(nowMs: number): number {
 		const { answer, deadlineMs } = this;
 		if (answer === null) return Infinity;
-		const { node, remote } = this.runtime.host;
-		const revision = node?.member?.machine.revision ?? 0;
-		const isBehind = revision < Math.max(answer.revision, this.runtime.copy.revision);
-		if (!remote && isBehind && nowMs < deadlineMs) return deadlineMs;
+		if (this.runtime.copy.isBehind(answer.revision) && nowMs < deadlineMs) return deadlineMs;
 		this.isOver = true;
 		this.resolve(answer.result);
 		return Infinity;

@@ -1,11 +1,13 @@
 /** Runs everything that a program has started. The program's callbacks run only here, between two turns of the node. */
+
+import { OWN_PREFIX } from "../client/keys";
 import type { Network } from "../ports";
-import type { Store } from "../store/store";
 import { Calls } from "./calls";
 import type { Host } from "./host";
 import type { Link } from "./link";
 import { Copy } from "./member/copy";
 import { HandOver } from "./member/hand-over";
+import { NO_STATE, type View } from "./view";
 
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which the end of a board or a process waits for the promise of an `onStop`. */
@@ -15,14 +17,13 @@ const STOP_MS_MAX = 10_000;
 export interface Activity {
 	/** True once it needs no more turns. */
 	readonly isOver: boolean;
-	/** True while the promise of an `onStop` is awaited. */
+	/** True while a planned restart should wait for it, as for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
 	/**
 	 * Does the work that is due.
-	 * @param store the result of `Copy.look`
 	 * @returns the latest time for its next turn, or Infinity
 	 */
-	turn(nowMs: number, store: Store | null): number;
+	turn(nowMs: number): number;
 	close(): void;
 }
 
@@ -34,6 +35,10 @@ export class Runtime {
 	exceptions = 0;
 	/** When the last exception was logged as an event. */
 	exceptionEventMs = 0;
+	/** How often `closeAll` has run. It ends the waits that have begun before. */
+	closings = 0;
+	/** Belongs to recipes/receipts.ts. Only a program with recipes pays for the field. */
+	declare receipts?: { readonly key: Uint8Array };
 	readonly activities: Activity[] = [];
 	private readonly handOver = new HandOver();
 
@@ -53,6 +58,26 @@ export class Runtime {
 		return this.activities.length === 0;
 	}
 
+	/** True once a member has its copy, or a client its id and the network. */
+	get isReady(): boolean {
+		return this.host.remote?.link.hasLeader ?? this.copy.revision !== NO_STATE;
+	}
+
+	/** Begins the keys that this board keeps for itself. */
+	get prefix(): string {
+		return this.host.remote?.prefix ?? OWN_PREFIX;
+	}
+
+	/** Opens a view of the keys with a prefix, or of those up to `to` exclusive. On a member it takes no memory. */
+	view(from: Uint8Array, to?: Uint8Array): View {
+		return this.host.remote?.view?.(from, to) ?? this.copy;
+	}
+
+	/** Lets a platform with memory to spare put the caller's stack into the error of a call. */
+	traced<Result>(call: Promise<Result>): Promise<Result> {
+		return call;
+	}
+
 	/** @returns the network for the node, which shares the driver with the application's client */
 	share(driver: Network): Network {
 		const link = this.calls.link as Link;
@@ -68,7 +93,9 @@ export class Runtime {
 
 	/** Closes all activities. Each campaign that leads gets its `onStop`. */
 	closeAll(): void {
+		this.closings++;
 		for (const activity of this.activities.slice()) activity.close();
+		this.host.wake();
 	}
 
 	/** Closes all activities, and calls back when each `onStop` has ended. */
@@ -96,14 +123,14 @@ export class Runtime {
 		const { activities, calls } = this;
 		calls.tick(this.nowMs);
 		this.copy.ask(calls, this.nowMs);
-		const store = this.copy.look();
+		this.copy.look();
 		let dueMs = Infinity;
 		for (let at = 0; at < activities.length; at++) {
 			// Each reads the clock again, because a callback before it may have taken long.
-			dueMs = Math.min(dueMs, activities[at].turn(this.nowMs, store));
+			dueMs = Math.min(dueMs, activities[at].turn(this.nowMs));
 			if (activities[at].isOver) activities.splice(at--, 1);
 		}
-		calls.turn(store);
+		calls.turn(this.copy);
 		const member = this.host.node?.member;
 		if (member && this.handOver.turn(member.raft)) this.host.wake();
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));

@@ -2,7 +2,7 @@
 import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
 import { TransactionBuilder } from "../client/transaction-builder";
 import type { Limits } from "../limits";
-import { EQUAL, TARGET_CREATE_REVISION, TARGET_VALUE, TARGET_VERSION } from "../program";
+import { EQUAL, LESS, TARGET_CREATE_REVISION, TARGET_VALUE, TARGET_VERSION } from "../program";
 import { DONE } from "../reasons";
 import { Campaign, type Leadership } from "./campaign";
 import { checkOptions, type Data, keyFrom, valueFrom } from "./data";
@@ -56,14 +56,21 @@ export class Draft implements Transaction {
 		return this;
 	}
 
+	/** Adds the condition that no key of a range was created after a revision. */
+	expectNoNewKey(from: Uint8Array, to: Uint8Array, revision: number): this {
+		check(this.builder.compare(TARGET_CREATE_REVISION, LESS, revision + 1, from, 0, from.length, to, 0, to.length));
+		return this;
+	}
+
 	set(key: Uint8Array, value: Uint8Array, lease = 0): this {
 		check(this.builder.put(lease, key, 0, key.length, value, 0, value.length));
 		this.changed.push(key);
 		return this;
 	}
 
-	remove(key: Uint8Array): this {
-		check(this.builder.delete(key, 0, key.length));
+	/** @param end deletes all keys from `key` up to this one, exclusive */
+	remove(key: Uint8Array, end?: Uint8Array): this {
+		check(this.builder.delete(key, 0, key.length, end, 0, end?.length));
 		this.changed.push(key);
 		return this;
 	}

@@ -1,33 +1,181 @@
-/** A promise that waits for a condition on this board's copy of the store, or for a timeout. */
-import type { Store } from "../store/store";
-import { CLOSED, ClusterError } from "./errors";
-import type { Runtime } from "./runtime";
-
 /**
- * @param subject what waits, for the error CLOSED
- * @param holds is asked in each turn, so it should allocate nothing
- * @param withinMs ends the wait after this time, although the condition does not hold
+ * A call of the program that takes several steps, such as `add` or `take`. All its steps go through one `Wait`, so they
+ * end together at the call's deadline, and the call's error says whether a write may have happened.
  */
-export function until(
-	runtime: Runtime,
-	subject: string,
-	holds: (store: Store | null) => boolean,
-	withinMs = Infinity,
-): Promise<void> {
-	const endMs = runtime.nowMs + withinMs;
-	return new Promise((resolve, reject) => {
-		const waiter = {
-			isOver: false,
-			close() {
-				waiter.isOver = true;
-				reject(new ClusterError(CLOSED, subject));
-			},
-			turn(nowMs: number, store: Store | null) {
-				waiter.isOver ||= nowMs >= endMs || holds(store);
-				if (waiter.isOver) resolve();
-				return waiter.isOver ? Infinity : endMs;
-			},
+import type { Call } from "../client/call";
+import type { Verb } from "../client/recipes/driver";
+import { endOf, nextKey } from "../client/recipes/names";
+import { DONE, OUTCOME_UNKNOWN } from "../reasons";
+import { PAGE_PAIR, PageReader } from "../wire/page";
+import { type CallOptions, timeoutFrom } from "./data";
+import { CANCELLED, CLOSED, ClusterError, TIMEOUT } from "./errors";
+import { promise } from "./promised";
+import type { Runtime } from "./runtime";
+import { type Entry, entryAt } from "./view";
+
+/** The pause before a call is repeated in an outage. */
+const PAUSE_MS = 250;
+
+/** Used instead of a count of closings, for work that a planned restart waits for. */
+export const OUTLASTING = 0x7fffffff;
+
+export interface WaitOptions extends CallOptions {
+	/**
+	 * Cancels the call once its property `aborted` is true. It may be an `AbortSignal` or, on a board, a plain object.
+	 * The call then rejects with `CANCELLED`.
+	 */
+	readonly signal?: { readonly aborted: boolean } | undefined;
+}
+
+export class Wait {
+	readonly runtime: Runtime;
+	/** The call in words, for its error. */
+	readonly subject: string;
+	endMs: number;
+	/** True while a write of this call may have been applied. */
+	isInDoubt = false;
+	private readonly signal: WaitOptions["signal"];
+	private readonly closings: number;
+
+	/** @param closings the wait ends when `Runtime.closings` exceeds this */
+	constructor(runtime: Runtime, subject: string, options: WaitOptions = {}, closings = runtime.closings) {
+		this.runtime = runtime;
+		this.subject = subject;
+		this.endMs = runtime.nowMs + (timeoutFrom(options) ?? Infinity);
+		this.signal = options.signal;
+		this.closings = closings;
+	}
+
+	/** Why the wait is over; DONE while it is not. */
+	get reason(): number {
+		if (this.runtime.closings > this.closings) return CLOSED;
+		if (this.signal?.aborted) return CANCELLED;
+		return this.runtime.nowMs >= this.endMs ? TIMEOUT : DONE;
+	}
+
+	/** The timeout for the next request. */
+	get timeoutMs(): number {
+		const { calls, nowMs } = this.runtime;
+		return Math.max(1, Math.min(this.endMs - nowMs, calls.timeoutMs));
+	}
+
+	error(reason: number): ClusterError {
+		return new ClusterError(this.isInDoubt ? OUTCOME_UNKNOWN : reason, this.subject);
+	}
+
+	/** @throws ClusterError if the wait is over */
+	check(): void {
+		if (this.reason !== DONE) throw this.error(this.reason);
+	}
+
+	/**
+	 * Waits for a condition.
+	 * @param holds is asked in each turn, so it should allocate nothing
+	 * @param withinMs resolves after this time, although the condition does not hold
+	 */
+	until(holds: () => boolean, withinMs = Infinity): Promise<void> {
+		const { runtime } = this;
+		const endMs = runtime.nowMs + withinMs;
+		return new Promise((resolve, reject) => {
+			const waiter = {
+				isOver: false,
+				close: () => this.reason === DONE || waiter.turn(0),
+				turn: (nowMs: number) => {
+					const { reason } = this;
+					if (reason !== DONE) reject(this.error(reason));
+					else if (nowMs >= endMs || holds()) resolve();
+					else return Math.min(endMs, this.endMs);
+					waiter.isOver = true;
+					return Infinity;
+				},
+			};
+			runtime.begin(waiter);
+		});
+	}
+
+	pause(milliseconds: number): Promise<void> {
+		return this.until(() => false, milliseconds);
+	}
+
+	/** Repeats a request until the cluster has answered it. */
+	async insist<Result>(request: () => Promise<Result>): Promise<Result> {
+		for (;;) {
+			this.check();
+			try {
+				return await request();
+			} catch (error) {
+				// Closing also ends the requests of a wait that outlasts it.
+				if (!(error instanceof ClusterError && (error.isPassing || error.code === "CLOSED"))) throw error;
+			}
+			await this.pause(PAUSE_MS);
+		}
+	}
+
+	/** Makes a request that does no harm when it is repeated. */
+	call<Result>(verb: Verb, result: (call: Call) => Result): Promise<Result> {
+		return this.insist(() => promise(this.runtime, { subject: this.subject, timeoutMs: this.timeoutMs, verb, result }));
+	}
+
+	/** Reads a key linearizably. */
+	read(key: Uint8Array): Promise<Entry | undefined> {
+		return this.call(
+			(client, call) => client.get(call, key, 0, key.length),
+			(call) => (call.reason === DONE ? entryOf(call, key) : undefined),
+		);
+	}
+
+	/**
+	 * Finds the leader, and the store's latest revision.
+	 * @param key any that this client may read
+	 */
+	revision(key: Uint8Array): Promise<number> {
+		return this.call(
+			(client, call) => client.get(call, key, 0, key.length),
+			(call) => call.revision,
+		);
+	}
+
+	/**
+	 * Sets a key unless it has changed.
+	 * @returns undefined if it has changed, which an unanswered attempt of this call may have done
+	 */
+	replace(key: Uint8Array, old: Entry | undefined, value: Uint8Array): Promise<Entry | undefined> {
+		return this.call(
+			(client, call) => client.compareAndPut(call, old?.modRevision ?? 0, key, 0, key.length, value, 0, value.length),
+			(call) => ({ ...entryOf(call, key), modRevision: call.revision, value }),
+		).catch(ignoring("CONFLICT"));
+	}
+
+	/** Visits the keys with a prefix: in this board's copy if there is one, and else page by page at the leader. */
+	async list(prefix: Uint8Array, visit: (entry: Entry) => void): Promise<void> {
+		const { copy } = this.runtime;
+		if (copy.finish()) {
+			for (const entry of copy.entries(prefix)) visit(entry);
+			return;
+		}
+		const [reader, to] = [new PageReader(), endOf(prefix)];
+		let from = prefix;
+		const readPage = ({ answer, answerLength, answerOffset, more }: Call) => {
+			for (reader.begin(answerOffset, answerLength); reader.next(answer) === PAGE_PAIR; ) {
+				const entry = entryAt(answer, reader);
+				from = nextKey(entry.key);
+				visit(entry);
+			}
+			return more && answerLength > 0;
 		};
-		runtime.begin(waiter);
-	});
+		while (await this.call((client, call) => client.range(call, 0, from, 0, from.length, to, 0, to.length), readPage));
+	}
+}
+
+function entryOf(call: Call, key: Uint8Array): Entry {
+	const { answer, answerLength, answerOffset, createRevision, lease, modRevision, version } = call;
+	const value = answer.slice(answerOffset, answerOffset + answerLength);
+	return { key, value, createRevision, modRevision, version, lease };
+}
+
+/** @returns a handler for `catch` that turns a `ClusterError` with one of these codes into undefined */
+export function ignoring(...codes: string[]): (error: unknown) => undefined {
+	return (error) => {
+		if (!(error instanceof ClusterError && codes.includes(error.code))) throw error;
+	};
 }

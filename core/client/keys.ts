@@ -6,7 +6,7 @@
  *   jobs/00000000002f         an item of the queue "jobs", pushed when the store had revision 2f
  *   jobs/00000000002f/taken   the claim of the board that works on the item
  *   jobs/00000000002f/takes   the item's note: how often it was taken, and when it expires
- *   jobs/aside/00000000002f   the item after a worker has set it aside
+ *   jobs/aside/000000000030   the item after a worker has set it aside
  *   balsa/receipt/3           the receipt of member 3
  *   sensors/receipt/c7        the receipt of client 7, whose prefix is "sensors/"
  *   sensors/receipt/t6        names the lease of the values that live for 64 to 127 seconds
@@ -35,7 +35,7 @@ export const RECEIPTS = "receipt/";
 /** A lease's id is a log index. At 1,000 entries a second, a log takes 35 years to get this far. */
 const LEASE_ID_MAX = 0xffffffffff;
 /** No receipt and no note is longer. */
-const VALUE_BYTES_MAX = 48;
+const VALUE_BYTES_MAX = 64;
 
 export interface Pair {
 	readonly key: Uint8Array;
@@ -74,11 +74,45 @@ export function isWaiter({ key, lease }: Pair, leases: { hasLease(id: number): b
 	return id !== 0 && (id === lease || leases.hasLease(id));
 }
 
+/** @param prefix the name of a queue and a slash, with which the key begins */
+export function isItem(key: Uint8Array, prefix: Uint8Array): boolean {
+	return key.length === prefix.length + 12 && /^[0-9a-f]+$/.test(spellingOf(key.subarray(prefix.length)));
+}
+
+/** @param prefix as for `isItem` */
+export function isAside(key: Uint8Array, prefix: Uint8Array): boolean {
+	return /^aside\/[0-9a-f]{12}$/.test(spellingOf(key.subarray(prefix.length)));
+}
+
+/** The value of a note is "2 takes", or "2 takes CLOCK END" for an item that expires. */
+export interface Note {
+	readonly takes: number;
+	/** Names the clock by which the item expires at `endMs`; "" if it never does. */
+	readonly clock: string;
+	readonly endMs: number;
+}
+
+export function noteOf(value: Uint8Array | undefined): Note {
+	const found = (value && /^(\d+) takes(?: (\S+) (\d+))?/.exec(spellingOf(value))) || [];
+	return { takes: Number(found[1] ?? 0), clock: found[2] ?? "", endMs: Number(found[3] ?? 0) };
+}
+
+export function noteText({ clock, endMs, takes }: Note): string {
+	return clock === "" ? `${takes} takes` : `${takes} takes ${clock} ${endMs}`;
+}
+
+export function isNote({ key, value }: Pair): boolean {
+	if (key[key.length - NOTE.length] !== 0x2f || value.length > VALUE_BYTES_MAX) return false;
+	return /\/[0-9a-f]{12}\/takes$/.test(spellingOf(key)) && /^\d+ takes/.test(spellingOf(value));
+}
+
 /** @returns true for a receipt, the name of a shared lease, or the note of an item */
-export function isBookkeeping({ key, value }: Pair): boolean {
-	if (value.length > VALUE_BYTES_MAX) return false;
-	const name = spellingOf(key);
-	if (name.endsWith(NOTE)) return /\/[0-9a-f]{12}\/takes$/.test(name) && /^\d+ takes/.test(spellingOf(value));
+export function isBookkeeping(pair: Pair): boolean {
+	return isNote(pair) || isReceipt(pair);
+}
+
+function isReceipt({ key, value }: Pair): boolean {
+	const name = value.length > VALUE_BYTES_MAX ? "" : spellingOf(key);
 	if (!name.includes(RECEIPTS) || !/(^balsa\/receipt\/|receipt\/[ct])\d+$/.test(name)) return false;
 	return /^([~?][0-9a-z]*|[0-9a-z]{9,14})$/.test(spellingOf(value));
 }

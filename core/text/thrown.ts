@@ -3,7 +3,15 @@
 export const CALLBACK_START = 0;
 export const CALLBACK_STOP = 1;
 export const CALLBACK_WATCH = 2;
-export const CALLBACK_NAMES: readonly string[] = Object.freeze(["onStart", "onStop", "the callback of a watch"]);
+export const CALLBACK_WORK = 3;
+export const CALLBACK_COUNTER = 4;
+export const CALLBACK_NAMES: readonly string[] = Object.freeze([
+	"onStart",
+	"onStop",
+	"the callback of a watch",
+	"the worker of a queue",
+	"a pulse counter",
+]);
 
 /**
  * The names of errors, by number. "Error" also stands for every unlisted error, and for a thrown value that is not an

@@ -5,8 +5,10 @@ import Digital from "pins/digital";
 import Timer from "timer";
 
 const OPEN_MS = 500;
+/** Nobody waits longer than this at a door, so an older press must not open it. */
+const WAIT_SECONDS = 15;
 
-export default async function main() {
+export default function main() {
 	const button = new Digital(0, Digital.InputPullUp);
 	const opener = new Digital(4, Digital.Output);
 	const cluster = new Cluster();
@@ -16,20 +18,24 @@ export default async function main() {
 	Timer.repeat(() => {
 		const isDown = button.read() === 0;
 		if (isDown && !wasDown)
-			requests.push(`board ${cluster.id}`).then(
+			requests.push(`board ${cluster.id}`, { timeoutMs: 5000, ttlSeconds: WAIT_SECONDS }).then(
 				() => trace("accepted\n"),
 				(error) => trace(`refused: ${error.code}\n`),
 			);
 		wasDown = isDown;
 	}, 50);
 
-	for (;;) {
-		// If this board dies before it has finished, the request returns, and another board opens the door.
-		const request = await requests.take();
+	// If this board dies before it has finished, the request returns, and another board opens the door.
+	requests.work(async (request) => {
 		opener.write(1);
 		await new Promise((resolve) => Timer.set(resolve, OPEN_MS));
 		opener.write(0);
-		// One transaction removes the request and counts it, so no power cut can come between the two.
-		await request.finish({ add: { "door/entries": 1 } });
-	}
+		try {
+			// One transaction removes the request and counts it, so no power cut can come between the two.
+			await request.finish({ add: { "door/entries": 1 } });
+		} catch (error) {
+			// The counter is broken. Another try would open the door again, so report the error instead.
+			trace(`not counted: ${error.message}\n`);
+		}
+	});
 }

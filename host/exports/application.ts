@@ -5,8 +5,8 @@
  * In the examples, `cluster` is the program's `Cluster`, and the board is ready. A comment behind `trace` shows what it
  * prints.
  */
-export type { Leadership, LeadOptions } from "../../core/application/campaign";
-export type { Data } from "../../core/application/data";
+export type { Job, Leadership, LeadOptions } from "../../core/application/campaign";
+export type { CallOptions, Data } from "../../core/application/data";
 export { ClusterError } from "../../core/application/errors";
 export type { ConsoleCommand } from "../../core/application/options";
 export type { Output } from "../../core/application/output";

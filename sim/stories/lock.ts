@@ -1,7 +1,7 @@
 /** The story of a lock. It makes the calls of core/client/recipes/line.ts itself, because a world runs no promises. */
 import type { Call } from "../../core/client/call";
+import { EXCLUDING } from "../../core/client/keys";
 import type { Verb } from "../../core/client/recipes/driver";
-import { EXCLUDING } from "../../core/client/recipes/line";
 import { bytesOf, keyOf, sortable } from "../../core/client/recipes/names";
 import { grant, transact } from "../../core/client/store-calls";
 import { TransactionBuilder } from "../../core/client/transaction-builder";

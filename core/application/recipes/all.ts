@@ -1,6 +1,8 @@
-/** The module "balsa/recipes" (docs/programs.md). A program takes memory for a recipe only when it uses that recipe. */
+/** The module "balsa/recipes" (docs/recipes.md). A program takes memory for a recipe only when it uses that recipe. */
 
+export type { Item, ItemChanges } from "./claim";
 export { type LastKnown, type LastKnownOptions, lastKnown } from "./last-known";
-export { type Item, type ItemChanges, Queue, type QueueOptions } from "./queue";
-export { type ShareOptions, share } from "./share";
+export { type PulseCounter, pulseCounter } from "./pulse-counter";
+export { Queue, type QueueOptions, type WorkOptions } from "./queue";
+export { type Share, type ShareOptions, share } from "./share";
 export { add, update } from "./values";

@@ -1,40 +1,21 @@
-/**
- * Settings that a board can read before any leader answers, and their age.
- *
- * After a boot, a node does not know which entries of its log were committed, but its snapshot contains only committed
- * ones. So the board takes a snapshot soon after a setting has changed, and the next boot reads the setting from there.
- */
-
+/** Settings that a board can read before any leader answers, and their age. */
 import { compare } from "../../bytes";
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { keyOf } from "../../client/recipes/names";
-import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import { DONE, KEY_NOT_FOUND } from "../../reasons";
-import type { Member } from "../../replica/member";
-import { NO_LEASE } from "../../store/leases";
-import type { Range } from "../../store/range";
-import type { Store } from "../../store/store";
 import { CALLBACK_WATCH } from "../../text/thrown";
 import { Chore } from "../chore";
-import { type AsBytes, Cluster } from "../cluster";
-import { bytesFrom, checkOptions, checkRange, type Data, keyFrom, valueAt } from "../data";
+import { Cluster } from "../cluster";
+import { type AsBytes, bytesFrom, checkOptions, checkRange, type Data, keyFrom, valueAs } from "../data";
 import { guarded } from "../errors";
 import { SECONDS_MAX, SECONDS_MIN } from "../lease";
-import { rangeOf } from "../member/copy";
+import { SavedKeys } from "../member/saved-keys";
 import type { Activity, Runtime } from "../runtime";
 
 const SECONDS = 10;
 /** How many times the board asks the leader within `seconds`. */
 const PROBES = 4;
-/** Changes within this time share one snapshot. */
-const GATHER_MS = 20_000;
-/**
- * Each snapshot erases flash sectors, so their rate is limited: a burst of this many, and then one per pause, or 96 a
- * day.
- */
-const SNAPSHOTS_AT_ONCE = 16;
-const SNAPSHOT_PAUSE_MS = 900_000;
 
 /** The options of `lastKnown`. */
 export interface LastKnownOptions {
@@ -68,7 +49,7 @@ export interface LastKnown {
 class Keeper extends Chore implements Activity, LastKnown {
 	isOver = false;
 	private readonly prefix: Uint8Array;
-	private readonly range: Range;
+	private readonly saved: SavedKeys;
 	/** An arbitrary key within the prefix. A linearizable read of it returns the leader's revision. */
 	private readonly probe: Uint8Array;
 	private readonly options: LastKnownOptions;
@@ -80,23 +61,11 @@ class Keeper extends Chore implements Activity, LastKnown {
 	/** The revision in that answer. */
 	private askedRevision = 0;
 	private wasCurrent = false;
-	/** The revision of the store at the last `look`. */
-	private lookedAt = -1;
-	/** The number of keys with the prefix at that revision. Every change alters either this or `latest`. */
-	private count = -1;
-	/** The highest modification revision of those keys. */
-	private latest = 0;
-	/** The log index that a snapshot must reach to contain all changes. */
-	private unsavedIndex = 0;
-	/** When the next snapshot is due. */
-	private saveMs = Infinity;
-	/** For the rate limit: the time at which the pauses of all snapshots so far have passed. */
-	private paidMs = 0;
 
 	constructor(runtime: Runtime, prefix: Uint8Array, seconds: number, options: LastKnownOptions) {
 		super(runtime);
 		this.prefix = prefix;
-		this.range = rangeOf(prefix);
+		this.saved = new SavedKeys(runtime.host, prefix);
 		this.probe = keyOf(prefix, "?");
 		this.options = options;
 		this.currentMs = 1000 * seconds;
@@ -123,65 +92,23 @@ class Keeper extends Chore implements Activity, LastKnown {
 		if (compare(bytes, 0, Math.min(bytes.length, prefix.length), prefix, 0, prefix.length) !== 0)
 			throw new RangeError("the key must begin with the prefix that lastKnown has got");
 		runtime.copy.finish();
-		const store = runtime.copy.committed();
-		if (store === null || !store.view.get(bytes, 0, bytes.length, 0)) return undefined;
-		const { valueLength, valueOffset } = store.view.found;
-		return valueAt(store.keys.bytes, valueOffset, valueLength, options.bytes === true);
+		const entry = this.saved.get(bytes);
+		return entry && valueAs(entry.value, options.bytes);
 	}
 
 	close(): void {
 		this.isOver = true;
 	}
 
-	turn(nowMs: number, copy: Store | null): number {
+	turn(nowMs: number): number {
 		if (this.isOver) return Infinity;
-		const member = this.runtime.host.node?.member;
-		const store = this.runtime.copy.committed();
-		if (copy !== null && copy.revision >= this.askedRevision) this.confirmedMs = this.askedMs;
-		const hasChanged = store !== null && store.revision !== this.lookedAt && this.look(store);
-		if (member && hasChanged) this.plan(nowMs, member);
-		const saveMs = member && store !== null ? this.save(nowMs, member) : Infinity;
+		if (this.runtime.copy.reach(this.askedRevision)) this.confirmedMs = this.askedMs;
+		const hasChanged = this.saved.look(nowMs);
+		const saveMs = this.saved.save(nowMs);
 		if (hasChanged || this.isCurrent !== this.wasCurrent) this.notify();
 		// Do not ask again until the copy has caught up with the last answer, or a slow copy would chase a moving revision.
-		const probeMs = this.confirmedMs === this.askedMs ? this.attempt(nowMs, copy) : Infinity;
+		const probeMs = this.confirmedMs === this.askedMs ? this.attempt(nowMs) : Infinity;
 		return Math.min(saveMs, probeMs, this.wasCurrent ? this.confirmedMs + this.currentMs : Infinity);
-	}
-
-	/** @returns true if a key with the prefix has changed */
-	private look({ revision, view }: Store): boolean {
-		const { count, latest } = this;
-		this.lookedAt = revision;
-		this.count = this.latest = 0;
-		for (view.seek(this.range, 0, NO_LEASE); view.next(); this.count++)
-			this.latest = Math.max(this.latest, view.found.modRevision);
-		return this.count !== count || this.latest !== latest;
-	}
-
-	private plan(nowMs: number, { raft }: Member): void {
-		this.unsavedIndex = raft.appliedIndex;
-		if (this.saveMs === Infinity) this.saveMs = this.nextSaveMs(nowMs);
-	}
-
-	private nextSaveMs(nowMs: number): number {
-		return Math.max(nowMs + GATHER_MS, this.paidMs - (SNAPSHOTS_AT_ONCE - 1) * SNAPSHOT_PAUSE_MS);
-	}
-
-	/**
-	 * Begins a snapshot if one is due.
-	 * @returns when to check again
-	 */
-	private save(nowMs: number, { comparison, raft, snapshots }: Member): number {
-		if (raft.snapshot.index >= this.unsavedIndex) this.saveMs = Infinity;
-		if (nowMs < this.saveMs) return this.saveMs;
-		// Taking a snapshot would abort one that is being received, and a state that may be wrong must not be written to
-		// flash.
-		if (!(snapshots.writing || snapshots.opening || isReceivingSnapshot(raft) || comparison.isInDoubt())) {
-			snapshots.take();
-			this.runtime.host.wake();
-			this.paidMs = Math.max(this.paidMs, nowMs) + SNAPSHOT_PAUSE_MS;
-		}
-		this.saveMs = this.nextSaveMs(nowMs);
-		return this.saveMs;
 	}
 
 	private notify(): void {
@@ -219,6 +146,8 @@ class Keeper extends Chore implements Activity, LastKnown {
  */
 export function lastKnown(cluster: Cluster, prefix: Data, options: LastKnownOptions = {}): LastKnown {
 	const runtime = Cluster.runtimeOf(cluster, "lastKnown");
+	if (runtime.host.remote)
+		throw new TypeError("lastKnown needs a copy of the store, which only a member has; use watch");
 	const bytes = bytesFrom(prefix, "the prefix");
 	if (bytes.length >= runtime.host.limits.keyBytes)
 		throw new RangeError("the prefix must be shorter than the longest key");

@@ -1,137 +1,91 @@
 /**
  * A work queue in which an item stays in the store until a board has finished it. A board takes an item by writing a
- * claim that is attached to its lease, so the item returns to the queue if the board dies or is cut off:
- *
- *   jobs/00000000002a         pushed when the store had revision 42, so the keys sort by age
- *   jobs/00000000002a/taken   its claim, which names the board
- *   jobs/00000000002f         the next item that `take` gives
+ * claim that is attached to its lease, so the item returns to the queue if the board dies or is cut off.
+ * core/client/keys.ts shows the keys.
  */
-import { bytesOf, endsSortable, keyOf, SORTABLE_BYTES, sortable } from "../../client/recipes/names";
-import { TARGET_MOD_REVISION, TARGET_VALUE } from "../../program";
-import { NO_SPACE } from "../../reasons";
-import type { Store } from "../../store/store";
-import type { AsBytes, Cluster } from "../cluster";
-import { checkOptions, checkRange, type Data, keyFrom, textFrom, valueAt, valueFrom } from "../data";
-import { CLOSED, ClusterError } from "../errors";
-import { LEASE_SECONDS, type Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
-import { keysWith } from "../member/copy";
-import type { Draft } from "../transaction";
-import { until } from "../waiting";
+import { ASIDE, CLAIM, isAside, isItem, isNote, NOTE, noteOf, noteText, spellingOf } from "../../client/keys";
+import { bytesOf, endOf, keyOf, SORTABLE_BYTES, sortable } from "../../client/recipes/names";
+import { TARGET_MOD_REVISION } from "../../program";
+import { KEY_TOO_LARGE, NO_SPACE } from "../../reasons";
+import { Cluster } from "../cluster";
+import {
+	type AsBytes,
+	type CallOptions,
+	checkCall,
+	checkOptions,
+	checkRange,
+	type Data,
+	keyFrom,
+	type ReadOptions,
+	valueFrom,
+} from "../data";
+import { TTL_SECONDS_MAX } from "../expiry";
+import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
+import type { Activity, Runtime } from "../runtime";
+import { Draft } from "../transaction";
+import type { Entry } from "../view";
+import { OUTLASTING, Wait, type WaitOptions } from "../waiting";
+import type { Item } from "./claim";
+import { expiringNote } from "./clocks";
 import { Receipts } from "./receipts";
-import { adding, planUpdate } from "./values";
+import { Taker } from "./taker";
+import { Worker } from "./worker";
 
-const CLAIM = "/taken";
 /** Bytes that the key of a claim has after the name of its queue. */
 const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;
 const CAPACITY = 32;
-/** The pause after a failed claim. */
-const PAUSE_MS = 500;
-/** The pause after the store had no room for a claim. It is longer, because each such refusal wears the flash. */
-const FULL_PAUSE_MS = 10_000;
+/** A bound for the bytes of a claim, a note, a receipt or an item's key, besides the name of the queue. */
+const KEY_BYTES = 48;
+/** With room for fewer items, boards that push at the same moment could take the room of the claim. */
+const TIGHT_ITEMS = 16;
+/** The condition against that fits the smallest request beside so many bytes of keys and values. */
+const WIDE_BYTES_MAX = 320;
+/** How often `take` delivers an item without a backoff. */
+const PROMPT_TAKES = 4;
+const TRIES = 4;
+const TRIES_MAX = 1000;
 
 /** The options of `new Queue()`. */
 export interface QueueOptions {
 	/** How long it takes until the item of a dead board returns to the queue: 3 to 300, by default 5. */
 	readonly seconds?: number;
-	/**
-	 * The number of items at which `push` rejects with `NO_SPACE`, by default 32. Leave room in the store, because taking
-	 * an item needs one more key.
-	 */
+	/** The number of items at which `push` rejects with `NO_SPACE`, by default 32. Items that are set aside count too. */
 	readonly capacity?: number;
 }
 
-/** Changes that `Item.finish` makes in the same transaction in which it removes the item. */
-export interface ItemChanges {
-	/** Counters to change: for each key, the whole number to add. */
-	readonly add?: Readonly<Record<string, number>>;
-	/** The keys to set, with their values. */
-	readonly put?: Readonly<Record<string, Data>>;
+/** The options of `Queue.work`. */
+export interface WorkOptions {
+	/** How often an item is delivered before it is set aside: 1 to 1,000, by default 4. */
+	readonly tries?: number;
+	/**
+	 * How long the work on one item may take, by default without a limit. After that time the try has failed, and the
+	 * worker goes on, although your function may still run.
+	 */
+	readonly timeoutMs?: number;
 }
 
-/**
- * An item that this board has taken from a `Queue`. Always call `finish` or `release`. Otherwise the board keeps the
- * item for as long as its lease lives.
- */
-export interface Item<Value = string> {
-	/** The value that was given to `push`. */
-	readonly value: Value;
-	/**
-	 * False once this board has finished or released the item, or cannot rely on its lease. Another board may then get
-	 * the item, so check this during long work.
-	 */
-	readonly isHeld: boolean;
-	/**
-	 * Removes the item from the queue and makes the given changes, atomically. During an outage it waits.
-	 * @returns true if the item is finished, and false if it had already returned to the queue, in which case nothing has
-	 * changed
-	 */
-	finish(changes?: ItemChanges): Promise<boolean>;
-	/** Returns the item to its old position in the queue, so that any board can take it. */
-	release(): Promise<void>;
-}
+/** Holds the lease of `take` until the `Cluster` is closed, because a new lease for each item would cost two more writes. */
+class LeaseHolder implements Activity {
+	isOver = false;
+	readonly lease: Lease;
 
-class Claim<Value> implements Item<Value> {
-	readonly value: Value;
-	readonly #receipts: Receipts;
-	readonly #key: Uint8Array;
-	readonly #lease: Lease;
-	/** 0 once the item is given up. */
-	#leaseId: number;
-	/** The value of the claim. It distinguishes this claim from a later claim of the same item. */
-	readonly #mark: Uint8Array;
-
-	/** Adds the claim to a draft. */
-	constructor(receipts: Receipts, draft: Draft, key: Uint8Array, value: Value, lease: Lease) {
-		const { entropy, id } = receipts.runtime.host;
-		this.value = value;
-		this.#receipts = receipts;
-		this.#key = key;
-		this.#lease = lease;
-		this.#leaseId = lease.id;
-		this.#mark = bytesOf(`board ${id} ${entropy.random32().toString(36)}`);
-		draft.expect(keyOf(key, CLAIM), TARGET_MOD_REVISION, 0).set(keyOf(key, CLAIM), this.#mark, lease.id);
+	private constructor(lease: Lease) {
+		this.lease = lease;
 	}
 
-	get isHeld(): boolean {
-		const lease = this.#lease;
-		return this.#leaseId !== 0 && lease.id === this.#leaseId && this.#receipts.runtime.nowMs < lease.untilMs;
+	static of(runtime: Runtime, seconds: number): LeaseHolder {
+		const fits = (one: Activity): one is LeaseHolder =>
+			one instanceof LeaseHolder && !one.isOver && one.lease.seconds === seconds;
+		return runtime.activities.find(fits) ?? runtime.begin(new LeaseHolder(Lease.hold(runtime, seconds)));
 	}
 
-	async finish(changes: ItemChanges = {}): Promise<boolean> {
-		checkOptions(changes, { add: "object", put: "object" });
-		const { limits } = this.#receipts.runtime.host;
-		const puts = Object.entries(changes.put ?? {}).map(([key, data]) => [
-			keyFrom(key, limits),
-			valueFrom(data, limits),
-		]);
-		const sums = Object.entries(changes.add ?? {}).map(
-			([key, amount]) => [keyFrom(key, limits), adding(amount)] as const,
-		);
-		return this.#end("finishing the item", async (draft) => {
-			draft.remove(this.#key);
-			for (const [key, value] of puts) draft.set(key, value);
-			for (const [key, change] of sums) await planUpdate(this.#receipts, draft, key, change);
-		});
+	turn(): number {
+		return Infinity;
 	}
 
-	async release(): Promise<void> {
-		await this.#end("releasing the item", async () => {});
-	}
-
-	/**
-	 * Deletes the claim.
-	 * @returns false if the claim was already gone
-	 */
-	async #end(subject: string, addChanges: (draft: Draft) => Promise<void>): Promise<boolean> {
-		const claim = keyOf(this.#key, CLAIM);
-		const isEnded = await this.#receipts.write(subject, async (draft) => {
-			const { value } = await this.#receipts.read(claim);
-			if (value?.join() !== this.#mark.join()) return undefined;
-			await addChanges(draft.expect(claim, TARGET_VALUE, this.#mark).remove(claim));
-			return true;
-		});
-		this.#leaseId = 0;
-		return isEnded === true;
+	close(): void {
+		if (!this.isOver) this.lease.release();
+		this.isOver = true;
 	}
 }
 
@@ -150,8 +104,9 @@ class Claim<Value> implements Item<Value> {
  * trace(cluster.get("jobs-done"), " done\n"); // 1 done
  */
 export class Queue {
-	readonly #receipts: Receipts;
-	readonly #prefix: Uint8Array;
+	readonly #cluster: Cluster;
+	readonly #taker: Taker;
+	readonly #closings: number;
 	readonly #seconds: number;
 	readonly #capacity: number;
 
@@ -160,22 +115,26 @@ export class Queue {
 	 * @param name the keys of the queue begin with this name and a slash
 	 */
 	constructor(cluster: Cluster, name: Data, options: QueueOptions = {}) {
-		this.#receipts = Receipts.of(cluster, "Queue", true);
-		const { limits } = this.#receipts.runtime.host;
+		const receipts = Receipts.of(cluster, "Queue");
+		const { limits } = receipts.runtime.host;
 		const bytes = keyFrom(name, limits);
 		if (bytes.length + OWN_BYTES > limits.keyBytes)
 			throw new RangeError(`the name of a queue must have at most ${limits.keyBytes - OWN_BYTES} bytes`);
 		checkOptions(options, { seconds: "number", capacity: "number" });
-		this.#prefix = keyOf(bytes, "/");
+		this.#cluster = cluster;
+		this.#taker = new Taker(receipts, keyOf(bytes, "/"));
+		this.#closings = receipts.runtime.closings;
 		this.#seconds = options.seconds ?? LEASE_SECONDS;
-		this.#capacity = options.capacity ?? CAPACITY;
+		this.#capacity = options.capacity ?? Math.min(CAPACITY, limits.keys);
 		checkRange(this.#seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
 		checkRange(this.#capacity, "capacity", 1, limits.keys);
 	}
 
 	/**
 	 * Adds an item at the end of the queue, exactly once. During an outage it waits.
-	 * @throws `ClusterError` with the code `NO_SPACE` if the queue or the store is full
+	 * @param options with `ttlSeconds`, the item is never delivered later than that time after the call, and the call
+	 * waits no longer either
+	 * @throws `ClusterError` with the code `NO_SPACE` if the queue is full, or the store has no room for the item and a claim
 	 * @example
 	 * import { Queue } from "balsa/recipes";
 	 *
@@ -185,23 +144,129 @@ export class Queue {
 	 * 	trace(error.code, "\n"); // NO_SPACE
 	 * });
 	 */
-	async push(value: Data): Promise<void> {
-		const receipts = this.#receipts;
-		const bytes = valueFrom(value, receipts.runtime.host.limits);
-		const subject = `the push to ${textFrom(this.#prefix, 0, this.#prefix.length - 1)}`;
-		receipts.checkRoom(subject);
-		await receipts.write(subject, async (draft) => {
-			const key = keyOf(this.#prefix, sortable((await receipts.read(this.#prefix)).revision));
-			let count = 0;
-			for (const _ of this.#items(receipts.runtime.copy.finish())) count++;
-			if (count >= this.#capacity) throw new ClusterError(NO_SPACE, subject);
-			draft.expect(key, TARGET_MOD_REVISION, 0).set(key, bytes);
-			return true;
-		});
+	async push(value: Data, options: CallOptions & { readonly ttlSeconds?: number } = {}): Promise<void> {
+		const { clocks, name, prefix, receipts } = this.#taker;
+		const { runtime } = receipts;
+		const bytes = valueFrom(value, runtime.host.limits);
+		checkCall(options, { ttlSeconds: "number" });
+		const { ttlSeconds } = options;
+		if (ttlSeconds !== undefined) checkRange(ttlSeconds, "ttlSeconds", 1, TTL_SECONDS_MAX);
+		const endMs = runtime.nowMs + 1000 * (ttlSeconds ?? Infinity);
+		const wait = this.#wait(`the push to ${name}`, options);
+		wait.endMs = Math.min(wait.endMs, endMs);
+		const plan = async (draft: Draft, hasReceipt: boolean) => {
+			// The item and its claim, and perhaps its note and this board's receipt.
+			const keys = 2 + (ttlSeconds ? 1 : 0) + (hasReceipt ? 0 : 1);
+			const size = bytes.length + keys * (prefix.length + KEY_BYTES);
+			for (;;) {
+				const { report, revision } = await clocks.ask(wait, prefix);
+				// The key sorts after those of all earlier items.
+				const key = keyOf(prefix, sortable(revision));
+				if (key.length + CLAIM.length > report.keyBytes) throw wait.error(KEY_TOO_LARGE);
+				const room = Math.min(report.freeKeys / keys, report.freeBytes / size);
+				if (!(await this.#hasRoom(wait, room >= 1))) continue;
+				if (ttlSeconds) draft.set(keyOf(key, NOTE), bytesOf(noteText(expiringNote(report, endMs - runtime.nowMs))));
+				const isWide = room < TIGHT_ITEMS && bytes.length + 4 * key.length <= WIDE_BYTES_MAX;
+				if (isWide) draft.expectNoNewKey(prefix, endOf(prefix), revision);
+				else draft.expect(key, TARGET_MOD_REVISION, 0);
+				return draft.set(key, bytes);
+			}
+		};
+		const write = () => receipts.write(wait, { contested: [prefix], plan });
+		await receipts.admit(wait.subject, () => receipts.inTurn(wait, write));
 	}
 
 	/**
-	 * Takes the oldest item that no board holds. It waits until there is such an item, however long that takes.
+	 * Checks the capacity.
+	 * @param fits true if the store has room
+	 * @returns false if it has first removed an expired item, and must be asked again
+	 * @throws ClusterError NO_SPACE
+	 */
+	async #hasRoom(wait: Wait, fits: boolean): Promise<boolean> {
+		const { clocks, prefix } = this.#taker;
+		let count = 0;
+		let followsItem = false;
+		let expired = undefined as Entry | undefined;
+		await wait.list(prefix, (entry) => {
+			// A claim would stand between an item and its note.
+			if (followsItem && isNote(entry) && clocks.hasExpired(noteOf(entry.value), wait.runtime.nowMs)) expired ??= entry;
+			followsItem = isItem(entry.key, prefix);
+			if (followsItem || isAside(entry.key, prefix)) count++;
+		});
+		if (fits && count < this.#capacity) return true;
+		if (!expired) throw wait.error(NO_SPACE);
+		await this.#taker.drop(wait, expired);
+		return false;
+	}
+
+	/**
+	 * Works on the items, one at a time, until you call `close()`. When your function has returned and its promise has
+	 * resolved, the item is finished. Call `item.finish` yourself to change keys in the same transaction.
+	 *
+	 * If the function throws or the board crashes, the item is delivered again after a backoff. After its last try, it is
+	 * set aside under the key `NAME/aside/…`. No error and no outage ends the worker.
+	 * @returns an object whose `close()` ends the worker after its present item
+	 * @example
+	 * import { Queue } from "balsa/recipes";
+	 *
+	 * const jobs = new Queue(cluster, "jobs");
+	 * jobs.work(async (item) => {
+	 * 	trace("watering ", item.value, "\n"); // watering bed 3
+	 * 	await item.finish({ add: { "beds-watered": 1 } });
+	 * });
+	 * await jobs.push("bed 3");
+	 */
+	work(handle: (item: Item) => unknown, options?: WorkOptions & { readonly bytes?: false }): { close(): void };
+	work(handle: (item: Item<Uint8Array>) => unknown, options: WorkOptions & AsBytes): { close(): void };
+	work(handle: (item: never) => unknown, options: WorkOptions & ReadOptions = {}): { close(): void } {
+		const runtime = Cluster.runtimeOf(this.#cluster, "work");
+		if (typeof handle !== "function") throw new TypeError("work needs a function as its first argument");
+		const timeoutMs = checkCall(options, { tries: "number", bytes: "boolean" }) ?? Infinity;
+		const { bytes = false, tries = TRIES } = options;
+		checkRange(tries, "tries", 1, TRIES_MAX);
+		const terms = { lease: Lease.hold(runtime, this.#seconds), asBytes: bytes, prompt: 1, tries, closings: OUTLASTING };
+		return runtime.begin(new Worker(this.#taker, terms, handle, timeoutMs));
+	}
+
+	/**
+	 * Moves the items that are set aside to the end of the queue, where each gets all its tries again.
+	 * @returns how many items were set aside
+	 * @example
+	 * import { Queue } from "balsa/recipes";
+	 *
+	 * trace(await new Queue(cluster, "jobs").retry(), " items\n"); // 0 items
+	 */
+	async retry(options: CallOptions = {}): Promise<number> {
+		const { name, prefix, receipts } = this.#taker;
+		checkCall(options);
+		const wait = this.#wait(`the retry of ${name}`, options);
+		const moveAll = async () => {
+			const keys: string[] = [];
+			await wait.revision(prefix);
+			await wait.list(
+				keyOf(prefix, ASIDE),
+				({ key }) => isAside(key, prefix) && keys.push(spellingOf(key.slice(prefix.length))),
+			);
+			for (const key of keys) await this.#restore(wait, keyOf(prefix, key));
+			return keys.length;
+		};
+		return receipts.admit(wait.subject, () => receipts.inTurn(wait, moveAll));
+	}
+
+	async #restore(wait: Wait, aside: Uint8Array): Promise<void> {
+		const { prefix, receipts } = this.#taker;
+		for (let item = await wait.read(aside); item; item = await wait.read(aside)) {
+			const key = keyOf(prefix, sortable(await wait.revision(prefix)));
+			const draft = new Draft(wait.runtime.host.limits).expect(aside, TARGET_MOD_REVISION, item.modRevision);
+			// From here on, a timeout cannot say that nothing has happened.
+			wait.isInDoubt = true;
+			await receipts.tidy(wait, draft.expect(key, TARGET_MOD_REVISION, 0).remove(aside).set(key, item.value));
+		}
+	}
+
+	/**
+	 * Takes the oldest item that no board holds. It waits until there is such an item, or until its timeout or its signal
+	 * ends the wait. From its fifth delivery on, an item comes after a backoff. Prefer `work`, which handles errors.
 	 * @example
 	 * import { Queue } from "balsa/recipes";
 	 *
@@ -211,68 +276,25 @@ export class Queue {
 	 * await item.release(); // This board cannot do the work after all.
 	 * trace((await jobs.take()).value, "\n"); // bed 3
 	 */
-	take(): Promise<Item>;
-	take(options: AsBytes): Promise<Item<Uint8Array>>;
-	async take(options: { readonly bytes?: boolean } = {}): Promise<Item<string | Uint8Array>> {
-		checkOptions(options, { bytes: "boolean" });
-		const receipts = this.#receipts;
-		for (let hasWarned = false; ; ) {
-			if (receipts.isOver) throw new ClusterError(CLOSED, "take");
-			const lease = await this.#untilFree();
-			try {
-				const item = await receipts.write("take", (draft) => this.#claim(draft, lease, options.bytes === true));
-				// There may have been an outage between the claim and its answer. The next renewal shows whether the lease has
-				// survived.
-				await until(receipts.runtime, "take", () => receipts.runtime.nowMs < lease.untilMs);
-				if (item?.isHeld) return item;
-			} catch (error) {
-				if (!(error instanceof ClusterError) || receipts.isOver) throw error;
-				const isFull = error.code === "NO_SPACE";
-				if (isFull && !hasWarned) receipts.runtime.host.print("take waits for room in the cluster: NO_SPACE");
-				hasWarned ||= isFull;
-				await receipts.pause(isFull ? FULL_PAUSE_MS : PAUSE_MS);
-			}
-		}
+	take(options?: WaitOptions & { readonly bytes?: false }): Promise<Item>;
+	take(options: AsBytes & WaitOptions): Promise<Item<Uint8Array>>;
+	async take(options: ReadOptions & WaitOptions = {}): Promise<Item<string | Uint8Array>> {
+		checkCall(options, { bytes: "boolean", signal: "object" });
+		const runtime = Cluster.runtimeOf(this.#cluster, "take");
+		const wait = this.#wait("take", options);
+		wait.check();
+		const { lease } = LeaseHolder.of(runtime, this.#seconds);
+		const terms = {
+			lease,
+			asBytes: options.bytes === true,
+			prompt: PROMPT_TAKES,
+			tries: Infinity,
+			closings: this.#closings,
+		};
+		return runtime.traced(this.#taker.take(wait, terms));
 	}
 
-	/** Waits until the board has its lease, and its copy has an item without a claim. */
-	async #untilFree(): Promise<Lease> {
-		const { runtime } = this.#receipts;
-		const lease = this.#receipts.lease(this.#seconds);
-		let emptyAt = -1;
-		await until(runtime, "take", (store) => {
-			if (store === null || store.revision === emptyAt || runtime.nowMs >= lease.untilMs) return false;
-			emptyAt = store.revision;
-			return this.#oldestFree(store) !== undefined;
-		});
-		return lease;
-	}
-
-	async #claim(draft: Draft, lease: Lease, asBytes: boolean): Promise<Item<string | Uint8Array> | undefined> {
-		const receipts = this.#receipts;
-		const store = receipts.runtime.copy.finish();
-		const key = this.#oldestFree(store);
-		// Without a lease the claim would stay forever.
-		if (store === null || key === undefined || receipts.runtime.nowMs >= lease.untilMs) return undefined;
-		store.view.get(key, 0, key.length, 0);
-		const { modRevision, valueLength, valueOffset } = store.view.found;
-		const value = valueAt(store.keys.bytes, valueOffset, valueLength, asBytes);
-		return new Claim(receipts, draft.expect(key, TARGET_MOD_REVISION, modRevision), key, value, lease);
-	}
-
-	#oldestFree(store: Store | null): Uint8Array | undefined {
-		for (const key of this.#items(store)) {
-			const claim = keyOf(key, CLAIM);
-			if (!store?.view.get(claim, 0, claim.length, 0)) return key;
-		}
-		return undefined;
-	}
-
-	/** @returns the keys of the items, oldest first. It skips other keys that begin with the queue's name */
-	*#items(store: Store | null): Iterable<Uint8Array> {
-		for (const { keys, view } of keysWith(this.#prefix, () => store)) {
-			const key = keys.bytes.slice(view.found.keyOffset, view.found.keyOffset + view.found.keyLength);
-			if (key.length === this.#prefix.length + SORTABLE_BYTES && endsSortable(key)) yield key;
-		}
+	#wait(subject: string, options: WaitOptions): Wait {
+		return new Wait(this.#taker.receipts.runtime, subject, options, this.#closings);
 	}
 }

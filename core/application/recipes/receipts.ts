@@ -9,49 +9,59 @@
  *
  * The condition on the receipt lets at most one attempt succeed. A board has only one receipt, so its writes run one
  * after the other.
+ *
+ * A process may end without deleting its receipt, so each new writer deletes the oldest receipts. That is safe
+ * because the receipt is created before the first attempt: no attempt can succeed once it is gone, and a write in doubt
+ * then ends as OUTCOME_UNKNOWN.
  */
+import { isBookkeeping, RECEIPTS, spellingOf } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
-import { BUSY, DONE, OUTCOME_UNKNOWN } from "../../reasons";
+import { BUSY, OUTCOME_UNKNOWN } from "../../reasons";
 import { Cluster } from "../cluster";
-import { textFrom } from "../data";
-import { CLOSED, ClusterError } from "../errors";
-import { Lease } from "../lease";
-import { CALLS_MAX, promise } from "../promised";
-import type { Activity, Runtime } from "../runtime";
+import { ClusterError } from "../errors";
+import { CALLS_MAX } from "../promised";
+import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
-import { until } from "../waiting";
+import type { Entry } from "../view";
+import { ignoring, type Wait } from "../waiting";
+import { TICKET, Tickets, ticketFor } from "./tickets";
 
-/** The pause before a failed call is repeated. It is also the upper bound of the random backoff after a conflict. */
-const PAUSE_MS = 250;
+/** Begins the stamp of a writer that copes with the loss of its receipt. Other receipts are never swept. */
+const SWEEPABLE = "~";
+/** The upper bound of the random backoff after repeated conflicts. */
+const BACKOFF_MS = 250;
+/** How many receipts stay under one prefix: of members, of client boards, and of processes, whose ids are long. */
+const KINDS = Object.freeze([
+	Object.freeze({ pattern: "/\\d+$", most: 8 }),
+	Object.freeze({ pattern: "/c\\d{1,5}$", most: 32 }),
+	Object.freeze({ pattern: "/c\\d{6,}$", most: 8 }),
+]);
 
-/** A key as the leader has it. */
-export interface Reading {
-	/** undefined if the key is missing. */
-	readonly value: Uint8Array | undefined;
-	/** The revision of the key's last change; 0 if the key is missing. */
-	readonly modRevision: number;
-	/** The revision of the store. */
-	readonly revision: number;
+export interface Write<Result> {
+	/** The keys for which other writers may compete. */
+	readonly contested: readonly Uint8Array[];
+	/** True if the plan's own conditions can hold only once. That saves one of the transaction's few operations. */
+	readonly holdsOnce?: boolean;
+	/**
+	 * Reads what the write depends on, and adds conditions and changes to the draft.
+	 * @returns undefined to abandon the write
+	 */
+	plan(draft: Draft, hasReceipt: boolean): Promise<Result | undefined>;
 }
 
-/**
- * Reads what a write depends on, and adds conditions and changes to the draft.
- * @returns undefined to abandon the write
- */
-type Plan<Result> = (draft: Draft) => Promise<Result | undefined>;
+function hasStamp(receipt: Entry | undefined, stamp: string): boolean {
+	return receipt !== undefined && spellingOf(receipt.value).endsWith(stamp);
+}
 
-export class Receipts implements Activity {
-	isOver = false;
+export class Receipts {
 	readonly runtime: Runtime;
+	readonly tickets = new Tickets();
+	/** The calls that have their turn or wait for it, in order. */
+	readonly line: Wait[] = [];
 	private readonly cluster: Cluster;
-	private readonly leases: Lease[] = [];
-	/** The number of writes that have not ended. */
+	/** The number of admitted calls that have not ended. */
 	private count = 0;
-	/** The promise of the last of those writes. */
-	private last: Promise<unknown> | null = null;
-	/** True while an attempt of the present write may have been applied. */
-	private isInDoubt = false;
 
 	private constructor(cluster: Cluster, runtime: Runtime) {
 		this.cluster = cluster;
@@ -59,124 +69,149 @@ export class Receipts implements Activity {
 	}
 
 	/** @returns the board's only `Receipts`, which the first call makes */
-	static of(cluster: Cluster, verb: string, needsCopy: boolean): Receipts {
-		const runtime = Cluster.runtimeOf(cluster, verb, needsCopy);
-		const found = runtime.activities.find((one) => one instanceof Receipts) as Receipts | undefined;
-		return found ?? runtime.begin(new Receipts(cluster, runtime));
+	static of(cluster: Cluster, verb: string): Receipts {
+		const runtime = Cluster.runtimeOf(cluster, verb, false);
+		runtime.receipts ??= new Receipts(cluster, runtime);
+		return runtime.receipts as Receipts;
 	}
 
-	turn(): number {
-		return Infinity;
-	}
-
-	close(): void {
-		if (!this.isOver) for (const lease of this.leases) lease.holders--;
-		this.isOver = true;
+	/** The key of this board's receipt. */
+	get key(): Uint8Array {
+		const { host, prefix } = this.runtime;
+		return bytesOf(`${prefix}${RECEIPTS}${host.remote ? "c" : ""}${host.id}`);
 	}
 
 	/**
-	 * Returns the board's lease of this length. It is kept until `close`, because a new lease for each use would cost two
-	 * more writes.
-	 */
-	lease(seconds: number): Lease {
-		const { leases, runtime } = this;
-		return leases.find((lease) => lease.seconds === seconds) ?? leases[leases.push(Lease.hold(runtime, seconds)) - 1];
-	}
-
-	/** Reads a key linearizably, and outlasts outages. */
-	read(key: Uint8Array): Promise<Reading> {
-		return this.insist(() =>
-			promise(this.runtime, {
-				subject: `the read of ${textFrom(key, 0, key.length)}`,
-				verb: (client, call) => client.get(call, key, 0, key.length),
-				result: ({ answer, answerLength, answerOffset, modRevision, reason, revision }) =>
-					reason === DONE
-						? { value: answer.slice(answerOffset, answerOffset + answerLength), modRevision, revision }
-						: { value: undefined, modRevision: 0, revision },
-			}),
-		);
-	}
-
-	/**
-	 * Limits the number of waiting writes. Call it before each write that a program could start any number of times.
+	 * Limits the number of waiting writes. Use it for each write that a program could start any number of times.
 	 * @throws ClusterError BUSY if too many writes wait
 	 */
-	checkRoom(subject: string): void {
+	admit<Result>(subject: string, begin: () => Promise<Result>): Promise<Result> {
 		if (this.count >= CALLS_MAX) throw new ClusterError(BUSY, subject);
+		const call = begin();
+		const onEnd = () => this.count--;
+		this.count++;
+		call.then(onEnd, onEnd);
+		return this.runtime.traced(call);
+	}
+
+	/** Runs a function after the board's earlier writes. */
+	async inTurn<Result>(wait: Wait, act: () => Promise<Result>): Promise<Result> {
+		const { line, runtime } = this;
+		line.push(wait);
+		try {
+			await wait.until(() => line[0] === wait && runtime.isReady);
+			return await act();
+		} finally {
+			line.splice(line.indexOf(wait), 1);
+			runtime.host.wake();
+		}
 	}
 
 	/**
-	 * Applies a transaction exactly once, after the board's earlier ones.
-	 * @returns what `plan` has returned for the attempt that was applied; undefined if it has given up
-	 * @throws ClusterError for a refusal, and OUTCOME_UNKNOWN only if the `Cluster` is closed meanwhile
+	 * Applies a transaction exactly once. Call it only within `inTurn`.
+	 * @returns what the plan has returned for the attempt that was applied; undefined if it has given up
 	 */
-	async write<Result>(subject: string, plan: Plan<Result>): Promise<Result | undefined> {
-		const begin = () => this.attempts(subject, plan);
-		const own = this.last === null ? begin() : this.last.then(begin, begin);
-		this.last = own;
-		this.count++;
-		try {
-			return await own;
-		} finally {
-			if (--this.count === 0) this.last = null;
-		}
-	}
-
-	private async attempts<Result>(subject: string, plan: Plan<Result>): Promise<Result | undefined> {
-		const { entropy, limits, remote } = this.runtime.host;
-		const id = await this.cluster.ready();
-		const key = bytesOf(remote ? `${remote.prefix}receipt/c${id}` : `balsa/receipt/${id}`);
-		const stamp = entropy.random32().toString(36) + entropy.random32().toString(36);
+	async write<Result>(wait: Wait, { contested, holdsOnce, plan }: Write<Result>): Promise<Result | undefined> {
+		const { key, runtime, tickets } = this;
+		const { entropy, limits } = runtime.host;
+		const stamp = [0, 1].map(() => (entropy.random32() >>> 1).toString(36).padStart(6, "0")).join("");
+		let receipt = (runtime.copy.finish() && runtime.copy.get(key)) || (await wait.read(key));
 		let result: Result | undefined;
-		try {
-			for (;;) {
-				const { modRevision, value } = await this.read(key);
-				if (value !== undefined && textFrom(value, 0, value.length) === stamp) return result;
-				// After `close`, a later write may have replaced the receipt, so a missing stamp proves nothing.
-				if (this.isOver) throw new ClusterError(CLOSED, subject);
-				this.isInDoubt = false;
-				const draft = new Draft(limits).expect(key, TARGET_MOD_REVISION, modRevision).set(key, bytesOf(stamp));
-				result = await plan(draft);
-				if (result === undefined || (await this.insist(() => this.send(draft)))) return result;
-				// A random backoff, so that two boards that have collided do not collide again.
-				await this.pause(entropy.random32() % PAUSE_MS);
-			}
-		} catch (error) {
-			throw this.isInDoubt ? new ClusterError(OUTCOME_UNKNOWN, subject) : error;
-		} finally {
-			this.isInDoubt = false;
+		for (let losses = 0; !hasStamp(receipt, stamp); ) {
+			const needsTicket = losses > 0 || (this.count > 1 && tickets.hasLost(runtime.nowMs));
+			if (receipt && needsTicket && contested.length > 0)
+				receipt = await this.mark(wait, receipt, ticketFor(contested));
+			if (hasStamp(receipt, stamp)) break;
+			await tickets.giveWay(wait, contested, receipt);
+			const draft = new Draft(limits);
+			result = await plan(draft, receipt !== undefined);
+			if (result === undefined) break;
+			receipt ??= await this.mark(wait, receipt, SWEEPABLE);
+			// In a full store, the write itself may free the room for its receipt. Its condition is then that the receipt is
+			// missing, which would hold again after a sweep.
+			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
+			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
+			if (await this.send(wait, draft.set(key, bytesOf(text)))) break;
+			if (wait.isInDoubt || !receipt || contested.length === 0) receipt = await this.reread(wait, receipt, stamp);
+			tickets.lostMs = runtime.nowMs;
+			// The winner does not heed tickets, so avoid colliding with it again.
+			if (++losses > 1) await wait.pause(entropy.random32() % BACKOFF_MS).catch(() => {});
 		}
+		return result;
 	}
 
-	private async send(draft: Draft): Promise<boolean> {
-		try {
-			return await this.cluster.transaction(draft);
-		} catch (error) {
-			if (error instanceof ClusterError && error.mayHaveHappened) this.isInDoubt = true;
-			// A refusal does not show whether an earlier attempt was applied. The next read of the receipt will.
-			else if (this.isInDoubt && !isOutage(error)) return false;
+	/**
+	 * Sends a transaction until the cluster has answered.
+	 * @returns false if a condition did not hold. If the wait is then in doubt, an earlier attempt may be the reason
+	 */
+	async send(wait: Wait, draft: Draft): Promise<boolean> {
+		const onError = (error: unknown) => {
+			if (!(error instanceof ClusterError)) throw error;
+			wait.isInDoubt ||= error.mayHaveHappened;
+			// A refusal does not show whether an earlier attempt was applied.
+			if (wait.isInDoubt && !error.isPassing && error.code !== "CLOSED") return false;
 			throw error;
-		}
+		};
+		const holds = await wait.insist(() =>
+			this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs }).catch(onError),
+		);
+		if (holds) wait.isInDoubt = false;
+		return holds;
 	}
 
-	/** Repeats a call until the cluster has answered it. */
-	private async insist<Result>(call: () => Promise<Result>): Promise<Result> {
+	/**
+	 * Reads the receipt after an attempt, which ends the doubt.
+	 * @throws ClusterError OUTCOME_UNKNOWN if the receipt may have had the stamp in between
+	 */
+	private async reread(wait: Wait, before: Entry | undefined, stamp: string): Promise<Entry | undefined> {
+		if (!wait.isInDoubt) return wait.read(this.key);
+		const after = await wait.read(this.key).catch(() => undefined);
+		const isWhole = before && after?.createRevision === before.createRevision && after.version <= before.version + 1;
+		if (!isWhole && !hasStamp(after, stamp)) throw wait.error(OUTCOME_UNKNOWN);
+		wait.isInDoubt = false;
+		return after;
+	}
+
+	/**
+	 * Creates the receipt or sets its value, unless it has changed meanwhile or the store is full.
+	 * @returns the receipt as it is now
+	 */
+	private async mark(wait: Wait, receipt: Entry | undefined, text: string): Promise<Entry | undefined> {
+		if (!receipt) await this.sweep(wait);
+		return (await wait.replace(this.key, receipt, bytesOf(text)).catch(ignoring("NO_SPACE"))) ?? wait.read(this.key);
+	}
+
+	/** Deletes the least recently used receipts of this board's kind, until one more is within their bound. */
+	private async sweep(wait: Wait): Promise<void> {
+		const kindOf = (key: Uint8Array) => KINDS.find(({ pattern }) => spellingOf(key).match(pattern));
+		const kind = kindOf(this.key);
 		for (;;) {
-			try {
-				return await call();
-			} catch (error) {
-				if (!isOutage(error) || this.isOver) throw error;
-			}
-			await this.pause(PAUSE_MS);
+			const { count, oldest } = await this.survey(wait, (key) => kindOf(key) === kind);
+			if (!kind || !oldest || count < kind.most) return;
+			const draft = new Draft(this.runtime.host.limits).expect(oldest.key, TARGET_MOD_REVISION, oldest.modRevision);
+			await this.tidy(wait, draft.remove(oldest.key));
 		}
 	}
 
-	pause(milliseconds: number): Promise<void> {
-		return until(this.runtime, "the write", () => this.isOver, milliseconds);
+	/** @returns a receipt that may be deleted to make room, preferably this board's own. Call it only within `inTurn` */
+	async spare(wait: Wait): Promise<Entry | undefined> {
+		return (await wait.read(this.key)) ?? (await this.survey(wait, () => true)).oldest;
 	}
-}
 
-/** @returns true for the error of an outage */
-function isOutage(error: unknown): boolean {
-	return error instanceof ClusterError && error.isPassing;
+	/** Counts the receipts under this board's prefix that may be swept, and finds the least recently used one. */
+	private async survey(wait: Wait, fits: (key: Uint8Array) => boolean) {
+		const found = { count: 0, oldest: undefined as Entry | undefined };
+		await wait.list(bytesOf(this.runtime.prefix + RECEIPTS), (entry) => {
+			const isSweepable = isBookkeeping(entry) && [SWEEPABLE, TICKET].includes(spellingOf(entry.value)[0]);
+			if (!isSweepable || entry.lease !== 0 || !fits(entry.key)) return;
+			found.count++;
+			if (!found.oldest || entry.modRevision < found.oldest.modRevision) found.oldest = entry;
+		});
+		return found;
+	}
+
+	/** Sends a transaction that does no harm twice, and whose outcome does not concern the program. */
+	tidy(wait: Wait, draft: Draft): Promise<boolean> {
+		return wait.insist(() => this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs }));
+	}
 }

@@ -5,16 +5,18 @@
  *   fuse/r000000000031 = 16   has its share, because 16 + 16 is within the total of 32
  *   fuse/r000000000033 = 10   waits
  *
- * Older waiters can only leave the queue, so a copy that is behind never underestimates what is in use
- * (../campaign.ts).
+ * Older waiters can only leave the queue or lower their amounts, so a view that is behind never underestimates what is
+ * in use (../campaign.ts).
  */
-import { SHARING } from "../../client/recipes/line";
-import { SORTABLE_BYTES } from "../../client/recipes/names";
-import type { Store } from "../../store/store";
-import { Campaign, checkCampaign, type Leadership, type LeadOptions } from "../campaign";
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
+import { isSharing, SHARING } from "../../client/keys";
+import { DONE } from "../../reasons";
+import { Campaign, checkCampaign, type Job, type LeadOptions } from "../campaign";
 import { Cluster } from "../cluster";
-import { checkOptions, checkRange, type Data, keyFrom, textFrom } from "../data";
+import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../data";
 import type { Runtime } from "../runtime";
+import type { Entry } from "../view";
 
 /** The options of `share`. */
 export interface ShareOptions extends Omit<LeadOptions, "label"> {
@@ -24,12 +26,55 @@ export interface ShareOptions extends Omit<LeadOptions, "label"> {
 	readonly amount?: number;
 }
 
-class Share extends Campaign {
-	private readonly left: number;
+/** This board's part in a budget. `share` returns it. */
+export interface Share extends Job {
+	/**
+	 * Lowers this board's amount, without losing its share or its turn. Reduce the load first, because another board may
+	 * get the difference at once.
+	 * @throws `RangeError` for a larger amount. To get more, close the share and ask again
+	 */
+	lower(amount: number): void;
+}
 
-	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: LeadOptions, left: number) {
+type Options = Partial<ShareOptions> & Pick<ShareOptions, "total">;
+
+class SharedCampaign extends Campaign implements Share {
+	private readonly total: number;
+	private amount: number;
+	/** The amount in the last request; 0 if that request has failed. */
+	private written = 0;
+
+	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Options) {
 		super(runtime, name, seconds, options);
-		this.left = left;
+		this.total = options.total;
+		this.amount = options.amount ?? 1;
+	}
+
+	lower(amount: number): void {
+		if (!(Number.isInteger(amount) && amount >= 1 && amount <= this.amount))
+			throw new RangeError(
+				`lower takes a whole number from 1 to ${this.amount}; for any other amount, close the share`,
+			);
+		this.amount = amount;
+		this.runtime.host.wake();
+	}
+
+	override begin(client: Client, call: number): number {
+		this.written = this.amount;
+		return super.begin(client, call);
+	}
+
+	protected override ended(reason: number, call: Call | null): void {
+		if (reason !== DONE) this.written = 0;
+		super.ended(reason, call);
+	}
+
+	protected override get label(): string {
+		return String(this.amount);
+	}
+
+	protected override get isOutdated(): boolean {
+		return this.written !== this.amount;
 	}
 
 	protected override get subject(): string {
@@ -41,14 +86,13 @@ class Share extends Campaign {
 	}
 
 	protected override get room(): number {
-		return this.left;
+		return this.total - this.amount;
 	}
 
 	/** A waiter of `lead` or of a lock uses the whole budget. So does a waiter whose value is not a number. */
-	protected override amountOf({ keys, view: { found } }: Store): number {
-		const kind = textFrom(keys.bytes, found.keyOffset + found.keyLength - SORTABLE_BYTES - 1, 1);
-		const text = textFrom(keys.bytes, found.valueOffset, found.valueLength);
-		return kind === SHARING && /^\d+$/.test(text) ? Number(text) : Infinity;
+	protected override amountOf({ key, value }: Entry): number {
+		const text = textOf(value);
+		return isSharing(key) && /^\d+$/.test(text) ? Number(text) : Infinity;
 	}
 }
 
@@ -76,7 +120,7 @@ export function share(
 	cluster: Cluster,
 	name: Data,
 	options: Partial<ShareOptions> & Pick<ShareOptions, "total">,
-): Leadership {
+): Share {
 	const runtime = Cluster.runtimeOf(cluster, "share");
 	const { limits } = runtime.host;
 	const bytes = keyFrom(name, limits);
@@ -92,11 +136,5 @@ export function share(
 	const { amount = 1, total } = options;
 	checkRange(total, "total", 1, Number.MAX_SAFE_INTEGER);
 	checkRange(amount, "amount", 1, total);
-	const own = {
-		label: String(amount),
-		keepOnError: options.keepOnError === true,
-		onStart: (token: number) => options.onStart?.(token),
-		onStop: () => options.onStop?.(),
-	};
-	return runtime.begin(new Share(runtime, bytes, seconds, own, total - amount));
+	return runtime.begin(new SharedCampaign(runtime, bytes, seconds, options));
 }

@@ -1,8 +1,20 @@
 /** Changes of a value that depend on that value: `update`, and `add` for counters. */
 import { TARGET_MOD_REVISION } from "../../program";
-import type { AsBytes, Cluster } from "../cluster";
-import { checkOptions, type Data, keyFrom, textFrom, valueFrom } from "../data";
+import { DONE } from "../../reasons";
+import type { Cluster } from "../cluster";
+import {
+	type AsBytes,
+	type CallOptions,
+	checkCall,
+	type Data,
+	keyFrom,
+	type ReadOptions,
+	textOf,
+	valueAs,
+	valueFrom,
+} from "../data";
 import type { Draft } from "../transaction";
+import { Wait } from "../waiting";
 import { Receipts } from "./receipts";
 
 /**
@@ -10,16 +22,16 @@ import { Receipts } from "./receipts";
  * @returns what `change` has returned
  */
 export async function planUpdate<Next extends Data | undefined>(
-	receipts: Receipts,
+	wait: Wait,
 	draft: Draft,
 	key: Uint8Array,
 	change: (value: Uint8Array | undefined) => Next,
 ): Promise<{ readonly next: Next }> {
-	const { modRevision, value } = await receipts.read(key);
-	const next = change(value);
-	draft.expect(key, TARGET_MOD_REVISION, modRevision);
+	const old = await wait.read(key);
+	const next = change(old?.value);
+	draft.expect(key, TARGET_MOD_REVISION, old?.modRevision ?? 0);
 	if (next === undefined) draft.remove(key);
-	else draft.set(key, valueFrom(next, receipts.runtime.host.limits));
+	else draft.set(key, valueFrom(next, wait.runtime.host.limits));
 	return { next };
 }
 
@@ -39,39 +51,105 @@ export function update<Next extends Data | undefined>(
 	cluster: Cluster,
 	key: Data,
 	change: (value: string | undefined) => Next,
+	options?: CallOptions & { readonly bytes?: false },
 ): Promise<Next>;
 export function update<Next extends Data | undefined>(
 	cluster: Cluster,
 	key: Data,
 	change: (value: Uint8Array | undefined) => Next,
-	options: AsBytes,
+	options: AsBytes & CallOptions,
 ): Promise<Next>;
 export async function update(
 	cluster: Cluster,
 	key: Data,
 	change: (value: never) => Data | undefined,
-	options: { readonly bytes?: boolean } = {},
+	options: ReadOptions = {},
 ): Promise<Data | undefined> {
-	const receipts = Receipts.of(cluster, "update", false);
+	const receipts = Receipts.of(cluster, "update");
 	const name = keyFrom(key, receipts.runtime.host.limits);
 	if (typeof change !== "function") throw new TypeError("update needs a function as its third argument");
-	checkOptions(options, { bytes: "boolean" });
-	const changeBytes = (value: Uint8Array | undefined) =>
-		change((options.bytes || value === undefined ? value : textFrom(value, 0, value.length)) as never);
-	const subject = `the update of ${textFrom(name, 0, name.length)}`;
-	receipts.checkRoom(subject);
-	return (await receipts.write(subject, (draft) => planUpdate(receipts, draft, name, changeBytes)))?.next;
+	checkCall(options, { bytes: "boolean" });
+	const wait = new Wait(receipts.runtime, `the update of ${textOf(name)}`, options);
+	const plan = (draft: Draft) =>
+		planUpdate(wait, draft, name, (old) => change((old && valueAs(old, options.bytes)) as never));
+	const write = () => receipts.write(wait, { contested: [name], plan });
+	return (await receipts.admit(wait.subject, () => receipts.inTurn(wait, write)))?.next;
+}
+
+function checkAmount(amount: number): void {
+	if (!Number.isSafeInteger(amount)) throw new RangeError("the amount for a counter must be a whole number");
 }
 
 /** @returns the change that adds to a counter, whose value is decimal digits as for the recipe `Counter` */
 export function adding(amount: number): (value: Uint8Array | undefined) => string {
-	if (!Number.isSafeInteger(amount)) throw new RangeError("the amount for a counter must be a whole number");
-	return (value) => {
-		const text = value === undefined ? "0" : textFrom(value, 0, value.length);
-		const sum = Number(text) + amount;
-		if (/^-?\d+$/.test(text) && Number.isSafeInteger(Number(text)) && Number.isSafeInteger(sum)) return String(sum);
-		throw new RangeError(`${amount} cannot be added to the counter's value "${text}"; put a whole number there`);
-	};
+	checkAmount(amount);
+	return (value) => String(sumOf(value ? textOf(value) : "0", amount));
+}
+
+function sumOf(text: string, amount: number): number {
+	const sum = Number(text) + amount;
+	if (/^-?\d+$/.test(text) && Number.isSafeInteger(Number(text)) && Number.isSafeInteger(sum)) return sum;
+	throw new RangeError(`${amount} cannot be added to the counter's value "${text}"; put a whole number there`);
+}
+
+/**
+ * Calls of `add` for one key that follow each other. While other boards compete for the key, this board gets a turn only
+ * now and then, so it writes all waiting calls at once. Each call still gets its own sum.
+ */
+class Additions extends Wait {
+	private readonly key: Uint8Array;
+	private readonly receipts: Receipts;
+	private readonly calls: { amount: number; resolve(sum: number): void; reject(error: unknown): void }[] = [];
+
+	constructor(receipts: Receipts, key: Uint8Array, options: CallOptions) {
+		super(receipts.runtime, `the update of ${textOf(key)}`, options);
+		this.receipts = receipts;
+		this.key = key;
+	}
+
+	/** A call with a timeout stays alone, because all calls of one write end together. */
+	mayJoin({ endMs, key }: Additions): boolean {
+		const isOpen = this.calls.length > 0 && this.reason === DONE;
+		return isOpen && this.endMs === Infinity && endMs === Infinity && key.join() === this.key.join();
+	}
+
+	add(amount: number): Promise<number> {
+		return new Promise((resolve, reject) => {
+			if (this.calls.push({ amount, resolve, reject }) > 1) return;
+			this.receipts.inTurn(this, () => this.writeAll()).catch((error) => this.fail(Infinity, error));
+		});
+	}
+
+	private async writeAll(): Promise<void> {
+		const { calls, key, receipts } = this;
+		let sums: number[];
+		let written = "";
+		const change = (value: Uint8Array | undefined) => {
+			const text = value ? textOf(value) : "0";
+			// Another board has written between two of these calls, and would win without a ticket.
+			if (written !== "" && text !== written) receipts.tickets.prolong(this.runtime.nowMs);
+			const most = receipts.tickets.isContested(this.runtime.nowMs) ? calls.length : 1;
+			sums = [sumOf(text, calls[0].amount)];
+			for (let at = 1; at < most && Number.isSafeInteger(sums[at - 1] + calls[at].amount); at++)
+				sums.push(sums[at - 1] + calls[at].amount);
+			return String(sums[sums.length - 1]);
+		};
+		while (calls.length > 0) {
+			sums = [];
+			try {
+				await receipts.write(this, { contested: [key], plan: (draft) => planUpdate(this, draft, key, change) });
+				written = String(sums[sums.length - 1]);
+				for (const sum of sums) calls.shift()?.resolve(sum);
+			} catch (error) {
+				this.fail(this.isInDoubt ? sums.length : 1, error);
+				this.isInDoubt = false;
+			}
+		}
+	}
+
+	private fail(count: number, error: unknown): void {
+		for (const { reject } of this.calls.splice(0, count)) reject(error);
+	}
 }
 
 /**
@@ -85,6 +163,11 @@ export function adding(amount: number): (value: Uint8Array | undefined) => strin
  * await add(cluster, "stock", 10);
  * trace(await add(cluster, "stock", -3), "\n"); // 7
  */
-export async function add(cluster: Cluster, key: Data, amount = 1): Promise<number> {
-	return Number(await update(cluster, key, adding(amount), { bytes: true }));
+export async function add(cluster: Cluster, key: Data, amount = 1, options: CallOptions = {}): Promise<number> {
+	checkAmount(amount);
+	const receipts = Receipts.of(cluster, "add");
+	checkCall(options);
+	const own = new Additions(receipts, keyFrom(key, receipts.runtime.host.limits), options);
+	const last = receipts.line[receipts.line.length - 1];
+	return receipts.admit(own.subject, () => (last instanceof Additions && last.mayJoin(own) ? last : own).add(amount));
 }

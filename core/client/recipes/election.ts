@@ -6,8 +6,10 @@
  * An election is a lock whose holder publishes a value, and it has the guarantees and limits of a lock (lock.ts). For a
  * moment, two programs may both believe that they have won. The earlier winner has the smaller token.
  */
+
+import { EXCLUDING } from "../keys";
 import { ask, type Driver } from "./driver";
-import { EXCLUDING, Line, type LineOptions, type Ownership, type Place } from "./line";
+import { Line, type LineOptions, type Ownership, type Place } from "./line";
 import { bytesOf } from "./names";
 
 export class Election {

@@ -6,13 +6,15 @@ import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons";
 import { keepAlive } from "../leases";
 import { grant, revoke } from "../store-calls";
 import { RETRY_MS_MIN } from "../timing";
-import { ask, type Driver, insist, type Patience, type Verb } from "./driver";
+import { ask, type CallAnswer, type Driver, insist, type Patience, type Verb } from "./driver";
 
 /** The holder sends a keep-alive after each third of the time to live, so that two of them may fail. */
 const PART = 3;
 
 export class KeptLease {
 	readonly id: number;
+	/** The revision of the store at the grant. */
+	readonly revision: number;
 	/** Resolves when the lease has ended, or when the holder can no longer rely on it. */
 	readonly ended: Promise<void>;
 	private readonly driver: Driver;
@@ -21,9 +23,10 @@ export class KeptLease {
 	private untilMs: number;
 	private finish: () => void = () => undefined;
 
-	private constructor(driver: Driver, id: number, seconds: number, sentMs: number) {
+	private constructor(driver: Driver, seconds: number, { lease, revision, sentMs }: CallAnswer) {
 		this.driver = driver;
-		this.id = id;
+		this.id = lease;
+		this.revision = revision;
 		this.partMs = Math.ceil((seconds * 1000) / PART);
 		this.untilMs = sentMs + seconds * 1000;
 		this.ended = new Promise((resolve) => {
@@ -44,8 +47,8 @@ export class KeptLease {
 	static async begin(driver: Driver, seconds: number, patience?: Patience): Promise<KeptLease | undefined> {
 		// Retrying is safe: if the answer to a grant is lost, nobody renews that lease, and it expires.
 		const verb: Verb = (client, call) => grant(client, call, seconds);
-		const { lease, reason, sentMs } = await (patience ? insist(driver, verb, DONE, patience) : ask(driver, verb));
-		return reason === DONE ? new KeptLease(driver, lease, seconds, sentMs) : undefined;
+		const answer = await (patience ? insist(driver, verb, DONE, patience) : ask(driver, verb));
+		return answer.reason === DONE ? new KeptLease(driver, seconds, answer) : undefined;
 	}
 
 	isAlive(): boolean {

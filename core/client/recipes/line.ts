@@ -10,24 +10,16 @@
  * wakes one program. etcd's package `concurrency` does the same.
  */
 import { U32_MAX } from "../../command";
-import { BAD_REQUEST, DONE, LEASE_NOT_FOUND } from "../../reasons";
+import { BAD_REQUEST, DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../reasons";
 import { PAGE_PAIR, PageReader } from "../../wire/page";
+import { EXCLUDING, isSharing, spelledLease, WAITER_BYTES } from "../keys";
+import { timeToLive } from "../leases";
 import { isWhole } from "../limits";
 import { type CallAnswer, checkDriver, type Driver, insist, RecipeFailure, type Verb } from "./driver";
 import { KeptLease } from "./kept-lease";
-import { bytesOf, endsSortable, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
+import { bytesOf, keyOf, nextKey, sortable } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
-/** The letter in the key of a waiter that wants the lock alone. It waits for all earlier waiters. */
-export const EXCLUDING = "w";
-/** The letter in the key of a waiter that shares the lock. It waits only for earlier exclusive waiters. */
-export const SHARING = "r";
-const EXCLUDING_CODE = 0x77;
-const SHARING_CODE = 0x72;
-/** Bytes of a key after the name and the slash: the kind and the id of its lease. */
-const OWN_BYTES = 1 + SORTABLE_BYTES;
-/** Bytes of a waiter's key after the name, including the slash. */
-export const PLACE_BYTES = 1 + OWN_BYTES;
 const SECONDS = 10;
 
 export interface LineOptions extends WaitOptions {
@@ -103,7 +95,7 @@ export class Line {
 		this.name = name;
 		this.from = keyOf(name, "/");
 		this.to = keyOf(name, "0");
-		this.keyBytes = this.from.length + OWN_BYTES;
+		this.keyBytes = this.from.length - 1 + WAITER_BYTES;
 	}
 
 	/**
@@ -148,10 +140,11 @@ export class Line {
 		const { createRevision: token } = await repeat((client, call) =>
 			client.put(call, key, 0, key.length, value, 0, value.length, lease.id),
 		);
-		while (token > 0 && lease.isAlive()) {
+		// A key that is older than its lease was somebody else's. Its create revision would overtake the holder.
+		while (token > lease.revision && lease.isAlive()) {
 			const waiters = await this.waiters(repeat);
 			if (!waiters.some((waiter) => waiter.token === token)) return undefined;
-			const ahead = waiters.filter((waiter) => waiter.token < token && (kind === EXCLUDING || excludes(waiter, key)));
+			const ahead = waiters.filter((waiter) => waiter.token < token && (kind === EXCLUDING || !isSharing(waiter.key)));
 			if (ahead.length === 0) return new Ownership(key, token, lease);
 			const last = ahead.reduce((latest, waiter) => (waiter.token > latest.token ? waiter : latest));
 			if (wait.isOver) return undefined;
@@ -181,7 +174,8 @@ export class Line {
 				const key = value.slice(reader.keyOffset, reader.keyOffset + reader.keyLength);
 				from = nextKey(key);
 				// Other keys may have the same prefix: "printer/tray" can be another lock, or a setting.
-				if (key.length !== keyBytes || !isPlace(key)) continue;
+				const id = key.length === keyBytes ? spelledLease(key) : 0;
+				if (id === 0 || (id !== reader.lease && !(await mayExist(id, read)))) continue;
 				const content = value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
 				found.push({ key, token: reader.createRevision, value: content, revision });
 			}
@@ -190,19 +184,14 @@ export class Line {
 	}
 }
 
-/**
- * Checks whether a key is that of a waiter.
- * @param key has the length of the waiters' keys under its name
- */
-export function isPlace(key: Uint8Array): boolean {
-	const kind = key[key.length - OWN_BYTES];
-	return (kind === EXCLUDING_CODE || kind === SHARING_CODE) && endsSortable(key);
-}
-
-/**
- * Checks whether a waiter wants the lock alone.
- * @param key of any waiter for the same lock
- */
-function excludes(waiter: Place, key: Uint8Array): boolean {
-	return waiter.key[key.length - OWN_BYTES] === EXCLUDING_CODE;
+/** @returns false if a lease has ended, or has never existed */
+async function mayExist(lease: number, read: (verb: Verb) => Promise<CallAnswer>): Promise<boolean> {
+	try {
+		return (
+			(await read((client, call) => timeToLive(client, call, lease, bytesOf("~"), 0, 1))).reason !== LEASE_NOT_FOUND
+		);
+	} catch (error) {
+		if (!(error instanceof RecipeFailure && [FORBIDDEN, LEASE_NOT_FOUND].includes(error.reason))) throw error;
+		return error.reason === FORBIDDEN;
+	}
 }

@@ -11,8 +11,10 @@
  * What it does not: a program that is paused for longer than that goes on as if it had the lock, while the next one has
  * it. Only a check of the token keeps the first one from doing harm (`Ownership.token`).
  */
+
+import { EXCLUDING, SHARING } from "../keys";
 import type { Driver } from "./driver";
-import { EXCLUDING, Line, type LineOptions, type Ownership, SHARING } from "./line";
+import { Line, type LineOptions, type Ownership } from "./line";
 import { bytesOf } from "./names";
 
 export class Lock {

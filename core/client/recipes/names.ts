@@ -1,4 +1,5 @@
 /** Text and keys as bytes. Not every engine has a TextEncoder. */
+import { prefixEnd } from "../store-calls";
 
 /**
  * Converts a key or a value to bytes.
@@ -37,11 +38,10 @@ export function sortable(number: number): string {
 	return number.toString(16).padStart(SORTABLE_BYTES, "0");
 }
 
-/** @returns true if a key ends with digits as `sortable` returns them. Other keys do not belong to a recipe */
-export function endsSortable(key: Uint8Array): boolean {
-	for (let at = key.length - SORTABLE_BYTES; at < key.length; at++)
-		if (!((key[at] >= 0x30 && key[at] <= 0x39) || (key[at] >= 0x61 && key[at] <= 0x66))) return false;
-	return true;
+/** @returns the key before which the keys with a prefix end */
+export function endOf(prefix: Uint8Array): Uint8Array {
+	const end = new Uint8Array(prefix.length + 1);
+	return end.slice(0, prefixEnd(end, prefix, 0, prefix.length));
 }
 
 /** @returns the lowest key above another one */

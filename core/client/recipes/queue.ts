@@ -4,20 +4,24 @@
  * What it guarantees: a value that was pushed before another push began is taken first, and no value is taken twice. What
  * it does not: a value is gone once it is taken, also if the program dies before it has used it. After OUTCOME_UNKNOWN, a
  * push may have happened, and a take may have removed a value.
+ *
+ * It shares its keys with the queue of `balsa/recipes`. It passes over the items that a board holds, and over those with a
+ * time to live, whose age it cannot tell.
  */
-import { EQUAL, TARGET_MOD_REVISION } from "../../program";
-import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../reasons";
+import { EQUAL, LESS, TARGET_MOD_REVISION } from "../../program";
+import { DONE, KEY_NOT_FOUND, KEY_TOO_LARGE, OUTCOME_UNKNOWN } from "../../reasons";
 import { PAGE_PAIR, PageReader } from "../../wire/page";
+import { CLAIM, isItem, NOTE, noteOf } from "../keys";
 import { transact } from "../store-calls";
 import { TransactionBuilder } from "../transaction-builder";
 import { ask, change, checkDriver, type Driver, insist, mayPass, RecipeFailure, type Verb } from "./driver";
-import { bytesOf, endsSortable, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
+import { bytesOf, keyOf, nextKey, SORTABLE_BYTES, sortable } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
 /** If the watch reports no change for this long, the program reads the queue again. */
 const CHECK_MS = 30_000;
-/** Bytes of a transaction besides its two keys. */
-const PROGRAM_BYTES = 64;
+/** Bytes of a transaction besides its five keys. */
+const PROGRAM_BYTES = 96;
 
 export class Queue {
 	private readonly driver: Driver;
@@ -26,8 +30,6 @@ export class Queue {
 	private readonly from: Uint8Array;
 	/** The end of that range, exclusive. */
 	private readonly to: Uint8Array;
-	/** The length of each of the queue's keys. */
-	private readonly keyBytes: number;
 	private readonly builder: TransactionBuilder;
 
 	/** @param name the keys of the queue begin with it and a slash */
@@ -37,8 +39,7 @@ export class Queue {
 		this.name = bytesOf(name);
 		this.from = keyOf(name, "/");
 		this.to = keyOf(name, "0");
-		this.keyBytes = this.from.length + SORTABLE_BYTES;
-		this.builder = new TransactionBuilder(2 * this.keyBytes + PROGRAM_BYTES);
+		this.builder = new TransactionBuilder(5 * (this.from.length + SORTABLE_BYTES) + PROGRAM_BYTES);
 	}
 
 	/** Adds a value at the end. */
@@ -69,7 +70,7 @@ export class Queue {
 		const wait = new Wait(driver, options);
 		const reader = new PageReader();
 		let { from } = this;
-		for (;;) {
+		for (let firstRevision = 0; ; ) {
 			const start = from;
 			const { reason, revision, value } = await insist(
 				driver,
@@ -78,32 +79,59 @@ export class Queue {
 				wait,
 			);
 			if (reason !== DONE) return undefined;
+			if (start === this.from) firstRevision = revision;
 			from = this.from;
 			reader.begin(0, value.length);
 			if (reader.next(value) !== PAGE_PAIR) {
 				if (wait.isOver) return undefined;
-				await wait.forChange(from, to, revision + 1, CHECK_MS);
+				await wait.forChange(from, to, firstRevision + 1, CHECK_MS);
 				continue;
 			}
 			const key = value.slice(reader.keyOffset, reader.keyOffset + reader.keyLength);
 			// Another queue, or a setting, may have keys with the same prefix.
-			if (key.length !== this.keyBytes || !endsSortable(key)) {
+			const keys = isItem(key, from) ? await this.keysOf(key, wait) : [];
+			if (keys.length === 0) {
 				from = nextKey(key);
 				continue;
 			}
-			const isTaken = await this.remove(key, reader.modRevision, wait);
+			const isTaken = await this.remove(keys, reader.modRevision, revision, wait);
 			if (isTaken === undefined) return undefined;
 			if (isTaken) return value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
 		}
 	}
 
-	/** @returns false if another program has taken the value; undefined if the wait ended first */
-	private async remove(key: Uint8Array, modRevision: number, wait: Wait): Promise<boolean | undefined> {
+	/** @returns the key of an item, and that of its note if it has one; none if this queue must leave the item alone */
+	private async keysOf(key: Uint8Array, wait: Wait): Promise<Uint8Array[]> {
+		const [from, note] = [keyOf(key, CLAIM), keyOf(key, NOTE)];
+		const to = nextKey(note);
+		const verb: Verb = (client, call) => client.range(call, 1, from, 0, from.length, to, 0, to.length);
+		const { reason, value } = await insist(this.driver, verb, KEY_TOO_LARGE, wait);
+		if (mayPass(reason)) return [];
+		const reader = new PageReader();
+		reader.begin(0, value.length);
+		if (reader.next(value) !== PAGE_PAIR) return [key];
+		const { clock, takes } = noteOf(value.subarray(reader.valueOffset, reader.valueOffset + reader.valueLength));
+		return takes > 0 && clock === "" ? [key, note] : [];
+	}
+
+	/**
+	 * @param revision at which the item was read. No board may have claimed it since
+	 * @returns false if another program has taken the value; undefined if the wait ended first
+	 */
+	private async remove(
+		keys: Uint8Array[],
+		modRevision: number,
+		revision: number,
+		wait: Wait,
+	): Promise<boolean | undefined> {
 		const { builder, driver } = this;
+		const [key] = keys;
+		const end = nextKey(keyOf(key, NOTE));
 		const verb: Verb = (client, call) => {
 			builder.begin();
 			builder.compare(TARGET_MOD_REVISION, EQUAL, modRevision, key, 0, key.length);
-			builder.delete(key, 0, key.length);
+			builder.compare(TARGET_MOD_REVISION, LESS, revision + 1, key, 0, key.length, end, 0, end.length);
+			for (const one of keys) builder.delete(one, 0, one.length);
 			return transact(client, call, builder);
 		};
 		try {

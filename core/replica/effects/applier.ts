@@ -58,6 +58,8 @@ export class Applier {
 	protected readonly snapshots: SnapshotProgress;
 	/** The last entry of the log at the boot. */
 	private readonly bootIndex: number;
+	/** The revision after that entry, once the next one is applied. */
+	bootRevision = 0;
 	private readonly storage: Storage;
 	/** The member's receive buffer, borrowed for entries that are read from flash. */
 	protected readonly inbox: Uint8Array;
@@ -137,6 +139,7 @@ export class Applier {
 			const type = entryType(bytes, at);
 			const length = entryLength(bytes, at);
 			if (type === ENTRY_CONFIGURATION) this.snapshots.takeConfiguration(bytes, at + ENTRY_HEADER_BYTES, length);
+			if (index - 1 === this.bootIndex) this.bootRevision = machine.revision;
 			const reply = machine.apply(index, type, bytes, at + ENTRY_HEADER_BYTES, length);
 			work.left -= WORK_ENTRY;
 			if (work.left <= 0) {

@@ -2,8 +2,8 @@
 import { Cluster } from "../../../core/application/cluster";
 import type { ClusterOptions } from "../../../core/application/options";
 
-export type { Leadership, LeadOptions } from "../../../core/application/campaign";
-export type { Data } from "../../../core/application/data";
+export type { Job, Leadership, LeadOptions } from "../../../core/application/campaign";
+export type { CallOptions, Data } from "../../../core/application/data";
 export { ClusterError } from "../../../core/application/errors";
 export type { ClusterOptions, ConsoleCommand } from "../../../core/application/options";
 export type { Output } from "../../../core/application/output";

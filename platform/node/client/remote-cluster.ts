@@ -1,22 +1,28 @@
 /** The `Cluster` that `connect` returns (docs/client.md). It overrides the calls for which a board uses its copy of the store. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkCampaign, type Leadership, type LeadOptions } from "../../../core/application/campaign";
-import { type AsBytes, Cluster } from "../../../core/application/cluster";
-import { bytesFrom, checkOptions, type Data, keyFrom, textFrom, valueAt } from "../../../core/application/data";
+import { Cluster } from "../../../core/application/cluster";
+import {
+	type AsBytes,
+	bytesFrom,
+	type CallOptions,
+	checkCall,
+	type Data,
+	type ReadOptions,
+	textOf,
+	valueAs,
+} from "../../../core/application/data";
 import { CLOSED, ClusterError } from "../../../core/application/errors";
-import { Draft, draftOf, type Transaction } from "../../../core/application/transaction";
-import { isHidden, type OnChange } from "../../../core/application/watcher";
+import { draftOf, type Transaction } from "../../../core/application/transaction";
+import { isHidden } from "../../../core/client/keys";
 import type { Driver } from "../../../core/client/recipes/driver";
 import { Ownership } from "../../../core/client/recipes/line";
-import { U48_MAX } from "../../../core/command";
 import { TARGET_CREATE_REVISION } from "../../../core/program";
 import { DONE } from "../../../core/reasons";
 import { withPrefix } from "./data";
 import { readRange } from "./range";
 import { RecipeDriver } from "./recipe-driver";
-import { RemoteCampaign } from "./remote-campaign";
 import type { RemoteHost } from "./remote-host";
-import { RemoteWatcher } from "./remote-watcher";
+import { strayLeases } from "./remote-view";
 
 /** How long `close` waits for the cluster in each of its steps. Leases and sessions also end by themselves. */
 const FAREWELL_MS = 1000;
@@ -27,11 +33,6 @@ export type Listing<Value> = Promise<[string, Value][]> & Iterable<[string, Valu
 
 /** A transaction that is applied only while this process holds a lock or has won an election (docs/recipes.md). */
 type LockedTransaction = Omit<Transaction, "leading"> & { readonly leading: Ownership };
-
-function wantsBytes(options: { readonly bytes?: boolean }): boolean {
-	checkOptions(options, { bytes: "boolean" });
-	return options.bytes === true;
-}
 
 /**
  * The `Cluster` that `connect` returns. The process is a client and has no copy of the store, so every read uses the
@@ -46,8 +47,6 @@ export class RemoteCluster extends Cluster {
 	 */
 	readonly driver: Driver;
 	readonly #host: RemoteHost;
-	/** The key in which `update` and `add` note their last write (core/application/recipes/receipts.ts), once they have. */
-	#receipt: Uint8Array | undefined;
 	#closed: Promise<void> | undefined;
 
 	/** Programs call `connect` instead. */
@@ -74,60 +73,34 @@ export class RemoteCluster extends Cluster {
 	}
 
 	/**
-	 * Reads the keys that begin with a prefix from the leader, linearizably. It leaves out the keys of `lead` and of locks.
+	 * Reads the keys that begin with a prefix from the leader, linearizably. It leaves out receipts and the keys of jobs.
 	 * @returns the keys and their values, in the order of the keys' bytes
 	 * @throws ClusterError if the read fails
 	 * @example for (const [key, value] of await cluster.list("sensors/")) console.log(key, "is", value);
 	 */
-	override list(prefix: Data): Listing<string>;
-	override list(prefix: Data, options: AsBytes): Listing<Uint8Array>;
+	override list(prefix: Data, options?: CallOptions & { readonly bytes?: false }): Listing<string>;
+	override list(prefix: Data, options: AsBytes & CallOptions): Listing<Uint8Array>;
 	override list(prefix: Data, options = {}): Listing<string | Uint8Array> {
-		return Object.assign(this.#list(prefix, options), {
+		return Object.assign(this.#host.runtime.traced(this.#list(prefix, options)), {
 			[Symbol.iterator](): never {
 				throw new TypeError("list asks the leader here, so write `await cluster.list(prefix)`");
 			},
 		});
 	}
 
-	async #list(prefix: Data, options: object): Promise<[string, string | Uint8Array][]> {
+	async #list(prefix: Data, options: ReadOptions): Promise<[string, string | Uint8Array][]> {
 		Cluster.runtimeOf(this, "list", false);
 		const { connection } = this.#host;
-		const [bytes, asBytes] = [bytesFrom(prefix, "the prefix"), wantsBytes(options)];
-		const { pairs, reason } = await readRange(connection, ...withPrefix(bytes), {}).catch((error) => {
-			throw connection.isOpen ? error : new ClusterError(CLOSED, "list");
-		});
-		if (reason !== DONE) throw new ClusterError(reason, `the listing of "${textFrom(bytes, 0, bytes.length)}"`);
-		return pairs.flatMap(({ key, value }) => {
-			const name = textFrom(key, 0, key.length);
-			return isHidden(name) ? [] : [[name, valueAt(value, 0, value.length, asBytes)]];
-		});
-	}
-
-	/**
-	 * Reports the present values of the keys that begin with a prefix, and then each change. The watch outlasts outages.
-	 * @param onChange gets the key and its value, which is undefined after a deletion
-	 * @returns an object whose `close` ends the watch
-	 * @example const watch = cluster.watch("sensors/", (key, value) => console.log(key, "is", value));
-	 */
-	override watch(prefix: Data, onChange: OnChange): { close(): void };
-	override watch(prefix: Data, onChange: OnChange<Uint8Array>, options: AsBytes): { close(): void };
-	override watch(prefix: Data, onChange: OnChange<never>, options = {}): { close(): void } {
-		const runtime = Cluster.runtimeOf(this, "watch", false);
-		if (typeof onChange !== "function") throw new TypeError("watch needs a function as its second argument");
-		return runtime.begin(new RemoteWatcher(this.#host, bytesFrom(prefix, "the prefix"), onChange, wantsBytes(options)));
-	}
-
-	/**
-	 * Competes for a job until `close`. Of all processes and boards that use the same name, at most one is between `onStart`
-	 * and `onStop`, unless the holder is paused for more than a second.
-	 * @example cluster.lead("report", { onStart: () => console.log("on"), onStop: () => console.log("off") });
-	 */
-	override lead(name: Data, options: Partial<LeadOptions> = {}): Leadership {
-		const runtime = Cluster.runtimeOf(this, "lead", false);
-		const { limits } = this.#host;
-		const bytes = keyFrom(name, limits);
-		checkOptions(options, { seconds: "number", label: "string", onStart: "function", onStop: "function" });
-		return runtime.begin(new RemoteCampaign(this.#host, bytes, checkCampaign("lead", bytes, options, limits), options));
+		const [bytes, timeoutMs] = [bytesFrom(prefix, "the prefix"), checkCall(options, { bytes: "boolean" })];
+		try {
+			const { pairs, reason } = await readRange(connection, ...withPrefix(bytes), {}, timeoutMs);
+			if (reason !== DONE) throw new ClusterError(reason, `the listing of "${textOf(bytes)}"`);
+			const leases = await strayLeases(connection, pairs);
+			const shown = pairs.filter((pair) => !isHidden(pair, { hasLease: (id) => leases.has(id) }));
+			return shown.map(({ key, value }) => [textOf(key), valueAs(value, options.bytes)]);
+		} catch (error) {
+			throw connection.isOpen || error instanceof ClusterError ? error : new ClusterError(CLOSED, "list");
+		}
 	}
 
 	/**
@@ -136,15 +109,11 @@ export class RemoteCluster extends Cluster {
 	 * @throws ClusterError if the cluster refuses the transaction or does not answer
 	 * @example await cluster.transaction({ when: { mode: "auto" }, put: { speed: "40" }, delete: ["pause"] });
 	 */
-	override async transaction(transaction: Transaction | LockedTransaction): Promise<boolean> {
-		// Only the recipes make drafts, and the first key that they set is the receipt.
-		if (transaction instanceof Draft) this.#receipt = transaction.changed[0];
+	override async transaction(transaction: Transaction | LockedTransaction, options?: CallOptions): Promise<boolean> {
 		const { leading, ...rest } = transaction ?? {};
-		const isFenced = leading instanceof RemoteCampaign || leading instanceof Ownership;
-		if (!isFenced) return super.transaction(transaction as Transaction);
-		// No key has the highest create revision, so the condition fails while this process does not hold the job.
-		const token = leading.token || U48_MAX;
-		return super.transaction(draftOf(rest, this.#host.limits).expect(leading.key, TARGET_CREATE_REVISION, token));
+		if (!(leading instanceof Ownership)) return super.transaction(transaction as Transaction, options);
+		const draft = draftOf(rest, Cluster.runtimeOf(this, "transaction").host.limits);
+		return super.transaction(draft.expect(leading.key, TARGET_CREATE_REVISION, leading.token), options);
 	}
 
 	/**
@@ -165,7 +134,7 @@ export class RemoteCluster extends Cluster {
 		await new Promise<void>((resolve) => runtime.windDown(resolve));
 		const endMs = runtime.nowMs + FAREWELL_MS;
 		while (!runtime.isIdle && runtime.nowMs < endMs) await sleep(FAREWELL_POLL_MS);
-		const receipt = this.#receipt;
+		const receipt = runtime.receipts?.key;
 		if (receipt) await connection.call(FAREWELL_MS, (client, call) => client.delete(call, receipt, 0, receipt.length));
 		await connection.call(FAREWELL_MS, (client, call) => client.close(call));
 		this.#host.destroy();

@@ -3,17 +3,21 @@
  * the board's own client. Here they go straight to a `Connection`, which has room for more calls and finds the leader.
  */
 import { randomInt } from "node:crypto";
+import { hostname } from "node:os";
 import { Calls, type Request } from "../../../core/application/calls";
-import { CLOSED } from "../../../core/application/errors";
+import { CLOSED, ClusterError } from "../../../core/application/errors";
 import type { Host, Remote } from "../../../core/application/host";
+import { Lease } from "../../../core/application/lease";
 import { Runtime } from "../../../core/application/runtime";
 import { COMMAND_OVERHEAD_BYTES } from "../../../core/client/limits";
 import { U48_MAX } from "../../../core/command";
 import { type Limits, PROFILE_L } from "../../../core/limits";
+import { BUSY } from "../../../core/reasons";
 import { Alarm } from "../drivers/alarm";
-import { NodeClock } from "../drivers/clock";
 import { NodeEntropy } from "../drivers/entropy";
-import { type Connection, LIMITS } from "./connection";
+import { type Connection, LIMITS, TIMER_MS_MAX } from "./connection";
+import { withPrefix } from "./data";
+import { RemoteView } from "./remote-view";
 
 /** A client does not know the cluster's profile. So it sends whatever fits a request, and the cluster checks the sizes. */
 const LARGEST: Limits = Object.freeze({
@@ -25,21 +29,36 @@ const LARGEST: Limits = Object.freeze({
 
 class DirectCalls extends Calls {
 	readonly #host: RemoteHost;
+	/** The requests that may not begin yet. */
+	readonly #held: Request[] = [];
 
 	constructor(host: RemoteHost) {
 		super(host);
 		this.#host = host;
 	}
 
-	override add(request: Request): void {
-		void this.#make(request).then(() => this.#host.wake());
+	override get timeoutMs(): number {
+		return this.#host.connection.defaultTimeoutMs;
+	}
+
+	override add(request: Request, deadlineMs: number): void {
+		request.deadlineMs = deadlineMs;
+		if (request.mayBegin) void this.#make(request).then(() => this.#host.wake());
+		else this.#held.push(request);
+	}
+
+	override turn(): void {
+		for (const request of this.#held.splice(0)) {
+			if (this.#host.runtime.nowMs >= request.deadlineMs) request.end(BUSY, null);
+			else this.add(request, request.deadlineMs);
+		}
 	}
 
 	async #make(request: Request): Promise<void> {
 		const { connection } = this.#host;
 		if (!connection.isOpen) return request.end(CLOSED, null);
 		const { isEnded, reason } = await connection.call(
-			undefined,
+			Math.max(1, request.deadlineMs - connection.now()),
 			(client, call) => request.begin(client, call),
 			(call) => {
 				// The client reuses the record of a call, so the request must read it now.
@@ -58,6 +77,15 @@ class RemoteRuntime extends Runtime {
 		super(host);
 		this.calls = new DirectCalls(host);
 	}
+
+	/** An error is made when a datagram or a timer arrives, so its own stack has no line of the program. */
+	override traced<Result>(call: Promise<Result>): Promise<Result> {
+		const caller = new Error();
+		return call.catch((error) => {
+			if (error instanceof ClusterError) error.stack = String(caller.stack).replace(/^.*\n.*/, () => String(error));
+			throw error;
+		});
+	}
 }
 
 export class RemoteHost implements Host {
@@ -65,17 +93,26 @@ export class RemoteHost implements Host {
 	readonly id = randomInt(2 ** 32, U48_MAX);
 	readonly node = null;
 	readonly limits = LARGEST;
-	readonly clock = new NodeClock();
+	/** That of the connection, by which a lease counts from its request. */
+	readonly clock = { milliseconds: () => this.connection.now() };
 	readonly entropy = new NodeEntropy();
 	readonly remote: Remote;
 	readonly connection: Connection;
 	readonly runtime: Runtime;
 	readonly #alarm = new Alarm(() => this.#turn());
+	#jumps = 0;
+	#isWoken = false;
 
 	/** @param prefix of the receipt's key */
 	constructor(connection: Connection, prefix: string) {
 		this.connection = connection;
-		this.remote = { link: { client: null, hasLeader: true }, prefix, sleep() {} };
+		this.remote = {
+			link: { client: null, hasLeader: true },
+			prefix,
+			label: `${hostname()} ${process.pid}`,
+			view: (from, to) => new RemoteView(connection, from, to ?? withPrefix(from)[1], () => this.#turn()),
+			sleep() {},
+		};
 		this.runtime = new RemoteRuntime(this);
 	}
 
@@ -84,17 +121,26 @@ export class RemoteHost implements Host {
 	}
 
 	wake(): void {
-		setImmediate(() => this.#turn());
+		if (!this.#isWoken) setImmediate(() => this.#turn());
+		this.#isWoken = true;
 	}
 
 	/** Closes the socket and clears the timer, so that the process can end. Calls under way end as if they had timed out. */
 	destroy(): void {
 		this.connection.destroy();
 		this.#alarm.clear();
+		// This also ends the waits that outlast `close`.
+		this.runtime.closings = Infinity;
+		this.wake();
 	}
 
 	#turn(): void {
-		const idleMs = this.runtime.turn();
-		if (this.connection.isOpen) this.#alarm.set(idleMs);
+		const { connection, runtime } = this;
+		const { jumps } = connection;
+		if (jumps !== this.#jumps) for (const one of runtime.activities) if (one instanceof Lease) one.hurry();
+		this.#jumps = jumps;
+		this.#isWoken = false;
+		const idleMs = runtime.turn();
+		if (connection.isOpen && !runtime.isIdle) this.#alarm.set(Math.min(idleMs, TIMER_MS_MAX));
 	}
 }

@@ -437,3 +437,19 @@ describe("a job whose onStart awaits a put into a full store", () => {
 			assert.match(lines[0], /onStart has thrown ClusterError: NO_SPACE/);
 		});
 });
+
+describe("a program's key that spells a future lease", () => {
+	it("blocks no job, and does not let the board with that lease overtake the holder", async () => {
+		const plant = new Plant(3);
+		const [first, second] = await plant.elect();
+		for (let id = 20; id < 50; id++)
+			await plant.wait(first.cluster.put(`pump/w${id.toString(16).padStart(12, "0")}`, ""));
+		const jobs = [first.cluster.lead("pump")];
+		await plant.until(() => jobs[0].token > 0);
+		jobs.push(second.cluster.lead("pump"));
+		await plant.advance(3000);
+		assert.deepEqual([jobs[0].token > 30, jobs[1].token], [true, 0]);
+		jobs[0].close();
+		await plant.until(() => jobs[1].token > 30);
+	});
+});

@@ -70,6 +70,27 @@ describe("lastKnown", () => {
 		assert.equal(follower.member.snapshots.taken, 0);
 	});
 
+	it("takes no snapshot for a put that repeats a value, and so saves a real change at once", async () => {
+		const plant = new Plant(1);
+		const [{ cluster, member }] = await plant.elect();
+		lastKnown(cluster, "s/");
+		for (const value of ["on", "on", "on", "on", "off"]) {
+			await plant.wait(cluster.put("s/heat", value));
+			await plant.advance(25_000);
+		}
+		assert.equal(member.snapshots.taken, 2);
+	});
+
+	it("does not save a state that may be wrong", async () => {
+		const { follower, plant } = await withSetting();
+		const { comparison, snapshots } = follower.member;
+		comparison.isInDoubt = () => true;
+		await plant.advance(25_000);
+		assert.equal(snapshots.taken, 0);
+		Reflect.deleteProperty(comparison, "isInDoubt");
+		await plant.until(() => snapshots.taken === 1);
+	});
+
 	it("takes sixteen snapshots in a row, and then one in a quarter of an hour", async () => {
 		const plant = new Plant(1);
 		const [{ cluster, member }] = await plant.elect();

@@ -1,6 +1,8 @@
 /** Nodes with an application each, on the smallest host that there can be. A test reaches every node and every datagram. */
+import assert from "node:assert/strict";
 import { Cluster } from "../../../core/application/cluster";
 import type { Host } from "../../../core/application/host";
+import { RemoteLink } from "../../../core/application/remote-link";
 import { Runtime } from "../../../core/application/runtime";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { SECRET_BYTES } from "../../../core/journal/secret";
@@ -10,6 +12,7 @@ import { LEADER } from "../../../core/raft/data/role";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format";
 import type { Member } from "../../../core/replica/member";
 import { Replica } from "../../../core/replica/replica";
+import { clientKey } from "../../../core/secure/keys";
 import type { StateMachine } from "../../../core/state-machine";
 import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
@@ -33,35 +36,88 @@ interface Shape {
 	readonly workPerTurn?: number;
 }
 
-/** Its address is its id. */
-export class Station implements Host, Network {
+/** What every board has. Its address is its id. */
+class Device implements Network {
 	sourceAddress = 0;
 	sourcePort = PORT;
+	inbox: Datagram[] = [];
+	readonly lines: string[] = [];
+	readonly id: number;
+	readonly limits: Limits;
+	readonly clock = { milliseconds: () => this.plant.nowMs };
+	readonly entropy = { random32: () => this.plant.random.next() };
+	protected readonly plant: Plant;
+
+	constructor(plant: Plant, id: number) {
+		this.plant = plant;
+		this.id = id;
+		this.limits = plant.shape.limits ?? PROFILE_A;
+	}
+
+	print(line: string): void {
+		this.lines.push(line);
+	}
+
+	wake(): void {}
+
+	send(to: number, _port: number, buffer: Uint8Array, length: number): void {
+		const datagram = { from: this.id, to, bytes: buffer.slice(0, length), dueMs: 0 };
+		if (this.plant.passes(datagram)) (this.plant.stations[to - 1] ?? this.plant.clients.get(to))?.inbox.push(datagram);
+	}
+
+	receive(buffer: Uint8Array): number {
+		const at = this.inbox.findIndex(({ dueMs }) => dueMs <= this.plant.nowMs);
+		if (at < 0) return 0;
+		const [{ bytes, from }] = this.inbox.splice(at, 1);
+		this.sourceAddress = from;
+		buffer.set(bytes);
+		return bytes.length;
+	}
+}
+
+export class ClientStation extends Device implements Host {
+	readonly node = null;
+	readonly remote = { link: new RemoteLink(), prefix: "", sleep() {} };
+	readonly runtime = new Runtime(this);
+	readonly cluster = new Cluster(this.runtime, true);
+
+	/** @param plant must have a key */
+	constructor(plant: Plant, id: number) {
+		super(plant, id);
+		const cluster = { clusterHigh: 1, clusterLow: 2 };
+		const bytes = clientKey(NODE_CIPHER, cluster, { id: 1, bytes: new Uint8Array(SECRET_BYTES) });
+		const contacts = plant.stations.map((member) => ({ id: member.id, address: member.id, port: PORT }));
+		this.remote.link.open(this, this, NODE_CIPHER, { ...cluster, key: { id: 1, user: 0, bytes } }, contacts);
+		this.remote.link.isOnline = true;
+		plant.clients.set(id, this);
+	}
+
+	turn(): void {
+		const { remote, runtime } = this;
+		runtime.calls.tick(runtime.nowMs);
+		remote.link.receive(runtime.calls);
+		runtime.turn();
+		remote.link.send();
+	}
+}
+
+export class Station extends Device implements Host {
 	node: Replica | null = null;
 	runtime!: Runtime;
 	cluster!: Cluster;
 	/** False while it has no power, or is held up. */
 	isRunning = true;
-	inbox: Datagram[] = [];
-	readonly lines: string[] = [];
 	/** Each event of the node, with its three numbers. */
 	readonly events: number[][] = [];
 	readonly flash = new MemoryFlash(256 * 1024, 4096);
 	/** It outlasts a boot. */
 	noted = "";
 	readonly note = { read: () => this.noted, write: (text: string) => void (this.noted = text) };
-	readonly id: number;
-	readonly limits: Limits;
-	readonly clock = { milliseconds: () => this.plant.nowMs };
-	readonly entropy = { random32: () => this.plant.random.next() };
-	private readonly plant: Plant;
 
 	constructor(plant: Plant, id: number, members: Configuration | null) {
+		super(plant, id);
 		const identity = { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 };
 		const secrets = plant.shape.hasKey ? [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }] : [];
-		this.plant = plant;
-		this.id = id;
-		this.limits = plant.shape.limits ?? PROFILE_A;
 		formatNode(this.flash, this.limits, identity, members ?? joiningConfiguration(identity), 0, secrets);
 		this.boot();
 	}
@@ -82,36 +138,18 @@ export class Station implements Host, Network {
 		const ports = { ...silent, clock, entropy, flash, network: this.runtime.share(this), cipher: NODE_CIPHER };
 		this.node = new Replica({ ...ports, startsInSlices: true, workPerTurn }, this.limits, machine?.());
 	}
-
-	print(line: string): void {
-		this.lines.push(line);
-	}
-
-	wake(): void {}
-
-	send(to: number, _port: number, buffer: Uint8Array, length: number): void {
-		const datagram = { from: this.id, to, bytes: buffer.slice(0, length), dueMs: 0 };
-		if (this.plant.passes(datagram)) this.plant.stations[to - 1]?.inbox.push(datagram);
-	}
-
-	receive(buffer: Uint8Array): number {
-		const at = this.inbox.findIndex(({ dueMs }) => dueMs <= this.plant.nowMs);
-		if (at < 0) return 0;
-		const [{ bytes, from }] = this.inbox.splice(at, 1);
-		this.sourceAddress = from;
-		buffer.set(bytes);
-		return bytes.length;
-	}
 }
 
 export class Plant {
 	nowMs = 0;
 	readonly random = new Random(1);
 	readonly stations: Station[] = [];
+	readonly clients = new Map<number, ClientStation>();
 	readonly shape: Shape;
 	/** Decides whether a datagram arrives. It may set when. */
 	passes: (datagram: Datagram) => boolean = () => true;
 	onStep = () => {};
+	private readonly sleepers = new Map<() => void, number>();
 
 	constructor(count: number, shape: Shape = {}) {
 		const members = new Configuration(count);
@@ -128,12 +166,12 @@ export class Plant {
 		return [...this.stations.filter(leads), ...this.stations.filter((station) => !leads(station))];
 	}
 
-	isolate({ id }: Station): void {
+	isolate({ id }: Device): void {
 		this.passes = ({ from, to }) => from !== id && to !== id;
 	}
 
 	/** Delays each datagram from and to a station. */
-	slow({ id }: Station, delayMs: number): void {
+	slow({ id }: Device, delayMs: number): void {
 		this.passes = (datagram) => {
 			if (datagram.from === id || datagram.to === id) datagram.dueMs = this.nowMs + delayMs;
 			return true;
@@ -141,7 +179,7 @@ export class Plant {
 	}
 
 	/** Gives a station's client no answers, while its requests arrive and its node follows. */
-	dropAnswers({ id }: Station): void {
+	dropAnswers({ id }: Device): void {
 		this.passes = ({ bytes, to }) => to !== id || bytes[RECEIVER_AT] !== CLIENT_ID;
 	}
 
@@ -171,9 +209,16 @@ export class Plant {
 				node?.turn();
 				runtime.turn();
 			}
+			for (const client of this.clients.values()) client.turn();
+			for (const [wake, dueMs] of this.sleepers) if (this.nowMs >= dueMs && this.sleepers.delete(wake)) wake();
 			await new Promise((resolve) => process.nextTick(resolve));
 			this.onStep();
 		}
+	}
+
+	/** Waits while somebody else lets the time pass. */
+	sleep(milliseconds: number): Promise<void> {
+		return new Promise((resolve) => this.sleepers.set(resolve, this.nowMs + milliseconds));
 	}
 
 	async until(holds: () => boolean, withinMs = 30_000): Promise<void> {
@@ -188,4 +233,33 @@ export class Plant {
 		await this.until(() => hasEnded);
 		return call;
 	}
+}
+
+export async function elected(count = 3) {
+	const plant = new Plant(count);
+	const stations = await plant.elect();
+	return { plant, stations, leader: stations[0], second: stations[1], third: stations[2] };
+}
+
+/** Lets the next transaction of a board arrive, and loses its answers until the call has ended as OUTCOME_UNKNOWN. */
+export async function losingAnswers(plant: Plant, station: Station, meanwhile?: () => Promise<unknown>): Promise<void> {
+	const { cluster } = station;
+	const real = cluster.transaction.bind(cluster);
+	let failure = "";
+	cluster.transaction = (...given) => {
+		cluster.transaction = real;
+		plant.dropAnswers(station);
+		const call = real(...given);
+		call.catch(({ code }) => (failure = code));
+		return call;
+	};
+	await plant.until(() => failure !== "");
+	assert.equal(failure, "OUTCOME_UNKNOWN");
+	await meanwhile?.();
+	plant.heal();
+}
+
+/** @returns the keys with a prefix in a board's store, also those that `list` hides */
+export function keysOf({ runtime }: Station, prefix: string): string[] {
+	return Array.from(runtime.copy.entries(Buffer.from(prefix)), ({ key }) => Buffer.from(key).toString());
 }

@@ -91,6 +91,17 @@ describe("an ephemeral key", () => {
 			assert.deepEqual([other.get("here"), await afterDeletion()], ["mine", "2"]);
 		});
 
+	it("replaces a value from before its boot, although its call has failed without a copy", async () => {
+		const { other, plant, station } = await present();
+		await plant.wait(station.cluster.put("here", "offline"));
+		plant.isolate(station);
+		station.boot();
+		await assert.rejects(plant.wait(station.cluster.put("here", "online", EPHEMERAL)), { code: "NO_LEADER" });
+		await plant.wait(other.put("there", "1"));
+		plant.heal();
+		await plant.until(() => other.get("here") === "online");
+	});
+
 	it("returns with a backoff if it is deleted again and again, and at once after a quiet time", async () => {
 		const { afterDeletion, other, plant } = await present();
 		let rings = 0;

@@ -1,31 +1,7 @@
 /** `list`, `ready`, and the module "balsa/recipes", with every datagram in the test's hand. */
 import assert from "node:assert/strict";
 import { add, Queue, share, update } from "../../../core/application/recipes/all";
-import { Plant, type Station } from "./plant";
-
-async function elected(count = 3) {
-	const plant = new Plant(count);
-	const stations = await plant.elect();
-	return { plant, stations, leader: stations[0], second: stations[1], third: stations[2] };
-}
-
-/** Lets the next transaction of a board arrive, and loses its answers until the call has ended as OUTCOME_UNKNOWN. */
-async function losingAnswers(plant: Plant, station: Station, meanwhile = async () => {}): Promise<void> {
-	const { cluster } = station;
-	const real = cluster.transaction.bind(cluster);
-	let failure = "";
-	cluster.transaction = (transaction) => {
-		cluster.transaction = real;
-		plant.dropAnswers(station);
-		const call = real(transaction);
-		call.catch(({ code }) => (failure = code));
-		return call;
-	};
-	await plant.until(() => failure !== "");
-	assert.equal(failure, "OUTCOME_UNKNOWN");
-	await meanwhile();
-	plant.heal();
-}
+import { elected, losingAnswers } from "./plant";
 
 describe("list", () => {
 	it("gives the keys of a prefix in their order, without those of lead, while its loop reads other keys", async () => {

@@ -82,9 +82,11 @@ describe("connect", () => {
 		const sums = await Promise.all(clusters.flatMap((cluster) => [add(cluster, "sum"), add(cluster, "sum")]));
 		assert.deepEqual(sums.sort(), [1, 2, 3, 4, 5, 6]);
 		assert.equal(await update(clusters[0], "sum", (sum) => `${sum}0`), "60");
-		assert.equal((await clusters[0].list("balsa/receipt/")).length, 3);
+		const reader = await open();
+		const receipts = () => Promise.all(clusters.map(({ id }) => reader.read(`balsa/receipt/c${id}`)));
+		assert.deepEqual([(await receipts()).filter(Boolean).length, await reader.list("balsa/")], [3, []]);
 		await Promise.all(clusters.map((cluster) => cluster.close()));
-		assert.deepEqual(await (await open()).list("balsa/"), []);
+		assert.deepEqual((await receipts()).filter(Boolean), []);
 	});
 
 	it("watches present values and changes, without the keys of `lead`, also after a callback has thrown", async () => {
@@ -163,7 +165,6 @@ describe("connect", () => {
 		await assert.rejects(cluster.put("a", 5 as never), /^TypeError: the value must be a string/);
 		await assert.rejects(cluster.list(5 as never), /^TypeError: the prefix must be/);
 		await assert.rejects(cluster.transaction(null as never), TypeError);
-		await assert.rejects(cluster.put("a", "", { ephemeral: true }), TypeError);
 		assert.throws(() => [...cluster.list("a/")], /write `await cluster.list/);
 		assert.throws(() => cluster.get(), /use `await cluster.read/);
 		assert.throws(() => cluster.watch("a/", undefined as never), /needs a function/);

@@ -1,6 +1,6 @@
 /** The outputs of a job, on simulated boards. */
 import assert from "node:assert/strict";
-import type { Leadership } from "../../../core/application/campaign";
+import type { Job } from "../../../core/application/campaign";
 import type { Cluster } from "../../../core/application/cluster";
 import type { Output } from "../../../core/application/output";
 import type { Board } from "../../../host/testing/board";
@@ -12,7 +12,7 @@ const PIN = 5;
 
 interface Parts {
 	cluster: Cluster;
-	job: Leadership;
+	job: Job;
 	pump: Output;
 	Timer: Timers;
 }
@@ -143,7 +143,7 @@ describe("an output of a job", () => {
 
 	it("passes from a closed job to the next one a thousand times, and the old output has no more say", async () => {
 		const { act, boards, holder } = await site();
-		let fan: Leadership | undefined;
+		let fan: Job | undefined;
 		let old: Output | undefined;
 		for (let round = 0; round < 1000; round++) {
 			await act(({ cluster }) => {

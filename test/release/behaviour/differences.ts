@@ -75,6 +75,34 @@ export const DIFFERENCES: Readonly<Record<string, readonly Difference[]>> = {
 		},
 		{
 			kind: "addition",
+			why: "A client board can push to a queue.",
+			notes: [
+				["recipes on a client board", "push", "resolves undefined"],
+				["recipes on a client board in an outage", "push", "waits, and then resolves undefined"],
+				...["recipes on a client board", "recipes on a client board in an outage"].map(
+					(story): Note => [
+						story,
+						"afterwards: keys",
+						"[ 'changed=1', 'count=-2', 'jobs/N=one', 'mode=on!', 'new=1', 'old=grün' ]",
+					],
+				),
+			],
+		},
+		{
+			kind: "correction",
+			why: "In a full store no item could be taken, although finishing one frees room.",
+			notes: [["a queue with a full store", "take", "resolves 'b'"]],
+		},
+		{
+			kind: "correction",
+			why: "Below level 3, a full store refused an update that deletes a key.",
+			notes: [
+				["calls in a script with a full store", "update that deletes", "resolves undefined"],
+				["calls in a script with a full store", "delete", "resolves [ false, false ]"],
+			],
+		},
+		{
+			kind: "addition",
 			why: "In profile A, finish has room for two counters.",
 			notes: [["a queue at its limits", "two counters", "resolves [ true, true ]"]],
 		},

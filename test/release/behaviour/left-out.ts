@@ -50,6 +50,14 @@ const CORRECTED: readonly Group[] = [
 		why: "An ephemeral put that had failed replaced a value that its board had never seen, and that may be the newer one.",
 		tests: [["0.3.0", "gets the value of a put that an outage has failed, also over another one"]],
 	},
+	{
+		why: "`list` showed Balsa's receipts among a program's keys.",
+		tests: [["0.3.0", "counts each `add` of several processes once, and leaves no receipts"]],
+	},
+	{
+		why: "`connect()` refused ephemeral keys. Today's test of that title checks the rest.",
+		tests: [["0.3.0", "throws for a refusal, for wrong arguments, and after `close`"]],
+	},
 ];
 
 const INTERNAL: readonly Group[] = [

@@ -15,7 +15,7 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "readers see what a writer has half done",
 		edits: [
-			{ in: "Line.acquireWith", find: "kind === EXCLUDING || excludes(waiter, key)", replace: "kind === EXCLUDING" },
+			{ in: "Line.acquireWith", find: "kind === EXCLUDING || !isSharing(waiter.key)", replace: "kind === EXCLUDING" },
 		],
 	},
 	{
@@ -100,8 +100,8 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "client/recipes/Queue.take",
-				find: "await this.remove(key, reader.modRevision, wait)",
-				replace: "(await this.remove(key, reader.modRevision, wait)) || true",
+				find: "await this.remove(keys, reader.modRevision, revision, wait)",
+				replace: "(await this.remove(keys, reader.modRevision, revision, wait)) || true",
 			},
 		],
 	},
@@ -113,8 +113,8 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "client/recipes/Queue.take",
-				find: "key.length !== this.keyBytes",
-				replace: "key.length < this.from.length",
+				find: "isItem(key, from)",
+				replace: "true",
 			},
 		],
 	},

@@ -1,0 +1,55 @@
+/** What a queue needs from a member's answer to METRICS (core/wire/records.ts): its clock, and the room in its store. */
+import { readIntegers } from "../../bytes";
+import type { Call } from "../../client/call";
+import { type Limits, limitsFingerprint, PROFILE_A, PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../limits";
+import { capacityBytes } from "../../store/capacity";
+import { METRIC_LIMITS } from "../../wire/records";
+import {
+	STATUS_BOOT_EPOCH,
+	STATUS_ID,
+	STATUS_INCARNATION,
+	STATUS_KEYS,
+	STATUS_LIVE_BYTES,
+	STATUS_UPTIME_MS,
+} from "../../wire/status";
+
+export interface Report {
+	/** Names the member's clock, which begins at 0 with each boot. */
+	readonly clock: string;
+	readonly uptimeMs: number;
+	/** When the question was sent, by the asker's clock. The member has read its own clock later. */
+	readonly sentMs: number;
+	/** These three are Infinity if the cluster has limits of its own, which a client cannot know. */
+	readonly freeKeys: number;
+	readonly freeBytes: number;
+	readonly keyBytes: number;
+}
+
+/** @param own the limits of the asker */
+export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, own: Limits): Report {
+	const number = new DataView(new ArrayBuffer(8));
+	let at = answerOffset;
+	const next = () => {
+		if (at >= 0) at = readIntegers(answer, at, answerOffset + answerLength, number, 0, 1);
+		return at < 0 ? 0 : number.getFloat64(0, true);
+	};
+	const status = new Float64Array(Math.min(next(), answerLength));
+	for (let column = 0; column < status.length; column++) status[column] = next();
+	let fingerprint = 0;
+	while (at >= 0 && fingerprint === 0) {
+		const [metric, , value] = [next(), next(), next()];
+		if (metric === METRIC_LIMITS) fingerprint = value;
+	}
+	const profiles = [own, PROFILE_A, PROFILE_M, PROFILE_F, PROFILE_L, PROFILE_S];
+	const limits = profiles.find((profile) => limitsFingerprint(profile) === fingerprint);
+	// A cluster that is restored from a backup counts its boots from the start. The frame has a part of its id.
+	const cluster = answer[2] * 256 + answer[3];
+	return {
+		clock: [cluster, status[STATUS_ID], status[STATUS_INCARNATION], status[STATUS_BOOT_EPOCH]].join("."),
+		uptimeMs: status[STATUS_UPTIME_MS],
+		sentMs,
+		freeKeys: limits ? limits.keys - status[STATUS_KEYS] : Infinity,
+		freeBytes: limits ? capacityBytes(limits) - status[STATUS_LIVE_BYTES] : Infinity,
+		keyBytes: limits?.keyBytes ?? Infinity,
+	};
+}

@@ -1,0 +1,95 @@
+/**
+ * Keys that a member can read before any leader answers.
+ *
+ * After a boot, a node does not know which entries of its log were committed, but its snapshot contains only committed
+ * ones. So the board takes a snapshot soon after a value has changed, and the next boot reads the value from there.
+ */
+import { crc32c } from "../../bytes";
+import { isReceivingSnapshot } from "../../raft/rules/snapshot";
+import { NO_LEASE } from "../../store/leases";
+import type { Range } from "../../store/range";
+import type { Host } from "../host";
+import { type Entry, entryAt } from "../view";
+import { committedOf, rangeOf } from "./copy";
+
+/** Changes within this time share one snapshot. */
+const GATHER_MS = 20_000;
+/**
+ * Each snapshot erases flash sectors, so their rate is limited: a burst of this many, and then one per pause, or 96 a
+ * day.
+ */
+const SNAPSHOTS_AT_ONCE = 16;
+const SNAPSHOT_PAUSE_MS = 900_000;
+
+export class SavedKeys {
+	private readonly host: Host;
+	private readonly range: Range;
+	/** The revision of the store at the last `look`. */
+	private lookedAt = -1;
+	/** The highest modification revision of the keys at that revision. */
+	private latest = 0;
+	/** The checksum of those keys and their values. A put that repeats a value does not alter it. */
+	private checksum = -1;
+	/** The log index that a snapshot must reach to contain all changes. */
+	private unsavedIndex = 0;
+	/** When the next snapshot is due. */
+	private saveMs = Infinity;
+	/** For the rate limit: the time at which the pauses of all snapshots so far have passed. */
+	private paidMs = 0;
+
+	constructor(host: Host, prefix: Uint8Array) {
+		this.host = host;
+		this.range = rangeOf(prefix);
+	}
+
+	get(key: Uint8Array): Entry | undefined {
+		const store = committedOf(this.host);
+		return store?.view.get(key, 0, key.length, 0) ? entryAt(store.keys.bytes, store.view.found) : undefined;
+	}
+
+	/**
+	 * Plans a snapshot if a value has changed.
+	 * @returns true if a key was put or deleted since the last call
+	 */
+	look(nowMs: number): boolean {
+		const store = committedOf(this.host);
+		if (store === null || store.revision === this.lookedAt) return false;
+		const { keys, view } = store;
+		const { checksum, latest } = this;
+		this.lookedAt = store.revision;
+		this.checksum = this.latest = 0;
+		for (view.seek(this.range, 0, NO_LEASE); view.next(); ) {
+			this.checksum = crc32c(this.checksum, keys.bytes, view.found.pairOffset, view.found.pairLength);
+			this.latest = Math.max(this.latest, view.found.modRevision);
+		}
+		if (this.checksum === checksum) return this.latest !== latest;
+		this.unsavedIndex = store.appliedIndex;
+		if (this.saveMs === Infinity) this.saveMs = this.nextSaveMs(nowMs);
+		return true;
+	}
+
+	private nextSaveMs(nowMs: number): number {
+		return Math.max(nowMs + GATHER_MS, this.paidMs - (SNAPSHOTS_AT_ONCE - 1) * SNAPSHOT_PAUSE_MS);
+	}
+
+	/**
+	 * Begins a snapshot if one is due.
+	 * @returns when to check again
+	 */
+	save(nowMs: number): number {
+		const member = this.host.node?.member;
+		if (!member || committedOf(this.host) === null) return Infinity;
+		const { comparison, raft, snapshots } = member;
+		if (raft.snapshot.index >= this.unsavedIndex) this.saveMs = Infinity;
+		if (nowMs < this.saveMs) return this.saveMs;
+		// Taking a snapshot would abort one that is being received, and a state that may be wrong must not be written to
+		// flash.
+		if (!(snapshots.writing || snapshots.opening || isReceivingSnapshot(raft) || comparison.isInDoubt())) {
+			snapshots.take();
+			this.host.wake();
+			this.paidMs = Math.max(this.paidMs, nowMs) + SNAPSHOT_PAUSE_MS;
+		}
+		this.saveMs = this.nextSaveMs(nowMs);
+		return this.saveMs;
+	}
+}

@@ -1,0 +1,207 @@
+/** An item while this board holds it. The claim is attached to the board's lease, so it ends if the board dies. */
+import { CLAIM, NOTE, type Note, noteText } from "../../client/keys";
+import { bytesOf, keyOf, nextKey } from "../../client/recipes/names";
+import { TARGET_LEASE, TARGET_MOD_REVISION, TARGET_VALUE } from "../../program";
+import { type CallOptions, checkCall, checkOptions, type Data, keyFrom, valueFrom } from "../data";
+import type { Lease } from "../lease";
+import { Draft } from "../transaction";
+import type { Entry } from "../view";
+import { ignoring, Wait } from "../waiting";
+import type { Receipts } from "./receipts";
+import { adding, planUpdate } from "./values";
+
+/** Changes that `Item.finish` makes in the same transaction in which it removes the item. */
+export interface ItemChanges {
+	/** Counters to change: for each key, the whole number to add. */
+	readonly add?: Readonly<Record<string, number>>;
+	/** The keys to set, with their values. */
+	readonly put?: Readonly<Record<string, Data>>;
+}
+
+/**
+ * An item that this board has taken from a `Queue`. Always call `finish` or `release`. Otherwise the board keeps the
+ * item for as long as its lease lives.
+ */
+export interface Item<Value = string> {
+	/** The value that was given to `push`. */
+	readonly value: Value;
+	/** How often a board has taken the item, including this time. The count outlasts crashes. */
+	readonly deliveries: number;
+	/**
+	 * False once this board has finished or released the item, or cannot rely on its lease. Another board may then get
+	 * the item, so check this during long work. Once you have read false, it stays false and the item returns to the queue.
+	 */
+	readonly isHeld: boolean;
+	/**
+	 * Removes the item from the queue and makes the given changes, atomically. During an outage it waits.
+	 * @returns true if the item is finished, and false if it had already returned to the queue, in which case nothing has
+	 * changed
+	 */
+	finish(changes?: ItemChanges, options?: CallOptions): Promise<boolean>;
+	/** Returns the item to its old position in the queue, so that any board can take it. */
+	release(options?: CallOptions): Promise<void>;
+}
+
+/** An item without a claim, as a view shows it. */
+export interface Offer {
+	readonly item: Entry;
+	readonly note: Note;
+	/** 0 if the note has no key. */
+	readonly noteRevision: number;
+}
+
+export class Claim<Value> implements Item<Value> {
+	readonly value: Value;
+	readonly #receipts: Receipts;
+	readonly #offer: Offer;
+	readonly #lease: Lease;
+	readonly #closings: number;
+	/** 0 once the item is given up. */
+	#leaseId: number;
+	/** The value of the claim. It distinguishes this claim from a later claim of the same item. */
+	readonly #mark: Uint8Array;
+
+	/** @param closings as for `Wait` */
+	constructor(receipts: Receipts, offer: Offer, value: Value, lease: Lease, closings: number) {
+		const { entropy, id } = receipts.runtime.host;
+		this.value = value;
+		this.#receipts = receipts;
+		this.#offer = offer;
+		this.#lease = lease;
+		this.#closings = closings;
+		this.#leaseId = lease.id;
+		this.#mark = bytesOf(`board ${id} ${entropy.random32().toString(36)}`);
+	}
+
+	get deliveries(): number {
+		return this.#offer.note.takes + 1;
+	}
+
+	/** True once the item is finished or given up, or the lease has ended. */
+	get isOver(): boolean {
+		return this.#leaseId === 0 || this.#leaseId !== this.#lease.id;
+	}
+
+	get isHeld(): boolean {
+		if (!this.isOver && this.#lease.isAlive) return true;
+		// The lease may survive the outage, and the program will drop the item.
+		this.abandon(this.deliveries);
+		return false;
+	}
+
+	/**
+	 * Writes the claim. Its mark serves as its receipt.
+	 * @returns false if another board was faster
+	 */
+	async acquire(wait: Wait): Promise<boolean> {
+		const { item, note, noteRevision } = this.#offer;
+		const send = (takes: number, spare?: Entry) => {
+			const draft = this.#draft();
+			draft.expect(item.key, TARGET_MOD_REVISION, item.modRevision);
+			draft.expect(this.#key(CLAIM), TARGET_MOD_REVISION, 0).expect(this.#key(NOTE), TARGET_MOD_REVISION, noteRevision);
+			if (spare) draft.expect(spare.key, TARGET_MOD_REVISION, spare.modRevision).remove(spare.key);
+			return this.#receipts.send(wait, this.#noting(draft, takes).set(this.#key(CLAIM), this.#mark, this.#leaseId));
+		};
+		// Without a lease the claim would stay forever.
+		if (this.isOver) return false;
+		let holds = await send(note.takes + 1).catch(ignoring("NO_SPACE"));
+		if (holds === undefined) {
+			// In a full store, a receipt makes room. If that is not enough, the count stays in RAM until the item is released.
+			const spare = await this.#receipts.spare(wait);
+			if (spare) holds = await send(note.takes + 1, spare).catch(ignoring("NO_SPACE"));
+			holds ??= await send(0, spare);
+		}
+		const isOwn = holds || (wait.isInDoubt && (await this.#exists(wait)));
+		wait.isInDoubt = false;
+		return isOwn;
+	}
+
+	async finish(changes: ItemChanges = {}, options: CallOptions = {}): Promise<boolean> {
+		checkOptions(changes, { add: "object", put: "object" });
+		const receipts = this.#receipts;
+		const { limits } = receipts.runtime.host;
+		const wait = this.#wait("finishing the item", options);
+		const puts = Object.entries(changes.put ?? {}).map(([key, data]) => [
+			keyFrom(key, limits),
+			valueFrom(data, limits),
+		]);
+		const contested = Object.keys(changes.add ?? {}).map((key) => keyFrom(key, limits));
+		const sums = Object.values(changes.add ?? {}).map(adding);
+		const plan = async (draft: Draft, end?: Uint8Array) => {
+			if (!(await this.#exists(wait))) return undefined;
+			const [claim, mark] = [this.#key(CLAIM), this.#mark];
+			draft.expect(claim, TARGET_VALUE, mark).remove(claim, end).remove(this.#offer.item.key);
+			for (const [key, value] of puts) draft.set(key, value);
+			for (const [at, key] of contested.entries()) await planUpdate(wait, draft, key, sums[at]);
+			return true;
+		};
+		const write = (end?: Uint8Array) =>
+			receipts.write(wait, { contested, holdsOnce: true, plan: (draft) => plan(draft, end) });
+		// If the changes fill the request, the next taker deletes the note.
+		const withNote = () =>
+			write(nextKey(this.#key(NOTE))).catch((error) => ignoring("REQUEST_TOO_LARGE")(error) ?? write());
+		const isFinished = await receipts.runtime.traced(receipts.inTurn(wait, withNote));
+		this.#leaseId = 0;
+		return isFinished === true;
+	}
+
+	async release(options: CallOptions = {}): Promise<void> {
+		const wait = this.#wait("releasing the item", options);
+		try {
+			await wait.runtime.traced(this.#giveBack(wait, this.deliveries));
+			this.#leaseId = 0;
+		} finally {
+			this.abandon(this.deliveries);
+		}
+	}
+
+	/**
+	 * Gives the item back as soon as the cluster answers.
+	 * @param takes the count that its note gets
+	 */
+	abandon(takes: number): void {
+		// If this fails, the `Cluster` is closed, and the claim ends with its lease.
+		if (!this.isOver) this.#giveBack(this.#wait("releasing the item", {}), takes).catch(() => {});
+		this.#leaseId = 0;
+	}
+
+	/** Moves the item to another key. That also works in a store that has no free key. */
+	async moveTo(wait: Wait, key: Uint8Array): Promise<void> {
+		const { item } = this.#offer;
+		const move = async (draft: Draft) => this.#receipts.tidy(wait, draft.remove(item.key).set(key, item.value));
+		const fenced = this.#draft().expect(this.#key(CLAIM), TARGET_LEASE, this.#leaseId);
+		// The longest keys and values leave no room for the condition. Then an outage may set a finished item aside.
+		await move(fenced).catch((error) => ignoring("REQUEST_TOO_LARGE")(error) ?? move(this.#draft()));
+		this.abandon(0);
+	}
+
+	#giveBack(wait: Wait, takes: number): Promise<boolean> {
+		return this.#receipts.inTurn(wait, () => {
+			const draft = this.#draft().expect(this.#key(CLAIM), TARGET_VALUE, this.#mark).remove(this.#key(CLAIM));
+			return this.#receipts.send(wait, this.#noting(draft, takes));
+		});
+	}
+
+	async #exists(wait: Wait): Promise<boolean> {
+		return (await wait.read(this.#key(CLAIM)))?.value.join() === this.#mark.join();
+	}
+
+	#noting(draft: Draft, takes: number): Draft {
+		const { note } = this.#offer;
+		if (takes === 0 && note.clock === "") return draft.remove(this.#key(NOTE));
+		return draft.set(this.#key(NOTE), bytesOf(noteText({ ...note, takes })));
+	}
+
+	#key(end: string): Uint8Array {
+		return keyOf(this.#offer.item.key, end);
+	}
+
+	#draft(): Draft {
+		return new Draft(this.#receipts.runtime.host.limits);
+	}
+
+	#wait(subject: string, options: CallOptions): Wait {
+		checkCall(options);
+		return new Wait(this.#receipts.runtime, subject, options, this.#closings);
+	}
+}

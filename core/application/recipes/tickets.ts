@@ -1,0 +1,91 @@
+/**
+ * Fairness among writers that read a key and then write it if it has not changed. A board with a slow link would lose
+ * against a quick one every time. So the loser puts a ticket into its receipt, and the others let it go first:
+ *
+ *   quick board   ─ write ─ write ─ write ─ write ─┤ waits           ├─ write ─
+ *   slow board    ─ read ──── write, fails ──── ticket ── read ──── write, whose stamp replaces the ticket
+ *
+ * A ticket is only a hint, and no write depends on it for its correctness.
+ */
+import { crc32c } from "../../bytes";
+import { OWN_PREFIX, RECEIPTS, spellingOf } from "../../client/keys";
+import { bytesOf, keyOf } from "../../client/recipes/names";
+import type { Entry } from "../view";
+import { ignoring, type Wait } from "../waiting";
+
+/** Begins a ticket. A mask follows, with one bit for the hash of each key. */
+export const TICKET = "?";
+/** How long a writer waits for the next ticket to be used, because its owner may have died. */
+const PATIENCE_MS = 2000;
+const POLL_MS = 50;
+/** How long a write or a conflict counts as recent. */
+const RECENT_MS = 5000;
+
+function maskOf(keys: readonly Uint8Array[]): number {
+	return keys.reduce((mask, key) => mask | (1 << (crc32c(0, key, 0, key.length) % 30)), 0);
+}
+
+export function ticketFor(keys: readonly Uint8Array[]): string {
+	return TICKET + maskOf(keys).toString(36);
+}
+
+/** @returns where the writers of a key may have their receipts. A client has its own under a prefix of the key */
+function foldersOf(key: Uint8Array, ownPrefix: string): Uint8Array[] {
+	const prefixes = [...new Set([ownPrefix, OWN_PREFIX, ""])].map((prefix) => bytesOf(prefix));
+	for (let at = key.indexOf(0x2f); at >= 0; at = key.indexOf(0x2f, at + 1)) prefixes.push(key.subarray(0, at + 1));
+	return prefixes.map((prefix) => keyOf(prefix, RECEIPTS));
+}
+
+export class Tickets {
+	/** When this board last lost against another writer. */
+	lostMs = -Infinity;
+	private gaveWayMs = -Infinity;
+	private wroteMs = -Infinity;
+	/** Tickets up to this revision have had their time. */
+	private staleRevision = 0;
+
+	hasLost(nowMs: number): boolean {
+		return nowMs < this.lostMs + RECENT_MS;
+	}
+
+	prolong(nowMs: number): void {
+		if (this.hasLost(nowMs)) this.lostMs = nowMs;
+	}
+
+	isContested(nowMs: number): boolean {
+		return this.hasLost(nowMs) || nowMs < this.gaveWayMs + RECENT_MS;
+	}
+
+	/**
+	 * Waits for the writers that have a ticket for these keys now, unless this board's own ticket is older. A board that
+	 * writes rarely starves nobody, and saves the reads.
+	 */
+	async giveWay(wait: Wait, keys: readonly Uint8Array[], receipt: Entry | undefined): Promise<void> {
+		const { runtime } = wait;
+		if (keys.length === 0) return;
+		const own = receipt && spellingOf(receipt.value).startsWith(TICKET) ? receipt.modRevision : Infinity;
+		let ahead = runtime.nowMs < this.wroteMs + RECENT_MS ? await this.find(wait, keys, own - 1) : [];
+		for (let endMs = runtime.nowMs + PATIENCE_MS; ahead.length > 0; this.gaveWayMs = runtime.nowMs) {
+			await wait.pause(POLL_MS);
+			const last = Math.max(...ahead);
+			if (runtime.nowMs >= endMs) this.staleRevision = last;
+			const left = await this.find(wait, keys, last);
+			if (left.length < ahead.length) endMs = runtime.nowMs + PATIENCE_MS;
+			ahead = left;
+		}
+		this.wroteMs = runtime.nowMs;
+	}
+
+	/** @returns the revisions of the tickets for these keys, up to `last` */
+	private async find(wait: Wait, keys: readonly Uint8Array[], last: number): Promise<number[]> {
+		const mask = maskOf(keys);
+		const found: number[] = [];
+		const visit = ({ modRevision, value }: Entry) => {
+			if (modRevision <= this.staleRevision || modRevision > last || value[0] !== TICKET.charCodeAt(0)) return;
+			if (Number.parseInt(spellingOf(value).slice(1), 36) & mask) found.push(modRevision);
+		};
+		const folders = foldersOf(keys[0], wait.runtime.prefix);
+		await Promise.all(folders.map((folder) => wait.list(folder, visit).catch(ignoring("FORBIDDEN", "KEY_TOO_LARGE"))));
+		return found;
+	}
+}

@@ -1,0 +1,78 @@
+/** The loop of `Queue.work`. Only `close` ends it: every error is reported, and the item goes back to the queue. */
+import { CALLBACK_WORK } from "../../text/thrown";
+import { guarded, report } from "../errors";
+import type { Activity } from "../runtime";
+import { OUTLASTING, Wait } from "../waiting";
+import type { AnyClaim, Taker, Terms } from "./taker";
+
+/** The pause after the cluster has refused the worker itself, for example for lack of rights. */
+const REFUSED_PAUSE_MS = 60_000;
+
+export class Worker implements Activity {
+	isOver = false;
+	/** True after `close`. The worker is the signal of its own waits. */
+	aborted = false;
+	private hasItem = false;
+	private readonly taker: Taker;
+	private readonly terms: Terms;
+	private readonly handle: (item: never) => unknown;
+	private readonly timeoutMs: number;
+
+	/** @param terms the worker holds their lease until its last item has ended */
+	constructor(taker: Taker, terms: Terms, handle: (item: never) => unknown, timeoutMs: number) {
+		this.taker = taker;
+		this.terms = terms;
+		this.handle = handle;
+		this.timeoutMs = timeoutMs;
+		void this.run();
+	}
+
+	get isStopping(): boolean {
+		return this.aborted && this.hasItem;
+	}
+
+	turn(): number {
+		return Infinity;
+	}
+
+	close(): void {
+		this.aborted = true;
+		this.taker.receipts.runtime.host.wake();
+	}
+
+	private async run(): Promise<void> {
+		const { runtime } = this.taker.receipts;
+		const wait = new Wait(runtime, `the worker of ${this.taker.name}`, { signal: this });
+		while (!this.aborted) {
+			try {
+				await this.work(await this.taker.take(wait, this.terms), wait.subject);
+			} catch (error) {
+				if (!this.aborted) report(runtime, CALLBACK_WORK, wait.subject, error);
+				await wait.pause(REFUSED_PAUSE_MS).catch(() => {});
+			}
+		}
+		this.terms.lease.release();
+		this.isOver = true;
+	}
+
+	private async work(claim: AnyClaim, subject: string): Promise<void> {
+		const { runtime } = this.taker.receipts;
+		if (this.aborted) return claim.abandon(claim.deliveries - 1);
+		let hasSucceeded = undefined as boolean | undefined;
+		const onEnd = (isGood: boolean) => {
+			hasSucceeded = isGood;
+			runtime.host.wake();
+		};
+		this.hasItem = true;
+		try {
+			guarded(runtime, CALLBACK_WORK, subject, () => this.handle(claim as never), onEnd);
+			await new Wait(runtime, subject, {}, OUTLASTING).until(() => hasSucceeded !== undefined, this.timeoutMs);
+			if (hasSucceeded === undefined) throw new Error(`the work on an item has not ended within ${this.timeoutMs} ms`);
+			if (!claim.isOver) await (hasSucceeded ? claim.finish() : claim.release());
+		} catch (error) {
+			report(runtime, CALLBACK_WORK, subject, error);
+			claim.abandon(claim.deliveries);
+		}
+		this.hasItem = false;
+	}
+}

@@ -1,0 +1,68 @@
+/**
+ * All that watches, jobs and recipes know of the store: some of its keys at one revision, and their changes. A member
+ * serves a view from its own store (member/copy.ts). A process that is a client serves it over the network
+ * (platform/node/client/remote-view.ts). A view may be behind, but it never goes back.
+ */
+import type { Pair } from "../client/keys";
+
+/** Used instead of a revision while a view has no state to show. */
+export const NO_STATE = -1;
+
+export interface Revisions {
+	readonly createRevision: number;
+	readonly modRevision: number;
+	/** How often the key was put since it was created. */
+	readonly version: number;
+	readonly lease: number;
+}
+
+export interface Entry extends Pair, Revisions {}
+
+/** Where a key and its value stand in a buffer. */
+interface Located extends Revisions {
+	readonly keyOffset: number;
+	readonly keyLength: number;
+	readonly valueOffset: number;
+	readonly valueLength: number;
+}
+
+export interface Listener {
+	/** @param entry undefined for a deletion */
+	onEvent(key: Uint8Array, entry: Entry | undefined): void;
+}
+
+export interface View {
+	readonly revision: number;
+	/** Differs from its earlier value if a key or a lease may have changed. */
+	readonly changes: number;
+	/** Why the cluster refuses to show these keys, if it does. */
+	readonly refusal?: number;
+	/** @returns true if the view has this revision or a later one. Otherwise it tries to get there */
+	reach(revision: number): boolean;
+	/** Finds a key without allocating. The result is valid until the next use of any view. */
+	find(key: Uint8Array): Revisions | undefined;
+	get(key: Uint8Array): Entry | undefined;
+	/** @returns the keys with a prefix, in the order of their bytes */
+	entries(prefix: Uint8Array): Iterable<Entry>;
+	/**
+	 * Reports each change of the keys with a prefix after a revision, in order.
+	 * @returns false if the view does not remember all of those changes. Then it reports none
+	 */
+	replay(prefix: Uint8Array, revision: number, listener: Listener): boolean;
+	/** @param id that a key of the view spells (core/client/keys.ts) */
+	hasLease(id: number): boolean;
+	/**
+	 * A view over the network follows changes only while it listens, because members have few slots for watches.
+	 * Otherwise only `reach` moves it on.
+	 */
+	listen?(isOn: boolean): void;
+	close?(): void;
+}
+
+/** @returns an entry that outlasts the buffer */
+export function entryAt(bytes: Uint8Array, at: Located): Entry {
+	const { createRevision, keyLength, keyOffset, lease, modRevision, valueLength, valueOffset, version } = at;
+	const key = bytes.slice(keyOffset, keyOffset + keyLength);
+	const value = bytes.slice(valueOffset, valueOffset + valueLength);
+	return { key, value, createRevision, modRevision, version, lease };
+}

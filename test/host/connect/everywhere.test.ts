@@ -1,0 +1,77 @@
+/** The common cases of all kinds of `Cluster` with `connect()`, and what concerns only a process. */
+import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import { add, Queue } from "../../../core/application/recipes/all";
+import { PROFILE_A } from "../../../core/limits";
+import { Queue as ClientQueue, connect, Lock, type RemoteCluster } from "../../../host/exports/client";
+import { PROFILES } from "../../../platform/node/member/profile";
+import { runEverywhere } from "../../core/application/everywhere";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+
+describe("the Cluster of connect()", () => {
+	let members: HostCluster;
+	let own: RemoteCluster;
+	let other: RemoteCluster;
+	let lines: string[];
+	const open = () => connect({ members: members.address(1), clusterId: CLUSTER_ID, warn: (line) => lines.push(line) });
+
+	beforeEach(async () => {
+		members = await HostCluster.start(
+			1,
+			0,
+			PROFILES.filter(({ limits }) => limits === PROFILE_A),
+		);
+		lines = [];
+		[own, other] = [await open(), await open()];
+	});
+	afterEach(() => Promise.all([own.close(), other.close()]).finally(() => members.stop()));
+
+	function inOutage(act: () => Promise<void>): Promise<void> {
+		members.crash(1);
+		return act().finally(() => members.boot(1));
+	}
+
+	runEverywhere((test) => test({ own, other, lines, sleep, inOutage }), {
+		"has the last known value": "it has no snapshot on its disk",
+	});
+
+	it("shares a queue with the recipe of balsa/client, which leaves a held item alone", async () => {
+		const [queue, plain] = [new Queue(own, "q", { seconds: 60 }), new ClientQueue(other.driver, "q")];
+		const take = async () => Buffer.from((await plain.take({ waitMs: 0 })) ?? []).toString();
+		for (const value of "ab") await plain.push(value);
+		const item = await queue.take();
+		assert.deepEqual([item.value, await take(), await take()], ["a", "b", ""]);
+		await item.release();
+		assert.equal(await take(), "a");
+		assert.equal((await members.balsa("range", "--prefix", "q/")).out, "");
+	});
+
+	it("gets a lock beside a key that only looks like a waiter", async () => {
+		await own.put("meter/w000000099999", "17");
+		const held = await new Lock(own.driver, "meter").acquire({ waitMs: 0 });
+		await (held ?? assert.fail()).release();
+	});
+
+	it("has nothing to wait for when it closes after `add`", async () => {
+		const runtime = (own.constructor as typeof RemoteCluster).runtimeOf(own, "the test", false);
+		await add(own, "n");
+		await sleep(20);
+		const closed = own.close();
+		await sleep(20);
+		assert.ok(runtime.isIdle);
+		await closed;
+	});
+
+	it("has the caller's line in the stack of an error", async () => {
+		const long = "x".repeat(300);
+		const calls = [
+			own.put("a", long),
+			add(own, long),
+			new Queue(own, "q").push(long),
+			new Queue(own, "q").take({ timeoutMs: 1 }),
+		];
+		await Promise.all(
+			calls.map((call) => assert.rejects(call, { stack: /^ClusterError: .*everywhere\.test\.ts:\d+/s })),
+		);
+	});
+});
