@@ -29,6 +29,7 @@ const INTERNAL: { readonly [name: string]: readonly string[] } = {
 	Leader: [],
 	Member: ["journal", "raft"],
 	Raft: ["configuration", "role"],
+	Runtime: [],
 	StatusRow: [],
 	Store: [],
 };
