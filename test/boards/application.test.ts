@@ -200,7 +200,7 @@ describe("the pump on five emulated boards", () => {
 		writeFileSync(join(project, "package.json"), "{}");
 		await done("new", project);
 		assert.deepEqual(readFileSync(join(project, "main.js")), readFileSync(PUMP));
-		await done("delete", "pump/mode");
+		await client.delete("pump/mode");
 		const words = [process.execPath, join(ROOT, "host/cli/balsa.mjs"), "view", "--allow-writes"];
 		const view = new Program("sh", ["-c", 'cd "$0" && exec "$@"', project, ...words]);
 		const browser = await launch();

@@ -3,7 +3,7 @@ import type { PaletteFault } from "../../../sim/options/palette";
 import type { Source } from "../../../sim/stream/link";
 import type { StreamEvent } from "../../../sim/stream/stream";
 
-export const NO_SERVER = "`balsa view` does not answer to this link. Start it again, and open the link that it prints.";
+const NO_SERVER = "`balsa view` does not answer to this link. Start it again, and open the link that it prints.";
 
 /**
  * @param complain gets a sentence for people, and "" when the problem is over
