@@ -1,7 +1,8 @@
 /** The one way from a manifest to what mcconfig gets, for `balsa esp32 build`, `build:esp32` and `check:moddable`. */
 import { mkdtempSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { Refusal } from "../../../platform/node/refusal";
+import { targetIn } from "../project";
 import { configure } from "./build";
 import { findStack, hasTree } from "./findings";
 import { contentsOf, partsOf } from "./manifest";
@@ -41,6 +42,9 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
 	const plain = { ...writeSettings(sdk, scratch, target, { ...order, profile: layoutOf(order) }, work), manifest };
+	const tested = targetIn(dirname(manifest))?.chip ?? plain.chip;
+	if (tested !== plain.chip)
+		warn(`this build is for an ${plain.chip}, but the tests simulate an ${tested}: change "target" in manifest.json`);
 	const makefile = readFileSync(
 		configure(sdk, scratch, manifest, mkdtempSync(join(scratch, "plain-")), target).makefile,
 		"utf8",

@@ -188,14 +188,14 @@ describe("the builds for an ESP32", () => {
 		it("take the target from the manifest, unless the command names one", () => {
 			const PATH = pathWithoutLinux(join(sdks, "path"), ["git", "mkdir"]);
 			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
-			const printed = (line: string, target?: string) => {
-				write("project/manifest.json", JSON.stringify({ balsa: target && { target, chip: "esp32c6" } }));
+			const printed = (line: string, target?: string, chip = "esp32c6") => {
+				write("project/manifest.json", JSON.stringify({ balsa: target && { target, chip } }));
 				const { status, stderr, stdout } = balsa(`${line} --print`, { PATH });
 				return `${status} ${stdout}${stderr}`;
 			};
 			assert.match(printed("build"), /^2 .*name a target/);
 			assert.match(printed("build ledPin=2", `esp32/${BOARD}`), /^0 .* -p esp32\/stand-in.* 'ledPin=2'\n$/);
-			assert.match(printed(BUILD_IT, "esp32/esp32c6"), /^0 .* -p esp32\/stand-in/);
+			assert.match(printed(BUILD_IT, "esp32/esp32c3", "esp32c3"), /^0 .* -p esp32\/stand-in.*simulate an esp32c3/s);
 		});
 
 		it("run export.sh, take the partitions of the manifest's profile, and flash each board", () => {
