@@ -1,14 +1,20 @@
 /** The member that a client board talks to. It runs in the same engine, and takes all of its memory at its start. */
 import { Command, PUT, REGISTER } from "../../../core/command";
+import { ENTRY_COMMAND } from "../../../core/entry";
 import { PROFILE_A } from "../../../core/limits";
 import type { Network } from "../../../core/ports";
+import { DONE } from "../../../core/reasons";
 import type { Member } from "../../../core/replica/member";
 import { Replica } from "../../../core/replica/replica";
+import { OPERATION_WRITE } from "../../../core/wire/client-messages";
 import { NATIVE_CIPHER } from "../../../platform/native/cipher";
 import type { Plan } from "../../../platform/qemu/chip/plan";
 import { BoardEntropy } from "../../../platform/qemu/entropy";
 import { BoardFlash } from "../../../platform/qemu/flash";
 import { DEFAULT_PORT } from "../../esp32/identity";
+
+const STEP_MS = 20;
+const START_MS_MAX = 60_000;
 
 /** One end of a cable. */
 class Socket implements Network {
@@ -59,18 +65,27 @@ export class ServingMember {
 	}
 
 	turn(): void {
-		while (this.node.turn() === 0);
+		this.node.turn();
 		if (this.socket.waiting.length > 0) this.onReadable();
+	}
+
+	private runUntil(isDone: () => boolean): void {
+		for (; !isDone(); this.aheadMs += STEP_MS) {
+			if (this.aheadMs > START_MS_MAX) throw new Error("the member does not start");
+			this.node.turn();
+		}
 	}
 
 	/** @returns the command's index in the log */
 	private apply(fields: Partial<Command>, key: readonly number[], value: readonly number[]): number {
-		const { raft } = this.node.member as Member;
+		const { raft, requests } = this.node.member as Member;
 		const command = Object.assign(new Command(), fields, { keyLength: key.length, valueLength: value.length });
 		const bytes = new Uint8Array(PROFILE_A.commandBytes);
 		const length = command.write(bytes, 0, bytes.length, Uint8Array.from(key), Uint8Array.from(value));
-		while (this.node.propose(bytes, 0, length) < 0) this.aheadMs += Math.ceil(this.node.turn());
-		while (raft.appliedIndex < raft.log.lastIndex) this.aheadMs += Math.ceil(this.node.turn());
+		const call = requests.calls.openLocal(OPERATION_WRITE);
+		// `Replica.propose` is for applications, and refuses a client's record.
+		this.runUntil(() => raft.propose(ENTRY_COMMAND, bytes, 0, length, call) === DONE);
+		this.runUntil(() => raft.appliedIndex === raft.log.lastIndex);
 		return raft.appliedIndex;
 	}
 }

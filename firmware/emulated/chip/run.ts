@@ -20,6 +20,8 @@ import {
 } from "../../../platform/qemu/board";
 import plan from "../../../platform/qemu/chip/plan";
 import wiring, { INPUT_MS, rewire } from "../../../platform/qemu/chip/wiring";
+import type { Supervisor } from "../../application/supervisor";
+import type { AbortHook } from "../../esp32/abort";
 import type { ServingMember } from "./member";
 import { native as loneNative, SDK as SMALL_SDK, state } from "./stand-ins";
 
@@ -28,10 +30,21 @@ const SLOT_BYTES = 16;
 const SAMPLE_MS = 997;
 
 /** Modules are in flash, so these are globals. */
-const globals = (): { abort?: (reason: string, thrown: unknown) => unknown; chipRun: Run } => globalThis as never;
+interface Globals extends AbortHook {
+	chipRun: Run;
+	balsa?: object;
+	balsaSupervisor?: Supervisor;
+}
+
+const globals = (): Globals => globalThis as never;
 
 const freeSlots = (): number => counter(SLOTS_CAPACITY) - counter(SLOTS_USED);
 const freeChunkBytes = (): number => counter(CHUNK_BYTES_CAPACITY) - counter(CHUNK_BYTES_USED);
+
+function fail(reason: string): void {
+	print(reason);
+	exit(1);
+}
 
 class Run {
 	member: ServingMember | undefined;
@@ -65,6 +78,9 @@ class Run {
 	}
 
 	endPeriod(): void {
+		// The board goes on after some failures, but its program would no longer take the memory that it needs.
+		const failure = globals().balsaSupervisor?.failure;
+		if (failure !== undefined) fail(failure.error);
 		this.sample();
 		print(`chip: period ${wiring.clock.nowMs} ${this.leastOfSlots} ${this.leastOfChunks} ${this.most}`);
 		this.leastOfSlots = this.leastOfChunks = Infinity;
@@ -72,6 +88,7 @@ class Run {
 	}
 
 	end(): void {
+		if (globals().balsaSupervisor && !globals().balsa) fail("the program has never called new Cluster()");
 		if (this.member !== undefined) print(`chip: writes ${this.member.revision - this.revision}`);
 		print("chip: end");
 		exit(0);
@@ -80,6 +97,7 @@ class Run {
 
 const NATIVES: Readonly<Record<string, unknown>> = Object.freeze({
 	milliseconds: () => wiring.clock.nowMs,
+	callbackCount: () => wiring.callbackCount,
 	restart: () => exit(1),
 	outputOpen: (pin: number, offLevel: number) => wiring.openForJob(pin, offLevel),
 	outputDrive(pin: number, untilMs: number) {

@@ -1,14 +1,17 @@
 /** Runs a project's image in XS, with the pools of its manifest, and says how much memory stays free. */
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { CALM_MS } from "../../../firmware/esp32/crashes";
 import { Refusal } from "../../../platform/node/refusal";
 import { writeFlash } from "../../cluster/flash-file";
 import { run } from "../../system/process";
 import { boardParameters } from "../emulated/emulator";
+import { chipOf } from "../moddable/chips";
 import { readManifest } from "../moddable/manifest";
 import { targetIn } from "../project";
 import { inFolder } from "../toolchain/bytecode";
 import type { Report } from "../toolchain/engine";
+import { BOARD_MEMORY, type Creation, checkMemory } from "../toolchain/memory";
 import { CORTEX_M } from "../toolchain/processors";
 import { adopted, journalOf } from "./adoption";
 import { buildChipImage } from "./image";
@@ -19,7 +22,9 @@ const PERIODS_PER_MINUTE = 4;
 const PERIOD_MS = 60_000 / PERIODS_PER_MINUTE;
 /** The emulator takes less than a second for a period. */
 const SILENCE_MS = 120_000;
-const LINES_SHOWN = 16;
+const LINES_SHOWN = 40;
+/** Lines and stack frames that a chip would not print. */
+const OF_STAND_INS = /^(chip: |qemu-|\s*$| +at (runJobs|.*\b(emulated|hardware)\/))/;
 
 interface MemoryOptions {
 	/** Of simulated time. */
@@ -45,10 +50,12 @@ export interface Memory {
 /**
  * What a program holds only for a moment does not lower the most that is free in a quarter of the run. A leak lowers it from
  * each quarter to the next. The first quarter does not count, because the program is still starting.
- * @param periods for each, the most bytes that were free
+ * @param all for each period, the most bytes that were free
  * @returns bytes an hour
  */
-export function shrinkage(periods: readonly number[], periodMs = PERIOD_MS): number {
+export function shrinkage(all: readonly number[], periodMs = PERIOD_MS): number {
+	// The firmware frees a timer after CALM_MS, which would hide a small leak.
+	const periods = all.length * periodMs >= 2 * CALM_MS ? all.slice(CALM_MS / periodMs) : all;
 	const length = Math.floor(periods.length / 4);
 	const [second, third, last] = [1, 2, 3].map((at) => Math.max(...periods.slice(at * length, (at + 1) * length)));
 	if (!(second > third && third > last)) return 0;
@@ -76,9 +83,8 @@ function memoryOf(output: string, minutes: number): Memory {
 
 function failureOf(output: string, isTimedOut: boolean): Refusal {
 	const seconds = ((rowsOf(output, "period").length + 1) * PERIOD_MS) / 1000;
-	const lines = output
-		.split(/\r?\n/)
-		.filter((line) => !/^(chip: |qemu-|\s*$)|^ at .*\b(emulated|hardware)\//.test(line));
+	const fromError = output.slice(Math.max(0, output.search(/^(engine:|uncaught|nobody has caught)/m)));
+	const lines = fromError.split(/\r?\n/).filter((line) => !OF_STAND_INS.test(line));
 	const last = lines.slice(-LINES_SHOWN).join("\n  ");
 	if (/^engine: not enough memory/m.test(output))
 		return new Refusal(
@@ -89,6 +95,33 @@ function failureOf(output: string, isTimedOut: boolean): Refusal {
 	return new Refusal("CRASHED", `the program ${what} within ${seconds} s. Correct it. The board printed:\n  ${last}`);
 }
 
+/** @throws Refusal unless the run comes to its end */
+async function outputOf(elf: string, flash: string): Promise<string> {
+	// The result of `run` has only the end of a long output.
+	let output = "";
+	const options = { timeoutMs: SILENCE_MS, isForSilence: true, onOutput: (text: string) => (output += text) };
+	const { isTimedOut } = await run(CORTEX_M.emulator, boardParameters({ elf, flash, exitOnReset: true }), options);
+	if (!/^chip: end/m.test(output)) throw failureOf(output, isTimedOut);
+	return output;
+}
+
+/** A build refuses such pools too. @throws Refusal BAD_MANIFEST */
+function checkPools({ chunk, heap }: Creation, chip: string): void {
+	try {
+		checkMemory({
+			...BOARD_MEMORY,
+			slots: heap.initial,
+			chunkBytes: chunk.initial,
+			isLarge: !!chipOf(chip).hasMoreRam,
+		});
+	} catch (error) {
+		throw new Refusal(
+			"BAD_MANIFEST",
+			`an ${chip} has too little RAM, because ${(error as Error).message}. Choose profile A with its own pools, or a C6`,
+		);
+	}
+}
+
 /**
  * @param path of the project's manifest
  * @returns the figures, and all that the board has printed
@@ -97,8 +130,9 @@ function failureOf(output: string, isTimedOut: boolean): Refusal {
 export function measureMemory(path: string, options: MemoryOptions): Promise<Memory & { output: string }> {
 	const { journal, minutes, report = () => {} } = options;
 	return inFolder(async (folder) => {
-		const target = targetIn(dirname(path))?.target;
-		const kind = /profile-(\w+)\.js$/.exec(readManifest(path, target).modules.get("balsa") ?? "")?.[1];
+		const target = targetIn(dirname(path));
+		const { creation, modules } = readManifest(path, target?.target);
+		const kind = /profile-(\w+)\.js$/.exec(modules.get("balsa") ?? "")?.[1];
 		const isClient = kind === "client";
 		const profile = journal?.profile ?? (isClient ? "A" : kind?.toUpperCase());
 		if (profile === undefined)
@@ -106,16 +140,12 @@ export function measureMemory(path: string, options: MemoryOptions): Promise<Mem
 				"BAD_MANIFEST",
 				`${path} lacks the module balsa: include "./node_modules/balsa/manifest-application.json"`,
 			);
+		if (target !== undefined) checkPools(creation, target.chip);
 		const plan = { minutes, periods: minutes * PERIODS_PER_MINUTE, room: ROOM, ...adopted(isClient) };
 		const elf = await buildChipImage(path, plan, realpathSync(folder), report);
 		const flash = join(folder, "flash");
 		writeFlash(flash, journalOf(profile, journal?.hasKey ?? true));
-		const parameters = boardParameters({ elf, flash, exitOnReset: true });
-		const { isTimedOut, output } = await run(CORTEX_M.emulator, parameters, {
-			timeoutMs: SILENCE_MS,
-			isForSilence: true,
-		});
-		if (!/^chip: end/m.test(output)) throw failureOf(output, isTimedOut);
+		const output = await outputOf(elf, flash);
 		return { ...memoryOf(output, minutes), output };
 	});
 }

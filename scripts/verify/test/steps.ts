@@ -62,6 +62,7 @@ const ON_RISCV = "processors/";
 /** They begin first, so that none of them runs alone at the end. */
 const LONGEST_WITH_BOARDS = [
 	"boards/install",
+	"boards/images",
 	"boards/application",
 	"boards/bounds",
 	"boards/aged",

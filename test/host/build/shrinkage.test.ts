@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { shrinkage } from "../../../host/build/chip/memory";
 
-/** @returns the verdict on a run of 40 minutes */
+/** @returns the verdict on a run of 45 minutes */
 const judged = (usedAt: (minute: number) => number): number =>
 	shrinkage(
-		Array.from({ length: 40 }, (_, minute) => 20_000 - usedAt(minute)),
+		Array.from({ length: 45 }, (_, minute) => 20_000 - usedAt(minute)),
 		60_000,
 	);
 
@@ -18,6 +18,11 @@ describe("the trend of a program's free memory", () => {
 			judged((minute) => 16 * minute + 1000 * (minute % 5)),
 			960,
 		);
+	});
+
+	it("shows a leak that is smaller than what the firmware frees after five minutes", () => {
+		const periods = Array.from({ length: 40 }, (_, at) => 20_000 - 4 * at + (at >= 20 ? 192 : 0));
+		assert.equal(shrinkage(periods), 960);
 	});
 
 	it("is steady for a buffer that has filled, for a single step, and for a batch", () => {

@@ -1,0 +1,93 @@
+/** The files that `balsa esp32 build` hands to the SDK, run in XS by `balsa esp32 memory` of the installed package. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Memory, measureMemory } from "../../host/build/chip/memory";
+import { BUILD, ROOT, VERSION } from "../../host/paths";
+import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "../../scripts/build/package/projects";
+
+/** By project: the pin that its program switches on. */
+const PINS = { "new-javascript": 4, "new-typescript": 4, chargers: 4, door: 4, greenhouse: 5 };
+/** By example whose work the command does not show: what its board prints. Those with only the library need a journal. */
+const PRINTS = {
+	sensor: { line: /^chip: writes 1/m },
+	moddable: { line: /^trace: .*: leads/m, journal: { profile: "M", hasKey: true } },
+	"moddable/led": { line: /^chip: pin 2/m, journal: { profile: "A", hasKey: false } },
+};
+
+describe("the image for a chip", () => {
+	let folder = "";
+	before(() => {
+		folder = mkdtempSync(join(tmpdir(), "balsa-images-"));
+		installPackage(folder);
+		addTools(folder);
+		// The cache begins with the checkout's sources and objects: a first build takes a minute.
+		mkdirSync(join(folder, "cache/balsa", VERSION), { recursive: true });
+		mkdirSync(join(BUILD, "objects"), { recursive: true });
+		for (const name of ["vendor", "objects"])
+			symlinkSync(join(BUILD, name), join(folder, "cache/balsa", VERSION, name));
+	});
+	afterEach(() => rmSync(join(folder, "projects"), { recursive: true, force: true }));
+	after(() => rmSync(folder, { recursive: true, force: true }));
+
+	function memory(cwd: string, ...options: string[]) {
+		const env = { ...process.env, XDG_CACHE_HOME: join(folder, "cache") };
+		return spawnSync(BALSA, ["esp32", "memory", "--minutes", "1", ...options], { cwd, env, encoding: "utf8" });
+	}
+
+	/** @returns a project with the pump, whose `main` begins with these statements */
+	function pumpWith(statements: string): string {
+		const project = writeProject(folder, "pump");
+		const main = readFileSync(join(project, "main.js"), "utf8").replace("main() {", `main() { ${statements}`);
+		writeFileSync(join(project, "main.js"), `${main}import Clock from "timer";`);
+		return project;
+	}
+
+	it("is run here for each project", () =>
+		assert.deepEqual(["pump", ...Object.keys({ ...PINS, ...PRINTS })].sort(), [...PROJECTS].sort()));
+
+	for (const [name, pin] of Object.entries(PINS))
+		it(`of ${name} switches its output on, and keeps its memory`, () => {
+			const { status, stderr, stdout } = memory(writeProject(folder, name), "--json");
+			assert.equal(status, 0, stderr);
+			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);
+			assert.deepEqual([outputs, shrinksBytesPerHour], [[pin], 0]);
+			assert.ok(freeBytes > 8192 && freeBytes < 32_768, stdout);
+		});
+
+	for (const [name, { line, ...options }] of Object.entries(PRINTS))
+		it(`of ${name} does its work`, async () => {
+			const { output } = await measureMemory(join(ROOT, "examples", name, "manifest.json"), { minutes: 1, ...options });
+			assert.match(output, line);
+		});
+
+	it("of a pump that leaks runs, and gets a warning with the rate", () => {
+		const { status, stderr, stdout } = memory(pumpWith("let last; Clock.repeat(() => (last = { last }), 5000);"));
+		assert.match(`${status} ${stderr}`, /^0 .*MEMORY_SHRINKS/s);
+		assert.match(stdout, /pin 4 went on/);
+		// An object with one property takes two slots.
+		assert.match(stdout, new RegExp(`shrinks by ${(2 * 16 * 3600) / 5} bytes an hour`));
+	});
+
+	it("of a pump with a day of readings does not fit", () => {
+		const { status, stderr } = memory(pumpWith("new Float32Array(86_400);"));
+		assert.match(`${status} ${stderr}`, /^1 .*OUT_OF_MEMORY: .*main\.js:\d/s);
+	});
+
+	it("of a pump whose main has failed gets no figure, although the board goes on", () => {
+		const { status, stderr } = memory(pumpWith("return new Cluster().ready().then(() => sensor.read());"));
+		assert.match(`${status} ${stderr}`, /^1 .*CRASHED: .*ReferenceError: .*sensor/s);
+	});
+
+	it("is refused if its pools are larger than its chip's RAM", () => {
+		const project = writeProject(folder, "pump");
+		const manifest = {
+			include: "./node_modules/balsa/manifest-application-m.json",
+			balsa: { target: "esp32/esp32c3" },
+		};
+		writeFileSync(join(project, "manifest.json"), JSON.stringify(manifest));
+		assert.match(memory(project).stderr, /BAD_MANIFEST: an esp32c3 has too little RAM/);
+	});
+});
