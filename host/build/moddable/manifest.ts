@@ -49,7 +49,7 @@ export const isBalsas = (path: string): boolean =>
 
 /** @param makefile what mcconfig has written for a manifest */
 export function contentsOf(makefile: string, sdk: string): Contents {
-	const isSdks = (path: string) => /^(build|modules)\//.test(relative(realpathSync(sdk), path));
+	const isSdks = (path: string) => /^(build|modules|typings)\//.test(relative(realpathSync(sdk), path));
 	const modules = Array.from(makefile.matchAll(RULE), ([, name, typed, plain]) => [name, plain ?? `${typed}.ts`])
 		.filter(([, path]) => existsSync(path))
 		.map(([name, path]) => [name, realpathSync(path)] as const)
