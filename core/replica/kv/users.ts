@@ -25,7 +25,7 @@ export const PREFIX_LENGTH_AT = SALT_AT + SALT_BYTES;
 export const PREFIX_AT = PREFIX_LENGTH_AT + 1;
 
 /**
- * Checks that a value is a complete record. An administrator must have no prefix, because she could change it herself.
+ * Checks that a value is a complete record. An administrator must have no prefix, because an administrator could change it.
  */
 export function isSoundRecord(bytes: Uint8Array, offset: number, length: number): boolean {
 	const prefixLength = bytes[offset + PREFIX_LENGTH_AT];

@@ -12,7 +12,7 @@ import { ROOT } from "../../../host/paths";
 import { must } from "../../../host/system/process";
 import { type Cache, CHIP_MODELS, LINE_BYTES, millisecondsOf } from "./model";
 
-/** What she flashes: the image of `npm run build:esp32` and `balsa esp32 build`, or that of a plain `mcconfig`. */
+/** What a user flashes: the image of `npm run build:esp32` and `balsa esp32 build`, or that of a plain `mcconfig`. */
 export const IMAGES = Object.freeze({
 	default: { isInterpreted: false },
 	mcconfig: { isInterpreted: true },
