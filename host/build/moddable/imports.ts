@@ -7,7 +7,7 @@ import { type Node, traverseFast } from "@babel/types";
 /** XS binds a function or a class to C with `@ "symbol"`, which no other parser reads. */
 const NATIVE = /(\)|\bclass\b[\w\s$.]*?)\s*@\s*"(\w+)"/g;
 
-export interface Import {
+interface Import {
 	/** Of the imported module. */
 	readonly name: string;
 	/** The offsets of the specifier in the text, with its quotes. */
