@@ -114,6 +114,19 @@ class Site {
 		await this.#pass(2000, []);
 	}
 
+	/** Lets a board miss writes while it has no power, and then catch up over a slow link. */
+	async lateBoot(): Promise<void> {
+		const random = this.#random;
+		const [late, ...others] = random.shuffle([...this.boards.all]);
+		late.cutPower();
+		await this.#pass(random.between(3000, 15_000), others);
+		late.setLink({ delayMs: random.between(0, 200) });
+		late.powerOn();
+		await this.#pass(5000, []);
+		await this.boards.until(() => late.cluster.isReady);
+		await this.#pass(STEP_MS, []);
+	}
+
 	#sicken(board: Board): void {
 		const [[name, begin]] = this.#random.shuffle(Object.entries(SICKNESSES));
 		const habit = begin(board, this.#random);
@@ -172,6 +185,7 @@ export async function trySickBoards(seed: number, log?: (line: string) => void):
 	try {
 		await site.boards.until((boards) => boards.high(PIN).length === 1);
 		for (let episode = 0; episode < EPISODES; episode++) await site.episode();
+		await site.lateBoot();
 	} catch (cause) {
 		throw new Error([`seed ${seed}: ${(cause as Error).message}`, ...site.story].join("\n  "), { cause });
 	}
