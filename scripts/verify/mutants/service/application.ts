@@ -180,8 +180,8 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Claim.acquire",
-				find: "draft.expect(item.key, TARGET_MOD_REVISION, item.modRevision)",
-				replace: "draft",
+				find: "draft.expect(item.key, TARGET_MOD_REVISION, item.modRevision);",
+				replace: "",
 			},
 		],
 	},
