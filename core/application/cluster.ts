@@ -22,6 +22,7 @@ import {
 	textOf,
 	valueAs,
 	valueFrom,
+	withoutIndex,
 } from "./data";
 import { CLOSED, ClusterError, isPassing } from "./errors";
 import { Expiry, TTL_SECONDS_MAX } from "./expiry";
@@ -52,11 +53,6 @@ export interface PutOptions extends CallOptions {
 function wantsBytes(options: { readonly bytes?: boolean }): boolean {
 	checkOptions(options, { bytes: "boolean" });
 	return options.bytes === true;
-}
-
-/** A bound method that is passed to `Array.map` gets an index as its second argument. */
-function laxly(options: CallOptions): CallOptions {
-	return typeof options === "number" ? {} : options;
 }
 
 function subjectOf(verb: string, key: Uint8Array): string {
@@ -291,7 +287,7 @@ export class Cluster {
 		const name = this.#key(key, "delete");
 		return this.#change([name], {
 			subject: subjectOf("deletion", name),
-			timeoutMs: checkCall(laxly(options)),
+			timeoutMs: checkCall(withoutIndex(options)),
 			verb: (client, call) => client.delete(call, name, 0, name.length),
 			result: ({ reason }) => reason === DONE,
 		});
@@ -317,7 +313,7 @@ export class Cluster {
 		const { changed, program } = programOf(transaction, this.#runtime.host.limits);
 		return this.#change(changed, {
 			subject: "the transaction",
-			timeoutMs: checkCall(laxly(options)),
+			timeoutMs: checkCall(withoutIndex(options)),
 			verb: (client, call) => client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
 			result: ({ holds }) => holds,
 		});
@@ -376,7 +372,7 @@ export class Cluster {
 		const bytes = bytesFrom(command, "the command");
 		return promise(this.#runtime, {
 			subject: "the command",
-			timeoutMs: checkCall(laxly(options)),
+			timeoutMs: checkCall(withoutIndex(options)),
 			verb: (client, call) => propose(client, call, bytes, 0, bytes.length),
 			result: ({ revision }) => revision,
 		});
@@ -400,7 +396,7 @@ export class Cluster {
 		const bytes = bytesFrom(question, "the question");
 		return promise(this.#runtime, {
 			subject: "the query",
-			timeoutMs: checkCall(laxly(options)),
+			timeoutMs: checkCall(withoutIndex(options)),
 			verb: (client, call) => client.get(call, bytes, 0, bytes.length),
 			result: ({ answer, answerLength, answerOffset }) => answer.slice(answerOffset, answerOffset + answerLength),
 		});

@@ -85,6 +85,11 @@ export function checkCall(options: CallOptions, types: Readonly<Record<string, s
 	return timeoutFrom(options);
 }
 
+/** For a second argument. A method that is passed to `Array.map` gets an index there. */
+export function withoutIndex(options: CallOptions): CallOptions {
+	return typeof options === "number" ? {} : options;
+}
+
 export function timeoutFrom({ timeoutMs }: CallOptions): number | undefined {
 	if (timeoutMs === undefined) return undefined;
 	if (timeoutMs > 0 && timeoutMs <= TIMEOUT_MS_MAX) return Math.ceil(timeoutMs);

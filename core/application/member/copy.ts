@@ -61,7 +61,9 @@ export class Copy implements View {
 
 	/** The revision of the log that this boot has found; 0 until the node has applied that log. */
 	get bootRevision(): number {
-		return this.host.node?.member?.applier.bootRevision ?? 0;
+		const member = this.host.node?.member;
+		if (!member) return 0;
+		return member.raft.appliedIndex === member.applier.bootIndex ? this.applied : member.applier.bootRevision;
 	}
 
 	/** Asks the leader for its revision, if the copy still waits for that. */

@@ -1,4 +1,4 @@
-/** What a queue needs from a member's answer to METRICS (core/wire/records.ts): its clock, and the room in its store. */
+/** What the recipes need from a member's answer to METRICS (core/wire/records.ts): its clock, and the room in its store. */
 import { readIntegers } from "../../bytes";
 import type { Call } from "../../client/call";
 import { type Limits, limitsFingerprint, PROFILE_A, PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../limits";
@@ -19,6 +19,8 @@ export interface Report {
 	readonly uptimeMs: number;
 	/** When the question was sent, by the asker's clock. The member has read its own clock later. */
 	readonly sentMs: number;
+	/** How many keys the store can hold, as far as the asker knows. */
+	readonly keys: number;
 	/** These three are Infinity if the cluster has limits of its own, which a client cannot know. */
 	readonly freeKeys: number;
 	readonly freeBytes: number;
@@ -48,6 +50,7 @@ export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, o
 		clock: [cluster, status[STATUS_ID], status[STATUS_INCARNATION], status[STATUS_BOOT_EPOCH]].join("."),
 		uptimeMs: status[STATUS_UPTIME_MS],
 		sentMs,
+		keys: (limits ?? own).keys,
 		freeKeys: limits ? limits.keys - status[STATUS_KEYS] : Infinity,
 		freeBytes: limits ? capacityBytes(limits) - status[STATUS_LIVE_BYTES] : Infinity,
 		keyBytes: limits?.keyBytes ?? Infinity,

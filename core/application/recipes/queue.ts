@@ -18,6 +18,7 @@ import {
 	keyFrom,
 	type ReadOptions,
 	valueFrom,
+	withoutIndex,
 } from "../data";
 import { TTL_SECONDS_MAX } from "../expiry";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
@@ -145,10 +146,10 @@ export class Queue {
 	 * });
 	 */
 	async push(value: Data, options: CallOptions & { readonly ttlSeconds?: number } = {}): Promise<void> {
-		const { clocks, name, prefix, receipts } = this.#taker;
-		const { runtime } = receipts;
+		const { name, prefix, receipts } = this.#taker;
+		const { clocks, runtime } = receipts;
 		const bytes = valueFrom(value, runtime.host.limits);
-		checkCall(options, { ttlSeconds: "number" });
+		checkCall(withoutIndex(options), { ttlSeconds: "number" });
 		const { ttlSeconds } = options;
 		if (ttlSeconds !== undefined) checkRange(ttlSeconds, "ttlSeconds", 1, TTL_SECONDS_MAX);
 		const endMs = runtime.nowMs + 1000 * (ttlSeconds ?? Infinity);
@@ -183,7 +184,8 @@ export class Queue {
 	 * @throws ClusterError NO_SPACE
 	 */
 	async #hasRoom(wait: Wait, fits: boolean): Promise<boolean> {
-		const { clocks, prefix } = this.#taker;
+		const { prefix, receipts } = this.#taker;
+		const { clocks } = receipts;
 		let count = 0;
 		let followsItem = false;
 		let expired = undefined as Entry | undefined;

@@ -25,18 +25,25 @@ import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
 import { ignoring, type Wait } from "../waiting";
+import { Clocks } from "./clocks";
 import { TICKET, Tickets, ticketFor } from "./tickets";
 
 /** Begins the stamp of a writer that copes with the loss of its receipt. Other receipts are never swept. */
 const SWEEPABLE = "~";
 /** The upper bound of the random backoff after repeated conflicts. */
 const BACKOFF_MS = 250;
-/** How many receipts stay under one prefix: of members, of client boards, and of processes, whose ids are long. */
+/**
+ * The part of the store's keys that the receipts under one prefix may take: of members, of client boards, and of
+ * processes, whose ids are long. It is generous, because a writer that has ended looks like one that waits in doubt.
+ */
 const KINDS = Object.freeze([
-	Object.freeze({ pattern: "/\\d+$", most: 8 }),
-	Object.freeze({ pattern: "/c\\d{1,5}$", most: 32 }),
-	Object.freeze({ pattern: "/c\\d{6,}$", most: 8 }),
+	Object.freeze({ pattern: "/\\d+$", part: 0 }),
+	Object.freeze({ pattern: "/c\\d{1,5}$", part: 1 / 2 }),
+	Object.freeze({ pattern: "/c\\d{6,}$", part: 1 / 4 }),
 ]);
+/** The limits of that bound. The lower one applies while the store has no more free keys than that. */
+const RECEIPTS_MIN = 8;
+const RECEIPTS_MAX = 256;
 
 export interface Write<Result> {
 	/** The keys for which other writers may compete. */
@@ -56,6 +63,7 @@ function hasStamp(receipt: Entry | undefined, stamp: string): boolean {
 
 export class Receipts {
 	readonly runtime: Runtime;
+	readonly clocks = new Clocks();
 	readonly tickets = new Tickets();
 	/** The calls that have their turn or wait for it, in order. */
 	readonly line: Wait[] = [];
@@ -187,7 +195,9 @@ export class Receipts {
 		const kind = kindOf(this.key);
 		for (;;) {
 			const { count, oldest } = await this.survey(wait, (key) => kindOf(key) === kind);
-			if (!kind || !oldest || count < kind.most) return;
+			if (!kind || !oldest || count < RECEIPTS_MIN) return;
+			const { freeKeys, keys } = (await this.clocks.ask(wait, this.key)).report;
+			if (freeKeys > RECEIPTS_MIN && count < Math.min(kind.part * keys, RECEIPTS_MAX)) return;
 			const draft = new Draft(this.runtime.host.limits).expect(oldest.key, TARGET_MOD_REVISION, oldest.modRevision);
 			await this.tidy(wait, draft.remove(oldest.key));
 		}

@@ -16,7 +16,6 @@ import { Draft } from "../transaction";
 import type { Entry, View } from "../view";
 import type { Wait } from "../waiting";
 import { Claim, type Offer } from "./claim";
-import { Clocks } from "./clocks";
 import type { Receipts } from "./receipts";
 
 /** The backoff doubles. Its maximum is longer than the time after which a board forgets its crashes. */
@@ -41,7 +40,6 @@ export interface Terms {
 export type AnyClaim = Claim<string | Uint8Array>;
 
 export class Taker {
-	readonly clocks = new Clocks();
 	readonly receipts: Receipts;
 	readonly prefix: Uint8Array;
 	/** The delivery whose backoff runs. It outlasts a call, whose timeout may be shorter. */
@@ -108,7 +106,7 @@ export class Taker {
 	private oldest(view: View): Offer | Entry | undefined {
 		for (const entry of view.entries(this.prefix)) {
 			const key = isNote(entry) ? itemOf(entry) : entry.key;
-			if (key !== entry.key) this.clocks.meet(noteOf(entry.value), this.receipts.runtime, this.prefix);
+			if (key !== entry.key) this.receipts.clocks.meet(noteOf(entry.value), this.receipts.runtime, this.prefix);
 			if (!isItem(key, this.prefix) || view.find(keyOf(key, CLAIM))) continue;
 			if (key !== entry.key) return entry;
 			const note = view.get(keyOf(key, NOTE));
@@ -130,8 +128,8 @@ export class Taker {
 
 	/** @returns a claim if the program may have the item now */
 	private async claim(wait: Wait, offer: Offer, terms: Terms): Promise<AnyClaim | boolean> {
-		const { clocks, prefix, receipts } = this;
-		const { runtime } = wait;
+		const { prefix, receipts } = this;
+		const { clocks, runtime } = receipts;
 		const { item, note } = offer;
 		const isSpent = note.takes >= terms.tries;
 		const dueMs = this.dueMs(offer, terms);

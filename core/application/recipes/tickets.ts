@@ -66,7 +66,7 @@ export class Tickets {
 		const own = receipt && spellingOf(receipt.value).startsWith(TICKET) ? receipt.modRevision : Infinity;
 		let ahead = runtime.nowMs < this.wroteMs + RECENT_MS ? await this.find(wait, keys, own - 1) : [];
 		for (let endMs = runtime.nowMs + PATIENCE_MS; ahead.length > 0; this.gaveWayMs = runtime.nowMs) {
-			await wait.pause(POLL_MS);
+			await wait.pause(Math.min(POLL_MS * new Set(ahead).size, PATIENCE_MS / 2));
 			const last = Math.max(...ahead);
 			if (runtime.nowMs >= endMs) this.staleRevision = last;
 			const left = await this.find(wait, keys, last);

@@ -57,7 +57,7 @@ export class Applier {
 	private readonly requests: Requests;
 	protected readonly snapshots: SnapshotProgress;
 	/** The last entry of the log at the boot. */
-	private readonly bootIndex: number;
+	readonly bootIndex: number;
 	/** The revision after that entry, once the next one is applied. */
 	bootRevision = 0;
 	private readonly storage: Storage;

@@ -1,6 +1,7 @@
 /** Counters on a bad day: slow links, lost answers, and writers that end without a word. */
 import assert from "node:assert/strict";
 import * as recipes from "../../../core/application/recipes/all";
+import { PROFILE_A } from "../../../core/limits";
 import { ClientStation, elected, keysOf, losingAnswers, Plant } from "./plant";
 
 const { add, pulseCounter, Queue, update } = recipes;
@@ -69,8 +70,35 @@ describe("receipts", () => {
 			plant.clients.clear();
 		}
 		const left = keysOf(member, "receipt/");
-		assert.deepEqual([left.length, left.at(-1), member.member.store.leases.count], [9, "receipt/c4294967297", 0]);
+		assert.deepEqual([left.length, left.at(-1), member.member.store.leases.count], [35, "receipt/c4294967297", 0]);
 	});
+
+	it("of ended processes leave room in a store that is nearly full", async () => {
+		const plant = new Plant(1, { hasKey: true, limits: { ...PROFILE_A, keys: 80 } });
+		const [member] = await plant.elect();
+		for (let key = 0; key < 60; key++) await plant.wait(member.cluster.put(`setting/${key}`, ""));
+		for (let run = 1; run <= 25; run++) await plant.wait(add(new ClientStation(plant, 1_000_000 + run).cluster, "n"));
+		assert.equal(keysOf(member, "").length, 72);
+	});
+
+	for (const [count, kind, firstId] of [
+		[20, "processes", 1_000_000],
+		[40, "client boards", 101],
+	] as const)
+		it(`of ${count} ${kind} that add at once all stay, through a long outage and an election`, async () => {
+			const plant = new Plant(3, { hasKey: true });
+			const [leader] = await plant.elect();
+			const clients = Array.from({ length: count }, (_, at) => new ClientStation(plant, firstId + at));
+			const sums: unknown[] = [];
+			const note = (outcome: unknown) => sums.push(outcome);
+			for (const { cluster } of [...clients, ...clients]) add(cluster, "n").then(note, note);
+			await plant.until(() => sums.length >= count / 2, 60_000);
+			plant.passes = () => false;
+			await plant.advance(15_000);
+			plant.isolate(leader);
+			await plant.until(() => sums.length === 2 * count, 120_000);
+			assert.deepEqual(new Set(sums), new Set(sums.map((_, at) => at + 1)));
+		});
 
 	for (const isFirst of [true, false])
 		it(`leave the outcome unknown if one is deleted during a ${isFirst ? "first" : "later"} call in doubt`, async () => {

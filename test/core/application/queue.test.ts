@@ -139,7 +139,7 @@ describe("push and finish", () => {
 		const plant = new Plant(1, { limits: { ...PROFILE_A, keys: 4 } });
 		const [{ cluster }] = await plant.elect();
 		const queue = new Queue(cluster, "q");
-		await plant.wait(Promise.all([queue.push("a"), queue.push("b")]));
+		await plant.wait(Promise.all(["a", "b"].map(queue.push as (value: string) => unknown, queue)));
 		await plant.wait(cluster.put("n", "0"));
 		queue.work((item) => (item.value === "a" ? assert.fail() : item.finish({ add: { n: 1 } })));
 		await plant.until(() => cluster.get("n") === "1");
