@@ -62,8 +62,12 @@ function observedJob(observer: Observer, name: string, options: Partial<LeadOpti
 export function observedRecipes(real: typeof recipes, observer: Observer): typeof recipes {
 	return {
 		...real,
-		// A full queue refuses an item without a write.
 		Queue: class extends real.Queue {
+			override work(handle: never, ...rest: unknown[]) {
+				return super.work(watched(observer, "the worker of a queue", handle), ...(rest as []));
+			}
+
+			/** A full queue refuses an item without a write. */
 			override push(...given: Parameters<recipes.Queue["push"]>) {
 				return super.push(...given).catch((error) => {
 					if (error?.code === "NO_SPACE") observer.onWrite("push", error.code);

@@ -109,6 +109,13 @@ describe("tryFaults", () => {
 		assert.match(await warnings(code, { extraMs: 0 }), /a queue is full/);
 	});
 
+	it("fails for an exception in a worker, unless the test expects it", async () => {
+		const code = `import { Queue } from "balsa/recipes"; ${START} const queue = new Queue(cluster, "q");
+			queue.push("x"); queue.work(async (item) => item.finsih());`;
+		await assert.rejects(tried(code, { extraMs: 0 }), /the worker of a queue has thrown.*finsih/s);
+		await tried(code, { extraMs: 0, expectedErrors: /finsih/ });
+	});
+
 	it("looks into a program without changing what it does", async () => {
 		const code = `${PUMP} const fail = () => null.a, trap = new Proxy({}, { getPrototypeOf: fail, ownKeys: fail });
 			const loop = { get a() { fail(); } }; loop.loop = loop;
