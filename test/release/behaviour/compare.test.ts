@@ -39,9 +39,8 @@ function describeComparison(earlier: Release, later: Release | undefined): void 
 				.filter(([label, text]) => after.get(label) !== text && after.get(label) !== explained.get(label))
 				.map(([label, text]) => `${label}\n  was: ${text}\n  is:  ${after.get(label)}`);
 			if (lines.length > 0) assert.fail(`${ADVICE}.\n${lines.join("\n")}`);
-			if (later !== undefined)
-				for (const label of explained.keys())
-					assert.notEqual(after.get(label), before.get(label), `"${label}" is listed, and does not differ`);
+			for (const label of explained.keys())
+				assert.notEqual(after.get(label), before.get(label), `"${label}" is listed, and does not differ`);
 		});
 }
 

@@ -58,6 +58,10 @@ const CORRECTED: readonly Group[] = [
 		why: "`connect()` refused ephemeral keys. Today's test of that title checks the rest.",
 		tests: [["0.3.0", "throws for a refusal, for wrong arguments, and after `close`"]],
 	},
+	{
+		why: "After ten other warnings, batch did not name a line that deletes nothing.",
+		tests: [["0.3.0", "are stored by a batch with doubtful words"]],
+	},
 ];
 
 const INTERNAL: readonly Group[] = [

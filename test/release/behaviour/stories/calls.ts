@@ -130,6 +130,19 @@ export const CALLS: Stories = {
 		},
 	},
 
+	"methods as callbacks of map, which also passes an index": {
+		since: "0.3.0",
+		async tell(site) {
+			const each = (self: object, name: string, first: unknown) =>
+				Promise.all([first].map(Reflect.get(self, name), self));
+			await site.call(1, {
+				delete: ({ cluster }) => each(cluster, "delete", "a"),
+				transaction: ({ cluster }) => each(cluster, "transaction", { put: { a: "1" } }),
+				push: ({ cluster, Queue }) => each(new Queue(cluster, "jobs"), "push", "a"),
+			});
+		},
+	},
+
 	"close during calls": {
 		since: "0.3.0",
 		async tell(site) {

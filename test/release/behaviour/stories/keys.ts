@@ -102,6 +102,18 @@ export const KEYS: Stories = {
 		},
 	},
 
+	"an ephemeral put at a boot without a network": {
+		since: "0.3.0",
+		async tell(site) {
+			await site.run(1, put("state", "offline"));
+			site.mains.set(1, put("state", "online", EPHEMERAL));
+			site.board(1).powerOn();
+			await site.cutOff(1);
+			site.boards.heal();
+			await site.settle("afterwards");
+		},
+	},
+
 	"last known values": {
 		since: "0.3.0",
 		async tell(site) {

@@ -1,5 +1,6 @@
 /** A Node.js script that uses `connect()`, with a real member on loopback. It waits for events, and never for a time. */
 import { join } from "node:path";
+import type * as Client from "../../../../host/exports/client";
 import type { RemoteCluster } from "../../../../host/exports/client";
 import { CLUSTER_ID, HostCluster } from "../../../host/cli/host-cluster";
 import { rootOf } from "../../builds";
@@ -9,7 +10,7 @@ import { fill, type Kit, type Notes, outcomeOf } from "../site";
 import { AT_THE_LIMITS, OF_CLUSTER, OF_RECIPES, PAIRS } from "./calls";
 
 export type Script = ReturnType<typeof script>;
-type RemoteKit = Omit<Kit, "cluster"> & { readonly cluster: RemoteCluster };
+type RemoteKit = Omit<Kit, "cluster"> & { readonly cluster: RemoteCluster; readonly client: typeof Client };
 type Calls = Readonly<Record<string, (kit: RemoteKit, other: RemoteCluster) => unknown>>;
 
 /** With `connect()` of 0.3.0 these calls only threw, so no script relies on them. */
@@ -41,17 +42,22 @@ const OVER_TIME: Calls = {
 		await Promise.all(Array.from({ length: 200 }, (_, at) => cluster.put("mode", `${at}`)));
 		return cluster.list("mode", { bytes: true });
 	},
+	"the client's own queue with the longest name": async ({ client, cluster }) => {
+		const queue = new client.Queue(cluster.driver, "q".repeat(115));
+		await queue.push("a");
+		return String(await queue.take());
+	},
 	"close during a put": ({ cluster }) => Promise.all([cluster.put("last", "word"), cluster.close()]),
 };
 
 function script(calls: Calls, begin: Calls[string] = () => {}) {
 	const observe = async (release: Release | undefined): Promise<Notes> => {
 		const load = (name: string) => import(join(rootOf(release), `host/exports/${name}.ts`));
-		const [{ connect }, recipes] = [await load("client"), await load("application-recipes")];
+		const [client, recipes] = [await load("client"), await load("application-recipes")];
 		const members = await HostCluster.start(1);
 		const options = { members: members.address(1), clusterId: CLUSTER_ID, timeoutMs: 60_000, warn() {} };
-		const [cluster, other]: RemoteCluster[] = [await connect(options), await connect(options)];
-		const [own, notes] = [{ ...recipes, cluster }, new Map()];
+		const [cluster, other]: RemoteCluster[] = [await client.connect(options), await client.connect(options)];
+		const [own, notes] = [{ ...recipes, client, cluster }, new Map()];
 		try {
 			await other.transaction({ put: PAIRS });
 			await begin(own, other);
