@@ -32,6 +32,12 @@ export class ApplicationOutput {
 		this.#say = say;
 	}
 
+	/** As `pins`, but 1 means that the load is on, also where it is active low. */
+	get loads(): PinLevels {
+		const entries = Object.entries(this.pins);
+		return Object.fromEntries(entries.map(([pin, level]) => [pin, this.#restLevels[pin] ? 1 - level : level]));
+	}
+
 	hear(line: string): void {
 		const rest = REST.exec(line);
 		if (rest !== null) this.#restLevels[rest[1]] = Number(rest[2]);

@@ -151,7 +151,7 @@ function tapped(cluster: Controlled, after: number): TapReply {
 	const { members } = cluster.state();
 	const links = members.flatMap((from) => members.map((to) => [from.id, to.id] as const));
 	const cuts = links.filter(([from, to]) => from !== to && cluster.ethernet.faults(from, to).cut);
-	const pins = Object.fromEntries(members.map(({ id }) => [id, cluster.member(id).output.pins]));
+	const pins = Object.fromEntries(members.map(({ id }) => [id, cluster.member(id).output.loads]));
 	const hasApplication = members.some(({ id }) => cluster.member(id).output.hasStarted);
 	return { ...cluster.tap.since(after), members, cuts, pins, hasApplication };
 }

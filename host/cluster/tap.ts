@@ -34,7 +34,7 @@ export interface TapReply extends Tapped {
 	readonly lines: readonly (Tapped & { readonly id: number; readonly text: string })[];
 	readonly members: readonly MemberRecord[];
 	readonly cuts: readonly (readonly [from: number, to: number])[];
-	/** By id. */
+	/** By id: `ApplicationOutput.loads`. */
 	readonly pins: Readonly<Record<number, PinLevels>>;
 	readonly hasApplication: boolean;
 }

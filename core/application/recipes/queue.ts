@@ -29,7 +29,7 @@ import { OUTLASTING, Wait, type WaitOptions } from "../waiting";
 import type { Item } from "./claim";
 import { expiringNote } from "./clocks";
 import { Receipts } from "./receipts";
-import { Taker } from "./taker";
+import { EXPIRED, Taker } from "./taker";
 import { Worker } from "./worker";
 
 /** Bytes that the key of a claim has after the name of its queue. */
@@ -197,7 +197,7 @@ export class Queue {
 		});
 		if (fits && count < this.#capacity) return true;
 		if (!expired) throw wait.error(NO_SPACE);
-		await this.#taker.drop(wait, expired);
+		await this.#taker.drop(wait, expired, EXPIRED);
 		return false;
 	}
 

@@ -25,6 +25,7 @@ const BACKOFF_MS_MAX = 320_000;
 const PAUSE_MS = 500;
 /** The pause after the store had no room for a claim. It is longer, because each such refusal wears the flash. */
 const FULL_PAUSE_MS = 10_000;
+export const EXPIRED = "has expired";
 
 export interface Terms {
 	readonly lease: Lease;
@@ -62,7 +63,7 @@ export class Taker {
 			for (let hasWarned = false; ; ) {
 				const found = await this.next(wait, view, terms);
 				try {
-					const claim = "item" in found ? await this.claim(wait, found, terms) : await this.drop(wait, found, 0);
+					const claim = "item" in found ? await this.claim(wait, found, terms) : await this.drop(wait, found);
 					if (claim instanceof Claim) return claim;
 					// The view must show what has happened to the item.
 					const revision = await wait.revision(this.prefix);
@@ -136,7 +137,11 @@ export class Taker {
 		if (note.clock !== "") {
 			await clocks.ask(wait, prefix);
 			if (isSpent || clocks.hasExpired(note, Math.max(runtime.nowMs, dueMs)))
-				return this.drop(wait, { key: keyOf(item.key, NOTE), modRevision: offer.noteRevision });
+				return this.drop(
+					wait,
+					{ key: keyOf(item.key, NOTE), modRevision: offer.noteRevision },
+					isSpent ? "has failed its last try, and is removed" : EXPIRED,
+				);
 		}
 		const claim = new Claim(receipts, offer, valueAs(item.value, terms.asBytes), terms.lease, terms.closings);
 		let isOwn = false;
@@ -164,15 +169,15 @@ export class Taker {
 
 	/**
 	 * Removes a note and its item, unless a board has taken the item meanwhile.
-	 * @param itemRevision 0 if the item must be missing
+	 * @param why is printed after the key. Without it, the item must be missing already
 	 */
-	async drop(wait: Wait, note: Pick<Entry, "key" | "modRevision">, itemRevision?: 0): Promise<boolean> {
+	async drop(wait: Wait, note: Pick<Entry, "key" | "modRevision">, why?: string): Promise<boolean> {
 		const { host } = wait.runtime;
 		const key = itemOf(note);
 		const draft = new Draft(host.limits).expect(note.key, TARGET_MOD_REVISION, note.modRevision);
-		draft.expect(itemRevision === 0 ? key : keyOf(key, CLAIM), TARGET_MOD_REVISION, 0);
+		draft.expect(why ? keyOf(key, CLAIM) : key, TARGET_MOD_REVISION, 0);
 		const isDropped = await this.receipts.tidy(wait, draft.remove(key).remove(note.key));
-		if (isDropped && itemRevision !== 0) host.print(`the item ${textOf(key)} has expired`);
+		if (isDropped && why) host.print(`the item ${textOf(key)} ${why}`);
 		return isDropped;
 	}
 }

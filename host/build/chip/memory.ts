@@ -22,9 +22,11 @@ const PERIODS_PER_MINUTE = 4;
 const PERIOD_MS = 60_000 / PERIODS_PER_MINUTE;
 /** The emulator takes less than a second for a period. */
 const SILENCE_MS = 120_000;
+/** The pools of profile F, which fit those chips. */
+const LARGER_POOLS = '"creation": { "heap": { "initial": 6400 }, "chunk": { "initial": 110592 } }';
 const LINES_SHOWN = 40;
 /** Lines and stack frames that a chip would not print. */
-const OF_STAND_INS = /^(chip: |qemu-|\s*$| +at (runJobs|.*\b(emulated|hardware)\/))/;
+const OF_STAND_INS = /^(chip: |qemu-|the radio starts|\s*$| +at (runJobs|.*\b(emulated|hardware)\/))/;
 
 interface MemoryOptions {
 	/** Of simulated time. */
@@ -89,7 +91,7 @@ function failureOf(output: string, isTimedOut: boolean): Refusal {
 	if (/^engine: not enough memory/m.test(output))
 		return new Refusal(
 			"OUT_OF_MEMORY",
-			`the program does not fit its chip, whose memory ran out within ${seconds} s. Keep less data, or enlarge the pools (docs/esp32.md). The board printed:\n  ${last}`,
+			`the program does not fit its chip, whose memory ran out within ${seconds} s. Keep less data and fewer waiting calls. A C6 or S3 also has room for larger pools: for profile A, add ${LARGER_POOLS} to manifest.json. The board printed:\n  ${last}`,
 		);
 	const what = isTimedOut ? "hung" : "failed";
 	return new Refusal("CRASHED", `the program ${what} within ${seconds} s. Correct it. The board printed:\n  ${last}`);

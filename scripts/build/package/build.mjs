@@ -5,6 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { beside, FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
 import { loadCommand } from "../../../host/cli/bundle.mjs";
@@ -38,6 +39,14 @@ const findApart = {
 	name: "find",
 	setup: (builder) => builder.onResolve({ filter: /^\.\/find$/ }, () => ({ path: "./find.js", external: true })),
 };
+// `balsa/testing` contains its libraries, so that it needs only esbuild.
+const ofTesting = {
+	name: "testing",
+	setup: (builder) =>
+		builder.onResolve({ filter: /^@(noble\/|babel\/parser$)/ }, ({ path }) => ({
+			path: fileURLToPath(import.meta.resolve(path)),
+		})),
+};
 // The entries share their modules, so a class is the same from each of them.
 const { outputFiles } = await build({
 	...FOR_NODE,
@@ -50,7 +59,7 @@ const { outputFiles } = await build({
 	splitting: true,
 	packages: "external",
 	write: false,
-	plugins: [findApart],
+	plugins: [findApart, ofTesting],
 });
 for (const { path, text } of outputFiles) writeFileSync(path, withConstants(text));
 await loadCommand();

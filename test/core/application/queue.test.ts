@@ -169,6 +169,14 @@ describe("an item with a time to live", () => {
 		assert.equal((await plant.wait(waiting)).deliveries, 2);
 	});
 
+	it("is not called expired when its work has failed", async () => {
+		const { leader, plant, queues } = await filled("", 1);
+		await plant.wait(queues[0].push("a", { ttlSeconds: 60 }));
+		queues[0].work(() => assert.fail(), { tries: 1 });
+		await plant.until(() => leader.lines.some((line) => line.endsWith("has failed its last try, and is removed")));
+		assert.deepEqual(keysOf(leader, "q/"), []);
+	});
+
 	it("is not delivered if it expires while its claim is under way", async () => {
 		const { plant, queues, second } = await filled("");
 		await plant.wait(Promise.all([queues[0].push("a", { ttlSeconds: 2 }), queues[0].push("b")]));

@@ -45,3 +45,13 @@ describe("the console of a board with an application", () => {
 		assert.throws(() => crashes.check(5), /PROGRAM_CRASHES: .*Error: dry\n {2}at main \(\.\/main\.js:2\)\nCorrect/s);
 	});
 });
+
+describe("an output that is active low", () => {
+	it("counts as on while its pin is low, and as off without power", () => {
+		const output = new ApplicationOutput(() => {});
+		for (const line of ["pin 4 rests at 1", "pin 4 is 0"]) output.hear(line);
+		assert.deepEqual([output.pins, output.loads], [{ 4: 0 }, { 4: 1 }]);
+		output.reset();
+		assert.deepEqual([output.pins, output.loads], [{ 4: 1 }, { 4: 0 }]);
+	});
+});
