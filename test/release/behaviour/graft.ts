@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { BUILD, ROOT } from "../../../host/paths";
+import { BUILD, ROOT, VERSION } from "../../../host/paths";
 import { checkOut } from "../builds";
 import { LAST_RELEASE, type Release } from "../released";
 
@@ -62,6 +62,9 @@ export function graft(release: Release): string {
 	}
 	link(join(ROOT, "node_modules"), join(root, "node_modules"));
 	for (const programs of ["etcd", "etcd3gw", "mosquitto"]) link(join(BUILD, programs), join(root, "build", programs));
+	// Tests expect the version of their own package.json in what the command writes.
+	const manifest = join(root, "package.json");
+	writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/(?<="version": ")[^"]*/, VERSION));
 	// The examples import the package by its name.
 	const entries = join(ROOT, "host/exports");
 	const paths = {

@@ -62,6 +62,17 @@ const CORRECTED: readonly Group[] = [
 		why: "After ten other warnings, batch did not name a line that deletes nothing.",
 		tests: [["0.3.0", "are stored by a batch with doubtful words"]],
 	},
+	{
+		why: "The bridge took any key that is spelled like a waiter for one, although the lease that it spells did not exist.",
+		tests: [
+			["0.3.0", "says why it refuses a command, and changes nothing"],
+			["0.3.0", "names the holder of a job, which is the oldest candidate"],
+		],
+	},
+	{
+		why: "The template let Home Assistant keep an old state when a key got a value that its entity does not allow.",
+		tests: [["0.3.0", "announces the boards, the job and the declared keys"]],
+	},
 ];
 
 const INTERNAL: readonly Group[] = [
@@ -87,8 +98,8 @@ const INTERNAL: readonly Group[] = [
 		tests: [["0.1.0", "test/core/client/transaction-builder.test.ts"]],
 	},
 	{
-		why: "It compares a text for people, which now also names jsconfig.json.",
-		tests: [["0.2.0", "keeps the files and the Balsa that a project has"]],
+		why: "It compares a text for people, and the example with which a new project begins.",
+		tests: [["0.2.0 0.3.0", "keeps the files and the Balsa that a project has"]],
 	},
 	{
 		why: "It knows the name of a temporary file.",
