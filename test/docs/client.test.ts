@@ -15,6 +15,9 @@ import { ROOT } from "./references";
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 
+/** examples.test.ts runs the examples of these calls on a board. */
+const ONLY_ON_BOARDS = /\.output\(|lastKnown\(/;
+
 function blocksOf(page: string): string[] {
 	return Array.from(readFileSync(join(ROOT, page), "utf8").matchAll(/^```js\n(.*?)^```/gms), ([, code]) => code);
 }
@@ -47,7 +50,7 @@ function run(code: string, members: HostCluster, options: client.ConnectOptions 
 		const lines: string[] = [];
 		const cluster = await client.connect({ ...options, warn: assert.fail });
 		const console = { log: (...words: unknown[]) => lines.push(words.join(" ")) };
-		const scope = { ...recipes, ...client, cluster, console, process: { once() {} } };
+		const scope = { ...client, ...recipes, cluster, console, process: { once() {} }, water() {} };
 		const body = localized(code, members).replace(/^import (\{.*\}) from "balsa\/(\w+)";/gm, "const $1 = modules.$2;");
 		const example = new AsyncFunction("modules", ...Object.keys(scope), `{${body}}`);
 		await example({ client, recipes }, ...Object.values(scope)).finally(() => cluster.close());
@@ -63,10 +66,10 @@ describe("the examples of connect", () => {
 		members = await HostCluster.start(1);
 		const pages = ["client", "recipes", "store"].flatMap((name) => blocksOf(`docs/${name}.md`));
 		const docstrings = ["host/connect/connect.ts", "platform/node/client/remote-cluster.ts"].flatMap(examplesOf);
-		assert.ok(docstrings.length >= 7);
+		assert.equal(docstrings.length, 5);
 		const lines: string[] = [];
 		for (const code of [...pages, ...docstrings])
-			if (!code.includes("keyFile")) lines.push(...(await run(code, members)));
+			if (!code.includes("keyFile") && !ONLY_ON_BOARDS.test(code)) lines.push(...(await run(code, members)));
 		assert.match(lines.join("\n"), /^auto\nsensors\/cellar is 12\.5\n.*written at revision \d+/s);
 		assert.doesNotMatch(lines.join("\n"), /nothing has changed|read the key/);
 	});

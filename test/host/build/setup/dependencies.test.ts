@@ -6,10 +6,11 @@ import { build } from "esbuild";
 import { ROOT } from "../../../../host/paths";
 
 const { dependencies, scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-/** What `balsa` and `balsa view` build when they start. */
+/** What `balsa`, `balsa new` and `balsa view` build when they start. */
 const OF_THE_COMMAND = [
 	"host/cli/main.ts",
 	"host/build/site.mjs",
+	"host/exports/testing.ts",
 	"host/site/view/main.tsx",
 	"host/site/view/worker.ts",
 ];
