@@ -36,6 +36,18 @@ export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise
 	return runtime.traced(runtime.begin(request).promise);
 }
 
+/**
+ * Turns an exception into a rejection, as `async` does. An async function that only returns a promise would hold two more
+ * promises for as long as the call waits.
+ */
+export function rejecting<Result>(begin: () => Promise<Result>): Promise<Result> {
+	try {
+		return begin();
+	} catch (error) {
+		return Promise.reject(error);
+	}
+}
+
 class Promised<Result> extends Request implements Activity {
 	isOver = false;
 	readonly promise: Promise<Result>;

@@ -2,7 +2,7 @@
 import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
 import { TransactionBuilder } from "../client/transaction-builder";
 import type { Limits } from "../limits";
-import { EQUAL, LESS, TARGET_CREATE_REVISION, TARGET_VALUE, TARGET_VERSION } from "../program";
+import { EQUAL, HEADER_INTEGERS, LESS, TARGET_CREATE_REVISION, TARGET_VALUE, TARGET_VERSION } from "../program";
 import { DONE } from "../reasons";
 import { Campaign, type Leadership } from "./campaign";
 import { checkOptions, type Data, keyFrom, valueFrom } from "./data";
@@ -30,18 +30,50 @@ function check(reason: number): void {
 	if (reason !== DONE) throw new ClusterError(reason, "the transaction");
 }
 
+/** A builder whose unfinished program can wait in one small array. */
+class Builder extends TransactionBuilder {
+	save(): Uint16Array {
+		const used = this.bytes.subarray(0, this.ends[HEADER_INTEGERS - 1]);
+		const saved = new Uint16Array(2 * HEADER_INTEGERS + used.length);
+		saved.set(this.counts);
+		saved.set(this.ends, HEADER_INTEGERS);
+		saved.set(used, 2 * HEADER_INTEGERS);
+		return saved;
+	}
+
+	restore(saved: Uint16Array): void {
+		this.counts.set(saved.subarray(0, HEADER_INTEGERS));
+		this.ends.set(saved.subarray(HEADER_INTEGERS, 2 * HEADER_INTEGERS));
+		this.bytes.set(saved.subarray(2 * HEADER_INTEGERS));
+	}
+}
+
 /**
  * A transaction under construction. The recipes pass a `Draft` to `Cluster.transaction`, because they need revisions
  * and leases, which a plain `Transaction` cannot express.
  */
 export class Draft implements Transaction {
 	declare readonly leading?: never;
-	readonly builder: TransactionBuilder;
 	/** The keys that it changes. */
 	readonly changed: Uint8Array[] = [];
+	private readonly limits: Limits;
+	private state: Builder | Uint16Array | undefined;
 
 	constructor(limits: Limits) {
-		this.builder = new TransactionBuilder(limits.commandBytes - COMMAND_OVERHEAD_BYTES);
+		this.limits = limits;
+	}
+
+	get builder(): TransactionBuilder {
+		if (this.state instanceof Builder) return this.state;
+		const builder = new Builder(this.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
+		if (this.state) builder.restore(this.state);
+		this.state = builder;
+		return builder;
+	}
+
+	/** Frees the builder until the next change. Call it before waiting, because a builder takes about 2 KB on a board. */
+	shrink(): void {
+		if (this.state instanceof Builder) this.state = this.state.save();
 	}
 
 	/**
@@ -96,7 +128,9 @@ export function draftOf(transaction: Transaction, limits: Limits): Draft {
 
 /** @returns the program, and the keys that it changes */
 export function programOf(transaction: Transaction, limits: Limits): { program: Uint8Array; changed: Uint8Array[] } {
-	const { builder, changed } = transaction instanceof Draft ? transaction : draftOf(transaction, limits);
+	const draft = transaction instanceof Draft ? transaction : draftOf(transaction, limits);
+	const { builder, changed } = draft;
+	draft.shrink();
 	builder.finish();
 	return { program: builder.bytes.slice(builder.offset, builder.offset + builder.length), changed };
 }

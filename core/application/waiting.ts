@@ -1,6 +1,9 @@
 /**
  * A call of the program that takes several steps, such as `add` or `take`. All its steps go through one `Wait`, so they
  * end together at the call's deadline, and the call's error says whether a write may have happened.
+ *
+ * On XS, each suspended async function and each `catch` of a promise holds dozens of a board's few free slots, so keep
+ * the chains of calls short. test/platform/qemu/call-memory.test.ts has the bounds.
  */
 import type { Call } from "../client/call";
 import type { Verb } from "../client/recipes/driver";
@@ -10,7 +13,7 @@ import { PAGE_PAIR, PageReader } from "../wire/page";
 import { type CallOptions, timeoutFrom } from "./data";
 import { CANCELLED, CLOSED, ClusterError, TIMEOUT } from "./errors";
 import { promise } from "./promised";
-import type { Runtime } from "./runtime";
+import type { Activity, Runtime } from "./runtime";
 import { type Entry, entryAt } from "./view";
 
 /** The pause before a call is repeated in an outage. */
@@ -76,25 +79,11 @@ export class Wait {
 	until(holds: () => boolean, withinMs = Infinity): Promise<void> {
 		const { runtime } = this;
 		const endMs = runtime.nowMs + withinMs;
-		return new Promise((resolve, reject) => {
-			const waiter = {
-				isOver: false,
-				close: () => this.reason === DONE || waiter.turn(0),
-				turn: (nowMs: number) => {
-					const { reason } = this;
-					if (reason !== DONE) reject(this.error(reason));
-					else if (nowMs >= endMs || holds()) resolve();
-					else return Math.min(endMs, this.endMs);
-					waiter.isOver = true;
-					return Infinity;
-				},
-			};
-			runtime.begin(waiter);
-		});
+		return new Promise((resolve, reject) => runtime.begin(new Waiter(this, holds, endMs, resolve, reject)));
 	}
 
 	pause(milliseconds: number): Promise<void> {
-		return this.until(() => false, milliseconds);
+		return this.until(never, milliseconds);
 	}
 
 	/** Repeats a request until the cluster has answered it. */
@@ -104,11 +93,19 @@ export class Wait {
 			try {
 				return await request();
 			} catch (error) {
-				// Closing also ends the requests of a wait that outlasts it.
-				if (!(error instanceof ClusterError && (error.isPassing || error.code === "CLOSED"))) throw error;
+				await this.recover(error);
 			}
-			await this.pause(PAUSE_MS);
 		}
+	}
+
+	/**
+	 * Pauses before a failed request is repeated.
+	 * @throws the error, unless its cause is temporary
+	 */
+	recover(error: unknown): Promise<void> {
+		// Closing also ends the requests of a wait that outlasts it.
+		if (!(error instanceof ClusterError && (error.isPassing || error.code === "CLOSED"))) throw error;
+		return this.pause(PAUSE_MS);
 	}
 
 	/** Makes a request that does no harm when it is repeated. */
@@ -137,13 +134,19 @@ export class Wait {
 
 	/**
 	 * Sets a key unless it has changed.
+	 * @param refusals further codes of errors for which it returns undefined
 	 * @returns undefined if it has changed, which an unanswered attempt of this call may have done
 	 */
-	replace(key: Uint8Array, old: Entry | undefined, value: Uint8Array): Promise<Entry | undefined> {
+	replace(
+		key: Uint8Array,
+		old: Entry | undefined,
+		value: Uint8Array,
+		...refusals: string[]
+	): Promise<Entry | undefined> {
 		return this.call(
 			(client, call) => client.compareAndPut(call, old?.modRevision ?? 0, key, 0, key.length, value, 0, value.length),
 			(call) => ({ ...entryOf(call, key), modRevision: call.revision, value }),
-		).catch(ignoring("CONFLICT"));
+		).catch(ignoring("CONFLICT", ...refusals));
 	}
 
 	/** Visits the keys with a prefix: in this board's copy if there is one, and else page by page at the leader. */
@@ -165,6 +168,41 @@ export class Wait {
 		};
 		while (await this.call((client, call) => client.range(call, 0, from, 0, from.length, to, 0, to.length), readPage));
 	}
+}
+
+class Waiter implements Activity {
+	isOver = false;
+	private readonly wait: Wait;
+	private readonly holds: () => boolean;
+	private readonly endMs: number;
+	private readonly resolve: () => void;
+	private readonly reject: (error: Error) => void;
+
+	constructor(wait: Wait, holds: () => boolean, endMs: number, resolve: () => void, reject: (error: Error) => void) {
+		this.wait = wait;
+		this.holds = holds;
+		this.endMs = endMs;
+		this.resolve = resolve;
+		this.reject = reject;
+	}
+
+	close(): void {
+		if (this.wait.reason !== DONE) this.turn(0);
+	}
+
+	turn(nowMs: number): number {
+		const { endMs, wait } = this;
+		const { reason } = wait;
+		if (reason !== DONE) this.reject(wait.error(reason));
+		else if (nowMs >= endMs || this.holds()) this.resolve();
+		else return Math.min(endMs, wait.endMs);
+		this.isOver = true;
+		return Infinity;
+	}
+}
+
+function never(): boolean {
+	return false;
 }
 
 function entryOf(call: Call, key: Uint8Array): Entry {

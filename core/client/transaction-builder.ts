@@ -42,9 +42,9 @@ export class TransactionBuilder {
 	offset = 0;
 	length = 0;
 	/** By list: how many items it has. */
-	private readonly counts = new Float64Array(HEADER_INTEGERS);
+	protected readonly counts = new Float64Array(HEADER_INTEGERS);
 	/** By list: the offset after its last item. */
-	private readonly ends = new Uint16Array(HEADER_INTEGERS);
+	protected readonly ends = new Uint16Array(HEADER_INTEGERS);
 	private readonly header = new DataView(this.counts.buffer);
 	/** The list that `put` and `delete` add to. */
 	private list = THENS;

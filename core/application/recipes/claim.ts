@@ -94,29 +94,34 @@ export class Claim<Value> implements Item<Value> {
 	 * @returns false if another board was faster
 	 */
 	async acquire(wait: Wait): Promise<boolean> {
-		const { item, note, noteRevision } = this.#offer;
-		const send = (takes: number, spare?: Entry) => {
-			const draft = this.#draft();
-			draft.expect(item.key, TARGET_MOD_REVISION, item.modRevision);
-			draft.expect(this.#key(CLAIM), TARGET_MOD_REVISION, 0).expect(this.#key(NOTE), TARGET_MOD_REVISION, noteRevision);
-			if (spare) draft.expect(spare.key, TARGET_MOD_REVISION, spare.modRevision).remove(spare.key);
-			return this.#receipts.send(wait, this.#noting(draft, takes).set(this.#key(CLAIM), this.#mark, this.#leaseId));
-		};
 		// Without a lease the claim would stay forever.
 		if (this.isOver) return false;
-		let holds = await send(note.takes + 1).catch(ignoring("NO_SPACE"));
+		let holds = await this.#send(wait, this.deliveries).catch(ignoring("NO_SPACE"));
 		if (holds === undefined) {
 			// In a full store, a receipt makes room. If that is not enough, the count stays in RAM until the item is released.
 			const spare = await this.#receipts.spare(wait);
-			if (spare) holds = await send(note.takes + 1, spare).catch(ignoring("NO_SPACE"));
-			holds ??= await send(0, spare);
+			if (spare) holds = await this.#send(wait, this.deliveries, spare).catch(ignoring("NO_SPACE"));
+			holds ??= await this.#send(wait, 0, spare);
 		}
-		const isOwn = holds || (wait.isInDoubt && (await this.#exists(wait)));
+		const isOwn = holds || (wait.isInDoubt && this.#isOwn(await wait.read(this.#key(CLAIM))));
 		wait.isInDoubt = false;
 		return isOwn;
 	}
 
-	async finish(changes: ItemChanges = {}, options: CallOptions = {}): Promise<boolean> {
+	#send(wait: Wait, takes: number, spare?: Entry): Promise<boolean> {
+		const { item, noteRevision } = this.#offer;
+		const draft = this.#draft();
+		draft.expect(item.key, TARGET_MOD_REVISION, item.modRevision);
+		draft.expect(this.#key(CLAIM), TARGET_MOD_REVISION, 0).expect(this.#key(NOTE), TARGET_MOD_REVISION, noteRevision);
+		if (spare) draft.expect(spare.key, TARGET_MOD_REVISION, spare.modRevision).remove(spare.key);
+		return this.#receipts.send(wait, this.#noting(draft, takes).set(this.#key(CLAIM), this.#mark, this.#leaseId));
+	}
+
+	finish(changes: ItemChanges = {}, options: CallOptions = {}): Promise<boolean> {
+		return this.#receipts.runtime.traced(this.#finish(changes, options));
+	}
+
+	async #finish(changes: ItemChanges, options: CallOptions): Promise<boolean> {
 		checkOptions(changes, { add: "object", put: "object" });
 		const receipts = this.#receipts;
 		const { limits } = receipts.runtime.host;
@@ -127,20 +132,29 @@ export class Claim<Value> implements Item<Value> {
 		]);
 		const contested = Object.keys(changes.add ?? {}).map((key) => keyFrom(key, limits));
 		const sums = Object.values(changes.add ?? {}).map(adding);
-		const plan = async (draft: Draft, end?: Uint8Array) => {
-			if (!(await this.#exists(wait))) return undefined;
+		let removesNote = true;
+		const plan = async (draft: Draft) => {
 			const [claim, mark] = [this.#key(CLAIM), this.#mark];
-			draft.expect(claim, TARGET_VALUE, mark).remove(claim, end).remove(this.#offer.item.key);
+			if (!this.#isOwn(await wait.read(claim))) return undefined;
+			draft.expect(claim, TARGET_VALUE, mark);
+			draft.remove(claim, removesNote ? nextKey(this.#key(NOTE)) : undefined).remove(this.#offer.item.key);
 			for (const [key, value] of puts) draft.set(key, value);
-			for (const [at, key] of contested.entries()) await planUpdate(wait, draft, key, sums[at]);
+			for (let at = 0; at < sums.length; at++) await planUpdate(wait, draft, contested[at], sums[at]);
 			return true;
 		};
-		const write = (end?: Uint8Array) =>
-			receipts.write(wait, { contested, holdsOnce: true, plan: (draft) => plan(draft, end) });
-		// If the changes fill the request, the next taker deletes the note.
-		const withNote = () =>
-			write(nextKey(this.#key(NOTE))).catch((error) => ignoring("REQUEST_TOO_LARGE")(error) ?? write());
-		const isFinished = await receipts.runtime.traced(receipts.inTurn(wait, withNote));
+		const write = { contested, holdsOnce: true, plan };
+		let isFinished: boolean | undefined;
+		try {
+			await receipts.enter(wait);
+			isFinished = await receipts.write(wait, write);
+		} catch (error) {
+			// If the changes fill the request, the next taker deletes the note.
+			ignoring("REQUEST_TOO_LARGE")(error);
+			removesNote = false;
+			isFinished = await receipts.write(wait, write);
+		} finally {
+			receipts.leave(wait);
+		}
 		this.#leaseId = 0;
 		return isFinished === true;
 	}
@@ -182,8 +196,8 @@ export class Claim<Value> implements Item<Value> {
 		});
 	}
 
-	async #exists(wait: Wait): Promise<boolean> {
-		return (await wait.read(this.#key(CLAIM)))?.value.join() === this.#mark.join();
+	#isOwn(claim: Entry | undefined): boolean {
+		return claim?.value.join() === this.#mark.join();
 	}
 
 	#noting(draft: Draft, takes: number): Draft {

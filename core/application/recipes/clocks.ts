@@ -25,19 +25,24 @@ export class Clocks {
 	 * Reads the leader's clock.
 	 * @param key as for `Wait.revision`
 	 */
-	ask(wait: Wait, key: Uint8Array): Promise<{ report: Report; revision: number }> {
+	async ask(wait: Wait, key: Uint8Array): Promise<{ report: Report; revision: number }> {
 		const { runtime, subject } = wait;
-		return wait.insist(async () => {
-			const revision = await wait.revision(key);
-			const report = await promise(runtime, {
-				subject,
-				timeoutMs: Math.min(wait.timeoutMs, ANSWER_MS),
-				verb: (client, call) => client.ask(call, client.question(OPERATION_METRICS)),
-				result: (call) => reportOf(call, runtime.host.limits),
-			});
-			this.reports = [report, ...this.reports.filter(({ clock }) => clock !== report.clock)].slice(0, CLOCKS_MAX);
-			return { report, revision };
-		});
+		for (;;) {
+			wait.check();
+			try {
+				const revision = await wait.revision(key);
+				const report = await promise(runtime, {
+					subject,
+					timeoutMs: Math.min(wait.timeoutMs, ANSWER_MS),
+					verb: (client, call) => client.ask(call, client.question(OPERATION_METRICS)),
+					result: (call) => reportOf(call, runtime.host.limits),
+				});
+				this.reports = [report, ...this.reports.filter(({ clock }) => clock !== report.clock)].slice(0, CLOCKS_MAX);
+				return { report, revision };
+			} catch (error) {
+				await wait.recover(error);
+			}
+		}
 	}
 
 	/** Reads a note's clock in the background, while its member still leads. The item may return after an election. */

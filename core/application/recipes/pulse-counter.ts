@@ -111,15 +111,16 @@ class Gatherer implements Activity, PulseCounter {
 			return adding(amount)(value);
 		};
 		try {
-			await receipts.inTurn(wait, () =>
-				receipts.write(wait, { contested: [key], plan: (draft) => planUpdate(wait, draft, key, change) }),
-			);
+			await receipts.enter(wait);
+			await receipts.write(wait, { contested: [key], plan: (draft) => planUpdate(wait, draft, key, change) });
 			this.pending -= amount;
 		} catch (error) {
 			// The receipt is gone. Never count a pulse twice.
 			if (wait.isInDoubt) this.pending -= amount;
 			this.failure = error;
 			throw error;
+		} finally {
+			receipts.leave(wait);
 		}
 	}
 

@@ -22,6 +22,7 @@ import {
 } from "../data";
 import { TTL_SECONDS_MAX } from "../expiry";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
+import { rejecting } from "../promised";
 import type { Activity, Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
@@ -145,9 +146,13 @@ export class Queue {
 	 * 	trace(error.code, "\n"); // NO_SPACE
 	 * });
 	 */
-	async push(value: Data, options: CallOptions & { readonly ttlSeconds?: number } = {}): Promise<void> {
+	push(value: Data, options: CallOptions & { readonly ttlSeconds?: number } = {}): Promise<void> {
+		return this.#taker.receipts.runtime.traced(this.#push(value, options));
+	}
+
+	async #push(value: Data, options: CallOptions & { readonly ttlSeconds?: number }): Promise<void> {
 		const { name, prefix, receipts } = this.#taker;
-		const { clocks, runtime } = receipts;
+		const { runtime } = receipts;
 		const bytes = valueFrom(value, runtime.host.limits);
 		checkCall(withoutIndex(options), { ttlSeconds: "number" });
 		const { ttlSeconds } = options;
@@ -155,26 +160,38 @@ export class Queue {
 		const endMs = runtime.nowMs + 1000 * (ttlSeconds ?? Infinity);
 		const wait = this.#wait(`the push to ${name}`, options);
 		wait.endMs = Math.min(wait.endMs, endMs);
-		const plan = async (draft: Draft, hasReceipt: boolean) => {
-			// The item and its claim, and perhaps its note and this board's receipt.
-			const keys = 2 + (ttlSeconds ? 1 : 0) + (hasReceipt ? 0 : 1);
-			const size = bytes.length + keys * (prefix.length + KEY_BYTES);
-			for (;;) {
-				const { report, revision } = await clocks.ask(wait, prefix);
-				// The key sorts after those of all earlier items.
-				const key = keyOf(prefix, sortable(revision));
-				if (key.length + CLAIM.length > report.keyBytes) throw wait.error(KEY_TOO_LARGE);
-				const room = Math.min(report.freeKeys / keys, report.freeBytes / size);
-				if (!(await this.#hasRoom(wait, room >= 1))) continue;
-				if (ttlSeconds) draft.set(keyOf(key, NOTE), bytesOf(noteText(expiringNote(report, endMs - runtime.nowMs))));
-				const isWide = room < TIGHT_ITEMS && bytes.length + 4 * key.length <= WIDE_BYTES_MAX;
-				if (isWide) draft.expectNoNewKey(prefix, endOf(prefix), revision);
-				else draft.expect(key, TARGET_MOD_REVISION, 0);
-				return draft.set(key, bytes);
-			}
-		};
-		const write = () => receipts.write(wait, { contested: [prefix], plan });
-		await receipts.admit(wait.subject, () => receipts.inTurn(wait, write));
+		receipts.admit(wait);
+		try {
+			await receipts.enter(wait);
+			const plan = (draft: Draft, hasReceipt: boolean) => this.#planPush(wait, draft, hasReceipt, bytes, endMs);
+			await receipts.write(wait, { contested: [prefix], plan });
+		} finally {
+			receipts.leave(wait);
+			receipts.dismiss(1);
+		}
+	}
+
+	/** @param endMs when the item expires, or Infinity */
+	async #planPush(wait: Wait, draft: Draft, hasReceipt: boolean, bytes: Uint8Array, endMs: number): Promise<Draft> {
+		const { prefix, receipts } = this.#taker;
+		const { clocks, runtime } = receipts;
+		const expires = endMs < Infinity;
+		// The item and its claim, and perhaps its note and this board's receipt.
+		const keys = 2 + (expires ? 1 : 0) + (hasReceipt ? 0 : 1);
+		const size = bytes.length + keys * (prefix.length + KEY_BYTES);
+		for (;;) {
+			const { report, revision } = await clocks.ask(wait, prefix);
+			// The key sorts after those of all earlier items.
+			const key = keyOf(prefix, sortable(revision));
+			if (key.length + CLAIM.length > report.keyBytes) throw wait.error(KEY_TOO_LARGE);
+			const room = Math.min(report.freeKeys / keys, report.freeBytes / size);
+			if (!(await this.#hasRoom(wait, room >= 1))) continue;
+			if (expires) draft.set(keyOf(key, NOTE), bytesOf(noteText(expiringNote(report, endMs - runtime.nowMs))));
+			const isWide = room < TIGHT_ITEMS && bytes.length + 4 * key.length <= WIDE_BYTES_MAX;
+			if (isWide) draft.expectNoNewKey(prefix, endOf(prefix), revision);
+			else draft.expect(key, TARGET_MOD_REVISION, 0);
+			return draft.set(key, bytes);
+		}
 	}
 
 	/**
@@ -252,7 +269,7 @@ export class Queue {
 			for (const key of keys) await this.#restore(wait, keyOf(prefix, key));
 			return keys.length;
 		};
-		return receipts.admit(wait.subject, () => receipts.inTurn(wait, moveAll));
+		return receipts.submit(wait, moveAll);
 	}
 
 	async #restore(wait: Wait, aside: Uint8Array): Promise<void> {
@@ -280,20 +297,22 @@ export class Queue {
 	 */
 	take(options?: WaitOptions & { readonly bytes?: false }): Promise<Item>;
 	take(options: AsBytes & WaitOptions): Promise<Item<Uint8Array>>;
-	async take(options: ReadOptions & WaitOptions = {}): Promise<Item<string | Uint8Array>> {
-		checkCall(options, { bytes: "boolean", signal: "object" });
-		const runtime = Cluster.runtimeOf(this.#cluster, "take");
-		const wait = this.#wait("take", options);
-		wait.check();
-		const { lease } = LeaseHolder.of(runtime, this.#seconds);
-		const terms = {
-			lease,
-			asBytes: options.bytes === true,
-			prompt: PROMPT_TAKES,
-			tries: Infinity,
-			closings: this.#closings,
-		};
-		return runtime.traced(this.#taker.take(wait, terms));
+	take(options: ReadOptions & WaitOptions = {}): Promise<Item<string | Uint8Array>> {
+		return rejecting(() => {
+			checkCall(options, { bytes: "boolean", signal: "object" });
+			const runtime = Cluster.runtimeOf(this.#cluster, "take");
+			const wait = this.#wait("take", options);
+			wait.check();
+			const { lease } = LeaseHolder.of(runtime, this.#seconds);
+			const terms = {
+				lease,
+				asBytes: options.bytes === true,
+				prompt: PROMPT_TAKES,
+				tries: Infinity,
+				closings: this.#closings,
+			};
+			return runtime.traced(this.#taker.take(wait, terms));
+		});
 	}
 
 	#wait(subject: string, options: WaitOptions): Wait {

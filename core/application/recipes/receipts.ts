@@ -24,7 +24,7 @@ import { CALLS_MAX } from "../promised";
 import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
-import { ignoring, type Wait } from "../waiting";
+import type { Wait } from "../waiting";
 import { Clocks } from "./clocks";
 import { TICKET, Tickets, ticketFor } from "./tickets";
 
@@ -93,30 +93,47 @@ export class Receipts {
 	 * Limits the number of waiting writes. Use it for each write that a program could start any number of times.
 	 * @throws ClusterError BUSY if too many writes wait
 	 */
-	admit<Result>(subject: string, begin: () => Promise<Result>): Promise<Result> {
-		if (this.count >= CALLS_MAX) throw new ClusterError(BUSY, subject);
-		const call = begin();
-		const onEnd = () => this.count--;
+	admit(wait: Wait): void {
+		if (this.count >= CALLS_MAX) throw new ClusterError(BUSY, wait.subject);
 		this.count++;
-		call.then(onEnd, onEnd);
-		return this.runtime.traced(call);
+	}
+
+	/** Ends so many admitted calls. */
+	dismiss(count: number): void {
+		this.count -= count;
+	}
+
+	/** Waits for the board's earlier writes. The turn lasts until `leave`, which must also follow a rejection. */
+	enter(wait: Wait): Promise<void> {
+		const { line } = this;
+		line.push(wait);
+		return wait.until(() => line[0] === wait && wait.runtime.isReady);
+	}
+
+	leave(wait: Wait): void {
+		this.line.splice(this.line.indexOf(wait), 1);
+		this.runtime.host.wake();
+	}
+
+	/** Admits a call of the program, and runs it in its turn. */
+	submit<Result>(wait: Wait, act: () => Promise<Result>): Promise<Result> {
+		this.admit(wait);
+		return this.runtime.traced(this.inTurn(wait, act, true));
 	}
 
 	/** Runs a function after the board's earlier writes. */
-	async inTurn<Result>(wait: Wait, act: () => Promise<Result>): Promise<Result> {
-		const { line, runtime } = this;
-		line.push(wait);
+	async inTurn<Result>(wait: Wait, act: () => Promise<Result>, isAdmitted = false): Promise<Result> {
 		try {
-			await wait.until(() => line[0] === wait && runtime.isReady);
+			await this.enter(wait);
 			return await act();
 		} finally {
-			line.splice(line.indexOf(wait), 1);
-			runtime.host.wake();
+			this.leave(wait);
+			if (isAdmitted) this.dismiss(1);
 		}
 	}
 
 	/**
-	 * Applies a transaction exactly once. Call it only within `inTurn`.
+	 * Applies a transaction exactly once. Call it only in the wait's turn.
 	 * @returns what the plan has returned for the attempt that was applied; undefined if it has given up
 	 */
 	async write<Result>(wait: Wait, { contested, holdsOnce, plan }: Write<Result>): Promise<Result | undefined> {
@@ -134,6 +151,7 @@ export class Receipts {
 			const draft = new Draft(limits);
 			result = await plan(draft, receipt !== undefined);
 			if (result === undefined) break;
+			if (!receipt) draft.shrink();
 			receipt ??= await this.mark(wait, receipt, SWEEPABLE);
 			// In a full store, the write itself may free the room for its receipt. Its condition is then that the receipt is
 			// missing, which would hold again after a sweep.
@@ -153,18 +171,20 @@ export class Receipts {
 	 * @returns false if a condition did not hold. If the wait is then in doubt, an earlier attempt may be the reason
 	 */
 	async send(wait: Wait, draft: Draft): Promise<boolean> {
-		const onError = (error: unknown) => {
-			if (!(error instanceof ClusterError)) throw error;
-			wait.isInDoubt ||= error.mayHaveHappened;
-			// A refusal does not show whether an earlier attempt was applied.
-			if (wait.isInDoubt && !error.isPassing && error.code !== "CLOSED") return false;
-			throw error;
-		};
-		const holds = await wait.insist(() =>
-			this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs }).catch(onError),
-		);
-		if (holds) wait.isInDoubt = false;
-		return holds;
+		for (;;) {
+			wait.check();
+			try {
+				const holds = await this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs });
+				if (holds) wait.isInDoubt = false;
+				return holds;
+			} catch (error) {
+				if (!(error instanceof ClusterError)) throw error;
+				wait.isInDoubt ||= error.mayHaveHappened;
+				// A refusal does not show whether an earlier attempt was applied.
+				if (wait.isInDoubt && !error.isPassing && error.code !== "CLOSED") return false;
+				await wait.recover(error);
+			}
+		}
 	}
 
 	/**
@@ -186,7 +206,7 @@ export class Receipts {
 	 */
 	private async mark(wait: Wait, receipt: Entry | undefined, text: string): Promise<Entry | undefined> {
 		if (!receipt) await this.sweep(wait);
-		return (await wait.replace(this.key, receipt, bytesOf(text)).catch(ignoring("NO_SPACE"))) ?? wait.read(this.key);
+		return (await wait.replace(this.key, receipt, bytesOf(text), "NO_SPACE")) ?? wait.read(this.key);
 	}
 
 	/** Deletes the least recently used receipts of this board's kind, until one more is within their bound. */
@@ -203,7 +223,7 @@ export class Receipts {
 		}
 	}
 
-	/** @returns a receipt that may be deleted to make room, preferably this board's own. Call it only within `inTurn` */
+	/** @returns a receipt that may be deleted to make room, preferably this board's own. Call it only in the wait's turn */
 	async spare(wait: Wait): Promise<Entry | undefined> {
 		return (await wait.read(this.key)) ?? (await this.survey(wait, () => true)).oldest;
 	}

@@ -85,7 +85,10 @@ export class Tickets {
 			if (Number.parseInt(spellingOf(value).slice(1), 36) & mask) found.push(modRevision);
 		};
 		const folders = foldersOf(keys[0], wait.runtime.prefix);
-		await Promise.all(folders.map((folder) => wait.list(folder, visit).catch(ignoring("FORBIDDEN", "KEY_TOO_LARGE"))));
+		const { copy } = wait.runtime;
+		// A member needs no requests, and saves the memory of their promises.
+		if (copy.finish()) for (const folder of folders) for (const entry of copy.entries(folder)) visit(entry);
+		else await Promise.all(folders.map((one) => wait.list(one, visit).catch(ignoring("FORBIDDEN", "KEY_TOO_LARGE"))));
 		return found;
 	}
 }

@@ -13,6 +13,7 @@ import {
 	valueAs,
 	valueFrom,
 } from "../data";
+import { rejecting } from "../promised";
 import type { Draft } from "../transaction";
 import { Wait } from "../waiting";
 import { Receipts } from "./receipts";
@@ -27,6 +28,7 @@ export async function planUpdate<Next extends Data | undefined>(
 	key: Uint8Array,
 	change: (value: Uint8Array | undefined) => Next,
 ): Promise<{ readonly next: Next }> {
+	draft.shrink();
 	const old = await wait.read(key);
 	const next = change(old?.value);
 	draft.expect(key, TARGET_MOD_REVISION, old?.modRevision ?? 0);
@@ -70,10 +72,12 @@ export async function update(
 	if (typeof change !== "function") throw new TypeError("update needs a function as its third argument");
 	checkCall(options, { bytes: "boolean" });
 	const wait = new Wait(receipts.runtime, `the update of ${textOf(name)}`, options);
-	const plan = (draft: Draft) =>
-		planUpdate(wait, draft, name, (old) => change((old && valueAs(old, options.bytes)) as never));
-	const write = () => receipts.write(wait, { contested: [name], plan });
-	return (await receipts.admit(wait.subject, () => receipts.inTurn(wait, write)))?.next;
+	const write = () =>
+		receipts.write(wait, {
+			contested: [name],
+			plan: (draft) => planUpdate(wait, draft, name, (old) => change((old && valueAs(old, options.bytes)) as never)),
+		});
+	return (await receipts.submit(wait, write))?.next;
 }
 
 function checkAmount(amount: number): void {
@@ -100,6 +104,10 @@ class Additions extends Wait {
 	private readonly key: Uint8Array;
 	private readonly receipts: Receipts;
 	private readonly calls: { amount: number; resolve(sum: number): void; reject(error: unknown): void }[] = [];
+	/** The results of the calls that the present write includes. */
+	private sums: number[] = [];
+	/** The value of the previous write. */
+	private written = "";
 
 	constructor(receipts: Receipts, key: Uint8Array, options: CallOptions) {
 		super(receipts.runtime, `the update of ${textOf(key)}`, options);
@@ -114,41 +122,58 @@ class Additions extends Wait {
 	}
 
 	add(amount: number): Promise<number> {
+		this.receipts.admit(this);
 		return new Promise((resolve, reject) => {
-			if (this.calls.push({ amount, resolve, reject }) > 1) return;
-			this.receipts.inTurn(this, () => this.writeAll()).catch((error) => this.fail(Infinity, error));
+			if (this.calls.push({ amount, resolve, reject }) === 1) void this.writeAll();
 		});
 	}
 
 	private async writeAll(): Promise<void> {
 		const { calls, key, receipts } = this;
-		let sums: number[];
-		let written = "";
-		const change = (value: Uint8Array | undefined) => {
-			const text = value ? textOf(value) : "0";
-			// Another board has written between two of these calls, and would win without a ticket.
-			if (written !== "" && text !== written) receipts.tickets.prolong(this.runtime.nowMs);
-			const most = receipts.tickets.isContested(this.runtime.nowMs) ? calls.length : 1;
-			sums = [sumOf(text, calls[0].amount)];
-			for (let at = 1; at < most && Number.isSafeInteger(sums[at - 1] + calls[at].amount); at++)
-				sums.push(sums[at - 1] + calls[at].amount);
-			return String(sums[sums.length - 1]);
-		};
+		try {
+			await receipts.enter(this);
+		} catch (error) {
+			this.fail(calls.length, error);
+		}
 		while (calls.length > 0) {
-			sums = [];
+			this.sums = [];
 			try {
-				await receipts.write(this, { contested: [key], plan: (draft) => planUpdate(this, draft, key, change) });
-				written = String(sums[sums.length - 1]);
-				for (const sum of sums) calls.shift()?.resolve(sum);
+				await receipts.write(this, {
+					contested: [key],
+					plan: (draft) => planUpdate(this, draft, key, (old) => this.change(old)),
+				});
+				const { sums } = this;
+				this.written = String(sums[sums.length - 1]);
+				for (const [at, { resolve }] of this.remove(sums.length).entries()) resolve(sums[at]);
 			} catch (error) {
-				this.fail(this.isInDoubt ? sums.length : 1, error);
+				this.fail(this.isInDoubt ? this.sums.length : 1, error);
 				this.isInDoubt = false;
 			}
 		}
+		receipts.leave(this);
+	}
+
+	private change(value: Uint8Array | undefined): string {
+		const { calls, receipts, written } = this;
+		const text = value ? textOf(value) : "0";
+		// Another board has written between two of these calls, and would win without a ticket.
+		if (written !== "" && text !== written) receipts.tickets.prolong(this.runtime.nowMs);
+		const most = receipts.tickets.isContested(this.runtime.nowMs) ? calls.length : 1;
+		const sums = [sumOf(text, calls[0].amount)];
+		for (let at = 1; at < most && Number.isSafeInteger(sums[at - 1] + calls[at].amount); at++)
+			sums.push(sums[at - 1] + calls[at].amount);
+		this.sums = sums;
+		return String(sums[sums.length - 1]);
 	}
 
 	private fail(count: number, error: unknown): void {
-		for (const { reject } of this.calls.splice(0, count)) reject(error);
+		for (const { reject } of this.remove(count)) reject(error);
+	}
+
+	private remove(count: number): Additions["calls"] {
+		// These calls still count when the next write decides about a ticket, because their callers may add again at once.
+		void Promise.resolve().then(() => this.receipts.dismiss(count));
+		return this.calls.splice(0, count);
 	}
 }
 
@@ -163,11 +188,13 @@ class Additions extends Wait {
  * await add(cluster, "stock", 10);
  * trace(await add(cluster, "stock", -3), "\n"); // 7
  */
-export async function add(cluster: Cluster, key: Data, amount = 1, options: CallOptions = {}): Promise<number> {
-	checkAmount(amount);
-	const receipts = Receipts.of(cluster, "add");
-	checkCall(options);
-	const own = new Additions(receipts, keyFrom(key, receipts.runtime.host.limits), options);
-	const last = receipts.line[receipts.line.length - 1];
-	return receipts.admit(own.subject, () => (last instanceof Additions && last.mayJoin(own) ? last : own).add(amount));
+export function add(cluster: Cluster, key: Data, amount = 1, options: CallOptions = {}): Promise<number> {
+	return rejecting(() => {
+		checkAmount(amount);
+		const receipts = Receipts.of(cluster, "add");
+		checkCall(options);
+		const own = new Additions(receipts, keyFrom(key, receipts.runtime.host.limits), options);
+		const last = receipts.line[receipts.line.length - 1];
+		return receipts.runtime.traced((last instanceof Additions && last.mayJoin(own) ? last : own).add(amount));
+	});
 }

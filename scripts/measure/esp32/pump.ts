@@ -18,7 +18,7 @@ const KEYS_MIN = 128;
 const IDENTITY = { clusterHigh: 0x5d1c0a7b, clusterLow: 0xe2f94c36, id: 1, incarnation: 1 };
 
 /** Finds modules by the names that the manifest gives them. */
-function namesOf(balsa: string, program: string): Plugin {
+export function namesOf(balsa: string, program: string): Plugin {
 	return {
 		name: "names",
 		setup(builder) {
@@ -30,7 +30,7 @@ function namesOf(balsa: string, program: string): Plugin {
 }
 
 /** Six of the seven members are learners, so that one board has a majority. A node takes its memory for seven either way. */
-function imageOf(profile: string): Uint8Array {
+export function imageOf(profile: string): Uint8Array {
 	const { limits, partitionBytes } = profileNamed(profile);
 	const members = new Configuration(limits.members);
 	for (let id = 1; id <= limits.members; id++) members.add(id, 1, id === 1 ? ROLE_VOTER : ROLE_LEARNER, id, 7070);

@@ -148,7 +148,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board finishes an item without its claim",
 		oracle: "S5",
 		why: "another board finishes it too",
-		edits: [{ in: "Claim.finish", find: "draft.expect(claim, TARGET_VALUE, mark)", replace: "draft" }],
+		edits: [{ in: "Claim", find: "draft.expect(claim, TARGET_VALUE, mark)", replace: "draft" }],
 	},
 	{
 		id: "333b",
@@ -156,7 +156,11 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "boards that push at once choose the same key",
 		edits: [
-			{ in: "application/recipes/Queue.push", find: "draft.expect(key, TARGET_MOD_REVISION, 0)", replace: "draft" },
+			{
+				in: "application/recipes/Queue",
+				find: "if (isWide) draft.expectNoNewKey(prefix, endOf(prefix), revision); else draft.expect(key, TARGET_MOD_REVISION, 0);",
+				replace: "if (isWide) draft.expectNoNewKey(prefix, endOf(prefix), revision);",
+			},
 		],
 	},
 	{
@@ -179,7 +183,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		why: "its copy was behind, and the work is done twice",
 		edits: [
 			{
-				in: "Claim.acquire",
+				in: "Claim",
 				find: "draft.expect(item.key, TARGET_MOD_REVISION, item.modRevision);",
 				replace: "",
 			},
