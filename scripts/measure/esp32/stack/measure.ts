@@ -18,10 +18,12 @@ const LAST_STAGES = Object.freeze({ A: /recovery by force$/, F: /a range is dele
 /** A bare processor has no slots for the images of an update. */
 const NO_UPDATES: Plugin = {
 	name: "no-updates",
-	setup: ({ onLoad }) =>
-		onLoad({ filter: /platform\/native\/firmware\.ts$/ }, () => ({
-			contents: "export const NATIVE_FIRMWARE = Object.freeze({ state: () => 0 });",
-		})),
+	setup({ onLoad, onResolve }) {
+		onResolve({ filter: /platform\/native\/(firmware|update)$/ }, () => ({ namespace: "no-updates", path: "update" }));
+		onLoad({ filter: /./, namespace: "no-updates" }, () => ({
+			contents: "export const NATIVE_FIRMWARE = Object.freeze({ state: () => 0 }); export function limitTrial() {}",
+		}));
+	},
 };
 
 export interface StackUse {
