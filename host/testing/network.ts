@@ -1,7 +1,7 @@
 /** The Wi-Fi network of a test, which can be split, and can lose and delay datagrams. */
 import type { Random } from "../../sim/random";
 import type { Board, Link } from "./board";
-import { Air, type Datagram } from "./esp32/air";
+import { Air, type Datagram, TICK_MS } from "./esp32/air";
 
 /** How late a datagram comes at most, in a network that loses some. */
 const DELAY_MS_MAX = 1500;
@@ -31,12 +31,14 @@ export class TestNetwork extends Air {
 		const { apart, boards, devices, links, sender } = this;
 		// The chips are the first devices.
 		for (let at = boards.length; at < devices.length; at++) devices[at].hear(datagram);
+		// What a board sends after `Timer.delay` must not overtake what it has done with its pins before.
+		const blockedMs = TICK_MS * Math.max(0, Math.floor(((sender?.chip.turnMs ?? 0) - this.nowMs) / TICK_MS));
 		for (const board of boards) {
 			if (apart.size > 0 && sender !== null && apart.has(board) !== apart.has(sender)) continue;
 			const isHealthy = links.size === 0 && this.lossPerMille === 0;
 			const delayMs = isHealthy ? 0 : this.delayMs(links.get(sender) ?? HEALTHY, links.get(board) ?? HEALTHY);
-			if (delayMs === 0) board.chip.hear(datagram);
-			else if (delayMs < Infinity) this.late.push({ dueMs: this.nowMs + delayMs, board, datagram });
+			if (blockedMs + delayMs === 0) board.chip.hear(datagram);
+			else if (delayMs < Infinity) this.late.push({ dueMs: this.nowMs + blockedMs + delayMs, board, datagram });
 		}
 	}
 

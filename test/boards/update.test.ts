@@ -38,7 +38,7 @@ describe("an update of five boards", () => {
 	});
 
 	it("refuses an image that is too long or for another chip, and leaves no board draining", async () => {
-		assert.match(await updates.send([foreign(3_000_000)]), /NO_SPACE/);
+		assert.match(await updates.send([foreign(3 << 20)]), /NO_SPACE/);
 		assert.match(await updates.send([foreign()]), /BAD_IMAGE: member/);
 		for (const status of (await boards.statuses()).values()) assert.equal(status["draining"], 0);
 	});

@@ -38,6 +38,7 @@ export async function tryFailingHolders(seed: number, log?: (line: string) => vo
 	const program = new URL("./outputs.js", import.meta.url);
 	const options = { program, seed, key: false, modules: { health }, rule, expectedErrors: /planted/ };
 	const boards = await Boards.start({ ...options, ...(log && { log }) });
+	boards.hooks.onEvent = ({ id }, text) => log?.(`${boards.nowMs / 1000} s, board ${id}: ${text}`);
 	const untilWorking = () => boards.until(() => boards.high(PUMP).length === 1 && used(boards) > 0, 2 * BLOCK_MS_MAX);
 	for (let round = 0; round < ROUNDS; round++) {
 		await untilWorking();

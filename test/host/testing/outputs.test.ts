@@ -177,5 +177,7 @@ describe("an output of a job", () => {
 
 	it("never runs two pumps or exceeds a budget while holders throw and block", async () => {
 		for (let seed = 1; seed <= 10; seed++) await tryFailingHolders(seed);
+		// A holder blocks in `onStop`, and then deletes its key in the same turn.
+		await tryFailingHolders(48);
 	});
 });
