@@ -52,7 +52,6 @@ export class Applier {
 	isCareful = false;
 	protected readonly work: Work;
 	protected readonly raft: Raft;
-	private readonly journal: Journal;
 	protected readonly machine: SlicedMachine;
 	private readonly requests: Requests;
 	protected readonly snapshots: SnapshotProgress;
@@ -86,7 +85,6 @@ export class Applier {
 		this.work = work;
 		this.inbox = inbox;
 		this.raft = raft;
-		this.journal = journal;
 		this.bootIndex = journal.lastIndex;
 		this.machine = machine;
 		this.requests = requests;
@@ -283,7 +281,8 @@ export class Applier {
 	 * @returns its offset in the inbox, or ROTTEN
 	 */
 	protected locateStored(index: number): number {
-		const { inbox, journal } = this;
+		const { inbox } = this;
+		const { journal } = this.storage;
 		if (index < this.storedIndex || index >= this.storedEnd) {
 			// Mark: entries are applied from flash
 			const bytes =

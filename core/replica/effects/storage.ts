@@ -67,7 +67,7 @@ export class RamStorage implements Storage {
 	readonly leaseEnds = null;
 	readonly replayWorkMax: number;
 	readonly intake: Intake;
-	private readonly journal: Journal;
+	readonly journal: Journal;
 
 	constructor(member: IntakeParts & { readonly work: Work }) {
 		this.replayWorkMax = REPLAY_TURNS_MAX * member.work.perTurn;
