@@ -80,7 +80,6 @@ export class Requests {
 	readonly answers: Answers;
 	private readonly raft: Raft;
 	private readonly machine: StateMachine;
-	private readonly responder: Responder;
 	readonly members: Members;
 	/** null if the state machine is not the store. */
 	private readonly store: Store | null;
@@ -94,7 +93,6 @@ export class Requests {
 		this.calls = this.answers.calls;
 		this.raft = raft;
 		this.machine = machine;
-		this.responder = responder;
 		this.members = new Members(addresses, limits);
 		this.reads =
 			machine instanceof Store
@@ -195,7 +193,8 @@ export class Requests {
 	}
 
 	private administer(bytes: Uint8Array, operation: number): void {
-		const { answers, responder } = this;
+		const { answers } = this;
+		const { responder } = answers;
 		const { request } = responder;
 		const isOfAny = operation === OPERATION_MEMBERS && request.fields[REQUEST_LIMIT] === MEMBERS_OF_ANY;
 		if (this.raft.role !== LEADER && !isOfAny) return answers.refuse(answers.whyNotLeader());
@@ -263,17 +262,17 @@ export class Requests {
 		const modRevision = reply.reason === DONE ? reply.modRevision : 0;
 		const { nonceLow, requests } = this.calls;
 		this.answers.recorder?.answered(call, index, modRevision, requestId(nonceLow[call], requests[call]));
-		const fields = this.responder.response.fields;
+		const fields = this.answers.responder.response.fields;
 		this.answers.begin(call, reply.reason, reply.revision, RESPONSE);
 		if (reply.session !== 0 || index === this.store?.openedIndex) this.reportSession(reply);
 		fields[RESPONSE_CREATE_REVISION] = reply.createRevision;
 		fields[RESPONSE_MOD_REVISION] = reply.modRevision;
 		fields[RESPONSE_VERSION] = reply.version;
-		this.answers.end(call, this.responder.page, 0, 0);
+		this.answers.end(call, this.answers.responder.page, 0, 0);
 	}
 
 	private reportSession(reply: Reply): void {
-		const { fields } = this.responder.response;
+		const { fields } = this.answers.responder.response;
 		fields[RESPONSE_SESSION] = reply.session || (this.store?.openedSession ?? 0);
 		fields[RESPONSE_MORE] = this.store?.hasOpenings === true ? 1 : 0;
 	}
@@ -288,7 +287,8 @@ export class Requests {
 
 	/** Ends a call that the Raft core has completed: serves a read, or sends the reason. */
 	complete(call: number, reason: number): void {
-		const { answers, responder } = this;
+		const { answers } = this;
+		const { responder } = answers;
 		const operation = this.calls.operations[call];
 		const isRead = requestKind(operation) === READ_REQUEST;
 		const isChange = operation === OPERATION_CHANGE;

@@ -52,6 +52,7 @@ export class Applier {
 	isCareful = false;
 	protected readonly work: Work;
 	protected readonly raft: Raft;
+	private readonly journal: Journal;
 	protected readonly machine: SlicedMachine;
 	private readonly requests: Requests;
 	protected readonly snapshots: SnapshotProgress;
@@ -85,6 +86,7 @@ export class Applier {
 		this.work = work;
 		this.inbox = inbox;
 		this.raft = raft;
+		this.journal = journal;
 		this.bootIndex = journal.lastIndex;
 		this.machine = machine;
 		this.requests = requests;
@@ -281,8 +283,7 @@ export class Applier {
 	 * @returns its offset in the inbox, or ROTTEN
 	 */
 	protected locateStored(index: number): number {
-		const { inbox } = this;
-		const { journal } = this.storage;
+		const { inbox, journal } = this;
 		if (index < this.storedIndex || index >= this.storedEnd) {
 			// Mark: entries are applied from flash
 			const bytes =

@@ -67,7 +67,7 @@ export class RamStorage implements Storage {
 	readonly leaseEnds = null;
 	readonly replayWorkMax: number;
 	readonly intake: Intake;
-	readonly journal: Journal;
+	private readonly journal: Journal;
 
 	constructor(member: IntakeParts & { readonly work: Work }) {
 		this.replayWorkMax = REPLAY_TURNS_MAX * member.work.perTurn;
