@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ROOT } from "../../host/paths";
+import { scripts } from "../../package.json";
+import { LAST_RELEASE, listOf } from "../release/released";
+
+function npmRun(script: string, ...words: string[]) {
+	const options = { cwd: ROOT, encoding: "utf8" } as const;
+	const { status, stderr, stdout } = spawnSync("npm", ["run", "--silent", script, "--", ...words], options);
+	return { status, stderr, stdout };
+}
+
+describe("npm run check", () => {
+	it("is the last npm script that was added", () => {
+		const known = [...listOf(LAST_RELEASE.commit, "surface"), "npm run check"];
+		const added = Object.keys(scripts).filter((name) => !known.includes(`npm run ${name}`));
+		assert.deepEqual(added, [], "add a row to scripts/check.mjs instead of an npm script");
+	});
+
+	it("refers only to npm scripts that exist", () => {
+		const uses = [...readFileSync(join(ROOT, "scripts/check.mjs"), "utf8").matchAll(/scripts(?:\.|\[")([\w:-]+)/g)];
+		assert.ok(uses.length > 0);
+		for (const [, name] of uses) assert.ok(name in scripts, name);
+	});
+
+	it("lists each check once, with a summary", () => {
+		const { status, stdout } = npmRun("check");
+		const names: string[] = stdout.match(/(?<=^ {2})\S+(?= +\S)/gm) ?? [];
+		assert.equal(status, 0);
+		assert.ok(names.includes("soak"));
+		assert.deepEqual(names, [...new Set(names)]);
+	});
+
+	it("passes options on as they are, and has the output and the exit code of the check", () => {
+		const ran = npmRun("check", "histories", "--two $words");
+		assert.match(ran.stderr, /unknown option '--two \$words'/);
+		assert.deepEqual(ran, npmRun("histories", "--two $words"));
+	});
+
+	it("refuses an unknown name, and says where the names are", () => {
+		const { status, stderr } = npmRun("check", "sock");
+		assert.equal(status, 2);
+		assert.match(stderr, /no check "sock".*`npm run check` lists/);
+	});
+});
