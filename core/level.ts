@@ -2,8 +2,10 @@
 
 /** From this level on, a write can open its session (opening.ts), and a transaction needs room only for its result. */
 export const OPENINGS_LEVEL = 3;
+/** From this level on, a lease may be shorter than two election timeouts (core/replica/kv/lease-clock.ts). */
+export const SHORT_LEASES_LEVEL = 4;
 /** The highest level that this build speaks. */
-export const HIGHEST_LEVEL = OPENINGS_LEVEL;
+export const HIGHEST_LEVEL = SHORT_LEASES_LEVEL;
 
 /** The head of an empty array in CBOR. */
 const ARRAY = 0x80;

@@ -1,6 +1,6 @@
 /** Reports when the cluster's level can be raised, and what the higher level brings. */
 import { COMMANDS } from "../../core/command";
-import { OPENINGS_LEVEL } from "../../core/level";
+import { OPENINGS_LEVEL, SHORT_LEASES_LEVEL } from "../../core/level";
 import { MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import type { BalsaClient, Peer } from "../../platform/node/client/client";
 
@@ -13,6 +13,7 @@ interface Gain {
 const OTHER_GAINS: readonly Gain[] = [
 	{ level: MOVING_SLOTS_LEVEL, gain: "a flash lasts longer" },
 	{ level: OPENINGS_LEVEL, gain: "a client that writes once takes one entry" },
+	{ level: SHORT_LEASES_LEVEL, gain: "a job can move to another board sooner" },
 ];
 
 type Commands = readonly { readonly level: number }[];
