@@ -10,6 +10,7 @@ import { type Bench, Board } from "./board";
 import { type ClientsOptions, checkClients, enrol, FIRST_CLIENT } from "./clients";
 import { TICK_MS } from "./esp32/air";
 import { Chip } from "./esp32/chip";
+import { REALISTIC } from "./esp32/timing";
 import { explainGlobals, renamedGlobals } from "./language/globals";
 import { checkingIncludes } from "./language/manifest";
 import { preloading } from "./language/preloading";
@@ -55,6 +56,16 @@ export interface BoardsOptions {
 	/** Give `false` for a cluster without a cluster key, which simulates faster. */
 	readonly key?: boolean;
 	/**
+	 * The simple radio, which is the default, joins in half a second and notices a loss at once. The realistic one takes a
+	 * chip's time for both, and is deaf while it scans. With it, `tryFaults` adds faults of the router.
+	 */
+	readonly radio?: "simple" | "realistic";
+	/**
+	 * Gives the members the spare path over ESP-NOW, as `balsa adopt --spare-channel` does, with this meeting channel from
+	 * 1 to 11. The radio is then realistic by default. The router begins on channel 6.
+	 */
+	readonly spareChannel?: number;
+	/**
 	 * A condition that must always hold. It is checked after each write to a pin and every 100 ms. If it does not hold,
 	 * the call that lets time pass throws.
 	 */
@@ -88,6 +99,8 @@ export const BOARDS_OPTIONS = Object.freeze({
 	seed: "number",
 	profile: "string",
 	key: "boolean",
+	radio: "string",
+	spareChannel: "number",
 	rule: "function",
 	modules: "object",
 	wire: "function",
@@ -135,6 +148,16 @@ async function programOf({ modules = {}, program }: BoardsOptions): Promise<Prog
 function firmwareOf(program: Program, profile: LibraryName, { date }: BoardsOptions) {
 	const isClockUnset = date === undefined && targetIn(dirname(program.path)) !== undefined;
 	return { profile, program, isClockUnset, freeBytes: freeBytesOf(program.path, profile) };
+}
+
+/** Checks the options for the radio. @returns true if they ask for the realistic one */
+export function isRealistic({ key, radio, spareChannel }: BoardsOptions): boolean {
+	if (![undefined, "simple", "realistic"].includes(radio))
+		throw new RangeError('the option radio must be "simple" or "realistic"');
+	if (spareChannel === undefined) return radio === "realistic";
+	checkRange(spareChannel, "spareChannel", 1, 11);
+	if (key === false) throw new RangeError("the option spareChannel needs a cluster key, so leave out key: false");
+	return radio !== "simple";
 }
 
 export function isExpected(text: string, { expectedErrors }: BoardsOptions): boolean {
@@ -209,6 +232,7 @@ export class Boards {
 		if (!["A", "M", "F"].includes(profile)) throw new RangeError("the option profile must be A, M or F");
 		const random = new Random(seed);
 		const network = Object.assign(new TestNetwork(random), { ssid: SSID, password: "" });
+		if (isRealistic(options)) network.timing = REALISTIC;
 		const bench: Bench = {
 			...firmwareOf(program, profile, options),
 			usage: this.usage,
@@ -237,6 +261,7 @@ export class Boards {
 		this.all = network.members = ids.map((id) => {
 			const chip = new Chip(network, id, random.next(), profile === "F" ? PROFILE_F_PARTITION_BYTES : undefined);
 			chip.config = { ...config, node: String(id) };
+			if (options.spareChannel) chip.nvs.set("spare", String(options.spareChannel));
 			chip.clockRate = 1 + random.between(-DRIFT_PER_MILLE, DRIFT_PER_MILLE) / 1000;
 			return new Board(id, chip, bench);
 		});
@@ -302,14 +327,18 @@ export class Boards {
 	}
 
 	/**
-	 * Switches the Wi-Fi access point off or on. When it is on again, the boards rejoin it within 30 s.
+	 * Switches the Wi-Fi access point off or on. When it is on again, the boards rejoin it within seconds.
+	 * @param channel the access point's channel from now on, 1 to 13. By default it keeps its channel, which is 6 at first
 	 * @example
 	 * boards.setWifi(false);
 	 * await boards.until(() => boards.high(4).length === 0);
 	 */
-	setWifi(isOn: boolean): void {
-		this.network.ssid = isOn ? SSID : "";
-		if (!isOn) for (const board of this.network.boards) board.disconnect();
+	setWifi(isOn: boolean, channel?: number): void {
+		const { network } = this;
+		if (channel !== undefined) checkRange(channel, "channel", 1, 13);
+		const dropsAll = !isOn || (channel ?? network.channel) !== network.channel;
+		network.setRouter(isOn ? SSID : "", channel);
+		if (dropsAll && network.timing.noticeMs === null) for (const board of network.boards) board.disconnect();
 	}
 
 	/** Gives all members new IP addresses, as a new router would. */

@@ -1,7 +1,6 @@
 /** The Wi-Fi network of a test, which can be split, and can lose and delay datagrams. */
-import type { Random } from "../../sim/random";
 import type { Board, Link } from "./board";
-import { Air, type Datagram, TICK_MS } from "./esp32/air";
+import { Air, type Antenna, type Datagram, TICK_MS } from "./esp32/air";
 
 /** How late a datagram comes at most, in a network that loses some. */
 const DELAY_MS_MAX = 1500;
@@ -19,32 +18,44 @@ export class TestNetwork extends Air {
 	readonly links = new Map<Board | null, Link>();
 	/** How many of a thousand datagrams are lost. The same number are delayed. */
 	lossPerMille = 0;
-	private late: { readonly dueMs: number; readonly board: Board; readonly datagram: Datagram }[] = [];
-	private readonly random: Random;
-
-	constructor(random: Random) {
-		super();
-		this.random = random;
-	}
+	private late: { readonly dueMs: number; readonly arrive: () => void }[] = [];
 
 	override send(datagram: Datagram): void {
-		const { apart, boards, devices, links, sender } = this;
+		const { boards, devices } = this;
+		if (this.isolates) return;
 		// The chips are the first devices.
 		for (let at = boards.length; at < devices.length; at++) devices[at].hear(datagram);
-		// What a board sends after `Timer.delay` must not overtake what it has done with its pins before.
-		const blockedMs = TICK_MS * Math.max(0, Math.floor(((sender?.chip.turnMs ?? 0) - this.nowMs) / TICK_MS));
-		for (const board of boards) {
-			if (apart.size > 0 && sender !== null && apart.has(board) !== apart.has(sender)) continue;
-			const isHealthy = links.size === 0 && this.lossPerMille === 0;
-			const delayMs = isHealthy ? 0 : this.delayMs(links.get(sender) ?? HEALTHY, links.get(board) ?? HEALTHY);
-			if (blockedMs + delayMs === 0) board.chip.hear(datagram);
-			else if (delayMs < Infinity) this.late.push({ dueMs: this.nowMs + blockedMs + delayMs, board, datagram });
-		}
+		for (const board of boards) this.carryTo(board, () => board.chip.hear(datagram));
 	}
 
-	/** @returns how long a datagram takes over two links; Infinity if it is lost */
-	private delayMs(from: Link, to: Link): number {
-		const { lossPerMille, random } = this;
+	override carry(to: Antenna, arrive: () => void): boolean {
+		return this.carryTo(this.boardOf(to), arrive);
+	}
+
+	override reachesSender(from: Antenna | null): boolean {
+		return this.delayMs(this.boardOf(from), this.sender) < Infinity;
+	}
+
+	private boardOf(antenna: Antenna | null): Board | null {
+		return this.boards.find(({ chip }) => chip === antenna) ?? null;
+	}
+
+	private carryTo(board: Board | null, arrive: () => void): boolean {
+		const { nowMs, sender } = this;
+		// What a board sends after `Timer.delay` must not overtake what it has done with its pins before.
+		const blockedMs = TICK_MS * Math.max(0, Math.floor(((sender?.chip.turnMs ?? 0) - nowMs) / TICK_MS));
+		const delayMs = blockedMs + this.delayMs(sender, board);
+		if (delayMs === 0) arrive();
+		else if (delayMs < Infinity) this.late.push({ dueMs: nowMs + delayMs, arrive });
+		return delayMs < Infinity;
+	}
+
+	/** @returns how long a datagram takes over the links of two boards; Infinity if it is lost */
+	private delayMs(sender: Board | null, receiver: Board | null): number {
+		const { apart, links, lossPerMille, random } = this;
+		if (apart.size > 0 && sender && receiver && apart.has(receiver) !== apart.has(sender)) return Infinity;
+		if (links.size === 0 && lossPerMille === 0) return 0;
+		const [from, to] = [links.get(sender) ?? HEALTHY, links.get(receiver) ?? HEALTHY];
 		if (from.isMute || to.isDeaf || [from, to].some(({ loss }) => loss && random.chance(1000 * loss))) return Infinity;
 		const delayMs = (from.delayMs ?? 0) + (to.delayMs ?? 0);
 		if (lossPerMille === 0 || !random.chance(2 * lossPerMille)) return delayMs;
@@ -54,15 +65,15 @@ export class TestNetwork extends Air {
 	/** Delivers the datagrams whose delay is over. */
 	deliver(): void {
 		if (this.late.length === 0) return;
-		for (const { board, datagram, dueMs } of this.late) if (dueMs <= this.nowMs) board.chip.hear(datagram);
+		for (const { arrive, dueMs } of this.late) if (dueMs <= this.nowMs) arrive();
 		this.late = this.late.filter(({ dueMs }) => dueMs > this.nowMs);
 	}
 
 	/** True if most members have power and an address and reach each other, and no link loses or delays datagrams. */
 	get hasMajority(): boolean {
-		const joined = this.members.filter(({ chip }) => chip.address !== "");
+		const joined = this.members.filter(({ chip }) => chip.address !== "" && chip.radio.association.isServed);
 		const apart = joined.filter((board) => this.apart.has(board)).length;
-		const isHealthy = this.lossPerMille === 0 && this.links.size === 0;
+		const isHealthy = this.lossPerMille === 0 && this.links.size === 0 && !this.isolates;
 		return isHealthy && 2 * Math.max(apart, joined.length - apart) > this.members.length;
 	}
 }

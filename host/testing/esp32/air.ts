@@ -1,4 +1,6 @@
 /** What simulated chips share: the time, and one Wi-Fi network. */
+import { Random } from "../../../sim/random";
+import { SIMPLE } from "./timing";
 
 export interface Datagram {
 	readonly from: number;
@@ -15,6 +17,14 @@ interface Device {
 	hear(datagram: Datagram): void;
 }
 
+/** A chip, as the frames of ESP-NOW reach it. */
+export interface Antenna {
+	readonly mac: string;
+	/** The channel on which it listens; 0 while it is off or deaf. */
+	readonly channel: number;
+	hearFrame(fromMac: string, bytes: Uint8Array): void;
+}
+
 export const TICK_MS = 10;
 
 export class Air {
@@ -26,7 +36,47 @@ export class Air {
 	subnet = "192.168.1";
 	/** True for an access point that keeps its clients apart. */
 	isolates = false;
+	/** False for a router that lets stations in, but gives them no address. */
+	hasDhcp = true;
+	channel = 6;
+	bssid = "f09fc2000001";
+	/** Counts the restarts of the access point, in each of which it forgets its stations. */
+	routerBoots = 0;
+	/** The MAC addresses of the chips that reach each other chip, but not the access point. */
+	readonly outOfRange = new Set<string>();
+	timing = SIMPLE;
+	readonly random: Random;
 	readonly devices: Device[] = [];
+	readonly antennas: Antenna[] = [];
+	/** By channel: when its last frame ends. */
+	private readonly busyUntilMs: number[] = [];
+
+	constructor(random = new Random(1)) {
+		this.random = random;
+	}
+
+	/** @param ssid "" switches the access point off */
+	setRouter(ssid: string, channel = this.channel): void {
+		if (ssid !== this.ssid || channel !== this.channel) this.routerBoots++;
+		this.ssid = ssid;
+		this.channel = channel;
+	}
+
+	/** Takes a channel for a time, as soon as it is free. @returns when that time ends */
+	occupy(channel: number, durationMs: number): number {
+		return (this.busyUntilMs[channel] = Math.max(this.nowMs, this.busyUntilMs[channel] ?? 0) + durationMs);
+	}
+
+	/** Carries a frame from the chip that is running to another. @returns false if it is lost */
+	carry(_to: Antenna, arrive: () => void): boolean {
+		arrive();
+		return true;
+	}
+
+	/** Whether an answer reaches the chip that is running. @param _from null for the access point */
+	reachesSender(_from: Antenna | null): boolean {
+		return true;
+	}
 
 	send(datagram: Datagram): void {
 		if (!this.isolates) for (const device of this.devices) device.hear(datagram);

@@ -76,7 +76,7 @@ export class Chip {
 		this.host = 10 + number;
 		this.mac = `240ac4000${String(number).padStart(3, "0")}`;
 		this.random = new Random(seed);
-		this.radio = new Radio(air, 0);
+		this.radio = new Radio(air, 0, this.mac);
 		this.flash.eraseMs = ERASE_MS;
 		this.flash.onOperation = (isErase) => {
 			if (this.writesLeft-- !== 0) return;
@@ -85,6 +85,7 @@ export class Chip {
 		};
 		this.cutPower();
 		air.devices.push(this);
+		air.antennas.push(this);
 	}
 
 	get isOn(): boolean {
@@ -98,7 +99,12 @@ export class Chip {
 
 	/** True if the chip can reach a server by its name. */
 	get isOnline(): boolean {
-		return this.address !== "" && this.radio.nameServer !== "";
+		return this.address !== "" && this.radio.nameServer !== "" && this.radio.association.isServed;
+	}
+
+	get channel(): number {
+		const { channel, isDeaf } = this.radio.association;
+		return this.isOn && !isDeaf ? channel : 0;
 	}
 
 	/** Ends the connection to the access point. @param host the last byte of the address that the chip gets next */
@@ -149,7 +155,7 @@ export class Chip {
 		this.turnMs = this.bootMs;
 		// The flash may still be busy, but a pause has ended.
 		this.busyUntilMs = Math.min(this.busyUntilMs, this.bootMs + this.flash.busyMs);
-		this.radio = new Radio(this.air, this.host);
+		this.radio = new Radio(this.air, this.host, this.mac);
 		this.rate = this.clockRate;
 		this.untilCut(() => this.start({ ...this.modules(), natives: this.natives(resetReason) }));
 	}
@@ -161,6 +167,10 @@ export class Chip {
 
 	hear(datagram: Datagram): void {
 		this.radio.hear(datagram);
+	}
+
+	hearFrame(fromMac: string, bytes: Uint8Array): void {
+		this.radio.espNow.hear(fromMac, bytes);
 	}
 
 	/** Lets nothing run for a time. */
@@ -187,6 +197,7 @@ export class Chip {
 		this.uptimeMs = Math.max(this.uptimeMs, Math.floor((nowMs - this.bootMs) * this.rate));
 		this.turnMs = nowMs;
 		if (this.outputs !== null && this.uptimeMs >= this.outputs.dueMs) this.outputs.expire();
+		this.radio.espNow.transmit();
 		if (nowMs < this.busyUntilMs || (this.timers.idleMs > 0 && !this.radio.hasWork)) return false;
 		this.flash.busyMs = 0;
 		this.untilCut(() => {

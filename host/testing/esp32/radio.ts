@@ -1,10 +1,10 @@
 /** The Wi-Fi interface and the two sockets of a simulated chip, for one boot. */
-import { CONNECTED, IDLE } from "../../../platform/moddable/backoff";
+import { CONNECTED } from "../../../platform/moddable/backoff";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import type { Air, Datagram } from "./air";
+import { Association } from "./association";
+import { EspNow } from "./esp-now";
 
-const CONNECTING = 300;
-const JOIN_MS = 500;
 export const MDNS_GROUP = addressNumber("224.0.0.251");
 export const MDNS_PORT = 5353;
 
@@ -24,7 +24,8 @@ class Socket {
 }
 
 export class Radio {
-	connection = IDLE;
+	readonly association: Association;
+	readonly espNow: EspNow;
 	address = "";
 	/** True if the access point has forgotten this station without telling it. Nothing passes until it joins again. */
 	isForgotten = false;
@@ -34,7 +35,6 @@ export class Radio {
 	nameServer: string;
 	onChanged = () => {};
 	private onReadable = () => {};
-	private wanted = { SSID: "", password: "", endMs: 0 };
 	private fixed = "";
 	private readonly node = new Socket();
 	private readonly multicast = new Socket();
@@ -44,41 +44,47 @@ export class Radio {
 	/** `address` as a number. */
 	private own = 0;
 
-	constructor(air: Air, host: number) {
+	constructor(air: Air, host: number, mac: string) {
+		this.association = new Association(air, mac, () => this.noteConnection());
+		this.espNow = new EspNow(air, mac, this.association);
 		this.air = air;
 		this.host = host;
 		this.nameServer = `${air.subnet}.1`;
 	}
 
+	get connection(): number {
+		return this.association.connection;
+	}
+
 	connect(options: { SSID: string; password?: string }): void {
-		if (this.connection === CONNECTING) throw new Error("already connecting");
-		this.connection = CONNECTING;
-		this.isForgotten = false;
-		this.wanted = { password: "", ...options, endMs: this.air.nowMs + JOIN_MS };
+		this.association.connect(options.SSID, options.password ?? "");
 	}
 
 	disconnect(): void {
-		this.connection = IDLE;
+		this.association.disconnect();
 		this.address = "";
 	}
 
 	configure(options: { static: { address: string } }): void {
 		this.fixed = options.static.address;
+		this.association.hasFixedAddress = true;
 		this.nameServer = "";
 	}
 
 	get hasWork(): boolean {
-		return this.node.waiting.length > 0 || this.connection === CONNECTING;
+		return this.node.waiting.length > 0 || this.association.hasWork || this.espNow.hasEvent;
 	}
 
 	run(): void {
-		const { air, wanted } = this;
 		if (this.node.waiting.length > 0) this.onReadable();
-		if (this.connection !== CONNECTING || air.nowMs < wanted.endMs) return;
-		const isRight = wanted.SSID === air.ssid && wanted.password === air.password;
-		this.connection = isRight ? CONNECTED : IDLE;
-		if (isRight) this.address = this.fixed || `${air.subnet}.${this.host}`;
-		if (isRight) this.own = addressNumber(this.address);
+		this.association.run();
+		this.espNow.run();
+	}
+
+	private noteConnection(): void {
+		this.isForgotten = false;
+		this.address = this.connection === CONNECTED ? this.fixed || `${this.air.subnet}.${this.host}` : "";
+		if (this.address !== "") this.own = addressNumber(this.address);
 		this.onChanged();
 	}
 
@@ -86,6 +92,7 @@ export class Radio {
 		if (this.address === "" || this.isForgotten) return;
 		const { own } = this;
 		if (datagram.from === own || (datagram.to !== own && datagram.to !== MDNS_GROUP)) return;
+		if (!this.association.isServed) return;
 		// The receive rings of the real drivers hold about this many datagrams.
 		this.node.offer(datagram, 150);
 		this.multicast.offer(datagram, 7);
@@ -95,19 +102,17 @@ export class Radio {
 		return (to: number, toPort: number, buffer: Uint8Array, length: number) => {
 			if (toPort < 1 || toPort > 65535) throw new RangeError("invalid port");
 			if (this.address === "" || this.isForgotten || socket.port === 0) return;
-			this.air.send({
-				from: this.own,
-				fromPort: socket.port,
-				to,
-				toPort,
-				bytes: buffer.slice(0, length),
-			});
+			const bytes = buffer.slice(0, length);
+			if (this.association.isServed) this.air.send({ from: this.own, fromPort: socket.port, to, toPort, bytes });
+			else this.espNow.sendInVain(bytes);
 		};
 	}
 
 	natives() {
 		const { multicast, node } = this;
 		return {
+			...this.association.natives(),
+			...this.espNow.natives(),
 			keepRadioAwake: () => true,
 			startIpStack: () => void (this.hasIpStack = true),
 			setNameServer: (address: string) => void (this.nameServer = address),
