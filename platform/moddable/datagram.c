@@ -5,7 +5,7 @@
  * Datagrams of unknown peers wait in a ring of their own, behind those of members and clients.
  *
  * Two threads meet here: lwIP's thread calls `received`, and the script's thread calls everything else. They share the
- * rings (ring.h), the throttle, `wakePending` and the counters. Only lwIP's thread uses the gate, so the script changes it there.
+ * rings (ring.h), the throttle, `wake` and the counters. Only lwIP's thread uses the gate, so the script changes it there.
  */
 #include "xsmc.h"
 #include "xsHost.h"
@@ -13,16 +13,14 @@
 
 #include "../native/gate.h"
 #include "../native/throttle.h"
-#include "gauges.h"
 #include "udp-socket.h"
+#include "wake.h"
 
 /* Room for eight of the longest datagrams or some 150 heartbeats; and for two or some 35. */
 #define KNOWN_RING_BYTES 16384U
 #define STRANGERS_RING_BYTES 4096U
 /* A client's datagram must leave so much room for those of members. */
 #define MEMBERS_BYTES 4096U
-/* Places of the machine's message queue that stay free for other threads, which may post while this one does. */
-#define MESSAGES_SPARE 3U
 
 /* Why a datagram is lost, as natives.d.ts numbers it. */
 enum { NO_ROOM, WRONG_SIZE, NOT_SENT, CAUSES };
@@ -30,12 +28,10 @@ enum { NO_ROOM, WRONG_SIZE, NOT_SENT, CAUSES };
 /* There is one socket in a device. It is in C memory, because a preloaded module's variables lie in flash. */
 static struct {
 	struct udp_pcb *socket;
-	xsMachine *machine;
-	xsSlot onReadable;
+	struct Wake wake;
 	struct Ring known, strangers;
 	struct Gate gate;
 	struct Throttle throttle;
-	uint32_t wakePending;
 	uint32_t dropped[CAUSES];
 	uint32_t refused[GATE_REASONS];
 	struct RingDatagram last;
@@ -44,20 +40,6 @@ static struct {
 static void countDrop(int cause)
 {
 	__atomic_add_fetch(&gUDP.dropped[cause], 1, __ATOMIC_RELAXED);
-}
-
-/* Runs on the script's thread. It clears the flag first, so that the next datagram wakes the script again. */
-static void wake(void *machine, void *refcon, uint8_t *message, uint16_t messageLength)
-{
-	xsMachine *the = machine;
-
-	(void)refcon;
-	(void)message;
-	(void)messageLength;
-	__atomic_store_n(&gUDP.wakePending, 0, __ATOMIC_SEQ_CST);
-	xsBeginHost(the);
-		xsCallFunction0(gUDP.onReadable, xsGlobal);
-	xsEndHost(the);
 }
 
 /* Checks the head first, because that is cheap, and then the tag over all bytes. */
@@ -82,10 +64,7 @@ static int judge(const struct pbuf *packet)
 	return GATE_TAG == reason ? gateBadTag(&gUDP.gate, packet->payload, packet->len) : reason;
 }
 
-/*
- * Runs on lwIP's thread, which must not wait for the script: if the ring is full, the datagram is dropped. However many
- * datagrams wait, they take at most one of the ten places in the machine's message queue.
- */
+/* Runs on lwIP's thread, which must not wait for the script: if the ring is full, the datagram is dropped. */
 static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet, const ip_addr_t *address, u16_t port)
 {
 	struct RingDatagram datagram = socketDescribe(packet, address, port);
@@ -111,17 +90,7 @@ static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet
 	}
 	socketQueue(ring, &datagram, packet);
 	pbuf_free(packet);
-
-	/*
-	 * The SDK waits for room in a full queue, while the script may wait for this thread. Without a message, the next
-	 * datagram or the node's timer brings the turn.
-	 */
-	if (gaugeFreeMessages(gUDP.machine) <= MESSAGES_SPARE)
-		return;
-	if (0 == __atomic_exchange_n(&gUDP.wakePending, 1, __ATOMIC_SEQ_CST)) {
-		if (0 != modMessagePostToMachine(gUDP.machine, NULL, 0, wake, NULL))
-			__atomic_store_n(&gUDP.wakePending, 0, __ATOMIC_SEQ_CST);
-	}
+	wakeScript(&gUDP.wake);
 }
 
 struct OpenCall {
@@ -154,13 +123,13 @@ void xs_balsa_datagramOpen(xsMachine *the)
 		ringOpen(&gUDP.known, bytes, KNOWN_RING_BYTES);
 		ringOpen(&gUDP.strangers, bytes + KNOWN_RING_BYTES, STRANGERS_RING_BYTES);
 	}
-	gUDP.machine = the;
-	gUDP.onReadable = xsArg(1);
-	xsRemember(gUDP.onReadable);
+	gUDP.wake.machine = the;
+	gUDP.wake.callback = xsArg(1);
+	xsRemember(gUDP.wake.callback);
 
 	call.port = (uint16_t)port;
 	if (ERR_OK != tcpip_api_call(openOnStack, &call.call)) {
-		xsForget(gUDP.onReadable);
+		xsForget(gUDP.wake.callback);
 		xsUnknownError("the port cannot be bound");
 	}
 }

@@ -72,3 +72,50 @@ export function datagramPort(): number;
 export function datagramSend(address: number, port: number, buffer: Uint8Array, length: number): void;
 /** Datagrams lost since boot. @param cause 0: no room in a queue; 1: empty or too long; 2: not sent, though the board had a network */
 export function datagramsDropped(cause: number): number;
+
+// The radio below the SDK's Wi-Fi module, which must have started it. A MAC address or BSSID has 6 bytes.
+
+/** @returns the channel that the radio is on, joined or not; 0 if it does not say */
+export function radioChannel(): number;
+/** Tunes a station that neither scans, connects nor is joined. @returns false if the radio is not on that channel now */
+export function radioSetChannel(channel: number): boolean;
+/** Fills `bssid` with that of the joined access point. @returns its channel, 0 if the station is not associated */
+export function radioAccessPoint(bssid: Uint8Array): number;
+/**
+ * Begins to ask one channel for a network, which may be hidden. The scan may leave the radio on any channel.
+ * @returns false if the radio refuses, as it does while it connects
+ */
+export function radioScan(ssid: string, channel: number, durationMs: number): boolean;
+/**
+ * Takes the result of `radioScan`, and fills `bssid` with that of the strongest access point.
+ * @returns its channel, which may be a neighbour of the scanned one; 0 for none; -1 while the scan runs
+ */
+export function radioScanResult(bssid: Uint8Array): number;
+/**
+ * Begins to join one access point. If that is not on `channel`, the radio searches all channels for it. The SDK's module
+ * reports a success as usual. Until then its `connection` stays 200, and it reports no failure: ask `radioIsJoining`.
+ * @returns false if the radio refuses
+ */
+export function radioJoin(ssid: string, password: string, channel: number, bssid: Uint8Array): boolean;
+/** @returns true from `radioJoin` until the station is associated, has failed, or was disconnected */
+export function radioIsJoining(): boolean;
+
+/**
+ * Starts ESP-NOW, once in a boot.
+ * @param onEvent called when frames wait or a send has ended, once for all of that. A busy machine may miss a call
+ * @returns false if the radio refuses, or there is no memory
+ */
+export function espNowOpen(onEvent: () => void): boolean;
+/**
+ * Sends `buffer[offset, offset + length)`, 1 to 1,470 bytes, on the current channel. Six times 0xff is everybody.
+ * @returns false if the radio refuses, as with `ESP_ERR_ESPNOW_NO_MEM`
+ */
+export function espNowSend(mac: Uint8Array, buffer: Uint8Array, offset: number, length: number): boolean;
+/** @returns how the last accepted send ended: 1 acknowledged or broadcast; 0 not acknowledged; -1 not yet, or never */
+export function espNowSent(): number;
+/**
+ * Takes the next frame that fits `buffer`, and fills `mac` with its source. Frames wait in 2,048 bytes, where each takes
+ * 8 more than its length.
+ * @returns its length, 0 for none
+ */
+export function espNowReceive(buffer: Uint8Array, mac: Uint8Array): number;

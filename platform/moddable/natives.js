@@ -47,3 +47,16 @@ export function datagramAddress() @ "xs_balsa_datagramAddress";
 export function datagramPort() @ "xs_balsa_datagramPort";
 export function datagramSend(address, port, buffer, length) @ "xs_balsa_datagramSend";
 export function datagramsDropped(cause) @ "xs_balsa_datagramsDropped";
+
+export function radioChannel() @ "xs_balsa_radioChannel";
+export function radioSetChannel(channel) @ "xs_balsa_radioSetChannel";
+export function radioAccessPoint(bssid) @ "xs_balsa_radioAccessPoint";
+export function radioScan(ssid, channel, durationMs) @ "xs_balsa_radioScan";
+export function radioScanResult(bssid) @ "xs_balsa_radioScanResult";
+export function radioJoin(ssid, password, channel, bssid) @ "xs_balsa_radioJoin";
+export function radioIsJoining() @ "xs_balsa_radioIsJoining";
+
+export function espNowOpen(onEvent) @ "xs_balsa_espNowOpen";
+export function espNowSend(mac, buffer, offset, length) @ "xs_balsa_espNowSend";
+export function espNowSent() @ "xs_balsa_espNowSent";
+export function espNowReceive(buffer, mac) @ "xs_balsa_espNowReceive";

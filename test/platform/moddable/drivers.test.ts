@@ -18,7 +18,7 @@ const LWIP_CORE = "def inet_chksum init ip mem memp netif pbuf timeouts udp ipv4
 );
 const SOURCES = [
 	...["datagram", "multicast", "partition"].map((name) => join(DRIVERS, `${name}.c`)),
-	...["nor", "radio", "threads"].map((name) => join(HERE, "model", `${name}.c`)),
+	...["messages", "nor", "radio", "threads"].map((name) => join(HERE, "model", `${name}.c`)),
 	...["api/tcpip", ...LWIP_CORE.map((name) => `core/${name}`)].map((name) => join(LWIP, "src", `${name}.c`)),
 ];
 

@@ -20,7 +20,7 @@ const HEADERS = [
 	"mc.xs.h",
 	"sdkconfig.h",
 	"xsHost.h",
-	...["heap_caps", "mac", "netif", "partition", "random", "sleep", "system", "task_wdt", "timer", "wifi"].map(
+	...["heap_caps", "mac", "netif", "now", "partition", "random", "sleep", "system", "task_wdt", "timer", "wifi"].map(
 		(name) => `esp_${name}.h`,
 	),
 ];

@@ -1,7 +1,6 @@
-/* What is around the sockets of an ESP32: a radio with a thread of its own, lwIP's memory, and the SDK's message queue. */
+/* What is around the sockets of an ESP32: a radio with a thread of its own, and lwIP's memory. */
 #include "xsmc.h"
 
-#include <assert.h>
 #include <stdatomic.h>
 
 #include "lwip/priv/tcpip_priv.h"
@@ -10,7 +9,6 @@
 
 #define OWN 0xc0a8010bU
 #define PEER 0xc0a80102U
-#define MESSAGES 10U
 
 static struct netif gInterface;
 static struct pbuf *gSent;
@@ -21,10 +19,6 @@ static struct {
 	unsigned count;
 	atomic_int isBusy;
 } gRadio;
-static struct {
-	atomic_uint others, own;
-	void (*_Atomic deliver)(void *, void *, uint8_t *, uint16_t);
-} gQueue;
 
 /* Relaxed, because an order here would hide races from the sanitizer. */
 void *lwipAllocate(size_t bytes)
@@ -43,28 +37,6 @@ void lwipFree(void *block)
 
 void xs_model_blocks(xsMachine *the) { xsmcSetInteger(xsResult, gBlocks); }
 void xs_model_denyMemory(xsMachine *the) { gHasNoMemory = xsmcTest(xsArg(0)); }
-
-unsigned gaugeFreeMessages(void *machine) { return MESSAGES - gQueue.others - gQueue.own; }
-
-int modMessagePostToMachine(void *machine, uint8_t *message, uint16_t length,
-	void (*deliver)(void *, void *, uint8_t *, uint16_t), void *context)
-{
-	assert(gaugeFreeMessages(machine) > 0 && "the SDK would block lwIP's thread here");
-	gQueue.deliver = deliver;
-	gQueue.own++;
-	return 0;
-}
-
-void xs_model_occupyQueue(xsMachine *the) { gQueue.others = xsmcToUnsigned(xsArg(0)); }
-
-void xs_model_serveQueue(xsMachine *the)
-{
-	unsigned count = atomic_exchange(&gQueue.own, 0);
-
-	for (unsigned message = 0; message < count; message++)
-		gQueue.deliver(the, NULL, NULL, 0);
-	xsmcSetNumber(xsResult, count);
-}
 
 static err_t output(struct netif *interface, struct pbuf *packet, const ip4_addr_t *address)
 {
