@@ -1,7 +1,7 @@
 /**
- * Joins an access point, and joins it again whenever the connection is lost. An attempt has a time limit, and each
- * failure doubles the pause before the next attempt, up to a bound. This class knows neither timers nor the SDK: its
- * owner calls `step` when the connection has changed, and when the returned time is over.
+ * Joins an access point, and joins it again whenever the connection is lost. An attempt has a time limit, and a pause
+ * follows each failure. This class knows neither timers nor the SDK: its owner calls `step` when the connection has
+ * changed, and when the returned time is over.
  */
 
 /** The part of ECMA-419's Wi-Fi interface that is needed here. */
@@ -17,11 +17,13 @@ export interface Radio {
 }
 
 export const CONNECTED = 500;
+export const CONNECTING = 300;
 export const IDLE = 200;
 
 const ATTEMPT_MS_MAX = 30_000;
 const PAUSE_MS_MIN = 1_000;
-const PAUSE_MS_MAX = 30_000;
+/** Short, because the job stands still until the boards have joined, and a search costs a missing router nothing. */
+const PAUSE_MS_MAX = 2_000;
 /** How often a joined station is checked, in case an event was lost. */
 const WATCH_MS = 10_000;
 
@@ -46,8 +48,16 @@ export class Reconnector {
 		return this.state === JOINED;
 	}
 
-	/** @returns milliseconds after which `step` must be called again at the latest */
-	step(nowMs: number): number {
+	/** @internal */
+	get isPausing(): boolean {
+		return this.state === PAUSING;
+	}
+
+	/**
+	 * @param mayAttempt false makes a pause last longer
+	 * @returns milliseconds after which `step` must be called again at the latest
+	 */
+	step(nowMs: number, mayAttempt = true): number {
 		const connection = this.radio.connection;
 		// The SDK stays at CONNECTED when the lease of its address ends.
 		if (connection >= CONNECTED && this.hasAddress()) {
@@ -64,7 +74,7 @@ export class Reconnector {
 			if (connection > IDLE) this.radio.disconnect();
 			this.pause(nowMs, this.failures++);
 		}
-		if (this.state === PAUSING && nowMs >= this.dueMs) this.attempt(nowMs);
+		if (this.state === PAUSING && nowMs >= this.dueMs && mayAttempt) this.attempt(nowMs);
 		return Math.max(1, this.dueMs - nowMs);
 	}
 
@@ -82,7 +92,7 @@ export class Reconnector {
 
 	private pause(nowMs: number, failures: number): void {
 		this.state = PAUSING;
-		this.dueMs = nowMs + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(failures, 5));
+		this.dueMs = nowMs + (failures === 0 ? PAUSE_MS_MIN : PAUSE_MS_MAX);
 	}
 
 	private attempt(nowMs: number): void {

@@ -5,11 +5,14 @@
 import WiFi from "embedded:network/interface/wifi";
 import Timer from "timer";
 import type { Radio } from "./backoff";
-import { Reconnector } from "./backoff";
-import { keepRadioAwake, milliseconds, setNameServer } from "./natives";
+import { CONNECTING, IDLE, Reconnector } from "./backoff";
+import { type Hints, Meeting } from "./meeting";
+import { keepRadioAwake, milliseconds, radioAccessPoint, radioIsJoining, radioJoin, setNameServer } from "./natives";
 
 /** Time between steps without a network to join: there is nothing to do until `join` names one. */
 const IDLE_MS = 3_600_000;
+/** The SDK has no event for the end of a short scan, nor for a failure of `joinAt`. */
+const POLL_MS = 20;
 
 export class Station implements Radio {
 	readonly reconnector: Reconnector;
@@ -21,6 +24,9 @@ export class Station implements Radio {
 	private ssid: string;
 	private password: string;
 	private readonly timer: Timer;
+	/** These two take no memory on a board that calls neither `meet` nor `joinAt`. */
+	declare private meeting?: Meeting;
+	declare private bssid?: Uint8Array;
 
 	/**
 	 * Starts the IP stack and the radio, which every other use of the network needs.
@@ -44,7 +50,10 @@ export class Station implements Radio {
 	}
 
 	get connection(): number {
-		return this.wifi.connection;
+		const { connection } = this.wifi;
+		if (connection > IDLE || this.bssid === undefined) return connection;
+		// The SDK learns of `joinAt` only a moment after it has succeeded.
+		return radioIsJoining() || radioAccessPoint(this.bssid) > 0 ? CONNECTING : connection;
 	}
 
 	/** The station's IPv4 address in dotted form, "" while there is none. */
@@ -64,6 +73,19 @@ export class Station implements Radio {
 	rejoin(): void {
 		this.joinedAddress = "";
 		this.reconnector.leave(milliseconds());
+		this.meeting?.restart(true);
+		Timer.schedule(this.timer, 0, 1);
+	}
+
+	/**
+	 * From now on, the station waits on this channel while it has no router, and looks for the router in short scans.
+	 * @internal
+	 */
+	meet(channel: number, hints: Hints): void {
+		const { failures, isPausing } = this.reconnector;
+		this.meeting = new Meeting(channel, hints);
+		// The first attempt of a boot is the SDK's, which finds the strongest access point on any channel.
+		this.meeting.restart(isPausing && failures === 0);
 		Timer.schedule(this.timer, 0, 1);
 	}
 
@@ -72,8 +94,20 @@ export class Station implements Radio {
 	}
 
 	connect(): void {
-		if (this.password === "") this.wifi.connect({ SSID: this.ssid });
+		const { meeting } = this;
+		meeting?.noteAttempt(milliseconds(), this.reconnector.failures);
+		if (meeting?.seenChannel) this.joinAt(meeting.seenChannel, meeting.bssid);
+		else if (this.password === "") this.wifi.connect({ SSID: this.ssid });
 		else this.wifi.connect({ SSID: this.ssid, password: this.password });
+	}
+
+	/**
+	 * Begins to join one access point, without a scan of all channels.
+	 * @internal
+	 */
+	protected joinAt(channel: number, bssid: Uint8Array): void {
+		this.bssid = bssid;
+		if (!radioJoin(this.ssid, this.password, channel, bssid)) throw new Error("the radio refuses to join");
 	}
 
 	disconnect(): void {
@@ -81,10 +115,20 @@ export class Station implements Radio {
 	}
 
 	private step(): void {
-		const waitMs = this.ssid === "" ? IDLE_MS : this.reconnector.step(milliseconds());
+		const { meeting, reconnector, ssid } = this;
+		const nowMs = milliseconds();
+		let waitMs = ssid ? reconnector.step(nowMs, meeting?.mayJoin) : IDLE_MS;
+		if (reconnector.isJoined) meeting?.noteJoined();
+		else if (meeting || this.bssid) waitMs = POLL_MS;
+		if (reconnector.isPausing) meeting?.step(nowMs, ssid);
+		// The SDK's engine would copy the literal "" in each poll.
+		if (reconnector.isJoined || this.joinedAddress) this.noteAddress();
+		Timer.schedule(this.timer, waitMs, waitMs);
+	}
+
+	private noteAddress(): void {
 		const address = this.reconnector.isJoined ? this.address : "";
 		// The address may have gone since the step looked at it.
 		if (address !== this.joinedAddress) this.joinedAddress = address.includes(":") ? "" : address;
-		Timer.schedule(this.timer, waitMs, waitMs);
 	}
 }

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { CONNECTED, IDLE, type Radio, Reconnector } from "../../../platform/moddable/backoff";
-
-const CONNECTING = 300;
+import { CONNECTED, CONNECTING, IDLE, type Radio, Reconnector } from "../../../platform/moddable/backoff";
 
 /** A radio whose access point answers as the test wants. */
 class ScriptedRadio implements Radio {
@@ -22,7 +20,7 @@ class ScriptedRadio implements Radio {
 }
 
 describe("Wi-Fi that reconnects forever", () => {
-	it("tries at once, doubles its pause up to half a minute, and never stops", () => {
+	it("tries at once, pauses for two seconds at most, and never stops", () => {
 		const radio = new ScriptedRadio();
 		const reconnector = new Reconnector(radio);
 		const pauses: number[] = [];
@@ -37,7 +35,7 @@ describe("Wi-Fi that reconnects forever", () => {
 			now += wait;
 			reconnector.step(now);
 		}
-		assert.deepEqual(pauses, [1000, 2000, 4000, 8000, 16000, 30000, 30000, 30000]);
+		assert.deepEqual(pauses, [1000, 2000, 2000, 2000, 2000, 2000, 2000, 2000]);
 		assert.equal(radio.attempts, 9);
 	});
 
@@ -91,7 +89,7 @@ describe("Wi-Fi that reconnects forever", () => {
 		assert.equal(radio.attempts, 1);
 	});
 
-	it("joins a network within 61 seconds after it returns, whatever happened before", () => {
+	it("joins a network within 33 seconds after it returns, whatever happened before", () => {
 		fc.assert(
 			fc.property(fc.array(fc.tuple(fc.constantFrom(IDLE, CONNECTING, 400, CONNECTED), fc.nat(40_000))), (history) => {
 				const radio = new ScriptedRadio();
@@ -105,7 +103,7 @@ describe("Wi-Fi that reconnects forever", () => {
 				// From now on the access point accepts every attempt.
 				const attempts = radio.attempts;
 				if (radio.connection !== CONNECTED) {
-					const end = now + 61_000;
+					const end = now + 33_000;
 					while (now < end && radio.attempts === attempts) {
 						const wait = reconnector.step(now);
 						assert.ok(wait >= 1 && wait <= 30_000);
