@@ -10,6 +10,7 @@
  * widened, so a range may include intact entries: only their checksum decides (`Journal.firstFaulty`). If the table of
  * repairs is full, entries stay missing until a snapshot covers them.
  */
+import { Columns } from "../columns";
 
 /** The most ranges of missing entries. */
 const RANGES = 8;
@@ -26,13 +27,22 @@ export class FaultyEntries {
 	/** Number of repair records. */
 	repairs = 0;
 	/** By repair record: the index of its first entry. */
-	readonly repairFirst = new Float64Array(REPAIRS);
+	readonly repairFirst: Float64Array;
 	/** By repair record: the index of its last entry that was not replaced since. */
-	readonly repairLast = new Float64Array(REPAIRS);
+	readonly repairLast: Float64Array;
 	/** By repair record: the sequence number of its sector. */
-	readonly sector = new Float64Array(REPAIRS);
+	readonly sector: Float64Array;
 	/** By repair record: its offset in that sector. */
-	readonly offset = new Uint16Array(REPAIRS);
+	readonly offset: Uint16Array;
+
+	constructor() {
+		const columns = new Columns(REPAIRS, 26);
+		this.repairFirst = columns.float64();
+		this.repairLast = columns.float64();
+		this.sector = columns.float64();
+		this.offset = columns.uint16();
+		columns.end();
+	}
 
 	/** True if no entry is missing, and none was repaired. */
 	get isEmpty(): boolean {

@@ -16,6 +16,7 @@
 import { assert } from "../assert";
 import { stringHeaderBytes } from "../byte-string";
 import { copy } from "../bytes";
+import { Columns } from "../columns";
 import type { Limits } from "../limits";
 import { arenaBytes, pairBytes } from "./capacity";
 import { type Keys, keyBytes, NONE, valueBytes } from "./keys";
@@ -116,9 +117,11 @@ export class History {
 		this.end = this.ringStart;
 		this.numbers = new Float64Array(events * EVENT_INTEGERS);
 		this.row = new DataView(this.numbers.buffer);
-		this.slots = new Uint16Array(events);
+		const columns = new Columns(events, 4);
+		this.slots = columns.uint16();
+		this.lengths = columns.uint16();
+		columns.end();
 		this.starts = this.ringEnd <= 0x10000 ? new Uint16Array(events) : new Uint32Array(events);
-		this.lengths = new Uint16Array(events);
 	}
 
 	clear(): void {

@@ -13,6 +13,7 @@
 import { assert } from "../assert";
 import { stringHeaderBytes } from "../byte-string";
 import { search } from "../bytes";
+import { Columns } from "../columns";
 import type { Limits } from "../limits";
 import type { Work } from "../work";
 import { arenaBytes, capacityBytes, historyRingBytes, pairBytes, reserveBytes, slotCount } from "./capacity";
@@ -76,9 +77,11 @@ export class Keys {
 		this.capacity = capacityBytes(limits);
 		assert(this.capacity >= reserveBytes(limits), "live bytes do not hold a pair and the reserve");
 		this.countMax = limits.keys;
-		this.createRevisions = new Float64Array(slots);
-		this.modRevisions = new Float64Array(slots);
-		this.versions = new Uint32Array(slots);
+		const columns = new Columns(slots, 20);
+		this.createRevisions = columns.float64();
+		this.modRevisions = columns.float64();
+		this.versions = columns.uint32();
+		columns.end();
 		this.leases = limits.leases < 0x100 ? new Uint8Array(slots) : new Uint16Array(slots);
 		this.leaseIds = new Float64Array(limits.leases + 1);
 		this.pairLengths = new Uint16Array(slots);

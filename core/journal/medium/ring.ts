@@ -11,7 +11,9 @@
  *
  * The ring is also the log's index in RAM: it keeps the lowest log index of each sector.
  */
+
 import { assert } from "../../assert";
+import { Columns } from "../../columns";
 import { type Layout, PROGRAM_UNIT } from "./layout";
 import { type Medium, REGION_LOG } from "./medium";
 
@@ -54,9 +56,11 @@ export class Ring {
 		this.medium = medium;
 		this.layout = layout;
 		this.sectors = layout.logSectors;
-		this.low = new Float64Array(this.sectors);
-		this.ends = new Uint16Array(this.sectors);
-		this.mixed = new Uint8Array(this.sectors);
+		const columns = new Columns(this.sectors, 11);
+		this.low = columns.float64();
+		this.ends = columns.uint16();
+		this.mixed = columns.uint8();
+		columns.end();
 		this.freeSectors = this.sectors;
 	}
 

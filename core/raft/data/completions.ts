@@ -1,7 +1,9 @@
 /**
  * Completions that the caller has not taken yet: calls that were refused or have no known outcome, and granted reads.
  */
+
 import { assert } from "../../assert";
+import { Columns } from "../../columns";
 
 export class Completions {
 	/** The call of the completion that was taken last. */
@@ -22,9 +24,11 @@ export class Completions {
 	 * @param capacity the maximum number of calls under way
 	 */
 	constructor(capacity: number) {
-		this.calls = new Uint32Array(capacity);
-		this.reasons = new Uint16Array(capacity);
-		this.indices = new Float64Array(capacity);
+		const columns = new Columns(capacity, 14);
+		this.indices = columns.float64();
+		this.calls = columns.uint32();
+		this.reasons = columns.uint16();
+		columns.end();
 	}
 
 	add(call: number, reason: number, index: number): void {

@@ -10,6 +10,7 @@
  * Before a leader raises the level, every member must report that it speaks the new one. The leader asks again for each
  * raise: a node may have restarted with an older build, so an earlier report proves nothing.
  */
+import { Columns } from "../../columns";
 import { HIGHEST_LEVEL } from "../../level";
 import { QUESTION_MAX } from "./messages";
 
@@ -61,8 +62,10 @@ export class Levels {
 	private readonly highs: Uint32Array;
 
 	constructor(slots: number) {
-		this.lows = new Uint32Array(slots);
-		this.highs = new Uint32Array(slots);
+		const columns = new Columns(slots, 8);
+		this.lows = columns.uint32();
+		this.highs = columns.uint32();
+		columns.end();
 	}
 
 	/** @returns the highest level that the peer at `slot` has reported, or 0 */

@@ -3,8 +3,10 @@
  * that must be durable before the message may leave. So the order of durability is in the data, and does not depend
  * on the driver's care.
  */
+
 import { assert } from "../../assert";
 import { compare } from "../../bytes";
+import { Columns } from "../../columns";
 import { APPEND_LAST_INDEX, COLUMNS_MAX, KIND, TERM } from "./messages";
 
 /** Returned where there is no send. */
@@ -71,10 +73,12 @@ export class Outbox {
 	 */
 	constructor(members: number, appendsInFlight: number) {
 		this.capacity = members * Math.max(appendsInFlight + LEADERS_BESIDES_WINDOW, OTHERS) + TO_ONE;
-		this.kind = new Uint8Array(this.capacity);
-		this.receiver = new Uint8Array(this.capacity);
-		this.after = new Float64Array(this.capacity);
-		this.chunkLength = new Uint16Array(this.capacity);
+		const columns = new Columns(this.capacity, 12);
+		this.after = columns.float64();
+		this.chunkLength = columns.uint16();
+		this.kind = columns.uint8();
+		this.receiver = columns.uint8();
+		columns.end();
 		this.fields = new Float64Array(this.capacity * COLUMNS_MAX);
 		this.row = new DataView(this.fields.buffer);
 		this.rowBytes = new Uint8Array(this.fields.buffer);

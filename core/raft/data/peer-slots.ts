@@ -3,6 +3,7 @@
  * masks and rows of the outbox refer to a node. It means the same incarnation of the same node for
  * as long as anything here may refer to it.
  */
+import { Columns } from "../../columns";
 import { NOBODY } from "../../configuration";
 
 // How a leader treats the node at a slot.
@@ -25,8 +26,10 @@ export class PeerSlots {
 	changed = true;
 
 	constructor(slots: number) {
-		this.ids = new Uint8Array(slots);
-		this.incarnations = new Uint16Array(slots);
+		const columns = new Columns(slots, 3);
+		this.incarnations = columns.uint16();
+		this.ids = columns.uint8();
+		columns.end();
 	}
 
 	/** @returns the slot of this incarnation of a node, or NOBODY */

@@ -2,7 +2,9 @@
  * Which call waits for which entry. Only a leader has such calls, and only for entries of its own
  * term, so the index alone identifies an entry. When the leader steps down, all calls complete at once.
  */
+
 import { assert } from "../../assert";
+import { Columns } from "../../columns";
 import { OUTCOME_UNKNOWN } from "../../reasons";
 import { INDEX_LAST } from "./claims";
 import type { Completions } from "./completions";
@@ -37,8 +39,10 @@ export class Proposals {
 	constructor(capacity: number) {
 		this.limit = capacity;
 		this.capacity = capacity;
-		this.call = new Uint32Array(capacity);
-		this.index = new Float64Array(capacity);
+		const columns = new Columns(capacity, 12);
+		this.index = columns.float64();
+		this.call = columns.uint32();
+		columns.end();
 	}
 
 	/** The leader hands over leadership and accepts no more proposals. */

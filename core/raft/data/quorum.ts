@@ -1,4 +1,5 @@
 /** The arithmetic of majorities: pure, and the same for commits, reads, votes and check-quorum. */
+import { Columns } from "../../columns";
 import { type Configuration, isVoting } from "../../configuration";
 
 /**
@@ -20,9 +21,11 @@ export class Voters {
 	outgoingQuorum = 0;
 
 	constructor(slots: number) {
-		this.incoming = new Uint8Array(slots);
-		this.outgoing = new Uint8Array(slots);
-		this.either = new Uint8Array(slots);
+		const columns = new Columns(slots, 3);
+		this.incoming = columns.uint8();
+		this.outgoing = columns.uint8();
+		this.either = columns.uint8();
+		columns.end();
 	}
 
 	/** Copies the voters of a configuration. */

@@ -1,4 +1,5 @@
 /** The linearizable reads that wait at a node. */
+import { Columns } from "../../columns";
 
 /** Round of a read that waits for the leader to open its next round. */
 const UNOPENED = 0;
@@ -32,10 +33,12 @@ export class Reads {
 	 * @param slots the number of peer slots: each follower may have one request waiting
 	 */
 	constructor(capacity: number, slots: number) {
-		this.call = new Float64Array(capacity + slots);
-		this.token = new Float64Array(capacity + slots);
-		this.index = new Float64Array(capacity + slots);
-		this.round = new Float64Array(capacity + slots);
+		const columns = new Columns(capacity + slots, 32);
+		this.call = columns.float64();
+		this.token = columns.float64();
+		this.index = columns.float64();
+		this.round = columns.float64();
+		columns.end();
 	}
 
 	/**
@@ -136,9 +139,11 @@ export class FollowerReads {
 	 * @param start a random u32, from which the tokens start
 	 */
 	constructor(capacity: number, start: number) {
-		this.call = new Float64Array(capacity);
-		this.index = new Float64Array(capacity);
-		this.acceptedMs = new Float64Array(capacity);
+		const columns = new Columns(capacity, 24);
+		this.call = columns.float64();
+		this.index = columns.float64();
+		this.acceptedMs = columns.float64();
+		columns.end();
 		this.token = start * 0x10000;
 	}
 

@@ -2,7 +2,9 @@
  * The term of each entry, without the entry's bytes. It is stored as runs of entries of one term, so log
  * matching checks need no flash for entries that have left RAM. Terms never fall along a log.
  */
+
 import { assert } from "../../assert";
+import { Columns } from "../../columns";
 
 export class TermRuns {
 	/** Run r covers the indices from `first[r]` to before `first[r + 1]`. The first run begins at the log's base. */
@@ -22,8 +24,10 @@ export class TermRuns {
 	 * @param capacity the most runs
 	 */
 	constructor(capacity: number) {
-		this.first = new Float64Array(capacity);
-		this.term = new Uint32Array(capacity);
+		const columns = new Columns(capacity, 12);
+		this.first = columns.float64();
+		this.term = columns.uint32();
+		columns.end();
 		this.capacity = capacity;
 		this.limit = capacity;
 	}

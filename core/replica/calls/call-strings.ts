@@ -8,8 +8,10 @@
  * A call that ends leaves a gap. The buffer is compacted only when a new call finds no room at the end. Watches wait
  * for a long time, so they get at most half of the buffer, and reads always have the other half.
  */
+
 import { assert } from "../../assert";
 import { copy } from "../../bytes";
+import { Columns } from "../../columns";
 
 /** Bytes for each call. Two keys of usual length take a third of it. */
 const BYTES_EACH = 96;
@@ -35,9 +37,11 @@ export class CallStrings {
 		// Half of the room must hold the longest strings of a watch, and the other half those of a read.
 		this.bytes = new Uint8Array(Math.max(calls * BYTES_EACH, 4 * stringBytes));
 		assert(this.bytes.length <= 0xffff, "an offset of a call's strings does not fit 16 bits");
-		this.offsets = new Uint16Array(calls + 1);
-		this.firstLengths = new Uint16Array(calls + 1);
-		this.secondLengths = new Uint16Array(calls + 1);
+		const columns = new Columns(calls + 1, 6);
+		this.offsets = columns.uint16();
+		this.firstLengths = columns.uint16();
+		this.secondLengths = columns.uint16();
+		columns.end();
 		this.reads = reads;
 	}
 

@@ -8,6 +8,7 @@
  */
 
 import { assert } from "../../assert";
+import { Columns } from "../../columns";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { DONE, NO_STATE, REVISION_NOT_REACHED } from "../../reasons";
@@ -52,8 +53,10 @@ export class NodeReads {
 		this.machine = machine;
 		this.server = server;
 		this.waiting = new Uint16Array(capacity);
-		this.revisions = new Float64Array(capacity + 1);
-		this.deadlinesMs = new Float64Array(capacity + 1);
+		const columns = new Columns(capacity + 1, 16);
+		this.revisions = columns.float64();
+		this.deadlinesMs = columns.float64();
+		columns.end();
 	}
 
 	/**
