@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { inspect } from "node:util";
 import { checkOptions, checkRange } from "../../core/application/data";
 import { DRIFT_PER_MILLE } from "../../core/configuration";
+import { HIGHEST_LEVEL } from "../../core/level";
 import { PROFILE_A, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { Random } from "../../sim/random";
 import { targetIn } from "../build/project";
@@ -253,7 +254,7 @@ export class Boards {
 		};
 		const ids = Array.from({ length: boards }, (_, at) => at + 1);
 		const members = ids.map((id) => `${id}=${network.subnet}.${10 + id}`).join();
-		const config = { ssid: SSID, cluster: CLUSTER, members, key: key ? KEY : "" };
+		const config = { ssid: SSID, cluster: CLUSTER, clusterLevel: String(HIGHEST_LEVEL), members, key: key ? KEY : "" };
 		this.#options = options;
 		this.#programs = programs;
 		this.#random = random;
