@@ -37,6 +37,11 @@ export interface LeadOptions {
 	 * The length of the lease, which is how long the other boards wait after the holder has died: 3 to 300, by default 5.
 	 */
 	readonly seconds?: number;
+	/**
+	 * With `true`, the other boards wait only for `seconds`. Otherwise they wait for at least 4.8 s, and so they do in a
+	 * cluster below level 4. A shorter lease survives fewer faults of the network (docs/application.md).
+	 */
+	readonly exact?: boolean;
 	/** What `balsa elect NAME` shows while this board holds the job. By default "board" and the board's id. */
 	readonly label?: string;
 	/** With `true`, the board keeps the job although `onStart` has thrown or rejected. The error is only reported. */
@@ -136,7 +141,8 @@ export class Campaign extends Chore implements Activity, Job {
 			one instanceof Campaign &&
 			one.lease === lease &&
 			compare(one.name, 0, one.name.length, name, 0, name.length) === 0;
-		this.lease = Lease.hold(runtime, seconds, (lease) => runtime.activities.some((one) => isRival(one, lease)));
+		const isTaken = (lease: Lease) => runtime.activities.some((one) => isRival(one, lease));
+		this.lease = Lease.hold(runtime, seconds, options.exact, isTaken);
 	}
 
 	get isOver(): boolean {

@@ -345,6 +345,7 @@ export class Cluster {
 		this.#checkCopy("lead");
 		checkOptions(options, {
 			seconds: "number",
+			exact: "boolean",
 			label: "string",
 			keepOnError: "boolean",
 			onStart: "function",

@@ -7,14 +7,16 @@
  *
  * If a board's renewals arrive but the answers do not, the board would keep a lease alive that it cannot use, and block
  * the other boards. So a board revokes a lease on which it cannot rely any more. Renewing allocates nothing.
+ *
+ * core/replica/kv/lease-clock.ts argues why this is safe.
  */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
-import { keepAlive } from "../client/leases";
 import { grant, revoke } from "../client/store-calls";
 import { TIMEOUT_MS } from "../client/timing";
 import { GRANT, REVOKE } from "../command";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
+import { KEEP_ALIVE_EXACT, KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../wire/client-messages";
 import { Chore } from "./chore";
 import { isPassing } from "./errors";
 import { notedLeases, noteLeases } from "./member/lease-notes";
@@ -53,6 +55,8 @@ export class Lease extends Chore implements Activity {
 	private term = 0;
 	/** Until when the board tries to renew the lease. */
 	private renewsUntilMs = 0;
+	/** True if the lease has no floor. Only such a lease pays for the field. */
+	declare private isExact?: true;
 
 	constructor(runtime: Runtime, seconds: number) {
 		super(runtime);
@@ -63,9 +67,11 @@ export class Lease extends Chore implements Activity {
 	 * Finds or makes a lease of this length, and counts one more holder.
 	 * @param isTaken returns true for a lease that the caller cannot share
 	 */
-	static hold(runtime: Runtime, seconds: number, isTaken = (_: Lease) => false): Lease {
-		const fits = (one: Activity): one is Lease => one instanceof Lease && one.seconds === seconds && !isTaken(one);
+	static hold(runtime: Runtime, seconds: number, isExact = false, isTaken = (_: Lease) => false): Lease {
+		const fits = (one: Activity): one is Lease =>
+			one instanceof Lease && one.seconds === seconds && !one.isExact === !isExact && !isTaken(one);
 		const lease = runtime.activities.find(fits) ?? runtime.begin(new Lease(runtime, seconds));
+		if (isExact) lease.isExact = true;
 		lease.holders++;
 		return lease;
 	}
@@ -93,6 +99,10 @@ export class Lease extends Chore implements Activity {
 	/** True while the board may rely on the lease. */
 	get isAlive(): boolean {
 		return this.runtime.nowMs < this.untilMs;
+	}
+
+	get holdsJob(): boolean {
+		return this.jobs > 0;
 	}
 
 	get isWanted(): boolean {
@@ -166,7 +176,10 @@ export class Lease extends Chore implements Activity {
 
 	begin(client: Client, call: number): number {
 		if (this.id === 0) return grant(client, call, this.seconds);
-		return this.isEnding && this.jobs === 0 ? revoke(client, call, this.id) : keepAlive(client, call, this.id);
+		if (this.isEnding && this.jobs === 0) return revoke(client, call, this.id);
+		const { holdsJob, host } = this.runtime;
+		const flags = (this.isExact ? KEEP_ALIVE_EXACT : 0) | (holdsJob ? KEEP_ALIVE_HOLDER : 0);
+		return client.ask(call, client.question(OPERATION_KEEP_ALIVE, host.remote ? 0 : host.id).at(this.id, flags));
 	}
 
 	protected ended(reason: number, call: Call | null): void {
@@ -180,6 +193,8 @@ export class Lease extends Chore implements Activity {
 		if (call.command !== GRANT) return;
 		this.id = call.lease;
 		this.grantRevision = call.revision;
+		// A lease has the floor until its first renewal.
+		if (this.isExact) this.hurry();
 		const { activities, host } = this.runtime;
 		noteLeases(
 			host,

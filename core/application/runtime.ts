@@ -19,6 +19,8 @@ export interface Activity {
 	readonly isOver: boolean;
 	/** True while a planned restart should wait for it, as for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
+	/** True for a lease under which a job runs that is better off at a follower (member/free-leader.ts). */
+	readonly holdsJob?: boolean;
 	/**
 	 * Does the work that is due.
 	 * @returns the latest time for its next turn, or Infinity
@@ -61,6 +63,11 @@ export class Runtime {
 	/** True once a member has its copy, or a client its id and the network. */
 	get isReady(): boolean {
 		return this.host.remote?.link.hasLeader ?? this.copy.revision !== NO_STATE;
+	}
+
+	get holdsJob(): boolean {
+		for (let at = 0; at < this.activities.length; at++) if (this.activities[at].holdsJob) return true;
+		return false;
 	}
 
 	/** Begins the keys that this board keeps for itself. */
@@ -132,7 +139,7 @@ export class Runtime {
 		}
 		calls.turn(this.copy);
 		const member = this.host.node?.member;
-		if (member && this.handOver.turn(member.raft)) this.host.wake();
+		if (member && this.handOver.turn(member, this)) this.host.wake();
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));
 	}
 }

@@ -373,6 +373,12 @@ export class Raft extends RaftState {
 		return transferLeadership(this, target, call);
 	}
 
+	/** Notes whether members hold a job, for the choice of a successor. @param slots a bit by slot */
+	noteHolders(slots: number, areHolders: boolean): void {
+		const { transfer } = this;
+		transfer.holders = areHolders ? transfer.holders | slots : transfer.holders & ~slots;
+	}
+
 	/** Stops leading at once, and lets the others stand first in the next election. For a node with a bad link. */
 	stepAside(): void {
 		if (this.role === LEADER) {

@@ -19,7 +19,10 @@ export class Leases {
 	readonly ids: Float64Array;
 	/** By slot: seconds that the lease lives after its last renewal, u32. */
 	readonly seconds: Uint32Array;
-	/** By slot: seconds that the lease has left when a new leader starts to count, u32; 0 for its full time. */
+	/**
+	 * By slot: seconds that the lease has left when a new leader starts to count, u32; 0 for its full time. An exact lease
+	 * has all its `seconds` here.
+	 */
 	readonly remaining: Uint32Array;
 
 	private readonly bytes: Uint8Array;

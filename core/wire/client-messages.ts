@@ -213,6 +213,10 @@ export const READ_REQUEST_REVISION = 8;
 /** Reads of a range: KEYS_ONLY or COUNT_ONLY (core/store/view.ts), or 0. */
 export const READ_REQUEST_FLAGS = 9;
 export const READ_REQUEST_COLUMNS = 10;
+/** Flag of a KEEP_ALIVE: the lease is to last its seconds and no longer (core/replica/kv/lease-clock.ts). */
+export const KEEP_ALIVE_EXACT = 32;
+/** Flag of a KEEP_ALIVE whose limit is the id of the member that sends it: that member holds a job. */
+export const KEEP_ALIVE_HOLDER = 64;
 /** WATCH: how many events of the first revision the client already has. */
 export const WATCH_REQUEST_SKIP = REQUEST_LIMIT;
 /** WATCH: how long the node may wait for an event, in milliseconds. Then it answers without one. 0 for no wait. */

@@ -13,7 +13,7 @@ interface Gain {
 const OTHER_GAINS: readonly Gain[] = [
 	{ level: MOVING_SLOTS_LEVEL, gain: "a flash lasts longer" },
 	{ level: OPENINGS_LEVEL, gain: "a client that writes once takes one entry" },
-	{ level: SHORT_LEASES_LEVEL, gain: "a job can move to another board sooner" },
+	{ level: SHORT_LEASES_LEVEL, gain: "a job can move sooner and boards share the time of day" },
 ];
 
 type Commands = readonly { readonly level: number }[];

@@ -7,6 +7,8 @@
  *
  * A leader cannot distinguish its own bad link from a network that is bad everywhere. So a node that has already handed
  * over once waits longer the next time, until it has seen a run of prompt heartbeats.
+ *
+ * A leader with a good link may hand over too, because it holds a job (free-leader.ts).
  */
 import { NOBODY } from "../../configuration";
 import { REPLICATE } from "../../raft/data/progress";
@@ -15,6 +17,8 @@ import { isQuorum } from "../../raft/data/quorum";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { mayLead } from "../../raft/rules/successors";
+import type { Member } from "../../replica/member";
+import { FreeLeader } from "./free-leader";
 
 /** A late heartbeat adds this to the score, and a prompt heartbeat subtracts 1. */
 const LATE = 4;
@@ -44,25 +48,30 @@ export class HandOver {
 	private score = 0;
 	private promptInRow = 0;
 	private credit = 0;
+	private readonly freeLeader = new FreeLeader();
 
 	/**
 	 * Call it after each turn of the node.
 	 * @returns true if the node needs another turn
 	 */
-	turn(raft: Raft): boolean {
+	turn(member: Member, board: { readonly holdsJob: boolean }): boolean {
+		const { raft } = member;
 		if (raft.role !== LEADER) return this.score === LEAVING && this.stepAside(raft);
 		if (raft.heartbeatDeadlineMs === this.nextMs) return false;
+		const following = followersOf(raft, this.round);
 		if (raft.term !== this.term) this.beginTerm(raft.transfer.obeyed !== 0);
-		else if (this.score !== LEAVING) this.count(isFollowed(raft, this.round));
+		else if (this.score !== LEAVING) this.count(isQuorum(following, raft.voters));
 		this.term = raft.term;
 		this.round = raft.round;
 		this.nextMs = raft.heartbeatDeadlineMs;
-		return this.score >= SCORE_MAX && raft.transfer.target === NOBODY && this.leave(raft);
+		if (raft.transfer.target !== NOBODY) return false;
+		return this.score >= SCORE_MAX ? this.leave(raft) : this.freeLeader.heartbeat(member, board.holdsJob, following);
 	}
 
 	private beginTerm(isByTransfer: boolean): void {
 		this.score = -this.credit;
 		this.promptInRow = isByTransfer ? NEVER : 0;
+		this.freeLeader.beginTerm(isByTransfer);
 	}
 
 	private leave(raft: Raft): boolean {
@@ -90,12 +99,12 @@ export class HandOver {
 	}
 }
 
-/** True if a majority has answered that round, and has lost no entries that the leader must send again. */
-function isFollowed({ configuration, progress, self, voters }: Raft, round: number): boolean {
+/** @returns a bit by slot: the members that have answered that round, and have lost no entries */
+function followersOf({ configuration, progress, self }: Raft, round: number): number {
 	let following = 1 << self;
 	for (let slot = 0; slot < configuration.count; slot++)
 		if (progress.round[slot] >= round && progress.state[slot] === REPLICATE) following |= 1 << slot;
-	return isQuorum(following, voters);
+	return following;
 }
 
 /** @returns the voter that has answered the latest round; NOBODY if the others would be no majority without this node */

@@ -128,6 +128,7 @@ export function share(
 		total: "number",
 		amount: "number",
 		seconds: "number",
+		exact: "boolean",
 		keepOnError: "boolean",
 		onStart: "function",
 		onStop: "function",

@@ -21,6 +21,8 @@ export class Transfer {
 	preferredPeers = 0;
 	/** Leader: since when `preferredPeers` has not changed. */
 	stableSinceMs = 0;
+	/** Leader: a bit by slot for the members that have said that they hold a job. Others make better successors. */
+	holders = 0;
 	/** Consecutive hand-overs to a preferred member that ended with no preferred member leading. */
 	failedHandOvers = 0;
 	/** Consecutive election timeouts in which a draining node has heard no leader (hand-over.ts). */

@@ -34,20 +34,27 @@ function isResponsive(node: RaftState, slot: number): boolean {
  * Chooses the target of a leadership transfer: the voter of the highest priority that has all committed entries and was
  * heard recently. The target of the last failed transfer is the last choice.
  * @param priority the lowest priority that the target may have
+ * @param among a bit by slot for the members that come into question
  * @returns its slot, or NOBODY
  */
-export function chooseTarget(node: RaftState, priority: number): number {
+export function chooseTarget(node: RaftState, priority: number, among = -1): number {
 	const { configuration, progress } = node;
 	const { lastFailedTarget } = node.transfer;
 	let best = NOBODY;
 	for (let i = 1; i <= configuration.count; i++) {
 		const slot = (lastFailedTarget + i + configuration.count) % configuration.count;
+		if ((among & (1 << slot)) === 0) continue;
 		if (slot === node.self || !mayLead(node, slot) || !isResponsive(node, slot)) continue;
 		if (configuration.priorities[slot] < priority || progress.match[slot] < node.commitIndex) continue;
 		if (slot === lastFailedTarget && best !== NOBODY) continue;
-		if (best === NOBODY || configuration.priorities[slot] > configuration.priorities[best]) best = slot;
+		if (best === NOBODY || rankOf(node, slot) > rankOf(node, best)) best = slot;
 	}
 	return best;
+}
+
+/** Of two members with the same priority, one that holds no job is the better leader. */
+function rankOf({ configuration, transfer }: RaftState, slot: number): number {
+	return 2 * configuration.priorities[slot] - ((transfer.holders >> slot) & 1);
 }
 
 /** @returns a bit by slot: voters of a higher priority than this node that follow the log and were heard recently */

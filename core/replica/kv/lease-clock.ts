@@ -25,12 +25,27 @@
  * its own checkpoints (etcd #17132). The first comes after half of the time, so a holder that is alive causes none. If
  * there is a checkpoint, a keep-alive must first clear it through the log. Otherwise the next leader would end the
  * lease too early.
+ *
+ * A lease lasts at least two election timeouts, so that its holder can find the next leader. A keep-alive may ask for an
+ * exact lease, which has no such floor. The leader notes that as a CHECKPOINT with all the lease's seconds, so that later
+ * leaders know it too. Older builds would clear that checkpoint, so it needs SHORT_LEASES_LEVEL.
+ *
+ * The floor is no part of the promise. Two boards never hold one job, however short its lease, under these conditions.
+ * Each names the mutants that break it (scripts/verify/mutants):
+ *
+ * 1. The holder counts from the sending of its request, and stops a second early (330c, 330d).
+ * 2. A leader answers only when a quorum has confirmed it after the request came. So every later leader was elected after
+ *    the holder began to count, even if this one is deposed and does not know it (130).
+ * 3. That leader counts the lease's whole time from then on, and allows for the drift of both clocks (130p, 130e).
+ * 4. It renews no lease whose EXPIRE may still be applied, whether its own or an older leader's (130b, 130d).
+ * 5. Every later leader starts to count anew, and the checkpoint gives it the whole time (130c, 130q).
  */
 
 import { assert } from "../../assert";
 import { writeArray } from "../../bytes";
 import { CHECKPOINT, EXPIRE } from "../../command";
 import { ENTRY_COMMAND } from "../../entry";
+import { SHORT_LEASES_LEVEL } from "../../level";
 import type { Limits } from "../../limits";
 import { NO_CALL } from "../../raft/data/proposals";
 import { LEADER } from "../../raft/data/role";
@@ -45,7 +60,7 @@ import type { NodePorts } from "../node-ports";
 
 /** The most EXPIRE and CHECKPOINT entries that are under way at once. Clients need the rest of the log. */
 export const ENTRIES_MAX = 4;
-/** Only leases that live longer than this get checkpoints. */
+/** Only leases that live longer than this get checkpoints of their remaining time, and only the others can be exact. */
 const CHECKPOINT_SECONDS_MIN = 300;
 /** Returned by `keepAlive` when the request must wait until an entry about the lease is applied. */
 export const WAITS = -1;
@@ -119,19 +134,35 @@ export class LeaseClock {
 
 	/**
 	 * Gives a lease its full time again. A quorum must have confirmed after the request came that this node still leads.
+	 * @param wantsExact true if the lease is to have no floor from now on
 	 * @returns DONE; WAITS if it must be called again after `entryEnded`; LEASE_NOT_FOUND; or a reason to retry later
 	 */
-	keepAlive(id: number): number {
+	keepAlive(id: number, wantsExact = false): number {
 		if (!this.isCounting()) return NOT_LEADER;
 		const slot = this.leases.find(id);
 		if (slot === NO_LEASE) return LEASE_NOT_FOUND;
 		if (this.isEntryUnderWay(id)) return WAITS;
-		if (this.leases.remaining[slot] > 0) {
-			const reason = this.propose(CHECKPOINT, id, 0);
-			return reason === DONE ? WAITS : reason;
+		const seconds = this.leases.seconds[slot];
+		const mayBeExact = this.raft.configuration.level >= SHORT_LEASES_LEVEL && seconds <= CHECKPOINT_SECONDS_MIN;
+		const checkpoint = wantsExact && mayBeExact ? seconds : 0;
+		if (this.leases.remaining[slot] !== checkpoint) {
+			const reason = this.propose(CHECKPOINT, id, checkpoint);
+			if (reason === DONE) return WAITS;
+			// A full log must not stop a job. Its lease keeps the floor until a later keep-alive.
+			if (checkpoint === 0) return reason;
 		}
 		this.restart(slot);
 		return DONE;
+	}
+
+	/** @returns true if each lease has got its full time after `sinceMs`, apart from those that get checkpoints */
+	areRenewedSince(sinceMs: number): boolean {
+		const { ids, seconds } = this.leases;
+		for (let slot = 1; slot < ids.length; slot++) {
+			if (ids[slot] === 0 || seconds[slot] > CHECKPOINT_SECONDS_MIN) continue;
+			if (this.times[2 * slot + 1] - this.lengthMs(slot) <= sinceMs) return false;
+		}
+		return true;
 	}
 
 	/** @returns milliseconds until the leader ends the lease, 0 if it is about to; at most a bit more than its full time */
@@ -178,9 +209,8 @@ export class LeaseClock {
 
 	/** Restarts the timer of the lease in `slot`, with its full time or with the time in its last checkpoint. */
 	private restart(slot: number): void {
-		const { ids, remaining, seconds } = this.leases;
-		this.times[2 * slot] = ids[slot];
-		this.times[2 * slot + 1] = this.ports.clock.milliseconds() + this.lengthMs(remaining[slot] || seconds[slot]);
+		this.times[2 * slot] = this.leases.ids[slot];
+		this.times[2 * slot + 1] = this.ports.clock.milliseconds() + this.lengthMs(slot);
 		this.hurry(this.times[2 * slot + 1] - this.checkpointMs(slot));
 	}
 
@@ -193,14 +223,15 @@ export class LeaseClock {
 	}
 
 	/**
-	 * Computes how long this clock must count until `seconds` have passed on any other clock. This clock may run fast,
-	 * the other may run slow, and both round to milliseconds. The result is at least two election timeouts, so that a
-	 * holder can find the next leader in time.
+	 * Computes how long this clock must count until the lease's seconds have passed on any other clock. This clock may run
+	 * fast, the other may run slow, and both round to milliseconds.
 	 */
-	private lengthMs(seconds: number): number {
+	private lengthMs(slot: number): number {
+		const noted = this.leases.remaining[slot];
+		const seconds = noted || this.leases.seconds[slot];
 		const { driftPerMille, electionMsMax } = this.raft.configuration;
 		const ms = Math.ceil((seconds * 1000 * (1000 + driftPerMille)) / (1000 - driftPerMille)) + 2;
-		return Math.max(ms, 2 * electionMsMax);
+		return noted === this.leases.seconds[slot] ? ms : Math.max(ms, 2 * electionMsMax);
 	}
 
 	/**

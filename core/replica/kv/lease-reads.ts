@@ -3,6 +3,7 @@
  * leader of the latest term knows how long a lease still lives (lease-clock.ts).
  */
 import { writeIntegers } from "../../bytes";
+import { NOBODY } from "../../configuration";
 import type { Limits } from "../../limits";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
@@ -10,6 +11,8 @@ import { BUSY, DONE, FORBIDDEN, LEASE_NOT_FOUND, NOT_LEADER } from "../../reason
 import { NO_LEASE } from "../../store/leases";
 import type { Store } from "../../store/store";
 import {
+	KEEP_ALIVE_EXACT,
+	KEEP_ALIVE_HOLDER,
 	OPERATION_KEEP_ALIVE,
 	READ_RESPONSE,
 	READ_RESPONSE_COUNT,
@@ -35,8 +38,6 @@ export class LeaseReads {
 	private count = 0;
 	/** How many keys `describe` has written to its page so far. */
 	private keys = 0;
-	/** Bytes of the longest item of a page: a key without its value. */
-	private readonly itemBytes: number;
 	private readonly raft: Raft;
 	private readonly store: Store;
 	private readonly answers: Answers;
@@ -46,7 +47,6 @@ export class LeaseReads {
 	constructor(raft: Raft, store: Store, answers: Answers, server: Server, ports: NodePorts, limits: Limits) {
 		this.clock = new LeaseClock(raft, store.leases, answers, ports, limits);
 		this.waiting = new Uint16Array(limits.reads);
-		this.itemBytes = limits.keyBytes + PAIR_OVERHEAD_BYTES;
 		this.raft = raft;
 		this.store = store;
 		this.answers = answers;
@@ -73,8 +73,12 @@ export class LeaseReads {
 	}
 
 	private keepAlive(call: number): void {
-		const id = this.answers.calls.revisions[call];
-		const reason = this.clock.keepAlive(id);
+		const { flags, limits, revisions } = this.answers.calls;
+		const id = revisions[call];
+		// Do not look for id 0: free slots have it.
+		const sender = limits[call] === 0 ? NOBODY : this.raft.configuration.slotOf(limits[call]);
+		if (sender !== NOBODY) this.raft.noteHolders(1 << sender, (flags[call] & KEEP_ALIVE_HOLDER) !== 0);
+		const reason = this.clock.keepAlive(id, (flags[call] & KEEP_ALIVE_EXACT) !== 0);
 		if (reason === WAITS) {
 			// Mark: a keep-alive comes too late and waits for the lease's end
 			this.waiting[this.count++] = call;
@@ -169,6 +173,7 @@ export class LeaseReads {
 	/** @returns the most bytes of the page in the response; a single item always fits */
 	private room(call: number): number {
 		const wanted = this.answers.calls.pageBytes[call];
-		return wanted === 0 ? PAGE_BYTES : Math.min(Math.max(wanted, this.itemBytes), PAGE_BYTES);
+		const itemBytes = this.store.limits.keyBytes + PAIR_OVERHEAD_BYTES;
+		return wanted === 0 ? PAGE_BYTES : Math.min(Math.max(wanted, itemBytes), PAGE_BYTES);
 	}
 }

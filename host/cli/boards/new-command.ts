@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Command } from "commander";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { IS_INSTALLED, ROOT, VERSION } from "../../paths";
 import { refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
@@ -34,6 +35,8 @@ function applicationFiles(name: string, main: string): Record<string, string> {
 			...JSON.parse(read("manifest.json")),
 			build: { NAME: name },
 			include,
+			// No board of a new project has an older release.
+			config: { clusterLevel: String(HIGHEST_LEVEL) },
 			balsa: { target: TARGET },
 		}),
 	};

@@ -107,7 +107,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		name: "a keep-alive leaves the noted remaining time in the log",
 		oracle: "S4",
 		why: "the next leader goes on from the note and ends the lease too early",
-		edits: [{ in: "LeaseClock.keepAlive", find: "this.leases.remaining[slot] > 0", replace: "false" }],
+		edits: [{ in: "LeaseClock.keepAlive", find: "this.leases.remaining[slot] !== checkpoint", replace: "false" }],
 	},
 	{
 		id: "130k",
@@ -142,5 +142,39 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		oracle: "S4",
 		why: "the entry needs no session, so it ends the lease of somebody else without a trace",
 		edits: [{ in: "Store.check", find: "(traits & OF_LEADER) !== 0", replace: "false" }],
+	},
+	{
+		id: "130p",
+		name: "a keep-alive of an exact lease is answered without giving it its time again",
+		oracle: "S4",
+		why: "the holder counts from this request, and the leader from an earlier one",
+		edits: [
+			{
+				in: "LeaseClock.keepAlive(id, wantsExact)",
+				find: "this.restart(slot);",
+				replace: "if (!wantsExact) this.restart(slot);",
+			},
+		],
+	},
+	{
+		id: "130q",
+		name: "a new leader deducts the election from the time of an exact lease",
+		oracle: "S4",
+		why: "after a transfer, the last leader may have renewed it a moment ago",
+		edits: [
+			{
+				in: "LeaseClock.checkAll",
+				find: "this.restart(slot);",
+				replace:
+					"{ this.restart(slot); if (this.leases.remaining[slot] === this.leases.seconds[slot]) this.times[2 * slot + 1] -= 1200; }",
+			},
+		],
+	},
+	{
+		id: "130r",
+		name: "a lease is exact at any level",
+		oracle: "L",
+		why: "leaders of an older build remove its checkpoint, and newer ones write it again",
+		edits: [{ in: "LeaseClock.keepAlive", find: "SHORT_LEASES_LEVEL", replace: "1" }],
 	},
 ];

@@ -1,0 +1,194 @@
+/** How soon the job of a dead board moves: exact leases, and a Raft leader that holds no job. */
+import assert from "node:assert/strict";
+import type { LeadOptions } from "../../../core/application/campaign";
+import { Configuration } from "../../../core/configuration";
+import { OPENINGS_LEVEL, SHORT_LEASES_LEVEL } from "../../../core/level";
+import { NO_CALL } from "../../../core/raft/data/proposals";
+import { LEADER } from "../../../core/raft/data/role";
+import { LOG_FULL } from "../../../core/reasons";
+import { elected, type Plant, type Station } from "./plant";
+
+const EXACT = { seconds: 3, exact: true };
+
+const leads = ({ isRunning, member }: Station) => isRunning && member.raft.role === LEADER;
+const termOf = ({ stations }: Plant) => Math.max(...stations.map(({ member }) => member.raft.term));
+
+async function change(plant: Plant, edit: (next: Configuration) => unknown): Promise<void> {
+	const [{ member }] = await plant.elect();
+	const next = new Configuration(member.raft.limits.members);
+	next.copyFrom(member.raft.configuration);
+	edit(next);
+	assert.ok(member.requests.changeConfiguration(next, next.index) > 0);
+	await plant.advance(1000);
+}
+
+/** Gives a board a job, which must not stop. */
+async function hold(plant: Plant, { cluster, id }: Station, options: Partial<LeadOptions> = {}, name = `job${id}`) {
+	const job = cluster.lead(name, options);
+	await plant.until(() => job.token > 0);
+	const { onStep } = plant;
+	plant.onStep = () => {
+		onStep();
+		assert.ok(job.token > 0, `${name} has stopped`);
+	};
+}
+
+async function transfer(plant: Plant, to: Station): Promise<void> {
+	plant.stations.find(leads)?.member.raft.transferLeadership(to.member.raft.self, NO_CALL);
+	await plant.until(() => leads(to));
+}
+
+async function assertStays(plant: Plant, leader: Station): Promise<void> {
+	const term = termOf(plant);
+	await plant.advance(15_000);
+	assert.deepEqual([leads(leader), termOf(plant)], [true, term]);
+}
+
+describe("an exact lease", () => {
+	/** A follower holds the job, and the other one waits for it. */
+	async function pumps(options: Partial<LeadOptions>, level = SHORT_LEASES_LEVEL) {
+		const { leader, plant, second, third } = await elected();
+		await change(plant, (next) => (next.level = level));
+		await hold(plant, second, options, "pump");
+		const next = third.cluster.lead("pump", options);
+		const assertMovesAfter = async (expectedMs: number) => {
+			const startMs = plant.nowMs;
+			await plant.until(() => next.token > 0);
+			const tookMs = plant.nowMs - startMs;
+			assert.ok(tookMs >= expectedMs && tookMs < expectedMs + 400, `${tookMs} ms`);
+		};
+		const dieAfterRenewal = async () => {
+			await plant.advance(1000);
+			await plant.until(() => second.runtime.calls.dueMs < Infinity);
+			await plant.advance(10);
+			second.isRunning = false;
+		};
+		return { plant, leader, holder: second, waiter: third, assertMovesAfter, dieAfterRenewal };
+	}
+
+	for (const [title, options, level, expectedMs] of [
+		["lasts its seconds and the drift", EXACT, SHORT_LEASES_LEVEL, 3060],
+		["has the floor below its level", EXACT, OPENINGS_LEVEL, 4800],
+		["is not given to a program that does not ask", { seconds: 3 }, SHORT_LEASES_LEVEL, 4800],
+	] as const)
+		it(title, async () => {
+			const { assertMovesAfter, dieAfterRenewal } = await pumps(options, level);
+			await dieAfterRenewal();
+			await assertMovesAfter(expectedMs);
+		});
+
+	it("loses the floor when the level is raised, for one entry", async () => {
+		const { assertMovesAfter, dieAfterRenewal, leader, plant } = await pumps(EXACT, OPENINGS_LEVEL);
+		await plant.advance(1000);
+		const { lastIndex } = leader.member.raft.log;
+		await change(plant, (next) => (next.level = SHORT_LEASES_LEVEL));
+		await dieAfterRenewal();
+		// The configuration, and two leases.
+		assert.equal(leader.member.raft.log.lastIndex, lastIndex + 3);
+		await assertMovesAfter(3060);
+	});
+
+	it("gets its whole time from a new leader, and no floor", async () => {
+		const { assertMovesAfter, dieAfterRenewal, plant, waiter } = await pumps(EXACT);
+		await dieAfterRenewal();
+		await plant.advance(2000);
+		await transfer(plant, waiter);
+		await assertMovesAfter(3060);
+	});
+
+	it("is not shared with a job that keeps the floor", async () => {
+		const { holder, leader, plant } = await pumps(EXACT);
+		await hold(plant, holder, { seconds: 3 });
+		await plant.advance(1000);
+		assert.equal(leader.member.store.leases.count, 3);
+	});
+
+	it("is renewed although the log has no room for its checkpoint", async () => {
+		const { leader, plant } = await pumps(EXACT, OPENINGS_LEVEL);
+		await plant.advance(1000);
+		leader.member.raft.propose = () => LOG_FULL;
+		await change(plant, (next) => (next.level = SHORT_LEASES_LEVEL));
+		await assertStays(plant, leader);
+	});
+});
+
+describe("a Raft leader that holds a job", () => {
+	it("hands over once, to the only free member, and no job stops", async () => {
+		const { plant, stations } = await elected(5);
+		const term = termOf(plant);
+		for (const station of stations.slice(0, 4)) await hold(plant, station);
+		await plant.until(() => leads(stations[4]), 3000);
+		await assertStays(plant, stations[4]);
+		assert.equal(termOf(plant), term + 1);
+	});
+
+	it("stays while every member holds one, also under a long lease, and leaves when one is free", async () => {
+		const { leader, plant, second, third } = await elected();
+		await hold(plant, second);
+		const job = third.cluster.lead("long", { seconds: 30 });
+		await hold(plant, leader);
+		await assertStays(plant, leader);
+		job.close();
+		await plant.until(() => leads(third));
+	});
+
+	it("stays if an operator has chosen it", async () => {
+		const { plant, second } = await elected();
+		await hold(plant, second);
+		await transfer(plant, second);
+		await assertStays(plant, second);
+	});
+
+	it("stays if it has the highest priority, and leaves to a member that has it too", async () => {
+		const { leader, plant, third } = await elected();
+		await change(plant, ({ priorities }) => (priorities[leader.member.raft.self] = 1));
+		await hold(plant, leader);
+		await assertStays(plant, leader);
+		await change(plant, ({ priorities }) => (priorities[third.member.raft.self] = 1));
+		await plant.until(() => leads(third));
+	});
+
+	it("stays if the free member loses heartbeats", async () => {
+		const { leader, plant, second, third } = await elected();
+		plant.passes = ({ to }) => to !== third.id || plant.nowMs % 1100 > 300;
+		for (const station of [second, leader]) await hold(plant, station);
+		await assertStays(plant, leader);
+	});
+
+	it("stays if the others are no majority without it", async () => {
+		const { leader, plant, third } = await elected();
+		third.isRunning = false;
+		await hold(plant, leader);
+		await assertStays(plant, leader);
+	});
+
+	it("does not prolong the lease of a dead board", async () => {
+		const { leader, plant, second } = await elected(5);
+		await plant.wait(second.cluster.put("here", "", { ephemeral: true }));
+		second.isRunning = false;
+		await hold(plant, leader);
+		await plant.until(() => leader.cluster.get("here") === undefined, 10_500);
+		await plant.until(() => !leads(leader), 3000);
+	});
+
+	it("soon stops handing over if the boards take turns", async () => {
+		const { plant } = await elected();
+		const terms = [];
+		for (let turn = 0; turn < 12; turn++) {
+			const job = plant.stations.find(leads)?.cluster.lead("pump");
+			await plant.advance(5000);
+			job?.close();
+			await plant.advance(500);
+			terms.push(termOf(plant));
+		}
+		assert.ok(terms[1] > terms[0] && terms[11] === terms[5], String(terms));
+	});
+
+	it("is not what a drain leaves behind", async () => {
+		const { leader, plant, second, third } = await elected();
+		await hold(plant, second);
+		await plant.advance(1500);
+		leader.member.raft.drain();
+		await plant.until(() => leads(third), 1000);
+	});
+});
