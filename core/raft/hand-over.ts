@@ -132,7 +132,7 @@ export function considerHandOver(node: RaftState): void {
 	}
 	const timeouts = STABLE_TIMEOUTS << Math.min(transfer.failedHandOvers, DOUBLINGS);
 	if (nowMs - transfer.stableSinceMs < timeouts * configuration.electionMsMax) return;
-	const target = chooseTarget(node, configuration.priorities[node.self] + 1);
+	const target = chooseTarget(node, configuration.priorities[node.self] + 1, slots);
 	if (target === NOBODY) return;
 	transfer.stableSinceMs = nowMs;
 	transferLeadership(node, target, NO_CALL);

@@ -379,6 +379,11 @@ export class Raft extends RaftState {
 		transfer.holders = areHolders ? transfer.holders | slots : transfer.holders & ~slots;
 	}
 
+	/** Notes the members that clients cannot reach, for the choice of a successor. @param slots a bit by slot */
+	noteOffline(slots: number): void {
+		this.transfer.offline = slots;
+	}
+
 	/** Stops leading at once, and lets the others stand first in the next election. For a node with a bad link. */
 	stepAside(): void {
 		if (this.role === LEADER) {

@@ -11,7 +11,7 @@
  * - No free voter has its priority and a good link.
  * - A voter of a higher priority is about to lead (core/raft/hand-over.ts).
  * - The others are no majority without it, so that nobody could take its job over anyway.
- * - It held the job already when it became leader by a transfer, which is what `balsa transfer` has asked for.
+ * - `balsa transfer` has chosen it: it held the job already when a transfer made it leader, or it led already.
  *
  * All this is a preference. No guarantee of a job depends on who leads.
  */
@@ -82,7 +82,8 @@ export class FreeLeader {
 
 	private successor(raft: Raft, following: number): number {
 		const { change, configuration, self, transfer, voters } = raft;
-		if (change.isUnderWay || preferred(raft) !== 0 || !isQuorum(following & ~(1 << self), voters)) return NOBODY;
-		return chooseTarget(raft, configuration.priorities[self], this.prompt & ~transfer.holders);
+		if (change.isUnderWay || transfer.confirmedTerm === raft.term) return NOBODY;
+		if (preferred(raft) !== 0 || !isQuorum(following & ~(1 << self), voters)) return NOBODY;
+		return chooseTarget(raft, configuration.priorities[self], this.prompt & ~transfer.holders & ~transfer.offline);
 	}
 }

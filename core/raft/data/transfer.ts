@@ -23,6 +23,10 @@ export class Transfer {
 	stableSinceMs = 0;
 	/** Leader: a bit by slot for the members that have said that they hold a job. Others make better successors. */
 	holders = 0;
+	/** A bit by slot for the members that clients cannot reach. The leader does not hand over to them without need. */
+	offline = 0;
+	/** The last term in which this node led already when an operator asked it to. */
+	confirmedTerm = 0;
 	/** Consecutive hand-overs to a preferred member that ended with no preferred member leading. */
 	failedHandOvers = 0;
 	/** Consecutive election timeouts in which a draining node has heard no leader (hand-over.ts). */

@@ -65,7 +65,7 @@ export function preferred(node: RaftState): number {
 		if (configuration.priorities[slot] <= configuration.priorities[self] || !mayLead(node, slot)) continue;
 		if (isResponsive(node, slot)) slots |= 1 << slot;
 	}
-	return slots;
+	return slots & ~node.transfer.offline;
 }
 
 /** True while the leader has yet to try a hand-over to a preferred member. The cluster does not quiesce until then. */

@@ -45,6 +45,7 @@ export function transferLeadership(node: RaftState, target: number, call: number
 	if (transfer.target !== NOBODY || (transfer.call !== NO_CALL && call !== NO_CALL)) return BUSY;
 	if (target !== NOBODY && !mayLead(node, target)) return NOT_A_VOTER;
 	if (target === node.self) {
+		transfer.confirmedTerm = node.term;
 		node.completions.add(call, DONE, 0);
 		return DONE;
 	}

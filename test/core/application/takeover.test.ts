@@ -6,6 +6,7 @@ import { OPENINGS_LEVEL, SHORT_LEASES_LEVEL } from "../../../core/level";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { LEADER } from "../../../core/raft/data/role";
 import { LOG_FULL } from "../../../core/reasons";
+import { OPERATION_TRANSFER } from "../../../core/wire/client-messages";
 import { elected, type Plant, type Station } from "./plant";
 
 const EXACT = { seconds: 3, exact: true };
@@ -137,6 +138,22 @@ describe("a Raft leader that holds a job", () => {
 		await hold(plant, second);
 		await transfer(plant, second);
 		await assertStays(plant, second);
+	});
+
+	it("stays if an operator chooses it while it leads", async () => {
+		const { leader, plant } = await elected();
+		const { raft, requests } = leader.member;
+		await hold(plant, leader);
+		raft.transferLeadership(raft.self, requests.calls.openLocal(OPERATION_TRANSFER));
+		await assertStays(plant, leader);
+	});
+
+	it("stays if clients cannot reach the others, whatever their priority", async () => {
+		const { leader, plant, third } = await elected();
+		leader.member.raft.noteOffline(~(1 << leader.member.raft.self));
+		await change(plant, ({ priorities }) => (priorities[third.member.raft.self] = 1));
+		await hold(plant, leader);
+		await assertStays(plant, leader);
 	});
 
 	it("stays if it has the highest priority, and leaves to a member that has it too", async () => {
