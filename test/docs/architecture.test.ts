@@ -3,14 +3,16 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT, rowsOf } from "./references";
 
-const [, RULES] = readFileSync(join(ROOT, "docs/architecture.md"), "utf8").split("## Where a rule of the paper stands");
+const [, RULES] = readFileSync(join(ROOT, "docs/internals/architecture.md"), "utf8").split(
+	"## Where a rule of the paper stands",
+);
 
 /** @returns whether a source declares a function or a method of this name, rather than calls it */
 function declares(source: string, name: string): boolean {
 	return new RegExp(`^(export )?function ${name}\\(|^\\t(private )?${name}\\([^;]*\\{$`, "m").test(source);
 }
 
-describe("docs/architecture.md", () => {
+describe("docs/internals/architecture.md", () => {
 	it("names for each rule of the paper a file that exists and a function that it declares", () => {
 		const rows = rowsOf(RULES);
 		assert.ok(rows.length > 0);

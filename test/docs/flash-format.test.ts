@@ -1,4 +1,4 @@
-/** Reads a flash with the numbers of docs/flash-format.md alone, and compares the result with the journal's readers. */
+/** Reads a flash with the numbers of docs/internals/flash-format.md alone, and compares the result with the journal's readers. */
 import assert from "node:assert/strict";
 import { crc32c } from "../../core/bytes";
 import * as types from "../../core/journal/medium/record";
@@ -8,7 +8,7 @@ import { ImageFlash } from "../../platform/node/member/image";
 import { livedFlash, movedFlash } from "../host/cli/flash-image";
 import { page, rowsOf } from "./references";
 
-const PAGE = page("flash-format.md");
+const PAGE = page("internals/flash-format.md");
 const BYTES: { readonly [type: string]: number } = { u8: 1, u16: 2, u32: 4, u48: 6 };
 
 interface Field {
@@ -186,7 +186,7 @@ class Reader {
 	}
 }
 
-describe("docs/flash-format.md", () => {
+describe("docs/internals/flash-format.md", () => {
 	it("has every type of record", () => {
 		const rows = rowsOf(`| Type | Meaning |\n${PAGE.split("| Type | Meaning |\n")[1].split("\n\n")[0]}`);
 		const named = rows.map(([type, meaning]) => [`RECORD_${/^\w+/.exec(meaning)?.[0].toUpperCase()}`, Number(type)]);

@@ -5,7 +5,7 @@ import * as messages from "../../core/raft/data/messages";
 import { page, ROOT } from "./references";
 
 /** Without its drawings, whose fences would look like the quotes around a name. */
-const TEXT = page("protocol.md").replace(/^```$.*?^```$/gms, "");
+const TEXT = page("internals/protocol.md").replace(/^```$.*?^```$/gms, "");
 const TOKENS = Array.from(TEXT.matchAll(/`([^`]+)`/g), ([, token]) => token);
 
 /** The whole source of the core, to look up names. */
@@ -18,7 +18,7 @@ function source(): string {
 		.join("\n");
 }
 
-describe("docs/protocol.md", () => {
+describe("docs/internals/protocol.md", () => {
 	it("uses only names that the core has", () => {
 		const core = source();
 		// links.test.ts checks paths, and a command has spaces.
