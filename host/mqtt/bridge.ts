@@ -18,7 +18,7 @@ import { Topics } from "./topics";
 export interface BridgeOptions extends Pick<BrokerOptions, "url" | "login" | "say" | "warn"> {
 	readonly topic: string;
 	readonly prefix: string;
-	/** undefined: Home Assistant is told nothing. */
+	/** The first level of Home Assistant's discovery topics. If it is undefined, the bridge announces nothing. */
 	readonly discoveryPrefix: string | undefined;
 	readonly entities: readonly Entity[];
 	readonly isReadOnly: boolean;
@@ -35,7 +35,7 @@ export class Bridge {
 	readonly #retained = new Retained();
 	readonly #publisher: Publisher;
 	readonly #broker: Broker;
-	/** What was not read yet. Until then, the topics of an earlier run are the best that there is. */
+	/** The parts that have not been read from the cluster yet. Until all are read, the topics of an earlier run stay. */
 	readonly #unknown = new Set(["keys", "boards"]);
 	/** Why the keys may be out of date; "" if they are current. */
 	#outage = "";
@@ -70,7 +70,7 @@ export class Bridge {
 		const end = () => ended.abort();
 		outer.addEventListener("abort", end);
 		const connected = this.#broker.run(signal);
-		// The end does not wait for a cluster that is silent.
+		// Do not wait for the reads of the cluster to end, because a silent cluster would delay the exit.
 		try {
 			await Promise.race([connected, this.#followKeys(signal), this.#followBoards(signal)]);
 		} finally {

@@ -32,16 +32,16 @@ export interface BrokerOptions {
 
 const RETRY_MS = 1000;
 const CONNECT_MS = 10_000;
-/** The broker publishes the last will after one and a half times this silence. */
+/** The broker publishes the last will when the bridge has been silent for one and a half times this long. */
 const KEEPALIVE_SECONDS = 20;
 const GOODBYE_MS = 2000;
-/** Messages without an acknowledgement, unless the broker allows fewer. */
+/** How many published messages may wait for their acknowledgement, unless the broker allows fewer. */
 const UNACKNOWLEDGED_MAX = 16;
 /** MQTT 5, 2.4: a bad user name or password, not authorized, and banned. */
 const LOGIN_REFUSED = [0x86, 0x87, 0x8a];
-/** The same table, and the code of MQTT 3.1.1. */
+/** The codes for an unsupported protocol version, in MQTT 5 and in MQTT 3.1.1. */
 const VERSION_REFUSED = [0x84, 1];
-/** The other side has accepted the connection, and has not understood it. */
+/** Errors of a server that accepts the connection but expects another protocol, such as TLS. */
 const HUNG_UP = ["ECONNRESET", "EPIPE", "EPROTO"];
 
 type Failure = Error & { readonly code?: number | string };
@@ -54,7 +54,7 @@ function adviceOn({ code = "" }: Failure): string | undefined {
 	return LOGIN_REFUSED.includes(code) ? "check --username, --password-file and the user's rights" : undefined;
 }
 
-/** @returns the likely cause of any other failure, and what to do */
+/** @returns the likely cause of a failure for which `adviceOn` has no advice, and what to do */
 function guessAt({ code }: Failure, url: URL, wasConnected: boolean): string {
 	if (wasConnected) return "the broker may have stopped, or the network may have failed";
 	if (code === "ENOTFOUND" || code === "EAI_AGAIN") return "check the broker's host name";
@@ -85,7 +85,10 @@ function untilLost(
 export class Broker {
 	readonly #options: BrokerOptions;
 	readonly #rival: Rival;
-	/** Marks this process's messages. With MQTT's No Local instead, some brokers would hide what an earlier run has left. */
+	/**
+	 * Marks the messages of this process, so that it can ignore them when they come back. MQTT's option No Local would do
+	 * that too, but some brokers would then also hide the retained messages of an earlier run.
+	 */
 	readonly #run = randomBytes(4).toString("hex");
 	readonly #marked = { qos: 1, retain: true, properties: { userProperties: { run: this.#run } } } as const;
 	/** Whether the broker has accepted the latest connection. */
@@ -107,7 +110,7 @@ export class Broker {
 			const failure = (await this.#awaitTurn(signal)) ?? (await this.#serve(signal));
 			if (signal.aborted) return;
 			const advice = adviceOn(failure);
-			// A host name with several addresses fails with a code alone.
+			// If the host name has several addresses, the error has a code but no message.
 			const why = `NO_BROKER: ${url.href}: ${failure.message.trim() || failure.code}`;
 			if (advice !== undefined && !this.#hasServed) throw refused(`${why}; ${advice}`);
 			this.#warn(`${why}; ${advice ?? guessAt(failure, url, this.#wasConnected)}. The bridge keeps trying`);
@@ -115,7 +118,7 @@ export class Broker {
 		}
 	}
 
-	/** An outage takes one line, not one for each attempt. */
+	/** Prints a warning unless it repeats the last one, so that an outage does not print a line for each attempt. */
 	#warn(line: string): void {
 		if (line !== this.#lastWarning) this.#options.warn(line);
 		this.#lastWarning = line;
@@ -147,14 +150,15 @@ export class Broker {
 			client.end();
 		});
 		client.end(true);
-		// A broker that refuses this client id or the question may still accept the bridge itself.
+		// A broker that refuses this temporary client id, or the ping, may still accept the bridge itself.
 		return this.#rival.isThere || signal.aborted ? failure : undefined;
 	}
 
 	/** Serves one connection. @returns why it has ended */
 	async #serve(signal: AbortSignal): Promise<Failure> {
 		const { id, status } = this.#options.topics;
-		// With the same id, the broker ends a dead connection at once. Its last will cannot follow the new "online".
+		// The client id is always the same, so the broker ends a dead earlier connection at once. Otherwise the last will
+		// of that connection could arrive later, and replace the new "online".
 		const client = this.#connect({
 			clientId: id,
 			will: { topic: status, payload: Buffer.from("offline"), qos: 1, retain: true },
@@ -204,11 +208,11 @@ export class Broker {
 		// The bridge also works for a user who lacks the right to this topic.
 		client.subscribe(topics.bridge, () => {});
 		await client.subscribeAsync([...filters]);
-		// `rap` keeps the flag of a retained message that arrives at once.
+		// Without `rap` (retain as published), the broker would clear the retain flag of a command that it forwards live.
 		if (onCommand !== undefined) await client.subscribeAsync(`${topics.commands}#`, { qos: 0, rap: true });
 	}
 
-	/** A broker publishes no last will after an orderly end. If it does not answer in time, the last will does the job. */
+	/** Publishes "offline" and disconnects. If the broker does not answer in time, the last will says "offline" instead. */
 	async #leave(client: MqttClient): Promise<void> {
 		const closed = once(client.stream, "close", { signal: AbortSignal.timeout(GOODBYE_MS) });
 		client.publish(this.#options.topics.status, "offline", this.#marked, () => client.end());

@@ -75,7 +75,7 @@ export class Discovery {
 			state_topic: this.#topics.board(id),
 			value_template: "{{ 'OFF' if value_json.isHealthy else 'ON' }}",
 			json_attributes_topic: this.#topics.board(id),
-			// The health matters most while the cluster does not serve.
+			// A board's health must stay visible while the cluster is down, so it depends only on the bridge's status.
 			availability: [{ topic: this.#topics.status }],
 		});
 	}

@@ -6,16 +6,16 @@ import { NO_PLACE } from "../../platform/node/client/watch";
 import { failureOf } from "../terminal/exit";
 
 export interface Follower {
-	/** Gets all keys, in place of those that it has. */
+	/** Called with all keys under the prefix, which replace those of earlier calls. */
 	onAll(pairs: readonly Pair[]): Promise<void>;
-	/** Gets the changes of one revision. */
+	/** Called with the changes of one revision. */
 	onChanges(events: readonly WatchEvent[]): Promise<void>;
-	/** Hears why the keys may be out of date. After that, `onAll` comes again. */
+	/** Called with the reason why the keys may be out of date. `onAll` follows when the cluster serves again. */
 	onLost(why: string): void;
 }
 
 const RETRY_MS = 1000;
-/** A watch waits silently while the cluster is down, so a read asks this often whether it serves. */
+/** A watch waits silently while the cluster is down, so a read at this interval detects an outage. */
 const PROBE_MS = 2000;
 
 /** Resolves after the time, or at the signal. */
@@ -23,7 +23,7 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
 	return sleep(ms, undefined, { signal }).catch(() => {});
 }
 
-/** Reads the keys, and then tells their changes. @returns why that has ended */
+/** Reads the keys, and then watches them. @returns why the read or the watch has ended */
 async function followOnce(
 	client: BalsaClient,
 	prefix: string,
@@ -56,7 +56,7 @@ async function followOnce(
 	return signal.reason;
 }
 
-/** Tells the follower the keys and their changes, until the signal. */
+/** Passes the keys and their changes to the follower, until the signal aborts. */
 export async function follow(
 	client: BalsaClient,
 	prefix: string,

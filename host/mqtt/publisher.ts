@@ -8,7 +8,10 @@ import type { Discovery, Message } from "./discovery";
 import type { Retained } from "./retained";
 import type { Topics } from "./topics";
 
-/** A job without a holder keeps its topic, so that Home Assistant can raise an alarm. Locks may have ever new names. */
+/**
+ * A job without a holder keeps its topic, so that Home Assistant can raise an alarm. The number of such topics is limited,
+ * because a program may give each of its locks a new name.
+ */
 const VACANT_JOBS_MAX = 64;
 
 export class Publisher {
@@ -68,7 +71,10 @@ export class Publisher {
 		if (events.some(({ key }) => spelledLease(key) !== 0)) this.#showJobs();
 	}
 
-	/** A waiter that was overwritten becomes an ordinary key when its lease ends, and no event tells of that. */
+	/**
+	 * Checks again which keys are waiters. If somebody has overwritten a waiter's key, the key outlives its lease and becomes
+	 * an ordinary key, and no watch event reports that.
+	 */
 	async reviewWaiters(): Promise<void> {
 		await this.#leases.learn([...this.#waiters.values()]);
 		for (const pair of this.#waiters.values()) this.#take(pair, false);

@@ -8,7 +8,7 @@ import type { Message } from "./discovery";
 const NOTHING = Buffer.alloc(0);
 
 export class Retained {
-	/** Hears that `next` may have a message. */
+	/** Called when `next` may have a message. */
 	onDue = (): void => {};
 	readonly #wanted = new Map<string, Buffer>();
 	readonly #due = new Set<string>();
@@ -47,7 +47,10 @@ export class Retained {
 		else this.#mark(topic);
 	}
 
-	/** Makes all topics due, for a broker that may have lost them. @param last topics that vouch for the others */
+	/**
+	 * Makes all topics due, for a broker that may have lost them.
+	 * @param last the topics to publish last, because they tell subscribers that the others are current
+	 */
 	resend(last: readonly string[]): void {
 		for (const topic of [...this.#wanted.keys(), ...last]) this.#markLast(topic);
 		this.onDue();

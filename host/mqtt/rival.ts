@@ -11,9 +11,9 @@ export const PING = "ping";
 export const PONG = "pong";
 
 const PING_MS = 1000;
-/** The unanswered pings after which an "online" counts as left over. */
+/** After this many unanswered pings, the status "online" counts as left over from a bridge that has died. */
 const PINGS_AT_START = 3;
-/** The same once another bridge has answered. That bridge can restart or reconnect meanwhile, and keeps its topics. */
+/** A bridge that has answered before may miss this many pings, so that it can restart without being replaced. */
 const PINGS_AFTER_RIVAL = 15;
 
 export class Rival {
@@ -40,7 +40,7 @@ export class Rival {
 		// The broker answers this after it has sent the retained status.
 		await client.subscribeAsync(bridge);
 		for (; pings > 0 && client.connected && !signal.aborted; pings--) {
-			// The silence of the broker itself must not count.
+			// Wait for the acknowledgement, so that a silent broker is not mistaken for a silent bridge.
 			await client.publishAsync(bridge, PING, { qos: 1 });
 			await pause(PING_MS, signal);
 		}

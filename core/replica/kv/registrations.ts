@@ -178,8 +178,8 @@ export class Registrations {
 		if (!isRegistration || commandBytes === 0 || OPENING_BYTES + commandBytes > this.store.limits.commandBytes)
 			return false;
 		if (!isKnown && (proposals.count >= proposals.limit || log.lastIndex >= proposals.lastAdmitted)) return false;
-		// The store would refuse an offered index from before a CLOSE, and the entries of an earlier term may include a
-		// CLOSE.
+		// The store refuses an offer that is older than the end of a session. So wait until the latest CLOSE is committed,
+		// and also all entries of earlier terms, because they may include a CLOSE that this leader has not noted.
 		return commitIndex >= Math.max(termStartIndex, isKnown ? 0 : this.closeIndex);
 	}
 

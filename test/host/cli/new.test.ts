@@ -15,36 +15,36 @@ describe("balsa new", () => {
 	afterEach(() => rmSync(folder, { recursive: true }));
 
 	it("writes nothing into a folder that has a program", async () => {
-		writeFileSync(join(folder, "manifest.json"), "hers");
+		writeFileSync(join(folder, "manifest.json"), "existing");
 		const { code, error } = await runCommand(["new", folder]);
 		assert.match(error, /EXISTS: .* has manifest.json already/);
-		assert.deepEqual([code, readdirSync(folder), read("manifest.json")], [1, ["manifest.json"], "hers"]);
+		assert.deepEqual([code, readdirSync(folder), read("manifest.json")], [1, ["manifest.json"], "existing"]);
 		assert.match((await runCommand(["new", join(folder, "manifest.json")])).error, /NO_FOLDER/);
 	});
 
 	it("keeps the files and the Balsa that a project has", async () => {
 		mkdirSync(join(folder, "node_modules/balsa"), { recursive: true });
-		for (const file of ["package.json", ".gitignore"]) writeFileSync(join(folder, file), "hers");
+		for (const file of ["package.json", ".gitignore"]) writeFileSync(join(folder, file), "existing");
 		const { out } = await runCommand(["new", folder]);
 		assert.match(
 			out,
 			/^wrote main.js, main.test.mjs, manifest.json, jsconfig.json\. .*\n.*--save-dev.*\n {2}node --test main.test.mjs\n/,
 		);
-		assert.deepEqual([read("package.json"), read(".gitignore")], ["hers", "hers"]);
+		assert.deepEqual([read("package.json"), read(".gitignore")], ["existing", "existing"]);
 		assert.equal(read("main.js"), read("examples/pump/main.js", ROOT));
 	});
 
 	it("names the package beside the project, and the compiler that Balsa is checked with", async () => {
-		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "hers");
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
 		await runCommand(["new", folder]);
 		const { dependencies, devDependencies } = JSON.parse(read("package.json"));
-		assert.equal(read(dependencies.balsa.replace("file:", "")), "hers");
+		assert.equal(read(dependencies.balsa.replace("file:", "")), "existing");
 		for (const tool of ["typescript", "@moddable/typings"])
 			assert.equal(devDependencies[tool], JSON.parse(read("package.json", ROOT)).devDependencies[tool]);
 	});
 
 	it("writes no main.ts beside a main.js", async () => {
-		writeFileSync(join(folder, "main.js"), "hers");
+		writeFileSync(join(folder, "main.js"), "existing");
 		assert.match((await runCommand(["new", folder, "--typescript"])).error, /EXISTS: .* has main.js already/);
 	});
 });
