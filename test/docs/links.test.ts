@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { ROOT } from "./references";
+import { dirname, join, relative } from "node:path";
+import { matchesIn, ROOT } from "./references";
 
 const PAGES = execFileSync("git", ["ls-files", "*.md"], { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
 
@@ -35,8 +35,37 @@ describe("links between pages", () => {
 	it("name existing source files", () => {
 		for (const page of PAGES)
 			for (const [, path] of readFileSync(join(ROOT, page), "utf8").matchAll(
-				/`((?:core|platform|scripts|sim|test)\/[\w./-]+)`/g,
+				/`((?:core|firmware|host|platform|scripts|sim|test)\/[\w./-]+)`/g,
 			))
 				assert.ok(existsSync(join(ROOT, path)), `${page}: there is no ${path}`);
+	});
+
+	it("lead from an index to every page", () => {
+		for (const page of PAGES.filter((path) => path.startsWith("docs/") && !path.endsWith("README.md"))) {
+			const folder = page.startsWith("docs/internals/") ? "docs/internals" : "docs";
+			const index = readFileSync(join(ROOT, folder, "README.md"), "utf8");
+			assert.ok(index.includes(`](${relative(folder, page)})`), `${folder}/README.md does not list ${page}`);
+		}
+	});
+});
+
+/** Installed commands and flashed boards keep printing these paths. */
+const CITED_BY_RELEASES =
+	`application decisions/0013-levels esp32 gateway members migration mqtt operate programs recipes
+	recovery reference/errors security simulator store troubleshooting update view witnesses`.split(/\s+/);
+
+describe("citations of the manual", () => {
+	it("in comments and messages lead to an existing page and heading", () => {
+		const citations = matchesIn(String.raw`(?<![\w/])docs/[\w/-]+\.md(#[\w-]+)?`, ":!*.md");
+		assert.ok(citations.length > 100);
+		const broken = citations.filter(({ text }) => {
+			const [path, anchor] = text.split("#");
+			return !PAGES.includes(path) || (anchor !== undefined && !anchorsOf(join(ROOT, path)).includes(anchor));
+		});
+		assert.deepEqual(broken, []);
+	});
+
+	it("in released messages lead to an existing page", () => {
+		for (const name of CITED_BY_RELEASES) assert.ok(PAGES.includes(`docs/${name}.md`), `keep docs/${name}.md`);
 	});
 });

@@ -1,4 +1,5 @@
 /** Reads the pages of `docs`, for the tests that compare them with the code. */
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -21,4 +22,12 @@ export function rowsOf(text: string): string[][] {
 		}
 	}
 	return rows;
+}
+
+/** @returns each match of a Perl pattern in the tracked text files that the pathspecs select */
+export function matchesIn(pattern: string, ...pathspecs: string[]): { file: string; text: string }[] {
+	const words = ["grep", "-IoP", "--null", "-e", pattern, "--", ...pathspecs];
+	const { status, stderr, stdout } = spawnSync("git", words, { cwd: ROOT, encoding: "utf8" });
+	if (status !== 0 && status !== 1) throw new Error(`git grep failed: ${stderr}`);
+	return Array.from(stdout.matchAll(/^(.*)\0(.*)$/gm), ([, file, text]) => ({ file, text }));
 }

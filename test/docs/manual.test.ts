@@ -1,0 +1,47 @@
+/** Keeps the pages that are written by hand in step with today's commands and figures. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { RELEASES } from "../release/released";
+import { matchesIn, page, ROOT, rowsOf } from "./references";
+
+const MANUAL = ["README.md", ".github/*.md", "docs/*.md", "examples/*.md", ":!docs/reference"];
+
+/** Asserts that the pattern occurs in the manual, and that each match is one of the names. */
+function assertAmong(pattern: string, names: readonly string[]): void {
+	const matches = matchesIn(pattern, ...MANUAL);
+	assert.ok(matches.length > 0);
+	const unknown = matches.filter(({ text }) => !names.includes(text));
+	assert.deepEqual(unknown, []);
+}
+
+describe("the manual", () => {
+	it("names only npm scripts that exist", () => {
+		const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+		assertAmong(String.raw`npm run \K[a-z][\w:-]*`, Object.keys(scripts));
+	});
+
+	it("names only checks that exist", () => {
+		const list = execFileSync(process.execPath, [join(ROOT, "scripts/check.mjs")], { encoding: "utf8" });
+		assertAmong(String.raw`npm run check -- \K[a-z][\w-]*`, list.match(/(?<=^ {2})\S+/gm) ?? []);
+	});
+
+	it("names earlier releases only on the pages about upgrading", () => {
+		const names = RELEASES.flatMap(({ commit, version }) => [commit, version.replaceAll(".", "\\.")]);
+		const others = [...MANUAL, ":!docs/compatibility.md", ":!docs/migration.md"];
+		assert.deepEqual(matchesIn(String.raw`(?<![\w.])(${names.join("|")})\b`, ...others), []);
+	});
+
+	it("has the README's figures among its measurements, in the section of their command", () => {
+		const [figures] = readFileSync(join(ROOT, "README.md"), "utf8").split("\n## Figures\n")[1].split("\n## ");
+		const sections = page("measurements.md").split("\n## ");
+		const numbersIn = (text: string): string[] => text.match(/\d+([.,]\d+)*/g) ?? [];
+		const rows = rowsOf(figures);
+		assert.ok(rows.length > 0);
+		for (const [what, figure, command] of rows) {
+			const measured = sections.filter((section) => section.includes(command)).flatMap(numbersIn);
+			for (const number of numbersIn(figure)) assert.ok(measured.includes(number), `${what}: ${number}`);
+		}
+	});
+});
