@@ -23,6 +23,8 @@ export interface NodePorts {
 	readonly firmware?: Firmware;
 	/** The program beside the node, whose failure the node reports to those who ask. */
 	readonly program?: { readonly failure?: ProgramState };
+	/** A board's second path to the other members, on which the node only reports. */
+	readonly spare?: { readonly channel: number; reaches(slot: number): boolean };
 	/** True if frames between members are authenticated but not encrypted (core/secure/hmac-seal.ts). All members must agree. */
 	readonly integrityOnly?: boolean;
 	/**

@@ -44,6 +44,9 @@ export const METRIC_COLLECTION_TIME = 22;
 export const METRIC_STORE_FULL = 23;
 /** The fingerprint of the limits (core/limits.ts), by which a backup finds the profile. Release 0.1.0 sends none. */
 export const METRIC_LIMITS = 24;
+/** Only with the spare path: its meeting channel; and by the id of each other member, 1 if it answers there, else 0. */
+export const METRIC_SPARE_CHANNEL = 25;
+export const METRIC_SPARE_REACHES = 26;
 
 /** Upper bounds. */
 export const LATENCY_BUCKETS_MS: readonly number[] = Object.freeze([1, 2, 5, 10, 20, 50, 100, 500, Infinity]);

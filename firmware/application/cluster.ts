@@ -3,7 +3,7 @@ import { Cluster } from "../../core/application/cluster";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
-import { isBuiltIn } from "../esp32/serial/console";
+import { isReserved } from "../esp32/serial/console";
 import { ApplicationBoard } from "./board";
 import { memberSupervisor } from "./chip";
 
@@ -25,7 +25,7 @@ export function clusterClass(kind: typeof Replica, limits: Limits): new (options
 			if (globals.balsa !== undefined) throw new Error("a board has only one Cluster; pass the first one around");
 			const supervisor = memberSupervisor();
 			checkClusterOptions(options);
-			const taken = Object.keys(options.commands ?? {}).find(isBuiltIn);
+			const taken = Object.keys(options.commands ?? {}).find(isReserved);
 			if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
 			const board = new ApplicationBoard(node.kind, node.limits, options);
 			super(board.runtime, options.machine === undefined);

@@ -6,7 +6,7 @@ import config from "mc/config";
 import Timer from "timer";
 import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
-import type { Secrets } from "../../core/journal/secret";
+import { readSecrets, type Secrets } from "../../core/journal/secret";
 import { isOfAnotherVersion, STARTING, UNFORMATTED } from "../../core/journal/status";
 import { type Limits, PROFILE_M } from "../../core/limits";
 import type { Flash, Network, Trace } from "../../core/ports";
@@ -40,7 +40,7 @@ import { Discovery } from "./discovery";
 import { firstBoot } from "./first-boot";
 import { checkNew, formatJoiner, formatMember } from "./format";
 import { heardLine, hearsNobody, progressOf } from "./heard";
-import { drawCluster, formatCluster, formatMac, parseMac } from "./identity";
+import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from "./identity";
 import { journalOwner, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
@@ -48,6 +48,7 @@ import { continueRecovery, objectionTo, recoverByForce, survey } from "./recover
 import type { Actions } from "./serial/console";
 import { Serial } from "./serial/serial";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
+import { SparePath } from "./spare-path";
 import { sendSyslog } from "./syslog";
 import { Task } from "./task";
 import { messageOf } from "./text";
@@ -75,6 +76,7 @@ function devicePorts(network: Network, flash: Flash, trace: Trace): NodePorts {
 		firmware: NATIVE_FIRMWARE,
 		integrityOnly: config["integrityOnly"] === "1",
 		startsInSlices: true,
+		...(network instanceof SparePath && { spare: network }),
 	};
 }
 
@@ -184,10 +186,39 @@ export class Board implements Actions {
 		continueRecovery(this.settings, this.flash, this.limits, this.mac);
 		const admission = this.settings.adoption ?? this.settings.admit(this.journalOf(), this.mac);
 		if (admission !== ADMITTED && admission !== NEW_BOARD) throw new Error(admissionName(admission));
-		this.network = new DeviceNetwork(this.settings.port, () => this.turn());
+		this.network = this.openNetwork(() => this.turn());
 		this.node = this.makeNode(devicePorts(this.network, this.flash, this.trace));
 		this.state = "starting";
 		this.turnTimer = Timer.set(() => this.turn(), 0, 1);
+	}
+
+	private openNetwork(onReadable: () => void): DeviceNetwork {
+		const { port, spareChannel } = this.settings;
+		if (spareChannel === 0 || this.station === null || this.spareObstacle() !== "")
+			return new DeviceNetwork(port, onReadable);
+		const path = new SparePath(port, onReadable, this, spareChannel);
+		if (path.isOpen) this.station.meet(spareChannel, path);
+		return path;
+	}
+
+	private get spare(): SparePath | null {
+		return this.network instanceof SparePath ? this.network : null;
+	}
+
+	/** @returns why the spare path would be unsafe, or "". The Wi-Fi password does not protect it */
+	private spareObstacle(): string {
+		if (config["integrityOnly"] === "1") return "with integrityOnly, anybody in range could read the data";
+		return readSecrets(this.flash).length === 0 ? "it needs a cluster key; see `key` in help" : "";
+	}
+
+	private spareLine(): string {
+		const channel = this.settings.spareChannel;
+		const { spare } = this;
+		if (spare !== null) return spare.describe() + (channel === spare.channel ? "" : "; a change waits for the restart");
+		if (channel === 0) return "off";
+		if (this.node === null) return "does not work: no node runs";
+		if (this.station === null) return "does not work: the program has the option radio";
+		return `does not work: ${this.spareObstacle() || "it waits for the restart"}`;
 	}
 
 	private noteState({ journalStatus, member }: Replica): void {
@@ -221,6 +252,7 @@ export class Board implements Actions {
 		}
 		const { address, leader } = this;
 		if (address !== this.lastAddress) this.onAddress(address);
+		this.spare?.step(nowMs);
 		const member = this.node?.member ?? null;
 		if (member === null) return this.panel?.show(LIGHT_NO_NODE, nowMs);
 		// The SDK's engine would copy a literal "" each time.
@@ -240,6 +272,7 @@ export class Board implements Actions {
 	private onAddress(address: string): void {
 		this.lastAddress = address;
 		this.listenMs = milliseconds() + SILENCE_MS;
+		if (this.spare !== null) this.spare.peers.address = address === "" ? 0 : parseAddress(address);
 		if (address === "") return this.print("left the network");
 		if (!multicastJoin()) this.print("mDNS does not work: lwIP refuses its socket or its group");
 		this.discovery.announce();
@@ -298,6 +331,7 @@ export class Board implements Actions {
 			`datagrams  ${this.network?.losses() ?? "none"}`,
 			`console    ${this.serial.linesLost} lines lost`,
 			`syslog     ${this.settings.syslog || "off"}`,
+			`spare path ${this.spareLine()}`,
 		];
 	}
 
@@ -309,6 +343,12 @@ export class Board implements Actions {
 	setSyslog(server: string): void {
 		this.settings.setSyslog(server);
 		this.print(`syslog ${server || "off"}`);
+	}
+
+	setSpareChannel(channel: number): void {
+		const obstacle = channel === 0 ? "" : this.spareObstacle();
+		if (obstacle !== "") throw new Error(`no spare path: ${obstacle}`);
+		this.settings.setSpareChannel(channel);
 	}
 
 	setFixedAddress(text: string): void {

@@ -23,6 +23,7 @@ const IDENTITY = "identity";
 const RECOVERY = "recovery";
 const ADOPTION = "adoption";
 const SYSLOG = "syslog";
+const SPARE = "spare";
 
 // Results of `Settings.admit`: whether this board may run the node in its flash.
 
@@ -70,6 +71,18 @@ export function checkNetwork(ssid: string, password: string): void {
 	const bytes = byteLength(password);
 	if (bytes > 0 && (bytes < 8 || bytes > 63) && !/^[0-9a-fA-F]{64}$/.test(password))
 		throw new Error("a password has 8 to 63 bytes, or 64 hexadecimal digits");
+}
+
+/** Every country allows the channels 1 to 11. */
+function isMeetingChannel(text: string): boolean {
+	return /^([1-9]|1[01])$/.test(text);
+}
+
+/** @returns the meeting channel of the spare path, 0 for "off" */
+export function parseSpareChannel(text: string): number {
+	if (text === "off") return 0;
+	if (!isMeetingChannel(text)) throw new Error("give a channel from 1 to 11, the same on every board, or off");
+	return Number(text);
 }
 
 /** A recovery by force whose first step is done (core/replica/recover.ts). */
@@ -140,6 +153,16 @@ export class Settings {
 
 	setSyslog(server: string): void {
 		this.write(SYSLOG, server);
+	}
+
+	/** The channel on which the boards meet without a router (spare-path.ts); 0 if the spare path is off. */
+	get spareChannel(): number {
+		const text = this.store.read(SPARE);
+		return isMeetingChannel(text) ? Number(text) : 0;
+	}
+
+	setSpareChannel(channel: number): void {
+		this.write(SPARE, channel === 0 ? "" : String(channel));
 	}
 
 	/** PREPARING or PREPARED until `balsa adopt` commits (adoption.ts); else null. */

@@ -14,6 +14,7 @@ import { statusAt } from "../connect/identify";
 import type { Target } from "../connect/target";
 import { leaderOf, pathNotes, takesNothing } from "./path-notes";
 import { askPrograms } from "./program-problems";
+import { type SpareReports, spareProblems, spareReportOf } from "./spare-report";
 import { HEARD_MS, type Problem, problemsOf } from "./status-problems";
 
 /** Time limit for a question to a node that does not run. */
@@ -36,6 +37,7 @@ export interface Survey {
 	readonly isFull: boolean;
 	/** The failures of the members' programs. */
 	readonly programs?: readonly Problem[];
+	readonly spare?: SpareReports;
 }
 
 function leaderAmong(rows: readonly Surveyed[]): number {
@@ -119,21 +121,19 @@ export async function survey(client: BalsaClient, target: Target, timeoutMs: num
 	const leader = leaderAmong(rows);
 	const running = rows.filter(runs).map(({ member }) => member.id);
 	const programs = await askPrograms(client, running, timeoutMs);
-	if (leader === 0) return { rows, programs, leader, peers: [], isFull: false };
-	const [{ peers }, metrics] = await Promise.all([client.peers(leader, timeoutMs), client.metrics(leader, timeoutMs)]);
-	return {
-		rows,
-		programs,
-		leader,
-		peers,
-		isFull: metrics?.samples.some(([metric]) => metric === METRIC_STORE_FULL) === true,
-	};
+	const [peers, ...metrics] = await Promise.all([
+		leader === 0 ? [] : client.peers(leader, timeoutMs).then((answer) => answer.peers),
+		...running.map((id) => client.metrics(id, timeoutMs)),
+	]);
+	const spare = new Map(metrics.flatMap((one, at) => (one ? [[running[at], spareReportOf(one.samples)]] : [])));
+	const isFull = metrics[running.indexOf(leader)]?.samples.some(([metric]) => metric === METRIC_STORE_FULL) === true;
+	return { rows, programs, leader, peers, isFull, spare };
 }
 
 /** @returns the problems: those that the statuses show, and those that only a survey finds */
-export function allProblems({ isFull, leader, peers, programs = [], rows }: Survey): Problem[] {
+export function allProblems({ isFull, leader, peers, programs = [], rows, spare = new Map() }: Survey): Problem[] {
 	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
-	const problems = [...problemsOf(asked, peers), ...programs];
+	const problems = [...problemsOf(asked, peers), ...programs, ...spareProblems(spare)];
 	const add = (name: string, members: number[], text: string) =>
 		problems.push({ name, members, text, isOfCluster: false });
 	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);

@@ -4,6 +4,7 @@ import { DONE, UNREACHABLE } from "../../core/reasons";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { levelNotes } from "../admin/level-note";
 import { pathNotes, takesNothing } from "../admin/path-notes";
+import { spareNotes } from "../admin/spare-report";
 import { memberJson, peerJson } from "../admin/status-json";
 import type { Problem } from "../admin/status-problems";
 import { allProblems, type Survey, survey } from "../admin/status-survey";
@@ -15,15 +16,20 @@ import type { Output } from "../terminal/output";
 
 const TIMEOUT_MS = 1500;
 
-function jsonOf({ leader, peers, rows }: Survey, problems: readonly Problem[]): string {
+function jsonOf({ leader, peers, rows, spare }: Survey, problems: readonly Problem[]): string {
 	const members = rows.map(({ answer, member }) => ({
 		...memberJson(member, answer, problems),
+		...(spare?.get(member.id) && { sparePath: spare.get(member.id) }),
 		...(member.id === leader ? { peers: peers.map(peerJson) } : {}),
 	}));
 	return JSON.stringify(members, null, 2);
 }
 
-function textOf({ leader, peers, rows }: Survey, problems: readonly Problem[], advice: readonly string[]): string {
+function textOf(
+	{ leader, peers, rows, spare }: Survey,
+	problems: readonly Problem[],
+	advice: readonly string[],
+): string {
 	const cells = rows.map(({ answer: { status }, member }) => [
 		String(member.id),
 		...(status === undefined ? ["no answer"] : STATUS_COLUMNS.map(([, text]) => text(status))),
@@ -32,6 +38,7 @@ function textOf({ leader, peers, rows }: Survey, problems: readonly Problem[], a
 	const lines = [
 		...table([["node", ...STATUS_COLUMNS.map(([head]) => head)], ...cells], 2),
 		...pathNotes(leader, served),
+		...(spare ? spareNotes(spare) : []),
 		...advice,
 		...problems.map(({ name, text }) => `${name}: ${text}`),
 	];
@@ -63,6 +70,7 @@ committed entries in its state, so nothing serves while it is away.
 Members that --cluster does not name are listed last, and are asked at the addresses that the other members use for them.
 A line below the table names each problem, such as a silent member (NO_ANSWER) or a full store (NO_SPACE).
 A program that has failed is such a problem too (PROGRAM_CRASHED and others). In JSON, its error is "programError".
+If boards have the spare path, a line says that it works, or names the problem NO_SPARE_PATH. In JSON, see "sparePath".
 A node whose flash is blank or damaged does not act as a member. It reports the reason, and answers no other request.
 The exit code is 1 if no member answers, no member leads (NO_LEADER), two members lead one term (TWO_LEADERS), or members
 that applied the same index have different states (STATES_DIFFER). In JSON, each member has its "problems".

@@ -16,6 +16,8 @@ import {
 	METRIC_REQUESTS,
 	METRIC_RESET_REASON,
 	METRIC_RESPONSES,
+	METRIC_SPARE_CHANNEL,
+	METRIC_SPARE_REACHES,
 	METRIC_STORE_FULL,
 	METRIC_WATCHES,
 	PAGE_ROWS,
@@ -51,6 +53,16 @@ function writeThree(responder: Responder, at: number, a: number, b: number, c: n
 	return writeRow(responder, at, 3);
 }
 
+function writeSparePath({ ports: { spare }, source }: StatusRow, responder: Responder, start: number): number {
+	if (spare === undefined || source === null) return start;
+	const { count, ids } = source.raft.configuration;
+	let at = writeThree(responder, start, METRIC_SPARE_CHANNEL, 0, spare.channel);
+	for (let slot = 0; slot < count; slot++)
+		if (ids[slot] !== 0 && slot !== source.raft.self)
+			at = writeThree(responder, at, METRIC_SPARE_REACHES, ids[slot], spare.reaches(slot) ? 1 : 0);
+	return at;
+}
+
 /**
  * Writes the answer to METRICS: the status, then a metric, label and value for each sample.
  * @returns bytes of the page
@@ -78,6 +90,7 @@ export function writeMetrics(status: StatusRow, recorder: Recorder | null, respo
 		for (let region = 0; region < REGIONS; region++)
 			at = writeThree(responder, at, METRIC_ERASES, region, journal.medium.erases[region]);
 	}
+	at = writeSparePath(status, responder, at);
 	if (recorder === null) return at;
 	for (let slot = 0; slot < SAMPLES; slot++) {
 		const sample = recorder.sampleAt(slot);

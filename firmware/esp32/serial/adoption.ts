@@ -16,7 +16,16 @@ import { formatMember, formatWaiting, type Seat } from "../format";
 import { DEFAULT_PORT, formatCluster, parseJoiner } from "../identity";
 import { checkJournalVersion, journalOwner } from "../journal-owner";
 import { keyName, parseKey } from "../key";
-import { admissionName, checkNetwork, JOURNAL_LOST, NEW_BOARD, PREPARED, PREPARING } from "../settings";
+import {
+	ADMITTED,
+	admissionName,
+	checkNetwork,
+	JOURNAL_LOST,
+	NEW_BOARD,
+	PREPARED,
+	PREPARING,
+	parseSpareChannel,
+} from "../settings";
 import { messageOf } from "../text";
 import { checkedLine, checkedWords } from "./checked-line";
 
@@ -26,6 +35,7 @@ export interface Adoptee extends Seat {
 	/** The leader's id, 0 if the node knows none or does not run. */
 	readonly leader: number;
 	setNetwork(ssid: string, password: string): void;
+	setSpareChannel(channel: number): void;
 	restartSoon(): void;
 }
 
@@ -79,6 +89,13 @@ function commit(board: Adoptee, cluster: string): void {
 	board.restartSoon();
 }
 
+/** A board that is not committed yet restarts at its commit. */
+function setSpare(board: Adoptee, channel: number): void {
+	if (channel === board.settings.spareChannel) return;
+	board.setSpareChannel(channel);
+	if (journalWords(board)[0] === admissionName(ADMITTED)) board.restartSoon();
+}
+
 /** Executes a checked line. @returns the response, which has the board's state; "" for a damaged line */
 export function* respond(board: Adoptee, line: string): Slices<string> {
 	const [number, mac, command, ...rest] = checkedWords(line);
@@ -94,6 +111,7 @@ export function* respond(board: Adoptee, line: string): Slices<string> {
 		} else if (command === "prepare") yield* between(0, 1, prepare(board, rest));
 		else if (command === "join") yield* between(0, 1, join(board, rest));
 		else if (command === "commit") commit(board, rest[0]);
+		else if (command === "spare") setSpare(board, parseSpareChannel(rest[0]));
 		else if (command !== "state") throw new Error(`this firmware has no request ${command}`);
 		const { address, leader, settings } = board;
 		const network = [settings.ssid, address, String(settings.port)];

@@ -1,7 +1,7 @@
 /** The commands of a board's serial console. `Actions` does the work on the board. */
 import { between, type Slices } from "../../../core/slices";
 import { parseAddress, parseEndpoint } from "../identity";
-import { checkNetwork } from "../settings";
+import { checkNetwork, parseSpareChannel } from "../settings";
 import { inert, messageOf } from "../text";
 import { checkLiteral, type OwnCommands, words } from "./line";
 
@@ -14,6 +14,8 @@ export interface Actions extends OwnCommands {
 	setFixedAddress(text: string): void;
 	/** @param server as `Settings.syslog` */
 	setSyslog(server: string): void;
+	/** @param channel as `Settings.spareChannel` */
+	setSpareChannel(channel: number): void;
 	/** @param mac of this board, typed as a confirmation */
 	wipe(mac: string): Slices<string>;
 	/** @returns a line that says what was done */
@@ -38,6 +40,7 @@ const HELP: readonly string[] = Object.freeze([
 	'wifi SSID [PASSWORD]            the network to join; "quotes" around spaces',
 	"ip ADDRESS MASK GATEWAY [DNS]   a fixed address; `ip dhcp` asks the router again",
 	"syslog ADDRESS[:PORT]           sends events there too; `syslog off` ends it",
+	"spare CHANNEL                   ESP-NOW on this channel without a router; `spare off` ends it",
 	"format CLUSTER NODE MEMBER...   makes a blank board node NODE of a cluster",
 	"    CLUSTER  16 hexadecimal digits, the same on every board; `new` draws them",
 	"    NODE     its id, 1 to 255, or `auto`: the member with this board's MAC",
@@ -52,8 +55,13 @@ const HELP: readonly string[] = Object.freeze([
 	"restart                         restarts the board: what was set takes effect",
 ]);
 
-export function isBuiltIn(command: string): boolean {
+function isBuiltIn(command: string): boolean {
 	return HELP.some((line) => line.startsWith(`${command} `));
+}
+
+/** Programs of release 0.3.0 may have a command `spare`, which then hides the built-in one. */
+export function isReserved(command: string): boolean {
+	return command !== "spare" && isBuiltIn(command);
 }
 
 /** Lets the board do the slices of a long command. */
@@ -111,6 +119,11 @@ export class Console {
 				return;
 			case "ip":
 				this.setAddress(rest);
+				return;
+			case "spare":
+				if (this.actions.runOwn?.(command, rest, this.print) === true) return;
+				this.actions.setSpareChannel(parseSpareChannel(rest.join(" ")));
+				this.print("kept; restart to use it");
 				return;
 			case "wipe":
 				if (rest.length !== 1) throw new Error("wipe MAC, with this board's MAC as `show` prints it");

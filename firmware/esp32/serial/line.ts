@@ -29,7 +29,7 @@ export interface OwnCommands {
 function isPublic(line: string, own: OwnCommands): boolean {
 	const text = line.trimStart();
 	if (/^(@|key\s*|(?!key)[a-z]*\s*)$/i.test(text)) return true;
-	if (/^(help|show|ip|syslog|format|join|bind|recover|wipe|restart)\s/i.test(text)) return true;
+	if (/^(help|show|ip|spare|syslog|format|join|bind|recover|wipe|restart)\s/i.test(text)) return true;
 	if (/^wifi\s+("[^"]*"?|[^\s"]*)\s?$/i.test(text)) return true;
 	const start = text.slice(0, text.indexOf(" ") + 1 || text.length);
 	return own.ownHelp?.().some((help) => help.startsWith(start)) === true;

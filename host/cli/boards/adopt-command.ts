@@ -1,9 +1,10 @@
 /** The command adopt: makes a cluster of ESP32 boards over their serial ports, or brings one board into a running cluster. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { PROFILE_M } from "../../../core/limits";
 import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/kv/users";
+import { parseSpareChannel } from "../../../firmware/esp32/settings";
 import type { Endpoint } from "../../../platform/node/drivers/network";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { addConnectionOptions } from "../../connect/connection";
@@ -26,6 +27,7 @@ interface AdoptOptions extends TargetOptions {
 	prefix?: string;
 	ssid?: string;
 	password?: string;
+	spareChannel?: string;
 	secretFile: string;
 	timeout: number;
 	json?: boolean;
@@ -42,6 +44,15 @@ interface Adopted {
 	/** null for a cluster without a key. */
 	readonly secretFile: string | null;
 	readonly members: readonly (Endpoint & { readonly mac?: string; readonly path?: string })[];
+}
+
+function channelOrOff(text: string): string {
+	try {
+		parseSpareChannel(text);
+		return text;
+	} catch (error) {
+		throw new InvalidArgumentError((error as Error).message);
+	}
 }
 
 function memberOf({ address, id, mac, path, port }: BoardState): Adopted["members"][number] {
@@ -85,6 +96,8 @@ async function addBoard(ports: string[], member: MemberName, options: AdoptOptio
 	if (ports.length > 1) throw usage("--add and --replace take one board at a time");
 	const target = await runningCluster(options);
 	const secret = secretFile === SECRET_FILE && !existsSync(secretFile) ? undefined : readSecretFile(secretFile);
+	if (secret === undefined && (options.spareChannel ?? "off") !== "off")
+		throw usage("--spare-channel needs a cluster with a key; name its file with --secret-file");
 	const replaces = options.replace !== undefined;
 	const board = await adoptNewcomer({ ...setUp, port: ports[0], target, secret, member, replaces });
 	const members = [...target.members.filter(({ id }) => id !== board.id), memberOf(board)];
@@ -100,9 +113,9 @@ function printForShell({ cluster, members, secretFile }: Adopted, output: Output
 }
 
 async function run(ports: string[], options: AdoptOptions, output: Output): Promise<void> {
-	const { password = "", ssid, timeout } = options;
+	const { password = "", spareChannel, ssid, timeout } = options;
 	const network = ssid === undefined ? null : { ssid, password };
-	const setUp = { network, timeoutMs: timeout, retryMs: RETRY_MS, report: output.error };
+	const setUp = { network, spareChannel, timeoutMs: timeout, retryMs: RETRY_MS, report: output.error };
 	if (options.client !== undefined) return output.out(`${await addClient(ports, options.client, options, setUp)}\n`);
 	if (options.rights !== undefined || options.prefix !== undefined)
 		throw usage("--rights and --prefix go with --client");
@@ -148,6 +161,14 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 			)
 				.env("BALSA_SECRET_FILE")
 				.default(SECRET_FILE),
+		)
+		.addOption(
+			new Option(
+				"--spare-channel <channel>",
+				"keep the cluster running without the router, by ESP-NOW on this channel: 1 to 11, best the router's own, or off. No real radio has run this yet",
+			)
+				.argParser(channelOrOff)
+				.conflicts("client"),
 		)
 		.option("--timeout <ms>", "how long a board may take for each step, in milliseconds", milliseconds, TIMEOUT_MS)
 		.option("--json", "print one line of JSON")

@@ -48,6 +48,7 @@ export class EspNow {
 
 	hear(mac: string, bytes: Uint8Array): void {
 		const usedBytes = this.received.reduce((sum, frame) => sum + RECORD_BYTES + frame.bytes.length, 0);
+		if (bytes.length < 1 || bytes.length > FRAME_BYTES_MAX) return;
 		if (this.onEvent === null || usedBytes + RECORD_BYTES + bytes.length > RING_BYTES) return;
 		this.received.push({ mac, bytes });
 		this.hasEvent = true;
@@ -117,7 +118,10 @@ export class EspNow {
 			espNowSend: (mac: Uint8Array, buffer: Uint8Array, offset: number, length: number) => {
 				if (length < 1 || length > FRAME_BYTES_MAX) throw new RangeError("invalid length");
 				if (this.onEvent === null || this.hasNoMemory || this.sending.length === SEND_BUFFERS) return false;
-				this.sending.push({ mac: Buffer.from(mac).toString("hex"), bytes: buffer.slice(offset, offset + length) });
+				this.sending.push({
+					mac: Buffer.from(mac.subarray(0, 6)).toString("hex"),
+					bytes: buffer.slice(offset, offset + length),
+				});
 				this.sentFrames++;
 				this.outcome = -1;
 				return true;

@@ -34,6 +34,7 @@ function terminal(more: Partial<Actions> = {}) {
 		},
 		setFixedAddress: (text) => asked.push(["ip", text]),
 		setSyslog: (server) => asked.push(["syslog", server]),
+		setSpareChannel: (channel) => asked.push(["spare", String(channel)]),
 		*wipe(mac) {
 			yield 0;
 			return `wiped ${asked.push(["wipe", mac])}`;

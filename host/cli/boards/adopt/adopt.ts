@@ -15,6 +15,8 @@ import { BoardLine, type BoardState, type Patience } from "./board-line";
 export interface SetUp extends Patience {
 	/** null if the boards keep the network that they have. */
 	readonly network: { readonly ssid: string; readonly password: string } | null;
+	/** The meeting channel of the spare path, or "off". Without it, the boards keep their setting. */
+	readonly spareChannel?: string | undefined;
 	/** Gets progress, line by line. */
 	readonly report: (line: string) => void;
 }
@@ -94,6 +96,11 @@ export async function joinNetwork(lines: readonly BoardLine[], { network, report
 	return boards;
 }
 
+/** Call it when the boards have their key. A running member restarts if its setting changes. */
+export async function setSparePath(lines: readonly BoardLine[], { spareChannel }: SetUp): Promise<void> {
+	if (spareChannel !== undefined) await all(lines.map((line) => line.ask("spare", spareChannel)));
+}
+
 /** @returns the id of the new cluster */
 async function prepare(
 	lines: readonly BoardLine[],
@@ -126,6 +133,7 @@ export async function adopt(adoption: Adoption): Promise<BoardState[]> {
 		const committed = await survey(lines, adoption);
 		const joined = await joinNetwork(lines, adoption);
 		const cluster = committed ?? (await prepare(lines, joined, adoption));
+		await setSparePath(lines, adoption);
 		await all(lines.map((line) => line.ask("commit", cluster)));
 		adoption.report("waiting until each board knows a leader");
 		const boards = await all(lines.map((line) => line.until(serves)));

@@ -19,7 +19,7 @@ import { Administration } from "../../../admin/administration";
 import type { Target } from "../../../connect/target";
 import { CommandFailure, refused } from "../../../terminal/exit";
 import type { MemberName } from "../../../terminal/parse";
-import { checkNetworks, ERASE, FREE, joinNetwork, keyWord, type SetUp } from "./adopt";
+import { checkNetworks, ERASE, FREE, joinNetwork, keyWord, type SetUp, setSparePath } from "./adopt";
 import { BoardLine, type BoardState } from "./board-line";
 
 export interface Arrival extends SetUp {
@@ -100,6 +100,7 @@ export async function adoptNewcomer(arrival: Arrival): Promise<BoardState> {
 		checkNetworks([found], arrival);
 		const [joined] = await joinNetwork([line], arrival);
 		if (!isStarted) await enrol(line, joined, administer, arrival);
+		await setSparePath([line], arrival);
 		const board = { ...(await line.ask("commit", clusterIdText(target))), address: joined.address };
 		await promote(placeOf(board), administer, arrival);
 		return board;

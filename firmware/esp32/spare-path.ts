@@ -1,0 +1,173 @@
+/**
+ * UDP, with ESP-NOW as a spare path that needs no router (docs/network.md). Each datagram goes by UDP. If it is for a member
+ * from which UDP has brought nothing lately, the same sealed bytes go by ESP-NOW too. The seal drops a second copy.
+ *
+ * The node does not know of the second path. A frame from a member's MAC address seems to come from the IP address that
+ * the node has for that member. So a board needs no address of its own, and no frame can teach the node a wrong one.
+ */
+import { NOBODY, slotsFor } from "../../core/configuration";
+import type { Limits } from "../../core/limits";
+import type { Member } from "../../core/replica/member";
+import type { Replica } from "../../core/replica/replica";
+import { NOT_FOR_NODE } from "../../core/secure/network";
+import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
+import { espNowOpen, espNowReceive, milliseconds, radioChannel } from "../../platform/moddable/natives";
+import { DeviceNetwork } from "../../platform/moddable/network";
+import { ANSWER, PROBE, ROUND_MS, SparePeers } from "./spare-peers";
+import { MAC_BYTES, SpareQueue } from "./spare-queue";
+
+/** More than two heartbeats, and a third of the shortest election timeout. */
+const SILENCE_MS = 400;
+
+/** A hint has this byte, the router's channel, and the lower 16 bits of the cluster id. It only chooses a scan, so it has no tag. */
+const HINT = 0xb3;
+const HINT_BYTES = 4;
+const CHANNEL_MAX = 13;
+
+interface Owner {
+	readonly limits: Limits;
+	readonly node: Replica | null;
+}
+
+/** @param id of a frame's head; a member's program is a client at the member's address */
+function isMemberAt({ addresses, raft }: Member, slot: number, id: number, address: number, port: number): boolean {
+	if (addresses.addresses[slot] !== address || addresses.ports[slot] !== port) return false;
+	return id === CLIENT_ID || id === raft.slots.ids[slot];
+}
+
+export class SparePath extends DeviceNetwork {
+	/** Where the boards meet without a router. */
+	readonly channel: number;
+	/** False if the radio has refused to start ESP-NOW. */
+	readonly isOpen: boolean;
+	readonly peers: SparePeers;
+	private readonly owner: Owner;
+	private readonly queue: SpareQueue;
+	/** By slot: from when on the member counts as silent on UDP. */
+	private readonly silentMs: Float64Array;
+	/** For the source of a frame, and for a hint. */
+	private readonly scratch = new Uint8Array(MAC_BYTES);
+	private wasUdp = true;
+	private roundMs = 0;
+	private hint = 0;
+
+	constructor(port: number, onReadable: () => void, owner: Owner, channel: number) {
+		super(port, onReadable);
+		const slots = slotsFor(owner.limits.members);
+		this.owner = owner;
+		this.channel = channel;
+		this.queue = new SpareQueue(slots);
+		this.peers = new SparePeers(this.queue, slots, port);
+		this.silentMs = new Float64Array(slots);
+		this.isOpen = espNowOpen(onReadable);
+	}
+
+	/** Call it many times a second. */
+	step(nowMs: number): void {
+		this.queue.flush();
+		const { node } = this.owner;
+		if (nowMs < this.roundMs || !this.isOpen || !node?.member || node.status.sealed === null) return;
+		this.roundMs = nowMs + ROUND_MS;
+		this.peers.beginRound(node.member, node.status.sealed.keys);
+	}
+
+	override send(address: number, port: number, buffer: Uint8Array, length: number): void {
+		super.send(address, port, buffer, length);
+		const member = this.owner.node?.member;
+		if (!member) return;
+		for (let slot = 0; slot < member.raft.slots.count; slot++)
+			if (isMemberAt(member, slot, buffer[RECEIVER_AT], address, port) && milliseconds() >= this.silentMs[slot])
+				this.peers.send(slot, buffer, length);
+	}
+
+	override receive(buffer: Uint8Array): number {
+		const length = super.receive(buffer);
+		this.wasUdp = length > 0;
+		if (length === 0) return this.receiveFrame(buffer);
+		const member = this.owner.node?.member;
+		if (!member) return length;
+		for (let slot = 0; slot < member.raft.slots.count; slot++)
+			if (isMemberAt(member, slot, buffer[SENDER_AT], this.sourceAddress, this.sourcePort))
+				this.silentMs[slot] = milliseconds() + SILENCE_MS;
+		return length;
+	}
+
+	private receiveFrame(buffer: Uint8Array): number {
+		// The end of a send brings a turn too.
+		this.queue.flush();
+		const length = espNowReceive(buffer, this.scratch);
+		if (length === 0) return 0;
+		const { node } = this.owner;
+		if (!node?.member || node.status.sealed === null) return NOT_FOR_NODE;
+		const { member } = node;
+		if (length === HINT_BYTES) this.noteHint(member, buffer);
+		if (length < BODY_OFFSET) return NOT_FOR_NODE;
+		const isForNode = buffer[RECEIVER_AT] === member.journal.id;
+		if (buffer[0] === PROBE || buffer[0] === ANSWER) {
+			if (isForNode) this.peers.receive(member, node.status.sealed.keys, buffer, length);
+			return NOT_FOR_NODE;
+		}
+		const slot = isForNode || buffer[RECEIVER_AT] === CLIENT_ID ? this.peers.slotOf(this.scratch) : NOBODY;
+		if (slot === NOBODY || member.addresses.ports[slot] === 0) return NOT_FOR_NODE;
+		// Anybody can send from a member's MAC address, and so give one member's frame the address of another.
+		if (buffer[SENDER_AT] !== CLIENT_ID && buffer[SENDER_AT] !== member.raft.slots.ids[slot]) return NOT_FOR_NODE;
+		this.sourceAddress = member.addresses.addresses[slot];
+		this.sourcePort = member.addresses.ports[slot];
+		return length;
+	}
+
+	/** A frame of ESP-NOW must not make the driver throttle a source of UDP. */
+	override unproven(): void {
+		if (this.wasUdp) super.unproven();
+	}
+
+	reaches(slot: number): boolean {
+		return this.peers.reaches(slot);
+	}
+
+	/** @returns the line of `show` */
+	describe(): string {
+		if (!this.isOpen) return "does not work: the radio has refused to start ESP-NOW; see the free memory";
+		const raft = this.owner.node?.member?.raft;
+		let reached = "";
+		let missed = "";
+		for (let slot = 0; raft !== undefined && slot < raft.configuration.count; slot++) {
+			const id = raft.configuration.ids[slot];
+			if (id === 0 || slot === raft.self) continue;
+			if (this.reaches(slot)) reached += ` ${id}`;
+			else missed += ` ${id}`;
+		}
+		const members = `reaches${reached || " nobody"}${missed && `, but not${missed}`}`;
+		const frames = `${this.queue.sent} frames sent, ${this.queue.dropped} dropped`;
+		return `${members}; meeting channel ${this.channel}, now on ${radioChannel()}; ${frames}`;
+	}
+
+	// What the station needs while it looks for the router.
+
+	set isAway(isAway: boolean) {
+		this.queue.isHeld = isAway;
+		this.queue.flush();
+	}
+
+	sendHint(channel: number): void {
+		const { scratch } = this;
+		const member = this.owner.node?.member;
+		if (!member) return;
+		scratch[0] = HINT;
+		scratch[1] = channel;
+		scratch[2] = member.journal.clusterLow >>> 8;
+		scratch[3] = member.journal.clusterLow;
+		this.queue.broadcast(scratch, HINT_BYTES);
+	}
+
+	private noteHint({ journal }: Member, frame: Uint8Array): void {
+		const isOurs = frame[0] === HINT && frame[2] * 256 + frame[3] === (journal.clusterLow & 0xffff);
+		if (isOurs && frame[1] >= 1 && frame[1] <= CHANNEL_MAX) this.hint = frame[1];
+	}
+
+	takeHint(): number {
+		const { hint } = this;
+		this.hint = 0;
+		return hint;
+	}
+}

@@ -1,0 +1,174 @@
+/**
+ * Finds the MAC addresses of the other members, and tests the spare path while nothing needs it. A board broadcasts a
+ * probe for each member, and believes only an answer that has a tag of the cluster key and repeats its latest nonce. So a
+ * forged or replayed frame teaches nothing. Probe and answer have the same layout, with the addresses of their sender:
+ *
+ *   kind | key id | UDP port 2 | sender 3 | receiver 3 | nonce 8 | MAC 6 | IPv4 address 4, or 0 | tag 8
+ *
+ * The tag has the key of HELLOs, whose first byte is another. So neither can pass for the other.
+ */
+import { compare, copy, fill } from "../../core/bytes";
+import { NOBODY } from "../../core/configuration";
+import { SEAL_TAG_BYTES } from "../../core/ports";
+import { endpointOf } from "../../core/replica/effects/addresses";
+import type { Member } from "../../core/replica/member";
+import { CURRENT, type Keys, NO_KEY } from "../../core/secure/keys";
+import { RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
+import { macAddress, random32 } from "../../platform/moddable/natives";
+import { MAC_BYTES, type SpareQueue } from "./spare-queue";
+
+export const PROBE = 0xb1;
+export const ANSWER = 0xb2;
+const KEY_AT = 1;
+const PORT_AT = 2;
+const NONCE_AT = 10;
+const NONCE_BYTES = 8;
+const MAC_AT = 18;
+const ADDRESS_AT = 24;
+const TAG_AT = 28;
+const PROBE_BYTES = 36;
+
+/** The time of one nonce. It is out of step with the scans of a board that looks for its router. */
+export const ROUND_MS = 700;
+/** A member is probed again 10 s after its answer, and then in each round. After 20 s, it counts as not reached. */
+const PROBE_ROUNDS = 14;
+const REACHED_ROUNDS = 28;
+/** A board without a router asks more often, to learn whether the others have one. */
+const UNJOINED_PROBE_ROUNDS = 4;
+/** Bounds the answers to replays of a member's probe. */
+const ANSWERS_PER_ROUND = 4;
+
+// The table begins with the nonce. Then it has a row for each slot, which begins with the MAC address.
+/** The id of the member that has answered from that address, or 0. */
+const ID = 6;
+/** Rounds since that answer, up to REACHED_ROUNDS. */
+const AGE = 7;
+/** The member's probes that were answered in this round. */
+const ANSWERS = 8;
+/** 1 if its answer had an IP address. */
+const IS_JOINED = 9;
+const ROW_BYTES = 10;
+
+function rowOf(slot: number): number {
+	return NONCE_BYTES + slot * ROW_BYTES;
+}
+
+function writeNumber(bytes: Uint8Array, at: number, count: number, value: number): void {
+	for (let index = 0; index < count; index++) bytes[at + index] = value >>> (8 * (count - 1 - index));
+}
+
+function readNumber(bytes: Uint8Array, at: number, count: number): number {
+	let value = 0;
+	for (let index = 0; index < count; index++) value = value * 256 + bytes[at + index];
+	return value;
+}
+
+export class SparePeers {
+	/** This board's IPv4 address, 0 while it has none. */
+	address = 0;
+	private readonly port: number;
+	private readonly queue: SpareQueue;
+	private readonly table: Uint8Array;
+	private readonly frame = new Uint8Array(PROBE_BYTES);
+
+	constructor(queue: SpareQueue, slots: number, port: number) {
+		this.queue = queue;
+		this.port = port;
+		this.table = new Uint8Array(rowOf(slots));
+		macAddress(this.frame);
+		copy(this.frame, MAC_AT, this.frame, 0, MAC_BYTES);
+		this.drawNonce();
+	}
+
+	/** @returns true if the member in `slot` has answered lately */
+	reaches(slot: number): boolean {
+		return this.table[rowOf(slot) + ID] !== 0 && this.table[rowOf(slot) + AGE] < REACHED_ROUNDS;
+	}
+
+	/** @returns true if the member in `slot` has answered lately, and had an IP address then */
+	isJoined(slot: number): boolean {
+		return this.reaches(slot) && this.table[rowOf(slot) + IS_JOINED] === 1;
+	}
+
+	/** @returns the slot of the member with this MAC address, or NOBODY */
+	slotOf(mac: Uint8Array): number {
+		const { table } = this;
+		for (let slot = 0, row = NONCE_BYTES; row < table.length; slot++, row += ROW_BYTES)
+			if (table[row + ID] !== 0 && compare(mac, 0, MAC_BYTES, table, row, MAC_BYTES) === 0) return slot;
+		return NOBODY;
+	}
+
+	/** Sends to the member in `slot`, if that has ever answered. */
+	send(slot: number, frame: Uint8Array, length: number): void {
+		const row = rowOf(slot);
+		if (this.table[row + ID] !== 0) this.queue.send(slot, this.table, row, frame, length);
+	}
+
+	/** Probes the members that are due. Call it once in ROUND_MS. */
+	beginRound(member: Member, keys: Keys): void {
+		const { frame, table } = this;
+		const { configuration, self, slots } = member.raft;
+		const rounds = this.address === 0 ? UNJOINED_PROBE_ROUNDS : PROBE_ROUNDS;
+		this.drawNonce();
+		for (let slot = 0; slot < slots.ids.length; slot++) {
+			const row = rowOf(slot);
+			if (table[row + ID] !== slots.ids[slot]) fill(table, row, ROW_BYTES, 0);
+			if (table[row + AGE] < REACHED_ROUNDS) table[row + AGE]++;
+			table[row + ANSWERS] = 0;
+			if (slot === self || slot >= configuration.count || configuration.ids[slot] === 0) continue;
+			if (table[row + ID] !== 0 && table[row + AGE] < rounds) continue;
+			copy(frame, NONCE_AT, table, 0, NONCE_BYTES);
+			if (this.write(PROBE, member, keys, slot)) this.queue.broadcast(frame, PROBE_BYTES);
+		}
+	}
+
+	private drawNonce(): void {
+		for (let at = 0; at < NONCE_BYTES; at += 4) writeNumber(this.table, at, 4, random32());
+	}
+
+	/** Handles a frame that begins with PROBE or ANSWER, and names this node's id as its receiver. */
+	receive(member: Member, keys: Keys, bytes: Uint8Array, length: number): void {
+		const { frame, table } = this;
+		if (length !== PROBE_BYTES || readNumber(bytes, RECEIVER_AT + 1, 2) !== member.journal.incarnation) return;
+		const slot = member.raft.slots.find(bytes[SENDER_AT], readNumber(bytes, SENDER_AT + 1, 2));
+		const key = keys.find(bytes[KEY_AT]);
+		if (slot === NOBODY || key === NO_KEY) return;
+		const isWanted =
+			bytes[0] === PROBE
+				? table[rowOf(slot) + ANSWERS] < ANSWERS_PER_ROUND
+				: compare(bytes, NONCE_AT, NONCE_BYTES, table, 0, NONCE_BYTES) === 0;
+		if (!isWanted || keys.check(key, bytes, length, frame) === 0) return;
+		if (bytes[0] === ANSWER) return this.learn(member, slot, bytes);
+		table[rowOf(slot) + ANSWERS]++;
+		copy(frame, NONCE_AT, bytes, NONCE_AT, NONCE_BYTES);
+		if (this.write(ANSWER, member, keys, slot)) this.queue.send(slot, bytes, MAC_AT, frame, PROBE_BYTES);
+	}
+
+	private learn(member: Member, slot: number, answer: Uint8Array): void {
+		const { frame, table } = this;
+		const row = rowOf(slot);
+		// A board that was wiped may return as another member.
+		copy(frame, 0, answer, MAC_AT, MAC_BYTES);
+		const former = this.slotOf(frame);
+		if (former !== NOBODY) table[rowOf(former) + ID] = 0;
+		copy(table, row, answer, MAC_AT, MAC_BYTES);
+		table[row + ID] = answer[SENDER_AT];
+		table[row + AGE] = 0;
+		const address = readNumber(answer, ADDRESS_AT, 4);
+		table[row + IS_JOINED] = address === 0 ? 0 : 1;
+		// While the spare path works, the node misses nobody, and would not look for a member that the router has moved.
+		if (address !== 0) member.hello.rumour(slot, endpointOf(address, readNumber(answer, PORT_AT, 2)));
+	}
+
+	/** Completes `frame` around its nonce and MAC address. @returns false if the cipher had no memory */
+	private write(kind: number, { journal, raft }: Member, keys: Keys, slot: number): boolean {
+		const { frame } = this;
+		frame[0] = kind;
+		frame[KEY_AT] = keys.ids[CURRENT];
+		writeNumber(frame, PORT_AT, 2, this.port);
+		writeNumber(frame, SENDER_AT, 3, (journal.id << 16) + journal.incarnation);
+		writeNumber(frame, RECEIVER_AT, 3, (raft.slots.ids[slot] << 16) + raft.slots.incarnations[slot]);
+		writeNumber(frame, ADDRESS_AT, 4, this.address);
+		return keys.cipher.authenticate(keys.group[CURRENT], frame, 0, TAG_AT, frame, TAG_AT, SEAL_TAG_BYTES) !== false;
+	}
+}
