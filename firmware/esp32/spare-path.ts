@@ -121,6 +121,12 @@ export class SparePath extends DeviceNetwork {
 		if (this.wasUdp) super.unproven();
 	}
 
+	/** @returns true if UDP has brought a datagram of any member since about that time */
+	hasUdpSince(sinceMs: number): boolean {
+		for (let slot = 0; slot < this.silentMs.length; slot++) if (this.silentMs[slot] > sinceMs) return true;
+		return false;
+	}
+
 	reaches(slot: number): boolean {
 		return this.peers.reaches(slot);
 	}
