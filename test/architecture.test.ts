@@ -110,7 +110,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"core/text/": ["core/"],
 	"core/": [],
 	"platform/node/": ["core/", "node:"],
-	"platform/hardware/": [],
+	"platform/hardware/": ["core/application/host", "core/application/time/sntp"],
 	"platform/qemu/": ["core/", "platform/hardware/"],
 	"platform/moddable/": ["core/", "embedded:", "timer"],
 	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],

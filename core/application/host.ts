@@ -56,6 +56,10 @@ export interface Host {
 	 * boot are left to expire.
 	 */
 	readonly note?: { read(): string; write(text: string): void };
+	/** Only on a board. `timeOfDay` reads it once, so it may be a getter that makes the socket. */
+	readonly timeSocket?: TimeSocket;
+	/** Only on a computer: its own time, in milliseconds since 1970. */
+	systemTimeMs?(): number;
 	/** Prints one line for the operator. */
 	print(line: string): void;
 	/** Asks for a turn of the node and of the runtime, soon after the caller has returned. */
@@ -75,4 +79,15 @@ export interface OutputDriver {
 	 * @returns false if the pin's previous deadline has passed. It then stays off until it has been driven with 0
 	 */
 	drive(pin: number, untilMs: number): boolean;
+}
+
+/** Carries the packets of SNTP. */
+export interface TimeSocket {
+	/**
+	 * Looks the server up, and sends it the packet. Either may fail in silence.
+	 * @returns false if the board is in no network
+	 */
+	send(server: string, packet: DataView): boolean;
+	/** @returns true if a packet has come, which is then in `packet` */
+	receive(packet: DataView): boolean;
 }

@@ -19,6 +19,8 @@ export interface Activity {
 	readonly isOver: boolean;
 	/** True while a planned restart should wait for it, as for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
+	/** True if it never calls the program, so that it cannot keep a failed program going. */
+	readonly isPassive?: boolean;
 	/** True for a lease under which a job runs that is better off at a follower (member/free-leader.ts). */
 	readonly holdsJob?: boolean;
 	/**

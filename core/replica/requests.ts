@@ -23,6 +23,7 @@ import {
 	OPERATION_KEYS,
 	OPERATION_MEMBERS,
 	OPERATION_REGISTER,
+	OPERATION_TIME,
 	OPERATION_TRANSFER,
 	OPERATION_UPDATE,
 	OPERATION_WRITE,
@@ -47,6 +48,7 @@ import { Answers, type LeaseEnds } from "./calls/answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
 import { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
+import { answerTime } from "./calls/time-relay";
 import { Reads } from "./kv/reads";
 import { Registrations } from "./kv/registrations";
 import type { Application, NodePorts } from "./node-ports";
@@ -76,6 +78,9 @@ export class Requests {
 	firmware: Firmware | null = null;
 	/** True once the node has begun to drain because its flash is worn out. */
 	isWorn = false;
+	/** These two belong to calls/time-relay.ts. */
+	declare timeStampMs?: number;
+	declare timeStampedMs?: number;
 	readonly reads: Queries;
 	readonly answers: Answers;
 	private readonly raft: Raft;
@@ -116,6 +121,7 @@ export class Requests {
 		else if (operation === OPERATION_DRAIN) answers.reply(this.raft.followDrainOrder(fields[REQUEST_LIMIT]));
 		else if (operation === OPERATION_UPDATE) answerFirmwareOrder(this.firmware, answers, bytes);
 		else if (operation === OPERATION_KEYS) answers.reply(this.changeKeys(bytes));
+		else if (operation === OPERATION_TIME) answerTime(this, this.raft, answers, bytes);
 		else answers.refuse(BAD_REQUEST);
 	}
 

@@ -172,6 +172,8 @@ export const OPERATION_LEASES = 32;
  * string is empty for the one key, a zero byte for all keys from it on, and else the key before which the range ends.
  */
 export const OPERATION_WATCH = 33;
+/** Asks the leader for the time of day. The first string is empty, or offers a time (core/wire/time.ts). */
+export const OPERATION_TIME = 34;
 
 /**
  * Columns of RESPONSE [kind, nonce high, nonce low, request, reason u16, leader u8, term u32,

@@ -43,6 +43,18 @@ it("leaves wet soil alone, follows its setting, and cools when the thermometer i
 	await boards.until(() => fan(boards) === 1, 2000);
 });
 
+it("waters although each board has restarted without the internet", async () => {
+	const boards = await Boards.start({ program, date: "2026-06-01T05:58+01:00", wire: weather, rule });
+	await boards.advance(10_000);
+	boards.setInternet(false);
+	for (const board of boards.all) {
+		board.powerOn();
+		await boards.advance(20_000);
+	}
+	assert.equal(boards.high(VALVE).length, 0);
+	await boards.until(() => boards.high(VALVE).length === 1);
+});
+
 it("has one board at the valve and the fan under faults", () =>
 	tryFaults({
 		program,

@@ -1,24 +1,18 @@
 // One board of the cluster runs the greenhouse: the fan follows the temperature, and dry soil gets water in the morning.
 import Cluster from "balsa";
-import SNTP from "sntp";
-import Time from "time";
+import { type LocalTime, timeOfDay } from "balsa/recipes";
 import Timer from "timer";
 
+/** London, with its summer time. */
+const ZONE = "GMT0BST,M3.5.0/1,M10.5.0";
 const WATERING_HOUR = 6;
 const WATERING_MINUTES = 10;
 /** The probe's reading rises as the soil dries. */
 const DRY = 2500;
 
-/** A chip's clock begins in 1970 at power-on. It drifts too, so ask again each hour. */
-function askTime(): void {
-	new SNTP({ host: "pool.ntp.org" }, (message, seconds) => {
-		if (message === SNTP.time) Time.set(seconds as number);
-		if (message !== SNTP.retry) Timer.set(askTime, message === SNTP.time ? 3_600_000 : 5000);
-	});
-}
-
-function isWateringTime(now: Date): boolean {
-	return now.getFullYear() >= 2025 && now.getHours() === WATERING_HOUR && now.getMinutes() < WATERING_MINUTES;
+/** @param now undefined until a time server or another board has told the time */
+function isWateringTime(now: LocalTime | undefined): boolean {
+	return now?.hour === WATERING_HOUR && now.minute < WATERING_MINUTES;
 }
 
 export default function main(): void {
@@ -28,6 +22,7 @@ export default function main(): void {
 	const fan = new PWM({ pin: 5, hz: 25_000, resolution: 8 });
 	const valve = new Digital({ pin: 4, mode: Digital.Output });
 	const cluster = new Cluster();
+	const clock = timeOfDay(cluster, { zone: ZONE });
 	let isMine = false;
 
 	/** @returns 0 at the temperature of the key greenhouse/celsius, and 1 at ten degrees above it */
@@ -45,11 +40,9 @@ export default function main(): void {
 
 	function drive(): void {
 		fan.write(isMine ? Math.round(255 * fanShare()) : 0);
-		valve.write(isMine && isWateringTime(new Date()) && soil.read() > DRY ? 1 : 0);
+		valve.write(isMine && isWateringTime(clock.now()) && soil.read() > DRY ? 1 : 0);
 	}
 
-	Time.timezone = 3600;
-	Timer.set(askTime, 1000);
 	Timer.repeat(drive, 1000);
 	cluster.lead("greenhouse", {
 		onStart() {

@@ -1,7 +1,7 @@
 /** The whole firmware of an ESP32, as the host of an application. */
 import config from "mc/config";
 import Timer from "timer";
-import type { Host, OutputDriver } from "../../core/application/host";
+import type { Host, OutputDriver, TimeSocket } from "../../core/application/host";
 import type { ClusterOptions } from "../../core/application/options";
 import { Runtime } from "../../core/application/runtime";
 import { snapshotSectors } from "../../core/journal/medium/layout";
@@ -20,7 +20,7 @@ import { parseIdentity } from "../esp32/identity";
 import { checkJournalVersion, journalOwner, WIPING } from "../esp32/journal-owner";
 import { NEW_BOARD } from "../esp32/settings";
 import { messageOf } from "../esp32/text";
-import { memberSupervisor } from "./chip";
+import { memberSupervisor, timeSocketOf } from "./chip";
 import { firmwareBeside } from "./firmware";
 import type { Supervisor } from "./supervisor";
 
@@ -49,6 +49,10 @@ export class ApplicationBoard extends Board implements Host {
 
 	get note(): NonNullable<Host["note"]> {
 		return { read: () => this.crashes.store.read(NOTE), write: (text) => this.crashes.noteIfPossible(text, NOTE) };
+	}
+
+	get timeSocket(): TimeSocket {
+		return timeSocketOf(this);
 	}
 
 	get outputs(): OutputDriver {

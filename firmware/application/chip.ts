@@ -1,6 +1,7 @@
 /** Prepares an ESP32 for the user's program, which may fail or wait for good before it makes its `Cluster`. */
 import Timer from "timer";
-import { callbackCount, resetReason, startIpStack } from "../../platform/moddable/natives";
+import type { TimeSocket } from "../../core/application/host";
+import { callbackCount, resetReason, startIpStack, timeReceive, timeSend } from "../../platform/moddable/natives";
 import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { limitTrial } from "../../platform/native/update";
@@ -39,6 +40,17 @@ export function supervisorOfBoot<Kind extends Supervisor>(make: (store: TextStor
 
 export function memberSupervisor(): Supervisor {
 	return supervisorOfBoot((store, reason) => new Supervisor(CHIP, store, reason));
+}
+
+export function timeSocketOf(board: { readonly address: string }): TimeSocket {
+	return {
+		send(server, packet) {
+			if (!board.address) return false;
+			timeSend(server, packet);
+			return true;
+		},
+		receive: timeReceive,
+	};
 }
 
 function onAbort(reason: string, thrown: unknown): boolean {

@@ -196,7 +196,8 @@ export class Supervisor extends Crashes {
 			const isQuiet = platform.callbackCount() <= this.ownCallbacks;
 			// The runtime forgets a call that has ended only in its next turn.
 			if (isQuiet) this.runtime?.host.wake();
-			idleLooks = isQuiet && this.runtime?.isIdle !== false ? idleLooks + 1 : 0;
+			const isBusy = this.runtime?.activities.some(({ isPassive }) => !isPassive);
+			idleLooks = isQuiet && !isBusy ? idleLooks + 1 : 0;
 			// At the first look, the job of a promise may still be waiting.
 			if (idleLooks === 2) this.onEnd(reason);
 		};

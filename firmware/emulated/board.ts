@@ -1,11 +1,12 @@
 /** The emulated board as the host of an application that runs beside a node. */
 import { Cluster } from "../../core/application/cluster";
-import type { Host, OutputDriver } from "../../core/application/host";
+import type { Host, OutputDriver, TimeSocket } from "../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
 import { Runtime } from "../../core/application/runtime";
 import { STARTING } from "../../core/journal/status";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
+import { SimulatedTimeServer } from "../../platform/hardware/time-server";
 import { outputDrive } from "../../platform/qemu/application/natives";
 import { counter, print, RESET_REASON, setTurn } from "../../platform/qemu/board";
 import { BoardClock } from "../../platform/qemu/clock";
@@ -42,6 +43,10 @@ export class EmulatedBoard implements Host {
 
 	get outputs(): OutputDriver {
 		return { open: (pin, offLevel) => this.program.wiring.openForJob(pin, offLevel), drive: outputDrive };
+	}
+
+	get timeSocket(): TimeSocket {
+		return new SimulatedTimeServer(this.program.wiring.platform);
 	}
 
 	start(): void {

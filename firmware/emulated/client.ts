@@ -1,8 +1,10 @@
 /** The firmware of an emulated board that is only a client. host/launcher/client-board.ts writes its key to its flash. */
 import { Cluster } from "../../core/application/cluster";
+import type { TimeSocket } from "../../core/application/host";
 import { type ClusterOptions, checkClientOptions } from "../../core/application/options";
 import { DATAGRAM_BYTES } from "../../core/limits";
 import { RESET_DEEP_SLEEP } from "../../core/text/resets";
+import { SimulatedTimeServer } from "../../platform/hardware/time-server";
 import { NATIVE_CIPHER } from "../../platform/native/cipher";
 import { counter, flashRead, print, RESET_REASON, restart, setTurn } from "../../platform/qemu/board";
 import { BoardClock } from "../../platform/qemu/clock";
@@ -52,6 +54,10 @@ class EmulatedClient extends ClientHost {
 		this.enrolment = enrolment;
 		this.link.open(this, this.network, NATIVE_CIPHER, enrolment, parseContacts(contacts));
 		this.link.isOnline = true;
+	}
+
+	get timeSocket(): TimeSocket {
+		return new SimulatedTimeServer(this.program.wiring.platform);
 	}
 
 	start(): void {

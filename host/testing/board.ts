@@ -397,6 +397,7 @@ export class Board implements Connections {
 		this.#monitor = new Monitor(bench, this.chip.timers, flash, standIns);
 		const observer: Observer = {
 			onMake: () => flash.refuse("new Cluster"),
+			onTimeOfDay: () => (bench.usage.clock.shared = true),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
 			onLead: (name, leaseMs) => {
 				if (leaseMs > 0) this.#monitor?.noteStart(name, this.id);

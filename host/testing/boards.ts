@@ -232,7 +232,7 @@ export class Boards {
 		checkRange(seed, "seed", 0, Number.MAX_SAFE_INTEGER);
 		if (!["A", "M", "F"].includes(profile)) throw new RangeError("the option profile must be A, M or F");
 		const random = new Random(seed);
-		const network = Object.assign(new TestNetwork(random), { ssid: SSID, password: "" });
+		const network = Object.assign(new TestNetwork(random), { ssid: SSID, password: "", startMs });
 		if (isRealistic(options)) network.timing = REALISTIC;
 		const bench: Bench = {
 			...firmwareOf(program, profile, options),
@@ -340,6 +340,17 @@ export class Boards {
 		const dropsAll = !isOn || (channel ?? network.channel) !== network.channel;
 		network.setRouter(isOn ? SSID : "", channel);
 		if (dropsAll && network.timing.noticeMs === null) for (const board of network.boards) board.disconnect();
+	}
+
+	/**
+	 * Takes the internet away, or brings it back. Without it no time server answers, but the boards still reach each other.
+	 * @example
+	 * boards.setInternet(false);
+	 * await boards.advance(5000);
+	 * assert.equal(boards.high(4).length, 1);
+	 */
+	setInternet(isOn: boolean): void {
+		this.network.hasInternet = isOn;
 	}
 
 	/** Gives all members new IP addresses, as a new router would. */

@@ -15,6 +15,7 @@ type Callback = (...given: never[]) => unknown;
 export interface Observer {
 	/** Comes before the constructor does anything. */
 	onMake(): void;
+	onTimeOfDay(): void;
 	/** A callback has thrown, or its promise was rejected. */
 	onThrown(callback: string, thrown: unknown): void;
 	/** @param leaseMs 0 when the board stops leading */
@@ -79,6 +80,10 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 			const onChange = options?.onChange?.bind?.(options);
 			const told = onChange ? { ...options, onChange: watched(observer, "onChange of lastKnown", onChange) } : options;
 			return real.lastKnown(cluster, prefix, told);
+		},
+		timeOfDay(cluster, options) {
+			observer.onTimeOfDay();
+			return real.timeOfDay(cluster, options);
 		},
 		share: (cluster, name, options) =>
 			real.share(cluster, name, observedJob(observer, String(name), options) as typeof options),

@@ -119,3 +119,8 @@ export function espNowSent(): number;
  * @returns its length, 0 for none
  */
 export function espNowReceive(buffer: Uint8Array, mac: Uint8Array): number;
+
+/** Looks a time server up, and sends it a packet of 48 bytes. It waits for neither, and reports no failure. */
+export function timeSend(server: string, packet: DataView): void;
+/** @returns true if a packet has come from the port of a time server, which is then in `packet` */
+export function timeReceive(packet: DataView): boolean;

@@ -38,6 +38,9 @@ export function multicastAddress() @ "xs_balsa_multicastAddress";
 export function multicastPort() @ "xs_balsa_multicastPort";
 export function multicastSend(address, port, buffer, length) @ "xs_balsa_multicastSend";
 
+export function timeSend(server, packet) @ "xs_balsa_timeSend";
+export function timeReceive(packet) @ "xs_balsa_timeReceive";
+
 export function datagramOpen(port, onReadable) @ "xs_balsa_datagramOpen";
 export function datagramHear(heads, seed, memberSeed) @ "xs_balsa_datagramHear";
 export function datagramUnproven() @ "xs_balsa_datagramUnproven";

@@ -1,4 +1,4 @@
-/* What the sockets of datagram.c and multicast.c share. Only `socketSend` runs on the script's thread, the rest on lwIP's. */
+/* What the sockets of this folder share. Only `socketSend` runs on the script's thread, the rest on lwIP's. */
 #ifndef BALSA_UDP_SOCKET_H
 #define BALSA_UDP_SOCKET_H
 
@@ -73,7 +73,7 @@ static err_t sendOnStack(struct tcpip_api_call_data *data)
  * Takes (address, port, buffer, length). The script's thread waits until lwIP has copied the bytes, so they cannot
  * move meanwhile. Returns an error of lwIP if the datagram is lost.
  */
-static err_t socketSend(xsMachine *the, struct udp_pcb *socket)
+static inline err_t socketSend(xsMachine *the, struct udp_pcb *socket)
 {
 	struct SendCall call = {0};
 	void *source = NULL;

@@ -146,5 +146,21 @@ async function roll(): Promise<void> {
 	);
 }
 
+/** An updated board asks a leader of the release, which does not know the request. */
+async function askTime(): Promise<void> {
+	const boards = await MixedBoards.start(LAST_RELEASE, 3, ({ cluster, timeOfDay }) => timeOfDay?.(cluster));
+	const terms = () => [1, 2, 3].map((id) => boards.board(id).member?.raft.term);
+	await boards.advance(10_000);
+	const before = terms();
+	const follower = boards.board(1).member?.raft.leader === 0 ? 2 : 1;
+	boards.swap(follower);
+	await boards.advance(70_000);
+	assert.deepEqual(terms(), before);
+	assert.equal(boards.board(follower).lines.filter((line) => line.includes("from cluster level 4")).length, 1);
+}
+
 describe(`boards of ${LAST_RELEASE.version} and of today's code`, () =>
-	inHistory([LAST_RELEASE], () => it("share a job, a budget, a queue and a counter through a rolling update", roll)));
+	inHistory([LAST_RELEASE], () => {
+		it("share a job, a budget, a queue and a counter through a rolling update", roll);
+		it("keep their leader when one of them asks for the time of day", askTime);
+	}));

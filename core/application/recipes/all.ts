@@ -1,8 +1,10 @@
 /** The module "balsa/recipes" (docs/recipes.md). A program takes memory for a recipe only when it uses that recipe. */
 
+export type { LocalTime } from "../time/zone";
 export type { Item, ItemChanges } from "./claim";
 export { type LastKnown, type LastKnownOptions, lastKnown } from "./last-known";
 export { type PulseCounter, pulseCounter } from "./pulse-counter";
 export { Queue, type QueueOptions, type WorkOptions } from "./queue";
 export { type Share, type ShareOptions, share } from "./share";
+export { type TimeOfDay, type TimeOfDayOptions, timeOfDay } from "./time-of-day";
 export { add, update } from "./values";

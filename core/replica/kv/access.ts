@@ -41,6 +41,7 @@ import {
 	OPERATION_RECORDS,
 	OPERATION_REGISTER,
 	OPERATION_STATUS,
+	OPERATION_TIME,
 	OPERATION_WATCH,
 	OPERATION_WRITE,
 	PEERS_ADDRESSES,
@@ -160,6 +161,8 @@ export class Guard {
 		// A client finds the leader with these two.
 		if (operation === OPERATION_MEMBERS) return rights !== 0;
 		if (operation === OPERATION_PEERS && request.fields[REQUEST_LIMIT] === PEERS_ADDRESSES) return rights !== 0;
+		// Any user may ask for the time. An offer would move the schedules of all boards.
+		if (operation === OPERATION_TIME) return rights !== 0 && request.length === 0;
 		// The node applies the command whichever of both operations brings it.
 		if (operation === OPERATION_WRITE || operation === OPERATION_REGISTER)
 			return (rights & MAY_WRITE) !== 0 && this.allowsCommand(request.offset, request.length);

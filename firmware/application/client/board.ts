@@ -1,5 +1,6 @@
 /** The whole firmware of an ESP32 that is only a client. It has no journal, so it can ask the leader as soon as it has an address. */
 import Timer from "timer";
+import type { TimeSocket } from "../../../core/application/host";
 import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../core/text/resets";
 import { DeviceClock } from "../../../platform/moddable/clock";
 import { DeviceEntropy } from "../../../platform/moddable/entropy";
@@ -21,7 +22,7 @@ import { DnsReader, HEADER_BYTES } from "../../esp32/dns";
 import { formatCluster, formatMac } from "../../esp32/identity";
 import { Settings } from "../../esp32/settings";
 import { messageOf } from "../../esp32/text";
-import { CHIP, supervisorOfBoot } from "../chip";
+import { CHIP, supervisorOfBoot, timeSocketOf } from "../chip";
 import { type Adoptee, ClientConsole } from "./console";
 import { CONTACTS, contactsText, ENROLMENT, type Enrolment, parseContacts, parseEnrolment } from "./enrolment";
 import { ClientHost } from "./host";
@@ -82,6 +83,10 @@ export class ClientBoard extends ClientHost implements Adoptee {
 
 	get address(): string {
 		return this.station?.joinedAddress ?? "";
+	}
+
+	get timeSocket(): TimeSocket {
+		return timeSocketOf(this);
 	}
 
 	start(): void {

@@ -2,8 +2,10 @@
  * Stands in for the SDK's event loop under a chip's image, in simulated time, and measures the free memory.
  * host/build/chip/memory.ts reads the lines that begin with "chip: ".
  */
+
 import LocalDate from "../../../platform/hardware/modules/date";
 import { fromArrayBuffer, fromString } from "../../../platform/hardware/modules/text";
+import { SimulatedTimeServer } from "../../../platform/hardware/time-server";
 import type { Timers } from "../../../platform/hardware/timers";
 import type { Connections } from "../../../platform/hardware/wiring";
 import { collectGarbage, runJobs } from "../../../platform/qemu/application/natives";
@@ -48,6 +50,7 @@ function fail(reason: string): void {
 
 class Run {
 	member: ServingMember | undefined;
+	readonly timeServer = new SimulatedTimeServer({ dateMs: () => wiring.platform.dateMs() });
 	private revision = 0;
 	private ballast: object | undefined;
 	/** Free bytes in the samples of this period. */
@@ -109,6 +112,8 @@ const NATIVES: Readonly<Record<string, unknown>> = Object.freeze({
 		globals().chipRun.endPeriod();
 		globals().chipRun.end();
 	},
+	timeSend: (server: string, packet: DataView) => globals().chipRun.timeServer.send(server, packet),
+	timeReceive: (packet: DataView) => globals().chipRun.timeServer.receive(packet),
 	datagramOpen: (_port: number, onReadable: () => void) =>
 		Object.assign(globals().chipRun.member ?? {}, { onReadable }),
 	datagramReceive: (buffer: Uint8Array) => globals().chipRun.member?.socket.receive(buffer) ?? 0,

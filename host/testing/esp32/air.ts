@@ -29,6 +29,9 @@ export const TICK_MS = 10;
 
 export class Air {
 	nowMs = 0;
+	/** The true time when `nowMs` was 0, in milliseconds since 1970. */
+	startMs = 0;
+	hasInternet = true;
 	/** They have characters that a console and a shell must quote. */
 	ssid = 'the "café"';
 	password = "100% sure \\ thing";

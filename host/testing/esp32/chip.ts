@@ -3,6 +3,7 @@
 import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
 import type { AbortHook } from "../../../firmware/esp32/abort";
 import type { SimulatedOutputs } from "../../../platform/hardware/outputs";
+import { SimulatedTimeServer } from "../../../platform/hardware/time-server";
 import { Timers } from "../../../platform/hardware/timers";
 import type * as Natives from "../../../platform/moddable/natives";
 import type * as Sleep from "../../../platform/moddable/sleep/natives";
@@ -50,6 +51,8 @@ export class Chip {
 	writesLeft = Infinity;
 	/** When the chip wakes from deep sleep; Infinity while it is not in it. */
 	wakeMs = Infinity;
+	/** How often the firmware has asked a time server. */
+	timeRequests = 0;
 	/** Gets the output of the serial line. */
 	onOutput: (bytes: Buffer) => void = () => {};
 	/** Counts the timers and inputs that may call JavaScript. */
@@ -99,7 +102,9 @@ export class Chip {
 
 	/** True if the chip can reach a server by its name. */
 	get isOnline(): boolean {
-		return this.address !== "" && this.radio.nameServer !== "" && this.radio.association.isServed;
+		return (
+			this.address !== "" && this.radio.nameServer !== "" && this.air.hasInternet && this.radio.association.isServed
+		);
 	}
 
 	get channel(): number {
@@ -264,6 +269,10 @@ export class Chip {
 
 	private natives(resetReason: number): typeof Natives & typeof Sleep {
 		const { flash } = this;
+		const timeServer = new SimulatedTimeServer({
+			dateMs: () => this.air.startMs + this.turnMs,
+			isOnline: () => this.isOnline,
+		});
 		return {
 			...this.radio.natives(),
 			milliseconds: () => this.uptimeMs,
@@ -280,6 +289,11 @@ export class Chip {
 				this.wakeMs = this.turnMs + milliseconds / this.rate;
 				throw new PowerCut();
 			},
+			timeSend: (server, packet) => {
+				this.timeRequests++;
+				timeServer.send(server, packet);
+			},
+			timeReceive: (packet) => timeServer.receive(packet),
 			resetReason: () => resetReason,
 			outputOpen: (pin, offLevel) => this.outputs?.open(pin, offLevel),
 			outputDrive: (pin, untilMs) => this.outputs?.drive(pin, untilMs) ?? false,

@@ -55,7 +55,7 @@ export class Totals {
 	*conclusions(): Generator<string> {
 		const changes = [...this.#outputs.values()];
 		if (this.#clock.read && !this.#clock.set)
-			yield "the program goes by the date or the time of day, but never sets the clock, so a chip would be in 1970. Get the time with SNTP, and call Time.set";
+			yield "the program goes by the date or the time of day, but never sets the clock, so a chip would be in 1970. Get the time with SNTP, and call Time.set, or use timeOfDay of balsa/recipes in place of Date";
 		if (!changes.includes(true) && (this.#hasJobs ? changes.length > 0 : this.#sums.writes === 0))
 			yield "no output has ever changed, so the test may have exercised nothing. Give the program its inputs with wire or workload, or more time with extraMs";
 	}

@@ -104,7 +104,8 @@ export async function run(options: RunOptions, programs: Programs, plan: Plan): 
  */
 export async function mayHaveOutlasted({ options, stage, steps }: Outcome, programs: Programs): Promise<boolean> {
 	const { nowMs, usage } = stage.boards;
-	if (!stage.isExtra || options.extraMs !== undefined || !(options.workload || usage.clock.read)) return false;
+	if (!stage.isExtra || options.extraMs !== undefined || !(options.workload || usage.clock.read || usage.clock.shared))
+		return false;
 	const wait: Step = { fault: (again) => again.pass(nowMs), seed: 0, isExtra: true };
 	const { failure } = await run({ ...options, log() {} }, programs, () => [
 		...steps.filter(({ isExtra }) => !isExtra),

@@ -85,7 +85,8 @@ export class Stage {
 
 	/** True if the test's conditions may be meant only for the date that it has given, and that time is over. */
 	get #isPastDate(): boolean {
-		return this.isExtra && this.#options.date !== undefined && this.boards.usage.clock.read;
+		const { read, shared } = this.boards.usage.clock;
+		return this.isExtra && this.#options.date !== undefined && (read || shared);
 	}
 
 	/** The simulated time so far, or more for a busy program. */

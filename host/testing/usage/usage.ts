@@ -24,8 +24,8 @@ export class Usage {
 	writes = 0;
 	timerCalls = 0;
 	handovers = 0;
-	/** Whether a program has set the clock, and whether it has read the date or the time of day. */
-	readonly clock = { set: false, read: false };
+	/** Whether a program has set the clock of `Date`, has read the date or the hour from it, and has called `timeOfDay`. */
+	readonly clock = { set: false, read: false, shared: false };
 	/** By pin. */
 	readonly outputs = new Map<number, Output>();
 	/** By name of a job: the id of the board that has started it last. */

@@ -120,6 +120,10 @@ export class RemoteHost implements Host {
 		this.connection.warn(line);
 	}
 
+	systemTimeMs(): number {
+		return Date.now();
+	}
+
 	wake(): void {
 		if (!this.#isWoken) setImmediate(() => this.#turn());
 		this.#isWoken = true;

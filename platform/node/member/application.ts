@@ -59,6 +59,10 @@ export class NodeHost implements Host {
 		return this.#member?.replica ?? null;
 	}
 
+	systemTimeMs(): number {
+		return Date.now();
+	}
+
 	wake(): void {
 		if (this.#member === null) setImmediate(() => this.#turn());
 		else this.#member.wake();

@@ -161,6 +161,10 @@ describe("rights of clients", () => {
 		METRICS: [[room.allowed(27, none), READERS]],
 		RECORDS: [[room.allowed(28, none), READERS]],
 		MEMBERS: [[room.allowed(6, none), [READER, WRITER, ADMINISTRATOR, BOTH, OWNER]]],
+		TIME: [
+			[room.allowed(34, none), [READER, WRITER, ADMINISTRATOR, BOTH, OWNER]],
+			[room.allowed(34, door), [ADMINISTRATOR]],
+		],
 		LEASE: [
 			[room.allowed(31, none, none, lease), READERS],
 			[room.allowed(31, none, none, foreign), ALL_KEYS],

@@ -1,7 +1,7 @@
 /** The common cases of all kinds of `Cluster` with `connect()`, and what concerns only a process. */
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { add, Queue } from "../../../core/application/recipes/all";
+import { add, Queue, timeOfDay } from "../../../core/application/recipes/all";
 import { PROFILE_A } from "../../../core/limits";
 import { Queue as ClientQueue, connect, Lock, type RemoteCluster } from "../../../host/exports/client";
 import { PROFILES } from "../../../platform/node/member/profile";
@@ -44,6 +44,27 @@ describe("the Cluster of connect()", () => {
 		await item.release();
 		assert.equal(await take(), "a");
 		assert.equal((await members.balsa("range", "--prefix", "q/")).out, "");
+	});
+
+	it("gets the time of day that another process has set", async () => {
+		await members.balsa("member", "set", "--level", "4");
+		await timeOfDay(other).set(Date.UTC(2040, 0, 1, 0, 30));
+		const clock = timeOfDay(own, { zone: "AEST-10AEDT,M10.1.0,M4.1.0/3" });
+		const { hour, year } = await clock.ready();
+		assert.deepEqual([year, hour], [2040, 11]);
+		await assert.rejects(clock.set(1_800_000_000), /milliseconds since 1970/);
+		assert.throws(() => timeOfDay(own, { server: "time.test:123" }), /without a port/);
+		await own.close();
+		await assert.rejects(clock.ready(), { code: "CLOSED" });
+	});
+
+	it("goes by the computer's clock while the cluster knows no time, and does not pass it on", async () => {
+		await members.balsa("member", "set", "--level", "4");
+		for (const cluster of [own, other]) {
+			const [beforeMs, clock] = [Date.now(), timeOfDay(cluster)];
+			const { utcMs } = await clock.ready();
+			assert.ok(utcMs >= beforeMs && utcMs <= Date.now() && clock.ageMs === Infinity);
+		}
 	});
 
 	it("gets a lock beside a key that only looks like a waiter", async () => {

@@ -13,11 +13,11 @@ import { espHeaders } from "./esp-headers";
 const HERE = import.meta.dirname;
 const FOLDER = join(BUILD, "esp32-drivers");
 const DRIVERS = join(ROOT, "platform/moddable");
-const LWIP_CORE = "def inet_chksum init ip mem memp netif pbuf timeouts udp ipv4/igmp ipv4/ip4 ipv4/ip4_addr".split(
+const LWIP_CORE = "def dns inet_chksum init ip mem memp netif pbuf timeouts udp ipv4/igmp ipv4/ip4 ipv4/ip4_addr".split(
 	" ",
 );
 const SOURCES = [
-	...["datagram", "multicast", "partition"].map((name) => join(DRIVERS, `${name}.c`)),
+	...["datagram", "multicast", "partition", "time-socket"].map((name) => join(DRIVERS, `${name}.c`)),
 	...["messages", "nor", "radio", "threads"].map((name) => join(HERE, "model", `${name}.c`)),
 	...["api/tcpip", ...LWIP_CORE.map((name) => `core/${name}`)].map((name) => join(LWIP, "src", `${name}.c`)),
 ];
@@ -43,7 +43,7 @@ interface Parts {
 const INPUT_AND_OUTPUT: Parts = {
 	sources: SOURCES,
 	modules: () => [
-		bind(join(DRIVERS, "natives"), "xs_balsa_", /^(datagram|multicast|partition)/),
+		bind(join(DRIVERS, "natives"), "xs_balsa_", /^(datagram|multicast|partition|time)/),
 		bind(join(HERE, "model/model"), "xs_model_"),
 	],
 	link: [],
@@ -92,6 +92,7 @@ describeXs("the drivers of an ESP32", () => {
 	it("account for each datagram with a slow script, full queues and a flood", () =>
 		run("sockets", "address,undefined"));
 	it("have no data race between lwIP and the script", () => run("sockets", "thread"));
+	it("look a time server up, and take only its packets", () => run("time-socket", "address,undefined"));
 	it("keep a journal through power cuts, and feed the watchdog in a format", () =>
 		run("partition", "address,undefined"));
 	it("count the timers, inputs and sockets that may call the program", () => run("callbacks", "undefined", CALLBACKS));

@@ -173,6 +173,10 @@ int modMessagePostToMachine(void *machine, uint8_t *message, uint16_t length,
 /* lwIP as ESP-IDF sets it up: calls are messages to its thread, and its memory is the heap. */
 #define LWIP_TCPIP_CORE_LOCKING 0
 #define LWIP_IGMP 1
+#define LWIP_DNS 1
+/* The search for a random port would never end with this LWIP_RAND. */
+#define LWIP_DNS_SECURE 0
+#define DNS_SERVER_ADDRESS(server) ipaddr_aton("192.168.1.2", server)
 #define LWIP_RAND() 7U
 #define MEM_ALIGNMENT 8U
 #define MEM_LIBC_MALLOC 1

@@ -1,0 +1,183 @@
+/**
+ * Keeps a board's time of day: a stamp from a time server, plus the stamp's age by the board's own clock. Boards compare
+ * their stamp with the leader's, and the younger one wins:
+ *
+ *   board                                       leader (core/replica/calls/time-relay.ts)
+ *     ── ask ────────────────────────────────▶
+ *     ◀─ at my clock C, my stamp had age A ───
+ *     ── at your clock C, mine had age B ────▶  only if B is less than A
+ *
+ * The offer refers to the leader's clock, so it stays right however late it arrives. Nothing is written to flash.
+ */
+import { readIntegers, writeIntegers } from "../../bytes";
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
+import { DONE, LEVEL_NOT_SPOKEN } from "../../reasons";
+import { OPERATION_TIME } from "../../wire/client-messages";
+import { TIME_AGE_MS, TIME_COLUMNS, TIME_LEVEL, TIME_STAMP_MS, UTC_MS_MAX } from "../../wire/time";
+import { Request } from "../calls";
+import { isLasting } from "../errors";
+import type { Activity, Runtime } from "../runtime";
+import { Sntp } from "./sntp";
+
+/** A board asks the time server when its stamp is this old. */
+const REFRESH_MS = 3_600_000;
+/** The pause between two comparisons with the leader, and the shorter one after a comparison that gave no time. */
+const COMPARE_MS = 60_000;
+const RETRY_MS = 5000;
+/** The longest round trip. The time can be wrong by half of it. */
+const ANSWER_MS = 2000;
+/** After a correction backwards of up to this much, the time stands still, so that a schedule sees no minute twice. */
+const STANDSTILL_MS_MAX = 60_000;
+const INTEGER_BYTES_MAX = 9;
+
+export class Keeper extends Request implements Activity {
+	isOver = false;
+	/** "" for none. */
+	server = "pool.ntp.org";
+	/** True once the first request to the leader has ended. */
+	hasAsked = false;
+	/** True if the leader had this board's stamp, or a younger one, at the last comparison. */
+	isShared = false;
+	/** Why the leader refuses this board's stamp; DONE if it does not. */
+	refusal = DONE;
+	readonly runtime: Runtime;
+	private readonly sntp: Sntp | undefined;
+	private stampMs = 0;
+	/** When the stamp was right, by the board's clock. */
+	private stampedMs = -Infinity;
+	private shownMs = 0;
+	private readonly row = new DataView(new ArrayBuffer(8 * TIME_COLUMNS));
+	private readonly offer = new Uint8Array(INTEGER_BYTES_MAX * TIME_COLUMNS);
+	private offerLength = 0;
+	/** When to ask the leader; Infinity while a request is under way. */
+	private dueMs = 0;
+	/** The node's term at the last request. */
+	private term = 0;
+	private hasWarned = false;
+
+	constructor(runtime: Runtime) {
+		super();
+		const { entropy, timeSocket } = runtime.host;
+		this.runtime = runtime;
+		this.sntp = timeSocket && new Sntp(timeSocket, entropy);
+	}
+
+	override get isUrgent(): boolean {
+		return true;
+	}
+
+	get isPassive(): boolean {
+		return true;
+	}
+
+	get ageMs(): number {
+		return this.runtime.nowMs - this.stampedMs;
+	}
+
+	/** Milliseconds since 1970, or 0 while the time is unknown. */
+	utcMs(): number {
+		// A computer may have booted without a battery clock, so its own time comes last and is not passed on.
+		if (this.stampMs === 0) return (this.hasAsked && this.runtime.host.systemTimeMs?.()) || 0;
+		const utcMs = this.stampMs + this.ageMs;
+		if (utcMs > this.shownMs || utcMs < this.shownMs - STANDSTILL_MS_MAX) this.shownMs = utcMs;
+		return this.shownMs;
+	}
+
+	set(utcMs: number): void {
+		this.stampMs = utcMs;
+		this.stampedMs = this.runtime.nowMs;
+		this.isShared = false;
+		this.refusal = DONE;
+		if (this.dueMs < Infinity) this.dueMs = 0;
+	}
+
+	close(): void {
+		this.isOver = true;
+	}
+
+	turn(nowMs: number): number {
+		return this.isOver ? Infinity : Math.min(this.askServer(nowMs), this.askLeader(nowMs));
+	}
+
+	private askServer(nowMs: number): number {
+		const { server, sntp } = this;
+		const { host } = this.runtime;
+		// A client board asks the leader first, or it would ask the server at each waking.
+		if (sntp === undefined || server === "" || (host.remote && !this.hasAsked)) return Infinity;
+		if (nowMs < this.stampedMs + REFRESH_MS) return this.stampedMs + REFRESH_MS;
+		const { isInVain } = sntp;
+		const utcMs = sntp.step(server, nowMs);
+		if (utcMs !== 0) this.set(utcMs);
+		if (sntp.isInVain && !isInVain && this.stampMs === 0)
+			host.print(`the time of day is unknown, because neither ${server} nor a member tells it; the board keeps asking`);
+		return sntp.dueMs;
+	}
+
+	private askLeader(nowMs: number): number {
+		const { calls, host } = this.runtime;
+		if (this.dueMs === Infinity || !calls.link.hasLeader) return Infinity;
+		// A new leader may not know the time, so it hears from each member at once.
+		const term = host.node?.member?.raft.term ?? 0;
+		if (nowMs < this.dueMs && term === this.term) return this.dueMs;
+		this.term = term;
+		this.dueMs = Infinity;
+		calls.add(this, nowMs + ANSWER_MS);
+		return Infinity;
+	}
+
+	begin(client: Client, call: number): number {
+		return client.ask(call, client.question(OPERATION_TIME).withFirst(this.offer, 0, this.offerLength));
+	}
+
+	end(reason: number, call: Call | null): void {
+		const { nowMs } = this.runtime;
+		const wasOffer = this.offerLength > 0;
+		this.hasAsked = true;
+		this.offerLength = 0;
+		this.dueMs = nowMs + RETRY_MS;
+		if (isLasting(reason) || reason === LEVEL_NOT_SPOKEN) {
+			// A leader with older firmware gives other reasons, because it does not know the operation.
+			this.refusal = wasOffer ? reason : LEVEL_NOT_SPOKEN;
+			this.dueMs = nowMs + COMPARE_MS;
+			if (!wasOffer) this.warnOfLevel();
+		} else if (reason === DONE && call !== null && nowMs - call.sentMs <= ANSWER_MS) {
+			const { answer, answerLength, answerOffset } = call;
+			if (readIntegers(answer, answerOffset, answerOffset + answerLength, this.row, 0, TIME_COLUMNS) < 0) return;
+			this.compare(call.sentMs, nowMs);
+			if (this.isShared) this.dueMs = nowMs + COMPARE_MS;
+			else if (this.offerLength > 0 && !wasOffer) this.dueMs = nowMs;
+		}
+	}
+
+	/** Adopts the answer in `row`, or prepares an offer. The leader has read its clock between the two times. */
+	private compare(sentMs: number, nowMs: number): void {
+		const { offer, row } = this;
+		const stampMs = row.getFloat64(8 * TIME_STAMP_MS, true);
+		const ageMs = row.getFloat64(8 * TIME_AGE_MS, true);
+		const middleMs = Math.floor((sentMs + nowMs) / 2);
+		const isKnown = stampMs !== 0 && stampMs + ageMs <= UTC_MS_MAX;
+		this.isShared = isKnown && (stampMs === this.stampMs || middleMs - ageMs >= this.stampedMs);
+		if (this.isShared) {
+			// With the same stamp, follow the leader's clock only as far as the answer proves a difference.
+			const guessMs = stampMs === this.stampMs ? this.stampedMs : middleMs - ageMs;
+			this.stampedMs = Math.min(Math.max(guessMs, sentMs - ageMs), nowMs - ageMs);
+			this.stampMs = stampMs;
+		} else if (this.stampedMs > middleMs) {
+			// The stamp has come meanwhile, so it had no age yet.
+			this.dueMs = nowMs;
+		} else if (this.stampMs !== 0) {
+			row.setFloat64(8 * TIME_STAMP_MS, this.stampMs, true);
+			row.setFloat64(8 * TIME_AGE_MS, middleMs - this.stampedMs, true);
+			this.offerLength = writeIntegers(offer, 0, offer.length, row, 0, TIME_COLUMNS);
+		}
+	}
+
+	private warnOfLevel(): void {
+		if (this.hasWarned) return;
+		this.hasWarned = true;
+		this.runtime.host.print(
+			`boards share the time of day only from cluster level ${TIME_LEVEL} on; see \`balsa status\``,
+		);
+	}
+}
