@@ -2,7 +2,7 @@
 import type { Random } from "../../../sim/random";
 import type { Board } from "../board";
 import { seconds } from "./duration";
-import type { Stage } from "./stage";
+import { LEASE_MS, type Stage } from "./stage";
 
 export type Fault = (stage: Stage, random: Random) => Promise<void>;
 
@@ -192,3 +192,36 @@ export const KINDS: readonly Fault[] = [
 		return `the network loses and delays ${boards.network.lossPerMille / 5} % of the datagrams`;
 	}),
 ];
+
+/** Each starts a fault of the router, and returns its description. */
+const ROUTER_FAULTS: readonly ((stage: Stage, random: Random) => string)[] = [
+	({ boards }) => {
+		boards.setWifi(false);
+		return "the router is off";
+	},
+	({ boards }, random) => {
+		boards.setWifi(false, 1 + ((boards.network.channel + random.below(12)) % 13));
+		return `the router is off, and will return on channel ${boards.network.channel}`;
+	},
+	({ boards }) => {
+		boards.network.isolates = true;
+		return "the router forwards nothing";
+	},
+	(stage, random) => {
+		const chosen = some(stage, random);
+		for (const { chip } of chosen) stage.boards.network.outOfRange.add(chip.mac);
+		return `${named(...chosen)}: out of the router's range`;
+	},
+];
+
+/** Every run with the realistic radio includes this fault. In half of the outages, the holder of a job fails too. */
+export const ROUTER_OUTAGE: Fault = async (stage, random) => {
+	stage.record(ROUTER_FAULTS[random.below(ROUTER_FAULTS.length)](stage, random));
+	await stage.pass(random.below(20_000));
+	const holder = stage.boards.all.find(({ jobs }) => jobs.size > 0);
+	if (holder && random.chance(500)) {
+		const text = (random.chance(500) ? cutOff : powerCut)(holder, stage);
+		await strike(stage, holder, text, aroundLease(LEASE_MS, random));
+	} else stage.repair();
+	await stage.pass(random.below(6000));
+};

@@ -122,10 +122,12 @@ export class Stage {
 		const { boards } = this;
 		const { all, network } = boards;
 		const isWhole = all.every(({ chip }) => chip.isOn && chip.writesLeft === Infinity) && network.apart.size === 0;
-		if (!isWhole || !network.hasMajority) this.record("power and network are back");
+		if (!isWhole || !network.hasMajority || network.outOfRange.size > 0) this.record("power and network are back");
 		boards.heal();
 		boards.setWifi(true);
 		network.lossPerMille = 0;
+		network.isolates = false;
+		network.outOfRange.clear();
 		for (const board of all) {
 			board.chip.writesLeft = Infinity;
 			if (!board.isOn) board.powerOn();

@@ -1,0 +1,155 @@
+/** Outages of the router under examples/pump, on the realistic radio. Each throws if two pumps run at once. */
+import { Boards, type BoardsOptions, type Programs, programsOf } from "../../../host/testing/boards";
+import { TICK_MS } from "../../../host/testing/esp32/air";
+import { ROUTER_OUTAGE } from "../../../host/testing/faults/kinds";
+import { run } from "../../../host/testing/faults/run";
+import { Random } from "../../../sim/random";
+
+export const PIN = 4;
+export const MEETING_CHANNEL = 6;
+const MINUTE_MS = 60_000;
+/** A stop that the last join has caused shows within a lease. */
+const AFTER_MS = 5000;
+const PUMP = Object.freeze({
+	program: new URL("../../../examples/pump/main.js", import.meta.url),
+	radio: "realistic",
+	rule: (boards: Boards) => boards.high(PIN).length <= 1,
+});
+/** Like a laptop, a client board has only UDP. */
+const SENSOR = Object.freeze({ program: new URL("../../../examples/sensor/main.js", import.meta.url) });
+
+export interface Setup extends Pick<BoardsOptions, "log"> {
+	readonly seed: number;
+	readonly boards: number;
+	/** The share of the datagrams and frames between two boards that is lost. By default 0.05. */
+	readonly loss?: number;
+	/** By default true. */
+	readonly hasSpare?: boolean;
+	/** The router's first channel. By default the meeting channel. */
+	readonly channel?: number;
+}
+
+let programs: Promise<Programs> | undefined;
+
+function compiled(): Promise<Programs> {
+	return (programs ??= programsOf({ ...PUMP, clients: SENSOR }));
+}
+
+export function otherChannel(seed: number): number {
+	return 1 + ((MEETING_CHANNEL + (seed % 12)) % 13);
+}
+
+function pumps(boards: Boards): boolean {
+	return boards.high(PIN).length === 1;
+}
+
+function haveJoined({ all }: Boards): boolean {
+	return all.every(({ chip }) => !chip.isOn || (chip.address !== "" && chip.radio.association.isServed));
+}
+
+/** A cluster whose pump runs, with a stopwatch for the time without a pump. */
+export class Site {
+	readonly boards: Boards;
+	stoppedMs = 0;
+
+	private constructor(boards: Boards) {
+		this.boards = boards;
+	}
+
+	static async start({ channel, hasSpare = true, loss = 0.05, ...options }: Setup): Promise<Site> {
+		const spare = hasSpare ? { spareChannel: MEETING_CHANNEL } : {};
+		const boards = new Boards({ ...PUMP, ...options, ...spare, clients: SENSOR }, await compiled());
+		boards.setWifi(true, channel);
+		await boards.adoptClients();
+		boards.clients[0].cutPower();
+		for (const board of boards.all) board.setLink({ loss: 1 - Math.sqrt(1 - loss) });
+		await boards.until(pumps);
+		await boards.advance(new Random(options.seed).between(2000, 12_000));
+		return new Site(boards);
+	}
+
+	async pass(milliseconds: number): Promise<void> {
+		const endMs = this.boards.nowMs + milliseconds;
+		await this.time(({ nowMs }) => nowMs >= endMs, Infinity);
+	}
+
+	/** @returns the time until the condition holds @throws if that is longer than `withinMs` */
+	async time(condition: (boards: Boards) => boolean, withinMs = MINUTE_MS): Promise<number> {
+		const { boards } = this;
+		const startMs = boards.nowMs;
+		const isDone = () => {
+			if (!pumps(boards)) this.stoppedMs += TICK_MS;
+			return condition(boards);
+		};
+		if (!(await boards.pass(isDone, withinMs))) throw new Error(`not within ${withinMs} ms: ${condition}`);
+		return boards.nowMs - startMs;
+	}
+
+	/** Switches the router on. @returns the time until all boards have joined it */
+	restore(channel?: number): Promise<number> {
+		this.boards.setWifi(true, channel);
+		return this.time(haveJoined);
+	}
+
+	/** Switches the client on. @returns the time until it has written */
+	write(): Promise<number> {
+		const [client] = this.boards.clients;
+		client.powerOn();
+		return this.time(({ all }) => all.some((one) => one.isOn && one.cluster.get(`sensors/${client.id}`) !== undefined));
+	}
+}
+
+/** Switches the router off for a time. @param channel on which it returns; by default the same */
+export async function outage(setup: Setup, channel?: number, offMs = MINUTE_MS) {
+	const site = await Site.start(setup);
+	site.boards.setWifi(false);
+	await site.pass(offMs);
+	const joinMs = await site.restore(channel);
+	await site.pass(AFTER_MS);
+	await site.time(pumps);
+	return { stoppedMs: site.stoppedMs, joinMs };
+}
+
+/** The router keeps its stations for a minute, but forwards nothing. */
+export async function blockage(setup: Setup) {
+	const site = await Site.start(setup);
+	site.boards.network.isolates = true;
+	await site.pass(MINUTE_MS);
+	site.boards.network.isolates = false;
+	await site.pass(AFTER_MS);
+	return { stoppedMs: site.stoppedMs };
+}
+
+/** All boards boot without a router, and then the holder dies. At last the router returns on another channel. */
+export async function powerCut(setup: Setup) {
+	const site = await Site.start(setup);
+	const { boards } = site;
+	boards.setWifi(false);
+	for (const board of boards.all) board.powerOn();
+	const startMs = await site.time(pumps);
+	await site.pass(new Random(setup.seed).below(10_000));
+	await site.time(pumps);
+	const [holder] = boards.high(PIN);
+	holder.cutPower();
+	const takeoverMs = await site.time(pumps);
+	holder.powerOn();
+	await site.pass(AFTER_MS);
+	return { startMs, takeoverMs, joinMs: await site.restore(otherChannel(setup.seed)), writeMs: await site.write() };
+}
+
+/** One fault of the router from `tryFaults`. With an odd seed, only some boards have the spare path. */
+export async function randomFault({ loss = 0.05, ...setup }: Setup) {
+	const random = new Random(setup.seed);
+	const without = setup.seed % 2 === 0 ? 0 : random.between(1, setup.boards - 1);
+	const wire: BoardsOptions["wire"] = (board) => {
+		if (board.id <= without) board.chip.nvs.delete("spare");
+		board.setLink({ loss: 1 - Math.sqrt(1 - loss) });
+	};
+	const options = { ...PUMP, ...setup, spareChannel: random.chance(500) ? MEETING_CHANNEL : 1, wire, goal: pumps };
+	const { failure } = await run(options, await compiled(), () => [
+		{ fault: ({ boards }) => boards.until(pumps), seed: 0, isExtra: false },
+		{ fault: ROUTER_OUTAGE, seed: random.next(), isExtra: false },
+	]);
+	if (failure) throw failure.error;
+	return {};
+}
