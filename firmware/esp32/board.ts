@@ -39,12 +39,13 @@ import { CALM_MS, type Crashes } from "./crashes";
 import { Discovery } from "./discovery";
 import { firstBoot } from "./first-boot";
 import { checkNew, formatJoiner, formatMember } from "./format";
-import { heardLine, hearsNobody, progressOf } from "./heard";
+import { expectsDatagrams, heardLine, hearsNobody, progressOf } from "./heard";
 import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from "./identity";
 import { journalOwner, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
+import { RouterWatch } from "./router-watch";
 import type { Actions } from "./serial/console";
 import { Serial } from "./serial/serial";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
@@ -104,6 +105,8 @@ export class Board implements Actions {
 	private network: DeviceNetwork | null = null;
 	node: Replica | null = null;
 	private turnTimer: Timer | null = null;
+	/** Only a board with the spare path pays for the field. */
+	declare private routerWatch?: RouterWatch;
 
 	/**
 	 * @param kind the class that runs these limits
@@ -198,6 +201,7 @@ export class Board implements Actions {
 			return new DeviceNetwork(port, onReadable);
 		const path = new SparePath(port, onReadable, this, spareChannel);
 		if (path.isOpen) this.station.meet(spareChannel, path);
+		this.routerWatch = new RouterWatch(path.peers);
 		return path;
 	}
 
@@ -233,7 +237,8 @@ export class Board implements Actions {
 	/** Runs one turn of the replica, when datagrams wait or when the time has come that it asked for. */
 	protected turn(): void {
 		if (this.node === null || this.turnTimer === null) return;
-		const waitMs = Math.min(TURN_MS_MAX, Math.ceil(this.node.turn()));
+		let waitMs = Math.min(TURN_MS_MAX, Math.ceil(this.node.turn()));
+		if (this.routerWatch && this.node.member && this.routerWatch.turn(this.node.member.raft)) waitMs = 0;
 		// A node that has forgotten a promise stops, and returns in its next incarnation, without a restart.
 		if (this.node.journalStatus !== this.journalStatus) this.noteState(this.node);
 		// A repeating timer is not freed after its call, so each turn can schedule the next one.
@@ -264,9 +269,14 @@ export class Board implements Actions {
 
 	private rejoinIfAlone(member: Member, nowMs: number): void {
 		this.listenMs = nowMs + SILENCE_MS;
-		if (this.station === null || !hearsNobody(member, SILENCE_MS)) return;
-		this.print(`no member was heard for ${SILENCE_MS / 1000} s, so the board joins the network again`);
-		this.station.rejoin();
+		if (this.station === null) return;
+		if (hearsNobody(member, SILENCE_MS)) {
+			this.print(`no member was heard for ${SILENCE_MS / 1000} s, so the board joins the network again`);
+			this.station.rejoin();
+		} else if (this.spare?.hasUdpSince(nowMs - SILENCE_MS) === false && expectsDatagrams(member)) {
+			this.print(`only the spare path has worked for ${SILENCE_MS / 1000} s, so the board joins the network again`);
+			this.station.reassociate();
+		}
 	}
 
 	private onAddress(address: string): void {

@@ -36,6 +36,14 @@ export function hearsNobody({ addresses, raft }: Member, withinMs: number): bool
 	return raft.nowMs - raft.leaderHeardMs >= withinMs && addresses.answeredWithin(withinMs) === 0;
 }
 
+/** False for a cluster that is quiescent, or has one member. */
+export function expectsDatagrams({ raft }: Member): boolean {
+	const { configuration, isQuiesced, self } = raft;
+	for (let slot = 0; slot < configuration.count; slot++)
+		if (slot !== self && configuration.ids[slot] !== 0) return !isQuiesced;
+	return false;
+}
+
 /** @returns how far a node is that reads its flash or applies its log, to follow its state; else "" */
 export function progressOf(replica: Replica | null): string {
 	if (replica?.journalStatus === STARTING) return `, ${replica.startPercent} %`;

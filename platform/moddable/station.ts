@@ -78,6 +78,17 @@ export class Station implements Radio {
 	}
 
 	/**
+	 * As `rejoin`, but with the same access point. The board stays on its channel, so the spare path goes on.
+	 * @internal
+	 */
+	reassociate(): void {
+		const { meeting } = this;
+		const channel = meeting ? radioAccessPoint(meeting.bssid) : 0;
+		this.rejoin();
+		if (meeting) meeting.seenChannel = channel;
+	}
+
+	/**
 	 * From now on, the station waits on this channel while it has no router, and looks for the router in short scans.
 	 * @internal
 	 */

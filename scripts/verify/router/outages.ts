@@ -5,8 +5,8 @@ import { ROUTER_OUTAGE } from "../../../host/testing/faults/kinds";
 import { run } from "../../../host/testing/faults/run";
 import { Random } from "../../../sim/random";
 
-export const PIN = 4;
-export const MEETING_CHANNEL = 6;
+const PIN = 4;
+const MEETING_CHANNEL = 6;
 const MINUTE_MS = 60_000;
 /** A stop that the last join has caused shows within a lease. */
 const AFTER_MS = 5000;
@@ -43,7 +43,7 @@ function pumps(boards: Boards): boolean {
 	return boards.high(PIN).length === 1;
 }
 
-function haveJoined({ all }: Boards): boolean {
+export function haveJoined({ all }: Boards): boolean {
 	return all.every(({ chip }) => !chip.isOn || (chip.address !== "" && chip.radio.association.isServed));
 }
 
