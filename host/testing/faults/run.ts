@@ -1,9 +1,9 @@
 /** One run of `tryFaults`: its plan, and the search for the fewest faults that a failure needs. */
 import { Random } from "../../../sim/random";
-import { Boards, type BoardsOptions, type Programs } from "../boards";
+import { Boards, type BoardsOptions, isRealistic, type Programs } from "../boards";
 import { type Costs, checkWorkload, measureCosts } from "./calm";
 import { HOUR_MS } from "./duration";
-import { type Fault, KINDS, LOST_ANSWER, TAKEOVER } from "./kinds";
+import { type Fault, KINDS, LOST_ANSWER, ROUTER_OUTAGE, TAKEOVER } from "./kinds";
 import { followOutput, followTimers, pending } from "./slow";
 import { Stage, type StageOptions } from "./stage";
 
@@ -47,18 +47,21 @@ export interface Extras {
 }
 
 /** No kind of fault is repeated until all kinds have been used, so that a few seeds cover them all. */
-function ordinarySteps(random: Random, count: number, hasWorkload: boolean): Step[] {
-	const faults = hasWorkload ? [TAKEOVER, LOST_ANSWER] : [TAKEOVER];
-	while (faults.length < count) faults.push(...random.shuffle([...KINDS]));
+function ordinarySteps(random: Random, options: RunOptions): Step[] {
+	const { faults: count = FAULTS, workload } = options;
+	const ofRouter = isRealistic(options) ? [ROUTER_OUTAGE] : [];
+	const faults = [TAKEOVER, ...(workload ? [LOST_ANSWER] : []), ...ofRouter];
+	while (faults.length < count) faults.push(...random.shuffle([...KINDS, ...ofRouter]));
 	return random.shuffle(faults.slice(0, count)).map((fault) => ({ fault, seed: random.next(), isExtra: false }));
 }
 
-export function planOf({ faults, seed = 1, workload }: RunOptions, { followsTimers, onCosts }: Extras): Plan {
+export function planOf(options: RunOptions, { followsTimers, onCosts }: Extras): Plan {
+	const { faults, seed = 1, workload } = options;
 	return function* (stage) {
 		const random = new Random(~seed);
 		const extra = (fault: Fault) => ({ fault, seed: random.next(), isExtra: true });
 		let spare = faults === undefined ? Infinity : 0;
-		for (const step of ordinarySteps(random, faults ?? FAULTS, workload !== undefined)) {
+		for (const step of ordinarySteps(random, options)) {
 			// If the test has chosen the number of faults, one of them is saved for a slow timer.
 			if (spare === 0 && !workload && step.fault === TAKEOVER && pending(stage, stage.extraMs).length > 0) spare = 1;
 			else yield step;
@@ -119,7 +122,7 @@ export async function mayHaveOutlasted({ options, stage, steps }: Outcome, progr
  * alone, and then drops each step that the failure does not need.
  */
 export async function shrunk(failed: Outcome, programs: Programs): Promise<Outcome> {
-	const { faults = FAULTS, seed = 1, workload } = failed.options;
+	const { faults = FAULTS, seed = 1 } = failed.options;
 	const kindOf = ({ failure }: Outcome) => String(failure?.error).split("\n")[0].replace(/\d+/g, "");
 	let smallest = failed;
 	let spentMs = 0;
@@ -131,7 +134,7 @@ export async function shrunk(failed: Outcome, programs: Programs): Promise<Outco
 	};
 	if (faults > SHRUNK_FAULTS_MAX) return failed;
 	if (failed.stage.isExtra) await attempt(failed.steps.filter(({ isExtra }) => isExtra));
-	else for (const step of ordinarySteps(new Random(~seed), faults, workload !== undefined)) await attempt([step]);
+	else for (const step of ordinarySteps(new Random(~seed), failed.options)) await attempt([step]);
 	for (const step of smallest.steps) await attempt(smallest.steps.filter((one) => one !== step));
 	return smallest;
 }
