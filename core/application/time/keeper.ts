@@ -29,6 +29,8 @@ const RETRY_MS = 5000;
 const ANSWER_MS = 2000;
 /** After a correction backwards of up to this much, the time stands still, so that a schedule sees no minute twice. */
 const STANDSTILL_MS_MAX = 60_000;
+/** How often in a row a board asks anew because its request needed a retry. On a slow link each request does. */
+const DISCARDS_MAX = 3;
 const INTEGER_BYTES_MAX = 9;
 
 export class Keeper extends Request implements Activity {
@@ -54,6 +56,7 @@ export class Keeper extends Request implements Activity {
 	private dueMs = 0;
 	/** The node's term at the last request. */
 	private term = 0;
+	private discards = 0;
 	private hasWarned = false;
 
 	constructor(runtime: Runtime) {
@@ -133,8 +136,14 @@ export class Keeper extends Request implements Activity {
 	end(reason: number, call: Call | null): void {
 		const { nowMs } = this.runtime;
 		const wasOffer = this.offerLength > 0;
-		this.hasAsked = true;
 		this.offerLength = 0;
+		// After a retry the round trip is unknown (Karn's algorithm), and its error would add up from leader to leader.
+		if (reason === DONE && call?.attempts !== 1 && this.discards++ < DISCARDS_MAX) {
+			this.dueMs = nowMs;
+			return;
+		}
+		this.discards = 0;
+		this.hasAsked = true;
 		this.dueMs = nowMs + RETRY_MS;
 		if (isLasting(reason) || reason === LEVEL_NOT_SPOKEN) {
 			// A leader with older firmware gives other reasons, because it does not know the operation.

@@ -55,6 +55,22 @@ describe("the time of day", () => {
 		}
 	});
 
+	it("comes over a slow link", async () => {
+		await start();
+		boards.setInternet(false);
+		follower().setLink({ delayMs: 400 });
+		await restart(follower(), 30_000);
+		assertRight(follower());
+	});
+
+	it("comes over the spare path while the router is off", async () => {
+		await start({ spareChannel: 6 });
+		boards.setWifi(false);
+		await boards.advance(15_000);
+		for (const board of boards.all) await restart(board, 20_000);
+		for (const board of boards.all) assertRight(board);
+	});
+
 	it("is unknown after a common power cut, says so, and returns with the internet", async () => {
 		await start();
 		boards.setInternet(false);
