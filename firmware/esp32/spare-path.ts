@@ -1,5 +1,5 @@
 /**
- * UDP, with ESP-NOW as a spare path that needs no router (docs/network.md). Each datagram goes by UDP. If it is for a member
+ * UDP, with ESP-NOW as a spare path that needs no router (docs/radio.md). Each datagram goes by UDP. If it is for a member
  * from which UDP has brought nothing lately, the same sealed bytes go by ESP-NOW too. The seal drops a second copy.
  *
  * The node does not know of the second path. A frame from a member's MAC address seems to come from the IP address that

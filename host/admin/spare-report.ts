@@ -13,12 +13,15 @@ export interface SpareReport {
 /** By the id of each member that has sent its metrics; null if it has no spare path. */
 export type SpareReports = ReadonlyMap<number, SpareReport | null>;
 
-const MANUAL = "(docs/network.md#the-spare-path)";
+const MANUAL = "(docs/radio.md)";
 
 export function spareReportOf(samples: readonly (readonly number[])[]): SpareReport | null {
 	const channel = samples.find(([metric]) => metric === METRIC_SPARE_CHANNEL)?.[2];
 	const idsWith = (wanted: number) =>
-		samples.filter(([metric, , value]) => metric === METRIC_SPARE_REACHES && value === wanted).map(([, id]) => id);
+		samples
+			.filter(([metric, , value]) => metric === METRIC_SPARE_REACHES && value === wanted)
+			.map(([, id]) => id)
+			.sort((one, other) => one - other);
 	return channel === undefined ? null : { channel, reaches: idsWith(1), misses: idsWith(0) };
 }
 

@@ -24,6 +24,7 @@ import { formattedImage, ImageFlash } from "../../platform/node/member/image";
 import { PROFILES, profileNamed } from "../../platform/node/member/profile";
 import { measureEsp32 } from "./esp32/budget";
 import { measurePump } from "./esp32/pump";
+import { measureSparePath } from "./esp32/spare";
 import { measureStack } from "./esp32/stack/measure";
 
 const HEADER_BYTES = 8;
@@ -136,7 +137,7 @@ function onNode(json: boolean): void {
 	}
 }
 
-const { board, esp32, interpreter, json, profile, pump, sealed, stack } = npmCommand(
+const { board, esp32, interpreter, json, profile, pump, sealed, spare, stack } = npmCommand(
 	"footprint",
 	"Prints how much memory a node takes at its start.",
 )
@@ -144,9 +145,13 @@ const { board, esp32, interpreter, json, profile, pump, sealed, stack } = npmCom
 	.option("--sealed", "the node has the cluster's key (with --board)")
 	.addOption(boardProfileOption("with --board or --esp32").default("M"))
 	.option("--esp32", "run the whole firmware of an ESP32 on an emulated board, in the pools of its manifest")
-	.option("--interpreter", "measure the plain engine, without compact code (with --board, --esp32, --pump or --stack)")
+	.option(
+		"--interpreter",
+		"measure the plain engine, without compact code (with --board, --esp32, --pump, --spare or --stack)",
+	)
 	.addOption(new Option("--translated", "the image has compact code, which is the default").conflicts("interpreter"))
 	.addOption(new Option("--pump <profile>", "as --esp32, with examples/pump and a full store").choices(["A", "M", "F"]))
+	.option("--spare", "print what the spare path takes of XS, and what it allocates in an outage")
 	.option("--stack", "run the whole firmware and an application on RV32IMC, and print the peak of the machine stack")
 	.option("--json", "print a line of JSON for each profile")
 	.parse()
@@ -158,9 +163,11 @@ const { board, esp32, interpreter, json, profile, pump, sealed, stack } = npmCom
 		profile: BoardProfile;
 		pump?: string;
 		sealed?: boolean;
+		spare?: boolean;
 		stack?: boolean;
 	}>();
 if (stack) await printStack(interpreter);
+else if (spare) console.log((await measureSparePath(interpreter)).join("\n"));
 else if (pump !== undefined) console.log((await measurePump(pump, interpreter)).join("\n"));
 else if (esp32) console.log((await measureEsp32(profile, interpreter)).join("\n"));
 else if (board) await onBoard(sealed === true, profile, interpreter);

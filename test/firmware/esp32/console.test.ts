@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { atOnce } from "../../../core/slices";
-import { type Actions, Console } from "../../../firmware/esp32/serial/console";
+import { type Actions, Console, isReserved } from "../../../firmware/esp32/serial/console";
 import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/esp32/serial/line";
 import { cases } from "../../cases";
 
@@ -149,6 +149,12 @@ describe("the serial console", () => {
 			else assert.match(echo() + printed.join(), /refused: /);
 		};
 		fc.assert(fc.property(fc.array(byte, { maxLength: 3 }), keepsOrRefuses), { numRuns: cases(2000) });
+	});
+
+	it("leaves the command spare to a program that has one", () => {
+		const { type, asked } = terminal({ runOwn: (command) => command === "spare" });
+		type("spare 6\r");
+		assert.deepEqual([asked, isReserved("spare"), isReserved("show")], [[], false, true]);
 	});
 
 	it("passes on a fixed address, and its end", () => {

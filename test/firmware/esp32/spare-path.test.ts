@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { LEADER } from "../../../core/raft/data/role";
 import { RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
+import { parseKey } from "../../../firmware/esp32/key";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import { Random } from "../../../sim/random";
-import { Bench, CLUSTER } from "./bench";
+import { Bench, CLUSTER, KEY } from "./bench";
 
 const PUMP = new URL("../../../examples/pump/main.js", import.meta.url);
 const PIN = 4;
@@ -103,6 +104,18 @@ describe("the spare path", () => {
 		await assertPumps(boards, 15_000);
 		assert.equal(dead.cluster.get("k29"), "599".padEnd(200));
 		assert.ok(frames.some(({ bytes }) => bytes.length > 1000));
+	});
+
+	it("goes on through each step of a change of the cluster key", async () => {
+		const boards = await start();
+		const [old, next] = [parseKey(KEY), parseKey(`2 ${"cd".repeat(32)}`)];
+		boards.network.isolates = true;
+		for (const secrets of [[old, next], [next, old], [next]])
+			for (const board of boards.all) {
+				board.inside(({ host }) => host.node?.status.sealed?.setKeys(secrets));
+				await assertPumps(boards, 8000);
+			}
+		assert.match(await shown(boards, boards.all[0]), /reaches 2 3;/);
 	});
 
 	for (const fault of ["hasNoMemory", "losesCallbacks"] as const)

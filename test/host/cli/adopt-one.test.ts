@@ -143,4 +143,34 @@ function sense(cluster: Cluster): void {
 		assert.equal(code, 0, error);
 		await assertMembers("2.3 voter on 5", "3.2 voter on 3", "4.1 voter on 4");
 	});
+
+	it("gives running and new boards the spare path, and balsa status says whether it works", async () => {
+		const set = async (channel: string, ...chips: number[]) => {
+			const ports = chips.map((chip) => desk.cables[chip - 1].path);
+			const { code, error } = await balsa("adopt", ...ports, "--spare-channel", channel);
+			assert.equal(code, 0, error);
+		};
+		const statusAfter = async (milliseconds: number, ...words: string[]) => {
+			desk.air.advance(milliseconds);
+			return (await runCommand(["status", ...words, ...cluster, "--cluster", `1=${addressOf(1)}`])).out;
+		};
+		assert.doesNotMatch(await statusAfter(0), /spare/i);
+		await set("6", 1, 5);
+		assert.match(
+			await statusAfter(5000),
+			/works between members 1, 2, with meeting channel 6. It is off at member 3 and 4/,
+		);
+		const { chip } = desk.cables[2];
+		chip.flash.bytes.fill(0xff);
+		chip.boot();
+		assert.equal((await adoptOne(3, "--replace", "3", "--spare-channel", "6")).code, 0);
+		const [first] = JSON.parse(await statusAfter(5000, "--json"));
+		assert.deepEqual([first.sparePath, first.problems], [{ channel: 6, reaches: [2, 3], misses: [4] }, []]);
+		chip.radio.espNow.hasNoMemory = true;
+		assert.match(await statusAfter(21_000), /NO_SPARE_PATH: member 1 does not reach member 3 /);
+		await set("11", 3);
+		assert.match(await statusAfter(5000), /NO_SPARE_PATH: .*different channels .*member 3: 11/);
+		await set("off", 1, 3, 5);
+		assert.doesNotMatch(await statusAfter(5000), /spare/i);
+	});
 });

@@ -74,6 +74,16 @@ const CALLBACKS: Parts = {
 	link: [],
 };
 
+const RADIO: Parts = {
+	sources: [join(DRIVERS, "radio.c"), join(HERE, "model/wifi.c"), join(HERE, "model/messages.c")],
+	modules: () => [
+		bind(join(DRIVERS, "natives"), "xs_balsa_", /^(radio|espNow)/),
+		bind(join(HERE, "model/model"), "xs_model_", /Queue$/),
+		bind(join(HERE, "model/wifi"), "xs_model_"),
+	],
+	link: [],
+};
+
 async function run(program: string, sanitizers: string, parts = INPUT_AND_OUTPUT): Promise<void> {
 	const sanitize = [`-fsanitize=${sanitizers}`, "-fno-sanitize-recover=all"];
 	const flags = [...espHeaders(FOLDER), "-DESP_PLATFORM", "-O0", "-Wall", "-Werror", ...sanitize];
@@ -93,6 +103,9 @@ describeXs("the drivers of an ESP32", () => {
 		run("sockets", "address,undefined"));
 	it("have no data race between lwIP and the script", () => run("sockets", "thread"));
 	it("look a time server up, and take only its packets", () => run("time-socket", "address,undefined"));
+	it("lose only frames of ESP-NOW to a flood, a wrong length or a failing radio, and scan and join one channel", () =>
+		run("radio", "address,undefined", RADIO));
+	it("have no data race between the Wi-Fi task and the script", () => run("radio", "thread", RADIO));
 	it("keep a journal through power cuts, and feed the watchdog in a format", () =>
 		run("partition", "address,undefined"));
 	it("count the timers, inputs and sockets that may call the program", () => run("callbacks", "undefined", CALLBACKS));

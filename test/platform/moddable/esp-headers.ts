@@ -20,9 +20,20 @@ const HEADERS = [
 	"mc.xs.h",
 	"sdkconfig.h",
 	"xsHost.h",
-	...["heap_caps", "mac", "netif", "now", "partition", "random", "sleep", "system", "task_wdt", "timer", "wifi"].map(
-		(name) => `esp_${name}.h`,
-	),
+	...[
+		"attr",
+		"heap_caps",
+		"mac",
+		"netif",
+		"now",
+		"partition",
+		"random",
+		"sleep",
+		"system",
+		"task_wdt",
+		"timer",
+		"wifi",
+	].map((name) => `esp_${name}.h`),
 ];
 
 /** Writes these headers into a folder. @returns the compiler's options for them, and for those of lwIP and XS */

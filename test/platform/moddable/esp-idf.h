@@ -23,6 +23,7 @@ uint32_t esp_random(void);
 esp_err_t esp_read_mac(uint8_t *mac, int type);
 esp_err_t esp_wifi_set_ps(int type);
 esp_err_t esp_wifi_stop(void);
+#define RTC_DATA_ATTR
 void esp_deep_sleep(uint64_t microseconds);
 void esp_restart(void);
 unsigned esp_reset_reason(void);

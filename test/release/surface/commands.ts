@@ -24,6 +24,8 @@ const CONSOLE_LINES = [
 	"recover force 0123456789abcdef",
 	"restart",
 	"show",
+	"spare 6",
+	"spare off",
 	"syslog 10.0.0.9:514",
 	"syslog off",
 	'wifi "my barn" "its password"',

@@ -18,6 +18,7 @@ const PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>
 	FLASH_WORN: ["The storage is worn out on", "worn out"],
 	STARTING: ["Waiting for the start of", "starting"],
 	NO_LEADER: ["The work is interrupted on", "waits for the others"],
+	NO_SPARE_PATH: ["A failure of the router may stop the work on", "depends on the router"],
 };
 const ASK_FOR_HELP = "If this lasts, show this page to your installer.";
 
