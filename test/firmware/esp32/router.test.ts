@@ -106,12 +106,14 @@ describe("a board with the spare path and no router", () => {
 		await site.pass(10_000);
 		const { boards } = site;
 		const joined = boards.all.find((board) => board !== leaderOf(boards)) as Board;
+		const othersBySlot = 0b111 ^ (1 << (joined.id - 1));
 		for (const { chip } of boards.all) if (chip !== joined.chip) boards.network.outOfRange.add(chip.mac);
 		await site.time(() => leaderOf(boards) === joined, 25_000);
 		const term = joined.member?.raft.term;
 		await site.write();
 		await site.pass(30_000);
 		assert.deepEqual([site.stoppedMs, joined.member?.raft.term], [0, term]);
+		assert.equal(joined.member?.raft.transfer.offline, othersBySlot);
 	});
 
 	it("joins an access point again that has forgotten it, without a stop of the pump", async () => {
