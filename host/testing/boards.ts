@@ -269,6 +269,8 @@ export class Boards {
 		this.clients = Array.from({ length: options.clients ? (options.clients.boards ?? 1) : 0 }, (_, at) => {
 			const chip = new Chip(network, FIRST_CLIENT + at, random.next());
 			chip.clockRate = 1 + random.between(-DRIFT_PER_MILLE, DRIFT_PER_MILLE) / 1000;
+			// On the simple radio each join takes the same time.
+			chip.wakesQuickly = isRealistic(options);
 			return new Board(FIRST_CLIENT + at, chip, {
 				...bench,
 				...firmwareOf(clientProgram, "client", options),

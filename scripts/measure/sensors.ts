@@ -2,13 +2,17 @@
 import { npmCommand } from "../../host/terminal/npm-command";
 import { runSensors } from "./sleeping-sensors";
 
-const { minutes, sensors } = npmCommand("sensors", "Measures sleeping sensors on simulated boards.")
+const { minutes, scan, sensors } = npmCommand("sensors", "Measures sleeping sensors on simulated boards.")
 	.option("--sensors <count>", "how many boards are only clients", Number, 30)
 	.option("--minutes <count>", "of simulated time", Number, 24 * 60)
+	.option("--scan", "scan all channels and check the address at each waking, as 0.3.0 does")
 	.parse()
-	.opts<{ minutes: number; sensors: number }>();
+	.opts<{ minutes: number; scan?: true; sensors: number }>();
 
-const wakings = await runSensors(sensors, minutes);
+const wakings = await runSensors(sensors, minutes, {
+	radio: "realistic",
+	wire: ({ chip }) => (chip.wakesQuickly &&= !scan),
+});
 console.log(
 	`${sensors} sensors, ${minutes} minutes: ${wakings.length} writes, none failed, each member has its session`,
 );

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { DEFAULT_PORT } from "../../firmware/esp32/identity";
 import type { Board } from "../../host/testing/board";
-import { Boards } from "../../host/testing/boards";
+import { Boards, type BoardsOptions } from "../../host/testing/boards";
 import { addressNumber } from "../../platform/node/drivers/network";
 
 const MINUTE_MS = 60_000;
@@ -53,8 +53,13 @@ function follow(boards: Boards, wakings: Waking[]): void {
  * All sensors get their power at the same moment, which is the worst case for the members' sessions.
  * @throws Error if a write fails or is missing, or if a member loses its session
  */
-export async function runSensors(sensors: number, minutes: number): Promise<Waking[]> {
+export async function runSensors(
+	sensors: number,
+	minutes: number,
+	options: Partial<BoardsOptions> = {},
+): Promise<Waking[]> {
 	const boards = await Boards.start({
+		...options,
 		program: new URL("../../examples/pump/main.js", import.meta.url),
 		clients: {
 			program: new URL("../../examples/sensor/main.js", import.meta.url),
@@ -69,7 +74,8 @@ export async function runSensors(sensors: number, minutes: number): Promise<Waki
 	assert.ok(!sessions.includes(0));
 	assert.deepEqual(sessionsOf(boards), sessions, "a member has lost its session");
 	// A period is a minute of sleep by a clock that drifts, and the time awake.
-	assert.ok(wakings.length >= sensors * Math.ceil(0.96 * minutes), `only ${wakings.length} writes`);
+	const share = boards.clients[0].chip.wakesQuickly || options.radio !== "realistic" ? 0.96 : 0.9;
+	assert.ok(wakings.length >= sensors * Math.ceil(share * minutes), `only ${wakings.length} writes`);
 	assert.equal([...boards.all[0].cluster.list("sensors/")].length, sensors);
 	return wakings;
 }

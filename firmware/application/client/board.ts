@@ -14,7 +14,6 @@ import {
 } from "../../../platform/moddable/natives";
 import { DeviceNetwork } from "../../../platform/moddable/network";
 import { deepSleep } from "../../../platform/moddable/sleep/natives";
-import { Station } from "../../../platform/moddable/station";
 import { NATIVE_CIPHER } from "../../../platform/native/cipher";
 import { CALM_MS } from "../../esp32/crashes";
 import { askForMembers, FLAG_RESPONSE, readMembers } from "../../esp32/discovery";
@@ -26,6 +25,7 @@ import { CHIP, supervisorOfBoot, timeSocketOf } from "../chip";
 import { type Adoptee, ClientConsole } from "./console";
 import { CONTACTS, contactsText, ENROLMENT, type Enrolment, parseContacts, parseEnrolment } from "./enrolment";
 import { ClientHost } from "./host";
+import { WakingStation } from "./station";
 import { ClientSupervisor } from "./supervisor";
 
 const STEP_MS = 20;
@@ -72,7 +72,7 @@ export class ClientBoard extends ClientHost implements Adoptee {
 	private readonly enrolledAs = this.store.read(ENROLMENT);
 	private readonly terminal = new ClientConsole(this);
 	private readonly timer = Timer.set(() => this.turn(), 0, REPEAT_MS);
-	private station: Station | null = null;
+	private station: WakingStation | null = null;
 	/** The address with which the board has joined the group of mDNS, and when it may search again. */
 	private searchAddress = "";
 	private searchMs = 0;
@@ -97,7 +97,7 @@ export class ClientBoard extends ClientHost implements Adoptee {
 		try {
 			settings.checkVersion();
 			// Start the radio first: the hardware's random bits need its noise.
-			this.station = new Station(settings.ssid, settings.password, settings.fixedAddress);
+			this.station = new WakingStation(settings.ssid, settings.password, settings.fixedAddress);
 			if (enrolledAs === "") throw new Error("it has no key; run `balsa adopt --client`");
 			const [enrolment, contacts] = [parseEnrolment(enrolledAs), parseContacts(store.read(CONTACTS))];
 			this.link.open(this, new DeviceNetwork(settings.port, () => this.turn()), NATIVE_CIPHER, enrolment, contacts);
@@ -132,6 +132,10 @@ export class ClientBoard extends ClientHost implements Adoptee {
 			this.supervisor.plan();
 			CHIP.restart();
 		});
+	}
+
+	protected override beforeSleep(): void {
+		this.station?.leaveNote();
 	}
 
 	private turn(): void {

@@ -36,6 +36,7 @@ export abstract class ClientHost implements Host, Remote {
 
 	abstract print(line: string): void;
 	abstract wake(): void;
+	protected beforeSleep?(): void;
 
 	sleep(milliseconds: number): void {
 		this.sleepMs = milliseconds;
@@ -60,7 +61,9 @@ export abstract class ClientHost implements Host, Remote {
 		const { nowMs } = this.runtime;
 		const hasFailed = supervisor.hasFailed(nowMs);
 		const isDone = nowMs >= this.farewell.endMs && !this.link.isProving;
-		if (sleepMs > 0 && (isDone || hasFailed)) supervisor.sleep(sleepMs);
-		else if (hasFailed) supervisor.sleepAfterFailure();
+		if (!hasFailed && !(sleepMs > 0 && isDone)) return;
+		this.beforeSleep?.();
+		if (sleepMs > 0) supervisor.sleep(sleepMs);
+		else supervisor.sleepAfterFailure();
 	}
 }

@@ -27,9 +27,13 @@ interface Prepared extends Settings {
 	readonly manifest: string;
 }
 
+function includes({ manifest, target }: Order, name: string): boolean {
+	return partsOf(manifest, target).some(({ path }) => basename(path) === name);
+}
+
 /** @returns the profile whose partition table the image needs. Only F has its own @throws Refusal as `partsOf` */
-export function layoutOf({ manifest, target }: Order): "F" | "M" {
-	return partsOf(manifest, target).some(({ path }) => basename(path) === "manifest-lsm.json") ? "F" : "M";
+export function layoutOf(order: Order): "F" | "M" {
+	return includes(order, "manifest-lsm.json") ? "F" : "M";
 }
 
 /**
@@ -41,7 +45,8 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	const { interpreter, manifest, target, warn } = order;
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
-	const plain = { ...writeSettings(sdk, scratch, target, { ...order, profile: layoutOf(order) }, work), manifest };
+	const variant = { ...order, profile: layoutOf(order), isClient: includes(order, "manifest-client.json") };
+	const plain = { ...writeSettings(sdk, scratch, target, variant, work), manifest };
 	const tested = targetIn(dirname(manifest))?.chip ?? plain.chip;
 	if (tested !== plain.chip)
 		warn(`this build is for an ${plain.chip}, but the tests simulate an ${tested}: change "target" in manifest.json`);

@@ -18,6 +18,17 @@ const CHOICES = [
 	/^CONFIG_ESP_CONSOLE_(NONE|UART_DEFAULT|UART_CUSTOM|USB_CDC|USB_SERIAL_JTAG)$/,
 ];
 
+/** A client board pays for these checks at each waking. A member boots seldom, and keeps them. */
+const OF_CLIENT = [
+	// The hash of the whole image. Any other reset still checks it.
+	"CONFIG_BOOTLOADER_SKIP_VALIDATE_IN_DEEP_SLEEP=y",
+	// 1 to 2 s to ask whether another device has the address that the router offers.
+	"CONFIG_LWIP_DHCP_DOES_ARP_CHECK=n",
+	"CONFIG_LWIP_DHCP_DOES_NOT_CHECK_OFFERED_IP=y",
+	// As long for the link-local address of IPv6, without which the SDK reports no connection.
+	"CONFIG_LWIP_IPV6_DUP_DETECT_ATTEMPTS=0",
+];
+
 export interface Target {
 	readonly chip: string;
 	/** True if the board's connector leads to the chip's own USB port, and not to a UART. */
@@ -30,6 +41,7 @@ export interface Variant {
 	readonly profile: BoardProfile;
 	/** Megabytes. */
 	readonly flash?: string;
+	readonly isClient?: boolean;
 }
 
 export interface Settings {
@@ -39,9 +51,10 @@ export interface Settings {
 }
 
 /** @returns the target's settings, with Balsa's over them @throws BuildFailed for a chip whose levels are not known here */
-export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target, flashMegabytes?: number): string {
+export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target, flashMegabytes?: number, isClient = false): string {
 	const { brownOutLevel, settings = [] } = chipOf(chip);
 	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings];
+	if (isClient) ofChip.push(...OF_CLIENT);
 	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
 	if (flashMegabytes !== undefined)
 		// The first line turns off the default of the SDK.
@@ -93,7 +106,7 @@ export function writeSettings(
 	const target = describeTarget(sdk, scratch, name);
 	const hasTree = variant.profile === "F";
 	const flash = variant.flash ?? (hasTree ? "8" : undefined);
-	const text = mergeSdkconfig(target, flash === undefined ? undefined : Number(flash));
+	const text = mergeSdkconfig(target, flash === undefined ? undefined : Number(flash), variant.isClient);
 	mkdirSync(folder, { recursive: true });
 	writeFileSync(join(folder, FILE), text);
 	const partitions = join(ROOT, "platform/moddable", hasTree ? "partitions-f.csv" : "partitions-ota.csv");

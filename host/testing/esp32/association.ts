@@ -18,6 +18,7 @@ export class Association {
 	/** True while the radio scans or associates. It then neither hears nor reaches another board. */
 	isDeaf = false;
 	hasFixedAddress = false;
+	checksAddress = true;
 	/** The scans of this boot. */
 	readonly scans = { short: 0, full: 0 };
 	private activity: Activity | null = null;
@@ -121,7 +122,7 @@ export class Association {
 		this.report(ASSOCIATED);
 		if (!this.hasFixedAddress) {
 			while (!air.hasDhcp && this.isServed) yield 1000;
-			yield air.timing.dhcpMs + air.timing.addressCheckMs;
+			yield air.timing.dhcpMs + (this.checksAddress ? air.timing.addressCheckMs : 0);
 		}
 		if (this.isServed) this.report(CONNECTED);
 	}

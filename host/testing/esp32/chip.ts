@@ -51,6 +51,9 @@ export class Chip {
 	writesLeft = Infinity;
 	/** When the chip wakes from deep sleep; Infinity while it is not in it. */
 	wakeMs = Infinity;
+	/** True if the chip keeps its note through deep sleep and takes its address unchecked, as a client's image does. */
+	wakesQuickly = false;
+	private readonly sleepNote = new Uint8Array(8);
 	/** How often the firmware has asked a time server. */
 	timeRequests = 0;
 	/** Gets the output of the serial line. */
@@ -161,6 +164,8 @@ export class Chip {
 		// The flash may still be busy, but a pause has ended.
 		this.busyUntilMs = Math.min(this.busyUntilMs, this.bootMs + this.flash.busyMs);
 		this.radio = new Radio(this.air, this.host, this.mac);
+		this.radio.association.checksAddress = !this.wakesQuickly;
+		if (resetReason !== RESET_DEEP_SLEEP || !this.wakesQuickly) this.sleepNote.fill(0);
 		this.rate = this.clockRate;
 		this.untilCut(() => this.start({ ...this.modules(), natives: this.natives(resetReason) }));
 	}
@@ -289,6 +294,8 @@ export class Chip {
 				this.wakeMs = this.turnMs + milliseconds / this.rate;
 				throw new PowerCut();
 			},
+			sleepNoteRead: (note) => note.set(this.sleepNote),
+			sleepNoteWrite: (note) => this.sleepNote.set(note),
 			timeSend: (server, packet) => {
 				this.timeRequests++;
 				timeServer.send(server, packet);

@@ -35,6 +35,14 @@ describe("the settings of ESP-IDF for a target", () => {
 	it("turn off the second radio of a C6, which would let Wi-Fi sleep", () =>
 		assert.match(mergeSdkconfig({ chip: "esp32c6", hasUsb: false, sdkconfig: "" }), /IEEE802154_ENABLED=n/));
 
+	it("spare only a client board the checks of its image and its addresses", () => {
+		const spared = (isClient: boolean) =>
+			mergeSdkconfig({ chip: "esp32c3", hasUsb: false, sdkconfig: "" }, undefined, isClient).match(
+				/DEEP_SLEEP=y|OFFERED_IP=y|ATTEMPTS=0/g,
+			);
+		assert.deepEqual([spared(true)?.length, spared(false)], [3, null]);
+	});
+
 	it("are refused for a chip whose levels are not known", () =>
 		assert.throws(() => chosen("esp32h2", false), /choose a target/));
 });
