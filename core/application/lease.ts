@@ -101,8 +101,12 @@ export class Lease extends Chore implements Activity {
 		return this.runtime.nowMs < this.untilMs;
 	}
 
+	/**
+	 * At a follower, a job with a short lease may stop during an election. Only a program that has asked for an exact lease
+	 * takes that risk for a quicker takeover.
+	 */
 	get holdsJob(): boolean {
-		return this.jobs > 0;
+		return this.jobs > 0 && (this.isExact || this.seconds >= LEASE_SECONDS);
 	}
 
 	get isWanted(): boolean {

@@ -2,7 +2,7 @@
  * Simulated boards of a release and of today's code in one network. Each build simulates all boards, and of two twins
  * only one has power. That needs three internal parts of `balsa/testing`: the network's `send`, a flash and its settings.
  */
-import type { Board, Boards } from "../../host/exports/testing";
+import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
 import { addressNumber } from "../../platform/node/drivers/network";
 import { type Kit, kitOf, startBoards } from "./behaviour/site";
 import type { Release } from "./released";
@@ -17,8 +17,14 @@ export class MixedBoards {
 	readonly #builds: readonly [old: Boards, today: Boards];
 
 	/** All boards begin with the release. */
-	static async start(release: Release, boards: number, main: (kit: Kit, id: number) => unknown): Promise<MixedBoards> {
-		const start = (build?: Release) => startBoards(build, (imports, id) => main(kitOf(imports), id), { boards });
+	static async start(
+		release: Release,
+		boards: number,
+		main: (kit: Kit, id: number) => unknown,
+		options: Partial<BoardsOptions> = {},
+	): Promise<MixedBoards> {
+		const start = (build?: Release) =>
+			startBoards(build, (imports, id) => main(kitOf(imports), id), { boards, ...options });
 		return new MixedBoards(await start(release), await start());
 	}
 
@@ -31,6 +37,15 @@ export class MixedBoards {
 				const apart = addressNumber(`${network.subnet}.${10 + this.cutOff}`);
 				if (datagram.from !== apart && datagram.to !== apart) for (const send of senders) send(datagram);
 			};
+	}
+
+	get nowMs(): number {
+		return this.#builds[1].nowMs;
+	}
+
+	/** So many of a thousand datagrams are lost, and as many are delayed. */
+	set lossPerMille(perMille: number) {
+		for (const { network } of this.#builds) network.lossPerMille = perMille;
 	}
 
 	isUpdated(id: number): boolean {
@@ -52,14 +67,30 @@ export class MixedBoards {
 	}
 
 	async advance(milliseconds: number): Promise<void> {
-		for (let passedMs = 0; passedMs < milliseconds; passedMs += STEP_MS) {
-			for (const boards of this.#builds) await boards.advance(STEP_MS);
-			this.rule();
-		}
+		await this.#pass(() => false, milliseconds);
 	}
 
 	async until(holds: () => boolean): Promise<void> {
-		for (let passedMs = 0; !holds(); passedMs += STEP_MS, await this.advance(STEP_MS))
-			if (passedMs > 60_000) throw new Error(`after a minute this does not hold: ${holds}`);
+		if (!(await this.#pass(holds, 60_000))) throw new Error(`after a minute this does not hold: ${holds}`);
+	}
+
+	/** @returns false if the time was over first */
+	async #pass(holds: () => boolean, milliseconds: number): Promise<boolean> {
+		const [old, today] = this.#builds;
+		const isDone = () => {
+			this.rule();
+			return holds();
+		};
+		// Single steps are slow, and are needed only while both builds run.
+		if (!old.all.some(({ isOn }) => isOn)) {
+			const isEarly = await today.pass(isDone, milliseconds);
+			old.network.nowMs = today.nowMs;
+			return isEarly;
+		}
+		for (let passedMs = 0; !isDone(); passedMs += STEP_MS) {
+			if (passedMs >= milliseconds) return false;
+			for (const boards of this.#builds) await boards.advance(STEP_MS);
+		}
+		return true;
 	}
 }

@@ -133,6 +133,14 @@ describe("a Raft leader that holds a job", () => {
 		await plant.until(() => leads(third));
 	});
 
+	it("stays with a short lease, unless that is exact", async () => {
+		const { leader, plant } = await elected();
+		await hold(plant, leader, { seconds: 4 });
+		await assertStays(plant, leader);
+		await hold(plant, leader, EXACT, "pump");
+		await plant.until(() => !leads(leader), 3000);
+	});
+
 	it("stays if an operator has chosen it", async () => {
 		const { plant, second } = await elected();
 		await hold(plant, second);

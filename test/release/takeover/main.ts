@@ -1,0 +1,82 @@
+/** `npm run check -- takeover`. It is in this folder because it runs release 0.3.0 beside today's code. */
+import { npmCommand } from "../../../host/terminal/npm-command";
+import { emulatedTakeovers } from "./emulated";
+import { tryExclusion } from "./safety";
+import { badHours, survivesDeath, takeoverMs } from "./simulated";
+import { LEASES, medianAndWorst, nameOf, type Terms, WITH_FLOOR } from "./site";
+
+const options = npmCommand("check -- takeover", "Measures how soon the job of a dead board moves, for each lease.")
+	.option("--seeds <count>", "how many seeds, or deaths of emulated boards", Number, 30)
+	.option("--seed <number>", "the first one", Number, 1)
+	.option("--seconds <number>", "measure only the leases of this length", Number)
+	.option("--released", "measure simulated boards of release 0.3.0 instead of today's code")
+	.option("--emulated", "measure on five emulated boards")
+	.option("--deaths", "count how often the job stops when another board dies")
+	.option("--hours <count>", "count the job's stops in so many hours with 5 % loss and erases of 400 ms", Number)
+	.option("--safety", "check that there never are two holders, under faults and beside members of 0.3.0")
+	.parse()
+	.opts<{
+		seeds: number;
+		seed: number;
+		seconds?: number;
+		hours?: number;
+		released?: true;
+		emulated?: true;
+		deaths?: true;
+		safety?: true;
+	}>();
+
+const release = options.released && WITH_FLOOR;
+
+async function eachSeed<Result>(run: (seed: number) => Promise<Result>): Promise<Result[]> {
+	const results = [];
+	for (let at = 0; at < options.seeds; at++) results.push(await run(options.seed + at));
+	return results;
+}
+
+async function sweep(): Promise<void> {
+	let [failures, starts] = [0, 0];
+	await eachSeed(async (seed) => {
+		try {
+			starts += await tryExclusion(seed);
+		} catch (error) {
+			console.log(`seed ${seed}: ${(error as Error).message}`);
+			failures++;
+		}
+	});
+	console.log(`${failures} of ${options.seeds} seeds have failed; jobs have started ${starts} times`);
+	process.exitCode = failures === 0 ? 0 : 1;
+}
+
+async function* times(terms: Terms) {
+	for (const boards of [3, 5])
+		for (const isBusy of [false, true]) {
+			const all = await eachSeed((seed) => takeoverMs({ boards, isBusy, release, seed, terms }));
+			yield `${boards} boards${isBusy ? ", each with a job" : ""}: ${medianAndWorst(all)}`;
+		}
+}
+
+async function* deaths(terms: Terms) {
+	for (const boards of [3, 5])
+		for (const isBadSite of [false, true]) {
+			const all = await eachSeed((seed) => survivesDeath({ boards, release, seed, terms }, isBadSite));
+			const stops = all.filter((hasSurvived) => !hasSurvived).length;
+			yield `${boards} boards${isBadSite ? ", 5 % loss" : ""}: ${stops} stops in ${all.length} deaths`;
+		}
+}
+
+async function* measure(terms: Terms) {
+	const { hours, seed, seeds } = options;
+	if (options.emulated) yield `5 emulated boards: ${medianAndWorst(await emulatedTakeovers(terms, seeds))}`;
+	else if (hours) {
+		const { elections, stops } = await badHours({ boards: 3, release, seed, terms }, hours);
+		yield `3 boards: ${stops} stops and ${elections} elections in ${hours} hours`;
+	} else yield* (options.deaths ? deaths : times)(terms);
+}
+
+if (options.safety) await sweep();
+else
+	for (const terms of LEASES) {
+		if ((release && terms.exact) || (options.seconds ?? terms.seconds) !== terms.seconds) continue;
+		for await (const line of measure(terms)) console.log(`${nameOf(terms).padEnd(12)}${line}`);
+	}
