@@ -32,7 +32,7 @@ async function assertPumps(boards: Boards, milliseconds: number): Promise<void> 
 async function shown(boards: Boards, board: Board): Promise<string> {
 	board.type("show");
 	await boards.advance(100);
-	return board.lines.findLast((line) => line.startsWith("spare path")) ?? "";
+	return board.lines.filter((line) => line.startsWith("spare path")).at(-1) ?? "";
 }
 
 /** @returns the frames that a board hears from now on */
@@ -55,7 +55,8 @@ async function play(boards: Boards, { chip }: Board, frames: readonly Frame[]): 
 }
 
 const isData = ({ bytes }: Frame) => bytes[0] < PROBE;
-const leaderFirst = ({ all }: Boards) => all.toSorted((one) => (one.member?.raft.role === LEADER ? -1 : 0));
+const leads = ({ member }: Board) => Number(member?.raft.role === LEADER);
+const leaderFirst = ({ all }: Boards) => [...all].sort((one, other) => leads(other) - leads(one));
 
 function stateOf({ chip, member }: Board): unknown {
 	return [chip.flash.operations, member?.raft.term, member?.raft.log.lastIndex, member?.addresses.moves];
@@ -143,7 +144,7 @@ describe("the spare path", () => {
 		const macs = [STRANGER, ...boards.all.map(({ chip }) => chip.mac)];
 		const bad = frames.flatMap(({ bytes }) => [
 			bytes,
-			bytes.with(random.below(bytes.length), random.below(256)),
+			bytes.map((byte) => (random.chance(30) ? random.below(256) : byte)),
 			bytes.subarray(0, random.below(bytes.length)),
 			new Uint8Array(random.chance(100) ? 1471 : random.below(1471)).map((_, at) => bytes[at] ?? random.below(256)),
 		]);
