@@ -142,6 +142,8 @@ export class Runtime {
 		calls.turn(this.copy);
 		const member = this.host.node?.member;
 		if (member && this.handOver.turn(member, this)) this.host.wake();
+		// A job at a follower outlasts one election, but not always a second one.
+		if (member) dueMs = Math.min(dueMs, member.raft.repeatVoteRequests());
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));
 	}
 }

@@ -4,7 +4,7 @@ import type { LeadOptions } from "../../../core/application/campaign";
 import { Configuration } from "../../../core/configuration";
 import { OPENINGS_LEVEL, SHORT_LEASES_LEVEL } from "../../../core/level";
 import { NO_CALL } from "../../../core/raft/data/proposals";
-import { LEADER } from "../../../core/raft/data/role";
+import { CANDIDATE, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role";
 import { LOG_FULL } from "../../../core/reasons";
 import { OPERATION_TRANSFER } from "../../../core/wire/client-messages";
 import { elected, type Plant, type Station } from "./plant";
@@ -111,6 +111,20 @@ describe("an exact lease", () => {
 		await change(plant, (next) => (next.level = SHORT_LEASES_LEVEL));
 		await assertStays(plant, leader);
 	});
+});
+
+describe("the election after a leader's death", () => {
+	for (const [lost, role] of Object.entries({ "pre-vote": PRE_CANDIDATE, vote: CANDIDATE }))
+		it(`needs no second timeout if each first request for a ${lost} is lost`, async () => {
+			const { leader, plant } = await elected();
+			const unlucky = new Set(plant.stations);
+			plant.passes = ({ from, to }) => {
+				const sender = plant.stations[from - 1];
+				return to === leader.id || sender.member.raft.role !== role || !unlucky.delete(sender);
+			};
+			leader.isRunning = false;
+			await plant.until(() => plant.stations.some(leads), 1700);
+		});
 });
 
 describe("a Raft leader that holds a job", () => {

@@ -122,3 +122,12 @@ describe("the identity of a board", () => {
 		);
 	});
 });
+
+describe("the level of a first member", () => {
+	it("is 3 unless the build names another one that it speaks", () => {
+		const identity = parseIdentity(CLUSTER, "1", "1=10.0.0.1", MAC);
+		const levelOf = (given: unknown) => initialConfiguration(identity, PROFILE_M.members, given).level;
+		assert.deepEqual([undefined, "4", 4].map(levelOf), [3, 4, 4]);
+		for (const bad of ["0", "99", "four"]) assert.throws(() => levelOf(bad), /clusterLevel must be from 1 to/);
+	});
+});

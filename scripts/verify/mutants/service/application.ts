@@ -247,4 +247,11 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		why: "all renewals then cross that link",
 		edits: [{ in: "FreeLeader.heartbeat", find: "this.prompt & following", replace: "following" }],
 	},
+	{
+		id: "335g",
+		name: "a candidate beside a program asks for each vote only once",
+		oracle: "L",
+		why: "one lost datagram costs a second election, which a job at a follower may not outlast",
+		edits: [{ in: "Runtime.turn", find: "member.raft.repeatVoteRequests()", replace: "Infinity" }],
+	},
 ];
