@@ -20,9 +20,10 @@ export interface Program {
 	listOf(kind: "method" | "get", name: string, classes: readonly Class[]): string | undefined;
 }
 
-export const THIS = 1;
+/** In a method, it is `this`. */
+export const FIRST_PARAMETER = 1;
 const REGISTERS_MAX = 127;
-/** The table `smalls` of run.c. */
+/** The table `compactSmalls` of run.c. */
 const SMALLS = [undefined, null, false, true, ...Array.from({ length: 60 }, (_, i) => i - 1)];
 
 /** @returns the operand for a value, if it is one of the small constants */
@@ -45,9 +46,46 @@ export class Label {
 	offset = 0;
 }
 
-interface Instruction {
-	readonly parts: readonly Part[];
-	readonly target?: Label;
+interface Jump {
+	readonly instruction: string;
+	readonly operands: readonly Operand[];
+	readonly target: Label;
+	/** True once the distance has proved too long for a byte. */
+	isFar: boolean;
+}
+
+type Line = Part[] | Jump | Label;
+
+export const isByte = (value: number | undefined): value is number =>
+	value !== undefined && Object.is((value << 24) >> 24, value);
+
+/** To go far, a branch with the opposite condition skips a JUMP. */
+function partsOf(line: Line, offset: number): Part[] {
+	if (line instanceof Label) return [];
+	if (Array.isArray(line)) return line;
+	const { instruction, operands, target } = line;
+	const jumpFrom = (start: number) => ["OP_JUMP", 0, ...bytesOf(target.offset - start, 2)];
+	if (instruction === "JUMP") return jumpFrom(offset);
+	if (!line.isFar) return [`OP_${instruction}`, ...operands, (target.offset - offset) / 2];
+	const opposite = instruction.replace(/IF|UNLESS/, (word) => (word === "IF" ? "UNLESS" : "IF"));
+	return [`OP_${opposite}`, ...operands, 4, ...jumpFrom(offset + 4)];
+}
+
+/** A branch that goes far is longer, and so may put the target of another one out of reach. */
+function assemble(lines: readonly Line[]): Part[] {
+	let size = 0;
+	const offsets = lines.map((line) => {
+		const offset = size;
+		if (line instanceof Label) line.offset = offset;
+		size += sizeOf(partsOf(line, offset));
+		return offset;
+	});
+	if (size > 0x7fff) throw new Untranslatable("it is too long");
+	const far = lines.filter(
+		(line, i): line is Jump => "target" in line && !line.isFar && !isByte((line.target.offset - offsets[i]) / 2),
+	);
+	for (const jump of far) jump.isFar = true;
+	return far.length > 0 ? assemble(lines) : lines.flatMap((line, i) => partsOf(line, offsets[i]));
 }
 
 interface Variable {
@@ -58,12 +96,13 @@ interface Variable {
 
 export class Body {
 	/** The first free register. */
-	top = THIS + 1;
+	top = FIRST_PARAMETER;
 	readonly program: Program;
-	private registers = this.top;
-	private lines: (Instruction | Label)[] = [];
+	/** The loop looks at the first parameter, even if the function has none. */
+	private registers = FIRST_PARAMETER + 1;
+	private lines: Line[] = [];
 	/** What seldom runs stands behind the rest, so that it takes no room in the cache. */
-	private readonly rare: (Instruction | Label)[] = [];
+	private readonly rare: Line[] = [];
 	/** The innermost comes first. */
 	private readonly scopes: Map<string, Variable>[] = [];
 
@@ -92,17 +131,27 @@ export class Body {
 		return this.scopes.find((scope) => scope.has(name))?.get(name);
 	}
 
+	/** @returns true if an expression may read the register by a name */
+	isNamed(register: number): boolean {
+		return this.scopes.some((scope) =>
+			[...scope.values()].some((each) => each.register === register && each.isDeclared),
+		);
+	}
+
 	emit(instruction: string, ...operands: Part[]): void {
-		this.lines.push({ parts: [`OP_${instruction}`, ...operands] });
+		this.lines.push([`OP_${instruction}`, ...operands, ...(sizeOf(operands) % 2 === 0 ? [0] : [])]);
 	}
 
 	move(to: number, from: Operand): number {
-		if (to !== from) this.emit("MOVE", to, from);
+		const value = from < 0 ? SMALLS.at(from) : undefined;
+		if (typeof value === "boolean") this.emit("BOOLEAN", to, Number(value), 2);
+		else if (typeof value === "number") this.emit("SHORT", to, ...bytesOf(value, 2));
+		else if (to !== from) this.emit("MOVE", to, from);
 		return to;
 	}
 
-	jump(target: Label, instruction = "JUMP", ...operands: Operand[]): void {
-		this.lines.push({ parts: [`OP_${instruction}`, ...operands], target });
+	jump(target: Label, instruction = "JUMP", register = 0, other: Operand = 0): void {
+		this.lines.push({ instruction, operands: [register, other], target, isFar: false });
 	}
 
 	mark(label: Label): void {
@@ -119,18 +168,6 @@ export class Body {
 	}
 
 	finish(parameters: number): Part[] {
-		const lines = [...this.lines, ...this.rare];
-		let offset = 0;
-		const offsets = lines.map((line) => {
-			const start = offset;
-			if (line instanceof Label) line.offset = offset;
-			else offset += sizeOf(line.parts) + (line.target ? 2 : 0);
-			return start;
-		});
-		if (offset > 0x7fff) throw new Untranslatable("it is too long");
-		const partsOf = ({ parts, target }: Instruction, at: number) =>
-			target ? [...parts, ...bytesOf(target.offset - at, 2)] : parts;
-		const parts = lines.flatMap((line, i) => (line instanceof Label ? [] : partsOf(line, offsets[i])));
-		return [parameters, this.registers, ...parts];
+		return [parameters, this.registers, ...assemble([...this.lines, ...this.rare])];
 	}
 }

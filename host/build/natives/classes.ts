@@ -8,6 +8,8 @@ export interface Class {
 	readonly fields: readonly string[];
 	/** The methods and accessors that its objects get, without those that a field hides. */
 	readonly methods: ReadonlyMap<string, t.ClassMethod>;
+	/** Its own name in lower case, and the names of the fields that get a new object of it. */
+	readonly holders: ReadonlySet<string | undefined>;
 }
 
 /** @returns the members of a class behind those of its ancestors; undefined if some of them are not known */
@@ -20,8 +22,27 @@ function membersOf(node: t.Class | undefined, all: ReadonlyMap<string, t.Class>)
 	return inherited && [...inherited, ...body.body.filter((member) => !("static" in member && member.static))];
 }
 
+const lastNameOf = (node: t.Node) => pathOf(node)?.split(".").at(-1);
+
+/** @returns the `holders` of each class, by its name */
+function holdersIn(all: ReadonlyMap<string, t.Class>): Map<string | undefined, Set<string | undefined>> {
+	const holders: ReturnType<typeof holdersIn> = new Map(
+		[...all.keys()].map((name) => [name, new Set([name.toLowerCase()])]),
+	);
+	const note = (target: t.Node, value?: t.Node | null) => {
+		if (value?.type === "NewExpression" && pathOf(target)) holders.get(pathOf(value.callee))?.add(lastNameOf(target));
+	};
+	for (const each of all.values())
+		traverseFast(each, (node) => {
+			if (node.type === "ClassProperty") note(node.key, node.value);
+			if (node.type === "AssignmentExpression") note(node.left, node.right);
+		});
+	return holders;
+}
+
 /** @param all by name @returns those whose members are all known */
 export function describeClasses(all: ReadonlyMap<string, t.Class>): Class[] {
+	const holders = holdersIn(all);
 	return [...all].flatMap(([name, node]) => {
 		const fields = new Set<string>();
 		const methods = new Map<string, t.ClassMethod>();
@@ -29,7 +50,9 @@ export function describeClasses(all: ReadonlyMap<string, t.Class>): Class[] {
 			if (member.type === "ClassProperty" && isIdentifier(member.key)) fields.add(member.key.name);
 			else if (member.type === "ClassMethod" && isIdentifier(member.key)) methods.set(member.key.name, member);
 		for (const field of fields) methods.delete(field);
-		return fields.size + methods.size > 0 ? [{ name, fields: [...fields], methods }] : [];
+		return fields.size + methods.size > 0
+			? [{ name, fields: [...fields], methods, holders: new Set(holders.get(name)) }]
+			: [];
 	});
 }
 
@@ -45,8 +68,8 @@ function pathOf(node: t.Node): string | undefined {
 		: undefined;
 }
 
-/** @returns the classes that may have a property of an object */
-export type Guess = (object: t.Node, name: string) => readonly Class[];
+/** @returns the classes that may have a property of an object, and those of them that the object's name suggests */
+export type Guess = (object: t.Node, name: string) => Readonly<Record<"possible" | "likely", readonly Class[]>>;
 
 /** An object is of a class that has all the properties which the function uses of it. */
 export function guessIn(node: t.FunctionDeclaration | t.ClassMethod, classes: readonly Class[]): Guess {
@@ -65,6 +88,8 @@ export function guessIn(node: t.FunctionDeclaration | t.ClassMethod, classes: re
 		const named = classes.filter((each) => has(each, name));
 		const fitting = named.filter((each) => used.get(pathOf(object))?.every((other) => has(each, other)));
 		const own = fitting.filter(({ methods }) => [...methods.values()].some((method) => method === node));
-		return [object.type === "ThisExpression" ? own : [], fitting].find(({ length }) => length > 0) ?? named;
+		const possible = [object.type === "ThisExpression" ? own : [], fitting].find(({ length }) => length > 0) ?? named;
+		const likely = possible.filter(({ holders }) => holders.has(lastNameOf(object)));
+		return { possible, likely: likely.length > 0 ? likely : possible };
 	};
 }

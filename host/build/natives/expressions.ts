@@ -1,8 +1,20 @@
-/** Translates expressions. Only the last instruction of an expression writes the register that its caller has chosen. */
+/** Translates expressions. If the result goes to a variable, only the last instruction that runs writes its register. */
 import type * as t from "@babel/types";
 import { isIdentifier, traverseFast } from "@babel/types";
-import { type Body, bytesOf, Label, type Operand, type Part, small, THIS, UNDEFINED, Untranslatable } from "./body";
+import {
+	type Body,
+	bytesOf,
+	FIRST_PARAMETER,
+	isByte,
+	Label,
+	type Operand,
+	type Part,
+	small,
+	UNDEFINED,
+	Untranslatable,
+} from "./body";
 import { type Guess, isMember, type Member } from "./classes";
+import { asConditional, groupedRight, isComparison, numberOf } from "./forms";
 import { operatorFor } from "./operators";
 
 type Call = t.CallExpression | t.OptionalCallExpression;
@@ -17,10 +29,10 @@ interface Reference {
 	write(value: Operand): void;
 }
 
-/** The last of GUESSES in run.c. */
-const GUESS_MAX = 30;
+/** The largest of GUESSES in code.h. */
+const GUESS_MAX = 49;
 const ZERO = small(0) as Operand;
-const COMPARISONS = new Set(["<", "<=", ">", ">=", "===", "!=="]);
+const WITH_BYTE = new Set(["ADD", "SUBTRACT", "MULTIPLY"]);
 
 export function refuse(node: t.Node): never {
 	throw new Untranslatable(`it has a ${node.type} of a kind that is not translated`);
@@ -44,8 +56,11 @@ function changesVariable(nodes: readonly t.Node[]): boolean {
 export class Expressions {
 	private readonly body: Body;
 	private readonly guess: Guess;
+	private readonly keepsFirst: boolean;
 
-	constructor(body: Body, guess: Guess) {
+	/** @param keepsFirst true if the function has a first parameter, and never assigns to it */
+	constructor(body: Body, guess: Guess, keepsFirst: boolean) {
+		this.keepsFirst = keepsFirst;
 		this.body = body;
 		this.guess = guess;
 	}
@@ -85,12 +100,18 @@ export class Expressions {
 			this.branch(node.left, decides, decides === truth ? target : next);
 			this.branch(node.right, truth, target);
 			body.mark(next);
-		} else if (node.type === "BinaryExpression" && COMPARISONS.has(node.operator)) {
+		} else if (node.type === "BinaryExpression" && isComparison(node)) {
 			const relation = operatorFor(`a ${node.operator} b`) ?? "EQUAL";
 			const holds = truth !== (node.operator === "!==");
-			body.jump(target, `${word(holds)}_${relation}`, ...this.values([node.left, node.right]));
-		} else body.jump(target, `${word(truth)}_TRUE`, this.value(node));
+			this.compare(`${word(holds)}_${relation}`, this.object(node.left, [node.right]), node.right, target);
+		} else body.jump(target, `${word(truth)}_TRUE`, this.object(node));
 		body.top = top;
+	}
+
+	compare(instruction: string, register: number, right: t.Node, target: Label): void {
+		const number = numberOf(right);
+		if (isByte(number)) this.body.jump(target, `${instruction}_BYTE`, register, number);
+		else this.body.jump(target, instruction, register, this.value(right));
 	}
 
 	/** @returns a register with the value, which stays the same while the later expressions are computed */
@@ -103,26 +124,49 @@ export class Expressions {
 
 	/** @param kind "method" if the value is only called */
 	get(to: number, object: number, access: Access, kind: "get" | "method" = "get"): number {
-		const { name } = nameOf(access.property);
-		const place = this.body.program.listOf(kind, name, this.guess(access.object, name));
-		if (place === undefined) return this.emit("GET", to, object, ...this.keyOf(access));
-		return this.emit(kind === "get" ? "GETTER" : "METHOD", to, object, ...this.keyOf(access), { place });
+		const place = this.listOf(kind, access);
+		if (place === undefined) this.select(object);
+		else this.emit(kind === "get" ? "GETTER" : "METHOD", to, { place }, object);
+		return this.emit(`GET_${this.positionOf(access)}`, to, nameOf(access.property));
 	}
 
-	/** @returns the name, and how many properties are likely to stand before it */
-	private keyOf({ object, property }: Access): Part[] {
+	private set(value: Operand, object: number, access: Access): void {
+		this.select(object);
+		this.emit(`SET_${this.positionOf(access)}`, value, nameOf(access.property));
+	}
+
+	/** Says whose property the next instruction reads or writes. */
+	private select(object: number): void {
+		if (!this.isFixed(object)) this.body.emit("OBJECT", object);
+	}
+
+	private isFixed(register: number): boolean {
+		return register === FIRST_PARAMETER && this.keepsFirst;
+	}
+
+	private listOf(kind: "get" | "method", { object, property }: Access): string | undefined {
 		const { name } = nameOf(property);
-		const places = this.guess(object, name).flatMap(({ fields }) =>
+		const { likely, possible } = this.guess(object, name);
+		// A field is read far more often than a getter of the same name, and should not pay for the search.
+		if (kind === "get" && likely.every(({ fields }) => fields.includes(name))) return undefined;
+		return this.body.program.listOf(kind, name, [...new Set([...likely, ...possible])]);
+	}
+
+	/** @returns how many properties are likely to stand before this one */
+	private positionOf({ object, property }: Access): number {
+		const { name } = nameOf(property);
+		const places = this.guess(object, name).likely.flatMap(({ fields }) =>
 			fields.includes(name) ? fields.indexOf(name) : [],
 		);
-		return [{ name }, places.length === 0 ? 0 : Math.min(GUESS_MAX, ...places)];
+		return places.length === 0 ? 0 : Math.min(GUESS_MAX, ...places);
 	}
 
 	private kept(node: t.Node, later: readonly t.Node[]): Operand {
 		const { body } = this;
 		const { top } = body;
 		const operand = this.value(node);
-		return operand > THIS && operand < top && changesVariable(later) ? body.move(body.allocate(), operand) : operand;
+		const isVariable = operand >= FIRST_PARAMETER && operand < top && !this.isFixed(operand);
+		return isVariable && changesVariable(later) ? body.move(body.allocate(), operand) : operand;
 	}
 
 	private values(nodes: readonly t.Node[]): Operand[] {
@@ -131,15 +175,17 @@ export class Expressions {
 
 	/** @param out frees the registers of the operands, and returns one for the result */
 	private compute(node: t.Node, out: () => number): Operand {
+		const [number, conditional] = [numberOf(node), asConditional(node)];
+		if (number !== undefined) return this.literal(number, out);
+		if (conditional !== undefined) return this.conditional(conditional, out);
 		switch (node.type) {
 			case "ThisExpression":
-				return THIS;
+				return FIRST_PARAMETER;
 			case "Identifier":
 				return this.read(node.name, out);
 			case "NullLiteral":
 				return this.literal(null, out);
 			case "BooleanLiteral":
-			case "NumericLiteral":
 			case "StringLiteral":
 				return this.literal(node.value, out);
 			case "TemplateLiteral":
@@ -147,12 +193,9 @@ export class Expressions {
 			case "UnaryExpression":
 				return this.unary(node, out);
 			case "BinaryExpression":
-				if (COMPARISONS.has(node.operator)) return this.truth(node, out);
 				return this.operate(operatorFor(`a ${node.operator} b`) ?? refuse(node), [node.left, node.right], out);
 			case "LogicalExpression":
-				return this.logical(node);
-			case "ConditionalExpression":
-				return this.conditional(node);
+				return this.logical(groupedRight(node), out());
 			case "SequenceExpression":
 				for (const first of node.expressions.slice(0, -1)) this.effect(first);
 				return this.compute(node.expressions[node.expressions.length - 1], out);
@@ -167,7 +210,7 @@ export class Expressions {
 			case "OptionalCallExpression":
 				return this.chain(node);
 			case "NewExpression":
-				return this.invoke("NEW", [this.kept(node.callee, node.arguments), UNDEFINED], node.arguments, out);
+				return this.invoke("NEW", [this.object(node.callee, node.arguments)], node.arguments, out, UNDEFINED);
 			default:
 				return refuse(node);
 		}
@@ -199,7 +242,7 @@ export class Expressions {
 		if (name === "arguments" || name === "eval") throw new Untranslatable(`it has \`${name}\``);
 		if (this.body.program.kindOf(name) !== "variable") return this.constant(name, out);
 		const reader = this.constant(`() => ${name}`, () => this.body.allocate());
-		return this.emit("CALL", out(), reader, UNDEFINED, 0);
+		return this.emit("CALL", out(), reader, 1, UNDEFINED);
 	}
 
 	private template({ expressions, quasis }: t.TemplateLiteral): Operand {
@@ -215,15 +258,21 @@ export class Expressions {
 		return text;
 	}
 
-	private operate(instruction: string, nodes: readonly t.Node[], out: () => number): number {
-		const [a, b = ZERO] = this.values(nodes);
+	private operate(instruction: string, [left, ...rest]: readonly t.Node[], out: () => number): number {
+		return this.apply(instruction, this.kept(left, rest), rest[0], out);
+	}
+
+	/** Computes an operator whose left operand is ready. */
+	private apply(instruction: string, a: Operand, right: t.Node | undefined, out: () => number): number {
+		const number = right && numberOf(right);
+		if (WITH_BYTE.has(instruction) && a >= 0 && isByte(number) && number >= 0)
+			return this.emit(`${instruction}_BYTE`, out(), a, number);
+		const b = right ? this.value(right) : ZERO;
 		return this.emit(instruction, out(), a, b);
 	}
 
 	private unary(node: t.UnaryExpression, out: () => number): Operand {
 		const { argument, operator } = node;
-		if (operator === "!") return this.truth(node, out);
-		if (operator === "-" && argument.type === "NumericLiteral") return this.literal(-argument.value, out);
 		if (operator === "void") {
 			this.effect(argument);
 			return UNDEFINED;
@@ -234,30 +283,24 @@ export class Expressions {
 		return this.operate(instruction ?? refuse(node), [argument], out);
 	}
 
-	private truth(test: t.Node, out: () => number): number {
+	private conditional({ alternate, consequent, test }: t.ConditionalExpression, out: () => number): number {
 		const [otherwise, end] = [new Label(), new Label()];
 		this.branch(test, false, otherwise);
-		const to = this.body.move(out(), small(true) as Operand);
-		this.body.jump(end);
-		this.body.mark(otherwise);
-		this.body.move(to, small(false) as Operand);
-		this.body.mark(end);
-		return to;
-	}
-
-	private conditional({ alternate, consequent, test }: t.ConditionalExpression): number {
-		const [otherwise, end] = [new Label(), new Label()];
-		this.branch(test, false, otherwise);
-		const to = this.value(consequent, this.body.allocate());
-		this.body.jump(end);
+		const to = out();
+		if (consequent.type === "BooleanLiteral" && alternate.type === "BooleanLiteral")
+			this.body.jump(end, "BOOLEAN", to, Number(consequent.value));
+		else {
+			this.value(consequent, to);
+			this.body.jump(end);
+		}
 		this.body.mark(otherwise);
 		this.value(alternate, to);
 		this.body.mark(end);
 		return to;
 	}
 
-	private logical({ left, operator, right }: t.LogicalExpression): number {
-		const [to, end] = [this.value(left, this.body.allocate()), new Label()];
+	private logical({ left, operator, right }: t.LogicalExpression, wanted: number): number {
+		const [to, end] = [this.value(left, this.body.isNamed(wanted) ? this.body.allocate() : wanted), new Label()];
 		this.body.jump(end, { "&&": "UNLESS_TRUE", "||": "IF_TRUE", "??": "UNLESS_NULLISH" }[operator], to);
 		this.value(right, to);
 		this.body.mark(end);
@@ -278,7 +321,7 @@ export class Expressions {
 			const object = this.object(node.object, later);
 			return {
 				read: () => this.get(body.allocate(), object, node),
-				write: (value) => body.emit("SET", value, object, ...this.keyOf(node)),
+				write: (value) => this.set(value, object, node),
 			};
 		}
 		const variable = isIdentifier(node) ? body.variable(node.name) : undefined;
@@ -300,8 +343,8 @@ export class Expressions {
 			this.body.mark(end);
 			return result;
 		} else {
-			const [a, b] = [read(), this.value(right)];
-			result = this.emit(operatorFor(`a ${operator.slice(0, -1)} b`) ?? refuse(node), register ?? a, a, b);
+			const a = read();
+			result = this.apply(operatorFor(`a ${operator.slice(0, -1)} b`) ?? refuse(node), a, right, () => register ?? a);
 		}
 		write(result);
 		return result;
@@ -365,9 +408,20 @@ export class Expressions {
 		}
 		if (callee.type.startsWith("Optional") && callee.extra?.["parenthesized"]) refuse(callee);
 		const receiver = isMember(callee) ? this.receiver(callee, words, skip) : UNDEFINED;
+		// CALL_METHOD finds the method after its arguments are computed, which the program must not notice.
+		const isDirect =
+			isMember(callee) && !callee.computed && !node.optional && words.every((word) => this.isInert(word));
+		const place = isDirect ? this.listOf("method", callee) : undefined;
+		if (place !== undefined) return this.invoke("CALL_METHOD", [{ place }], words, out, receiver);
 		const target = isMember(callee) ? this.method(callee, receiver) : this.object(callee, words, skip);
 		if (node.optional && skip) body.jump(skip, "IF_NULLISH", target);
-		return this.invoke("CALL", [target, receiver], words, out);
+		return this.invoke("CALL", [target], words, out, receiver);
+	}
+
+	/** @returns true if the expression runs no other code, and no other code can change its value */
+	private isInert(node: t.Node): boolean {
+		if (isIdentifier(node)) return this.body.variable(node.name) !== undefined;
+		return numberOf(node) !== undefined || node.type === "ThisExpression" || node.type === "BooleanLiteral";
 	}
 
 	private method(node: Member, object: number): number {
@@ -377,8 +431,14 @@ export class Expressions {
 			: this.get(to, object, node, "method");
 	}
 
-	private invoke(instruction: string, head: readonly Part[], words: readonly t.Node[], out: () => number): number {
-		const operands = this.values(words);
+	private invoke(
+		instruction: string,
+		head: readonly Part[],
+		words: readonly t.Node[],
+		out: () => number,
+		...receiver: Operand[]
+	): number {
+		const operands = [...receiver, ...this.values(words)];
 		return this.emit(instruction, out(), ...head, operands.length, ...operands);
 	}
 }

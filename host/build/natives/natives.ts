@@ -90,7 +90,12 @@ class Linker implements Program {
 			return declaration ? [{ prototype: this.constant(`${each.name}.prototype`), place: placeOf(declaration) }] : [];
 		});
 		if (rows.length === 0) return undefined;
-		const parts = [rows.length, ...rows.flatMap(({ place, prototype }) => [...bytesOf(prototype, 2), { place }])];
+		const rowOf = ({ place, prototype }: (typeof rows)[0], i: number) => [
+			...bytesOf(prototype, 2),
+			{ place },
+			rows.length - 1 - i,
+		];
+		const parts = [{ name }, ...rows.flatMap(rowOf)];
 		const key = JSON.stringify(parts);
 		this.lists.set(rows[0].place, (this.lists.get(rows[0].place) ?? new Map()).set(key, parts));
 		return key;
@@ -107,8 +112,7 @@ type Block = readonly [place: string, parts: Part[]];
 
 function offsetsOf(blocks: readonly Block[]): Map<string, number> {
 	const offsets = new Map<string, number>();
-	// No function has the offset 0.
-	let size = 1;
+	let size = 0;
 	for (const [place, parts] of blocks) {
 		offsets.set(place, size);
 		size += sizeOf(parts);
@@ -122,12 +126,13 @@ function linesOfC(blocks: readonly Block[], offsets: Map<string, number>, chosen
 		if (typeof part !== "object") return typeof part === "number" ? part & 0xff : part;
 		return "name" in part ? `NAME(xsID_${part.name})` : bytesOf(offsets.get(part.place) as number, 3);
 	};
+	const enterOf = ({ owner }: Declaration) => (owner === undefined ? "compactEnterFunction" : "compactEnterMethod");
 	return [
 		...['#include "code.h"', IDENTIFIERS_HEADER, "const txID compactConstantsId = xsID_constants;"],
 		...Object.keys(OPERATORS).map((name, place) => `_Static_assert(OP_${name} == ${place}, "the order of operators");`),
-		...["const txU1 compactCode[] = { 0,", ...blocks.map(([, parts]) => `${parts.map(textOf)},`), "};"],
+		...["const txU1 compactCode[] = {", ...blocks.map(([, parts]) => `${parts.map(textOf)},`), "};"],
 		...chosen.map(
-			(each, row) => `void xs_compact${row}(txMachine* the) { compactEnter(the, ${offsets.get(placeOf(each))}); }`,
+			(each, row) => `void xs_compact${row}(txMachine* the) { ${enterOf(each)}(the, ${offsets.get(placeOf(each))}); }`,
 		),
 	];
 }

@@ -1,5 +1,5 @@
 /**
- * The test that compact code runs once at each boot, at the first call of a translated function (`compactEnter`).
+ * The test that compact code runs once at each boot, at the first call of a translated function (`enter` of run.c).
  *
  * The C reads private structures of XS, which an SDK can change without a sign. So the interpreter makes the objects,
  * translated code reads and writes them, and the interpreter checks what comes out. All of them are garbage afterwards.

@@ -1,9 +1,11 @@
 /** Translates a function, statement by statement. */
 import type * as t from "@babel/types";
 import { getBindingIdentifiers, identifier, isBooleanLiteral, isIdentifier } from "@babel/types";
+import { assignedNames } from "../toolchain/source";
 import { Body, Label, type Part, type Program, UNDEFINED } from "./body";
-import { type Guess, guessIn } from "./classes";
+import { guessIn } from "./classes";
 import { Expressions, refuse } from "./expressions";
+import { asConditional } from "./forms";
 
 /** Where `break` and `continue` go. */
 interface Exits {
@@ -24,12 +26,12 @@ class Statements {
 	private readonly body: Body;
 	private readonly expressions: Expressions;
 
-	constructor(body: Body, guess: Guess) {
+	constructor(body: Body, expressions: Expressions) {
 		this.body = body;
-		this.expressions = new Expressions(body, guess);
+		this.expressions = expressions;
 	}
 
-	function({ body: block, params }: t.FunctionDeclaration | t.ClassMethod): void {
+	function(params: readonly t.Node[], block: t.BlockStatement): void {
 		// A pattern's argument has a register too, with a name that no variable can have.
 		const plain = params.map((node, i) => (node.type === "ObjectPattern" ? identifier(`#${i}`) : node));
 		const names = plain.map((node) => (node.type === "AssignmentPattern" ? node.left : node));
@@ -89,8 +91,7 @@ class Statements {
 			this.loop(node);
 		else if (node.type === "SwitchStatement") this.switch(node, exits);
 		else if (node.type === "BreakStatement" || node.type === "ContinueStatement") body.jump(targetOf(node, exits));
-		else if (node.type === "ReturnStatement")
-			body.emit("RETURN", node.argument ? expressions.value(node.argument) : UNDEFINED);
+		else if (node.type === "ReturnStatement") this.return(node.argument);
 		else if (node.type === "ThrowStatement") body.emit("THROW", 0, expressions.value(node.argument), UNDEFINED);
 		else if (node.type !== "EmptyStatement") refuse(node);
 		body.top = top;
@@ -98,6 +99,19 @@ class Statements {
 
 	private all(nodes: readonly t.Node[], exits: Exits): void {
 		for (const node of nodes) this.statement(node, exits);
+	}
+
+	private return(node?: t.Node | null): void {
+		const { body, expressions } = this;
+		const [{ top }, conditional] = [body, node && asConditional(node)];
+		if (conditional) {
+			const otherwise = new Label();
+			expressions.branch(conditional.test, false, otherwise);
+			this.return(conditional.consequent);
+			body.mark(otherwise);
+			this.return(conditional.alternate);
+		} else body.emit("RETURN", node ? expressions.value(node) : UNDEFINED);
+		body.top = top;
 	}
 
 	/** The bundle has each assertion as `condition || assert(false, reason)`. */
@@ -118,6 +132,10 @@ class Statements {
 	}
 
 	private if({ alternate, consequent, test }: t.IfStatement, exits: Exits): void {
+		if (!alternate && (consequent.type === "BreakStatement" || consequent.type === "ContinueStatement")) {
+			this.expressions.branch(test, true, targetOf(consequent, exits));
+			return;
+		}
 		const [otherwise, end] = [new Label(), new Label()];
 		this.expressions.branch(test, false, otherwise);
 		this.statement(consequent, exits);
@@ -135,7 +153,7 @@ class Statements {
 		body.scope(declaredBy(init ? [init] : []), () => {
 			if (init?.type === "VariableDeclaration") this.statement(init, {});
 			else if (init) expressions.effect(init);
-			if (node.type !== "DoWhileStatement") body.jump(test);
+			if (node.type !== "DoWhileStatement" && node.test) body.jump(test);
 			body.mark(start);
 			this.statement(node.body, { again, end });
 			body.mark(again);
@@ -157,7 +175,7 @@ class Statements {
 		const value = expressions.object(discriminant, tests);
 		const { top } = body;
 		for (const [i, { test }] of cases.entries()) {
-			if (test) body.jump(labels[i], "IF_EQUAL", value, expressions.value(test));
+			if (test) expressions.compare("IF_EQUAL", value, test, labels[i]);
 			body.top = top;
 		}
 		body.jump(labels[cases.findIndex(({ test }) => !test)] ?? end);
@@ -180,6 +198,9 @@ function targetOf(node: t.BreakStatement | t.ContinueStatement, { again, end }: 
 /** @returns the function's code @throws Untranslatable with the reason why it stays with the engine's interpreter */
 export function translateFunction(node: t.FunctionDeclaration | t.ClassMethod, program: Program): Part[] {
 	const body = new Body(program);
-	new Statements(body, guessIn(node, program.classes)).function(node);
-	return body.finish(node.params.length);
+	const params = node.type === "ClassMethod" ? [identifier("#this"), ...node.params] : node.params;
+	const [first] = params;
+	const keepsFirst = isIdentifier(first) ? !assignedNames(node).has(first.name) : first?.type === "ObjectPattern";
+	new Statements(body, new Expressions(body, guessIn(node, program.classes), keepsFirst)).function(params, node.body);
+	return body.finish(params.length);
 }

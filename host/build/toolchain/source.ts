@@ -1,6 +1,6 @@
 /** Reads and edits the JavaScript of a bundle. */
 import { parse } from "@babel/parser";
-import { getAssignmentIdentifiers, type Program, traverseFast } from "@babel/types";
+import { getAssignmentIdentifiers, type Node, type Program, traverseFast } from "@babel/types";
 
 /** Text that replaces the source from `start` to `end`. */
 export interface Edit {
@@ -27,9 +27,9 @@ export function apply(code: string, edits: readonly Edit[]): string {
 }
 
 /** @returns names that are exported or assigned to anywhere; no other name changes its value */
-export function assignedNames(program: Program): Set<string> {
+export function assignedNames(root: Node): Set<string> {
 	const names = new Set<string>();
-	traverseFast(program, (node) => {
+	traverseFast(root, (node) => {
 		if (/^(AssignmentExpression|UpdateExpression|For(In|Of)Statement)$/.test(node.type))
 			for (const name of Object.keys(getAssignmentIdentifiers(node))) names.add(name);
 		if (node.type === "ExportSpecifier") names.add(node.local.name);

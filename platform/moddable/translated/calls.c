@@ -4,63 +4,94 @@
 /* More than the head of a frame has in either version of the engine. */
 enum { HEAD_SLOTS = 8 };
 
+ALWAYS_INLINE int isStackShort(txMachine* the, int count) { return the->stack < the->stackBottom + HEAD_SLOTS + count; }
+
 /* Without a receiver, it begins a `new`. */
-void compactBeginCall(txMachine* the, const txSlot* function, const txSlot* receiver, int count)
+static void beginCall(txMachine* the, const txSlot* function, const txSlot* receiver, int count)
 {
-	if (the->stack - the->stackBottom < HEAD_SLOTS + count) fxOverflow(the, -HEAD_SLOTS - count, C_NULL, 0);
+	if (isStackShort(the, count)) fxOverflow(the, -HEAD_SLOTS - count, C_NULL, 0);
 	if (receiver) push(the, receiver);
 	push(the, function);
 	if (receiver) fxCall(the);
 	else fxNew(the);
 }
 
-void compactEndCall(txMachine* the, int count, txSlot* result)
+static void endCall(txMachine* the, int count, txSlot* result)
 {
 	fxRunCount(the, count);
 	setValue(result, the->stack++);
 }
 
-static txCallback callbackOf(const txSlot* function)
+/* Returns the new top of the stack. */
+ALWAYS_INLINE txSlot* pushOperands(txSlot* top, const txSlot* registers, const txU1* operands, int count)
+{
+	const txSlot* smallsEnd = KEPT(compactSmalls + SMALLS);
+	const txU1* end = operands + count;
+	if (count > 0) do initialize(top = KEPT(top - 1), valueOf(*operands, registers, smallsEnd)); while (++operands != end);
+	return top;
+}
+
+static void call(txMachine* the, const txSlot* function, const txSlot* receiver, const txU1* operands, int count, txSlot* result)
+{
+	const txSlot* registers = the->stack;
+	beginCall(the, function, receiver, count);
+	the->stack = pushOperands(the->stack, registers, operands, count);
+	endCall(the, count, result);
+}
+
+void compactCall(txMachine* the, const txSlot* function, const txU1* words, txSlot* result, int isNew)
+{
+	call(the, function, isNew ? C_NULL : valueOf(words[1], the->stack, compactSmalls + SMALLS), words + 2, words[0] - 1, result);
+}
+
+ALWAYS_INLINE txCallback callbackOf(const txSlot* function)
 {
 	if (function->kind == XS_HOST_FUNCTION_KIND) return function->value.hostFunction.builder->callback;
 	const txSlot* code = function->kind == XS_REFERENCE_KIND ? function->value.reference->next : C_NULL;
 	return code && (code->kind == XS_CALLBACK_KIND || code->kind == XS_CALLBACK_X_KIND) ? code->value.callback.address : C_NULL;
 }
 
-/* Makes the frame as XS_CODE_RUN of xsRun.c does. So the interpreter's code stays out of the cache. */
-void compactEndNativeCall(txMachine* the, const txSlot* function, int count, txSlot* result)
+/* Makes the frame as fxCall and XS_CODE_RUN of xsRun.c do. So the interpreter's code stays out of the cache. */
+void compactCallNative(txMachine* the, const txSlot* function, const txU1* words, txSlot* result)
 {
+	int count = *words++;
 	txCallback callback = callbackOf(function);
-	if (!callback) return compactEndCall(the, count, result);
-	txSlot *frame = the->stack + count, *caller = the->frame, *scope = the->scope;
-#if XS_MAJOR_VERSION == 13
-	setInteger(frame++, count);
-#else
-	frame->ID = (txID)count;
-#endif
-	frame->next = caller;
+	txSlot *registers = the->stack, *frame = registers - 1 - (mxThis - the->frame);
+	if (RARELY(!callback || isStackShort(the, count))) return call(the, function, compactSmalls, words, count, result);
+	frame->next = the->frame;
 	frame->kind = XS_FRAME_KIND;
 	frame->flag = XS_C_FLAG;
 	frame->value.frame.code = C_NULL;
-	frame->value.frame.scope = scope;
+	frame->value.frame.scope = the->scope;
 	the->frame = frame;
-	the->scope = --the->stack;
-	mxInitSlotKind(the->scope, XS_VAR_KIND);
-	the->scope->value.environment.variable.count = 0;
+	mxInitSlotKind(mxThis, XS_UNDEFINED_KIND);
+	mxInitSlotKind(mxResult, XS_UNDEFINED_KIND);
+#if XS_MAJOR_VERSION == 13
+	mxInitSlotKind(mxTarget, XS_UNDEFINED_KIND);
+	frame->ID = XS_NO_ID;
+	setInteger(frame - 1, count);
+#else
+	frame->ID = (txID)count;
+#endif
+	initialize(mxFunction, function);
+	txSlot* scope = pushOperands(mxArgv(-1), registers, words, count) - 1;
+	mxInitSlotKind(scope, XS_VAR_KIND);
+	scope->value.environment.variable.count = 0;
+	the->scope = the->stack = scope;
 	callback(the);
 	setValue(result, mxResult);
 	the->stack = mxThis + 1;
-	the->frame = caller;
-	the->scope = scope;
+	the->scope = the->frame->value.frame.scope;
+	the->frame = the->frame->next;
 }
 
 void compactAsk(txMachine* the, int operator, const txSlot* a, const txSlot* b, const txSlot* c, txSlot* result)
 {
-	compactBeginCall(the, constantAt((unsigned)operator), a, 3);
+	beginCall(the, constantAt((unsigned)operator), a, 3);
 	push(the, a);
 	push(the, b);
 	push(the, c);
-	compactEndCall(the, 3, result);
+	endCall(the, 3, result);
 }
 
 /* For the self-test: each digit of the result is something that a native reads from its frame. */

@@ -1,17 +1,22 @@
 /*
  * The compact code that host/build/natives makes of a function, and the functions that run it. Decision 33 has the design.
  *
- * A function's code begins with two bytes: the number of its parameters, and of its registers. A register is a slot on
- * the engine's stack, so the collector sees it. An instruction is a byte, and these operands follow it:
+ * A function's code begins with two bytes: the number of its parameters, and of its registers. A method's first parameter
+ * is `this`. A register is a slot on the engine's stack, so the collector sees it. An instruction is a byte at an even
+ * address, so that one load reads an operand of 2 bytes. These operands follow it:
  *
- *   to        a register                       key       the engine's number for a name, 2 bytes, and a
- *                                                        guess of how many properties stand before it
+ *   to, r     a register                       name      the engine's number for a name, 2 bytes
  *   a, b, c   a register, or a small constant  constant  a place in the array of constants, 2 bytes
- *   label     a distance, 2 bytes              place     an offset in `compactCode`, 3 bytes
- *   words     a count, and as many values
+ *   byte      an integer from -128 to 127      place     an offset in `compactCode`, 3 bytes
+ *   label     half of a distance, as a byte    words     a count, and as many values
+ *
+ * A list has the classes with a certain method or getter. It begins with the name. Each row then has the constant that is
+ * a class's prototype, the place of the function, and the number of rows that follow.
  */
 #ifndef BALSA_CODE_H
 #define BALSA_CODE_H
+
+#include <stddef.h>
 
 #include "xsAll.h"
 
@@ -23,11 +28,21 @@
 /* A chip's C is compiled for size. That would cost each instruction of the compact code a jump, and each call a frame. */
 #ifndef __clang__
 #pragma GCC optimize("O2", "jump-tables", "no-schedule-insns", "reorder-blocks-algorithm=simple", "align-labels=1", "align-jumps=1", "align-loops=1")
+/* These passes make the instructions of the loop share their ends, which costs each of them a jump. */
+#pragma GCC optimize("no-crossjumping", "no-tree-tail-merge", "no-gcse", "no-tree-pre", "no-code-hoisting")
 #endif
 
 #define ALWAYS_INLINE static inline __attribute__((always_inline))
+#define RARELY(CONDITION) __builtin_expect(!!(CONDITION), 0)
+/* The compiler cannot compute such a value again at each use, or later, so it keeps it in a register. */
+#define KEPT(VALUE) ({ __auto_type kept = (VALUE); __asm volatile("" : "+r"(kept)); kept; })
 
-/* Each has the operands to, a, b. The first constants are the same operators in JavaScript (operators.ts). */
+typedef txU2 __attribute__((may_alias)) Uint16;
+
+/*
+ * Each has the operands to, a, b. For GET_AT and INCREMENT, a is a register.
+ * The first constants are the same operators in JavaScript (operators.ts).
+ */
 #define OPERATORS(X) \
 	X(ADD) X(SUBTRACT) X(MULTIPLY) X(DIVIDE) X(MODULO) X(AND) X(OR) X(XOR) X(LEFT) X(RIGHT) X(UNSIGNED_RIGHT) \
 	X(INCREMENT) X(DECREMENT) X(NUMERIC) X(PLUS) X(NEGATE) X(INVERT) X(MIN) X(MAX) X(FLOOR) X(QUOTIENT) X(IMUL) \
@@ -36,32 +51,44 @@
 
 #define INSTRUCTIONS(X) \
 	OPERATORS(X) \
-	/* a, b, c */ X(SET_AT) \
-	/* a, b, label */ X(IF_LESS) X(IF_LESS_EQUAL) X(IF_MORE) X(IF_MORE_EQUAL) \
-	X(UNLESS_LESS) X(UNLESS_LESS_EQUAL) X(UNLESS_MORE) X(UNLESS_MORE_EQUAL) X(IF_EQUAL) X(UNLESS_EQUAL) \
-	/* a, label */ X(IF_TRUE) X(UNLESS_TRUE) X(IF_NULLISH) X(UNLESS_NULLISH) \
-	/* label */ X(JUMP) \
+	/* r, b, c */ X(SET_AT) \
+	/* to, r, a byte that is not negative */ X(ADD_BYTE) X(SUBTRACT_BYTE) X(MULTIPLY_BYTE) \
+	/* r, b, label */ X(IF_LESS) X(IF_LESS_EQUAL) X(IF_MORE) X(IF_MORE_EQUAL) X(IF_EQUAL) \
+	X(UNLESS_LESS) X(UNLESS_LESS_EQUAL) X(UNLESS_MORE) X(UNLESS_MORE_EQUAL) X(UNLESS_EQUAL) \
+	/* r, byte, label */ X(IF_LESS_BYTE) X(IF_LESS_EQUAL_BYTE) X(IF_MORE_BYTE) X(IF_MORE_EQUAL_BYTE) X(IF_EQUAL_BYTE) \
+	X(UNLESS_LESS_BYTE) X(UNLESS_LESS_EQUAL_BYTE) X(UNLESS_MORE_BYTE) X(UNLESS_MORE_EQUAL_BYTE) X(UNLESS_EQUAL_BYTE) \
+	/* r, 0, label */ X(IF_TRUE) X(UNLESS_TRUE) X(IF_NULLISH) X(UNLESS_NULLISH) \
+	/* 0, a distance of 2 bytes */ X(JUMP) \
 	/* to, a */ X(MOVE) \
+	/* to, 0 or 1, label */ X(BOOLEAN) \
 	/* to, 2 or 4 bytes */ X(SHORT) X(INTEGER) \
 	/* to, constant */ X(CONSTANT) \
-	/* to, a, key */ X(GET) \
-	/* the value, a, key */ X(SET) \
-	/* to, a, key, the place of the classes that have it */ X(METHOD) X(GETTER) \
-	/* to, the function, `this`, words */ X(CALL) X(NEW) \
+	/* r, which is the object of the GET or SET that follows */ X(OBJECT) \
+	/* to, the place of a list, r. They skip the GET that follows, or act as OBJECT for another class */ X(METHOD) X(GETTER) \
+	/* to, the function's register, words that begin with `this` */ X(CALL) X(NEW) \
+	/* to, the place of a list, words that begin with the register of `this` */ X(CALL_METHOD) \
 	/* to, place, words */ X(CALL_CODE) \
 	/* to, constant, words */ X(CALL_NATIVE) \
 	/* a */ X(RETURN)
 
+/*
+ * GET_n has the operands to and name, and SET_n has a and name. n is a guess of how many properties stand before the one
+ * with that name. Unless OBJECT comes before them, their object is the first parameter, which the function must not change.
+ */
+#define TEN(X, N) X(N##9) X(N##8) X(N##7) X(N##6) X(N##5) X(N##4) X(N##3) X(N##2) X(N##1) X(N##0)
+#define GUESSES(X, NAME) TEN(X, NAME##4) TEN(X, NAME##3) TEN(X, NAME##2) TEN(X, NAME##1) TEN(X, NAME)
+#define ALL_INSTRUCTIONS(X) INSTRUCTIONS(X) GUESSES(X, GET_) GUESSES(X, SET_)
+
 #define ENUMERATED(NAME) OP_##NAME,
-enum { INSTRUCTIONS(ENUMERATED) };
+enum { ALL_INSTRUCTIONS(ENUMERATED) };
 
 /* For the table `compactCode`, which has the low byte first. */
 #define NAME(ID) (txU1)(ID), (txU1)((ID) >> 8)
 
 /* The first registers. LINK has the way back to the caller. */
-enum { LINK, THIS, FIRST_PARAMETER };
+enum { LINK, FIRST_PARAMETER };
 
-extern const txU1 compactCode[];
+extern const txU1 compactCode[] __attribute__((aligned(2)));
 /* The engine's number for the name of the property `constants`, which each native has. */
 extern const txID compactConstantsId;
 /* The slot of that array. So only one machine may run translated code. */
@@ -69,25 +96,37 @@ extern const txSlot* compactConstants;
 
 ALWAYS_INLINE const txSlot* constantAt(unsigned place) { return compactConstants->value.array.address + place; }
 
+/* A negative operand counts from the end of this table. host/build/natives/body.ts knows its order. */
+enum { SMALLS = 64 };
+extern const txSlot compactSmalls[SMALLS];
+
+ALWAYS_INLINE const txSlot* valueOf(txS1 operand, const txSlot* registers, const txSlot* smallsEnd)
+{
+	intptr_t offset = KEPT(operand * (intptr_t)sizeof(txSlot)), address = KEPT((intptr_t)registers + offset);
+	if (offset < 0) address = (intptr_t)smallsEnd + offset;
+	return (const txSlot*)address;
+}
+
+ALWAYS_INLINE int isNullish(const txSlot* slot) { return slot->kind == XS_UNDEFINED_KIND || slot->kind == XS_NULL_KIND; }
+
 /* These leave a slot's link, flags and name as they are, so they also serve for properties. */
 ALWAYS_INLINE void setValue(txSlot* slot, const txSlot* from) { slot->kind = from->kind, slot->value = from->value; }
 ALWAYS_INLINE void setInteger(txSlot* slot, txInteger value) { slot->kind = XS_INTEGER_KIND, slot->value.integer = value; }
 
-ALWAYS_INLINE void push(txMachine* the, const txSlot* value)
-{
-	txSlot* slot = --the->stack;
-	mxInitSlotKind(slot, value->kind);
-	slot->value = value->value;
-}
+ALWAYS_INLINE void initialize(txSlot* slot, const txSlot* from) { mxInitSlotKind(slot, from->kind), slot->value = from->value; }
+ALWAYS_INLINE void push(txMachine* the, const txSlot* value) { initialize(--the->stack, value); }
 
 /* run.c: the body of each native. */
-void compactEnter(txMachine* the, unsigned place);
+void compactEnterFunction(txMachine* the, unsigned place);
+void compactEnterMethod(txMachine* the, unsigned place);
 
-/* calls.c: the engine does the work, and may collect or throw. The stack is afterwards as it was before. */
-void compactBeginCall(txMachine* the, const txSlot* function, const txSlot* receiver, int count);
-void compactEndCall(txMachine* the, int count, txSlot* result);
-/* Only for Balsa's own natives: the interpreter does more for some of the engine's. */
-void compactEndNativeCall(txMachine* the, const txSlot* function, int count, txSlot* result);
+/*
+ * calls.c: the engine does the work, and may collect or throw. The caller's registers are at the top of the stack, which
+ * is afterwards as it was before.
+ */
+void compactCall(txMachine* the, const txSlot* function, const txU1* words, txSlot* result, int isNew);
+/* Only for Balsa's own natives: the interpreter does more for some of the engine's. The words have no `this`. */
+void compactCallNative(txMachine* the, const txSlot* function, const txU1* words, txSlot* result);
 /* Calls an operator's JavaScript. */
 void compactAsk(txMachine* the, int operator, const txSlot* a, const txSlot* b, const txSlot* c, txSlot* result);
 
@@ -96,8 +135,13 @@ void compactTestItself(txMachine* the);
 
 /* numbers.c: an operator for any operands. The result may have an operand's slot. */
 void compactOperate(txMachine* the, int operator, const txSlot* a, const txSlot* b, txSlot* result);
-/* Stores an integer if the number is one. */
+/* Says whether the condition of an instruction from IF_LESS to IF_EQUAL holds. */
+int compactCompare(txMachine* the, int instruction, const txSlot* a, const txSlot* b);
+/* ToUint32 of ECMA-262, for an integer or a number. */
+txU4 compactWordIn(const txSlot* slot);
+/* These store an integer if the number is one. */
 void compactSetNumber(txSlot* slot, double number);
+void compactSetWord(txSlot* slot, txU4 word);
 
 /* objects.c: the cases that run.c leaves. */
 void compactGet(txMachine* the, const txSlot* object, txID id, txSlot* result);

@@ -1,36 +1,69 @@
 /* Operators for other operands than integers. No ESP32 has doubles in hardware, so each whole result becomes an integer. */
 #include "code.h"
 
-/* Reads the bits of IEEE 754, because a conversion and a comparison would be two calls of the library. */
+/* This file reads the bits of IEEE 754, because each conversion and comparison would be a call of the library. */
+typedef union { double number; txS8 bits; struct { txU4 low, high; }; } Double;
+
+/* The sign stays in it, so it is too large for a negative number. */
+ALWAYS_INLINE txU4 exponentOf(Double in) { return (in.high >> 20) - 1023; }
+/* Returns the first 32 binary digits. */
+ALWAYS_INLINE txU4 digitsOf(Double in) { return 1u << 31 | in.high << 11 | in.low >> 21; }
+
+/* Returns -1 unless the number is an integer that is not negative. */
+ALWAYS_INLINE txInteger naturalOf(Double in)
+{
+	txU4 exponent = exponentOf(in), digits = digitsOf(in);
+	if (exponent >= 31) return in.bits == 0 ? 0 : -1;
+	return (digits << 1 << exponent | in.low << 11) == 0 ? (txInteger)(digits >> (31 - exponent)) : -1;
+}
+
+/* From 2^31 to Infinity, as many limits and deadlines are. */
+ALWAYS_INLINE int isLarge(const txSlot* slot)
+{
+	Double in = { slot->value.number };
+	return slot->kind == XS_NUMBER_KIND && in.bits >= (txS8)(1023 + 31) << 52 && in.bits <= (txS8)2047 << 52;
+}
+
+/* It stands apart, so that the usual case needs no frame on the machine stack. */
+static __attribute__((noinline)) void setNegative(txSlot* slot, double number)
+{
+	if (number <= -1 && number >= INT32_MIN && (txInteger)number == number) setInteger(slot, (txInteger)number);
+	else slot->kind = XS_NUMBER_KIND, slot->value.number = number;
+}
+
 void compactSetNumber(txSlot* slot, double number)
 {
-	union { double number; txU8 bits; } in = { number };
-	txU4 high = (txU4)(in.bits >> 32), low = (txU4)in.bits;
-	/* The sign stays in it, so it is too large for a negative number. */
-	txU4 exponent = (high >> 20) - 1023, digits = 1u << 31 | high << 11 | low >> 21;
-	if (in.bits == 0) setInteger(slot, 0);
-	else if (exponent < 31 && (digits << 1 << exponent | low << 11) == 0) setInteger(slot, (txInteger)(digits >> (31 - exponent)));
-	else if (high >> 31 && number <= -1 && number >= INT32_MIN && (txInteger)number == number) setInteger(slot, (txInteger)number);
+	Double in = { number };
+	txInteger natural = naturalOf(in);
+	if (natural >= 0) setInteger(slot, natural);
+	else if (in.bits < 0) setNegative(slot, number);
 	else slot->kind = XS_NUMBER_KIND, slot->value.number = number;
+}
+
+void compactSetWord(txSlot* slot, txU4 word)
+{
+	if (word <= INT32_MAX) return setInteger(slot, (txInteger)word);
+	slot->kind = XS_NUMBER_KIND;
+	slot->value.number = (Double) { .low = word << 21, .high = (1023 + 31) << 20 | word << 1 >> 12 }.number;
 }
 
 ALWAYS_INLINE int isNumber(const txSlot* slot) { return slot->kind == XS_INTEGER_KIND || slot->kind == XS_NUMBER_KIND; }
 
 static double numberIn(const txSlot* slot) { return slot->kind == XS_NUMBER_KIND ? slot->value.number : slot->value.integer; }
 
-/* ToInt32 of ECMA-262, as a word. A checksum is often a number above 2^31. */
-static txU4 wordIn(const txSlot* slot)
+txU4 compactWordIn(const txSlot* slot)
 {
 	if (slot->kind == XS_INTEGER_KIND) return (txU4)slot->value.integer;
-	double number = slot->value.number;
-	return number >= 0 && number <= UINT32_MAX ? (txU4)number : (txU4)fxNumberToInteger(number);
+	Double in = { slot->value.number };
+	if (exponentOf(in) <= 31) return digitsOf(in) >> (31 - exponentOf(in));
+	return (txU4)fxNumberToInteger(in.number);
 }
 
 /* Returns 0 unless it is an operator on bits. */
 static int operateOnWords(int operator, const txSlot* a, const txSlot* b, txSlot* result)
 {
 	if ((operator < OP_AND || operator > OP_UNSIGNED_RIGHT) && operator != OP_IMUL) return 0;
-	txU4 x = wordIn(a), y = wordIn(b);
+	txU4 x = compactWordIn(a), y = compactWordIn(b);
 	switch (operator) {
 	case OP_AND: x &= y; break;
 	case OP_OR: x |= y; break;
@@ -38,7 +71,7 @@ static int operateOnWords(int operator, const txSlot* a, const txSlot* b, txSlot
 	case OP_LEFT: x <<= y & 31; break;
 	case OP_RIGHT: x = (txU4)((txInteger)x >> (y & 31)); break;
 	case OP_IMUL: x *= y; break;
-	default: return compactSetNumber(result, x >> (y & 31)), 1;
+	default: return compactSetWord(result, x >> (y & 31)), 1;
 	}
 	return setInteger(result, (txInteger)x), 1;
 }
@@ -77,7 +110,38 @@ static int operateOnDoubles(int operator, double a, double b, txSlot* result)
 
 void compactOperate(txMachine* the, int operator, const txSlot* a, const txSlot* b, txSlot* result)
 {
+	/* That is how the core splits an index into two words. */
+	if (a->kind == XS_INTEGER_KIND && a->value.integer >= 0 && isLarge(b)) {
+		if (operator == OP_MODULO) return setInteger(result, a->value.integer);
+		if (operator == OP_QUOTIENT || (operator == OP_DIVIDE && a->value.integer == 0)) return setInteger(result, 0);
+	}
 	if (isNumber(a) && isNumber(b))
 		if (operateOnWords(operator, a, b, result) || operateOnDoubles(operator, numberIn(a), numberIn(b), result)) return;
 	compactAsk(the, operator, a, b, b, result);
+}
+
+/* Finds an integer that orders as the value does. The bits of large numbers do so. Returns 0 for a rare value. */
+ALWAYS_INLINE int findRank(const txSlot* slot, txS8* rank)
+{
+	if (slot->kind == XS_INTEGER_KIND) return *rank = slot->value.integer, 1;
+	if (slot->kind != XS_NUMBER_KIND) return 0;
+	Double in = { slot->value.number };
+	return (*rank = isLarge(slot) ? in.bits : naturalOf(in)) >= 0;
+}
+
+static __attribute__((noinline)) int compareAny(txMachine* the, int instruction, const txSlot* a, const txSlot* b)
+{
+	txSlot result;
+	if (instruction == OP_IF_EQUAL) return fxIsSameSlot(the, (txSlot*)a, (txSlot*)b) != 0;
+	compactOperate(the, instruction - OP_IF_LESS + OP_LESS, a, b, &result);
+	return result.value.boolean != 0;
+}
+
+int compactCompare(txMachine* the, int instruction, const txSlot* a, const txSlot* b)
+{
+	txS8 x, y;
+	if (instruction == OP_IF_EQUAL && isNullish(b)) return a->kind == b->kind;
+	if (RARELY(!findRank(a, &x) || !findRank(b, &y))) return compareAny(the, instruction, a, b);
+	if (x == y) return instruction != OP_IF_LESS && instruction != OP_IF_MORE;
+	return instruction != OP_IF_EQUAL && (x < y) == (instruction <= OP_IF_LESS_EQUAL);
 }

@@ -4,7 +4,6 @@
 /* A buffer in RAM is aligned only to a word. */
 typedef double __attribute__((may_alias, aligned(4))) Float64;
 typedef txU4 __attribute__((may_alias)) Uint32;
-typedef txU2 __attribute__((may_alias)) Uint16;
 
 /* A slot in flash has XS_MARK_FLAG. */
 enum { READ_ONLY = XS_DONT_SET_FLAG | XS_MARK_FLAG };
@@ -45,6 +44,10 @@ void compactGet(txMachine* the, const txSlot* object, txID id, txSlot* result)
 	/* The third slot is its last one, unless it has properties of its own. */
 	if (array && array->kind == XS_TYPED_ARRAY_KIND && !array->next->next->next && bytesOf(array, 0) && isBuiltIn(the, object))
 		return setInteger(result, (txInteger)lengthOf(array));
+	if (object->kind == XS_REFERENCE_KIND && !(object->value.reference->flag & XS_EXOTIC_FLAG)) {
+		const txSlot* property = fxOrdinaryGetProperty(the, object->value.reference, id, 0, XS_OWN);
+		if (property && property->kind != XS_ACCESSOR_KIND) return setValue(result, property);
+	}
 	push(the, object);
 	fxGetID(the, id);
 	setValue(result, the->stack++);
@@ -57,6 +60,13 @@ void compactSet(txMachine* the, const txSlot* object, txID id, const txSlot* val
 	push(the, object);
 	fxSetID(the, id);
 	the->stack = stack;
+}
+
+/* An array without holes has a slot for each index. fxGetIndexProperty tests the same. */
+ALWAYS_INLINE int isDense(const txSlot* array)
+{
+	const txChunk* items = (const txChunk*)array->value.array.address;
+	return items && items[-1].size / sizeof(txSlot) == array->value.array.length;
 }
 
 /* Returns the element of an array, unless it is a hole or an accessor. */
@@ -82,12 +92,8 @@ static __attribute__((noinline)) void setItem(txMachine* the, const txSlot* obje
 	else compactAsk(the, OP_SET_AT, object, key, value, &unused);
 }
 
-static __attribute__((noinline)) void setWord(txSlot* slot, txU4 word) { slot->kind = XS_NUMBER_KIND, slot->value.number = word; }
 static __attribute__((noinline)) void putNegative(Float64* element, txInteger integer) { *element = integer; }
-static __attribute__((noinline)) void putWord(Uint32* element, double number)
-{
-	*element = number >= 0 && number <= UINT32_MAX ? (txU4)number : (txU4)fxNumberToInteger(number);
-}
+static __attribute__((noinline)) void putWord(Uint32* element, const txSlot* value) { *element = compactWordIn(value); }
 
 void compactGetAt(txMachine* the, const txSlot* object, const txSlot* key, txSlot* result)
 {
@@ -99,10 +105,11 @@ void compactGetAt(txMachine* the, const txSlot* object, const txSlot* key, txSlo
 		if (type == _Float64Array) return compactSetNumber(result, ((const Float64*)bytes)[index]);
 		if (type == _Uint8Array) return setInteger(result, bytes[index]);
 		if (type == _Uint16Array) return setInteger(result, ((const Uint16*)bytes)[index]);
-		if (type == _Uint32Array || type == _Int32Array) {
-			txU4 word = ((const Uint32*)bytes)[index];
-			return word > INT32_MAX && type == _Uint32Array ? setWord(result, word) : setInteger(result, (txInteger)word);
-		}
+		if (type == _Uint32Array) return compactSetWord(result, ((const Uint32*)bytes)[index]);
+		if (type == _Int32Array) return setInteger(result, (txInteger)((const Uint32*)bytes)[index]);
+	} else if (array && array->ID == XS_ARRAY_BEHAVIOR && (txIndex)index < array->value.array.length && isDense(array)) {
+		const txSlot* item = array->value.array.address + index;
+		if (item->kind != XS_ACCESSOR_KIND) return setValue(result, item);
 	}
 	getItem(the, object, key, result);
 }
@@ -134,9 +141,8 @@ void compactSetAt(txMachine* the, const txSlot* object, const txSlot* key, const
 			if (type == _Uint16Array) return (void)(((Uint16*)bytes)[index] = (txU2)integer);
 			if (type == _Uint32Array || type == _Int32Array) return (void)(((Uint32*)bytes)[index] = (txU4)integer);
 		} else if (value->kind == XS_NUMBER_KIND) {
-			double number = value->value.number;
-			if (type == _Float64Array) return (void)(((Float64*)bytes)[index] = number);
-			if (type == _Uint32Array) return putWord((Uint32*)bytes + index, number);
+			if (type == _Float64Array) return (void)(((Float64*)bytes)[index] = value->value.number);
+			if (type == _Uint32Array) return putWord((Uint32*)bytes + index, value);
 		}
 	}
 	setItem(the, object, key, value);

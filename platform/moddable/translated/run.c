@@ -11,11 +11,10 @@ enum { SPARE_SLOTS = 10 };
 /* METHOD gives a register this kind, and the place of a function, for the CALL that follows. No value has that kind. */
 #define CODE_KIND XS_UNINITIALIZED_KIND
 
-/* A negative operand counts from the end of this table. host/build/natives/body.ts knows its order. */
 #define ONE(N) { .kind = XS_INTEGER_KIND, .value.integer = N }
 #define FOUR(N) ONE(N), ONE(N + 1), ONE(N + 2), ONE(N + 3)
 #define TWENTY(N) FOUR(N), FOUR(N + 4), FOUR(N + 8), FOUR(N + 12), FOUR(N + 16)
-static const txSlot smalls[64] = {
+const txSlot compactSmalls[SMALLS] = {
 	{ .kind = XS_UNDEFINED_KIND }, { .kind = XS_NULL_KIND },
 	{ .kind = XS_BOOLEAN_KIND, .value.boolean = 0 }, { .kind = XS_BOOLEAN_KIND, .value.boolean = 1 },
 	TWENTY(-1), TWENTY(19), TWENTY(39),
@@ -23,90 +22,75 @@ static const txSlot smalls[64] = {
 
 /* The operands at an offset in the instruction. */
 #define REGISTER(AT) (registers + pc[AT])
-#define VALUE(AT) (((txS1)pc[AT] < 0 ? lastSmall : registers) + (txS1)pc[AT])
-#define U2(AT) (pc[AT] | pc[(AT) + 1] << 8)
-#define S2(AT) (pc[AT] | (txS1)pc[(AT) + 1] * 256)
-#define PLACE(AT) (U2(AT) | pc[(AT) + 2] << 16)
+#define VALUE(AT) valueOf(pc[AT], registers, smallsEnd)
+#define BYTE(AT) ((txS1)pc[AT])
+#define U2(AT) (*(const Uint16*)(pc + (AT)))
+#define PLACE(AT) (compactCode + (U2(AT) | pc[(AT) + 2] << 16))
 
-#define RARELY(CONDITION) __builtin_expect(!!(CONDITION), 0)
-#define NEXT(BYTES) goto* labels[*(pc += (BYTES))]
-#define BRANCH(CONDITION, BYTES) NEXT((CONDITION) ? S2((BYTES) - 2) : (BYTES))
+#define NEXT(BYTES) goto* labels[*(pc = KEPT(pc + (BYTES)))]
+#define BRANCH(CONDITION) if (RARELY(CONDITION)) goto taken; NEXT(4)
+/* Follows each call of C, so that the compiler need not keep these two across the call. */
+#define RESET() property = own, lastObject = C_NULL
 
-#define INTEGERS(AT, OTHERWISE) \
-	a = VALUE(AT), b = VALUE((AT) + 1); \
-	if (RARELY(a->kind != XS_INTEGER_KIND || b->kind != XS_INTEGER_KIND)) goto OTHERWISE; \
-	x = a->value.integer, y = b->value.integer
+#define INTEGER_IN(SLOT, OTHERWISE) \
+	({ const txSlot* operand = (SLOT); if (RARELY(operand->kind != integerKind)) goto OTHERWISE; operand->value.integer; })
 
 /* HOLDS says that the result is an integer. -0 is none. */
-#define ARITHMETIC(NAME, HOLDS, RESULT) \
-	NAME: INTEGERS(2, operate); \
-	if (!(HOLDS)) goto operate; \
-	setInteger(REGISTER(1), (txInteger)(RESULT)); \
-	NEXT(4)
+#define RESULT_IF(HOLDS, RESULT) \
+	if (RARELY(!(HOLDS))) goto operate; \
+	z = (txInteger)(RESULT); \
+	goto store
+#define INTEGERS() x = INTEGER_IN(VALUE(2), operate), y = INTEGER_IN(VALUE(3), operate)
+#define INTEGER_AND_BYTE() x = INTEGER_IN(REGISTER(2), operate), y = pc[3]
 
-#define COMPARISON(NAME, OPPOSITE, OPERATOR) \
-	IF_##NAME: UNLESS_##OPPOSITE: INTEGERS(1, compare); \
-	BRANCH(x OPERATOR y, 5)
-
-/* An ordinary object in RAM without a copy has none of these flags and no name. Its properties are just a list. */
-static const txSlot notList = { .flag = XS_EXOTIC_FLAG | XS_MARK_FLAG, .ID = (txID)-1 };
-
-/* To pass a property of that list takes half the time of looking at it. A guess leads into this row of steps. */
-#define GUESSES(X) \
-	X(30) X(29) X(28) X(27) X(26) X(25) X(24) X(23) X(22) X(21) X(20) X(19) X(18) X(17) X(16) \
-	X(15) X(14) X(13) X(12) X(11) X(10) X(9) X(8) X(7) X(6) X(5) X(4) X(3) X(2) X(1) X(0)
-#define PASS(GUESS) __attribute__((fallthrough)); case GUESS: if (!(slot = slot->next)) break;
-
-/* Returns the first slot with this name from `slot` on, or NULL. */
-ALWAYS_INLINE txSlot* find(txSlot* slot, txID id)
-{
-	while (slot && slot->ID != id) slot = slot->next;
-	return slot;
-}
+#define COMPARISON(NAME, OPERATOR) \
+	NAME: BRANCH(INTEGER_IN(REGISTER(1), compare) OPERATOR INTEGER_IN(VALUE(2), compare))
+#define BYTE_COMPARISON(NAME, OPERATOR) NAME: BRANCH(INTEGER_IN(REGISTER(1), compare) OPERATOR BYTE(2))
 
 /*
- * Returns NULL unless the object has a property with a value in its list, and with none of the flags. An internal slot may
- * have any number as its name.
+ * An ordinary object in RAM without a copy has no flags and no name, and its properties are just a list. This gives the head
+ * of that list. For any other value, it gives a slot that no other follows.
  */
-ALWAYS_INLINE txSlot* ownProperty(const txSlot* object, txU4 unlisted, txID id, unsigned guess, int flags)
+#define PROPERTIES_OF(OBJECT) ({ \
+	const txSlot* object = (OBJECT); \
+	txSlot* head = object->value.reference; \
+	if (RARELY((txU1)object->kind != referenceKind || head->KIND_FLAG_ID != instanceKind)) head = (txSlot*)smallsEnd - 1; \
+	head; })
+
+/* To pass a property takes half the time of looking at it. A guess leads into a row of these steps. */
+#define PASS(LABEL) LABEL: if (RARELY(!(property = property->next))) goto access;
+
+/*
+ * Goes on to the property with the instruction's name, and leaves its kind in x. A slot has its name, flags and kind in one
+ * word, so one comparison also rules out an accessor, an internal slot, and a property that is read-only or in flash.
+ */
+#define FIND_PLAIN() \
+	y = (txInteger)((txU4)U2(2) << 16); \
+	while (RARELY((txU4)(x = property->KIND_FLAG_ID ^ y) > referenceKind)) \
+		if (!(property = property->next)) goto access
+_Static_assert(sizeof(txID) == 2 && offsetof(txSlot, ID) == offsetof(txSlot, kind) + 2, "the name is the upper half of the word");
+
+/* Returns 0 if the list has no row for the object's class. */
+ALWAYS_INLINE int findFunction(const txSlot* object, const txU1* pc, const txU1** function)
 {
-	txSlot* slot = object->value.reference;
-	if (RARELY(object->kind != XS_REFERENCE_KIND || slot->KIND_FLAG_ID & unlisted)) return C_NULL;
-	switch (guess) {
-	default: __builtin_unreachable();
-	GUESSES(PASS)
-	}
-	if (RARELY(!slot || slot->ID != id) && !(slot = find(slot, id)) && !(slot = find(object->value.reference->next, id)))
-		return C_NULL;
-	return RARELY(slot->flag & (XS_INTERNAL_FLAG | flags) || slot->kind == XS_ACCESSOR_KIND) ? C_NULL : slot;
+	if (RARELY(object->kind != XS_REFERENCE_KIND || object->value.reference->flag & XS_EXOTIC_FLAG)) return 0;
+	const txSlot *prototype = object->value.reference->value.instance.prototype, *constants = constantAt(0);
+	for (; constants[U2(2)].value.reference != prototype; pc += 6)
+		if (pc[7] == 0) return 0;
+	return *function = PLACE(4), 1;
 }
 
-/* The compiler cannot compute such a value again at each use, so it keeps it in a register. */
-#define KEPT(VALUE) ({ __auto_type kept = (VALUE); __asm("" : "+r"(kept)); kept; })
+/* Returns the instruction behind the words. */
+ALWAYS_INLINE const txU1* behind(const txU1* words) { return (const txU1*)((uintptr_t)(words + 2 + *words) & ~(uintptr_t)1); }
 
-/* Each row of the list has a prototype among the constants, and a place. Returns 0 if the object's class has no row. */
-ALWAYS_INLINE unsigned placeForClass(const txSlot* object, const txU1* pc)
-{
-	if (object->kind != XS_REFERENCE_KIND || object->value.reference->flag & XS_EXOTIC_FLAG) return 0;
-	const txSlot* prototype = object->value.reference->value.instance.prototype;
-	for (int rows = *pc++; rows > 0; rows--, pc += 5)
-		if (constantAt(U2(0))->value.reference == prototype) return PLACE(2);
-	return 0;
-}
-
-static int isTrue(txMachine* the, const txSlot* value)
-{
-	if (value->kind == XS_REFERENCE_KIND) return 1;
-	txSlot copy = *value;
-	return fxToBoolean(the, &copy);
-}
-
-/* Puts the registers of a function on the stack. The caller fills the first ones, and all others are undefined. */
-ALWAYS_INLINE txSlot* allocate(txMachine* the, txSlot* top, const txU1* function, int filled)
+/* Puts the registers of a function on the stack. The caller then fills so many parameters, and the rest is undefined. */
+ALWAYS_INLINE txSlot* allocate(txMachine* the, txSlot* top, const txU1* function, int count)
 {
 	txSlot* registers = top - function[1];
-	if (registers - SPARE_SLOTS < the->stackBottom) fxOverflow(the, -function[1] - SPARE_SLOTS, C_NULL, 0);
-	for (txSlot* slot = registers + filled; slot < top; slot++) slot->kind = XS_UNDEFINED_KIND;
+	if (RARELY(registers - SPARE_SLOTS < the->stackBottom)) for (;;) fxOverflow(the, -function[1] - SPARE_SLOTS, C_NULL, 0);
+	/* This may reach the parameters and the spare slots. */
+	do top = KEPT(top - 4), top[0].kind = top[1].kind = top[2].kind = top[3].kind = XS_UNDEFINED_KIND;
+	while (top > registers + FIRST_PARAMETER + count);
 	registers[LINK].kind = XS_UNDEFINED_KIND;
 	return the->stack = registers;
 }
@@ -114,74 +98,103 @@ ALWAYS_INLINE txSlot* allocate(txMachine* the, txSlot* top, const txU1* function
 static void run(txMachine* the, txSlot* registers, const txU1* pc)
 {
 #define LABEL(NAME) &&NAME,
-	static const void* const labelTable[] = { INSTRUCTIONS(LABEL) };
+	static const void* const labelTable[] = { ALL_INSTRUCTIONS(LABEL) };
 	const void* const* labels = KEPT(labelTable);
-	const txU4 unlisted = KEPT(notList.KIND_FLAG_ID);
-	const txSlot *const lastSmall = KEPT(smalls + 64), *a, *b;
-	txSlot *slot, scratch;
+	const int integerKind = KEPT(+XS_INTEGER_KIND), instanceKind = KEPT(+XS_INSTANCE_KIND);
+	const txU4 referenceKind = KEPT((txU4)XS_REFERENCE_KIND);
+	const txSlot *const smallsEnd = KEPT(compactSmalls + SMALLS), *a, *b;
+	/* The properties of the first parameter, and those that the next GET or SET searches. */
+	txSlot *own = PROPERTIES_OF(registers + FIRST_PARAMETER), *property = own, *slot, scratch;
+	/* A GET or SET tells by this address whether OBJECT stands before it. */
+	const txU1 *lastObject = C_NULL, *function, *words, *back;
 	txInteger x, y, z;
 	NEXT(0);
 
-	ARITHMETIC(ADD, !__builtin_add_overflow(x, y, &z), z);
-	ARITHMETIC(SUBTRACT, !__builtin_sub_overflow(x, y, &z), z);
-	ARITHMETIC(MULTIPLY, !__builtin_mul_overflow(x, y, &z) && (z != 0 || (x | y) >= 0), z);
-	ARITHMETIC(DIVIDE, y > 0 && x % y == 0, x / y);
-	ARITHMETIC(MODULO, x >= 0 && y > 0, x % y);
-	ARITHMETIC(QUOTIENT, x >= 0 && y > 0, x / y);
-	ARITHMETIC(AND, 1, x & y);
-	ARITHMETIC(OR, 1, x | y);
-	ARITHMETIC(XOR, 1, x ^ y);
-	ARITHMETIC(LEFT, 1, (txU4)x << (y & 31));
-	ARITHMETIC(RIGHT, 1, x >> (y & 31));
-	ARITHMETIC(UNSIGNED_RIGHT, x >= 0 || y & 31, (txU4)x >> (y & 31));
-	ARITHMETIC(IMUL, 1, (txU4)x * (txU4)y);
-	ARITHMETIC(MIN, 1, x < y ? x : y);
-	ARITHMETIC(MAX, 1, x > y ? x : y);
-	ARITHMETIC(INCREMENT, x < INT32_MAX, x + 1);
-	ARITHMETIC(DECREMENT, x > INT32_MIN, x - 1);
-	ARITHMETIC(NEGATE, x != 0 && x > INT32_MIN, -x);
-	ARITHMETIC(INVERT, 1, ~x);
-PLUS: FLOOR:
-	ARITHMETIC(NUMERIC, 1, x);
-LESS: LESS_EQUAL: MORE: MORE_EQUAL: POWER: TYPEOF: INSTANCEOF: IN: LOOSELY_EQUAL: TO_STRING: THROW:
-	a = VALUE(2), b = VALUE(3);
-operate:
-	compactOperate(the, *pc, a, b, REGISTER(1));
+ADD_BYTE: INTEGER_AND_BYTE(); RESULT_IF((z = (txInteger)((txU4)x + y)) >= x, z);
+SUBTRACT_BYTE: INTEGER_AND_BYTE(); RESULT_IF((z = (txInteger)((txU4)x - y)) <= x, z);
+MULTIPLY_BYTE: INTEGER_AND_BYTE(); RESULT_IF((txU4)x >> 24 == 0, x * y);
+INCREMENT: x = INTEGER_IN(REGISTER(2), operate); RESULT_IF(x < INT32_MAX, x + 1);
+MULTIPLY: INTEGERS(); RESULT_IF(!__builtin_mul_overflow(x, y, &z) && (z != 0 || (x | y) >= 0), z);
+SUBTRACT: INTEGERS(); RESULT_IF(!__builtin_sub_overflow(x, y, &z), z);
+ADD: INTEGERS(); RESULT_IF(!__builtin_add_overflow(x, y, &z), z);
+store:
+	slot = REGISTER(1), slot->kind = (txKind)integerKind, slot->value.integer = z;
 	NEXT(4);
 
-	COMPARISON(LESS, MORE_EQUAL, <);
-	COMPARISON(LESS_EQUAL, MORE, <=);
-	COMPARISON(MORE, LESS_EQUAL, >);
-	COMPARISON(MORE_EQUAL, LESS, >=);
+	/* The rarer operators share the code that reads their operands, to save room in the cache. */
+DIVIDE: MODULO: QUOTIENT: AND: OR: XOR: LEFT: RIGHT: UNSIGNED_RIGHT: IMUL: MIN: MAX: DECREMENT: NEGATE: INVERT: PLUS: FLOOR: NUMERIC:
+	INTEGERS();
+	switch (*pc) {
+	case OP_DIVIDE: RESULT_IF(y > 0 && x % y == 0, x / y);
+	case OP_MODULO: RESULT_IF(x >= 0 && y > 0, x % y);
+	case OP_QUOTIENT: RESULT_IF(x >= 0 && y > 0, x / y);
+	case OP_AND: RESULT_IF(1, x & y);
+	case OP_OR: RESULT_IF(1, x | y);
+	case OP_XOR: RESULT_IF(1, x ^ y);
+	case OP_LEFT: RESULT_IF(1, (txU4)x << (y & 31));
+	case OP_RIGHT: RESULT_IF(1, x >> (y & 31));
+	case OP_UNSIGNED_RIGHT: RESULT_IF(x >= 0 || y & 31, (txU4)x >> (y & 31));
+	case OP_IMUL: RESULT_IF(1, (txU4)x * (txU4)y);
+	case OP_MIN: RESULT_IF(1, x < y ? x : y);
+	case OP_MAX: RESULT_IF(1, x > y ? x : y);
+	case OP_DECREMENT: RESULT_IF(x > INT32_MIN, x - 1);
+	case OP_NEGATE: RESULT_IF(x != 0 && x > INT32_MIN, -x);
+	case OP_INVERT: RESULT_IF(1, ~x);
+	case OP_PLUS: case OP_FLOOR: case OP_NUMERIC: RESULT_IF(1, x);
+	default: __builtin_unreachable();
+	}
+LESS: LESS_EQUAL: MORE: MORE_EQUAL: POWER: TYPEOF: INSTANCEOF: IN: LOOSELY_EQUAL: TO_STRING: THROW:
+operate:
+	x = *pc, b = VALUE(3);
+	if (x >= OP_ADD_BYTE) x -= OP_ADD_BYTE - OP_ADD, b = &scratch, setInteger(&scratch, BYTE(3));
+	compactOperate(the, x, VALUE(2), b, REGISTER(1));
+	RESET();
+	NEXT(4);
+
+UNLESS_MORE_EQUAL: COMPARISON(IF_LESS, <);
+UNLESS_MORE: COMPARISON(IF_LESS_EQUAL, <=);
+UNLESS_LESS_EQUAL: COMPARISON(IF_MORE, >);
+UNLESS_LESS: COMPARISON(IF_MORE_EQUAL, >=);
+	COMPARISON(IF_EQUAL, ==);
+	COMPARISON(UNLESS_EQUAL, !=);
+UNLESS_MORE_EQUAL_BYTE: BYTE_COMPARISON(IF_LESS_BYTE, <);
+UNLESS_MORE_BYTE: BYTE_COMPARISON(IF_LESS_EQUAL_BYTE, <=);
+UNLESS_LESS_EQUAL_BYTE: BYTE_COMPARISON(IF_MORE_BYTE, >);
+UNLESS_LESS_BYTE: BYTE_COMPARISON(IF_MORE_EQUAL_BYTE, >=);
+	BYTE_COMPARISON(IF_EQUAL_BYTE, ==);
+	BYTE_COMPARISON(UNLESS_EQUAL_BYTE, !=);
 compare:
-	compactOperate(the, OP_LESS + (*pc - OP_IF_LESS) % 4, a, b, &scratch);
-	BRANCH(scratch.value.boolean == (*pc < OP_UNLESS_LESS), 5);
-IF_EQUAL:
-	INTEGERS(1, equals);
-	BRANCH(x == y, 5);
-UNLESS_EQUAL:
-	INTEGERS(1, equals);
-	BRANCH(x != y, 5);
-equals:
-	BRANCH(!fxIsSameSlot(the, (txSlot*)a, (txSlot*)b) != (*pc == OP_IF_EQUAL), 5);
+	x = *pc, b = VALUE(2);
+	if (x >= OP_IF_LESS_BYTE) x -= OP_IF_LESS_BYTE - OP_IF_LESS, b = &scratch, setInteger(&scratch, BYTE(2));
+	if ((y = x >= OP_UNLESS_LESS)) x -= OP_UNLESS_LESS - OP_IF_LESS;
+	z = compactCompare(the, x, REGISTER(1), b);
+	RESET();
+	BRANCH(z != y);
 IF_TRUE:
-	a = VALUE(1);
-	BRANCH(a->kind == XS_BOOLEAN_KIND ? a->value.boolean : isTrue(the, a), 4);
+	if (RARELY(REGISTER(1)->kind != XS_BOOLEAN_KIND)) goto convert;
+	BRANCH(REGISTER(1)->value.boolean);
 UNLESS_TRUE:
-	a = VALUE(1);
-	BRANCH(!(a->kind == XS_BOOLEAN_KIND ? a->value.boolean : isTrue(the, a)), 4);
+	if (RARELY(REGISTER(1)->kind != XS_BOOLEAN_KIND)) goto convert;
+	BRANCH(!REGISTER(1)->value.boolean);
+convert:
+	scratch = *REGISTER(1);
+	z = scratch.kind == XS_REFERENCE_KIND || fxToBoolean(the, &scratch);
+	RESET();
+	BRANCH(z == (*pc == OP_IF_TRUE));
 IF_NULLISH: UNLESS_NULLISH:
-	a = VALUE(1);
-	BRANCH((a->kind == XS_UNDEFINED_KIND || a->kind == XS_NULL_KIND) == (*pc == OP_IF_NULLISH), 4);
+	BRANCH(isNullish(REGISTER(1)) == (*pc == OP_IF_NULLISH));
+BOOLEAN:
+	slot = REGISTER(1), slot->kind = XS_BOOLEAN_KIND, slot->value.boolean = pc[2];
+taken:
+	NEXT(2 * BYTE(3));
 JUMP:
-	BRANCH(1, 3);
+	NEXT((txS2)U2(2));
 
 MOVE:
 	setValue(REGISTER(1), VALUE(2));
-	NEXT(3);
-SHORT:
-	setInteger(REGISTER(1), S2(2));
 	NEXT(4);
+SHORT:
+	RESULT_IF(1, (txS2)U2(2));
 INTEGER:
 	setInteger(REGISTER(1), (txInteger)(U2(2) | (txU4)U2(4) << 16));
 	NEXT(6);
@@ -189,88 +202,100 @@ CONSTANT:
 	setValue(REGISTER(1), constantAt(U2(2)));
 	NEXT(4);
 
-	/* The object of these four is always in a register. */
 METHOD: GETTER:
-	z = (txInteger)placeForClass(REGISTER(2), compactCode + PLACE(6));
-	if (z == 0) {
-		/* The rest of the instruction is a GET, with three more bytes. */
-		y = 9;
-		goto get;
+	if (findFunction(REGISTER(5), PLACE(2), &function)) {
+		if (*pc == OP_GETTER) {
+			x = 1, words = pc + 4, back = pc + 10;
+			goto enter;
+		}
+		slot = REGISTER(1), slot->kind = CODE_KIND, slot->value.frame.code = (txByte*)function;
+		NEXT(10);
 	}
-	if (*pc == OP_GETTER) {
-		a = REGISTER(2), x = 0, y = 9;
-		goto enter;
-	}
-	slot = REGISTER(1), slot->kind = CODE_KIND, slot->value.integer = z;
-	NEXT(9);
-GET:
-	y = 6;
-get:
-	if ((slot = ownProperty(REGISTER(2), unlisted, U2(3), pc[5], 0))) {
-		setValue(REGISTER(1), slot);
-		NEXT(y);
-	}
-	compactGet(the, REGISTER(2), U2(3), REGISTER(1));
-	NEXT(y);
-SET:
-	if ((slot = ownProperty(REGISTER(2), unlisted, U2(3), pc[5], XS_DONT_SET_FLAG | XS_MARK_FLAG))) setValue(slot, VALUE(1));
-	else compactSet(the, REGISTER(2), U2(3), VALUE(1));
-	NEXT(6);
+	pc += 4;
+OBJECT:
+	property = PROPERTIES_OF(REGISTER(1));
+	lastObject = pc;
+	NEXT(2);
+	GUESSES(PASS, GET_)
+	FIND_PLAIN();
+	slot = REGISTER(1), slot->kind = (txKind)x, slot->value = property->value;
+	property = own;
+	NEXT(4);
+	GUESSES(PASS, SET_)
+	FIND_PLAIN();
+	setValue(property, VALUE(1));
+	property = own;
+	NEXT(4);
+access:
+	a = lastObject == pc - 2 ? REGISTER(-1) : registers + FIRST_PARAMETER;
+	if (*pc <= OP_GET_0) compactGet(the, a, U2(2), REGISTER(1));
+	else compactSet(the, a, U2(2), VALUE(1));
+	RESET();
+	NEXT(4);
 GET_AT:
-	compactGetAt(the, VALUE(2), VALUE(3), REGISTER(1));
+	compactGetAt(the, REGISTER(2), VALUE(3), REGISTER(1));
+	RESET();
 	NEXT(4);
 SET_AT:
-	compactSetAt(the, VALUE(1), VALUE(2), VALUE(3));
+	compactSetAt(the, REGISTER(1), VALUE(2), VALUE(3));
+	RESET();
 	NEXT(4);
 
+CALL_NATIVE:
+	compactCallNative(the, constantAt(U2(2)), pc + 4, REGISTER(1));
+	RESET();
+	pc = behind(pc + 4);
+	NEXT(0);
+CALL: NEW:
+	a = REGISTER(2), words = pc + 3;
+	if (RARELY(a->kind != CODE_KIND)) goto leave;
+	function = (const txU1*)a->value.frame.code;
+	goto call;
 CALL_CODE:
-	z = PLACE(2), a = smalls, x = pc[5], y = 6;
-	goto enter;
-CALL:
-	a = VALUE(3), b = VALUE(2), x = pc[4], y = 5;
-	if (b->kind != CODE_KIND) goto leave;
-	z = b->value.integer;
-	/* z is the function's place, and `a` its `this`. Its x arguments begin at the offset y. */
-enter: {
-	const txU1* function = compactCode + z;
-	int count = x < function[0] ? x : function[0];
-	slot = allocate(the, registers, function, FIRST_PARAMETER + count);
+	function = PLACE(2), words = pc + 5;
+	goto call;
+CALL_METHOD:
+	words = pc + 5;
+	if (RARELY(!findFunction(REGISTER(6), PLACE(2), &function))) {
+		/* The collector does not see `scratch`, but cannot run until the function is on the stack. */
+		compactGet(the, REGISTER(6), *(const Uint16*)PLACE(2), &scratch);
+		a = &scratch;
+		goto leave;
+	}
+call:
+	x = *words < function[0] ? *words : function[0], back = behind(words);
+	/* The function takes the first x words, and returns to `back`. */
+enter:
+	slot = allocate(the, registers, function, x);
 	slot[LINK].ID = pc[1];
-	pc += y;
-	slot[LINK].value.frame.code = (txByte*)pc + x;
+	slot[LINK].next = own;
+	slot[LINK].value.frame.code = (txByte*)back;
 	slot[LINK].value.frame.scope = registers;
-	setValue(slot + THIS, a);
-	for (txSlot* to = slot + FIRST_PARAMETER; count > 0; count--, pc++) setValue(to++, VALUE(0));
+	txSlot* to = slot + LINK;
+	pc = words, words += x;
+	if (x > 0) do setValue(to = KEPT(to + 1), VALUE(1)); while (++pc != words);
 	registers = slot;
+	property = own = PROPERTIES_OF(registers + FIRST_PARAMETER);
 	pc = function;
 	NEXT(2);
-}
 RETURN:
 	slot = registers[LINK].value.frame.scope;
 	setValue(slot + registers[LINK].ID, VALUE(1));
 	pc = (const txU1*)registers[LINK].value.frame.code;
-	if (!pc) return;
+	if (RARELY(!pc)) return;
+	property = own = registers[LINK].next;
 	the->stack = registers = slot;
 	NEXT(0);
-
-NEW:
-	a = C_NULL, b = VALUE(2);
-	goto leave;
-CALL_NATIVE:
-	a = smalls, b = constantAt(U2(2));
 leave:
-	x = pc[4];
-	compactBeginCall(the, b, a, x);
-	for (y = 5; y < 5 + x; y++) push(the, VALUE(y));
-	if (*pc == OP_CALL_NATIVE) compactEndNativeCall(the, b, x, REGISTER(1));
-	else compactEndCall(the, x, REGISTER(1));
-	NEXT(5 + x);
+	compactCall(the, a, words, REGISTER(1), *pc == OP_NEW);
+	RESET();
+	pc = behind(words);
+	NEXT(0);
 }
 
-void compactEnter(txMachine* the, unsigned place)
+static void enter(txMachine* the, const txU1* function, int hasThis)
 {
-	const txU1* function = compactCode + place;
-	int count = mxArgc < function[0] ? mxArgc : function[0];
+	int count = hasThis + mxArgc < function[0] ? hasThis + mxArgc : function[0];
 	if (!compactConstants) {
 		compactConstants = fxOrdinaryGetProperty(the, mxFunction->value.reference, compactConstantsId, 0, XS_OWN)
 			->value.reference->next;
@@ -278,11 +303,13 @@ void compactEnter(txMachine* the, unsigned place)
 	}
 	/* A write that fails must throw, also in the engine's functions. */
 	the->frame->flag |= XS_STRICT_FLAG;
-	txSlot* registers = allocate(the, the->stack, function, FIRST_PARAMETER + count);
+	txSlot* registers = allocate(the, the->stack, function, count);
 	registers[LINK].ID = 0;
 	registers[LINK].value.frame.code = C_NULL;
 	registers[LINK].value.frame.scope = mxResult;
-	setValue(registers + THIS, mxThis);
-	for (int i = 0; i < count; i++) setValue(registers + FIRST_PARAMETER + i, mxArgv(i));
+	for (int i = 0; i < count; i++) setValue(registers + FIRST_PARAMETER + i, i < hasThis ? mxThis : mxArgv(i - hasThis));
 	run(the, registers, function + 2);
 }
+
+void compactEnterFunction(txMachine* the, unsigned place) { enter(the, compactCode + place, 0); }
+void compactEnterMethod(txMachine* the, unsigned place) { enter(the, compactCode + place, 1); }

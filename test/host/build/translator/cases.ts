@@ -39,6 +39,9 @@ const HELPERS = `
 		add(step) { return this.count += step; }
 	}
 	function counter() { return new Counter(); }
+	function imitation() { return { count: 5, add(step) { return this.count - step; }, other: () => 9 }; }
+	function orFresh(o = fresh(6)) { return o.field; }
+	class Wide { ${Array.from({ length: 52 }, (_, i) => `w${i} = ${i};`).join(" ")} }
 	export function through(run, a, b) { return run(a, b); }`;
 
 const UNARY = ["-a", "+a", "~a", "!a", "void a", "++a", "--a", "a++", "a--", "-(a | 0)", "a ? 1 : 2", "a?.field"];
@@ -129,8 +132,39 @@ function randomBody(random: Random): string {
 	return `const o = fresh(2); let x = 1, y = a; ${statement(2)} ${statement(2)} return ${result};`;
 }
 
+const RELATIONS = BINARY.slice(-6);
+/** A statement of four bytes, so many times. */
+const padding = (count: number) => "x++; ".repeat(count);
+
+/** Each is at the edge of a form that has shorter code. */
+const SHORTCUTS = [
+	...["+", "-", "*"].flatMap((sign) => [0, 127, 128, -1].map((byte) => `return a ${sign} ${byte};`)),
+	"return (a >> 6) * 127;",
+	...RELATIONS.map((sign) => `return (a ${sign} 0 ? 1 : 2) + (!(a ${sign} -1) ? 4 : 8) + (a ${sign} 128 ? 16 : 32);`),
+	...RELATIONS.map((sign) => `return !(a ${sign} b) ? 1 : 2;`),
+	"return a * (0 * -1);",
+	"return a + (7 - 2 * 3) + (2147483647 + 1) + (4294967295 | 2) + -(1 - 3);",
+	...[62, 63, 64, 65].map(
+		(count) => `let x = 0; if (a < 1) { ${padding(count)} } do { ${padding(count)} } while (x < 99); return x;`,
+	),
+	`let x = 0; for (let i = 0; i < 2; i++) { if (a) { if (a > 1) break; ${padding(61)} } ${padding(9)} } return x;`,
+	"return a > 0 && a < 3 && a;",
+	"return a > 0 || a || a < 0;",
+	"return (a > 0) ?? 4;",
+	"const x = a > 0 ? false : true, y = (a && a < 2) || 7; return x + y;",
+	"let x = a; x = x > 0 ? 1 - x : x && 2 - x; return x;",
+	"const first = a?.field; a = fresh(8); a.total = 1; return first + a.field + a.total;",
+	"return orFresh(a);",
+	"const o = fresh(7); return o.field + a.field + (o.total = 2) + a.field + (o.missing ?? 1) + a.field + orFresh(o) + a.field;",
+	"const o = new Wide(); o.w49 = a; o.w51 = 3; return o.w0 + o.w48 + o.w49 + o.w50 + o.w51 + (a?.w49 ?? 1);",
+	"const o = a ? counter() : imitation(); return o.add(2) + o.add(3, a, a, a, a, a, a) + o.add(o.count);",
+	"const o = imitation(); return o.add(o.add = o.other);",
+	"return a.add(1);",
+];
+
 /** The forms that matter to a translator of syntax, and not to one of bytecode. */
 export const FORMS = [
+	...SHORTCUTS,
 	...["min", "max", "imul"].map((name) => `return Math.${name}(a, b);`),
 	"return Math.floor(a / b);",
 	"return a == b;",

@@ -95,7 +95,7 @@ describe("the translator to compact code, where a program could notice it,", () 
 
 	it("searches for a method if any object may have its own", () => {
 		const code = numbered(`${A} ${USE}`, 0) + USE.replace("use$", "again");
-		assert.equal(countIn(code, "METHOD"), 2);
+		assert.equal(countIn(code, "CALL_METHOD"), 2);
 		const ways = [
 			"const hide = (o, key) => Object.defineProperty(o, key, {});",
 			"const hide = (o) => Object.setPrototypeOf(o, A0.prototype);",
@@ -103,7 +103,7 @@ describe("the translator to compact code, where a program could notice it,", () 
 			"const hide = () => Object.create(A0.prototype, { m: {} });",
 			"class B { constructor() { return new A0(); } } class C extends B { m = 1; }",
 		];
-		for (const way of ways) assert.equal(countIn(code + way, "METHOD"), 0, way);
+		for (const way of ways) assert.equal(countIn(code + way, "CALL_METHOD"), 0, way);
 	});
 
 	it("has instructions only for a `Math` that nothing changes", () => {

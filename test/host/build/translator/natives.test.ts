@@ -55,7 +55,7 @@ describe("the translator to compact code", () => {
 			.map((code) => translate(code).c.split("[] = {")[1])
 			.join();
 		// These only name the JavaScript for the branches.
-		const unused = header.match(/(?<= X\(|\tX\()\w+/g)?.filter((name) => !used.includes(`OP_${name},`));
+		const unused = header.match(/(?<= X\(|\tX\()\w+(?=\))/g)?.filter((name) => !used.includes(`OP_${name},`));
 		assert.deepEqual(unused, ["LESS", "LESS_EQUAL", "MORE", "MORE_EQUAL"]);
 	});
 

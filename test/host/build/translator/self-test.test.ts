@@ -11,9 +11,9 @@ const MAIN = 'try { board.print("runs " + subject.twice(2)); } catch { board.pri
 /** In the place of a function of the C, as if an SDK had moved what that function reads. */
 const FAULTS = {
 	compactSetAt: "void __wrap_compactSetAt(void) {}",
-	compactEndNativeCall: `void __real_compactEndNativeCall(void*, void*, int, void*);
-		void __wrap_compactEndNativeCall(void* the, void* function, int count, void* result)
-		{ __real_compactEndNativeCall(the, function, count, result); __builtin_memset(result, 0, 4 * sizeof the); }`,
+	compactCallNative: `void __real_compactCallNative(void*, void*, void*, void*);
+		void __wrap_compactCallNative(void* the, void* function, void* words, void* result)
+		{ __real_compactCallNative(the, function, words, result); __builtin_memset(result, 0, 4 * sizeof the); }`,
 };
 
 describeXs("the self-test of compact code", () => {
