@@ -87,7 +87,7 @@ async function makeImage(options: BuildOptions, preload: boolean, folder: string
 	const bundled = await bundle(options.entry, preload, known, options.plugins, isInterpreted);
 	const modules = known.filter(({ name }) => bundled.natives.includes(name));
 	const natives = isInterpreted ? undefined : translateToNatives(bundled, chooses, preload);
-	const code = natives ? `${bundled.code}\n${natives.declarations}\n${natives.install}\n` : bundled.code;
+	const code = natives ? `${natives.remainder}\n${natives.declarations}\n${natives.install}\n` : bundled.code;
 	const bytecode = await compileBytecode({ ...bundled, code }, modules, folder, report);
 	return { bytecode, sources: modules.flatMap(({ sources }) => sources), natives };
 }

@@ -112,7 +112,8 @@ const isDeletion = (node: t.Node) => node.type === "UnaryExpression" && node.ope
 export class Meaning {
 	/** Variables whose value the program may keep or look at. */
 	private readonly values = new Set<string>();
-	private readonly early: ReadonlySet<string>;
+	/** Names that the top level reads while it runs. */
+	readonly early: ReadonlySet<string>;
 	/** Properties that an object may get although its frozen prototype has them; undefined stands for any. */
 	private readonly defined = new Set<string | undefined>();
 	/** Global variables that the program may change, or whose properties it may change. */

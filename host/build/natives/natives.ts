@@ -7,6 +7,7 @@
  */
 import type { Node } from "@babel/types";
 import type { Bundle } from "../toolchain/bundle";
+import { apply } from "../toolchain/source";
 import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body";
 import type { Class } from "./classes";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations";
@@ -15,6 +16,8 @@ import { PROBE_DECLARATION, SELF_TEST, SELF_TEST_CODE } from "./self-test";
 import { translateFunction } from "./statements";
 
 export interface Natives {
+	/** The bundle without the JavaScript that never runs if `install` follows its top level at once. It has the same lines. */
+	readonly remainder: string;
 	/** Of the natives and of their self-test, for the top level of the bundle. */
 	readonly declarations: string;
 	/** Statements in the scope of the bundle, which put the natives in the places of the functions. */
@@ -159,6 +162,21 @@ function installLines(chosen: readonly Declaration[], constants: readonly string
 }
 
 /**
+ * Empties the functions, because their bytecode would be larger than their compact code. A call of an empty one throws a
+ * ReferenceError. The engine numbers only the names that it sees, so a last function has those of the compact code.
+ */
+function withoutBodies(code: string, unused: readonly Declaration[], blocks: readonly Block[]): string {
+	const edits = unused.map(({ node: { body } }) => ({
+		start: body.start as number,
+		end: body.end as number,
+		text: "{ $notYetInstalled; }",
+	}));
+	const nameOf = (part: Part) => (typeof part === "object" && "name" in part ? `a.${part.name};` : "");
+	const names = new Set(blocks.flatMap(([, parts]) => parts.map(nameOf)));
+	return `${apply(code, edits)}\n(a) => { ${[...names].join("")} };`;
+}
+
+/**
  * @param chooses says by its title, "FILE NAME", whether a function is translated
  * @param isPreloaded true if the classes are frozen after the top level has run
  */
@@ -184,7 +202,9 @@ export function translateToNatives(bundle: Bundle, chooses: (title: string) => b
 	const install = installLines(chosen, [...linker.constants.keys()]).join("\n");
 	const natives = chosen.map((each, row) => `function ${nativeName(each, row)}() @ "xs_compact${row}";`);
 	const own = chosen.filter(({ isSelfTest }) => !isSelfTest);
+	const unused = own.filter(({ name, owner }) => !declarations.meaning.early.has(owner ?? name));
 	return {
+		remainder: withoutBodies(bundle.code, unused, blocks),
 		declarations: [SELF_TEST_CODE, PROBE_DECLARATION, ...natives].join("\n"),
 		install,
 		c,

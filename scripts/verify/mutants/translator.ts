@@ -49,6 +49,12 @@ const NATIVES = [
 	natives("a far branch keeps its condition", "body.ts", '"UNLESS" : "IF"', '"IF" : "UNLESS"'),
 	natives("each left operand is a boolean", "forms.ts", " || !isBoolean(left)"),
 	natives("`&&` and `||` are grouped alike", "forms.ts", " || left.operator !== node.operator"),
+	natives(
+		"the top level calls an emptied function",
+		"natives.ts",
+		"!declarations.meaning.early.has(owner ?? name)",
+		"name",
+	),
 ];
 
 export const TRANSLATOR_MUTANTS: readonly Mutant[] = NATIVES.map((mutant, at) => ({

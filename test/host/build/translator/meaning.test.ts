@@ -20,6 +20,12 @@ const CASES: readonly Case[] = [
 	["a function's prototype", F, "[f$].map((f) => typeof f.prototype)", "f"],
 	["a function as a base", `${F} class B$ extends f$ {}`, "typeof new B$()", "f"],
 	["a function that the top level only calls", `${F} const one$ = f$();`, "one$ + f$()", ""],
+	[
+		"a function that the top level reaches through another",
+		`${F} function g$() { return f$(); } const one$ = g$();`,
+		"one$",
+		"",
+	],
 	["a replaced method", `${A} ${USE} A$.prototype.m = () => 2;`, "use$(new A$())", "m g"],
 	["a kept method", `${A} class B$ extends A$ {} const { m: m$ } = new B$();`, "m$ === new A$().m", "m g"],
 	[
@@ -120,6 +126,12 @@ describe("the translator to compact code, where a program could notice it,", () 
 			uses.map((use) => translate(code + use).refused.length),
 			[0, 0, 3],
 		);
+	});
+
+	it("keeps the JavaScript of a function only if the top level may call it", () => {
+		const { remainder } = translate("function f() { return 71; }\nfunction g() {\nreturn 72; }\nconst one = f();");
+		assert.deepEqual(remainder.match(/7\d/g), ["71"]);
+		assert.equal(remainder.split("\n")[3], "const one = f();");
 	});
 
 	it("reads a variable of another module each time", () =>

@@ -29,7 +29,8 @@ describeXs("a random program", () => {
 			refused.filter((line) => !/ m\d: it has a Super /.test(line)),
 			[],
 		);
-		for (const instruction of ["CALL_METHOD", "METHOD", "GETTER"]) assert.ok(c.split(`OP_${instruction},`).length > PROGRAMS);
+		for (const instruction of ["CALL_METHOD", "METHOD", "GETTER"])
+			assert.ok(c.split(`OP_${instruction},`).length > PROGRAMS);
 		const [returns, throws] = ["=", "!"].map((end) => expected.join().split(end).length - 1);
 		assert.ok(returns > throws && throws > PROGRAMS, `${returns} runs return and ${throws} throw`);
 	});
