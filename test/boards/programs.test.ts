@@ -11,16 +11,17 @@ import { Program } from "./program";
 const PATIENCE_MS = 60_000;
 const DOOR = "examples/door/main.js";
 
-/** Counts its boots with two writes, so it also closes its session. Its timer must not run while it sleeps. */
+/** Writes the time and counts its boots, so it also closes its session. Its timer must not run while it sleeps. */
 const NAPPER = `
 import Cluster from "balsa";
-import { add } from "balsa/recipes";
+import { add, timeOfDay } from "balsa/recipes";
 import Digital from "pins/digital";
 import Timer from "timer";
 
 new Digital(4, Digital.Output).write(1);
 const cluster = new Cluster({ retryMs: 1000 });
-await cluster.put("awake", "yes");
+const { utcMs, hour, minute } = await timeOfDay(cluster, { zone: "IST-5:30" }).ready();
+await cluster.put("awake", [utcMs, hour, minute].join());
 if (await cluster.delete("throw")) throw new Error("no sensor");
 trace("boot ", await add(cluster, "boots"), "\\n");
 cluster.sleep(3000);
@@ -122,6 +123,11 @@ describe("the examples on emulated boards", () => {
 		const waking = ["starts as client 1", "pin 4 is 1"];
 		const expected = [...waking, "boot 1", "pin 4 is 0", "sleeps for 3000 ms", ...waking, "boot 2"];
 		assert.deepEqual(lines.filter((text, at) => at > 2 || text !== "pin 4 is 0").slice(0, expected.length), expected);
+
+		const [utcMs, ...local] = (await balsa("get awake")).split(",").map(Number);
+		const india = new Date(utcMs + 5.5 * 3_600_000);
+		assert.deepEqual(local, [india.getUTCHours(), india.getUTCMinutes()]);
+		assert.ok(Math.abs(Date.now() - utcMs) < 5 * PATIENCE_MS);
 
 		await balsa("put throw once");
 		await launcher.until(/no sensor.*board 99: sleeps for 1000 ms.*board 99: boot \d/s);

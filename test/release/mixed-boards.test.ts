@@ -149,10 +149,11 @@ async function roll(): Promise<void> {
 /** An updated board asks a leader of the release, which does not know the request. */
 async function askTime(): Promise<void> {
 	const boards = await MixedBoards.start(LAST_RELEASE, 3, ({ cluster, timeOfDay }) => timeOfDay?.(cluster));
-	const terms = () => [1, 2, 3].map((id) => boards.board(id).member?.raft.term);
+	const raftOf = (id: number) => boards.board(id).inside(({ host }) => host.node?.member?.raft ?? assert.fail());
+	const terms = () => [1, 2, 3].map((id) => raftOf(id).term);
 	await boards.advance(10_000);
 	const before = terms();
-	const follower = boards.board(1).member?.raft.leader === 0 ? 2 : 1;
+	const follower = raftOf(1).leader === raftOf(1).self ? 2 : 1;
 	boards.swap(follower);
 	await boards.advance(70_000);
 	assert.deepEqual(terms(), before);

@@ -17,6 +17,7 @@ import { OPERATION_TIME } from "../../wire/client-messages";
 import { TIME_AGE_MS, TIME_COLUMNS, TIME_LEVEL, TIME_STAMP_MS, UTC_MS_MAX } from "../../wire/time";
 import { Request } from "../calls";
 import { isLasting } from "../errors";
+import { DRIFT } from "../expiry";
 import type { Activity, Runtime } from "../runtime";
 import { Sntp } from "./sntp";
 
@@ -166,10 +167,12 @@ export class Keeper extends Request implements Activity {
 		const ageMs = row.getFloat64(8 * TIME_AGE_MS, true);
 		const middleMs = Math.floor((sentMs + nowMs) / 2);
 		const isKnown = stampMs !== 0 && stampMs + ageMs <= UTC_MS_MAX;
-		this.isShared = isKnown && (stampMs === this.stampMs || middleMs - ageMs >= this.stampedMs);
+		// `set` may give one value twice. The ages of those stamps differ by more than two clocks drift apart.
+		const isSame = stampMs === this.stampMs && Math.abs(this.ageMs - ageMs) <= ANSWER_MS + (DRIFT - 1) * ageMs;
+		this.isShared = isKnown && (isSame || middleMs - ageMs >= this.stampedMs);
 		if (this.isShared) {
 			// With the same stamp, follow the leader's clock only as far as the answer proves a difference.
-			const guessMs = stampMs === this.stampMs ? this.stampedMs : middleMs - ageMs;
+			const guessMs = isSame ? this.stampedMs : middleMs - ageMs;
 			this.stampedMs = Math.min(Math.max(guessMs, sentMs - ageMs), nowMs - ageMs);
 			this.stampMs = stampMs;
 		} else if (this.stampedMs > middleMs) {

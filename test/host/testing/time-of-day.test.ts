@@ -131,6 +131,14 @@ describe("the time of day", () => {
 		);
 	});
 
+	it("can be set to the same value twice", async () => {
+		await start({ boards: 1 });
+		for (let round = 0; round < 2; round++, await boards.advance(2 * MINUTE)) {
+			await boards.wait(withClock(leader(), (clock) => clock.set(START_MS)));
+			assertRight(leader(), 200, START_MS - boards.nowMs);
+		}
+	});
+
 	it("takes a late offer at its true age, and no offer that is wrong", async () => {
 		await start({ boards: 1 }, 'show(timeOfDay(cluster, { server: "" }));');
 		const { nowMs, term } = leader().member?.raft ?? assert.fail();

@@ -117,6 +117,16 @@ describe("an application on Node.js", () => {
 		assert.deepEqual([await levelAtStart, await pump.ended], ["0", 0]);
 	});
 
+	it("gives a served program the computer's time of day", async () => {
+		const beforeMs = Date.now();
+		const served = serveText(`import { timeOfDay } from "balsa/recipes";
+			trace("it is ", (await timeOfDay(new Cluster()).ready()).utcMs, "\\n");`);
+		await until(() => served.output.includes("it is"));
+		process.emit("SIGTERM");
+		const utcMs = Number(/it is (\d+)/.exec(served.output)?.[1]);
+		assert.deepEqual([utcMs >= beforeMs && utcMs <= Date.now(), await served.ended], [true, 0]);
+	});
+
 	it("gives what a chip gives in each case of the table", async () => {
 		const served = serve(join(ROOT, "test/platform/hardware/cases.js"));
 		await until(() => served.output.includes("cases have run"));
