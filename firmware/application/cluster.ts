@@ -1,4 +1,7 @@
-/** Makes the default export of the module "balsa" on an ESP32. */
+/**
+ * The base class of the default export of the module "balsa" on an ESP32. That module must only declare classes: a call at
+ * its top level, or a static field, would keep every method of the node from being translated (host/build/natives/meaning.ts).
+ */
 import { Cluster } from "../../core/application/cluster";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
 import type { Limits } from "../../core/limits";
@@ -12,26 +15,24 @@ interface Globals {
 	balsa?: Cluster;
 }
 
-/** @param kind the class that runs these limits */
-export function clusterClass(kind: typeof Replica, limits: Limits): new (options?: ClusterOptions) => Cluster {
-	// Moddable keeps a parameter of a preloaded closure in RAM, and a constant in flash.
-	const node = Object.freeze({ kind, limits });
-	return class extends Cluster {
-		/** For start.js. */
-		static readonly supervisor = memberSupervisor;
+export class MemberCluster extends Cluster {
+	/** For start.js. */
+	static supervisor() {
+		return memberSupervisor();
+	}
 
-		constructor(options: ClusterOptions = {}) {
-			const globals = globalThis as Globals;
-			if (globals.balsa !== undefined) throw new Error("a board has only one Cluster; pass the first one around");
-			const supervisor = memberSupervisor();
-			checkClusterOptions(options);
-			const taken = Object.keys(options.commands ?? {}).find(isReserved);
-			if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
-			const board = new ApplicationBoard(node.kind, node.limits, options);
-			super(board.runtime, options.machine === undefined);
-			globals.balsa = this;
-			supervisor.attach(board.runtime, options);
-			board.start();
-		}
-	};
+	/** @param kind the class that runs these limits */
+	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions = {}) {
+		const globals = globalThis as Globals;
+		if (globals.balsa !== undefined) throw new Error("a board has only one Cluster; pass the first one around");
+		const supervisor = memberSupervisor();
+		checkClusterOptions(options);
+		const taken = Object.keys(options.commands ?? {}).find(isReserved);
+		if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
+		const board = new ApplicationBoard(kind, limits, options);
+		super(board.runtime, options.machine === undefined);
+		globals.balsa = this;
+		supervisor.attach(board.runtime, options);
+		board.start();
+	}
 }

@@ -1,7 +1,12 @@
 /** The module "balsa" of manifest-application-f.json. That name is in no folder, so its imports cannot be relative. */
 import { PROFILE_F } from "core/limits";
 import { LsmReplica } from "core/replica/lsm/replica";
-import { clusterClass } from "firmware/application/cluster";
+import { MemberCluster } from "firmware/application/cluster";
 
 export { ClusterError } from "core/application/errors";
-export default clusterClass(LsmReplica, PROFILE_F);
+export default class extends MemberCluster {
+	/** @param {object} [options] */
+	constructor(options) {
+		super(LsmReplica, PROFILE_F, options);
+	}
+}

@@ -9,8 +9,10 @@ interface Globals {
 }
 
 export class ClientCluster extends Cluster {
-	/** For start.js. */
-	static readonly supervisor = clientSupervisor;
+	/** For start.js. It is no field, for the reason in ../cluster.ts. */
+	static supervisor() {
+		return clientSupervisor();
+	}
 
 	constructor(options: ClusterOptions = {}) {
 		const globals = globalThis as Globals;

@@ -33,9 +33,15 @@ describe("the modules of an image", () => {
 	}
 
 	for (const name of ["pump", "sensor"])
-		it(`are all there for the ${name}, in the default and in the plain form`, async () => {
+		it(`are all there for the ${name}, in the default and in the plain form, and no class is kept from translation`, async () => {
 			const path = join(ROOT, "examples", name, "manifest.json");
-			for (const manifest of [readManifest(path, TARGET), (await translate(path, TARGET, folder)).manifest]) {
+			const translated = await translate(path, TARGET, folder);
+			// One call at the top level of a module can leave all methods to the interpreter.
+			assert.deepEqual(
+				translated.natives.refused.filter((line) => line.includes("the top level uses its class")),
+				[],
+			);
+			for (const manifest of [readManifest(path, TARGET), translated.manifest]) {
 				const loaded = loadedBy({ ...manifest, preload: [] });
 				for (const each of ["main", "balsa", "platform/moddable/natives"]) assert.ok(loaded.get(each), each);
 			}
