@@ -28,6 +28,17 @@ import { check, compare, copy } from "./twin/ranges";
 
 export { compare, copy, exchange, fill, isFilled } from "./twin/ranges";
 
+/** @returns the bytes as a string if all are from 1 to 127, which every engine stores as they are; else undefined */
+export function asciiOf(bytes: Uint8Array, offset: number, length: number): string | undefined {
+	check(bytes, offset, length);
+	let text = "";
+	for (let at = offset; at < offset + length; at++) {
+		if (bytes[at] === 0 || bytes[at] > 0x7f) return undefined;
+		text += String.fromCharCode(bytes[at]);
+	}
+	return text;
+}
+
 /**
  * Finds a key by binary search among numbered key-value pairs. Each pair begins with its key, as a CBOR byte string of
  * at most 255 bytes.

@@ -4,7 +4,6 @@
  */
 import type { Client } from "../client/client";
 import { propose } from "../client/commands";
-import { isHidden } from "../client/keys";
 import { TRANSACTION } from "../command";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../ports";
 import { DONE, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
@@ -167,13 +166,7 @@ export class Cluster {
 	list(prefix: Data, options = {}): Iterable<[string, string | Uint8Array]> {
 		this.#check("list", true);
 		this.#checkCopy("list");
-		return this.#pairs(bytesFrom(prefix, "the prefix"), wantsBytes(options));
-	}
-
-	*#pairs(prefix: Uint8Array, asBytes: boolean): Iterable<[string, string | Uint8Array]> {
-		const { copy } = this.#runtime;
-		for (const entry of copy.entries(prefix))
-			if (!isHidden(entry, copy)) yield [textOf(entry.key), valueAs(entry.value, asBytes)];
+		return this.#runtime.copy.pairs(bytesFrom(prefix, "the prefix"), wantsBytes(options));
 	}
 
 	/**

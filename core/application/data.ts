@@ -1,4 +1,5 @@
 /** Checks the arguments of an application, and converts between its strings and the store's bytes. */
+import { asciiOf } from "../bytes";
 import { bytesOf } from "../client/recipes/names";
 import type { Limits } from "../limits";
 import { KEY_TOO_LARGE, VALUE_TOO_LARGE } from "../reasons";
@@ -104,6 +105,10 @@ export function checkRange(value: number, name: string, least: number, most: num
 
 /** Decodes UTF-8. Not every engine has a TextDecoder. A byte that belongs to no character becomes U+FFFD. */
 export function textFrom(bytes: Uint8Array, offset: number, length: number): string {
+	return asciiOf(bytes, offset, length) ?? decoded(bytes, offset, length);
+}
+
+function decoded(bytes: Uint8Array, offset: number, length: number): string {
 	let text = "";
 	for (let at = offset, end = offset + length; at < end; ) {
 		const first = bytes[at++];

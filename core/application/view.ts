@@ -45,6 +45,13 @@ export interface View {
 	/** @returns the keys with a prefix, in the order of their bytes */
 	entries(prefix: Uint8Array): Iterable<Entry>;
 	/**
+	 * As `entries`, for a view that may have to pass thousands of deleted keys on flash. It yields undefined when those
+	 * have taken the work of a turn. Go on in a later turn, in which the view has a state.
+	 */
+	scan?(prefix: Uint8Array): Iterable<Entry | undefined>;
+	/** @returns true if the view knows that no key with a prefix has changed after a revision */
+	isUnchanged?(prefix: Uint8Array, revision: number): boolean;
+	/**
 	 * Reports each change of the keys with a prefix after a revision, in order.
 	 * @returns false if the view does not remember all of those changes. Then it reports none
 	 */

@@ -153,7 +153,10 @@ export class Wait {
 	async list(prefix: Uint8Array, visit: (entry: Entry) => void): Promise<void> {
 		const { copy } = this.runtime;
 		if (copy.finish()) {
-			for (const entry of copy.entries(prefix)) visit(entry);
+			for (const entry of copy.scan(prefix)) {
+				if (entry) visit(entry);
+				else await this.until(() => this.runtime.isReady);
+			}
 			return;
 		}
 		const [reader, to] = [new PageReader(), endOf(prefix)];

@@ -13,6 +13,7 @@
  *
  * A program may use such a spelling too. So a key counts as Balsa's only if its lease or its value also fits.
  */
+import { asciiOf } from "../bytes";
 
 /** The letter in the key of a waiter that wants a job or lock alone. It waits for all earlier waiters. */
 export const EXCLUDING = "w";
@@ -46,6 +47,8 @@ export interface Pair {
 
 /** @returns one character for each byte, which is enough to recognize Balsa's own spellings */
 export function spellingOf(bytes: Uint8Array): string {
+	const ascii = asciiOf(bytes, 0, bytes.length);
+	if (ascii !== undefined) return ascii;
 	let text = "";
 	for (let at = 0; at < bytes.length; at++) text += String.fromCharCode(bytes[at]);
 	return text;
@@ -120,4 +123,17 @@ function isReceipt({ key, value }: Pair): boolean {
 /** @returns true for the keys that `list` and `watch` leave out. A zero byte begins the record of a client key */
 export function isHidden(pair: Pair, leases: { hasLease(id: number): boolean }): boolean {
 	return pair.key[0] === 0 || isWaiter(pair, leases) || isBookkeeping(pair);
+}
+
+/** @returns true for each key that `isHidden` may accept, and for few others. It reads a few bytes, and allocates nothing */
+export function mayBeHidden(bytes: Uint8Array, key: number, length: number): boolean {
+	let at = key + length - 1;
+	while (at > key && bytes[at] !== 0x2f) at--;
+	const tailBytes = key + length - at;
+	// "/w0…" or "/r0…"
+	if (bytes[key] === 0 || (tailBytes === WAITER_BYTES && bytes[at + 2] === 0x30)) return true;
+	// "/takes" after an item
+	if (tailBytes === 6 && at - 13 >= key && bytes[at - 13] === 0x2f && bytes[at + 1] === 0x74) return true;
+	// The first and the last letter of "receipt"
+	return at - 7 >= key && bytes[at - 7] === 0x72 && bytes[at - 1] === 0x74;
 }

@@ -1,8 +1,8 @@
 /**
  * Reads several runs as one sorted sequence, which has the newest record of each key. A tree has only one set of
  * cursors, so it needs only one block of RAM for each run. Reads, compactions and snapshot transfers share these
- * cursors. Each of them remembers only a key between its steps, and then seeks that key again. This seek reads no flash
- * if the tree was used only for puts in between.
+ * cursors. Each of them remembers only a key between its steps, and then seeks that key again, or the lowest key above
+ * it. This seek goes on where the cursors are if the tree was used only for puts in between.
  */
 import { compare } from "../bytes";
 import { WORK_RECORD, type Work } from "../work";
@@ -66,12 +66,15 @@ export class Merge {
 		const { cursors, memtable, top } = this;
 		const sources = 2 * (first * (RUNS_MAX + 1) + count) + (hasMemtable ? 1 : 0);
 		const changes = this.runs.changes + (hasMemtable ? memtable.moves : 0);
-		if (sources === this.sources && changes === this.changes && lease === this.lease && this.count > 0)
-			if (compare(top.bytes, top.key, top.keyLength, bytes, key, keyLength) === 0) {
+		if (sources === this.sources && changes === this.changes && lease === this.lease && this.count > 0) {
+			const isAfter = keyLength === top.keyLength + 1 && bytes[key + keyLength - 1] === 0;
+			const length = isAfter ? keyLength - 1 : keyLength;
+			if (compare(top.bytes, top.key, top.keyLength, bytes, key, length) === 0) {
 				// Mark: a search in the LSM tree goes on where it has paused
-				if (hasMemtable) this.seekMemtable(bytes, key, keyLength);
-				return true;
+				if (hasMemtable) this.seekMemtable(bytes, key, length);
+				return !isAfter || this.next();
 			}
+		}
 		this.sources = sources;
 		this.changes = changes;
 		const wanted = lease === 0 ? ALL_TABLES : leaseHash(lease, bytes);

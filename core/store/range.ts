@@ -128,6 +128,12 @@ export class Bookmark {
 		this.isSet = true;
 	}
 
+	/** Sets the bookmark to the lowest key above a key, which is one byte longer. */
+	setAfter(bytes: Uint8Array, offset: number, length: number): void {
+		this.set(bytes, offset, length);
+		this.key[this.length++] = 0;
+	}
+
 	/** If the bookmark is set, moves the start of the range to its key and clears the bookmark. */
 	resume(range: Range): void {
 		if (!this.isSet) return;

@@ -72,6 +72,23 @@ void xs_bytes_compare(xsMachine *the)
 	xsmcSetInteger(xsResult, (order > 0) - (order < 0));
 }
 
+void xs_bytes_asciiOf(xsMachine *the)
+{
+	struct Bytes part;
+	uint32_t at;
+
+	takes(the, 3);
+	part = partAt(the, 0, 2, 0, 0);
+	xsmcSetUndefined(xsResult);
+	for (at = 0; at < part.size; at++)
+		if (part.data[at] == 0 || part.data[at] > 0x7f)
+			return;
+	xsmcSetStringBuffer(xsResult, NULL, (xsIntegerValue)part.size);
+	/* The allocation may have run the garbage collector, which moves buffers. */
+	part = partAt(the, 0, 2, 0, 0);
+	memcpy(xsmcToString(xsResult), part.data, part.size);
+}
+
 #define PIECES_AT_ONCE 64
 
 struct Piece {

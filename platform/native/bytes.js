@@ -6,6 +6,7 @@ export function copy(target, targetOffset, source, sourceOffset, length) @ "xs_b
 export function exchange(target, kept, place, source, offset, length) @ "xs_bytes_exchange";
 export function fill(target, offset, length, value) @ "xs_bytes_fill";
 export function compare(a, aOffset, aLength, b, bOffset, bLength) @ "xs_bytes_compare";
+export function asciiOf(bytes, offset, length) @ "xs_bytes_asciiOf";
 export function search(order, count, starts, pairs, key, offset, length) @ "xs_bytes_search";
 export function gather(bytes, starts, lengths) @ "xs_bytes_gather";
 export function findEntries(bytes, offset, limit, term, longest, starts, to, most, shift) @ "xs_bytes_findEntries";

@@ -5,6 +5,7 @@
 
 import {
 	appendCrc32c,
+	asciiOf,
 	CRC32C_RESIDUE,
 	compare,
 	copy,
@@ -157,6 +158,12 @@ function fillsAndCompares(): void {
 		throwsRangeError(() => fill(bytes, 0, 1, wrong), `fill with ${wrong}`);
 		throwsRangeError(() => isFilled(bytes, 0, 1, wrong), `isFilled with ${wrong}`);
 	}
+	const mixed = bytesOf("0001617f80");
+	equal(asciiOf(mixed, 1, 3), "\x01a\x7f", "asciiOf");
+	equal(asciiOf(mixed, 5, 0), "", "asciiOf an empty range");
+	equal(asciiOf(mixed, 0, 4), undefined, "asciiOf a zero byte");
+	equal(asciiOf(mixed, 1, 4), undefined, "asciiOf a byte above 127");
+	throwsRangeError(() => asciiOf(mixed, 4, 2), "asciiOf past the end");
 	const a = bytesOf("616263");
 	const b = bytesOf("61626364");
 	const c = bytesOf("6162ff");

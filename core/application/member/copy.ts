@@ -3,19 +3,20 @@
  * first copy after a boot has every write that had finished before that boot.
  */
 
-import { compare } from "../../bytes";
+import { compare, copy } from "../../bytes";
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
-import { endOf, nextKey } from "../../client/recipes/names";
+import { isHidden, mayBeHidden } from "../../client/keys";
 import { TIMEOUT_MS } from "../../client/timing";
 import { DONE, KEY_NOT_FOUND } from "../../reasons";
 import { leaderAgeMs } from "../../replica/calls/node-reads";
 import { NO_LEASE } from "../../store/leases";
-import { Range } from "../../store/range";
 import { Store } from "../../store/store";
 import { type Calls, Request } from "../calls";
+import { textFrom } from "../data";
 import type { Host } from "../host";
 import { type Entry, entryAt, type Listener, NO_STATE, type Revisions, type View } from "../view";
+import { Listing } from "./listing";
 
 /** Far more turns than the longest command and the largest snapshot take. Only damaged flash reaches it. */
 const TURNS_MAX = 1000;
@@ -110,17 +111,43 @@ export class Copy implements View {
 		return this.store !== null && this.find(key) ? foundIn(this.store) : undefined;
 	}
 
-	/** It seeks again for each key, because the caller may read other keys in between, or await. */
-	*entries(prefix: Uint8Array): Iterable<Entry> {
-		const rest = rangeOf(prefix);
+	entries(prefix: Uint8Array): Iterable<Entry> {
+		return this.scan(prefix, false) as Iterable<Entry>;
+	}
+
+	*scan(prefix: Uint8Array, mayPause = true): Iterable<Entry | undefined> {
+		const listing = new Listing(prefix, this.host.limits);
 		for (let store = this.finish(); store !== null; store = this.finish()) {
-			store.view.seek(rest, 0, NO_LEASE);
-			if (!store.view.next()) return;
-			const entry = foundIn(store);
-			rest.bytes = nextKey(entry.key);
-			rest.length = rest.bytes.length;
-			yield entry;
+			if (listing.next(store, mayPause)) yield foundIn(store);
+			else if (listing.hasMore) yield undefined;
+			else return;
 		}
+	}
+
+	/**
+	 * Serves `Cluster.list`. It avoids `Entry`, because on XS a new typed array costs more than finding a key. It has few
+	 * variables, because XS copies them twice at each `yield`.
+	 */
+	*pairs(prefix: Uint8Array, asBytes: boolean): Iterable<[string, string | Uint8Array]> {
+		const listing = new Listing(prefix, this.host.limits);
+		for (let key = this.nextShown(listing); key !== undefined; key = this.nextShown(listing))
+			yield [key, valueIn(this.store as Store, asBytes)];
+	}
+
+	/** @returns the next key that is not hidden from programs */
+	private nextShown(listing: Listing): string | undefined {
+		const store = this.finish();
+		while (store !== null && listing.next(store, false)) {
+			const { bytes } = store.keys;
+			const { keyLength, keyOffset } = store.view.found;
+			if (!mayBeHidden(bytes, keyOffset, keyLength) || !isHidden(foundIn(store), this))
+				return textFrom(bytes, keyOffset, keyLength);
+		}
+		return undefined;
+	}
+
+	isUnchanged(prefix: Uint8Array, since: number): boolean {
+		return this.store !== null && isUnchangedIn(this.store, prefix, since);
 	}
 
 	/** It allocates nothing for the changes of other keys. */
@@ -133,10 +160,9 @@ export class Copy implements View {
 		for (; index < history.count; index++) {
 			const event = history.at(index);
 			const slot = history.slots[event];
+			if (!hasPrefix(store, slot, prefix)) continue;
 			const offset = keys.keyOffset(slot);
-			const length = keys.keyLength(slot);
-			if (compare(keys.bytes, offset, Math.min(length, prefix.length), prefix, 0, prefix.length) !== 0) continue;
-			const key = keys.bytes.slice(offset, offset + length);
+			const key = keys.bytes.slice(offset, offset + keys.keyLength(slot));
 			const revision = history.revisionOf(event);
 			listener.onEvent(key, view.look(slot, history.after(revision), revision) ? foundIn(store) : undefined);
 		}
@@ -176,6 +202,30 @@ export class Copy implements View {
 	}
 }
 
+function hasPrefix({ keys }: Store, slot: number, prefix: Uint8Array): boolean {
+	const length = Math.min(keys.keyLength(slot), prefix.length);
+	return compare(keys.bytes, keys.keyOffset(slot), length, prefix, 0, prefix.length) === 0;
+}
+
+/** @returns true if the store's history shows that no key with a prefix has changed after a revision */
+export function isUnchangedIn(store: Store, prefix: Uint8Array, since: number): boolean {
+	const { history } = store;
+	if (since < history.compacted || since > store.revision) return false;
+	for (let index = history.count - 1; index >= 0 && history.revisionOf(history.at(index)) > since; index--)
+		if (hasPrefix(store, history.slots[history.at(index)], prefix)) return false;
+	return true;
+}
+
+function valueIn({ keys, view }: Store, asBytes: boolean): string | Uint8Array {
+	const { pairLength, pairOffset, valueLength } = view.found;
+	const offset = pairOffset + pairLength - valueLength;
+	if (!asBytes) return textFrom(keys.bytes, offset, valueLength);
+	// XS's `slice` copies element by element.
+	const value = new Uint8Array(valueLength);
+	copy(value, 0, keys.bytes, offset, valueLength);
+	return value;
+}
+
 function foundIn({ keys, view }: Store): Entry {
 	return entryAt(keys.bytes, view.found);
 }
@@ -203,14 +253,4 @@ class FirstRead extends Request {
 	end(reason: number, call: Call | null): void {
 		this.copy.floor = call !== null && (reason === DONE || reason === KEY_NOT_FOUND) ? call.revision : UNASKED;
 	}
-}
-
-/** @returns the range of the keys that begin with a prefix */
-export function rangeOf(prefix: Uint8Array): Range {
-	const range = new Range(prefix);
-	range.length = prefix.length;
-	range.endBytes = endOf(prefix);
-	range.endLength = range.endBytes.length;
-	range.hideUsers();
-	return range;
 }

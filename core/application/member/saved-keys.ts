@@ -10,7 +10,8 @@ import { NO_LEASE } from "../../store/leases";
 import type { Range } from "../../store/range";
 import type { Host } from "../host";
 import { type Entry, entryAt } from "../view";
-import { committedOf, rangeOf } from "./copy";
+import { committedOf, isUnchangedIn } from "./copy";
+import { rangeOf } from "./listing";
 
 /** Changes within this time share one snapshot. */
 const GATHER_MS = 20_000;
@@ -55,8 +56,9 @@ export class SavedKeys {
 		const store = committedOf(this.host);
 		if (store === null || store.revision === this.lookedAt) return false;
 		const { keys, view } = store;
-		const { checksum, latest } = this;
+		const { checksum, latest, lookedAt } = this;
 		this.lookedAt = store.revision;
+		if (isUnchangedIn(store, this.range.bytes, lookedAt)) return false;
 		this.checksum = this.latest = 0;
 		for (view.seek(this.range, 0, NO_LEASE); view.next(); ) {
 			this.checksum = crc32c(this.checksum, keys.bytes, view.found.pairOffset, view.found.pairLength);

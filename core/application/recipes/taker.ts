@@ -13,7 +13,7 @@ import { textOf, valueAs } from "../data";
 import { ClusterError } from "../errors";
 import type { Lease } from "../lease";
 import { Draft } from "../transaction";
-import type { Entry, View } from "../view";
+import { type Entry, NO_STATE, type View } from "../view";
 import type { Wait } from "../waiting";
 import { Claim, type Offer } from "./claim";
 import type { Receipts } from "./receipts";
@@ -25,6 +25,8 @@ const BACKOFF_MS_MAX = 320_000;
 const PAUSE_MS = 500;
 /** The pause after the store had no room for a claim. It is longer, because each such refusal wears the flash. */
 const FULL_PAUSE_MS = 10_000;
+/** A look at the queue has taken the work of a turn. */
+const PAUSED = 0;
 export const EXPIRED = "has expired";
 
 export interface Terms {
@@ -89,12 +91,23 @@ export class Taker {
 		const { lease } = terms;
 		let found = undefined as Offer | Entry | undefined;
 		let lookedAt = -1;
+		let rest: Iterator<Entry | undefined> | undefined;
 		await wait.until(() => {
 			view.reach(lease.revision);
 			if (view.refusal) return true;
-			if (view.revision <= lookedAt || !lease.isAlive) return false;
-			lookedAt = view.revision;
-			found = this.oldest(view);
+			if (view.revision === NO_STATE || !lease.isAlive) return false;
+			if (!rest) {
+				const isUnchanged = view.revision === lookedAt || view.isUnchanged?.(this.prefix, lookedAt);
+				lookedAt = view.revision;
+				if (isUnchanged) return false;
+				rest = (view.scan?.(this.prefix) ?? view.entries(this.prefix))[Symbol.iterator]();
+			}
+			const oldest = this.oldest(view, rest);
+			// A look that has paused goes on. If the store has changed meanwhile, another look follows.
+			if (oldest === PAUSED || view.revision > lookedAt) wait.runtime.host.wake();
+			if (oldest === PAUSED) return false;
+			rest = undefined;
+			found = oldest;
 			if (found && "item" in found && this.dueMs(found, terms) >= wait.endMs) found = undefined;
 			view.listen?.(!found);
 			return found !== undefined;
@@ -104,8 +117,10 @@ export class Taker {
 	}
 
 	/** @returns the oldest item without a claim, or a note whose item somebody has deleted */
-	private oldest(view: View): Offer | Entry | undefined {
-		for (const entry of view.entries(this.prefix)) {
+	private oldest(view: View, rest: Iterator<Entry | undefined>): Offer | Entry | typeof PAUSED | undefined {
+		for (let step = rest.next(); !step.done; step = rest.next()) {
+			const entry = step.value;
+			if (!entry) return PAUSED;
 			const key = isNote(entry) ? itemOf(entry) : entry.key;
 			if (key !== entry.key) this.receipts.clocks.meet(noteOf(entry.value), this.receipts.runtime, this.prefix);
 			if (!isItem(key, this.prefix) || view.find(keyOf(key, CLAIM))) continue;

@@ -101,7 +101,7 @@ export class TreeEngine implements Engine {
 		this.hiding = range.hidesUsers ? range : null;
 		this.revision = revision;
 		this.firstEvent = revision === 0 ? NONE : this.history.after(revision);
-		this.index = range.start(this.keys);
+		this.index = this.firstEvent === NONE ? 0 : range.start(this.keys);
 		this.end = this.firstEvent === NONE ? 0 : range.end(this.keys, this.index);
 		this.records.begin(range, lease, bookmark !== null);
 		this.isPending = false;

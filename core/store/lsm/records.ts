@@ -121,6 +121,7 @@ export class Records {
 		this.leadingTombstones = lease === NO_LEASE ? 0 : NOT_COUNTING;
 		this.startedAfterGap = lease === NO_LEASE && gap.has(bytes, offset, length);
 		if (this.startedAfterGap) return this.seekTree(gap.bytes, gap.end, gap.endLength);
+		if (lease === NO_LEASE) return this.seekTree(bytes, offset, length);
 		const hint = totals.hintOf(lease);
 		const hintLength = totals.leases[hint - 1];
 		const isLater = compare(totals.leases, hint, hintLength, bytes, offset, length) > 0;
@@ -183,6 +184,7 @@ export class Records {
 			this.left--;
 			return true;
 		}
+		this.noteGap(merge.top, GAP_TOMBSTONES_MIN);
 		this.left = 0;
 		return false;
 	}
