@@ -1,11 +1,13 @@
 /** Builds the firmware of an emulated board with a user's program. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { QEMU, ROOT } from "../paths";
+import { QEMU } from "../paths";
 import type { LocalProfile } from "./board-options";
-import { type BuildOptions, buildBoard, isBalsa } from "./emulated/build";
+import { type BuildOptions, buildBoard } from "./emulated/build";
 import { keptImage } from "./emulated/kept-image";
 import { bundleProgram } from "./emulated/program";
+import { defaultCreation } from "./moddable/manifest";
+import { targetIn } from "./project";
 import type { NativeModule } from "./toolchain/bundle";
 import { inFolder } from "./toolchain/bytecode";
 import type { Report } from "./toolchain/engine";
@@ -19,16 +21,6 @@ const NATIVES: NativeModule = {
 	replaces: [join(FOLDER, "natives")],
 };
 
-/** Code that seldom runs stays with the interpreter. With compact code for all, the image would not fit the slot of an update. */
-const SELDOM = [
-	...["cluster", "data", "errors", "output", "recipes/", "transaction", "watcher"].map(
-		(name) => `core/application/${name}`,
-	),
-	...["admin/", "boot/", "bystander", "format", "status/"].map((name) => `core/replica/${name}`),
-	...["catch-up", "change", "levels", "transfer", "witness"].map((name) => `core/raft/rules/${name}`),
-	...["core/client/transaction-builder", "core/journal/boot/", "core/text/", "platform/hardware/"],
-];
-
 interface ApplicationOptions {
 	/** The main file of the program. */
 	readonly program: string;
@@ -36,14 +28,6 @@ interface ApplicationOptions {
 	readonly profile: LocalProfile | "client";
 	/** The plain engine runs Balsa too, and not only the program. */
 	readonly isInterpreted?: boolean | undefined;
-}
-
-/** @returns the firmware's main file, and the manifest that has the sizes of its memory on a chip */
-function filesOf(profile: ApplicationOptions["profile"]): { entry: string; manifest: string } {
-	if (profile === "client") return { entry: "firmware/emulated/client.ts", manifest: "manifest-client.json" };
-	const name = profile.toLowerCase();
-	const manifest = `manifest-application${profile === "A" ? "" : `-${name}`}.json`;
-	return { entry: `firmware/emulated/profile-${name}.ts`, manifest };
 }
 
 /**
@@ -54,12 +38,11 @@ function filesOf(profile: ApplicationOptions["profile"]): { entry: string; manif
 export async function buildApplication(path: string, options: ApplicationOptions, report: Report): Promise<void> {
 	const { isInterpreted, profile, program } = options;
 	const { code, origin } = await bundleProgram(program);
-	const { entry, manifest } = filesOf(profile);
 	const build: BuildOptions = {
-		entry,
+		entry: `firmware/emulated/${profile === "client" ? profile : `profile-${profile.toLowerCase()}`}.ts`,
 		name: basename(path, ".elf"),
 		folder: dirname(path),
-		memory: applicationMemory(JSON.parse(readFileSync(join(ROOT, manifest), "utf8")).creation),
+		memory: applicationMemory(defaultCreation(profile, targetIn(dirname(program))?.target)),
 		isInterpreted,
 	};
 	// A new comment changes no code, but the lines that a stack names.
@@ -69,8 +52,7 @@ export async function buildApplication(path: string, options: ApplicationOptions
 			const javascript = join(folder, "program.js");
 			writeFileSync(javascript, code);
 			const own = { name: "program", javascript, origin, sources: [], replaces: [join(FOLDER, "program")] };
-			const chooses = (title: string) => isBalsa(title) && !SELDOM.some((path) => title.startsWith(path));
-			return `bytecode ${(await buildBoard({ ...build, chooses, modules: [NATIVES, own], report })).bytecodeBytes}`;
+			return `bytecode ${(await buildBoard({ ...build, modules: [NATIVES, own], report })).bytecodeBytes}`;
 		}),
 	);
 }

@@ -68,7 +68,7 @@ function judge(sdk: string, folder: string, manifest: string, target: string, is
 	const built = isPlain ? manifest : join(folder, "translated/manifest.json");
 	if (!existsSync(built)) return ["Balsa's functions were not translated"];
 	printSizes(build);
-	const { first, modules } = readManifest(built, target);
+	const { creation, first, modules } = readManifest(built, target);
 	// An application with only the library decides about the target's LED itself.
 	const problems = [...settingsOf(build, first !== "main"), ...ownWarnings(read(join(folder, "build.log")))];
 	// The tests without an SDK rely on `readManifest`.
@@ -77,6 +77,8 @@ function judge(sdk: string, folder: string, manifest: string, target: string, is
 		(name) => modules.get(name) !== real.modules.get(name),
 	);
 	if (first !== real.first) differing.push(first);
+	const pools = ` ${creation.chunk.initial} bytes of chunks, ${creation.heap.initial} slots`;
+	if (!creationOf(read(build.makefile)).includes(pools)) differing.push("the pools");
 	if (differing.length > 0) problems.push(`mcconfig and readManifest disagree about ${differing.join(", ")}`);
 	return problems;
 }

@@ -4,24 +4,22 @@
  */
 import { dirname } from "node:path";
 import { isProxy } from "node:util/types";
-import { manifestIn } from "../../build/project";
+import { defaultCreation } from "../../build/moddable/manifest";
+import { manifestIn, targetIn } from "../../build/project";
 import type { LibraryName } from "../library";
 
 /** A property, an item of an array, and the head of an object each take one slot. */
 export const SLOT_BYTES = 16;
-/** The sizes in each profile's manifest, and what `npm run footprint -- --pump` finds free. A client has no node. */
-const POOLS = {
-	A: { chunkBytes: 76_928, slots: 5000, freeBytes: 24_700 },
-	M: { chunkBytes: 122_880, slots: 5632, freeBytes: 40_400 },
-	F: { chunkBytes: 110_592, slots: 6400, freeBytes: 39_800 },
-	client: { chunkBytes: 76_928, slots: 5000, freeBytes: 156_900 },
-};
+/** What Balsa and the pump take of both pools, by `npm run footprint -- --pump`. A client has no node. */
+const USED_BYTES = { A: 132_200, M: 172_500, F: 173_100, client: 0 };
 
 /** @returns the most bytes that a chip leaves to a program, whose manifest may have pools of its own */
 export function freeBytesOf(mainFile: string, profile: LibraryName): number {
-	const { chunkBytes, freeBytes, slots } = POOLS[profile];
-	const { chunk, heap } = Object(manifestIn(dirname(mainFile))["creation"]);
-	return freeBytes + (chunk?.initial ?? chunkBytes) - chunkBytes + SLOT_BYTES * ((heap?.initial ?? slots) - slots);
+	const folder = dirname(mainFile);
+	const given = defaultCreation(profile, targetIn(folder)?.target);
+	const { chunk, heap } = Object(manifestIn(folder)["creation"]);
+	const bytes = (chunk?.initial ?? given.chunk.initial) + SLOT_BYTES * (heap?.initial ?? given.heap.initial);
+	return bytes - USED_BYTES[profile];
 }
 
 /** The variables of one boot. language/probes.ts lets the program report each declaration that it runs. */
