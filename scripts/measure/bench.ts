@@ -34,7 +34,9 @@ import { startBoards, startProcesses } from "./cluster/balsa-subjects";
 import { compareClusters } from "./cluster/compare";
 import { startEtcd } from "./cluster/etcd-subject";
 import { compareWaits } from "./cluster/waits";
+import { measureList } from "./esp32/pump";
 import { compareWithEtcdRaft } from "./etcd-raft";
+import { measureScans } from "./scans";
 
 const ENTRIES = 128_000;
 const WARM_UP = 64_000;
@@ -192,6 +194,16 @@ async function benchChips(symbols = 0): Promise<void> {
 	}
 }
 
+async function benchScans(): Promise<void> {
+	if (node || !board)
+		console.log(JSON.stringify({ bench: "flash bytes read", profile: "F", ...(await measureScans()) }));
+	if (node && !board) return;
+	const processor = countingProcessor();
+	for (const profile of ["A", "F"])
+		for (const line of await measureList(profile, processor, interpreter))
+			console.log(JSON.stringify({ bench: "list", profile, ...line, processor: processor.name }));
+}
+
 async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length);
 	if (!interpreter) await onBoard("bench", SHAPES.length + REQUESTS.length, true);
@@ -213,6 +225,7 @@ const {
 	node,
 	recovery,
 	rounds,
+	scans,
 	store,
 	turns,
 	waits,
@@ -252,6 +265,7 @@ const {
 	)
 	.option("--etcd-raft", "print a table of entries a second on Node.js, beside those of etcd/raft; fetches Go first")
 	.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
+	.option("--scans", "measure what `list`, a queue and `lastKnown` cost a program, in instructions and reads of flash")
 	.option("--store", "measure the LSM tree of profile F when it is full, and its filters")
 	.option(
 		"--turns",
@@ -277,16 +291,18 @@ const {
 		keys?: boolean;
 		node?: boolean;
 		recovery?: boolean;
+		scans?: boolean;
 		store?: boolean;
 		turns?: boolean;
 		waits?: boolean;
 		wear?: boolean;
 	}>();
 const plan = { rounds, milliseconds: 1000 };
-const isApart = bounds || chips || garbage;
+const isApart = bounds || chips || garbage || scans;
 const isSpecial = [boot, cipher, cluster, etcdRaft, keys, recovery, store, turns, waits, wear].some(Boolean);
 if (bounds) await boundsBoard();
 else if (chips) await benchChips(PROFILE_SYMBOLS);
+else if (scans) await benchScans();
 else if (garbage) process.exitCode = await withSdk(countGarbage);
 else if (!isSpecial && (board || !node)) await benchChips();
 if (!isApart && (node || wear || !board)) {

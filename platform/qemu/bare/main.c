@@ -62,8 +62,9 @@ void bareMain(void)
 		boardExit(bareWriteFile("preload.bin", preloadStart, bytes) ? 0 : 1);
 	}
 	bareProtectCode();
-	/* The emulator has loaded the flash file of a board there, if it got one. */
-	flashUse(externalStart, ((const Control*)(void*)externalEnd)->partitionBytes);
+	/* The emulator has loaded the flash file of a board there, if it got one. A size of 0 means 1 MiB. */
+	uint32_t partitionBytes = ((const Control*)(void*)externalEnd)->partitionBytes;
+	flashUse(externalStart, partitionBytes ? partitionBytes : 1 << 20);
 	engineStart(preload);
 	/* Time passes only while instructions run, so there is nothing to wait for. */
 	while (engineHasTurn()) engineTurn();

@@ -45,6 +45,17 @@ export const standIns = (natives = "../../../firmware/emulated/chip/stand-ins"):
 	},
 });
 
+/** A bare processor has no slots for the images of an update. */
+export const NO_UPDATES: Plugin = {
+	name: "no-updates",
+	setup({ onLoad, onResolve }) {
+		onResolve({ filter: /platform\/native\/(firmware|update)$/ }, () => ({ namespace: "no-updates", path: "update" }));
+		onLoad({ filter: /./, namespace: "no-updates" }, () => ({
+			contents: "export const NATIVE_FIRMWARE = Object.freeze({ state: () => 0 }); export function limitTrial() {}",
+		}));
+	},
+};
+
 /**
  * @param isInterpreted true for the image of a plain `mcconfig`
  * @returns a line of JSON for each stage, and one for the pools
@@ -67,12 +78,17 @@ export async function measureEsp32(profile: BoardProfile, isInterpreted = false)
 }
 
 /** Runs a firmware to its end. @returns what it has printed */
-export async function runOnBoard(elf: string, partition: Uint8Array, processor?: Processor): Promise<string> {
+export async function runOnBoard(
+	elf: string,
+	partition: Uint8Array,
+	processor?: Processor,
+	deterministic = false,
+): Promise<string> {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-budget-"));
 	try {
 		const flash = join(folder, "flash");
 		writeFlash(flash, partition);
-		const board = new EmulatedBoard({ elf, flash, processor, exitOnReset: true });
+		const board = new EmulatedBoard({ elf, flash, processor, deterministic, exitOnReset: true });
 		await board.wait(TIMEOUT_MS);
 		return board.output;
 	} finally {

@@ -20,15 +20,22 @@ const QUIET_MS = 60_000;
 const VALUE_BYTES = 52;
 
 /** @returns false if the store has refused the key */
-async function put(cluster: Cluster, number: number): Promise<boolean> {
+async function put(cluster: Cluster, key: string): Promise<boolean> {
 	let outcome = "";
-	cluster.put(`pump/${String(number).padStart(7, "0")}`, "v".repeat(VALUE_BYTES)).then(
+	cluster.put(key, "v".repeat(VALUE_BYTES)).then(
 		() => (outcome = "DONE"),
 		(error) => (outcome = error.code),
 	);
 	while (outcome === "") await run(STEP_MS);
 	if (outcome !== "DONE" && outcome !== "NO_SPACE") throw new Error(`a put has ended as ${outcome}`);
 	return outcome === "DONE";
+}
+
+/** @returns how many keys it has put. The keys of profile F take no memory, so 300 are enough */
+export async function fill(cluster: Cluster, prefix: string): Promise<number> {
+	let keys = 0;
+	while (keys < 300 && (await put(cluster, prefix + String(keys).padStart(7, "0")))) keys++;
+	return keys;
 }
 
 function allocated(): number {
@@ -43,13 +50,9 @@ function countQuiet(): void {
 	print(JSON.stringify({ stage: "nothing changes for a minute", allocatedBytes: bytes, pump: state().pumpLevel }));
 }
 
-async function measure(): Promise<void> {
-	run(10_000);
+async function measure(cluster: Cluster): Promise<void> {
 	report("it leads the pump");
-	const cluster = (globalThis as { balsa?: Cluster }).balsa as Cluster;
-	let keys = 0;
-	// The keys of profile F take no memory.
-	while (keys < 300 && (await put(cluster, keys))) keys++;
+	const keys = await fill(cluster, "pump/");
 	print(JSON.stringify({ stage: "the store", keys }));
 	// The objects of the last call go with the next turns.
 	await run(1000);
@@ -57,16 +60,22 @@ async function measure(): Promise<void> {
 	countQuiet();
 }
 
-export default function main(): void {
+/** Boots the pump, runs a scenario, and ends the emulator. */
+export function besidePump(scenario: (cluster: Cluster) => Promise<void>): void {
 	stopWatchdog();
 	flashSetTimes(0, 0);
 	Object.assign(state().settings, { ssid: "barn", mac: "000000000000", identity: `${CLUSTER}/1.1` });
 	state().boot = pump;
-	measure().then(
+	run(10_000);
+	scenario((globalThis as { balsa?: Cluster }).balsa as Cluster).then(
 		() => exit(0),
 		(error) => {
 			print(`failed: ${error.message}`);
 			exit(1);
 		},
 	);
+}
+
+export default function main(): void {
+	besidePump(measure);
 }

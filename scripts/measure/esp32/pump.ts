@@ -1,15 +1,16 @@
 /** Measures the XS memory that examples/pump leaves free: on the emulated board, in the pools of an application's manifest. */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
 import { SECRET_BYTES } from "../../../core/journal/secret";
 import { buildBoard } from "../../../host/build/emulated/build";
+import { defaultCreation } from "../../../host/build/moddable/manifest";
 import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory";
+import type { Processor } from "../../../host/build/toolchain/processors";
 import { ROOT } from "../../../host/paths";
 import { formattedImage } from "../../../platform/node/member/image";
 import { profileNamed } from "../../../platform/node/member/profile";
-import { runOnBoard, standIns } from "./budget";
+import { NO_UPDATES, runOnBoard, standIns } from "./budget";
 
 /** With the output of a job, and with a plain pin. */
 export const PUMPS = ["examples/pump/main.js", "scripts/measure/esp32/callback-pump.js"];
@@ -38,29 +39,56 @@ export function imageOf(profile: string): Uint8Array {
 	return formattedImage(IDENTITY, members, limits, partitionBytes, 0, secrets);
 }
 
+const balsaOf = (profile: string): string => `firmware/application/profile-${profile.toLowerCase()}`;
+
+function poolsOf(profile: string, target?: string) {
+	const { chunk, heap, stack } = defaultCreation(profile, target);
+	return { slots: heap.initial, chunkBytes: chunk.initial, stackSlots: stack };
+}
+
+/** @returns the instructions of `list` for each key: with values as strings, and as bytes */
+export async function measureList(
+	profile: string,
+	processor: Processor,
+	isInterpreted = false,
+): Promise<{ instructions_per_key: number }[]> {
+	const { path } = await buildBoard({
+		entry: join(import.meta.dirname, "list.firmware.ts"),
+		name: `esp32-list-${profile}`,
+		memory: { ...KEYED_MEMORY, ...poolsOf(profile), isLarge: true },
+		processor,
+		isInterpreted,
+		plugins: [standIns(), namesOf(balsaOf(profile), PUMPS[0]), NO_UPDATES],
+	});
+	const output = await runOnBoard(path, imageOf(profile), processor, true);
+	const lines = output.match(/^\{.*/gm) ?? [];
+	if (lines.length !== 2) throw new Error(`the list did not get through:\n${output}`);
+	return lines.map((line) => JSON.parse(line));
+}
+
 /**
  * @param isInterpreted true for the image of a plain `mcconfig`
  * @returns a line of JSON for each stage, and one for the pools
  * @throws Error if less than 24 KiB are free, or if the board allocates while nothing changes
  */
 export async function measurePump(profile: string, isInterpreted = false, program = PUMPS[0]): Promise<string[]> {
-	const manifest = `manifest-application${profile === "A" ? "" : `-${profile.toLowerCase()}`}.json`;
-	const { creation, modules } = JSON.parse(readFileSync(join(ROOT, manifest), "utf8"));
-	const pools = { slots: creation.heap.initial, chunkBytes: creation.chunk.initial, stackSlots: creation.stack };
+	const pools = poolsOf(profile);
 	const { path } = await buildBoard({
 		entry: join(import.meta.dirname, "pump.firmware.ts"),
 		name: `esp32-pump-${profile}`,
 		memory: { ...KEYED_MEMORY, ...pools, isLarge: profile !== "A" },
-		plugins: [standIns(), namesOf(modules.balsa[0], program)],
+		plugins: [standIns(), namesOf(balsaOf(profile), program)],
 		isInterpreted,
 	});
 	const output = await runOnBoard(path, imageOf(profile));
 	const lines = output.match(/^\{.*/gm) ?? [];
 	const [, store, full, quiet] = lines.map((line) => JSON.parse(line));
 	if (quiet?.pump !== 1 || store.keys < KEYS_MIN) throw new Error(`the pump did not get through:\n${output}`);
-	const freeBytes = (pools.slots - full.slots) * SLOT_BYTES + pools.chunkBytes - full.chunkBytes;
+	const [freeBytes, freeBytesOnC6] = [pools, poolsOf(profile, "esp32/esp32c6")].map(
+		({ chunkBytes, slots }) => (slots - full.slots) * SLOT_BYTES + chunkBytes - full.chunkBytes,
+	);
 	const bytes = (pools.slots + pools.stackSlots) * SLOT_BYTES + pools.chunkBytes;
-	const told = [...lines, JSON.stringify({ stage: "the pools", ...pools, bytes, freeBytes })];
+	const told = [...lines, JSON.stringify({ stage: "the pools", ...pools, bytes, freeBytes, freeBytesOnC6 })];
 	if (freeBytes < FREE_BYTES_MIN || quiet.allocatedBytes > 0)
 		throw new Error(`the pump must leave ${FREE_BYTES_MIN} bytes free, and allocate none:\n${told.join("\n")}`);
 	return told;

@@ -7,6 +7,6 @@ describeXs("the pump on XS, with seven members, a key and a full store", () => {
 		it(`leaves 24 KiB of 165,888 bytes free, and allocates nothing while nothing changes: ${program}`, async () => {
 			const [, , , quiet, pools] = (await measurePump("A", false, program)).map((line) => JSON.parse(line));
 			assert.deepEqual([pools.bytes, quiet.allocatedBytes], [165_888, 0]);
-			assert.ok(pools.freeBytes >= 24 * 1024);
+			assert.ok(pools.freeBytes >= 24 * 1024 && pools.freeBytesOnC6 >= 64_000, JSON.stringify(pools));
 		});
 });

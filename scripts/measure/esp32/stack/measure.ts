@@ -1,11 +1,10 @@
 /** Measures the machine stack of the ESP32's whole firmware on RV32IMC, with a user's callbacks on top. */
 import { join } from "node:path";
-import type { Plugin } from "esbuild";
 import { buildBoard } from "../../../../host/build/emulated/build";
 import { RISCV } from "../../../../host/build/toolchain/processors";
 import { QEMU } from "../../../../host/paths";
 import { profileNamed } from "../../../../platform/node/member/profile";
-import { runOnBoard, standIns } from "../budget";
+import { NO_UPDATES, runOnBoard, standIns } from "../budget";
 
 /** As in peers.ts. */
 const MEMBERS = 3;
@@ -14,17 +13,6 @@ const MEMORY = { slots: 24_576, chunkBytes: 786_432, stackSlots: 1024, names: 25
 const COLLECTION = join(QEMU, "bare/collection");
 /** By profile: the last stage of stack.firmware.ts. */
 const LAST_STAGES = Object.freeze({ A: /recovery by force$/, F: /a range is deleted$/ });
-
-/** A bare processor has no slots for the images of an update. */
-const NO_UPDATES: Plugin = {
-	name: "no-updates",
-	setup({ onLoad, onResolve }) {
-		onResolve({ filter: /platform\/native\/(firmware|update)$/ }, () => ({ namespace: "no-updates", path: "update" }));
-		onLoad({ filter: /./, namespace: "no-updates" }, () => ({
-			contents: "export const NATIVE_FIRMWARE = Object.freeze({ state: () => 0 }); export function limitTrial() {}",
-		}));
-	},
-};
 
 export interface StackUse {
 	readonly profile: string;
