@@ -5,9 +5,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Memory, measureMemory } from "../../host/build/chip/memory";
+import { targetIn } from "../../host/build/project";
 import { BUILD, ROOT, VERSION } from "../../host/paths";
 import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "../../scripts/build/package/projects";
 
+const MORE_ON_C6_BYTES = 43_776;
 /** By project: the pin that its program switches on. */
 const PINS = { "new-javascript": 4, "new-typescript": 4, chargers: 4, door: 4, greenhouse: 5 };
 /** By example whose work the command does not show: what its board prints. Those with only the library need a journal. */
@@ -50,11 +52,13 @@ describe("the image for a chip", () => {
 
 	for (const [name, pin] of Object.entries(PINS))
 		it(`of ${name} switches its output on, and keeps its memory`, () => {
-			const { status, stderr, stdout } = memory(writeProject(folder, name), "--json");
+			const project = writeProject(folder, name);
+			const { status, stderr, stdout } = memory(project, "--json");
 			assert.equal(status, 0, stderr);
 			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);
 			assert.deepEqual([outputs, shrinksBytesPerHour], [[pin], 0]);
-			assert.ok(freeBytes > 8192 && freeBytes < 32_768, stdout);
+			const freeOnC3 = freeBytes - (targetIn(project)?.chip === "esp32c6" ? MORE_ON_C6_BYTES : 0);
+			assert.ok(freeOnC3 > 8192 && freeOnC3 < 32_768, stdout);
 		});
 
 	for (const [name, { line, ...options }] of Object.entries(PRINTS))
@@ -69,6 +73,12 @@ describe("the image for a chip", () => {
 		assert.match(stdout, /pin 4 went on/);
 		// An object with one property takes two slots.
 		assert.match(stdout, new RegExp(`shrinks by ${(2 * 16 * 3600) / 5} bytes an hour`));
+	});
+
+	it("of a pump that holds a buffer for a few milliseconds is charged for it", () => {
+		const holding = "Clock.set(() => { const held = new ArrayBuffer(8000); Clock.set(() => held, 5); }, 20_300);";
+		const { stdout } = memory(pumpWith(holding), "--json");
+		assert.ok(JSON.parse(stdout).freeChunkBytes < 8000, stdout);
 	});
 
 	it("of a pump with a day of readings does not fit", () => {

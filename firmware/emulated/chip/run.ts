@@ -30,6 +30,8 @@ import { native as loneNative, SDK as SMALL_SDK, state } from "./stand-ins";
 const SLOT_BYTES = 16;
 /** It is a prime, so that the samples do not always meet the same phase of a program's timers. */
 const SAMPLE_MS = 997;
+/** The most further samples in a period. Each takes a collection, and a program may leave garbage in every turn. */
+const PEAK_SAMPLES = 100;
 
 /** Modules are in flash, so these are globals. */
 interface Globals extends AbortHook {
@@ -53,10 +55,12 @@ class Run {
 	readonly timeServer = new SimulatedTimeServer({ dateMs: () => wiring.platform.dateMs() });
 	private revision = 0;
 	private ballast: object | undefined;
-	/** Free bytes in the samples of this period. */
+	/** The least free bytes in all samples. */
 	private leastOfSlots = Infinity;
 	private leastOfChunks = Infinity;
+	/** The most free bytes in the samples of this period. */
 	private most = 0;
+	private peakSamples = 0;
 
 	/** Takes memory until so much is free. Then the image has exactly its chip's pools, whatever the stand-ins have taken. */
 	leave(slots: number, chunkBytes: number): void {
@@ -80,14 +84,19 @@ class Run {
 		this.most = Math.max(this.most, SLOT_BYTES * freeSlots() + freeChunkBytes());
 	}
 
+	/** Takes a sample if it could be the lowest so far. A call holds its memory only for a few turns. */
+	samplePeak(): void {
+		const mayBeLeast = SLOT_BYTES * freeSlots() < this.leastOfSlots || freeChunkBytes() < this.leastOfChunks;
+		if (mayBeLeast && this.peakSamples++ < PEAK_SAMPLES) this.sample();
+	}
+
 	endPeriod(): void {
 		// The board goes on after some failures, but its program would no longer take the memory that it needs.
 		const failure = globals().balsaSupervisor?.failure;
 		if (failure !== undefined) fail(failure.error);
 		this.sample();
 		print(`chip: period ${wiring.clock.nowMs} ${this.leastOfSlots} ${this.leastOfChunks} ${this.most}`);
-		this.leastOfSlots = this.leastOfChunks = Infinity;
-		this.most = 0;
+		this.most = this.peakSamples = 0;
 	}
 
 	end(): void {
@@ -188,6 +197,7 @@ export function boot(first: string, connect?: (board: Connections) => void, Memb
 				run.sample();
 			}
 			runJobs(onUnhandled);
+			run.samplePeak();
 			clock.nowMs += Math.max(1, Math.min(platform.timers.idleMs, SAMPLE_MS));
 		}
 		run.endPeriod();
