@@ -13,6 +13,7 @@ import {
 	Message,
 } from "../../core/raft/data/messages";
 import { NO_SEND } from "../../core/raft/data/outbox";
+import { NO_CALL } from "../../core/raft/data/proposals";
 import { LEADER } from "../../core/raft/data/role";
 import { type Driver, moveEffects } from "../../core/raft/effects";
 import { Raft } from "../../core/raft/raft";
@@ -34,6 +35,9 @@ class BareNode implements Driver {
 	messages = 0;
 	/** Commands that the node has applied. Each begins with its number. */
 	commands = 0;
+	/** Proposals and reads that the node has completed. */
+	answered = 0;
+	onSend: ((message: Message) => void) | undefined;
 	private readonly peers: readonly BareNode[];
 	private readonly message = new Message(new Uint8Array(DATAGRAM_BYTES));
 	/** The entries after `raft.log.baseIndex`, one after the other. The applied ones end at `appliedEnd`. */
@@ -67,6 +71,7 @@ class BareNode implements Driver {
 			const hasEntries = message.kind === APPEND_REQUEST && first <= last;
 			message.length = hasEntries ? raft.log.copyRange(first, last, message.bytes, 0) : 0;
 			const peer = this.peers[outbox.receiver[slot]];
+			this.onSend?.(message);
 			peer.raft.receive(message);
 			peer.isDue = true;
 			this.messages++;
@@ -93,7 +98,7 @@ class BareNode implements Driver {
 			if (stored[at] === ENTRY_COMMAND && this.storedView.getUint32(at + ENTRY_HEADER_BYTES, true) !== ++this.commands)
 				throw new Error("a node has applied an entry out of order");
 			this.appliedEnd = at + ENTRY_HEADER_BYTES + entryLength(stored, at);
-			raft.callAt(index);
+			if (raft.callAt(index) !== NO_CALL) this.answered++;
 		}
 		raft.applied(last);
 		if (last >= raft.log.baseIndex + 2 * COMPACT_EVERY) this.compact(last - COMPACT_EVERY);
@@ -115,24 +120,26 @@ class BareNode implements Driver {
 	}
 
 	takeCompletions(): void {
-		throw new Error("a proposal has failed");
+		for (; this.raft.takeCompletion(); this.answered++)
+			if (this.raft.completions.reason !== DONE) throw new Error("a call has failed");
 	}
 }
 
 export class ConsensusCluster {
 	readonly nodes: BareNode[] = [];
-	private readonly leader: BareNode;
+	readonly leader: BareNode;
 	private readonly payload: Uint8Array;
 	private readonly payloadView: DataView;
 	private proposed = 0;
 
 	/** @param payloadBytes at least 4 */
-	constructor(payloadBytes: number) {
+	constructor(payloadBytes: number, onSend?: (message: Message) => void) {
 		this.payload = new Uint8Array(payloadBytes);
 		this.payloadView = new DataView(this.payload.buffer);
 		const configuration = new Configuration(PROFILE_M.members);
 		for (let id = 1; id <= NODES; id++) configuration.add(id, 1, ROLE_VOTER, id, 1);
 		for (let id = 1; id <= NODES; id++) this.nodes.push(new BareNode(id, configuration, this.nodes, payloadBytes));
+		for (const node of this.nodes) node.onSend = onSend;
 		this.leader = this.nodes[0];
 		this.runTimer();
 		if (this.leader.raft.role !== LEADER) throw new Error("no leader was elected");
@@ -155,7 +162,7 @@ export class ConsensusCluster {
 		return this.nodes.reduce((sum, { messages }) => sum + messages, 0);
 	}
 
-	private commit(depth: number): void {
+	commit(depth: number): void {
 		const { leader, payload } = this;
 		for (let i = 0; i < depth; i++) {
 			this.payloadView.setUint32(0, ++this.proposed, true);
@@ -172,7 +179,7 @@ export class ConsensusCluster {
 	}
 
 	/** Gives a turn to the first node, and then to each node that has had an input, until all are idle. */
-	private settle(): void {
+	settle(): void {
 		this.leader.isDue = true;
 		for (let i = 0, idle = 0; idle < NODES; i = i + 1 < NODES ? i + 1 : 0) {
 			const node = this.nodes[i];

@@ -7,19 +7,18 @@ import {
 	print,
 	SLOTS_ALLOCATED,
 } from "../../platform/qemu/board";
-import { Circle, DIGEST_OF_RUN, run } from "../core/raft/circle";
+import { Circle, DIGEST_OF_RUN } from "../core/raft/circle";
 import { describe, equal, it, ok } from "./harness";
 
 const circle = new Circle();
-const leader = circle.elect();
-run(circle, leader);
+circle.run();
 
 describe("five bare nodes", () => {
 	it("allocate nothing per message, entry, read or tick", () => {
 		const slots = counter(SLOTS_ALLOCATED);
 		const chunkBytes = counter(CHUNK_BYTES_ALLOCATED);
 		const collections = counter(COLLECTIONS);
-		run(circle, leader);
+		circle.run();
 		const slotsTaken = counter(SLOTS_ALLOCATED) - slots;
 		const chunkBytesTaken = counter(CHUNK_BYTES_ALLOCATED) - chunkBytes;
 		equal(slotsTaken, 0, "slots");
@@ -29,9 +28,8 @@ describe("five bare nodes", () => {
 
 	it("exchange the same messages as on V8", () => {
 		const fresh = new Circle();
-		const elected = fresh.elect();
-		run(fresh, elected);
-		run(fresh, elected);
+		fresh.run();
+		fresh.run();
 		ok(fresh.isLevel());
 		equal(fresh.digest, DIGEST_OF_RUN);
 	});
@@ -39,7 +37,7 @@ describe("five bare nodes", () => {
 	it("print how long an entry takes", () => {
 		for (const depth of [1, 16]) {
 			const start = microseconds();
-			for (let i = 0; i < 256; i += depth) circle.commit(leader, depth);
+			for (let i = 0; i < 256; i += depth) circle.cluster.commit(depth);
 			print(`depth ${depth}: ${Math.round((microseconds() - start) / 0.256)} ns an entry over five nodes`);
 		}
 	});

@@ -9,8 +9,7 @@ const COMMAND_BYTES = 200;
 function write(world: World, leader: number, commands: number, bytes = COMMAND_BYTES): void {
 	for (let command = 0; command < commands; command++) {
 		assert.equal(world.propose(leader, bytes), DONE);
-		world.cluster.work(world.member(leader));
-		world.settle();
+		world.work(leader);
 	}
 }
 

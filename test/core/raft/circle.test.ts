@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
-import { Circle, DIGEST_OF_RUN, run } from "./circle";
+import { Circle, DIGEST_OF_RUN } from "./circle";
 
 describe("five bare nodes", () => {
 	it("exchange the same messages on V8 as on XS (test/xs/raft.xs.ts)", () => {
 		const circle = new Circle();
-		const leader = circle.elect();
-		run(circle, leader);
-		run(circle, leader);
-		assert.equal(circle.answered, 2 * (100 + 20 * 16 + 20));
+		circle.run();
+		circle.run();
+		assert.equal(circle.cluster.leader.answered, 2 * (100 + 20 * 16 + 20));
 		assert.ok(circle.isLevel());
 		assert.equal(circle.digest, DIGEST_OF_RUN);
 	});

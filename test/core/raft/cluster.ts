@@ -31,8 +31,10 @@ import {
 	SNAPSHOT_OFFSET,
 	SNAPSHOT_REQUEST,
 } from "../../../core/raft/data/messages";
+import { NO_SEND } from "../../../core/raft/data/outbox";
 import { WITNESS_PEER } from "../../../core/raft/data/peer-slots";
 import { NO_CALL } from "../../../core/raft/data/proposals";
+import { LEADER } from "../../../core/raft/data/role";
 import { moveEffects } from "../../../core/raft/effects";
 import { Raft } from "../../../core/raft/raft";
 import {
@@ -48,9 +50,11 @@ import { DONE } from "../../../core/reasons";
 import { ENCODING } from "./encoding";
 import { Invariants } from "./invariants";
 import { type Entry, entryText, hashOf, Member, NEW_ENTRY, nameWithheld, stateOf } from "./member";
-import { MemberDriver } from "./member-driver";
 import type { Packet, Watcher } from "./watcher";
 import { WITHHELD, withheldEntries, withheldState } from "./withheld";
+
+/** Called if a call succeeds, with the log index of its answer. */
+type OnDone = (index: number) => void;
 
 export class Cluster {
 	readonly members: Member[] = [];
@@ -64,7 +68,7 @@ export class Cluster {
 	readonly rates: number[] = [];
 	readonly invariants: Invariants;
 	/** Open calls, with the member that each was made at. */
-	readonly pending = new Map<number, Member>();
+	readonly pending = new Map<number, { member: Member; onDone: OnDone | undefined }>();
 	private starts = 0;
 
 	/**
@@ -76,7 +80,7 @@ export class Cluster {
 		learners: number,
 		limits: Partial<Limits>,
 		seed: number,
-		watcher: Watcher,
+		watcher: Watcher = {},
 		numbers: Partial<Configuration> = {},
 		witnesses = 0,
 	) {
@@ -114,7 +118,7 @@ export class Cluster {
 	/** Starts the member from its disk. */
 	start(member: Member): void {
 		const trace = {
-			event: (event: number, a: number, b: number, c: number) => this.watcher.event(member, event, a, b, c),
+			event: (event: number, a: number, b: number, c: number) => this.watcher.event?.(member, event, a, b, c),
 		};
 		this.starts++;
 		const { snapshot } = member;
@@ -158,7 +162,7 @@ export class Cluster {
 		member.holdWrites = false;
 		member.running = false;
 		member.incomingSnapshot = [];
-		for (const [call, owner] of this.pending) if (owner === member) this.pending.delete(call);
+		for (const [call, open] of this.pending) if (open.member === member) this.pending.delete(call);
 	}
 
 	/** Advances the member's clock and runs its timers. */
@@ -168,17 +172,28 @@ export class Cluster {
 		this.work(member);
 	}
 
-	propose(member: Member, call: number, text: string): number {
+	/** Lets time pass, and then runs the timers of all members. */
+	advance(ms: number): void {
+		this.nowMs += ms;
+		for (const member of this.members) this.tick(member);
+	}
+
+	/** @returns the running members that believe they lead */
+	leaders(): Member[] {
+		return this.members.filter(({ raft, running }) => running && raft.role === LEADER);
+	}
+
+	propose(member: Member, call: number, text: string, onDone?: OnDone): number {
 		const bytes = Buffer.from(text, "latin1");
 		const type = text.startsWith("new:") ? NEW_ENTRY : ENTRY_COMMAND;
 		const reason = member.raft.propose(type, bytes, 0, bytes.length, call);
-		if (reason === DONE) this.pending.set(call, member);
+		if (reason === DONE) this.pending.set(call, { member, onDone });
 		return reason;
 	}
 
 	/** Asks to replace the configuration in force with this one. */
-	change(member: Member, call: number, next: Configuration, expectedIndex: number): number {
-		return this.call(member, call, (raft) => changeConfiguration(raft, next, expectedIndex, call));
+	change(member: Member, call: number, next: Configuration, expectedIndex: number, onDone?: OnDone): number {
+		return this.call(member, call, (raft) => changeConfiguration(raft, next, expectedIndex, call), onDone);
 	}
 
 	read(member: Member, call: number): number {
@@ -186,11 +201,26 @@ export class Cluster {
 	}
 
 	/** Makes a call that gets an answer if it is accepted. @param begin starts the call and returns the reason */
-	call(member: Member, call: number, begin: (raft: Raft, call: number) => number): number {
+	call(member: Member, call: number, begin: (raft: Raft, call: number) => number, onDone?: OnDone): number {
 		member.raft.setTime(this.timeOf(member));
 		const reason = begin(member.raft, call);
-		if (reason === DONE) this.pending.set(call, member);
+		if (reason === DONE) this.pending.set(call, { member, onDone });
 		return reason;
+	}
+
+	/**
+	 * Takes datagrams from the network until it is empty, or `most` are taken.
+	 * @param arrives false for a datagram that is lost
+	 * @returns the datagrams that were taken
+	 */
+	settle(most = Infinity, arrives = (_: Packet) => true): Packet[] {
+		const taken: Packet[] = [];
+		while (taken.length < most && this.network.length > 0) {
+			const [packet] = this.network.splice(0, 1);
+			taken.push(packet);
+			if (arrives(packet)) this.deliver(packet);
+		}
+		return taken;
 	}
 
 	deliver(packet: Packet): void {
@@ -218,8 +248,31 @@ export class Cluster {
 
 	/** Handles all effects of a member until none is left. */
 	work(member: Member): void {
+		const { raft } = member;
+		let turns = 0;
+		const send = () => {
+			assert.ok(++turns < 1000, "effects never end");
+			while (raft.outbox.count > 0) {
+				const slot = raft.takeSend();
+				if (slot === NO_SEND) return;
+				this.send(member, slot);
+			}
+		};
+		const apply = () => {
+			const before = raft.appliedIndex;
+			while (!member.holdApplying && raft.appliedIndex < raft.applicableIndex())
+				this.apply(member, raft.appliedIndex + 1);
+			return raft.appliedIndex > before;
+		};
 		this.complete(member);
-		moveEffects(member.raft, new MemberDriver(this, member));
+		moveEffects(raft, {
+			sender: { send },
+			writer: { write: () => this.write(member) },
+			applier: { apply },
+			// `send` looks at the slots each time.
+			refreshSlots: () => void (raft.slots.changed = false),
+			takeCompletions: () => this.takeCompletions(member),
+		});
 		this.invariants.check(member);
 	}
 
@@ -244,7 +297,7 @@ export class Cluster {
 		member.baseTerm = baseTerm;
 	}
 
-	send(member: Member, ringSlot: number): void {
+	private send(member: Member, ringSlot: number): void {
 		const { outbox, log } = member.raft;
 		const row = ringSlot * COLUMNS_MAX;
 		const kind = outbox.kind[ringSlot];
@@ -272,9 +325,7 @@ export class Cluster {
 		const to = this.numberOf(member, outbox.receiver[ringSlot]);
 		// No node has this address.
 		if (to === NOBODY) return;
-		const packet = { kind, from: member.slot, to, fields, bytes };
-		this.network.push(packet);
-		this.watcher.sent(packet);
+		this.network.push({ kind, from: member.slot, to, fields, bytes });
 	}
 
 	/** @returns the number of the node in a slot of another node, or NOBODY */
@@ -321,7 +372,7 @@ export class Cluster {
 		return true;
 	}
 
-	apply(member: Member, index: number): void {
+	private apply(member: Member, index: number): void {
 		this.invariants.check(member);
 		const text = member.entryAt(index);
 		const disk = member.entries[index - member.baseIndex - 1];
@@ -333,10 +384,19 @@ export class Cluster {
 		if (call !== NO_CALL) this.answer(member, call, DONE, index);
 	}
 
-	answer(member: Member, call: number, reason: number, index: number): void {
-		assert.equal(this.pending.get(call), member, "a call was answered that is not open");
+	private takeCompletions(member: Member): void {
+		const { completions } = member.raft;
+		// A change completes when it is committed, which may be before anything is applied.
+		this.invariants.check(member);
+		while (member.raft.takeCompletion()) this.answer(member, completions.call, completions.reason, completions.index);
+	}
+
+	private answer(member: Member, call: number, reason: number, index: number): void {
+		const open = this.pending.get(call);
+		assert.ok(open?.member === member, "a call was answered that is not open");
 		this.pending.delete(call);
-		this.watcher.answered(member, call, reason, index);
+		if (reason === DONE) open.onDone?.(index);
+		this.watcher.answered?.(member, call, reason, index);
 	}
 
 	private storeChunk(member: Member, message: Message): void {

@@ -4,12 +4,13 @@
  * leader and commits within ten times the longest election timeout.
  */
 import assert from "node:assert/strict";
-import { ENTRY_COMMAND, ENTRY_CONFIGURATION } from "../../../core/entry";
+import { ENTRY_CONFIGURATION } from "../../../core/entry";
 import { COUNTER_FAR, COUNTER_NONSENSE } from "../../../core/raft/data/counters";
 import * as messages from "../../../core/raft/data/messages";
 import { LEADER } from "../../../core/raft/data/role";
 import { DONE } from "../../../core/reasons";
 import { LAYOUTS } from "../../../core/wire/schema";
+import { entryOf } from "./forged";
 import type { Member } from "./member";
 import { World } from "./world";
 
@@ -19,20 +20,14 @@ const KINDS = Object.entries(LAYOUTS)
 const U32_ENDS = [0, 2 ** 24, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1];
 const U48_ENDS = [0, 2 ** 40, 2 ** 47, 2 ** 48 - 1];
 
-const entry = (type: number, term: number, payload: number[]) => [
-	...[type, 0, payload.length, 0],
-	...[term & 255, (term >>> 8) & 255, (term >>> 16) & 255, term >>> 24],
-	...payload,
-];
-
 /** An entry of each kind that no leader sends. */
 const BYTES: readonly number[][] = [
 	[],
 	[1],
-	entry(ENTRY_COMMAND, 0xffffffff, [65]),
-	entry(ENTRY_COMMAND, 0, [65]),
-	entry(ENTRY_CONFIGURATION, 1, [0x86, 0, 0, 0, 0, 0, 0x80]),
-	[...entry(ENTRY_COMMAND, 1, [65]), ...entry(ENTRY_COMMAND, 1, [66]).slice(0, 8)],
+	entryOf(0xffffffff, [65]),
+	entryOf(0, [65]),
+	entryOf(1, [0x86, 0, 0, 0, 0, 0, 0x80], ENTRY_CONFIGURATION),
+	[...entryOf(1, [65]), ...entryOf(1, [66]).slice(0, 8)],
 ];
 
 /** States by name: each function brings a new cluster of three into the state. */
@@ -60,16 +55,12 @@ const STATES: { readonly [name: string]: (world: World) => void } = {
 		world.elect(1);
 		world.cluster.crash(world.member(3), false);
 		for (let i = 0; i < 5; i++) world.propose(1, 5);
-		world.cluster.work(world.member(1));
-		world.settle();
+		world.work(1);
 		world.cluster.takeSnapshot(world.member(1), 0);
 		world.cluster.start(world.member(3));
 		world.cluster.nowMs += 150;
 		world.cluster.tick(world.member(1));
-		for (let i = 0; i < 4; i++) {
-			const packet = world.cluster.network.shift();
-			if (packet !== undefined) world.cluster.deliver(packet);
-		}
+		world.cluster.settle(4);
 		world.cluster.network.length = 0;
 	},
 	"leadership is handed over": (world) => {
@@ -103,8 +94,7 @@ function recover(world: World): void {
 	const { cluster } = world;
 	const untilMs = cluster.nowMs + 10 * cluster.configuration.electionMsMax;
 	while (cluster.nowMs < untilMs) {
-		cluster.nowMs += cluster.configuration.heartbeatMs;
-		for (const member of cluster.members) cluster.tick(member);
+		cluster.advance(cluster.configuration.heartbeatMs);
 		world.settle();
 	}
 	const leader = cluster.members.find(({ raft }) => raft.role === LEADER);
@@ -195,7 +185,7 @@ describe("extreme messages", () => {
 		const { raft } = world.member(1);
 		world.packet(messages.VOTE_RESPONSE, 3, 1, [2, 0]);
 		const { lastIndex, lastTerm } = raft.log;
-		const broken = [...entry(ENTRY_COMMAND, 2, [65]), ...entry(ENTRY_COMMAND, 1, [65])];
+		const broken = [...entryOf(2, [65]), ...entryOf(1, [65])];
 		world.packet(messages.APPEND_REQUEST, 2, 1, [2, 1, 1, 1, 1], broken);
 		assert.deepEqual([raft.log.lastIndex, raft.log.lastTerm], [lastIndex, lastTerm]);
 	});

@@ -37,9 +37,7 @@ function halfSent(): World {
 	const { progress, snapshot } = leader.raft;
 	const slot = leader.raft.slots.find(4, 1);
 	while (progress.state[slot] !== SNAPSHOT || progress.snapshotOffset[slot] <= snapshot.withheldSize) {
-		const packet = cluster.network.shift();
-		if (packet !== undefined) cluster.deliver(packet);
-		else {
+		if (cluster.settle(1).length === 0) {
 			cluster.nowMs += cluster.configuration.heartbeatMs;
 			cluster.tick(leader);
 		}
@@ -105,11 +103,8 @@ describe("a leader that the committed configuration removes", () => {
 		world.elect(1);
 		assert.equal(ask(world, 101, ["2", "3"]), DONE);
 		cluster.work(leader);
-		while (leader.raft.change.isWaiting || leader.raft.commitIndex < leader.raft.configuration.index) {
-			const packet = cluster.network.shift();
-			assert.ok(packet !== undefined);
-			cluster.deliver(packet);
-		}
+		while (leader.raft.change.isWaiting || leader.raft.commitIndex < leader.raft.configuration.index)
+			assert.equal(cluster.settle(1).length, 1);
 		assert.equal(leader.raft.role, LEADER);
 		assert.equal(ask(world, 102, ["!~1", "2", "3"]), TRANSFERRING);
 	});

@@ -5,11 +5,9 @@
  */
 import assert from "node:assert/strict";
 import { APPEND_REQUEST, TIMEOUT_NOW, TRANSFER_VOTE_REQUEST } from "../../../core/raft/data/messages";
-import { LEADER } from "../../../core/raft/data/role";
 import type { Raft } from "../../../core/raft/raft";
 import { paused } from "../../../core/raft/rules/timers";
 import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { DONE } from "../../../core/reasons";
 import { Random } from "../../../sim/random";
 import { Cluster } from "./cluster";
 import type { Member } from "./member";
@@ -30,8 +28,6 @@ export class LeaseStorm {
 	private readonly cluster: Cluster;
 	private readonly cut: boolean[][];
 	private kept: Packet[] = [];
-	/** Open calls. For a read, the last index that was done when the call began; for a write or an order, -1. */
-	private readonly calls = new Map<number, number>();
 	private doneIndex = 0;
 	private nextCall = 1;
 	private isAsking = false;
@@ -39,14 +35,8 @@ export class LeaseStorm {
 	constructor(seed: number, quietAfterMs: number) {
 		this.random = new Random(seed ^ 0x2c1b3c6d);
 		const count = seed % 3 === 0 ? 5 : 3;
-		const watcher = {
-			event: () => {},
-			sent: () => {},
-			answered: (member: Member, call: number, reason: number, index: number) =>
-				this.answered(member, call, reason, index),
-		};
 		const limits = { proposals: 12, reads: 8, termRuns: 64 };
-		this.cluster = new Cluster(count, 0, limits, seed, watcher, { leaseMs: LEASE_MS, quietAfterMs });
+		this.cluster = new Cluster(count, 0, limits, seed, {}, { leaseMs: LEASE_MS, quietAfterMs });
 		for (let slot = 0; slot < count; slot++) this.cluster.rates[slot] = 1 + (this.random.below(21) - 10) / 1000;
 		this.cut = this.cluster.members.map(() => this.cluster.members.map(() => false));
 	}
@@ -55,18 +45,17 @@ export class LeaseStorm {
 		for (let step = 0; step < STEPS; step++) this.step();
 		this.heal();
 		this.startAll();
-		for (let i = 0; i < 200 && (this.calls.size > 0 || i < 20); i++) {
+		for (let i = 0; i < 200 && (this.cluster.pending.size > 0 || i < 20); i++) {
 			for (const member of this.cluster.members) this.cluster.tick(member);
-			for (let packet = this.cluster.network.shift(); packet !== undefined; packet = this.cluster.network.shift())
-				this.cluster.deliver(packet);
+			this.cluster.settle();
 			this.cluster.nowMs += 60;
 		}
-		assert.equal(this.calls.size, 0, "a call was never answered");
+		assert.equal(this.cluster.pending.size, 0, "a call was never answered");
 	}
 
 	private step(): void {
 		const { random } = this;
-		const leader = this.leaders()[0];
+		const leader = this.cluster.leaders()[0];
 		const some = this.cluster.members[random.below(this.cluster.members.length)];
 		switch (random.below(14)) {
 			case 0:
@@ -95,7 +84,7 @@ export class LeaseStorm {
 				if (some.running) paused(some.raft);
 				return;
 			case 10:
-				if (leader !== undefined && this.calls.size <= 3) this.ordeal();
+				if (leader !== undefined && this.cluster.pending.size <= 3) this.ordeal();
 				return;
 			default:
 				this.pass(random.below(160));
@@ -109,7 +98,7 @@ export class LeaseStorm {
 		this.heal();
 		this.pass(HEARTBEAT_MS);
 		this.settle(60);
-		const leader = this.leaders()[0];
+		const leader = this.cluster.leaders()[0];
 		if (leader === undefined) return;
 		const target =
 			cluster.members[(leader.slot + 1 + random.below(cluster.members.length - 1)) % cluster.members.length];
@@ -132,15 +121,12 @@ export class LeaseStorm {
 	private beats(count: number, part: number): void {
 		const { cluster, random } = this;
 		for (let i = 0; i < count; i++) {
-			cluster.nowMs += HEARTBEAT_MS;
-			for (const member of cluster.members) cluster.tick(member);
-			for (let packets = 0; packets < 80; packets++) {
-				const packet = cluster.network.shift();
-				if (packet === undefined) break;
+			cluster.advance(HEARTBEAT_MS);
+			cluster.settle(80, (packet) => {
 				if (packet.kind === TIMEOUT_NOW || random.below(6) === 0) this.keep(packet);
 				const isHeld = packet.kind === TIMEOUT_NOW || random.below(part) === 0;
-				if (!isHeld && !this.cut[packet.from][packet.to]) cluster.deliver(packet);
-			}
+				return !isHeld && !this.cut[packet.from][packet.to];
+			});
 		}
 	}
 
@@ -160,13 +146,11 @@ export class LeaseStorm {
 
 	private settle(count: number): void {
 		const { cluster, random } = this;
-		for (let i = 0; i < count; i++) {
-			const packet = cluster.network.shift();
-			if (packet === undefined) return;
+		cluster.settle(count, (packet) => {
 			if (random.below(packet.kind === TIMEOUT_NOW ? 2 : 8) === 0) this.keep(packet);
 			const isLost = packet.kind === TIMEOUT_NOW && random.below(3) !== 0;
-			if (!isLost && !this.cut[packet.from][packet.to]) cluster.deliver(packet);
-		}
+			return !isLost && !this.cut[packet.from][packet.to];
+		});
 	}
 
 	private keep(packet: Packet): void {
@@ -179,60 +163,47 @@ export class LeaseStorm {
 		for (const member of this.cluster.members) if (this.random.below(5) > 0) this.cluster.tick(member);
 	}
 
-	private leaders(): Member[] {
-		return this.cluster.members.filter((member) => member.running && member.raft.role === LEADER);
-	}
-
 	private askLeaders(): void {
-		for (const leader of this.leaders()) this.ask(leader, (raft, call) => raft.read(call));
+		for (const leader of this.cluster.leaders()) this.ask(leader, (raft, call) => raft.read(call));
 	}
 
 	private ask(member: Member, begin: (raft: Raft, call: number) => number): void {
-		this.begin(member, this.doneIndex, begin);
+		const before = this.doneIndex;
+		this.begin(member, begin, (index) => {
+			this.reads++;
+			if (this.isAsking) this.leaseReads++;
+			const isNew = index >= before && member.state.length >= before;
+			assert.ok(isNew, `a read at node ${member.id} misses a completed write: ${index} < ${before}`);
+		});
 	}
 
 	private order(leader: Member, target: Member): void {
+		const slot = leader.raft.slots.find(target.id, target.incarnation);
 		this.orders++;
-		this.begin(leader, -1, (raft, call) =>
-			transferLeadership(raft, raft.slots.find(target.id, target.incarnation), call),
-		);
+		this.begin(leader, (raft, call) => transferLeadership(raft, slot, call), this.onWritten);
 	}
 
-	private begin(member: Member, before: number, begin: (raft: Raft, call: number) => number): void {
-		const call = this.nextCall++;
-		this.calls.set(call, before);
-		if (this.cluster.call(member, call, (raft) => begin(raft, call)) !== DONE) this.calls.delete(call);
+	private begin(member: Member, begin: (raft: Raft, call: number) => number, onDone: (index: number) => void): void {
+		this.cluster.call(member, this.nextCall++, begin, onDone);
 		this.isAsking = true;
 		this.cluster.work(member);
 		this.isAsking = false;
 	}
 
 	private write(): void {
-		for (const leader of this.leaders()) {
+		for (const leader of this.cluster.leaders()) {
 			const call = this.nextCall++;
-			this.calls.set(call, -1);
-			if (this.cluster.propose(leader, call, `w${call}`) !== DONE) this.calls.delete(call);
+			this.cluster.propose(leader, call, `w${call}`, this.onWritten);
 			this.cluster.work(leader);
 		}
 		this.settle(30);
 		this.askLeaders();
 	}
 
-	private answered(member: Member, call: number, reason: number, index: number): void {
-		const before = this.calls.get(call);
-		assert.ok(before !== undefined, "a call was answered twice");
-		this.calls.delete(call);
-		if (reason !== DONE) return;
-		if (before < 0) {
-			this.doneIndex = Math.max(this.doneIndex, index);
-			this.writes++;
-			return;
-		}
-		this.reads++;
-		if (this.isAsking) this.leaseReads++;
-		const isNew = index >= before && member.state.length >= before;
-		assert.ok(isNew, `a read at node ${member.id} misses a completed write: ${index} < ${before}`);
-	}
+	private readonly onWritten = (index: number): void => {
+		this.doneIndex = Math.max(this.doneIndex, index);
+		this.writes++;
+	};
 
 	/** @param except a node that can still exchange datagrams with the isolated one */
 	private isolate(member: Member, except: Member | undefined): void {
@@ -249,7 +220,6 @@ export class LeaseStorm {
 
 	private restart(member: Member): void {
 		if (member.running) {
-			for (const [call, owner] of this.cluster.pending) if (owner === member) this.calls.delete(call);
 			this.cluster.crash(member, this.random.chance(500));
 			if (this.random.chance(200)) return;
 		}

@@ -43,17 +43,14 @@ function servesThePast(seed: number, driftPerMille: number): boolean {
 	world.settle();
 	const old = world.member(1);
 	for (let i = 0; i < 10 + (seed % 7); i++) {
-		cluster.nowMs += 160;
-		for (const member of cluster.members) cluster.tick(member);
+		cluster.advance(160);
 		world.settle();
 	}
 	assert.equal(old.raft.role, LEADER);
 	for (let ms = 0; ms < 3000; ms++) {
 		cluster.nowMs++;
 		for (const member of cluster.members.slice(1)) cluster.tick(member);
-		for (let packet = cluster.network.shift(); packet !== undefined; packet = cluster.network.shift()) {
-			if (packet.from !== 0 && packet.to !== 0) cluster.deliver(packet);
-		}
+		cluster.settle(Infinity, ({ from, to }) => from !== 0 && to !== 0);
 		const next = cluster.members.findIndex(({ raft, slot }) => slot > 0 && raft.role === LEADER);
 		if (next < 0 || cluster.members[next].raft.commitIndex < cluster.members[next].raft.termStartIndex) continue;
 		const before = world.answers.length;

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, ENTRY_NO_OP, writeEntryHeader } from "../../../core/entry";
+import { ENTRY_COMMAND, ENTRY_NO_OP } from "../../../core/entry";
 import { PROFILE_S } from "../../../core/limits";
 import { Log, MALFORMED } from "../../../core/raft/data/log";
 import { Message } from "../../../core/raft/data/messages";
 import { cases } from "../../cases";
+import { entryOf } from "./forged";
 
 const LIMITS = Object.freeze({
 	...PROFILE_S,
@@ -15,13 +16,6 @@ const LIMITS = Object.freeze({
 	logReserveEntries: 4,
 	termRuns: 16,
 });
-
-function encode(term: number, payload: number[], type = ENTRY_COMMAND): number[] {
-	const bytes = new Uint8Array(ENTRY_HEADER_BYTES + payload.length);
-	writeEntryHeader(bytes, 0, type, payload.length, term);
-	bytes.set(payload, ENTRY_HEADER_BYTES);
-	return [...bytes];
-}
 
 function messageOf(entries: number[][]): Message {
 	const message = new Message(new Uint8Array(3000));
@@ -68,7 +62,7 @@ class Twins {
 	}
 
 	private push(term: number, payload: number[], type = ENTRY_COMMAND): void {
-		this.entries.push(encode(term, payload, type));
+		this.entries.push(entryOf(term, payload, type));
 		this.terms.push(term);
 	}
 
@@ -77,7 +71,7 @@ class Twins {
 			const term = this.lastTerm + (i >= sizes.length / 2 ? Math.min(by, 1) : 0);
 			return { term, payload: payloadOf(size, this.seed++) };
 		});
-		const message = messageOf(made.map(({ term, payload }) => encode(term, payload)));
+		const message = messageOf(made.map(({ term, payload }) => entryOf(term, payload)));
 		const taken = this.log.append(message, this.lastTerm + 1, this.evictable, this.log.baseIndex);
 		assert.ok(taken >= 0 && taken <= made.length);
 		if (this.evictable === this.entries.length && this.log.terms.capacity - this.log.terms.count > 1)
@@ -158,20 +152,20 @@ describe("log", () => {
 	});
 
 	it("takes nothing of a malformed range", () => {
-		const whole = encode(1, [1, 2, 3]);
+		const whole = entryOf(1, [1, 2, 3]);
 		const broken: [string, number[][]][] = [
 			["a header that is cut short", [whole, whole.slice(0, 5)]],
 			["a payload that is cut short", [whole, whole.slice(0, 10)]],
-			["a term above the leader's", [whole, encode(9, [1])]],
-			["a term that decreases", [encode(2, []), encode(1, [])]],
-			["a payload above the limit", [whole, encode(1, payloadOf(61, 1))]],
+			["a term above the leader's", [whole, entryOf(9, [1])]],
+			["a term that decreases", [entryOf(2, []), entryOf(1, [])]],
+			["a payload above the limit", [whole, entryOf(1, payloadOf(61, 1))]],
 		];
 		for (const [name, entries] of broken) {
 			const log = new Log(LIMITS);
-			assert.equal(log.append(messageOf([encode(1, [7])]), 2, 0, 0), 1);
+			assert.equal(log.append(messageOf([entryOf(1, [7])]), 2, 0, 0), 1);
 			assert.equal(log.append(messageOf(entries), 2, 0, 0), MALFORMED, name);
 			assert.deepEqual([log.lastIndex, log.lastTerm], [1, 1], name);
-			assert.equal(log.append(messageOf([encode(1, [8])]), 2, 0, 0), 1, name);
+			assert.equal(log.append(messageOf([entryOf(1, [8])]), 2, 0, 0), 1, name);
 			const target = new Uint8Array(20);
 			assert.equal(log.copyRange(1, 2, target, 0), 18);
 			assert.deepEqual([target[8], target[17]], [7, 8], name);
@@ -180,11 +174,11 @@ describe("log", () => {
 
 	it("still knows where its last entry ends after the ring wrapped for an entry that was refused", () => {
 		const log = new Log(LIMITS);
-		const entries = [1, 2, 3, 4].map((seed) => encode(1, payloadOf(60, seed)));
+		const entries = [1, 2, 3, 4].map((seed) => entryOf(1, payloadOf(60, seed)));
 		assert.equal(log.append(messageOf(entries), 1, 0, 0), 4);
-		assert.equal(log.append(messageOf([encode(1, payloadOf(60, 5))]), 1, 2, 0), 1);
+		assert.equal(log.append(messageOf([entryOf(1, payloadOf(60, 5))]), 1, 2, 0), 1);
 		log.truncate(5);
-		assert.equal(log.append(messageOf([encode(1, payloadOf(60, 6)), encode(9, [])]), 1, 2, 0), MALFORMED);
+		assert.equal(log.append(messageOf([entryOf(1, payloadOf(60, 6)), entryOf(9, [])]), 1, 2, 0), MALFORMED);
 		const target = new Uint8Array(200);
 		assert.equal(log.rangeBytes(4, 4), 68);
 		assert.equal(log.copyRange(3, 4, target, 0), 136);
@@ -195,7 +189,7 @@ describe("log", () => {
 
 	it("takes as many entries of a range as fit", () => {
 		const log = new Log(LIMITS);
-		const entries = Array.from({ length: 20 }, (_, i) => encode(1, [i]));
+		const entries = Array.from({ length: 20 }, (_, i) => entryOf(1, [i]));
 		assert.equal(log.append(messageOf(entries), 1, 0, 0), 16);
 		assert.equal(log.append(messageOf(entries.slice(16)), 1, 3, 0), 3);
 		assert.equal(log.firstCached, 4);
@@ -206,10 +200,10 @@ describe("log", () => {
 		const log = new Log(LIMITS);
 		for (let term = 1; term <= 15; term++) assert.ok(log.appendNoOp(ENTRY_NO_OP, term, term - 1, 0));
 		assert.ok(!log.appendNoOp(ENTRY_NO_OP, 16, 15, 0), "sixteen runs and the base are the limit");
-		assert.equal(log.append(messageOf([encode(16, [])]), 16, 15, 0), 0);
+		assert.equal(log.append(messageOf([entryOf(16, [])]), 16, 15, 0), 0);
 		assert.ok(log.appendNoOp(ENTRY_NO_OP, 16, 15, 4));
 		assert.equal(log.baseIndex, 1);
-		assert.equal(log.append(messageOf([encode(17, [])]), 17, 15, 4), 1);
+		assert.equal(log.append(messageOf([entryOf(17, [])]), 17, 15, 4), 1);
 		assert.deepEqual([log.baseIndex, log.lastTerm, log.termAt(2)], [2, 17, 2]);
 	});
 });

@@ -18,8 +18,7 @@ class Lost {
 		this.world.elect(1);
 		noteFaulty(this.node.raft, 2);
 		for (let i = 0; i < 6; i++) assert.equal(this.world.propose(1, 4), DONE);
-		cluster.work(this.world.member(1));
-		this.world.settle();
+		this.world.work(1);
 		this.world.heartbeat(1);
 		cluster.takeSnapshot(this.helper, 0);
 	}

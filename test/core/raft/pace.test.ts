@@ -19,8 +19,7 @@ class Transfer {
 		this.world.elect(1);
 		cluster.crash(this.world.member(3), false);
 		for (let put = 0; put < 5; put++) this.world.propose(1, 4);
-		cluster.work(this.world.member(1));
-		this.world.settle();
+		this.world.work(1);
 		cluster.takeSnapshot(this.world.member(1), 0);
 		for (let beat = 0; beat < 20; beat++) this.world.heartbeat(1);
 		assert.equal(this.raft.progress.state[SLOT], SNAPSHOT);

@@ -25,8 +25,6 @@ class Halved {
 				if (event === EVENT_TIMEOUT_NOW) this.orders++;
 				if (event === EVENT_LEADER) this.leaders.push(member.id);
 			},
-			sent: () => {},
-			answered: () => {},
 		});
 		this.run(5000);
 		const leader = this.cluster.members.find(({ raft }) => raft.role === LEADER);
@@ -41,16 +39,10 @@ class Halved {
 	}
 
 	run(ms: number): void {
-		const { members, network } = this.cluster;
+		const { cluster } = this;
 		for (let passed = 0; passed < ms; passed += STEP_MS) {
-			this.cluster.nowMs += STEP_MS;
-			for (const member of members) this.cluster.tick(member);
-			for (let left = network.length; left > 0; left--) {
-				const packet = network.shift();
-				const isLost =
-					packet === undefined || (this.isCut && packet.from * packet.to === 0 && packet.from + packet.to > 1);
-				if (!isLost) this.cluster.deliver(packet);
-			}
+			cluster.advance(STEP_MS);
+			cluster.settle(cluster.network.length, ({ from, to }) => !(this.isCut && from * to === 0 && from + to > 1));
 		}
 	}
 }

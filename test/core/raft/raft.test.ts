@@ -11,13 +11,11 @@ import {
 	TIMEOUT_NOW,
 } from "../../../core/raft/data/messages";
 import { FOLLOWER, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role";
-import { Raft } from "../../../core/raft/raft";
 import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery";
 import { BUSY, DONE, INDEX_LIMIT, LOG_FULL, NOT_LEADER, REQUEST_TOO_LARGE } from "../../../core/reasons";
 import { isSendingSnapshot } from "../../../sim/faults/states";
 import { Cluster } from "./cluster";
-import { ENCODING } from "./encoding";
-import type { Member } from "./member";
+import { loneRaft } from "./forged";
 import { World } from "./world";
 
 describe("raft", () => {
@@ -49,8 +47,7 @@ describe("raft", () => {
 		for (let i = 0; i < 4; i++) assert.equal(world.propose(1, 500), DONE);
 		assert.equal(world.propose(1, 0), BUSY);
 		world.settle();
-		world.cluster.work(world.member(1));
-		world.settle();
+		world.work(1);
 		world.cluster.crash(world.member(2), false);
 		world.cluster.crash(world.member(3), false);
 		assert.equal(world.propose(1, 500), DONE);
@@ -74,8 +71,7 @@ describe("raft", () => {
 		assert.equal(cluster.read(world.member(1), 2), DONE);
 		assert.equal(cluster.read(world.member(1), 3), DONE);
 		assert.equal(cluster.read(world.member(1), 4), BUSY);
-		cluster.work(world.member(1));
-		world.settle();
+		world.work(1);
 		assert.deepEqual(world.answers, ["1:2:0", "1:3:0"]);
 		assert.equal(cluster.read(world.member(1), 5), DONE);
 	});
@@ -105,16 +101,7 @@ describe("raft", () => {
 		raft.tick(10_000);
 		assert.equal(raft.role, FOLLOWER);
 		assert.equal(raft.term, 0xffffffff);
-		const { limits, configuration } = world.cluster;
-		const last = new Raft({
-			limits,
-			configuration,
-			id: 1,
-			incarnation: 1,
-			seed: 1,
-			encoding: ENCODING,
-			trace: { event: () => {} },
-		});
+		const last = loneRaft(1, world.cluster.configuration);
 		recoverHardState(last, 1, 0);
 		recoverSnapshot(last, 2 ** 48 - 2, 1, 10, 1);
 		last.start(0);
@@ -130,8 +117,7 @@ describe("raft", () => {
 		const world = new World(3);
 		world.elect(1);
 		world.propose(1, 3);
-		world.cluster.work(world.member(1));
-		world.settle();
+		world.work(1);
 		const { raft } = world.member(2);
 		const entry = [ENTRY_COMMAND, 0, 1, 0, 1, 0, 0, 0, 65];
 		const before = raft.counters[COUNTER_NONSENSE];
@@ -260,27 +246,23 @@ describe("raft", () => {
 
 	it("elects a leader within three times the longest election timeout, in 100 of 100 tries", () => {
 		for (let seed = 0; seed < 100; seed++) {
-			const watcher = { event: () => {}, sent: () => {}, answered: () => {} };
-			const cluster = new Cluster(5, 0, {}, seed * 1000, watcher);
+			const cluster = new Cluster(5, 0, {}, seed * 1000);
 			const limitMs = 3 * cluster.configuration.electionMsMax;
 			for (let round = 0; round < 2; round++) {
 				const startMs = cluster.nowMs;
-				const leader = () => cluster.members.find((member) => member.running && member.raft.role === LEADER);
-				while (leader() === undefined) {
+				while (cluster.leaders().length === 0) {
 					assert.ok(cluster.nowMs - startMs < limitMs, `seed ${seed} has no leader`);
-					cluster.nowMs += 5;
-					for (const member of cluster.members) cluster.tick(member);
-					for (let packet = cluster.network.shift(); packet; packet = cluster.network.shift()) cluster.deliver(packet);
+					cluster.advance(5);
+					cluster.settle();
 				}
-				cluster.crash(leader() as Member, false);
+				cluster.crash(cluster.leaders()[0], false);
 			}
 		}
 	});
 
 	it("draws new election timeouts after an election without a winner", () => {
 		const world = new World(5);
-		world.cluster.nowMs += 2400;
-		for (const member of world.cluster.members) world.cluster.tick(member);
+		world.cluster.advance(2400);
 		for (const member of world.cluster.members) assert.equal(member.raft.role, PRE_CANDIDATE);
 		world.settle();
 		const deadlines = new Set(world.cluster.members.map((member) => member.raft.nextDeadlineMs()));

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, ENTRY_NO_OP, writeEntryHeader } from "../../../core/entry";
+import { ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry";
 import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits";
 import {
 	APPEND_LAST_INDEX,
@@ -17,8 +17,9 @@ import {
 } from "../../../core/raft/data/messages";
 import { NO_SEND, Outbox } from "../../../core/raft/data/outbox";
 import { LEADER } from "../../../core/raft/data/role";
-import { Raft } from "../../../core/raft/raft";
+import type { Raft } from "../../../core/raft/raft";
 import { ENCODING } from "./encoding";
+import { entryOf, loneRaft } from "./forged";
 
 function voters(count: number, numbers: Partial<Configuration> = {}): Configuration {
 	const configuration = new Configuration(PROFILE_S.members);
@@ -27,15 +28,7 @@ function voters(count: number, numbers: Partial<Configuration> = {}): Configurat
 }
 
 function started(id: number, configuration: Configuration): Raft {
-	const raft = new Raft({
-		limits: PROFILE_S,
-		configuration,
-		id,
-		incarnation: 1,
-		seed: 7,
-		encoding: ENCODING,
-		trace: { event: () => undefined },
-	});
+	const raft = loneRaft(id, configuration, 7);
 	raft.start(0);
 	return raft;
 }
@@ -44,14 +37,6 @@ function started(id: number, configuration: Configuration): Raft {
 function write(raft: Raft): void {
 	assert.ok(raft.persistence.take(raft.term, raft.votedFor, raft.log));
 	raft.persisted(raft.write.sequence, raft.write.lastTerm, raft.write.lastIndex);
-}
-
-/** An entry as a datagram holds it. */
-function entryOf(type: number, payload: readonly number[]): number[] {
-	const bytes = new Uint8Array(ENTRY_HEADER_BYTES + payload.length);
-	writeEntryHeader(bytes, 0, type, payload.length, 1);
-	bytes.set(payload, ENTRY_HEADER_BYTES);
-	return [...bytes];
 }
 
 /** A message for the node in slot 0. @param fields the columns after the kind */
@@ -125,9 +110,9 @@ describe("a snapshot that is stored while the log catches up", () => {
 		const bytes = new Uint8Array(200);
 		const payload = [...bytes.slice(0, ENCODING.write(bytes, 0, bytes.length, later))];
 		const entries = [
-			...entryOf(ENTRY_NO_OP, []),
-			...entryOf(ENTRY_NO_OP, []),
-			...entryOf(ENTRY_CONFIGURATION, payload),
+			...entryOf(1, [], ENTRY_NO_OP),
+			...entryOf(1, [], ENTRY_NO_OP),
+			...entryOf(1, payload, ENTRY_CONFIGURATION),
 		];
 		raft.receive(messageOf(APPEND_REQUEST, [1, 0, 0, 0, 2], entries));
 		write(raft);

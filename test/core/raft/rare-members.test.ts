@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { NO_ROOM } from "../../../core/bytes";
 import { type Configuration, NOBODY, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
+import { ENTRY_COMMAND, ENTRY_CONFIGURATION } from "../../../core/entry";
 import {
 	APPEND_REQUEST,
 	APPEND_RESPONSE,
@@ -23,24 +23,10 @@ import { admitUnknownPeer } from "../../../core/raft/rules/peers";
 import { BAD_CONFIGURATION, DONE, LOG_FULL } from "../../../core/reasons";
 import { configurationOf } from "./configurations";
 import { ENCODING } from "./encoding";
+import { entryOf } from "./forged";
 import { hearVoters } from "./heard";
 import type { Member } from "./member";
-import { World } from "./world";
-
-function led(numbers: Partial<Configuration> = {}): World {
-	const world = new World(3, {}, 1, numbers);
-	world.elect(1);
-	world.heartbeat(1);
-	return world;
-}
-
-/** An entry of type configuration, as a datagram holds it. */
-function entryOf(payload: Uint8Array): number[] {
-	const bytes = new Uint8Array(ENTRY_HEADER_BYTES + payload.length);
-	writeEntryHeader(bytes, 0, ENTRY_CONFIGURATION, payload.length, 1);
-	bytes.set(payload, ENTRY_HEADER_BYTES);
-	return [...bytes];
-}
+import { led, type World } from "./world";
 
 function encoded(configuration: Configuration, index: number): Uint8Array {
 	const bytes = new Uint8Array(200);
@@ -67,12 +53,12 @@ describe("a follower that receives a configuration", () => {
 			encoded(unsound, 2),
 		];
 		for (const payload of wrong) {
-			world.packet(APPEND_REQUEST, 1, 2, [1, 1, 1, 1, 9], entryOf(payload));
+			world.packet(APPEND_REQUEST, 1, 2, [1, 1, 1, 1, 9], entryOf(1, payload, ENTRY_CONFIGURATION));
 			assert.deepEqual([raft.log.lastIndex, raft.configuration.index], [1, 0]);
 			assert.deepEqual(world.cluster.network, []);
 		}
 		const right = encoded(configurationOf(["1", "2"], raft.configuration), 2);
-		world.packet(APPEND_REQUEST, 1, 2, [1, 1, 1, 1, 9], entryOf(right));
+		world.packet(APPEND_REQUEST, 1, 2, [1, 1, 1, 1, 9], entryOf(1, right, ENTRY_CONFIGURATION));
 		assert.deepEqual([raft.log.lastIndex, raft.configuration.index], [2, 2]);
 		assert.equal(world.cluster.network[0].kind, APPEND_RESPONSE);
 		assert.equal(raft.commitIndex, 1, "the configuration is in force but not committed");
@@ -82,11 +68,11 @@ describe("a follower that receives a configuration", () => {
 		const world = led();
 		const { raft } = world.member(2);
 		const payload = encoded(configurationOf(["1", "2"], raft.configuration), 2);
-		world.packet(APPEND_REQUEST, 1, 2, [1, 1, 1, 1, 9], entryOf(payload));
+		world.packet(APPEND_REQUEST, 1, 2, [1, 1, 1, 1, 9], entryOf(1, payload, ENTRY_CONFIGURATION));
 		assert.equal(raft.configuration.index, 2);
 		raft.storageBytes = 0;
 		const later = encoded(configurationOf(["1", "2", "3"], raft.configuration), 3);
-		world.packet(APPEND_REQUEST, 1, 2, [1, 2, 1, 1, 9], entryOf(later));
+		world.packet(APPEND_REQUEST, 1, 2, [1, 2, 1, 1, 9], entryOf(1, later, ENTRY_CONFIGURATION));
 		assert.deepEqual([raft.log.lastIndex, raft.configuration.index], [2, 2]);
 	});
 });
@@ -176,7 +162,7 @@ describe("quiescence", () => {
 
 	/** A cluster in which all nodes are quiescent. */
 	function resting(): World {
-		const world = led(numbers);
+		const world = led(3, numbers);
 		for (let i = 0; i < 20; i++) world.heartbeat(1);
 		assert.ok(world.cluster.members.every(({ raft }) => raft.isQuiesced));
 		return world;
@@ -194,7 +180,7 @@ describe("quiescence", () => {
 	});
 
 	it("is refused by a follower that waits for a read index", () => {
-		const world = led(numbers);
+		const world = led(3, numbers);
 		const { raft } = world.member(2);
 		assert.equal(
 			world.cluster.call(world.member(2), 5, () => raft.readHere(5)),

@@ -1,7 +1,7 @@
 /** Paths through the core that whole clusters seldom or never take. Each test shows that a path can be taken. */
 
 import assert from "node:assert/strict";
-import { ENTRY_COMMAND, ENTRY_NO_OP, writeEntryHeader } from "../../../core/entry";
+import { ENTRY_NO_OP } from "../../../core/entry";
 import { type Limits, PROFILE_S } from "../../../core/limits";
 import { Completions } from "../../../core/raft/data/completions";
 import { Log, MALFORMED } from "../../../core/raft/data/log";
@@ -18,19 +18,13 @@ import {
 import { PROBE, REPLICATE, SNAPSHOT } from "../../../core/raft/data/progress";
 import { NO_CALL, Proposals, STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals";
 import { TermRuns } from "../../../core/raft/data/term-runs";
-import { Raft } from "../../../core/raft/raft";
 import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery";
 import { isReceivingSnapshot } from "../../../core/raft/rules/snapshot";
 import { DONE, LOG_FULL } from "../../../core/reasons";
-import { ENCODING } from "./encoding";
+import { entryOf, loneRaft } from "./forged";
 import { World } from "./world";
 
-/** An entry as a datagram holds it. */
-function entry(term: number, length = 1): number[] {
-	const bytes = new Uint8Array(8 + length).fill(65);
-	writeEntryHeader(bytes, 0, ENTRY_COMMAND, length, term);
-	return [...bytes];
-}
+const entry = (term: number, length = 1) => entryOf(term, new Uint8Array(length).fill(65));
 
 function messageOf(entries: number[][]): Message {
 	const bytes = entries.flat();
@@ -151,16 +145,7 @@ describe("numbers of 2^31 and above", () => {
 	for (const edge of [2 ** 31, 2 ** 32])
 		it(`are valid terms and indexes like any others: ${edge}`, () => {
 			const world = new World(3);
-			const { limits, configuration } = world.cluster;
-			const raft = new Raft({
-				limits,
-				configuration,
-				id: 2,
-				incarnation: 1,
-				seed: 1,
-				encoding: ENCODING,
-				trace: { event: () => {} },
-			});
+			const raft = loneRaft(2, world.cluster.configuration);
 			const term = Math.min(edge, 2 ** 32 - 10);
 			recoverHardState(raft, term, -1);
 			recoverSnapshot(raft, edge - 2, term - 1, 10, 1);

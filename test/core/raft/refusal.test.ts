@@ -1,21 +1,13 @@
 /** When a node stands back because others differ from it, and when it serves on. */
 import assert from "node:assert/strict";
-import { type Configuration, NOBODY } from "../../../core/configuration";
+import { NOBODY } from "../../../core/configuration";
 import { EVENT_DIFFERS, EVENT_REFUSAL } from "../../../core/events";
 import { VOTE_RESPONSE } from "../../../core/raft/data/messages";
 import { Refusal } from "../../../core/raft/data/refusal";
 import { FOLLOWER, LEADER, PRE_CANDIDATE, STEP_DOWN_DIFFERS } from "../../../core/raft/data/role";
 import { noteShared, noteStates } from "../../../core/raft/refusal";
 import { OTHER_LIMITS, OTHER_MEMBERS, STATE_DIFFERS } from "../../../core/reasons";
-import { World } from "./world";
-
-/** Node 1 leads `voters` nodes, and all have answered it. */
-function led(voters: number, numbers: Partial<Configuration> = {}): World {
-	const world = new World(voters, {}, 1, numbers);
-	world.elect(1);
-	world.heartbeat(1);
-	return world;
-}
+import { led, World } from "./world";
 
 /** @returns the numbers of each such event, in order */
 function told(world: World, event: number): (readonly number[])[] {

@@ -200,7 +200,6 @@ export class Scenario {
 		for (const [name, value] of options) limits[name] = Number(value);
 		const watcher: Watcher = {
 			event: (member, event, a, b, c) => this.event(member, event, a, b, c),
-			sent: () => {},
 			answered: (member, call, reason, index) => {
 				const at = reason === DONE && index > 0 ? ` at ${index}` : "";
 				this.lines.push(`${member.slot + 1} answers call ${call}: ${reasonName(reason)}${at}`);
@@ -288,8 +287,7 @@ export class Scenario {
 	private wait(ms: number): void {
 		const step = this.cluster.configuration.heartbeatMs;
 		for (let waited = 0; waited < ms; waited += step) {
-			this.cluster.nowMs += step;
-			for (const member of this.cluster.members) this.cluster.tick(member);
+			this.cluster.advance(step);
 			this.deliver(Infinity);
 		}
 	}

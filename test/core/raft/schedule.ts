@@ -35,21 +35,9 @@ class Dice {
 /** All incarnations of all nodes. */
 const NODES_MAX = 12;
 
-interface Call {
-	member: Member;
-	text: string;
-	isRead: boolean;
-	isChange: boolean;
-	/** A transfer of leadership. */
-	isTransfer?: boolean;
-	/** The highest index that had been answered as done when the call began. */
-	doneBefore: number;
-}
-
 export class Schedule {
 	readonly dice: Dice;
 	readonly cluster: Cluster;
-	readonly calls = new Map<number, Call>();
 	private nextCall = 1;
 	private doneIndex = 0;
 	done = 0;
@@ -89,8 +77,6 @@ export class Schedule {
 			event: (_, event, _index, _voters, isJoint) => {
 				if (event === EVENT_CONFIGURATION && isJoint === 1) this.joints++;
 			},
-			sent: () => {},
-			answered: (member, call, reason, index) => this.answered(member, call, reason, index),
 		};
 		// Half of the schedules use leases, as long as the allowed clock error permits.
 		const numbers = { leaseMs: seed % 4 < 2 ? 1174 : 0, quietAfterMs: seed % 5 === 0 ? 400 : 0 };
@@ -104,37 +90,23 @@ export class Schedule {
 		this.heal();
 	}
 
-	private answered(member: Member, number: number, reason: number, index: number): void {
-		const call = this.calls.get(number);
-		assert.ok(call !== undefined && call.member === member);
-		this.calls.delete(number);
-		if (reason !== DONE) return;
-		if (call.isChange) {
-			assert.ok(this.cluster.invariants.committed[index - 1].includes("{"), "a change was answered with another entry");
-			assert.ok(
-				!this.cluster.invariants.committed[index - 1].includes("|"),
-				"a change was answered while the configuration was joint",
-			);
-			this.changes++;
-			return;
-		}
-		if (call.isTransfer) {
-			this.transfers++;
-			return;
-		}
-		if (call.isRead) {
+	private propose(member: Member, number: number, text: string): number {
+		return this.cluster.propose(member, number, text, (index) => {
+			const entry = this.cluster.invariants.committed[index - 1];
+			assert.ok(entry.endsWith(`:${text}`), "another entry was applied for the call");
+			this.doneIndex = Math.max(this.doneIndex, index);
+			this.done++;
+		});
+	}
+
+	private read(member: Member, number: number): number {
+		const doneBefore = this.doneIndex;
+		const onDone = (index: number) => {
+			assert.ok(Math.min(member.state.length, index) >= doneBefore, "a read misses a write that was done before it");
 			if (member.raft.role !== LEADER) this.followerReads++;
-			assert.ok(member.state.length >= call.doneBefore, "a read misses a write that was done before it");
-			assert.ok(index >= call.doneBefore);
 			this.reads++;
-			return;
-		}
-		assert.ok(
-			this.cluster.invariants.committed[index - 1].endsWith(`:${call.text}`),
-			"another entry was applied for the call",
-		);
-		this.doneIndex = Math.max(this.doneIndex, index);
-		this.done++;
+		};
+		return this.cluster.call(member, number, (raft) => raft.readHere(number), onDone);
 	}
 
 	heal(): void {
@@ -145,11 +117,8 @@ export class Schedule {
 		const number = this.nextCall++;
 		const isRead = this.dice.oneIn(3);
 		const text = `${number}${"x".repeat(this.dice.oneIn(10) ? this.dice.below(390) : this.dice.below(20))}`;
-		this.calls.set(number, { member, text, isRead, isChange: false, doneBefore: this.doneIndex });
-		const reason = isRead
-			? this.cluster.call(member, number, (raft) => raft.readHere(number))
-			: this.cluster.propose(member, number, text);
-		if (reason !== DONE) this.calls.delete(number);
+		if (isRead) this.read(member, number);
+		else this.propose(member, number, text);
 	}
 
 	/** The leader hands over leadership to another member. Sometimes a node drains for a while. */
@@ -159,19 +128,18 @@ export class Schedule {
 		if (dice.oneIn(6)) drain(member.raft, !member.raft.isDraining);
 		const number = this.nextCall++;
 		const target = dice.oneIn(3) ? NOBODY : dice.below(cluster.members.length);
-		this.calls.set(number, { member, text: "", isRead: false, isChange: false, isTransfer: true, doneBefore: 0 });
-		const reason = cluster.call(member, number, (raft) => transferLeadership(raft, target, number));
-		if (reason !== DONE) this.calls.delete(number);
+		const onDone = () => this.transfers++;
+		cluster.call(member, number, (raft) => transferLeadership(raft, target, number), onDone);
 		cluster.work(member);
 	}
 
 	/** One datagram arrives, is lost, is duplicated or is delayed. */
-	move(lossy: boolean): void {
+	move(): void {
 		const { network } = this.cluster;
 		if (network.length === 0) return;
-		const [packet] = network.splice(lossy && this.dice.oneIn(4) ? this.dice.below(network.length) : 0, 1);
-		if (lossy && (this.cut[packet.from][packet.to] || this.dice.oneIn(12))) return;
-		if (lossy && this.dice.oneIn(12)) network.splice(this.dice.below(network.length + 1), 0, packet);
+		const [packet] = network.splice(this.dice.oneIn(4) ? this.dice.below(network.length) : 0, 1);
+		if (this.cut[packet.from][packet.to] || this.dice.oneIn(12)) return;
+		if (this.dice.oneIn(12)) network.splice(this.dice.below(network.length + 1), 0, packet);
 		this.cluster.deliver(packet);
 	}
 
@@ -187,10 +155,10 @@ export class Schedule {
 			return;
 		}
 		const choice = dice.below(100);
-		if (choice < 60) for (let i = dice.below(6); i >= 0; i--) this.move(true);
-		else if (choice < 78) this.advance(dice.below(dice.oneIn(10) ? 400 : 60));
+		if (choice < 60) for (let i = dice.below(6); i >= 0; i--) this.move();
+		else if (choice < 78) cluster.advance(dice.below(dice.oneIn(10) ? 400 : 60));
 		else if (choice < 90) {
-			const leader = cluster.members.find((one) => one.running && one.raft.role === LEADER);
+			const [leader] = cluster.leaders();
 			const asked = leader !== undefined && dice.oneIn(2) ? leader : member;
 			if (!asked.running) return;
 			if (dice.oneIn(8)) this.lead(asked);
@@ -211,7 +179,7 @@ export class Schedule {
 	private change(): void {
 		const { cluster, dice } = this;
 		if (dice.oneIn(6) && cluster.members.length < NODES_MAX) this.join();
-		const leaders = cluster.members.filter(({ running, raft }) => running && raft.role === LEADER);
+		const leaders = cluster.leaders();
 		if (leaders.length === 0) return;
 		const leader = leaders[dice.below(leaders.length)];
 		const { configuration } = leader.raft;
@@ -230,10 +198,12 @@ export class Schedule {
 			if (isVoting(role) ? wish > 1 : role !== ROLE_NONE && wish > 4) words.push(`${sign}${name}`);
 			else if (isVoting(role) ? wish === 1 : wish > (role === ROLE_NONE ? 5 : 1)) words.push(`${sign}~${name}`);
 		}
-		const number = this.nextCall++;
-		this.calls.set(number, { member: leader, text: "", isRead: false, isChange: true, doneBefore: 0 });
-		const reason = cluster.change(leader, number, configurationOf(words, configuration), configuration.index);
-		if (reason !== DONE) this.calls.delete(number);
+		cluster.change(leader, this.nextCall++, configurationOf(words, configuration), configuration.index, (index) => {
+			const entry = cluster.invariants.committed[index - 1];
+			assert.ok(entry.includes("{"), "a change was answered with another entry");
+			assert.ok(!entry.includes("|"), "a change was answered while the configuration was joint");
+			this.changes++;
+		});
 		cluster.work(leader);
 	}
 
@@ -254,7 +224,7 @@ export class Schedule {
 		const weak = members[dice.below(members.length)];
 		weak.holdWrites = dice.oneIn(2);
 		// An isolated leader does not know yet that it is isolated; what it answers now must still be right.
-		const alone = members.find((member) => member.running && member.raft.role === LEADER);
+		const [alone] = cluster.leaders();
 		if (alone !== undefined && dice.oneIn(2)) {
 			for (const { slot } of members) {
 				this.cut[alone.slot][slot] = true;
@@ -264,24 +234,23 @@ export class Schedule {
 		cluster.nowMs += 1200 + dice.below(1300);
 		cluster.tick(members[first]);
 		if (dice.oneIn(2)) cluster.tick(members[second]);
-		for (let i = dice.below(40); i > 0; i--) this.move(true);
+		for (let i = dice.below(40); i > 0; i--) this.move();
 		for (let round = dice.below(3); round > 0; round--) this.askLeaders();
 		if (dice.oneIn(3)) return;
 		this.crashOrStart(weak);
 		if (dice.oneIn(4)) return;
 		this.crashOrStart(weak);
-		for (let i = dice.below(40); i > 0; i--) this.move(true);
+		for (let i = dice.below(40); i > 0; i--) this.move();
 	}
 
 	/** Makes calls at every node that believes it leads, at the same moment. */
 	private askLeaders(): void {
-		for (const member of this.cluster.members) {
-			if (!member.running || member.raft.role !== LEADER) continue;
+		for (const member of this.cluster.leaders()) {
 			this.call(member);
 			this.call(member);
 			this.cluster.work(member);
 		}
-		for (let i = this.dice.below(40); i > 0; i--) this.move(true);
+		for (let i = this.dice.below(40); i > 0; i--) this.move();
 	}
 
 	private crashOrStart(member: Member): void {
@@ -290,13 +259,7 @@ export class Schedule {
 			return;
 		}
 		if (this.cluster.members.filter((other) => !other.running).length >= (this.hasChanges ? 3 : 2)) return;
-		for (const [number, call] of this.calls) if (call.member === member) this.calls.delete(number);
 		this.cluster.crash(member, this.dice.oneIn(2));
-	}
-
-	advance(ms: number): void {
-		this.cluster.nowMs += ms;
-		for (const member of this.cluster.members) this.cluster.tick(member);
 	}
 
 	/** Repairs all links and starts all nodes: the cluster must agree and continue. */
@@ -312,14 +275,13 @@ export class Schedule {
 		}
 		let proposed = 0;
 		for (let i = 0; i < 4000; i++) {
-			for (let k = 0; k < 400 && cluster.network.length > 0; k++) this.move(false);
+			cluster.settle(400);
 			const leader = this.leader();
-			if (leader !== undefined && proposed < 3 && cluster.propose(leader, 1e9 + i, `end${i}`) === DONE) {
-				this.calls.set(1e9 + i, { member: leader, text: `end${i}`, isRead: false, isChange: false, doneBefore: 0 });
+			if (leader !== undefined && proposed < 3 && this.propose(leader, 1e9 + i, `end${i}`) === DONE) {
 				cluster.work(leader);
 				proposed++;
 			}
-			this.advance(25);
+			cluster.advance(25);
 			if (proposed === 3 && this.isConverged()) return this.rest();
 		}
 		assert.fail("the healed cluster does not agree");
@@ -329,31 +291,26 @@ export class Schedule {
 	private rest(): void {
 		const { cluster } = this;
 		if (cluster.configuration.quietAfterMs === 0) return;
-		const settle = () => {
-			for (let k = 0; k < 400 && cluster.network.length > 0; k++) this.move(false);
-		};
 		// A removed member may not know that it is removed. Its timers run on, so it does not quiesce with the others.
 		const { configuration } = this.leader()?.raft ?? assert.fail("nobody leads");
 		const group = cluster.members.filter((one) => configuration.slotOfIncarnation(one.id, one.incarnation) !== NOBODY);
 		const isQuiet = () => group.every((member) => member.raft.isQuiesced);
 		for (let i = 0; i < 400 && !isQuiet(); i++) {
-			this.advance(25);
-			settle();
+			cluster.advance(25);
+			cluster.settle(400);
 		}
 		assert.ok(isQuiet(), "an idle cluster did not quiesce");
 		if (group.length < cluster.members.length) return;
-		this.advance(3_600_000);
+		cluster.advance(3_600_000);
 		assert.equal(cluster.network.length, 0, "a quiescent cluster sent a message");
 		const member = cluster.members[this.dice.below(cluster.members.length)];
-		const reason = cluster.call(member, 2e9, (raft) => raft.readHere(2e9));
-		assert.equal(reason, DONE);
-		this.calls.set(2e9, { member, text: "", isRead: true, isChange: false, doneBefore: this.doneIndex });
+		assert.equal(this.read(member, 2e9), DONE);
 		cluster.work(member);
-		for (let i = 0; i < 20 && this.calls.size > 0; i++) {
-			settle();
-			this.advance(25);
+		for (let i = 0; i < 20 && cluster.pending.size > 0; i++) {
+			cluster.settle(400);
+			cluster.advance(25);
 		}
-		assert.equal(this.calls.size, 0, "a quiescent cluster did not wake");
+		assert.equal(cluster.pending.size, 0, "a quiescent cluster did not wake");
 	}
 
 	/** @returns the leader of the highest term */
@@ -375,6 +332,6 @@ export class Schedule {
 			const isLevel = raft.appliedIndex === log.lastIndex && raft.log.lastIndex === log.lastIndex;
 			return isLevel && raft.configuration.index === configuration.index;
 		});
-		return same && this.calls.size === 0 && this.cluster.pending.size === 0;
+		return same && this.cluster.pending.size === 0;
 	}
 }

@@ -11,7 +11,6 @@ export interface Packet {
 
 /** Events of the cluster that a test may handle. */
 export interface Watcher {
-	event(member: Member, event: number, a: number, b: number, c: number): void;
-	sent(packet: Packet): void;
-	answered(member: Member, call: number, reason: number, index: number): void;
+	event?(member: Member, event: number, a: number, b: number, c: number): void;
+	answered?(member: Member, call: number, reason: number, index: number): void;
 }

@@ -17,7 +17,6 @@ export class World {
 	constructor(voters: number, limits: Partial<Limits> = {}, seed = 1, numbers: Partial<Configuration> = {}) {
 		const watcher: Watcher = {
 			event: ({ id }, event, ...numbers) => this.events.push({ id, event, numbers }),
-			sent: () => {},
 			answered: (member, call, reason) => this.answers.push(`${member.id}:${call}:${reason}`),
 		};
 		this.cluster = new Cluster(voters, 0, limits, seed, watcher, numbers);
@@ -29,12 +28,13 @@ export class World {
 
 	/** Delivers until the network is empty. @returns what was delivered */
 	settle(): Packet[] {
-		const all: Packet[] = [];
-		for (let packet = this.cluster.network.shift(); packet !== undefined; packet = this.cluster.network.shift()) {
-			all.push(packet);
-			this.cluster.deliver(packet);
-		}
-		return all;
+		return this.cluster.settle();
+	}
+
+	/** Handles the effects of a node, and delivers all that follows. */
+	work(id: number): void {
+		this.cluster.work(this.member(id));
+		this.settle();
 	}
 
 	elect(id: number): void {
@@ -60,4 +60,12 @@ export class World {
 		this.cluster.invariants.hasForged = true;
 		this.cluster.deliver({ kind, from: from - 1, to: to - 1, fields, bytes: Uint8Array.from(bytes) });
 	}
+}
+
+/** @returns a world in which node 1 leads, and all have answered it */
+export function led(voters = 3, numbers: Partial<Configuration> = {}): World {
+	const world = new World(voters, {}, 1, numbers);
+	world.elect(1);
+	world.heartbeat(1);
+	return world;
 }

@@ -1,0 +1,19 @@
+/** A node without a cluster, and the entries that a test makes up. */
+import type { Configuration } from "../../../core/configuration";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
+import { PROFILE_S } from "../../../core/limits";
+import { Raft } from "../../../core/raft/raft";
+import { ENCODING } from "./encoding";
+
+/** @returns a node that has not started */
+export function loneRaft(id: number, configuration: Configuration, seed = 1): Raft {
+	const trace = { event: () => {} };
+	return new Raft({ limits: PROFILE_S, configuration, id, incarnation: 1, seed, encoding: ENCODING, trace });
+}
+
+/** @returns an entry as a datagram holds it */
+export function entryOf(term: number, payload: readonly number[] | Uint8Array, type = ENTRY_COMMAND): number[] {
+	const header = new Uint8Array(ENTRY_HEADER_BYTES);
+	writeEntryHeader(header, 0, type, payload.length, term);
+	return [...header, ...payload];
+}
