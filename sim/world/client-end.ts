@@ -40,8 +40,15 @@ export class ClientEnd {
 	 * @param number its slot in the network, from 0
 	 * @param onAnswer called for each call that ends
 	 * @param limits those that differ from the usual ones
+	 * @param client by default, a new client with a nonce that the world draws
 	 */
-	constructor(world: World, number: number, onAnswer: (call: Call) => void, limits: Partial<ClientLimits> = {}) {
+	constructor(
+		world: World,
+		number: number,
+		onAnswer: (call: Call) => void,
+		limits: Partial<ClientLimits> = {},
+		client?: Client,
+	) {
 		this.world = world;
 		this.limits = { ...LIMITS, ...limits };
 		this.onAnswer = onAnswer;
@@ -49,7 +56,8 @@ export class ClientEnd {
 		const entropy = { random32: () => world.random.next() };
 		const cluster = { clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW };
 		this.network = clientNetwork(this.end, world.options.cipher, entropy, cluster);
-		this.client = this.newClient();
+		this.client = client ?? this.newClient();
+		this.tellAddresses(this.client);
 	}
 
 	private newClient(): Client {

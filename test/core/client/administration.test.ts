@@ -3,7 +3,6 @@ import { strict as assert } from "node:assert";
 import { change, MembersPage, members, membersOfAny } from "../../../core/client/administration";
 import { transfer } from "../../../core/client/node-calls";
 import { Configuration, NOBODY, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { PROFILE_M } from "../../../core/limits";
 import {
 	BAD_CONFIGURATION,
 	BAD_REQUEST,
@@ -14,9 +13,9 @@ import {
 	OUTCOME_UNKNOWN,
 	UNREACHABLE,
 } from "../../../core/reasons";
-import { CALM } from "../../../sim/options/links";
 import { PORT, type SimulatedNode, World } from "../../../sim/world/world";
 import { configurationTextOf } from "../raft/configurations";
+import { ask, booted, OPTIONS } from "../replica/asked-world";
 import { type SimulatedAnswer, SimulatedClient } from "./simulated-client";
 
 const PLACES = 15;
@@ -26,20 +25,16 @@ class Cluster {
 	readonly client: SimulatedClient;
 
 	constructor(nodes = 3) {
-		this.world = new World({ seed: 5, nodes, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM });
-		for (const node of this.world.nodes) this.world.boot(node);
+		this.world = booted(new World({ ...OPTIONS, seed: 5, nodes }));
 		this.client = new SimulatedClient(this.world, 1, 5);
 	}
 
 	ask(verb: Parameters<SimulatedClient["call"]>[0], meanwhile?: () => void): SimulatedAnswer {
-		let found: SimulatedAnswer | undefined;
-		assert.ok(this.client.call(verb, (answer) => (found = answer)));
-		meanwhile?.();
-		assert.ok(
-			this.world.runUntil(() => found !== undefined, this.world.nowMs + 20_000),
-			"a call was not answered",
-		);
-		return found as unknown as SimulatedAnswer;
+		return ask(this.world, (answered) => {
+			const isBegun = this.client.call(verb, answered);
+			meanwhile?.();
+			return isBegun;
+		});
 	}
 
 	page(): MembersPage {

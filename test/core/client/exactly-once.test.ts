@@ -123,7 +123,7 @@ function checkRead(world: World, made: Made): void {
 	if (answer.reason !== DONE && answer.reason !== KEY_NOT_FOUND) return;
 	const value = answer.reason === DONE ? answer.value : undefined;
 	assert.ok(
-		valuesBetween(world, made.key, made.at, answer.at).has(value),
+		valuesBetween(world, made.key, made.at, answer.atMs).has(value),
 		`${made.key} never had the value ${value} at that time`,
 	);
 }

@@ -8,10 +8,10 @@ import type { Network } from "../../../core/ports";
 import { KEY_NOT_FOUND } from "../../../core/reasons";
 import { clientKey } from "../../../core/secure/keys";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { CALM } from "../../../sim/options/links";
 import { clientAddress } from "../../../sim/world/client-end";
 import { SECRET } from "../../../sim/world/sealing";
 import { CLUSTER_HIGH, CLUSTER_LOW, PORT, World } from "../../../sim/world/world";
+import { booted, OPTIONS } from "../replica/asked-world";
 
 const CLUSTER = { clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW };
 const KEY = { id: SECRET.id, user: 0, bytes: clientKey(NODE_CIPHER, CLUSTER, SECRET) };
@@ -29,17 +29,8 @@ class Site {
 
 	/** @param given how many of the five members the client knows at first */
 	constructor(seed: number, given = 5, quietAfterMs = 0) {
-		const world = new World({
-			seed,
-			quietAfterMs,
-			nodes: 5,
-			limits: PROFILE_M,
-			flashBytes: 512 * 1024,
-			network: CALM,
-			cipher: NODE_CIPHER,
-		});
+		const world = booted(new World({ ...OPTIONS, seed, quietAfterMs, nodes: 5, cipher: NODE_CIPHER }));
 		this.world = world;
-		for (const node of world.nodes) world.boot(node);
 		const end: Network = world.addStranger(clientAddress(0), PORT, () => this.#turn());
 		const send = end.send.bind(end);
 		end.send = (address, port, buffer, length) => {

@@ -3,23 +3,24 @@ import { compact, deleteRange, grant, prefixEnd, revoke, transact } from "../../
 import { TransactionBuilder } from "../../../core/client/transaction-builder";
 import { EQUAL, TARGET_VERSION } from "../../../core/program";
 import { COMPACTED, DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../../core/reasons";
-import { type Answered, bytes, World } from "./world";
+import type { Answer } from "./answer";
+import { bytes, World } from "./world";
 
 describe("client: calls of the store", () => {
 	let world: World;
 
-	function ask(verb: Parameters<World["call"]>[0]): Answered {
+	function ask(verb: Parameters<World["call"]>[0]): Answer {
 		const call = world.call(verb);
 		world.run(1000);
 		return world.answerOf(call);
 	}
 
-	function get(key: string, revision = 0): Answered {
+	function get(key: string, revision = 0): Answer {
 		const name = bytes(key);
 		return ask((client, call) => client.get(call, name, 0, name.length, revision));
 	}
 
-	function put(key: string, lease = 0): Answered {
+	function put(key: string, lease = 0): Answer {
 		const name = bytes(key);
 		return ask((client, call) => client.put(call, name, 0, name.length, name, 0, name.length, lease));
 	}

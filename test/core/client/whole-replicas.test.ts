@@ -1,25 +1,12 @@
 import { strict as assert } from "node:assert";
-import { PROFILE_M } from "../../../core/limits";
 import { CONFLICT, DONE, isRefusal, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { CALM, type NetworkFaults } from "../../../sim/options/links";
 import { World } from "../../../sim/world/world";
-import { type SimulatedAnswer, SimulatedClient } from "./simulated-client";
+import { ask, booted, OPTIONS } from "../replica/asked-world";
+import { SimulatedClient } from "./simulated-client";
 
 function world(seed: number, network: NetworkFaults): World {
-	const made = new World({ seed, nodes: 5, limits: PROFILE_M, flashBytes: 512 * 1024, network });
-	for (const node of made.nodes) made.boot(node);
-	return made;
-}
-
-/** Runs the world until a call is answered. */
-function ask(w: World, verb: (answered: (answer: SimulatedAnswer) => void) => boolean): SimulatedAnswer {
-	let found: SimulatedAnswer | undefined;
-	assert.ok(verb((answer) => (found = answer)));
-	assert.ok(
-		w.runUntil(() => found !== undefined, w.nowMs + 20_000),
-		"a call was not answered",
-	);
-	return found as unknown as SimulatedAnswer;
+	return booted(new World({ ...OPTIONS, seed, nodes: 5, network }));
 }
 
 /** Several clients increment one counter by compare-and-put: each success must give a different number. */

@@ -5,24 +5,10 @@ import { strict as assert } from "node:assert";
 import { Client } from "../../../core/client/client";
 import type { ClientLimits } from "../../../core/client/limits";
 import { DONE } from "../../../core/reasons";
+import { type Answer, answerOf } from "./answer";
 import { CLUSTER_HIGH, CLUSTER_LOW, FakeCluster, type Override } from "./fake-cluster";
 
 export const LIMITS: ClientLimits = Object.freeze({ members: 9, writes: 4, reads: 4, requestBytes: 640 });
-
-export interface Answered {
-	call: number;
-	reason: number;
-	at: number;
-	value: string;
-	revision: number;
-	modRevision: number;
-	session: number;
-	member: number;
-	more: boolean;
-	lease: number;
-	count: number;
-	holds: boolean;
-}
 
 /** When the copies of a datagram arrive, in milliseconds from now; empty when it is lost. */
 export type Delivery = (member: number) => number[];
@@ -42,7 +28,7 @@ export class World {
 	now = 0;
 	readonly cluster = new FakeCluster();
 	readonly client: Client;
-	readonly answers: Answered[] = [];
+	readonly answers: Answer[] = [];
 	/** Every datagram that the client sent. */
 	readonly sent: { at: number; member: number; bytes: Uint8Array }[] = [];
 	onRequest: Delivery = () => [5];
@@ -108,7 +94,7 @@ export class World {
 	}
 
 	/** @returns the only answer of a call */
-	answerOf(call: number): Answered {
+	answerOf(call: number): Answer {
 		const found = this.answers.filter((answer) => answer.call === call);
 		assert.equal(found.length, 1, `call ${call} was answered ${found.length} times`);
 		return found[0];
@@ -126,20 +112,7 @@ export class World {
 			this.#send(member, client.datagram.slice(0, client.datagramLength));
 		}
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer())
-			this.answers.push({
-				call: call.call,
-				reason: call.reason,
-				at: this.now,
-				value: Buffer.from(call.answer.slice(call.answerOffset, call.answerOffset + call.answerLength)).toString(),
-				revision: call.revision,
-				modRevision: call.modRevision,
-				session: call.session,
-				member: call.member,
-				more: call.more,
-				lease: call.lease,
-				count: call.count,
-				holds: call.holds,
-			});
+			this.answers.push(answerOf(call, this.now));
 	}
 
 	#send(member: number, datagram: Uint8Array): void {

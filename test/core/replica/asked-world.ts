@@ -9,8 +9,13 @@ import type { SimulatedAnswer, SimulatedClient } from "../client/simulated-clien
 
 export const OPTIONS = { seed: 1, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM };
 
-export function started(world: World): World {
+export function booted(world: World): World {
 	for (const node of world.nodes) world.boot(node);
+	return world;
+}
+
+export function started(world: World): World {
+	booted(world);
 	assert.ok(world.runUntil(() => world.leader() !== undefined, 10_000));
 	world.run(world.nowMs + 1000);
 	return world;
