@@ -4,15 +4,15 @@
  */
 import { TransactionBuilder } from "../../core/client/transaction-builder";
 import { DELETE, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REVOKE, TRANSACTION } from "../../core/command";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
+import { ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
 import { OPENINGS_LEVEL } from "../../core/level";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import type { Cipher } from "../../core/ports";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
-import { formatNode } from "../../core/replica/format";
 import { MemoryFlash } from "../flash/memory-flash";
 import { SECRET } from "../world/sealing";
-import { CLUSTER, fullValue, KEY_BYTES, keyOf, Rig, type RigNode, scatteredKey } from "./rig";
+import { formatted } from "./node";
+import { fullValue, KEY_BYTES, keyOf, Rig, type RigNode, STRIDE, scatteredKey } from "./rig";
 
 const SECTOR_BYTES = 4096;
 const M_PARTITION_BYTES = 1024 * 1024;
@@ -90,16 +90,10 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 const LIMITS = Object.freeze({ M: PROFILE_M, F: PROFILE_F });
 
 /** Under single writes the cluster has a key. */
-function formatted({ level, load, profile }: WorstCase, id: number): MemoryFlash {
-	const limits = LIMITS[profile];
+function flashOf({ level, load, profile }: WorstCase, id: number): MemoryFlash {
 	const flash = new MemoryFlash(profile === "F" ? PROFILE_F_PARTITION_BYTES : M_PARTITION_BYTES, SECTOR_BYTES);
-	const configuration = new Configuration(limits.members);
-	configuration.level = level;
-	configuration.add(1, 1, ROLE_VOTER, 1, 1);
-	configuration.add(2, 1, ROLE_LEARNER, 2, 1);
 	const secrets = load === "single writes" ? [SECRET] : [];
-	formatNode(flash, limits, { ...CLUSTER, id }, configuration, 0, secrets);
-	return flash;
+	return formatted(flash, LIMITS[profile], { level, roles: [ROLE_VOTER, ROLE_LEARNER], secrets }, id);
 }
 
 class Aging {
@@ -114,8 +108,8 @@ class Aging {
 	constructor(worst: WorstCase, cipher: Cipher) {
 		const limits = LIMITS[worst.profile];
 		this.limits = limits;
-		this.voterFlash = formatted(worst, 1);
-		this.learnerFlash = formatted(worst, 2);
+		this.voterFlash = flashOf(worst, 1);
+		this.learnerFlash = flashOf(worst, 2);
 		const rig = new Rig(limits, cipher, this.voterFlash, () => 0);
 		this.rig = rig;
 		rig.applyLog();
@@ -167,7 +161,7 @@ class Aging {
 		};
 		let puts = 0;
 		const write = (): void => {
-			const number = (puts++ * 5003) % limits.keys;
+			const number = (puts++ * STRIDE) % limits.keys;
 			if (distance === count || number % distance >= count) put(number);
 		};
 		const writeUntilSnapshotIsNear = (): void => {
@@ -176,7 +170,7 @@ class Aging {
 		rig.isSaturated = false;
 		for (let lease = 0; lease < count; lease++) {
 			rig.command.number = LEASE_SECONDS;
-			rig.run(GRANT, new Uint8Array(0));
+			rig.run(GRANT);
 			ids.push(rig.voter.member.raft.appliedIndex);
 			for (let key = 0; key < keys; key++) put(key * distance + lease);
 		}
@@ -186,7 +180,7 @@ class Aging {
 			for (const id of ids) {
 				if (!rig.isSaturated) writeUntilSnapshotIsNear();
 				rig.command.number = id;
-				rig.run(REVOKE, new Uint8Array(0));
+				rig.run(REVOKE);
 			}
 		};
 		const end = (): void => {

@@ -2,18 +2,15 @@
  * What it costs to read the flash: one node starts from flash that holds a full log or a snapshot, and reads each record
  * once. Then it reads everything again in idle moments, a piece at a time (core/journal/scrubber.ts).
  */
-import { Command, PUT, REGISTER } from "../../core/command";
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
+import { PUT, REGISTER } from "../../core/command";
+import { Configuration } from "../../core/configuration";
 import { WHOLE } from "../../core/journal/scrubber";
-import { type Limits, PROFILE_M } from "../../core/limits";
-import { formatNode } from "../../core/replica/format";
-import type { Member } from "../../core/replica/member";
-import type { NodePorts } from "../../core/replica/node-ports";
-import { Replica } from "../../core/replica/replica";
+import { PROFILE_M } from "../../core/limits";
 import { BenchFlash } from "./cluster";
+import { BenchNode, formatted } from "./node";
 
 const FLASH_BYTES = 512 * 1024;
-const PAYLOAD_BYTES = 16;
+const VALUE_BYTES = 4;
 
 export interface Boot {
 	readonly name: string;
@@ -36,66 +33,22 @@ export const BOOTS: readonly Boot[] = Object.freeze([
 	Object.freeze({ name: `snapshot of ${FULL} keys`, entries: FULL, depth: 16, keys: FULL, snapshotEvery: FULL }),
 ]);
 
-/** A node that is a majority alone. */
-class Loner {
-	nowMs = 0;
-	readonly ports: NodePorts;
-	readonly limits: Limits;
-	private readonly command = new Command();
-	private readonly bytes = new Uint8Array(PAYLOAD_BYTES);
-	private readonly key = new Uint8Array(2);
-	private readonly value = new Uint8Array(PAYLOAD_BYTES);
-
-	constructor(snapshotEvery: number) {
-		this.limits = { ...PROFILE_M, snapshotEvery };
-		this.ports = {
-			network: { sourceAddress: 0, sourcePort: 0, receive: () => 0, send: () => undefined },
-			flash: new BenchFlash(FLASH_BYTES),
-			clock: { milliseconds: () => this.nowMs },
-			entropy: { random32: () => 1 },
-			trace: { event: () => undefined },
-			gauges: { gauge: () => 0 },
-		};
-		const configuration = new Configuration(this.limits.members);
-		configuration.stallMs = 1;
-		configuration.add(1, 1, ROLE_VOTER, 1, 1);
-		formatNode(this.ports.flash, this.limits, { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 }, configuration);
+/** @returns a node that is a majority alone, with the puts on its flash */
+function filled({ depth, entries, keys, snapshotEvery }: Omit<Boot, "name">): BenchNode {
+	const limits = { ...PROFILE_M, snapshotEvery };
+	const node = new BenchNode(formatted(new BenchFlash(FLASH_BYTES), limits, { stallMs: 1 }), limits);
+	if (entries === 0) return node;
+	node.start().lead();
+	node.propose(REGISTER);
+	node.settle();
+	const [key, value] = [new Uint8Array(2), new Uint8Array(VALUE_BYTES)];
+	for (let i = 0; i < entries; i++) {
+		key[0] = (i % keys) & 0xff;
+		key[1] = (i % keys) >>> 8;
+		node.propose(PUT, key, value);
+		if ((i + 1) % depth === 0) node.settle();
 	}
-
-	boot(): Replica {
-		return new Replica(this.ports, this.limits);
-	}
-
-	fill(entries: number, depth: number, keys: number): void {
-		const replica = this.boot();
-		const { member } = replica;
-		if (member === null) throw new Error("the node does not run");
-		const { command } = this;
-		command.operation = REGISTER;
-		command.nonceHigh = command.nonceLow = 1;
-		for (; member.raft.commitIndex === 0; this.nowMs += 100) replica.turn();
-		this.propose(replica, command.write(this.bytes, 0, PAYLOAD_BYTES, this.key, this.value));
-		this.settle(replica, member);
-		command.operation = PUT;
-		command.session = member.store.sessions.table[0].id;
-		command.keyLength = 2;
-		command.valueLength = 4;
-		for (let i = 0; i < entries; i++) {
-			command.sequence = i + 1;
-			this.key[0] = (i % keys) & 0xff;
-			this.key[1] = (i % keys) >>> 8;
-			this.propose(replica, command.write(this.bytes, 0, PAYLOAD_BYTES, this.key, this.value));
-			if ((i + 1) % depth === 0) this.settle(replica, member);
-		}
-	}
-
-	private propose(replica: Replica, length: number): void {
-		if (replica.propose(this.bytes, 0, length) < 0) throw new Error("a proposal was refused");
-	}
-
-	private settle(replica: Replica, member: Member): void {
-		while (replica.turn() === 0 || member.raft.appliedIndex < member.raft.log.lastIndex) this.nowMs++;
-	}
+	return node;
 }
 
 /**
@@ -108,20 +61,17 @@ export function measureBoot(
 	boot: Boot,
 	unit: (ticks: number) => { readonly [name: string]: number },
 ): string {
-	const node = new Loner(boot.snapshotEvery);
-	if (boot.entries > 0) node.fill(boot.entries, boot.depth, boot.keys);
+	const node = filled(boot);
 	const start = clock();
-	const replica = node.boot();
+	node.start();
 	const ticks = clock() - start;
-	const { member } = replica;
-	if (member === null) throw new Error("the node does not run");
-	const { journal } = member;
+	const { journal, store } = node.member;
 	return JSON.stringify({
 		bench: "boot",
 		runtime,
 		shape: boot.name,
 		snapshot_index: journal.snapshotIndex,
-		snapshot_keys: member.store.keys.count,
+		snapshot_keys: store.keys.count,
 		log_entries: journal.lastIndex - journal.snapshotIndex,
 		...unit(ticks),
 	});
@@ -136,10 +86,7 @@ export function measureScrubbing(
 	clock: () => number,
 	unit: (ticks: number) => { readonly [name: string]: number },
 ): string {
-	const node = new Loner(FULL);
-	node.fill(3 * FULL, 1, FULL);
-	const { member } = node.boot();
-	if (member === null) throw new Error("the node does not run");
+	const { member } = filled({ entries: 3 * FULL, depth: 1, keys: FULL, snapshotEvery: FULL }).start();
 	const { medium, scrubber } = member.journal;
 	const { programs } = medium;
 	let pieces = 0;

@@ -5,21 +5,19 @@
 import { Call } from "../../core/client/call";
 import { Datagrams } from "../../core/client/datagrams";
 import { Session } from "../../core/client/session";
-import { Command, REGISTER } from "../../core/command";
+import { type Command, REGISTER } from "../../core/command";
 import { STARTING } from "../../core/journal/status";
 import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
-import { OPENING_BYTES, writeOpening } from "../../core/opening";
 import type { Cipher, Flash } from "../../core/ports";
 import { DONE } from "../../core/reasons";
 import { LsmReplica } from "../../core/replica/lsm/replica";
-import type { Member } from "../../core/replica/member";
 import { RESPONSE_REASON } from "../../core/wire/client-messages";
 import { BenchNetwork } from "./cluster";
+import { BenchNode, CLUSTER } from "./node";
 
-export const CLUSTER = Object.freeze({ clusterHigh: 1, clusterLow: 2, incarnation: 1 });
 export const KEY_BYTES = 9;
 /** A prime: the keys are written in an order that is not their own. */
-const STRIDE = 5003;
+export const STRIDE = 5003;
 const REQUEST_BYTES = 128;
 /** More turns than any wait takes. */
 const TURNS_MAX = 200_000;
@@ -41,35 +39,26 @@ export function fullValue({ keys, liveBytes }: Limits): Uint8Array {
 	return new Uint8Array(Math.floor((liveBytes * 15) / 16 / keys) - KEY_BYTES - 3);
 }
 
-export class RigNode {
-	readonly replica: LsmReplica;
+export class RigNode extends BenchNode {
 	/** What the meter has counted for all turns, and for the longest one. The constructor counts as a turn. */
 	total = 0;
 	longest = 0;
 	private readonly meter: () => number;
 
 	constructor(rig: Rig, id: number, flash: Flash, meter: () => number) {
-		const ports = {
+		super(flash, rig.limits, {
 			network: rig.networks[id - 1],
-			flash,
 			clock: { milliseconds: () => rig.nowMs },
 			entropy: { random32: () => Math.imul(++rig.draws, 0x9e3779b1) >>> 0 },
 			trace: { event: () => undefined, memory: (bytes: number) => new ArrayBuffer(bytes) },
-			gauges: { gauge: () => 0 },
 			cipher: rig.cipher,
 			startsInSlices: true,
-		};
+		});
 		this.meter = meter;
 		const start = meter();
-		this.replica = new LsmReplica(ports, rig.limits);
+		this.start(LsmReplica);
 		this.count(start);
 		while (this.replica.journalStatus === STARTING) this.turn();
-	}
-
-	get member(): Member {
-		const { member, journalStatus } = this.replica;
-		if (member === null) throw new Error(`the node does not run: status ${journalStatus}`);
-		return member;
 	}
 
 	/** @returns as `Replica.turn` */
@@ -108,7 +97,7 @@ export class Rig {
 	onTurn: (() => void) | null = null;
 	/** True if `run` waits for no answer. Then the voter always has as many commands as it takes, as from many clients. */
 	isSaturated = false;
-	readonly command = new Command();
+	readonly command: Command;
 	/** The client's next request. */
 	readonly call = new Call(REQUEST_BYTES);
 	private readonly datagrams = new Datagrams(CLUSTER.clusterHigh, CLUSTER.clusterLow, 3, 4, REQUEST_BYTES);
@@ -124,6 +113,7 @@ export class Rig {
 		this.meter = meter;
 		for (let id = 1; id <= 3; id++) this.networks.push(new BenchNetwork(id, this.networks));
 		this.voter = new RigNode(this, 1, flash, meter);
+		this.command = this.voter.command;
 		this.voter.replica.application = {
 			answered: (_call, reason) => {
 				if (reason !== DONE) throw new Error(`a command failed for reason ${reason}`);
@@ -162,36 +152,19 @@ export class Rig {
 
 	/** Opens the session of the commands. */
 	register(): void {
-		const { command } = this;
-		const { raft } = this.voter.member;
-		command.nonceHigh = 1;
-		command.nonceLow = raft.appliedIndex;
-		this.run(REGISTER, this.bytes.subarray(0, 0));
-		command.session = raft.appliedIndex;
-		command.sequence = 0;
+		this.command.nonceLow = this.voter.member.raft.appliedIndex;
+		this.run(REGISTER);
 	}
 
 	/** As `run`, in a new session that the same entry opens and nobody closes. */
 	runOnce(operation: number, key: Uint8Array, value: Uint8Array): void {
-		const { bytes, command } = this;
-		command.session = this.voter.member.raft.appliedIndex;
-		command.sequence = 0;
-		writeOpening(bytes, 2, ++this.openings);
-		this.run(operation, key, value, OPENING_BYTES);
+		this.voter.openSession(++this.openings);
+		this.run(operation, key, value);
 	}
 
-	/**
-	 * Commits a command, in a record of its own unless the voter is saturated.
-	 * @param start bytes of an opening that is written already
-	 */
-	run(operation: number, key: Uint8Array, value = key.subarray(0, 0), start = 0): void {
-		const { bytes, command, voter } = this;
-		command.operation = operation;
-		command.keyLength = key.length;
-		command.valueLength = value.length;
-		command.sequence++;
-		const length = command.write(bytes, start, bytes.length, key, value);
-		this.until(() => voter.replica.propose(bytes, 0, length) >= 0);
+	/** Commits a command, in a record of its own unless the voter is saturated. */
+	run(operation: number, key?: Uint8Array, value?: Uint8Array): void {
+		this.until(() => this.voter.offer(operation, key, value) >= 0);
 		this.waiting++;
 		if (!this.isSaturated) this.until(() => this.waiting === 0);
 	}

@@ -2,24 +2,21 @@
  * The longest turns of profile F, and whether a member catches up while clients write. The cluster has voters, which are
  * a majority alone, and a late member. Each node has its own time, which its processor and a chip's flash move on.
  */
-import { Command, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
+import { DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
 import { type Limits, PROFILE_F } from "../../core/limits";
 import { MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { DONE } from "../../core/reasons";
-import { formatNode } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
-import type { Member } from "../../core/replica/member";
 import { ChipFlash } from "./chip-flash";
 import { BenchNetwork } from "./cluster";
+import { BenchNode, formatted } from "./node";
+import { KEY_BYTES, keyOf, STRIDE } from "./rig";
 
 /** Lines that `measureTurns` prints. */
 export const TURN_LINES = 6;
 /** Writes that are under way at most. */
 const WRITERS = 16;
-/** A prime: the keys are written in an order that is not their own. */
-const STRIDE = 5003;
-const KEY_BYTES = 9;
 /** With it, as many keys as the profile allows have 381 KiB. */
 const VALUE_BYTES = 27;
 /** So many puts push an earlier record to the last level. */
@@ -50,7 +47,7 @@ class Turn {
 	readBytes = 0;
 }
 
-class TimedNode {
+class TimedNode extends BenchNode<ChipFlash> {
 	/** Microseconds at which its last turn has ended, and at which it wants the next. */
 	now = 0;
 	due = 0;
@@ -58,38 +55,23 @@ class TimedNode {
 	/** Its turns take so many times as long as those of a usual board. */
 	slowness = 1;
 	readonly network: BenchNetwork;
-	readonly replica: LsmReplica;
-	readonly member: Member;
-	readonly flash: ChipFlash;
 
-	constructor(id: number, flashBytes: number, networks: BenchNetwork[], limits: Limits, configuration: Configuration) {
-		this.flash = new ChipFlash(flashBytes);
-		this.network = new BenchNetwork(id, networks);
-		networks.push(this.network);
-		formatNode(this.flash, limits, { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 }, configuration);
-		const ports = {
-			network: this.network,
-			flash: this.flash,
-			clock: { milliseconds: () => Math.floor(this.now / 1000) },
-			entropy: { random32: () => id },
-			trace: { event: () => undefined },
-			gauges: { gauge: () => 0 },
-		};
-		this.replica = new LsmReplica(ports, limits);
-		const { member } = this.replica;
-		if (member === null) throw new Error("the node does not run");
-		this.member = member;
+	constructor(id: number, flash: ChipFlash, limits: Limits, network: BenchNetwork) {
+		super(flash, limits, { network, entropy: { random32: () => id } });
+		this.network = network;
+		this.start(LsmReplica);
 	}
 
 	turn(now: number, processor: () => number): void {
 		const { flash } = this;
 		const { erases, microseconds, pages, readBytes } = flash;
-		this.now = now;
+		this.nowMs = Math.floor(now / 1000);
 		const start = processor();
 		const idleMs = this.replica.turn();
 		const worked = processor() - start;
 		const time = worked + flash.microseconds - microseconds;
-		this.now += Math.max(time, TURN_MIN) * this.slowness;
+		this.now = now + Math.max(time, TURN_MIN) * this.slowness;
+		this.nowMs = Math.floor(this.now / 1000);
 		this.due = this.now + idleMs * 1000;
 		if (time <= this.longest.time) return;
 		this.longest = {
@@ -121,9 +103,6 @@ export class TimedCluster {
 	private answeredAt = 0;
 	private readonly keys: number;
 	private readonly processor: () => number;
-	private readonly command = new Command();
-	private readonly bytes = new Uint8Array(1024);
-	private readonly key = new Uint8Array(KEY_BYTES);
 	private readonly value: Uint8Array;
 
 	/** @param processor the time that the processor has worked, in microseconds */
@@ -136,14 +115,16 @@ export class TimedCluster {
 			voters = 1,
 		} = shape;
 		const networks: BenchNetwork[] = [];
-		const { command, nodes } = this;
+		const { nodes } = this;
 		this.processor = processor;
 		this.value = new Uint8Array(valueBytes);
 		this.keys = Math.min(limits.keys, Math.floor((limits.liveBytes * 0.9) / (KEY_BYTES + valueBytes)));
-		const configuration = new Configuration(limits.members);
-		configuration.level = level;
-		for (let id = 1; id <= voters + 1; id++) configuration.add(id, 1, id > voters ? role : ROLE_VOTER, id, 1);
-		for (let id = 1; id <= voters + 1; id++) nodes.push(new TimedNode(id, flashBytes, networks, limits, configuration));
+		const roles = [...new Array(voters).fill(ROLE_VOTER), role];
+		for (let id = 1; id <= roles.length; id++) {
+			const flash = formatted(new ChipFlash(flashBytes), limits, { level, roles }, id);
+			networks.push(new BenchNetwork(id, networks));
+			nodes.push(new TimedNode(id, flash, limits, networks[id - 1]));
+		}
 		this.learner = nodes[voters];
 		while (nodes.every(({ member }) => member.raft.commitIndex === 0)) this.step(Infinity);
 		this.leader = nodes.filter(({ member }) => member.raft.commitIndex > 0)[0];
@@ -155,11 +136,7 @@ export class TimedCluster {
 				this.answeredAt = this.now;
 			},
 		};
-		command.nonceHigh = command.nonceLow = 1;
 		this.run(REGISTER);
-		command.session = this.leader.member.store.sessions.table[0].id;
-		command.sequence = 0;
-		command.keyLength = KEY_BYTES;
 	}
 
 	/** Gives a turn to the node that is due first, unless that is after `until`. */
@@ -174,30 +151,19 @@ export class TimedCluster {
 		if (due <= until) node.turn(due, this.processor);
 	}
 
-	private static name(number: number, target: Uint8Array): void {
-		for (let at = KEY_BYTES - 1, rest = number; at >= 0; at--, rest = Math.floor(rest / 10))
-			target[at] = 48 + (rest % 10);
-	}
-
 	/** @returns false if the leader has no room for the command now */
-	private propose(operation: number): boolean {
-		const { bytes, command, leader } = this;
-		command.operation = operation;
-		command.valueLength = operation === DELETE_RANGE ? KEY_BYTES : this.value.length;
-		command.sequence++;
-		const isTaken = leader.replica.propose(bytes, 0, command.write(bytes, 0, bytes.length, this.key, this.value)) >= 0;
+	private propose(operation: number, key?: Uint8Array, value = this.value): boolean {
+		const { leader } = this;
+		const isTaken = leader.offer(operation, key, value) >= 0;
 		if (isTaken) {
 			this.proposed++;
 			leader.due = leader.now;
-		} else {
-			command.sequence--;
-			this.refused++;
-		}
+		} else this.refused++;
 		return isTaken;
 	}
 
-	private run(operation: number): void {
-		while (!this.propose(operation)) this.step(Infinity);
+	private run(operation: number, key?: Uint8Array, value?: Uint8Array): void {
+		while (!this.propose(operation, key, value)) this.step(Infinity);
 		while (this.answered < this.proposed) this.step(Infinity);
 	}
 
@@ -208,8 +174,7 @@ export class TimedCluster {
 		this.longestGap = 0;
 		while (!isDone()) {
 			while (next <= this.now && this.proposed - this.answered < WRITERS) {
-				TimedCluster.name((this.proposed * STRIDE) % this.keys, this.key);
-				if (!this.propose(PUT)) break;
+				if (!this.propose(PUT, keyOf((this.proposed * STRIDE) % this.keys))) break;
 				next += SECOND / perSecond;
 			}
 			this.step(next > this.now ? next : Infinity);
@@ -267,34 +232,28 @@ export class TimedCluster {
 	}
 
 	grant(seconds: number): void {
-		this.command.number = seconds;
+		this.leader.command.number = seconds;
 		this.run(GRANT);
 	}
 
 	/** Deletes as many keys as one command may. */
 	deleteRange(): void {
-		TimedCluster.name(1000, this.key);
-		TimedCluster.name(1000 + (PROFILE_F.commandKeys ?? 0), this.value);
-		this.run(DELETE_RANGE);
+		this.run(DELETE_RANGE, keyOf(1000), keyOf(1000 + (PROFILE_F.commandKeys ?? 0)));
 	}
 
 	/** Ends so many leases at once. Each has old keys at even distances, from one of the first to one of the last. */
 	revokeWideLeases(leases: number, keys: number): void {
-		const { command } = this;
+		const { command } = this.leader;
 		const { ids } = this.leader.member.store.leases;
 		const distance = Math.floor((PROFILE_F.keys - leases) / (keys - 1));
 		for (let lease = 1; lease <= leases; lease++) {
 			this.grant(0xffff);
 			command.number = ids[lease];
-			for (let key = 0; key < keys; key++) {
-				TimedCluster.name(key * distance + lease - 1, this.key);
-				this.run(PUT_LEASED);
-			}
+			for (let key = 0; key < keys; key++) this.run(PUT_LEASED, keyOf(key * distance + lease - 1));
 		}
 		for (let put = 0; put < AGING_PUTS; put++) {
 			const number = (put * STRIDE) % PROFILE_F.keys;
-			TimedCluster.name(number, this.key);
-			if (number % distance >= leases) this.run(PUT);
+			if (number % distance >= leases) this.run(PUT, keyOf(number));
 		}
 		for (let lease = 1; lease <= leases; lease++) {
 			command.number = ids[lease];

@@ -3,15 +3,13 @@
  * alone, so a command is committed as soon as it is written. Its flash takes a chip's time. Eight clients write without
  * a pause: each sends its next command when the last one is answered.
  */
-import { Command, DELETE, GRANT, PUT, REGISTER } from "../../core/command";
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
+import { DELETE, GRANT, PUT, REGISTER } from "../../core/command";
 import { PROFILE_M } from "../../core/limits";
 import { DONE } from "../../core/reasons";
-import { formatNode } from "../../core/replica/format";
 import type { Member } from "../../core/replica/member";
 import type { Application } from "../../core/replica/node-ports";
-import { Replica } from "../../core/replica/replica";
 import { ChipFlash, ERASE_MICROSECONDS } from "./chip-flash";
+import { BenchNode, formatted } from "./node";
 
 /** As the partition of platform/qemu/board/flash.c. */
 const FLASH_BYTES = 1024 * 1024;
@@ -23,7 +21,6 @@ const SNAPSHOTS = 4;
 const KEY_BYTES = 16;
 /** With it, as many keys as the profile allows also fill its bytes. */
 const VALUE_BYTES = 45;
-const COMMAND_BYTES = 128;
 const NO_CALL = -1;
 
 class Client {
@@ -42,12 +39,10 @@ class Load implements Application {
 	longest = 0;
 	longestOtherwise = 0;
 	answers = 0;
-	private readonly replica: Replica;
-	private readonly flash = new ChipFlash(FLASH_BYTES);
+	private readonly node: BenchNode;
+	private readonly flash = formatted(new ChipFlash(FLASH_BYTES), PROFILE_M);
 	private readonly processor: () => number;
 	private readonly clients: Client[] = [];
-	private readonly command = new Command();
-	private readonly bytes = new Uint8Array(COMMAND_BYTES);
 	private readonly key = new Uint8Array(KEY_BYTES);
 	private readonly value = new Uint8Array(VALUE_BYTES);
 	private random = 1;
@@ -56,22 +51,10 @@ class Load implements Application {
 
 	constructor(processor: () => number) {
 		this.processor = processor;
-		const configuration = new Configuration(PROFILE_M.members);
-		configuration.add(1, 1, ROLE_VOTER, 1, 1);
-		formatNode(this.flash, PROFILE_M, { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 }, configuration);
-		const ports = {
-			network: { sourceAddress: 0, sourcePort: 0, receive: () => 0, send: () => undefined },
-			flash: this.flash,
-			clock: { milliseconds: () => Math.floor(this.now() / 1000) },
-			entropy: { random32: () => 1 },
-			trace: { event: () => undefined },
-			gauges: { gauge: () => 0 },
-		};
-		this.replica = new Replica(ports, PROFILE_M);
-		const { member } = this.replica;
-		if (member === null) throw new Error("the node does not run");
-		this.member = member;
-		this.replica.application = this;
+		const clock = { milliseconds: () => Math.floor(this.now() / 1000) };
+		this.node = new BenchNode(this.flash, PROFILE_M, { clock }).start();
+		this.member = this.node.member;
+		this.node.replica.application = this;
 	}
 
 	/** @returns microseconds of processor and flash */
@@ -79,32 +62,20 @@ class Load implements Application {
 		return this.processor() + this.flash.microseconds;
 	}
 
-	private propose(): number {
-		const length = this.command.write(this.bytes, 0, COMMAND_BYTES, this.key, this.value);
-		const call = this.replica.propose(this.bytes, 0, length);
-		if (call < 0) throw new Error(`a command was refused for reason ${-call}`);
-		return call;
-	}
-
 	/** Fills the node with as many sessions, leases and keys as it holds. */
 	fill(): void {
-		const { command, member } = this;
-		while (member.raft.commitIndex === 0) this.turn();
-		command.operation = REGISTER;
+		const { member, node } = this;
+		while (node.isBehind) this.turn();
 		for (let session = 1; session <= PROFILE_M.sessions; session++) {
-			command.nonceHigh = command.nonceLow = session;
-			this.run();
+			node.command.nonceHigh = node.command.nonceLow = session;
+			this.run(REGISTER);
 		}
-		command.session = member.store.sessions.table[CLIENTS].id;
-		command.operation = GRANT;
-		command.number = 0xffff;
-		for (command.sequence = 1; command.sequence <= PROFILE_M.leases; command.sequence++) this.run();
-		command.operation = PUT;
-		command.keyLength = KEY_BYTES;
-		command.valueLength = VALUE_BYTES;
-		for (let key = 0; key < PROFILE_M.keys; key++, command.sequence++) {
+		node.useSession(member.store.sessions.table[CLIENTS].id);
+		node.command.number = 0xffff;
+		for (let lease = 0; lease < PROFILE_M.leases; lease++) this.run(GRANT);
+		for (let key = 0; key < PROFILE_M.keys; key++) {
 			this.key[0] = key;
-			this.run();
+			this.run(PUT);
 		}
 		for (let number = 0; number < CLIENTS; number++) {
 			const client = new Client();
@@ -114,15 +85,14 @@ class Load implements Application {
 		}
 	}
 
-	private run(): void {
-		const { raft } = this.member;
-		this.propose();
-		while (raft.appliedIndex < raft.log.lastIndex) this.turn();
+	private run(operation: number): void {
+		this.node.propose(operation, this.key, this.value);
+		while (this.node.isBehind) this.turn();
 	}
 
 	/** The node sleeps until its next turn, unless a client's command wakes it. */
 	private turn(): void {
-		const idleMs = this.replica.turn();
+		const idleMs = this.node.replica.turn();
 		for (const client of this.clients) if (client.call === NO_CALL) return;
 		this.flash.microseconds += idleMs * 1000;
 	}
@@ -156,7 +126,6 @@ class Load implements Application {
 	}
 
 	private send(client: Client): void {
-		const { command } = this;
 		if (!client.hasDeleted) {
 			this.random = (Math.imul(this.random, 1_664_525) + 1_013_904_223) >>> 0;
 			// No two clients write the same key.
@@ -165,10 +134,8 @@ class Load implements Application {
 		client.hasDeleted = !client.hasDeleted && client.sequence % DELETE_EVERY === 0;
 		this.key[0] = client.key;
 		this.value[0]++;
-		command.operation = client.hasDeleted ? DELETE : PUT;
-		command.session = client.session;
-		command.sequence = ++client.sequence;
-		client.call = this.propose();
+		this.node.useSession(client.session, client.sequence++);
+		client.call = this.node.propose(client.hasDeleted ? DELETE : PUT, this.key, this.value);
 	}
 }
 

@@ -2,20 +2,16 @@
  * How long a flash lasts at one write a second. A whole node takes single puts, and the flash counts the erases of each
  * sector. The sector that is erased most decides.
  */
-import { Command, PUT, REGISTER } from "../../core/command";
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
+import { PUT, REGISTER } from "../../core/command";
 import { gapEnd, movesMax } from "../../core/journal/slot-moves";
 import { ERASES_MAX } from "../../core/journal/wear";
 import { OPENINGS_LEVEL } from "../../core/level";
-import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
-import { OPENING_BYTES, writeOpening } from "../../core/opening";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
-import { formatNode } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
-import type { Member } from "../../core/replica/member";
-import type { NodePorts } from "../../core/replica/node-ports";
 import { MemoryFlash } from "../flash/memory-flash";
 import { Random } from "../random";
+import { BenchNode, formatted } from "./node";
 
 const SECTOR_BYTES = 4096;
 const KEY_BYTES = 8;
@@ -54,76 +50,39 @@ export const WEAR_LOADS: readonly WearLoad[] = Object.freeze([
 ]);
 
 /** A node that is a majority alone, and takes one put a second. */
-export class WearingNode {
-	readonly flash: MemoryFlash;
-	replica!: LsmReplica;
-	member!: Member;
+export class WearingNode extends BenchNode<MemoryFlash> {
 	/** Puts since the boot. */
 	puts = 0;
-	private nowMs = 0;
 	private readonly load: WearLoad;
-	private readonly limits: Limits;
 	private readonly random = new Random(1);
-	private readonly command = new Command();
-	private readonly bytes = new Uint8Array(512);
 	private readonly key = new Uint8Array(KEY_BYTES);
-	private readonly value = new Uint8Array(256);
+	private readonly value: Uint8Array;
 
 	/** @param limits and `bytes` of the partition: by default those of the load's profile */
 	constructor(load: WearLoad, limits = PROFILES[load.profile].limits, bytes = PROFILES[load.profile].bytes) {
+		super(formatted(new MemoryFlash(bytes, SECTOR_BYTES), limits, { level: load.level }), limits);
 		this.load = load;
-		this.limits = limits;
-		this.flash = new MemoryFlash(bytes, SECTOR_BYTES);
-		const configuration = new Configuration(limits.members);
-		configuration.level = load.level;
-		configuration.add(1, 1, ROLE_VOTER, 1, 1);
-		formatNode(this.flash, limits, { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 }, configuration);
+		this.value = new Uint8Array(load.valueBytes);
 		this.boot();
-		const { command } = this;
-		command.operation = REGISTER;
-		command.nonceHigh = command.nonceLow = 1;
-		this.propose();
-		command.operation = PUT;
-		command.session = this.member.store.sessions.table[0].id;
-		command.keyLength = KEY_BYTES;
-		command.valueLength = load.valueBytes;
+		this.propose(REGISTER);
+		this.settle();
 	}
 
 	boot(): void {
-		const ports: NodePorts = {
-			network: { sourceAddress: 0, sourcePort: 0, receive: () => 0, send: () => undefined },
-			flash: this.flash,
-			clock: { milliseconds: () => this.nowMs },
-			entropy: { random32: () => 1 },
-			trace: { event: () => undefined },
-			gauges: { gauge: () => 0 },
-		};
 		this.nowMs = 0;
 		this.puts = 0;
-		this.replica = new LsmReplica(ports, this.limits);
-		for (; !this.replica.member?.raft.commitIndex || this.isBehind(this.replica.member); this.nowMs += 100) {
-			if (this.nowMs > 600_000) throw new Error("the node does not lead");
-			this.replica.turn();
-		}
-		this.member = this.replica.member;
+		this.start(LsmReplica).lead();
 	}
 
 	put(): void {
 		const number = this.random.below(this.load.keys);
 		this.key[0] = number >> 8;
 		this.key[1] = number;
-		this.command.sequence++;
 		this.puts++;
 		this.nowMs += 1000;
-		this.propose(this.load.opensSessions ? this.open() : 0);
-	}
-
-	/** Makes the command the first of a new session. @returns the bytes of its opening */
-	private open(): number {
-		this.command.session = this.member.raft.appliedIndex;
-		this.command.sequence = 1;
-		writeOpening(this.bytes, 2, this.member.raft.appliedIndex);
-		return OPENING_BYTES;
+		if (this.load.opensSessions) this.openSession(this.member.raft.appliedIndex);
+		this.propose(PUT, this.key, this.value);
+		this.settle();
 	}
 
 	/** Puts until the ring has gone round so often. */
@@ -140,17 +99,6 @@ export class WearingNode {
 				if (log.ring.headSequence > hardState.gapStart + STAY_ROUNDS_MAX * log.ring.sectors)
 					throw new Error("the slots do not move");
 		while (log.ring.headSequence < gapEnd(log.ring.layout, hardState)) this.put();
-	}
-
-	private propose(start = 0): void {
-		const { bytes, replica } = this;
-		const length = this.command.write(bytes, start, bytes.length, this.key, this.value);
-		if (replica.propose(bytes, 0, length) < 0) throw new Error("a proposal was refused");
-		while (replica.turn() === 0 || this.isBehind(this.member));
-	}
-
-	private isBehind({ raft }: Member): boolean {
-		return raft.appliedIndex < raft.log.lastIndex;
 	}
 }
 

@@ -1,6 +1,6 @@
 /** Ages the flash of boards that are off: the host runs their members, which is much quicker than the boards are. */
 import { readFileSync } from "node:fs";
-import { Command, DELETE_RANGE, PUT, REGISTER } from "../../../core/command";
+import { DELETE_RANGE, PUT, REGISTER } from "../../../core/command";
 import type { Limits } from "../../../core/limits";
 import type { Network } from "../../../core/ports";
 import { LEADER } from "../../../core/raft/data/role";
@@ -13,6 +13,7 @@ import { dotted, MEMBER_PORT } from "../../../host/cluster/switch/addresses";
 import { QUICK_CIPHER } from "../../../host/testing/cipher";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import { ImageFlash } from "../../../platform/node/member/image";
+import { BenchNode } from "../../../sim/bench/node";
 import { Random } from "../../../sim/random";
 import type { Boards } from "./boards";
 
@@ -47,47 +48,40 @@ class Inbox implements Network {
 
 interface HostedBoard {
 	readonly path: string;
-	readonly flash: ImageFlash;
 	readonly inbox: Inbox;
-	readonly replica: LsmReplica;
+	readonly node: BenchNode<ImageFlash>;
 	dueMs: number;
 }
 
 export class Aging {
 	readonly #boards: HostedBoard[];
 	readonly #leader: HostedBoard;
-	readonly #command = new Command();
-	readonly #bytes: Uint8Array;
 	#nowMs = 0;
 
 	/** Starts a member on the flash of each board, and waits for a leader. */
 	constructor({ cluster }: Boards, limits: Limits, partitionBytes: number) {
 		const inboxes = new Map<number, Inbox>();
 		const random = new Random(1);
-		this.#bytes = new Uint8Array(limits.commandBytes);
 		this.#boards = cluster.members.map(({ record, state }) => {
 			expect(state === "off", `board ${record.id} to be off`, state);
 			const flash = new ImageFlash(readFileSync(record.flash).subarray(0, partitionBytes), partitionBytes);
 			const inbox = new Inbox(addressNumber(dotted(record.id)), inboxes);
 			const ports = {
 				network: inbox,
-				flash,
 				clock: { milliseconds: () => this.#nowMs },
 				entropy: { random32: () => random.next() },
-				trace: { event: () => undefined },
-				gauges: { gauge: () => 0 },
 				cipher: QUICK_CIPHER,
 			};
-			return { path: record.flash, flash, inbox, replica: new LsmReplica(ports, limits), dueMs: 0 };
+			return { path: record.flash, inbox, node: new BenchNode(flash, limits, ports).start(LsmReplica), dueMs: 0 };
 		});
-		const leads = ({ replica }: HostedBoard) => replica.member?.raft.role === LEADER;
+		const leads = ({ node }: HostedBoard) => node.replica.member?.raft.role === LEADER;
 		this.#runUntil("a leader", () => this.#boards.some(leads));
 		this.#leader = this.#boards.filter(leads)[0];
-		this.#register();
+		this.#run(REGISTER);
 	}
 
 	get members(): Member[] {
-		return this.#boards.flatMap(({ replica }) => replica.member ?? []);
+		return this.#boards.flatMap(({ node }) => node.replica.member ?? []);
 	}
 
 	/** Writes a key in an entry, and so in a record, of its own. @returns the revision */
@@ -101,7 +95,7 @@ export class Aging {
 
 	/** Lets all members take a snapshot of all writes, so that the boards have little log to apply. */
 	snapshot(): void {
-		const index = this.#leader.replica.member?.raft.commitIndex ?? 0;
+		const index = this.#leader.node.member.raft.commitIndex;
 		const lacks = ({ raft }: Member) => raft.snapshot.index < index;
 		this.#runUntil("snapshots", () => {
 			const members = this.members.filter(lacks);
@@ -112,31 +106,19 @@ export class Aging {
 
 	/** Gives the boards the flash as it is now, as if their power had failed. */
 	end(): void {
-		for (const { flash, path } of this.#boards) writeFlash(path, flash.bytes);
+		for (const { node, path } of this.#boards) writeFlash(path, node.flash.bytes);
 	}
 
-	#register(): void {
-		const command = this.#command;
-		command.nonceHigh = command.nonceLow = 1;
-		this.#run(REGISTER, this.#bytes.subarray(0, 0), this.#bytes.subarray(0, 0));
-		// The id of a session is the index of its entry.
-		command.session = this.#leader.replica.member?.raft.appliedIndex ?? 0;
-		command.sequence = 0;
-	}
-
-	#run(operation: number, key: Uint8Array, value: Uint8Array): number {
-		const [command, bytes, { replica }] = [this.#command, this.#bytes, this.#leader];
-		Object.assign(command, { operation, keyLength: key.length, valueLength: value.length });
-		command.sequence++;
-		const length = command.write(bytes, 0, bytes.length, key, value);
+	#run(operation: number, key?: Uint8Array, value?: Uint8Array): number {
+		const { node } = this.#leader;
 		let found = -1;
-		replica.application = {
+		node.replica.application = {
 			answered: (_call, reason, revision) => {
 				expect(reason === DONE, "a write to be done", reasonName(reason));
 				found = revision;
 			},
 		};
-		this.#runUntil("room for a write", () => replica.propose(bytes, 0, length) >= 0);
+		this.#runUntil("room for a write", () => node.offer(operation, key, value) >= 0);
 		this.#leader.dueMs = 0;
 		this.#runUntil("an answer to a write", () => found >= 0);
 		return found;
@@ -147,7 +129,7 @@ export class Aging {
 			expect(this.#nowMs < endMs, what, `none in ${PATIENCE_MS} ms`);
 			for (const board of this.#boards)
 				if (board.inbox.waiting.length > 0 || board.dueMs <= this.#nowMs)
-					board.dueMs = this.#nowMs + board.replica.turn();
+					board.dueMs = this.#nowMs + board.node.replica.turn();
 		}
 	}
 }

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import { revoke } from "../../../core/client/store-calls";
 import { CommandReader, DELETE, ENDS_LEASE, GRANT, has, PUT, PUT_LEASED, REVOKE } from "../../../core/command";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
+import { ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
 import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
 import { MOVING_SLOTS_LEVEL } from "../../../core/raft/data/levels";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { transferLeadership } from "../../../core/raft/rules/transfer";
 import { BUSY, DONE } from "../../../core/reasons";
-import { formatNode } from "../../../core/replica/format";
 import type { Member } from "../../../core/replica/member";
 import { WORK_PER_TURN } from "../../../core/work";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { CLUSTER, keyOf, Rig, type RigNode } from "../../../sim/bench/rig";
+import { formatted } from "../../../sim/bench/node";
+import { keyOf, Rig, type RigNode } from "../../../sim/bench/rig";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { SECRET } from "../../../sim/world/sealing";
 import { World } from "../../../sim/world/world";
@@ -25,19 +25,14 @@ const SECONDS = 100;
 const LARGE = 256;
 const NOTHING = new Uint8Array(0);
 
-function formatted(id: number): MemoryFlash {
-	const flash = new MemoryFlash(PROFILE_F_PARTITION_BYTES, 4096);
-	const configuration = new Configuration(PROFILE_F.members);
-	configuration.level = MOVING_SLOTS_LEVEL;
-	configuration.add(1, 1, ROLE_VOTER, 1, 1);
-	configuration.add(2, 1, ROLE_LEARNER, 2, 1);
-	formatNode(flash, PROFILE_F, { ...CLUSTER, id }, configuration, 0, [SECRET]);
-	return flash;
+function flashOf(id: number): MemoryFlash {
+	const founding = { level: MOVING_SLOTS_LEVEL, roles: [ROLE_VOTER, ROLE_LEARNER], secrets: [SECRET] };
+	return formatted(new MemoryFlash(PROFILE_F_PARTITION_BYTES, 4096), PROFILE_F, founding, id);
 }
 
 /** A leader and a slower follower of profile F, with leases of so many keys each. */
 class Leases {
-	readonly rig = new Rig(PROFILE_F, NODE_CIPHER, formatted(1), () => 0);
+	readonly rig = new Rig(PROFILE_F, NODE_CIPHER, flashOf(1), () => 0);
 	readonly leader = this.rig.voter.member;
 	readonly follower: RigNode;
 	readonly ids: number[] = [];
@@ -51,7 +46,7 @@ class Leases {
 		const { raft } = this.leader;
 		rig.applyLog();
 		rig.register();
-		this.follower = rig.startLearner(formatted(2));
+		this.follower = rig.startLearner(flashOf(2));
 		for (const size of sizes) this.grant(size);
 		rig.until(() => this.follower.member.raft.appliedIndex === raft.appliedIndex);
 		this.follower.member.work.perTurn /= 2;

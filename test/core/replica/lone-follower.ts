@@ -25,6 +25,7 @@ import { Replica } from "../../../core/replica/replica";
 import { Codec } from "../../../core/wire/codec";
 import { ACCEPTED } from "../../../core/wire/drops";
 import { BODY_OFFSET, Frame } from "../../../core/wire/frame";
+import { portsWith } from "../../../sim/bench/node";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { SimulatedNetwork } from "../../../sim/world/network";
 
@@ -113,14 +114,8 @@ export class LoneFollower {
 	/** Cuts the follower's power and restarts it. */
 	boot(): void {
 		this.flash = this.flash.copy();
-		const ports = {
-			network: this.network,
-			flash: this.flash,
-			clock: { milliseconds: () => this.nowMs },
-			entropy: { random32: () => 7 },
-			trace: { event: () => undefined },
-			gauges: { gauge: () => 0 },
-		};
+		const clock = { milliseconds: () => this.nowMs };
+		const ports = portsWith(this.flash, { network: this.network, clock, entropy: { random32: () => 7 } });
 		this.replica = new Replica(ports, this.limits);
 	}
 

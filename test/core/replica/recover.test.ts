@@ -15,6 +15,7 @@ import {
 	type Survivor,
 } from "../../../core/replica/recover";
 import { Replica } from "../../../core/replica/replica";
+import { portsWith } from "../../../sim/bench/node";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { CALM } from "../../../sim/options/links";
 import { type SimulatedNode, World } from "../../../sim/world/world";
@@ -132,14 +133,7 @@ describe("recovery by force: a new cluster from one member's flash", () => {
 		assert.equal(found.first, firstFingerprint(found.configuration));
 
 		let nowMs = 0;
-		const ports = {
-			network: { send: () => {}, receive: () => 0, sourceAddress: 0, sourcePort: 0 },
-			flash,
-			clock: { milliseconds: () => nowMs },
-			entropy: { random32: () => 12345 },
-			trace: { event: () => {} },
-			gauges: { gauge: () => 0 },
-		};
+		const ports = portsWith(flash, { clock: { milliseconds: () => nowMs }, entropy: { random32: () => 12345 } });
 		const replica = new Replica(ports, PROFILE_M);
 		for (; nowMs < 10_000 && replica.member!.raft.role !== LEADER; nowMs += 50) replica.turn();
 		for (let turn = 0; turn < 20; turn++) replica.turn();

@@ -1,27 +1,20 @@
 /** A node takes its snapshots by the work that a boot would have. test/boards/bounds.test.ts counts the instructions. */
 import assert from "node:assert/strict";
 import { GRANT, PUT, PUT_LEASED, REVOKE } from "../../../core/command";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { OPENINGS_LEVEL } from "../../../core/level";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
-import { formatNode } from "../../../core/replica/format";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { CLUSTER, keyOf, Rig } from "../../../sim/bench/rig";
+import { formatted } from "../../../sim/bench/node";
+import { keyOf, Rig } from "../../../sim/bench/rig";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 
 const VALUE = Uint8Array.of(1);
-const NO_KEY = new Uint8Array(0);
 
-function formatted(limits: Limits): MemoryFlash {
-	const flash = new MemoryFlash(PROFILE_F_PARTITION_BYTES, 4096);
-	const configuration = new Configuration(limits.members);
-	configuration.level = OPENINGS_LEVEL;
-	configuration.add(1, 1, ROLE_VOTER, 1, 1);
-	formatNode(flash, limits, { ...CLUSTER, id: 1 }, configuration);
-	return flash;
+function flashOf(limits: Limits): MemoryFlash {
+	return formatted(new MemoryFlash(PROFILE_F_PARTITION_BYTES, 4096), limits, { level: OPENINGS_LEVEL });
 }
 
-function booted(limits: Limits, flash = formatted(limits)): Rig {
+function booted(limits: Limits, flash = flashOf(limits)): Rig {
 	const rig = new Rig(limits, NODE_CIPHER, flash, () => 0);
 	rig.applyLog();
 	rig.register();
@@ -31,7 +24,7 @@ function booted(limits: Limits, flash = formatted(limits)): Rig {
 /** Leaves the lease's id in the rig's command. */
 function grant(rig: Rig): void {
 	rig.command.number = 0xffff;
-	rig.run(GRANT, NO_KEY);
+	rig.run(GRANT);
 	rig.command.number = rig.voter.member.raft.appliedIndex;
 }
 
@@ -56,7 +49,7 @@ describe("snapshots for the sake of a boot", () => {
 	});
 
 	it("come sooner while a tree has many keys with a lease, also after a boot", () => {
-		const flash = formatted(PROFILE_F);
+		const flash = flashOf(PROFILE_F);
 		let rig = booted(PROFILE_F, flash);
 		const plain = period(rig);
 		grant(rig);
@@ -66,7 +59,7 @@ describe("snapshots for the sake of a boot", () => {
 		rig = booted(PROFILE_F, flash);
 		const afterBoot = period(rig);
 		rig.command.number = lease;
-		rig.run(REVOKE, NO_KEY);
+		rig.run(REVOKE);
 		const ended = period(rig);
 		const figures = JSON.stringify({ plain, leased, afterBoot, ended });
 		assert.ok(Math.max(leased, afterBoot) < 0.6 * plain && ended > 0.9 * plain, figures);

@@ -6,6 +6,7 @@ import { PROFILE_M } from "../../../core/limits";
 import { BUSY, DONE, LOG_FULL, NO_SPACE, UNFORMATTED as NOT_FORMATTED, OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { Replica } from "../../../core/replica/replica";
 import { UNFORMATTED_ROLE } from "../../../core/wire/status";
+import { portsWith } from "../../../sim/bench/node";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { CALM } from "../../../sim/options/links";
 import { Random } from "../../../sim/random";
@@ -79,15 +80,7 @@ describe("a replica", () => {
 	it("never formats itself: with blank flash it answers only status requests, and the flash stays blank", () => {
 		const flash = new MemoryFlash(512 * 1024, 4096);
 		const network = new SimulatedNetwork(1, 1, () => undefined);
-		const ports = {
-			network,
-			flash,
-			clock: { milliseconds: () => 0 },
-			entropy: { random32: () => 1 },
-			trace: { event: () => undefined },
-			gauges: { gauge: () => 0 },
-		};
-		const replica = new Replica(ports, PROFILE_M);
+		const replica = new Replica(portsWith(flash, { network }), PROFILE_M);
 		assert.equal(replica.journalStatus, UNFORMATTED);
 		assert.equal(replica.propose(new Uint8Array(16), 0, 16), -NOT_FORMATTED);
 		replica.turn();
@@ -177,15 +170,7 @@ describe("a node that was never formatted", () => {
 		const network: SimulatedNetwork = new SimulatedNetwork(77, 7000, (_address, _port, datagram) =>
 			answers.push({ network, bytes: datagram.bytes }),
 		);
-		const ports = {
-			network,
-			flash: new MemoryFlash(512 * 1024, 4096),
-			clock: { milliseconds: () => 0 },
-			entropy: { random32: () => 1 },
-			trace: { event: () => undefined },
-			gauges: { gauge: () => 0 },
-		};
-		const replica = new Replica(ports, PROFILE_M);
+		const replica = new Replica(portsWith(new MemoryFlash(512 * 1024, 4096), { network }), PROFILE_M);
 		client.tick(0);
 		assert.equal(client.status(5, 1), DONE);
 		assert.equal(client.get(6, Uint8Array.of(1), 0, 1), DONE);

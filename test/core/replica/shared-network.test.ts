@@ -11,6 +11,7 @@ import { Replica } from "../../../core/replica/replica";
 import { learnMembers, OWN_NODE, SharedNetwork } from "../../../core/replica/shared-network";
 import { Frame, HELLO_FLAG } from "../../../core/wire/frame";
 import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
+import { portsWith } from "../../../sim/bench/node";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 3, incarnation: 1 };
 const PORT = 7000;
@@ -42,17 +43,8 @@ describe("a client in the program of a node", () => {
 		configuration.add(IDENTITY.id, IDENTITY.incarnation, ROLE_VOTER, 0x0a4d0003, PORT);
 		let nowMs = 0;
 		const clock = { milliseconds: () => nowMs };
-		const replica = new Replica(
-			{
-				network,
-				flash: new ImageFlash(formattedImage(IDENTITY, configuration, PROFILE_S)),
-				clock,
-				entropy: { random32: () => 1 },
-				trace: { event: () => undefined },
-				gauges: { gauge: () => 0 },
-			},
-			PROFILE_S,
-		);
+		const flash = new ImageFlash(formattedImage(IDENTITY, configuration, PROFILE_S));
+		const replica = new Replica(portsWith(flash, { network, clock }), PROFILE_S);
 		const client = new Client(BOARD_CLIENT_LIMITS, IDENTITY.clusterHigh, IDENTITY.clusterLow, 4, 5, 6);
 		learnMembers(client, configuration, IDENTITY.id);
 		const driver = new BoardDriver(client, network, clock);

@@ -11,7 +11,7 @@ import { statusOf } from "../../../platform/node/client/answers";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { worstFlashes } from "../../../sim/bench/aging";
 import { BenchNetwork } from "../../../sim/bench/cluster";
-import { CLUSTER } from "../../../sim/bench/rig";
+import { CLUSTER, portsWith } from "../../../sim/bench/node";
 import { WearingNode } from "../../../sim/bench/wear";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { clientNetwork } from "../../../sim/world/sealing";
@@ -26,16 +26,14 @@ for (const load of ["single writes", "a lease with 256 keys"] as const)
 			for (const id of [1, 2, 3]) networks.push(new BenchNetwork(id, networks));
 			let nowMs = 0;
 			const entropy = { random32: () => Math.imul(++nowMs, 0x9e3779b1) >>> 0 };
-			const ports = {
+			const clock = { milliseconds: () => nowMs };
+			const ports = portsWith(flash, {
 				network: networks[0],
-				flash,
-				clock: { milliseconds: () => nowMs },
+				clock,
 				entropy,
-				trace: { event: () => undefined },
-				gauges: { gauge: () => 0 },
 				cipher: NODE_CIPHER,
 				startsInSlices: true,
-			};
+			});
 			const replica = new LsmReplica(ports, PROFILE_M);
 			assert.deepEqual([replica.journalStatus, replica.member], [STARTING, null]);
 
