@@ -23,7 +23,9 @@ const GROUPS = {
 		["pumps", scripts.pumps, "the pump example never runs two pumps, and replaces a dead one in time"],
 		["retries", scripts.retries, "no repeated write is applied twice"],
 		["rights", scripts["sim:rights"], "long simulations with users, and with clients that vanish"],
+		["router", "node --import tsx scripts/verify/router/sweep.ts", "the pump keeps running while the router is away"],
 		["sensors", scripts.sensors, "sleeping sensors write without costing a member its session"],
+		["takeover", "node --import tsx test/release/takeover/main.ts", "how soon the job of a dead board moves"],
 	],
 	"On emulated boards": [
 		["allocation", scripts.allocation, "boards allocate nothing in steady state"],

@@ -1,5 +1,4 @@
 /** The production client in the simulated world of whole replicas and network. */
-
 import type { Call } from "../../../core/client/call";
 import { Client } from "../../../core/client/client";
 import type { ClientLimits } from "../../../core/client/limits";
