@@ -47,6 +47,10 @@ const CORRECTED: readonly Group[] = [
 		tests: [["0.2.0", "names the package beside the project"]],
 	},
 	{
+		why: "A board whose `onStart` had failed kept the job from healthy ones. Now `keepOnError` does.",
+		tests: [["0.2.0", "reports what a callback throws, and goes on"]],
+	},
+	{
 		why: "An ephemeral put that had failed replaced a value that its board had never seen, and that may be the newer one.",
 		tests: [["0.3.0", "gets the value of a put that an outage has failed, also over another one"]],
 	},
