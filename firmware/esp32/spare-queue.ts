@@ -4,12 +4,9 @@
  */
 import { copy, fill } from "../../core/bytes";
 import { CLIENT_ID, RECEIVER_AT } from "../../core/wire/frame";
-import { espNowSend, espNowSent, milliseconds } from "../../platform/moddable/natives";
+import { espNowQueue, espNowSend, espNowSent, milliseconds } from "../../platform/moddable/natives";
 
 export const MAC_BYTES = 6;
-const FRAME_BYTES_MAX = 1470;
-/** Room for the longest frame and some ten heartbeats, besides the frame in the air. */
-const QUEUE_BYTES = 2048;
 /** The radio may never report the end of a send (espressif/esp-idf#7496). */
 const SEND_MS_MAX = 100;
 /** The radio repeats each frame for a dead board, which holds up the others. So after so many, it gets broadcasts. */
@@ -17,10 +14,6 @@ const MISSES_MAX = 4;
 /** After so many broadcasts, one frame asks for an acknowledgement again. */
 const BROADCASTS = 8;
 
-// A record of the queue begins with the MAC address, so the queue itself can be passed as that of its first frame.
-const SLOT_AT = 6;
-const LENGTH_AT = 7;
-const FRAME_AT = 9;
 /** In place of a slot, for a broadcast. */
 const EVERYBODY = 0xff;
 const IDLE = -1;
@@ -31,8 +24,8 @@ export class SpareQueue {
 	dropped = 0;
 	/** While true, frames wait. */
 	isHeld = false;
-	private readonly bytes = new Uint8Array(QUEUE_BYTES);
-	private used = 0;
+	private readonly mac = new Uint8Array(MAC_BYTES);
+	private waiting = 0;
 	/** By slot: frames since the member last acknowledged one. */
 	private readonly misses: Uint8Array;
 	/** The slot of the frame in the air, or IDLE. */
@@ -50,48 +43,32 @@ export class SpareQueue {
 		if (misses[slot] >= MISSES_MAX && frame[RECEIVER_AT] !== CLIENT_ID) {
 			if (++misses[slot] >= MISSES_MAX + BROADCASTS) misses[slot] = MISSES_MAX - 1;
 			this.broadcast(frame, length);
-		} else if (this.admits(length)) {
-			copy(this.bytes, this.used, macs, macAt, MAC_BYTES);
-			this.append(slot, frame, length);
+			return;
 		}
+		copy(this.mac, 0, macs, macAt, MAC_BYTES);
+		this.append(slot, frame, length);
 	}
 
 	broadcast(frame: Uint8Array, length: number): void {
-		if (!this.admits(length)) return;
-		fill(this.bytes, this.used, MAC_BYTES, 0xff);
+		fill(this.mac, 0, MAC_BYTES, 0xff);
 		this.append(EVERYBODY, frame, length);
 	}
 
-	private admits(length: number): boolean {
-		this.flush();
-		const fits = length <= FRAME_BYTES_MAX && this.used + FRAME_AT + length <= QUEUE_BYTES;
-		if (!fits) this.dropped++;
-		return fits;
-	}
-
 	private append(slot: number, frame: Uint8Array, length: number): void {
-		const { bytes, used } = this;
-		bytes[used + SLOT_AT] = slot;
-		bytes[used + LENGTH_AT] = length >> 8;
-		bytes[used + LENGTH_AT + 1] = length;
-		copy(bytes, used + FRAME_AT, frame, 0, length);
-		this.used += FRAME_AT + length;
+		if (espNowQueue(this.mac, frame, length, slot)) this.waiting++;
+		else this.dropped++;
 		this.flush();
 	}
 
 	/** Gives the radio the next frame, if it has finished the last one. */
 	flush(): void {
 		if (this.inAir !== IDLE && !this.settle()) return;
-		if (this.used === 0 || this.isHeld) return;
-		const { bytes } = this;
-		const length = bytes[LENGTH_AT] * 256 + bytes[LENGTH_AT + 1];
-		if (espNowSend(bytes, bytes, FRAME_AT, length)) {
-			this.sent++;
-			this.inAir = bytes[SLOT_AT];
-			this.deadlineMs = milliseconds() + SEND_MS_MAX;
-		} else this.dropped++;
-		this.used -= FRAME_AT + length;
-		copy(bytes, 0, bytes, FRAME_AT + length, this.used);
+		if (this.waiting === 0 || this.isHeld) return;
+		this.waiting--;
+		this.inAir = espNowSend();
+		this.deadlineMs = milliseconds() + SEND_MS_MAX;
+		if (this.inAir === IDLE) this.dropped++;
+		else this.sent++;
 	}
 
 	/** @returns true if the send has ended, or has had its time */

@@ -107,10 +107,17 @@ export function radioIsJoining(): boolean;
  */
 export function espNowOpen(onEvent: () => void): boolean;
 /**
- * Sends `buffer[offset, offset + length)`, 1 to 1,470 bytes, on the current channel. Six times 0xff is everybody.
- * @returns false if the radio refuses, as with `ESP_ERR_ESPNOW_NO_MEM`
+ * Keeps a frame for `espNowSend`. Frames wait outside the pools of XS, in 2,048 bytes, where each takes 10 more than its length.
+ * @param mac six times 0xff for everybody
+ * @param label 0 to 255
+ * @returns false if there is no room, or the frame has more than 1,470 bytes
  */
-export function espNowSend(mac: Uint8Array, buffer: Uint8Array, offset: number, length: number): boolean;
+export function espNowQueue(mac: Uint8Array, buffer: Uint8Array, length: number, label: number): boolean;
+/**
+ * Takes the oldest frame of the queue, and sends it on the current channel.
+ * @returns its label; -1 if there is none, or if the radio refuses it, as with `ESP_ERR_ESPNOW_NO_MEM`
+ */
+export function espNowSend(): number;
 /** @returns how the last accepted send ended: 1 acknowledged or broadcast; 0 not acknowledged; -1 not yet, or never */
 export function espNowSent(): number;
 /**

@@ -60,6 +60,7 @@ export function radioJoin(ssid, password, channel, bssid) @ "xs_balsa_radioJoin"
 export function radioIsJoining() @ "xs_balsa_radioIsJoining";
 
 export function espNowOpen(onEvent) @ "xs_balsa_espNowOpen";
-export function espNowSend(mac, buffer, offset, length) @ "xs_balsa_espNowSend";
+export function espNowQueue(mac, buffer, length, label) @ "xs_balsa_espNowQueue";
+export function espNowSend() @ "xs_balsa_espNowSend";
 export function espNowSent() @ "xs_balsa_espNowSent";
 export function espNowReceive(buffer, mac) @ "xs_balsa_espNowReceive";

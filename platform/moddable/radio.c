@@ -14,16 +14,25 @@
 #include "ring.h"
 #include "wake.h"
 
-/* Room for the longest frame and some ten heartbeats. */
+/* In each direction, room for the longest frame and some ten heartbeats. */
 #define RING_BYTES 2048U
+#define OUTBOX_BYTES 2048U
 #define MAC_BYTES 6U
 #define PENDING (-1)
 #define LOAD(WORD) __atomic_load_n(&(WORD), __ATOMIC_SEQ_CST)
 #define STORE(WORD, VALUE) __atomic_store_n(&(WORD), VALUE, __ATOMIC_SEQ_CST)
 
+/* It stands before each frame of the outbox. That is no ring, because ESP-NOW needs a frame in one piece. */
+struct Outgoing {
+	uint8_t mac[MAC_BYTES];
+	uint16_t length, label;
+};
+
 static struct {
 	struct Wake wake;
 	struct Ring ring;
+	uint8_t *outbox;
+	size_t outboxUsed;
 	int32_t sent, hearsEvents, isScanning, isJoining;
 } gRadio;
 
@@ -188,9 +197,10 @@ void xs_balsa_espNowOpen(xsMachine *the)
 	xsmcSetFalse(xsResult);
 	if (ESP_OK != esp_now_init())
 		return;
-	ringOpen(&gRadio.ring, c_malloc(RING_BYTES), RING_BYTES);
+	ringOpen(&gRadio.ring, c_malloc(RING_BYTES + OUTBOX_BYTES), RING_BYTES);
 	if (NULL == gRadio.ring.bytes)
 		return;
+	gRadio.outbox = gRadio.ring.bytes + RING_BYTES;
 	gRadio.wake.machine = the;
 	gRadio.wake.callback = xsArg(0);
 	xsRemember(gRadio.wake.callback);
@@ -212,19 +222,40 @@ static int addPeer(const uint8_t *mac)
 	return ESP_OK == error;
 }
 
-/* espNowSend(mac, buffer, offset, length). ESP-NOW copies the bytes before it returns. */
-void xs_balsa_espNowSend(xsMachine *the)
+/* espNowQueue(mac, buffer, length, label) */
+void xs_balsa_espNowQueue(xsMachine *the)
 {
 	void *source = NULL;
-	xsUnsignedValue size = 0, offset = xsmcToUnsigned(xsArg(2)), length = xsmcToUnsigned(xsArg(3));
-	const uint8_t *mac = macArgument(the, 0);
+	xsUnsignedValue size = 0, length = xsmcToUnsigned(xsArg(2));
+	struct Outgoing head = { .length = (uint16_t)length, .label = (uint8_t)xsmcToInteger(xsArg(3)) };
 
+	memcpy(head.mac, macArgument(the, 0), MAC_BYTES);
 	(void)xsmcGetBufferReadable(xsArg(1), &source, &size);
-	if (length < 1 || length > ESP_NOW_MAX_DATA_LEN_V2 || offset > size || length > size - offset)
+	if (length < 1 || length > size)
 		xsRangeError("outside the bytes");
-	/* The callback may come before the call returns. */
+	int fits = NULL != gRadio.outbox && length <= ESP_NOW_MAX_DATA_LEN_V2 && gRadio.outboxUsed + sizeof head + length <= OUTBOX_BYTES;
+	if (fits) {
+		memcpy(gRadio.outbox + gRadio.outboxUsed, &head, sizeof head);
+		memcpy(gRadio.outbox + gRadio.outboxUsed + sizeof head, source, length);
+		gRadio.outboxUsed += sizeof head + length;
+	}
+	xsmcSetBoolean(xsResult, fits);
+}
+
+void xs_balsa_espNowSend(xsMachine *the)
+{
+	struct Outgoing head;
+
+	xsmcSetInteger(xsResult, -1);
+	if (0 == gRadio.outboxUsed)
+		return;
+	memcpy(&head, gRadio.outbox, sizeof head);
+	/* ESP-NOW copies the bytes before it returns, and may even call back before. */
 	STORE(gRadio.sent, PENDING);
-	xsmcSetBoolean(xsResult, addPeer(mac) && ESP_OK == esp_now_send(mac, (const uint8_t *)source + offset, length));
+	if (addPeer(head.mac) && ESP_OK == esp_now_send(head.mac, gRadio.outbox + sizeof head, head.length))
+		xsmcSetInteger(xsResult, head.label);
+	gRadio.outboxUsed -= sizeof head + head.length;
+	memmove(gRadio.outbox, gRadio.outbox + sizeof head + head.length, gRadio.outboxUsed);
 }
 
 void xs_balsa_espNowSent(xsMachine *the)

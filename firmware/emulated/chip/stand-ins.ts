@@ -112,6 +112,7 @@ const NATIVES: Partial<typeof import("../../../platform/moddable/natives")> = {
 	partitionRead: flashRead,
 	partitionProgram: flashProgram,
 	partitionErase: flashErase,
+	espNowOpen: yes,
 	multicastJoin: yes,
 	multicastReceive: () => (state().multicast === "" ? undefined : (bytesOf(state().multicast).buffer as ArrayBuffer)),
 };

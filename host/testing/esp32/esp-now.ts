@@ -14,6 +14,8 @@ const BYTE_MS = 0.008;
 /** As in radio.c. */
 const RING_BYTES = 2048;
 const RECORD_BYTES = 8;
+const OUTBOX_BYTES = 2048;
+const OUTGOING_BYTES = 10;
 
 interface Frame {
 	/** The MAC address at the other end; "" for a datagram to an access point that is gone. */
@@ -30,6 +32,7 @@ export class EspNow {
 	/** True while the script has yet to learn of a frame, or of the end of a send. */
 	hasEvent = false;
 	private onEvent: (() => void) | null = null;
+	private readonly outbox: (Frame & { readonly label: number })[] = [];
 	private readonly sending: Frame[] = [];
 	private readonly received: Frame[] = [];
 	/** When the first frame of `sending` has left, or its last retry; -1 before it has begun. */
@@ -115,16 +118,21 @@ export class EspNow {
 				this.onEvent = onEvent;
 				return true;
 			},
-			espNowSend: (mac: Uint8Array, buffer: Uint8Array, offset: number, length: number) => {
-				if (length < 1 || length > FRAME_BYTES_MAX) throw new RangeError("invalid length");
-				if (this.onEvent === null || this.hasNoMemory || this.sending.length === SEND_BUFFERS) return false;
-				this.sending.push({
-					mac: Buffer.from(mac.subarray(0, 6)).toString("hex"),
-					bytes: buffer.slice(offset, offset + length),
-				});
+			espNowQueue: (mac: Uint8Array, buffer: Uint8Array, length: number, label: number) => {
+				if (length < 1 || length > buffer.length) throw new RangeError("outside the bytes");
+				const usedBytes = this.outbox.reduce((sum, frame) => sum + OUTGOING_BYTES + frame.bytes.length, 0);
+				const fits = length <= FRAME_BYTES_MAX && usedBytes + OUTGOING_BYTES + length <= OUTBOX_BYTES;
+				if (this.onEvent === null || !fits) return false;
+				this.outbox.push({ mac: Buffer.from(mac).toString("hex"), bytes: buffer.slice(0, length), label });
+				return true;
+			},
+			espNowSend: () => {
+				const frame = this.outbox.shift();
+				if (frame === undefined || this.hasNoMemory || this.sending.length === SEND_BUFFERS) return -1;
+				this.sending.push(frame);
 				this.sentFrames++;
 				this.outcome = -1;
-				return true;
+				return frame.label;
 			},
 			espNowSent: () => this.outcome,
 			espNowReceive: (buffer: Uint8Array, mac: Uint8Array) => {

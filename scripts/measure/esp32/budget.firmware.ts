@@ -53,8 +53,9 @@ export function adopt(members: number): void {
 
 /** Leaves a node that hears no leader. */
 export function runBoard(members = 7): void {
+	state().settings["spare"] = "6";
 	adopt(members);
-	report("a node with a key looks for six others");
+	report("a node with a key and the spare path looks for six others");
 
 	state().multicast = "\0\0\0\0\0\x01\0\0\0\0\0\0\x06_balsa\x04_udp\x05local\0\0\x0c\0\x01";
 	request("state");

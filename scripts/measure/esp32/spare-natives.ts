@@ -3,19 +3,28 @@ import { copy, fill } from "../../../core/bytes";
 import { native as loneNative, state } from "../../../firmware/emulated/chip/stand-ins";
 import { flashErase, flashProgram, flashRead, flashSize } from "../../../platform/qemu/board";
 
+const ROWS = 8;
+const ROW_BYTES = 256;
+const rowOf = (count: number): number => (count % ROWS) * ROW_BYTES;
+
 export class Antenna {
 	/** 0 or 1. It is each byte of the MAC address, and chooses a half of the flash. */
 	readonly number: number;
 	other: Antenna = this;
-	/** The frame that this board has sent, until the other one takes it. */
-	readonly frame = new Uint8Array(1470);
-	length = 0;
-	frames = 0;
+	/** A ring of frames for the other board: label, length and bytes. */
+	readonly rows = new Uint8Array(ROWS * ROW_BYTES);
+	queued = 0;
+	sent = 0;
+	taken = 0;
 	scans = 0;
 	onEvent: (() => void) | null = null;
 
 	constructor(number: number) {
 		this.number = number;
+	}
+
+	get isSending(): boolean {
+		return this.taken < this.sent;
 	}
 }
 
@@ -34,20 +43,24 @@ const NATIVES: Partial<typeof import("../../../platform/moddable/natives")> = {
 		own().onEvent = onEvent;
 		return true;
 	},
-	espNowSend(_mac, buffer, offset, length) {
-		copy(own().frame, 0, buffer, offset, length);
-		own().length = length;
-		own().frames++;
+	espNowQueue(_mac, buffer, length, label) {
+		const antenna = own();
+		if (antenna.queued - antenna.taken === ROWS || length > ROW_BYTES - 2) return false;
+		const at = rowOf(antenna.queued++);
+		antenna.rows[at] = label;
+		antenna.rows[at + 1] = length;
+		copy(antenna.rows, at + 2, buffer, 0, length);
 		return true;
 	},
-	espNowSent: () => (own().length === 0 ? 1 : -1),
+	espNowSend: () => own().rows[rowOf(own().sent++)],
+	espNowSent: () => (own().isSending ? -1 : 1),
 	espNowReceive(buffer, mac) {
 		const { other } = own();
-		const { length } = other;
-		copy(buffer, 0, other.frame, 0, length);
+		if (!other.isSending) return 0;
+		const at = rowOf(other.taken++);
+		copy(buffer, 0, other.rows, at + 2, other.rows[at + 1]);
 		fill(mac, 0, 6, other.number);
-		other.length = 0;
-		return length;
+		return other.rows[at + 1];
 	},
 };
 

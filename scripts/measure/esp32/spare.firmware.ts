@@ -36,7 +36,7 @@ function runAll(chips: Chip[], milliseconds: number): void {
 		const chip = chips[step % chips.length];
 		enter(chip);
 		run(STEP_MS);
-		if (chip.antenna.other.length > 0) chip.antenna.onEvent?.();
+		if (chip.antenna.other.isSending) chip.antenna.onEvent?.();
 	}
 }
 
@@ -53,11 +53,14 @@ function countQuiet(chips: Chip[], stage: string): void {
 	const allocated = () => 16 * counter(SLOTS_ALLOCATED) + counter(CHUNK_BYTES_ALLOCATED);
 	const { antenna, board } = chips[0];
 	runAll(chips, 20_000);
-	antenna.frames = antenna.scans = 0;
+	const { sent } = antenna;
+	antenna.scans = 0;
 	const before = allocated();
 	runAll(chips, 60_000);
 	const allocatedBytes = allocated() - before;
-	print(JSON.stringify({ stage, allocatedBytes, frames: antenna.frames, scans: antenna.scans, leader: board?.leader }));
+	print(
+		JSON.stringify({ stage, allocatedBytes, frames: antenna.sent - sent, scans: antenna.scans, leader: board?.leader }),
+	);
 }
 
 export default function main(): void {

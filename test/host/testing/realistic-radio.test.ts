@@ -19,7 +19,9 @@ function pair() {
 	receiver.espNowOpen(() => {
 		while (receiver.espNowReceive(new Uint8Array(1470), new Uint8Array(6)) > 0) state.heard++;
 	});
-	const send = (length = 50) => sender.espNowSend(Buffer.from(chips[1].mac, "hex"), new Uint8Array(length), 0, length);
+	const send = (length = 50) =>
+		sender.espNowQueue(Buffer.from(chips[1].mac, "hex"), new Uint8Array(length), length, 0) &&
+		sender.espNowSend() === 0;
 	const timeUntil = (isDone: () => boolean) => {
 		const startMs = air.nowMs;
 		while (!isDone() && air.nowMs < startMs + 60_000) air.advance(TICK_MS);

@@ -1,6 +1,7 @@
 /** radio.c between the Wi-Fi task and the script (drivers.test.ts). */
 import {
 	espNowOpen,
+	espNowQueue,
 	espNowReceive,
 	espNowSend,
 	espNowSent,
@@ -66,34 +67,22 @@ function checkReceiving(): void {
 
 function checkSending(): void {
 	const bytes = new Uint8Array(1500).map((_, at) => at);
-	const send = (peer: number, offset = 9, length = 1470) =>
-		espNowSend(new Uint8Array(6).fill(peer), bytes, offset, length);
-	for (const isAcknowledged of [true, false]) {
-		same([send(2), espNowSent(), lastCall()], [true, -1, "1470 bytes 9..198 to 2"], "a send");
-		serveQueue();
-		endSend(isAcknowledged);
-		same([espNowSent(), serveQueue()], [Number(isAcknowledged), 1], "its end");
-	}
+	const queue = (peer: number, length = 1470) => espNowQueue(new Uint8Array(6).fill(peer), bytes, length, peer);
+	same([queue(1, 1471), queue(2), queue(3, 559), queue(4, 558)], [false, true, false, true], "frames that fit");
+	same([espNowSend(), espNowSent(), lastCall()], [2, -1, "1470 bytes 0..189 to 2"], "the first send");
+	serveQueue();
+	endSend(true);
+	same([espNowSent(), serveQueue()], [1, 1], "its end");
+	same([espNowSend(), espNowSent(), lastCall()], [4, -1, "558 bytes 0..45 to 4"], "the second send");
+	endSend(false);
+	same([espNowSent(), espNowSend()], [0, -1], "its end, and an empty queue");
 	denyDriver(true);
-	equal(send(2), false, "a send with NO_MEM");
+	same([queue(2), espNowSend()], [true, -1], "a send with NO_MEM");
 	denyDriver(false);
-	for (let peer = 0; peer < 1000; peer++) equal(send(peer), true, "a send with a full table, and without callbacks");
-	for (const [offset, length] of [
-		[0, 0],
-		[0, 1471],
-		[31, 1470],
-		[-1, 2],
-	])
-		equal(
-			refuses(() => send(2, offset, length)),
-			true,
-			"a range outside the bytes",
-		);
-	equal(
-		refuses(() => espNowSend(new Uint8Array(5), bytes, 0, 1)),
-		true,
-		"a short MAC address",
-	);
+	for (let peer = 0; peer < 1000; peer++)
+		same([queue(peer), espNowSend()], [true, peer % 256], "a send with a full table, and without callbacks");
+	const wrong = [() => queue(2, 0), () => queue(2, 1501), () => espNowQueue(new Uint8Array(5), bytes, 1, 0)];
+	same(wrong.map(refuses), [true, true, true], "ranges outside the bytes");
 }
 
 function checkScanning(bssid: Uint8Array): void {

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { measureSparePath } from "../../../scripts/measure/esp32/spare";
 import { describeXs } from "../../xs-tools";
 
-/** Of 8 KiB, the ring of radio.c takes 2,048 bytes, and ESP-NOW itself about 1,500. */
-const XS_BYTES_MAX = 8192 - 2048 - 1536;
+/** Of 8 KiB, the queues of radio.c take 4,096 bytes, and ESP-NOW itself about 1,500. */
+const XS_BYTES_MAX = 8192 - 4096 - 1536;
 
 describeXs("the spare path on XS", () => {
 	it("keeps to its memory, and allocates nothing while it carries a cluster", async () => {
