@@ -35,6 +35,8 @@ export class Merge {
 	private sources = -1;
 	/** `Runs.changes` plus `Memtable.moves` at the last seek. If the sum has changed, the cursors cannot be reused. */
 	private changes = 0;
+	/** `Memtable.used` when the memtable was last sought. Each put raises it. */
+	private used = 0;
 	readonly work: Work;
 
 	constructor(tables: Tables, runs: Runs, memtable: Memtable, row: Row) {
@@ -71,12 +73,13 @@ export class Merge {
 			const length = isAfter ? keyLength - 1 : keyLength;
 			if (compare(top.bytes, top.key, top.keyLength, bytes, key, length) === 0) {
 				// Mark: a search in the LSM tree goes on where it has paused
-				if (hasMemtable) this.seekMemtable(bytes, key, length);
+				if (hasMemtable && memtable.used !== this.used) this.seekMemtable(bytes, key, length);
 				return !isAfter || this.next();
 			}
 		}
 		this.sources = sources;
 		this.changes = changes;
+		this.used = memtable.used;
 		const wanted = lease === 0 ? ALL_TABLES : leaseHash(lease, bytes);
 		this.lease = lease;
 		this.count = 0;
@@ -91,6 +94,7 @@ export class Merge {
 	/** Seeks only the memtable again, to include the records that were put since the last seek. */
 	private seekMemtable(bytes: Uint8Array, key: number, keyLength: number): void {
 		const { count, memtable, queue } = this;
+		this.used = memtable.used;
 		this.count = 0;
 		for (let index = 0; index < count; index++) if (queue[index] !== memtable) queue[this.count++] = queue[index];
 		if (memtable.seek(bytes, key, keyLength)) this.insert(memtable);

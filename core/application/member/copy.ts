@@ -22,13 +22,16 @@ import { Listing } from "./listing";
 const TURNS_MAX = 1000;
 const UNASKED = -1;
 
-/** @returns the store, however old; null while it is half changed, and on a board that has none */
-export function committedOf(host: Host): Store | null {
+/**
+ * @param known an earlier result. It saves an `instanceof`, which takes XS 2,000 instructions
+ * @returns the store, however old; null while it is half changed, and on a board that has none
+ */
+export function committedOf(host: Host, known: Store | null = null): Store | null {
 	const member = host.node?.member ?? null;
 	if (member === null) return null;
 	const { machine, raft, work } = member;
-	if (!(machine instanceof Store) || work.isMidway) return null;
-	return raft.isBlank || raft.isWitness || raft.refusal.reason !== DONE ? null : machine;
+	if (!(machine === known || machine instanceof Store) || work.isMidway) return null;
+	return raft.isBlank || raft.isWitness || raft.refusal.reason !== DONE ? null : (machine as Store);
 }
 
 /** Outside a turn of the runtime, call `finish` before reading. On a client, the copy never has a state. */
@@ -76,7 +79,7 @@ export class Copy implements View {
 
 	/** Follows the node after its turn. */
 	look(): void {
-		const store = committedOf(this.host);
+		const store = committedOf(this.host, this.store);
 		this.store = null;
 		if (store === null || this.floor === UNASKED || store.revision < this.floor) return;
 		if (this.host.node?.member?.applier.isReplaying) return;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { measurePump, PUMPS } from "../../../scripts/measure/esp32/pump";
-import { describeXs } from "../../xs-tools";
+import { RISCV } from "../../../host/build/toolchain/processors";
+import { measureList, measurePump, PUMPS } from "../../../scripts/measure/esp32/pump";
+import { describeRiscv, describeXs } from "../../xs-tools";
 
 describeXs("the pump on XS, with seven members, a key and a full store", () => {
 	for (const program of PUMPS)
@@ -9,4 +10,11 @@ describeXs("the pump on XS, with seven members, a key and a full store", () => {
 			assert.deepEqual([pools.bytes, quiet.allocatedBytes], [165_888, 0]);
 			assert.ok(pools.freeBytes >= 24 * 1024 && pools.freeBytesOnC6 >= 64_000, JSON.stringify(pools));
 		});
+});
+
+describeRiscv("a list beside the pump on RV32IMC", () => {
+	it("takes at most 52,000 instructions for each key on flash", async () => {
+		const [{ instructions_per_key }] = await measureList("F", RISCV);
+		assert.ok(instructions_per_key <= 52_000, `${instructions_per_key}`);
+	});
 });

@@ -96,6 +96,12 @@ export const WORK_MUTANTS: readonly Mutant[] = [
 		name: "a search goes on without the records that were put meanwhile",
 		oracle: "S4",
 		why: "it misses new keys",
-		edits: [{ in: "Merge.seek", find: "if (hasMemtable) this.seekMemtable(bytes, key, keyLength);", replace: "" }],
+		edits: [
+			{
+				in: "Merge.seek",
+				find: "if (hasMemtable && memtable.used !== this.used) this.seekMemtable(bytes, key, length);",
+				replace: "",
+			},
+		],
 	},
 ];
