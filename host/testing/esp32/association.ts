@@ -1,8 +1,7 @@
 /** What the Wi-Fi driver of a simulated chip does about its access point: it scans, joins, and notices a loss. */
-import { CONNECTED, IDLE } from "../../../platform/moddable/backoff";
+import { CONNECTED, CONNECTING, IDLE } from "../../../platform/moddable/backoff";
 import type { Air } from "./air";
 
-const CONNECTING = 300;
 const ASSOCIATED = 400;
 /** A scan of all channels spends a twentieth of its time on each of the first ones, and ends on the last. */
 const SCAN_SHARES = 20;
