@@ -4,7 +4,7 @@ import { UTC_MS_MIN } from "../../wire/time";
 import { doubled } from "../chore";
 import type { TimeSocket } from "../host";
 
-export const PACKET_BYTES = 48;
+const PACKET_BYTES = 48;
 export const ORIGINATE_AT = 24;
 export const TRANSMIT_AT = 40;
 /** NTP counts seconds from 1900 in 32 bits, which wrap in 2036. */
