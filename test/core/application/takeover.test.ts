@@ -59,7 +59,7 @@ describe("an exact lease", () => {
 			assert.ok(tookMs >= expectedMs && tookMs < expectedMs + 400, `${tookMs} ms`);
 		};
 		const dieAfterRenewal = async () => {
-			await plant.advance(1000);
+			await plant.advance(6000);
 			await plant.until(() => second.runtime.calls.dueMs < Infinity);
 			await plant.advance(10);
 			second.isRunning = false;
