@@ -1,9 +1,9 @@
 /** Checks the arguments of an application, and converts between its strings and the store's bytes. */
-import { asciiOf } from "../bytes";
 import { bytesOf } from "../client/recipes/names";
 import type { Limits } from "../limits";
 import { KEY_TOO_LARGE, VALUE_TOO_LARGE } from "../reasons";
 import { ClusterError } from "./errors";
+import { textFrom } from "./utf8";
 
 /** A key or a value. A string is stored as UTF-8. A key must not be empty or begin with a zero byte. */
 export type Data = string | Uint8Array | ArrayBuffer;
@@ -28,10 +28,6 @@ export type ReadOptions = CallOptions & { readonly bytes?: boolean };
 
 /** A week. */
 const TIMEOUT_MS_MAX = 604_800_000;
-
-/** By number of continuation bytes: the smallest code point that needs them. A smaller one would be overlong. */
-const LEAST_CODES: readonly number[] = Object.freeze([0, 0x80, 0x800, 0x10000]);
-const REPLACEMENT = 0xfffd;
 
 /**
  * Converts an argument to bytes. It always copies, because the caller may change its buffer while a call waits.
@@ -101,25 +97,6 @@ export function timeoutFrom({ timeoutMs }: CallOptions): number | undefined {
 export function checkRange(value: number, name: string, least: number, most: number): void {
 	if (!(Number.isInteger(value) && value >= least && value <= most))
 		throw new RangeError(`the option ${name} must be a whole number from ${least} to ${most}`);
-}
-
-/** Decodes UTF-8. Not every engine has a TextDecoder. A byte that belongs to no character becomes U+FFFD. */
-export function textFrom(bytes: Uint8Array, offset: number, length: number): string {
-	return asciiOf(bytes, offset, length) ?? decoded(bytes, offset, length);
-}
-
-function decoded(bytes: Uint8Array, offset: number, length: number): string {
-	let text = "";
-	for (let at = offset, end = offset + length; at < end; ) {
-		const first = bytes[at++];
-		const later = first < 0xc0 ? 0 : first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
-		let code = later === 0 ? first : first & (0x3f >> later);
-		let taken = 0;
-		for (; taken < later && at < end && bytes[at] >> 6 === 2; taken++) code = (code << 6) | (bytes[at++] & 0x3f);
-		const isWhole = first < 0x80 || (later > 0 && taken === later && first < 0xf8 && code >= LEAST_CODES[later]);
-		text += String.fromCodePoint(isWhole && code <= 0x10ffff && code >> 11 !== 0x1b ? code : REPLACEMENT);
-	}
-	return text;
 }
 
 export function textOf(bytes: Uint8Array): string {

@@ -13,8 +13,8 @@ import { leaderAgeMs } from "../../replica/calls/node-reads";
 import { NO_LEASE } from "../../store/leases";
 import { Store } from "../../store/store";
 import { type Calls, Request } from "../calls";
-import { textFrom } from "../data";
 import type { Host } from "../host";
+import { textFrom } from "../utf8";
 import { type Entry, entryAt, type Listener, NO_STATE, type Revisions, type View } from "../view";
 import { Listing } from "./listing";
 

@@ -1,7 +1,7 @@
 /** The calls of `Cluster` besides `lead`. */
 import assert from "node:assert/strict";
 import type { Cluster } from "../../../core/application/cluster";
-import { textFrom } from "../../../core/application/data";
+import { textFrom } from "../../../core/application/utf8";
 import { EVENT_EXCEPTION } from "../../../core/events";
 import { PROFILE_A } from "../../../core/limits";
 import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
