@@ -28,8 +28,8 @@
 /* A chip's C is compiled for size. That would cost each instruction of the compact code a jump, and each call a frame. */
 #ifndef __clang__
 #pragma GCC optimize("O2", "jump-tables", "no-schedule-insns", "reorder-blocks-algorithm=simple", "align-labels=1", "align-jumps=1", "align-loops=1")
-/* These passes make the instructions of the loop share their ends, which costs each of them a jump. */
-#pragma GCC optimize("no-crossjumping", "no-tree-tail-merge", "no-gcse", "no-tree-pre", "no-code-hoisting")
+/* These passes make the instructions of the loop share their ends at the cost of a jump, or waste its registers. */
+#pragma GCC optimize("no-crossjumping", "no-tree-tail-merge", "no-gcse", "no-tree-pre", "no-code-hoisting", "no-move-loop-invariants")
 #endif
 
 #define ALWAYS_INLINE static inline __attribute__((always_inline))
@@ -40,7 +40,7 @@
 typedef txU2 __attribute__((may_alias)) Uint16;
 
 /*
- * Each has the operands to, a, b. For GET_AT and INCREMENT, a is a register.
+ * Each has the operands to, a, b. For GET_AT, INCREMENT and DECREMENT, a is a register.
  * The first constants are the same operators in JavaScript (operators.ts).
  */
 #define OPERATORS(X) \
@@ -102,11 +102,12 @@ extern const txSlot compactSmalls[SMALLS];
 
 ALWAYS_INLINE const txSlot* valueOf(txS1 operand, const txSlot* registers, const txSlot* smallsEnd)
 {
-	intptr_t offset = KEPT(operand * (intptr_t)sizeof(txSlot)), address = KEPT((intptr_t)registers + offset);
-	if (offset < 0) address = (intptr_t)smallsEnd + offset;
-	return (const txSlot*)address;
+	intptr_t offset = KEPT(operand * (intptr_t)sizeof(txSlot));
+	if (RARELY(offset < 0)) return KEPT((const txSlot*)((const txByte*)smallsEnd + offset));
+	return (const txSlot*)((const txByte*)registers + offset);
 }
 
+ALWAYS_INLINE int isNumber(const txSlot* slot) { return slot->kind == XS_INTEGER_KIND || slot->kind == XS_NUMBER_KIND; }
 ALWAYS_INLINE int isNullish(const txSlot* slot) { return slot->kind == XS_UNDEFINED_KIND || slot->kind == XS_NULL_KIND; }
 
 /* These leave a slot's link, flags and name as they are, so they also serve for properties. */
@@ -137,7 +138,8 @@ void compactTestItself(txMachine* the);
 void compactOperate(txMachine* the, int operator, const txSlot* a, const txSlot* b, txSlot* result);
 /* Says whether the condition of an instruction from IF_LESS to IF_EQUAL holds. */
 int compactCompare(txMachine* the, int instruction, const txSlot* a, const txSlot* b);
-/* ToUint32 of ECMA-262, for an integer or a number. */
+/* For an integer or a number. A word is ToUint32 of ECMA-262. */
+double compactNumberIn(const txSlot* slot);
 txU4 compactWordIn(const txSlot* slot);
 /* These store an integer if the number is one. */
 void compactSetNumber(txSlot* slot, double number);

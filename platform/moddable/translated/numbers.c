@@ -1,21 +1,5 @@
 /* Operators for other operands than integers. No ESP32 has doubles in hardware, so each whole result becomes an integer. */
-#include "code.h"
-
-/* This file reads the bits of IEEE 754, because each conversion and comparison would be a call of the library. */
-typedef union { double number; txS8 bits; struct { txU4 low, high; }; } Double;
-
-/* The sign stays in it, so it is too large for a negative number. */
-ALWAYS_INLINE txU4 exponentOf(Double in) { return (in.high >> 20) - 1023; }
-/* Returns the first 32 binary digits. */
-ALWAYS_INLINE txU4 digitsOf(Double in) { return 1u << 31 | in.high << 11 | in.low >> 21; }
-
-/* Returns -1 unless the number is an integer that is not negative. */
-ALWAYS_INLINE txInteger naturalOf(Double in)
-{
-	txU4 exponent = exponentOf(in), digits = digitsOf(in);
-	if (exponent >= 31) return in.bits == 0 ? 0 : -1;
-	return (digits << 1 << exponent | in.low << 11) == 0 ? (txInteger)(digits >> (31 - exponent)) : -1;
-}
+#include "elements.h"
 
 /* From 2^31 to Infinity, as many limits and deadlines are. */
 ALWAYS_INLINE int isLarge(const txSlot* slot)
@@ -47,9 +31,7 @@ void compactSetWord(txSlot* slot, txU4 word)
 	slot->value.number = (Double) { .low = word << 21, .high = (1023 + 31) << 20 | word << 1 >> 12 }.number;
 }
 
-ALWAYS_INLINE int isNumber(const txSlot* slot) { return slot->kind == XS_INTEGER_KIND || slot->kind == XS_NUMBER_KIND; }
-
-static double numberIn(const txSlot* slot) { return slot->kind == XS_NUMBER_KIND ? slot->value.number : slot->value.integer; }
+double compactNumberIn(const txSlot* slot) { return slot->kind == XS_NUMBER_KIND ? slot->value.number : slot->value.integer; }
 
 txU4 compactWordIn(const txSlot* slot)
 {
@@ -116,7 +98,7 @@ void compactOperate(txMachine* the, int operator, const txSlot* a, const txSlot*
 		if (operator == OP_QUOTIENT || (operator == OP_DIVIDE && a->value.integer == 0)) return setInteger(result, 0);
 	}
 	if (isNumber(a) && isNumber(b))
-		if (operateOnWords(operator, a, b, result) || operateOnDoubles(operator, numberIn(a), numberIn(b), result)) return;
+		if (operateOnWords(operator, a, b, result) || operateOnDoubles(operator, compactNumberIn(a), compactNumberIn(b), result)) return;
 	compactAsk(the, operator, a, b, b, result);
 }
 

@@ -1,8 +1,8 @@
 /*
- * Runs translated code. It handles integers, own properties and calls within that code, and is small enough to stay in a
- * chip's cache. Each instruction reads all its operands before it writes its result.
+ * Runs translated code. It handles integers, own properties, typed arrays and calls within that code, and is small enough to
+ * stay in a chip's cache. Each instruction reads all its operands before it writes its result.
  */
-#include "code.h"
+#include "elements.h"
 
 const txSlot* compactConstants;
 
@@ -25,7 +25,7 @@ const txSlot compactSmalls[SMALLS] = {
 #define VALUE(AT) valueOf(pc[AT], registers, smallsEnd)
 #define BYTE(AT) ((txS1)pc[AT])
 #define U2(AT) (*(const Uint16*)(pc + (AT)))
-#define PLACE(AT) (compactCode + (U2(AT) | pc[(AT) + 2] << 16))
+#define PLACE(AT) (code + (U2(AT) | pc[(AT) + 2] << 16))
 
 #define NEXT(BYTES) goto* labels[*(pc = KEPT(pc + (BYTES)))]
 #define BRANCH(CONDITION) if (RARELY(CONDITION)) goto taken; NEXT(4)
@@ -54,7 +54,7 @@ const txSlot compactSmalls[SMALLS] = {
 #define PROPERTIES_OF(OBJECT) ({ \
 	const txSlot* object = (OBJECT); \
 	txSlot* head = object->value.reference; \
-	if (RARELY((txU1)object->kind != referenceKind || head->KIND_FLAG_ID != instanceKind)) head = (txSlot*)smallsEnd - 1; \
+	if (RARELY((txU4)object->kind != referenceKind || head->KIND_FLAG_ID != instanceKind)) head = (txSlot*)smallsEnd - 1; \
 	head; })
 
 /* To pass a property takes half the time of looking at it. A guess leads into a row of these steps. */
@@ -70,8 +70,14 @@ const txSlot compactSmalls[SMALLS] = {
 		if (!(property = property->next)) goto access
 _Static_assert(sizeof(txID) == 2 && offsetof(txSlot, ID) == offsetof(txSlot, kind) + 2, "the name is the upper half of the word");
 
+/* Leaves the index in x, and the array's type in y. */
+#define FIND_ELEMENTS(AT, FLAGS, OTHERWISE) \
+	x = INTEGER_IN(VALUE((AT) + 1), OTHERWISE); \
+	if (RARELY((txU4)REGISTER(AT)->kind != referenceKind)) goto OTHERWISE; \
+	if (!findElements(REGISTER(AT)->value.reference, x, FLAGS, &bytes, &y)) goto OTHERWISE
+
 /* Returns 0 if the list has no row for the object's class. */
-ALWAYS_INLINE int findFunction(const txSlot* object, const txU1* pc, const txU1** function)
+ALWAYS_INLINE int findFunction(const txSlot* object, const txU1* code, const txU1* pc, const txU1** function)
 {
 	if (RARELY(object->kind != XS_REFERENCE_KIND || object->value.reference->flag & XS_EXOTIC_FLAG)) return 0;
 	const txSlot *prototype = object->value.reference->value.instance.prototype, *constants = constantAt(0);
@@ -100,6 +106,7 @@ static void run(txMachine* the, txSlot* registers, const txU1* pc)
 #define LABEL(NAME) &&NAME,
 	static const void* const labelTable[] = { ALL_INSTRUCTIONS(LABEL) };
 	const void* const* labels = KEPT(labelTable);
+	const txU1* const code = KEPT(&compactCode[0]);
 	const int integerKind = KEPT(+XS_INTEGER_KIND), instanceKind = KEPT(+XS_INSTANCE_KIND);
 	const txU4 referenceKind = KEPT((txU4)XS_REFERENCE_KIND);
 	const txSlot *const smallsEnd = KEPT(compactSmalls + SMALLS), *a, *b;
@@ -107,14 +114,17 @@ static void run(txMachine* the, txSlot* registers, const txU1* pc)
 	txSlot *own = PROPERTIES_OF(registers + FIRST_PARAMETER), *property = own, *slot, scratch;
 	/* A GET or SET tells by this address whether OBJECT stands before it. */
 	const txU1 *lastObject = C_NULL, *function, *words, *back;
+	txU1* bytes;
 	txInteger x, y, z;
 	NEXT(0);
 
 ADD_BYTE: INTEGER_AND_BYTE(); RESULT_IF((z = (txInteger)((txU4)x + y)) >= x, z);
 SUBTRACT_BYTE: INTEGER_AND_BYTE(); RESULT_IF((z = (txInteger)((txU4)x - y)) <= x, z);
 MULTIPLY_BYTE: INTEGER_AND_BYTE(); RESULT_IF((txU4)x >> 24 == 0, x * y);
-INCREMENT: x = INTEGER_IN(REGISTER(2), operate); RESULT_IF(x < INT32_MAX, x + 1);
+INCREMENT: x = INTEGER_IN(REGISTER(2), operate); RESULT_IF((z = (txInteger)((txU4)x + 1)) > x, z);
+DECREMENT: x = INTEGER_IN(REGISTER(2), operate); RESULT_IF(x > INT32_MIN, x - 1);
 MULTIPLY: INTEGERS(); RESULT_IF(!__builtin_mul_overflow(x, y, &z) && (z != 0 || (x | y) >= 0), z);
+MODULO: INTEGERS(); RESULT_IF(x >= 0 && y > 0, x % y);
 SUBTRACT: INTEGERS(); RESULT_IF(!__builtin_sub_overflow(x, y, &z), z);
 ADD: INTEGERS(); RESULT_IF(!__builtin_add_overflow(x, y, &z), z);
 store:
@@ -122,11 +132,10 @@ store:
 	NEXT(4);
 
 	/* The rarer operators share the code that reads their operands, to save room in the cache. */
-DIVIDE: MODULO: QUOTIENT: AND: OR: XOR: LEFT: RIGHT: UNSIGNED_RIGHT: IMUL: MIN: MAX: DECREMENT: NEGATE: INVERT: PLUS: FLOOR: NUMERIC:
+DIVIDE: QUOTIENT: AND: OR: XOR: LEFT: RIGHT: UNSIGNED_RIGHT: IMUL: MIN: MAX: NEGATE: INVERT: PLUS: FLOOR: NUMERIC:
 	INTEGERS();
 	switch (*pc) {
 	case OP_DIVIDE: RESULT_IF(y > 0 && x % y == 0, x / y);
-	case OP_MODULO: RESULT_IF(x >= 0 && y > 0, x % y);
 	case OP_QUOTIENT: RESULT_IF(x >= 0 && y > 0, x / y);
 	case OP_AND: RESULT_IF(1, x & y);
 	case OP_OR: RESULT_IF(1, x | y);
@@ -137,7 +146,6 @@ DIVIDE: MODULO: QUOTIENT: AND: OR: XOR: LEFT: RIGHT: UNSIGNED_RIGHT: IMUL: MIN: 
 	case OP_IMUL: RESULT_IF(1, (txU4)x * (txU4)y);
 	case OP_MIN: RESULT_IF(1, x < y ? x : y);
 	case OP_MAX: RESULT_IF(1, x > y ? x : y);
-	case OP_DECREMENT: RESULT_IF(x > INT32_MIN, x - 1);
 	case OP_NEGATE: RESULT_IF(x != 0 && x > INT32_MIN, -x);
 	case OP_INVERT: RESULT_IF(1, ~x);
 	case OP_PLUS: case OP_FLOOR: case OP_NUMERIC: RESULT_IF(1, x);
@@ -148,8 +156,7 @@ operate:
 	x = *pc, b = VALUE(3);
 	if (x >= OP_ADD_BYTE) x -= OP_ADD_BYTE - OP_ADD, b = &scratch, setInteger(&scratch, BYTE(3));
 	compactOperate(the, x, VALUE(2), b, REGISTER(1));
-	RESET();
-	NEXT(4);
+	goto resume;
 
 UNLESS_MORE_EQUAL: COMPARISON(IF_LESS, <);
 UNLESS_MORE: COMPARISON(IF_LESS_EQUAL, <=);
@@ -203,7 +210,7 @@ CONSTANT:
 	NEXT(4);
 
 METHOD: GETTER:
-	if (findFunction(REGISTER(5), PLACE(2), &function)) {
+	if (findFunction(REGISTER(5), code, PLACE(2), &function)) {
 		if (*pc == OP_GETTER) {
 			x = 1, words = pc + 4, back = pc + 10;
 			goto enter;
@@ -230,14 +237,43 @@ access:
 	a = lastObject == pc - 2 ? REGISTER(-1) : registers + FIRST_PARAMETER;
 	if (*pc <= OP_GET_0) compactGet(the, a, U2(2), REGISTER(1));
 	else compactSet(the, a, U2(2), VALUE(1));
-	RESET();
-	NEXT(4);
+	goto resume;
+
 GET_AT:
+	FIND_ELEMENTS(2, 0, getItem);
+	/* KEPT prevents a table of jumps, which is slower than these tests. */
+	if (y == _Float64Array) z = naturalOf((Double) { ((Float64*)bytes)[x] });
+	else if (KEPT(y) == _Uint8Array) z = bytes[x];
+	else if (y == _Uint16Array) z = ((Uint16*)bytes)[x];
+	else if (y == _Uint32Array || y == _Int32Array) z = (txInteger)((Uint32*)bytes)[x];
+	else goto getItem;
+	if (z >= 0 || y == _Int32Array) goto store;
+	if (y == _Float64Array) compactSetNumber(REGISTER(1), ((Float64*)bytes)[x]);
+	else compactSetWord(REGISTER(1), (txU4)z);
+	goto resume;
+getItem:
+	/* Otherwise the usual case would keep copies of the operands for this one. */
+	pc = KEPT(pc);
 	compactGetAt(the, REGISTER(2), VALUE(3), REGISTER(1));
-	RESET();
-	NEXT(4);
+	goto resume;
 SET_AT:
+	FIND_ELEMENTS(1, READ_ONLY, setItem);
+	z = INTEGER_IN(a = VALUE(3), setNumber);
+	if (y == _Float64Array && z >= 0) putNatural((Uint32*)bytes + 2 * x, z);
+	else if (y == _Uint8Array) bytes[x] = (txU1)z;
+	else if (y == _Uint16Array) ((Uint16*)bytes)[x] = (txU2)z;
+	else if (y == _Uint32Array || y == _Int32Array) ((Uint32*)bytes)[x] = (txU4)z;
+	else goto setNumber;
+	NEXT(4);
+setNumber:
+	if (y == _Float64Array && isNumber(a)) ((Float64*)bytes)[x] = compactNumberIn(a);
+	else if (y == _Uint32Array && isNumber(a)) ((Uint32*)bytes)[x] = compactWordIn(a);
+	else goto setItem;
+	goto resume;
+setItem:
+	pc = KEPT(pc);
 	compactSetAt(the, REGISTER(1), VALUE(2), VALUE(3));
+resume:
 	RESET();
 	NEXT(4);
 
@@ -256,7 +292,7 @@ CALL_CODE:
 	goto call;
 CALL_METHOD:
 	words = pc + 5;
-	if (RARELY(!findFunction(REGISTER(6), PLACE(2), &function))) {
+	if (RARELY(!findFunction(REGISTER(6), code, PLACE(2), &function))) {
 		/* The collector does not see `scratch`, but cannot run until the function is on the stack. */
 		compactGet(the, REGISTER(6), *(const Uint16*)PLACE(2), &scratch);
 		a = &scratch;

@@ -9,7 +9,7 @@ const nativesRuntime = inFolder("platform/moddable/translated");
 
 const NATIVES = [
 	nativesRuntime("an integer product loses -0", "run.c", " && (z != 0 || (x | y) >= 0)"),
-	nativesRuntime("an integer remainder loses -0", "run.c", "MODULO: RESULT_IF(x >= 0 && ", "MODULO: RESULT_IF("),
+	nativesRuntime("an integer remainder loses -0", "run.c", "x >= 0 && y > 0, x % y", "y > 0, x % y"),
 	nativesRuntime(
 		"a write to a frozen or new property is dropped",
 		"run.c",
@@ -18,7 +18,7 @@ const NATIVES = [
 	),
 	nativesRuntime("a failed write does not throw", "run.c", "the->frame->flag |= XS_STRICT_FLAG;"),
 	nativesRuntime("registers keep old values", "run.c", "top[1].kind = top[2].kind = "),
-	nativesRuntime("a fraction becomes an integer", "numbers.c", "digits << 1 << exponent | "),
+	nativesRuntime("a fraction becomes an integer", "elements.h", "digits << 1 << exponent | "),
 	nativesRuntime("a large word is read as negative", "numbers.c", "word <= INT32_MAX", "word != 1"),
 	natives("an operand follows its variable", "expressions.ts", " && changesVariable(later)", " && !later"),
 	natives("`?.` keeps its register", "expressions.ts", "body.move(to, UNDEFINED);"),
@@ -40,7 +40,7 @@ const NATIVES = [
 	nativesRuntime("NaN is a large number", "numbers.c", " && in.bits <= (txS8)2047 << 52"),
 	nativesRuntime("a quotient by a large number is 0", "numbers.c", " && a->value.integer == 0"),
 	nativesRuntime("null equals undefined", "numbers.c", "a->kind == b->kind", "isNullish(a)"),
-	nativesRuntime("an array has no holes", "objects.c", " && isDense(array)"),
+	nativesRuntime("a negative integer is written as a natural one", "run.c", " && z >= 0"),
 	natives("a first parameter never changes", "statements.ts", "!assignedNames(node).has(first.name)", "true"),
 	natives("a method is found after its arguments", "expressions.ts", "this.isInert(word)", "word"),
 	natives("`&&` writes its variable early", "expressions.ts", "this.body.isNamed(wanted)", "false"),
