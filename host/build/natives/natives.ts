@@ -5,7 +5,7 @@
  * The bundle stays as it is, and the natives replace its functions only at the end. So its top level runs the JavaScript,
  * as it must in the SDK's linker, which has no natives.
  */
-import type { Node } from "@babel/types";
+import { isValidIdentifier, type Node } from "@babel/types";
 import type { Bundle } from "../toolchain/bundle";
 import { apply } from "../toolchain/source";
 import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body";
@@ -18,7 +18,7 @@ import { translateFunction } from "./statements";
 export interface Natives {
 	/** The bundle without the JavaScript that never runs if `install` follows its top level at once. It has the same lines. */
 	readonly remainder: string;
-	/** Of the natives and of their self-test, for the top level of the bundle. */
+	/** Of the self-test, for the top level of the bundle. */
 	readonly declarations: string;
 	/** Statements in the scope of the bundle, which put the natives in the places of the functions. */
 	readonly install: string;
@@ -140,22 +140,21 @@ function linesOfC(blocks: readonly Block[], offsets: Map<string, number>, chosen
 	];
 }
 
-/** @returns the statement that puts a native in a function's place */
-function replacement({ name, node, owner }: Declaration, native: string): string {
-	if (node.type !== "ClassMethod") return `${name} = ${native};`;
-	return `Object.defineProperty(${owner}.prototype, "${name}", { ${node.kind === "get" ? "get" : "value"}: ${native} });`;
+/** @returns the statement that puts a native in a function's place. A variable or a new name for it would cost flash */
+function replacement({ name, node, owner }: Declaration, row: number): string {
+	const native = `function ${isValidIdentifier(name) ? name : `$${name}`}() @ "xs_compact${row}"`;
+	if (node.type !== "ClassMethod") return `${name} = $native(${native});`;
+	return `$${node.kind}(${owner}, "${name}", ${native});`;
 }
-
-/** A stack trace shows this name. */
-const nativeName = ({ name }: Declaration, row: number): string => `${name}$${row}`;
 
 /** XS makes a native a primitive, which can have no property. */
 function installLines(chosen: readonly Declaration[], constants: readonly string[]): string[] {
-	const natives = chosen.map((each, row) => replacement(each, `$native(${nativeName(each, row)})`));
 	// A constant may be a replaced function, so the constants come last.
 	return [
 		"{ const $constants = [], $native = (native) => Object.assign(Object(native), { constants: $constants });",
-		...natives,
+		"const $method = (owner, name, native) => Object.defineProperty(owner.prototype, name, { value: $native(native) });",
+		"const $get = (owner, name, native) => Object.defineProperty(owner.prototype, name, { get: $native(native) });",
+		...chosen.map(replacement),
 		`for (const $constant of [${constants.join(",\n")}]) $constants.push($constant);`,
 		"Object.freeze($constants); }",
 	];
@@ -200,12 +199,11 @@ export function translateToNatives(bundle: Bundle, chooses: (title: string) => b
 	const offsets = offsetsOf(blocks);
 	const c = `${linesOfC(blocks, offsets, chosen).join("\n")}\n`;
 	const install = installLines(chosen, [...linker.constants.keys()]).join("\n");
-	const natives = chosen.map((each, row) => `function ${nativeName(each, row)}() @ "xs_compact${row}";`);
 	const own = chosen.filter(({ isSelfTest }) => !isSelfTest);
 	const unused = own.filter(({ name, owner }) => !declarations.meaning.early.has(owner ?? name));
 	return {
 		remainder: withoutBodies(bundle.code, unused, blocks),
-		declarations: [SELF_TEST_CODE, PROBE_DECLARATION, ...natives].join("\n"),
+		declarations: `${SELF_TEST_CODE}\n${PROBE_DECLARATION}`,
 		install,
 		c,
 		translated: own.map(({ title }) => title),

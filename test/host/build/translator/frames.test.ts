@@ -21,7 +21,7 @@ describeXs("a frame of compact code", () => {
 			}
 			try { subject.outer(reads); } catch (error) { board.print(error.stack); }`;
 		const [, ...frames] = await new TestProgram("traces", CALLING, main).run("board", TRANSLATED);
-		assert.match(frames.join("\n"), /^ at reads \(.*entry.ts:6\)\n at outer\$\d+ \(\)\n at main \(.*entry.ts:8\)$/);
+		assert.match(frames.join("\n"), /^ at reads \(.*entry.ts:6\)\n at outer \(\)\n at main \(.*entry.ts:8\)$/);
 	});
 
 	it("keeps its doubles when an exception leaves a callee, although the library's longjmp does not", async () => {
