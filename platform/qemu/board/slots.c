@@ -8,7 +8,8 @@
 
 #include "../../native/crc32c.h"
 
-enum { SLOTS_AT = 8 << 20, SLOT_BYTES = 3 << 20, IMAGE_BYTES_MAX = SLOT_BYTES - FLASH_SECTOR_BYTES };
+/* The loader of an earlier release starts an update, so these must stay as they were released. */
+enum { SLOTS_AT = 8 << 20, SLOT_BYTES = 2 << 20, IMAGE_BYTES_MAX = SLOT_BYTES - FLASH_SECTOR_BYTES };
 /* As PRELOAD in link.ld. */
 enum { PRELOAD_BYTES_MAX = 1 << 20 };
 
