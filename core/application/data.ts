@@ -2,8 +2,8 @@
 import { bytesOf } from "../client/recipes/names";
 import type { Limits } from "../limits";
 import { KEY_TOO_LARGE, VALUE_TOO_LARGE } from "../reasons";
+import { textFrom } from "../text/utf8";
 import { ClusterError } from "./errors";
-import { textFrom } from "./utf8";
 
 /** A key or a value. A string is stored as UTF-8. A key must not be empty or begin with a zero byte. */
 export type Data = string | Uint8Array | ArrayBuffer;

@@ -12,9 +12,9 @@ import { DONE, KEY_NOT_FOUND } from "../../reasons";
 import { leaderAgeMs } from "../../replica/calls/node-reads";
 import { NO_LEASE } from "../../store/leases";
 import { Store } from "../../store/store";
+import { textFrom } from "../../text/utf8";
 import { type Calls, Request } from "../calls";
 import type { Host } from "../host";
-import { textFrom } from "../utf8";
 import { type Entry, entryAt, type Listener, NO_STATE, type Revisions, type View } from "../view";
 import { Listing } from "./listing";
 
