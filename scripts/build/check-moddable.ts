@@ -7,6 +7,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build";
 import { checkModules } from "../../host/build/moddable/check";
+import { chipOf } from "../../host/build/moddable/chips";
 import {
 	creationOf,
 	findDevice,
@@ -46,10 +47,10 @@ interface Case {
 
 const read = (path: string): string => readFileSync(path, "utf8");
 
-function settingsOf({ makefile, sdkconfig }: Build, isFirmware = true): string[] {
+function settingsOf({ makefile, sdkconfig }: Build, isFirmware = true, hasMoreRam = false): string[] {
 	const text = read(makefile);
 	const rainbow = isFirmware ? findRainbow(read(join(makefile, "../mc.config.js"))) : [];
-	return [...findPreloads(text), ...findDevice(text, read(sdkconfig)), ...findStack(text), ...rainbow];
+	return [...findPreloads(text), ...findDevice(text, read(sdkconfig), hasMoreRam), ...findStack(text), ...rainbow];
 }
 
 function printSizes(build: Build): void {
@@ -69,8 +70,12 @@ function judge(sdk: string, folder: string, manifest: string, target: string, is
 	if (!existsSync(built)) return ["Balsa's functions were not translated"];
 	printSizes(build);
 	const { creation, first, modules } = readManifest(built, target);
+	const { hasMoreRam } = chipOf(target.replace("esp32/", ""));
 	// An application with only the library decides about the target's LED itself.
-	const problems = [...settingsOf(build, first !== "main"), ...ownWarnings(read(join(folder, "build.log")))];
+	const problems = [
+		...settingsOf(build, first !== "main", hasMoreRam),
+		...ownWarnings(read(join(folder, "build.log"))),
+	];
 	// The tests without an SDK rely on `readManifest`.
 	const real = contentsOf(read(build.makefile), sdk);
 	const differing = [...modules.keys(), ...real.modules.keys()].filter(
