@@ -1,9 +1,9 @@
 /** Paths that the build reads and writes. An installed package writes nothing into its own folder. */
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { isAbsolute, join } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
 
-export const ROOT = join(import.meta.dirname, "..");
+export const ROOT = packageAround(join(import.meta.dirname, ".."));
 /** The package has the command only as a bundle. */
 export const IS_INSTALLED = !existsSync(join(ROOT, "host/cli/main.ts"));
 export const VERSION: string = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).version;
@@ -20,6 +20,11 @@ export const LWIP = join(BUILD, "vendor", "lwip");
 export const MBEDTLS = join(BUILD, "vendor", "mbedtls");
 export const QEMU = join(ROOT, "platform", "qemu");
 export const NATIVE = join(ROOT, "platform", "native");
+
+/** In an installed package, this module is also part of `balsa/testing`, which lies deeper than its source. */
+function packageAround(folder: string): string {
+	return existsSync(join(folder, "package.json")) ? folder : packageAround(dirname(folder));
+}
 
 /** @param variable of the XDG Base Directory Specification, which ignores a relative path */
 function userFolder(variable: string, usual: string, onMac: string): string {

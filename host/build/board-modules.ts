@@ -4,6 +4,7 @@ import { basename, dirname, join } from "node:path";
 import type { BuildOptions, Plugin } from "esbuild";
 import * as recipes from "../../core/application/recipes/all";
 import { ANY_CHIP, CHIP_MODELS } from "../../platform/hardware/chips";
+import { ROOT } from "../paths";
 import { targetIn } from "./project";
 
 /** By name of a module that the host provides: the names of its exports. */
@@ -33,11 +34,6 @@ const JOB_PINS = "balsa:job-pins";
 
 /** What every program may import. */
 export const BOARD_MODULES: readonly string[] = Object.keys({ ...PROVIDED, ...SIMULATED });
-
-/** @returns the folder of Balsa's sources. An installed package has this module in another place than a checkout */
-export function sourceRoot(folder = import.meta.dirname): string {
-	return existsSync(join(folder, "manifest-library.json")) ? folder : sourceRoot(dirname(folder));
-}
 
 /** @returns the file beside a program with its simulated devices, such as main.devices.ts; undefined if it has none */
 export function devicesOf(mainFile: string): string | undefined {
@@ -96,7 +92,7 @@ export function resolving(
 	mainFile: string,
 	others: Exported = {},
 ): Required<Pick<BuildOptions, "define" | "inject" | "nodePaths" | "plugins">> {
-	const hardware = join(sourceRoot(), "platform/hardware/modules");
+	const hardware = join(ROOT, "platform/hardware/modules");
 	return {
 		define: { "ArrayBuffer.fromString": "$fromString", "String.fromArrayBuffer": "$fromArrayBuffer" },
 		inject: [join(hardware, "globals")],

@@ -2,7 +2,7 @@
 import { basename } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
-import { sourceRoot } from "../../build/board-modules";
+import { ROOT } from "../../paths";
 
 /** By the last part of their names. */
 export type Modules = Readonly<Record<string, unknown>>;
@@ -23,12 +23,11 @@ const loaders = new Map<FirmwareName, Load>();
  * @param others paths of files whose named exports are added
  */
 export function compileFirmware(entry: string, ...others: string[]): Load {
-	const root = sourceRoot();
 	const exports = [entry, ...others].map((path) => `export * from "./${path}";`);
 	const [bundle] = buildSync({
-		stdin: { contents: `export { default } from "./${entry}"; ${exports.join("")}`, resolveDir: root },
-		absWorkingDir: root,
-		nodePaths: [root],
+		stdin: { contents: `export { default } from "./${entry}"; ${exports.join("")}`, resolveDir: ROOT },
+		absWorkingDir: ROOT,
+		nodePaths: [ROOT],
 		bundle: true,
 		write: false,
 		format: "cjs",
